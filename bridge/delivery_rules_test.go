@@ -7,8 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// These constants are copies from package delivery. They describe the protocol between nodes,
-// which must be the same in all versions.
+// These constants are copied from package delivery. Most belong to the protocol between nodes,
+// which must not change between releases.
 const (
 	askInFlight    = "inflight"
 	askWritten     = "written"
@@ -19,7 +19,7 @@ const (
 )
 
 // deliveredBy returns the node that delivers the receipt of message n. It uses rendezvous
-// hashing over the nodes that have a receiver.
+// hashing over the nodes that have a receiver or transceiver bind.
 func deliveredBy(binds []store.Bind, n store.Number) (best string) {
 	var most uint64
 	for _, b := range binds {

@@ -11,8 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// dryPolicy adds accounts with dry_run. It also limits one-time codes to one per minute for
-// each phone number.
+// dryPolicy is promisePolicy plus two accounts with dry_run. It also limits one-time codes to
+// one per minute for each phone number.
 var dryPolicy = strings.NewReplacer(
 	"validity: 5m,", "validity: 5m, phone_limits: [{per: minute, limit: 1}],",
 	"accounts:\n", `accounts:
@@ -40,8 +40,8 @@ func (e *esme) receiptOf(n store.Number) smpp.Receipt {
 	return got
 }
 
-// TestDryRun checks that a dry run does not call the API. The message still gets an attempt,
-// the final state "delivered", and a receipt.
+// TestDryRun checks that the API is never called for an account with dry_run. The store still
+// records a send attempt, and the message gets the final state "delivered" and a receipt.
 func TestDryRun(t *testing.T) {
 	inDry(t, func(t *testing.T, r *rig) {
 		for _, account := range []string{"dry", "dryack"} {
@@ -74,7 +74,7 @@ func TestDryRunTakesNothing(t *testing.T) {
 	inDry(t, func(t *testing.T, r *rig) {
 		dry, wet := r.bind("dry", smpp.Transceiver), r.bind("otp", smpp.Transceiver)
 		dry.receiptOf(dry.accepted(code))
-		second := dry.accepted(code) // dry runs have a separate rate limit per phone number
+		second := dry.accepted(code) // must wait: the limit applies to dry runs too, but they have their own counter
 		sent := wet.accepted(code)
 		pass(time.Second)
 		if calls := r.api.called(); len(calls) != 1 || r.status(sent).State != store.StateSent {
@@ -102,8 +102,8 @@ func TestDryRunTakesNothing(t *testing.T) {
 	})
 }
 
-// TestDryRunOutcomeLost loses the commit of a dry run's result. The message must still reach a
-// final state, without any request to the API.
+// TestDryRunOutcomeLost drops the store command that records the result of a dry run. The
+// message must still reach a final state, without any request to the API.
 func TestDryRunOutcomeLost(t *testing.T) {
 	for name, lose := range map[string]func(store.Command) bool{
 		"the answer": func(c store.Command) bool { _, ok := c.(*store.Finish); return ok },
@@ -119,7 +119,7 @@ func TestDryRunOutcomeLost(t *testing.T) {
 					return applied
 				})
 				n := e.accepted("hello")
-				pass(15 * time.Second) // the commit is retried for 10 s
+				pass(15 * time.Second) // longer than the 10 s during which the node retries the command
 				r.node.Decide(nil)
 				r.jump(20, time.Minute)
 				if r.status(n).State != store.StateFinal {

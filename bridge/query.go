@@ -10,7 +10,7 @@ import (
 
 // querySM answers a query_sm (SMPP 3.4, 4.8). For a submit_multi, the state is ENROUTE until
 // all destinations have a final state. The caller must ensure that this node's store has caught
-// up.
+// up with the leader.
 func (o *operations) querySM(account string, q *smpp.QuerySM) (smpp.PDU, error) {
 	found, err := o.findOwn(account, q.MessageID, q.SourceAddr)
 	if err != nil {

@@ -53,7 +53,8 @@ func TestUncertainIsListed(t *testing.T) {
 	})
 }
 
-// inCancel runs f under waysPolicy with sending paused. Two accounts have waiting messages.
+// inCancel runs f on a bridge whose sending is paused. Account "any" has 607 queued messages,
+// and account "main" has 3.
 func inCancel(t *testing.T, f func(t *testing.T, r *rig, e *esme)) {
 	inWays(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transceiver)
@@ -80,7 +81,7 @@ func TestCancelManyCounts(t *testing.T) {
 		half := r.node.Now()
 		pass(time.Second)
 		e.submits("知hello", 5)
-		e.accepted("知hel", udh8(1, 2, 1)) // an incomplete long message
+		e.accepted("知hel", udh8(1, 2, 1)) // part 1 of 2; the second part never arrives
 		for _, tt := range []struct {
 			s    Selection
 			want int
@@ -90,7 +91,7 @@ func TestCancelManyCounts(t *testing.T) {
 			{Selection{Account: "any", Class: "many"}, 7},
 			{Selection{Account: "any", Template: "SMS_2", Class: "many"}, 0},
 			{Selection{Account: "any", Before: half}, 607},
-			{Selection{Account: "any", Route: "a1"}, 0}, // no match, because these messages can also use other routes
+			{Selection{Account: "any", Route: "a1"}, 0}, // Route selects only messages that cannot use any other route
 			{Selection{Account: "main", Route: "a1"}, 3},
 			{Selection{Account: "main", Route: "b1"}, 0},
 			{Selection{Account: "one"}, 0},
@@ -146,7 +147,7 @@ func TestCancelMany(t *testing.T) {
 // be either sent or cancelled, never both.
 func TestCancelManyOrSent(t *testing.T) {
 	inCancel(t, func(t *testing.T, r *rig, e *esme) {
-		r.api.send = func(c provider.Call) provider.Answer { // no lock is needed while sending is paused
+		r.api.send = func(c provider.Call) provider.Answer { // sending is paused, so this assignment needs no lock
 			time.Sleep(10 * time.Millisecond)
 			if len(r.api.called())%3 == 0 {
 				return provider.Answer{Kind: store.OutcomeRetry, Whole: true}

@@ -15,9 +15,9 @@ import (
 	"smppbridge/store"
 )
 
-// A proposerGroup proposes commands from two goroutines on each node, like a real bridge. If an
-// outcome is unknown, it retries the command until it gets a result. It does not retry a
-// command that is known not to be in the log.
+// A proposerGroup proposes commands from two goroutines on each node. Like a real bridge, it
+// retries a command if the error leaves open whether the command reached the Raft log. It does
+// not retry a command that certainly did not reach the log.
 type proposerGroup struct {
 	t    *testing.T
 	c    *clustertest.Cluster
@@ -73,7 +73,7 @@ func (w *proposerGroup) lane(i int, node *cluster.Node, name string) {
 	}
 }
 
-// note counts an outcome and reports whether it is final.
+// note counts the outcome of a proposal. It returns false if the command must be retried.
 func (w *proposerGroup) note(i int, text string, res store.Result, err error) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -151,7 +151,7 @@ func TestProposeOnEveryNode(t *testing.T) {
 		if f := c.Node(i).Figures(); (f.Forwarded > 0) != (i != leader) {
 			t.Errorf("n%d: figures = %+v, want Forwarded > 0 only on followers", i+1, f)
 		}
-		c.Eventually("no proposals to be pending", func() bool { // the count includes the leader's own commands, and decreases shortly after Propose returns
+		c.Eventually("no proposals to be pending", func() bool { // poll, because Waiting decreases shortly after Propose returns and also counts the leader's internal commands
 			f := c.Node(i).Figures()
 			return f.Waiting == 0 && f.WaitingBytes == 0
 		})

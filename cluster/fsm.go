@@ -28,11 +28,12 @@ type fsm struct {
 	// returns an error if a write has failed.
 	synced func(index uint64) error
 
-	// decided is called with each result before the commit. It returns true if a proposer waits for the commit.
+	// decided is called with each result before the store commits it to the state file. It
+	// returns true if the proposer must not get the result until after that commit.
 	decided func(l *raft.Log, r store.Result) (awaited bool)
 
-	// fileMu serializes the methods commit and install. The time spent waiting for fileMu does
-	// not count as commit time.
+	// fileMu serializes the methods commit and install. In this struct, a commit is a write to
+	// the state file, not a Raft commit.
 	fileMu      sync.Mutex
 	commitBegan atomic.Pointer[time.Time] // time at which the running commit began, or nil
 
@@ -59,9 +60,9 @@ func newFSM(st *store.Store, f *raftlog.Fault, step func(string)) *fsm {
 // commands are therefore answered at once (see queue.decided). commitLoop writes them to the
 // state file later.
 //
-// Other proposals of this node are answered after the store's commit, when readers can see
-// their effect. Otherwise the dispatcher could start sending a message, still see it as due,
-// and send it again.
+// Other proposals of this node are answered after the state file is written, when readers can
+// see their effect. Otherwise the dispatcher could start sending a message, still see it as
+// due, and send it again.
 //
 // After a crash, Raft replays the entries, and the store skips the entries that it already has.
 // If the store refuses an entry, later entries must not be applied. The node then stops, and
@@ -78,7 +79,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if err := f.synced(last); err != nil {
 		return fail(err)
 	}
-	if err := f.fault.Get(); err != nil { // another goroutine may have failed meanwhile
+	if err := f.fault.Get(); err != nil { // another goroutine may have reported a fatal error while synced was waiting
 		return fail(err)
 	}
 	results, err := f.stage(logs)
@@ -164,12 +165,12 @@ func (fileSnapshot) Release() {}
 // never decrease, because commands would then be applied twice.
 var errOldSnapshot = errors.New("the snapshot is not newer than the store's file")
 
-// Restore implements raft.FSM. A received snapshot replaces the state file. Restoring the
-// node's own file does nothing.
+// Restore implements raft.FSM. A snapshot from the leader replaces the state file. If the
+// snapshot is this node's own state file, Restore does nothing.
 //
-// If the node crashes before the new file is in place, it keeps its old state. The leader then
-// sends the snapshot again. A later crash can leave the new file with the old log. checkState
-// empties that log at the next start.
+// If the node crashes before the new file is in place, it keeps its old state, and the leader
+// sends the snapshot again. A crash just after that point can leave the new file together with
+// the old Raft log. In that case, checkState empties the log at the next start.
 func (f *fsm) Restore(rc io.ReadCloser) error {
 	if err := f.fault.Get(); err != nil {
 		return err

@@ -37,8 +37,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// waitTimeout is the timeout of every wait. It is long enough for a busy machine where each disk
-// sync takes half a second.
+// waitTimeout limits how long a test waits for any condition. It is long enough for a busy
+// machine where each disk sync takes half a second.
 const waitTimeout = time.Minute
 
 // A testNode holds one node and its data directory across restarts.

@@ -92,15 +92,16 @@ func inSync(t *testing.T, node *cluster.Node) {
 	}
 }
 
-// A new leader with a wrong clock hands over before it writes a timestamp. Timestamps never
-// decrease, so one timestamp that is an hour ahead would affect the whole next hour.
+// A new leader with a wrong clock must hand over the leadership before it puts a timestamp on
+// any command. The store's clock never goes back, so a single timestamp that is an hour ahead
+// would leave it wrong for an hour.
 func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 	t.Parallel()
 	for _, off := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(off.String(), func(t *testing.T) {
 			c := clustertest.New(t, 3, func(cfg *cluster.Config) {
 				fastPolling(cfg)
-				cfg.HeartbeatTimeout, cfg.ElectionTimeout = waitTimeout, waitTimeout // the other nodes lead only after a handover
+				cfg.HeartbeatTimeout, cfg.ElectionTimeout = waitTimeout, waitTimeout // n2 and n3 never start an election, so n1 is the first leader
 				if cfg.NodeID == "n1" {
 					cfg.HeartbeatTimeout, cfg.ElectionTimeout = 500*time.Millisecond, 500*time.Millisecond
 					cfg.Now = func() time.Time { return time.Now().Add(off) }
@@ -129,7 +130,8 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 	}
 }
 
-// Commands must have correct timestamps between the clock jump and the handover.
+// The leader's clock jumps an hour ahead, so the leader must hand over to another node. Until
+// it has done so, its commands must still get correct timestamps.
 func TestLeaderWhoseClockLeapsHandsOver(t *testing.T) {
 	t.Parallel()
 	var off [3]atomic.Int64
@@ -173,7 +175,7 @@ func openBind(c *clustertest.Cluster, node string) {
 
 func TestBindsOfTheDeadAreRemoved(t *testing.T) {
 	t.Parallel()
-	c := startWithLeader(t, stableLeader) // the leader must not change, because each node counts its own removals
+	c := startWithLeader(t, stableLeader) // the last check reads a counter on the leader, so the leader must not change
 	leader := c.Leader()
 	dead, alive := (leader+1)%3, (leader+2)%3
 	for _, id := range []string{"n1", "n2", "n3", "ghost"} {
@@ -195,7 +197,7 @@ func TestBindsOfTheRemovedGoAtOnce(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, func(cfg *cluster.Config) {
 		stableLeader(cfg)
-		cfg.ReapAfter = waitTimeout // with this long delay, only Remove can delete the binds
+		cfg.ReapAfter = waitTimeout // the automatic cleanup must not delete the binds before Remove does
 	})
 	leader := c.Leader()
 	awaitVersion(t, c.Store(leader), store.Version)
@@ -229,8 +231,8 @@ func forgetTokens(t *testing.T, path string) {
 	}
 }
 
-// A node's state file is damaged, so the node computes a different result. It must stop,
-// whether it is the leader or a follower. The other nodes continue.
+// One node's state file is damaged, so a command has a different result there than on the other
+// nodes. That node must stop, whether it is the leader or a follower. The other nodes continue.
 func TestDivergedNodeStops(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []bool{false, true} {

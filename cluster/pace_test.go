@@ -12,8 +12,8 @@ func TestPacer(t *testing.T) {
 		name string
 		rate int64
 		busy bool
-		work time.Duration // time to send each of 100 pieces of 64 KiB
-		want time.Duration // total duration
+		work time.Duration // time to send one piece of 64 KiB
+		want time.Duration // total time for 100 pieces
 	}{
 		{"at the rate limit", 1 << 20, false, 0, 6250 * time.Millisecond},
 		{"sending time shortens the sleep", 1 << 20, false, 10 * time.Millisecond, 6250 * time.Millisecond},

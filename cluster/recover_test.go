@@ -155,7 +155,8 @@ func dieAt(place string) func(string) {
 	}
 }
 
-// A repeated Recover after a crash leaves the same state as one complete Recover.
+// If Recover is killed and then run again, the result must be the same as after one
+// uninterrupted run.
 func TestRecoverKilledAtEachStep(t *testing.T) {
 	for _, at := range []string{stepReplayed, stepTerm, stepEpoch, stepEmptied} {
 		t.Run(at, func(t *testing.T) {
@@ -215,8 +216,8 @@ func TestRecoverOfBackup(t *testing.T) {
 	}
 }
 
-// A Verify entry in the log shows that this node's state differs from the majority's state.
-// Recover fails, and its error suggests recovering from the state file without the log.
+// The log contains a Verify entry with a state hash that does not match this node's state.
+// Recover must fail, and its error must suggest recovering from the state file without the log.
 func TestRecoverOfADivergedNode(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -286,7 +287,7 @@ func TestRecoverRefuses(t *testing.T) {
 		s.start()
 		s.check(1, 3)
 	})
-	t.Run("a node that runs", func(t *testing.T) {
+	t.Run("a running node", func(t *testing.T) {
 		s := newTestNode(t, nil)
 		s.start()
 		if _, err := Recover(s.config(), s.store); !errors.Is(err, errInUse) {
@@ -319,8 +320,9 @@ func TestRecoverRefuses(t *testing.T) {
 	})
 }
 
-// A recovery must skip all message numbers that may have been used. It must not skip so many
-// that short message ids repeat.
+// The lost nodes may have assigned message numbers that the survivor has not seen, so a
+// recovery skips ahead. The older the survivor's data is, the more numbers it skips. There is
+// an upper limit, because short message ids would otherwise wrap around and repeat.
 func TestLeap(t *testing.T) {
 	for age, want := range map[time.Duration]uint64{
 		-time.Hour: minLeap, time.Minute: minLeap, time.Hour: 360_000_000, 24 * time.Hour * 365: maxLeap,

@@ -53,8 +53,9 @@ func (h *logRetention) begin(src *fileSource, index uint64) {
 	h.snapshots[src] = &snapshotHold{index: index, touched: time.Now()}
 }
 
-// end is called when src is closed. If the transfer began, the entries are kept a little
-// longer, until the receiver reports its progress. Otherwise they are released at once.
+// end is called when the snapshot reader src is closed. If the transfer began, the log entries
+// are kept for another snapshotGrace, so that the receiver has time to report its progress.
+// Otherwise they are released at once.
 func (h *logRetention) end(src *fileSource, began bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -71,10 +72,10 @@ type memberProgress struct {
 	applied uint64
 }
 
-// neededFrom returns the lowest log index that another node needs. Its arguments are the
-// reachable members, and the first and last index that would be deleted. When snapshotGrace has
-// passed, the entries after a snapshot are kept only if a reachable member has not reached the
-// snapshot's index.
+// neededFrom returns the lowest log index that another node needs. members lists the reachable
+// members, and Raft wants to delete the entries from first to cut. The entries after a snapshot
+// are always kept during snapshotGrace. After that, they are kept only for a reachable member
+// that is still catching up.
 func (h *logRetention) neededFrom(members []memberProgress, first, cut uint64, now time.Time) (index uint64, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -98,15 +99,15 @@ func (h *logRetention) neededFrom(members []memberProgress, first, cut uint64, n
 		}
 	}
 	for _, m := range members {
-		if h.catchingUp(m, cut, now) && m.applied >= first { // if its next entries are already deleted, the member needs a new snapshot anyway
+		if h.catchingUp(m, cut, now) && m.applied >= first { // if m.applied < first, the entries that m needs are already deleted, and m needs a new snapshot anyway
 			low(m.applied)
 		}
 	}
 	return index, ok
 }
 
-// catchingUp reports whether a member was sent a snapshot, makes progress, and has not yet
-// passed the given index.
+// catchingUp reports whether m is catching up after a snapshot. That ends when its applied
+// index passes cut, or does not change for stalledAfter.
 func (h *logRetention) catchingUp(m memberProgress, cut uint64, now time.Time) bool {
 	a, ok := h.catching[m.id]
 	if !ok {

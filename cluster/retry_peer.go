@@ -11,8 +11,8 @@ import (
 // unreachablePeers holds the peers whose last AppendEntries request failed.
 //
 // Raft doubles its backoff after each failure, up to 10 s. It waits for the full backoff even
-// if the peer is reachable again. If another node failed during that time, nothing could be
-// committed.
+// if the peer is reachable again. If another node failed during that time, the leader would
+// lack a majority and could commit nothing.
 //
 // So after a failure, the next request blocks until the peer answers a heartbeat. Raft then
 // sees no further failures, and its backoff stays short.

@@ -17,8 +17,9 @@ import (
 // fileID is the snapshot id of the node's own state file.
 const fileID = "file"
 
-// A snapshotStore presents the state file to Raft as a snapshot. So old log entries can be
-// deleted without copying the state. The snapshotStore also receives snapshots from the leader.
+// A snapshotStore presents the store's database file (the state file) to Raft as a snapshot.
+// This lets Raft delete old log entries without first copying the state. The snapshotStore also
+// receives snapshots from the leader.
 type snapshotStore struct {
 	store *store.Store
 	dir   string // directory of received snapshots; emptied at each start
@@ -75,8 +76,9 @@ func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
 	}, nil
 }
 
-// List implements raft.SnapshotStore. It lists the state file, unless no entry has been applied
-// yet. Raft then applies only the entries after the file's index.
+// List implements raft.SnapshotStore. It returns the state file as the only snapshot, so that
+// Raft applies only the entries after the file's index. The list is empty if no entry has been
+// applied yet.
 func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	index, term := s.store.Applied()
 	if index == 0 {
@@ -110,8 +112,8 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 		return s.openReceived(id)
 	}
 	src := &fileSource{store: s, pacer: s.pace()}
-	// Protect the log entries before opening the snapshot. Otherwise the entries after the
-	// snapshot could be deleted in between.
+	// The follower will need the log entries that follow the snapshot. Protect them before
+	// opening the snapshot, so that they cannot be deleted between the two steps.
 	index, _ := s.store.Applied()
 	s.retention.begin(src, index)
 	snap, err := s.store.Snapshot()
@@ -238,7 +240,7 @@ func (s *snapshotSink) Cancel() error {
 	return os.Remove(s.snapshot.path)
 }
 
-// A fileSource reads the state file for a follower.
+// A fileSource reads the state file, so that Raft can send it to a follower as a snapshot.
 type fileSource struct {
 	*io.PipeReader
 	store *snapshotStore

@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// The node in this test has no proposal and no log write, like an idle follower.
+// Stuck must report a hanging commit of the state file even on an idle follower, where no
+// proposal or log write is pending.
 func TestHangingCommitOfAFollowerIsReported(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

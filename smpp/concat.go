@@ -56,8 +56,8 @@ func ParseUDH(esmClass byte, octets string) (c Concat, rest string, err error) {
 }
 
 // valid reports whether Seq is between 1 and Total. TS 23.040 allows a phone to ignore an
-// invalid concatenation element. If a gateway did that, it would forward one part as if it were
-// the whole message.
+// invalid concatenation element. This package returns an error instead, because a gateway would
+// otherwise forward one part as if it were the whole message.
 func (c Concat) valid() bool { return c.Seq >= 1 && c.Seq <= c.Total }
 
 // AppendUDH encodes c as a user data header and appends it to b.

@@ -28,7 +28,7 @@ func parseHeader(b []byte) Header {
 type PDU interface {
 	// CommandID returns the PDU's command_id.
 	CommandID() CommandID
-	// AppendBody appends the encoded body to b. Invalid fields can be truncated silently. To
+	// AppendBody appends the encoded body to b. It may silently truncate an invalid field. To
 	// detect invalid fields, call the type's Check method first.
 	AppendBody(b []byte) []byte
 

@@ -12,7 +12,7 @@ type ReplaceSM struct {
 	RegisteredDelivery   byte
 	SMDefaultMsgID       byte
 	ShortMessage         string
-	TLVs                 TLVs // Only SMPP 5.0 defines a parameter here: message_payload.
+	TLVs                 TLVs // SMPP 3.4 defines no TLVs for replace_sm. SMPP 5.0 defines message_payload.
 }
 
 // CommandID returns the command_id of replace_sm.

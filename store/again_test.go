@@ -26,7 +26,7 @@ func TestRedeliverIsSafeToRepeat(t *testing.T) {
 	n := h.accept(Message{Account: "shop", Wants: WantsFailure})[0]
 	h.apply(&Close{Items: []CloseItem{{Number: n, Revision: 1, Ending: EndRejected}}})
 	c := &Redeliver{Items: []RedeliverItem{{n, h.status(n).Receipt}, {n + 1, 1}}}
-	for i, want := range []int{1, 1, 0} { // before round i, the receipt has been delivered i times
+	for i, want := range []int{1, 1, 0} { // round 0: the original receipt is still queued; 1: c queues it again; 2: repeating c has no effect
 		if h.apply(c); len(h.outbox("shop")) != want {
 			t.Errorf("Redeliver %d: receipts in the outbox = %d, want %d", i, len(h.outbox("shop")), want)
 		}

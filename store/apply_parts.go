@@ -24,12 +24,13 @@ func (s partSet) set(seq uint8, n Number) {
 	binary.BigEndian.PutUint64(s[8*(int(seq)-1):], uint64(n))
 }
 
-// setNumber extracts the number of the first received part from the key of a partSet.
+// setNumber returns the message number of the part that arrived first. The key of a partSet
+// ends with that number.
 func setNumber(key []byte) Number { return Number(binary.BigEndian.Uint64(key[len(key)-8:])) }
 
 func (s partSet) total() int { return len(s) / 8 }
 
-// numbers returns the numbers of the received parts, in order of Seq.
+// numbers returns the message numbers of the received parts, in the order of the parts.
 func (s partSet) numbers() []Number {
 	var numbers []Number
 	for i := range s.total() {
@@ -40,10 +41,12 @@ func (s partSet) numbers() []Number {
 	return numbers
 }
 
-// acceptPart records part n, which has no PartsTimeout. For parts with a timeout, see
-// parts_accept.go. The part is added to the newest partSet with the same reference number. If
-// that set already has a part with the same Seq, the client has probably reused the reference
-// number. The part then starts a new set.
+// acceptPart stores one part of a long message under message number n. It handles only parts
+// without a PartsTimeout; see parts_accept.go for the others.
+//
+// The part is added to the newest partSet with the same reference number. If that set already
+// has a part with the same Seq, the client has probably reused the reference number. The part
+// then starts a new set.
 func (t *txn) acceptPart(n Number, raw []byte, v *messageView, counted bool) {
 	m, err := decodeMessage(raw)
 	if err != nil {
@@ -64,8 +67,8 @@ func (t *txn) acceptPart(n Number, raw []byte, v *messageView, counted bool) {
 	t.keepOrJoin(key, set)
 }
 
-// keepOrJoin stores an incomplete set of parts. If the set is complete, it joins the parts into
-// one message instead.
+// keepOrJoin joins the parts into one message if the set is complete. Otherwise it stores the
+// set.
 func (t *txn) keepOrJoin(key []byte, set partSet) (joined bool) {
 	if numbers := set.numbers(); len(numbers) == set.total() {
 		t.del(bktParts, key)
@@ -147,8 +150,8 @@ func (t *txn) join(numbers []Number) {
 	}
 }
 
-// endSet makes all parts of an incomplete long message final. The argument "first" is the
-// number of the part that arrived first.
+// endSet gives a final state to all parts of an incomplete long message. The argument "first"
+// is the message number of the part that arrived first.
 func (t *txn) endSet(first Number, e end) {
 	raw, _ := t.message(first)
 	if t.err != nil {

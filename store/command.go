@@ -49,19 +49,20 @@ type Command interface {
 	walk(*codec)
 }
 
-// A Token identifies one proposal of one node. A repeated token gets the result of the first
-// proposal, so a node can safely retry a proposal whose outcome is unknown.
+// A Token identifies one proposal of one node. If the store has seen a token before, it returns
+// the earlier result and changes nothing. So a node can safely retry a proposal whose outcome
+// is unknown.
 type Token struct {
 	Node        string
 	Incarnation uint64
 	Seq         uint64 // counts the proposals, starting at 1 each time the node starts
-	Lowest      uint64 // oldest proposal that the node still waits for; older results are deleted
+	Lowest      uint64 // Seq of the oldest proposal that the node still waits for; the store deletes older results
 }
 
 // Accept stores submitted messages before their submit_sm_resp is sent. Result: AcceptResult.
 type Accept struct {
 	Token    Token
-	Charges  [][]Charge // sets of usage to count against limits; messages refer to them by index
+	Charges  [][]Charge // each Charge counts usage against one sending limit; messages refer to these lists by index
 	Messages []Submission
 }
 
@@ -74,9 +75,9 @@ type Submission struct {
 
 // Begin records the API calls (attempts) that the leader is about to make. Result: BeginResult.
 type Begin struct {
-	Charges  [][]Charge // sets of usage to count against limits; messages refer to them by index
+	Charges  [][]Charge // each Charge counts usage against one sending limit; messages refer to these lists by index
 	Attempts []BeginAttempt
-	Detailed bool // if true, each member's Class and SignName are encoded; requires StepsVersion
+	Detailed bool // if true, Class and SignName of each BeginMember are encoded; requires cluster version StepsVersion
 }
 
 // A BeginAttempt describes one API call.
@@ -95,9 +96,9 @@ type BeginAttempt struct {
 	Charges int
 }
 
-// A BeginMember is one message of an API call. Begin grants the message, that is, allows it to
-// be sent, if the message is due and has the given revision. A message that would exceed a
-// limit is postponed instead.
+// A BeginMember is one message of an API call. The message may be sent only if Begin grants it.
+// For that, it must be due and must still have the given revision, which shows that it has not
+// changed. A message that would exceed a limit is postponed instead.
 //
 // A message with Status.Alone is granted only if the call has no other members. Delivery
 // reports identify a member by its phone number. So if two members have the same phone number,
@@ -117,14 +118,14 @@ type BeginMember struct {
 // Finish records the outcomes of API calls. Result: FinishResult.
 type Finish struct {
 	Outcomes []Outcome
-	Detailed bool // if true, Outcome.RequestID is encoded; requires StepsVersion
+	Detailed bool // if true, Outcome.RequestID is encoded; requires cluster version StepsVersion
 }
 
 // An Outcome is the result of an API call. It applies to all messages of the call.
 type Outcome struct {
 	Attempt AttemptID
 	Kind    OutcomeKind
-	BizID   string // set for OutcomeAccepted
+	BizID   string // the provider's id of the call; set for OutcomeAccepted
 	DueAt   int64  // time of the next action: the report deadline, the retry or the first query, depending on Kind
 	Ending  Ending // set for OutcomeRejected
 	Err     string // err field of the receipt; set for OutcomeRejected
@@ -148,10 +149,10 @@ const (
 // Report records delivery reports. Result: ReportResult.
 type Report struct{ Reports []DeliveryReport }
 
-// A DeliveryReport makes one message final. The proposing node finds the message's Number from
-// the phone number and the OutId or BizId. Apply then checks that the message belongs to the
-// attempt. If no message was found, Number is 0. Such an unmatched report (an orphan) is stored
-// for 72 h.
+// A DeliveryReport gives one message its final state. The proposing node finds the message's
+// Number from the phone number and an id of the API call: either the bridge's OutId or the
+// provider's BizId. Apply then checks that the message was part of that call. If no message was
+// found, Number is 0. Such an unmatched report (an orphan) is stored for 72 h.
 type DeliveryReport struct {
 	Number  Number
 	Attempt AttemptID // 0 when Number is 0
@@ -162,7 +163,7 @@ type DeliveryReport struct {
 	Err     string
 	Code    string // the provider's code, up to 64 bytes; kept as Message.Code and Receipt.Code
 	DoneAt  int64  // time given in the report, in Unix ms
-	Orphan  uint64 // id of this report if it was stored as unmatched, or 0; Apply deletes the stored copy
+	Orphan  uint64 // if the report was earlier stored as an orphan, the id of that copy, which Apply deletes; otherwise 0
 }
 
 // Found records the results of querying the provider about calls with an unknown outcome. It
@@ -212,13 +213,13 @@ type Replace struct {
 	Message  Message // the whole new message
 }
 
-// Delivered removes receipts and incoming messages from an account's outbox. Result:
-// DeliveredResult.
+// Delivered removes receipts and incoming messages from an account's outbox, where they wait
+// for delivery to the ESME. Result: DeliveredResult.
 type Delivered struct {
 	Account string
 	Seqs    []uint64
 
-	Detailed bool     // if true, the following fields are encoded; requires StepsVersion
+	Detailed bool     // if true, the following fields are encoded; requires cluster version StepsVersion
 	Node     string   // the node that removes the entries
 	Expired  bool     // the entries expired before they could be delivered
 	Statuses []uint32 // the ESME's command_status for each entry; a missing value means ESME_ROK
@@ -232,9 +233,9 @@ type NodeUp struct {
 	Incarnation uint64
 }
 
-// BindOpen records a bind if the account has fewer than Limit binds in the cluster. If the
-// cluster version is at least SubmitterVersion, it also updates the field Receives of an
-// existing bind. Result: BindResult.
+// BindOpen records a bind if the account has fewer than Limit binds in the cluster. If the bind
+// is already recorded, BindOpen updates its field Receives, but only from cluster version
+// SubmitterVersion on. Result: BindResult.
 type BindOpen struct {
 	Bind  Bind
 	Limit uint32 // 0 = no limit
@@ -270,15 +271,17 @@ type Purge struct {
 	Limit  uint32
 }
 
-// Genesis sets the cluster id. Every log begins with it, so that all nodes build the same
-// OutIds. A second Genesis has no effect.
+// Genesis sets the cluster id, and is the first command of every Raft log. All nodes need the
+// same cluster id, because the ids of API calls (OutIds) are built from it. A second Genesis
+// has no effect.
 type Genesis struct {
 	ClusterID string
 	Lineage   Lineage
 }
 
 // NodeDown records that the leader has lost contact with a node, and removes the binds of that
-// incarnation. The tokens stay, because the node may still be running and retry a proposal.
+// incarnation. The node's Tokens are kept, because the node may still be running and retry a
+// proposal.
 type NodeDown struct {
 	Node        string
 	Incarnation uint64
@@ -309,7 +312,8 @@ type Recover struct {
 	Lineage Lineage // random id of this recovery; must be unique
 }
 
-// Put sets and removes registry records in the order of Items. Result: PutResult.
+// Put sets and removes records in the registry, which is the store's general key-value table.
+// The items are applied in order. Result: PutResult.
 type Put struct{ Items []PutItem }
 
 // A PutItem sets or removes one record. It has no effect if its space or key is empty, or if it

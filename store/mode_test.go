@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// The state file contains texts and phone numbers. So a new or restored file must be readable
-// only by its owner, regardless of the umask.
+// The state file contains message texts and phone numbers. So only its owner may read it,
+// regardless of the umask. This also applies to a file that is restored from a snapshot.
 func TestFileIsTheOwners(t *testing.T) {
 	old := syscall.Umask(0)
 	defer syscall.Umask(old)

@@ -19,8 +19,8 @@ const (
 )
 
 // A phoneIndex finds the attempts (API calls) for a phone number. It has one Bloom filter per
-// range of attempts, oldest first, and needs two bytes of memory per message. It is kept in
-// memory, because an index in the file would need one random disk write per message.
+// range of attempts, oldest first, and needs two bytes per message. It is kept in memory,
+// because an index on disk would need one random write per message.
 type phoneIndex []*phoneBlock
 
 // A phoneBlock is a Bloom filter of the phone numbers in a range of attempts. Only the last
@@ -108,7 +108,7 @@ func (b *phoneBlock) mayHave(hash uint64) bool {
 type SentMessage struct {
 	Message  Message
 	Route    string
-	Template string // TemplateCode of the API call; a long message does not store its own
+	Template string // TemplateCode of the API call; for a multipart message, the field Message does not have it
 	At       int64  // Unix ms at which the call began
 }
 

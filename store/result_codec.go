@@ -43,7 +43,8 @@ var newResult = [...]func() Result{
 	resultIncoming:  func() Result { return &IncomingResult{} },
 }
 
-// EncodeResult encodes a result for the leader's response to the proposing node.
+// EncodeResult encodes the result of a command, so that the leader can send it to the node that
+// proposed the command.
 func EncodeResult(r Result) []byte {
 	n := 32
 	switch r := r.(type) {
@@ -101,7 +102,7 @@ func (r *AcceptResult) walk(c *codec) {
 			if !c.writes {
 				it.Number = last
 			}
-		case AcceptDuplicate: // this number is not consecutive, so it is written in full
+		case AcceptDuplicate: // a duplicate has the number of an earlier message, so the number is written in full
 			c.number(&it.Number)
 		case AcceptOverLimit:
 			c.octet(&it.Limit)
@@ -127,7 +128,8 @@ func (r *BeginResult) walk(c *codec) {
 	}
 }
 
-// limit encodes or decodes the index of a charge, which can be -1.
+// limit encodes or decodes a Limit field. The field holds the index of an exceeded sending
+// limit, or -1.
 func (c *codec) limit(v *int8) {
 	if c.writes {
 		c.out = append(c.out, byte(*v))

@@ -9,8 +9,8 @@ import (
 
 // Uncertain describes a message that may or may not have been sent.
 type Uncertain struct {
-	DueItem        // DueAt is the time of the next query
-	OutID   string // OutId of the call that may have sent the message
+	DueItem        // DueAt is when the provider will next be asked about the message
+	OutID   string // id that the bridge gave to the API call that may have sent the message
 	Route   string // the call's route; empty if the call's record was lost in a recovery
 	Since   int64  // start of the call, in Unix ms
 	Members int    // number of messages in the call
@@ -47,8 +47,8 @@ func (s *Store) Unresolved(after Number, limit int) ([]Uncertain, error) {
 }
 
 // unresolved returns the message numbers for Store.Unresolved. It must scan all uncertain
-// messages, because the due bucket is sorted by time and not by number. To save memory, it
-// trims the list whenever the list exceeds twice the limit.
+// messages, because their index, bktDue, is sorted by time and not by number. To save memory,
+// it trims the list whenever the list exceeds twice the limit.
 func unresolved(tx *bolt.Tx, after Number, limit int) (numbers []Number) {
 	limit = min(max(limit, 0), maxUnresolved)
 	cut := func() {

@@ -27,7 +27,7 @@ type codec struct {
 	emptyIsNil bool    // decode an empty list as nil
 }
 
-// reader returns a codec that reads b. Its strings share one copy of b.
+// reader returns a codec that decodes b. All decoded strings share one copy of b.
 func reader(b []byte) codec { return codec{in: decoder{b: b, s: string(b)}} }
 
 // check makes decoding fail if ok is false. It has no effect on encoding.
@@ -133,7 +133,7 @@ func (c *codec) bool(v *bool) {
 	c.out = append(c.out, octet)
 }
 
-// fixed encodes or decodes a fixed number of bytes, such as a digest or a lineage.
+// fixed encodes or decodes a fixed number of bytes, such as a digest.
 func (c *codec) fixed(v []byte) {
 	if c.writes {
 		c.out = append(c.out, v...)
@@ -165,8 +165,9 @@ func (c *codec) octets(v *[]byte, limit int) {
 }
 
 // length encodes or decodes the length of a list, and returns the length. The caller then
-// handles the elements. The argument size is the minimum encoded size of an element. It
-// prevents a huge allocation if the length is corrupt.
+// handles the elements. The argument size is the minimum encoded size of an element. Decoding
+// fails if the remaining input is too short for the list, so a corrupt length cannot cause a
+// huge allocation.
 func length[T any](c *codec, list *[]T, size int) int {
 	if c.writes {
 		c.appendUvarint(uint64(len(*list)))
@@ -179,7 +180,8 @@ func length[T any](c *codec, list *[]T, size int) int {
 // Messages make up most of the encoded data. For speed, message_codec.go has separate functions
 // to encode and decode them. The methods message, origin and address call those functions.
 
-// message encodes or decodes a message with a 4-byte length prefix. It omits Code.
+// message encodes or decodes a message with a 4-byte length prefix. The field Message.Code is
+// not encoded.
 func (c *codec) message(v *Message) {
 	if !c.writes {
 		if b := c.in.lengthPrefixed(); c.in.err == nil {

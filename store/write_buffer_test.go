@@ -23,7 +23,9 @@ func withTxn(h *harness, f func(*txn)) {
 	}
 }
 
-// The test changes long ranges of keys, so that buffers fill up and whole pages become empty.
+// The test applies the same random changes to a bucket and to a map, and compares the two. It
+// changes long ranges of keys, so that the write buffer fills up and whole bbolt pages become
+// empty.
 func TestBufferedBucketBehavesLikeAMap(t *testing.T) {
 	h, rnd, want := newHarness(t), rand.New(rand.NewPCG(1, 2)), map[string][]byte{}
 	for range 20 {
@@ -45,8 +47,8 @@ func TestBufferedBucketBehavesLikeAMap(t *testing.T) {
 	}
 }
 
-// changeRandomRange checks the values of a range of keys. It may also put or delete these keys,
-// both in the transaction and in the map.
+// changeRandomRange picks a random range of keys and checks that x and want have the same
+// values for them. At random, it also puts or deletes these keys in both x and want.
 func changeRandomRange(t *testing.T, x *txn, rnd *rand.Rand, want map[string][]byte) {
 	const keys = 4 * maxBuffered
 	n, step, action := rnd.IntN(keys), rnd.IntN(5)-1, rnd.IntN(3)
@@ -67,8 +69,8 @@ func changeRandomRange(t *testing.T, x *txn, rnd *rand.Rand, want map[string][]b
 	}
 }
 
-// Repeated changes of a key must stay in the write buffer. bbolt allocates memory for every
-// Put, so zero allocations prove that it was not called.
+// Repeated changes of a key must stay in the write buffer and not reach bbolt. bbolt's Put
+// always allocates, so zero allocations prove that Put was not called.
 func TestRepeatedChangesOfAKeyDoNotAllocate(t *testing.T) {
 	withTxn(newHarness(t), func(x *txn) {
 		key := key8(1)

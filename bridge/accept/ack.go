@@ -17,12 +17,13 @@ import (
 	"smppbridge/store"
 )
 
-// These constants control how often the waiting submissions are checked.
+// These constants control how often acks checks whether a delayed submit_sm_resp can be
+// written.
 const (
 	ackIdle        = time.Minute           // check interval while no submission waits
 	advanceEvery   = 50 * time.Millisecond // check interval while waiting for the store's clock to reach a deadline
 	advanceWithin  = time.Second
-	ackSleepFactor = 4 // the sleep after a check lasts this many times as long as the check
+	ackSleepFactor = 4 // after a check that took time d, sleep for ackSleepFactor*d
 	maxAckSleep    = 50 * time.Millisecond
 )
 
@@ -139,14 +140,14 @@ func (a *acks) round(all bool) time.Duration {
 // answerDecided responds to the submissions whose result is known. It filters the slice in
 // place and returns the remaining submissions.
 func (a *acks) answerDecided(list []waiter) []waiter {
-	clock := a.acceptor.node.Store.Clock() // read the clock first, so that the messages reflect all commands up to this time
+	clock := a.acceptor.node.Store.Clock() // read the clock before the messages, so that their states are at least as new as the clock
 	rest := list[:0]
 	for i := range list {
 		w := &list[i]
 		what, errCode := a.decide(w, clock)
-		deadline := store.FromMillis(w.sub.message.AnswerBy) // do not use w.answerBy, because for a duplicate it is the deadline of another message
+		deadline := store.FromMillis(w.sub.message.AnswerBy) // this submit's own deadline; for a duplicate, w.answerBy belongs to the original message
 		if what != ackRefused && a.acceptor.node.Now().Sub(deadline) >= state.AcceptTimeout {
-			what = ackUnsettled // the response would be too late, because other nodes may already have delivered the receipt
+			what = ackUnsettled // too late for ESME_ROK: another node may have stopped waiting for it and delivered the receipt
 		}
 		if what == ackPending {
 			rest = append(rest, *w)
@@ -163,7 +164,7 @@ func (a *acks) answerDecided(list []waiter) []waiter {
 // always policy.ErrCodeExpired, not the error of the last attempt.
 func (a *acks) decide(w *waiter, clock int64) (what ack, errCode string) {
 	if w.number > a.acceptor.node.Store.LastNumber() {
-		return ackPending, "" // this node's store has not applied the Accept yet
+		return ackPending, "" // the message has not reached this node's store yet
 	}
 	m, st, err := a.acceptor.node.Store.Lookup(w.number)
 	switch {

@@ -60,8 +60,8 @@ type Client struct {
 
 func clientOf(s *session.Session) Client { return Client{Account: s.Account, From: s.RemoteAddr()} }
 
-// Refused counts and records a refused message that has no SMPP session. The destination is
-// optional.
+// Refused counts and records a refused message that did not arrive over SMPP, such as one from
+// the HTTP API. The destination may be empty.
 func (a *Acceptor) Refused(c Client, to string, err error) {
 	a.metrics.refused(c.Account, smpp.StatusOf(err, smpp.StatusSysErr))
 	a.traceRefusal(c, httpSpan, err)

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	maxRate      = 1000 // maximum copies per second for one account
+	maxRate      = 1000 // maximum number of resent messages per second for one account
 	limitPause   = time.Second
 	limitTimeout = 5 * time.Minute // Resend gives up on an account after this time without progress
 )
@@ -28,8 +28,9 @@ type backlog struct {
 }
 
 // Resend submits a copy of each given message that is known to have failed. If an account
-// reaches a limit, Resend waits. It returns when each copy has been accepted or counted in
-// Result.Left. After an error, the result reports the progress so far.
+// reaches one of its sending limits, Resend waits. After limitTimeout without progress, it
+// gives up on that account and counts the remaining messages in Result.Left. After an error,
+// the result reports the progress so far.
 func (r *Repeater) Resend(ctx context.Context, numbers []store.Number, o Options) (Result, error) {
 	req, err := r.begin(ctx, o)
 	if err != nil {
@@ -115,9 +116,9 @@ func (r *request) submitNext(ctx context.Context, b *backlog) error {
 	return nil
 }
 
-// submit submits copies of the messages. It checks each message again first, because the
-// earlier check may be out of date. It returns the messages that exceed a limit, and the name
-// of that limit.
+// submit submits copies of the messages. It first checks that each message may still be resent,
+// because that can have changed since request.plan selected it. It returns the messages that
+// exceed a limit, and the name of that limit.
 func (r *request) submit(ctx context.Context, account string, numbers []store.Number) (over []store.Number, limit string, err error) {
 	var copies []*candidate
 	var drafts []policy.Draft

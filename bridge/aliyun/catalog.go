@@ -30,9 +30,9 @@ type (
 	signItem     = dysms.QuerySmsSignListResponseBodySmsSignList
 )
 
-// Catalog returns all templates and signatures of a route's Alibaba Cloud account
-// (QuerySmsTemplateList, QuerySmsSignList). It can be slow, because it reads at most five pages
-// per second.
+// Catalog returns all templates and SMS signatures (sender names) of a route's Alibaba Cloud
+// account. It calls QuerySmsTemplateList and QuerySmsSignList. It can be slow, because it reads
+// at most five pages per second.
 func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalog, error) {
 	r := c.route(routeName)
 	if r == nil {
@@ -188,7 +188,8 @@ func templateType(it *templateItem) string {
 	return "other"
 }
 
-// auditState parses an AuditStatus. The API has two spellings for the cancelled state.
+// auditState parses an AuditStatus, which is the state of Alibaba Cloud's review. The API has
+// two spellings for the cancelled state, one of them with a typo.
 func auditState(s string) provider.AuditState {
 	switch s {
 	case "AUDIT_STATE_PASS":

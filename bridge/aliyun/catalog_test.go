@@ -13,8 +13,8 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Client.Catalog reads all result pages and decodes the approval state of each template and
-// signature.
+// Client.Catalog reads all result pages and decodes the approval state of each template and SMS
+// signature (sender name).
 func TestCatalogOfAnAccount(t *testing.T) {
 	sim, client := startSim(t, func(c *aliyunsim.Config) {
 		a := &c.Accounts[0]

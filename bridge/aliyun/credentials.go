@@ -28,8 +28,8 @@ type accessKey struct{ id, secret, token string }
 // errKeys means that an AccessKey is malformed.
 var errKeys = errors.New("AccessKey id and secret must be printable ASCII without spaces")
 
-// newKeys validates the parts of a key. They are used in HTTP headers, where a line break would
-// fail the call.
+// newKeys validates an AccessKey and wraps it in Keys. The id and the token are sent in HTTP
+// headers, where a line break would make the call fail.
 func newKeys(id, secret, token string) (Keys, error) {
 	if !printable(id) || !printable(secret) || id == "" || secret == "" || !printable(token) {
 		return Keys{}, errKeys

@@ -16,12 +16,12 @@ import (
 const (
 	metadataEndpoint = "http://100.100.100.200"
 	metadataRoles    = "/latest/meta-data/ram/security-credentials/"
-	// metadataTokenLife is the token's lifetime in seconds. Each token is used for only one
-	// fetch.
+	// metadataTokenLife is the lifetime, in seconds, of the token that authorizes requests to
+	// the metadata service. Each fetch of credentials gets a new token.
 	metadataTokenLife = "60"
 	// metadataTokenTimeout is the timeout of the token request. The response has a low IP hop
-	// limit, so it may never reach a container. A short timeout leaves time to try again
-	// without a token.
+	// limit, so it may never arrive if the bridge runs in a container. A short timeout leaves
+	// time to fetch the credentials without a token.
 	metadataTokenTimeout = time.Second
 
 	envMetadataOff  = "ALIBABA_CLOUD_ECS_METADATA_DISABLED"
@@ -36,7 +36,7 @@ type InstanceRole struct {
 	Endpoint string // overrides the metadata service's URL in tests
 }
 
-// roleShape matches the name of a RAM role.
+// roleShape matches a role name of Alibaba Cloud's Resource Access Management (RAM).
 var roleShape = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
 
 // FromInstance returns credentials for the instance's role. They are fetched from the metadata

@@ -15,7 +15,7 @@ import (
 	"smppbridge/store"
 )
 
-// beijing is the time zone of all Dysmsapi timestamps.
+// beijing is the time zone of all timestamps in Alibaba Cloud's SMS API.
 var beijing = time.FixedZone("UTC+8", 8*60*60)
 
 const (
@@ -82,7 +82,7 @@ func (r *route) find(ctx context.Context, phone string, call wanted, days []send
 // A wanted value identifies the call to find.
 type wanted struct {
 	outID string
-	after time.Time // Older rows are ignored, because an earlier installation may have used the same OutId.
+	after time.Time // Rows from before this time are ignored, because an earlier installation of the bridge may have used the same OutId.
 }
 
 // matches reports whether row belongs to the wanted call.

@@ -70,8 +70,8 @@ func TestPushInternationalReport(t *testing.T) {
 	}
 }
 
-// The histogram records every URL check and push, including failures. It omits requests without
-// the secret.
+// The histogram of callback response times records every URL check and push, including
+// failures. It omits requests whose URL lacks the callback secret.
 func TestPushResponseTime(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	for _, req := range []*http.Request{

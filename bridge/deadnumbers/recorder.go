@@ -108,8 +108,8 @@ func (r *Recorder) Lead(ctx context.Context) error {
 	})
 }
 
-// changes converts delivery results to store writes. A failure is added to the record of its
-// phone number. A successful delivery deletes that record.
+// changes converts delivery results to store writes. A "no such number" result is added to the
+// record of its phone number. A successful delivery deletes that record.
 func (r *Recorder) changes(results []store.PhoneResult) (items []store.PutItem) {
 	changed, stored := map[string]failures{}, r.node.Store.RecordCount(space)
 	for _, x := range results {
@@ -138,8 +138,8 @@ func (r *Recorder) changes(results []store.PhoneResult) (items []store.PutItem) 
 	return items
 }
 
-// forgotten reports whether "smppctl forget" was run for the phone number at or after the given
-// time.
+// forgotten reports whether an operator erased the phone number's data with "smppctl forget" at
+// or after the given time.
 func (r *Recorder) forgotten(phone string, at int64) bool {
 	request, ok := r.node.Store.Record(SpaceForgotten, phone)
 	return ok && at <= request.At

@@ -36,7 +36,7 @@ const (
 	queryBytes     = 24              // request bytes per message
 	answerBytes    = 9               // answer bytes per message
 	writtenRetry   = 500 * time.Millisecond
-	forgetAfter    = 1024 // closed sessions are removed after the cache has grown by at least this many sessions
+	forgetAfter    = 1024 // the cache must grow by at least this many sessions before forgetClosed runs again
 )
 
 // A sessionRef names a session of a node.
@@ -56,7 +56,7 @@ type remoteNode struct {
 	node         string
 	sessions     map[sessionRef]*answeredMarks
 	keptSessions int                       // number of sessions that remained after the last forgetClosed
-	wanted       map[store.Origin]*mailbox // messages to query, and the mailboxes that wait for the answers
+	wanted       map[store.Origin]*mailbox // messages to ask about, each with the mailbox that is waiting to deliver its receipt
 	asking       bool
 	failing      bool // whether the last request failed
 }
@@ -86,8 +86,8 @@ func (c *Courier) responseWritten(m *mailbox, r *store.Receipt) decision {
 // An unreachable node could still be running and write the response later. So the receipt waits
 // until it is too late for that node to respond with ESME_ROK (see answeredWithin).
 //
-// It is not enough to check whether the bind is still in the store. The leader removes the
-// binds of an unreachable node, although the node's sessions may still be open.
+// A bind that is gone from the store does not prove that its session has ended. The leader
+// removes the binds of an unreachable node, although the node's sessions may still be open.
 func (rn *remoteNodes) responseWritten(m *mailbox, r *store.Receipt) decision {
 	rn.mu.Lock()
 	defer rn.mu.Unlock()
@@ -100,7 +100,7 @@ func (rn *remoteNodes) responseWritten(m *mailbox, r *store.Receipt) decision {
 		return deliverNow
 	}
 	switch {
-	case rn.courier.node.Store.Clock() < r.QueuedAt: // the receipt is in the state file, but the in-memory state is not updated yet
+	case rn.courier.node.Store.Clock() < r.QueuedAt: // the store has written the receipt to disk but not yet updated its memory, so Incarnation may be out of date
 		return awaitResponse
 	case rn.courier.node.Store.Incarnation(r.Origin.Node) != r.Origin.Incarnation:
 		return deliverNow
@@ -126,8 +126,9 @@ func (c *Courier) answeredWithin(system string) time.Duration {
 	return most
 }
 
-// hasWritten reports whether node n has confirmed that it wrote the response for origin o. It
-// removes the mark from answeredMarks.single, because only one receipt needs that mark.
+// hasWritten reports whether node n has confirmed that it wrote the response to the submit_sm
+// that o identifies. It also removes o.Mark from answeredMarks.single, because only one receipt
+// needs that mark.
 func (n *remoteNode) hasWritten(o *store.Origin) bool {
 	marks := n.sessions[sessionRef{o.Incarnation, o.Session}]
 	switch {
@@ -209,8 +210,8 @@ func (rn *remoteNodes) noteAnswers(n *remoteNode, origins []store.Origin, answer
 		}
 		if upTo := binary.BigEndian.Uint64(said[1:]); upTo > marks.upTo {
 			marks.upTo = upTo
-			// Remove the marks that upTo covers. If another node delivers the receipt,
-			// hasWritten never removes its mark, and the mark would stay in memory forever.
+			// Remove the single marks up to the new upTo. Normally hasWritten removes them, but
+			// it is not called for a receipt that another node delivers.
 			maps.DeleteFunc(marks.single, func(mark uint64, _ struct{}) bool { return mark <= upTo })
 		}
 		if said[0] == 1 && o.Mark > marks.upTo {

@@ -7,7 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// A slow bind does not delay other binds, even if its backlog exceeds the mailbox's capacity.
+// A slow bind does not delay the receipts of other binds, even if its backlog does not fit in
+// the account's in-memory queue (mailboxCapacity).
 func TestBacklogOfOneBindDelaysNoOther(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.receive("any", 5*time.Second)
@@ -23,8 +24,8 @@ func TestBacklogOfOneBindDelaysNoOther(t *testing.T) {
 	})
 }
 
-// During an upgrade, a hash decides which node delivers a receipt. After the upgrade, the node
-// that accepted the message delivers it.
+// Below cluster version SubmitterVersion, a hash decides which node delivers a receipt. From
+// that version on, the node that accepted the message delivers its receipt.
 func TestOwnersDuringAnUpgrade(t *testing.T) {
 	inRigAt(t, store.SubmitterVersion-1, func(t *testing.T, r *rig) {
 		const n = 60

@@ -18,8 +18,9 @@ import (
 // errorDelay is the delay after a round that failed or made no progress.
 const errorDelay = 100 * time.Millisecond
 
-// A leadership sends due messages during one term of this node as leader. It works in rounds.
-// Each round plans API calls, records them with a Begin command, and starts them.
+// A leadership sends due messages while this node is the leader, for one Raft term. It works in
+// rounds. Each round plans API calls, records them in the store with a Begin command, and
+// starts them.
 type leadership struct {
 	node    *state.Node
 	current *policy.Current
@@ -85,7 +86,7 @@ func (l *leadership) loop(ctx context.Context) error {
 				level = slog.LevelInfo
 			}
 			l.node.Log.Log(ctx, level, "dispatch", "err", err)
-			state.Sleep(ctx, errorDelay) // do not wake early, because the next round would also fail
+			state.Sleep(ctx, errorDelay) // ignore events during this delay, because an immediate retry would fail again
 			continue
 		}
 		if wait == 0 {
@@ -139,9 +140,9 @@ func (l *leadership) round(ctx context.Context) (time.Duration, error) {
 	return l.execute(ctx, dr)
 }
 
-// freeCalls returns the total number of calls that can start within the CPU limit. It also
-// returns the number of half-open routes that need a probe. Probes are exempt from the limit,
-// so that hanging calls cannot block them.
+// freeCalls returns how many more calls may start, given the free workers and cpuLimit. It also
+// returns how many routes need a probe, which is a call that tests whether a failed route works
+// again. Probes are exempt from cpuLimit, so that hanging calls cannot block them.
 func (l *leadership) freeCalls() (free, tries int) {
 	c := l.routes.startRound(l.planner.inForce, l.planner.pauses)
 	allowed := l.cpuLimit.allow(l.node.Now(), c.workers, l.node.Store.LastNumber())
@@ -205,7 +206,7 @@ func (l *leadership) close(ctx context.Context, items []store.CloseItem) (time.D
 		return 0, fmt.Errorf("close %d messages: %w", len(items), err)
 	}
 	if r, ok := res.(*store.CloseResult); ok && r.Applied == 0 {
-		return errorDelay, nil // the store's clock lags, so the store does not consider the messages expired yet
+		return errorDelay, nil // nothing changed, for example because the messages have not yet expired by the store's clock
 	}
 	return 0, nil
 }

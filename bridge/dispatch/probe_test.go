@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// If a planned probe is cancelled, the next round plans a new one. A route never has two probes
-// at a time.
+// A probe is a single API call that tests whether a failed route works again. If the dispatcher
+// plans a probe and then abandons it, the dispatcher must plan a new one. A route never has two
+// probes at a time.
 func TestAbandonedProbeIsRepeated(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", 3)
@@ -25,7 +26,8 @@ func TestAbandonedProbeIsRepeated(t *testing.T) {
 	})
 }
 
-// A half-open route is probed even if calls on other routes have reached the CPU limit.
+// The dispatcher limits the number of concurrent calls to protect the CPU. A failed route must
+// get its probe even if other routes have used up that limit.
 func TestProbeGoesWhenAllCallsAreTaken(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", 3)

@@ -59,8 +59,8 @@ func TestPlusInForm(t *testing.T) {
 	}
 }
 
-// randomFields returns the fields of a valid request in random order, and the expected
-// policy.Draft.
+// randomFields returns the fields of a valid request in random order. It also returns the
+// policy.Draft that they must decode to.
 func randomFields(rng *rand.Rand) (pairs [][2]string, d policy.Draft) {
 	pieces := []string{"a", "7", " ", "+", "&", "=", "%41", ";", `"`, `\`, "\r\n", "--", "{", "验", "😀", "\x00", "null"}
 	for range 1 + rng.IntN(12) {

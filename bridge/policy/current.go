@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// retryInterval is the delay before an unusable policy is tried again. A retry can succeed
-// because this node's environment may have changed.
+// retryInterval is the delay before this node tries again to load a policy that failed to load.
+// A retry can succeed if, for example, missing credentials have been added in the meantime.
 const retryInterval = 5 * time.Second
 
 // Hooks are the callbacks of a Current.
@@ -25,19 +25,19 @@ type Hooks struct {
 	// Before is an optional callback that runs before a policy takes effect, for example to set
 	// up routes. If it returns an error, the policy is not used.
 	Before func(*configs.Policy) error
-	// Missing returns, for each Alibaba Cloud account, the policy's templates and signatures
-	// that the account lacks.
+	// Missing returns the templates and SMS signatures (sender names) that the policy uses but
+	// an Alibaba Cloud account lacks. The map is keyed by account.
 	Missing func(*configs.Policy) map[string]*Missing
-	// After is called when a policy has come into force, and again when the missing templates and
-	// signatures change.
+	// After is called when a policy has taken effect. It is called again when the result of
+	// Missing changes.
 	After func(*Policy)
-	// Unmatched receives texts that match no template. The message number is 0 for a refused text.
-	// The callback is optional and must not block.
+	// Unmatched receives texts that match no template. n is the message's number, or 0 if the
+	// submit was refused. The callback is optional and must not block.
 	Unmatched func(account, text string, n store.Number)
 }
 
-// Current holds this node's current policy and pauses. It decides whether a message may be
-// sent; see decide.go.
+// Current holds this node's current policy and the list of paused accounts, routes, etc. It
+// decides whether a message may be sent; see decide.go.
 type Current struct {
 	node    *state.Node
 	hooks   Hooks
@@ -54,7 +54,7 @@ type Current struct {
 
 	paused        atomic.Pointer[Pauses]
 	pausesMu      sync.Mutex // held while the pauses are loaded
-	pausesVersion uint64     // guarded by pausesMu; registry version of the loaded pauses
+	pausesVersion uint64     // guarded by pausesMu; version of the stored pauses when they were last loaded
 }
 
 // An unusablePolicy is a policy version that this node could not load. For example, the policy
@@ -120,8 +120,9 @@ func (c *Current) Follow(ctx context.Context) error {
 	}
 }
 
-// Reload loads the latest stored policy if this node does not use it yet. After a failure, it
-// retries at most once per [retryInterval], because each submit may call Reload.
+// Reload loads the latest stored policy if this node does not use it yet. Reload may be called
+// for every submit. So after a failure, it returns the same error for [retryInterval] without
+// trying again.
 func (c *Current) Reload() error {
 	c.loadMu.Lock()
 	defer c.loadMu.Unlock()
@@ -182,8 +183,8 @@ func (c *Current) activate(p *Policy, missing map[string]*Missing) {
 	state.Signal(c.Changed)
 }
 
-// RecheckMissing recompiles the policy if the missing templates and signatures have changed. If
-// another policy is being loaded, it returns false immediately, and the caller must try again.
+// RecheckMissing recompiles the policy if the result of Hooks.Missing has changed. If another
+// policy is being loaded, it returns false immediately, and the caller must try again.
 func (c *Current) RecheckMissing() (done bool, err error) {
 	if !c.loadMu.TryLock() {
 		return false, nil

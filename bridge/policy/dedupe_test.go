@@ -29,7 +29,8 @@ var otherMessages = map[string]func(*smpp.SubmitSM){
 	"part content":   cutPart("\x05\x00\x03\x01\x02\x01", 6),
 }
 
-// A repeated submit_sm has the same digest. A different SMS has a different digest.
+// Duplicate submits are detected by their digest. A repeated submit_sm must have the same
+// digest, and a different SMS must have a different one.
 func TestDigest(t *testing.T) {
 	acct := compile1(t, fieldPolicy, "once")
 	of := func(change func(*smpp.SubmitSM), later time.Duration) [16]byte {
@@ -70,8 +71,9 @@ func TestDigest(t *testing.T) {
 	}
 }
 
-// Messages without a text are not duplicates if they name a different template, parameters or
-// signature.
+// Instead of a text, a submit_sm can carry a template code, parameters and an SMS signature
+// (sender name) in vendor TLVs. Two such messages are not duplicates if any of the three
+// differs.
 func TestNamedMessagesAreNotDuplicates(t *testing.T) {
 	acct := compile1(t, replaceOne(t, fieldPolicy, "dedupe: 60s", "dedupe: 60s, vendor_tlvs: true"), "once")
 	of := func(code, params, sign string) [16]byte {

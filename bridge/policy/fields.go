@@ -29,10 +29,10 @@ const (
 // maxPriority is the highest priority_flag (SMPP 3.4, 5.2.14).
 const maxPriority = 3
 
-// checkFields refuses a message that requests an unsupported feature. Each field has its own
-// status. The following have no meaning for the API and are ignored: service_type, numbering
-// plans, protocol_id, the reply path, the reserved bits of registered_delivery, and unknown
-// optional parameters.
+// checkFields refuses a message that requests an unsupported feature. The command_status shows
+// which field was refused. These fields have no meaning for the provider's API and are ignored:
+// service_type, numbering plans, protocol_id, the reply path, the reserved bits of
+// registered_delivery, and unknown optional parameters.
 func checkFields(m *smpp.SubmitSM, answersAfterCall bool) error {
 	switch {
 	case m.ESMClass&esmType != 0:
@@ -74,15 +74,16 @@ func echoedTLVs(t smpp.TLVs) (string, error) {
 	return string(back), nil
 }
 
-// These constants limit schedule_delivery_time. A time in the recent past comes from an ESME
-// with a queue or a slow clock, so the message is sent at once. A time more than a day ago is a
-// mistake and is refused.
+// These constants limit how far schedule_delivery_time may be in the future and in the past. A
+// time in the recent past usually means that the ESME has a backlog or a slow clock, so the
+// message is sent at once. A time more than a day ago is refused as a mistake.
 const (
 	scheduleAhead = 7 * 24 * time.Hour
 	scheduleOver  = 24 * time.Hour
 )
 
-// sendTime reads schedule_delivery_time (SMPP 3.4, 4.4.1). The zero time means at once.
+// sendTime parses schedule_delivery_time (SMPP 3.4, 4.4.1). It returns the zero time if the
+// message should be sent at once.
 func sendTime(m *smpp.SubmitSM, now time.Time) (time.Time, error) {
 	at, err := m.Schedule(now)
 	if err != nil || at.IsZero() {

@@ -8,7 +8,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// fieldTests are submit_sm with one unusual field each.
+// Each entry of fieldTests gives one field of a submit_sm an unusual value.
 var fieldTests = []struct {
 	name, account string
 	change        func(*smpp.SubmitSM)
@@ -33,7 +33,7 @@ var fieldTests = []struct {
 	{"reserved bits of registered_delivery", "any", func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0xED }, smpp.StatusOK},
 	{"replace_if_present", "any", func(m *smpp.SubmitSM) { m.ReplaceIfPresent = 1 }, smpp.StatusInvSubRep},
 	{"replace_if_present 2", "any", func(m *smpp.SubmitSM) { m.ReplaceIfPresent = 2 }, smpp.StatusInvRepFlag},
-	{"sm_default_msg_id without a table", "any", func(m *smpp.SubmitSM) { m.SMDefaultMsgID = 1 }, smpp.StatusInvDftMsgID},
+	{"sm_default_msg_id without predefined messages", "any", func(m *smpp.SubmitSM) { m.SMDefaultMsgID = 1 }, smpp.StatusInvDftMsgID},
 	{"unknown parameters", "any", tlv(0x3FFF, "x"), smpp.StatusOK},
 	{"parameters of other vendors", "any", func(m *smpp.SubmitSM) {
 		m.TLVs = m.TLVs.With(tagTemplateCode, "1107").With(tagTemplateParam, "{").With(tagSignName, "?")
@@ -53,7 +53,7 @@ func tlv(tag smpp.Tag, value string) func(*smpp.SubmitSM) {
 }
 
 // Each unsupported feature is refused with its own status. Fields that have no meaning for the
-// API are ignored.
+// provider's API are ignored.
 func TestFields(t *testing.T) {
 	for _, tt := range fieldTests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -111,7 +111,8 @@ func TestScheduleBounds(t *testing.T) {
 	}
 }
 
-// user_message_reference and the swapped ports are stored for the receipt.
+// A message stores the TLVs that its receipt will repeat: user_message_reference and the two
+// ports. The source and destination ports are swapped.
 func TestEcho(t *testing.T) {
 	m := submitSM("hello")
 	m.TLVs = m.TLVs.With(smpp.TagDestinationPort, "\x00\x02").With(0x0381, "x").

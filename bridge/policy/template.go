@@ -20,7 +20,7 @@ type Template struct {
 	AllowedNumbers AllowedNumbers // allowed destinations
 	PhoneLimits    []store.Rule   // limits per phone number; empty = no limit
 	hours          configs.Hours  // sending hours
-	promotion      bool           // whether Alibaba Cloud rejects the template at night
+	promotion      bool           // true for marketing messages, which Alibaba Cloud rejects at night
 }
 
 // edgeGuard is the margin around the boundary between two rate limit windows, in ms. A call
@@ -78,16 +78,20 @@ func (n AllowedNumbers) check(phone string, mainland bool) error {
 	return nil
 }
 
-// checkNumber checks the phone number of a long message after its template is known. If the
-// country is ambiguous, the submitted address is parsed again. That can fail if the account's
-// settings have changed, and the check is then skipped.
+// checkNumber checks that template t allows the phone number of the long message m. The
+// template of a long message is known only after its parts are joined.
+//
+// If the stored number does not show whether it is in mainland China, checkNumber parses the
+// submitted address again. If that fails because the account's settings have changed, the check
+// is skipped.
 func (a *Account) checkNumber(t *Template, m *store.Message) error {
 	if mainland, certain := storedAsMainland(m); certain {
 		return t.AllowedNumbers.check(m.Phone, mainland)
 	}
 	_, mainland, err := a.readAddress(m.Dest)
 	if a.TON1 == "" && a.formOf(m.Dest) == formAmbiguous && a.evidence.shown() == formsMixed {
-		// The node that accepted the parts may have interpreted TON 1 differently.
+		// This account sends TON 1 numbers both with and without a country code, so the country
+		// is unknown.
 		return &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errMixedTON}
 	}
 	if err != nil {
@@ -164,8 +168,9 @@ func phoneRules(c configs.Class) []store.Rule {
 	return rules
 }
 
-// PhoneKey returns the key under which messages to a phone are counted. By default all
-// templates of a signature share one count. A class can choose one count per template.
+// PhoneKey returns the key under which messages to a phone are counted for the per-phone
+// limits. By default, all messages with the same SMS signature (sender name) share one count.
+// With PhoneLimitBy set to "template", each template has its own count.
 func (t *Template) PhoneKey(sign, phone string) string {
 	phone = t.DistinctNumber(phone)
 	if t.ClassRules.PhoneLimitBy == "template" {

@@ -36,7 +36,7 @@ const (
 	readSize   = 1000 // messages per read transaction
 
 	maxSuspects = 100  // maximum number of reported prefixes per account
-	maxPauses   = 5000 // The detector stops adding pauses at this total, so that operators can still add some.
+	maxPauses   = 5000 // When this many pauses exist, the detector adds no more. This leaves room for pauses by operators.
 )
 
 // A Detector checks the traffic of the accounts that enable "pumping" in the policy.
@@ -212,9 +212,9 @@ func (d *Detector) check(ctx context.Context, a *policy.Account, t *traffic, fou
 	return d.save(ctx, a.SystemID, t, items)
 }
 
-// save commits an account's counts and its new pauses in one command. The flag prefix.Paused is
-// therefore never stored without its pause. If the pause is missing later, an operator must
-// have removed it.
+// save commits an account's counts and its new pauses in one command. So a prefix is never
+// stored with the flag Paused unless its pause is stored too. If Detector.check later finds the
+// flag but no pause, it knows that an operator has resumed the prefix.
 func (d *Detector) save(ctx context.Context, account string, t *traffic, pauses []store.PutItem) error {
 	value, err := t.encode()
 	if err != nil {

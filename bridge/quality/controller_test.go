@@ -20,9 +20,9 @@ routes: [{name: a, endpoint: "127.0.0.1:1"}, {name: b, endpoint: "127.0.0.1:1"}]
 accounts: [{system_id: bank, password_hash: "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0", sign_name: 测试, quality: prefer}]
 `
 
-// newTestController returns a Controller that has no journal and therefore measures nothing.
-// Route "a" starts with 2% of the traffic. Each update moves it towards the 50% that the
-// weights specify.
+// newTestController returns a Controller without any delivery statistics. Route "a" starts with
+// 2% of the traffic. Both routes have the same weight in the policy, so each update moves that
+// share towards 50%.
 func newTestController(t *testing.T) *Controller {
 	node := statetest.NewNode(t)
 	if _, err := node.Commit(t.Context(), &store.PutPolicy{Doc: []byte(testPolicy)}); err != nil {

@@ -1,9 +1,10 @@
 // Package quality moves traffic to the routes that deliver best. It works only for accounts with
 // "quality: prefer". README.md has the rules.
 //
-// Every ten minutes, the leader reads recent results from its journal and commits a [Decision] for
-// each account, template and carrier. Decisions are registry records, so they survive a restart,
-// and every node can explain them.
+// Every ten minutes, the leader reads recent delivery results from its message history (the
+// journal). It then commits a [Decision] for each account, template and carrier. A Decision
+// gives each route a share of the traffic. Decisions are kept in the replicated store, so they
+// survive a restart, and every node can explain them.
 //
 //	controller.go  runs the leader's periodic update
 //	measure.go     reads the journal in periods of ten minutes

@@ -6,7 +6,7 @@ import (
 	"smppbridge/store"
 )
 
-// maxEndedSessions is the maximum number of ended sessions per account whose Client is remembered.
+// maxEndedSessions is the maximum number of endedSession records per account.
 const maxEndedSessions = 256
 
 // A Client identifies the program that opened a session, based on its address and bind request.
@@ -29,7 +29,7 @@ type endedSession struct {
 }
 
 // ClientOf returns the Client that submitted the message with origin o. It returns false if the
-// session belonged to another process or is no longer tracked.
+// session was on another node, ended before this node restarted, or is no longer tracked.
 func (r *Registry) ClientOf(account string, o store.Origin) (c Client, ok bool) {
 	if o.Node != r.node.ID || o.Incarnation != r.node.Incarnation.Load() {
 		return Client{}, false

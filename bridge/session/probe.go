@@ -13,9 +13,10 @@ import (
 	"smppbridge/smpp"
 )
 
-// subjectProbe identifies a request that makes another node close the dead sessions of an
-// account. The request is a format byte followed by the account name. The response is only the
-// format byte. The node responds after it has removed the bind records of the dead sessions.
+// subjectProbe identifies a request that makes another node close an account's dead
+// (unresponsive) sessions, to make room for a new bind. The request is a format byte followed
+// by the account name. The response is only the format byte. The node responds after it has
+// removed the dead sessions from the store's list of binds.
 const (
 	subjectProbe = "probe"
 	probeFormat  = 1
@@ -23,7 +24,7 @@ const (
 
 const (
 	probeTimeout       = time.Second                 // timeout for the enquire_link_resp
-	probePause         = time.Second                 // minimum interval between two rounds for one account
+	probePause         = time.Second                 // minimum interval between two probeRounds for one account
 	maxProbes          = 256                         // maximum number of sessions probed in one round
 	remoteProbeTimeout = probeTimeout + bindSlotWait // timeout for the other nodes, which may be unreachable
 )
@@ -107,15 +108,15 @@ func (b *bindRecords) probeNodes(ctx context.Context, account string) {
 	}
 	asked.Wait()
 	if len(others) > 0 {
-		// The other nodes have removed their dead binds. Catch up, so that waiting binds see
-		// the removals in this node's store.
+		// The other nodes have removed their dead binds. Wait until this node's store shows the
+		// removals, so that a pending bind request finds the free slots.
 		_ = b.node.Cluster.Sync(asking)
 	}
 }
 
 // otherNodes returns the other nodes where an account has binds.
 func (b *bindRecords) otherNodes(account string) (nodes []string) {
-	for _, v := range b.node.Store.Binds(account) { // sorted by node
+	for _, v := range b.node.Store.Binds(account) { // the binds are sorted by node, so duplicates are adjacent
 		if v.Node != b.node.ID && (len(nodes) == 0 || nodes[len(nodes)-1] != v.Node) {
 			nodes = append(nodes, v.Node)
 		}
@@ -160,7 +161,7 @@ func (b *bindRecords) closeDead(ctx context.Context, sessions []*Session) {
 			"remote", s.RemoteAddr().String())
 		b.registry.metrics.replaced.Inc()
 		s.Close(errDead)
-		b.release(s) // Release the bind now. Closed could be called much later if a write to the ESME is blocked.
+		b.release(s) // Free the bind slot now. The Closed callback does so too, but a blocked write to the ESME can delay that callback.
 	}
 	for i, s := range silent {
 		if dead[i] {
@@ -183,7 +184,7 @@ const runningSteps = 20
 // the machine keeps freezing, the context ends after 5*runningSteps steps.
 func (b *bindRecords) whileRunning(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
-	go func() { // this goroutine exits when ctx ends
+	go func() {
 		defer cancel()
 		step := d / runningSteps
 		for left, most := runningSteps, 5*runningSteps; left > 0 && most > 0; most-- {
@@ -227,8 +228,8 @@ func idleSessions(sessions []*Session) []*Session {
 func alive(ctx context.Context, s *smpp.Session) bool {
 	before := s.Silent()
 	if err := s.Probe(ctx); err == nil || errors.Is(err, smpp.ErrClosed) {
-		return true // A closed session needs no action, because it releases its bind itself.
+		return true // A closed session frees its own bind slot, so the caller need not treat it as dead.
 	}
-	<-ctx.Done() // Wait for the full time. Probe returns earlier if the account has a short response_timeout.
+	<-ctx.Done() // Probe fails early if the account has a short response_timeout, but the ESME gets the full probeTimeout.
 	return s.Silent()-before < probeTimeout/2
 }

@@ -114,8 +114,8 @@ func (f *files) list() []string {
 	return slices.Sorted(maps.Keys(f.sizes))
 }
 
-// remove deletes a file. The deletion is not synced, so the file may reappear after a crash.
-// This is harmless, because the store ignores the duplicate.
+// remove deletes a file. The deletion is not synced, so after a crash the file may reappear and
+// be replayed again. This is harmless, because the store ignores duplicates.
 func (f *files) remove(path string) error {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err

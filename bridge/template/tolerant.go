@@ -7,8 +7,9 @@ import (
 )
 
 // A split divides a text into a template's literals (its fixed parts) and the values of its
-// variables. Normalization can make more splits possible. For example, the two different commas
-// in "1,000，x" become the same character.
+// variables. Normalizing the punctuation can make several splits possible. For example, the two
+// different commas in "1,000，x" become the same character, so the template "${a}，${b}" could
+// split the text at either comma.
 //
 // Each split therefore gets a cost, and the cheapest split is used. If the costs are equal,
 // shorter values are preferred, from left to right.
@@ -31,7 +32,7 @@ type splitter struct {
 	limit   int // offset in the text of the pattern's last literal
 	budget  int
 	choice  bool // true if the text can be split in more than one way
-	narrow  bool // if true, literals are compared with their half-width spelling
+	narrow  bool // if true, compare with the template's literals in half-width form, such as "," for "，"
 
 	values, best values
 	bestCost     int
@@ -51,7 +52,7 @@ func (s *Set) splitNormal(p *pattern, n *normalText, out *values) (reason Reason
 		return NoTemplate, fitsAll
 	}
 	if len(p.rules) == 1 && p.chars == 0 && !p.optOut && p.ending != "" && n.ending == "" {
-		return NoTemplate, fitsNothing // Otherwise "${a}。" would match every text.
+		return NoTemplate, fitsNothing // The text lacks the template's final punctuation. Tolerating that would make "${a}。" match every text.
 	}
 	sp := splitter{normalText: n, pattern: p, limit: len(n.text) - len(p.suffix()), budget: splitBudget,
 		bestCost: costForbidden, refused: fitsNothing}
@@ -91,7 +92,7 @@ func (sp *splitter) place(i, from, cost int) {
 			return
 		}
 		if at += skip; at < len(sp.text) && !utf8.RuneStart(sp.text[at]) {
-			continue // An empty literal also matches inside a multi-byte character.
+			continue // An empty literal matches at every byte, so skip positions inside a multi-byte character.
 		}
 		sp.budget -= 1 + len(literal)
 		sp.choice, found = sp.choice || found, true
@@ -122,8 +123,8 @@ func (sp *splitter) lastValue(from int) string {
 	return v
 }
 
-// cutOwnEnding removes the template's final punctuation from v. The argument must be the value
-// of the last variable, and must end with punctuation.
+// cutOwnEnding removes the punctuation at the end of v if it belongs to the template rather
+// than to the value. v must be the value of the last variable, and must end with punctuation.
 func (p *pattern) cutOwnEnding(v string) string {
 	last, size := utf8.DecodeLastRuneInString(v)
 	switch {

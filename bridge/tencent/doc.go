@@ -14,5 +14,5 @@
 //	callback.go  reports and replies that Tencent pushes
 //	pull.go      reports and replies from Tencent's queues
 //	query.go     the query for one message's report
-//	catalog.go   the lists of templates and signatures
+//	catalog.go   the lists of templates and SMS signatures (sender names)
 package tencent

@@ -1,10 +1,11 @@
 // Package tracing exports OpenTelemetry traces of sampled messages. See README.md.
 //
-// Sampling and ids depend only on the cluster id and the message number, so all nodes agree
-// without communication. Only a client's trace context is replicated, in Message.Echo.
+// The sampling decision and the trace ids are computed from the cluster id and the message
+// number. So all nodes get the same values without communication. If a client sends its own
+// trace context, that context is replicated in Message.Echo.
 //
-// The node that accepts a message exports the submit and commit spans. Every node follows the
-// later steps, but only the leader exports their spans.
+// The node that accepts a message exports the submit and commit spans. All nodes see the later
+// events, such as API calls and receipts, but only the leader exports their spans.
 //
 //	tracer.go  sampling and ids
 //	parent.go  a client's trace context and its rate limit

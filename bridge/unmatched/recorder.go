@@ -101,8 +101,9 @@ func (r *Recorder) Run(ctx context.Context) error {
 	return state.Every(ctx, saveInterval, r.newPolicy, r.save)
 }
 
-// save writes the changed samples and deletes all files that are not up to date. If a write
-// fails, the old file is deleted too. This removes expired texts even if the disk is full.
+// save writes each changed sample to its file, and deletes all files that are not up to date.
+// If a write fails, for example on a full disk, the old file is deleted too. Otherwise texts
+// could stay on disk after their retention period.
 func (r *Recorder) save() {
 	samples := r.samples()
 	if samples == nil {

@@ -14,8 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// Matches reports whether r is about the only known message, which has the ID 0A1b and was sent
-// to testPhone.
+// Matches reports whether r belongs to a sent message. The sink pretends that exactly one
+// message was sent, with the ID 0A1b and to testPhone.
 func (s *sink) Matches(_ context.Context, r provider.IncomingReport) bool {
 	return r.BizID == "acct/0A1b" && r.Phone == testPhone
 }
@@ -27,18 +27,18 @@ func TestReceiptDialects(t *testing.T) {
 	}
 	plain, none := receiptOf("UNDELIV", "001"), smpp.TLVs("")
 	for name, p := range map[string]smpp.PDU{
-		"GBK":                      text(plain+"\xc4\xfa\xb5", ""),
-		"FAILED":                   text(receiptOf("failed", "001"), ""),
-		"carrier's code":           text(receiptOf("MK:0001", "001"), ""),
-		"NUL at the end":           text("id:0A1b stat:UNDELIVERABLE\x00", ""),
-		"truncated TLV value":      text(plain, "\x00\x1e\x00\x050A"),
-		"spaces":                   text("id: 0A1b stat: UNDELIV err: text:x", ""),
-		"esm_class 8":              &smpp.DeliverSM{ESMClass: 8, TLVs: none.With(smpp.TagReceiptedMessageID, "0A1b\x00").WithByte(smpp.TagMessageState, 5)},
-		"unmarked, without a date": &smpp.DeliverSM{SourceAddr: testPhone, ShortMessage: "id:0A1b stat:UNDELIV"},
-		"no sender":                &smpp.DeliverSM{ShortMessage: plain},
-		"truncated TLV tag":        text("id:0A1b", none.WithByte(smpp.TagMessageState, 5)+"\x04"),
-		"data_sm":                  &smpp.DataSM{ESMClass: 4, TLVs: none.With(smpp.TagMessagePayload, plain)},
-		"esm_class 0":              &smpp.DeliverSM{SourceAddr: testPhone, ShortMessage: plain + "\xc4\xfa"},
+		"GBK":                         text(plain+"\xc4\xfa\xb5", ""),
+		"FAILED":                      text(receiptOf("failed", "001"), ""),
+		"carrier's code":              text(receiptOf("MK:0001", "001"), ""),
+		"NUL at the end":              text("id:0A1b stat:UNDELIVERABLE\x00", ""),
+		"truncated TLV value":         text(plain, "\x00\x1e\x00\x050A"),
+		"spaces":                      text("id: 0A1b stat: UNDELIV err: text:x", ""),
+		"esm_class 8":                 &smpp.DeliverSM{ESMClass: 8, TLVs: none.With(smpp.TagReceiptedMessageID, "0A1b\x00").WithByte(smpp.TagMessageState, 5)},
+		"esm_class 0, without a date": &smpp.DeliverSM{SourceAddr: testPhone, ShortMessage: "id:0A1b stat:UNDELIV"},
+		"no sender":                   &smpp.DeliverSM{ShortMessage: plain},
+		"truncated TLV tag":           text("id:0A1b", none.WithByte(smpp.TagMessageState, 5)+"\x04"),
+		"data_sm":                     &smpp.DataSM{ESMClass: 4, TLVs: none.With(smpp.TagMessagePayload, plain)},
+		"esm_class 0":                 &smpp.DeliverSM{SourceAddr: testPhone, ShortMessage: plain + "\xc4\xfa"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
@@ -53,8 +53,8 @@ func TestReceiptDialects(t *testing.T) {
 	}
 }
 
-// Each incoming message, or part of a message, is committed immediately. It must not be
-// mistaken for a receipt.
+// A mobile-originated message must be decoded correctly and must not be mistaken for a receipt.
+// Each part of a long message is stored as soon as it arrives.
 func TestIncomingDialects(t *testing.T) {
 	part := func(seq, coding byte, s string) smpp.DeliverSM {
 		return smpp.DeliverSM{ESMClass: smpp.ESMClassUDHI, DataCoding: coding,
@@ -69,8 +69,8 @@ func TestIncomingDialects(t *testing.T) {
 		"UTF-8 with a NUL":                    {[]smpp.DeliverSM{{ShortMessage: "退订\x00"}}, []string{"退订"}},
 		"emoji split between parts":           {[]smpp.DeliverSM{part(1, 8, "\x00a\xd8\x3d"), part(2, 8, "\xde\x00\x00b")}, []string{"(1/2) a", "(2/2) 😀b"}},
 		"UTF-8 character split between parts": {[]smpp.DeliverSM{part(1, 0, "退订"[:4]), part(2, 0, "退订"[4:])}, []string{"(1/2) 退", "(2/2) 订"}},
-		"second half alone":                   {[]smpp.DeliverSM{part(2, 8, "\xde\x00\x00b")}, []string{"(2/2) \uFFFDb"}},
-		"like a receipt":                      {[]smpp.DeliverSM{{ShortMessage: otherID}, {ShortMessage: short}}, []string{otherID, short}},
+		"only the second half of an emoji":    {[]smpp.DeliverSM{part(2, 8, "\xde\x00\x00b")}, []string{"(2/2) \uFFFDb"}},
+		"text that looks like a receipt":      {[]smpp.DeliverSM{{ShortMessage: otherID}, {ShortMessage: short}}, []string{otherID, short}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
@@ -92,8 +92,9 @@ func TestIncomingDialects(t *testing.T) {
 	}
 }
 
-// With UnmarkedParts, the text has no "(1/2)" prefix, but the Part field is still set. Parts
-// with equal texts have different IDs.
+// Each part of a long incoming message normally gets a prefix such as "(1/2)". UnmarkedParts
+// omits the prefix, but the Part field is still set. Two parts with the same text must still
+// get different IDs.
 func TestUnmarkedParts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -140,7 +141,7 @@ func TestUnreadableIsLoggedAndCounted(t *testing.T) {
 		counted := testutil.ToFloat64(r.metrics.deliveries.WithLabelValues("up", kindUnreadable, "false"))
 		r.stop()
 		if logged := strings.Count(r.logs.String(), `"deliver_sm not understood" route=up`); logged != 3 || counted != 3 {
-			t.Errorf("log lines = %d, refused counter = %v; want 3 and 3", logged, counted)
+			t.Errorf("log lines = %d, unreadable counter = %v; want 3 and 3", logged, counted)
 		}
 	})
 }

@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// The submit_sm has the ESME's original text and fields. The BizID is based on the centre's
-// message_id.
+// The submit_sm to the upstream message centre has the ESME's original text and fields. The
+// answer's BizID (the provider's id of the message) contains the centre's message_id.
 func TestOriginalText(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		c := call("o1", testText)
@@ -41,7 +41,7 @@ func TestOriginalText(t *testing.T) {
 }
 
 // An error status proves that the message centre did not accept the message. So the outcome is
-// always a retry or a rejection.
+// a retry or a rejection, and never uncertain.
 func TestStatuses(t *testing.T) {
 	tests := []struct {
 		status    smpp.Status
@@ -142,8 +142,8 @@ func TestUnansweredIsUncertain(t *testing.T) {
 	}
 }
 
-// The outcome of a call is uncertain if the connection ends before the response. Later calls
-// use a new bind.
+// If the connection ends before the submit_sm_resp, the outcome is uncertain. Later messages
+// are sent over a new bind.
 func TestLostConnection(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.centre.does(func(w *wire, _ smpp.Header, p smpp.PDU) bool {
@@ -220,7 +220,7 @@ func TestWriteFails(t *testing.T) {
 	}
 }
 
-// A call is not made after its deadline.
+// Send submits nothing if the call's deadline, Before, has passed.
 func TestTooLate(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -235,7 +235,7 @@ func TestTooLate(t *testing.T) {
 	})
 }
 
-// Responses are matched by sequence_number. The centre numbers its own requests independently.
+// Responses may arrive in any order, and are matched to their submits by sequence_number.
 func TestAnswersOutOfOrder(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -248,8 +248,8 @@ func TestAnswersOutOfOrder(t *testing.T) {
 			case m.ShortMessage == "first":
 				first = h
 			default:
-				// This request reuses a pending sequence_number, but must not count as the
-				// response.
+				// This deliver_sm has the same sequence_number as the first submit_sm. It must
+				// not be mistaken for the response.
 				w.send(smpp.StatusOK, first.Sequence, &smpp.DeliverSM{ESMClass: smpp.ESMClassReceipt,
 					ShortMessage: "id:x stat:DELIVRD err:000", SourceAddr: testPhone})
 				w.send(smpp.StatusOK, h.Sequence, &smpp.SubmitSMResp{MessageID: "of second"})

@@ -70,7 +70,7 @@ func sealedTail(t *testing.T, dir string, cut bool) (last uint64, file string) {
 	for segments() < 3 {
 		add()
 	}
-	add() // this append waits for the last rotation; two segments are then full
+	add() // rotation runs in the background, and the next append waits for it to finish
 	if cut {
 		if err := w.DeleteRange(1, last-1); err != nil { // the log now begins inside the last segment
 			t.Fatal(err)
@@ -96,7 +96,9 @@ func sealedTail(t *testing.T, dir string, cut bool) (last uint64, file string) {
 	return last, file
 }
 
-// After the repair, appends work again and all synced entries are present.
+// If raft-wal crashes between filling a segment and recording the rotation, every later append
+// fails with ErrSealed. After repairTail, appends must work again, and all synced entries must
+// be present.
 func TestCrashBetweenSegments(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -166,7 +168,8 @@ func checkWAL(t *testing.T, dir string, first, last uint64) {
 	}
 }
 
-// A second crash happens during the repair, after the new file was created.
+// An earlier repair crashed and left a half-written segment file. The next repair must still
+// succeed.
 func TestInterruptedRepair(t *testing.T) {
 	dir := t.TempDir()
 	last, file := sealedTail(t, dir, false)

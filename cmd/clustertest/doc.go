@@ -41,9 +41,9 @@
 // The column "outage" shows the longest wait for a submit_sm_resp on a node without a fault. If
 // the fault affected all nodes, the column shows the longest time without an accepted message.
 //
-// After each scene, the journal of each node must contain all accepted messages with their
-// final states (journal.go). Messages may be missing only if they were accepted before a
-// recovery or an upgrade. The node must report such a gap.
+// After each scene, the journal (message history) of each node must contain all accepted
+// messages with their final states (journal.go). Messages may be missing only if they were
+// accepted before a recovery or an upgrade. The node must report such a gap.
 //
 // # Special scenes
 //
@@ -51,12 +51,13 @@
 // several traffic classes over two routes (mix.go). It has one round, and --mix sets its
 // duration.
 //
-// The scene "rolling upgrade" starts with the daemon of --released. The scene "upgrade with drain"
-// drains and restarts each node, and fails if any submit is refused or unanswered. With --load 4,
-// both offer at least 1,000 messages per second (scenes_upgrade.go).
+// The scene "rolling upgrade" starts with the older daemon that --released names. The scene
+// "upgrade with drain" drains and restarts each node, and fails if any submit is refused or
+// unanswered. With --load 4, the ESMEs in both scenes submit at least 1,000 messages per second
+// (scenes_upgrade.go).
 //
-// The scene "wrong clock" passes a clock offset to the daemon in an environment variable. Linux
-// time namespaces cannot change the wall clock (scenes_clock.go).
+// The scene "wrong clock" passes a clock offset to the daemon in an environment variable,
+// because Linux time namespaces cannot change the wall clock (scenes_clock.go).
 //
 // The scene "random operations" replaces, wipes, copies, moves and restores nodes (operator.go,
 // operator_steps.go). The steps follow cluster/README.md and cluster/RECOVERY.md. They run in

@@ -53,7 +53,7 @@ func TestEndingsOnPurpose(t *testing.T) {
 	}
 	p.freeze()
 	p.kill()
-	p.watch.Wait() // wait for a possible restart
+	p.watch.Wait() // a wrong restart would happen before this returns
 	if list := p.takeEndings(); len(list) > 0 || p.cmd != nil {
 		t.Errorf("unexpected exits = %v, running = %t; want none and false", list, p.cmd != nil)
 	}

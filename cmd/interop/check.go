@@ -16,7 +16,8 @@ const (
 	stateDelivered = 2    // message_state
 )
 
-// checkBinds checks that only the bind with the wrong password was refused.
+// checkBinds checks that the client's normal binds succeeded, and that its bind with a wrong
+// password was refused.
 func (r *report) checkBinds(rec record) {
 	bound, refused := 0, false
 	for _, e := range rec.events {
@@ -111,7 +112,8 @@ func checkReceipt(m message, id string, got []event) error {
 	return nil
 }
 
-// checkSent compares texts without writing any of them into the output.
+// checkSent compares the sent SMS texts with the expected texts. Its error gives the position
+// of a difference and does not quote the texts.
 func checkSent(want, got []string) error {
 	if len(got) != len(want) {
 		return fmt.Errorf("the API sent %d SMS, want %d", len(got), len(want))

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// conversation returns a dissected session: a bind, a message with its receipt, a refused
-// message, and an unbind.
+// conversation returns an SMPP session as tshark would decode it: a bind, a message with its
+// receipt, a refused message, and an unbind.
 func conversation() *wire {
 	w := &wire{octets: map[way]octets{{1, false}: {100, 100}, {1, true}: {100, 100}}}
 	say := func(ours bool, command, seq int64, fields ...string) {
@@ -61,7 +61,8 @@ func conversationRecord() record {
 	}
 }
 
-// faultsOn runs every check of the wire and returns the names of those that fail.
+// faultsOn runs all checks on the captured traffic w, and returns the names of the checks that
+// fail.
 func faultsOn(w *wire, rec record) (failed []string) {
 	for name, err := range map[string]error{
 		"tshark": joined(w.faults), "octets": w.checkOctets(), "counts": w.checkCounts([]record{rec}),

@@ -75,7 +75,7 @@ func devNode(ctx context.Context, f devFlags, log *slog.Logger, out io.Writer) e
 	opts.Log = log
 	opts.NodeID = fmt.Sprintf("n%d", f.node)
 	opts.Cluster.Bootstrap = f.node == 1
-	opts.Node.Policy.Follow = false // The password hashes differ at each start, which would otherwise create a new policy version.
+	opts.Node.Policy.Follow = false // Each start generates new password hashes. With Follow, each start would therefore store a new policy version.
 	opts.CallbackSecret = devCallbackSecret
 	playing := make(chan struct{})
 	simCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // The node still needs the simulator during shutdown.

@@ -150,7 +150,8 @@ func (p *healthyESME) receipt(body []byte) {
 }
 
 // stop stops submitting and waits for all responses and receipts. The flood tests leave a
-// backlog, so it waits for up to five minutes as long as more of them arrive.
+// backlog, so this can take long. stop gives up after 20 seconds without progress, or after
+// five minutes in total.
 func (p *healthyESME) stop(t *testing.T) {
 	t.Helper()
 	close(p.halt)

@@ -25,7 +25,8 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// hostilePolicy has an account for the healthy ESME and for each kind of attack.
+// hostilePolicy has one account for a well-behaved ("healthy") ESME, and one for each kind of
+// attack.
 const hostilePolicy = `
 signatures: [阿里云测试]
 classes:
@@ -99,7 +100,7 @@ const (
 	maxP99Latency  = 100 * time.Millisecond // maximum 99th percentile of the submit latency, if -judge is set
 	maxLatency     = 10 * time.Second       // maximum latency of any submit; extended on a busy machine
 	minSamples     = 150                    // minimum number of submits by the healthy session during each group of cases
-	idleGoroutines = 90                     // maximum number of extra goroutines for idle HTTP connections to and from the API
+	idleGoroutines = 90                     // allowed growth of the goroutine count, which covers idle HTTP connections between the node and the simulator
 	maxHeapGrowth  = 48.0                   // maximum memory growth over the whole test, in MiB
 )
 

@@ -23,8 +23,9 @@ const (
 	plainSMS    = `{"phone":"13800138000","content":"private"}`
 )
 
-// devAccounts enables the HTTP API and the policy of `smppbridged dev`. Each string adds an
-// account. It holds the system_id and the settings, such as "shop, window: 2".
+// devAccounts returns an option that enables the HTTP API and uses the policy of `smppbridged
+// dev`. Each string argument adds an account to that policy. The string is a system_id,
+// optionally followed by YAML settings, such as "shop, window: 2".
 func devAccounts(t *testing.T, more ...string) func(*options) {
 	text := devPolicy
 	for _, a := range more {
@@ -108,8 +109,8 @@ func (a application) call(method, path, body string, headers ...string) smsRespo
 
 var smsValidator = sync.OnceValues(func() (*openapitest.Validator, error) { return openapitest.NewValidator(httpapi.OpenAPI) })
 
-// validateExchange validates a response. If a JSON request was accepted, it also validates that
-// request.
+// validateExchange validates a response against the OpenAPI document. It also validates the
+// request, if that was JSON and got status 200.
 func validateExchange(request string, resp *http.Response, response []byte) error {
 	v, err := smsValidator()
 	if err != nil {

@@ -14,13 +14,13 @@ type queueCluster struct {
 	*testCluster
 	home *system // the node that the ESME is bound to
 	esme *client
-	ids  []string // message_ids that the ESME has submitted
+	ids  []string // message_ids of the messages that the ESME has submitted
 	ups  int      // number of incoming messages so far
 }
 
-// Only the leader reads the queues. After a leader change, the new leader continues without
-// losing a message. The old leader may have committed a message without deleting it from the
-// queue. Such a message still reaches the ESME only once.
+// Only the leader reads the provider's queues. After a leader change, the new leader continues
+// without losing a message. If the old leader stored a message but did not delete it from the
+// queue, the new leader receives it again. The ESME must still get it only once.
 func TestQueuesMoveWithTheLeader(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t)
@@ -70,8 +70,8 @@ func (m *queueCluster) awaitDelivery() {
 }
 
 // onlyLeaderReceives checks that no follower reads the queues. It adds messages one by one, so
-// that a polling follower would get some of them. A former leader may keep polling for a
-// moment, so the check is retried.
+// that a follower that wrongly polls would get some of them. A former leader may keep polling
+// for a moment, so the check is retried.
 func (m *queueCluster) onlyLeaderReceives() {
 	m.t.Helper()
 	m.nodes[0].eventually("only the leader receives", func() bool {
@@ -105,7 +105,8 @@ func (m *queueCluster) receivedByFollowers(leader *system) (n float64) {
 }
 
 // testHandOver changes the leader while deletions from the queue fail. The new leader therefore
-// receives messages that are already committed, and must only delete them.
+// receives messages that the old leader has already stored. It must delete them without
+// delivering them again.
 func (m *queueCluster) testHandOver(t *testing.T) {
 	if err := m.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultDrop, Action: "BatchDeleteMessage"}}); err != nil {
 		t.Fatal(err)

@@ -19,7 +19,8 @@ const maxLogLevelSeconds = 24 * 60 * 60
 // and log level.
 type setupRoutes struct{ node *node }
 
-// addTo adds the routes. All except /v1/names and /v1/templates also work during startup.
+// addTo registers the HTTP handlers. /v1/names and /v1/templates are available only after the
+// node has started. The others also work during startup.
 func (s setupRoutes) addTo(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/setup", s.setup)
 	mux.HandleFunc("GET /v1/names", s.node.started(s.names))
@@ -65,7 +66,7 @@ func (s setupRoutes) template(w http.ResponseWriter, r *http.Request) {
 func (s setupRoutes) logLevel(w http.ResponseWriter, r *http.Request) {
 	current, configured, until := s.node.logLevel.Levels(r.Context())
 	answer := adminapi.LogLevel{Level: strings.ToLower(current.String()), Configured: strings.ToLower(configured.String()), Until: until}
-	if s.node.up.Load() { // The node id can change during startup.
+	if s.node.up.Load() { // Startup may still change NodeID, so read it only afterwards.
 		answer.Node = s.node.opts.NodeID
 	}
 	writeJSON(w, http.StatusOK, answer)

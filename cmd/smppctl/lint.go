@@ -108,8 +108,8 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	return l.print(cmd.OutOrStdout(), f.policy)
 }
 
-// catalogs returns the templates and signatures that exist in each provider account. It returns
-// nil if neither --catalog nor --ask is set.
+// catalogs returns the templates and SMS signatures (sender names) that exist in each provider
+// account. It returns nil if neither --catalog nor --ask is set.
 func (f lintFlags) catalogs(cmd *cobra.Command) ([]bridge.CatalogStatus, error) {
 	switch {
 	case f.catalog != "":
@@ -136,7 +136,7 @@ type linter struct {
 	auditRules bool
 	findings   []finding
 
-	smppFallbacks map[string]bool // fallback templates that work without Alibaba Cloud's approval
+	smppFallbacks map[string]bool // fallback templates that an SMPP route can send, so they need no approval from Alibaba Cloud
 }
 
 func (l *linter) warn(name, format string, args ...any) {
@@ -279,7 +279,7 @@ func (l *linter) checkClassRules(t *configs.Template) {
 		if len(names) != 1 && !l.auditRules { // With --audit-rules, l.audit reports this problem.
 			l.note(t.Code, "is a one-time code with %d variables: the API requires exactly one", len(names))
 		}
-		compiled, _ := l.set.Lookup(t.Code) // The compiled rules include the default lengths of each variable kind.
+		compiled, _ := l.set.Lookup(t.Code) // Unlike t.Vars, the compiled template has the default lengths filled in.
 		for _, name := range names {
 			if r := compiled.Vars[name]; len(names) == 1 && (r.Min < 4 || r.Max == 0 || r.Max > 6) {
 				l.note(t.Code, "${%s} may have other lengths than 4 to 6: the API rejects such codes", name)
@@ -300,7 +300,7 @@ func (l *linter) checkUsable(code string, routed bool) {
 }
 
 // compare compares the policy's templates and signatures with those in an Alibaba Cloud
-// account. It checks an entry only if a route sends it through that account.
+// account. It skips any template or signature that no route of that account uses.
 func (l *linter) compare(c *bridge.CatalogStatus) {
 	ofAccount := func(r *configs.Route) bool { return r.Account == c.Account && r.Kind == configs.KindDysmsapi }
 	routed, classes := l.policy.RoutedTemplates(ofAccount), configs.BuiltinClasses()

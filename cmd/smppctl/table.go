@@ -41,7 +41,7 @@ func (t *textTable) rowf(format string, args ...any) {
 
 // Flush writes the rows.
 func (t *textTable) Flush() error {
-	w := bufio.NewWriter(t.out) // w.Flush reports the errors of earlier writes.
+	w := bufio.NewWriter(t.out) // The writes below need no error checks, because w.Flush returns their first error.
 	var widths []int
 	for i, row := range t.rows {
 		if i == 0 || len(t.rows[i-1]) == 1 {

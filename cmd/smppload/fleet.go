@@ -74,7 +74,7 @@ func load(ctx context.Context, o fleetOptions) (*summary, error) {
 		return nil, err
 	}
 	bound := time.Since(start)
-	start = time.Now() // This is safe, because no other goroutine uses the clock yet.
+	start = time.Now() // Restart the clock, so that binding is not measured. No other goroutine reads it yet.
 	cpu := cpuTime()
 	reconnectCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -268,7 +268,7 @@ func (f *fleet) anyWaiting() bool {
 	return false
 }
 
-// disconnect unbinds all sessions. If a session does not end before the timeout, disconnect
+// unbindAll unbinds all sessions. If a session does not end before the timeout, unbindAll
 // closes its connection.
 func (f *fleet) unbindAll() {
 	for _, b := range f.binds {

@@ -85,7 +85,7 @@ func (r *httpRun) pace(ctx context.Context, times schedule) {
 		if !ok {
 			return
 		}
-		time.Sleep(at - now) // This sleeps for at most one second, because the lowest rate is 1/s.
+		time.Sleep(at - now) // This need not watch ctx: the lowest rate is 1/s, so it sleeps for at most one second.
 		select {
 		case r.due <- dueMessage{n, at}:
 		case <-ctx.Done():

@@ -37,15 +37,15 @@ type summary struct {
 	P999 float64 `json:"p999_ms"`
 	Max  float64 `json:"max_ms"`
 	// LateP99 is the 99th percentile of the delay between the intended and the actual send
-	// time. The latencies above include this delay. If LateP99 is close to P99, the messages
-	// spent most of that time waiting in smppload.
+	// time. The latencies above include this delay. So if LateP99 is close to P99, most of the
+	// latency arose inside smppload, before the submit_sm was written.
 	LateP99 float64 `json:"late_p99_ms"`
 	Gap     float64 `json:"longest_gap_ms"` // longest time in which no session received an ESME_ROK
 
 	Receipts *receiptSummary `json:"receipts,omitempty"`
 
 	SessionsLost int     `json:"sessions_lost"`          // sessions that broke and did not reconnect
-	LostBecause  string  `json:"lost_because,omitempty"` // first session error, even if the session reconnected
+	LostBecause  string  `json:"lost_because,omitempty"` // first error of any session, even if that session later reconnected
 	Broken       int     `json:"connections_broken"`
 	Remade       int     `json:"connections_remade"`
 	Stray        uint64  `json:"stray"`              // PDUs that are unsolicited, malformed or on the wrong bind
@@ -64,7 +64,7 @@ type config struct {
 	TLS            bool           `json:"tls"`
 	SystemID       string         `json:"system_id"`
 	Version        string         `json:"interface_version"`
-	BindMode       string         `json:"bind_mode"`          // trx or pair
+	BindMode       string         `json:"bind_mode"`          // "trx" (transceiver) or "pair" (transmitter and receiver)
 	Idle           bool           `json:"idle"`               // true if the sessions only bind and submit nothing
 	Schedule       string         `json:"schedule,omitempty"` // value of --schedule
 	Duration       float64        `json:"duration_seconds"`   // planned duration; 0 means no limit
@@ -73,7 +73,7 @@ type config struct {
 	Texts          int            `json:"texts"`              // number of different texts
 	Seed           *uint64        `json:"seed,omitempty"`     // set if texts are chosen at random
 	DataCodings    map[string]int `json:"data_codings"`       // number of texts per data_coding
-	Long           string         `json:"long"`               // payload, udh8, udh16 or sar
+	Long           string         `json:"long"`               // how long texts are sent: payload, udh8, udh16 or sar
 	MostParts      int            `json:"most_parts"`         // number of parts of the longest text
 	Registered     bool           `json:"registered"`         // true if receipts are requested
 	ReceiptsWithin float64        `json:"receipts_within_seconds"`
@@ -202,7 +202,7 @@ func (f *fleet) config() config {
 	return c
 }
 
-// maxMissingIDs is the maximum number of message_ids in a summary.
+// maxMissingIDs is the maximum length of receiptSummary.MissingIDs.
 const maxMissingIDs = 5
 
 // receiptSummaryLocked computes the receipt statistics. Call it only once, because it modifies
@@ -218,7 +218,7 @@ func (l *ledger) receiptSummaryLocked(awaited bool) *receiptSummary {
 		EndToEnd: perSecond(m.both, l.lastDone), AllSeconds: l.lastDone.Seconds(),
 	}
 	for st, n := range l.states {
-		r.States[st.String()] += n // Add, because all non-standard states have the same name.
+		r.States[st.String()] += n // Several values of st can share a key, because all non-standard states have the same name.
 	}
 	c := l.checks
 	if c == nil {

@@ -38,7 +38,7 @@ func readPcap(t *testing.T, file []byte) map[string][]byte {
 		b = b[packetHeadLen+n:]
 		src, dst, protocol, payload := splitIP(t, packet)
 		if protocol != 6 {
-			continue // Skip the summary, which is a UDP packet.
+			continue // Not TCP. The trace's summary is stored as a UDP packet.
 		}
 		pseudo := append(append([]byte(nil), src.AsSlice()...), dst.AsSlice()...)
 		pseudo = be.AppendUint32(be.AppendUint32(pseudo, uint32(len(payload))), 6)
@@ -80,9 +80,9 @@ func splitIP(t *testing.T, packet []byte) (src, dst netip.Addr, protocol byte, p
 	return src, dst, packet[9], packet[20:]
 }
 
-// The file must contain valid TCP streams for IPv4 peers, IPv6 peers and peers without an
-// address. The test also covers PDUs that need several packets, more than maxFlows sessions,
-// and sessions that reuse a port.
+// The pcap file must contain valid TCP streams for IPv4 peers, IPv6 peers and peers without an
+// address. The test covers three more cases: a PDU needs several packets, there are more than
+// maxFlows sessions, and sessions reuse a port.
 func TestStreams(t *testing.T) {
 	var file bytes.Buffer
 	p, err := newPcap(&file, 1<<30)
@@ -199,8 +199,8 @@ const (
 )
 
 // tsharkFields returns the values that tshark finds for each field. It tells tshark to detect
-// the protocol from the content instead of the port. The ESME's random port could be the
-// well-known port of another protocol.
+// the protocol from the content, because the ESME's random port could be the well-known port of
+// another protocol.
 func tsharkFields(t *testing.T, tshark, file string, fields []string) [][]string {
 	t.Helper()
 	args := []string{"-r", file, "-o", "ip.check_checksum:TRUE", "-o", "tcp.check_checksum:TRUE",

@@ -47,7 +47,8 @@ type batch struct {
 	octets  []byte
 }
 
-// A queue holds PDUs until they are written. Adding a PDU never waits for space.
+// A queue holds PDUs until they are written to the trace. If it is full, new PDUs are dropped,
+// so a session never waits.
 type queue struct {
 	limit int           // capacity in bytes
 	wake  chan struct{} // signals new PDUs; capacity 1

@@ -50,8 +50,9 @@ func (s *system) runAllOperations(account string) int {
 	return 2*(1+len(requests)) + 6 + 2
 }
 
-// A masked file contains no text, whole phone number or password. An unmasked file contains no
-// password. The log never contains any of them.
+// A masked trace file contains no message text, whole phone number or password. An unmasked
+// file contains the texts and numbers, but no password. The log never contains any of the
+// three.
 func TestNothingPrivateIsWritten(t *testing.T) {
 	for _, unmasked := range []bool{false, true} {
 		t.Run(fmt.Sprint("unmasked ", unmasked), func(t *testing.T) {
@@ -88,7 +89,7 @@ func TestNothingPrivateIsWritten(t *testing.T) {
 	}
 }
 
-// The trace contains all PDUs of one account, and no PDUs of other accounts. It includes
+// A trace that filters by account contains all PDUs of that account, and no others. It includes
 // refused binds, and sessions that were bound before the trace started.
 func TestOneAccount(t *testing.T) {
 	s := startSystem(t)
@@ -120,8 +121,8 @@ func TestOneAccount(t *testing.T) {
 	wantNone(t, "the file", file, "other", "bank2", secretPassword, "wrong")
 }
 
-// The trace contains the requests and receipts for the phone number, and their responses. The
-// format of the number does not matter.
+// A trace that filters by phone number contains the requests and receipts for that number, and
+// their responses. The format of the number does not matter.
 func TestOneNumber(t *testing.T) {
 	s := startSystem(t)
 	one, two := s.bind("bank"), s.bind("shop")
@@ -244,7 +245,7 @@ func TestOverflowIsCounted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { done <- tr.Run(ctx) }()
 	payload := smpp.TLVs("").With(smpp.TagMessagePayload, strings.Repeat("x", 60_000))
-	const n = 200 // These 12 MB overflow the queue and the batch being written (4 MiB each).
+	const n = 200 // 12 MB in total; the trace can buffer only 8 MiB
 	for range n {
 		e.Send(&smpp.SubmitSM{DestinationAddr: secretPhone, TLVs: payload})
 		e.Expect(smpp.SubmitSMRespID)

@@ -20,9 +20,9 @@ import (
 	"smppbridge/store"
 )
 
-// A copyNetwork connects the journals of several test nodes. Each node also knows a member
-// named "released". It simulates an older release without a journal, so all requests to it
-// fail.
+// A copyNetwork connects the journals of several test nodes. Each node's member list has an
+// extra member named "released". That member stands for an older release without a journal, so
+// all requests to it fail.
 type copyNetwork struct {
 	log   importRig // assigns the indices of log entries
 	nodes []*copyNode
@@ -46,7 +46,7 @@ func (net *copyNetwork) add(t *testing.T, id string, others ...string) *copyNode
 	return n
 }
 
-// commit appends steps to all journals, except those of the absent nodes.
+// commit appends steps (message events) to all journals, except those of the absent nodes.
 func (net *copyNetwork) commit(steps []store.Step, absent ...*copyNode) {
 	b := net.log.batch(steps...)
 	for _, n := range net.nodes {
@@ -75,8 +75,8 @@ func (n *copyNode) Ask(ctx context.Context, node, subject string, request []byte
 	return answer, err
 }
 
-// repair imports the waiting steps and runs Copies for the duration d. It must be called inside
-// synctest.Test.
+// repair imports the waiting steps, and then lets the node copy missing rows from other nodes
+// for the duration d. It must be called inside synctest.Test.
 func (n *copyNode) repair(d time.Duration) {
 	n.must(n.Sync(n.t.Context()))
 	ctx, cancel := context.WithTimeout(n.t.Context(), d)
@@ -121,7 +121,7 @@ func TestJoinedNodeGetsThePast(t *testing.T) {
 			if steps, pages = steps[3:], pages+1; pages == 3 {
 				return errors.New("connection lost")
 			}
-			return a.Sync(t.Context()) // the source now has newer data than the receiver
+			return a.Sync(t.Context()) // node a now has newer data than node b, which is copying from it
 		}
 		b.repair(time.Minute)
 		net.commit(steps)
@@ -157,8 +157,8 @@ func TestIncompleteJournalsCompleteEachOther(t *testing.T) {
 }
 
 // During an upgrade, the nodes start their journals at different times. Node a has only the
-// last steps of message 1, and node b has none. Node b must copy these steps, but only once,
-// although its gap never closes.
+// last steps of message 1, and node b has none. No node has the first steps, so b can never
+// fill its gap completely. It must copy from a once, and then stop trying.
 func TestCommonGapIsCopiedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, life, pages := &copyNetwork{}, deliveredSteps(1, importNoon), 0
@@ -226,7 +226,7 @@ func TestNodesHaveTheSameJournal(t *testing.T) {
 		net.commit(overlappingSteps(20))
 		expect()
 		net.commit(deliveredSteps(21, importNoon))
-		expect() // node a has not imported this message yet
+		expect() // node a has not imported message 21 yet, which must not count as a difference
 		b.must(b.writeDay(past, func(conn *sqlite3.Conn) error { return conn.Exec("UPDATE counts SET delivered = 0") }))
 		expect(past)
 		b.must(b.swapDay(past, false, func() error { return os.Remove(b.Path(past)) })) // delete the file, as the runbook tells operators to do

@@ -12,7 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// mergeRows merges encoded rows into a day file. Merging them again changes nothing.
+// mergeRows merges encoded rows from another journal into this journal's file for one day.
+// Merging the same rows again changes nothing.
 func mergeRows(conn *sqlite3.Conn, cfg *Config, rows []byte) error {
 	w, err := newRowWriter(conn, cfg)
 	if err != nil {
@@ -35,16 +36,16 @@ func mergeRows(conn *sqlite3.Conn, cfg *Config, rows []byte) error {
 	return w.flush()
 }
 
-// merge combines r with the same message's row from another journal. Both rows may be
-// incomplete.
+// merge combines r with the same message's row from another journal. Each row may lack some of
+// the message's steps (events).
 func (r *messageRow) merge(theirs messageRow) {
 	merged := theirs
 	switch onlyOwn := extraLines(r.steps, theirs.steps); {
-	case r.phone == ErasedPhone || theirs.phone == ErasedPhone: // an erased row has no steps to compare
+	case r.phone == ErasedPhone || theirs.phone == ErasedPhone: // erasing a phone number also deletes the steps, so they cannot be compared
 		if r.finality() > theirs.finality() {
 			merged = *r
 		}
-		merged.phone = cmp.Or(r.phone, theirs.phone) // keep the number for now, so that Journal.Erase finds the row and wipes its old data
+		merged.phone = cmp.Or(r.phone, theirs.phone) // if r still has the phone number, keep it: Journal.Erase needs it later to find and wipe the row
 	case len(onlyOwn) == 0:
 	case len(extraLines(theirs.steps, r.steps)) == 0:
 		merged = *r
@@ -88,9 +89,9 @@ func (r *messageRow) fillFrom(o *messageRow) {
 	r.shape, r.policy, r.callSegments = cmp.Or(r.shape, o.shape), cmp.Or(r.policy, o.policy), cmp.Or(r.callSegments, o.callSegments)
 }
 
-// extraLines returns the lines that are in "steps" but not in "other". It compares only the
-// time and kind of each line. The remaining fields depend on earlier lines, so they can differ
-// between journals.
+// extraLines returns the lines that are in "steps" but not in "other". Each line describes one
+// step. Only its time and kind are compared. The remaining fields depend on earlier lines, so
+// they can differ between journals.
 func extraLines(steps, other []byte) (extra []string) {
 	if len(steps) == 0 {
 		return nil
@@ -112,8 +113,8 @@ func extraLines(steps, other []byte) (extra []string) {
 	return extra
 }
 
-// joinLines concatenates step lines. Like appendStepLine, it omits the BizId from an "ended"
-// line if an earlier line has it.
+// joinLines concatenates step lines. Like appendStepLine, it omits the provider's id (BizId)
+// from an "ended" line if an earlier line already has that id.
 func joinLines(lines []string) (steps []byte) {
 	for _, line := range lines {
 		if f := strings.Fields(line); len(f) == 7 && f[1] == store.StepEnded.String() && bytes.Contains(steps, []byte(f[6])) {
@@ -129,6 +130,6 @@ func joinLines(lines []string) (steps []byte) {
 
 func lineTime(line string) int64 {
 	field, _, _ := strings.Cut(line, " ")
-	ms, _ := strconv.ParseInt(field, 10, 64) // a damaged line sorts first
+	ms, _ := strconv.ParseInt(field, 10, 64) // a line without a valid time gets 0, so it sorts first
 	return ms
 }

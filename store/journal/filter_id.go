@@ -18,8 +18,8 @@ import (
 	"smppbridge/store"
 )
 
-// groupSpan is the maximum difference between the message numbers of one submit_multi. A
-// submit_multi has at most 255 destinations.
+// groupSpan is an upper bound for the difference between two message numbers (internal serial
+// numbers) of one submit_multi. Each of its up to 255 destinations gets its own number.
 const groupSpan = 1024
 
 // cleanID removes quotes and other extra characters from an id that was copied from a receipt,
@@ -67,8 +67,8 @@ func convertedIDs(id string) (list []formattedID) {
 }
 
 // addID restricts the search to the messages whose message_id is f.ID. If there are none, it
-// treats f.ID as a provider's id and looks for it in the "steps" column. It reports whether
-// f.ID is a message_id.
+// assumes that the SMS provider assigned the id, and searches the "steps" column, which lists
+// the events of each message. It reports whether f.ID is a message_id.
 func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err error) {
 	id := cleanID(f.ID)
 	messageID, number := SplitRef(id)
@@ -82,7 +82,7 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 			return false, err
 		}
 		var numbers []store.Number
-		var pairs []string // also compare the id format, because another day may have the same number
+		var pairs []string // (number, id format); the file of another day may use the same number with another format
 		for _, r := range rows {
 			numbers = append(numbers, cmp.Or(r.whole, r.Number))
 			pairs = append(pairs, fmt.Sprintf("(%d, %d)", cmp.Or(r.whole, r.Number), r.shape))
@@ -92,8 +92,8 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 			return true, nil
 		}
 	}
-	// An upstream SMSC's id can look like a message_id. The user can add the prefix "biz_id="
-	// to distinguish them.
+	// An id from an upstream SMSC can look like one of the bridge's message_ids. With the
+	// prefix "biz_id=", the user can force a search for the SMSC's id.
 	s.providerID = cmp.Or(strings.TrimPrefix(id, "biz_id="), id)
 	// The SQL function contains_id excludes most rows quickly. search.admits then checks the
 	// remaining rows exactly.
@@ -143,8 +143,9 @@ func containsID(steps, id, anchor []byte) bool {
 }
 
 // checkExactID returns an error if an id is ambiguous (see Filter.ExactID). The rows are all
-// matches of the id. Only the account may be used to choose between them. Another filter, such
-// as the state, could select the wrong message.
+// messages that match the id. If they belong to several accounts, the user must name the
+// account. Other filters, such as the state, do not resolve the ambiguity, because they could
+// select the wrong message.
 func checkExactID(rows []foundRow, account string, converted bool) error {
 	for _, r := range rows {
 		switch {
@@ -157,8 +158,8 @@ func checkExactID(rows []foundRow, account string, converted bool) error {
 	return nil
 }
 
-// hasProviderID reports whether id is the OutId, RequestId or BizId of e. A BizId also matches
-// without its suffix, such as "^0".
+// hasProviderID reports whether id is one of the ids of the API call in e: its OutId, RequestId
+// or BizId. The suffix of a BizId is optional, so "123" matches "123^0".
 func (e Event) hasProviderID(id string) bool {
 	short, _, _ := strings.Cut(e.BizID, "^")
 	return slices.ContainsFunc([]string{e.OutID, e.RequestID, e.BizID, short}, func(s string) bool { return strings.EqualFold(s, id) })

@@ -29,7 +29,7 @@ func PhoneCondition(typed string) (string, error) {
 	s = phoneNoise.ReplaceAllString(phoneFloat.ReplaceAllString(s, "$1"), "")
 	masked := maskedPhone.FindStringSubmatch(phoneMask.ReplaceAllString(s, "*"))
 	switch {
-	case masked != nil && masked[1] == "*": // a fully masked number must be short, because only short numbers are masked completely
+	case masked != nil && masked[1] == "*": // the input has no digits; only short numbers are displayed like that, so match all short numbers
 		return "length(phone) BETWEEN 1 AND 9", nil
 	case masked != nil:
 		return "phone GLOB '" + masked[1] + "'", nil
@@ -43,9 +43,9 @@ func PhoneCondition(typed string) (string, error) {
 	if s[0] == '+' || strings.HasPrefix(s, "00") || provider.IsMainlandMobile(digits) {
 		return "phone = '" + digits + "'", nil
 	}
-	// The stored number may have up to three more digits in front, from the account's
-	// country_code. So match the end of the number. To keep this fast, BETWEEN skips the
-	// numbers of mainland China, which all begin with 1.
+	// The user may have left out the country code, which has up to three digits. So match the
+	// end of the stored number. That needs a scan, and BETWEEN shortens the scan: it skips the
+	// numbers of mainland China, which are stored without 86 and all begin with 1.
 	return fmt.Sprintf("(phone IN ('%[1]s', '1%[1]s') OR phone BETWEEN '2' AND ':' AND phone GLOB '*%[1]s' AND length(phone) <= %d)",
 		digits, len(digits)+3), nil
 }

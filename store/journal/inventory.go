@@ -13,9 +13,10 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// An Inventory lists the content of one node's journal.
+// An Inventory lists the content of one node's journal. The journal is the message history,
+// with one SQLite file per day.
 type Inventory struct {
-	Position Position     `json:"position"`  // the journal has imported the log at least up to this entry
+	Position Position     `json:"position"`  // the journal has imported the Raft log at least up to this entry
 	FirstDay Day          `json:"first_day"` // oldest day within the retention period
 	Days     []DaySummary `json:"days"`      // oldest first
 	Missing  []Gap        `json:"missing"`
@@ -29,7 +30,7 @@ type DaySummary struct {
 	Open     int64             `json:"open"`            // messages without a final state
 	Erased   int64             `json:"erased"`          // rows whose phone number was erased
 	Digest   string            `json:"digest"`          // hash of the counts table
-	Imported map[string]uint64 `json:"imported"`        // for each Raft log (lineage), the last index that changed the day
+	Imported map[string]uint64 `json:"imported"`        // index of the last log entry that changed this day, keyed by the id of its Raft log (lineage)
 	Error    string            `json:"error,omitempty"` // why the file cannot be read or written
 }
 
@@ -131,9 +132,9 @@ func (inv *Inventory) lacks(period Gap) []Gap {
 	return gapsWithin(mergeGaps(append([]Gap{{Until: inv.FirstDay.Start()}}, inv.Missing...)), period)
 }
 
-// overlooked reports whether another journal's day contains a log entry that this journal has
-// skipped. This happens if a file was deleted. It also happens if this journal missed a late
-// receipt for an older day.
+// overlooked reports whether theirs, a day in another node's journal, contains a Raft log entry
+// that this journal has skipped. This happens if this node's file for that day was deleted, or
+// if this node missed a late receipt for a message of that day.
 func (inv *Inventory) overlooked(theirs DaySummary) bool {
 	own := inv.day(theirs.Day)
 	for lineage, index := range theirs.Imported {
@@ -144,8 +145,8 @@ func (inv *Inventory) overlooked(theirs DaySummary) bool {
 	return false
 }
 
-// compare returns the number of equal days, and the days that differ. It checks a day only if
-// both journals have it completely and have imported the same log entries.
+// compare returns the number of equal days, and the days that differ. It skips a day if either
+// journal has a gap in that day, or if the journals have imported different log entries for it.
 func (inv *Inventory) compare(other *Inventory) (same int, different []Day) {
 	for _, own := range inv.Days {
 		switch theirs, day := other.day(own.Day), own.Day.period(); {

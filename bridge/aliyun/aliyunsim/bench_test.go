@@ -57,8 +57,8 @@ func BenchmarkHandler(b *testing.B) {
 	}
 }
 
-// BenchmarkSendSms makes calls over TCP and receives their reports. cpu-ns/op is the total CPU
-// time of client, server and receiver.
+// BenchmarkSendSms makes calls over TCP, and the simulator pushes their delivery reports to a
+// test server. cpu-ns/op is the total CPU time of the client, the simulator and that server.
 func BenchmarkSendSms(b *testing.B) {
 	benchmarkHTTP(b, nil, func(s *Server) http.Handler { return s.Handler() })
 }

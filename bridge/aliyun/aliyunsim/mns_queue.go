@@ -37,7 +37,7 @@ type mnsMessage struct {
 	enqueued time.Time
 	first    time.Time // time of the first delivery
 	next     time.Time // earliest time of the next delivery
-	handle   string    // latest receipt handle; older handles are invalid
+	handle   string    // token that a client needs to delete the message ("receipt handle"); each delivery replaces it
 	dequeued int
 	gone     bool // true if a client has deleted the message
 }
@@ -47,7 +47,7 @@ type mnsMessage struct {
 type mnsQueue struct {
 	name    string
 	account *account
-	kind    string // SmsReport or SmsUp
+	kind    string // SmsReport (delivery reports) or SmsUp (incoming messages)
 	visible time.Duration
 
 	mu       sync.Mutex
@@ -83,9 +83,10 @@ func (q *mnsQueue) put(body string, seq int64) {
 	q.changed = make(chan struct{})
 }
 
-// take returns the visible messages, up to the given limit. It does not wait. The other results
-// tell the caller when to try again. The time says when a hidden message may reappear, and is
-// zero if the queue is empty. The channel is closed when a message is added.
+// take returns the visible messages, up to the given limit, and hides them. It does not wait.
+// The results next and changed tell the caller when to try again. next is the time at which a
+// hidden message may reappear, or zero if the queue is empty. changed is closed when a message
+// is added.
 func (q *mnsQueue) take(most int) (list []mnsMessage, next time.Time, changed <-chan struct{}) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -227,6 +228,6 @@ func (s *Server) enqueueReport(r report) bool {
 		return false
 	}
 	b := appendReports(nil, []report{r})
-	q.put(base64.StdEncoding.EncodeToString(b[1:len(b)-1]), r.seq) // strip the array's brackets
+	q.put(base64.StdEncoding.EncodeToString(b[1:len(b)-1]), r.seq) // b is a JSON array of one report, so strip the brackets
 	return true
 }

@@ -29,7 +29,8 @@ func newRequest(t *testing.T, method, url, body string) *http.Request {
 }
 
 // The server closes a reused connection after it has read the request. In this situation,
-// net/http resends requests that it considers idempotent.
+// net/http resends requests that it considers idempotent, which could send an SMS twice. The
+// client must therefore refuse to send such requests at all.
 func TestRequestIsNeverResent(t *testing.T) {
 	for _, tt := range []struct {
 		method, header, body, code string
@@ -85,7 +86,8 @@ func TestResponseSizeIsLimited(t *testing.T) {
 	}
 }
 
-// A TLS alert proves that no request was sent only if it is a handshake alert.
+// Some TLS alerts occur only during the handshake, so they prove that the request was not sent.
+// Other alerts must not be classified as handshake failures.
 func TestHandshakeAlerts(t *testing.T) {
 	for alert, sure := range map[tls.AlertError]bool{40: true, 70: true, 71: true, 86: true, 112: true, 120: true, 0: false, 20: false, 42: false, 80: false, 90: false} {
 		f := classifyOperation(&net.OpError{Op: "remote error", Err: alert})

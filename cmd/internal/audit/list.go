@@ -55,14 +55,16 @@ func (l *Log) parseQuery(v url.Values) (q query, err error) {
 			return q, fmt.Errorf("since: %w", err)
 		}
 	}
-	// The store deletes expired entries only when it appends new ones.
+	// Hide the expired entries. The store may still have some, because it deletes them only
+	// when it appends new entries.
 	if oldest := l.now().Add(-l.cfg.Retention); l.cfg.Retention > 0 && q.since.Before(oldest) {
 		q.since = oldest
 	}
 	return q, nil
 }
 
-// catchUp waits until the store has all entries. If that fails, it returns a warning.
+// catchUp waits until this node's store has all committed audit entries. If that fails, it
+// returns a warning for the user.
 func (l *Log) catchUp(ctx context.Context) (warning string) {
 	ctx, cancel := context.WithTimeout(ctx, syncWithin)
 	defer cancel()

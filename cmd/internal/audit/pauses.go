@@ -13,8 +13,8 @@ import (
 
 // A Pause is a period in which an operator had paused sending.
 type Pause struct {
-	Kind, Name  string    // both are empty for a pause of all sending
-	From, Until time.Time // Until is zero if the log has no end of the pause
+	Kind, Name  string    // what was paused, such as an account and its name; both are empty if all sending was paused
+	From, Until time.Time // Until is zero if the audit log does not record the end of the pause
 }
 
 // Pauses returns the past and current pauses. It reads the whole audit log.
@@ -35,7 +35,8 @@ func Pauses(s *store.Store) ([]Pause, error) {
 	}
 }
 
-// mayChangePause is a quick check that avoids decoding most entries.
+// mayChangePause reports whether an entry might start or end a pause. It searches the raw JSON,
+// so that most entries need not be decoded.
 func mayChangePause(entry []byte) bool {
 	return bytes.Contains(entry, []byte(" brakes")) || bytes.Contains(entry, []byte("POST pause")) || bytes.Contains(entry, []byte("POST resume"))
 }
@@ -58,7 +59,8 @@ func pausesOf(entries []adminapi.AuditEntry) (pauses []Pause) {
 	return pauses
 }
 
-// withoutFailed removes both entries of each failed action.
+// withoutFailed removes the failed actions. A failed action has two entries: one written before
+// it ran, and a later one that has Failed set.
 func withoutFailed(entries []adminapi.AuditEntry) (done []adminapi.AuditEntry) {
 	failures := map[string]int{}
 	for _, e := range slices.Backward(entries) {

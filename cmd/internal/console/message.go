@@ -31,7 +31,8 @@ type messageView struct {
 	Unmasked, CanOperate bool
 }
 
-// messagePage shows one message. A POST also shows the whole phone number and the stored text.
+// messagePage shows one message. For a GET request, the phone number is masked. For a POST
+// request, the page shows the whole number and the stored text.
 func messagePage(r *request) error {
 	v := messageView{Unmasked: r.Method == http.MethodPost, CanOperate: r.canOperate()}
 	live, missing, err := v.load(r)
@@ -62,9 +63,9 @@ func messagePage(r *request) error {
 	return r.render(p)
 }
 
-// load reads the message from the journal and from the replicated state. Only the replicated
-// state shows why a message is waiting. It is also correct if the journal has a gap or is
-// disabled. If the message is not found, v.MessageID stays empty.
+// load reads the message from two sources: the journal (message history) and the replicated
+// state. The replicated state is needed to show why a message is waiting, and to show a message
+// that the journal lacks. If the message is not found, v.MessageID stays empty.
 func (v *messageView) load(r *request) (live adminapi.Message, missing []journal.Gap, err error) {
 	ref := r.PathValue("id")
 	found, err := findMessages(r, journal.Query{Filter: journal.Filter{ID: ref}, Steps: true, Unmasked: v.Unmasked, Limit: maxSharingID})
@@ -79,7 +80,7 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 	err = r.query("/v1/messages/"+url.PathEscape(id)+"?explain=true", nil, &live)
 	switch status := statusOf(err); {
 	case err == nil && (v.Number == 0 && number == 0 || live.SystemID == v.Account && (v.Unmasked && number == 0 || live.Phone == v.Phone)):
-		if v.EndedAt.IsZero() || live.SecondSMS != "" { // The journal's record has only the outcome of the first SMS.
+		if v.EndedAt.IsZero() || live.SecondSMS != "" { // If a second SMS was sent for this message, the journal's record shows only the outcome of the first.
 			v.copyState(live)
 		}
 		return live, live.Missing, nil
@@ -89,8 +90,8 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 	return adminapi.Message{}, found.Missing, nil // the replicated state has no such message, or its id belongs to a different message there
 }
 
-// maxSharingID limits a search by message_id. It is large enough for all destinations of a
-// submit_multi, which share one id.
+// maxSharingID is the maximum number of results of a search by message_id. It is large enough
+// for all destinations of a submit_multi, which share one id.
 const maxSharingID = 300
 
 func (v *messageView) copyState(m adminapi.Message) {

@@ -12,13 +12,13 @@ import (
 	"smppbridge/store/journal"
 )
 
-// These actions have the same names in the admin API.
+// These action names are also used in the URLs of the admin API.
 const (
 	actionRedeliver = "redeliver" // sends receipts again
 	actionResend    = "resend"    // sends failed messages again
 )
 
-// An againPanel confirms actionRedeliver or actionResend.
+// An againPanel is a form that asks the user to confirm actionRedeliver or actionResend.
 type againPanel struct {
 	panel
 	Notes   []string
@@ -45,7 +45,9 @@ func offerAgain(r *request, action string, f journal.Filter, quick bool) againPa
 	return p
 }
 
-// count makes a dry run, and limits the panel's action to the counted messages.
+// count finds the number of affected messages with a dry run, and shows it in the panel. The
+// hidden field "ended_by" ensures that the action skips messages that become final after the
+// count.
 func (p *againPanel) count(r *request, action string, f journal.Filter) error {
 	var counted adminapi.Again
 	if err := r.query("/v1/messages/"+action, adminapi.AgainRequest{Filter: f, Options: again.Options{DryRun: true}}, &counted); err != nil {

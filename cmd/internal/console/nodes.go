@@ -14,7 +14,7 @@ import (
 type nodeTable struct {
 	Rows       []nodeRow // nodes with the most serious problems come first
 	Up, Total  int
-	SpareVotes int // number of voters that can still stop without a loss of the majority
+	SpareVotes int // how many more voters can fail while the cluster keeps its majority
 }
 
 type nodeRow struct {
@@ -41,7 +41,8 @@ func nodesPage(r *request) error {
 	return r.render(page{Template: "nodes.html", Title: r.t("nav.nodes"), Refresh: statusInterval, View: view})
 }
 
-// wantsName reports whether a name contains the text of the filter field.
+// wantsName reports whether name contains the text that the user typed into the page's search
+// field.
 func (r *request) wantsName(name string) bool {
 	return strings.Contains(strings.ToLower(name), strings.ToLower(strings.TrimSpace(r.FormValue("name"))))
 }

@@ -6,12 +6,13 @@ import (
 	"strings"
 )
 
-// A panel asks for confirmation before a change. All its texts are translated. A template shows
-// it inside <div class="acts"> with {{template "panel" .}}. To add other fields, put them between
-// the blocks "panel-begin" and "panel-end".
+// A panel is a form that asks the user to confirm a change. The caller must translate its
+// texts. An HTML template shows it inside <div class="acts"> with {{template "panel" .}}. To
+// add input fields, use the templates "panel-begin" and "panel-end" instead, and put the fields
+// between them.
 type panel struct {
 	Label   string // text of the button that opens the panel, such as "Pause…"
-	Effect  string // describes the effect and the number of messages
+	Effect  string // explains what the change does and how many messages it affects
 	Button  string // text of the confirmation button, such as "Pause shop"
 	URL     string // URL to which the form is posted
 	Hidden  map[string]string

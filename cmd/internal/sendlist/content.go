@@ -16,14 +16,14 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// batchBytes is the size at which a batch for /v1/explain is complete. It is also the maximum size
-// of one message, so a request stays below 64 KiB.
+// batchBytes limits the requests to /v1/explain. Messages are added to a request until it
+// reaches this size. No single message may exceed this size, so the request stays below 64 KiB.
 const batchBytes = 30 << 10
 
 var placeholder = regexp.MustCompile(`\$\{([^{}]+)\}`)
 
-// buildMessages builds one message for each line. The line's cells provide the values for the
-// variables of the template or text.
+// buildMessages builds one message for each line of the recipient list. The line's cells
+// provide the values for the variables of the template or text.
 func (l *List) buildMessages(variables []string) (err error) {
 	for _, m := range placeholder.FindAllStringSubmatch(l.opts.Text, -1) {
 		variables = append(variables, m[1])
@@ -79,7 +79,8 @@ func (l *List) findColumn(variable string) (column int, err error) {
 	return column, nil
 }
 
-// previewMessages queries the text and price of each line. A line fails if the node would refuse it.
+// previewMessages asks the node for the final text and the price of each line's message. It
+// marks a line as failed if the node would refuse the message.
 func (l *List) previewMessages(ctx context.Context) error {
 	for rest := l.pendingLines(); len(rest) > 0; {
 		var batch []*line

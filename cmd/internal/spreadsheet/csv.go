@@ -14,13 +14,14 @@ import (
 const BOM = "\ufeff"
 
 var (
-	// formula matches the start of a formula. Some locales split cells at semicolons, and some
-	// accept full-width signs.
+	// formula matches the start of a formula. It also matches after a semicolon, because
+	// spreadsheets in some locales start a new cell there. Some spreadsheets accept full-width
+	// signs such as "＝".
 	formula = regexp.MustCompile(`(^|;)([\s\pZ"]*[-=+@－＝＋＠])`)
 	// escapedFormula matches the start of a formula that Text has escaped.
 	escapedFormula = regexp.MustCompile(`(^|;)'([\s\pZ"]*[-=+@－＝＋＠])`)
-	// value matches numbers, amounts, dates, error values and booleans. It does not match
-	// masked phone numbers.
+	// value matches text that a spreadsheet would convert to a number, amount, date, error
+	// value or boolean. It does not match masked phone numbers such as 138****0000.
 	value = regexp.MustCompile(`(?i)^\pZ*([\pN\p{Sc}.,(%#][^*]*|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-/., \d]+|true|false)\pZ*$`)
 )
 

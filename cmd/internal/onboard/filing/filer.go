@@ -1,5 +1,5 @@
-// Package filing submits drafts (proposed templates) and signatures to Alibaba Cloud for
-// approval. Submitting is called filing.
+// Package filing submits drafts (proposed templates) and SMS signatures (sender names) to
+// Alibaba Cloud for approval. Submitting is called filing.
 //
 // Repeating a CreateSmsTemplate call would create a duplicate. A draft is therefore saved in
 // the state "filing" before the call. It leaves that state when the response arrives, or when
@@ -45,12 +45,12 @@ type Filer struct {
 
 	Quota    int           // maximum number of templates per day (UTC+8)
 	Interval time.Duration // minimum time between two template submissions
-	ListLag  time.Duration // maximum time until the account's list shows a new entry
+	ListLag  time.Duration // maximum time until the API lists a newly filed template or signature
 	Wait     bool          // wait for the next day when the quota is used up
 
 	Website          string   // company website, which Alibaba Cloud's auditor checks
 	Company          string   // company that owns any phone numbers written in the templates
-	OrganizationCode string   // the company's unified social credit code
+	OrganizationCode string   // the company's Chinese registration number (unified social credit code)
 	Proofs           []string // uploaded proofs that the recipients agreed to promotions
 
 	Out     io.Writer
@@ -84,7 +84,8 @@ func (f *Filer) Connect() (err error) {
 }
 
 // checkEndpoint prevents one drafts file from being used with both the simulator and Alibaba
-// Cloud. Their template codes must not be mixed.
+// Cloud. The file stores template codes, and these are valid only at the service that issued
+// them.
 func (f *Filer) checkEndpoint(c *drafts.Content) error {
 	switch {
 	case c.Calls.Last.IsZero() || c.Calls.Simulator == f.Simulator:
@@ -124,7 +125,7 @@ func (f *Filer) sleep(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
-// printLine prints one line, even if the arguments contain line breaks.
+// printLine prints a message on one line. It escapes any line breaks in the message.
 func printLine(out io.Writer, format string, args ...any) {
 	fmt.Fprintln(out, strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", `\n`))
 }

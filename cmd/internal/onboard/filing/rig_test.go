@@ -27,7 +27,8 @@ type rig struct {
 	onCall  atomic.Pointer[func(action string)]
 }
 
-// newRig returns a fixture whose file has n drafts that are ready to be submitted.
+// newRig returns a rig whose drafts.yaml has n drafts (proposed templates) that are ready to be
+// submitted for approval.
 func newRig(t *testing.T, n int, filing aliyunsim.FilingConfig) *rig {
 	t.Parallel()
 	r := &rig{t: t, path: filepath.Join(t.TempDir(), "drafts.yaml")}
@@ -97,8 +98,8 @@ func (r *rig) failOnce(action string, f aliyunsim.Fault) {
 	r.must(r.sim.SetFaults(aliyunsim.Faults{f}))
 }
 
-// want checks how many applications for approval the simulator has accepted. It also compares
-// the states of the drafts with a comma-separated list.
+// want checks how many approval requests the simulator has recorded. It also checks the states
+// of the drafts, which the caller gives as a comma-separated list.
 func (r *rig) want(applications int, states string) {
 	r.t.Helper()
 	c, err := drafts.Load(r.path)

@@ -14,12 +14,14 @@ import (
 	"smppbridge/configs"
 )
 
-// The command stops after maxFailures consecutive API calls were unanswered or throttled.
+// Filer.Templates gives up after maxFailures consecutive API calls were unanswered or
+// throttled.
 const maxFailures = 3
 
-// Templates submits the drafts (proposed templates) that the user has agreed to. It first
-// prints a plan and asks for confirmation. It returns an error if a draft could not be
-// submitted. Reaching the daily quota is not an error.
+// Templates submits drafts (proposed templates) to Alibaba Cloud for approval. It takes only
+// the drafts that the user has agreed to. It first prints a plan and asks for confirmation. It
+// returns an error if a draft could not be submitted. Reaching the daily quota of submissions
+// is not an error.
 func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	switch {
 	case f.Quota < 1 || f.ListLag < 0:
@@ -127,7 +129,7 @@ func (f *Filer) fileOne(ctx context.Context, file *drafts.File, s step) error {
 		*d = before
 		file.Calls.Templates--
 	}
-	f.recordCall(&file.Content, 0) // The interval starts at the end of the call.
+	f.recordCall(&file.Content, 0) // Record the time again, so that f.Interval counts from the end of the call.
 	if saveErr := file.Save(); saveErr != nil {
 		return saveErr
 	}

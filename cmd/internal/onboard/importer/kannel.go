@@ -12,7 +12,7 @@ func (c *conversion) convertKannel() {
 	}
 	for _, s := range c.sectionsOf(kindLogin) {
 		if isTrue(s.parent.use("use-systemid-as-smsboxid")) {
-			s.use("system-type") // opensmppbox does not check it in this mode
+			s.use("system-type") // mark the setting as handled; opensmppbox ignores system-type in this mode
 		}
 		c.convertKannelUser(s, smppBinds(), s.parent.use("route-to-smsc"))
 	}
@@ -48,7 +48,8 @@ func (c *conversion) convertKannelUser(s *section, types []string, smscID string
 	}
 }
 
-// kannelRoutes returns the routes for a user whose messages carry smscID, which may be empty.
+// kannelRoutes returns the routes that a Kannel user may use. smscID is the smsc-id that Kannel
+// assigns to the user's messages, or "" if there is none.
 func (c *conversion) kannelRoutes(user *section, smscID string) []string {
 	var named, general, all []string
 	for _, r := range c.routes {

@@ -10,9 +10,10 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// A meaning is a possible purpose of a variable, such as an amount or a phone number. It
-// determines the variable's attribute (its type at Alibaba Cloud). The surrounding text matters
-// too, because Alibaba Cloud's auditors check that the attribute suits it.
+// A meaning is a possible purpose of a template variable, such as an amount or a phone number.
+// It determines the variable's attribute (its type at Alibaba Cloud). A meaning must fit both
+// the values and the text around the variable, because Alibaba Cloud checks the attribute
+// against that text when it reviews the template.
 type meaning struct {
 	name, attribute string
 	values          *regexp.Regexp // pattern that most values must match

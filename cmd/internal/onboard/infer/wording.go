@@ -17,8 +17,9 @@ type layout struct {
 	values [][]string // values[i][j] is the value of variable i in text j
 }
 
-// newLayout splits the cluster's texts at each placeholder. If the texts spell a fixed part
-// differently, the most frequent spelling is used.
+// newLayout builds the layout of c, a group of texts that match one pattern. Each placeholder
+// of the pattern becomes a variable. If the texts spell a fixed part differently, the most
+// frequent spelling is used.
 func newLayout(c cluster) layout {
 	var positions []int
 	for at, t := range c.pattern {
@@ -73,16 +74,17 @@ func (l layout) withFixed(i int, value string) layout {
 }
 
 var (
-	// neverFixed matches dates and mobile numbers, which must remain variables. A date only
-	// looks constant because a log often covers a single day. Alibaba Cloud rejects mobile
-	// numbers in fixed text.
+	// neverFixed matches dates and mobile numbers. They must remain variables even if all texts
+	// have the same value. The sample texts often come from a single day, so the date will
+	// change later. Alibaba Cloud rejects mobile numbers in fixed text.
 	neverFixed   = regexp.MustCompile(`^(` + dateForm + `|\d\d?日|(20\d\d[01]\d([0-3]\d)?|\d\d[-/]\d\d|(86)?1[3-9]\d{9})$)`)
 	dateUnit     = regexp.MustCompile(`^日($|[^内])`)
 	durationUnit = regexp.MustCompile(`^ ?(分钟|小时|个工作日|[天日]内|min|hour)`)
 )
 
-// fixConstants turns variables whose value never changes into fixed text. For a variable at the
-// end of the text, it tolerates a few different values, because some texts may be truncated.
+// fixConstants turns a variable into fixed text if all texts have the same value for it. For a
+// variable at the end of the text, 97% of the texts are enough, because some texts may be
+// truncated.
 func (l layout) fixConstants() layout {
 	const minRepeats = 8
 	for i := len(l.values) - 1; i >= 0; i-- {
@@ -142,10 +144,10 @@ func (l layout) codeVariable() int {
 	return found
 }
 
-// versions splits a layout that has a one-time code and other variables, because the class
-// "otp" allows only one variable. It returns one layout for each combination of the other
-// values, with those values as fixed text. If no split is needed or possible, it returns only
-// l.
+// versions splits a layout that has a one-time code and other variables, because a template of
+// the class "otp" may have only one variable. It returns one layout for each combination of the
+// other values, with those values as fixed text. For example, a code that is valid for either 5
+// or 10 minutes gives two layouts. If no split is needed or possible, it returns only l.
 func (l layout) versions() (list []layout) {
 	code := l.codeVariable()
 	if code < 0 || len(l.values) == 1 {

@@ -18,7 +18,8 @@ const maxTextLines = 100
 
 var (
 	kannelLine = regexp.MustCompile(`(?:SMS|DLR) \[SMSC:|\] \[msg:|Sent SMS \[|:\d\d Log begins|` + smsboxMarker)
-	// kannelEvent matches the log entries that can follow a truncated smsbox entry.
+	// kannelEvent matches lines that certainly start a new log entry. Such a line ends the
+	// previous smsbox entry, even if that entry was truncated.
 	kannelEvent = regexp.MustCompile(`\[SMSC:|SMS HTTP-request |Log begins|Log ends|` + smsboxMarker)
 	requestEnd  = regexp.MustCompile(`'(?: \[\w+:[^\]]*\])* *$`)
 	timestamp   = regexp.MustCompile(`^(?:\d{4}-\d\d-\d\d[ T]|\w{3} +\d+ )\d\d:\d\d:\d\d`)
@@ -106,7 +107,8 @@ func cutMessage(s string) (body string, length int, after string, ok bool) {
 	return s[:end[0]], length, s[end[0]:], true
 }
 
-// readSmsbox collects the lines of each request, because a text can contain line breaks.
+// readSmsbox reads the send-SMS requests in a log of smsbox. One request can span several
+// lines, because its text can contain line breaks.
 func (r *reader) readSmsbox() {
 	r.summary.Format = "kannel (smsbox)"
 	var request []string

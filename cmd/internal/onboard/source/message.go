@@ -59,7 +59,7 @@ func (r *reader) join(addresses string, concat smpp.Concat, octets string) (stri
 		if old == octets {
 			return "", false
 		}
-		r.removeParts(key) // A new message uses the same reference.
+		r.removeParts(key) // A new message reuses the reference number, so drop the old, incomplete one.
 		r.skip(skipParts)
 	}
 	if r.partBytes > maxPartBytes {
@@ -107,7 +107,7 @@ func (r *reader) decodeMessage(dataCoding byte, octets string) (string, bool) {
 			dataCoding = smpp.DataCodingUCS2
 		case !isASCII(trimmed) || !strings.ContainsFunc(trimmed, isControl):
 			return r.decode(trimmed)
-		} // The remaining texts with data_coding 0 are GSM 7-bit.
+		} // Here the text is ASCII with control characters. With data_coding 0, it is decoded as GSM 7-bit.
 	}
 	text, err := smpp.DecodeText(dataCoding, zero, octets)
 	switch {
@@ -148,9 +148,9 @@ func (r *reader) decode(raw string) (string, bool) {
 	if isASCII(raw) {
 		return raw, true
 	}
-	// A short GBK text can be valid UTF-8 by chance, but then it usually has only two-byte
-	// characters. In a GBK file, a text therefore counts as UTF-8 only if it has a longer
-	// character.
+	// A short GBK text can be valid UTF-8 by chance. Read as UTF-8, it then usually has no
+	// character longer than two bytes. So in a GBK file, a text counts as UTF-8 only if it has
+	// a character of three or more bytes.
 	if utf8.ValidString(raw) && (!r.gbk || strings.ContainsFunc(raw, func(c rune) bool { return utf8.RuneLen(c) > 2 })) {
 		if !r.utf16 {
 			r.summary.addEncoding("UTF-8")

@@ -12,7 +12,8 @@ import (
 	"smppbridge/cmd/internal/numberlist"
 )
 
-// maxWorkbook is the maximum size of an .xlsx file. This format cannot be read as a stream.
+// maxWorkbook is the maximum size of an .xlsx file. The size is limited because the whole file
+// must be read into memory.
 const maxWorkbook = 256 << 20
 
 // readWorkbook reads the sheet Options.Sheet. By default, it reads the sheet with the most
