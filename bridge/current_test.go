@@ -40,8 +40,8 @@ func slowAt(d time.Duration) func(*Config) {
 	}
 }
 
-// TestLeaderWithAnOlderPolicyEndsNothing accepts a message under a policy that the leader has
-// not compiled yet. The message waits, and is sent as soon as the leader has that policy.
+// In this test, a follower accepts a message under a new policy that the leader has not loaded
+// yet. The leader must not reject the message. It must send it after loading that policy.
 func TestLeaderWithAnOlderPolicyEndsNothing(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("otp", smpp.Transceiver)
@@ -59,9 +59,9 @@ func TestLeaderWithAnOlderPolicyEndsNothing(t *testing.T) {
 	}, slowAt(2*time.Second))
 }
 
-// TestLeaderWithAnOlderPolicyGivesNothingUp covers a call with an unknown outcome whose
-// template exists only in the new policy. A leader that still has the old policy cannot resend
-// the message. It must wait for the new policy instead of giving up.
+// In this test, a message uses a template that exists only in the new policy, and its API call
+// has an unknown outcome. Then a node that still has the old policy becomes the leader, and
+// cannot resend the message. It must wait for the new policy instead of failing the message.
 func TestLeaderWithAnOlderPolicyGivesNothingUp(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
@@ -113,9 +113,9 @@ func (s *missingCredentials) handsOver(c *Config) {
 	}
 }
 
-// TestNodeThatCannotUseThePolicy checks that a node is not ready while it cannot load the
-// policy. If it is the leader, it must transfer the leadership to a node that can. It must try
-// to load the policy again at intervals, not on each submit.
+// A node that cannot load the policy must report that it is not ready. If the node is the
+// leader, it must transfer the leadership to a node that has loaded the policy. The node must
+// retry the load at intervals, not on each submit.
 func TestNodeThatCannotUseThePolicy(t *testing.T) {
 	var s missingCredentials
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -153,8 +153,8 @@ func TestNodeThatCannotUseThePolicy(t *testing.T) {
 	}, s.change, s.handsOver)
 }
 
-// TestLeaderThatCannotUseThePolicy disables leadership transfer. Messages must then wait until
-// the leader can load the policy.
+// In this test, the leader can neither load the policy nor transfer its leadership. Messages
+// must wait until it can load the policy.
 func TestLeaderThatCannotUseThePolicy(t *testing.T) {
 	var s missingCredentials
 	inFleet(t, 3, func(t *testing.T, f *fleet) {

@@ -17,18 +17,19 @@ const (
 	// overdueReads is the maximum number of messages that one Prometheus scrape reads. After
 	// this limit is reached, the scrape still reads the first message of each remaining queue.
 	overdueReads = 20_000
-	// overdueMinAge is how long a message must have been due before its position in the queue
-	// is saved for the next scrape. A retry can still be inserted in front of a more recent
-	// message, and the next scrape would then skip that retry.
+	// overdueMinAge is how long a message must have been due before later scrapes may start
+	// reading behind it. A queue is ordered by due time, and retries can still be inserted
+	// among the recently due messages. A scrape that started behind those would miss the
+	// retries.
 	overdueMinAge = 30 * time.Second
 )
 
-// overdueGauge measures how long the oldest message has been due. Some messages, such as
-// promotions, are sent only at certain hours of the day. Waiting for those hours does not
-// count.
+// overdueGauge measures the longest time that any unsent message has been ready to send. Some
+// messages, such as promotions, are sent only at certain hours of the day. Waiting for those
+// hours does not count.
 //
 // A queue can begin with a million promotions that must wait until the morning. So each scrape
-// reads a limited number of messages, and the next scrape continues from that position.
+// reads a limited number of messages, and the next scrape continues where it stopped.
 type overdueGauge struct {
 	node    *state.Node
 	current *policy.Current
@@ -87,7 +88,7 @@ func (g *overdueGauge) age(q sendQueue, now time.Time) time.Duration {
 	front := g.skipped[q]
 	for after, limit := front.last, 1; limit > 0; limit = min(256, g.reads) {
 		items, next, err := g.node.Store.DueOf(q.lane, q.account, after, now.UnixMilli(), limit)
-		if err != nil || len(items) == 0 { // the dispatcher logs read errors
+		if err != nil || len(items) == 0 { // the error is not logged here, because the dispatcher logs errors for the same queues
 			return 0
 		}
 		for i := range items {

@@ -181,7 +181,8 @@ func TestStartedTextsPassTheWindow(t *testing.T) {
 	})
 }
 
-// skip advances the bridge's clock by d without triggering enquire_link timers.
+// skip advances the bridge's clock by d. Only one second passes for timers, so the sessions
+// send no enquire_link.
 func (r *rig) skip(d time.Duration) {
 	r.node.Ahead.Add(int64(d - time.Second))
 	r.node.Spent.Add(int64(d - time.Second))

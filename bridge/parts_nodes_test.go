@@ -50,9 +50,9 @@ func (f *fleet) sentOnce(t *testing.T, params ...string) {
 	}
 }
 
-// TestOneReceiptForPartsOverNodes uses "parts: last", which gives a long message only one
-// receipt. That receipt must have the message_id of the last part, even if the parts were
-// submitted on different nodes.
+// TestOneReceiptForPartsOverNodes uses the policy setting "parts: last", which gives a long
+// message only one receipt. That receipt must have the message_id of the last part, even if the
+// parts were submitted on different nodes.
 func TestOneReceiptForPartsOverNodes(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		receiver := f.at(1).bind("last", smpp.Receiver)
@@ -70,9 +70,9 @@ func TestOneReceiptForPartsOverNodes(t *testing.T) {
 	})
 }
 
-// TestPartRepeatedOnAnotherNode kills a node before it responds to the first part. The ESME
-// submits all parts again on another node. These parts form a new message, which is sent once.
-// The original first part keeps waiting.
+// TestPartRepeatedOnAnotherNode kills a node after it has stored the first part, but before it
+// responds. The ESME submits all parts again on another node. These parts form a new message,
+// which is sent once. The original first part stays in the store as an incomplete message.
 func TestPartRepeatedOnAnotherNode(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("any", smpp.Transmitter)

@@ -14,7 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// A flood counts the responses to sessions that submit 500-character texts at full speed.
+// A flood is a set of sessions that submit 500-character texts at full speed. It counts their
+// responses by status.
 type flood struct {
 	mu       sync.Mutex
 	statuses map[smpp.Status]int // guarded by mu
@@ -104,9 +105,9 @@ func heap() int {
 	return int(m.HeapAlloc)
 }
 
-// TestStalledClusterIsAnswered checks that every submit gets a temporary error in time if
-// nothing can be committed. This includes submits that are being committed, that are queued,
-// and that wait for room in the queue.
+// If the cluster cannot commit, every submit must get a temporary error after a timeout. The
+// test covers submits at three stages: waiting for room in the queue, queued, and being
+// committed.
 func TestStalledClusterIsAnswered(t *testing.T) {
 	const sessions, n = 20, 5
 	inRig(t, func(t *testing.T, r *rig) {
@@ -114,7 +115,8 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		pass(time.Second)
 		r.node.Decide(func(cmd store.Command) fate {
 			if _, ok := cmd.(*store.Accept); ok {
-				// The blocked readers must time out before the refusal makes room in the queue.
+				// Refusing the command frees room in the queue. Delay it, so that the submits
+				// that wait for room time out first.
 				time.Sleep(state.AcceptTimeout + time.Millisecond)
 				return refused
 			}
@@ -170,8 +172,9 @@ func TestFloodTakesItsTurn(t *testing.T) {
 	}, func(c *Config) { c.QueueOctets, c.Paused = 16<<10, true })
 }
 
-// TestStopWithReadersOutside stops the bridge while reader goroutines are blocked on the full
-// queue. They must exit, even if their ESME has disconnected.
+// TestStopWithReadersOutside stops the bridge while the reader goroutines of two sessions wait
+// for room in the submit queue. One of the two ESMEs has already disconnected. Both goroutines
+// must exit.
 func TestStopWithReadersOutside(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		committed, commit := r.gate()

@@ -31,8 +31,8 @@ func TestFailedHereAndFullThere(t *testing.T) {
 			phone := c.Recipients[0].Phone
 			list := append(tries[phone], time.Now())
 			tries[phone] = list
-			// One immediate retry is allowed, because the message had another route when it
-			// failed.
+			// A message's first retry may be immediate, because the second route was still an
+			// option. So the backoff is checked over three calls instead of two.
 			if n := len(list); n > 2 && list[n-1].Sub(list[n-3]) < outcome.FirstRetry/2 {
 				t.Errorf("three calls for one message within %v", list[n-1].Sub(list[n-3]))
 			}
@@ -60,7 +60,7 @@ func TestFailedHereAndFullThere(t *testing.T) {
 }
 
 // crowd returns waysPolicy with n additional accounts that use the given routes. It also adds
-// the account "lone", which uses the route in the last argument.
+// an account named "lone". The last argument is that account's only route.
 func crowd(n int, routes, lone string) string {
 	var doc strings.Builder
 	doc.WriteString(waysPolicy)
@@ -71,10 +71,11 @@ func crowd(n int, routes, lone string) string {
 	return doc.String()
 }
 
-// TestProbeIsFoundInACrowd lets 50 accounts wait for a route that stays down. The route of one
-// other account recovers. The dispatcher must find that account's messages and use them to
-// probe the route. In the second case, the 50 accounts can also use the recovered route, but
-// not for their waiting messages.
+// In TestProbeIsFoundInACrowd, 50 accounts have messages waiting for a route that stays down.
+// The account "lone" waits for a second route, which recovers. The dispatcher detects a
+// recovery by sending a real message as a probe, so it must find the messages of "lone" among
+// all the others. In the case "shared route", the 50 accounts list the second route too, but it
+// cannot send their waiting messages.
 func TestProbeIsFoundInACrowd(t *testing.T) {
 	for _, tt := range []struct{ name, routes, lone string }{
 		{"separate routes", "rest", "b1"},
@@ -115,8 +116,9 @@ func probeInACrowd(t *testing.T, doc, route string) {
 	})
 }
 
-// TestProbeIsFoundBehindOthers checks that a failed route is probed and used again. Its
-// messages are queued behind 100 messages for another route, which stays down.
+// In TestProbeIsFoundBehindOthers, two routes fail and only one recovers. The messages for the
+// recovered route are queued behind 100 messages for the other route. The dispatcher must still
+// find and send them.
 func TestProbeIsFoundBehindOthers(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -144,10 +146,10 @@ func TestProbeIsFoundBehindOthers(t *testing.T) {
 	})
 }
 
-// TestLateAccountFaultMovesToAnotherAccount lets a slow call fail with "balance too low" after
-// its route's circuit breaker has opened. The message must move to another Alibaba Cloud
-// account, not to another route of the same account. That other route must stay available for
-// other messages.
+// In this test, the routes a1 and a2 share an Alibaba Cloud account. A slow call on a1 fails
+// with "balance too low" after the circuit breaker of a1 has opened. The message must be
+// retried on another Alibaba Cloud account, not on a2. The circuit breaker of a2 must stay
+// closed.
 func TestLateAccountFaultMovesToAnotherAccount(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		late, answer := r.gate()

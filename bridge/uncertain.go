@@ -21,8 +21,8 @@ type Uncertain struct {
 	OutID     string    `json:"out_id"`
 	Messages  int       `json:"messages"` // number of messages in the call
 	Since     time.Time `json:"since"`    // when the call began
-	AskAt     time.Time `json:"ask_at"`   // time of the next query to the API
-	Then      string    `json:"then"`     // action if the queries give no result: "report" or "resend" (see on_uncertain)
+	AskAt     time.Time `json:"ask_at"`   // when the provider will next be asked whether it sent the message
+	Then      string    `json:"then"`     // policy action (on_uncertain) if the outcome stays unknown: "report" or "resend"
 	Number    uint64    `json:"number"`   // cursor for the next call of Bridge.Uncertain
 }
 

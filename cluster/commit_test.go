@@ -15,8 +15,9 @@ func stamped(index uint64, cmd store.Command) *raft.Log {
 	return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: store.Encode(int64(index), cmd)}
 }
 
-// An Accept command returns its result before the store commits it. If the caller of another
-// command waits for the commit, that command and all earlier commands are committed at once.
+// The store first stages a command in memory, and later commits it to its state file. An Accept
+// command returns its result before that commit. The proposer of any other command waits for
+// the commit, so the store then commits all staged commands immediately.
 func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -71,7 +72,7 @@ func TestProposalsAreSeenWhenAnswered(t *testing.T) {
 	defer cancel()
 	stop := make(chan struct{})
 	ended := make(chan struct{})
-	go func() { // these Accept commands share transactions with the NodeUp commands
+	go func() { // add background load, so that Accept and NodeUp commands share transactions
 		defer close(ended)
 		for seq := uint64(1); ; seq++ {
 			select {
@@ -113,7 +114,7 @@ func TestAcceptIsSeenSoon(t *testing.T) {
 	}
 }
 
-// All answered commands are in the state file after Shutdown.
+// After Shutdown, the state file contains every command that has returned a result.
 func TestShutdownCommits(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -136,8 +137,8 @@ func TestShutdownCommits(t *testing.T) {
 }
 
 // An Accept command gets its result as soon as it is applied, and a later Raft error does not
-// change the result. Other commands wait for the commit. An identical entry from another node
-// is not mistaken for a local proposal.
+// change the result. Other commands wait until the store commits them. A log entry from another
+// node must not complete a local proposal that has the same bytes.
 func TestDecidedIsTold(t *testing.T) {
 	q := newQueue(Config{}, nil)
 	hand := func() *proposal {

@@ -9,9 +9,10 @@ import "github.com/hashicorp/raft"
 // turn a leader into a follower while the main loop is still adding entries. These entries get
 // the new leader's term, and two nodes can then commit different entries.
 //
-// So Raft never receives a heartbeat that would change this node's term or role. It learns
-// about the new leader from the next entries or commit index (see resendInterval). The main loop
-// handles those messages safely.
+// So if a heartbeat could change this node's term or role, this method answers it without
+// passing it to Raft. Raft learns about the new leader from the next AppendEntries request that
+// carries entries or a commit index (see resendInterval). The main loop itself handles those
+// requests, so they cause no race.
 func (t raftTransport) SetHeartbeatHandler(handle func(raft.RPC)) {
 	t.NetworkTransport.SetHeartbeatHandler(func(rpc raft.RPC) {
 		term, follows := t.state()

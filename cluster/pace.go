@@ -2,8 +2,9 @@ package cluster
 
 import "time"
 
-// A pacer limits the speed of sending a snapshot, which competes with proposals for CPU and
-// disk. While proposals wait, the sender sleeps half of the time.
+// A pacer slows down the transfer of a Raft snapshot, because the transfer competes with
+// proposals for CPU and disk. It enforces a byte rate. While proposals are waiting, it also
+// makes the sender sleep for about as long as it has worked.
 type pacer struct {
 	rate  int64       // maximum bytes per second
 	busy  func() bool // reports whether proposals are waiting

@@ -9,8 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// A leader that is new or was suspended has not polled the other nodes recently. It must not
-// conclude that they are down.
+// The leader's reaper removes the binds of nodes that have not answered for ReapAfter. A new
+// leader, or one whose process was suspended, has not been polling for that long. It must not
+// remove any binds yet.
 func TestReaperHasToHaveListened(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, func(c *Config) { c.ReapAfter = time.Hour })
@@ -46,7 +47,7 @@ func TestReaperHasToHaveListened(t *testing.T) {
 	}
 }
 
-// A node refuses to start if the stored cluster version is higher than it supports.
+// A node refuses to start if its store has a newer cluster version than this program supports.
 func TestEarlierProgramDoesNotStart(t *testing.T) {
 	t.Parallel()
 	version := uint64(store.Version)

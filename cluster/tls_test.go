@@ -176,8 +176,9 @@ func TestStrangersAreKeptOut(t *testing.T) {
 	}
 }
 
-// The CA is replaced file by file under load, while followers restart. Every follower can
-// reconnect, and the leader does not change.
+// This test rotates the CA under load in three stages: trust both CAs, issue new certificates,
+// and remove the old CA. The followers are restarted after each step. They must always be able
+// to reconnect, and the leader must not change.
 func TestCARotation(t *testing.T) {
 	t.Parallel()
 	old, next := newAuthority(t), newAuthority(t)
@@ -227,8 +228,8 @@ func TestCARotation(t *testing.T) {
 	}
 }
 
-// acceptAtLeader proposes and counts messages until the returned function is called. Any error
-// fails the test.
+// acceptAtLeader keeps proposing messages until stop is called, and counts the accepted ones.
+// Any error fails the test.
 func acceptAtLeader(t *testing.T, node *cluster.Node) (accepted *int, stop func()) {
 	accepted = new(int)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -267,7 +268,7 @@ func TestTLSIsBothOrNone(t *testing.T) {
 		{"none", "192.0.2.1:7775", nil, nil, open},
 	} {
 		_, err := cluster.Start(cluster.Config{NodeID: "n1", Dir: t.TempDir(), Addr: tt.addr, ServerTLS: tt.server, ClientTLS: tt.client}, nil)
-		if err == nil { // Start always fails here, because the store is nil
+		if err == nil { // the nil store makes every case fail, so only the error texts differ
 			t.Fatalf("%s: Start succeeded, want an error", tt.name)
 		}
 		for _, fault := range []string{half, open} {

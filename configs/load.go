@@ -13,7 +13,7 @@ import (
 )
 
 // ParseNode parses and validates a node configuration. The first argument is the file name for
-// error messages. Unlike [LoadNode], ParseNode does not depend on the machine.
+// error messages. Unlike [LoadNode], it uses neither the host name nor environment variables.
 func ParseNode(name string, b []byte) (*Node, error) {
 	n, c := parseNode(name, b)
 	if err := c.err(); err != nil {
@@ -24,7 +24,7 @@ func ParseNode(name string, b []byte) (*Node, error) {
 
 func parseNode(name string, b []byte) (*Node, *checker) {
 	n, c := DefaultNode(), newChecker(name)
-	n.Callback.SecretFile = "" // n.complete restores the default if no secret is set.
+	n.Callback.SecretFile = "" // The default file applies only if no secret is configured, so n.complete sets it later.
 	c.decode(b, &n)
 	n.HTTP.dropEmpty()
 	if !c.faulty[""] {
@@ -35,8 +35,8 @@ func parseNode(name string, b []byte) (*Node, *checker) {
 }
 
 // LoadNode reads a node configuration file. It uses the host name as the default node_id, and
-// resolves relative paths and $CREDENTIALS_DIRECTORY. The error is [Faults] unless the file
-// cannot be read.
+// resolves relative paths and $CREDENTIALS_DIRECTORY. If the content is invalid, the error has
+// the type [Faults].
 func LoadNode(path string) (*Node, error) {
 	n, _, err := ReadNode(path, true)
 	return n, err
@@ -78,9 +78,9 @@ func ReadNode(path string, files bool) (n *Node, defaultID bool, err error) {
 // messages. The result depends only on b.
 func ParsePolicy(name string, b []byte) (*Policy, error) { return parsePolicy(newChecker(name), b) }
 
-// PolicyDocument is like [ParsePolicy], but also returns the document to store. That document
-// is UTF-8, without a byte order mark and without leading zeros in numbers. Nodes of all
-// versions read it in the same way.
+// PolicyDocument is like [ParsePolicy], but also returns a normalised copy of b to store in the
+// cluster. The copy is UTF-8, without a byte order mark and without leading zeros in numbers,
+// so that all releases read it in the same way.
 func PolicyDocument(name string, b []byte) (*Policy, []byte, error) {
 	c := newChecker(name)
 	p, err := parsePolicy(c, b)
@@ -114,8 +114,8 @@ func parsePolicy(c *checker, b []byte) (*Policy, error) {
 	return p, nil
 }
 
-// LoadPolicy reads a policy file or directory. The error has the type [Faults] unless a file
-// cannot be read.
+// LoadPolicy reads a policy file or directory. If the content is invalid, the error has the
+// type [Faults].
 func LoadPolicy(path string) (*Policy, error) {
 	b, err := ReadPolicy(path)
 	if err != nil {
@@ -208,8 +208,8 @@ var errSecret = errors.New("the secret in it " + secretRule)
 const maxSecretFile = 1 << 10
 
 // ReadSecret returns the callback secret from the configuration, or else from the secret file.
-// The file must be private, and is read only if the listener is enabled. Errors contain the
-// file name but never the secret.
+// That file must not be readable by other users, and is read only if callback.listen is set.
+// Errors contain the file name but never the secret.
 func (cb Callback) ReadSecret() (string, error) {
 	if cb.Listen == "" || cb.Secret != "" {
 		return cb.Secret, nil

@@ -32,7 +32,7 @@ type Reader struct {
 	buf       []byte // buf[start:end] holds the bytes that Next has not yet returned
 	start     int
 	end       int
-	last      int // bytes returned by the last read
+	last      int // number of bytes that the last read returned
 	maxBuffer int // size limit of the buffer, unless a single PDU needs more
 
 	size atomic.Int64 // copy of len(buf) that other goroutines can read
@@ -69,7 +69,7 @@ func (r *Reader) Next() (Header, []byte, error) {
 			switch {
 			case n < HeaderLen || n >= notSMPP:
 				return Header{Length: n}, nil, ErrFrame
-			case len(have) < HeaderLen: // Wait for the whole header, because an error response needs the sequence_number.
+			case len(have) < HeaderLen: // Read the whole header before checking r.max: an error response needs the sequence_number.
 			case n > r.max:
 				return parseHeader(have), nil, ErrFrame
 			case uint32(len(have)) >= n:

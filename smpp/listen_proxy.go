@@ -21,12 +21,12 @@ var (
 )
 
 // A proxyConn is a connection from a trusted load balancer. Only the session's reader goroutine
-// uses the fields local and rest.
+// uses proxyConn.local and proxyConn.rest.
 type proxyConn struct {
 	net.Conn
 	required bool
 	local    bool                        // true if the header names no client (LOCAL or UNKNOWN)
-	rest     []byte                      // bytes that were read together with the header
+	rest     []byte                      // bytes after the header that readHeader has already read
 	client   atomic.Pointer[net.TCPAddr] // the ESME's address; nil until a header provides it
 }
 

@@ -25,7 +25,7 @@ const (
 	endHealthCheck            // the connection was a load balancer's health check
 	endTLS                    // the TLS handshake failed
 	endUnboundLimit           // too many unbound connections from the address in the PROXY header
-	endBuffers                // MaxBuffered was exceeded, and this session buffered the most
+	endBuffers                // all sessions together exceeded MaxBuffered, and this one buffered the most
 
 	endReasons // number of reasons
 )
@@ -57,8 +57,8 @@ func (s *Session) finishLocked(why endReason, err error) {
 		return
 	}
 	s.endLocked(stateClosing, why, err)
-	// A deadline in the past interrupts the reader. If the call fails, the connection is broken
-	// and the read fails anyway.
+	// A deadline in the past interrupts the reader goroutine. SetReadDeadline fails only on a
+	// broken connection, where the read fails anyway.
 	_ = s.raw.SetReadDeadline(time.Unix(1, 0))
 }
 
@@ -101,12 +101,12 @@ func (s *Session) startDrain() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.draining, s.move.revoked = true, true
-	s.room.Signal() // Wake the reader, so that it refuses a submit that is waiting for a slot.
+	s.room.Signal() // The reader may hold a submit that waits for a window slot, and must now refuse it.
 	if s.state == stateOpen {
 		s.finishLocked(endServer, nil)
 		return
 	}
-	s.unbindIfIdleLocked() // If a bind is in progress, finishBind will refuse it.
+	s.unbindIfIdleLocked() // This skips a session that is still binding; finishBind refuses that bind.
 }
 
 // unbindIfIdleLocked sends unbind if the session is draining and all its submits and deliver_sm

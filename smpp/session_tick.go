@@ -4,14 +4,14 @@ import "time"
 
 // timers holds a session's timers. Only Session.tick advances them.
 //
-// Response timeouts use the field clock instead of real time. That clock stops while the reader
-// goroutine waits for a window slot or for the backend. The server cannot see the ESME's
+// Response timeouts use timers.clock instead of real time. That clock stops while the reader
+// goroutine waits for a window slot or for the backend. The server cannot read the ESME's
 // responses during such a wait, so the wait must not cause a timeout.
 type timers struct {
 	clock        time.Duration
 	nextDeadline time.Duration // no pending request expires before this clock value
 	lastInputAt  time.Duration // clock value at the last input from the ESME
-	probesSent   int           // number of enquire_links sent after that input
+	probesSent   int           // number of enquire_links sent since lastInputAt
 	lastProbeAt  time.Duration // clock value at the last enquire_link
 
 	reads, writes uint32        // values of Session.reads and Session.writes at the last tick

@@ -21,8 +21,8 @@ const (
 	RegisteredDeliveryInterim byte = 0x10 // requests intermediate notifications
 )
 
-// A SubmitSM is a submit_sm (SMPP 3.4, 4.4.1). After decoding, its strings share one copy of
-// the body. Keeping any of them keeps the whole body in memory.
+// A SubmitSM is a submit_sm (SMPP 3.4, 4.4.1). After decoding, all its string fields point into
+// one copy of the body. A reference to any of these strings keeps the whole copy in memory.
 type SubmitSM struct {
 	ServiceType          string
 	SourceAddrTON        byte

@@ -104,7 +104,7 @@ func BenchmarkLifecycleOfMany(b *testing.B) {
 	b.ReportMetric(float64(cpuTime(b)-start)/float64(b.N)/n, "cpu-ns/message")
 }
 
-// BenchmarkUnresolved reads the last page of 100,000 uncertain messages.
+// BenchmarkUnresolved lists the last 100 of 100,000 messages whose send outcome is unknown.
 func BenchmarkUnresolved(b *testing.B) {
 	l := manyAccounts(b, 100)
 	l.apply(&Raise{Version: 2})

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// codes returns the provider's codes from an account's receipts and from the given messages.
+// codes returns the provider's result codes, first from an account's receipts and then from the
+// given messages.
 func (h *harness) codes(account string, numbers ...Number) (codes []string) {
 	h.t.Helper()
 	for _, r := range h.outbox(account) {
@@ -22,14 +23,14 @@ func (h *harness) codes(account string, numbers ...Number) (codes []string) {
 	return codes
 }
 
-// The final message and its receipt keep the provider's code, whether or not the texts are
-// erased.
+// A finished message and its receipt keep the provider's result code, such as MK:0001. This
+// holds whether the message's text is erased or kept (KeepText).
 func TestCodeIsKept(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		for _, texts := range []bool{false, true} {
 			h := newNamed(t)
 			m := message("shop")
-			m.KeepText, m.OneReceipt = keep, keep // with OneReceipt, the encoded flags take three bytes
+			m.KeepText, m.OneReceipt = keep, keep // OneReceipt lengthens the encoded flags to three bytes, so that case is covered too
 			if m.Code = "of nobody"; !texts {
 				m.Text, m.Params = "", ""
 			}
@@ -94,7 +95,9 @@ func TestCodeOfAnOrphan(t *testing.T) {
 	}
 }
 
-// If a query for a sent message finds no result, only the time of the next query changes.
+// A sent message without a delivery report is polled at the provider, and the Found command
+// records the poll. If the poll finds no result, the message keeps its state and gets a new
+// time for the next poll.
 func TestFoundPollsWhatWasSent(t *testing.T) {
 	h := newNamed(t)
 	n := h.accept(message("shop"))[0]

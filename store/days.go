@@ -20,7 +20,7 @@ type DayCount struct {
 
 	Sent      uint64 // messages that the provider accepted
 	Segments  uint64 // billed SMS segments of the sent messages
-	Delivered uint64 // Delivered, Failed and Unknown count the sent messages that are final
+	Delivered uint64 // Delivered, Failed and Unknown count the sent messages by final state
 	Failed    uint64
 	Unknown   uint64
 
@@ -48,7 +48,7 @@ type dayKey struct {
 type dayCount struct {
 	dayKey
 	DayCount
-	dirty bool // true if the counts must be written to the file
+	dirty bool // true if the counts have changed since they were written to the state file
 }
 
 func (c *dayCount) fileKey() []byte {
@@ -82,7 +82,7 @@ func decodeDay(k, v []byte) (DayCount, error) {
 func (t *txn) day(a *attemptRecord) *dayCount {
 	k := dayKey{day: (a.begun + zone) / (24 * 3600 * 1000), route: a.route, template: a.template}
 	c := t.lastDay
-	if c == nil || c.dayKey != k { // consecutive attempts usually have the same key
+	if c == nil || c.dayKey != k { // consecutive API calls usually have the same key, so lastDay saves this lookup
 		c = t.days[k]
 	}
 	if c == nil {
@@ -97,7 +97,7 @@ func (t *txn) day(a *attemptRecord) *dayCount {
 	return c
 }
 
-// book counts a message as sent, at most once per attempt.
+// book counts a message as sent, at most once per attempt (API call).
 func (t *txn) book(a *attemptRecord, m *memberRecord, s *Status) {
 	if s.Booked {
 		return
@@ -108,8 +108,8 @@ func (t *txn) book(a *attemptRecord, m *memberRecord, s *Status) {
 	c.Segments += uint64(m.segments)
 }
 
-// unbook removes a message from the count when the message turns out to be unsent. The day's record
-// may have been deleted in the meantime, so the counts are kept from dropping below 0.
+// unbook reverses txn.book for a message that turns out to be unsent. If purgeDays has deleted
+// the day in the meantime, the counts are already 0 and stay 0.
 func (t *txn) unbook(a *attemptRecord, m *memberRecord, s *Status) {
 	if !s.Booked {
 		return
@@ -146,8 +146,9 @@ func (t *txn) flushDays() {
 	t.dirtyDays = t.dirtyDays[:0]
 }
 
-// purgeDays deletes day counts older than dayCountRetention. It first writes the pending changes.
-// Otherwise the result would depend on which log entries share a transaction.
+// purgeDays deletes day counts older than dayCountRetention. It sees only counts that have been
+// written, so it calls flushDays first. Otherwise nodes that group Raft log entries into
+// different transactions could delete different counts.
 func (t *txn) purgeDays(maxRecords int) (more bool) {
 	t.flushDays()
 	oldest := dayName(t.meta.clock - dayCountRetention)

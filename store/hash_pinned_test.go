@@ -2,8 +2,9 @@ package store
 
 import "testing"
 
-// Nodes of different releases compare their hashes, so the expected value must never change.
-// The commands are large enough to fill the write buffers.
+// Nodes compare hashes of their state to detect divergence, even if they run different
+// releases. So the expected hash must never change. The commands are large, to cover the case
+// in which the store's write buffers fill up.
 func TestHashOfLargeCommandsIsStable(t *testing.T) {
 	const want uint64 = 0xade7cb7bc9b93646
 	for _, staging := range []bool{false, true} {

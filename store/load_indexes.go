@@ -21,7 +21,8 @@ func scan(b *bolt.Bucket, id bucketID, visit func(k, v []byte) error) error {
 	return nil
 }
 
-// loadCharges reads the recent usage of each phone number from the sends bucket.
+// loadCharges builds the index of recent sends that enforces the limits per phone number. It
+// reads the bucket named "sends".
 func loadCharges(sends *bolt.Bucket) (*multimap.Map[spent], error) {
 	return multimap.Build(sends.Stats().KeyN, func(add func([]byte, spent)) error {
 		return scan(sends, bktSends, func(k, v []byte) error {
@@ -47,14 +48,15 @@ func loadDigests(recent *bolt.Bucket) (*multimap.Map[recentMessage], error) {
 				return fmt.Errorf("entry: %w", errCodec)
 			}
 			until, n := parsePlace(k)
-			key = append(append(key[:0], dig[:]...), account...) // this must match digestKey
+			key = append(append(key[:0], dig[:]...), account...) // the same key layout as in digestKey
 			add(key, recentMessage{number: n, until: until})
 			return nil
 		})
 	})
 }
 
-// loadAttempts builds the phone index and the BizID index.
+// loadAttempts builds two indexes of attempts (API calls): by phone number, and by BizID, the
+// provider's id for a call.
 func (l *loadedState) loadAttempts(tx *bolt.Tx) error {
 	open, err := countOpen(tx)
 	if err != nil {

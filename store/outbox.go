@@ -1,7 +1,8 @@
 package store
 
-// The first byte of an outbox record is one of these kinds. The values are stored, so never
-// reuse one.
+// An outbox is an account's queue of receipts and incoming messages that wait for delivery. The
+// first byte of each entry gives its kind. These values are stored on disk, so never change
+// their meaning.
 const (
 	outboxReceipt  = 1
 	outboxIncoming = 2

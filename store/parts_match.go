@@ -4,16 +4,16 @@ import (
 	"slices"
 )
 
-// This file decides which long message a part belongs to. The reference number is not enough,
-// because many clients use the same number for every message. In an unclear case, the part
-// starts a new long message. That message may then expire with a failure receipt, which is
-// better than sending a mix of two messages.
+// This file decides which long message a part belongs to. The concatenation reference number is
+// not enough, because many clients use the same number for every message. If the match is
+// unclear, the part starts a new long message. That message may stay incomplete and expire with
+// a failure receipt, which is better than sending a mix of two messages.
 
 // These constants limit the time between two parts of a long message. The limit is
 // Message.PartsTimeout divided by the constant. The examples assume a timeout of 5 minutes.
 const (
 	inOrderFraction    = 5  // 1 minute, which gives a client time to reconnect
-	outOfOrderFraction = 30 // 10 s, because only parts that are sent together can arrive out of order
+	outOfOrderFraction = 30 // 10 s; parts overtake each other only if they are sent at nearly the same time
 )
 
 // backToBack is a threshold in ms. If two parts arrive within this time, the client is assumed
@@ -57,9 +57,9 @@ func (h *partsHistory) match(p *arrival) int {
 	}
 	var begun longMessage
 	if i := h.newest(p, p.followsRepeat); i >= 0 && !h.messages[i].spread {
-		// The previous parts looked like resubmitted parts of an existing message. But p
-		// differs from that message. So they really belong to a second long message with the
-		// same beginning.
+		// The parts before p were identical to parts of an existing message, so they were
+		// treated as resubmissions. But p differs from that message. The client is therefore
+		// sending a second long message with the same beginning.
 		x := &h.messages[i]
 		if !slices.ContainsFunc(x.parts, func(s seenPart) bool { return s.seq >= p.seq && s.number != 0 }) {
 			x.parts = x.before(p.seq)
@@ -67,7 +67,7 @@ func (h *partsHistory) match(p *arrival) int {
 		}
 		begun.parts = x.before(p.seq)
 		for j, s := range begun.parts {
-			if s.number != 0 { // the first message has taken this part, so block its position in the second
+			if s.number != 0 { // this part belongs to the first message; a placeholder blocks its position in the second
 				begun.parts[j] = seenPart{seq: s.seq}
 			}
 		}
@@ -120,8 +120,9 @@ func (p *arrival) repeatsRefused(x *longMessage) bool {
 	return s != nil && s.refused && s.digest == p.digest
 }
 
-// continues decides between two long messages. The part p fits into x, but also equals a
-// refused part of the older message. The result is true if p belongs to x.
+// continues reports whether p belongs to x rather than to an older long message. It is called
+// when both are possible: p fits a free position in x, and also equals a refused part of the
+// older message.
 func (h *partsHistory) continues(p *arrival, x, older *longMessage) bool {
 	differs := func(s seenPart) bool {
 		o := older.part(s.seq)
@@ -130,9 +131,9 @@ func (h *partsHistory) continues(p *arrival, x, older *longMessage) bool {
 	if !slices.ContainsFunc(x.parts, differs) { // the client is resubmitting the whole long message
 		return true
 	}
-	// There are two explanations. Either all messages of this client contain the same part, or
-	// the client is resubmitting the refused part now. If a third message also contains the
-	// part, the first explanation is assumed.
+	// Either the client is resubmitting the refused part, or all its messages have the same
+	// text in this part, such as a fixed footer. If a third message has the same text there,
+	// assume a fixed text, so p belongs to x.
 	if i := h.newest(p, func(y *longMessage) bool { return y != x && y != older && y.part(p.seq) != nil }); i >= 0 {
 		return h.messages[i].part(p.seq).digest == p.digest
 	}
@@ -149,9 +150,9 @@ func (p *arrival) repeatsAccepted(x *longMessage) bool {
 	return !x.joined || p.followsRepeat(x) || p.reconnected(x)
 }
 
-// repeatsJoined reports whether p repeats a part of the completed message x, other than part 1.
-// All parts of x must have arrived in order on p's session. Such a repeated part must not be
-// added to the session's next long message.
+// repeatsJoined reports whether p is a copy of part 2 or a later part of the completed message
+// x. It returns false unless all parts of x arrived in order on p's session. The caller uses it
+// to keep such a copy out of the session's next long message.
 func (p *arrival) repeatsJoined(x *longMessage) bool {
 	return x.joined && !x.spread && x.lastFrom == p.from && p.equalsAccepted(x)
 }
@@ -173,9 +174,9 @@ func (p *arrival) within(x *longMessage, fraction int64) bool {
 	return p.at-x.lastAt < p.timeout/fraction
 }
 
-// reconnected reports whether the client seems to have reconnected after it sent the last part
-// of x. Two conditions must hold: the session of that part has ended, and p's session began
-// after that part arrived.
+// reconnected reports whether the client seems to have reconnected after it sent the most
+// recent part of x. Two conditions must hold: the session of that part has ended, and p's
+// session began after that part arrived.
 func (p *arrival) reconnected(x *longMessage) bool {
 	_, bound := findBind(p.binds, x.lastFrom)
 	i, found := findBind(p.binds, p.from)

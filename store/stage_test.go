@@ -134,8 +134,9 @@ func TestStageThatFailsTakesAllBack(t *testing.T) {
 	}
 }
 
-// A snapshot is ignored if it is older than the uncommitted (staged) entries, even if it is
-// newer than the state file.
+// RestoreFile ignores a snapshot that is older than the store's state, and staged entries count
+// as part of that state. Here the committed index is 1, the snapshot's index is 3, and the
+// staged index is 6.
 func TestRestoreCountsWhatIsStaged(t *testing.T) {
 	h, other := newHarness(t), newHarness(t)
 	var entries []Entry

@@ -65,7 +65,7 @@ func TestOpenRefuses(t *testing.T) {
 }
 
 func TestFileIsPrivateAndLocked(t *testing.T) {
-	t.Parallel() // the second Open waits for lockTimeout
+	t.Parallel() // this test is slow, because the second Open blocks for lockTimeout
 	h := newHarness(t)
 	info, err := os.Stat(h.path)
 	if err != nil || info.Mode().Perm() != 0o600 {
@@ -83,7 +83,7 @@ func TestFailedApplyChangesNothing(t *testing.T) {
 	unknown[1] = 200
 	longer := append(bytes.Clone(good), 0)
 	broken := bytes.Clone(good)
-	broken[envelopeSize+11] |= hasParts // set the flag although the message has no parts
+	broken[envelopeSize+11] |= hasParts // corrupt the message: it claims to have parts, but has none
 	for name, bad := range map[string][]byte{"unknown kind": unknown, "trailing byte": longer, "message": broken, "empty": {}} {
 		h := newHarness(t)
 		h.applyRandom(1, 20)
@@ -159,7 +159,7 @@ func TestPurge(t *testing.T) {
 		h.report(DeliveryReport{Number: n, Attempt: a.ID, Ending: e})
 	}
 	end(numbers[0], EndDelivered)
-	end(numbers[1], EndUndeliverable) // its receipt stays in the outbox
+	end(numbers[1], EndUndeliverable) // only this message gets a receipt, because m asks only for failure receipts
 	h.now += 1000
 	end(numbers[3], EndDelivered)
 	purge := func(before int64, limit uint32) PurgeResult {
@@ -255,7 +255,7 @@ func TestWatch(t *testing.T) {
 	}
 	expect("before anything")
 	n := h.accept(message("shop"))[0]
-	h.accept(message("shop")) // the second signal is merged with the first
+	h.accept(message("shop")) // two Accept commands must leave only one signal in the channel
 	expect("accepted", WatchSend)
 	a := h.begin(n)
 	expect("begun")

@@ -79,7 +79,8 @@ func (m *acceptMetrics) refused(account string, status smpp.Status) {
 	m.submits.WithLabelValues(account, status.String()).Inc()
 }
 
-// ackMetrics count submits that wait for the API's answer.
+// ackMetrics covers accounts with the setting "ack: submitted". Their submit_sm_resp is delayed
+// until the provider's API has answered.
 type ackMetrics struct {
 	waiting prometheus.Gauge
 	acks    *prometheus.CounterVec

@@ -13,8 +13,8 @@ import (
 )
 
 // This file tells the store when a part of a long message is refused. Without that information,
-// the store could fill the gap with a part of another message. Parts that exceed a limit are
-// not reported here, because the store itself refuses them.
+// the store could complete the message with a part of another message. Refusals that the store
+// makes itself, such as for an account's limits, need no report.
 
 // defaultPartsTimeout applies to accounts without parts_timeout.
 const defaultPartsTimeout = 5 * time.Minute
@@ -75,7 +75,7 @@ func (a *Acceptor) refuseUncommitted(s *submission, status smpp.Status, err erro
 		s.abandon(&smpp.StatusError{Status: status, Err: err})
 		return
 	}
-	if s.refused != nil { // the response was already sent
+	if s.refused != nil { // s only reports an earlier refusal, so the client already has its response
 		a.unreported.add(s, s.refused)
 		return
 	}

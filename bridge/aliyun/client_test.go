@@ -264,8 +264,9 @@ func TestConnectionsAreKept(t *testing.T) {
 	if first := opened.Load(); first != workers {
 		t.Errorf("%d concurrent calls opened %d connections, want one per call", workers, first)
 	}
-	// net/http closes a connection if its writer goroutine is delayed by 50 ms. This happens on
-	// a busy machine, so try several rounds.
+	// net/http does not reuse a connection if its writer goroutine is delayed by 50 ms, which
+	// can happen on a busy machine. So the test passes if any of ten rounds opens no new
+	// connection.
 	for range 10 {
 		before := opened.Load()
 		if sendMany(400); opened.Load() == before {
@@ -330,7 +331,8 @@ func TestRouteDefaults(t *testing.T) {
 	}
 }
 
-// An invalid proxy URL is an error, so that calls cannot bypass the proxy.
+// New must fail if a proxy variable holds an invalid URL. Ignoring the variable would make
+// calls bypass the proxy.
 func TestNewRefusesEnvironment(t *testing.T) {
 	for name, value := range map[string]string{
 		"HTTPS_PROXY": "http://user:" + testSecret + "@[::1", "http_proxy": "ftp://proxy.invalid", "HTTP_PROXY": "%zz",

@@ -112,7 +112,7 @@ func writeKeyFile(t *testing.T, dir, text string, mode os.FileMode) string {
 	if err := os.WriteFile(path, []byte(text), mode); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Chmod(path, mode); err != nil { // overrides the umask
+	if err := os.Chmod(path, mode); err != nil { // WriteFile applies the umask, but Chmod does not
 		t.Fatal(err)
 	}
 	return path

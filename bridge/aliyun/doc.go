@@ -9,13 +9,13 @@
 //   - call.go signs a request with package acs, and sends it with package httpcall.
 //   - classify.go reduces the response to a code and an HTTP status.
 //   - table.go maps each code to an outcome: accepted, rejected, retry or uncertain. Add new
-//     codes there. Operators can add them to the policy's outcomes (override.go). lookup.go
+//     codes there. Operators can also map codes in the policy file (override.go). lookup.go
 //     reads the table, and outcome.go builds the Answer.
 //   - find.go queries whether a call with an unknown outcome was executed.
 //   - sent.go lists the messages to a phone number, and statistics.go reads daily counts.
 //   - send_days.go chooses the dates that these queries search, and tolerates wrong clocks.
-//   - catalog.go lists an account's templates and signatures with their review states.
-//     registration.go returns a signature's state at each carrier.
+//   - catalog.go lists an account's templates and SMS signatures (sender names) with their
+//     review states. registration.go returns a signature's state at each carrier.
 //   - filing.go submits templates and signatures for review, and queries their states.
 //     filing_call.go makes these calls.
 //   - push.go receives pushed delivery reports, and report.go interprets their codes.
@@ -24,9 +24,9 @@
 //     queue_client.go calls the message service, and queue_token.go fetches its credentials.
 //   - credentials.go, keyfile.go and chain.go provide AccessKeys. credentials_instance.go and
 //     credentials_sts.go fetch a role's credentials, and credentials_temporary.go renews them.
-//   - site.go lets package aliyunintl use the Client for the international site.
+//   - site.go lets package aliyunintl use the Client for Alibaba Cloud's international API.
 //   - date.go reads the API's time from Date headers. If the node's clock is wrong, calls are
-//     signed with that time.
+//     signed with the API's time.
 //
 // # Outcomes
 //

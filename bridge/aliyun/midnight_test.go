@@ -12,14 +12,14 @@ import (
 	"smppbridge/store"
 )
 
-// Find locates a call that was made near midnight (UTC+8). The API can list such a call under
-// the previous or the next day, and on any result page.
+// Find must locate a message that was sent near midnight (UTC+8). The API may list it under the
+// day before or after the node's own date, and on any result page.
 func TestFindAroundMidnight(t *testing.T) {
 	midnight := time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC) // midnight at UTC+8
 	const lag = 30 * time.Second
 	tests := []struct {
 		name         string
-		begun, calls time.Duration // local start time and the API's execution time, relative to midnight
+		begun, calls time.Duration // when the node began the call and when the API executed it, relative to midnight
 		others       int           // number of later messages to the phone on the same day
 	}{
 		{"begun before midnight, executed after midnight", -2 * time.Second, time.Second, 0},

@@ -22,11 +22,11 @@ const (
 )
 
 const (
-	// tokenRenewBefore is how long before their expiry credentials are renewed. Short-lived
-	// credentials are renewed after two thirds of their lifetime instead.
+	// tokenRenewBefore is the remaining lifetime at which credentials are renewed. Credentials
+	// that last less than six minutes are renewed after two thirds of their lifetime instead.
 	tokenRenewBefore = 2 * time.Minute
-	// tokenRetryDelay is the delay after a failed renewal. It applies only while the old
-	// credentials are valid.
+	// tokenRetryDelay is the delay before a failed renewal is retried. Once the old credentials
+	// have expired, there is no delay.
 	tokenRetryDelay = 10 * time.Second
 	// tokenTimeout is the timeout of one request.
 	tokenTimeout = 10 * time.Second

@@ -14,8 +14,8 @@ import (
 // QuerySendDetails, so it covers only the days that the API still stores. It fails if the list
 // for a day is incomplete.
 //
-// A zero end time means now. A start time in the future must come from a wrong clock. In that
-// case, the search begins at the oldest stored day.
+// A zero end time means now. A start time in the future is assumed to come from a wrong clock,
+// and is replaced with the oldest day that the API stores.
 func (c *Client) Sent(ctx context.Context, routeName, phone string, from, to time.Time) ([]provider.SentSMS, error) {
 	r := c.route(routeName)
 	if r == nil {

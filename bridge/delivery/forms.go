@@ -25,9 +25,9 @@ func (c *Courier) forms(account string) forms {
 	return forms{receipt: receiptForm{text: true, tlvs: true}}
 }
 
-// forSession adapts the formats to a session. An SMPP 3.3 client gets no optional parameters,
-// because package smpp removes them. So its receipts must have a text, and its long messages
-// must be split into parts.
+// forSession adapts the formats to a session's SMPP version. SMPP 3.3 has no TLVs. So for a 3.3
+// client, a receipt must be in short_message, and a long message must be split into parts
+// instead of using message_payload.
 func (f forms) forSession(speaks33 bool) forms {
 	if speaks33 {
 		f.receipt.text, f.incoming.payload = true, false
@@ -46,8 +46,9 @@ func (f forms) deliverSM(p *pending) *smpp.DeliverSM {
 	return m
 }
 
-// ownerKey returns the key that is hashed to choose the node that delivers r. For a receipt, the
-// key is the message number. For an incoming message, it is the position in the outbox.
+// ownerKey returns the key whose hash decides which node delivers r. For a receipt, the key is
+// the message number. For an incoming message, it is the sequence number in the outbox (the
+// account's delivery queue).
 func ownerKey(r *store.Receipt) store.Number {
 	if r.Incoming {
 		return store.Number(r.Seq)
@@ -65,9 +66,9 @@ func (c *Courier) keepFor(r *store.Receipt) time.Duration {
 	return receiptRetention
 }
 
-// pinned reports whether a receiver has accepted the first parts of the long message p, and
-// must therefore get the remaining parts. If that receiver is gone or unresponsive, pinned
-// resets p to its first part and returns false.
+// pinned reports whether the long message p is tied to one receiver bind. A receiver that has
+// accepted the first part must also get the remaining parts. If that receiver is gone or
+// unresponsive, pinned resets p to its first part and returns false.
 func (p *pending) pinned(receivers []*receiver) bool {
 	if p.part > 0 && (!slices.Contains(receivers, p.receiver) || p.receiver.unresponsive()) {
 		p.restart()

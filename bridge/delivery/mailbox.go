@@ -22,10 +22,11 @@ const (
 	receiptRetention = 72 * time.Hour  // maximum time that a receipt stays in the outbox
 )
 
-// A mailbox delivers one account's receipts and incoming messages to the account's receivers on
-// this node. It reads these entries from the account's outbox, a queue in the replicated store.
-// Each entry has one owner node, and only that node delivers it (see owner.go). The goroutine
-// of mailbox.run does all the work.
+// A mailbox delivers one account's receipts and incoming messages to the account's receiver
+// binds on this node. It reads these entries from the account's outbox, a queue in the
+// replicated store. Each entry has one owner node, and only that node delivers it (see
+// owner.go). The goroutine of mailbox.run does all the work. Each iteration of its loop is
+// called a round.
 type mailbox struct {
 	courier *Courier
 	account string
@@ -44,17 +45,17 @@ type mailbox struct {
 
 	// Only the goroutine of mailbox.run uses the following fields.
 	ownership      ownership
-	ownsFromIndex  uint64              // Raft log index at which this node became an owner (see subjectInFlight)
+	ownsFromIndex  uint64              // Raft log index at which this node began to own entries of the outbox
 	known          map[uint64]*pending // entries by Seq, including answered entries that are still in the outbox
 	held           []*pending          // entries that wait to be delivered, in order
 	inFlight       int                 // number of deliver_sm without a response
 	nextReceiver   int                 // round-robin position in mailbox.offer
-	toSubmitter    bool                // whether receipts prefer the submitting bind
-	suspendedUntil time.Time           // end of the suspension, or zero if there is none (see suspend.go)
+	toSubmitter    bool                // whether a receipt should go to the bind that submitted the message
+	suspendedUntil time.Time           // end of a delivery pause caused by unresponsive receivers, or zero (see suspend.go)
 	round          uint64              // counts the calls of sendHeld
 	reading        readPosition
 	rereadOutbox   bool // the outbox must be read from its beginning
-	tookOver       bool // the outbox is reread because this node took over entries
+	tookOver       bool // true if the reread is for entries taken over from another node
 	removal        removal
 }
 
@@ -65,12 +66,12 @@ type pending struct {
 	tries           int
 	notBefore       time.Time // earliest time of the next attempt
 	epoch           uint64    // ownership.epoch when the entry was last seen in the outbox
-	responseWritten bool      // true if the submit_sm_resp is written or not needed
+	responseWritten bool      // true once the receipt need not wait for its message's submit_sm_resp
 	submitter       submitter
 	refusal         smpp.Status // the permanent error that ended the delivery, if any
 
 	// The following fields track an incoming message with several parts.
-	part     int       // number of accepted parts
+	part     int       // number of parts that the ESME has accepted
 	parts    int       // total number of parts
 	receiver *receiver // receiver of the accepted parts, or nil
 }
@@ -239,8 +240,8 @@ func temporary(s smpp.Status) bool {
 }
 
 // updateOwnership determines which entries this node owns. The second result is true if the
-// node has contact with the leader. Without contact the node must not deliver, because the
-// leader may have removed its binds.
+// node has contact with the Raft leader. Without contact the node must not deliver: the leader
+// may have unregistered this node's binds, and other nodes would then own the entries.
 func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	m.mu.Lock()
 	receivers = m.receivers
@@ -248,7 +249,7 @@ func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	m.hadNoReceiver, m.handoverResults = false, nil
 	m.mu.Unlock()
 	if a := m.courier.policy.Load().Accounts[m.account]; a != nil && a.Webhook != "" {
-		receivers = nil // the leader sends this outbox to a webhook, even if an SMPP receiver is still bound
+		receivers = nil // the account has a webhook, so its SMPP receivers get nothing
 	}
 	now, o := m.courier.node.Now(), &m.ownership
 	touch = m.courier.node.Cluster.InTouch()
@@ -286,9 +287,10 @@ func (m *mailbox) truncateHeld(rest []*pending) {
 	m.held = rest
 }
 
-// answerInFlightQueries tells other nodes which of their entries this mailbox is still
-// delivering. It must run after updateOwnership. Otherwise the mailbox could start to deliver
-// another of these entries after it has answered.
+// answerInFlightQueries answers nodes that are taking over entries from this node. The answer
+// lists the entries that this mailbox is still delivering. The method must run after
+// updateOwnership. Otherwise the mailbox could answer, and then start to deliver an entry that
+// it no longer owns.
 func (m *mailbox) answerInFlightQueries() {
 	m.mu.Lock()
 	queries := m.inFlightQueries

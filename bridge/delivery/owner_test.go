@@ -8,8 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// All software versions must assign a receipt to the same node, its owner. Each node must get
-// about the same share of the receipts.
+// Each receipt is delivered by one node, its owner. The expected owners are hard-coded, because
+// old and new releases must agree on them during an upgrade. Each node must also own about the
+// same share of the receipts.
 func TestOwnersAreFixed(t *testing.T) {
 	three := candidates([]store.Bind{
 		{Node: "n1", Receives: true}, {Node: "n1", Session: 2, Receives: true}, {Node: "n2", Receives: true},
@@ -41,13 +42,14 @@ func TestOwnersAreFixed(t *testing.T) {
 	}
 }
 
-// Entries that another node owns are read once and are not kept in memory. They are read again
-// only after that node has lost its last receiver.
+// A node reads the outbox (the queue of undelivered receipts) once, and keeps no entries in
+// memory that another node has to deliver. It reads the outbox again only after the other node
+// has lost its last receiver bind.
 func TestBacklogOfOthersCostsNothing(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 300
 		there := r.bindElsewhere("n2", "any", 1)
-		r.queueFrom(store.Origin{Node: "n3", Incarnation: 1}, "any", n) // n3 has no receiver
+		r.queueFrom(store.Origin{Node: "n3", Incarnation: 1}, "any", n) // n3 has no receiver, so this node and n2 share its receipts
 		var inFlight atomic.Pointer[[]uint64]                           // entries that n2 reports as in flight
 		all := r.outbox("any")
 		inFlight.Store(&all)
@@ -83,8 +85,9 @@ func TestBacklogOfOthersCostsNothing(t *testing.T) {
 	})
 }
 
-// The removal of some entries is committed, but this node has not applied it yet. The node must
-// not deliver these entries again when it rereads the outbox.
+// The cluster has removed some delivered receipts from the outbox, but this node's copy of the
+// store lags and still has them. The node must not deliver them again when it rereads the
+// outbox.
 func TestRemovedEntriesAreNotReadAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 10

@@ -33,8 +33,9 @@ func TestSendingGivesWayToAccepting(t *testing.T) {
 	}
 }
 
-// A low call rate is not limited, even if another program keeps the processors busy. A limit
-// would not reduce the load, and messages could expire.
+// When the CPUs are busy, cpuLimit normally reduces the number of concurrent API calls. It must
+// not do so at a low call rate. The load then has another cause, so a limit would only delay
+// messages until they expire.
 func TestFewCallsAreNotLimited(t *testing.T) {
 	g := newCPULimit()
 	now := time.Unix(1, 0)
@@ -83,8 +84,9 @@ func TestGovernorNinthDecile(t *testing.T) {
 	}
 }
 
-// After one second without a new message, the scheduling latency is ignored. It counts again
-// when the next message is accepted.
+// cpuLimit restricts API calls in order to leave CPU time for accepting messages. So after one
+// second without a new message, it ignores the Go scheduler's latency. It uses the latency
+// again once the next message is accepted.
 func TestNoLimitWithoutNewMessages(t *testing.T) {
 	g, now := newCPULimit(), time.Unix(1, 0)
 	for i, step := range []struct {

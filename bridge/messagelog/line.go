@@ -12,14 +12,14 @@ import (
 	"smppbridge/store"
 )
 
-// The values of the field "status" in Alibaba Cloud's SMS log.
+// The field "status" uses the same values as Alibaba Cloud's SMS log.
 const (
 	statusSucceeded = 4
 	statusGivenUp   = 5
 )
 
-// A line is an unfinished JSON object. Its methods append a field and a comma. They are several
-// times faster than slog.
+// A line is a JSON object under construction. Each field is followed by a comma. Building a
+// line this way is several times faster than using slog.
 type line []byte
 
 // appendLine appends the line of a message. README.md describes the fields.
@@ -57,7 +57,8 @@ func (l line) time(name string, unixMilli int64) line {
 	if unixMilli <= 0 {
 		return l
 	}
-	// Package time has a fast path for this layout, but not for a layout with milliseconds.
+	// Package time has a fast path for time.RFC3339, but not for a layout with milliseconds. So
+	// the milliseconds are appended separately.
 	l = time.UnixMilli(unixMilli).UTC().AppendFormat(append(l.key(name), '"'), time.RFC3339)
 	ms := unixMilli % 1000
 	return append(l[:len(l)-1], '.', byte('0'+ms/100), byte('0'+ms/10%10), byte('0'+ms%10), 'Z', '"', ',')

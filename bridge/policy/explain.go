@@ -20,19 +20,21 @@ type Explainer struct{ account Account }
 type Verdict struct {
 	Match   *TextMatch   `json:"match,omitempty"`
 	Refusal *TextRefusal `json:"refusal,omitempty"`
-	// Why explains the refusal or the use of the fallback template. It contains no part of the
-	// text.
+	// Why says why the text was refused, or why it needs the fallback template. It contains no
+	// part of the text.
 	Why string `json:"why,omitempty"`
 }
 
-// A TextMatch holds the template, signature and parameters that are sent to the API.
+// A TextMatch holds the template, SMS signature (sender name) and parameters that are sent to
+// the provider's API.
 type TextMatch struct {
 	Template string `json:"template_code"`
 	SignName string `json:"sign_name"`
 	Params   string `json:"params"`             // TemplateParam, a JSON object
 	Fallback bool   `json:"fallback,omitempty"` // no template matches, so the whole text is sent with the fallback template
-	// SentParams is Params with full-width characters converted to half-width in codes, amounts
-	// and phone numbers. The API receives this value. It is empty if it equals Params.
+	// SentParams is set if the parameters that the API receives differ from Params. They differ
+	// if a code, amount or phone number has full-width characters, which are sent as
+	// half-width.
 	SentParams string `json:"sent_params,omitempty"`
 }
 
@@ -53,7 +55,8 @@ type Candidate struct {
 	Difference string `json:"difference,omitempty"` // first difference; empty if the text matches
 }
 
-// NewExplainer is like [Policy.Explainer], but works on any valid policy document.
+// NewExplainer is like [Policy.Explainer], but takes a policy document, which need not be in
+// force.
 func NewExplainer(doc *configs.Policy, account, sign string) (*Explainer, error) {
 	p, err := compile(0, doc)
 	if err != nil {
@@ -97,7 +100,7 @@ func (x *Explainer) Decide(text string) Verdict {
 	if found, err := a.MatchText(text); err == nil && found.Params != msg.Params {
 		v.Match.Params, v.Match.SentParams = found.Params, msg.Params
 	}
-	if t == a.fallback { // the text may also match the fallback template in the normal way
+	if t == a.fallback { // a text that really matches this template does not count as a fallback
 		if _, err := a.TemplateSet.Match(text, a.matchOptions); err != nil {
 			v.Match.Fallback, v.Why = true, err.Error()
 		}
@@ -131,8 +134,9 @@ func (x *Explainer) Explain(text string, n int) Explanation {
 	return e
 }
 
-// fallbackRemark returns the remark that replaces Candidate.Difference for the fallback
-// template. A text does not have to match that template, so a difference would be meaningless.
+// fallbackRemark returns the value of Candidate.Difference for the fallback template. That
+// template is used for texts that match no template, so showing a difference would be
+// meaningless.
 func fallbackRemark(r *TextRefusal) string {
 	switch {
 	case r == nil:
@@ -152,8 +156,8 @@ func (x *Explainer) Difference(code, text string) string {
 // Account returns the account whose texts x explains.
 func (x *Explainer) Account() *Account { return &x.account }
 
-// Preview returns the message that a draft would become, and its template. It ignores pauses,
-// opt-outs and limits.
+// Preview returns the message that submitting d would create, and its template. It ignores
+// pauses, opt-outs and limits.
 func (x *Explainer) Preview(d *Draft, now time.Time) (*store.Message, *Template, error) {
 	var msg store.Message
 	err := x.account.fillDraft(&msg, d, now)

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// The API groups its totals by these kinds of templates. Except for KindAll, they have the
-// names of the policy's classes.
+// The provider's API groups its daily message counts by these kinds of templates. Except for
+// KindAll, the values equal the names of message classes in the policy.
 const (
 	KindAll           = "all"
 	KindCode          = "otp"

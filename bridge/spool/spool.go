@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	spoolAfter    = 200 * time.Millisecond // how long to wait for the commit before spooling
-	answerTimeout = 600 * time.Millisecond // Alibaba Cloud's timeout of 700 ms, minus 100 ms for the network
+	spoolAfter    = 200 * time.Millisecond // how long to wait for the Raft commit before also saving a push to files
+	answerTimeout = 600 * time.Millisecond // Alibaba Cloud waits 700 ms for a callback's response; 100 ms are left for the network
 )
 
 var errNoMajority = errors.New("no majority of the voters has stored a copy")
@@ -22,12 +22,11 @@ var errNoMajority = errors.New("no majority of the voters has stored a copy")
 type Config struct {
 	Dir    string // directory for the files; created if it is missing
 	NodeID string
-	Sink   provider.Sink   // commits pushes
+	Sink   provider.Sink   // commits reports and incoming messages through Raft
 	Voters func() []string // returns the ids of the cluster's voting members
 	// Copy calls [Spool.Keep] on another node.
 	Copy func(ctx context.Context, node string, encoded []byte) error
-	// RanSince returns the total time during which the cluster had a leader, counted from the
-	// given time.
+	// RanSince returns how much of the period since the given time the cluster had a leader.
 	RanSince func(context.Context, time.Time) (time.Duration, error)
 	Log      *slog.Logger
 }
@@ -67,8 +66,9 @@ func (s *Spool) Incoming(ctx context.Context, messages []provider.IncomingMessag
 	return s.take(ctx, push{Messages: messages})
 }
 
-// take returns nil as soon as p is committed or stored by a majority. It continues if the
-// sender disconnects, because the sender might never retry the push.
+// take returns nil as soon as p is committed through Raft, or a majority of the nodes has saved
+// it to a file. It continues even if the provider disconnects, because the provider might never
+// repeat the push.
 func (s *Spool) take(ctx context.Context, p push) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
 	defer cancel()

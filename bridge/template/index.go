@@ -16,11 +16,11 @@ type bucket struct {
 	by       stage      // selects the literals that are the trie's keys
 	trie     *trie
 	buckets  []bucket // indexed by the trie's values
-	heads    bits     // for byMiddle: bit c%headBits is set if a key begins with character c
+	heads    bits     // quick filter for byMiddle: bit c%headBits is set if a key begins with character c
 }
 
-// headBits is the size of bucket.heads. It is large enough to avoid most unnecessary trie
-// lookups.
+// headBits is the number of bits in bucket.heads. With fewer bits, more characters would share
+// a bit and cause needless trie lookups.
 const headBits = 1024
 
 // maxLeafPatterns is the size limit of a small bucket. With more patterns, newBucket tries to
@@ -33,7 +33,7 @@ type stage uint8
 const (
 	byPrefix stage = iota // the first literal
 	bySuffix              // the last literal
-	byMiddle              // the middle literal that the fewest patterns share; this stage can repeat
+	byMiddle              // the rarest literal between two variables; nested buckets repeat this stage
 )
 
 // A branch is a pattern that is being added to the index.
@@ -59,7 +59,7 @@ func (p *pattern) middles() []string {
 	middles := slices.Clone(p.literals[1:len(p.rules)])
 	slices.Sort(middles)
 	middles = slices.Compact(middles)
-	if middles[0] == "" { // Two variables are adjacent.
+	if middles[0] == "" { // Two adjacent variables have an empty literal between them.
 		middles = middles[1:]
 	}
 	return middles
@@ -71,7 +71,7 @@ func newBucket(branches []branch, by stage) bucket {
 		return leaf(branches)
 	}
 	groups := by.group(branches)
-	if len(groups[""]) == len(branches) { // This stage does not distinguish the branches.
+	if len(groups[""]) == len(branches) { // All keys of this stage are empty, so a trie would not help.
 		if by == byMiddle {
 			return leaf(branches)
 		}
@@ -193,9 +193,9 @@ func (m *search) scan(b *bucket) {
 			continue
 		}
 		for at := b.trie.prefix(m.text[i:]); at > 0; at = b.trie.nodes[at].up {
-			seen := bits(s.seen[base:]) // visit may have reallocated s.seen.
+			seen := bits(s.seen[base:]) // Slice again each time, because m.visit can reallocate s.seen.
 			if seen.has(at) {
-				break // The ancestors were visited too.
+				break // If this trie node was visited, so were its ancestors.
 			}
 			seen.set(at)
 			m.visit(&b.buckets[b.trie.nodes[at].value])

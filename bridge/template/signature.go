@@ -5,7 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// A signature is the sender's name in an SMS. The API encloses it in these brackets.
+// A signature is the sender's name in an SMS, as in "【Bank】Your code is 1234". The
+// provider's API encloses it in these brackets.
 const (
 	openBracket  = "【"
 	closeBracket = "】"
@@ -50,16 +51,15 @@ func (b *bracketPair) cut(text string, side sides) (name, rest string, ok bool) 
 type strippedText struct {
 	body      string
 	sign      int32 // index in Set.signNames, or -1 if the text has no signature
-	label     sides // sides that have a name in 【】 that is not a known signature
+	label     sides // sides where 【】 encloses an unknown name
 	ambiguous sides // sides where the removed name might be template text instead of a signature
 }
 
-// read removes the signatures from both ends of a text. The first signature in 【】 becomes
-// the signature of the message. If there is none, the first signature in other brackets is
-// used.
+// read removes the signatures from both ends of a text. The first signature in 【】 becomes the
+// signature of the message. If there is none, the first signature in other brackets is used.
 //
-// On the sides listed in keep, read removes only the message's signature in 【】. All other
-// names in brackets stay there.
+// A name in brackets can also be part of a template's text. So on the sides listed in keep,
+// such names stay in the text. Only the first signature in 【】 is always removed.
 func (s *Set) read(text string, allowed *Subset, keep sides) strippedText {
 	r := strippedText{body: trim(strings.TrimPrefix(text, "\uFEFF")), sign: -1}
 	for side := front; side <= back && r.sign < 0; side++ {
@@ -94,9 +94,9 @@ func (s *Set) signNumber(name string) (n int32, known bool) {
 // cutStop removes a full stop from the end of a text.
 func cutStop(text string) string { return strings.TrimSuffix(strings.TrimSuffix(text, "。"), ".") }
 
-// cutBeforeNotice handles a text that ends with a signature followed by an opt-out notice. This
-// order occurs when a gateway appends the notice to a signed text. It removes the signature and
-// reports whether there was one.
+// cutBeforeNotice removes a signature that stands directly before a final opt-out notice, such
+// as "reply R to unsubscribe". It reports whether there was such a signature. This order occurs
+// when a gateway appends the notice to a text that ends with a signature.
 func (s *Set) cutBeforeNotice(r *strippedText) bool {
 	from := max(0, len(r.body)-maxNoticeBytes)
 	for i := range signatureBrackets {
@@ -189,9 +189,9 @@ func (s *Set) signName(r strippedText, opts Options) (string, *NoMatch) {
 	return s.signNames[n], nil
 }
 
-// refineError chooses the error for a refused text. If an unsigned text has an unknown name in
-// 【】, the sender probably meant that name as a signature. In that case the reason is
-// UnknownSignature. Otherwise the given error is returned.
+// refineError chooses the error for a refused text. If the text has no known signature but has
+// another name in 【】, the sender probably meant that name as a signature. In that case the
+// reason is UnknownSignature. Otherwise the given error is returned.
 func (r strippedText) refineError(miss *NoMatch) *NoMatch {
 	if r.label != 0 && r.sign < 0 {
 		return &NoMatch{Reason: UnknownSignature}
@@ -215,7 +215,7 @@ func maySpace(three string, outer byte) bool {
 		return outer <= ' '
 	}
 	if lead := three[0]; lead != 0xE3 {
-		return lead < 0xE4 // Unicode has no white space at or above U+4000.
+		return lead < 0xE4 // A lead byte of 0xE4 or more means U+4000 or above, where Unicode has no white space.
 	}
 	return three == "\u3000"
 }

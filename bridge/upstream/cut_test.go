@@ -122,8 +122,8 @@ func TestPayload(t *testing.T) {
 	}, func(r *Route) { r.SMPP.Long = configs.LongPayload })
 }
 
-// The cluster's rate limit counts a long message as one call. The route must therefore delay
-// the additional parts itself.
+// The cluster's rate limiter counts a long message only once, but each part is a separate
+// submit_sm. To keep within its QPS limit, the route must delay the additional parts itself.
 func TestPartsArePaced(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -164,7 +164,7 @@ func TestEncoding(t *testing.T) {
 	}
 }
 
-// A route can prepend the signature to messages that have no signature.
+// A route can prepend an SMS signature (a sender name in 【】) to messages that have none.
 func TestSignature(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for text, want := range map[string]string{"hello": "【速通】hello", "【甲】hello": "【甲】hello", "hello【甲】 ": "hello【甲】 "} {

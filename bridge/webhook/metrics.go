@@ -30,8 +30,9 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	return m
 }
 
-// gauges reads the replicated state at each scrape, so a change of leader does not reset alerts.
-// Only accounts with waiting events have series.
+// gauges computes its values from the replicated store at each scrape. The values therefore
+// survive a change of leader, and alerts on them keep firing. Only accounts with waiting
+// webhook events have series.
 type gauges struct {
 	poster             *Poster
 	oldest, keyMissing *prometheus.Desc
@@ -56,7 +57,7 @@ func (g gauges) Describe(ch chan<- *prometheus.Desc) {
 func (g gauges) Collect(ch chan<- prometheus.Metric) {
 	node := g.poster.node
 	for _, account := range g.poster.waitingAccounts() {
-		if list, _ := node.Store.Outbox(account, 0, 1); len(list) > 0 { // the worker logs read errors
+		if list, _ := node.Store.Outbox(account, 0, 1); len(list) > 0 { // the error is ignored; the account's worker reads the same outbox and logs errors
 			ch <- prometheus.MustNewConstMetric(g.oldest, prometheus.GaugeValue, g.poster.age(&list[0]).Seconds(), account)
 		}
 		if len(accountkey.Valid(node.Store, account, node.Now())) == 0 {

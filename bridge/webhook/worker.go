@@ -14,15 +14,18 @@ import (
 const (
 	// After this many different events have failed in a row, only one POST runs at a time.
 	serialAfter = 3
-	// After pauseAfter failures in a row, the worker waits for failurePause after each failure.
-	// Without this pause, posting a large outbox to a closed port would keep the leader busy.
+	// Once pauseAfter POSTs have failed in a row, each further failure is followed by a wait of
+	// failurePause. POSTs to a closed port fail instantly, so without this wait a large backlog
+	// would keep the CPU busy.
 	pauseAfter   = 100
 	failurePause = 100 * time.Millisecond
 	// logInterval is the minimum time between two warnings about one account.
 	logInterval = time.Minute
 )
 
-// A worker posts the events of one account. Other goroutines use only its channels.
+// A worker posts one account's events (receipts and incoming messages) to its webhook. It runs
+// on the Raft leader, and reads the events from the account's outbox, a replicated queue. Other
+// goroutines use only the worker's channels.
 type worker struct {
 	*Poster
 	account string
@@ -33,9 +36,9 @@ type worker struct {
 	target      target
 	running     int      // number of running POSTs
 	retrying    int      // number of running POSTs that are retries
-	received    []uint64 // Seqs of acknowledged events that must still be removed from the outbox
+	received    []uint64 // outbox sequence numbers of acknowledged events that must still be removed
 	failures    int      // number of failures after the last success
-	failedSeqs  []uint64 // distinct Seqs that failed after the last success; at most serialAfter entries
+	failedSeqs  []uint64 // up to serialAfter different events that failed after the last success
 	pausedUntil time.Time
 	loggedAt    time.Time
 }
@@ -72,8 +75,8 @@ func (w *worker) run(ctx context.Context) {
 	for w.running > 0 {
 		w.handleResults(ctx, <-w.results)
 	}
-	// Remove acknowledged events, so that the next leader does not post them again. This commit
-	// must not delay the leader change.
+	// Remove acknowledged events, so that the next leader does not post them again. Do it in
+	// the background, so that it does not delay the leader change.
 	w.node.Go(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, state.ShutdownGrace)
 		defer cancel()
@@ -81,16 +84,16 @@ func (w *worker) run(ctx context.Context) {
 	})
 }
 
-// startPosts starts POSTs until the window is full or no event is due. It returns the time for the
-// next call, or the zero time if the worker only has to wait for its channels.
+// startPosts starts POSTs until the concurrency limit is reached or no event is due. It returns
+// the time at which it should be called again, or the zero time if no timer is needed.
 func (w *worker) startPosts(ctx context.Context) time.Time {
 	window := w.loadTarget()
 	if time.Now().Before(w.pausedUntil) {
 		return w.pausedUntil
 	}
 	for w.running < window {
-		// Retries can use at most half of the concurrent POSTs, because they may hang until
-		// they time out.
+		// A retry may hang until it times out. So retries get at most half of the concurrent
+		// POSTs, which leaves room for new events.
 		a, err := w.queue.next(w.retrying < max(window/2, 1), window > 1)
 		if err != nil {
 			w.node.Log.ErrorContext(ctx, "read outbox", "system_id", w.account, "err", err)
@@ -108,8 +111,9 @@ func (w *worker) startPosts(ctx context.Context) time.Time {
 	return time.Time{}
 }
 
-// loadTarget reads the account's URL and keys, and returns the maximum number of concurrent POSTs.
-// A new URL ends all backoffs, because it probably corrects the cause of the failures.
+// loadTarget reads the account's webhook URL and signing keys, and returns the maximum number
+// of concurrent POSTs. If the URL has changed, failed events are retried at once, because the
+// old URL probably caused the failures.
 func (w *worker) loadTarget() (window int) {
 	a, keys := w.policy.Load().Accounts[w.account], accountkey.Valid(w.node.Store, w.account, w.node.Now())
 	if a == nil || a.Webhook == "" || len(keys) == 0 {
@@ -125,7 +129,8 @@ func (w *worker) loadTarget() (window int) {
 	return a.Session.DeliverWindow
 }
 
-// handleResults handles r and all other available results, so that they share one commit.
+// handleResults handles r and all other available results, so that one Raft command can remove
+// all acknowledged events from the outbox.
 func (w *worker) handleResults(ctx context.Context, r result) {
 	for {
 		w.running--
@@ -174,7 +179,7 @@ func (w *worker) removeReceived(ctx context.Context) {
 	}
 	cmd := &store.Delivered{Account: w.account, Seqs: w.received, Detailed: w.node.Detailed(), Node: w.node.ID}
 	if _, err := w.node.Commit(ctx, cmd); err != nil {
-		return // ctx has ended
+		return // Commit fails only after ctx has ended
 	}
 	w.queue.release(ctx, w.received)
 	w.received = nil

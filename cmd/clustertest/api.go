@@ -21,9 +21,9 @@ import (
 // The policy refers to these settings of the simulated SMS API.
 const (
 	apiPort = "8080"
-	apiQPS  = 700 // rate limit; it is twice the normal load, so only a backlog reaches it
-	// templateCapped is the template of the one-time codes that test the API's limit per phone
-	// number.
+	apiQPS  = 700 // the route's rate limit; twice the normal load, so it is reached only after a backlog
+	// templateCapped is a template for one-time codes. It is used to test the API's limit on
+	// messages per phone number.
 	templateCapped = "SMS_100000005"
 )
 
@@ -46,7 +46,7 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 		return nil, err
 	}
 	a := &api{password: hash, balancer: newBalancer(), done: make(chan error, 1)}
-	cfg := aliyunsim.DevConfig() // the simulator has no rate limit, so it also records calls above apiQPS
+	cfg := aliyunsim.DevConfig() // no rate limit here, so that the test can see whether the nodes exceed apiQPS
 	cfg.Accounts[0].Templates = append(cfg.Accounts[0].Templates, aliyunsim.Template{
 		Code: templateCapped, Content: "动态密码${code}，请勿转发。", Type: aliyunsim.TypeCode,
 	})
@@ -59,7 +59,7 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 	cfg.Seed = o.seed
 	cfg.ReportURL = "http://callbacks/callback/" + callbackSecret + "/smsreport"
 	cfg.Transport = a.balancer
-	cfg.SkipURLCheck = true // the balancer accepts only POST requests
+	cfg.SkipURLCheck = true // the simulator's check of ReportURL is not a POST, and the balancer handles only POST
 	// With a short idle timeout, many calls need a new connection. The test can then suspend a
 	// node while the node is connecting.
 	cfg.IdleTimeout = 300 * time.Millisecond

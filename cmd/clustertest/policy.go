@@ -25,8 +25,8 @@ const (
 const (
 	mixPortA = "8081"
 	mixPortB = "8082"
-	// mixAccountQPS is the API's rate limit for the second account. It is lower than the
-	// route's qps.
+	// mixAccountQPS is the simulated API's rate limit for the second account. It is lower than
+	// the qps of that account's route, so the API can throttle the route's calls.
 	mixAccountQPS = 120
 )
 

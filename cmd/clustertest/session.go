@@ -112,7 +112,8 @@ func (s *session) take(h smpp.Header, body []byte) []byte {
 	return nil
 }
 
-// deliver records a receipt. A malformed receipt gets an empty id and counts as wrong.
+// deliver records a receipt. A malformed receipt is recorded with an empty id, so that it
+// matches no submitted message.
 func (s *session) deliver(body []byte) {
 	r := receipt{at: s.heard, session: s}
 	var m smpp.DeliverSM
@@ -220,7 +221,8 @@ func (s *session) finish() {
 	clear(s.pending)
 }
 
-// end returns the time when the connection ended unexpectedly, or the zero time.
+// end returns the time at which the session was lost. It returns the zero time if the session
+// is still open or the ESME itself ended it.
 func (s *session) end() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()

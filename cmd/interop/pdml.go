@@ -12,7 +12,7 @@ import (
 	"strconv"
 )
 
-// A node is a protocol or a field of tshark's PDML.
+// A node is a protocol or a field in PDML, tshark's XML output.
 type node struct {
 	Name   string `xml:"name,attr"`
 	Show   string `xml:"show,attr"`
@@ -89,8 +89,9 @@ func readPDML(r io.Reader, port string) (*wire, error) {
 	}
 }
 
-// printable replaces control characters and non-ASCII bytes with question marks. tshark writes
-// control characters, although XML forbids them. The hexadecimal values are not affected.
+// printable is a reader that replaces control characters and non-ASCII bytes with question
+// marks. tshark writes control characters that the XML decoder would reject. No PDU data is
+// lost, because node.Value holds it in hexadecimal.
 type printable struct{ r io.Reader }
 
 func (p printable) Read(b []byte) (int, error) {

@@ -9,10 +9,10 @@ import (
 
 // newAuditLog returns the node's audit log.
 //
-// If an audit entry cannot be committed, requests from logged-in users are refused. Callers
-// that need no login are still served, so they can take a snapshot of a cluster that has lost
-// its majority. Root needs no login on the admin socket. If no users exist, no request needs a
-// login.
+// If the cluster cannot store a request's audit entry, a request from a logged-in user is
+// refused. Callers that need no login are still served, so that they can take a snapshot of a
+// cluster that has lost its majority. These callers are root on the admin socket and, if no
+// users exist, all clients.
 func newAuditLog(opts options) *audit.Log {
 	return audit.New(audit.Config{
 		Node:      opts.NodeID,

@@ -6,8 +6,9 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// startCredentials refreshes temporary credentials in the background. It does not wait for the
-// first refresh, so the node accepts messages even while a credential source is down.
+// startCredentials refreshes temporary cloud credentials in the background. It does not wait
+// for the first refresh, so the node accepts messages even while the service that issues them
+// is down.
 func (n *node) startCredentials(context.Context) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	var group errgroup.Group

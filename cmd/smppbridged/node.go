@@ -66,7 +66,7 @@ type options struct {
 	Now            func() time.Time // the node's clock; nil means time.Now
 	RaftTimeout    time.Duration    // heartbeat, election and lease timeout; 0 uses the defaults of package cluster
 	QualityUpdates <-chan time.Time // see quality.Options.Updates
-	TrialEvery     time.Duration    // interval between checks of a policy that is on trial; see trial.Monitor.Every
+	TrialEvery     time.Duration    // how often a new policy is checked for automatic rollback; see trial.Monitor.Every
 }
 
 // A node holds all components of a running smppbridged.
@@ -82,7 +82,7 @@ type node struct {
 	waits    atomic.Pointer[string] // reason why startup is waiting, or nil
 	systemd  *systemdUnit
 
-	snapshots sync.Mutex // allows one snapshot download at a time, because downloads make the state file grow
+	snapshots sync.Mutex // allows one snapshot download at a time; the state file cannot reuse freed pages during a download
 
 	logLevel    *loglevel.Handler
 	policyInUse atomic.Pointer[configs.Policy] // nil until the bridge loads a policy
@@ -119,7 +119,7 @@ type node struct {
 	audit      *audit.Log
 
 	queues     *aliyun.Queues
-	queuesRead []configs.Queue // queues that the node currently reads; accessed only while the bridge loads a policy
+	queuesRead []configs.Queue // provider message queues that the node reads; accessed only while the bridge loads a policy
 
 	certificates *certs.Server // nil unless the SMPP listener loads certificates from files
 	peers        *certs.Peers  // nil if the nodes do not use TLS with each other
@@ -130,7 +130,7 @@ type node struct {
 
 	stopMessageLog func() error // flushes and stops the message log; never nil
 
-	reserved map[string]func() // maps each reserved address to the function that releases it
+	reserved map[string]func() // listen addresses held during startup, each with a function that releases it
 
 	smppAddr, smppTLSAddr, httpAddr, apiAddr, callbackAddr net.Addr // nil if the listener is not configured
 }
@@ -209,8 +209,9 @@ func start(ctx context.Context, opts options) (*node, error) {
 			return nil, fmt.Errorf("start %s: %w", part.name, err)
 		}
 	}
-	// Shutdown steps run in reverse order, so the node hands over leadership first. The new
-	// leader can then send the messages that this node accepts while it drains.
+	// Shutdown steps run in reverse order, and this one is added last. So a stopping node hands
+	// over leadership first. The new leader can then send the messages that this node accepts
+	// while its sessions drain.
 	n.undo.add("leadership", stepDownWithin, n.stepDown)
 	go n.audit.Run(n.ending)
 	go n.problems.Run(n.ending)

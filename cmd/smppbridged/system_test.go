@@ -79,7 +79,7 @@ func newSimulator(t *testing.T) (*aliyunsim.Server, string) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond,
 		Retries: retryEvery(50*time.Millisecond, 1000)}
-	cfg.Incoming.Retries = cfg.Reports.Retries // Retries are needed, because a push may time out on a busy machine.
+	cfg.Incoming.Retries = cfg.Reports.Retries // Retry callbacks for incoming messages too; they may time out on a busy machine.
 	sim, err := aliyunsim.New(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -352,8 +352,8 @@ var wholeCode = regexp.MustCompile(`\b` + privateCode + `\b`)
 // privateWords lists secrets and parts of message texts that must not be logged.
 var privateWords = []string{"您的验证码", privateCode, "private", "Grüße", password, simSecret, callbackSecret}
 
-// isIn reports whether line contains a private word. The one-time code must match as a whole
-// word, because its digits can occur in a duration.
+// isIn reports whether a log line contains one of privateWords. privateCode counts only as a
+// whole word, because its digits can occur by chance in a logged duration such as 1.2471153s.
 func isIn(line, word string) bool {
 	if word == privateCode {
 		return wholeCode.MatchString(line)

@@ -31,14 +31,14 @@ func (t *teardown) add(name string, timeout time.Duration, stop func(context.Con
 	t.steps = append(t.steps, step{name, timeout, defaultGrace, stop})
 }
 
-// addSlow is like the add method, but with a custom grace period. Use it for steps that close
-// files, because these steps must finish even in a forced shutdown.
+// addSlow is like teardown.add, but takes a grace period instead of using defaultGrace. Use it
+// for steps that close files, because these steps must finish even in a forced shutdown.
 func (t *teardown) addSlow(name string, timeout, grace time.Duration, stop func(context.Context) error) {
 	t.steps = append(t.steps, step{name, timeout, grace, stop})
 }
 
-// run runs all steps. If a step fails or times out, it logs the error and continues. After the
-// context ends, each remaining step gets only its grace period.
+// run runs all steps. If a step fails or times out, it logs the error and continues. Cancelling
+// the context forces the shutdown: each remaining step then gets only its grace period.
 func (t *teardown) run(force context.Context) {
 	for i := len(t.steps) - 1; i >= 0; i-- {
 		s := t.steps[i]

@@ -40,7 +40,7 @@ func TestOperatorFindsMessages(t *testing.T) {
 	wantParts(t, n.run("find --limit 1"), "shop", "138****0002")
 	wantParts(t, n.run("find --state failed --format csv --unmasked"), "\ufeff", "\"0000000002\t\"", "13800130001\t\"", "速通银行")
 	wantParts(t, n.run("find --id 0000000003 --format jsonl"), "\n", `"segments":2`, `"cost":0.09`)
-	if n.run("bill --month last --format jsonl") == "" { // Skip the check if a new month began during the test.
+	if n.run("bill --month last --format jsonl") == "" { // Last month's bill is empty unless the test ran across the end of a month.
 		wantParts(t, n.run("bill")+n.run("bill --month last"), "shop 3 2 1 0 3 0.135\n")
 	}
 	for _, args := range []string{"bill --month 2020-01", "find --since 2020-01"} {

@@ -149,7 +149,7 @@ func (f *draftFlags) inferWithRest(corpus *infer.Corpus) (*infer.Result, error) 
 	if err != nil {
 		return nil, err
 	}
-	w := bufio.NewWriter(file) // w.Flush reports the errors of earlier writes.
+	w := bufio.NewWriter(file) // Write errors are ignored below, because w.Flush returns them.
 	lineBreaks := strings.NewReplacer("\r", " ", "\n", " ")
 	f.infer.Rest = func(text string) { w.WriteString(lineBreaks.Replace(text) + "\n") }
 	result, err := corpus.Infer(f.infer)

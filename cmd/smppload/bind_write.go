@@ -118,9 +118,9 @@ func (b *bind) putLocked(out []byte, now time.Duration, r request) []byte {
 	return b.run.texts.appendTo(out, r.seq, r.key)
 }
 
-// hasRoomLocked reports whether the window has room for another submit. Without a fixed rate, the
-// first submit of a Write call must wait until 1/8 of the window is free. This lets each Write
-// call carry several submits.
+// hasRoomLocked reports whether the window has room for another submit. The argument begun is
+// true if the write buffer already holds a PDU. If the run has no fixed send rate, a new buffer
+// is started only when 1/8 of the window is free. Each Write call then carries several submits.
 func (b *bind) hasRoomLocked(begun bool) bool {
 	room := b.run.window - b.unanswered
 	if begun || b.run.schedule.timed() {

@@ -67,7 +67,7 @@ func TestMessage(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			tt.o.text = strings.ReplaceAll(tt.o.text, "\x00", "@") // GSM 7-bit encodes @ as a zero byte.
 			m := mustTexts(t, tt.o)
-			for _, n := range []int64{tt.n + 1, tt.n} { // Build another message first, to check that it leaves no digits behind.
+			for _, n := range []int64{tt.n + 1, tt.n} { // Message n+1 is built first. Its digits must not appear in message n.
 				sm, text := submitOf(t, m, 0x01020304, n)
 				if n == tt.n && (sm.DestinationAddr != tt.phone || text != tt.text) {
 					t.Errorf("destination = %q, text = %q; want %q and %q", sm.DestinationAddr, text, tt.phone, tt.text)

@@ -19,8 +19,9 @@ var ErrOpen = errors.New("readable by group or others; chmod 0600, or 0440 with 
 var errNotRegular = errors.New("not a regular file")
 
 // ReadPrivate reads a file with secrets, up to the given number of bytes. The file must not be
-// readable by group or others. Files in systemd's credentials directory are exempt. A file that
-// root owns may also be readable by a group of this process.
+// readable by group or others, with two exceptions. Files in systemd's credentials directory
+// are not checked. A file owned by root may be group-readable if this process belongs to the
+// group.
 func ReadPrivate(path string, limit int64) (string, error) {
 	return read(path, limit, true)
 }

@@ -6,8 +6,9 @@ import (
 )
 
 // DecodeLines returns the lines of a file that may mix encodings, such as a log. A line in an
-// unknown encoding is returned unchanged. A single CR counts as a line end only if the file has
-// no LF. The only possible error is an [EncodingError] for damaged UTF-16.
+// unknown encoding is returned unchanged. A CR without an LF ends a line only if the file does
+// not separate its lines with LF. The only possible error is an [EncodingError] for damaged
+// UTF-16.
 func DecodeLines(data []byte) ([]string, error) {
 	text, err := decodeEach(data, "\n")
 	if !strings.Contains(strings.TrimSuffix(text, "\n"), "\n") {
@@ -21,7 +22,7 @@ func DecodeLines(data []byte) ([]string, error) {
 func DecodeRecords(data []byte) ([]string, error) {
 	end := "\x00"
 	if utf16Order(data[:min(len(data), 2)]) == nil {
-		end = "\x1e" // Use another separator, because NUL bytes would be mistaken for UTF-16.
+		end = "\x1e" // Replace the NUL separators, or decodeEach could mistake the file for UTF-16.
 		data = bytes.ReplaceAll(data, []byte{0}, []byte(end))
 	}
 	text, err := decodeEach(data, end)

@@ -32,7 +32,7 @@ func fields(p smpp.PDU) map[string]any {
 	return otherFields(p)
 }
 
-// otherFields handles the PDU types that the function fields does not handle itself.
+// otherFields continues the type switch of [fields] for the remaining PDU types.
 func otherFields(p smpp.PDU) map[string]any {
 	switch m := p.(type) {
 	case *smpp.SubmitMulti:

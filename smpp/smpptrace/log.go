@@ -27,12 +27,12 @@ func logPDU(log *slog.Logger, r *record, h smpp.Header, body []byte) {
 	if id := idOf(h.ID, r.sent, body); id != "" {
 		line.AddAttrs(slog.String("message_id", id))
 	}
-	_ = log.Handler().Handle(ctx, line) // slog.Logger also ignores the errors of its handler.
+	_ = log.Handler().Handle(ctx, line) // A logging error cannot be reported anywhere.
 }
 
-// idOf returns the message_id in a PDU body or in a receipt. An ESME could put private data in
-// that field. Its value is therefore returned only if it looks like an id that the server
-// generates.
+// idOf returns the message_id in a PDU body or in a receipt. An ESME could put private data
+// into message_id, and that must not be logged. So for a received PDU, the id is returned only
+// if it has the format of the server's own ids.
 func idOf(command smpp.CommandID, sent bool, body []byte) (id string) {
 	var receipt, receipted bool
 	walk(layoutOf(command), body, func(k kind, b []byte) {

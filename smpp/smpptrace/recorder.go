@@ -39,8 +39,8 @@ type Recorder struct {
 	mu       sync.Mutex
 	closed   bool               // guarded by mu
 	last     *Trace             // guarded by mu; the running or most recent trace
-	cancel   context.CancelFunc // guarded by mu; stops that trace
-	finished chan struct{}      // guarded by mu; closed when that trace has ended and its file is complete
+	cancel   context.CancelFunc // guarded by mu; stops the trace in Recorder.last
+	finished chan struct{}      // guarded by mu; closed when Recorder.last has ended and its file is complete
 }
 
 // NewRecorder returns a Recorder for the sessions of a server. The trace files are stored in

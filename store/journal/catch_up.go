@@ -10,20 +10,21 @@ const (
 	searchWait = 2 * time.Second        // maximum time that a search waits for the import of recent changes
 	pollWait   = 250 * time.Millisecond // the same limit for a poll, which is a lookup that a script repeats often
 
-	// pollBurst limits the CPU time that polls can use. When their imports have run for this
-	// long in total, each further import is followed by a pause.
+	// pollBurst limits the CPU time that polls can use. Polls may start imports without a break
+	// until the imports have run for about this long. After that, each import is followed by a
+	// pause in which polls start no import.
 	pollBurst = time.Second
 )
 
-// A catchUp imports recent message changes into the journal before a read. Journal.Sync always
-// finishes its current file, even after a deadline. So the import runs in a goroutine, and the
-// reader can stop waiting for it.
+// A catchUp imports recent message changes from log files into the journal before a read.
+// Journal.Sync always finishes its current log file, even after a deadline. So the import runs
+// in a goroutine, and the reader can stop waiting for it.
 type catchUp struct {
 	running sync.WaitGroup
 
 	mu         sync.Mutex
 	closed     bool      // guarded by mu
-	pauseUntil time.Time // guarded by mu; when the pauses for all past imports will be over
+	pauseUntil time.Time // guarded by mu; each import by a poll adds pauseFactor times its duration
 }
 
 // wait starts an import, and reports whether it finished within the time limit.
@@ -46,7 +47,8 @@ func (c *catchUp) wait(ctx context.Context, j *Journal, limit time.Duration) boo
 	}
 }
 
-// poll is like catchUp.wait, but on a busy node most calls return at once and start no import.
+// poll is like catchUp.wait, but limits the time spent on imports (see pollBurst). While the
+// limit is exceeded, it returns false at once.
 func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	if j.Backlog() == 0 {
 		return true
@@ -66,7 +68,7 @@ func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pause := max(c.pauseUntil.Sub(began), 0) + pauseFactor*worked
-	c.pauseUntil = began.Add(min(pause, 2*pauseFactor*pollBurst)) // cap the pause, because concurrent polls all count the same import
+	c.pauseUntil = began.Add(min(pause, 2*pauseFactor*pollBurst)) // concurrent polls each add a pause for the same import, so cap the total
 	return ok
 }
 

@@ -18,7 +18,8 @@ import (
 	"smppbridge/store"
 )
 
-// ErrNoDay means that a day has no file. An expired day can be removed at any time.
+// ErrNoDay means that a day has no file. This can happen even for a day that Days has just
+// returned, because expired files are removed in the background.
 var ErrNoDay = errors.New("the journal has no such day")
 
 const (
@@ -268,7 +269,7 @@ func openDayFile(path, setup string) (*sqlite3.Conn, error) {
 // closeConn closes conn and its statements. An open transaction is rolled back.
 func closeConn(conn *sqlite3.Conn) error {
 	for _, s := range slices.Collect(conn.Stmts()) {
-		_ = s.Close() // Close only repeats the statement's last error
+		_ = s.Close() // Stmt.Close only returns the error of the statement's last execution
 	}
 	return conn.Close()
 }

@@ -76,19 +76,19 @@ func TestTornStepsFile(t *testing.T) {
 
 func TestImportNamesGaps(t *testing.T) {
 	r, old := newImportRig(t), deliveredSteps(2, importNoon)
-	r.batch(old[:2]...) // these steps happen before the journal exists
+	r.batch(old[:2]...) // never appended, as if these steps had happened before the journal existed
 	r.feed(append(old[2:], deliveredSteps(1, importNoon)[4])...)
 	r.expect(importNoon, "SELECT number, system_id, phone, state, cost FROM messages", "2 shop 13800096542 delivered 90")
 
 	open := deliveredSteps(3, importNoon+10_000)
 	r.feed(slices.Concat(open[:3], deliveredSteps(4, importNoon+20_000))...)
-	r.batch(slices.Concat(open[3:], deliveredSteps(5, importNoon+30_000))...) // the node gets a snapshot instead of these steps
+	r.batch(slices.Concat(open[3:], deliveredSteps(5, importNoon+30_000))...) // never appended, as if a Raft snapshot had skipped these steps
 	r.feed(deliveredSteps(6, importNoon+40_000)...)
 	r.restart()
 	gaps := []int64{r.FirstDay().Start().UnixMilli(), importNoon + 1001, importNoon + 10_000, importNoon + 34_001}
 	r.expectGaps(gaps...)
 
-	r.last.Last -= 10 // simulate a start from an old copy of the state, which repeats log indexes
+	r.last.Last -= 10 // repeat Raft log indexes, as a node does that starts from an old copy of its state
 	r.feed(deliveredSteps(7, importNoon+50_000)...)
 	r.expectGaps(append(gaps, importNoon+44_000, importNoon+54_001)...)
 }
@@ -102,7 +102,8 @@ func TestDeletedDayFileIsAGap(t *testing.T) {
 	r.expectGaps(day.Start().UnixMilli(), importNoon+4001)
 }
 
-// The rows and counts must not depend on how the steps are divided into imports.
+// Importing all steps (changes of messages) at once must give the same rows and counts as
+// importing them in batches of 50.
 func TestImportedCountsEqualTheRows(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	var steps []store.Step

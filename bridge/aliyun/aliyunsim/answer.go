@@ -8,14 +8,14 @@ import (
 	"unicode/utf8"
 )
 
-// gatewayHost is the HostId in gateway errors.
+// gatewayHost is the HostId in errors from Alibaba Cloud's API gateway.
 const gatewayHost = "dysmsapi.aliyuncs.com"
 
 // An answer is an HTTP response that has not been written yet.
 type answer struct {
 	status int
 	body   []byte
-	code   string     // OK or the error code, for the counters
+	code   string     // "OK" or the error code; the simulator counts responses by code
 	rate   *rateState // set if the call was throttled
 	// contentType replaces the JSON content type if it is set.
 	contentType string
@@ -81,7 +81,7 @@ func accepted(requestID string, biz int64) answer {
 	return answer{status: http.StatusOK, body: b, code: codeOK}
 }
 
-// setHeader fills in the headers that Dysmsapi's answers carry.
+// setHeader sets the response headers that Alibaba Cloud's SMS API sends.
 func (a *answer) setHeader(h http.Header, requestID string) {
 	h["Content-Type"] = []string{"application/json;charset=utf-8"}
 	h["Connection"] = []string{"keep-alive"}

@@ -16,10 +16,10 @@ const (
 	RegisterDone         = 3
 )
 
-// A Registration says whether a mobile carrier has registered an SMS signature. Signatures from
-// the Config have the initial status RegisterDone. Messages are delivered only if the status is
-// RegisterDone or RegisterUnverified. Otherwise their delivery reports have the code
-// PORT_NOT_REGISTERED.
+// A Registration says whether a mobile carrier has registered an SMS signature (sender name).
+// Signatures from the Config have the initial status RegisterDone. Messages are delivered only
+// if the status is RegisterDone or RegisterUnverified. Otherwise their delivery reports have
+// the code PORT_NOT_REGISTERED.
 type Registration struct {
 	Account    string `json:"account"`
 	Sign       string `json:"sign"`

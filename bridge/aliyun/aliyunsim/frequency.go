@@ -9,8 +9,7 @@ import (
 // day is the period of the daily limits, which cover the last 24 hours.
 const day = 24 * time.Hour
 
-// Stale entries are removed from frequency.windows only when the map has at least sweepEvery
-// entries.
+// sweepEvery is the minimum size of frequency.windows at which stale entries are removed.
 const sweepEvery = 1 << 16
 
 // frequency enforces the limits on messages per phone number. All accepted messages count, even
@@ -23,9 +22,11 @@ type frequency struct {
 	sweep   int                   // guarded by mu; map size that triggers the next removal of stale windows
 }
 
-// A windowKey identifies a counter for a phone number.
+// A windowKey identifies a counter for a phone number. The field sign is an SMS signature
+// (sender name).
 //
-//   - If sign and template are set, it counts the notices or promotions that use both.
+//   - If sign and template are set, it counts the notices or promotions with that signature and
+//     template.
 //   - If only sign is set, it counts the one-time codes with that signature.
 //   - If neither is set, it counts all one-time codes.
 type windowKey struct {
@@ -60,7 +61,8 @@ func newFrequency(l Limits) *frequency {
 func (f *frequency) take(charges []charge, now time.Time) *apiError {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	// Remove stale windows first. A later removal could delete a new window that is still empty.
+	// Remove stale windows before counting. takeOne creates empty windows and fills them later,
+	// so a removal in between would mistake them for stale ones.
 	if len(f.windows) >= f.sweep {
 		f.forget(now.UnixMilli())
 	}
@@ -108,7 +110,7 @@ func (f *frequency) takeOne(c charge, ms int64) *apiError {
 	return nil
 }
 
-// undo reverts takeOne for c. The caller must hold mu across both calls.
+// undo reverts takeOne for c. The caller must have held mu since it called takeOne.
 func (f *frequency) undo(c charge) {
 	if f.exempt(c) {
 		return
@@ -143,8 +145,8 @@ func (f *frequency) window(k windowKey, ms int64) *window {
 	return w
 }
 
-// expire drops counts that are too old. It can use UTC, because minutes and hours start at the
-// same moments in UTC and UTC+8.
+// expire drops counts that are too old. Alibaba Cloud counts in UTC+8, but Unix time has the
+// same minute and hour boundaries.
 func (w *window) expire(ms int64) {
 	if m := ms / time.Minute.Milliseconds(); m > w.minute {
 		w.minute, w.inMinute = m, 0

@@ -103,11 +103,11 @@ func TestFrequencyKeys(t *testing.T) {
 	}{
 		{otp("13900000001"), "OK"},
 		{otp("13900000002"), "OK"}, // another phone
-		{withParams(otp("13900000001"), "TemplateCode", "SMS_200000001"), "触发分钟级流控Permits:1"}, // All code templates with the same signature share one limit.
+		{withParams(otp("13900000001"), "TemplateCode", "SMS_200000001"), "触发分钟级流控Permits:1"}, // Templates for one-time codes share one limit per SignName.
 		{withParams(otp("13900000001"), "PhoneNumbers", "+8613900000001"), "触发分钟级流控Permits:1"},
 		{withParams(otp("13900000001"), "SignName", "阿里云测试"), "OK"},
 		{withParams(otp("13900000001"), "SignName", "三"), "OK"},
-		{withParams(otp("13900000001"), "SignName", "四"), "触发天级流控Permits:3"}, // limit across all signatures
+		{withParams(otp("13900000001"), "SignName", "四"), "触发天级流控Permits:3"}, // CodeAll applies across all SignName values
 		{notice, "OK"},
 		{notice, "触发天级流控Permits:1"},
 		{withParams(notice, "SignName", "三"), "OK"},
@@ -171,8 +171,9 @@ func TestFrequencyForgets(t *testing.T) {
 	}
 }
 
-// Each one-time code updates two counters. The cleanup of unused counters must not delete the
-// first while the second is being created.
+// Sending a one-time code updates two counters. Creating the second counter can trigger a
+// cleanup of unused counters. That cleanup must not delete the first counter, which is still
+// empty.
 func TestSweepKeepsTheWindowsOfTheCurrentCall(t *testing.T) {
 	for threshold := range 4 {
 		f := newFrequency(Limits{CodeMinute: 1, CodeHour: -1, CodeDay: -1, CodeAll: -1})

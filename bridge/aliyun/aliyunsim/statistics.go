@@ -87,7 +87,7 @@ func (q *statisticsQuery) matches(r *record) bool {
 		(q.sign == "" || r.sign == q.sign)
 }
 
-// count adds a message with its status at the given time.
+// count adds a message to the row, using the delivery status that it has at the given time.
 func (row *statisticsRow) count(r *record, now int64) {
 	row.TotalCount++
 	switch {

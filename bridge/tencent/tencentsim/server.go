@@ -18,7 +18,7 @@ type Config struct {
 	SecretID, SecretKey, AppID string
 	Registry
 
-	CallbackURL  string        // URL for reports and replies; if it is empty, no callbacks are made
+	CallbackURL  string        // URL for delivery reports and SMS replies; empty disables the callbacks
 	ReportDelay  time.Duration // time between a send request and its delivery report
 	PushRetry    time.Duration // delay before a failed callback is retried
 	Queues       bool          // enables PullSmsSendStatus and PullSmsReplyStatus
@@ -28,7 +28,7 @@ type Config struct {
 	Now          func() time.Time
 }
 
-// A Registry holds the account's templates and signatures.
+// A Registry holds the account's templates and SMS signatures (sender names).
 type Registry struct {
 	Templates  []Template  `json:"templates"`
 	Signatures []Signature `json:"signatures"`

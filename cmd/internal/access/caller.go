@@ -13,7 +13,8 @@ import (
 // CookieName is the name of the cookie that holds a browser's login token.
 const CookieName = "smppbridge_token"
 
-// These are the names of callers without a login. A user's name cannot begin with a bracket.
+// These are the names of callers without a login. They cannot collide with a user's name, which
+// must not begin with a bracket.
 const (
 	NameSocket    = "[root]"
 	NameAnonymous = "[anonymous]"
@@ -28,8 +29,9 @@ type Caller struct {
 	Encrypted bool   // true if the client used TLS to connect to this node or to a trusted proxy
 }
 
-// NameOr returns the caller's login name, or the given name if the caller is not logged in. It
-// truncates a login name to 64 bytes, because a pause cannot store a longer author name.
+// NameOr returns the caller's login name, or the claimed name if the caller is not logged in.
+// When an operator pauses sending, this name is stored as the author of the pause. That field
+// holds 64 bytes, so a longer login name is truncated.
 func (c Caller) NameOr(claimed string) string {
 	if c.LoggedIn {
 		return strings.ToValidUTF8(c.Name[:min(len(c.Name), 64)], "")

@@ -21,10 +21,10 @@ func ListenSocket(ctx context.Context, dataDir string) (net.Listener, error) {
 		return nil, err
 	}
 	if info, err := os.Lstat(path); err == nil && info.Mode().Type() == fs.ModeSocket {
-		_ = os.Remove(path) // if this fails, Listen fails too
+		_ = os.Remove(path) // the error is ignored, because Listen below fails if the file remains
 	}
-	// On Linux, the socket file inherits the mode that is set here. So other users cannot
-	// connect at any moment. Other systems need the Chmod below.
+	// On Linux, a mode that is set before bind(2) applies to the socket file from its creation,
+	// so other users never have a chance to connect. Other systems rely on the Chmod below.
 	config := net.ListenConfig{Control: func(_, _ string, c syscall.RawConn) error {
 		return c.Control(func(fd uintptr) { _ = syscall.Fchmod(int(fd), 0o600) })
 	}}

@@ -14,12 +14,14 @@ import (
 	"smppbridge/store"
 )
 
-// The table of users is stored as one registry record, with a generation number as its key. The
-// record with the highest generation is the current table.
+// The table of users is stored as one record in the registry, the cluster's replicated
+// key-value store. The key is a generation number. The record with the highest generation is
+// the current table.
 //
 // A change writes the next generation only if that key does not exist yet, and removes the
 // older records. So if several changes start from the same generation, exactly one succeeds. A
-// very late change can write an outdated generation again, but that record is ignored.
+// delayed change can recreate a generation that was already removed. That record is ignored,
+// because a higher generation exists.
 const space = "users"
 
 const (
@@ -54,7 +56,7 @@ type cachedTable struct {
 	table   *table
 }
 
-// load returns a new copy of the table, and all records in the table's registry space.
+// load returns a new copy of the current table, and the records of all stored generations.
 func (s *state) load() (*table, []store.Record, error) {
 	t := &table{Users: map[string]user{}}
 	if s.store.RecordCount(space) == 0 {
@@ -83,9 +85,11 @@ func (s *state) local() (*table, error) {
 	return t, err
 }
 
-// catchUp waits briefly for all committed changes, and reports whether they have arrived.
+// catchUp waits up to syncWithin for this node to apply all committed changes, and reports
+// whether it did.
 func (s *state) catchUp(ctx context.Context) bool {
-	// A client must not be able to skip the wait by closing its side of the connection.
+	// A client can cancel ctx by half-closing its connection. Ignore the cancellation, or the
+	// client could have its request checked against an outdated table.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncWithin)
 	defer cancel()
 	return s.cluster.LeaderID() != "" && s.cluster.Sync(ctx) == nil
@@ -114,7 +118,8 @@ func (s *state) change(ctx context.Context, edit func(*table) error) (*table, er
 			return nil, err
 		}
 		now := s.now().Unix()
-		// The newest token of a script is kept, so that a wrong clock cannot remove it.
+		// Remove expired tokens. The newest API token of a script user is always kept, because
+		// a wrong clock would otherwise delete it permanently.
 		t.revoke(func(k token) bool { return k.Expires <= now && k.Expires != t.Users[k.Name].Expires })
 		if err := edit(t); err != nil {
 			return nil, err
@@ -133,7 +138,7 @@ func (s *state) commit(ctx context.Context, t *table, old []store.Record) (bool,
 	id := rand.Text()
 	t.Generation++
 	t.Changes = append(t.Changes[max(0, len(t.Changes)-keptChanges+1):], id)
-	value, _ := json.Marshal(t) // these types always encode
+	value, _ := json.Marshal(t) // Marshal cannot fail for a table
 	if len(value) > store.MaxRecordValue {
 		return false, errFull
 	}

@@ -49,7 +49,7 @@ func TestOpenAPIIsCurrent(t *testing.T) {
 		doc.AddOperation(op.describe(t, schemas))
 	}
 	for _, schema := range schemas.Map() {
-		schema.AdditionalProperties = nil // later versions may add fields
+		schema.AdditionalProperties = nil // allow unknown fields, because later releases may add some
 		for _, field := range schema.Properties {
 			field.Nullable = field.Nullable || field.Type == huma.TypeObject // a nil map is encoded as null
 		}
@@ -58,7 +58,8 @@ func TestOpenAPIIsCurrent(t *testing.T) {
 	openapitest.CompareFile(t, doc, "openapi.json")
 }
 
-// schemaName prefixes a type of another package with that package's name, to keep names unique.
+// schemaName returns the OpenAPI name of a type. To keep names unique, types from outside
+// adminapi get their package's name as a prefix: journal.Status becomes JournalStatus.
 func schemaName(t reflect.Type, hint string) string {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()

@@ -18,7 +18,7 @@ type routeTable struct {
 	Unknown        bool // true if the leader did not answer
 
 	Decisions     []quality.Decision
-	MoreDecisions int // number of omitted decisions
+	MoreDecisions int // number of Decisions omitted because of maxShownRoutes
 }
 
 type routeRow struct {
@@ -57,7 +57,7 @@ func (r *request) routeTable(list problemList) routeTable {
 	table := routeTable{Total: len(answer.Routes), Decisions: answer.Quality[:shown], MoreDecisions: len(answer.Quality) - shown}
 	for _, route := range answer.Routes {
 		own := list.about(adminapi.KindRoute, route.Name)
-		if !own.Failed { // the list of problems shows a new pause earlier than the route's status does
+		if !own.Failed { // read the paused state from the problem list, which is updated sooner than RouteStatus
 			route.Stopped = slices.ContainsFunc(own.Rows, func(p problemRow) bool { return p.Name == "SmppbridgeBraked" })
 		}
 		row := routeRow{RouteStatus: route, State: r.t("routes.works"), Class: own.Class(), Limit: int64(route.Rate), rank: own.rank()}
@@ -86,6 +86,6 @@ func (r *request) routePanel(row routeRow) panel {
 		pause = &bridge.Brake{}
 	}
 	p := newPausePanel(r, adminapi.KindRoute, row.Name, pause).panel
-	p.Label = p.Button + "…" // the page has a panel for each route, so the label names the route
+	p.Label = p.Button + "…" // p.Button includes the route's name, which tells the panels apart
 	return p
 }

@@ -44,7 +44,7 @@ type Options struct {
 	Offline bool            // if true, the checks of DNS and endpoints are skipped
 	Timeout time.Duration   // time limit of each network request
 	User    *user.User      // the service's user; nil if unknown
-	Node    adminapi.Client // token and CA for the admin listener; the address comes from File
+	Node    adminapi.Client // token and CA for the admin listener; its address is read from the configuration
 
 	LookupHost   func(ctx context.Context, host string) ([]string, error)
 	FreeBytes    func(dir string) (int64, error)
@@ -96,7 +96,8 @@ func Run(ctx context.Context, o Options) []Finding {
 	return d.findings
 }
 
-// adminClient returns a client for the configured node. It prefers the socket, which needs no login.
+// adminClient returns a client for the configured node. The client prefers the node's Unix
+// admin socket, which needs no login.
 func (d *doctor) adminClient() adminapi.Client {
 	node := d.Node
 	node.Addr, node.Socket = d.cfg.HTTP.Listen, filepath.Join(d.cfg.DataDir, adminapi.SocketName)
@@ -124,7 +125,8 @@ func (d *doctor) checkNode(ctx context.Context) {
 		status.Ready = err.Error()
 	}
 	if err := node.Ask(ctx, http.MethodGet, "/v1/setup", nil, &d.running); err != nil && status.Node != "" {
-		// An older node lacks this route. Assume that it uses the configuration file.
+		// An older release has no /v1/setup. Assume that the node runs with the configuration
+		// that is being checked.
 		d.running = adminapi.Setup{DataDir: d.cfg.DataDir, Listeners: adminapi.ListenersOf(d.cfg)}
 	}
 	const advice = "Run `smppctl cluster status`, and read the log: journalctl -u smppbridged"

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// idleWait is the delay between closing the port and closing idle connections. It lets active
-// connections end after their next response. Closing an idle connection is less safe, because
-// the client may be sending a request at that moment.
+// idleWait is how long a draining node waits between closing its HTTP port and closing idle
+// connections. During the wait, each response has "Connection: close". That is safer than
+// closing an idle connection, on which the client may be just starting a request.
 const idleWait = time.Second
 
 // HTTPClients counts and ends the connections of an HTTP server.
@@ -44,7 +44,8 @@ func WatchHTTP(server *http.Server) *HTTPClients {
 	return c
 }
 
-// move ends each connection after its next response, or when it is idle.
+// move makes the clients reconnect to another node. It closes each connection after its next
+// response, and closes idle connections after idleWait.
 func (c *HTTPClients) move(ctx context.Context) {
 	c.moving.Store(true)
 	if c.connections.Load() == 0 || sleep(ctx, idleWait) {

@@ -55,7 +55,8 @@ routes: [{name: main, kind: dysmsapi, endpoint: "%s", plain: true, qps: 1000}]
 accounts: [{system_id: test, password_hash: "%s", sign_name: 阿里云测试}]
 `
 
-// A site has three nodes with traffic, the simulated API, Prometheus and Alertmanager.
+// A site is a test deployment: three nodes, a load generator, the simulated SMS API, Prometheus
+// and Alertmanager.
 type site struct {
 	t         *testing.T
 	dir       string
@@ -63,7 +64,7 @@ type site struct {
 	sim       *aliyunsim.Server
 
 	mu       sync.Mutex
-	messages []string // guarded by mu; the texts that WeCom received
+	messages []string // guarded by mu; alert texts that the simulated WeCom chat service received
 }
 
 // startSite starts a site. It waits until Prometheus sees three nodes and some delivered
@@ -132,8 +133,8 @@ func (s *site) mount(dir string) {
 	s.t.Cleanup(func() { s.must(unix.Unmount(dir, unix.MNT_DETACH)) })
 }
 
-// leaveFree resizes a node's disk, so that the given number of bytes is free. It retries,
-// because the node may write at the same time.
+// leaveFree resizes a node's tmpfs, so that the given number of bytes is free. The resize fails
+// if the node has meanwhile written more than that, so leaveFree retries.
 func (s *site) leaveFree(node int, bytes uint64) {
 	s.await("the new size of the disk", func() bool {
 		var fs unix.Statfs_t

@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	subjectCheck = "policy-check" // the request is a checkRequest, and the response a checkAnswer
+	subjectCheck = "policy-check" // type of a request between nodes; see checkRequest and checkAnswer
 	checkWithin  = 5 * time.Second
 	pollEvery    = 50 * time.Millisecond
 )
 
-// A checkRequest lists the credentials that a policy needs. A whole document could exceed the
-// maximum size of a request between nodes.
+// A checkRequest lists the names of the credentials that a policy needs. The policy itself is
+// not sent, because it could exceed the maximum size of a request between nodes.
 type checkRequest struct {
 	Routes []routeCredentials
 	Queues []string
@@ -32,7 +32,8 @@ type checkAnswer struct {
 	Follows string // path of the member's policy file, if policy.follow is set
 }
 
-// checkMembers refuses a policy for which a member lacks credentials.
+// checkMembers asks each cluster member whether it has the credentials that the new policy
+// needs. It returns an error if a member lacks any.
 func (s *Service) checkMembers(ctx context.Context, next *configs.Policy) (warnings []string, err error) {
 	var req checkRequest
 	for _, r := range next.Routes {
@@ -64,7 +65,7 @@ func (s *Service) checkMembers(ctx context.Context, next *configs.Policy) (warni
 func (s *Service) askMember(ctx context.Context, member string, req checkRequest) (a checkAnswer, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkWithin)
 	defer cancel()
-	b, _ := json.Marshal(req) // strings can always be encoded
+	b, _ := json.Marshal(req) // Marshal cannot fail, because req holds only strings
 	if b, err = s.Cluster.Ask(ctx, member, subjectCheck, b); err == nil {
 		err = json.Unmarshal(b, &a)
 	}

@@ -5,11 +5,12 @@ import (
 	"time"
 )
 
-// A Watchdog sends WATCHDOG=1 to systemd unless a commit hangs. It keeps sending while the
-// cluster has no leader, because a restart cannot restore the majority.
+// A Watchdog sends WATCHDOG=1 to systemd regularly. It stops while a commit to disk hangs, so
+// that systemd restarts the node. It does not stop when the cluster has no leader, because a
+// restart would not help.
 //
 // systemd cannot kill a process that is blocked on disk I/O. So the Watchdog also closes the
-// ports while a commit hangs, and clients connect to another node.
+// listening ports while a commit hangs, and clients connect to another node.
 type Watchdog struct {
 	Timeout   time.Duration        // WatchdogSec of the unit
 	Stuck     func() time.Duration // returns how long the oldest commit has been waiting
@@ -17,7 +18,7 @@ type Watchdog struct {
 	Listeners *Listeners
 }
 
-// Run checks the commits until ctx ends.
+// Run checks for a hanging commit ten times per Timeout, until ctx ends.
 func (w Watchdog) Run(ctx context.Context) {
 	for pause(ctx, w.Timeout/10) {
 		w.check()
@@ -38,7 +39,7 @@ func (w Watchdog) check() {
 			healthy = false
 		}
 	}
-	if healthy && !w.Stopping() { // during a stop, only TimeoutStopSec applies
+	if healthy && !w.Stopping() { // systemd limits a shutdown with TimeoutStopSec, so no notification is needed then
 		systemd.Notify("WATCHDOG=1")
 	}
 }

@@ -15,15 +15,15 @@ import (
 // maxRows is the maximum number of recent messages that are read from one day.
 const maxRows = 300_000
 
-// The condition "called" selects the messages that had a real API call. Cancelled messages,
-// opt-outs and dry runs say nothing about delivery.
+// The SQL condition "called" selects the messages that were passed to a provider. It excludes
+// cancelled messages, opt-outs and dry runs, which would distort the delivery rates.
 const called = `route NOT IN ('', '` + configs.RouteDryRun + `')`
 
 const weekQuery = `SELECT template_code, sum(ended), sum(ended - delivered) FROM counts WHERE ` + called + ` GROUP BY 1`
 
-// recentQuery lists messages, newest first. It deliberately also matches messages that are too
-// old, so that the caller can stop at the first of them. Otherwise SQLite would scan the whole
-// table for more matches.
+// recentQuery lists messages, newest first. The caller stops at the first row that is too old,
+// and "OR accepted < %d" makes sure that it gets that row. If the query filtered old rows out,
+// SQLite would scan the whole table for further matches.
 const recentQuery = `SELECT template_code, accepted, ended > 0 AND state != '` + journal.StateDelivered + `'
 	FROM messages WHERE ` + journal.CountedSQL + ` AND ` + called + ` OR accepted < %d ORDER BY number DESC LIMIT %d`
 

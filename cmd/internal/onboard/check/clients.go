@@ -10,7 +10,8 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// These dummy values are used to compile a single draft into a template.Set.
+// A template.Set needs a template code and an SMS signature (sender name). These dummy values
+// are used to compile a draft template on its own.
 const (
 	onlyCode    = "draft"
 	defaultSign = "签名"
@@ -28,7 +29,9 @@ func compile(d *drafts.Draft) (*template.Set, error) {
 	return set, nil
 }
 
-// Clients checks that the submitted template can carry the texts that the SMPP clients send.
+// Clients checks a draft template against the texts that the SMPP clients send. The draft
+// should match its sample texts, and the clients' wording must supply a value for each
+// variable.
 func Clients(d *drafts.Draft) (fs Findings) {
 	if (d.State == drafts.InAudit || d.State == drafts.Approved) && cmp.Or(d.FiledText, d.Text) != d.Text {
 		fs.fail("was edited after filing: copy filed_text back to text, and add a new draft for the new wording")
@@ -56,7 +59,8 @@ func Clients(d *drafts.Draft) (fs Findings) {
 	return fs
 }
 
-// Matching returns the texts that a node would match with d.Text. An invalid draft matches none.
+// Matching returns the texts that match the template d.Text, by the rules that a node uses. It
+// returns nil if the draft is invalid.
 func Matching(d *drafts.Draft, texts []string) []string {
 	set, err := compile(d)
 	if err != nil {
@@ -68,7 +72,8 @@ func Matching(d *drafts.Draft, texts []string) []string {
 	})
 }
 
-// Example returns d.Text with invented values. The values satisfy the variables' rules if possible.
+// Example returns d.Text with a sample value in place of each variable. The values satisfy the
+// variables' rules if possible.
 func Example(d *drafts.Draft) string {
 	text := d.Text
 	for _, v := range d.UsedVariables() {

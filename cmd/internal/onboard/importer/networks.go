@@ -8,8 +8,9 @@ import (
 	"smppbridge/configs"
 )
 
-// kannelNetworks converts a user's IP lists into bind.from. Kannel refuses an address only if
-// it is in the deny list and not in the allow list. The function returns false if no address is
+// kannelNetworks converts a Kannel user's allow and deny lists into the policy setting
+// bind.from, which lists the allowed networks. In Kannel, the allow list overrides the deny
+// list, and an address in neither list is allowed. The function returns false if no address is
 // allowed.
 func (c *conversion) kannelNetworks(s *section) (from []string, ok bool) {
 	const allowKey, denyKey = "user-allow-ip", "user-deny-ip"

@@ -15,16 +15,17 @@ const (
 
 // These tables list the pickle opcodes that have an argument.
 var (
-	// The index is the size of the argument in bytes.
+	// fixedOpcodes[n] lists the opcodes whose argument has n bytes.
 	fixedOpcodes = []string{1: "Khq\x80\x82", 2: "M\x83", 4: "Jjr\x84", 8: "G"}
-	// The argument starts with a length field. The index is the size of that field in bytes.
+	// countedOpcodes[n] lists the opcodes whose argument starts with a length field of n bytes.
 	countedOpcodes = []string{1: "UC\x8a\x8c", 4: "TXB\x8b", 8: "\x8d\x8e\x95\x96"}
-	// The index is the number of lines in the argument.
+	// lineOpcodes[n] lists the opcodes whose argument has n lines.
 	lineOpcodes = []string{1: "FILPSVgp", 2: "ci"}
 )
 
-// withinLimits reports whether a pickle can be loaded with bounded memory. The pickle library
-// allocates each declared length before it reads the data, so one wrong byte could cost gigabytes.
+// withinLimits reports whether data in Python's pickle format can be loaded with bounded
+// memory. The pickle library allocates as many bytes as a length field declares, before it
+// reads them. So one corrupt byte could cost gigabytes.
 func withinLimits(body []byte) bool {
 	for opcodes, marks := 0, 0; len(body) > 0 && opcodes < maxOpcodes && marks < maxMarks; opcodes++ {
 		switch body[0] {
@@ -49,7 +50,7 @@ func skipArgument(opcode byte, rest []byte) []byte {
 	switch {
 	case size > uint64(len(rest)):
 		return nil
-	case opcode == opFrame: // A frame contains more opcodes.
+	case opcode == opFrame: // A frame's content is more opcodes, which must be checked too.
 		return rest
 	}
 	return rest[size:]

@@ -68,8 +68,9 @@ var (
 	amountPrefix = regexp.MustCompile(`^\d{1,3}(,\d{3})+(\.\d+)?\b`)
 )
 
-// tokenize returns the tokens of a text and their positions. It ignores white space and final
-// full stops, and treats full-width punctuation as ASCII. The template matcher does the same.
+// tokenize returns the tokens of a text and their positions. It ignores white space and any
+// final "." or "!", and treats full-width punctuation as ASCII. A node does the same when it
+// matches a text against templates.
 func tokenize(text string) (tokens []token, spans []span) {
 	tokens, spans = make([]token, 0, len(text)/3+1), make([]span, 0, len(text)/3+1)
 	for at := 0; at < len(text); {
@@ -129,7 +130,7 @@ func scanWord(s string) (token, int) {
 }
 
 // wordSize returns the length in bytes of the word at the start of s. A word consists of
-// letters and digits, which single punctuation marks can connect. Examples are "db-prod-07" and
+// letters and digits, and may have single punctuation marks inside, as in "db-prod-07" and
 // "12.50".
 func wordSize(s string) int {
 	var previous rune

@@ -77,7 +77,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// An onRead is an io.Reader whose Read method calls the function and returns io.EOF.
+// An onRead is an empty io.Reader that runs a function when it is read.
 type onRead func()
 
 func (f onRead) Read([]byte) (int, error) { f(); return 0, io.EOF }
