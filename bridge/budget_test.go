@@ -14,7 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// pricedPolicy charges 0.1 per segment and adds the account "shop" with the given settings.
+// pricedPolicy returns a policy in which each SMS segment costs 0.1. It has an account "shop"
+// with the given YAML settings.
 func pricedPolicy(settings string) string {
 	return strings.NewReplacer("notice: {", "notice: {cost: 0.1, batch: 4, ", "otp: {", "otp: {cost: 0.1, ",
 		"accounts:\n", "accounts:\n  - {system_id: shop, password_hash: \"HASH\", sign_name: 测试, "+settings+"}\n").Replace(promisePolicy)
@@ -31,7 +32,7 @@ func withBudget(t *testing.T, settings string, f func(*testing.T, *rig, *esme)) 
 	}, func(c *Config) { c.Registerer, c.Session.EnquireLink = prometheus.NewRegistry(), 10000*time.Hour })
 }
 
-// sendBacklog accepts n messages before it lets the dispatcher send any.
+// sendBacklog pauses sending, submits n messages and then resumes sending.
 func sendBacklog(r *rig, e *esme, text string, n int) []store.Number {
 	r.dispatcher.Pause()
 	numbers := e.submits(text, n)
@@ -130,7 +131,7 @@ func TestBudgetRefundsUnsentMessages(t *testing.T) {
 	}
 	withBudget(t, "budget: {day: 1}", func(t *testing.T, r *rig, e *esme) {
 		e.accepted("您的验证码是4711。")
-		e.accepted("您的验证码是4712。") // the rate limit per phone number delays this one-time code
+		e.accepted("您的验证码是4712。") // The rate limit per phone number holds back this second SMS, so it costs nothing yet.
 		pass(time.Second)
 		wantSpent(t, r.Bridge, "0.10")
 	})
@@ -196,7 +197,7 @@ func TestCostByPolicyVersion(t *testing.T) {
 		}{
 			{old, "SMS_2", "main", "0.30"},
 			{old + 1, "SMS_2", "main", "0.135"},
-			{old, "SMS_9", "main", "0.135"}, // the template was added in a later policy version
+			{old, "SMS_9", "main", "0.135"}, // SMS_9 is missing in the old policy, so the newer price applies
 			{old, "SMS_2", configs.RouteDryRun, "0.00"},
 			{old + 2, "SMS_2", "main", "0.00"}, // this policy version is not stored
 		} {

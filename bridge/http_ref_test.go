@@ -76,8 +76,9 @@ func TestHTTPRefSendsAgainAfterFailure(t *testing.T) {
 	})
 }
 
-// A client repeats an accepted request after the policy has stopped allowing its template. The
-// repeat must not be refused, because the client would wrongly conclude that no SMS was sent.
+// The field "ref" is the idempotency key of an HTTP request. Here a client repeats an accepted
+// request after the policy has stopped allowing its template. The repeat must return the
+// original id. After a refusal, the client would wrongly conclude that no SMS was sent.
 func TestHTTPRefIsAnsweredAfterPolicyChange(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		first := r.post(helloRef, 200, 0).Data.ID
@@ -166,7 +167,7 @@ func TestHTTPRefOnThreeNodes(t *testing.T) {
 			callers.Go(func() { wantValue(t, "id", f.at(1+i%3).post(helloRef, 200, 0).Data.ID, "0000000001") })
 		}
 		pass(time.Second)
-		callers.Go(func() { f.at(3).post(helloRef+"&ttl=60", 409, 19) }) // node 3 does not have the original yet
+		callers.Go(func() { f.at(3).post(helloRef+"&ttl=60", 409, 19) }) // Node 3 lags, so it does not have the first message with this ref yet.
 		pass(time.Second)
 		f.at(3).release()
 		callers.Wait()
@@ -176,7 +177,7 @@ func TestHTTPRefOnThreeNodes(t *testing.T) {
 
 func TestHTTPRefIsNotInDeliverSM(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.post(helloForm, 200, 0) // without a webhook, there is no receipt
+		r.post(helloForm, 200, 0) // The account has no webhook yet, so this message gets no receipt.
 		r.setAny(`webhook: "http://127.0.0.1:1/", bind: {types: [http]}`)
 		id := r.post("phone=+86 - 138 - 0013 - 8000&content=hello&ref=order-1", 200, 0).Data.ID
 		r.setAny("rate: 10")

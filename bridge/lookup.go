@@ -16,7 +16,7 @@ type storedMessage struct {
 	status store.Status
 }
 
-// lookup returns message n with the status that is reported to its client.
+// lookup returns message n with the status that the ESME sees.
 func (o *operations) lookup(n store.Number) (storedMessage, error) {
 	m, st, err := store.LookupResult(o.state.Store, n)
 	return storedMessage{n, m, st}, err
@@ -33,10 +33,10 @@ type submitted struct {
 	messages  []storedMessage
 }
 
-// findOwn finds an account's messages by message_id and source address. SMPP requires the
-// address as an ownership check. The account already proves ownership, so findOwn allows an
-// empty address and ignores the type of number. If there is no such message, the error is a
-// *smpp.StatusError with ESME_RINVMSGID.
+// findOwn finds an account's messages by message_id and source address. In SMPP, the address
+// must match to prove that the ESME owns the message. Here the account already proves that, so
+// findOwn allows an empty address and ignores its TON. If there is no such message, the error
+// is a *smpp.StatusError with ESME_RINVMSGID.
 func (o *operations) findOwn(account, messageID, source string) (submitted, error) {
 	for _, shape := range allShapes {
 		n, err := o.state.Store.ByMessageID(account, shape, messageID)
@@ -57,8 +57,9 @@ func (o *operations) findOwn(account, messageID, source string) (submitted, erro
 	return submitted{}, &smpp.StatusError{Status: smpp.StatusInvMsgID, Err: errNoSuchMessage}
 }
 
-// lookupGroup returns the messages of the submit_multi whose message_id is n. If n does not
-// belong to a submit_multi, it returns only message n. It omits purged messages.
+// lookupGroup returns all messages of the submit_multi whose message_id has the number n. If n
+// does not belong to a submit_multi, it returns only message n. It omits messages that the
+// store has already deleted.
 func (o *operations) lookupGroup(n store.Number) ([]storedMessage, error) {
 	numbers, err := o.state.Store.Group(n)
 	if err != nil {
@@ -124,7 +125,8 @@ func (o *operations) lookupWhole(n store.Number) (storedMessage, error) {
 		if err == nil {
 			return o.lookup(first)
 		}
-		// The parts may have been joined between the two look-ups.
+		// SetOf fails if the missing parts have arrived since the lookup above. Check for that
+		// case.
 		if m, err = o.lookup(n); err == nil && m.status.State == store.StateJoined {
 			return o.lookup(m.status.Whole)
 		}

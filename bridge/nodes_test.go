@@ -31,13 +31,13 @@ type fleet struct {
 	api     *api
 
 	mu      sync.Mutex
-	book    *store.Store                                                  // guarded by mu; reference store that applies every entry and supplies the results
+	book    *store.Store                                                  // guarded by mu; an extra store that never lags, and supplies the result of each command
 	entries []store.Entry                                                 // guarded by mu; committed entries
 	log     []proposal                                                    // guarded by mu; all proposals, in order
 	stamp   int64                                                         // guarded by mu; timestamp of the last entry
 	term    uint64                                                        // guarded by mu
 	leader  *member                                                       // guarded by mu; nil if there is no leader
-	fate    func(*member, store.Command) fate                             // guarded by mu; may block to delay a proposal
+	fate    func(*member, store.Command) fate                             // guarded by mu; chooses the outcome of each proposal, and may block to delay it
 	link    func(from, to *member, subject string) (time.Duration, error) // guarded by mu
 	changed chan struct{}                                                 // guarded by mu; closed and replaced when the fleet or a member changes
 }
@@ -67,8 +67,9 @@ type member struct {
 	stop        func() // stops the node's bridge and SMPP server
 }
 
-// reapAfter is the time after which the leader removes the binds of an unreachable node. The
-// node itself notices the lost contact after a third of that time.
+// reapAfter is how long a node must be unreachable before the leader deletes the records of
+// that node's binds. The unreachable node notices its isolation earlier, after a third of this
+// time.
 const reapAfter = 3 * time.Second
 
 // askWithin is the timeout of a request to an unreachable node.
@@ -127,7 +128,7 @@ func (f *fleet) end() {
 	f.logs.check(f.t)
 }
 
-// at returns a node by its number, counting from 1.
+// The method "at" returns a node by its number, counting from 1.
 func (f *fleet) at(number int) *member { return f.members[number-1] }
 
 // tellLocked wakes the goroutines that wait for a change. The caller must hold f.mu.
@@ -168,7 +169,8 @@ func (f *fleet) lead(m *member) {
 	f.tellLocked()
 }
 
-// touchLocked updates the contact time of all connected nodes. The caller must hold f.mu.
+// touchLocked records that all connected nodes have just had contact with the leader. The
+// caller must hold f.mu.
 func (f *fleet) touchLocked() {
 	for _, m := range f.members {
 		if f.leader != nil && !m.cutOff && !m.down {
@@ -217,7 +219,8 @@ func (f *fleet) putPolicy(doc string) {
 	}
 }
 
-// reap removes the binds of a node. A real leader does this when the node is unreachable.
+// reap deletes the records of a node's binds. A real leader does this when the node is
+// unreachable.
 func (f *fleet) reap(m *member) {
 	f.t.Helper()
 	for _, v := range f.book.AllBinds() {
@@ -301,7 +304,8 @@ func (m *member) run() {
 	}
 }
 
-// crash kills the node's process. Its proposals and requests stop reaching other nodes at once.
+// crash simulates a killed process. From this moment, none of the node's proposals or requests
+// reach other nodes.
 func (m *member) crash() {
 	m.f.mu.Lock()
 	m.f.touchLocked()

@@ -17,9 +17,9 @@ import (
 
 const unsentCode = "您的验证码是123456。"
 
-// unansweredBegin wraps a node's cluster. It withholds the result of the node's first Begin
-// command, which records an attempt before the API call. The node loses leadership without
-// learning whether the command was committed.
+// An unansweredBegin wraps a node's cluster and withholds the result of the node's first Begin
+// command. Begin records a send attempt, and the node calls the API only after it has the
+// result. So the node makes no call, and does not know whether the attempt was recorded.
 type unansweredBegin struct {
 	state.Cluster
 	committed bool // the Begin is committed at once
@@ -85,10 +85,12 @@ func leaderLosses() map[string]func(*fleet) {
 	}
 }
 
-// A one-time code must be sent in exactly one API call, whether or not the old leader's Begin
-// command was committed. The old leader cancels its own unused attempt. It must not cancel the
-// new leader's attempt by mistake, because that would cause a second SMS. To make that mistake
-// possible, the API gives no definite answer to the new leader.
+// The leader changes while a Begin command is unanswered. The message, a one-time code, must be
+// sent in exactly one API call, whether or not that Begin was committed.
+//
+// The old leader cancels its own unused attempt. If it cancelled the new leader's attempt by
+// mistake, a second SMS would be sent. Only an undecided attempt can be cancelled, so the fake
+// API answers with OutcomeUncertain.
 func TestCodeOfAnUnansweredBeginIsSentOnce(t *testing.T) {
 	for name, lose := range leaderLosses() {
 		for _, committed := range []bool{true, false} {
@@ -111,8 +113,8 @@ func TestCodeOfAnUnansweredBeginIsSentOnce(t *testing.T) {
 	}
 }
 
-// If a node stops during a Begin command, the next process must be able to send the one-time
-// code.
+// A node stops while its Begin command is unanswered. It must cancel the unused attempt, so
+// that the message can be sent after a restart.
 func TestStopWithdrawsAnUnansweredBegin(t *testing.T) {
 	for name, u := range map[string]*unansweredBegin{"committed": {committed: true}, "delayed": {delayed: true}} {
 		t.Run(name, func(t *testing.T) {

@@ -36,7 +36,8 @@ type (
 	IncomingMessage = provider.IncomingMessage
 )
 
-// These types describe the templates and signatures of the Alibaba Cloud accounts.
+// These types describe the templates and SMS signatures (sender names) of the Alibaba Cloud
+// accounts.
 type (
 	CatalogSource    = provider.CatalogSource
 	Catalog          = provider.Catalog
@@ -78,7 +79,7 @@ const (
 	KindInternational = provider.KindInternational
 )
 
-// A Brake is a pause of an account, a template or a route.
+// A Brake pauses sending for an account, a template or a route.
 type Brake = policy.Pause
 
 // These are the kinds and modes of a Brake.
@@ -105,9 +106,9 @@ var (
 	ErrTooOld        = state.ErrTooOld
 )
 
-// CheckPolicy compiles a validated policy document and returns an error if a Bridge cannot use
-// it. Validation alone is not enough, because some errors appear only when the templates are
-// compiled. Call CheckPolicy before committing a policy.
+// CheckPolicy returns an error if a Bridge cannot use the policy document. The document must
+// already have passed the validation in package configs. CheckPolicy also compiles the
+// templates, which can reveal more errors. Call it before committing a policy.
 func CheckPolicy(doc *configs.Policy) error { return policy.Check(doc) }
 
 // MaskNumber hides the middle digits of a phone number.

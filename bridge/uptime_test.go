@@ -15,9 +15,9 @@ import (
 
 const fourDays = 96 * time.Hour
 
-// afterOutage runs f with a new bridge on the same store, after four days of downtime. If the
-// parameter "released" is true, it deletes the uptime record to simulate a store from the first
-// release.
+// afterOutage stops the bridge and simulates four days of downtime. It then starts a new bridge
+// on the same store and runs f. If the argument "released" is true, it simulates a store from
+// smppbridge's first release, which did not record the cluster's uptime.
 func (r *rig) afterOutage(released bool, f func()) {
 	r.stopRun()
 	if released {
@@ -40,7 +40,7 @@ func (r *rig) afterOutage(released bool, f func()) {
 	f()
 }
 
-// leaveReceipt puts a receipt into an outbox that has no receiver.
+// leaveReceipt creates a receipt that stays queued, because its account has no bound receiver.
 func (r *rig) leaveReceipt() {
 	r.api.find = func(string) (provider.Found, error) { return listedAsDelivered() }
 	r.bind("any", smpp.Transmitter).accepted("hello")
@@ -51,8 +51,8 @@ func listedAsDelivered() (provider.Found, error) {
 	return provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000"}, nil
 }
 
-// A receipt and an incoming message are kept for 72 hours of uptime. The uptime accumulates
-// across restarts.
+// Undelivered receipts and incoming messages are kept until the cluster has run for 72 hours.
+// Downtime does not count, and a restart does not reset the count.
 func TestOutboxOutlastsOutages(t *testing.T) {
 	for _, released := range []bool{false, true} {
 		inRig(t, func(t *testing.T, r *rig) {
@@ -82,8 +82,9 @@ func TestReceiptIsDeliveredAfterLeap(t *testing.T) {
 	})
 }
 
-// After a long outage, the node must query the API before it gives up on a message. If the
-// network is not available at first, it must retry the query.
+// After a long outage, the deadline for a message's delivery report has passed. The node must
+// still ask the provider's API for the result before it gives up. If the network is down at
+// first, it must retry the query.
 func TestAPIIsAskedAfterOutage(t *testing.T) {
 	for _, answer := range []provider.Answer{{Kind: store.OutcomeAccepted, BizID: "biz^1"}, {Kind: store.OutcomeUncertain}} {
 		for _, released := range []bool{false, true} {
@@ -112,8 +113,9 @@ func TestAPIIsAskedAfterOutage(t *testing.T) {
 	}
 }
 
-// An otherDayAPI is a fake API for a store whose call dates are wrong. A query for the stored
-// date finds nothing. Only a search of all days finds the call.
+// An otherDayAPI is a fake API that lists each send call under a different date than the bridge
+// has stored. A query for the stored date finds nothing. Only a search of all days finds the
+// call.
 type otherDayAPI struct{ *api }
 
 func (otherDayAPI) Find(_ context.Context, _, _, _ string, begun time.Time) (provider.Found, error) {
@@ -123,7 +125,8 @@ func (otherDayAPI) Find(_ context.Context, _, _, _ string, begun time.Time) (pro
 	return provider.Found{}, nil
 }
 
-// The first release did not check its clock, so the call times that it stored may be wrong.
+// The first release of smppbridge did not check its clock, so it may have stored a wrong date
+// for an API call. The node must therefore search for such a call on all days.
 func TestCallOfFirstReleaseIsSearchedOnAllDays(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }

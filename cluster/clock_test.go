@@ -10,9 +10,9 @@ func TestClocksAreCompared(t *testing.T) {
 	const s = time.Second
 	tests := []struct {
 		name     string
-		ahead    []time.Duration // how far the other clocks are ahead
+		ahead    []time.Duration // how far each other node's clock is ahead of this node's
 		voters   int
-		offset   time.Duration // how far this node's clock is ahead
+		offset   time.Duration // expected result: how far this node's clock is ahead of the others
 		outvoted bool
 	}{
 		{"no other clock known", nil, 3, 0, false},
@@ -37,7 +37,8 @@ func TestClocksAreCompared(t *testing.T) {
 	}
 }
 
-// The clock follows a jump only if the other nodes do not contradict it.
+// If only this node's wall clock jumps, a steadyClock ignores the jump. If the clocks of all
+// nodes jump, it follows them.
 func TestSteadyClockDoesNotFollowALeap(t *testing.T) {
 	for _, jump := range []time.Duration{time.Hour, -time.Hour} {
 		var off time.Duration
@@ -65,13 +66,13 @@ func TestSteadyClockDoesNotFollowALeap(t *testing.T) {
 		near("after all clocks have jumped", begin.Add(jump))
 		off, outvoted = 0, true
 		c.reset(time.Time{})
-		near("in another term", begin)
+		near("after the reset for a new Raft term", begin)
 	}
 }
 
-// After the wall clock is set back, the leader's clock must not go back, because timestamps
-// cannot decrease. The leader's clock must also keep running, because rate limits need the time
-// to advance.
+// The leader's steadyClock must not go back when the wall clock is set back, because log
+// timestamps must not decrease. It must not stop either, because rate limits need time to
+// advance. So it runs at half speed.
 func TestSteadyClockOfALeaderNeverGoesBack(t *testing.T) {
 	var off time.Duration
 	leading := true
@@ -86,7 +87,7 @@ func TestSteadyClockOfALeaderNeverGoesBack(t *testing.T) {
 		off = set
 		begin, was := time.Now(), c.now().Round(0)
 		if was.Before(ahead) {
-			t.Fatalf("time = %v, want at least the state's time %v", was, ahead)
+			t.Fatalf("time = %v, want at least %v, the time passed to reset", was, ahead)
 		}
 		for time.Since(begin) < 20*time.Millisecond {
 			if now := c.now().Round(0); now.Before(was) {

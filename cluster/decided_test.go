@@ -9,8 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// Accept, Report and Delivered commands return before the store commits them. Other commands
-// wait for the commit, because their callers read the store afterwards.
+// The store knows a command's result before it commits its transaction. Callers of Accept,
+// Report and Delivered get the result at once. Callers of other commands must wait for that
+// commit, because they read the store afterwards.
 func TestWhoWaitsForTheCommit(t *testing.T) {
 	tests := []struct {
 		result store.Result

@@ -45,8 +45,8 @@ func (s *dataGuard) instanceAt(ctx context.Context, id, addr string) instance {
 
 var errMoved = errors.New("the node was joined at another address")
 
-// rejoin handles a join of an existing member. The member may have a new address, may have lost
-// data, or both.
+// rejoin handles a request to join a node that is already a member. The member may have a new
+// address, may have lost data, or both.
 func (s *dataGuard) rejoin(ctx context.Context, was raft.Server, addr string) error {
 	n, id, moved := s.node, string(was.ID), string(was.Address) != addr
 	if !moved && id == n.cfg.NodeID {
@@ -81,14 +81,15 @@ func (s *dataGuard) rejoin(ctx context.Context, was raft.Server, addr string) er
 	return nil
 }
 
-// demote turns a member that has lost data into a non-voter. The leader then accepts
-// connections with the member again. Node.promote makes it a voter when it has caught up.
+// demote turns a member that has lost data into a non-voter. The leader refuses connections
+// with such a member until it is demoted. When the member has caught up, Node.promote makes it
+// a voter again.
 func (s *dataGuard) demote(ctx context.Context, id string) error {
 	n := s.node
 	if _, err := n.verifyLeader(ctx); err != nil { // the other voters must form a majority without this member
 		return err
 	}
-	n.peers.done(id, &peerState{}) // forget the member's last status, which describes the lost data
+	n.peers.done(id, &peerState{}) // forget the member's last status report, which is from before the data loss
 	if err := n.await(ctx, n.raft.DemoteVoter(raft.ServerID(id), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}
@@ -96,9 +97,11 @@ func (s *dataGuard) demote(ctx context.Context, id string) error {
 	return nil
 }
 
-// refuseDuplicate refuses a member's new address if a different process with the same id still
-// answers at the old address. Two processes of an older release cannot be told apart. In that
-// case the new address is accepted, and rejoin disconnects the process at the old address.
+// refuseDuplicate returns an error if two processes use the member's node id: one at its old
+// address, and one at its new address.
+//
+// Older releases report no process id, so this check cannot detect two such processes. The new
+// address is then accepted, and rejoin disconnects the process at the old address.
 func (s *dataGuard) refuseDuplicate(ctx context.Context, was raft.Server, addr string, joiner instance) error {
 	id, old := string(was.ID), string(was.Address)
 	first := instance{run: s.run}
@@ -134,11 +137,12 @@ func (s *dataGuard) logDuplicate(id, first, second string) {
 	s.warn("two nodes have the same node_id: the second one is refused", id, "addr", first, "second_addr", second)
 }
 
-// rejoinLoop runs until ctx ends. On the leader, it rejoins members whose data is outdated.
+// rejoinLoop runs until ctx ends. On the leader, it calls rejoin for members that run on an old
+// copy of their data.
 //
-// A node that knows no leader may have been replaced by a copy of itself. Only the handshake of
-// a new connection reveals this. So on such a node, the loop opens new connections to the other
-// voters.
+// On a node that knows no leader, the loop opens new connections to the other voters. The
+// cluster may have replaced this node with another process that has the same id. The node can
+// learn that only from the handshake of a new connection.
 func (s *dataGuard) rejoinLoop(ctx context.Context) {
 	n := s.node
 	tick := time.NewTicker(n.cfg.PulseInterval)
@@ -174,7 +178,7 @@ func (s *dataGuard) rejoinOutdated(ctx context.Context, id string) {
 		return
 	}
 	s.mu.Lock()
-	delete(s.others, id) // the node may have stopped, so try again only after its next connection
+	delete(s.others, id) // If this attempt fails, the member may be down. Do not retry until it reconnects.
 	s.mu.Unlock()
 	if err := s.rejoin(ctx, m, string(m.Address)); err != nil && ctx.Err() == nil {
 		s.warn("cannot rejoin a node that has an old copy of its data", id, "err", err)

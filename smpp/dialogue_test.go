@@ -21,7 +21,7 @@ import (
 
 // Each dialogue file in testdata describes an exchange of PDUs. The test runs it on an
 // in-memory connection with a fake clock. Dialogues that do not wait for timers also run over
-// TCP, where closing a connection too early can lose data.
+// TCP. That run catches data that is lost when the server closes a socket too early.
 func TestDialogues(t *testing.T) {
 	paths, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(paths) < 12 {
@@ -194,8 +194,8 @@ func (b *backend) checkDeliver(args []string) error {
 	})
 }
 
-// checkPayload delivers n octets in message_payload. An SMPP 3.3 session may refuse a text that
-// does not fit short_message.
+// checkPayload sends a deliver_sm with n octets in message_payload. SMPP 3.3 has no
+// message_payload, so ESME_RINVMSGLEN is tolerated if the text is too long for short_message.
 func (b *backend) checkPayload(n int) error {
 	err := b.deliverPayload(n)
 	if n > smpp.MaxShortMessage && smpp.StatusOf(err, smpp.StatusOK) == smpp.StatusInvMsgLen {

@@ -62,11 +62,11 @@ type Config struct {
 	BindTimeout          time.Duration // time allowed from connecting until the bind is answered
 	WriteTimeout         time.Duration // how long a write may stall before the session is closed
 	MaxSessions          int           // maximum number of connections; further connections are closed immediately
-	MaxUnbound           int           // maximum number of unbound connections
-	MaxUnboundPerAddress int           // maximum number of unbound connections per IPv4 address or IPv6 /64
+	MaxUnbound           int           // maximum number of connections that have not bound yet
+	MaxUnboundPerAddress int           // like MaxUnbound, but per IPv4 address or IPv6 /64
 	MaxBuffered          int           // maximum bytes in the read and write buffers of all sessions
 	BindErrorBody        ErrorBody     // body of the response to a failed bind
-	Congestion           func() int    // optional, fast function that returns the load (0 to 100) reported to SMPP 5.0 clients
+	Congestion           func() int    // optional; returns the congestion_state (0 to 100) for SMPP 5.0 clients; must be fast
 	Log                  *slog.Logger  // nil disables logging
 	Registerer           prometheus.Registerer
 

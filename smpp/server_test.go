@@ -127,7 +127,7 @@ func TestServeStopsWithItsContextAndCutsSessions(t *testing.T) {
 		if taken, closed := b.counts(); closed != 1 {
 			t.Errorf("calls of Backend.Closed = %d, want 1 (submits: %d)", closed, taken)
 		}
-		other.Send(&smpp.EnquireLink{}) // The first listener's sessions stay open.
+		other.Send(&smpp.EnquireLink{}) // This session came from the other listener, so it must still be open.
 		other.Expect(smpp.EnquireLinkRespID)
 	})
 }
@@ -181,7 +181,7 @@ func TestTLS(t *testing.T) {
 	e.Expect(smpp.UnbindRespID)
 	e.ExpectClosed()
 
-	smpptest.Dial(t, plain.Addr().String()).Close() // This client disconnects before the handshake.
+	smpptest.Dial(t, plain.Addr().String()).Close() // This client disconnects before the TLS handshake.
 	odd := smpptest.Dial(t, plain.Addr().String())
 	odd.Send(&smpp.EnquireLink{})
 	odd.ExpectClosed()

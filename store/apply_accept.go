@@ -52,8 +52,9 @@ func (t *txn) accept(body []byte) (Result, error) {
 	return result, nil
 }
 
-// openSets finds the charge sets that count towards an account's limit on unfinished messages
-// (see OpenKey). For each set it returns the name of that account, or "" if there is none.
+// openSets looks in each set of charges for the counter of an account's unfinished messages
+// (see OpenKey). A charge names a counter that an accepted message increases. For each set,
+// openSets returns the account's name, or "" if the set lacks that counter.
 func openSets(sets [][]Charge) []string {
 	accounts := make([]string, len(sets))
 	for i, set := range sets {
@@ -105,9 +106,9 @@ func (t *txn) acceptMessage(raw []byte, v *messageView, set *chargeSet, counted 
 	return AcceptItem{Code: AcceptOK, Number: n}
 }
 
-// number allocates a message number. Short message_id formats wrap around, so two numbers can
-// have the same message_id. After the format s has wrapped around, numbers whose message_id is
-// still in use are skipped.
+// number allocates the next message number. The message_id is derived from this number in the
+// format s. Short formats wrap around, so two numbers can give the same message_id. A number is
+// skipped if its message_id is still in use.
 func (t *txn) number(s Shape) Number {
 	t.meta.nextNumber++
 	if m := s.modulus(); m > 0 {
@@ -141,9 +142,9 @@ func sendDue(at int64, v *messageView) int64 {
 	return at
 }
 
-// known detects a repeated Accept command by its token. If the command was already applied, it
-// returns the stored result. If the token is outdated, it returns n items with AcceptTokenGone.
-// For a new token it returns nil.
+// The method "known" detects a retried Accept command by its token, which is the command's
+// unique id. If the command was already applied, the method returns the stored result. If the
+// token is outdated, it returns n items with AcceptTokenGone. For a new token it returns nil.
 func (t *txn) known(token *Token, n int) (Result, error) {
 	if v := t.get(bktTokens, tokenKey(token.Node, token.Incarnation, token.Seq)); v != nil {
 		r, err := decodeAcceptResult(v)
@@ -173,8 +174,8 @@ func (t *txn) lowest(token *Token) uint64 {
 }
 
 // remember stores the result of an Accept command, so that a retry gets the same result. It
-// also deletes older results that the proposing node no longer needs. This is cheap, because a
-// node has at most two proposals in flight.
+// also deletes the results of older commands that the same node will not retry. There are few
+// of these, because a node has at most two Accept commands in flight.
 func (t *txn) remember(token *Token, r *AcceptResult) {
 	lowest := min(token.Lowest, token.Seq)
 	if known := t.lowest(token); lowest > known {

@@ -10,22 +10,23 @@ import (
 type end struct {
 	ending Ending
 	err    string
-	code   string // the provider's code
+	code   string // the SMS provider's result code
 	doneAt int64  // time from the delivery report; 0 means now
 
 	attempt *attemptRecord // the attempt that the delivery report refers to; nil means the last attempt
 
-	// The field "answers" is true if the message was certainly not sent. In that case a pending
-	// submit_sm_resp carries the error.
+	// The field "answers" is true if the message was certainly not sent. If the ESME is still
+	// waiting for its submit_sm_resp, that response then reports the failure in place of a
+	// receipt.
 	answers bool
 
-	// The field "parts" is true if the parts of a long message end together. Parts with
-	// OneReceipt share a single receipt. The field "one" is the number of the part that gets
-	// this receipt, or 0 if there is no receipt.
+	// The field "parts" is true if the parts of a long message end together. Parts with the
+	// flag OneReceipt share a single receipt. The field "one" is the message number of the part
+	// that gets this receipt, or 0 if there is no receipt.
 	parts bool
 	one   Number
 
-	incomplete Number // number of the part under which ReportFinals reports an incomplete long message, or 0
+	incomplete Number // if a long message ends with parts missing, the one part that ReportFinals reports; otherwise 0
 }
 
 // fits reports whether the message flags request a receipt for the final state e.
@@ -47,13 +48,14 @@ func (e *end) wanted(n Number, v *messageView) bool {
 	return fits(v.flags, e.ending)
 }
 
-// final makes message n final. The argument "was" is its current status. The method removes the
-// due entry, lowers the account's count of open messages, erases the texts and queues any
-// requested receipt.
+// final makes message n final. The argument "was" is its current status. The method cancels the
+// message's next scheduled action and lowers the account's count of unfinished messages. It
+// also erases the texts and queues any requested receipt. No receipt is queued if the
+// submit_sm_resp reports the failure.
 //
-// If n is a joined message, its parts become final too, and only the parts get receipts. No
-// receipt is queued if the submit_sm_resp carries the error. If n has a partner, settlePair
-// handles the receipt, the parts and the count of open messages.
+// If n was joined from the parts of a long message, the parts become final too, and only they
+// get receipts. If n has a partner (the same SMS, sent through another provider), settlePair
+// handles the receipt, the parts and the account's count.
 func (t *txn) final(n Number, was *Status, e end) {
 	raw, v := t.message(n)
 	if t.err != nil {
@@ -125,8 +127,8 @@ func (t *txn) queueReceipt(n Number, raw []byte, s *Status, code string) (seq ui
 	return r.Seq
 }
 
-// attemptDone updates the BizID index and the daily statistics after a message has reached its
-// final state.
+// attemptDone updates the daily statistics and the BizID index after a message has reached its
+// final state. That index finds a send attempt by the provider's id for the API call (BizID).
 func (t *txn) attemptDone(was *Status, e *end) {
 	last := e.attempt
 	if last == nil || last.id != was.Attempt {
@@ -137,12 +139,12 @@ func (t *txn) attemptDone(was *Status, e *end) {
 		t.view.bizDone(last.bizID, was.Attempt)
 	}
 	if e.attempt != nil {
-		last = e.attempt // the report names the attempt that sent the message
+		last = e.attempt // The statistics use the attempt in the delivery report, even if a retry followed it.
 	}
 	t.bookEnd(last, was, e)
 }
 
-// bizDone decrements the attempt's number of open messages in the BizID index.
+// bizDone records in the BizID index that the attempt has one unfinished message fewer.
 func (t *txn) bizDone(id AttemptID) {
 	if a := t.attemptHead(id); a.bizID != "" {
 		t.view.bizDone(a.bizID, id)
@@ -174,9 +176,9 @@ func (t *txn) endParts(whole Number, raw []byte, e end) {
 	t.endTogether(parts, e)
 }
 
-// endTogether makes the parts of one long message final, in order of Seq. The parts with
-// OneReceipt share a single receipt. If any of them requests a receipt, the last of them gets
-// it.
+// endTogether makes the parts of one long message final, in the given order. The parts with the
+// flag OneReceipt share a single receipt. If any of them requests a receipt, the last of them
+// gets it.
 func (t *txn) endTogether(parts []Number, e end) {
 	e.parts, e.one, e.answers, e.attempt = true, 0, false, nil
 	var last Number
@@ -278,7 +280,7 @@ func (t *txn) close(c *Close) *CloseResult {
 			continue
 		}
 		if it.Ending == EndExpired && t.early(it.Number, &was) {
-			continue // The message has not expired. The proposing node's clock must have jumped.
+			continue // The message has not expired. The clock must have jumped on the node that sent this command.
 		}
 		e := end{ending: it.Ending, err: it.Err, answers: was.Action.Sends()} // If the message is still queued for sending, it was certainly not sent.
 		if it.Ending == EndDeleted && was.Partner != 0 && was.Partner < it.Number {
@@ -307,9 +309,9 @@ func closes(e Ending, s *Status) bool {
 	return false
 }
 
-// early reports whether the message's expiry time is still in the future. It always returns
-// false for a joined message, because the message's class can set an earlier expiry than the
-// stored one.
+// early reports whether it is too early to expire message n. For a message that was joined from
+// parts, it always returns false. The policy can give such a message an earlier expiry time
+// than the stored one.
 func (t *txn) early(n Number, s *Status) bool {
 	if s.Action == ActionParts {
 		return s.DueAt > t.at

@@ -7,7 +7,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// A bucketID names a bucket of the file.
+// A bucketID identifies a bucket of the bbolt state file.
 type bucketID int
 
 // The buckets. doc.go describes their contents.
@@ -69,24 +69,25 @@ func (id bucketID) writeError(err error) error {
 	return fmt.Errorf("write to %s: %w", id.name(), err)
 }
 
-// key8 returns the key of a numbered record: a message, status, attempt, orphan or policy.
+// key8 returns the key of a numbered record: a message, a status, a send attempt, an unmatched
+// delivery report or a policy.
 func key8(n uint64) []byte {
 	return binary.BigEndian.AppendUint64(make([]byte, 0, 8), n)
 }
 
-// sendKey returns a key of the sends bucket, which is sorted by time.
+// sendKey returns a key of bktSends. These keys sort by time.
 func sendKey(at int64, seq uint64) []byte {
 	k := binary.BigEndian.AppendUint64(make([]byte, 0, 16), uint64(at))
 	return binary.BigEndian.AppendUint64(k, seq)
 }
 
-// duePlace is the size of the time and the message number at the end of a key in the due
-// bucket.
+// Each key of bktDue, the index of scheduled actions, ends with a time and a message number.
+// duePlace is their combined size in bytes.
 const duePlace = 16
 
-// duePrefix returns the prefix of an action's keys in the due bucket. For send actions it
-// includes the account, so that each account's backlog can be read separately. Other actions
-// use the empty account name.
+// duePrefix returns the prefix of an action's keys in bktDue. For actions that send a message,
+// the prefix includes the account, so that each account's backlog can be read separately. Other
+// actions use the empty account name.
 func duePrefix(a Action, account string) []byte {
 	return appendDuePrefix(make([]byte, 0, len(account)+3+duePlace), a, account)
 }
@@ -98,7 +99,7 @@ func appendDuePrefix(k []byte, a Action, account string) []byte {
 	return appendString(append(k, byte(a)), account, maxString)
 }
 
-// dueKey returns a key of the due bucket, which is sorted by action, account and time.
+// dueKey returns a key of bktDue. These keys sort by action, account and time.
 func dueKey(a Action, account string, at int64, n Number) []byte {
 	return appendDueKey(make([]byte, 0, 64), a, account, at, n) // this function is inlined, so the key needs no heap allocation
 }
@@ -112,14 +113,14 @@ func appendPlace(k []byte, at int64, n Number) []byte {
 	return binary.BigEndian.AppendUint64(k, uint64(n))
 }
 
-// parsePlace reads the time and number at the end of a due key.
+// parsePlace reads the time and the message number at the end of a key of bktDue.
 func parsePlace(k []byte) (at int64, n Number) {
 	k = k[len(k)-duePlace:]
 	return int64(binary.BigEndian.Uint64(k)), Number(binary.BigEndian.Uint64(k[8:]))
 }
 
-// memberKey returns the key that maps a message of a submit_multi to the first message (the
-// head). headKey returns the key that maps the head to all messages.
+// The first message of a submit_multi is called its head. Under memberKey, each message stores
+// the number of its head. Under headKey, the head stores the numbers of all messages.
 func memberKey(n Number) []byte { return groupKey(0, n) }
 func headKey(n Number) []byte   { return groupKey(1, n) }
 
@@ -127,7 +128,8 @@ func groupKey(part byte, n Number) []byte {
 	return binary.BigEndian.AppendUint64(append(make([]byte, 0, 9), part), uint64(n))
 }
 
-// recentKey returns a key of the recent bucket, which is sorted by expiry.
+// recentKey returns a key of bktRecent, which is used to detect duplicate messages. These keys
+// sort by expiry time.
 func recentKey(until int64, n Number) []byte {
 	k := binary.BigEndian.AppendUint64(make([]byte, 0, 16), uint64(until))
 	return binary.BigEndian.AppendUint64(k, uint64(n))
@@ -149,8 +151,8 @@ func appendOutboxKey(k []byte, account string, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(appendString(k, account, maxString), seq)
 }
 
-// tokenKey returns the key of a proposal's result. The key with seq 0 is special: its value is
-// the node's Token.Lowest.
+// tokenKey returns the key under which the result of an Accept command is kept for retries. The
+// key with seq 0 is special: it holds the lowest seq that the node may still retry.
 func tokenKey(node string, incarnation, seq uint64) []byte {
 	k := binary.BigEndian.AppendUint64(namePrefix(node, 16), incarnation)
 	return binary.BigEndian.AppendUint64(k, seq)
@@ -161,8 +163,8 @@ func bindKey(k sessionKey) []byte {
 	return binary.BigEndian.AppendUint64(b, k.session)
 }
 
-// partsKey returns the key of a partSet. The argument "set" is the number of the part that
-// arrived first.
+// partsKey returns the key under which the parts of a long message are collected. The argument
+// "set" is the message number of the part that arrived first.
 func partsKey(m *Message, set Number) []byte {
 	k := namePrefix(m.Account, 32+len(m.Source.Addr)+len(m.Dest.Addr))
 	k = appendAddress(k, &m.Source)

@@ -21,8 +21,8 @@ type loadedState struct {
 	view    view
 }
 
-// load opens a complete state file and rebuilds the in-memory state. It does not read the
-// messages bucket.
+// load opens a state file and rebuilds the in-memory state from it. It does not read the bucket
+// that holds the messages.
 func (s *Store) load(path string) (*loadedState, error) {
 	if _, err := s.inspect(path, false); err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func (s *Store) load(path string) (*loadedState, error) {
 			orphans: map[string][]uint64{}, registry: registry{},
 		},
 	}
-	// The two transactions fill different fields, so they can run in parallel.
+	// loadAttempts and rebuild fill different fields of l, so they can run in parallel.
 	var attemptsErr error
 	var attempts sync.WaitGroup
 	attempts.Go(func() { attemptsErr = guard(func() error { return db.View(l.loadAttempts) }) })
@@ -56,10 +56,10 @@ func (s *Store) load(path string) (*loadedState, error) {
 	return l, nil
 }
 
-// inspect reads the header of a file that may be damaged. It checks the size first, because
-// reading a truncated file through its memory map would crash the process. If the argument
-// "walk" is true, it also visits every page in use. This extra check is for files received over
-// the network.
+// inspect reads the header of a file that may be damaged. It checks the file size first,
+// because reading a truncated file through its memory map would crash the process. If the
+// argument "walk" is true, inspect also reads every key in the file. This extra check is for
+// files received over the network.
 func (s *Store) inspect(path string, walk bool) (header, error) {
 	o := s.boltOptions()
 	o.ReadOnly, o.InitialMmapSize = true, 0

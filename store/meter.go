@@ -3,12 +3,12 @@ package store
 import "strings"
 
 // A Charge adds an amount to a meter, which is a usage counter for a rate limit or quota. Key
-// identifies the meter, and the caller defines its meaning. A charge fits if it exceeds none of
-// its rules. The charges of a message are applied only if all of them fit.
+// is a name for the meter, chosen by the caller. A message can have several charges. If any of
+// them would exceed a limit in its Rules, none is applied.
 type Charge struct {
 	Key    string
 	Amount uint32
-	Rules  []Rule // all rules apply; every charge with this Key must use the same kinds of rules
+	Rules  []Rule // limits of the meter; all charges with this Key must use the same kinds of rules
 }
 
 // A RuleKind says how a meter counts.
@@ -24,17 +24,18 @@ const (
 	// in both.
 	RuleWindow RuleKind = 2
 	// RuleRolling counts the charges of the last Period + Guard ms. The count is exact for
-	// phone numbers. Other meters round the time of a charge up, by at most 1/1024 of the
-	// period. So their charges can count slightly longer.
+	// meters that count per phone number. Other meters can keep a charge slightly longer, by at
+	// most 1/1024 of the period.
 	RuleRolling RuleKind = 3
-	// RuleLevel counts messages that are not final yet. Each charge must have the amount 1,
-	// because the count drops by 1 when a message becomes final. The store lowers the count
-	// only if the key comes from OpenKey.
+	// RuleLevel counts unfinished messages. The store lowers the count by 1 when a message
+	// becomes final, so each charge must have the amount 1. This works only for a meter whose
+	// key comes from OpenKey.
 	RuleLevel RuleKind = 4
 )
 
-// A Rule limits a meter. It is part of the command, so that Apply does not depend on the
-// policy. A Period below 1 ms counts as 1 ms. Period, Offset and Guard can be up to 49 days.
+// A Rule limits a meter. Each Raft command carries its own rules, so that Apply does not need
+// to read the policy. A Period below 1 ms counts as 1 ms. Period, Offset and Guard can be up to
+// 49 days.
 type Rule struct {
 	Kind   RuleKind
 	Limit  uint32
@@ -44,8 +45,8 @@ type Rule struct {
 	Guard  int64  // in milliseconds
 }
 
-// OpenKey returns the key of the RuleLevel meter that counts an account's open messages. Apply
-// decrements this meter when a message of the account becomes final.
+// OpenKey returns the key of the RuleLevel meter that counts an account's unfinished messages.
+// Apply decrements this meter when a message of the account becomes final.
 func OpenKey(account string) string { return openKeyPrefix + account }
 
 const openKeyPrefix = "open/"
@@ -54,6 +55,6 @@ const openKeyPrefix = "open/"
 func openAccount(key string) (account string, ok bool) { return strings.CutPrefix(key, openKeyPrefix) }
 
 // PhoneKeyPrefix is the key prefix of meters that count per phone number. There are many such
-// meters, and each is used only briefly. So the file stores only their charges, for 25 h. The
-// counts are computed from these charges in memory.
+// meters, and each is used only briefly. So the state file has no record for each meter. It
+// keeps the individual charges for 25 hours, and the counts are computed from them in memory.
 const PhoneKeyPrefix = "phone/"

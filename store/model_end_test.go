@@ -74,8 +74,8 @@ func (x *modelMessage) wanted(e Ending) bool {
 	return e == EndDelivered && x.Wants&WantsSuccess != 0 || e != EndDelivered && x.Wants&WantsFailure != 0
 }
 
-// endParts ends the parts of a long message. The parts with OneReceipt share a single receipt,
-// which goes to the last of them.
+// endParts makes the parts of a long message final. The parts with the flag OneReceipt share a
+// single receipt, which is issued for the last of these parts.
 func (m *model) endParts(parts []Number, e modelEnd) {
 	receipts, last, one := map[Number]bool{}, Number(0), false
 	for _, n := range parts {

@@ -8,8 +8,8 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// OrphansAfter returns the unmatched delivery reports whose ids are greater than id, in
-// ascending order. The argument limit is the maximum number of reports.
+// OrphansAfter lists orphans, which are delivery reports that matched no message when they
+// arrived. It returns up to limit orphans with an id above the given id, in ascending order.
 func (s *Store) OrphansAfter(id uint64, limit int) ([]DeliveryReport, error) {
 	var reports []DeliveryReport
 	if id == 1<<64-1 {
@@ -33,9 +33,10 @@ func (s *Store) OrphansAfter(id uint64, limit int) ([]DeliveryReport, error) {
 	return reports, nil
 }
 
-// OrphansAnswered returns the sorted BizIDs of unmatched delivery reports that can now be
-// applied. A report can arrive before the API response that contains its BizID. It can be
-// applied when that BizID is known and the call has messages that are not final.
+// OrphansAnswered returns the sorted BizIDs of the orphans that can now be matched. A BizID is
+// the provider's id for one send call. A delivery report can arrive before the call's response
+// has told the store this id. The report can be matched once the id is known, if the call still
+// has unfinished messages.
 func (s *Store) OrphansAnswered() (bizIDs []string) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

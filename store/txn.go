@@ -9,15 +9,16 @@ import (
 	"smppbridge/store/internal/multimap"
 )
 
-// A machine is the in-memory state that Apply works on. It is guarded by Store.turn. Commit
-// saves this state to the file, and Open rebuilds it. If Stage fails, this state can differ
-// from the file, so the store applies no further entries.
+// A machine is the in-memory state that Raft log entries change. It is guarded by Store.turn.
+// Stage applies entries to it, Commit saves it to the state file, and Open rebuilds it. A
+// failed Stage can leave it different from the file, so the store then applies no further
+// entries.
 type machine struct {
 	cluster  string
 	meta     meta
 	meters   map[string]*meter
 	phones   *multimap.Map[spent] // rate limit usage of each phone number; the keys omit PhoneKeyPrefix
-	nodes    map[string]uint64    // current incarnation of each node
+	nodes    map[string]uint64    // each node's incarnation, a number that changes when the node restarts
 	binds    map[string][]Bind    // each account's binds, sorted by sessionKey
 	sessions map[sessionKey]string
 	recent   *multimap.Map[recentMessage] // recent messages for duplicate detection; only the newest value of each digestKey is used
@@ -33,10 +34,10 @@ type sessionKey struct {
 	incarnation, session uint64
 }
 
-// A txn is the transaction for all entries that are staged before one Commit.
+// A txn is the transaction for all log entries that are applied between two calls of Commit.
 //
-// It keeps its first error, and is never committed after an error. So its methods need not
-// return errors.
+// Its methods return no errors. They record the first error in the field err, and the
+// transaction is then never committed.
 type txn struct {
 	*machine
 	tx      *bolt.Tx
@@ -46,13 +47,13 @@ type txn struct {
 	members []memberRecord // scratch list for beginAttempt; its length stays 0
 	err     error
 
-	dirty     []*meter    // meters to write before the commit
+	dirty     []*meter    // changed meters (counters for limits), to be written before the commit
 	dirtyDays []*dayCount // day counts to write before the commit
 	lastDay   *dayCount   // the most recently changed day count
-	noted     int         // number of digests that the current Accept has stored so far
+	noted     int         // number of message hashes that the current Accept has stored for duplicate detection
 	answerBy  int64       // latest Message.AnswerBy in this transaction
 	multi     run         // the submit_multi that is being accepted
-	view      changes     // changes to publish after the commit
+	view      changes     // changes that become visible to readers after the commit
 
 	finalReporter *finalReporter // nil if ReportFinals was not called
 	phoneObserver PhoneObserver  // nil if ObservePhones was not called
@@ -77,9 +78,9 @@ func (t *txn) buffer(id bucketID) *writeBuffer {
 	return b
 }
 
-// bucket flushes the bucket's write buffer and returns the bucket for reading. After a put or
-// del in this bucket, call the method again before the next read. Otherwise the read would
-// depend on the time of the next flush, which differs between nodes.
+// bucket flushes the bucket's write buffer and returns the bucket for reading. Later calls of
+// put or del are buffered again, so call this method again before the next read. Otherwise
+// nodes could read different data, because they flush at different times.
 func (t *txn) bucket(id bucketID) *bolt.Bucket {
 	b := t.buffer(id)
 	t.fail(id.writeError(b.flush()))
@@ -93,8 +94,9 @@ func (t *txn) get(id bucketID, key []byte) []byte {
 	return value
 }
 
-// put stores a value and updates the rolling hash. The caller must not modify the value before
-// the commit. The key is copied, so the caller can reuse it.
+// put stores a value. It adds the write to the rolling hash that nodes use to compare their
+// states. The caller must not modify the value before the commit. The key is copied, so the
+// caller can reuse it.
 func (t *txn) put(id bucketID, key, value []byte) {
 	t.hashChange(hashPut, id, key, value)
 	t.set(id, key, value)
@@ -152,7 +154,8 @@ func (t *txn) create(n Number, raw []byte, v *messageView, s Status) {
 }
 
 // move changes the status of message n to s. The argument "was" is the old status. The method
-// also updates Revision, ChangedAt and the due entry. The caller must record the Step.
+// also updates Revision, ChangedAt and the index of scheduled actions. The caller must record
+// the change in the message's history (t.steps).
 func (t *txn) move(n Number, was *Status, s Status) {
 	account := ""
 	if moves(was, &s) && (was.Action.Sends() || s.Action.Sends()) {
@@ -262,8 +265,8 @@ func (t *txn) resolve(sets [][]Charge) []chargeSet {
 	return r
 }
 
-// room returns the index of the first charge that exceeds its limit, and the earliest time for
-// a retry. If no limit is exceeded, it returns (-1, now).
+// room checks whether all limits of the set allow the charges now. If so, it returns (-1, now).
+// Otherwise it returns the index of the first exceeded limit and the earliest time for a retry.
 func (s *chargeSet) room(now int64) (limit int, at int64) {
 	limit, at = -1, now
 	for i, c := range s.counters {

@@ -6,11 +6,11 @@ type Topic uint8
 // The topics.
 const (
 	WatchSend     Topic = 1 // a message was queued for sending, now or later
-	WatchOutbox   Topic = 2 // a receipt entered an outbox
+	WatchOutbox   Topic = 2 // a receipt was queued for an account
 	WatchPolicy   Topic = 3 // a new version of the policy is in force
-	WatchResolve  Topic = 4 // an attempt became uncertain, or its next query was scheduled
+	WatchResolve  Topic = 4 // the outcome of an API call became unknown, or a query for that outcome was scheduled
 	WatchOutcome  Topic = 5 // the outcome of a message or API call was recorded
-	WatchRegistry Topic = 6 // a record of the registry changed
+	WatchRegistry Topic = 6 // a record changed in the registry, the store's general key-value table
 )
 
 type watcher struct {

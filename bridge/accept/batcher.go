@@ -18,19 +18,19 @@ import (
 	"smppbridge/store"
 )
 
-// Limits for a group, which is a batch of submissions in one Accept command. Each group costs
-// one fsync of the Raft log, regardless of its size. Groups of more than a few hundred messages
-// add latency but no throughput.
+// These limits apply to groups. A group is a batch of submitted messages that is proposed to
+// Raft as one Accept command. Each group costs one fsync of the Raft log, regardless of its
+// size. Groups of more than a few hundred messages add latency but no throughput.
 const (
 	maxGroup      = 400
 	maxGroupBytes = 128 << 10
 	maxInFlight   = 2
-	lingerBelow   = 64 // a smaller group waits for more submissions while another group is being committed
+	lingerBelow   = 64 // a group below this size waits for more submissions while another group is being committed
 	linger        = 5 * time.Millisecond
 )
 
-// Minimum and maximum of the exponential backoff between two proposals of a group. The backoff
-// is short because it delays all submits, for example after a leader failure.
+// A failed proposal, for example after a leader failure, is retried with an exponential backoff
+// between these bounds. They are low because all submits wait during the backoff.
 const (
 	minBackoff = 2 * time.Millisecond
 	maxBackoff = 50 * time.Millisecond
@@ -57,7 +57,7 @@ type batcher struct {
 
 	// Only the goroutine of the run method uses these fields.
 	seq      uint64        // the most recently assigned Token.Seq
-	previous chan struct{} // closed when the last group has been answered
+	previous chan struct{} // closed when the responses of the most recently started group have been sent
 }
 
 func newBatcher(a *Acceptor, memBytes int64, reg prometheus.Registerer) *batcher {
@@ -128,7 +128,7 @@ func (q *batcher) run(ctx context.Context) error {
 func (q *batcher) stop() {
 	left := q.queue.close()
 	q.running.Wait()
-	left = append(left, q.queue.close()...) // decideAgain may have queued submissions during the wait
+	left = append(left, q.queue.close()...) // a group in flight may have put submissions back into the queue (see decideAgain)
 	for _, s := range left {
 		s.abandon(session.ErrStopping)
 	}
@@ -159,11 +159,11 @@ func (q *batcher) awaitSlot(ctx context.Context) bool {
 	}
 }
 
-// cutoff returns an arrival time. Submissions that arrived earlier have timed out.
+// cutoff returns the oldest arrival time that has not timed out yet.
 func (q *batcher) cutoff() time.Time { return q.acceptor.node.Now().Add(-state.AcceptTimeout) }
 
-// refuseLate refuses submissions that have timed out in the queue. Their ESMEs have timed out
-// too, or will time out soon.
+// refuseLate refuses submissions that have waited too long in the queue. Their ESMEs have
+// already stopped waiting for a response, or soon will.
 func (q *batcher) refuseLate(late []*submission) {
 	if len(late) == 0 {
 		return
@@ -195,9 +195,9 @@ func (q *batcher) awaitMore(ctx context.Context) {
 	}
 }
 
-// shouldLinger reports whether the next group is small and another group is in flight. The next
-// group itself holds one of q.slots, so a second used slot means that another group is in
-// flight.
+// shouldLinger reports whether the next group should wait for more submissions. It should if it
+// is small and another group is in flight. The count of used slots includes the next group
+// itself.
 func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.length.Load() < lingerBelow }
 
 // startGroup starts a goroutine that proposes a group and sends its responses. Groups are
@@ -205,7 +205,7 @@ func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.lengt
 // its responses and must write them in that order (see [session.Session.NextMark]).
 //
 // If the node crashes before the commit, no message is stored and no response is sent. If it
-// crashes after the commit, the messages are sent, even if the responses are lost.
+// crashes after the commit, the SMS are still sent, but the ESMEs may get no responses.
 func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 	cmd := q.command(group)
 	q.acceptor.attachParents(group, cmd.Messages)
@@ -314,9 +314,12 @@ func chargeSet(cmd *store.Accept, sets map[chargeKey]int, key chargeKey) int {
 	return set
 }
 
-// propose proposes a group and retries with the same token until the outcome is known. An
-// attempt that returns an error may still have been committed. After such an attempt, further
-// errors prove nothing. Only a successful retry then shows whether the messages were accepted.
+// propose proposes a group to Raft. It retries with the same token until the outcome is known
+// or the time is up.
+//
+// A proposal can be committed even though it returned an error. If that may have happened, a
+// failed retry does not prove that the messages were refused. Only a successful retry reveals
+// the outcome.
 func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.AcceptResult, error) {
 	// Wait for the outcome even while the bridge stops.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), state.AcceptTimeout)
@@ -349,8 +352,9 @@ func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.Accept
 // closed without a response, because both ESME_ROK and an error could be wrong.
 var ErrUnsettled = errors.New("outcome of the commit is unknown")
 
-// chargeKey identifies the limits that a message counts against. The caps field is a bit mask
-// with one bit for each cap in the policy.
+// A chargeKey identifies the limits that a message counts against. These are its account's
+// limits and any matching caps (limits on messages per period). The field "caps" has one bit
+// for each cap.
 type chargeKey struct {
 	account *policy.Account
 	caps    uint64

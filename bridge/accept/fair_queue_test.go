@@ -7,9 +7,9 @@ import (
 	"smppbridge/bridge/session"
 )
 
-// TestGroupsTakeTurns checks that a session's only submission joins the next group, although
-// other sessions have long queues. Each session's submissions must stay in order, without
-// losses or duplicates.
+// Three sessions have long queues, and a fourth session submits one message. That message must
+// be in the next group (batch) that is taken from the queue. Each session's submissions must
+// stay in order, without losses or duplicates.
 func TestGroupsTakeTurns(t *testing.T) {
 	var l fairQueue
 	floods := []*session.Session{new(session.Session), new(session.Session), new(session.Session)}

@@ -41,7 +41,8 @@ func (r *route) sign(keys Keys, q request) *http.Request {
 	return call.SignV3(keys.signingKey())
 }
 
-// signingTime returns the machine's time, or the API's time if the machine's clock is wrong.
+// signingTime returns the timestamp for a request. This is normally the local time. If the
+// local clock is known to be wrong, it is the API server's time.
 func (r *route) signingTime() time.Time {
 	if r.corrected != nil {
 		if now := r.corrected(); !now.IsZero() {

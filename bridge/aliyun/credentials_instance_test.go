@@ -11,7 +11,7 @@ import (
 
 const metadataToken = "AQAAmetadataToken=="
 
-// metadata simulates the metadata service of an instance.
+// The type "metadata" simulates the metadata service of an Alibaba Cloud ECS instance.
 type metadata struct {
 	role     string // the instance's role, if any
 	expires  time.Time
@@ -70,7 +70,8 @@ func (m *metadata) giveToken(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// Requests for credentials carry a token if a token is available.
+// The client first asks the metadata service for an access token. If it gets one, it sends the
+// token with each request for credentials.
 func TestInstanceRole(t *testing.T) {
 	expires := inAnHour()
 	const put, list, keys = "PUT /latest/api/token", "GET " + metadataRoles, "GET " + metadataRoles + "ecs"

@@ -16,26 +16,27 @@ import (
 )
 
 const (
-	// maxInvalidReceives is how many times an invalid message is received before it is deleted.
-	// The delay gives an operator time to inspect the message.
+	// maxInvalidReceives is how many times the queue delivers an invalid message before the
+	// reader deletes it. Until then, an operator can inspect the message in the queue.
 	maxInvalidReceives = 3
-	// A receiver's backoff after failures doubles from minBackoff to maxBackoff.
+	// The wait after a failed poll starts at minBackoff and doubles up to maxBackoff.
 	minBackoff = time.Second
 	maxBackoff = 30 * time.Second
 	// minPollInterval is the minimum time between empty polls. It prevents a busy loop if the
 	// service answers immediately.
 	minPollInterval = time.Second
-	// commitGracePeriod is the time that a stopping receiver gets to commit the messages that
-	// it already has. Otherwise these messages would be delayed until the queue redelivers
-	// them. The commit works even if the node is no longer the leader.
+	// commitGracePeriod is how long a reader may keep committing received messages to the
+	// cluster after it was told to stop. Without this time, the messages would be delayed until
+	// the queue redelivers them. Committing works even if the node has lost the Raft
+	// leadership.
 	commitGracePeriod = time.Second
-	// deleteTimeout is the timeout for deleting committed messages. Stopping the receiver does
-	// not cancel the deletion.
+	// deleteTimeout is the timeout for deleting committed messages from the queue. Stopping the
+	// reader does not cancel the deletion.
 	deleteTimeout = 5 * time.Second
 )
 
-// A queueReader reads one message queue. Several goroutines, called receivers, poll the queue
-// concurrently.
+// A queueReader reads delivery reports or incoming SMS from one Alibaba Cloud message queue.
+// Several goroutines, called receivers, poll the queue concurrently.
 type queueReader struct {
 	name, kind string
 	receivers  int
@@ -93,7 +94,7 @@ func withGracePeriod(ctx context.Context, by time.Duration) (longer context.Cont
 	return longer, func() { stop(); cancel() }
 }
 
-// logStateChange logs the first failure to read the queue, and the recovery.
+// logStateChange logs when polling starts to fail and when it works again.
 func (r *queueReader) logStateChange(ctx context.Context, err error) {
 	switch was := r.failing.Swap(err != nil); {
 	case err != nil && !was:
@@ -140,9 +141,9 @@ func (r *queueReader) dropRejectedKeys(keys Keys, err error) {
 	}
 }
 
-// handOver commits the valid messages. It returns the handles of the messages that the caller
-// should delete from the queue. An invalid message does not block the others. Its handle is
-// returned after it has been received maxInvalidReceives times.
+// handOver passes the valid messages to sink, which commits them. It returns the handles of the
+// messages that the caller should delete from the queue. An invalid message is skipped. Its
+// handle is returned only after the queue has delivered that message maxInvalidReceives times.
 func (r *queueReader) handOver(ctx context.Context, list []queueMessage, sink provider.Sink) (done []string, err error) {
 	var batch queueBatch
 	for i := range list {
@@ -192,7 +193,8 @@ type queueBatch struct {
 }
 
 // add decodes a message body and adds it to the batch if it is usable. The body is a
-// base64-encoded JSON object. It has the same fields as the objects in an HTTP callback.
+// base64-encoded JSON object, with the same fields that Alibaba Cloud sends in its HTTP
+// callbacks.
 func (g *queueBatch) add(r *queueReader, body string) bodyKind {
 	text, err := base64.StdEncoding.DecodeString(body)
 	if err != nil {

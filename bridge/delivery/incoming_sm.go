@@ -7,8 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// longPayload is a value of the account option incoming.long. It puts long messages into
-// message_payload.
+// longPayload is a value of the account option incoming.long. With this value, a long incoming
+// SMS is delivered in message_payload instead of in parts.
 const longPayload = "payload"
 
 // incomingForm is an account's format for incoming messages.
@@ -19,8 +19,8 @@ type incomingForm struct {
 }
 
 // deliverSM builds part n of an incoming message, counted from 0. It also returns the number of
-// parts. The reference number comes from the entry's outbox position, so it is the same in
-// every attempt.
+// parts. The concatenation reference in the UDH comes from r.Seq, so a retried part keeps its
+// reference.
 func (f incomingForm) deliverSM(r *store.Receipt, n int) (m *smpp.DeliverSM, of int) {
 	m = &smpp.DeliverSM{
 		ServiceType:     r.ServiceType,
@@ -32,7 +32,7 @@ func (f incomingForm) deliverSM(r *store.Receipt, n int) (m *smpp.DeliverSM, of 
 		DestinationAddr: r.Dest.Addr,
 		DataCoding:      f.dataCoding(r.Text),
 	}
-	text, _ := smpp.EncodeText(m.DataCoding, f.alphabet, r.Text) // cannot fail, because encodable() has cleaned the text
+	text, _ := smpp.EncodeText(m.DataCoding, f.alphabet, r.Text) // Encoding cannot fail, because the function "encodable" has already cleaned the text.
 	alone, size := smpp.SMSSize(m.DataCoding, f.alphabet, false)
 	if len(text) <= alone {
 		m.ShortMessage = text
@@ -50,8 +50,9 @@ func (f incomingForm) deliverSM(r *store.Receipt, n int) (m *smpp.DeliverSM, of 
 	return m, len(parts)
 }
 
-// dataCoding chooses the data_coding of a text. It avoids the GSM escape character, because
-// many clients read data_coding 0 as ASCII or Latin-1.
+// dataCoding returns data_coding 0 if the account's alphabet can encode the text, and UCS-2
+// otherwise. Characters such as "€" need a GSM escape sequence, which many clients misread as
+// ASCII or Latin-1. Such texts also get UCS-2, unless f.escape is set.
 func (f incomingForm) dataCoding(text string) byte {
 	octets, err := smpp.EncodeText(smpp.DataCodingDefault, f.alphabet, text)
 	if err != nil || f.alphabet == smpp.AlphabetGSM7 && !f.escape && strings.Contains(octets, "\x1B") {

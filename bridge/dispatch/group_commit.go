@@ -9,13 +9,14 @@ import (
 	"smppbridge/store"
 )
 
-// A Begin command is committed before API calls, and a Finish command after them. Each command
-// costs four disk syncs, regardless of its size. So under a steady load, messages are collected
-// for groupInterval and share one command.
+// The leader commits a Begin command before it calls the provider's API, and a Finish command
+// with the outcomes afterwards. Each command costs four disk syncs, however many messages it
+// covers. So under a steady load, the leader collects messages for groupInterval and puts them
+// into one command.
 const (
 	groupInterval  = 60 * time.Millisecond
-	urgentInterval = 20 * time.Millisecond // shorter interval for Begin, used while a submit_sm_resp waits for an API call
-	groupBurst     = 10                    // number of commands that are not delayed after a quiet period
+	urgentInterval = 20 * time.Millisecond // replaces groupInterval for Begin while a submit_sm_resp waits for an API call
+	groupBurst     = 10                    // after a quiet period, this many commands pass without delay
 )
 
 // A commandRate is a token bucket that allows one command per interval.
@@ -32,7 +33,7 @@ func (c *commandRate) take(interval time.Duration) time.Duration {
 	return max(used-groupBurst*interval, 0)
 }
 
-// drained reports whether the plan has calls and includes all due messages.
+// drained reports whether the plan has at least one API call and leaves no due message waiting.
 func (dr *roundPlan) drained() bool {
 	for i := range dr.lanes {
 		for _, q := range dr.lanes[i].backlogs {
@@ -44,9 +45,11 @@ func (dr *roundPlan) drained() bool {
 	return len(dr.calls) > 0
 }
 
-// awaitMoreMessages delays the next round until more messages are accepted, but at most for one
-// interval. Messages that were accepted during the last Begin do not end the wait. Otherwise
-// each Begin would immediately be followed by another Begin with only one or two messages.
+// awaitMoreMessages delays the next Begin if Begin commands are frequent. It waits until
+// another message is accepted, but at most for one interval.
+//
+// Messages that arrived while the previous Begin was being committed do not end the wait.
+// Otherwise each Begin would immediately be followed by another with only one or two messages.
 func (l *leadership) awaitMoreMessages(ctx context.Context) {
 	interval := groupInterval
 	if store.ResponsesMayWait(l.node.Store) {
@@ -96,8 +99,8 @@ func (r *recorder) nextBatch(first endedCall) []endedCall {
 //
 //   - The call has failed.
 //   - A submit_sm_resp waits for the outcome.
-//   - The provider is not Dysmsapi. If a crash loses an outcome, only Dysmsapi can reliably be
-//     queried for it.
+//   - The provider is not Dysmsapi (Alibaba Cloud's SMS API). A crash loses uncommitted
+//     outcomes, and only Dysmsapi can reliably report them again.
 func (e endedCall) urgent() bool {
 	for i := range e.call.members {
 		if e.call.members[i].Message.AnswerBy != 0 {

@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// movePolicy returns a policy with two routes: a slow message centre (SMSC) and a fast API. The
-// arguments are extra YAML settings for these routes. Only the message centre can send
-// SMS_OTHER.
+// movePolicy returns a policy with two routes: a slow message centre (SMSC) and a fast cloud
+// API. The arguments are extra YAML settings for these routes. Only the message centre can send
+// the catch-all template SMS_OTHER.
 func movePolicy(centre, api string) string {
 	return fmt.Sprintf(`
 signatures: [测试]

@@ -8,20 +8,22 @@ import (
 	"smppbridge/store"
 )
 
-// Retries of refused messages are rate-limited, so that the route has capacity for other
-// messages.
+// A provider can keep refusing some messages while it accepts others. Retries of the refused
+// messages are rate-limited, so that they do not use up the route's capacity.
 const (
 	refusedShare      = 10          // failing retries can use at most 1/refusedShare of the route's qps
-	openRetryInterval = time.Second // minimum interval between these retries while the circuit is not closed
+	openRetryInterval = time.Second // minimum interval between these retries while the route's circuit breaker is open or half-open
 )
 
-// isRefusal reports whether the provider refused a call because of an account error or an
-// internal error. The answer does not say how many messages are affected. For example,
-// isv.AMOUNT_NOT_ENOUGH may apply only to international numbers.
+// isRefusal reports whether the provider refused a call because of a problem with the cloud
+// account or inside the provider. Such an answer does not show whether other messages would be
+// refused too. For example, isv.AMOUNT_NOT_ENOUGH (no credit) may apply only to international
+// numbers.
 func isRefusal(a *provider.Answer) bool { return a.Account || a.Declined }
 
-// wasRefused reports whether the last attempt of a message ended with a refusal. It checks the
-// stored error code, so the leader needs no memory per message.
+// wasRefused reports whether the provider refused the last attempt to send a message. It
+// compares the message's stored error code with the codes of earlier refusals. This avoids
+// keeping a list of refused messages in memory.
 func (s *routeStates) wasRefused(st *store.Status) bool {
 	if st.Err == "" {
 		return false
@@ -47,13 +49,14 @@ func (k *failedPhones) add(phone string) bool {
 
 func (k *failedPhones) full() bool { return len(*k) >= circuitFailures }
 
-// learnRefusal counts a refused call. The circuit opens when several phone numbers are refused
-// with the same code. Three kinds of calls are not counted:
+// learnRefusal counts a refused call. The route's circuit breaker opens when calls to several
+// phone numbers are refused with the same code. Three kinds of calls are not counted:
 //
 //   - Retries of a refused message, because they give no new information.
-//   - Batches, because one message may have caused the refusal. Messages with the same template
-//     are then sent one by one.
-//   - International messages, because they have separate credit and permissions.
+//   - Batches, because a single message may have caused the refusal. After a refused batch,
+//     messages with its template are sent one by one.
+//   - International messages, because the provider has separate credit and permissions for
+//     them.
 //
 // The caller must hold s.mu.
 func (s *routeStates) learnRefusal(x *routeState, c *call, a *provider.Answer, now time.Time) {
@@ -71,7 +74,7 @@ func (s *routeStates) learnRefusal(x *routeState, c *call, a *provider.Answer, n
 	}
 	switch {
 	case c.generation != x.circuit.generation:
-	case c.probe && x.circuit.exempt != exemptUnrefused: // the circuit opened because the provider was unreachable, so even a refusal shows recovery
+	case c.probe && x.circuit.exempt != exemptUnrefused: // The circuit opened because the provider was unreachable. Even a refusal shows that it is reachable again.
 		s.learnSuccess(x, c, a, now)
 	case p.refused || len(c.members) > 1 || p.abroad():
 		x.circuit.skip(c)
@@ -87,8 +90,8 @@ func (s *routeStates) learnRefusal(x *routeState, c *call, a *provider.Answer, n
 	}
 }
 
-// opensImmediately reports whether this one answer must open the circuit, because the route has the
-// option rest_at_once.
+// opensImmediately reports whether this one answer is enough to open the circuit. That is the
+// case for an account error on a route with the option rest_at_once.
 func (c *call) opensImmediately(a *provider.Answer) bool {
 	return c.route.RestAtOnce && a.Account && !a.BatchDenied
 }
@@ -114,7 +117,7 @@ func (s *routeStates) openCircuits(c *call, a *provider.Answer, now time.Time, e
 		if changed {
 			continue
 		}
-		if x.circuit.closed() { // if the circuit is open because of an outage, do not let more messages bypass it
+		if x.circuit.closed() { // An open circuit keeps its rule for which messages may bypass it.
 			x.circuit.exempt = exempt
 		}
 		if x.circuit.trip(now, a.Code) {

@@ -26,7 +26,8 @@ type refusingRig struct {
 	failed int                      // guarded by mu; number of failed calls
 }
 
-// refusalPolicy is rigPolicy with a long validity, and with an account that may use a1, a2 and b1.
+// refusalPolicy is rigPolicy with two changes. Messages stay valid for an hour, and the new
+// account "any" may use the routes a1, a2 and b1.
 var refusalPolicy = strings.Replace(rigPolicy, "validity: 1m", "validity: 1h", 1) +
 	`  - {system_id: any, password_hash: "HASH", sign_name: 测试}`
 
@@ -69,7 +70,8 @@ func allCalls(provider.Call) bool { return true }
 
 func noCalls(provider.Call) bool { return false }
 
-// callsTo selects the calls that have a phone number with the prefix.
+// callsTo returns a filter for API calls. It selects a call if any recipient's number starts
+// with prefix.
 func callsTo(prefix string) func(provider.Call) bool {
 	return func(c provider.Call) bool {
 		return slices.ContainsFunc(c.Recipients, func(to provider.Recipient) bool { return strings.HasPrefix(to.Phone, prefix) })
@@ -87,7 +89,8 @@ func (r *refusingRig) acceptWithPrefix(prefix, text string, n int) []store.Numbe
 	return r.commit(messages)
 }
 
-// A message that is sent within atOnce was not delayed, because every backoff is longer.
+// atOnce is shorter than every retry backoff. A message that is sent within this time did not
+// wait for a retry.
 const atOnce = 300 * time.Millisecond
 
 func (r *refusingRig) wantSent(within time.Duration, numbers ...store.Number) {

@@ -18,8 +18,8 @@ import (
 	"smppbridge/store"
 )
 
-// rigPolicy has routes of two Alibaba Cloud accounts, and ESME accounts with different route
-// settings.
+// rigPolicy is the default policy of these tests. The routes a1 and a2 share one Alibaba Cloud
+// account, and b1 has another. Each ESME account uses different routes.
 const rigPolicy = `
 signatures: [测试]
 classes:
@@ -45,8 +45,9 @@ accounts:
 // testHash is the password hash of all accounts. The tests do not need the password.
 const testHash = "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0"
 
-// A rig is a test fixture that dispatches messages from a real store. The test runs the rounds
-// one by one. The fake SMS API accepts every call.
+// A rig is a test fixture that dispatches messages from a real store. The dispatcher works in
+// rounds, and each round plans the API calls for the due messages. Here the test starts each
+// round itself. The fake SMS API accepts every call.
 type rig struct {
 	*leadership
 	t       testing.TB
@@ -129,8 +130,8 @@ func (r *rig) acceptTo(account, text string, phone int) store.Number {
 	return r.commit([]store.Submission{r.submission(account, text, phone)})[0]
 }
 
-// submission builds a message from a submit_sm. It has no charges, because the test accounts
-// have no limits.
+// submission builds a message from a submit_sm. The message counts against no limits, because
+// the test accounts have none.
 func (r *rig) submission(account, text string, phone int) store.Submission {
 	r.t.Helper()
 	octets, err := smpp.EncodeText(smpp.DataCodingUCS2, smpp.AlphabetGSM7, text)
@@ -178,7 +179,7 @@ func (r *rig) setRunning(route string, calls int) {
 	r.routes.get(r.current.Load().Routes[route]).running = calls
 }
 
-// trip opens the circuit of a route.
+// trip opens the circuit breaker of a route.
 func (r *rig) trip(route string) *circuit {
 	r.routes.mu.Lock()
 	defer r.routes.mu.Unlock()

@@ -80,12 +80,12 @@ func (q *request) setPhones(v value) *Error {
 	return nil
 }
 
-// restorePhonePlus restores the leading "+" of phone numbers, which form decoding turns into a
-// space.
+// restorePhonePlus restores the leading "+" in a comma-separated list of phone numbers. Form
+// decoding turns an unescaped "+" into a space.
 //
-// A space after a comma is ambiguous, because the caller may have typed it. A wrong "+" would
-// turn a mainland number into a North American number. So an ambiguous number gets the "+" in
-// only two cases:
+// After a comma, the caller may also have typed a real space. So " 13900000001" can be a number
+// in mainland China or the North American "+13900000001". Such an ambiguous number gets the "+"
+// in only two cases:
 //
 //   - The list begins with "+1".
 //   - The list begins with "+", and two spaces precede the number.
@@ -122,8 +122,8 @@ func (q *request) setContent(f fields) *Error {
 	case d.TemplateCode != "" && d.Text != "":
 		return badField("content", "cannot be combined with template")
 	case d.TemplateCode != "":
-		// Marshal sorts the parameters by name. So a repeated request has the same content
-		// hash, even if the order differs.
+		// Marshal sorts the parameters by name. A retried request is therefore recognized even
+		// if it lists them in another order.
 		sorted, _ := json.Marshal(q.params) // encoding a map of strings cannot fail
 		d.Params = string(sorted)
 	case len(q.params) > 0, params != "" && d.Text == "":

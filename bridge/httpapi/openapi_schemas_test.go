@@ -19,7 +19,7 @@ const (
 	aboutReason = "For the state `failed`: `expired`, `cancelled`, or an error code of Alibaba Cloud, the carrier or the bridge."
 )
 
-// allow replaces the type of s with several JSON types.
+// allow changes schema s so that it accepts any of the given JSON types.
 func allow(s *huma.Schema, types ...string) *huma.Schema {
 	s.Type, s.Extensions = "", map[string]any{"type": types}
 	return s
@@ -38,7 +38,8 @@ func sendRequestSchema(t *testing.T, doc *huma.OpenAPI) *huma.Schema {
 	})
 	s.AdditionalProperties = false
 	s.Examples = []any{fields{"phone": "13800138000", "content": "hello", "ref": "order-1017"}}
-	// The server accepts more JSON types than SendRequest declares.
+	// The schema is derived from the Go type SendRequest. The server also accepts other JSON
+	// types, such as a number for "phone", so add those.
 	p := s.Properties
 	for _, name := range []string{"template", "sign", "send_at"} {
 		p[name].Nullable = true
@@ -54,7 +55,8 @@ func sendRequestSchema(t *testing.T, doc *huma.OpenAPI) *huma.Schema {
 	return ref
 }
 
-// answerSchema adds Answer[T] to the document. Answers never get additional top-level fields.
+// answerSchema adds the schema of Answer[T] to the OpenAPI document. The schema forbids other
+// top-level fields, because the API will never add any.
 func answerSchema[T any](t *testing.T, doc *huma.OpenAPI) (ref, schema *huma.Schema) {
 	ref, schema = openapitest.Schema[httpapi.Answer[T]](t, doc, fields{
 		"code":    "0 for success, otherwise the reason for the error.",
@@ -65,7 +67,8 @@ func answerSchema[T any](t *testing.T, doc *huma.OpenAPI) (ref, schema *huma.Sch
 	return ref, schema
 }
 
-// details stands for the data of an error, which has one of several types.
+// The type "details" is a placeholder for the field "data" of an error response. That field can
+// have several types.
 type details any
 
 // answerSchemas returns three schemas: for answers to send requests, for answers to queries,
@@ -98,7 +101,7 @@ func answerSchemas(t *testing.T, doc *huma.OpenAPI) (sent, progress, other *huma
 	return sent, progress, other
 }
 
-// eventSchemas returns the bodies of the webhooks, by event type.
+// eventSchemas returns the schemas of the webhook request bodies, by event type.
 func eventSchemas(t *testing.T, doc *huma.OpenAPI) map[string]*huma.Schema {
 	_, s := openapitest.Schema[webhook.Result](t, doc, fields{
 		"id": aboutID, "ref": "The `ref` of the request.", "phone": aboutPhone, "state": "The final state.", "reason": aboutReason,

@@ -7,11 +7,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// These are the possible results of polling a message that has no delivery report.
+// If a message's delivery report is missing, the bridge polls the provider's API for its state.
+// These are the possible results.
 const (
 	pollEnded   = "ended"
 	pollWaiting = "waiting" // the API has no delivery result yet
-	pollUnknown = "unknown" // the API has no record of the call
+	pollUnknown = "unknown" // the API has no record of the message
 	pollFailed  = "failed"  // the query failed
 )
 
@@ -56,7 +57,8 @@ func (m *outcomeMetrics) polled(result string) { m.polls.WithLabelValues(result)
 // unreported counts a message that still has no report at the given age.
 func (m *outcomeMetrics) unreported(age time.Duration) { m.ages.WithLabelValues(ageLabel(age)).Inc() }
 
-// ageLabel rounds age down to an entry of pollAfter and returns that entry's label.
+// ageLabel returns the metric label for a message's age. It rounds the age down to one of the
+// polling times in pollAfter.
 func ageLabel(age time.Duration) string {
 	label := pollAfter[0].label
 	for _, after := range pollAfter {

@@ -22,9 +22,12 @@ const (
 // errRepeated refuses a destination that a submit_multi names twice.
 var errRepeated = errors.New("destination is named twice")
 
-// MaySubmit decides whether to accept a submit_sm. It checks the pauses, the fields, the
-// template, the phone number, the opt-outs and the budget. It overwrites msg and returns a bit
-// set of the caps that apply. An error is a *smpp.StatusError with the reason for the refusal.
+// MaySubmit decides whether to accept a submit_sm. It checks the fields, the template, the
+// phone number, the opt-out list, the budget, and whether sending is paused. It overwrites msg
+// with the message to store.
+//
+// The result "caps" has one bit for each cap (a limit on messages per period) that applies to
+// the message. Any error is a *smpp.StatusError with the reason for the refusal.
 func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, now time.Time) (caps uint64, err error) {
 	if err = c.checkPause(PauseAccount, a.SystemID); err != nil {
 		return 0, err
@@ -47,8 +50,8 @@ func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, no
 	return a.capsOf(msg), nil
 }
 
-// destinationError returns an error if sending to the number's prefix is paused, or if the
-// account refuses the number because it is known to be unreachable.
+// destinationError refuses the phone number in two cases. Either sending to its prefix is
+// paused, or the number is known to be unreachable and the account refuses such numbers.
 func (c *Current) destinationError(a *Account, msg *store.Message) error {
 	if c.paused.Load().PrefixMode(a, msg) == PauseRefuse {
 		return refusal.PrefixPaused.Because(errors.New("the prefix of the number is paused"))
@@ -59,8 +62,8 @@ func (c *Current) destinationError(a *Account, msg *store.Message) error {
 	return nil
 }
 
-// MaySubmitDraft is like [Current.MaySubmit], but checks a [Draft]. It changes no metrics, so
-// it can also be used for dry runs.
+// MaySubmitDraft is like [Current.MaySubmit], but checks a [Draft], which is a message from
+// outside SMPP. It changes no metrics, so it can also be used for dry runs.
 func (c *Current) MaySubmitDraft(a *Account, msg *store.Message, d *Draft, now time.Time) (caps uint64, err error) {
 	if err = a.fillDraft(msg, d, now); err != nil {
 		return 0, err
@@ -98,8 +101,9 @@ func (c *Current) MaySubmitMulti(a *Account, content *store.Message, m *smpp.Sub
 // MaySubmitTo checks one destination of a submit_multi and sets it in msg. It returns the caps
 // that apply.
 //
-// The map holds the phone numbers of the earlier destinations. A repeated number is refused
-// even if its format differs, because the phone would get the SMS twice.
+// The map "seen" holds the phone numbers of the earlier destinations. A repeated number is
+// refused, because the phone would get the SMS twice. Different spellings of a number count as
+// the same number.
 func (c *Current) MaySubmitTo(a *Account, msg *store.Message, to store.Address, scheduled string, seen map[string]bool) (caps uint64, err error) {
 	if err = a.fillDestination(msg, to, scheduled); err != nil {
 		return 0, err
@@ -168,11 +172,12 @@ type End struct {
 	Err    string // err field of the receipt
 }
 
-// MaySend checks a due message again, under policy p. If the message may be sent, it returns
-// the template and the routes. Otherwise it returns the message's final state.
+// MaySend checks an accepted message again just before it is sent, using policy p. If the
+// message may be sent, MaySend returns its template and routes. Otherwise it returns the
+// message's final state.
 //
-// MaySend also finds the template of a long message and stores it in m. This cannot happen
-// earlier, because it needs the text of all parts.
+// For a long message, MaySend also finds the template and stores it in m. That is impossible at
+// submit time, because matching needs the text of all parts.
 func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time.Time) (*Template, RouteChoice, *End) {
 	if m.Expires != 0 && now.UnixMilli() >= m.Expires {
 		return nil, RouteChoice{}, expired(s)
@@ -185,11 +190,12 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	switch v := t.ValidityOf(m, s); {
 	case v.over(now):
 		return nil, RouteChoice{}, expired(s)
-	case v.EndsByLimit(now): // the message would expire before its sending hours begin
+	case v.EndsByLimit(now): // the message would expire before the time of day at which it may be sent
 		return nil, RouteChoice{}, &End{store.EndRejected, cmp.Or(s.Err, errCodeHours)}
 	}
-	// The recipient may have opted out after the submit. Also, the class of a long message was
-	// unknown at submit time.
+	// Check the opt-out list again, because the recipient may have opted out after the submit.
+	// The check also depends on the template's class, which is unknown when a long message is
+	// submitted.
 	if c.checkOptOut(routes.Account, t.Class, m.Phone) != nil {
 		return nil, RouteChoice{}, &End{store.EndRejected, errCodeOptedOut}
 	}
@@ -206,8 +212,8 @@ func expired(s *store.Status) *End { return &End{store.EndExpired, cmp.Or(s.Err,
 var (
 	// ErrUnknownAccount says that the policy has no account with this system_id.
 	ErrUnknownAccount = errors.New("no such account")
-	// ErrNoRoute says that no route of the account may send this template and signature to
-	// the phone number.
+	// ErrNoRoute says that no route of the account allows this combination of template, SMS
+	// signature (sender name) and phone number.
 	ErrNoRoute = errors.New("no route")
 
 	errUnknownTemplate = errors.New("the message's template is no longer in the policy")
@@ -221,7 +227,7 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 		return nil, RouteChoice{}, ErrUnknownAccount
 	}
 	t := p.Templates[m.TemplateCode]
-	if m.Params == "" { // a long message has no parameters yet, even if the ESME named its template
+	if m.Params == "" { // only a long message still lacks its template parameters, even if the ESME named the template
 		var err error
 		if t, err = a.MatchJoined(m); err != nil {
 			return nil, RouteChoice{}, err
@@ -234,14 +240,15 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 		return nil, RouteChoice{}, errUnknownTemplate
 	}
 	routes, offered := a.routesFor(t, m)
-	if !offered { // this excludes templates that lost their approval; their messages wait, because approval may return
+	if !offered { // A template that lost the provider's approval still counts as offered. Its messages wait for a new approval.
 		return nil, RouteChoice{}, ErrNoRoute
 	}
 	return t, routes.withoutCompany(m.AvoidCompany), nil
 }
 
-// ClassOf returns the class whose rules apply when the outcome of a call is uncertain. If the
-// message's template was removed, it returns a class that never sends a message again.
+// ClassOf returns the rules of the message's class. They say what to do when it is unknown
+// whether an API call sent the message. If the message's template was removed from the policy,
+// the returned rules forbid sending it again.
 func (p *Policy) ClassOf(m store.Message) configs.Class {
 	if acct := p.Accounts[m.Account]; m.TemplateCode == "" && acct != nil {
 		if t, err := acct.MatchJoined(&m); err == nil {

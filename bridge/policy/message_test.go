@@ -85,7 +85,8 @@ func TestNewMessageRefused(t *testing.T) {
 	}
 }
 
-// The ESME can shorten the validity that the class and the account set, but cannot extend it.
+// The policy sets a validity period for each account and each class of templates. The ESME's
+// validity_period can shorten that period, but cannot extend it.
 func TestNewMessageValidity(t *testing.T) {
 	now := time.Date(2026, 11, 21, 8, 0, 0, 0, time.UTC)
 	tests := []struct {
@@ -131,8 +132,8 @@ func TestWants(t *testing.T) {
 	}
 }
 
-// A priority_flag gives a message priority over normal messages, but not over urgent classes.
-// An account can ignore the flag.
+// A priority_flag makes a message "preferred": it is sent before normal messages, but after
+// urgent ones such as one-time codes. The account "flat" is configured to ignore the flag.
 func TestPreferred(t *testing.T) {
 	tests := []struct {
 		account, text     string
@@ -157,8 +158,8 @@ func TestPreferred(t *testing.T) {
 	}
 }
 
-// With "ack: submitted", the response waits for the API. Scheduled messages and parts of long
-// messages are the exceptions.
+// With the account setting "ack: submitted", the submit_sm_resp waits for the provider's API
+// call. It does not wait if the message is scheduled or is a part of a long message.
 func TestAnswerBy(t *testing.T) {
 	part := func(m *smpp.SubmitSM) {
 		m.ESMClass, m.ShortMessage = smpp.ESMClassUDHI, "\x05\x00\x03\x01\x02\x01"+m.ShortMessage
@@ -187,7 +188,8 @@ func TestAnswerBy(t *testing.T) {
 	}
 }
 
-// A message stores its account's message_id format and receipt setting.
+// Two account settings are copied into each message: the message_id format, and whether a long
+// message gets only one receipt.
 func TestQuirks(t *testing.T) {
 	m := submitSM("hello")
 	m.ESMClass, m.ShortMessage = smpp.ESMClassUDHI, "\x06\x08\x04\x12\x34\x02\x01"+m.ShortMessage
@@ -203,8 +205,8 @@ func TestQuirks(t *testing.T) {
 	}
 }
 
-// BenchmarkNewMessage measures the CPU time that a session's reader spends on a decoded
-// submit_sm.
+// BenchmarkNewMessage measures how long it takes to turn a decoded submit_sm into a
+// store.Message.
 func BenchmarkNewMessage(b *testing.B) {
 	now := time.Date(2026, 11, 21, 8, 0, 0, 0, time.UTC)
 	p := compiled(b)

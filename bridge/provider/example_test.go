@@ -39,7 +39,8 @@ type acmeSender struct{}
 // Send makes at most one request. It never retries, because the bridge does that.
 func (acmeSender) Send(ctx context.Context, c provider.Call) provider.Answer {
 	if ctx.Err() != nil || !time.Now().Before(c.Before) {
-		// It is too late to start the call. Another attempt may have replaced this one.
+		// It is too late to start the call. The bridge may already have begun another attempt
+		// to send these messages.
 		return provider.Answer{Kind: store.OutcomeRetry, Code: "late", Whole: true}
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -47,12 +48,14 @@ func (acmeSender) Send(ctx context.Context, c provider.Call) provider.Answer {
 
 	switch id, err := acmeSend(ctx, c); {
 	case err == nil:
-		// Accepted: the provider has the message. When its delivery report arrives, pass
-		// the report to a provider.Reporter, with this BizID and the phone number.
+		// Accepted: the provider has the message, and BizID is the provider's id for it. When
+		// the delivery report arrives, pass it to a provider.Reporter, with this BizID and the
+		// phone number.
 		return provider.Answer{Kind: store.OutcomeAccepted, Code: "ok", BizID: id, Whole: true}
 	case errors.Is(err, errBadNumber):
-		// Rejected: a retry cannot help. The receipt carries Ending and Err.
-		// Whole is false, because the error does not say which recipient is invalid.
+		// Rejected: a retry cannot help. Ending and Err become the fields stat and err of the
+		// SMPP receipt. Whole would mean that the answer applies to all recipients. It is false
+		// here, because perhaps only one number is invalid.
 		return provider.Answer{Kind: store.OutcomeRejected, Code: "bad_number", Ending: store.EndRejected, Err: "001"}
 	case errors.Is(err, errRateLimit):
 		// Retry: the provider says that it has not sent the message.
@@ -78,8 +81,8 @@ func (acmeSender) Sent(ctx context.Context, route, phone string, from, to time.T
 	return nil, provider.ErrCannotAsk
 }
 
-// A custom Sender maps each response of its provider to one of four outcomes.
-// This example calls Send directly. README.md explains how to add the client to smppbridged.
+// A custom Sender maps each response of its provider to one of four outcomes. This example
+// calls Send directly. README.md explains how to add a Sender to smppbridged.
 func ExampleSender() {
 	var sender provider.Sender = acmeSender{}
 

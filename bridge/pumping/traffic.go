@@ -12,7 +12,7 @@ import (
 
 const (
 	dayMinutes = 24 * 60
-	weeks      = 6 // The baseline covers the current week and the five weeks before it.
+	weeks      = 6 // The baseline (an account's usual traffic) covers the current week and the five weeks before it.
 
 	maxPrefixes   = 4096 // maximum number of prefixes in memory, per account
 	savedPrefixes = 600  // maximum number of prefixes that are saved per account
@@ -22,7 +22,7 @@ const (
 // messages in the last 15 minutes and in the last 6 hours.
 type level [2]float32
 
-// These constants are the indexes of a level.
+// These constants index the 15-minute count and the 6-hour count of a level.
 const (
 	short = 0
 	long  = 1
@@ -36,21 +36,21 @@ type prefix struct {
 	Digits string `json:"digits"` // leading digits of the phone numbers, including the country code
 	Level  level  `json:"level"`
 
-	// Pending holds the peak levels of today and yesterday. They are added to the baseline (the
-	// usual traffic) only later. Otherwise an ongoing attack would raise the limit that should
-	// detect it.
+	// Pending holds the peak levels of today and yesterday. They are not yet part of the
+	// baseline. Fraud is detected by comparing traffic with the baseline, so an ongoing attack
+	// must not raise the baseline.
 	Pending [2]level     `json:"pending,omitzero"`
 	Weeks   [weeks]level `json:"weeks,omitzero"` // the baseline: each week's peak, newest first
 
 	Active       uint16 `json:"active,omitzero"` // bit i is set if a message was accepted i minutes ago
-	Paused       bool   `json:"paused,omitzero"` // the detector has paused the prefix
+	Paused       bool   `json:"paused,omitzero"` // sending to these numbers was paused because of suspected fraud
 	TrustedUntil int64  `json:"trusted_until,omitzero"`
 }
 
 func (p *prefix) isCountry() bool { return len(p.Digits) <= 3 }
 
 // peaks returns the lowest and the highest weekly peak. It skips weeks without traffic. The
-// window is one of the constants "short" and "long".
+// argument "window" is one of the constants "short" and "long".
 func (p *prefix) peaks(window int) (lowest, highest float32) {
 	for _, week := range p.Weeks {
 		if v := week[window]; v >= 1 {
@@ -75,7 +75,7 @@ func countryOf(digits string) string {
 
 // A traffic value holds the message counts of one account. It is stored as JSON.
 type traffic struct {
-	Minute   int64        `json:"minute"` // time of the last decay step, in Unix minutes
+	Minute   int64        `json:"minute"` // when the counts last decayed, in Unix minutes
 	Days     int          `json:"days"`   // number of finished days that had traffic
 	Last     store.Number `json:"last"`   // the last message that was counted
 	Prefixes []*prefix    `json:"prefixes"`
@@ -166,8 +166,8 @@ func (t *traffic) endDay(endsWeek bool) {
 	}
 }
 
-// important selects the prefixes to save and returns the others separately. It prefers paused
-// and recently resumed prefixes, followed by the prefixes with the highest peaks.
+// The method "important" splits the prefixes into those worth saving and the rest. Paused and
+// recently resumed prefixes come first, followed by the prefixes with the highest peaks.
 func (t *traffic) important() (kept, others []*prefix) {
 	weight := func(p *prefix) float32 {
 		if p.Paused || p.TrustedUntil > t.Minute {

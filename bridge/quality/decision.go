@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	maxStep    = 10.0 // maximum percentage of the traffic that one update moves
-	minPercent = 2.0  // minimum percentage of the traffic that a worse route keeps
+	maxStep    = 10.0 // one update moves at most this percentage of the traffic between routes
+	minPercent = 2.0  // a route that performs worse than the others still keeps this percentage of the traffic
 )
 
 // These are the values of Share.Verdict.
@@ -32,20 +32,21 @@ type Scope struct {
 // A Decision divides the messages of a Scope among routes of equal priority.
 type Decision struct {
 	Scope
-	Since   time.Time `json:"since,omitzero"` // time of the commit
-	Minutes int       `json:"minutes"`        // length of the period that the figures cover
+	Since   time.Time `json:"since,omitzero"` // when the decision was stored
+	Minutes int       `json:"minutes"`        // length of the period that the statistics in Shares cover
 	Shares  []Share   `json:"shares"`
 }
 
-// A Share is one route's part of the traffic, with the figures that led to it.
+// A Share is one route's percentage of the traffic, with the delivery statistics that justify
+// it.
 type Share struct {
 	Route      string  `json:"route"`
 	Percent    float64 `json:"percent"`
 	Verdict    string  `json:"verdict"` // better, equal, delivers_less, slower or few_reports
 	Delivered  int64   `json:"delivered"`
-	Results    int64   `json:"results"`    // delivered or failed messages
+	Results    int64   `json:"results"`    // number of messages that were delivered or have failed
 	Unreported int64   `json:"unreported"` // sent messages without a known outcome
-	Seconds    float64 `json:"seconds"`    // mean time to the phone
+	Seconds    float64 `json:"seconds"`    // mean time until delivery
 }
 
 func (s Share) isWorse() bool { return s.Verdict == DeliversLess || s.Verdict == Slower }
@@ -129,9 +130,9 @@ func weightPercents(routes []*policy.Route) (percents []float64) {
 	return percents
 }
 
-// continueFrom takes the starting percentages from the old decision. A new route starts with
-// the percentage that corresponds to its weight. The share of a removed route goes to the
-// remaining routes, in proportion to their weights.
+// continueFrom copies each route's percentage from the old decision, as a starting point. A new
+// route starts with the percentage that its weight in the policy gives it. The share of a
+// removed route goes to the remaining routes, in proportion to their weights.
 func (d *Decision) continueFrom(old Decision, weights []float64) {
 	keptWeight, removed := 0.0, 100.0
 	for i, s := range d.Shares {
@@ -148,8 +149,9 @@ func (d *Decision) continueFrom(old Decision, weights []float64) {
 	}
 }
 
-// targets returns the percentage that each route should eventually reach. Worse routes lose
-// traffic, and only routes with the verdict Better receive that traffic.
+// targets returns the percentage that each route should eventually reach. Routes that are
+// slower or deliver less lose traffic. That traffic goes only to routes with the verdict
+// Better.
 func (d *Decision) targets(weights []float64) []float64 {
 	targets := slices.Clone(weights)
 	var freed, betterWeight float64
@@ -161,7 +163,7 @@ func (d *Decision) targets(weights []float64) []float64 {
 			betterWeight += weights[i]
 		}
 	}
-	if betterWeight == 0 { // No route is better. This also happens if the comparisons form a cycle, in which every route is worse than some other route.
+	if betterWeight == 0 { // No route has the verdict Better. Either all are equal, or each is worse than some other route.
 		return weights
 	}
 	for i, s := range d.Shares {

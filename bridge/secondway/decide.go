@@ -8,8 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// decide returns the second SMS to send for a one-time code, or nil if none is needed now. It
-// sets c.done if the candidate needs no further check.
+// decide checks candidate c, a one-time code whose delivery report may be overdue. Such a code
+// is sent a second time, through another provider. The method returns that second SMS, or nil
+// if none is needed now. It sets c.done if the candidate needs no further check.
 func (s *search) decide(c *candidate) (*store.SecondWayItem, error) {
 	age := s.node.Age(c.called)
 	if age < c.delay {
@@ -30,9 +31,9 @@ func (s *search) decide(c *candidate) (*store.SecondWayItem, error) {
 	return s.applyPolicy(c, &m, &status), nil
 }
 
-// eligible reports whether the candidate's send attempt still awaits a delivery report and has
-// no second SMS. A message that was accepted before a cluster recovery is never eligible. The
-// nodes that were lost may already have sent its second SMS.
+// eligible reports whether the candidate still awaits its delivery report and has no second
+// SMS. If the cluster was recovered after a loss of nodes, all messages from before the
+// recovery are ineligible. The lost nodes may already have sent their second SMS.
 func (s *search) eligible(c *candidate, status *store.Status) bool {
 	return awaitsReport(status) && status.Attempt == c.attempt && status.Partner == 0 && !status.NoSecond && status.AcceptedAt > s.recoveredAt
 }

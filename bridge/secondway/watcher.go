@@ -18,9 +18,9 @@ import (
 
 const (
 	checkInterval = time.Second
-	maxAge        = 15 * time.Minute // maximum time between sending the first and the second SMS
-	maxCandidates = 200_000          // No more attempts are read while this many candidates are waiting.
-	batchSize     = 256              // attempts per read, and items per command
+	maxAge        = 15 * time.Minute // a one-time code is not sent a second time if its first SMS is older than this
+	maxCandidates = 200_000          // maximum number of messages that are watched for a late delivery report
+	batchSize     = 256              // send attempts per read from the store, and second SMS per Raft command
 )
 
 // These are the values of the metric label "result".
@@ -75,11 +75,11 @@ func (w *Watcher) Lead(ctx context.Context) error {
 type search struct {
 	*Watcher
 	policy     *policy.Policy
-	minDelay   time.Duration // smallest second_way delay of all accounts; 0 if no account has one
+	minDelay   time.Duration // smallest value of the account setting second_way (the wait before a second SMS); 0 if unused
 	scan       store.AttemptScan
 	candidates []*candidate
 
-	// Each round updates these fields.
+	// The method "round" refreshes these fields on each call.
 	pauses      *policy.Pauses
 	recoveredAt int64
 }
@@ -104,7 +104,7 @@ func (w *Watcher) newSearch(p *policy.Policy) *search {
 	return s
 }
 
-// scanCodes returns a scan of the recent attempts to send one-time codes.
+// scanCodes returns a cursor over the recent API calls that carried one-time codes.
 func scanCodes(p *policy.Policy, now time.Time) store.AttemptScan {
 	scan := store.AttemptScan{Since: now.Add(-maxAge).UnixMilli(), Templates: map[string]bool{}}
 	for code, t := range p.Templates {
@@ -138,7 +138,7 @@ func (s *search) round(ctx context.Context) (err error) {
 func candidatesOf(p *policy.Policy, attempts []store.Attempt) (list []*candidate) {
 	for _, a := range attempts {
 		route := p.Routes[a.Route]
-		if route == nil { // The route was removed, so its provider is unknown.
+		if route == nil { // The route was removed from the policy, so it is unknown which provider the second SMS must avoid.
 			continue
 		}
 		for _, m := range a.Members {

@@ -40,7 +40,7 @@ const (
 // Lengths of a value, in characters.
 const (
 	defaultMin     = 1
-	defaultMax     = 35   // the general limit of the API
+	defaultMax     = 35   // the API's length limit for most variables
 	maxValueLength = 1000 // highest allowed VarRule.Max, and the default maximum for Free
 )
 
@@ -136,8 +136,8 @@ func (r VarRule) accepts(v string) bool {
 	return r.Min <= n && n <= r.Max
 }
 
-// isHan reports whether three bytes encode a character from U+5000 to U+8FFF. This fast path
-// covers most Chinese text.
+// isHan reports whether three bytes are the UTF-8 encoding of a character from U+5000 to
+// U+8FFF. Most Chinese characters in common use are in this range, so they need no decoding.
 func isHan(a, b, c byte) bool {
 	return 0xE5 <= a && a <= 0xE8 && b&0xC0 == 0x80 && c&0xC0 == 0x80
 }
@@ -232,8 +232,8 @@ func (k Kind) disjoint(other Kind) bool {
 	return true
 }
 
-// wide reports whether the kind allows non-ASCII characters. Any two wide kinds have characters
-// in common.
+// wide reports whether the kind allows non-ASCII characters. All such kinds allow some of the
+// same Chinese characters.
 func (k Kind) wide() bool {
 	switch k {
 	case Any, Free, Name, Time, unitName:

@@ -21,14 +21,14 @@ func TestMostSpecificWins(t *testing.T) {
 		{Code: "F", Text: "订单1已发货"},
 	})
 	for text, want := range map[string]string{
-		"订单2已发货":   "B", // B and E both have 5 fixed characters, so the lower code is chosen.
+		"订单2已发货":   "B", // B and E both have 5 fixed characters. B wins because its code sorts first.
 		"订单1已发货":   "F", // F has the most fixed characters.
 		"订单1已收货":   "C",
 		"订单1已收货了。": "D",
 		"下单1已发货":   "A",
 		"什么都可以":    "ALL",
 		"【速通银行】什么": "ALL",
-		"订单已发货":    "ALL", // B does not match, because its value would be empty.
+		"订单已发货":    "ALL", // B does not match, because ${a} would be empty.
 	} {
 		m, err := set.Match(text, Options{Sign: "阿里云"})
 		if err != nil || m.Code != want || set.templates[m.Index].Code != want {
@@ -46,7 +46,9 @@ func TestFewerVariables(t *testing.T) {
 	}
 }
 
-// If splitting at the first separator gives an invalid value, Match tries the later separators.
+// The fixed text between two variables can occur several times in a message, like "-" in
+// "x-y-12". If a split at the first occurrence gives an invalid value, Match tries the later
+// occurrences.
 func TestBacktrack(t *testing.T) {
 	set := mustNew(t, []Template{
 		{Code: "KIND", Text: "甲${a}-${b}", Vars: map[string]VarRule{"b": {Kind: Digits}}},
@@ -65,7 +67,7 @@ func TestBacktrack(t *testing.T) {
 		"乙1-2。":        `no_template`,
 		"丁一，★，二":       `阿里云 EMOJI {"a":"一，★","b":"二"}`,
 		"丁一，二，★":       `bad_character: template EMOJI, variable b`,
-		"戊一，a.com，二":   `bad_character: template URL, variable b`, // Match does not try another split to avoid a URL.
+		"戊一，a.com，二":   `bad_character: template URL, variable b`, // Exception: Match finds a forbidden URL in ${b} and tries no other split.
 		"戊a.com，二":     `阿里云 URL {"a":"a.com","b":"二"}`,
 		"戊一，10:30 1.5": `阿里云 URL {"a":"一","b":"10:30 1.5"}`,
 	} {
@@ -75,8 +77,8 @@ func TestBacktrack(t *testing.T) {
 	}
 }
 
-// The text can be split into values in a huge number of ways. The test would never finish if
-// Match tried each of them.
+// The text repeats the separator between the variables thousands of times, so there are very
+// many ways to split it. The test would never finish if Match tried them all.
 func TestManySeparators(t *testing.T) {
 	for _, k := range []int{2, 8, maxVariables} {
 		template, text := separators(k, 6000)
@@ -243,7 +245,7 @@ func TestSubsetNames(t *testing.T) {
 	}
 }
 
-// Errors are logged, so they must not reveal the text.
+// Errors are logged, so they must not reveal the SMS text.
 func TestErrorsHoldNothingOfTheText(t *testing.T) {
 	set := mustNew(t, []Template{{Code: "A", Text: "码${code}。", Vars: map[string]VarRule{"code": {Kind: Digits, Min: 4, Max: 6}}}})
 	for _, text := range []string{"码secret。", "secret", "【secret】码1。", "码secret😀。", "【阿里云】secret"} {
@@ -341,11 +343,11 @@ func FuzzTrim(f *testing.F) {
 	})
 }
 
-// The priority order is A, B, C, and the account cannot use A. C has the same text as A, but
-// must not inherit A's priority. So Match must choose B.
+// All three templates match the text, and their priority order is A, B, C. The subset excludes
+// A, so Match must choose B. C has the same text as A, but must not inherit A's priority.
 func TestSubsetOfTwins(t *testing.T) {
 	templates := []Template{{Code: "A", Text: "您${x}好"}, {Code: "B", Text: "您好${x}"}, {Code: "C", Text: "您${x}好"}}
-	for i := range maxLeafPatterns { // Add enough templates to build a trie. The trie finds B first.
+	for i := range maxLeafPatterns { // With this many templates, the Set searches a trie, which finds B before A and C.
 		templates = append(templates, Template{Code: fmt.Sprintf("Z%d", i), Text: fmt.Sprintf("%d${x}", i)})
 	}
 	set := mustNew(t, templates)

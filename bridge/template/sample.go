@@ -10,9 +10,9 @@ import (
 // them.
 const fillers = "7x中"
 
-// sample fills in the pattern with sample values. Each value repeats the filler character, if
-// its kind allows that character. The length function returns the preferred length of each
-// value.
+// sample builds an example text by filling in the pattern's variables. Each value repeats the
+// filler character, as in "777", if the variable's kind allows that character. The function
+// "length" returns the preferred length of each value.
 func (p *pattern) sample(filler rune, length func(variable int) int) string {
 	var b strings.Builder
 	b.WriteString(p.prefix())
@@ -41,8 +41,9 @@ func (r VarRule) sample(filler rune, n int) string {
 
 func (k Kind) holds(c rune) bool { return k.has(c, utf8.RuneLen(c)) }
 
-// commonSample looks for a text that both patterns match. It first fills p with the shortest
-// values that p allows. Then it tries the shortest lengths that the other pattern allows.
+// commonSample looks for a text that both patterns match. It first fills p's variables with the
+// shortest values that p allows. If that fails, it lengthens each value to the minimum that the
+// other pattern requires.
 func (s *Set) commonSample(p, other *pattern) (text string, ok bool) {
 	fitted := func(i int) int {
 		if i < len(other.rules) {
@@ -79,7 +80,7 @@ func (p *pattern) covers(other *pattern) bool {
 
 // covers reports whether k allows every value of the other kind.
 func (k Kind) covers(other Kind) bool {
-	const probes = "7xT中甲é（-+,.:'_@ !🙂" // Any two kinds differ in at least one of these characters.
+	const probes = "7xT中甲é（-+,.:'_@ !🙂" // Testing these characters is enough to compare the character sets of two kinds.
 	return k == other || !k.hasForm() && !strings.ContainsFunc(probes, func(c rune) bool { return other.holds(c) && !k.holds(c) })
 }
 

@@ -32,8 +32,7 @@ func want[T comparable](t *testing.T, name string, got, want T) {
 	}
 }
 
-// deliver simulates one delivered message. It calls the Tracer in the same way as the acceptor
-// and the store.
+// deliver makes the calls that a Tracer receives during the life of one delivered message.
 func deliver(tr *Tracer, n store.Number) {
 	if tr.Traces(n, "") {
 		now := time.Now()
@@ -102,7 +101,7 @@ func TestDeadCollector(t *testing.T) {
 	var log strings.Builder
 	tr.opts.Log = slog.New(slog.NewTextHandler(&log, nil))
 	const messages = 2*generation + 1
-	for n := range store.Number(messages) { // nothing reads the queue, which simulates a hanging export request
+	for n := range store.Number(messages) { // The queue of spans overflows here, as it would during a hanging export.
 		deliver(tr, n+1)
 	}
 	tr.flush(t.Context())
@@ -114,7 +113,8 @@ func TestDeadCollector(t *testing.T) {
 	want(t, "log contains the URL", strings.Contains(log.String(), "token"), false)
 }
 
-// BenchmarkOnePercent measures the cost per message, including the export and the receiver.
+// BenchmarkOnePercent measures the cost per message when 1% of the messages are traced. The
+// cost includes the export and the fake collector.
 func BenchmarkOnePercent(b *testing.B) {
 	tr := newTracer(b, 1, func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) })
 	for n := store.Number(1); b.Loop(); n++ {

@@ -34,17 +34,17 @@ accounts:
 const (
 	rigHash = "$argon2id$v=19$m=8192,t=1,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 	webURL  = "http://127.0.0.1/web"
-	silent  = 0 // special status: the receiver sends no response
+	silent  = 0 // used in place of an HTTP status; the test server then sends no response
 )
 
-// A post is a request that the receiver has seen.
+// A post is a webhook request that the test's HTTP server has received.
 type post struct {
 	path, body string
 	header     http.Header
 	at         time.Duration // arrival time, relative to the start of the test
 }
 
-// verifies reports whether the Standard Webhooks library accepts the request.
+// verifies reports whether the Standard Webhooks library accepts the request's signature.
 func (p post) verifies(key accountkey.Key) bool {
 	w, err := standard.NewWebhook(key.Text())
 	return err == nil && w.Verify([]byte(p.body), p.header) == nil
@@ -114,7 +114,8 @@ func (r *rig) receiver(status func(post) int) http.HandlerFunc {
 	}
 }
 
-// after advances fake time and returns the requests that have arrived since its previous call.
+// The method "after" advances fake time by d. It returns the requests that have arrived since
+// it was last called.
 func (r *rig) after(d time.Duration) (posts []post) {
 	time.Sleep(d)
 	synctest.Wait()
@@ -148,7 +149,7 @@ func (r *rig) newKey(account string) accountkey.Key {
 	return key
 }
 
-// queue puts n incoming messages into an outbox.
+// queue stores n incoming SMS for delivery to the account's webhook.
 func (r *rig) queue(account, text string, n int) {
 	item := store.IncomingItem{Account: account, Source: store.Address{Addr: "13800138000"}, Dest: store.Address{Addr: "1234"}, Text: text}
 	r.apply(&store.Incoming{Items: slices.Repeat([]store.IncomingItem{item}, n)})

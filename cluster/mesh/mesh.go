@@ -51,8 +51,8 @@ type Options struct {
 	Dial                 func(addr string, timeout time.Duration) (net.Conn, error) // defaults to a TCP dial
 	ServerTLS, ClientTLS *tls.Config                                                // if both are nil, connections are not encrypted
 
-	// Peers and Servers provide the addresses of the other nodes, and Peers takes precedence.
-	// Servers returns the members of Raft's configuration, or nil while Raft starts.
+	// Peers and Servers both provide the addresses of the other nodes. If they disagree, Peers
+	// is used. Servers returns the members of Raft's configuration, or nil while Raft starts.
 	Peers   map[raft.ServerID]raft.ServerAddress
 	Servers func() []raft.Server
 
@@ -100,13 +100,13 @@ func newMesh(opts Options, p *port) *Mesh {
 		book: &addressBook{self: raft.ServerID(opts.Node), port: p, peers: opts.Peers, servers: opts.Servers},
 		stop: make(chan struct{}), handlers: make(map[string]Handler), peers: make(map[string]*peer),
 	}
-	// Close a connection that is silent for two heartbeat timeouts. If the peer was the leader,
-	// Raft has started an election by then.
+	// These two settings add up to two heartbeat timeouts. A connection that is silent for that
+	// long is closed. If the silent node was the leader, Raft has started an election by then.
 	m.mux.KeepAliveInterval = opts.HeartbeatTimeout / 2
 	m.mux.ConnectionWriteTimeout = opts.HeartbeatTimeout * 3 / 2
-	m.mux.AcceptBacklog = 2 * maxRequests // leaves room for cancelled requests that are still in the backlog
+	m.mux.AcceptBacklog = 2 * maxRequests // doubled, because cancelled requests can still occupy the backlog
 	m.mux.MaxStreamWindowSize = 1 << 20
-	m.mux.StreamOpenTimeout = 0 // no timeout, because a slow peer may only be busy
+	m.mux.StreamOpenTimeout = 0 // no timeout, because a healthy but busy node can be slow to accept a stream
 	m.mux.StreamCloseTimeout = 10 * time.Second
 	m.mux.LogOutput, m.mux.Logger = nil, muxLog{opts.Log}
 	return m
@@ -223,7 +223,7 @@ func (m *Mesh) Ask(ctx context.Context, node, subject string, request []byte) ([
 func (m *Mesh) await(ctx context.Context, c *call, run func(ctx context.Context, c *call)) ([]byte, error) {
 	if !m.Go(func() { run(ctx, c) }) {
 		c.state.Store(callGivenUp)
-		run(ctx, c) // the cancelled call sends nothing, and only frees its place in peer.slots
+		run(ctx, c) // The mesh is closed, so this sends nothing. It only frees the call's place in peer.slots.
 		return nil, errPeerClosed
 	}
 	select {
@@ -245,8 +245,8 @@ func (m *Mesh) askSelf(ctx context.Context, subject string, request []byte) ([]b
 	return h(ctx, string(m.book.self), request)
 }
 
-// AskAt is like Ask, but opens a separate connection to addr for the request. The node does not
-// have to be a member.
+// AskAt is like Ask, but opens a separate connection to addr for the request. The node at addr
+// does not have to be a member of the cluster.
 func (m *Mesh) AskAt(ctx context.Context, node, addr, subject string, request []byte) ([]byte, error) {
 	p := newPeer(m, node)
 	p.at = addr

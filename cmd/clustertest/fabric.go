@@ -20,8 +20,9 @@ type condition struct {
 	delay, jitter time.Duration
 }
 
-// A fabric forwards IPv4 packets between namespaces. It can drop or delay the packets of each
-// link. Linux's netem could do the same, but some kernels lack it.
+// A fabric is a simulated network that forwards IPv4 packets between Linux network namespaces.
+// It can drop or delay the packets of each link. Linux's netem could do the same, but some
+// kernels lack it.
 type fabric struct {
 	mu    sync.RWMutex
 	ports map[netip.Addr]*os.File // guarded by mu; the TUN device of each address
@@ -48,7 +49,7 @@ type delayedPacket struct {
 	due    time.Time
 }
 
-// queueLength is the capacity of a delayed link. Further packets are dropped, as in a router.
+// queueLength is the maximum number of delayed packets per link. Further packets are dropped.
 const queueLength = 4096
 
 // newFabric returns a fabric that runs until ctx ends.
@@ -172,6 +173,6 @@ func (f *fabric) deliver(packet []byte) {
 	tun := f.ports[netip.AddrFrom4([4]byte(packet[16:20]))]
 	f.mu.RUnlock()
 	if tun != nil {
-		_, _ = tun.Write(packet) // a full device drops packets, as real devices do
+		_, _ = tun.Write(packet) // A write error only loses the packet, as on a real network.
 	}
 }

@@ -18,10 +18,10 @@ import (
 // These settings belong to the test scenario "mix", which injects all kinds of API faults
 // together.
 const (
-	mixResendAfter  = "8s"            // A sent message appears in the API's query results within this time.
+	mixResendAfter  = "8s"            // Nodes wait this long before a resend. By then, API queries list every sent message.
 	mixDrain        = 4 * time.Minute // The test waits this long for the last receipts. All messages expire within this time.
 	mixMinDelivered = 0.7             // A run fails if the share of DELIVRD receipts is lower than this.
-	mixShort        = time.Minute     // A run of up to this length drops no reports. A node needs two minutes to notice a missing report.
+	mixShort        = time.Minute     // Only longer runs drop delivery reports, because a node needs two minutes to notice a missing one.
 	mixMinInterval  = 3 * time.Second // minimum time between changes of the faults
 	mixMaxInterval  = 7 * time.Second
 )
@@ -43,10 +43,10 @@ func (t *traffic) mixFleet(home int) []*esme {
 	}
 }
 
-// sharedPhone maps all messages to 200 phone numbers.
+// sharedPhone returns the phone number for message n. All messages share 200 numbers.
 func sharedPhone(n int) string { return fmt.Sprintf("137%08d", n%200) }
 
-// advert returns a generator of promotions with the required opt-out notice.
+// advert returns a generator of advertising SMS. Each ends with the required opt-out notice.
 func (t *traffic) advert(account string) func() (*part, *smpp.SubmitSM) {
 	return func() (*part, *smpp.SubmitSM) {
 		n := t.book.number()
@@ -73,7 +73,8 @@ func mix(ctx context.Context, r *round) error {
 	return errors.Join(err, a.clearFaults())
 }
 
-// clearFaults ends all faults and pushes the withheld reports.
+// clearFaults ends all faults. The API simulator then sends the delivery reports that it has
+// held back.
 func (a *api) clearFaults() error {
 	a.balancer.setFailureRates(failureRates{})
 	err := errors.Join(a.sim.SetFaults(nil), a.sim.EndOutages())
@@ -108,8 +109,8 @@ func outage(random *rand.Rand) aliyunsim.Outage {
 		ForMS: 1000 + random.IntN(5000)}
 }
 
-// bursts returns a random fault that affects only some of the next API calls. The other calls
-// succeed, so the bridge does not stop using the route for long.
+// bursts returns one random fault, which hits a limited number of API calls. Other calls
+// succeed in between, so the bridge's circuit breaker does not stay open for long.
 func bursts(random *rand.Rand) aliyunsim.Faults {
 	all := aliyunsim.Faults{
 		{Kind: aliyunsim.FaultThrottle, Count: 8, Probability: 0.5},

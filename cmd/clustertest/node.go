@@ -24,7 +24,7 @@ const (
 	clusterPort    = "7775"
 	adminAddr      = "127.0.0.1:9775"
 	callbackSecret = "0123456789abcdef"
-	certsDir       = "certs" // this directory is next to the clusters' directories
+	certsDir       = "certs" // directory of the certificates that all test clusters share
 )
 
 // A node is a daemon in its own network namespace, with a disk of its own.
@@ -144,7 +144,8 @@ func (n *node) smppctl(ctx context.Context, args ...string) error {
 	return nil
 }
 
-// wipe deletes the data of a stopped node. After its next start, the node waits to be joined.
+// wipe deletes the data of a stopped node. After its next start, the node waits until it is
+// added to a cluster.
 func (n *node) wipe() error {
 	n.bootstraps = false
 	return errors.Join(n.configure(), os.RemoveAll(n.dataDir()))
@@ -163,5 +164,5 @@ func (n *node) recover(ctx context.Context, flags ...string) error {
 // close kills the node and unmounts its disk.
 func (n *node) close(ctx context.Context) {
 	n.proc.close()
-	_ = n.disk.unmount(ctx) // the kernel unmounts it anyway when the sandbox ends
+	_ = n.disk.unmount(ctx) // The error is ignored, because the kernel unmounts the disk when the test ends.
 }

@@ -62,14 +62,14 @@ func (p *process) startLocked() error {
 	cmd := exec.Command(p.args[0], p.args[1:]...)
 	cmd.Env = append(os.Environ(), p.env...)
 	cmd.Stdout, cmd.Stderr = p.log, p.log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must not reach the daemon
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a separate process group keeps the terminal's Ctrl-C from reaching the daemon
 	if err := p.launch(cmd); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
 	exited := make(chan struct{})
 	p.cmd, p.exited, p.asked = cmd, exited, false
 	_, _ = fmt.Fprintf(p.log, "--- started, pid %d\n", cmd.Process.Pid)
-	p.watch.Go(func() { p.await(cmd, exited) }) // The goroutine ends after it has handled the exit.
+	p.watch.Go(func() { p.await(cmd, exited) })
 	return nil
 }
 
@@ -92,7 +92,7 @@ func (p *process) await(cmd *exec.Cmd, exited chan struct{}) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.wanted && p.cmd == nil {
-		_ = p.startLocked() // awaitReady detects a failed start later
+		_ = p.startLocked() // If the start fails, the test notices it in awaitReady.
 	}
 }
 
@@ -108,7 +108,7 @@ func (p *process) signal(s syscall.Signal, ends bool) (exited <-chan struct{}, o
 		return nil, false
 	}
 	p.asked = p.asked || ends
-	_ = p.cmd.Process.Signal(s) // the process may have exited already
+	_ = p.cmd.Process.Signal(s) // The error is ignored, because the process may have exited already.
 	return p.exited, true
 }
 

@@ -46,8 +46,8 @@ type scene struct {
 	nodes   int  // The scene needs at least this many nodes.
 	core    bool // The scene runs even if --rounds is small.
 	long    bool // The scene runs only with --long.
-	quiet   bool // ESMEs on nodes without a fault must see no errors.
-	mixed   bool // The scene runs once and uses the settings of mix.go.
+	quiet   bool // ESMEs that are bound to healthy nodes must see no errors.
+	mixed   bool // The scene runs only once, with the mixed traffic that mix.go defines.
 	upgrade bool // Each round starts with a new cluster that runs the previous release.
 	drains  bool // The scene drains nodes, and every submit must be accepted.
 	moves   bool // Nodes change ids and hosts. The scene runs once, and its cluster is not reused.
@@ -107,7 +107,7 @@ func (r *round) play(ctx context.Context, s scene, load float64) (tally, error) 
 		}
 	}
 	c.lab.fabric.clear()
-	if err != nil { // messages are still in progress, so the counts would be wrong
+	if err != nil { // Skip the checks: messages are still in progress, so their counts would be wrong.
 		return tally{}, err
 	}
 	if err := c.awaitReady(ctx, c.nodes...); err != nil {
@@ -122,24 +122,24 @@ func (r *round) play(ctx context.Context, s scene, load float64) (tally, error) 
 	r.book.stalled(r.stall)
 	t := r.book.judge(r.number, byKey(entries), r.disturbances)
 	t.callsPerSecond = mostCalls(entries)
-	if !s.mixed { // the scene "mix" injects the phone limit error on purpose
+	if !s.mixed { // Exceeding the API's limit per phone number is a failure, but the scene "mix" injects that error.
 		t.overPhone = c.lab.api.limitControls() - limited
 	}
 	if s.mixed && t.share() < mixMinDelivered {
 		err = errors.Join(err, fmt.Errorf("only %.1f%% of the accepted messages were delivered", 100*t.share()))
 	}
 	r.measure()
-	if r.stall >= responseTimeout { // the stall caused deliver_sm timeouts, so duplicate receipts are expected
+	if r.stall >= responseTimeout { // The test machine froze long enough for deliver_sm to time out, so duplicate receipts are allowed.
 		t.extra, t.extraAllowed = 0, t.extraAllowed+t.extra
 	}
 	return t, err
 }
 
-// quiet reports whether the round fails if an ESME gets an error from a healthy node. Such
-// errors are tolerated if the test machine has stalled.
+// quiet reports whether errors from healthy nodes must fail the round. Such errors are
+// tolerated if the test machine was unresponsive for a while.
 func (r *round) quiet(s scene) bool { return s.quiet && r.stall < stalled }
 
-// flow waits until messages are accepted through every node.
+// flow waits until each node has accepted flowCount messages.
 func (r *round) flow(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, flowTimeout)
 	defer cancel()
@@ -187,7 +187,7 @@ func (r *round) settle(ctx context.Context, s scene) error {
 	})
 }
 
-// drained retries f until it succeeds or the timeout expires.
+// The method "drained" retries f until it succeeds or the timeout expires.
 func (r *round) drained(ctx context.Context, within time.Duration, f func() error) error {
 	wait, cancel := context.WithTimeout(ctx, within)
 	defer cancel()

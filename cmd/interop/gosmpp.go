@@ -138,7 +138,7 @@ func (l *linx) pdus(m message) ([]*pdu.SubmitSM, error) {
 func (l *linx) receipt(p *pdu.DeliverSM) {
 	text, err := p.Message.GetMessage()
 	if err != nil {
-		text = "" // After an error the text is empty, and checkReceipt fails.
+		text = "" // The error is not reported here, because checkReceipt later rejects the empty text.
 	}
 	id, state := p.OptionalParameters[pdu.TagReceiptedMessageID], p.OptionalParameters[pdu.TagMessageStateOption]
 	e := event{

@@ -37,8 +37,9 @@ func (n *node) clusterTLS(cfg *cluster.Config) error {
 	return nil
 }
 
-// registerPeerExpiry exports the expiry time of the cluster certificate. It must run after
-// n.peers is set, because a metrics request can read that field during startup.
+// registerPeerExpiry registers a metric for the expiry time of the cluster certificate. From
+// then on, a metrics request can read n.peers at any time. To avoid a data race, set n.peers
+// before calling this method.
 func (n *node) registerPeerExpiry() {
 	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_cluster_certificate_expiry_timestamp_seconds",

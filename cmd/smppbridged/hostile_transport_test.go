@@ -12,7 +12,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// transportCases returns cases with other protocols, TLS errors and PROXY headers.
+// transportCases returns test cases that send the wrong protocol, broken TLS or bad PROXY
+// headers to the node's SMPP ports.
 func transportCases() []hostileCase {
 	rows := []row{
 		{name: "HTTP", send: []byte("GET /private HTTP/1.1\r\nHost: x\r\n\r\n"), ends: true},
@@ -72,7 +73,7 @@ func transportCases() []hostileCase {
 	)
 }
 
-// garbage sends random bytes to both ports.
+// garbage sends random bytes to the plain SMPP port and to the TLS port.
 func garbage(t *testing.T, h *attackTarget) {
 	err := inParallel(200, func(i int) error {
 		random := rand.New(rand.NewPCG(uint64(i), 3))
@@ -170,7 +171,8 @@ func endOfTLS(t *testing.T, h *attackTarget) {
 	}
 }
 
-// idleTLS checks that bind_timeout still applies after the handshake.
+// idleTLS completes a TLS handshake and then sends nothing. The node must close the connection
+// after bind_timeout.
 func idleTLS(t *testing.T, h *attackTarget) {
 	began := time.Now()
 	if err := h.overTLS(t).drain(); err != nil {
@@ -201,7 +203,7 @@ func breakHandshakes(t *testing.T, h *attackTarget) {
 	}
 }
 
-// portScan opens connections and closes them at once, with and without a RST.
+// portScan opens connections and closes them at once. Half of them end with a TCP reset.
 func portScan(t *testing.T, h *attackTarget) {
 	for i := range 500 {
 		a, err := dialFrom(h.source(), []string{h.addr, h.tls}[i%2])

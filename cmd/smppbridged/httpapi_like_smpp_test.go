@@ -44,11 +44,12 @@ func TestHTTPAndSMPPGetTheSameIDsAndJournal(t *testing.T) {
 	want(t, "recorded refusals", recordedRefusals(byHTTP, 2), recordedRefusals(bySMPP, 2))
 }
 
-// stepNames returns the names of the steps that the journal has recorded for all messages.
+// stepNames returns the names of the processing steps that the message journal has recorded for
+// all messages.
 //
-// A delivery report can arrive before the response to the API call, so the order of the steps
-// "answer" and "ended" varies. The function waits for all responses and always puts "answer"
-// first.
+// The step "answer" records the provider's API response, and "ended" records its delivery
+// report. These can arrive in either order. To get a stable result, stepNames waits for all
+// responses and always puts "answer" first.
 func stepNames(s *system) (names string) {
 	s.eventually("the journal has a response for each API call", func() bool {
 		names = regexp.MustCompile(`(?m)^,?-?\d+\s(\w+).*$`).ReplaceAllString(s.journalColumn("steps || char(10)"), "$1")

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// A pausableClock is a node's wall clock that a test can pause. During the pause, the rate
-// limiters get no new tokens.
+// A pausableClock replaces a node's wall clock, so that a test can stop time. While it is
+// paused, the token buckets of the rate limiters do not refill.
 type pausableClock struct {
 	settableClock
 	node   *system
@@ -38,9 +38,9 @@ func (c *pausableClock) resume() {
 	c.paused.Store(nil)
 }
 
-// moved reports whether the node's time advanced although its wall clock was paused. This can
-// happen on a slow machine. After a long pause, the node assumes that its wall clock was set
-// back and corrects the time.
+// moved reports whether the node's time has advanced despite the pause. If a pause lasts long,
+// the node assumes that its wall clock was set back, and corrects its time. This can happen on
+// a slow machine, and the test must then try again.
 func (c *pausableClock) moved() bool { return c.node.cluster.Now().Sub(c.now()) > time.Millisecond }
 
 func TestHTTPRateLimit(t *testing.T) {

@@ -16,14 +16,17 @@ import (
 )
 
 var (
-	largeMessages = flag.Int("large.messages", 1_000_000, "number of open messages in BenchmarkLargeStart")
+	largeMessages = flag.Int("large.messages", 1_000_000, "number of unfinished messages in BenchmarkLargeStart")
 	largeDir      = flag.String("large.dir", "", "keep the data of BenchmarkLargeStart in this directory for later runs")
 	largeBin      = flag.String("large.bin", "../../bin", "directory with the programs smppbridged and smppload")
 )
 
-// BenchmarkLargeStart measures the time from the start of a process until a new one-time code
-// has its receipt. Each process is ended with SIGKILL. The stored messages first wait to be sent.
-// Then each of them is sent in its own call, to its own phone number, and waits for its report.
+// BenchmarkLargeStart restarts a node that holds many unfinished messages. It measures the time
+// from the process start until a newly submitted SMS gets its receipt. Each process is ended
+// with SIGKILL.
+//
+// In the case "waiting", the stored messages have not been sent yet. In the case "sent", they
+// wait for delivery reports. Each of them has its own API call and phone number.
 func BenchmarkLargeStart(b *testing.B) {
 	dir := cmp.Or(*largeDir, b.TempDir())
 	if _, err := os.Stat(filepath.Join(dir, stateName)); err != nil {
@@ -60,7 +63,7 @@ func startAndKill(b *testing.B, dir string) {
 		b.Fatalf("smppload: %v\n%s", err, report)
 	}
 	b.ReportMetric(time.Since(began).Seconds(), "s-receipt")
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", daemon.Process.Pid)) // exists only on Linux
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", daemon.Process.Pid)) // /proc exists only on Linux. Other systems report no memory use.
 	if _, rest, ok := strings.Cut(string(status), "RssAnon:"); ok {
 		var kib float64
 		_, err := fmt.Sscan(rest, &kib)
@@ -68,7 +71,7 @@ func startAndKill(b *testing.B, dir string) {
 		b.ReportMetric(kib/1024, "MiB")
 	}
 	benchMust(b, daemon.Process.Kill())
-	_ = daemon.Wait() // the error only names the signal
+	_ = daemon.Wait() // Wait always returns an error for a killed process.
 	b.ReportMetric((daemon.ProcessState.UserTime() + daemon.ProcessState.SystemTime()).Seconds(), "cpu-s")
 }
 
@@ -100,7 +103,7 @@ func (f *stateFiller) apply(c store.Command) store.Result {
 	return results[0]
 }
 
-// acceptAll accepts messages until the state has the requested number.
+// acceptAll adds messages until the store holds as many as the flag -large.messages requests.
 func (f *stateFiller) acceptAll() {
 	for n := int(f.store.Figures().Messages[store.StateAccepted]); n < *largeMessages; {
 		index, _ := f.store.Applied()

@@ -20,7 +20,7 @@ func startMessageLog(n *node) {
 	if !cfg.Enabled {
 		return
 	}
-	dir, _, _ := strings.Cut(os.Getenv("LOGS_DIRECTORY"), ":") // The variable from systemd may list several directories.
+	dir, _, _ := strings.Cut(os.Getenv("LOGS_DIRECTORY"), ":") // systemd sets this variable, and may list several directories.
 	dir = cmp.Or(dir, filepath.Join(n.opts.DataDir, "log"))
 	cfg.File = cmp.Or(cfg.File, filepath.Join(dir, "messages.log"))
 	lines := messagelog.New(messagelog.Options{MessageLog: cfg, Log: n.log, Registerer: n.registry,

@@ -33,8 +33,9 @@ func (h messageRoutes) messages() lookup.Messages {
 	return lookup.Messages{Bridge: h.node.bridge, Store: h.node.store, Journal: h.node.journal, Sync: h.node.cluster.Sync}
 }
 
-// The handler "where" serves the state and the history of one message. With wait=true, it first
-// waits until the journal is up to date.
+// The method "where" serves the state and the history of one message. The history comes from
+// the message journal, which can lag behind. With the query parameter wait=true, the method
+// first waits until the journal is up to date.
 func (h messageRoutes) where(w http.ResponseWriter, r *http.Request) {
 	m, err := h.messages().Where(r.Context(), r.PathValue("id"), r.URL.Query().Get("wait") == "true")
 	if errors.Is(err, store.ErrNotFound) {

@@ -8,8 +8,9 @@ import (
 	"smppbridge/cmd/internal/problems"
 )
 
-// newProblemMonitor returns the monitor behind /v1/problems. It needs only the store and the
-// cluster port, so it also works while a starting node waits for a majority.
+// newProblemMonitor returns the monitor that serves /v1/problems. The monitor needs only the
+// store and the cluster port. So it already works while a starting node waits for a Raft
+// quorum.
 func newProblemMonitor(n *node) *problems.Monitor {
 	return problems.New(problems.Options{
 		Cluster: n.cluster, Store: n.store, Metrics: n.registry,

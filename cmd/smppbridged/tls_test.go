@@ -70,7 +70,8 @@ func (s *system) bindTLS(account string, cert *x509.Certificate) (*client, error
 	return c, nil
 }
 
-// An account can use the plain and the TLS listener together. SIGHUP reloads the certificate.
+// An account can be bound on the plain listener and the TLS listener at the same time. SIGHUP
+// reloads the certificate, even if the configuration file is missing.
 func TestBothListeners(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -127,7 +128,8 @@ func TestTLSListenerAlone(t *testing.T) {
 	}
 }
 
-// If a listener cannot open, the error names the cause and the other listener is closed.
+// If the TLS listener cannot be opened, the error must name the cause, and the plain listener
+// must be closed again.
 func TestListenersThatCannotBe(t *testing.T) {
 	t.Parallel()
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
@@ -185,7 +187,7 @@ func TestPROXYHeadersOfALoadBalancer(t *testing.T) {
 			conn = tls.Client(conn, &tls.Config{InsecureSkipVerify: true})
 		}
 		smpptest.New(t, conn).MustBind(smpp.Transmitter, "test", password)
-		// The bind_resp may arrive before the session is logged.
+		// Poll the log, because the node may send the bind_resp before it logs the session.
 		want := fmt.Sprintf("remote=198.51.100.%d:4711", i)
 		s.eventually(want+" in the log", func() bool { return strings.Contains(s.logs.String(), want) })
 	}

@@ -13,7 +13,8 @@ import (
 	"smppbridge/smpp/smpptrace"
 )
 
-// trace sends a request to the admin listener and returns the trace status and the raw body.
+// trace sends an admin API request about a PDU trace. It returns the response both decoded and
+// as text.
 func (s *system) trace(method, path, body string, want int) (st smpptrace.Status, text string) {
 	s.t.Helper()
 	code, text := request(s.t, method, "http://"+s.httpAddr.String()+path, body)
@@ -28,8 +29,8 @@ func (s *system) trace(method, path, body string, want int) (st smpptrace.Status
 	return st, text
 }
 
-// A trace writes a file with mode 0600. Private data is masked in that file, in the log and in
-// the HTTP responses.
+// A trace captures an account's PDUs in a file with mode 0600. Private data must be masked in
+// that file, in the log and in the HTTP responses.
 func TestTraceOfAnAccount(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -66,8 +67,8 @@ func TestTraceOfAnAccount(t *testing.T) {
 	if int64(len(file)) != st.Octets || !strings.Contains(file, id) {
 		t.Errorf("file size = %d, want %d; the file must also contain the message_id", len(file), st.Octets)
 	}
-	// phone[2:8] is the four masked digits plus one digit on each side. The four digits alone
-	// could match a timestamp in a receipt.
+	// Masking hides four digits of the phone number. Those four could appear by chance in a
+	// receipt's timestamp, so the test searches for six digits, phone[2:8].
 	for _, secret := range []string{phone, phone[2:8], "private", password} {
 		if strings.Contains(file, secret) {
 			t.Error("the trace file contains private data")
@@ -95,7 +96,8 @@ func TestTraceOfAnAccount(t *testing.T) {
 	}
 }
 
-// Invalid trace requests are refused. The errors do not quote the body.
+// Invalid trace requests are refused. The errors must not quote the request body, which may
+// hold private data.
 func TestTraceRequests(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -113,8 +115,8 @@ func TestTraceRequests(t *testing.T) {
 	s.trace(http.MethodGet, "/v1/trace", "", http.StatusNotFound)
 }
 
-// The node logs a warning when an unmasked trace starts. Even then, it does not log texts or
-// phone numbers.
+// An unmasked trace writes private data to its file, so the node logs a warning when such a
+// trace starts. The log itself must still contain no texts or phone numbers.
 func TestUnmaskedTraceIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -126,7 +128,7 @@ func TestUnmaskedTraceIsWarnedOf(t *testing.T) {
 		t.Error("the start of the trace logged no warning")
 	}
 	s.hangUp()
-	s.stop() // This also ends the trace.
+	s.stop() // Stopping the node ends the trace.
 	file, err := os.ReadFile(filepath.Join(s.opts.DataDir, "traces", st.File))
 	if err != nil {
 		t.Fatal(err)

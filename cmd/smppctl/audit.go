@@ -23,7 +23,7 @@ func newAuditLog() *cobra.Command {
 	var style format
 	cmd := &cobra.Command{
 		Use:   "audit",
-		Short: "List changes, logins and looks at whole phone numbers",
+		Short: "List changes, logins and views of unmasked phone numbers",
 		Long: `List the audit log of the cluster, oldest first. Times are UTC+8. A name in brackets was not logged in.
 A failed action has a second entry, with its HTTP status.`,
 		Example: "  smppctl audit --since yesterday --user duty1",

@@ -68,7 +68,7 @@ func writeNew(ctx context.Context, name string, r io.Reader) (size int64, err er
 	if err == nil {
 		err = store.CheckBackup(temp, size)
 	}
-	if errors.Is(err, store.ErrNoChecksum) { // Nodes of the first release send no checksums.
+	if errors.Is(err, store.ErrNoChecksum) { // A backup from smppbridge's first release has no checksum. Accept it unverified.
 		err = nil
 	}
 	if err := errors.Join(err, temp.Sync(), temp.Close()); err != nil {

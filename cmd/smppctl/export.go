@@ -53,14 +53,14 @@ func (f *format) Set(s string) error {
 type column[T any] struct {
 	name    string
 	cell    func(*T) string
-	numeric bool // true if the CSV cell is not escaped (numbers and times); never set it for user input
+	numeric bool // skips the escaping of spreadsheet formulas in CSV; only for numbers and times, never for user input
 	csvOnly bool // true if the table format omits the column
 }
 
 // An export prints rows in one format. The jsonl format ignores the columns and prints all
 // fields of T.
 type export[T any] struct {
-	out     *bufio.Writer // Flush reports the errors of earlier writes.
+	out     *bufio.Writer // Writes need no error check, because Flush returns their errors.
 	format  format
 	columns []column[T]
 	table   *textTable

@@ -57,7 +57,7 @@ func run() int {
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
 	err := execute(newRoot(), os.Args[1:], signals)
-	signal.Stop(signals) // Ctrl-C must still work if the write below blocks.
+	signal.Stop(signals) // Restore the default handling of Ctrl-C, because printing the error can block.
 	if err != nil {
 		fmt.Fprintln(&escapingWriter{out: os.Stderr}, "smppctl:", err)
 	}
@@ -115,8 +115,8 @@ func refuseUnknownSubcommands(parent *cobra.Command) {
 			continue
 		}
 		group.Args = cobra.NoArgs
-		// The help must appear even if required flags are missing. DisableFlagParsing makes
-		// Cobra skip its check for required flags.
+		// A group must print its help even if required flags are missing. Setting
+		// DisableFlagParsing at this point makes Cobra skip its check for required flags.
 		group.PreRun = func(cmd *cobra.Command, _ []string) { cmd.DisableFlagParsing = true }
 		group.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 	}

@@ -46,7 +46,7 @@ func addListMode(cmd *cobra.Command, send *sendFlags) {
 		cmd.MarkFlagsMutuallyExclusive("list", name)
 	}
 	cmd.Long += listHelp
-	cmd.PreRun = func(cmd *cobra.Command, _ []string) { // PreRun can make flags optional, because Cobra checks them later.
+	cmd.PreRun = func(cmd *cobra.Command, _ []string) { // With --list, --phone and --text are not required. Cobra checks required flags after PreRun.
 		if f.File == "" {
 			return
 		}

@@ -62,8 +62,9 @@ func addDraftRows(table *textTable, r *infer.Result) {
 	}
 }
 
-// addDraftSignatures adds the SMS signatures found in the texts to the table. If the node
-// responds, the table also shows the state of each signature in each Alibaba Cloud account.
+// addDraftSignatures adds a row to the table for each SMS signature (sender name) in the texts.
+// It also asks the node whether each Alibaba Cloud account has an approval for the signature.
+// If the node does not respond, those columns are omitted.
 func addDraftSignatures(cmd *cobra.Command, table *textTable, node adminapi.Client, r *infer.Result) {
 	var catalogs adminapi.Catalogs
 	var err error

@@ -44,7 +44,7 @@ func newHTTP() *cobra.Command {
 	fl.Int64Var(&o.schedule.messages, "messages", 0, "stop after this many messages; 0 = no limit")
 	fl.StringVar(&o.text, "text", "load test {n}", "text; {n} becomes the message's number (9 digits), {code} a six-digit code")
 	fl.StringVar(&o.destPrefix, "dest-prefix", "138", "prefix of the ascending 11-digit phone numbers")
-	fl.BoolVar(&o.ref, "ref", true, "give each request a unique ref")
+	fl.BoolVar(&o.ref, "ref", true, "give each request a unique ref (idempotency key)")
 	fl.DurationVar(&o.timeout, "patience", 30*time.Second, "maximum time to wait for a response")
 	fl.BoolVar(&o.json, "json", false, "print JSON")
 	return cmd

@@ -41,7 +41,8 @@ func LoadServer(files ServerFiles, log *slog.Logger) (*Server, error) {
 	return s, nil
 }
 
-// Config returns the listener's configuration. It always uses the active certificates.
+// Config returns the listener's configuration. Each handshake uses the most recently loaded
+// certificates.
 func (s *Server) Config() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12,
@@ -51,9 +52,10 @@ func (s *Server) Config() *tls.Config {
 	}
 }
 
-// build activates the contents of the files. Session resumption is off, because a resuming
-// client does not present its certificate again. SMPP sessions last for days, so resumption
-// would save little.
+// build turns the contents of the PEM files into the configuration for new handshakes.
+//
+// TLS session resumption is off, so that each connection must present its client certificate.
+// SMPP sessions last for days, so resumption would save little.
 func (s *Server) build(pems [][]byte) error {
 	pair, err := s.pair(pems)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"smppbridge/configs/certs"
 )
 
-// serverFiles writes the files for a listener with the given name.
+// serverFiles writes the certificate, key and CA files for a server with the given name.
 func serverFiles(t testing.TB, a *certs.Authority, name string) certs.ServerFiles {
 	t.Helper()
 	f := peerFiles(t, a, issue(t, a, name, 0, hour))
@@ -92,7 +92,8 @@ func TestCertificatesFollowTheirFiles(t *testing.T) {
 	wantReload(t, s, false, "no such file")
 }
 
-// Run notices changed files and logs an error only once.
+// Run polls the files and reloads them after a change. While they stay invalid, it logs the
+// error only once.
 func TestFilesAreLookedAt(t *testing.T) {
 	ours := newAuthority(t)
 	files := serverFiles(t, ours, "centre")

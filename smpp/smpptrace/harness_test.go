@@ -24,7 +24,8 @@ const (
 	secretText     = "private words 471153"
 )
 
-// centre is a backend that accepts everything. A submit_sm that asks for a receipt gets one at once.
+// A centre is a fake SMSC backend that accepts every submit_sm. If a receipt is requested, it
+// sends one at once.
 type centre struct {
 	mu sync.Mutex
 	n  int // guarded by mu; messages accepted
@@ -151,7 +152,7 @@ func submit(e *smpptest.ESME, to string, registered byte) {
 	if registered != 0 {
 		h, _ := e.Expect(smpp.DeliverSMID)
 		e.Respond(h.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
-		e.Send(&smpp.EnquireLink{}) // The server handles PDUs in order, so its response shows that it has handled the deliver_sm_resp.
+		e.Send(&smpp.EnquireLink{}) // The enquire_link_resp proves that the server has handled the deliver_sm_resp above.
 		e.Expect(smpp.EnquireLinkRespID)
 	}
 }

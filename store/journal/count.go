@@ -18,10 +18,10 @@ import (
 const maxGroups = 200_000
 
 // Count sums the matching messages, grouped by the given columns. Like Find, it first waits
-// briefly until recent changes are imported.
+// briefly for the journal to catch up with recent changes.
 //
-// The sums include messages whose phone number was erased on request, so that bills stay
-// correct. A filter with a phone number or an id excludes those messages.
+// A phone number can be erased from the journal for privacy. Its messages are still counted, so
+// that bills stay correct. But they no longer match a filter by phone number or id.
 func (j *Journal) Count(ctx context.Context, q CountQuery) (_ Counts, err error) {
 	c := groupCounter{by: append([]string{}, q.By...), level: minutesLevel(q), groups: map[string]*groupSums{}}
 	for i, name := range q.By {
@@ -50,12 +50,12 @@ func (j *Journal) Count(ctx context.Context, q CountQuery) (_ Counts, err error)
 	return c.result(), nil
 }
 
-// groupColumn returns two SQL expressions for a column of CountQuery.By: one for the messages
-// table and one for the counts table. An expression is empty if its table cannot supply the
-// column.
+// groupColumn returns two SQL expressions for a column of CountQuery.By. The first is for the
+// table "messages", and the second for "counts", which holds precomputed sums. An expression is
+// empty if its table cannot supply the column.
 //
-// In the counts table, "state" and "reason" are correct only for the rows that
-// groupCounter.addDay selects.
+// The table "counts" stores no state or reason, so these two expressions are constants.
+// groupCounter.addDay uses them only for rows where the constant is correct.
 func groupColumn(name string, d Day) (messages, counts string) {
 	both := ""
 	switch name {
@@ -91,7 +91,8 @@ func groupColumn(name string, d Day) (messages, counts string) {
 	return both, both
 }
 
-// groupSums holds the fields of Sums, in the same order. The last value is in milliseconds.
+// groupSums holds the fields of Sums as integers, in the same order. The last value, the total
+// delivery time, is in milliseconds.
 type groupSums [8]int64
 
 func (g *groupSums) sums() Sums {
@@ -109,8 +110,8 @@ type groupCounter struct {
 
 const keyEnd = "\x00\xff" // this separator sorts first and cannot occur in UTF-8 text
 
-// addDay adds one day to the sums. It prefers the precomputed sums of the counts table. If
-// these lack the needed detail, it reads the minutes table or the messages table.
+// addDay adds one day to the result. It prefers the daily sums in the table "counts". If these
+// lack the needed detail, it reads the per-minute sums or the individual messages.
 func (c *groupCounter) addDay(conn *sqlite3.Conn, d Day) error {
 	if possible, err := c.mayMatch(conn); !possible {
 		return err
@@ -120,8 +121,9 @@ func (c *groupCounter) addDay(conn *sqlite3.Conn, d Day) error {
 	}
 	needsMessages := len(c.details.with(c.period(d)).terms) > 0 ||
 		slices.ContainsFunc(c.by, func(name string) bool { _, sql := groupColumn(name, d); return sql == "" })
-	// A row of the counts table can combine messages that this query must separate. The SQL
-	// condition "mixed" finds such rows. It is applied only to rows without an error code.
+	// One row of "counts" can sum up messages that this query must separate, such as delivered
+	// and waiting ones. The SQL condition in "mixed" detects such rows. Only rows without an
+	// error code need this check, because the other rows are not used below.
 	var mixed string
 	switch {
 	case needsMessages:

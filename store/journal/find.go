@@ -14,7 +14,7 @@ import (
 type pagePosition struct {
 	day    Day
 	number int64 // number of the last returned message
-	since  int64 // start of the period in Unix ms; later pages use it if the query has no start
+	since  int64 // start of the searched period in Unix ms; keeps a default start the same on all pages
 }
 
 const positionFormat = "%d.%d.%d"
@@ -40,9 +40,11 @@ func (q *Query) position() (p pagePosition, err error) {
 	return p, nil
 }
 
-// Find returns one page of the matching messages, newest first. For the first page, it waits up
-// to two seconds until recent changes are imported. If the import takes longer, Page.Missing
-// lists the period that is not imported yet.
+// Find returns one page of the matching messages, newest first.
+//
+// The journal imports changes in the background, so it can lag behind. For the first page, Find
+// waits up to two seconds for that import. If this is not enough, Page.Missing lists the period
+// that is not imported yet.
 func (j *Journal) Find(ctx context.Context, q Query) (Page, error) {
 	after, err := q.position()
 	if err != nil {
@@ -113,8 +115,8 @@ func (s *search) newest(ctx context.Context, after pagePosition, limit int) (row
 	return rows, err
 }
 
-// mayMatch reports whether a day can have a matching message. It reads only the small counts
-// table, which avoids needless scans.
+// mayMatch reports whether one day's database can contain a matching message. It reads only the
+// small table "counts". If the result is false, the caller need not scan the day's messages.
 func (s *search) mayMatch(conn *sqlite3.Conn) (bool, error) {
 	if s.personal {
 		return true, nil

@@ -2,7 +2,8 @@ package journal
 
 import "time"
 
-// schema creates the tables of a day file. Times are in Unix ms, and no value is NULL.
+// schema creates the tables of a day file, the SQLite database with one day's messages. Times
+// are in Unix ms, and no value is NULL.
 const schema = `
 CREATE TABLE messages (
   number        INTEGER PRIMARY KEY,
@@ -45,7 +46,8 @@ CREATE TABLE imported ( -- the last entry of the Raft log that changed this file
 ) WITHOUT ROWID;
 ` + minutesSchema
 
-// minutesSchema converts a day file from format 1 to format 2.
+// minutesSchema adds the table of per-minute sums. This also upgrades a day file from format 1
+// to format 2.
 const minutesSchema = `
 CREATE TABLE minutes ( -- the sums of the same messages, once for each level
   level INTEGER,  -- 0: all messages, 1: by template, 2: by account and template
@@ -58,7 +60,8 @@ CREATE TABLE minutes ( -- the sums of the same messages, once for each level
 
 PRAGMA user_version = 2;`
 
-// schemaVersion is the user_version that schema sets.
+// schemaVersion is the current format of a day file. It must equal the user_version in the SQL
+// above.
 const schemaVersion = 2
 
 // The values of the "state" column.
@@ -95,7 +98,7 @@ func (d Day) Start() time.Time { return time.UnixMilli(int64(d)*dayMillis - zone
 // End returns the first moment of the next day.
 func (d Day) End() time.Time { return (d + 1).Start() }
 
-func (d Day) String() string { return d.End().Format(time.DateOnly) } // in UTC, the day ends at 16:00 on its own date
+func (d Day) String() string { return d.End().Format(time.DateOnly) } // End is 16:00 UTC on the wanted date; Start is on the date before
 
 // MarshalText implements encoding.TextMarshaler.
 func (d Day) MarshalText() ([]byte, error) { return []byte(d.String()), nil }

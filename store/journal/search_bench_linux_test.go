@@ -18,7 +18,7 @@ var (
 	searchMessages = flag.Int("search.messages", 30_000, "number of messages in BenchmarkSearch")
 	searchDays     = flag.Int("search.days", 30, "number of days that hold these messages")
 	searchAccounts = flag.Int("search.accounts", 50, "number of accounts that send these messages")
-	searchDir      = flag.String("search.dir", "", "keep the journal in this directory, and reuse it if it has days")
+	searchDir      = flag.String("search.dir", "", "keep the journal in this directory, and reuse a journal that is already there")
 )
 
 // searchPhone returns the phone of message n. Each phone gets five messages.
@@ -48,7 +48,8 @@ func fillForSearch(r *searchRig, since time.Time) {
 	r.commitAndImport()
 }
 
-// dropCaches closes the connections, and removes the day files from the kernel's page cache.
+// dropCaches closes the SQLite connections, and evicts the database files from the kernel's
+// page cache.
 func (r *searchRig) dropCaches() {
 	for _, d := range r.Days() {
 		if conn := r.takeIdle(d); conn != nil {
@@ -60,7 +61,8 @@ func (r *searchRig) dropCaches() {
 	}
 }
 
-// measure runs a query with warm and with cold caches. The query returns its number of messages.
+// measure runs a query with warm and with cold caches. The function "query" returns how many
+// messages it found.
 func (r *searchRig) measure(b *testing.B, name string, query func() (int, error)) {
 	for _, caches := range []string{"warm", "cold"} {
 		b.Run(name+"/"+caches, func(b *testing.B) {

@@ -15,7 +15,7 @@ const (
 	sendDone    = 3
 )
 
-// A detailQuery is a decoded QuerySendDetails.
+// A detailQuery holds the parameters of a QuerySendDetails call.
 type detailQuery struct {
 	phone      phone
 	from, to   int64 // start and end of the day at UTC+8, in Unix ms
@@ -23,9 +23,10 @@ type detailQuery struct {
 	size, page int
 }
 
-// querySendDetails lists the messages to one phone number on one day, newest first. A number in
-// mainland China is found only without its country code. A message appears after
-// Config.DetailLag, or later with FaultReportUnlisted. The rows do not include the BizId.
+// querySendDetails lists the messages that were sent to one phone number on one day, newest
+// first. For a number in mainland China, the query must omit the country code. A new message is
+// listed only after the delay Config.DetailLag. FaultReportUnlisted lengthens that delay. The
+// rows do not include the BizId, which identifies the send call.
 func (s *Server) querySendDetails(c *call) (answer, *apiError) {
 	q, ok := s.detailQuery(c)
 	if !ok {
@@ -81,7 +82,8 @@ func (s *Server) detailQuery(c *call) (q detailQuery, ok bool) {
 	return q, err == nil && q.page >= 1 && q.page <= 1<<20
 }
 
-// appendDetail appends the row for r with its status at the given time.
+// appendDetail appends the JSON row for message r. The row shows the delivery status at the
+// given time.
 func appendDetail(b []byte, r *record, now time.Time) []byte {
 	status := sendWaiting
 	if final := r.errCode != "" && r.due <= now.UnixMilli(); final {

@@ -25,7 +25,8 @@ func upStates(s *Server) string {
 	return strings.Join(out, ",")
 }
 
-// A push has the documented fields, and its sequence_id is a string.
+// The callback for an incoming SMS has the fields that Alibaba Cloud documents. Its sequence_id
+// is a JSON string.
 func TestIncomingFields(t *testing.T) {
 	withIncomingReceiver(t, func(c *Config) { c.Now = newClock().now }, func(t *testing.T, s *Server, r *receiver) {
 		got, err := s.Receive(SmsUp{Phone: "13900000001", Content: "退订 \"R\"", DestCode: "10690000", SignName: "速通银行"},
@@ -58,12 +59,13 @@ func TestIncomingFields(t *testing.T) {
 	})
 }
 
-// A failed push is retried after 1, 5 and 10 minutes, and then dropped.
+// A failed push is retried three times, with pauses of 1, 5 and 10 minutes. Then the message is
+// dropped.
 func TestIncomingRetries(t *testing.T) {
 	withIncomingReceiver(t, nil, func(t *testing.T, s *Server, r *receiver) {
 		r.set(func(try int) (*http.Response, error) {
 			if try == 2 {
-				return respond(200, `{"code":"0"}`) // The push fails, because "code" must be a number.
+				return respond(200, `{"code":"0"}`) // Despite status 200, this counts as a failure: "code" must be a JSON number.
 			}
 			return respond(503, "come again")
 		}, false)

@@ -18,7 +18,8 @@ const (
 	tokenOverlap  = 24 * time.Hour // how long a replaced token stays valid
 )
 
-// These limits keep the table within one registry record.
+// The table of users and tokens is stored as one record of limited size. These limits ensure
+// that it fits.
 const (
 	maxUsers         = 200
 	maxTokens        = 800
@@ -35,7 +36,7 @@ type table struct {
 
 type user struct {
 	Role     Role   `json:"role"`
-	Password string `json:"password,omitempty"` // argon2id hash; empty for a script
+	Password string `json:"password,omitempty"` // argon2id hash; empty for a script, which uses a token instead
 	Expires  int64  `json:"expires,omitempty"`  // expiry time of a script's newest token, in Unix seconds
 }
 
@@ -101,8 +102,8 @@ func (t *table) check() error {
 	return nil
 }
 
-// remove removes a user and all of the user's tokens. It also ends external logins with this
-// name.
+// remove removes a user and all tokens with the user's name. That includes tokens from logins
+// through an identity provider.
 func (t *table) remove(name string) error {
 	_, exists := t.Users[name]
 	if t.revoke(func(k token) bool { return k.Name == name }) == 0 && !exists {

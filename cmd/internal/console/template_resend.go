@@ -13,13 +13,14 @@ import (
 
 type templateResendView struct {
 	Code, Heading, Since, Err string
-	Omitted                   map[string]int // number of messages by translated reason
+	Omitted                   map[string]int // number of messages that are not resent, keyed by the reason in the user's language
 	Missing                   []journal.Gap
 	Panel                     *panel
 }
 
-// templateResendPage counts a template's failed messages that can be sent again. It is a separate
-// page, because the count reads each failed message.
+// templateResendPage shows how many of an SMS template's failed messages can be sent again.
+// Counting them is slow, because it reads each failed message. That is why the count has its
+// own page.
 func templateResendPage(r *request) error {
 	q, err := templateResendRequest(r)
 	if err != nil {
@@ -41,8 +42,8 @@ func templateResendPage(r *request) error {
 	return r.render(page{Template: "template_resend.html", Title: v.Heading, View: v})
 }
 
-// resendForTemplate resends a template's failed messages. Repeating the request is safe,
-// because the API resends each message at most once.
+// resendForTemplate resends an SMS template's failed messages. Repeating the request is safe,
+// because the admin API resends each message at most once.
 func resendForTemplate(r *request) error {
 	_, countErr := r.confirmedCount()
 	endedBy, timeErr := hiddenTime(r, "ended_by")

@@ -13,7 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// subjectReady identifies a query for a member's adminapi.Readiness.
+// subjectReady names the request that asks another node whether it accepts messages. The answer
+// is an adminapi.Readiness.
 const subjectReady = "ready"
 
 const (
@@ -33,7 +34,7 @@ func (d *Drainer) answerReady(context.Context, string, []byte) ([]byte, error) {
 	return json.Marshal(r)
 }
 
-// Readiness queries all members, including this node.
+// Readiness asks each cluster member, including this node, whether it accepts messages.
 func (d *Drainer) Readiness(ctx context.Context) []adminapi.Readiness {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
@@ -53,8 +54,8 @@ func (d *Drainer) query(ctx context.Context, m cluster.Member) adminapi.Readines
 	if err == nil {
 		err = json.Unmarshal(answer, &r)
 	}
-	// Nodes of the first release do not support this query. They count as ready if they respond
-	// to the cluster's heartbeats (status reports).
+	// A node that runs smppbridge's first release cannot answer this request. It counts as
+	// ready if it has recently reported its status to the cluster.
 	if err != nil && m.Version <= store.FirstReleaseVersion && m.Heard >= 0 && m.Heard < answerTimeout {
 		r.Ready = ready
 	}

@@ -15,11 +15,12 @@ import (
 const (
 	checkEvery = time.Second
 	idleBytes  = 1 << 20  // the process is idle if it allocates less than this between two checks
-	minBytes   = 32 << 20 // minimum allocation between two releases
+	minBytes   = 32 << 20 // memory is released again only after the process has allocated this much more
 )
 
-// Run releases unused heap memory whenever the process becomes idle after a load. It then also
-// calls releaseOther. Run returns when ctx ends.
+// Run releases unused heap memory whenever the process becomes idle after a period of load.
+// Each time, it also calls releaseOther, so that the caller can free other memory. Run returns
+// when ctx ends.
 func Run(ctx context.Context, releaseOther func()) {
 	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}
 	tick := time.NewTicker(checkEvery)
@@ -33,18 +34,20 @@ func Run(ctx context.Context, releaseOther func()) {
 		}
 		metrics.Read(samples)
 		if seen.shouldRelease(samples[0].Value.Uint64(), samples[1].Value.Uint64()) {
-			runtime.GC() // a sync.Pool keeps its contents until the second collection
+			runtime.GC() // Emptying a sync.Pool takes two collections. FreeOSMemory runs the second.
 			debug.FreeOSMemory()
 			releaseOther()
 		}
 	}
 }
 
-// allocations holds the total number of bytes that the process had allocated at earlier times.
+// allocations holds the process's total of allocated bytes at the last check and at the last
+// release.
 type allocations struct{ atCheck, atRelease uint64 }
 
-// shouldRelease records a check and reports whether to release memory. The cost of a collection
-// grows with the live heap, so a large heap is released less often.
+// shouldRelease reports whether to release memory now, and remembers the allocated total for
+// the next call. A garbage collection costs more with a large live heap, so releases are then
+// less frequent.
 func (a *allocations) shouldRelease(allocated, live uint64) bool {
 	idle := allocated-a.atCheck < idleBytes
 	a.atCheck = allocated

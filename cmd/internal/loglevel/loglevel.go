@@ -11,7 +11,7 @@ import (
 // A Handler uses the level of the wrapped handler, except during an override.
 type Handler struct {
 	slog.Handler
-	override *atomic.Pointer[override] // shared with all derived handlers
+	override *atomic.Pointer[override] // shared with the handlers that WithAttrs and WithGroup return
 }
 
 type override struct {
@@ -35,8 +35,8 @@ func (h *Handler) Override(level slog.Level, d time.Duration) {
 // Reset ends the override.
 func (h *Handler) Reset() { h.override.Store(nil) }
 
-// Levels returns the level in force and the level of the wrapped handler. The time is the end
-// of the override, or zero if there is none.
+// Levels returns the current level and the level of the wrapped handler. The result "until" is
+// the end of the override, or zero if there is no override.
 func (h *Handler) Levels(ctx context.Context) (current, configured slog.Level, until time.Time) {
 	configured = slog.LevelDebug
 	for configured < slog.LevelError && !h.Handler.Enabled(ctx, configured) {

@@ -8,8 +8,8 @@ import (
 	"smppbridge/configs"
 )
 
-// Policy reads the policy file or directory and checks that the node can use it. An unusable
-// policy is hard to replace after it is committed.
+// Policy reads the policy file or directory and checks that the node can use it. The check
+// matters because an unusable policy is hard to replace once the cluster has stored it.
 func Policy(cfg *configs.Node) ([]byte, error) {
 	file := cfg.Policy.File
 	b, err := configs.ReadPolicy(file)

@@ -17,7 +17,8 @@ import (
 
 var errInvalidToken = errors.New("invalid ID token")
 
-// oauthClient returns the OAuth settings for a request. It sets h.provider if necessary.
+// oauthClient returns the OAuth settings for a request. On first use, it fetches the identity
+// provider's metadata and caches it in h.provider.
 func (h *Handler) oauthClient(r *http.Request) (_ *oauth2.Config, err error) {
 	cfg, provider := h.Config.OIDC, h.provider.Load()
 	if provider == nil {
@@ -35,18 +36,20 @@ func (h *Handler) oauthClient(r *http.Request) (_ *oauth2.Config, err error) {
 	return client, err
 }
 
-// scopes returns the OAuth scopes to request. Some providers send the groups claim only if a
-// scope of the same name is requested. Other providers refuse unknown scopes.
+// scopes returns the OAuth scopes to request. The argument "claim" names the claim that lists
+// the user's groups. Some identity providers send that claim only if a scope of the same name
+// is requested. Others refuse unknown scopes. So a scope is requested only if the provider
+// lists it as supported.
 func scopes(provider *oidc.Provider, claim string) []string {
 	metadata := struct {
 		Scopes []string `json:"scopes_supported"`
 	}{[]string{"profile", "email"}}
-	_ = provider.Claims(&metadata) // the field is optional
+	_ = provider.Claims(&metadata) // If the provider lists no scopes, the defaults above remain.
 	wanted := slices.DeleteFunc(metadata.Scopes, func(s string) bool { return s != "profile" && s != "email" && s != claim })
 	return append([]string{oidc.ScopeOpenID}, wanted...)
 }
 
-// redeem exchanges the callback's code for an ID token, and verifies that token.
+// redeem exchanges the authorization code in r for an ID token, and verifies that token.
 func (h *Handler) redeem(r *http.Request, nonce, verifier string) (claims, error) {
 	client, err := h.oauthClient(r)
 	if err != nil {
@@ -75,7 +78,8 @@ func (h *Handler) redeem(r *http.Request, nonce, verifier string) (claims, error
 // claims is the content of a verified ID token.
 type claims map[string]any
 
-// name returns the name for the audit log. Its prefix distinguishes it from local users.
+// name returns the user's name for the audit log. The prefix "oidc:" distinguishes it from the
+// names of local users.
 func (c claims) name() string {
 	username, _ := c["preferred_username"].(string)
 	email, _ := c["email"].(string)
@@ -86,7 +90,8 @@ func (c claims) name() string {
 	return "oidc:" + cmp.Or(username, email, subject)
 }
 
-// role returns the highest role of the user's groups. The claim is a list or a single string.
+// role returns the highest role that any of the user's groups grants. The token can give the
+// groups as a list or as a single string.
 func (c claims) role(cfg configs.OIDC) (highest access.Role) {
 	groups, ok := c[cfg.Claim].([]any)
 	if !ok {
@@ -94,7 +99,7 @@ func (c claims) role(cfg configs.OIDC) (highest access.Role) {
 	}
 	for _, group := range groups {
 		if name, ok := group.(string); ok {
-			role, _ := access.ParseRole(cfg.RoleOf(name)) // None for a group that is not listed
+			role, _ := access.ParseRole(cfg.RoleOf(name)) // A group without a configured role gives access.None.
 			highest = max(highest, role)
 		}
 	}

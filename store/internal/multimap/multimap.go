@@ -12,7 +12,8 @@ import (
 	"slices"
 )
 
-// shardCount is large so that a shard fits into the processor's cache and is resized quickly.
+// With many shards, each shard is small. It then fits into the processor's cache and is resized
+// quickly.
 const shardCount = 256
 
 // A Map maps keys of at most 65,535 bytes to values. Concurrent reads are safe.
@@ -21,8 +22,8 @@ type Map[V any] struct {
 	shards [shardCount]shard[V]
 }
 
-// A shard is a hash table with separate chaining. Each chain starts with its newest entry. The
-// link n refers to entries[n-1], and the link 0 ends a chain.
+// A shard is a hash table with separate chaining. Each chain starts with its newest entry.
+// Links are integers: the value n refers to entries[n-1], and 0 ends a chain.
 type shard[V any] struct {
 	heads   []uint32   // the first link of each chain; the length is 0 or a power of two
 	entries []entry[V] // oldest first
@@ -133,7 +134,7 @@ func (m *Map[V]) locate(hash uint64) (*shard[V], uint32) {
 	return &m.shards[hash>>32%shardCount], uint32(hash)
 }
 
-// appendEntry stores an entry without linking it.
+// appendEntry stores an entry, but does not add it to a chain.
 func appendEntry[V any, K string | []byte](s *shard[V], hash uint32, key K, value V) {
 	s.entries = append(s.entries, entry[V]{value: value, hash: hash, keyOffset: uint32(len(s.keys)), keyLength: uint16(len(key))})
 	s.keys = append(s.keys, key...)

@@ -27,13 +27,13 @@ const (
 	Promotion = "promotion"
 )
 
-// A State is the approval status of a draft or a signature at Alibaba Cloud.
+// A State is the approval status of a draft or an SMS signature (sender name) at Alibaba Cloud.
 type State string
 
 // These are the states of a draft or a signature.
 const (
 	Unfiled   State = ""
-	Filing    State = "filing" // The API call may have been made, but no result is saved yet.
+	Filing    State = "filing" // The submission to Alibaba Cloud has begun, but its result is not saved yet.
 	InAudit   State = "in_audit"
 	Approved  State = "approved"
 	Rejected  State = "rejected"
@@ -42,14 +42,14 @@ const (
 
 // Content is the content of a drafts file.
 type Content struct {
-	Texts      int          `yaml:"texts,omitempty"` // number of texts that were read
+	Texts      int          `yaml:"texts,omitempty"` // number of SMS texts from which the drafts were derived
 	Calls      Calls        `yaml:"calls,omitempty"`
 	Signatures []*Signature `yaml:"signatures,omitempty"`
 	Drafts     []*Draft     `yaml:"drafts"`
 }
 
-// Calls records recent API use, so that the next run of the command also respects the API's
-// limits.
+// Calls records the recent calls to Alibaba Cloud's API. The next run of smppctl needs this to
+// stay within the API's rate limits.
 type Calls struct {
 	Last      time.Time `yaml:"last,omitempty"`      // time of the last call
 	Templates int       `yaml:"templates,omitempty"` // number of templates submitted on the day of the last call (UTC+8)
@@ -70,7 +70,7 @@ type Signature struct {
 type Draft struct {
 	ID          int        `yaml:"id"`                    // unique in the file; Save assigns it if it is 0
 	Text        string     `yaml:"text"`                  // content with ${name} variables, without the signature
-	ClientText  string     `yaml:"client_text,omitempty"` // wording that the clients send, if Text does not match it
+	ClientText  string     `yaml:"client_text,omitempty"` // wording that the SMPP clients send; set only if it differs from Text
 	Class       string     `yaml:"class"`
 	Signature   string     `yaml:"signature,omitempty"`   // signature that is submitted with the template
 	Description string     `yaml:"description,omitempty"` // purpose of the template, for the auditor
@@ -95,13 +95,13 @@ type Draft struct {
 // A Variable describes the values of one variable.
 type Variable struct {
 	Name      string   `yaml:"name"`
-	Kind      string   `yaml:"kind,omitempty"` // Kind, Min and Max become the rule in the policy
+	Kind      string   `yaml:"kind,omitempty"` // Kind, Min and Max are copied to the policy, where they restrict the values
 	Min       int      `yaml:"min,omitempty"`
 	Max       int      `yaml:"max,omitempty"`
 	Attribute string   `yaml:"attribute,omitempty"` // Alibaba Cloud's variable type, sent in TemplateRule
 	Seen      int      `yaml:"seen,omitempty"`      // number of different values
 	Values    []string `yaml:"values,omitempty"`    // observed values, if there are at most three; never sent to Alibaba Cloud
-	TooLong   int      `yaml:"too_long,omitempty"`  // number of texts whose value is too long for the attribute
+	TooLong   int      `yaml:"too_long,omitempty"`  // number of texts in which the value is longer than Attribute allows
 }
 
 // Placeholder matches a ${name} variable. The first submatch is the name.
@@ -133,7 +133,7 @@ func (c *Content) Draft(id int) *Draft {
 	return nil
 }
 
-// Type returns the type of the template in Alibaba Cloud's list.
+// Type returns the template type under which Alibaba Cloud lists the draft.
 func (d *Draft) Type() string {
 	if d.International {
 		return "international"
@@ -142,7 +142,8 @@ func (d *Draft) Type() string {
 }
 
 // Reject records that Alibaba Cloud rejected the draft. It clears d.Agreed, so the user must
-// review the draft before it is submitted again. Call it only one time for each rejection.
+// review the draft before it is submitted again. Do not call it twice for one rejection,
+// because that could undo the user's new agreement.
 func (d *Draft) Reject(reason string) { d.State, d.Reason, d.Agreed = Rejected, reason, false }
 
 // UsedVariables returns the variables of d.Text in order of appearance. If a variable has no

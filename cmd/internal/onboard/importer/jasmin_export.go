@@ -11,7 +11,8 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// exportKinds maps the names of lists in exports to jcli's commands. The names are in the singular.
+// An export of the SMS gateway Jasmin has lists with names such as "connectors". exportKinds
+// maps the singular of each name to the matching command of jcli, Jasmin's console.
 var exportKinds = map[string]string{
 	"connector": "smppccm", "smppconnector": "smppccm", "smppcc": "smppccm", "httpconnector": "httpccm",
 	"mtroute": "mtrouter", "moroute": "morouter",
@@ -21,14 +22,15 @@ var exportKinds = map[string]string{
 // YAML aliases.
 const maxExportDepth = 5
 
-// readExport reads JSON or YAML with lists of objects that have jcli's keys.
+// readExport reads a Jasmin export in JSON or YAML. It holds lists of objects, whose keys are
+// the setting names of jcli.
 func (c *conversion) readExport(path, text string) error {
 	for decoder := yaml.NewDecoder(strings.NewReader(text)); ; {
 		var document yaml.Node
 		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
-			return errors.New("invalid JSON or YAML") // the parser's message could quote a password
+			return errors.New("invalid JSON or YAML") // err is not included, because it could quote a password
 		}
 		c.readExportNode(path, "", &document)
 	}
@@ -63,7 +65,9 @@ func (c *conversion) readExportNode(path, kind string, node *yaml.Node) {
 	}
 }
 
-// exportKind returns the kind of the objects under a key. Inside a list, the kind is already known.
+// exportKind derives a kind of Jasmin object from a key. For example, "users" gives "user". If
+// an enclosing key has already determined the kind, it is passed in "known" and returned
+// unchanged.
 func exportKind(key, known string) string {
 	name := strings.TrimSuffix(strings.NewReplacer("_", "", "-", "").Replace(strings.ToLower(key)), "s")
 	switch {
@@ -108,7 +112,7 @@ func (s *section) flatten(key string, node *yaml.Node, depth int) {
 			if item.Kind == yaml.ScalarNode {
 				items = append(items, item.Value)
 			} else {
-				items = append(items, "?") // Keep a placeholder, because dropping a filter or network could allow more access.
+				items = append(items, "?") // Mark an unreadable item instead of dropping it. It could be a filter that restricts access.
 			}
 		}
 		s.set(key, strings.Join(items, ";"), at)
@@ -117,7 +121,8 @@ func (s *section) flatten(key string, node *yaml.Node, depth int) {
 	}
 }
 
-// readJasminConfig reads jasmin.cfg. It contains no users, so its settings are only reported.
+// readJasminConfig reads jasmin.cfg. That file defines no users, so nothing in it is converted.
+// Its settings only appear in the import report.
 func (c *conversion) readJasminConfig(path, text string) {
 	var s *section
 	for _, line := range credfile.Lines(text) {

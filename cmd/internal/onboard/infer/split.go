@@ -6,12 +6,15 @@ import (
 )
 
 const (
-	maxWordings = 4  // A gap (wildcard) with more distinct values than this is a real variable.
-	minEvidence = 12 // minimum number of texts needed to judge the values of a gap
+	maxWordings = 4  // If a wildcard has more distinct values than this, it is a variable and not fixed text.
+	minEvidence = 12 // minimum number of texts needed to judge the values of a wildcard
 )
 
-// An edge describes one end of a gap. For each entry of a cluster, it stores the token at that
-// end of the gap's value.
+// An edge collects either the first or the last token of each value of a gap.
+//
+// A cluster is a group of similar texts with one pattern, such as "pay * today". A wildcard in
+// the pattern is called a gap. A token is a small unit of text, such as a Chinese character or
+// a number.
 type edge struct {
 	at     int // index of the gap in the pattern
 	tokens []token
@@ -26,8 +29,8 @@ func (e *edge) add(t token, texts int) {
 	}
 }
 
-// split checks whether a cluster of similar texts comes from more than one template. If so, it
-// divides the entries into two groups. Otherwise it returns nil.
+// split checks whether the texts of a cluster come from more than one template. If so, it
+// divides them into two groups. Otherwise it returns nil.
 func (c cluster) split() (first, second []*entry) {
 	if countTexts(c.entries) < minEvidence {
 		return nil, nil
@@ -48,9 +51,9 @@ func (c cluster) split() (first, second []*entry) {
 		for _, e := range []edge{front, back} {
 			switch {
 			case len(e.counts) == 1 && !e.top.isPlaceholder():
-				// All values have the same token at this end. If some values consist of only
-				// that token, the remaining words are optional. Texts with and without those
-				// words need separate templates.
+				// All values have the same token at this end, as in "paid" and "paid online".
+				// If some values consist of only that token, the other words are optional.
+				// Texts with and without those words need separate templates.
 				first, second = c.divide(func(i int) bool { return len(values[i]) == 1 })
 			case c.isWording(at, values), isPhraseWithNumber(values):
 				first, second = c.divide(func(i int) bool { return e.tokens[i] == e.top })
@@ -100,9 +103,9 @@ func (c cluster) divide(inFirst func(i int) bool) (first, second []*entry) {
 	return first, second
 }
 
-// isWording reports whether a gap is not a real variable, but covers fixed words that differ
-// between templates. Such a gap is a whole clause or lies between two variables. Its values
-// also have only a few different endings.
+// isWording reports whether a gap hides fixed words of different templates, such as "was
+// shipped" and "was cancelled". Two conditions must hold. The gap is a whole clause or lies
+// between two variables. Also, nearly all of its values end in one of a few ways.
 func (c cluster) isWording(at int, values []pattern) bool {
 	before, after := token(','), token(',')
 	if at > 0 {
@@ -136,8 +139,8 @@ func (c cluster) isWording(at int, values []pattern) bool {
 // templates. Examples are 在…支付 ("paid at …") and 向…转出 ("sent to …"). Such a
 // gap has many different values, but few different first characters.
 //
-// The check applies only between two variables and in texts with a one-time code. Elsewhere it
-// is harmless to leave these words inside the variable.
+// A gap is checked only if it lies between two variables, or if the text contains a one-time
+// code. In other gaps, these words can safely stay part of the variable.
 func (c cluster) beginsWithWording(front edge, values []pattern) bool {
 	p, at, beginnings := c.pattern, front.at, len(front.counts)
 	if beginnings == 1 || beginnings > 3*maxWordings || !front.top.isLetter() {
@@ -155,9 +158,9 @@ func (c cluster) beginsWithWording(front edge, values []pattern) bool {
 	return len(distinct) >= 3*beginnings
 }
 
-// isPhraseWithNumber reports whether the values are a few distinct phrases, at least one of
-// which contains a number. Examples are 尚欠100元 ("100 yuan due") and 已还清 ("paid
-// off"). Numbers in addresses are ignored.
+// isPhraseWithNumber reports whether a gap has only a few distinct phrases as values, and one
+// of them contains a number. Examples are 尚欠100元 ("100 yuan due") and 已还清 ("paid
+// off"). Numbers in street addresses do not count.
 func isPhraseWithNumber(values []pattern) bool {
 	distinct, hasNumber := map[string]bool{}, false
 	for _, v := range values {

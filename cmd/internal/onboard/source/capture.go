@@ -21,7 +21,8 @@ func isPcapng(head string) bool {
 	return hasPrefix(head, "\n\r\r\n") && hasPrefix(head[min(len(head), 8):], "\x1a\x2b\x3c\x4d", "\x4d\x3c\x2b\x1a")
 }
 
-// readCapture reads the submitted messages of all TCP connections, on any port.
+// readCapture reads a pcap or pcapng file and extracts the messages that ESMEs submitted. It
+// looks at all TCP connections, on any port.
 func (r *reader) readCapture() error {
 	r.summary.Format = "pcap"
 	packets, link, err := r.openCapture()
@@ -67,7 +68,7 @@ func (r *reader) openCapture() (gopacket.PacketDataSource, layers.LinkType, erro
 	if err != nil {
 		return nil, 0, err
 	}
-	packets.SetSnaplen(1 << 20) // Some programs write packets that exceed the limit in their file header.
+	packets.SetSnaplen(1 << 20) // Some capture tools write packets that are longer than the snap length in the file header.
 	return packets, packets.LinkType(), nil
 }
 
@@ -92,7 +93,7 @@ func (r *reader) readPDUs(s *stream) {
 	s.buffer = append([]byte(nil), s.buffer...) // Release the memory of the consumed PDUs.
 }
 
-// hasMessage reports whether a command contains a message.
+// hasMessage reports whether PDUs with this command_id carry an SMS text.
 func hasMessage(id smpp.CommandID) bool {
 	return id == smpp.SubmitSMID || id == smpp.SubmitMultiID || id == smpp.DataSMID || id == smpp.DeliverSMID
 }
