@@ -22,8 +22,8 @@ var (
 )
 
 // replaceSM handles a replace_sm (SMPP 3.4, 4.10). It changes the text, times and
-// registered_delivery of a message that still waits to be sent. The new text is checked against
-// the current policy like a new message.
+// registered_delivery of an unsent message. The new text must pass the same policy checks as a
+// new message.
 func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.ReplaceSM) error {
 	found, err := o.findOwn(account, r.MessageID, r.SourceAddr)
 	if err != nil {
@@ -34,8 +34,8 @@ func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.Repl
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errNotReplaced}
 	}
 	if ref.FromEcho(m.Echo) != "" {
-		// A ref is the idempotency key of an HTTP request. After a replacement, a retry of that
-		// request would not be recognized, and could send a second SMS.
+		// A message with a ref (the idempotency key of an HTTP request) must keep its text.
+		// Otherwise a retry of the HTTP request could send a second SMS.
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errHasRef}
 	}
 	var proposed store.Message
@@ -44,8 +44,8 @@ func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.Repl
 		if _, refused := errors.AsType[*smpp.StatusError](err); done || refused {
 			return err
 		}
-		// Either the outcome of the commit is unknown, or the message or the policy changed
-		// first. Catch up with the leader and read the message again to find out.
+		// The commit has an unknown outcome, or it conflicted with a change to the message or
+		// the policy. Catch up with the leader and reread the message to see what happened.
 		if e := errors.Join(o.state.CatchUpAfter(ctx), o.policy.Reload()); e != nil {
 			return errors.Join(err, e)
 		}
@@ -103,16 +103,18 @@ func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.
 
 // replacement builds a message from the new text and the other fields of the old message. It
 // treats the result like a new submit. If the replace_sm omits the schedule or the validity,
-// the old value stays (SMPP 3.4, 4.10.1). However, the validity is shortened if the policy
-// allows less for the new text, as for a one-time code.
+// the old value stays (SMPP 3.4, 4.10.1). The policy can still shorten the validity, for
+// example if the new text has a one-time code.
 //
-// The store preserves the fields that must not change: the original session, the addresses, and
-// the fields that are copied into the receipt.
+// The store keeps the old message's session, its addresses, and the fields that are copied into
+// the receipt.
 func replacement(a *policy.Account, m *storedMessage, r *smpp.ReplaceSM, now time.Time) (store.Message, error) {
 	msg, err := a.NewMessage(&smpp.SubmitSM{
 		ServiceType:   m.ServiceType,
 		SourceAddrTON: m.Source.TON, SourceAddrNPI: m.Source.NPI, SourceAddr: m.Source.Addr,
-		DestinationAddr: "+" + a.InternationalNumber(&m.Message), // with "+", the number keeps its meaning even if the account's country_code has changed
+		// The "+" makes the number independent of the account's country_code, which may have
+		// changed.
+		DestinationAddr: "+" + a.InternationalNumber(&m.Message),
 		ESMClass:        m.ESMClass &^ smpp.ESMClassUDHI, ProtocolID: m.ProtocolID, PriorityFlag: m.Priority,
 		ScheduleDeliveryTime: r.ScheduleDeliveryTime, ValidityPeriod: r.ValidityPeriod,
 		RegisteredDelivery: r.RegisteredDelivery, DataCoding: m.DataCoding,

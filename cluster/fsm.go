@@ -22,14 +22,14 @@ type fsm struct {
 	fault *raftlog.Fault
 	step  func(place string)
 
-	keepLog func() // makes the log ignore Raft's next request to empty it
+	keepLog func() // skips Raft's next request to empty the log
 
 	// synced waits until all log entries up to the given index are on this node's disk. It
 	// returns an error if a write has failed.
 	synced func(index uint64) error
 
-	// decided is called with each result before the store commits it to the state file. It
-	// returns true if the proposer must not get the result until after that commit.
+	// The callback "decided" gets each result before the state file is written. It returns true
+	// if the proposer must wait for that write.
 	decided func(l *raft.Log, r store.Result) (awaited bool)
 
 	// fileMu serializes the methods commit and install. In this struct, a commit is a write to
@@ -37,7 +37,7 @@ type fsm struct {
 	fileMu      sync.Mutex
 	commitBegan atomic.Pointer[time.Time] // time at which the running commit began, or nil
 
-	staged    chan struct{}             // capacity 1; tells commitLoop about uncommitted changes
+	staged    chan struct{}             // tells commitLoop about uncommitted changes (capacity 1)
 	size      atomic.Int64              // total size of the commands applied since the last commit
 	pending   atomic.Int64              // number of entries applied since the last commit
 	committed atomic.Pointer[time.Time] // time at which the last commit ended, or nil
@@ -56,13 +56,13 @@ func newFSM(st *store.Store, f *raftlog.Fault, step func(string)) *fsm {
 // transaction. It also stores configuration entries, because Raft does not call
 // StoreConfiguration for a BatchingFSM.
 //
-// A majority has the entries on disk, so their results are final. Accept, Report and Delivered
-// commands are therefore answered at once (see queue.decided). commitLoop writes them to the
-// state file later.
+// A majority of the nodes has the entries on disk, so the results are final. The store commands
+// Accept, Report and Delivered are therefore answered at once (see queue.decided). commitLoop
+// writes their changes to the state file later.
 //
-// Other proposals of this node are answered after the state file is written, when readers can
-// see their effect. Otherwise the dispatcher could start sending a message, still see it as
-// due, and send it again.
+// Readers see a change only after that write. So this node's other proposals wait for the
+// write. Otherwise the dispatcher could start sending a message, still see it as due, and send
+// it again.
 //
 // After a crash, Raft replays the entries, and the store skips the entries that it already has.
 // If the store refuses an entry, later entries must not be applied. The node then stops, and
@@ -79,7 +79,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if err := f.synced(last); err != nil {
 		return fail(err)
 	}
-	if err := f.fault.Get(); err != nil { // another goroutine may have reported a fatal error while synced was waiting
+	// Another goroutine may have reported a fatal error during the wait in f.synced.
+	if err := f.fault.Get(); err != nil {
 		return fail(err)
 	}
 	results, err := f.stage(logs)
@@ -168,9 +169,9 @@ var errOldSnapshot = errors.New("the snapshot is not newer than the store's file
 // Restore implements raft.FSM. A snapshot from the leader replaces the state file. If the
 // snapshot is this node's own state file, Restore does nothing.
 //
-// If the node crashes before the new file is in place, it keeps its old state, and the leader
-// sends the snapshot again. A crash just after that point can leave the new file together with
-// the old Raft log. In that case, checkState empties the log at the next start.
+// A crash before the replacement leaves the old state, and the leader sends the snapshot again.
+// A crash just after the replacement can leave the new file with the old Raft log. checkState
+// empties that log at the next start.
 func (f *fsm) Restore(rc io.ReadCloser) error {
 	if err := f.fault.Get(); err != nil {
 		return err

@@ -7,16 +7,16 @@ import (
 	"smppbridge/store"
 )
 
-// A stamper assigns timestamps to commands. The timestamps never decrease, except after a
-// store.Rewind command, which corrects a time that was too far ahead.
+// A stamper assigns timestamps to commands. The timestamps normally never decrease. The
+// exception is a store.Rewind command, which sets the store's clock back.
 type stamper struct {
 	term *leaderTerm // term of the last command
 	last int64
 }
 
-// stamp sets p's timestamp. At the start of a term, the stamper reads the last timestamp from
-// the store. After that, it relies on s.last. The store's clock could be too high, because a
-// Rewind command may be in the log but not yet applied.
+// stamp sets p's timestamp. It reads the store's clock only at the start of a term, and then
+// relies on s.last. During the term, the store's clock could be too high, because the store may
+// not have applied a recent Rewind yet.
 func (s *stamper) stamp(p *proposal, st *store.Store, now time.Time) {
 	if p.term != s.term {
 		s.term, s.last = p.term, st.Clock()

@@ -60,9 +60,8 @@ func (g voteGate) refuses(rpc raft.RPC) bool {
 	case *raft.AppendEntriesRequest:
 		// A node that started without data must not vote for a candidate that lacks committed
 		// entries. guardRecord.Floor holds the log position that a candidate must have reached.
-		// The leader normally announces this position, but not below cluster version 4. As a
-		// fallback, the node uses the position in the first AppendEntries request that it
-		// receives.
+		// From cluster version 4, the leader announces this position. Without an announcement,
+		// the node uses the position in its first AppendEntries request.
 		if s.own() == dataEmpty {
 			if err := s.update(func(r *guardRecord) { r.Floor = position{req.PrevLogEntry, req.PrevLogTerm} }); err != nil {
 				rpc.Respond(nil, err)
@@ -97,8 +96,8 @@ func (g gatedStable) Set(key, value []byte) error {
 	return g.StableStore.Set(key, value)
 }
 
-// logEnd returns the position of the last entry in the Raft log, or of the last entry that the
-// store has applied, whichever is later.
+// logEnd returns the position of the last entry in the Raft log. If the store is ahead of the
+// log, it returns the store's position.
 func (s *dataGuard) logEnd() (end position) {
 	end.Index, end.Term = s.node.store.Applied()
 	var e raft.Log

@@ -41,7 +41,7 @@ func (n *Node) checkCredentials(c *checker) {
 	}
 }
 
-// checkUse reports missing settings, and settings that do not apply to the source.
+// checkUse reports missing settings, and settings that do not apply to the credential's source.
 func (cred *Credential) checkUse(c *checker, key string) {
 	const roles = "assume_role oidc"
 	ofKinds := strings.Join(kindSources(), " ")
@@ -108,9 +108,9 @@ func isSTSEndpoint(endpoint string) bool {
 	return endpoint == "" || IsHost(endpoint) || valid && host != ""
 }
 
-// checkBase checks a credential whose source is "assume_role". Its "base" setting names the
-// credential that authenticates the AssumeRole call. That credential must exist and provide an
-// AccessKey. A chain of "base" settings must not form a cycle.
+// checkBase checks a credential whose source is "assume_role". Its "base" setting names a
+// second credential, which authenticates the AssumeRole call. The base credential must exist
+// and provide an AccessKey. A chain of "base" settings must not form a cycle.
 func (n *Node) checkBase(c *checker, name string) {
 	key := "credentials." + name + ".base"
 	for at, left := name, len(n.Credentials); n.Credentials[at].Source == "assume_role"; left-- {
@@ -122,7 +122,9 @@ func (n *Node) checkBase(c *checker, name string) {
 			c.addf(key, "%s is not among the credentials; there are: %s", quote(next), strings.Join(sortedKeys(n.Credentials), ", "))
 			return
 		case !ok:
-			return // A later credential in the chain has an unknown base. Its own check reports that.
+			// The unknown base belongs to another credential, and is reported when that
+			// credential is checked.
+			return
 		case ok && at == name && n.Credentials[next].Source == SourceSMPP:
 			c.addf(key, "%s has a system_id, and no keys of Alibaba Cloud", quote(next))
 			return

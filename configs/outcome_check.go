@@ -4,16 +4,16 @@ import "regexp"
 
 var (
 	outcomeShape = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_.]{1,63}$`)
-	ownShape     = regexp.MustCompile(`^[a-z_]+$`) // smppbridge's own codes, which do not come from the API
+	ownShape     = regexp.MustCompile(`^[a-z_]+$`) // error codes that smppbridge itself defines
 	errShape     = regexp.MustCompile(`^[0-9A-Za-z]{3}$`)
 )
 
-// checkOutcome checks one entry of the policy's "outcomes", which overrides the handling of an
-// API error code.
+// checkOutcome checks one entry under the policy's "outcomes" key. An entry overrides the
+// handling of an API error code.
 //
-// The bridge has its own codes for calls that got no response. Their class cannot be
-// overridden. The provider may have sent the message, so a class such as "retry" could send it
-// twice.
+// The bridge has its own error codes for API calls that got no response. An entry must not set
+// "class" for these codes. The provider may have sent the message, so "class: retry" could send
+// it twice.
 func (c *policyCheck) checkOutcome(key, code string) {
 	o := c.Outcomes[code]
 	switch {

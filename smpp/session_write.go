@@ -12,7 +12,8 @@ const (
 )
 
 // write is the session's writer goroutine. It writes the queued output in batches until the
-// session ends. At a graceful end, it empties the queue and closes the sending side.
+// session ends. On a graceful close, it writes the remaining output and then half-closes the
+// connection.
 func (s *Session) write() {
 	defer close(s.writerDone)
 	var batch []byte
@@ -37,8 +38,8 @@ func (s *Session) write() {
 }
 
 // nextBatch waits for queued output and returns it. The argument is the previous batch, whose
-// memory is reused. The result ok is false if the session is closed, or if it is closing and
-// the queue is empty.
+// memory is reused. The result ok is false once the session is closed. A closing session first
+// returns its remaining output.
 func (s *Session) nextBatch(last []byte) (batch []byte, mark uint64, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -71,9 +72,8 @@ func (s *Session) writeAll(batch []byte) error {
 	return nil
 }
 
-// closeWrite closes the sending side of the connection. If the TLS handshake is not complete,
-// it does this on the TCP layer. If a half-close is not possible, it closes the whole
-// connection.
+// closeWrite half-closes the connection. Before the end of a TLS handshake, it half-closes the
+// underlying TCP connection instead. If neither is possible, it closes the whole connection.
 func (s *Session) closeWrite() {
 	for _, conn := range []net.Conn{s.conn, s.raw} {
 		if c, ok := conn.(interface{ CloseWrite() error }); ok && c.CloseWrite() == nil {
@@ -83,9 +83,9 @@ func (s *Session) closeWrite() {
 	s.abort(endNone, nil)
 }
 
-// queuedLocked wakes the writer. Call it after appending to s.out. It closes the session if the
-// queued output exceeds hardOutputLocked. This is rare, because a session stops reading
-// requests long before its output reaches that limit.
+// queuedLocked wakes the writer, and must be called after each append to s.out. It closes the
+// session if the queued output exceeds the hard output limit. A session rarely reaches that
+// limit, because it stops reading requests much earlier.
 func (s *Session) queuedLocked() {
 	if len(s.out) > s.hardOutputLocked() {
 		s.abortLocked(endSlow, nil)
@@ -130,9 +130,9 @@ func (s *Session) respondPDU(st Status, seq uint32, p PDU) {
 	}
 }
 
-// A progress is a counter that is incremented before and after each I/O call. A periodic check
-// detects a blocked call by a counter that keeps the same odd value. So the calls need no
-// timers.
+// A progress detects blocked I/O calls without a timer for each call. Its counter is
+// incremented before and after each call. If periodic checks keep seeing the same odd value, a
+// call is blocked.
 type progress struct{ n atomic.Uint32 } // n is odd while a call is in progress.
 
 func (p *progress) enter() { p.n.Add(1) }

@@ -25,8 +25,8 @@ func encodeASCII(text string) (string, error) {
 	return text, nil
 }
 
-// controlOctet returns the index of the first control character other than white space, or
-// len(s).
+// controlOctet returns the index of the first control character in s. White space does not
+// count. If there is no such character, it returns len(s).
 func controlOctet(s string) int {
 	for i := range len(s) {
 		if s[i] < ' ' && (s[i] < '\t' || s[i] > '\r') {

@@ -17,8 +17,8 @@ const (
 	metaCluster       = "cluster"       // the cluster id
 	metaState         = "state"         // the encoded meta struct
 	metaConfiguration = "configuration" // the latest Raft configuration
-	metaEpoch         = "epoch"         // prefix of one key for each past epoch; see epochKey
-	metaGap           = "gap"           // prefix of one key for each range of skipped attempt numbers; see Skip
+	metaEpoch         = "epoch"         // key prefix for past epochs (see epochKey)
+	metaGap           = "gap"           // key prefix for ranges of skipped attempt numbers (see Skip)
 )
 
 // actionCount and stateCount are the sizes of arrays indexed by Action and State.
@@ -30,13 +30,16 @@ const (
 // meta holds the state's counters and cursors. Every Apply rewrites it.
 type meta struct {
 	clusterVersion uint64
-	epoch          uint64 // incremented by each cluster recovery; part of the ID (OutId) of every API call
+	// Each cluster recovery increments the epoch. The epoch is part of the ID (OutId) of every
+	// API call.
+	epoch uint64
 
 	index, term uint64 // position of the last applied Raft log entry
 	confIndex   uint64 // index of the latest Raft configuration
 	clock       int64  // highest timestamp of all applied entries
 
-	nextNumber  uint64 // despite their names, the five "next" fields hold the last value used
+	// Despite their names, the five "next" fields hold the last value that was assigned.
+	nextNumber  uint64
 	nextAttempt uint64
 	nextReceipt uint64
 	nextOrphan  uint64
@@ -46,9 +49,13 @@ type meta struct {
 	purgeMessage uint64 // message number at which the next Purge continues
 	purgeAttempt uint64
 
-	named     uint64 // 1 if the Genesis command has set the cluster id, 0 if the id comes from Options.ClusterID
-	hash      uint64 // rolling hash of the applied entries
-	markIndex uint64 // log index of the last Mark command, which fixes the point at which nodes compare their hashes
+	// The field "named" is 1 after the Genesis command has set the cluster id. Until then, the
+	// id comes from Options.ClusterID.
+	named uint64
+	hash  uint64 // rolling hash of the applied entries
+	// markIndex is the log index of the last Mark command. Nodes compare their hashes at that
+	// index.
+	markIndex uint64
 	markHash  uint64 // hash at the last Mark command
 
 	lineage Lineage // random id, set when the cluster is created or recovered

@@ -18,12 +18,11 @@ func (*Rewind) kind() Kind      { return KindRewind }
 func (m *Rewind) walk(c *codec) { c.time(&m.To) }
 
 const (
-	// rewindGrace is the minimum time, in ms, that remains until a deadline after a Rewind has
-	// moved it. It keeps deadlines from expiring immediately.
+	// rewindGrace keeps a Rewind from making deadlines expire immediately. A moved deadline
+	// stays at least this many ms in the future.
 	rewindGrace = 60_000
 
-	// maxScheduleDelay is the maximum delay that an ESME is expected to request for a scheduled
-	// message, in ms.
+	// maxScheduleDelay is the longest expected delay of a scheduled message, in ms.
 	maxScheduleDelay = 31 * 24 * 3600 * 1000
 
 	// These constants name the Record that describes the last Rewind. Record.At is Rewind.To,
@@ -50,7 +49,8 @@ func applyRewind(t *txn, c *Rewind) None {
 	}
 	r := rewinder{txn: t, from: t.at}
 	t.at, t.meta.clock = c.To, c.To
-	r.redateLimits() // this must run first, because it needs the old message times
+	// redateLimits needs the uncorrected message times, so it must run first.
+	r.redateLimits()
 	r.each(bktStates, "", r.redateStatus)
 	r.each(bktAttempts, "", r.redateAttempt)
 	r.each(bktOutbox, "", r.redateReceipt)
@@ -75,11 +75,12 @@ func (r rewinder) each(id bucketID, prefix string, f func(k, v []byte)) {
 	}
 }
 
-// deadline moves a deadline back by clockError, in ms. That is a mistake if a node with a
-// correct clock has set the deadline. To limit the harm, a moved deadline stays at least
-// rewindGrace in the future.
+// deadline moves a deadline back by clockError, in ms. The deadline may have come from a
+// correct clock, and would then expire too early. To limit the harm, a moved deadline stays at
+// least rewindGrace in the future.
 func (r rewinder) deadline(at, clockError int64) int64 {
-	if at <= r.at+clockError { // the deadline is too early to come from the wrong clock
+	// The wrong clock cannot have produced such an early deadline.
+	if at <= r.at+clockError {
 		return at
 	}
 	return min(at, max(at-clockError, r.at+rewindGrace))
@@ -96,7 +97,8 @@ func (r rewinder) redateStatus(k, raw []byte) {
 	}
 	next.AcceptedAt, next.DoneAt = min(was.AcceptedAt, r.at), min(was.DoneAt, r.at)
 	switch clockError := was.ChangedAt - r.at; {
-	case was.Action.Sends(): // make the message due as early as possible; the leader postpones it again if necessary
+	// The message becomes due as early as possible. The leader postpones it again if necessary.
+	case was.Action.Sends():
 		_, v := r.message(n)
 		next.DueAt = sendDue(r.at, &v)
 	case was.Action == ActionParts:
@@ -108,10 +110,10 @@ func (r rewinder) redateStatus(k, raw []byte) {
 	r.steps.change(n, ReasonClock, &was, &next)
 }
 
-// redateMessage moves a message's deadlines back by clockError, in ms. A scheduled message
-// needs care: its ESME may have given a correct absolute time, and moving that time would send
-// the message early. So a scheduled message is changed only if clockError is at least
-// maxScheduleDelay.
+// redateMessage moves a message's deadlines back by clockError, in ms. A scheduled message is
+// changed only if clockError is at least maxScheduleDelay. With a smaller error, the scheduled
+// time may be a correct absolute time from the ESME. Moving that time would send the message
+// early.
 func (r rewinder) redateMessage(n Number, clockError int64) {
 	raw, _ := r.message(n)
 	m, err := decodeMessage(raw)
@@ -183,9 +185,9 @@ func (r rewinder) redateEpoch(k, raw []byte) {
 	}
 }
 
-// redateGaps corrects the stored times of Skip and Hold commands, which guard against resending
-// after a restore from an old copy. The times matter because the age of a message with
-// Status.Held is measured from its Hold command.
+// redateGaps corrects the stored times of the Skip and Hold commands. These commands prevent
+// duplicate SMS after an old copy of the state is restored. The age of a held message is
+// measured from the time of its Hold command.
 func (r rewinder) redateGaps() {
 	gaps, err := readGaps(r.bucket(bktMeta))
 	r.fail(err)

@@ -6,10 +6,10 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// LookupResult is like Store.Lookup, but returns the state that the client sees. The two
-// functions differ only for a message that got a second SMS because its delivery report was
-// late (see SecondWay). Such a message is final when one SMS is delivered, or when both SMS are
-// final.
+// LookupResult is like Store.Lookup, but returns the message state that the client sees. If a
+// delivery report is late, the bridge may send a second SMS for the message (see SecondWay).
+// LookupResult combines the states of both SMS. The message is final when one SMS is delivered,
+// or when both SMS are final.
 func LookupResult(s *Store, n Number) (m Message, st Status, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		messages := readMessages(tx)
@@ -32,7 +32,7 @@ func LookupResult(s *Store, n Number) (m Message, st Status, err error) {
 type AttemptScan struct {
 	Since     int64           // attempts that began earlier are skipped
 	Templates map[string]bool // attempts with other templates are skipped
-	next      uint64          // the next attempt to read; 0 before the first call of Read
+	next      uint64          // id of the next attempt to read, initially 0
 }
 
 // Read returns the next attempts that began at or before the time "until". It examines at most
@@ -66,8 +66,8 @@ func (scan *AttemptScan) Read(s *Store, until int64, limit int) (list []Attempt,
 
 // firstAttemptSince returns the id of the first attempt that began at or after the given time.
 // Its binary search assumes that start times grow with the ids. A cluster recovery adds
-// placeholder attempts that break this order, so the search can miss attempts from before a
-// recovery.
+// placeholder attempts that break this order. The search can therefore miss attempts from
+// before a recovery.
 func firstAttemptSince(c *bolt.Cursor, since int64) uint64 {
 	low, high := uint64(1), uint64(1<<63)
 	for low < high {

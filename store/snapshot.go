@@ -116,8 +116,9 @@ func syncFile(path string) error {
 	return errors.Join(f.Chmod(0o600), f.Sync(), f.Close())
 }
 
-// installSnapshot installs a complete, synced file as the state, if the file is valid and belongs to
-// this cluster. If the file is not newer than the state, it is removed instead.
+// installSnapshot makes the file at path the new state. The file must be complete and synced.
+// installSnapshot refuses an invalid file or a file from another cluster. It deletes a file
+// that is not newer than the current state.
 func (s *Store) installSnapshot(path string) error {
 	h, err := s.inspect(path, true)
 	switch {
@@ -149,7 +150,7 @@ func (s *Store) installSnapshot(path string) error {
 }
 
 // foreign reports whether the snapshot with header h belongs to another cluster. A new node has
-// no cluster id yet, so it accepts its first snapshot and adopts the id from there.
+// no cluster id yet, so it accepts a snapshot from any cluster.
 func (s *Store) foreign(h *header) bool {
 	m := &s.machine.meta
 	if h.cluster == s.machine.cluster || m.index == 0 {
@@ -170,9 +171,12 @@ func receive(r io.Reader, path string) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// swap makes a loaded file the current one. It closes the old file when its readers are done.
+// swap makes l the current state. It waits for all readers of the old file, and then closes
+// that file.
 func (s *Store) swap(l *loadedState) error {
-	s.begins.setLeader("") // forget the known leader, because the log entries that the snapshot skips may include a leader change
+	// The snapshot skips log entries, and one of them may have changed the leader. So the
+	// leader is now unknown.
+	s.begins.setLeader("")
 	s.mu.Lock()
 	old := s.file
 	s.machine, s.file, s.view = l.machine, l.file, l.view

@@ -5,9 +5,11 @@ type StepKind uint8
 
 // The kinds of steps. The values are stored, so never reuse one.
 const (
-	StepAccepted StepKind = 1 // a message or one part of a long message was accepted, or the parts were joined into one message
+	// StepAccepted means that a message or a part of a long message was accepted. Joining the
+	// parts also produces this step.
+	StepAccepted StepKind = 1
 	StepCall     StepKind = 2 // an API call began
-	StepAnswer   StepKind = 3 // the outcome of an API call was recorded; this can happen after StepEnded
+	StepAnswer   StepKind = 3 // an API call's outcome was recorded, possibly after StepEnded
 	StepChange   StepKind = 4 // any other change; see Reason
 	StepEnded    StepKind = 5 // the message became final
 	StepReceipt  StepKind = 6 // the receipt was delivered, was refused or expired
@@ -24,19 +26,21 @@ type Reason uint8
 // The reasons. The values are stored, so never reuse one.
 const (
 	ReasonLimit     Reason = 1  // a limit was reached, so the message waits until DueAt
-	ReasonLeader    Reason = 2  // the leader changed during the call
+	ReasonLeader    Reason = 2  // the leader changed during the API call
 	ReasonFound     Reason = 3  // a query found the message at the provider
 	ReasonRetry     Reason = 4  // the message will be sent again after an unknown outcome
-	ReasonReplaced  Reason = 5  // a replace_sm changed the message; the step contains the new fields
+	ReasonReplaced  Reason = 5  // a replace_sm changed the message to the values in the step
 	ReasonHeld      Reason = 6  // the cluster lost data, so the message may already have been sent
 	ReasonJoined    Reason = 7  // the part was joined into the message Step.Whole
-	ReasonPart      Reason = 8  // another part arrived, so the deadline for the missing parts was extended
+	ReasonPart      Reason = 8  // a new part extended the deadline for the missing parts
 	ReasonClock     Reason = 9  // the message's times were corrected after a clock jump
 	ReasonRedeliver Reason = 10 // the receipt was queued again
 
-	ReasonSecondWay       Reason = 11 // a second SMS (Step.Partner) was created to try this message on another route
+	// ReasonSecondWay means that the message is also being tried on another route. Step.Partner
+	// is that second SMS.
+	ReasonSecondWay       Reason = 11
 	ReasonSecondOf        Reason = 12 // this message is the second SMS of Step.Partner
-	ReasonSecondDelivered Reason = 13 // the second SMS was delivered, so this message is reported to the client as delivered
+	ReasonSecondDelivered Reason = 13 // delivery of the second SMS counts as delivery of this message
 )
 
 // String returns the name that operators see.
@@ -45,8 +49,8 @@ func (r Reason) String() string {
 		"second_way", "second_of", "second_delivered")
 }
 
-// A ReceiptResult says why a receipt left its account's delivery queue. Clusters with a version
-// below StepsVersion do not record the reason, so the value is 0 there.
+// A ReceiptResult says why a receipt left its account's delivery queue. It is always 0 while
+// the cluster version is below StepsVersion.
 type ReceiptResult uint8
 
 // The results. The values are stored, so never reuse one.
@@ -81,40 +85,49 @@ type Step struct {
 	State      State // the message's state after the step
 
 	// These fields describe the message. They are set if Describes returns true.
-	Account       string
-	Phone         string
-	Class         string // for a long message, also set in StepCall
-	SignName      string // for a long message, also set in StepCall
-	TemplateCode  string // also set in StepCall; empty for a long message until its first API call
+	Account  string
+	Phone    string
+	Class    string // for a long message, also set in StepCall
+	SignName string // for a long message, also set in StepCall
+	// TemplateCode is also set in StepCall. A long message has no template code until its first
+	// API call.
+	TemplateCode  string
 	PolicyVersion uint64
 	Shape         Shape
-	Head          Number // first message of the same submit_multi; 0 in the first message itself
-	Part, Parts   uint8  // part number and total parts; Part is 0 for the joined message
-	Whole         Number // long message that this part was joined into, or 0; also set in StepChange
+	// Head is the first message of the same submit_multi. The first message itself has Head 0.
+	Head        Number
+	Part, Parts uint8 // part number (0 for the joined message) and number of parts
+	// Whole is the long message that this part was joined into, or 0. It is also set in
+	// StepChange.
+	Whole Number
 
-	Node         string   // set in StepAccepted and StepReceipt
-	Digest       [16]byte // set in StepAccepted
-	Text, Params string   // set in StepAccepted and for ReasonReplaced, if ReportSteps enables texts
-	DataCoding   uint8    // set in StepAccepted and for ReasonReplaced
+	Node   string   // set in StepAccepted and StepReceipt
+	Digest [16]byte // set in StepAccepted
+	// Text and Params are set in StepAccepted and for ReasonReplaced. They must be enabled in
+	// ReportSteps.
+	Text, Params string
+	DataCoding   uint8 // set in StepAccepted and for ReasonReplaced
 
-	Attempt  AttemptID // set in StepCall, StepAnswer and StepEnded; 0 if no call was made
+	Attempt  AttemptID // the API call, or 0 (StepCall, StepAnswer, StepEnded)
 	OutID    string    // set in StepCall
 	Route    string    // set in StepCall and StepEnded
 	Segments uint8     // number of SMS segments; set in StepCall and StepEnded
 	Tries    uint8     // number of attempts so far; set in StepCall and StepEnded
 	CalledAt int64     // start time of the attempt; set in StepEnded
-	Sent     bool      // true if the provider certainly accepted the message; set in StepEnded
+	Sent     bool      // whether the provider definitely accepted the message; set in StepEnded
 
 	Outcome   OutcomeKind // set in StepAnswer
 	RequestID string      // set in StepAnswer
 	BizID     string      // set in StepAnswer and StepEnded
 	Err       string      // err field of the receipt; set in StepAnswer and StepEnded
-	Code      string      // the provider's code; set in StepAnswer and StepEnded
+	Code      string      // the provider's result code; set in StepAnswer and StepEnded
 	DueAt     int64       // time of the next action, or 0; set in StepAccepted, StepAnswer and StepChange
 
 	Reason        Reason // set in StepChange
 	OldAcceptedAt int64  // AcceptedAt before the correction; set for ReasonClock
-	Partner       Number // links a message and its second SMS; the three ReasonSecond reasons set this field and Shape
+	// Partner links a message and its second SMS. Partner and Shape are set for
+	// ReasonSecondWay, ReasonSecondOf and ReasonSecondDelivered.
+	Partner Number
 
 	Ending  Ending // set in StepEnded
 	DoneAt  int64  // copy of Status.DoneAt; set in StepEnded

@@ -2,11 +2,11 @@ package store
 
 import "cmp"
 
-// A Usage says how much of a rule's limit is used.
+// A Usage says how much of a rate limit or quota is used.
 type Usage struct {
 	Used   uint64
-	Limit  uint64 // for a token bucket, the bucket's capacity
-	Resets int64  // for a RuleWindow, the start of the next window in Unix ms
+	Limit  uint64 // the rule's limit, or the capacity of a token bucket
+	Resets int64  // start of the next window in Unix ms (RuleWindow only)
 }
 
 // Usages reports how much of each limit is used at the given time (Unix ms). Each Charge names

@@ -7,8 +7,8 @@ import (
 
 // Version is the highest cluster version that this program supports. The cluster version is a
 // replicated number that determines which commands are allowed. It is raised only when all
-// members support the new version, so nodes of different releases always apply a command in the
-// same way.
+// members support the new version. Nodes of different releases therefore always apply a command
+// in the same way.
 const Version = 4
 
 // FirstReleaseVersion is the cluster version of the first release.
@@ -17,8 +17,8 @@ const FirstReleaseVersion = 3
 // firstVersion is the cluster version of a newly created store. Every release supports it.
 const firstVersion = 1
 
-// ErrVersion means that this program does not support a cluster version, or that a command
-// needs a higher version than the current one. Open, Restore and Apply wrap it.
+// ErrVersion has two causes. Either this program is too old for the cluster version, or the
+// cluster version is too low for a command. Open, Restore and Apply wrap it.
 var ErrVersion = errors.New("cluster version")
 
 // ErrDiverged means that this node's state hash differs from the hash of the majority. Apply
@@ -96,9 +96,11 @@ func (s *Store) Lineage() Lineage {
 }
 
 // otherLineage reports whether the snapshot with header h comes from a different Raft log than
-// this store. The indexes of different logs cannot be compared. There is one exception: a
-// snapshot from an earlier epoch may be this node's own state before a recovery. If its index
-// is not ahead of the store's, the result is false, and installSnapshot ignores the snapshot.
+// this store. The indexes of different logs cannot be compared.
+//
+// The result is false for an outdated snapshot, which has an earlier epoch and no higher index.
+// Such a snapshot may be this node's own state from before a recovery, and installSnapshot
+// ignores it.
 func (s *Store) otherLineage(h *header) bool {
 	m := &s.machine.meta
 	past := h.meta.epoch < m.epoch && h.meta.index <= m.index

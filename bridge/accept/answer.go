@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// answerGroup responds to a batch of submissions. The parameters res and err are the result of
-// the store.Accept command, which stores the batch's messages.
+// answerGroup responds to a batch of submissions. The batch was proposed as one store.Accept
+// command, and res and err are that command's result.
 func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err error) {
 	switch {
 	case errors.Is(err, ErrUnsettled):
@@ -80,7 +80,9 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 			q.acceptor.metrics.duplicate(s.account.SystemID)
 			q.acceptor.keepFirstShape(s, item.Number)
 		}
-		if s.message.AnswerBy != 0 { // with "ack: submitted", the response waits for the SMS API's answer
+		// With the setting "ack: submitted", submit_sm_resp is delayed until the SMS API has
+		// answered.
+		if s.message.AnswerBy != 0 {
 			q.acceptor.acks.await(s, item.Number)
 			return
 		}
@@ -90,24 +92,24 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 		q.acceptor.refuse(s, q.acceptor.policy.OverLimitError(s.account, s.caps, item.Limit))
 	case store.AcceptStalePolicy:
 		q.acceptor.decideAgain(s)
-	default: // the only remaining code is store.AcceptTokenGone
+	default: // store.AcceptTokenGone
 		s.session.Close(ErrUnsettled)
 		state.Signal(q.acceptor.node.Superseded)
 	}
 }
 
-// keepFirstShape gives a duplicate submission the message_id format (the Shape) of its
-// original, message n. The id in the response then matches the id in the receipt. The formats
-// can differ if the two were submitted with different SMPP versions. If message n is not in
-// this node's store, sub is not changed.
+// keepFirstShape handles a submission that is a duplicate of message n. It copies the
+// message_id format (Shape) from message n, so that the response and the receipt show the same
+// id. The formats can differ between SMPP versions. If message n is not in this node's store,
+// sub is not changed.
 func (a *Acceptor) keepFirstShape(sub *submission, n store.Number) {
 	if first, _, err := a.node.Store.Lookup(n); err == nil {
 		sub.message.Shape = first.Shape
 	}
 }
 
-// An earlyDuplicate is a submission that the leader has recognised as a duplicate, before the
-// original message has reached this node's store.
+// An earlyDuplicate is a duplicate submission whose original message has not yet reached this
+// node's store.
 type earlyDuplicate struct {
 	sub   *submission
 	items []store.AcceptItem
@@ -138,7 +140,9 @@ func (q *batcher) answerAfterCatchUp(early []earlyDuplicate) {
 	node.Go(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, duplicateTimeout)
 		defer cancel()
-		_ = node.CatchUp(ctx) // The error is ignored: the messages are accepted, and get ESME_ROK in any case.
+		// The error is ignored, because the messages are already accepted and must get
+		// ESME_ROK.
+		_ = node.CatchUp(ctx)
 		for _, d := range early {
 			q.answerItems(d.sub, d.items, node.Now())
 		}

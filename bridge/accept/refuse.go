@@ -60,8 +60,8 @@ type Client struct {
 
 func clientOf(s *session.Session) Client { return Client{Account: s.Account, From: s.RemoteAddr()} }
 
-// Refused counts and records a refused message that did not arrive over SMPP, such as one from
-// the HTTP API. The destination may be empty.
+// Refused counts and records a refused message from a source other than SMPP, such as the HTTP
+// API. The destination may be empty.
 func (a *Acceptor) Refused(c Client, to string, err error) {
 	a.metrics.refused(c.Account, smpp.StatusOf(err, smpp.StatusSysErr))
 	a.traceRefusal(c, httpSpan, err)
@@ -90,9 +90,8 @@ func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
 	}
 }
 
-// phoneOf returns the normalized phone number for a destination address. If the address is
-// invalid, phoneOf returns only its digits. The other characters are dropped because a faulty
-// client can put any text into that field.
+// phoneOf returns the normalized phone number for a destination address. A faulty client can
+// put any text into the address. So for an invalid address, phoneOf returns only the digits.
 func (a *Acceptor) phoneOf(account string, ton uint8, addr string) string {
 	if acct := a.policy.Load().Accounts[account]; acct != nil {
 		if phone, err := policy.NormalizePhone(addr, ton, acct.CountryCode); err == nil {

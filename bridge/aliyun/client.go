@@ -40,16 +40,17 @@ var _ provider.Sender = (*Client)(nil)
 
 // Config configures a Client.
 type Config struct {
-	// An OutId is the ID that the bridge gives to an API call. Set UniqueOutIDs if no earlier
-	// installation of the bridge can have used the same OutIds. Client.Find then matches calls
-	// by OutId alone and ignores their send time.
+	// An OutId is the ID that the bridge gives to an API call. UniqueOutIDs states that the
+	// OutIds differ from those of all earlier installations of the bridge. If it is true,
+	// Client.Find identifies an API call by its OutId alone and ignores the send time.
 	UniqueOutIDs bool
 
 	Routes     []Route
 	Log        *slog.Logger          // nil disables logging
 	Registerer prometheus.Registerer // nil disables metrics
 	Now        func() time.Time      // defaults to time.Now
-	Dated      func(time.Time)       // optional; called with the Date header of each response to Send
+	// Dated is optional. Send calls it with the Date header of each API response.
+	Dated func(time.Time)
 
 	// Corrected is optional. It returns the API server's time if the machine's clock is wrong,
 	// and the zero time otherwise. The Client uses this time to sign requests and to choose the
@@ -109,8 +110,8 @@ func (c *Client) SetRoutes(routes []Route) error {
 	return nil
 }
 
-// SetOutcomes replaces the table that maps the API's codes to outcomes. It applies to all later
-// answers.
+// SetOutcomes replaces the table that maps the API's result codes to outcomes. The new table
+// applies to all later API responses.
 func (c *Client) SetOutcomes(t *Table) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -122,7 +123,7 @@ func (c *Client) SetOutcomes(t *Table) {
 	}
 }
 
-// Outcomes returns the table that currently maps the API's codes to outcomes.
+// Outcomes returns the table that currently maps the API's result codes to outcomes.
 func (c *Client) Outcomes() *Table { return c.table.Load() }
 
 // route returns the named route, or nil if it does not exist.

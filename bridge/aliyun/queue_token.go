@@ -22,8 +22,8 @@ const (
 )
 
 const (
-	// tokenRenewBefore is the remaining lifetime at which credentials are renewed. Credentials
-	// that last less than six minutes are renewed after two thirds of their lifetime instead.
+	// tokenRenewBefore is how long before their expiry credentials are renewed. Short-lived
+	// credentials are used for at least two thirds of their lifetime.
 	tokenRenewBefore = 2 * time.Minute
 	// tokenRetryDelay is the delay before a failed renewal is retried. Once the old credentials
 	// have expired, there is no delay.
@@ -38,20 +38,20 @@ const (
 	queueOfIncoming = "SmsUp"
 )
 
-// A queueToken provides the credentials for one queue and renews them before they expire. It is
-// safe for concurrent use.
+// A queueToken provides the credentials for one message queue and renews them before they
+// expire. It is safe for concurrent use.
 type queueToken struct {
 	url         *url.URL
 	client      *http.Client
 	credentials Credentials
 	kind, queue string
 	now         func() time.Time
-	fetched     func(err error) // called after each request, for metrics; may be nil
+	fetched     func(err error) // optional metrics hook, called after each request
 
 	mu          sync.Mutex    // held during a fetch, so that concurrent callers share its result
 	last        session       // guarded by mu
-	renewBefore time.Duration // guarded by mu; how long before expiry the renewal starts
-	retryAt     time.Time     // guarded by mu; time of the next retry after a failed renewal
+	renewBefore time.Duration // how long before expiry the renewal starts (guarded by mu)
+	retryAt     time.Time     // when to retry a failed renewal (guarded by mu)
 }
 
 // keys returns valid credentials and renews them if needed. Its errors are safe to log.

@@ -28,9 +28,9 @@ func statisticsKinds() []statisticsKind {
 	return []statisticsKind{{provider.KindCode, 0, 1}, {provider.KindNotice, 1, 1}, {provider.KindPromotion, 2, 1}, {provider.KindInternational, 3, 2}}
 }
 
-// Totals returns the number of messages that the route's account sent on one day (UTC+8). It
-// calls QuerySendStatistics for each kind of template, and omits kinds without messages. The
-// counts include other applications that use the account.
+// Totals returns the number of messages that the route's Alibaba Cloud account sent on one day
+// (UTC+8). It calls QuerySendStatistics for each kind of template, and omits kinds without
+// messages. The totals include messages that other applications sent with the same account.
 func (c *Client) Totals(ctx context.Context, routeName string, day time.Time) ([]provider.DayTotal, error) {
 	r := c.route(routeName)
 	if r == nil {
@@ -52,8 +52,8 @@ func (c *Client) Totals(ctx context.Context, routeName string, day time.Time) ([
 	return list, nil
 }
 
-// total queries the counts for one kind of template and one day. If the response has no Data
-// field, total returns an error instead of zero counts.
+// total queries the message counts for one kind of template and one day. A response without a
+// Data field is an error.
 func (r *route) total(ctx context.Context, k statisticsKind, day string) (provider.DayTotal, error) {
 	total := provider.DayTotal{Kind: k.name}
 	params := sdkcodec.QuerySendStatistics(&dysms.QuerySendStatisticsRequest{

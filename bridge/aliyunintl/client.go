@@ -20,7 +20,8 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// A Route is an endpoint of the international site with the credentials of an account.
+// A Route holds an endpoint of the international site and the credentials of an Alibaba Cloud
+// account.
 type Route struct {
 	aliyun.Route
 	SenderID string // optional sender ID for messages to numbers outside mainland China
@@ -99,8 +100,8 @@ func (c *Client) senderID(route string) string {
 	return c.senderIDs[route]
 }
 
-// Query implements provider.Querier. The QueryMessage API needs the MessageId from the response
-// to the send request. If that response was lost, the message cannot be queried.
+// Query implements provider.Querier. It needs the MessageId that the API returned when the SMS
+// was sent. If that response was lost, the message cannot be queried.
 func (c *Client) Query(ctx context.Context, q provider.Query) (provider.Found, error) {
 	if q.BizID == "" {
 		return provider.Found{}, provider.ErrCannotAsk

@@ -9,14 +9,16 @@ import (
 	"smppbridge/store"
 )
 
-// The leader commits a Begin command before it calls the provider's API, and a Finish command
-// with the outcomes afterwards. Each command costs four disk syncs, however many messages it
-// covers. So under a steady load, the leader collects messages for groupInterval and puts them
-// into one command.
+// The leader commits two store commands around its calls to the provider's API. Begin records
+// that the calls start, and Finish records their outcomes. Each command costs four disk syncs,
+// regardless of its size. So under a steady load, the leader collects messages for
+// groupInterval and puts them into one command.
 const (
-	groupInterval  = 60 * time.Millisecond
-	urgentInterval = 20 * time.Millisecond // replaces groupInterval for Begin while a submit_sm_resp waits for an API call
-	groupBurst     = 10                    // after a quiet period, this many commands pass without delay
+	groupInterval = 60 * time.Millisecond
+	// urgentInterval is a shorter interval for Begin commands. It applies while an ESME's
+	// submit_sm_resp waits for an API call.
+	urgentInterval = 20 * time.Millisecond
+	groupBurst     = 10 // number of undelayed commands after a quiet period
 )
 
 // A commandRate is a token bucket that allows one command per interval.
@@ -33,7 +35,8 @@ func (c *commandRate) take(interval time.Duration) time.Duration {
 	return max(used-groupBurst*interval, 0)
 }
 
-// drained reports whether the plan has at least one API call and leaves no due message waiting.
+// drained reports whether the planned API calls cover all due messages. It returns false if no
+// call is planned.
 func (dr *roundPlan) drained() bool {
 	for i := range dr.lanes {
 		for _, q := range dr.lanes[i].backlogs {
@@ -45,11 +48,11 @@ func (dr *roundPlan) drained() bool {
 	return len(dr.calls) > 0
 }
 
-// awaitMoreMessages delays the next Begin if Begin commands are frequent. It waits until
-// another message is accepted, but at most for one interval.
+// awaitMoreMessages delays the next Begin command if these commands are frequent. It waits
+// until another message is accepted, but at most for one interval.
 //
-// Messages that arrived while the previous Begin was being committed do not end the wait.
-// Otherwise each Begin would immediately be followed by another with only one or two messages.
+// The wait ignores messages that arrived during the previous commit. Otherwise a tiny Begin
+// command would immediately follow each commit.
 func (l *leadership) awaitMoreMessages(ctx context.Context) {
 	interval := groupInterval
 	if store.ResponsesMayWait(l.node.Store) {
@@ -69,8 +72,8 @@ func (l *leadership) awaitMoreMessages(ctx context.Context) {
 	}
 }
 
-// nextBatch returns the outcomes for one Finish, starting with the given outcome. If Finish
-// commands are frequent and no outcome is urgent, it waits for more outcomes.
+// nextBatch returns the outcomes for one Finish command, starting with the given outcome. If
+// Finish commands are frequent and no outcome is urgent, it waits for more outcomes.
 func (r *recorder) nextBatch(first endedCall) []endedCall {
 	batch := collect(first, r.outcomes, maxOutcomes)
 	delay := r.finishRate.take(groupInterval)

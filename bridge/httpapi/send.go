@@ -18,8 +18,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// errMalformed is the error recorded for a malformed request. The detailed error is not
-// recorded, because it can quote a field name from the request body.
+// errMalformed is the generic error that the node records for a malformed request. Only the
+// client gets the detailed error, which can quote parts of the request body.
 var errMalformed = errors.New("HTTP request is malformed; its answer names the field")
 
 func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []byte) (Answer[any], error) {
@@ -57,9 +57,9 @@ func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []by
 	return Answer[any]{Message: fmt.Sprintf("%d accepted, %d refused", sent.Accepted, len(sent.Refused)), Data: sent}, nil
 }
 
-// checkQuery refuses a request that has optional body fields in its query string. Silently
-// ignoring them would be harmful: without send_at, the SMS is sent too early, and without ref,
-// a retry sends it twice.
+// checkQuery refuses a request whose query string has a field that belongs in the body.
+// Ignoring such a field would be harmful. Without send_at, the SMS would be sent too early.
+// Without ref, a retry would send the SMS twice.
 func checkQuery(r *http.Request) *Error {
 	if r.URL.RawQuery == "" {
 		return nil
@@ -134,7 +134,8 @@ func retryAfter(err error, now time.Time) time.Duration {
 	return time.Second
 }
 
-// describe returns the code of a refusal, and a message that uses the field names of this API.
+// describe returns the error code and the error text for a refused SMS. The text uses the field
+// names of the HTTP API.
 func (h *handler) describe(account string, q *request, err error) (smpp.Status, string) {
 	reason := refusal.Of(err)
 	miss, _ := errors.AsType[*template.NoMatch](err)
@@ -163,8 +164,8 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	return reason.Status, strings.TrimSuffix(reason.Sentence, ".")
 }
 
-// unknownParam returns the name of a parameter in q that the template does not define. The
-// error from package policy omits this name to keep it out of the log.
+// unknownParam returns the name of a parameter in q that the template does not define. The name
+// must be looked up here, because package policy omits it from errors, which may be logged.
 func (h *handler) unknownParam(account string, q *request) string {
 	a := h.Policy.Load().Accounts[account]
 	if a == nil {

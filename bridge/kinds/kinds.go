@@ -40,7 +40,8 @@ type Kind struct {
 	// Callback is optional. Its handler serves /callback/SECRET/NAME and all paths below it. The
 	// Table checks the secret and limits the body size.
 	Callback func(provider.Sink) http.Handler
-	// Lead is optional. It runs on the leader until ctx ends, for example to poll for reports.
+	// Lead is optional. It runs on the leader until ctx ends, for example to poll for delivery
+	// reports.
 	Lead func(ctx context.Context, sink provider.Sink) error
 }
 
@@ -50,8 +51,8 @@ type Table struct {
 	byRoute atomic.Pointer[map[string]*Kind]
 }
 
-// NewTable returns a Table without routes. The first kind is the default. It handles calls and
-// queries for routes that are no longer in the policy.
+// NewTable returns a Table without routes. The first kind is the default. That kind handles API
+// calls and queries for routes that were removed from the policy.
 func NewTable(kinds ...Kind) *Table {
 	t := &Table{kinds: kinds}
 	t.byRoute.Store(&map[string]*Kind{})

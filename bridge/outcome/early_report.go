@@ -31,10 +31,11 @@ const (
 // adoptEarly matches early reports with their messages while this node leads.
 func (o *Outcomes) adoptEarly(ctx context.Context) error {
 	seen, n := uint64(0), 0 // a new leader starts at the oldest report
-	var marks [3]uint64     // values of seen at the last three scans of older reports, oldest first
+	// Every tenth scan records its position in marks. The oldest position comes first.
+	var marks [3]uint64
 	return state.Every(ctx, earlyEvery, nil, func() {
 		n++
-		if n%earlyAll == 0 { // Go back and reread recent reports. Adopt, which is called below, misses a report unless its BizId matches exactly.
+		if n%earlyAll == 0 { // Reread the recent reports with adoptNew. The call to Adopt below is not enough, because it needs an exact BizId match.
 			seen, marks = marks[0], [3]uint64{marks[1], marks[2], seen}
 		}
 		var err error

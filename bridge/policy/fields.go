@@ -30,9 +30,12 @@ const (
 const maxPriority = 3
 
 // checkFields refuses a message that requests an unsupported feature. The command_status shows
-// which field was refused. These fields have no meaning for the provider's API and are ignored:
-// service_type, numbering plans, protocol_id, the reply path, the reserved bits of
-// registered_delivery, and unknown optional parameters.
+// which field was refused. The following fields are ignored, because the provider's API has no
+// use for them:
+//   - service_type, protocol_id and the numbering plans
+//   - the reply path
+//   - the reserved bits of registered_delivery
+//   - unknown optional parameters
 func checkFields(m *smpp.SubmitSM, answersAfterCall bool) error {
 	switch {
 	case m.ESMClass&esmType != 0:
@@ -75,7 +78,7 @@ func echoedTLVs(t smpp.TLVs) (string, error) {
 }
 
 // These constants limit how far schedule_delivery_time may be in the future and in the past. A
-// time in the recent past usually means that the ESME has a backlog or a slow clock, so the
+// time in the recent past usually means that the ESME has a backlog or a slow clock. Such a
 // message is sent at once. A time more than a day ago is refused as a mistake.
 const (
 	scheduleAhead = 7 * 24 * time.Hour

@@ -9,9 +9,11 @@ import (
 
 // IncomingOwners finds the account that receives an incoming message (MO).
 type IncomingOwners struct {
-	byNumber    map[string]*Account   // the key is a complete dest_code (the number that the MO was sent to)
-	byPrefix    map[string]*Account   // the key is a dest_code without its trailing "*"
-	bySignature map[string]*Account   // the key is an SMS signature (sender name); the value is nil if several accounts may use it
+	byNumber map[string]*Account // by destination number, from the setting dest_codes
+	byPrefix map[string]*Account // by destination prefix, without the trailing "*"
+	// bySignature maps an SMS signature (sender name) to its account. A signature that several
+	// accounts share maps to nil.
+	bySignature map[string]*Account
 	byWords     map[string][]*Account // accounts with opt-outs enabled, grouped by their keywords
 }
 
@@ -47,8 +49,8 @@ func newIncomingOwners(p *Policy, doc *configs.Policy) IncomingOwners {
 	return in
 }
 
-// Find returns the account that owns a message to the number dest, or nil. sign is the
-// signature of the SMS that the message replies to, if known.
+// Find returns the account for an incoming message, or nil. The argument dest is the
+// destination number. For a reply, sign is the signature of the original SMS, if known.
 //
 // An exact match in dest_codes wins, then the longest matching prefix. Otherwise the signature
 // decides, provided that only one account may use it.
@@ -68,10 +70,10 @@ func (in *IncomingOwners) Find(dest, sign string) *Account {
 // account.
 var commonWords = newOptOutRule(&configs.OptOut{Words: []string{"R", "TD", "T", "退订", "STOP"}, In: []string{"START"}})
 
-// chooseUnowned looks for an opt-out or opt-in keyword in an incoming text that cannot be
-// linked to a promotional SMS. It calls choose for the affected accounts. Standard keywords
-// such as STOP (see commonWords) affect all accounts. A custom opt-out keyword affects the
-// accounts that define it. Custom opt-in keywords are ignored.
+// chooseUnowned handles an incoming text that cannot be linked to a promotional SMS. If the
+// text is an opt-out or opt-in keyword, the callback runs for the affected accounts. Standard
+// keywords such as STOP (see commonWords) affect all accounts. A custom opt-out keyword affects
+// the accounts that define it. Custom opt-in keywords are ignored.
 func (in *IncomingOwners) chooseUnowned(text string, choose func(account string, out bool)) {
 	commonOut, common := commonWords.Match(text)
 	for _, accounts := range in.byWords {

@@ -45,9 +45,9 @@ func newPolicyMetrics(reg prometheus.Registerer, pauseKinds, choosers []string) 
 	return m
 }
 
-// start creates counters with the value 0, so that they are exported before their first
-// increment. It does so for each cap (sending limit) in the policy. If the policy enables
-// idle_metrics, it does so for each account too.
+// start creates the counters for each cap (sending limit) in the policy. They are then exported
+// as 0 before their first increment. If the policy enables idle_metrics, start also creates the
+// counters for each account.
 func (m *policyMetrics) start(p *Policy) {
 	for _, name := range p.capNames() {
 		m.capped.WithLabelValues(name)

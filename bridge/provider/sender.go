@@ -43,30 +43,38 @@ type Recipient struct {
 
 // An Original is a message as its ESME submitted it.
 type Original struct {
-	Text       string // the whole text, in UTF-8; must not be logged
-	DataCoding uint8  // the submitted data_coding; Text is already decoded
+	Text       string // the whole text in UTF-8 (must not be logged)
+	DataCoding uint8  // data_coding of the submitted PDU
 
-	International string // the phone number with its country code; Recipient.Phone omits the code for mainland China
+	// International is the phone number with its country code. Unlike Recipient.Phone, it
+	// includes the 86 of mainland China.
+	International string
 	Source        store.Address
 	ServiceType   string
 	ProtocolID    uint8
 	Priority      uint8
-	Expires       time.Time // end of the validity period; zero = no limit
+	Expires       time.Time // end of the validity period, or zero for no limit
 }
 
 // An Answer describes how a call ended. Every call has an Answer, even if the provider did not
 // respond.
 type Answer struct {
-	Kind   store.OutcomeKind
-	BizID  string        // the provider's id for the call; only for OutcomeAccepted
-	Code   string        // result code for metric labels and logs; must come from a fixed set, never free text
-	Ending store.Ending  // the final state; only for OutcomeRejected
-	Said   string        // the provider's own code if it differs from Code
-	Err    string        // the receipt's err field (3 characters), used if the message is rejected or expires during retries
-	After  time.Duration // minimum delay before the retry; only for OutcomeRetry; 0 = the usual backoff
-	// Account is true if the provider reports an account problem, such as missing credit,
-	// invalid credentials or a missing permission. Even so, the problem might affect only this
-	// message. The message is retried, with another account if possible.
+	Kind  store.OutcomeKind
+	BizID string // the provider's id for the call (OutcomeAccepted only)
+	// Code is the result code for metric labels and logs. It must come from a fixed set.
+	Code   string
+	Ending store.Ending // the message's final state (OutcomeRejected only)
+	// Said is the provider's original result code. It is set if it differs from Answer.Code.
+	Said string
+	// Err holds the three characters for the receipt's err field. It is used if the message is
+	// rejected, or expires during retries.
+	Err string
+	// After is the minimum delay before a retry (OutcomeRetry only). Zero selects the usual
+	// backoff.
+	After time.Duration
+	// Account is true if the error concerns the provider account. Examples are missing credit,
+	// invalid credentials and a missing permission. Other messages may still succeed. The
+	// bridge retries this message, with another provider account if possible.
 	Account bool
 	// LimitEnding is set together with OutcomeRetry if one of the provider's sending limits
 	// blocked the message. Answer.After is then the time until the limit resets. If the message
@@ -75,8 +83,8 @@ type Answer struct {
 	// BatchDenied is true if the provider denied permission for a call with several recipients.
 	// Answer.Account is then also true. Calls with one recipient may still be allowed.
 	BatchDenied bool
-	// Throttled is true if the call exceeded the account's rate limit. The route then slows
-	// down.
+	// Throttled is true if the call exceeded the provider account's rate limit. The route then
+	// slows down.
 	Throttled bool
 	// Outage is true when the route may be down: no connection, no answer, a 5xx, or an answer that
 	// cannot be read.
@@ -102,13 +110,13 @@ func (a *Answer) Outcome(id store.AttemptID) store.Outcome {
 	return store.Outcome{Attempt: id, Kind: a.Kind, BizID: a.BizID, RequestID: a.RequestID, Ending: a.Ending, Err: a.Err, Code: cmp.Or(a.Said, a.Code)}
 }
 
-// ErrCannotAsk is returned by Find and Sent if a route does not support queries about earlier
-// calls. If the outcome of a call on such a route stays unknown, its messages get the final
-// state "unknown". They are never sent again.
+// Find and Sent return ErrCannotAsk if a route does not support queries about earlier calls. On
+// such a route, a call with an unknown outcome is never repeated. Its messages get the final
+// state "unknown".
 var ErrCannotAsk = errors.New("the route does not support queries about earlier calls")
 
-// A Sender calls an SMS API. *aliyun.Client implements it, and so does *upstream.Client for other
-// message centres. Its methods are called from many goroutines.
+// A Sender sends messages to a provider. *aliyun.Client implements it for an SMS API, and
+// *upstream.Client for an SMPP message centre. A Sender must be safe for concurrent use.
 type Sender interface {
 	// Send makes the call and returns how it ended. It returns only when it knows the outcome or
 	// has given up. If ctx ends while the request is being written, the answer is uncertain.
@@ -117,8 +125,8 @@ type Sender interface {
 	// the bridge's id of that call (Call.OutID). The parameter "begun" is the start time of the
 	// call, or zero if that time is unknown.
 	Find(ctx context.Context, route, outID, phone string, begun time.Time) (Found, error)
-	// Sent lists all messages that the route's account sent to a phone number within a time
-	// range, including messages from other applications. A zero start time means no lower
+	// Sent lists the messages to a phone number within a time range. It covers the route's
+	// whole provider account, including other applications. A zero start time means no lower
 	// limit. A zero end time means the current time. The list may include messages sent
 	// slightly outside the range.
 	Sent(ctx context.Context, route, phone string, from, to time.Time) ([]SentSMS, error)
@@ -135,9 +143,11 @@ type Settler interface {
 type Found struct {
 	Known  bool         // the provider has a record of the call
 	Final  bool         // the outcome will not change
-	Ending store.Ending // the final state; set only if Final is true
+	Ending store.Ending // the message's state, valid only with Final
 	Err    string
-	Code   string // the provider's code, such as DELIVERED or MK:0001; at most 64 printable ASCII characters
+	// Code is the provider's delivery status, such as DELIVERED or MK:0001. It has at most 64
+	// printable ASCII characters.
+	Code   string
 	DoneAt time.Time
 }
 
@@ -145,6 +155,6 @@ type Found struct {
 type SentSMS struct {
 	OutID    string
 	Template string
-	Content  string // the text, including the SMS signature; must not be logged
+	Content  string // the text with its SMS signature (must not be logged)
 	Found    Found
 }

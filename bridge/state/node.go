@@ -19,13 +19,13 @@ import (
 const (
 	// AcceptTimeout is the maximum time that a submit_sm waits for its commit. After the
 	// timeout, the ESME gets an error if the message is definitely not in the Raft log. If the
-	// message may be in the log, no response would be reliable, so the session is closed. The
-	// timeout is shorter than the 10 to 60 s after which ESMEs usually resubmit.
+	// outcome is unknown, the session is closed without a response. ESMEs usually resubmit
+	// after 10 to 60 s, so the timeout must be shorter.
 	AcceptTimeout = 8 * time.Second
 
-	// AnswerMargin is extra time to wait before assuming that a node can no longer write a
-	// submit_sm_resp. It covers clock skew between nodes. It also covers a blocked write: if an
-	// ESME stops reading, its session is closed only after 10 s.
+	// AnswerMargin is a safety margin after the deadline of a submit_sm_resp. Once it has
+	// passed, no node is expected to write that response. It covers clock skew between nodes,
+	// and a write that blocks for up to 10 s.
 	AnswerMargin = 15 * time.Second
 
 	// CatchUpTimeout limits how long CatchUp waits. It is long enough for an election.
@@ -63,10 +63,10 @@ type Cluster interface {
 	Sync(ctx context.Context) error
 	// InTouch reports whether this node is the leader or has recently had contact with the
 	// leader. The leader deletes the SMPP binds of unreachable nodes from the store. While
-	// InTouch is true, that has not happened to this node.
+	// InTouch is true, this node's binds have not been deleted.
 	InTouch() bool
-	// Ask sends a request to the bridge on a node, which may be this node. After an error, the
-	// node may or may not have handled the request.
+	// Ask sends a request to any cluster member, including this node. After an error, it is
+	// unknown whether the request was handled.
 	Ask(ctx context.Context, node, subject string, request []byte) ([]byte, error)
 	// Answer sets the handler for requests on a subject.
 	Answer(subject string, h func(ctx context.Context, from string, request []byte) ([]byte, error))
@@ -80,26 +80,30 @@ type Options struct {
 	Steady     func() time.Time
 	Store      *store.Store
 	Cluster    Cluster
-	Registerer prometheus.Registerer // optional; if nil, metrics are not registered
+	Registerer prometheus.Registerer // nil disables metrics
 }
 
 // A Node gives access to this node's store, cluster connection and clocks.
 type Node struct {
 	ID      string
 	Log     *slog.Logger
-	Now     func() time.Time // the wall clock; the leader uses it for command timestamps
+	Now     func() time.Time // the wall clock, for command timestamps
 	Steady  func() time.Time // a monotonic clock, for durations
 	Store   *store.Store
 	Cluster Cluster
 	jumps   *clockJumps
 	uptime  uptimeMeter
 
-	Incarnation atomic.Uint64 // identifies this run of the node's process; 0 until Announce has returned
-	Superseded  chan struct{} // capacity 1; signals that another process has started with this node's ID
+	// Incarnation identifies this run of the node's process. It is 0 until Announce has
+	// returned.
+	Incarnation atomic.Uint64
+	// Superseded signals that another process has started with this node's ID. Its capacity is
+	// 1.
+	Superseded chan struct{}
 
-	wake  chan struct{} // capacity 1; signals new tasks
+	wake  chan struct{} // signals new tasks (capacity 1)
 	mu    sync.Mutex
-	tasks []func(context.Context) // guarded by mu; tasks that RunTasks has not started yet
+	tasks []func(context.Context) // tasks that wait for RunTasks, guarded by mu
 }
 
 // NewNode makes a Node. Functions that are passed to [Node.Go] start when [Node.RunTasks] runs.
@@ -116,9 +120,9 @@ func NewNode(o Options) *Node {
 	return n
 }
 
-// Announce tells the cluster that this node has started. This invalidates the binds and
-// idempotency tokens from before the restart. It returns when the announcement is committed or
-// ctx ends.
+// Announce tells the cluster that this node has started. The announcement invalidates the
+// node's earlier binds and idempotency tokens. Announce returns when the announcement is
+// committed or ctx ends.
 func (n *Node) Announce(ctx context.Context) error {
 	if err := n.awaitCluster(ctx); err != nil {
 		return fmt.Errorf("announce node %s: %w", n.ID, err)
@@ -139,7 +143,9 @@ func (n *Node) Announce(ctx context.Context) error {
 			n.Incarnation.Store(up.Incarnation)
 			return nil
 		}
-		last = r.Incarnation // An earlier run, whose clock was ahead, used a higher number. Retry above it.
+		// An earlier run had a clock that was ahead, and used a higher incarnation. The next
+		// attempt must exceed that number.
+		last = r.Incarnation
 	}
 }
 
@@ -188,9 +194,8 @@ func (n *Node) CatchUp(ctx context.Context) error {
 	return nil
 }
 
-// CatchUpAfter is like CatchUp, but also works after ctx has ended. If ctx ended during a
-// proposal, call CatchUpAfter and then read the store to see whether the proposal was
-// committed.
+// CatchUpAfter is like CatchUp, but also works after ctx has ended. Use it after an interrupted
+// proposal. The store then shows whether the proposal was committed.
 func (n *Node) CatchUpAfter(ctx context.Context) error { return n.CatchUp(context.WithoutCancel(ctx)) }
 
 // PutRecord commits a record to the store's key-value registry. It returns false if the record
@@ -212,14 +217,14 @@ func (n *Node) PutRecord(ctx context.Context, it store.PutItem) (changed bool, e
 }
 
 // Upgrading reports whether the cluster is still being upgraded from the first release of
-// smppbridge. Until that is done, the policy cannot contain newer settings, so operators cannot
-// override newer defaults. Callers therefore keep the first release's defaults. For a newly
+// smppbridge. During the upgrade, callers keep the defaults of that release. Operators could
+// not override a new default, because the policy cannot contain new settings yet. For a newly
 // created cluster, Upgrading returns false.
 func (n *Node) Upgrading() bool { return n.Store.ClusterVersion() == store.FirstReleaseVersion }
 
-// Clock returns the time that decides whether messages are due. It is the later of Node.Now and
-// the state clock, which is the newest timestamp in the store. So it does not go back when this
-// node's wall clock is set back.
+// Clock returns the time that decides whether messages are due. It returns Node.Now or the
+// newest timestamp in the store, whichever is later. The stored timestamp protects against a
+// wall clock that is set back.
 func (n *Node) Clock() time.Time {
 	now := n.Now()
 	if state := store.FromMillis(n.Store.Clock()); state.After(now) {
@@ -233,7 +238,7 @@ func (n *Node) Clock() time.Time {
 func (n *Node) Age(begun time.Time) time.Duration { return n.jumps.since(begun) }
 
 // Go runs f in a goroutine that RunTasks waits for. When the bridge stops, the context of f
-// stays valid for ShutdownGrace, so that f can still commit its last changes.
+// stays valid for ShutdownGrace. This lets f commit its last changes.
 func (n *Node) Go(f func(context.Context)) {
 	n.mu.Lock()
 	n.tasks = append(n.tasks, f)
@@ -241,8 +246,8 @@ func (n *Node) Go(f func(context.Context)) {
 	Signal(n.wake)
 }
 
-// RunTasks runs the functions that were passed to Go. It stops when ctx ends, and returns when all
-// of them have returned.
+// RunTasks runs the functions that were passed to [Node.Go]. After ctx ends, it waits for the
+// running functions and returns.
 func (n *Node) RunTasks(ctx context.Context) error {
 	var g errgroup.Group
 	start := func() {

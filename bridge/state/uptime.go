@@ -14,16 +14,18 @@ import (
 const (
 	uptimeSpace, uptimeKey = "uptime", "cluster" // key of the uptime record in the store
 
-	saveUptimeEvery = time.Minute // uptime since the last save is lost when the leader changes
+	saveUptimeEvery = time.Minute // the most uptime that a leader change can lose
 	leaderStalled   = time.Minute // a longer gap between two measurements counts as an outage
 	minOutage       = time.Second
 	minSetBack      = time.Minute // smaller backward clock jumps are ignored
-	maxOutages      = 64          // maximum number of stored outages; beyond it, the two oldest are merged
+	// maxOutages limits the number of stored outages. At the limit, the two oldest are merged.
+	maxOutages = 64
 )
 
 // An Uptime records when the cluster had a working leader. The leader extends the record by
 // measuring the elapsed time every few seconds. Times are Unix milliseconds from Node.Clock. A
-// forward clock jump counts as an outage, and so does all time before the first measurement.
+// forward clock jump counts as an outage. All time before the first measurement is also an
+// outage.
 type Uptime struct {
 	Until   int64    `json:"until"`   // time of the last measurement
 	Outages []Outage `json:"outages"` // oldest first
@@ -48,8 +50,8 @@ func (u Uptime) Since(at int64) time.Duration {
 }
 
 // advance returns a copy of u that is updated to the given time. The parameter "ran" is how
-// long the cluster has run since the last measurement. The rest of that interval is recorded as
-// an outage.
+// long the cluster has run since the last measurement. Any remaining time since that
+// measurement is recorded as an outage.
 func (u Uptime) advance(now int64, ran time.Duration) Uptime {
 	if u.Until == 0 {
 		u.DatedFrom = now
@@ -65,7 +67,9 @@ func (u Uptime) advance(now int64, ran time.Duration) Uptime {
 		u.Outages = append(slices.Clone(u.Outages), Outage{From: from, To: now})
 		if first := u.Outages[0]; len(u.Outages) > maxOutages {
 			u.Outages = u.Outages[1:]
-			u.Outages[0].From -= first.To - first.From // The merge moves the oldest outage to a later time, so Since can only underestimate.
+			// Add the length of the dropped outage to the next outage. After this merge,
+			// Uptime.Since may be too low, but never too high.
+			u.Outages[0].From -= first.To - first.From
 		}
 	}
 	u.Until = now
@@ -74,10 +78,12 @@ func (u Uptime) advance(now int64, ran time.Duration) Uptime {
 
 // An uptimeMeter holds the leader's last measurement.
 type uptimeMeter struct {
-	mu      sync.Mutex // guards the fields below
-	last    Uptime
-	steady  time.Time // value of Node.Steady at the last measurement
-	expires time.Time // once time.Now passes this, the field "last" is stale and the stored record is used
+	mu     sync.Mutex // guards the fields below
+	last   Uptime
+	steady time.Time // value of Node.Steady at the last measurement
+	// expires is the time at which the field "last" becomes stale. A later measurement starts
+	// from the stored record.
+	expires time.Time
 }
 
 // StoredUptime returns the Uptime in this node's store. It returns the zero value if the record

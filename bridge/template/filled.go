@@ -19,9 +19,8 @@ func (s *Set) Characters(code, params string) (n int, ok bool) {
 }
 
 // valueCharacters returns the total length of the values in a JSON object of strings. For
-// {"a":"xy","b":"z"} it returns 3. An escape sequence counts as one character. The function
-// runs for every message, so it avoids a JSON decoder, and relies on keys and values
-// alternating.
+// {"a":"xy","b":"z"} it returns 3. An escape sequence counts as one character. For speed, the
+// function uses no JSON decoder. It treats every second string as a value.
 func valueCharacters(params string) (n int) {
 	inside, value := false, false
 	for i := 0; i < len(params); {

@@ -14,7 +14,7 @@ import (
 type Template struct {
 	Code string             // TemplateCode, e.g. "SMS_154950909"
 	Text string             // content with ${name} variables, e.g. "您的验证码是${code}，5分钟内有效。"
-	Vars map[string]VarRule // rules by variable name; a variable without an entry uses DefaultRule
+	Vars map[string]VarRule // rules by variable name (default: DefaultRule)
 }
 
 // A Set is a compiled set of templates and SMS signatures (sender names). It does not change
@@ -39,7 +39,9 @@ type compiled struct {
 	pattern *pattern
 	rank    int32    // index in byRank
 	names   []string // variable names, in the order of the text
-	keys    []string // for each variable, the JSON text that precedes its value in the API's TemplateParam; see paramKeys
+	// keys holds the JSON text before each variable's value in the API's TemplateParam (see
+	// paramKeys).
+	keys []string
 }
 
 // A SetOption changes the matching rules for all templates of a Set.
@@ -168,9 +170,9 @@ func (s *Set) rank() {
 	})
 }
 
-// patterns returns the distinct patterns, and records in each pattern which templates use it. A
-// pattern consists of a template's fixed text and the rules of its variables. Templates that
-// differ only in their code and variable names share one pattern, which saves comparisons.
+// patterns returns the distinct patterns. A pattern consists of a template's fixed text and the
+// rules of its variables. Templates with equal patterns share one pattern, which saves
+// comparisons. Each pattern gets a list of its templates.
 func (s *Set) patterns() []*pattern {
 	var distinct []*pattern
 	byKey := make(map[string]*pattern, len(s.templates))
@@ -193,7 +195,7 @@ func (s *Set) patterns() []*pattern {
 // Len returns the number of templates.
 func (s *Set) Len() int { return len(s.templates) }
 
-// Lookup returns the template with the given code.
+// Lookup returns the template with the given template code.
 func (s *Set) Lookup(code string) (Template, bool) {
 	i, ok := s.byCode[code]
 	if !ok {

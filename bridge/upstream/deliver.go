@@ -9,9 +9,11 @@ import (
 )
 
 const (
-	maxDeliveries  = 1024            // maximum number of received PDUs per connection that wait to be committed
-	maxCommitBatch = 128             // maximum number of deliver_sm per commit
-	commitTimeout  = 5 * time.Second // commit timeout; a message centre waits about 10 s for the response
+	maxDeliveries  = 1024 // maximum number of uncommitted PDUs per connection
+	maxCommitBatch = 128  // maximum number of deliver_sm per commit
+	// commitTimeout must be shorter than a message centre's response timeout, which is about 10
+	// s.
+	commitTimeout = 5 * time.Second
 )
 
 // These are the kinds of deliveries. They are also used as metric labels.
@@ -41,15 +43,19 @@ func (l *link) queueDelivery(h smpp.Header, body []byte) error {
 	d, ok := delivery{header: h, kind: kindUnreadable}, false
 	switch {
 	case m == nil:
-	case isReceipt(m): // Ignore err, because a receipt may be usable despite a truncated TLV.
+	// A receipt may be usable despite a truncated TLV, so err is ignored.
+	case isReceipt(m):
 		d.kind = kindReceipt
 		d.report, ok = l.r.readReceipt(m)
 	case err == nil:
 		d.kind = kindIncoming
-		d.report, _ = l.r.readReceipt(m) // Some receipts are not marked in esm_class. The function recognise decides later whether this is one.
+		// Some receipts are not marked in esm_class, so the PDU is also parsed as a receipt.
+		// The function "recognise" chooses the kind later.
+		d.report, _ = l.r.readReceipt(m)
 		if d.incoming, ok = l.r.readIncoming(m); !ok && d.report.BizID != "" {
 			d.kind, ok = kindUnreadable, true
-			if m.SourceAddr == "" { // A PDU without a sender cannot come from a phone, so it must be a receipt.
+			// A PDU without a sender cannot come from a phone, so it must be a receipt.
+			if m.SourceAddr == "" {
 				d.kind = kindReceipt
 			}
 		}
@@ -76,7 +82,7 @@ func (l *link) refuseUnreadable(d *delivery, st smpp.Status) error {
 	return l.answer(d, st)
 }
 
-// answer counts a delivery and writes its response.
+// answer updates the metrics and writes the response to a delivery.
 func (l *link) answer(d *delivery, st smpp.Status) error {
 	l.r.c.metrics.delivery(l.r.Name, d.kind, st == smpp.StatusOK)
 	id, _ := d.header.ID.Response()
@@ -84,8 +90,8 @@ func (l *link) answer(d *delivery, st smpp.Status) error {
 }
 
 // recognise detects receipts that the message centre sent as ordinary incoming messages. A
-// phone could also send a text that looks like a receipt. So a text counts as a receipt only if
-// it contains the ID of a message that was sent to that phone.
+// phone could also send a text that looks like a receipt. So the ID in the text must belong to
+// a message that was sent to that phone.
 func recognise(ctx context.Context, sink Sink, batch []delivery) {
 	matcher, ok := sink.(provider.ReportMatcher)
 	if !ok {

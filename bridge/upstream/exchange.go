@@ -11,12 +11,12 @@ import (
 type request struct {
 	before time.Time      // optional deadline for starting the write
 	within time.Duration  // response timeout
-	late   func(response) // optional; called if the response arrives after the timeout
+	late   func(response) // optional handler for a response that arrives after the timeout
 }
 
-// exchange sends a request and waits for the response. The returned code is empty if a response
-// arrived. With codeTooLate or codeNotBound, the message centre did not receive the request.
-// With codeLost or codeTimeout, it may have received the request.
+// exchange sends a request and waits for the response. If no response arrives, it returns an
+// error code. With codeTooLate or codeNotBound, the message centre did not receive the request.
+// With codeLost or codeTimeout, the centre may have received the request.
 func (l *link) exchange(p smpp.PDU, q request) (resp response, code string) {
 	wait := &pending{unbind: p.CommandID() == smpp.UnbindID, answered: make(chan response, 1)}
 	seq := l.expect(wait)
@@ -28,7 +28,7 @@ func (l *link) exchange(p smpp.PDU, q request) (resp response, code string) {
 	case errors.As(err, new(errUnwritten)):
 		l.forget(seq)
 		return response{}, codeNotBound
-	} // after any other error, the centre may have received the PDU, so wait for a response
+	} // After other write errors, a response may still arrive.
 	timer := time.NewTimer(q.within)
 	defer timer.Stop()
 	select {
@@ -58,8 +58,8 @@ func (l *link) next() uint32 {
 	return l.nextLocked()
 }
 
-// nextLocked returns an unused sequence_number from 1 to 0x7FFFFFFF (SMPP 3.4, 3.2). l.mu is
-// held.
+// nextLocked returns an unused sequence_number from 1 to 0x7FFFFFFF (SMPP 3.4, 3.2). The caller
+// holds l.mu.
 func (l *link) nextLocked() uint32 {
 	for {
 		if l.seq++; l.seq > lastSequence {
@@ -71,9 +71,8 @@ func (l *link) nextLocked() uint32 {
 	}
 }
 
-// giveUp ends the wait for a response. If late is not nil, giveUp registers it as the handler
-// for a response that arrives later. If the response has just arrived, giveUp returns the
-// response instead.
+// giveUp ends the wait for a response. If the response has just arrived, giveUp returns it.
+// Otherwise the optional callback "late" is registered to handle a delayed response.
 func (l *link) giveUp(seq uint32, wait *pending, late func(response), code string) (response, string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -144,7 +143,8 @@ func (l *link) handleResponse(h smpp.Header, body []byte) {
 	if late != nil {
 		l.late--
 	} else {
-		wait.answered <- resp // cannot block, because this is the only send and the capacity is 1
+		// This is the only send on a channel with capacity 1, so it cannot block.
+		wait.answered <- resp
 	}
 	l.mu.Unlock()
 	if late != nil {

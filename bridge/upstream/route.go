@@ -18,9 +18,11 @@ import (
 // A Route describes a message centre that a Client binds to as a transceiver. Routes are
 // compared with ==.
 type Route struct {
-	Name        string
-	Account     string // prefix for message_ids; routes with the same Account can receive each other's receipts
-	Endpoint    string // host[:port]; the default port is 2775, or 3550 with TLS
+	Name string
+	// Account is the prefix for the centre's message_ids. Routes with the same Account can
+	// receive each other's receipts.
+	Account     string
+	Endpoint    string // host[:port] (default port 2775, or 3550 with TLS)
 	Credentials *Credentials
 	QPS         int
 	Timeout     time.Duration // timeout for a submit_sm_resp
@@ -41,14 +43,16 @@ type route struct {
 	c        *Client
 	alphabet smpp.Alphabet
 	pacer    pacer
-	tails    map[partKey]string // for incoming long messages: the first bytes of a character that continues in the next part; used only by the reader goroutine
-	tried    chan struct{}      // closed when the first bind has succeeded or failed
+	// An incoming long message can split a character between two parts. tails holds the first
+	// bytes of such characters. Only the reader goroutine uses it.
+	tails map[partKey]string
+	tried chan struct{} // closed when the first bind has succeeded or failed
 
 	mu     sync.Mutex
-	known  bool   // guarded by mu; true after r.tried is closed
-	link   *link  // guarded by mu; nil if the route is not bound
-	why    string // guarded by mu; while link is nil, calls fail with this Answer.Code
-	lastID uint8  // guarded by mu; last concatenation reference
+	known  bool   // true after r.tried is closed (guarded by mu)
+	link   *link  // the bound connection, or nil (guarded by mu)
+	why    string // error code for submits while link is nil (guarded by mu)
+	lastID uint8  // last concatenation reference (guarded by mu)
 }
 
 // alphabets maps the values of the route setting "alphabet" to the character sets for
@@ -115,8 +119,8 @@ func (r *route) session(ctx context.Context) (lasted time.Duration, err error) {
 	return time.Since(since), err
 }
 
-// set stores the route's bound connection l. If l is nil, why is the error code that explains
-// the missing connection.
+// set stores the route's bound connection l. If l is nil, the argument "why" gives the cause as
+// an error code.
 func (r *route) set(l *link, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -127,10 +131,9 @@ func (r *route) set(l *link, why string) {
 	}
 }
 
-// acquireLink returns the route's connection for sending one message, and marks it as in use.
-// If the route is not bound, it returns nil and an Answer that describes the failure. If the
-// route's first bind is still in progress, it waits for that bind, at most until the time
-// "before".
+// acquireLink returns the route's connection and marks it as in use for one message. It waits
+// for the result of the route's first bind, at most until the given deadline. If the route is
+// not bound, acquireLink returns nil and an Answer that describes the failure.
 func (r *route) acquireLink(ctx context.Context, before time.Time) (*link, provider.Answer) {
 	select {
 	case <-r.tried:

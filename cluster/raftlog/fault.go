@@ -2,10 +2,13 @@ package raftlog
 
 import "sync"
 
-// A Fault holds the node's first fatal error. An error is fatal if a committed command cannot
-// be applied, or if a write to the Raft log or the state file fails. After a failed write, the
-// file's content is unknown, so the node must stop. The Raft library alone would only give up
-// the leadership, and would later write to the same file again.
+// A Fault holds the node's first fatal error. Two kinds of errors are fatal:
+//   - A committed command cannot be applied.
+//   - A write to the Raft log or the state file fails.
+//
+// After a failed write, the file's content is unknown, so the node must stop. The Raft library
+// does not stop it. The library only gives up the leadership, and later writes to the same file
+// again.
 type Fault struct {
 	fatal func(error)
 	ch    chan struct{} // closed by the first error

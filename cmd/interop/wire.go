@@ -75,8 +75,8 @@ type wire struct {
 }
 
 // These are severity levels of tshark's diagnostics ("expert notes"). A warning fails the test
-// only if the daemon sent the packet. Warnings about client packets are ignored, because tshark
-// warns even about a NUL byte in a message text.
+// only if the daemon sent the packet. Client packets can cause harmless warnings, for example
+// about a NUL byte in a message text.
 const (
 	severityWarn  = 0x00600000
 	severityError = 0x00800000
@@ -105,7 +105,9 @@ func (w *wire) add(packet *node, port string) {
 	frame := w.complain(packet, limit)
 	count := w.octets[to]
 	if n := at("tcp.len"); n > 0 {
-		count.tcp = max(count.tcp, at("tcp.seq")+n-1) // tcp.seq starts at 1. Using the maximum avoids counting retransmissions.
+		// The highest sequence number gives the stream's size without retransmissions. tcp.seq
+		// starts at 1.
+		count.tcp = max(count.tcp, at("tcp.seq")+n-1)
 	}
 	for _, s := range smpp {
 		p := wirePDU{frame: frame, stream: to.stream, ours: to.ours, fields: map[string]node{}}
@@ -120,7 +122,8 @@ func (w *wire) add(packet *node, port string) {
 // problem is malformed data, or an expert note of at least the given severity. Notes about TCP
 // are ignored, because retransmissions are normal on a busy machine.
 func (w *wire) complain(packet *node, limit int64) (frame int64) {
-	note := "" // text of the latest expert note; tshark prints the text before the severity
+	// tshark prints a note's text before its severity, so the latest text is remembered here.
+	note := ""
 	look := func(n *node) {
 		var fault string
 		switch {

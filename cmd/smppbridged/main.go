@@ -65,7 +65,8 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	signal.Ignore(syscall.SIGPIPE) // Keep running if the process that reads the log exits.
+	// The node must keep running when the reader of its log pipe exits.
+	signal.Ignore(syscall.SIGPIPE)
 	stderr := newLogQueue(os.Stderr)
 	log.SetOutput(stderr) // Libraries such as net/http use the standard logger.
 	root := newRoot()
@@ -77,7 +78,8 @@ func main() {
 	stderr.close("")
 }
 
-// exitCode returns the exit code for err. Only exitFailed means that a restart may help.
+// exitCode returns the exit code for err. It returns exitFailed for errors that a restart may
+// fix.
 func exitCode(err error) int {
 	if errors.As(err, new(usageError)) || errors.Is(err, cluster.ErrOtherNode) {
 		return exitUsage

@@ -58,15 +58,16 @@ type options struct {
 	Policy         []byte                           // content of the policy file; see seedPolicy
 	Inherited      []*os.File                       // sockets that systemd kept from the previous process
 	LogQueue       *logQueue                        // source of the log metrics; may be nil
-	DefaultID      bool                             // If true, a node_id in the data directory overrides NodeID.
-	APIAnyPort     bool                             // If true, the HTTP API uses a free loopback port when api.listen is in use.
-	Paused         bool                             // If true, the node starts with sending paused.
-	TLS            *tls.Config                      // TLS settings of the SMPP listener; if nil, the configured files are loaded
+	DefaultID      bool                             // lets a node_id in the data directory override NodeID
+	// APIAnyPort lets the HTTP API choose a free loopback port if api.listen is taken.
+	APIAnyPort     bool
+	Paused         bool        // starts the node with sending paused
+	TLS            *tls.Config // optional replacement for the SMPP listener's TLS files
 	Log            *slog.Logger
 	Now            func() time.Time // the node's clock; nil means time.Now
-	RaftTimeout    time.Duration    // heartbeat, election and lease timeout; 0 uses the defaults of package cluster
+	RaftTimeout    time.Duration    // heartbeat, election and lease timeout (0 for the defaults)
 	QualityUpdates <-chan time.Time // see quality.Options.Updates
-	TrialEvery     time.Duration    // how often a new policy is checked for automatic rollback; see trial.Monitor.Every
+	TrialEvery     time.Duration    // interval between rollback checks of a new policy (trial.Monitor.Every)
 }
 
 // A node holds all components of a running smppbridged.
@@ -82,7 +83,9 @@ type node struct {
 	waits    atomic.Pointer[string] // reason why startup is waiting, or nil
 	systemd  *systemdUnit
 
-	snapshots sync.Mutex // allows one snapshot download at a time; the state file cannot reuse freed pages during a download
+	// snapshots allows only one snapshot download at a time. During a download, the state file
+	// cannot reuse freed pages and grows.
+	snapshots sync.Mutex
 
 	logLevel    *loglevel.Handler
 	policyInUse atomic.Pointer[configs.Policy] // nil until the bridge loads a policy
@@ -93,7 +96,7 @@ type node struct {
 	leaving  chan struct{} // closed when the node is told to leave its cluster
 	leaves   sync.Once     // ensures that n.leaving is closed only once
 	left     chan struct{} // closed when the attempt to leave has ended
-	leaveErr error         // result of the attempt to leave; set before n.left is closed
+	leaveErr error         // result of that attempt, valid once n.left is closed
 
 	store      *store.Store
 	journal    *journal.Journal // nil if the journal is disabled
@@ -118,11 +121,13 @@ type node struct {
 	problems   *problems.Monitor
 	audit      *audit.Log
 
-	queues     *aliyun.Queues
-	queuesRead []configs.Queue // provider message queues that the node reads; accessed only while the bridge loads a policy
+	queues *aliyun.Queues
+	// queuesRead lists the provider's message queues that the node reads. It is accessed only
+	// while the bridge loads a policy.
+	queuesRead []configs.Queue
 
-	certificates *certs.Server // nil unless the SMPP listener loads certificates from files
-	peers        *certs.Peers  // nil if the nodes do not use TLS with each other
+	certificates *certs.Server // the SMPP listener's certificate files, or nil
+	peers        *certs.Peers  // certificates for TLS between nodes, or nil
 	expiry       expiryWatch
 
 	copies  *journal.Copies // nil if the journal is disabled
@@ -130,7 +135,8 @@ type node struct {
 
 	stopMessageLog func() error // flushes and stops the message log; never nil
 
-	reserved map[string]func() // listen addresses held during startup, each with a function that releases it
+	// reserved maps each listen address that is held during startup to its release function.
+	reserved map[string]func()
 
 	smppAddr, smppTLSAddr, httpAddr, apiAddr, callbackAddr net.Addr // nil if the listener is not configured
 }
@@ -197,8 +203,8 @@ func components(n *node) []component {
 	}
 }
 
-// start starts the node's components in dependency order. If one fails, it stops the components
-// that are already running.
+// start starts the node's components in dependency order. After a failure, the running
+// components are stopped again.
 func start(ctx context.Context, opts options) (*node, error) {
 	n := newNode(opts)
 	defer n.releasePorts()
@@ -225,7 +231,7 @@ func start(ctx context.Context, opts options) (*node, error) {
 func (n *node) fail(part string, err error) {
 	select {
 	case n.failed <- fmt.Errorf("%s: %w", part, err):
-	default: // The channel is full of earlier errors, so the node is already stopping.
+	default: // Earlier errors are already stopping the node.
 	}
 }
 
@@ -276,7 +282,7 @@ func (n *node) startBridge(start context.Context) error {
 		Paused:     n.opts.Paused,
 		Log:        n.log,
 		Registerer: n.registry,
-		Now:        n.cluster.Now, // The bridge must use the same clock as the timestamps in the Raft log.
+		Now:        n.cluster.Now, // the clock that also timestamps the Raft log
 	})
 	if err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 	"smppbridge/cmd/internal/policychange"
 )
 
-// handlePolicy adds the routes that read and change the policy.
+// handlePolicy adds the HTTP endpoints that read and change the policy.
 func handlePolicy(n *node, mux *http.ServeMux) {
 	serve := func(method func(*policychange.Service, *http.Request) (any, error)) http.HandlerFunc {
 		return n.started(func(w http.ResponseWriter, r *http.Request) {

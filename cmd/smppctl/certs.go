@@ -87,7 +87,7 @@ func newClusterCerts() *cobra.Command {
 	cmd.Flags().IntVar(&task.days, "days", 730, "validity of the node certificates, in days")
 	cmd.Flags().BoolVar(&task.renew, "renew", false, "replace the existing certificates and keys of these nodes")
 	if err := cmd.MarkFlagRequired("dir"); err != nil {
-		panic(err) // This happens only if the flag is not defined.
+		panic(err) // unreachable: the flag is defined above
 	}
 	return cmd
 }
@@ -166,7 +166,7 @@ func (t *certsTask) checkNoOverwrite(node string) error {
 }
 
 // authority loads the CA from t.dir. If the directory has no CA, authority creates one in
-// memory and returns its files for the caller to write.
+// memory. The caller must then write the returned files.
 func (t *certsTask) authority() (*certs.Authority, []outFile, error) {
 	crt, key := filepath.Join(t.dir, "ca.crt"), filepath.Join(t.dir, "ca.key")
 	certPEM, certErr := os.ReadFile(crt)

@@ -13,12 +13,12 @@ import (
 	"smppbridge/smpp"
 )
 
-// These limits apply at the start and the end of a load test. If --patience is shorter than one
-// of the timeouts, it replaces that timeout.
+// These limits apply at the start and the end of a load test. Both timeouts are capped at the
+// value of --patience.
 const (
 	interruptTimeout = 2 * time.Second // how long to wait for responses after an interrupt
 	unbindTimeout    = 3 * time.Second
-	maxParallelDials = 32 // More parallel dials could overflow the server's listen backlog.
+	maxParallelDials = 32 // protects the server's listen backlog from overflowing
 )
 
 // fleetOptions holds the settings of one load test.
@@ -28,22 +28,22 @@ type fleetOptions struct {
 	systemID   string
 	password   string
 	version    byte // interface_version; 0 means SMPP 3.4
-	pair       bool // if true, use a transmitter and a receiver instead of each transceiver
+	pair       bool // replaces each transceiver with a transmitter and a receiver
 	binds      int
 	window     int
 	first      int64
 	schedule   schedule
 	message    messageOptions
 	reconnect  bool
-	resubmit   bool          // if true, send unanswered submits again after a reconnect
+	resubmit   bool          // sends unanswered submits again after a reconnect
 	backoff    time.Duration // initial wait before a reconnect; 0 means defaultBackoff
 	timeout    time.Duration // maximum time without any response from the server (--patience)
 	receipts   time.Duration // how long to wait for receipts at the end; 0 means no wait
 	expect     states        // expected final states
-	strict     bool          // if true, any wrong receipt makes the load test fail
-	series     bool          // if true, record statistics for each second
-	hold       bool          // if true, bind but submit nothing (--idle)
-	progressTo io.Writer     // With --idle, a line is printed here when all sessions are bound.
+	strict     bool          // fails the load test on any wrong receipt
+	series     bool          // records statistics for each second
+	hold       bool          // keeps the sessions bound without submitting (--idle)
+	progressTo io.Writer     // output for the "bound N sessions" line of --idle
 }
 
 // These defaults replace zero values in fleetOptions.
@@ -74,7 +74,9 @@ func load(ctx context.Context, o fleetOptions) (*summary, error) {
 		return nil, err
 	}
 	bound := time.Since(start)
-	start = time.Now() // Restart the clock, so that binding is not measured. No other goroutine reads it yet.
+	// Restart the clock to exclude the time spent on binding. This is safe, because no other
+	// goroutine reads the clock yet.
+	start = time.Now()
 	cpu := cpuTime()
 	reconnectCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -135,7 +137,7 @@ func newFleet(o fleetOptions) (*fleet, error) {
 // A role describes how a session binds and which messages it submits.
 type role struct {
 	kind      smpp.BindType
-	bindIndex int64 // index among the submitting sessions; negative if the session submits nothing
+	bindIndex int64 // index among the submitting sessions, or -1 for other sessions
 }
 
 // roles returns the role of each session, in the order in which the sessions connect. Receivers
@@ -178,7 +180,8 @@ func (f *fleet) dial(ctx context.Context) error {
 	}
 	for _, b := range f.binds {
 		if b != nil {
-			b.conn.Close() // No lock is needed, because the session's goroutines have not started.
+			// No lock is needed, because the session's goroutines have not started.
+			b.conn.Close()
 		}
 	}
 	return err
@@ -209,7 +212,8 @@ func (f *fleet) wait(ctx context.Context) bool {
 		}
 		within, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(interruptTimeout, f.opts.timeout))
 		defer cancel()
-		_ = f.awaitResponses(within) // Ignore the error, because the summary reports unanswered submits.
+		// The error is ignored, because the summary reports unanswered submits.
+		_ = f.awaitResponses(within)
 		return false
 	}
 	if f.opts.receipts == 0 || !f.opts.message.registered {

@@ -20,7 +20,7 @@ var (
 
 // PeerFiles names the PEM files for TLS between nodes.
 type PeerFiles struct {
-	Cert string // the node's certificate chain, used as both server and client
+	Cert string // the node's certificate chain, for incoming and outgoing connections
 	Key  string // the certificate's private key
 	CA   string // the CA that signs the nodes' certificates
 
@@ -65,9 +65,8 @@ func LoadPeers(files PeerFiles, log *slog.Logger) (*Peers, error) {
 	return p, nil
 }
 
-// build parses the files and activates this node's certificate. First it verifies the
-// certificate as a peer would. This detects a wrong CA or a misspelt name before other nodes
-// refuse to connect.
+// build parses the files, verifies this node's certificate and activates it. It applies the
+// same checks as the other nodes, so a wrong CA or a misspelt name is found early.
 func (p *Peers) build(pems [][]byte) error {
 	pair, err := p.pair(pems)
 	if err != nil {

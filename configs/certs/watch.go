@@ -17,7 +17,7 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// checkInterval is the interval between checks of the files.
+// checkInterval is how often the certificate files are checked for changes.
 const checkInterval = 10 * time.Second
 
 // Errors for files that are readable but unusable.
@@ -44,9 +44,10 @@ type watcher struct {
 	ends  func() time.Time          // returns the expiry time of the active certificate
 	log   *slog.Logger
 
-	mu    sync.Mutex
-	seen  [sha256.Size]byte // guarded by mu; hash of the most recently read contents, even if they were invalid
-	inUse [][]byte          // guarded by mu; the active contents
+	mu sync.Mutex
+	// seen is the hash of the last contents that were read, valid or not. It is guarded by mu.
+	seen  [sha256.Size]byte
+	inUse [][]byte // the active contents, guarded by mu
 }
 
 // NotAfter returns the time when the active certificate expires.
@@ -83,7 +84,9 @@ func (f *watcher) Reload() (changed bool, err error) {
 	}
 	if fault == nil {
 		if fault = f.use(pems); fault != nil {
-			is[0] ^= 1 // Store a deliberately wrong hash, so that the next call does not skip the invalid files as unchanged.
+			// The next Reload must report the error again. Altering the hash keeps it from
+			// skipping the files as unchanged.
+			is[0] ^= 1
 		} else {
 			f.inUse = pems
 		}
@@ -128,9 +131,8 @@ func (f *watcher) pair(pems [][]byte) (tls.Certificate, error) {
 	return pair, nil
 }
 
-// pool parses the CA file. It fails if any PEM block is not a valid certificate. Skipping a
-// damaged CA would hide the problem until a peer presents a certificate from that CA and is
-// refused.
+// pool parses the CA file. It fails if any PEM block is not a valid certificate. Otherwise a
+// damaged CA would go unnoticed until a peer is refused.
 func (f *watcher) pool(pems [][]byte) (*x509.CertPool, error) {
 	pool, file, n := x509.NewCertPool(), f.files[caFile], 0
 	rest := pems[caFile]

@@ -10,9 +10,9 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// Text returns the content of a file that may hold a password. It decodes UTF-16, removes a
-// byte order mark, and converts line ends to LF. It does not convert other encodings such as
-// GBK. That would change the bytes of a password, and the remote system compares those bytes.
+// Text decodes a file that may hold a password. It decodes UTF-16, removes a byte order mark,
+// and converts line ends to LF. Other encodings, such as GBK, are left unchanged, because the
+// remote server expects the exact bytes of the password.
 func Text(data []byte) string {
 	text := strings.TrimPrefix(string(data), "\uFEFF")
 	if bytes.IndexByte(data, 0) >= 0 {
@@ -61,8 +61,8 @@ var (
 )
 
 // Lines splits text into lines. It omits empty lines, "---" and lines with "#" in the first
-// column. Lines that begin with ";" or an indented "#" look like comments, but are kept because
-// they could be passwords.
+// column. It keeps lines that begin with ";" or an indented "#", because they could be
+// passwords.
 func Lines(text string) []Line {
 	var lines []Line
 	for i, s := range strings.Split(text, "\n") {
@@ -101,8 +101,8 @@ func Value(s string) string {
 	return Unquote(comment.ReplaceAllString(s, ""))
 }
 
-// NameEndsIn reports whether name ends in one of the lower-case words. It ignores
-// case, spaces, "_" and "-": "AccessKey ID" and "SMS_ACCESS_KEY_ID" end in "accesskeyid".
+// NameEndsIn reports whether name ends in one of the lower-case words. It ignores case, spaces,
+// underscores and hyphens. For example, "SMS_ACCESS_KEY_ID" ends in "accesskeyid".
 func NameEndsIn(name string, words ...string) bool {
 	name = nameNoise.Replace(strings.ToLower(textfile.Fold(name)))
 	for _, word := range words {

@@ -30,9 +30,8 @@ func logPDU(log *slog.Logger, r *record, h smpp.Header, body []byte) {
 	_ = log.Handler().Handle(ctx, line) // A logging error cannot be reported anywhere.
 }
 
-// idOf returns the message_id in a PDU body or in a receipt. An ESME could put private data
-// into message_id, and that must not be logged. So for a received PDU, the id is returned only
-// if it has the format of the server's own ids.
+// idOf returns the message_id in a PDU body or in a receipt. An id from an ESME must have the
+// format of the server's own ids. Other values are omitted, because they could be private data.
 func idOf(command smpp.CommandID, sent bool, body []byte) (id string) {
 	var receipt, receipted bool
 	walk(layoutOf(command), body, func(k kind, b []byte) {

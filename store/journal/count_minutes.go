@@ -9,8 +9,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// noLevel means that a query cannot use the SQL table "minutes", because it needs a column that
-// the table lacks.
+// noLevel means that the SQL table "minutes" lacks a column that the query needs.
 const noLevel = -1
 
 // minutesLevel chooses the rows of the "minutes" table that q reads. The table holds sums per
@@ -66,8 +65,8 @@ func (s *search) narrow(conn *sqlite3.Conn, d Day, where condition) (condition, 
 	return where.and(numbersWithin(since/minuteMillis, (before-1)/minuteMillis)), nil
 }
 
-// addPeriod counts the messages of day d when the sums in the "counts" table are not detailed
-// enough for the query. It reads the "minutes" table if possible, and otherwise the individual
+// addPeriod counts the messages of day d. It serves queries that need more detail than the
+// "counts" table has. It reads the "minutes" table if possible, and otherwise the individual
 // messages.
 func (c *groupCounter) addPeriod(conn *sqlite3.Conn, d Day) error {
 	switch has, err := hasMinutes(conn); {
@@ -83,8 +82,8 @@ func (c *groupCounter) addPeriod(conn *sqlite3.Conn, d Day) error {
 	return c.addMessages(conn, d, where)
 }
 
-// addMinutes reads the complete minutes of the period from the minutes table. If the period
-// starts or ends within a minute, that minute is read from the messages table.
+// addMinutes counts the messages in the searched period. It reads whole minutes from the
+// "minutes" table. It reads a partial first or last minute from the "messages" table.
 func (c *groupCounter) addMinutes(conn *sqlite3.Conn, d Day) error {
 	since, before := c.millisOf(d)
 	whole := []int64{}
@@ -114,7 +113,7 @@ func (c *groupCounter) addMinutes(conn *sqlite3.Conn, d Day) error {
 		sql, _ := groupColumn(name, d)
 		what += ", " + sql
 	}
-	// The SQL expressions above were written for the "messages" table. The subquery adds the
-	// columns of that table that "minutes" lacks.
+	// The SQL expressions above use some columns that only the "messages" table has. The
+	// subquery supplies these columns.
 	return where.each(conn, what+" FROM (SELECT *, minute * 60000 AS accepted, 0 AS whole, '' AS code FROM minutes)", "", c.addRow)
 }

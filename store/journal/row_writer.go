@@ -16,10 +16,9 @@ const maxCachedRows = 50_000
 
 const selectStoredRow = "SELECT " + storedColumns + " FROM messages WHERE number = ?"
 
-// A rowWriter caches the changed rows of the table "messages" during a transaction, so that
-// each row is written only once. It also maintains the totals in the tables "counts" and
-// "minutes". It subtracts a row from the totals when it reads the row, and adds the changed row
-// when it writes it.
+// A rowWriter caches changed rows of the table "messages" during a transaction, so that each
+// row is written only once. It also maintains the totals in the tables "counts" and "minutes".
+// Reading a row subtracts its old values from the totals. Writing the row adds its new values.
 type rowWriter struct {
 	conn                          *sqlite3.Conn
 	cfg                           *Config
@@ -45,8 +44,8 @@ func newRowWriter(conn *sqlite3.Conn, cfg *Config) (*rowWriter, error) {
 	return w, errors.Join(errs[:]...)
 }
 
-// row returns the row of a message, and creates it if needed. The caller can modify the row
-// until it calls this method again.
+// row returns the row of message n. A missing row is created. The caller can modify the row
+// until the next call of this method.
 func (w *rowWriter) row(n store.Number) (*messageRow, error) {
 	if r := w.rows[n]; r != nil {
 		return r, nil
@@ -84,7 +83,9 @@ func (w *rowWriter) flush() error {
 
 func (w *rowWriter) write(r *messageRow) (err error) {
 	if r.state == "" {
-		return nil // The journal missed this message and saw only a late event, such as its receipt.
+		// The journal saw only a late event of this message, such as its receipt. That is not
+		// enough for a row.
+		return nil
 	}
 	if r.unpriced && w.cfg.Cost != nil {
 		if r.cost, err = w.cfg.Cost(uint64(r.policy), r.template, r.route, int(r.segments)); err != nil {
@@ -115,8 +116,7 @@ func (r *messageRow) load(s *sqlite3.Stmt) (found bool, err error) {
 	return found, s.Reset()
 }
 
-// copyFrom reads r through conn. The journal has one database per day, and conn belongs to a
-// different day than the one being written.
+// copyFrom loads r from another day's database. The journal has one database per day.
 func (r *messageRow) copyFrom(conn *sqlite3.Conn) error {
 	s, _, err := conn.Prepare(selectStoredRow)
 	if err != nil {
@@ -182,7 +182,8 @@ func (c countsChange) write(conn *sqlite3.Conn) error {
 	return conn.Exec("DELETE FROM counts WHERE accepted = 0")
 }
 
-// deleteRows deletes the rows that match a condition, and subtracts them from the counts.
+// deleteRows deletes the message rows that match a condition. It also updates the totals in
+// "counts" and "minutes".
 func deleteRows(conn *sqlite3.Conn, condition string, fields ...any) (deleted int, err error) {
 	s, _, err := conn.Prepare("DELETE FROM messages WHERE " + condition + " RETURNING " + storedColumns)
 	if err != nil {

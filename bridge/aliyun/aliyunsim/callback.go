@@ -30,7 +30,7 @@ type callback struct {
 	client    *http.Client
 	skipCheck bool
 	url       atomic.Pointer[string]
-	checked   atomic.Pointer[string] // the last URL that has passed the check
+	checked   atomic.Pointer[string] // the last URL that passed callback.check
 }
 
 func newCallback(cfg Config, url string, timeout time.Duration) *callback {
@@ -46,8 +46,8 @@ func newCallback(cfg Config, url string, timeout time.Duration) *callback {
 func (c *callback) setURL(url string) { c.url.Store(&url) }
 
 // putURL sets the callback URL. Like Alibaba Cloud's console, it first checks the URL with a
-// GET request and rejects it on failure. A refused connection is tolerated, because the bridge
-// may be started after the simulator.
+// GET request. A failed check rejects the URL. The exception is a refused connection, because
+// the bridge may start later than the simulator.
 func (c *callback) putURL(w http.ResponseWriter, r *http.Request) {
 	var body struct {
 		URL string `json:"url"`
@@ -102,7 +102,8 @@ func (c *callback) request(ctx context.Context, method, url string, pushed []byt
 	req.Header.Set("Content-Type", "application/json;charset=UTF-8")
 	res, err := c.client.Do(req)
 	if err != nil {
-		if inner := errors.Unwrap(err); inner != nil { // drop the outer *url.Error, because it contains the secret URL
+		// The outer *url.Error contains the secret URL, so it is dropped.
+		if inner := errors.Unwrap(err); inner != nil {
 			err = inner
 		}
 		return 0, err

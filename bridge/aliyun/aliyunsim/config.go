@@ -20,8 +20,8 @@ type Config struct {
 	Reports ReportConfig
 	// Queues configures the accounts' message queues.
 	Queues QueueConfig
-	// IncomingURL receives the incoming messages. If it is empty, they are not pushed.
-	// SetIncomingURL changes it.
+	// IncomingURL receives the messages that phones send. If it is empty, these messages are
+	// not pushed. SetIncomingURL changes the URL.
 	IncomingURL string
 	// Incoming configures how incoming messages are pushed.
 	Incoming IncomingConfig
@@ -30,8 +30,8 @@ type Config struct {
 	// Outcomes maps phone number suffixes to the outcomes of messages. The longest matching
 	// suffix wins. Without a match, a message is DELIVERED.
 	Outcomes map[string]Outcome
-	// Filing configures how many new templates and SMS signatures (sender names) an account may
-	// request, and how they are reviewed.
+	// Filing configures the quotas and the review for new templates and SMS signatures (sender
+	// names).
 	Filing FilingConfig
 	// Limits holds the rate limits per phone number.
 	Limits Limits
@@ -39,13 +39,13 @@ type Config struct {
 	// "*" matches all unlisted actions. A negative number means no limit. The default is
 	// Alibaba Cloud's published quota.
 	QPS map[string]int
-	// Partial applies to a call with several phone numbers in which one number is rejected. If
+	// Partial applies when the Server rejects one of several phone numbers in an API call. If
 	// Partial is true, the Server sends to the other numbers and then returns the error.
 	// Otherwise it sends nothing. The behaviour of the real API is unknown.
 	Partial bool
 
-	// NightCode is the error code for marketing messages between 20:00 and 8:00 (UTC+8). If it
-	// is empty, they are accepted at any time.
+	// NightCode is the error code that rejects marketing messages between 20:00 and 8:00
+	// (UTC+8). If it is empty, marketing messages are accepted at any time.
 	NightCode string
 	// DetailLag is the delay before a sent message appears in QuerySendDetails.
 	DetailLag time.Duration
@@ -83,11 +83,11 @@ type Account struct {
 	Keys      []Key      `json:"keys"`
 	Signs     []Sign     `json:"signs"`
 	Templates []Template `json:"templates"`
-	// Qualifications lists the companies in whose name the account can request SMS signatures.
+	// Qualifications lists the companies that the account may request SMS signatures for.
 	Qualifications []Qualification `json:"qualifications,omitempty"`
-	// ReportQueue and UpQueue name optional message queues. ReportQueue gets the account's
-	// delivery reports, which are then not pushed to ReportURL. UpQueue gets its incoming
-	// messages.
+	// ReportQueue and UpQueue are the names of optional message queues. If ReportQueue is set,
+	// the account's delivery reports go there instead of to ReportURL. UpQueue gets the
+	// account's incoming messages.
 	ReportQueue string `json:"report_queue,omitempty"`
 	UpQueue     string `json:"up_queue,omitempty"`
 	// QPS overrides Config.QPS for this account.
@@ -122,7 +122,7 @@ func (s Status) approved() bool { return s == "" || s == StatusPass }
 type Sign struct {
 	Name     string `json:"name"`
 	Status   Status `json:"status,omitempty"`
-	CodeOnly bool   `json:"code_only,omitempty"` // If true, the signature is valid only with templates of TypeCode.
+	CodeOnly bool   `json:"code_only,omitempty"` // valid only with templates of TypeCode
 }
 
 // A TemplateType is the kind of a template. Its values match the API's OuterTemplateType.
@@ -168,13 +168,15 @@ const (
 	AttributeCharacters    = "characterWithNumber2" // 4 to 6 letters or digits
 	AttributePhone         = "phone_number2"        // digits and hyphens
 	AttributeMoney         = "money"                // digits and an optional decimal point
-	AttributeAny           = "any"                  // any text, including emoji and URLs; not offered by the real API
+	// AttributeAny accepts any text, including emoji and URLs. The real API has no such
+	// attribute.
+	AttributeAny = "any"
 )
 
 // An Outcome is a configured result for a message.
 type Outcome struct {
-	// If Code is set, the call returns this error code with HTTP status 200, and the message is
-	// not sent.
+	// Code is an optional error code. The API returns it with HTTP status 200 and does not send
+	// the message.
 	Code string `json:"code,omitempty"`
 	// ErrCode is the err_code of the report; empty means DELIVERED.
 	ErrCode string `json:"err_code,omitempty"`
@@ -196,7 +198,7 @@ type Limits struct {
 
 // ReportConfig configures when and how delivery reports are pushed.
 type ReportConfig struct {
-	Delay   time.Duration // time from the call to the report
+	Delay   time.Duration // time from the API call to the delivery report
 	Jitter  time.Duration // maximum random time added to Delay
 	Batch   int           // maximum number of reports per POST; 0 means 100
 	Window  time.Duration // how long a batch waits for more reports; 0 means 50 ms

@@ -9,8 +9,7 @@ import (
 	"time"
 )
 
-// FilingConfig says how the Server treats the templates and SMS signatures (sender names) that
-// clients submit for approval.
+// FilingConfig configures the approval of new templates and SMS signatures (sender names).
 type FilingConfig struct {
 	// If Approve is true, submissions are approved immediately, and new signatures are
 	// registered with all carriers. Otherwise the test must call SetAudit and SetRegistration.
@@ -27,8 +26,8 @@ type FilingConfig struct {
 	ListLag time.Duration
 }
 
-// An Application records a successful call that submitted a template or a signature for
-// approval.
+// An Application is a request for approval of a template or a signature. Only successful API
+// calls create one.
 type Application struct {
 	Action string            `json:"action"`
 	At     time.Time         `json:"at"`

@@ -111,7 +111,7 @@ func (f *frequency) takeDaily(key windowKey, ms int64) bool {
 }
 
 func (s *Server) queryMessage(c *call) (answer, *apiError) {
-	id, _ := strconv.ParseInt(c.get("MessageId"), 10, 64) // The error is ignored, because the lookup below fails for an invalid id.
+	id, _ := strconv.ParseInt(c.get("MessageId"), 10, 64) // An invalid id fails the lookup below.
 	r, now := s.ledger.withID(id), s.now().UnixMilli()
 	if r == nil || r.account != c.account || r.listed > now {
 		return answer{}, businessError("DATA_NOT_EXIST", "No message has this id.")
@@ -159,7 +159,8 @@ func appendInternationalReports(b []byte, reports []report) []byte {
 	return append(b, body...)
 }
 
-// errorAnswer encodes an error in the format of the simulated site.
+// errorAnswer encodes an error in the format of the China site or the international site, as
+// configured.
 func (s *Server) errorAnswer(e *apiError, c *call) answer {
 	if e.gateway || !s.cfg.International {
 		return e.answer(c.id)

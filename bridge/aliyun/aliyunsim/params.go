@@ -44,7 +44,8 @@ type paramDecoder struct{ rest string }
 
 func (d *paramDecoder) space() { d.rest = strings.TrimLeft(d.rest, " \t\r\n") }
 
-// skip consumes b and the white space around it, if b comes next.
+// skip reports whether b is the next byte after any white space. If so, it consumes b and the
+// surrounding white space.
 func (d *paramDecoder) skip(b byte) bool {
 	d.space()
 	if d.rest == "" || d.rest[0] != b {
@@ -122,7 +123,9 @@ func (v *variable) check(value string, n int) *apiError {
 		return nil
 	}
 	switch {
-	case matcher.HasURL(value): // Alibaba Cloud's rule is not published, so use the bridge's own URL detection.
+	// Alibaba Cloud does not publish how it detects URLs, so the simulator uses the bridge's
+	// detection.
+	case matcher.HasURL(value):
 		return businessError("isv.PARAM_NOT_SUPPORT_URL", "变量不支持传入URL")
 	case strings.ContainsFunc(value, unsupportedRune):
 		return unsupported()

@@ -6,12 +6,12 @@ import (
 	"strconv"
 )
 
-// An Object is a parsed JSON object from which this package's decoders read fields. Like
-// Alibaba Cloud's SDK, they accept a number where a string is expected, and vice versa. A
-// missing or null field becomes nil.
+// An Object is a parsed JSON object, the input for this package's decoders. Like Alibaba
+// Cloud's SDK, the decoders convert between numbers and strings as needed. A missing or null
+// field becomes nil.
 type Object struct {
 	Fields  map[string]any // numbers must have the type json.Number
-	Invalid bool           // set by a decoder if a field cannot be converted
+	Invalid bool           // true after a decoder has failed to convert a field
 }
 
 func text(o *Object, name string) *string {

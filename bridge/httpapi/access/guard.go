@@ -42,7 +42,7 @@ type Guard struct {
 	refused  *prometheus.CounterVec
 
 	mu   sync.Mutex
-	open map[string]int // guarded by mu; number of unanswered requests by system_id
+	open map[string]int // number of unanswered requests by system_id, guarded by mu
 }
 
 // NewGuard returns a Guard with the node's settings. reg may be nil.
@@ -68,7 +68,9 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 		return g.refuse(reasonPlain, smpp.StatusBindFail, "plain HTTP is not allowed from this address; see api.tls in the node's configuration")
 	case g.crossSite(r):
 		return g.refuse(reasonCrossSite, smpp.StatusBindFail, "requests from a page of another site are not allowed")
-	case !ok || password == "" && !signed: // does not count as a failed login, because many clients send credentials only after a 401
+	// Missing credentials do not count as a failed login. Many clients send credentials only
+	// after a 401 response.
+	case !ok || password == "" && !signed:
 		return g.refuse(reasonAnonymous, smpp.StatusInvPaswd, wrongCredentials)
 	}
 	req := session.Request{
@@ -92,8 +94,9 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 	return httpapi.Caller{Account: acct.SystemID, From: req.From, Nonce: sig.nonce, Done: func() { g.release(acct) }}, nil
 }
 
-// crossSite reports whether a browser sent r on behalf of another website. It treats every
-// request as a POST, because CrossOriginProtection allows all GET requests.
+// crossSite reports whether a browser sent r on behalf of another website.
+// CrossOriginProtection allows all GET requests, so crossSite presents every request to it as a
+// POST.
 func (g *Guard) crossSite(r *http.Request) bool {
 	if r.Method != http.MethodPost {
 		r = &http.Request{Method: http.MethodPost, URL: r.URL, Host: r.Host, Header: r.Header}
@@ -101,7 +104,8 @@ func (g *Guard) crossSite(r *http.Request) bool {
 	return g.sites.Check(r) != nil
 }
 
-// answerFor converts an error of package session to the code and message of an answer.
+// answerFor converts an authentication error to the error code and message for the HTTP
+// response.
 func answerFor(err error) (code smpp.Status, message string) {
 	switch code = smpp.StatusOf(err, smpp.StatusSysErr); {
 	case code == smpp.StatusBindFail, errors.Is(err, policy.RefusedTimestamp), errors.Is(err, policy.RefusedNonce):

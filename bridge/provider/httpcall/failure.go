@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// These codes mean that the server did not receive the request.
+// These values of Failure.Code mean that the server did not receive the request.
 const (
 	Unreachable = "unreachable" // no connection to the endpoint or proxy
 	TLS         = "tls"         // the TLS handshake failed
@@ -17,7 +17,7 @@ const (
 	Unsupported = "unsupported" // the caller passed an invalid request
 )
 
-// These codes mean that the server may have executed the request.
+// These values of Failure.Code mean that the server may have executed the request.
 const (
 	Timeout        = "timeout"
 	ConnectionLost = "connection_lost"
@@ -28,7 +28,7 @@ const (
 // A Failure describes a call that got no usable response. It is safe to log.
 type Failure struct {
 	Code   string
-	Detail string // a fixed text or the text of a system error; may be empty
+	Detail string // an optional fixed text or system error text
 }
 
 // NotSent reports whether the request was definitely not sent. Only then is a retry safe.
@@ -36,9 +36,8 @@ func (f *Failure) NotSent() bool {
 	return f.Code == Unreachable || f.Code == TLS || f.Code == TooLate || f.Code == Unsupported
 }
 
-// classify converts a transport error to a Failure. The Failure says that the request was not
-// sent only if the error's type proves it. All other errors become timeouts or lost
-// connections.
+// classify converts a transport error to a Failure. Some error types prove that the request was
+// not sent. All other errors become timeouts or lost connections.
 func classify(err error) *Failure {
 	var (
 		operation *net.OpError
@@ -48,7 +47,9 @@ func classify(err error) *Failure {
 	switch {
 	case errors.As(err, &untrusted):
 		return &Failure{Code: TLS, Detail: "certificate not verified"}
-	case errors.As(err, &record) && record.Conn != nil: // Conn is set only if the server's first TLS record was invalid, so no request was sent.
+	// crypto/tls sets Conn only if the server's first TLS record is invalid. At that point, no
+	// request has been sent.
+	case errors.As(err, &record) && record.Conn != nil:
 		return &Failure{Code: TLS, Detail: "the endpoint does not speak TLS"}
 	case errors.As(err, &operation):
 		return classifyOperation(operation)
@@ -78,10 +79,11 @@ func classifyOperation(op *net.OpError) *Failure {
 	return &Failure{Code: ConnectionLost, Detail: errnoText(op)}
 }
 
-// isHandshakeAlert reports whether err is a TLS alert that a server sends only during the
-// handshake, before it reads a request. These alerts are handshake_failure, protocol_version,
-// insufficient_security, inappropriate_fallback, unrecognized_name and no_application_protocol
-// (RFC 8446, 6.2). Reflection is needed because crypto/tls does not export the alert type.
+// isHandshakeAlert reports whether err is a TLS alert that occurs only during the handshake.
+// The server has then not read the request. These alerts are handshake_failure,
+// protocol_version, insufficient_security, inappropriate_fallback, unrecognized_name and
+// no_application_protocol (RFC 8446, 6.2). Reflection is needed because crypto/tls does not
+// export the alert type.
 func isHandshakeAlert(err error) bool {
 	v := reflect.ValueOf(err)
 	if v.Kind() != reflect.Uint8 {

@@ -28,7 +28,8 @@ func splitPhone(phone string) (country, number string) {
 	return country, phone[1+len(country):]
 }
 
-// A push is a delivery report or a reply that is waiting to be posted to the callback URL.
+// A push is a pending request to the callback URL. It carries a delivery report or a reply from
+// a phone.
 type push struct {
 	entry             object
 	due               time.Time
@@ -59,7 +60,7 @@ func (s *Server) Receive(r Reply) error {
 	return nil
 }
 
-// SetCallbackURL changes the URL for reports and replies.
+// SetCallbackURL changes the URL that receives delivery reports and replies from phones.
 func (s *Server) SetCallbackURL(url string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -39,8 +39,8 @@ func (c Client) Address() string {
 	return c.Socket
 }
 
-// isSocket reports whether addr is the path of a Unix socket. A slash alone does not decide
-// this: "host:port/prefix" is a network address.
+// isSocket reports whether addr is the path of a Unix socket. A network address can also
+// contain a slash, as in "host:port/prefix".
 func isSocket(addr string) bool {
 	return strings.HasPrefix(addr, "/") || strings.HasPrefix(addr, ".") || strings.HasSuffix(addr, ".sock") && !strings.Contains(addr, ":")
 }
@@ -80,7 +80,9 @@ func (c Client) send(req *http.Request) (*http.Response, error) {
 			req.Header.Set("Authorization", "Bearer "+token)
 			c.secret = true
 		}
-	case c.secret || c.Tokens.explicit(): // A token that `smppctl login` saved is omitted without an error, as the node may not need it.
+	// A token that the user gave explicitly causes an error. A token from `smppctl login` is
+	// silently omitted, because the node may not require a token.
+	case c.secret || c.Tokens.explicit():
 		return nil, ErrUnencrypted
 	}
 	client, err := c.httpClient()

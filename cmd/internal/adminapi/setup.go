@@ -6,8 +6,8 @@ import (
 	"smppbridge/configs"
 )
 
-// Names is the response to GET /v1/names. It maps each of the keys "account", "template",
-// "route" and "node" to the existing names of that kind.
+// Names is the response to GET /v1/names. It lists the existing names by kind. The keys are
+// "account", "template", "route" and "node".
 type Names map[string][]string
 
 // LogLevelRequest is the body of POST /v1/loglevel.
@@ -28,12 +28,12 @@ type LogLevel struct {
 // differ from the configuration files.
 type Setup struct {
 	DataDir   string            `json:"data_dir"`
-	Listeners map[string]string `json:"listeners"`  // maps a configuration key, such as "smpp.listen", to its address
+	Listeners map[string]string `json:"listeners"`  // listen addresses by configuration key, such as "smpp.listen"
 	FileLimit uint64            `json:"file_limit"` // maximum number of open files; 0 = unknown
 	Endpoints []Endpoint        `json:"endpoints"`  // empty until the node has a policy
 }
 
-// KindQueue is the kind of an Endpoint that belongs to a message queue.
+// KindQueue is the value of Endpoint.Kind for a provider's message queue.
 const KindQueue = "queue"
 
 // An Endpoint is a server that a node connects to.
@@ -43,7 +43,7 @@ type Endpoint struct {
 	Addr        string `json:"addr"`        // host[:port]
 	Plain       bool   `json:"plain"`       // true if the connection does not use TLS
 	Credentials string `json:"credentials"` // name of an entry under "credentials" in the node's configuration
-	Connections int    `json:"connections"` // maximum number of concurrent calls
+	Connections int    `json:"connections"` // maximum number of concurrent requests to the server
 }
 
 // ListenersOf maps configuration keys, such as "smpp.listen", to their addresses. A disabled
@@ -55,7 +55,7 @@ func ListenersOf(n *configs.Node) map[string]string {
 	}
 }
 
-// EndpointsOf returns the endpoints of a policy's routes and queues.
+// EndpointsOf returns the endpoints of a policy's routes and message queues.
 func EndpointsOf(p *configs.Policy) (list []Endpoint) {
 	for _, r := range p.Routes {
 		if r.Kind == configs.KindSMPP {

@@ -18,11 +18,17 @@ import (
 )
 
 const (
-	commitWithin = 5 * time.Second // commit timeout if the audited action must wait for its entry
-	tryWithin    = time.Second     // commit timeout if a failed commit can be retried from the queue
-	retryEvery   = time.Second
+	// Some actions are refused unless their audit entry is committed. commitWithin is the
+	// commit timeout for these entries.
+	commitWithin = 5 * time.Second
+	// tryWithin is the commit timeout for all other entries. After a timeout, they are queued
+	// and retried.
+	tryWithin  = time.Second
+	retryEvery = time.Second
 
-	maxQueued       = 4096    // maximum number of queued entries; failed logins can fill at most half of the queue
+	// maxQueued limits the number of entries in the retry queue. Failed logins can fill at most
+	// half of the queue.
+	maxQueued       = 4096
 	maxFailedLogins = 100_000 // maximum number of stored entries for failed logins
 )
 
@@ -34,7 +40,7 @@ type Config struct {
 
 	// Caller returns the name and address of a request's sender. The name is empty if unknown.
 	Caller func(*http.Request) (name, address string)
-	// Required reports whether a request must be refused if its entry cannot be committed.
+	// Required reports whether a request may proceed only after its audit entry is committed.
 	Required func(*http.Request) bool
 }
 
@@ -44,9 +50,9 @@ type Log struct {
 	replica atomic.Pointer[replica] // nil until Open is called
 
 	mu     sync.Mutex
-	queue  []*store.Audit  // guarded by mu; entries that are not committed yet, oldest first
-	minute int64           // guarded by mu; the minute (in Unix time) that the map below covers
-	failed map[string]bool // guarded by mu; names with a failed login in that minute
+	queue  []*store.Audit  // uncommitted entries, oldest first (guarded by mu)
+	minute int64           // Unix minute of the last failed login (guarded by mu)
+	failed map[string]bool // user names whose login failed in that minute (guarded by mu)
 }
 
 type replica struct {
@@ -98,7 +104,8 @@ func (l *Log) commit(ctx context.Context, c *store.Audit, timeout time.Duration)
 	switch {
 	case r == nil:
 		return store.ErrNotProposed
-	case r.store.ClusterVersion() < store.AuditVersion: // Propose would fail too, but would count the failure in its metrics.
+	// Propose would return this error too. Returning early keeps it out of the failure metrics.
+	case r.store.ClusterVersion() < store.AuditVersion:
 		return cluster.ErrVersion
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -152,8 +159,8 @@ func (l *Log) Login(ctx context.Context, name, address string) error {
 }
 
 // LoginFailed records a failed login without blocking. It queues at most one entry per name and
-// minute. Pass an empty name if the user does not exist, because an unknown name could be a
-// password that was typed into the wrong field.
+// minute. Pass an empty name if the user does not exist. An unknown name could be a password
+// that was typed into the wrong field.
 func (l *Log) LoginFailed(name, address string) {
 	if name == "" {
 		name = "unknown"
@@ -170,7 +177,8 @@ func (l *Log) LoginFailed(name, address string) {
 	}
 	l.failed[name] = true
 	c := l.command(adminapi.AuditEntry{By: "[" + name + "]", Address: address, Action: "login", Failed: statusText(http.StatusUnauthorized)})
-	id := fnv.New64a() // The same name and minute give the same id on all nodes, so only one entry is stored.
+	// All nodes derive the same id from the name and minute, so the store keeps only one entry.
+	id := fnv.New64a()
 	id.Write([]byte(name + "/" + strconv.FormatInt(minute, 10)))
 	c.ID, c.Cap = id.Sum64(), maxFailedLogins
 	l.queue = append(l.queue, c)

@@ -20,15 +20,16 @@ const contentPolicy = "default-src 'none'; style-src 'self'; script-src 'self'; 
 
 const (
 	maxFormBytes       = 64 << 10
-	maxPolicyFormBytes = 32 << 20    // large, because URL encoding can triple the size of a policy
+	maxPolicyFormBytes = 32 << 20    // URL encoding can triple the size of a policy.
 	readFormWithin     = time.Minute // time limit for receiving a form
 )
 
 // Config holds the dependencies of a Console.
 type Config struct {
-	API     http.Handler // the admin API; it takes the logged-in user from the request's context
+	// API is the admin API. It reads the logged-in user from the request's context.
+	API     http.Handler
 	Guard   *access.Guard
-	OIDC    bool // true if the login page offers OpenID Connect
+	OIDC    bool // enables OpenID Connect on the login page
 	Node    string
 	Version string
 	Log     *slog.Logger
@@ -125,7 +126,7 @@ func (r *request) readForm() error {
 type statusError struct {
 	Status int
 	Text   string
-	Body   []byte // the response of the admin API, if the error came from there
+	Body   []byte // the admin API's error response, or nil
 }
 
 func (e *statusError) Error() string { return e.Text }
@@ -150,7 +151,7 @@ type errorView struct {
 	Title, Text string
 	Back        string
 	Unavailable bool
-	Change      bool // true if the failed request submitted a form
+	Change      bool // whether the failed request was a form submission
 }
 
 func (r *request) showError(err error) {

@@ -28,7 +28,8 @@ func loginPage(r *request) error {
 }
 
 func renderLogin(r *request, status int, problem string) error {
-	if r.console.cfg.Guard.Exposed(r.Request) { // show no form, because the password would cross the network unencrypted
+	// The login form is not shown if the password would cross the network unencrypted.
+	if r.console.cfg.Guard.Exposed(r.Request) {
 		return r.refuse(http.StatusForbidden, "login.plain")
 	}
 	view := loginView{Name: r.PostFormValue("name"), Next: localPath(r.FormValue("next")), Error: problem, OIDC: r.console.cfg.OIDC}

@@ -10,9 +10,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// messagesURL returns the URL of the page that lists the messages matching f. It omits f.Phone,
-// because a phone number must not appear in a URL. To filter by phone, set f.SamePhone to the
-// id of any message to that number.
+// messagesURL returns the URL of the message list for filter f. It omits f.Phone, because a
+// phone number must not appear in a URL. To filter by phone number, set f.SamePhone to the id
+// of any message that was sent to that number.
 func messagesURL(f journal.Filter) string {
 	return strings.TrimSuffix("/messages?"+filterValues(f).Encode(), "?")
 }

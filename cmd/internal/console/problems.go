@@ -15,7 +15,8 @@ const maxShownProblems = 20
 type problemList struct {
 	Rows       []problemRow // serious problems first
 	Unanswered string       // nodes that are up but sent no metrics
-	Failed     bool         // true if the query failed, so there may be problems although Rows is empty
+	// Failed is true if the problems could not be queried. Rows is then empty.
+	Failed bool
 }
 
 type problemRow struct {
@@ -24,8 +25,8 @@ type problemRow struct {
 	Serious              bool
 }
 
-// problems returns the problems of the cluster. If the query fails, it sets the field Failed,
-// so that the page can still be shown.
+// problems returns the problems of the cluster. A failed query only sets problemList.Failed, so
+// the rest of the page can still be shown.
 func (r *request) problems() problemList {
 	var answer adminapi.Problems
 	if err := r.shared(statusInterval, "/v1/problems", nil, &answer); err != nil {

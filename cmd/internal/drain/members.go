@@ -54,8 +54,8 @@ func (d *Drainer) query(ctx context.Context, m cluster.Member) adminapi.Readines
 	if err == nil {
 		err = json.Unmarshal(answer, &r)
 	}
-	// A node that runs smppbridge's first release cannot answer this request. It counts as
-	// ready if it has recently reported its status to the cluster.
+	// The first release of smppbridge does not know this request. A node with that release
+	// counts as ready if it has recently reported its status to the cluster.
 	if err != nil && m.Version <= store.FirstReleaseVersion && m.Heard >= 0 && m.Heard < answerTimeout {
 		r.Ready = ready
 	}

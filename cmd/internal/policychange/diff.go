@@ -50,14 +50,14 @@ func webhookHider(accounts []configs.Account) *strings.Replacer {
 		}
 	}
 	slices.Sort(urls)
-	for i, url := range slices.Backward(slices.Compact(urls)) { // if one URL is a prefix of another, replace the longer URL first
+	for i, url := range slices.Backward(slices.Compact(urls)) { // The reverse order puts each URL before its prefixes.
 		pairs = append(pairs, url, fmt.Sprintf("(hidden URL %d)", i+1))
 	}
 	return strings.NewReplacer(pairs...)
 }
 
-// webhooksArePlain reports whether each account's webhook URL appears literally in the text, so
-// that Diff can find and hide it.
+// webhooksArePlain reports whether each account's webhook URL appears literally in the text.
+// Diff can hide only such URLs.
 func webhooksArePlain(text string, p *configs.Policy) bool {
 	return !slices.ContainsFunc(p.Accounts, func(a configs.Account) bool { return !strings.Contains(text, a.Webhook) })
 }

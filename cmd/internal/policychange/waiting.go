@@ -14,8 +14,9 @@ import (
 
 const waitingPage = 1000 // maximum number of messages in one read transaction
 
-// checkWaiting refuses a policy change that would leave waiting messages without their account,
-// template or route. If allowed is true (--end-waiting), it returns a warning instead.
+// checkWaiting refuses a policy change that removes the account, template or route of an unsent
+// message. With --end-waiting, the argument "allowed" is true, and checkWaiting only returns a
+// warning.
 func (s *Service) checkWaiting(ctx context.Context, old, next *configs.Policy, allowed bool) (warnings []string, err error) {
 	ends, err := policy.EndsMessage(old, next)
 	if err != nil {
@@ -44,7 +45,7 @@ func (s *Service) checkWaiting(ctx context.Context, old, next *configs.Policy, a
 	return nil, r
 }
 
-// affectedAccounts returns the accounts whose waiting messages the change can affect.
+// affectedAccounts returns the accounts that the policy change can affect.
 func affectedAccounts(old, next *configs.Policy) (ids []string) {
 	all := !reflect.DeepEqual([]any{old.Templates, old.Signatures, old.Routes}, []any{next.Templates, next.Signatures, next.Routes})
 	entries := make(map[string]*configs.Account)
@@ -71,9 +72,9 @@ func (s *Service) countWaiting(ctx context.Context, account string, match func(*
 	return n, ctx.Err()
 }
 
-// CheckWaiting returns a [Refusal] if replacing the policy old with next would make some
-// waiting messages impossible to send. It needs no running Service, so a node can call it
-// during startup.
+// CheckWaiting returns a [Refusal] if a policy change would make waiting messages impossible to
+// send. The arguments old and next are the two policy documents. CheckWaiting needs no running
+// Service, so a node can call it during startup.
 func CheckWaiting(ctx context.Context, st *store.Store, old, next []byte) error {
 	s := Service{Options: Options{Store: st}}
 	_, err := s.checkWaiting(ctx, Parse(old), Parse(next), false)

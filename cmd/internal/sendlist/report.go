@@ -14,7 +14,7 @@ import (
 	"smppbridge/cmd/internal/spreadsheet"
 )
 
-// Input lines that were not sent are written to a CSV file, the file of failures. It has an
+// Input lines that were not sent are written to a CSV file, NAME.failed.csv. That file has an
 // extra column that says why each line failed. reasonColumn is the header of that column.
 const reasonColumn = "smppctl_failure"
 
@@ -30,8 +30,8 @@ func (l *List) counts() (counts [lineStates]int) {
 	return counts
 }
 
-// PrintPreview prints the first invalid lines of the list, three example messages, and the cost
-// of the messages that remain to be sent.
+// PrintPreview prints the first invalid lines, three example messages, and the cost of all
+// unsent messages.
 func (l *List) PrintPreview(out io.Writer) {
 	fmt.Fprintf(out, "round %q: %d lines, numbers in column %d\n", l.progress.round, len(l.lines), l.records.Column)
 	if s := l.records.Skipped; len(s) > 0 {
@@ -62,8 +62,8 @@ func (l *List) PrintPreview(out io.Writer) {
 	}
 }
 
-// Finish prints the summary and writes the file of failures. It returns an error if any line
-// has failed or is still pending.
+// Finish prints the summary and writes the unsent lines to NAME.failed.csv. It returns an error
+// if any line has failed or is still pending.
 func (l *List) Finish(out io.Writer) error {
 	c, path := l.counts(), l.stem()+".failed.csv"
 	fmt.Fprintf(out, "%d accepted, %d sent earlier, %d duplicates, %d failed, %d remaining\n", c[accepted], c[sentEarlier], c[duplicate], c[failed], c[pending])
@@ -79,8 +79,8 @@ func (l *List) Finish(out io.Writer) error {
 		}
 		return nil
 	}
-	// Write to a temporary file first. The old file of failures may be the input of this run,
-	// and a failed write must not destroy it.
+	// Write to a temporary file first. The existing file at path may be the input of this run,
+	// so a failed write must not destroy it.
 	if err := os.WriteFile(path+".tmp", l.failures(), 0o600); err != nil {
 		return err
 	}
@@ -120,9 +120,9 @@ func (l *List) failures() []byte {
 	return file
 }
 
-// restoreFailures lets a file of failures serve as input. If the list has the column
-// reasonColumn, restoreFailures removes that column and undoes the escaping of
-// spreadsheet.Text.
+// restoreFailures prepares a NAME.failed.csv from an earlier run for use as input. It removes
+// reasonColumn and undoes the escaping of spreadsheet.Text. A list without that column stays
+// unchanged.
 func restoreFailures(list *numberlist.Records) {
 	column := slices.Index(list.Header, reasonColumn)
 	if column < 0 {

@@ -8,11 +8,10 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// Coverage estimates the percentage of logged SMS texts that match the policy's templates, and
-// returns it as one line of output. The estimate uses the drafts. A draft is a proposed
-// template that stands for a group of logged texts. Coverage tests the sample texts of each
-// draft, and weights the result by the size of the group. For a draft without samples, it tests
-// a generated example.
+// Coverage estimates the percentage of logged SMS texts that match the policy's templates. It
+// returns one line of output. The logged texts are grouped into drafts (proposed templates).
+// Coverage tests the sample texts of each draft, and weights the result by the size of the
+// group. For a draft without samples, it tests a generated example.
 func Coverage(x *policy.Explainer, content *drafts.Content) string {
 	total, matched := 0, 0.0
 	for _, d := range content.Drafts {

@@ -30,8 +30,8 @@ func compile(d *drafts.Draft) (*template.Set, error) {
 }
 
 // Clients checks a draft template against the texts that the SMPP clients send. The draft
-// should match its sample texts, and the clients' wording must supply a value for each
-// variable.
+// should match its sample texts. If the draft has a client_text, that text must contain every
+// variable of the template.
 func Clients(d *drafts.Draft) (fs Findings) {
 	if (d.State == drafts.InAudit || d.State == drafts.Approved) && cmp.Or(d.FiledText, d.Text) != d.Text {
 		fs.fail("was edited after filing: copy filed_text back to text, and add a new draft for the new wording")
@@ -59,8 +59,8 @@ func Clients(d *drafts.Draft) (fs Findings) {
 	return fs
 }
 
-// Matching returns the texts that match the template d.Text, by the rules that a node uses. It
-// returns nil if the draft is invalid.
+// Matching returns the texts that match the template d.Text. It uses the same matcher as a
+// running node. It returns nil if the draft is invalid.
 func Matching(d *drafts.Draft, texts []string) []string {
 	set, err := compile(d)
 	if err != nil {

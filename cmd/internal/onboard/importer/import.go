@@ -12,11 +12,12 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// Options control an import.
+// Options configures [Import].
 type Options struct {
-	Hash      func(password string) (string, error) // computes a password_hash
-	Passwords map[string]string                     // passwords by user name; they override those in the imported files
-	AllowSMPP bool                                  // let Kannel's HTTP users also bind with SMPP
+	Hash func(password string) (string, error) // computes a password_hash
+	// Passwords maps user names to passwords. It overrides the passwords in the imported files.
+	Passwords map[string]string
+	AllowSMPP bool // let Kannel's HTTP users also bind with SMPP
 }
 
 // A Result is the outcome of an import.
@@ -136,7 +137,7 @@ func (c *conversion) readDirectory(dir string) error {
 }
 
 // isBackup matches the names of backup files, such as kannel.conf.bak. readDirectory skips
-// them, because they can contain users that were deleted since.
+// these files, because they may still list deleted users.
 var isBackup = regexp.MustCompile(`~$|\.(bak|old|orig)$|\.(conf|cfg)[._-][^/\\]+$`)
 
 func isDirectory(path string) bool {

@@ -11,8 +11,9 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// An export of the SMS gateway Jasmin has lists with names such as "connectors". exportKinds
-// maps the singular of each name to the matching command of jcli, Jasmin's console.
+// exportKinds translates the list names in a configuration export of the SMS gateway Jasmin. A
+// key is a list name in the singular, such as "connector". Its value is the matching command of
+// Jasmin's console, jcli.
 var exportKinds = map[string]string{
 	"connector": "smppccm", "smppconnector": "smppccm", "smppcc": "smppccm", "httpconnector": "httpccm",
 	"mtroute": "mtrouter", "moroute": "morouter",
@@ -22,15 +23,16 @@ var exportKinds = map[string]string{
 // YAML aliases.
 const maxExportDepth = 5
 
-// readExport reads a Jasmin export in JSON or YAML. It holds lists of objects, whose keys are
-// the setting names of jcli.
+// readExport reads a Jasmin export in JSON or YAML. An export holds lists of objects. The keys
+// of each object are the setting names of jcli.
 func (c *conversion) readExport(path, text string) error {
 	for decoder := yaml.NewDecoder(strings.NewReader(text)); ; {
 		var document yaml.Node
 		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
-			return errors.New("invalid JSON or YAML") // err is not included, because it could quote a password
+			// The parser's error could quote a password, so it is omitted.
+			return errors.New("invalid JSON or YAML")
 		}
 		c.readExportNode(path, "", &document)
 	}
@@ -65,9 +67,8 @@ func (c *conversion) readExportNode(path, kind string, node *yaml.Node) {
 	}
 }
 
-// exportKind derives a kind of Jasmin object from a key. For example, "users" gives "user". If
-// an enclosing key has already determined the kind, it is passed in "known" and returned
-// unchanged.
+// exportKind derives a kind of Jasmin object from a key. For example, "users" gives "user". The
+// argument "known" is the kind from an enclosing key, and takes precedence if it is set.
 func exportKind(key, known string) string {
 	name := strings.TrimSuffix(strings.NewReplacer("_", "", "-", "").Replace(strings.ToLower(key)), "s")
 	switch {
@@ -112,7 +113,9 @@ func (s *section) flatten(key string, node *yaml.Node, depth int) {
 			if item.Kind == yaml.ScalarNode {
 				items = append(items, item.Value)
 			} else {
-				items = append(items, "?") // Mark an unreadable item instead of dropping it. It could be a filter that restricts access.
+				// An unreadable item is kept as "?", because it could be a filter that
+				// restricts access.
+				items = append(items, "?")
 			}
 		}
 		s.set(key, strings.Join(items, ";"), at)

@@ -12,7 +12,9 @@ func (c *conversion) convertKannel() {
 	}
 	for _, s := range c.sectionsOf(kindLogin) {
 		if isTrue(s.parent.use("use-systemid-as-smsboxid")) {
-			s.use("system-type") // mark the setting as handled; opensmppbox ignores system-type in this mode
+			// Kannel's opensmppbox ignores system-type in this mode, so the setting is only
+			// marked as handled.
+			s.use("system-type")
 		}
 		c.convertKannelUser(s, smppBinds(), s.parent.use("route-to-smsc"))
 	}
@@ -102,9 +104,9 @@ func (c *conversion) convertSMSC(s *section) {
 	}
 }
 
-// limitPrefixes converts Kannel's allowed-prefix setting to r.Countries, if every prefix
-// clearly begins with a country code. It does nothing if denied-prefix is also set. In that
-// case Kannel allows numbers that are in neither list, which r.Countries cannot express.
+// limitPrefixes converts Kannel's allowed-prefix setting to r.Countries. Every prefix must
+// clearly begin with a country code. Nothing is converted if denied-prefix is also set. With
+// both lists, Kannel allows all unlisted numbers, and r.Countries cannot express that rule.
 func (r *route) limitPrefixes() {
 	allowed := r.source.settings["allowed-prefix"]
 	if allowed == nil || r.source.settings["denied-prefix"] != nil {

@@ -55,8 +55,8 @@ func (c *conversion) skip(s *section, reason string) {
 }
 
 var (
-	// gatewayRestriction matches the old gateway's settings that restrict messages or clients,
-	// whichever section they appear in.
+	// gatewayRestriction matches the keys that restrict messages or clients. These keys can
+	// appear in any section of the old gateway's configuration.
 	gatewayRestriction = regexp.MustCompile(`^(white-list|black-list|sendsms-(chars|interface|port-ssl))`)
 	// ownRestriction matches the keys that restrict one user or one message centre.
 	ownRestriction = regexp.MustCompile(`allow|den(y|ied)|forced|faked|max-|_cred|balance|quota|throughput|^system-type`)

@@ -31,12 +31,15 @@ type route struct {
 
 	Countries []string `yaml:"countries,flow,omitempty"`
 
-	source *section // where the route was imported from; nil for the route that addFallbackRoute adds
+	// source is the configuration section that defines the route. It is nil for the fallback
+	// route.
+	source *section
 }
 
 // A Login holds the credentials with which an imported route binds to its message centre.
 type Login struct {
-	Name    string // name of the route and of its credentials; safe as a file name
+	// Name is the name of both the route and its credentials. It is safe to use as a file name.
+	Name    string
 	Content []byte // the login file, which contains the password
 }
 
@@ -51,14 +54,14 @@ const (
 var (
 	notInName = regexp.MustCompile(`[^A-Za-z0-9_-]+`)
 
-	// receiptIDs translates Kannel's msg-id-type and Jasmin's dlr_msgid, which have the same
-	// values. They say how the message id is written in a receipt.
+	// receiptIDs converts a value of Kannel's msg-id-type or Jasmin's dlr_msgid to the policy's
+	// receipt_ids. All three settings select the format of the message id in a receipt.
 	receiptIDs = map[string]string{"": configs.ReceiptSame, "1": configs.ReceiptDecimal, "2": configs.ReceiptHex, "3": configs.ReceiptSame}
 	alphabets  = map[string]string{"iso88591": "latin1", "usascii": "ascii", "gb2312": "gbk"}
 )
 
-// addRoute adds a route to the message centre that the configuration section s describes. It
-// returns nil if the section cannot be imported.
+// addRoute creates an SMPP route from the configuration section s. It returns nil if the
+// section cannot be imported.
 func (c *conversion) addRoute(s *section, systemID, password string) *route {
 	name := c.routeName(s.name)
 	r := &route{Name: name, Kind: configs.KindSMPP, Credentials: name, Workers: defaultWindow, source: s,
@@ -140,8 +143,7 @@ func (c *conversion) noteTransceiver(s *section) {
 }
 
 // addFallbackRoute assigns an Alibaba Cloud route to each account that has no imported route.
-// In a policy, an account with an empty list of routes may use all routes, so the list must not
-// stay empty.
+// An empty list of routes would allow the account to use all routes.
 func (c *conversion) addFallbackRoute() {
 	needed := false
 	for _, a := range c.accounts {

@@ -16,7 +16,8 @@ import (
 const (
 	maxSampleTexts = 100_000
 	maxSampleBytes = 16 << 20
-	maxTextLength  = 1000 // maximum number of characters in an analysed text; longer texts are only counted
+	// Texts with more than maxTextLength characters are counted, but not analysed.
+	maxTextLength = 1000
 )
 
 // A Corpus collects the SMS texts from which templates are inferred. It keeps a bounded random
@@ -29,7 +30,9 @@ type Corpus struct {
 	random      *rand.Rand
 	sample      []string // texts without their SMS signatures (sender names)
 	sampleBytes int
-	capacity    int // maximum number of texts in the sample; reduced if the texts are long
+	// capacity is the maximum number of texts in the sample. Add lowers it when the sample
+	// exceeds maxSampleBytes.
+	capacity int
 }
 
 // NewCorpus returns an empty corpus. The caller must close it.
@@ -52,8 +55,7 @@ func (c *Corpus) Close() error { return c.file.Close() }
 // Len returns the number of texts.
 func (c *Corpus) Len() int { return c.texts }
 
-// Add adds a text. It does not report errors from writing the temporary file. Infer returns
-// them later.
+// Add adds a text. If writing to the temporary file fails, Infer returns the error later.
 func (c *Corpus) Add(text string) {
 	c.texts++
 	c.writer.Write(binary.AppendUvarint(c.writer.AvailableBuffer(), uint64(len(text))))

@@ -6,15 +6,17 @@ import (
 )
 
 const (
-	maxWordings = 4  // If a wildcard has more distinct values than this, it is a variable and not fixed text.
+	// A wildcard with more than maxWordings distinct values is treated as a variable.
+	maxWordings = 4
 	minEvidence = 12 // minimum number of texts needed to judge the values of a wildcard
 )
 
-// An edge collects either the first or the last token of each value of a gap.
-//
 // A cluster is a group of similar texts with one pattern, such as "pay * today". A wildcard in
 // the pattern is called a gap. A token is a small unit of text, such as a Chinese character or
 // a number.
+//
+// An edge describes the start or the end of a gap. It collects the tokens that the texts have
+// at that position.
 type edge struct {
 	at     int // index of the gap in the pattern
 	tokens []token
@@ -51,7 +53,7 @@ func (c cluster) split() (first, second []*entry) {
 		for _, e := range []edge{front, back} {
 			switch {
 			case len(e.counts) == 1 && !e.top.isPlaceholder():
-				// All values have the same token at this end, as in "paid" and "paid online".
+				// All values start or end with the same token, as in "paid" and "paid online".
 				// If some values consist of only that token, the other words are optional.
 				// Texts with and without those words need separate templates.
 				first, second = c.divide(func(i int) bool { return len(values[i]) == 1 })
@@ -103,9 +105,10 @@ func (c cluster) divide(inFirst func(i int) bool) (first, second []*entry) {
 	return first, second
 }
 
-// isWording reports whether a gap hides fixed words of different templates, such as "was
-// shipped" and "was cancelled". Two conditions must hold. The gap is a whole clause or lies
-// between two variables. Also, nearly all of its values end in one of a few ways.
+// isWording reports whether a gap matches fixed words of different templates, such as "was
+// shipped" and "was cancelled". Two conditions must hold:
+//   - The gap is a whole clause, or lies between two variables.
+//   - A few different endings cover nearly all values of the gap.
 func (c cluster) isWording(at int, values []pattern) bool {
 	before, after := token(','), token(',')
 	if at > 0 {
@@ -158,9 +161,9 @@ func (c cluster) beginsWithWording(front edge, values []pattern) bool {
 	return len(distinct) >= 3*beginnings
 }
 
-// isPhraseWithNumber reports whether a gap has only a few distinct phrases as values, and one
-// of them contains a number. Examples are 尚欠100元 ("100 yuan due") and 已还清 ("paid
-// off"). Numbers in street addresses do not count.
+// isPhraseWithNumber reports whether a gap's values are a few fixed phrases, including a phrase
+// with a number. Examples are 尚欠100元 ("100 yuan due") and 已还清 ("paid off"). Numbers
+// in street addresses do not count.
 func isPhraseWithNumber(values []pattern) bool {
 	distinct, hasNumber := map[string]bool{}, false
 	for _, v := range values {

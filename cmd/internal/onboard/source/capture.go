@@ -68,7 +68,9 @@ func (r *reader) openCapture() (gopacket.PacketDataSource, layers.LinkType, erro
 	if err != nil {
 		return nil, 0, err
 	}
-	packets.SetSnaplen(1 << 20) // Some capture tools write packets that are longer than the snap length in the file header.
+	// Raise the packet size limit, because some capture tools exceed the limit in their own
+	// file header.
+	packets.SetSnaplen(1 << 20)
 	return packets, packets.LinkType(), nil
 }
 
@@ -99,8 +101,8 @@ func hasMessage(id smpp.CommandID) bool {
 }
 
 // parseHeader parses the start of b as a PDU header and reports whether the header is
-// plausible. If followsPDU is false, b may point into the middle of a PDU. In that case only
-// commands that carry a message are accepted, so that random bytes rarely match.
+// plausible. If followsPDU is false, b may point into the middle of a PDU. To avoid false
+// matches, parseHeader then accepts only commands that carry a message.
 func parseHeader(b []byte, followsPDU bool) (smpp.Header, bool) {
 	h := smpp.Header{Length: binary.BigEndian.Uint32(b), ID: smpp.CommandID(binary.BigEndian.Uint32(b[4:]))}
 	status := binary.BigEndian.Uint32(b[8:])
