@@ -35,7 +35,7 @@ func (n *Node) runLeaderTasks(r *leaderTerm) {
 	defer tick.Stop()
 	for {
 		for _, d := range tasks {
-			if err := d.do(ctx, r); err != nil && ctx.Err() == nil && !errors.Is(err, errClockOff) { // errClockOff is skipped here, because watchClock already logs it.
+			if err := d.do(ctx, r); err != nil && ctx.Err() == nil && !errors.Is(err, errClockOff) { // watchClock already logs errClockOff
 				n.log.Warn("periodic task of the leader failed", "duty", d.name, "err", err)
 			}
 		}

@@ -21,19 +21,21 @@ const subjectStatus = "pulse"
 // for it.
 type nodeStatus struct {
 	node    string
-	cluster string // "" if the node has no cluster yet
+	cluster string // empty until the node belongs to a cluster
 	epoch   uint64
 	lineage store.Lineage
 	version uint64 // highest cluster version that the node supports
 	applied uint64 // index of the last Raft entry that the node has applied
 	clock   int64  // the node's wall clock in Unix nanoseconds
-	mark    uint64 // log index at which the node last hashed its state; the field hash holds the result
+	mark    uint64 // log index at which the state hash below was computed
 	hash    uint64
 
-	founded      bool // the node has a Raft configuration
-	leads        bool // the node leads and has applied all commands of earlier leaders
-	askerUnknown bool // the node that sent the request is not a member; only the leader knows this reliably
-	full         bool // the node's disk is nearly full, so the node should not lead
+	founded bool // the node has a Raft configuration
+	leads   bool // the node is the leader and has applied all earlier commands
+	// askerUnknown means that the requesting node is not a member. The flag is reliable only in
+	// an answer from the leader.
+	askerUnknown bool
+	full         bool // the node's disk is nearly full
 	alone        bool // the node is the only voter in its configuration
 }
 
@@ -150,7 +152,7 @@ func (f *fields) fill(b []byte) {
 	f.b = f.b[len(b):]
 }
 
-// end reports whether the message was valid and has been read to its end.
+// The method end reports whether the message was valid and has been read completely.
 func (f *fields) end() bool { return !f.bad && len(f.b) == 0 }
 
 // answerStatus is the Handler of subjectStatus.
@@ -198,9 +200,9 @@ func (n *Node) readyTerm() *leaderTerm {
 // A peerState holds another node's last status report and its arrival time.
 type peerState struct {
 	status nodeStatus
-	heard  time.Time     // when the last answer arrived; zero if the node never answered
+	heard  time.Time     // arrival time of the last answer, or zero
 	trip   time.Duration // round-trip time
-	tried  time.Time     // when the last request succeeded or failed; zero before the first request ends
+	tried  time.Time     // time at which the last request succeeded or failed, or zero
 }
 
 // clockAt estimates the peer's clock reading at the given local time. It assumes equal network
@@ -217,9 +219,9 @@ func (p peerState) heardWithin(d time.Duration) bool {
 // peerStates holds the states of the other members.
 type peerStates struct {
 	mu     sync.Mutex
-	known  map[string]peerState // guarded by mu; keyed by node id
-	asking map[string]bool      // guarded by mu; ids of the nodes with a request in progress
-	wake   chan struct{}        // capacity 1; makes pollLoop poll immediately
+	known  map[string]peerState // keyed by node id (guarded by mu)
+	asking map[string]bool      // nodes with a request in progress (guarded by mu)
+	wake   chan struct{}        // makes pollLoop poll immediately (capacity 1)
 }
 
 func newPeerStates() *peerStates {
@@ -266,7 +268,7 @@ func (ps *peerStates) done(id string, p *peerState) {
 	ps.known[id] = *p
 }
 
-// keep keeps the states of the current members and deletes all others.
+// keep deletes the states of nodes that are no longer members.
 func (ps *peerStates) keep(member func(id string) bool) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -372,6 +374,5 @@ func (n *Node) otherVoters() (others []raft.Server, quorum int) {
 	return others, voters/2 + 1
 }
 
-// statusMaxAge returns the age at which a member's status report becomes too old to base
-// decisions on.
+// statusMaxAge returns how long a member's status report stays valid.
 func (n *Node) statusMaxAge() time.Duration { return max(3*n.cfg.PulseInterval, n.cfg.ReapAfter) }

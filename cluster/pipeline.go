@@ -55,7 +55,7 @@ type pipeline struct {
 }
 
 // resendInterval is how often an idle leader resends an unchanged commit index. Resending
-// reveals a broken connection early, so that the next entry is not delayed by it.
+// reveals a broken connection before the next entry has to be sent.
 const resendInterval = 100 * time.Millisecond
 
 // AppendEntries implements raft.AppendPipeline. Raft calls it every few milliseconds
@@ -84,7 +84,9 @@ func (p *pipeline) pass() {
 				return
 			}
 			if resp := a.Response(); !resp.Success || resp.Term > a.Request().Term {
-				_ = p.AppendPipeline.Close() // Raft stops reading after this answer. Closing the pipeline unblocks a waiting sender.
+				// Raft stops reading after this answer. Closing the pipeline unblocks a waiting
+				// sender.
+				_ = p.AppendPipeline.Close()
 				return
 			}
 		case <-p.closed:

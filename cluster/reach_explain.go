@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// AddressFault returns an error if another voter cannot reach this node, or if the cluster
-// knows this node at an address other than the advertised one. The error names the address and
-// the remedy. A node with this fault may still be ready to serve clients.
+// AddressFault checks this node's advertised address. It returns an error if another voter
+// cannot reach that address, or if the cluster has recorded a different address. The error says
+// how to fix the fault. Despite such a fault, the node may be ready to serve clients.
 func (n *Node) AddressFault() error {
 	if l, ok := n.reach.find(func(l link) bool { return l.steady && l.advertisedErr != "" }); ok {
 		return fmt.Errorf("%s cannot reach this node at %s (%s): check cluster.advertise, name resolution and firewalls",
 			l.node, n.Addr(), l.advertisedErr)
 	}
 	recorded, moved := n.reach.moved()
-	if l, ok := n.reach.blockedLink(); ok { // the advertised address works, but the voter dials a different address
+	if l, ok := n.reach.blockedLink(); ok { // the voter dials an address other than the advertised one
 		recorded, moved = l.addr, true
 	}
 	if others, _ := n.otherVoters(); !moved || len(others) == 0 {
@@ -26,8 +26,8 @@ func (n *Node) AddressFault() error {
 		"with `smppctl cluster join %s %s` at another member", n.Addr(), recorded, n.cfg.NodeID, n.Addr())
 }
 
-// explain returns an error that says why this node has no contact with a leader. The error
-// wraps the result of Node.AddressFault, or symptom if that result is nil. Its text also lists
+// explain says why this node has no contact with a leader. It wraps the error of
+// Node.AddressFault. If there is no such error, it wraps the argument symptom. It then appends
 // the voters that this node cannot reach.
 func (r *reachability) explain(symptom error) error {
 	err := r.node.AddressFault()
@@ -56,7 +56,8 @@ func dialFailure(err error) string {
 // faultReminder is how often a persistent link failure is logged.
 const faultReminder = 10 * time.Minute
 
-// logFaults logs each link failure when it begins, and then every faultReminder.
+// logFaults logs new link failures. A failure that persists is logged again once per
+// faultReminder.
 func (r *reachability) logFaults() {
 	n := r.node
 	present := make(map[string]time.Time)

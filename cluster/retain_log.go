@@ -6,9 +6,9 @@ import (
 )
 
 const (
-	// snapshotGrace is how long log entries are kept for the receiver of a snapshot, even if it
-	// does not report its progress. The period starts when the transfer begins, and starts
-	// again when the transfer ends.
+	// snapshotGrace is the minimum time for which log entries are kept for the receiver of a
+	// snapshot. The period starts when the transfer begins, and starts again when the transfer
+	// ends.
 	snapshotGrace = 10 * time.Second
 	// stalledAfter is how long entries are kept for a member that makes no progress.
 	stalledAfter = 10 * time.Second
@@ -25,13 +25,13 @@ const (
 type logRetention struct {
 	mu        sync.Mutex
 	snapshots map[*fileSource]*snapshotHold // guarded by mu
-	catching  map[string]catchUp            // guarded by mu; progress of snapshot receivers, keyed by node id
+	catching  map[string]catchUp            // progress of snapshot receivers by node id (guarded by mu)
 }
 
 // A snapshotHold protects the log entries after one snapshot from deletion. It has no node id,
 // because Raft does not say which member receives the snapshot.
 type snapshotHold struct {
-	index   uint64    // index of the snapshot; this entry and all later entries are kept
+	index   uint64    // index of the snapshot, and of the first entry to keep
 	touched time.Time // when the transfer began or ended
 	ended   bool
 }
@@ -53,9 +53,9 @@ func (h *logRetention) begin(src *fileSource, index uint64) {
 	h.snapshots[src] = &snapshotHold{index: index, touched: time.Now()}
 }
 
-// end is called when the snapshot reader src is closed. If the transfer began, the log entries
-// are kept for another snapshotGrace, so that the receiver has time to report its progress.
-// Otherwise they are released at once.
+// The method end is called when the snapshot reader src is closed. If the transfer never began,
+// the log entries are released at once. Otherwise they are kept for another snapshotGrace, so
+// that the receiver has time to report its progress.
 func (h *logRetention) end(src *fileSource, began bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -72,10 +72,10 @@ type memberProgress struct {
 	applied uint64
 }
 
-// neededFrom returns the lowest log index that another node needs. members lists the reachable
-// members, and Raft wants to delete the entries from first to cut. The entries after a snapshot
-// are always kept during snapshotGrace. After that, they are kept only for a reachable member
-// that is still catching up.
+// neededFrom returns the lowest log index that another node needs. The caller passes the
+// reachable members, and the range [first, cut] that Raft wants to delete. The entries after a
+// snapshot are always kept during snapshotGrace. Later, they are kept only for a member that is
+// still catching up.
 func (h *logRetention) neededFrom(members []memberProgress, first, cut uint64, now time.Time) (index uint64, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -99,15 +99,15 @@ func (h *logRetention) neededFrom(members []memberProgress, first, cut uint64, n
 		}
 	}
 	for _, m := range members {
-		if h.catchingUp(m, cut, now) && m.applied >= first { // if m.applied < first, the entries that m needs are already deleted, and m needs a new snapshot anyway
+		if h.catchingUp(m, cut, now) && m.applied >= first { // a member further behind needs a new snapshot anyway
 			low(m.applied)
 		}
 	}
 	return index, ok
 }
 
-// catchingUp reports whether m is catching up after a snapshot. That ends when its applied
-// index passes cut, or does not change for stalledAfter.
+// catchingUp reports whether m is catching up after a snapshot. It returns false once m.applied
+// exceeds cut, or has not changed for the duration stalledAfter.
 func (h *logRetention) catchingUp(m memberProgress, cut uint64, now time.Time) bool {
 	a, ok := h.catching[m.id]
 	if !ok {

@@ -12,9 +12,9 @@ var (
 	intlCodeShape  = regexp.MustCompile(`^[\w-]{1,64}$`)
 )
 
-// Counterpart returns the equivalent of t at another provider. The route kind selects the
-// provider. The result is nil for kinds other than KindTencent and KindAliyunIntl. Its ID is
-// empty if the policy configures no equivalent template.
+// Counterpart returns the equivalent of template t at another provider. The kind must be
+// KindTencent or KindAliyunIntl. For other kinds, the result is nil. If the policy configures
+// no equivalent template, the result has an empty ID.
 func (t *Template) Counterpart(kind string) *Counterpart {
 	switch kind {
 	case KindTencent:

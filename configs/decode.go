@@ -22,13 +22,13 @@ const maxDocument = 8 << 20
 const emptyDocument = "the document is empty"
 
 // A defaulter is a struct with non-zero defaults. setDefaults fills only the fields that are
-// zero, so it can be called on a struct that already has some values.
+// still zero.
 type defaulter interface{ setDefaults() }
 
-// A hinter gives advice for unknown keys that users often write.
+// A hinter gives advice about common wrong keys.
 type hinter interface{ hint(key string) string }
 
-// decode decodes the document b into a struct pointer, and continues after an error. The
+// decode decodes the document b into a struct pointer. It does not stop at the first error. The
 // checker records all errors and the line number of every key.
 func (c *checker) decode(b []byte, into any) {
 	c.lines[""] = 1
@@ -39,8 +39,8 @@ func (c *checker) decode(b []byte, into any) {
 	c.value("", root, reflect.ValueOf(into).Elem())
 }
 
-// document returns the root of the first YAML document in b, or nil if it is empty or
-// unreadable.
+// document returns the root of the first YAML document in b. It returns nil for an empty or
+// unreadable document.
 func (c *checker) document(b []byte) *yaml.Node {
 	if !c.readText(b) {
 		return nil
@@ -74,15 +74,15 @@ var (
 	unknownName = regexp.MustCompile(`^yaml: unknown anchor '(.*)' referenced$`)
 )
 
-// syntax records a YAML syntax error. It omits the name of an unknown alias, because that name
-// may be a password: YAML reads any unquoted value that begins with * as an alias.
+// syntax records a YAML syntax error. YAML reads an unquoted password that begins with * as an
+// alias. The recorded error therefore never shows the name of an alias.
 func (c *checker) syntax(b []byte, err error) {
 	msg, line := "cannot be read", 0
 	if m := unknownName.FindStringSubmatch(err.Error()); m != nil {
 		before, _, _ := bytes.Cut(b, []byte("*"+m[1]))
 		line, msg = 1+bytes.Count(before, []byte("\n")), aliasRule
 	} else if m := syntaxLine.FindStringSubmatch(err.Error()); m != nil {
-		line, _ = strconv.Atoi(m[1]) // 0 if the error names no line
+		line, _ = strconv.Atoi(m[1]) // 0 for an error without a line number
 		msg = m[2]
 	}
 	c.lines[""] = line
@@ -138,8 +138,8 @@ func (c *checker) fields(key string, n *yaml.Node, v reflect.Value) {
 }
 
 // entries decodes a mapping into the map v. If v already has an entry for a key, the decoded
-// fields are merged into that entry. So a policy can change one field of a built-in traffic
-// class and keep the other fields.
+// fields are merged into that entry. This lets a policy override a single field of a built-in
+// traffic class.
 func (c *checker) entries(key string, n *yaml.Node, v reflect.Value) {
 	if v.IsNil() {
 		v.Set(reflect.MakeMap(v.Type()))
@@ -235,8 +235,8 @@ func (c *checker) scalar(key string, n *yaml.Node, v reflect.Value) {
 	case isNull(n):
 		c.addf(key, `no value; want %s (write "" for an empty text, or remove the key for its default)`, want)
 	case tags != nil && !slices.Contains(tags, n.ShortTag()), n.Decode(v.Addr().Interface()) != nil:
-		// The error can show the value, because the value is not a secret. Secrets are in
-		// string fields, and decoding a string never fails.
+		// It is safe to show the value in this error. Secrets are in string fields, and a
+		// string field never reaches this case.
 		c.addf(key, "%s is wrong; want %s", quote(n.Value), want)
 	}
 }

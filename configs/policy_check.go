@@ -34,8 +34,8 @@ func (p *Policy) Validate() error {
 	return c.err()
 }
 
-// A policyCheck validates one policy. Its maps hold the names that the policy defines, so that
-// references to them can be checked.
+// A policyCheck validates one policy. The maps hold the names that the policy defines, and are
+// used to check references.
 type policyCheck struct {
 	*checker
 	*Policy
@@ -169,8 +169,8 @@ var varKinds = []string{"any", "digits", "alnum", "number", "time", "phone", "na
 	"numberCaptcha", "characterWithNumber2", "verifyTime", "money", "phone_number2", "other_number2", "user_nick", "unit_name",
 	"address", "license_plate_number", "tracking_number", "pick_up_code", "email_address", "link_param", "others"}
 
-// checkText checks a template's text and returns the names of its variables. It does not detect
-// ambiguous templates. That happens later, when the templates are compiled.
+// checkText checks a template's text and returns the names of its variables. Ambiguous
+// templates are detected later, when the templates are compiled.
 func (c *policyCheck) checkText(key, text string) map[string]bool {
 	trimmed := strings.TrimSpace(text)
 	switch n := utf8.RuneCountInString(text); {
@@ -188,9 +188,9 @@ func (c *policyCheck) checkText(key, text string) map[string]bool {
 	return names
 }
 
-// carriesSignature reports whether a text begins or ends with one of the policy's SMS
-// signatures (sender names in 【】). Other names in 【】 are ordinary text. If the policy
-// lists no signatures, every name in 【】 counts as a signature.
+// carriesSignature reports whether a text begins or ends with an SMS signature, that is, a
+// sender name in 【】. Only the names in the policy's list of signatures count. If that list
+// is empty, any name counts.
 func (c *policyCheck) carriesSignature(text string) bool {
 	if len(c.signatures) == 0 {
 		return strings.HasPrefix(text, "【") || strings.HasSuffix(text, "】")
@@ -239,7 +239,7 @@ func checkHash(hash string) error {
 			return errHash
 		}
 	}
-	memory, _ := strconv.Atoi(m[1]) // This cannot fail, because hashShape matched digits.
+	memory, _ := strconv.Atoi(m[1]) // hashShape guarantees digits
 	rounds, _ := strconv.Atoi(m[2])
 	threads, _ := strconv.Atoi(m[3])
 	if memory < 8*threads || memory > 256<<10 || rounds < 1 || rounds > 16 || threads < 1 || threads > 16 {

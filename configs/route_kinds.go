@@ -19,8 +19,8 @@ const (
 // routeKindNames lists the values of the route key "kind".
 var routeKindNames = []string{KindDysmsapi, KindSMPP, KindTencent, KindAliyunIntl}
 
-// These are values of a credential's key "source". Each can be used only by routes whose kind
-// has the same name.
+// These are values of a credential's key "source". A credential with the source "smpp" works
+// only for routes of the kind "smpp". The same holds for "tencent".
 const (
 	SourceSMPP    = "smpp"
 	SourceTencent = "tencent"
@@ -28,11 +28,11 @@ const (
 
 // routeKinds holds the properties of each kind of route.
 var routeKinds = map[string]struct {
-	company  string // the provider's name; empty for SMPP, where it differs by route
+	company  string // the provider's name (empty for SMPP)
 	endpoint string // the default endpoint
-	source   string // the required credential source; empty = any source of Alibaba Cloud keys
+	source   string // required credential source (empty means any source of Alibaba Cloud keys)
 	catalog  bool   // whether the provider can list its approved templates
-	batches  bool   // whether one call can send several messages
+	batches  bool   // whether one API call can send several messages
 }{
 	KindDysmsapi:   {company: "Alibaba Cloud", endpoint: "dysmsapi.aliyuncs.com", catalog: true, batches: true},
 	KindAliyunIntl: {company: "Alibaba Cloud", endpoint: "dysmsapi.ap-southeast-1.aliyuncs.com"},
@@ -54,10 +54,10 @@ func (r *Route) Company() string { return cmp.Or(routeKinds[r.Kind].company, r.A
 // HasCatalog reports whether the route's provider can list its approved templates.
 func (r *Route) HasCatalog() bool { return routeKinds[r.Kind].catalog }
 
-// Batches reports whether one call on the route can carry several messages.
+// Batches reports whether one API call on the route can carry several messages.
 func (r *Route) Batches() bool { return routeKinds[r.Kind].batches }
 
-// Suits reports whether routes of a kind can use the credential.
+// Suits reports whether routes of the given kind can use the credential.
 func (cred *Credential) Suits(kind string) bool {
 	return routeKinds[kind].source == routeKinds[cred.Source].source
 }
@@ -88,8 +88,8 @@ func (c *policyCheck) checkTencent(key string, r *Route) {
 		c.addf(key+".tencent.region", "%s is not a region; allowed: a name such as ap-guangzhou", quote(s.Region))
 	}
 	c.checkSenderID(key+".tencent.sender_id", s.SenderID)
-	// A provider's list of approved templates is stored under the account name. Two providers
-	// must therefore use different account names.
+	// Approved templates are stored under the name in the route's key "account". Routes of
+	// different providers must therefore not share that name.
 	if i := slices.IndexFunc(c.Routes, func(o Route) bool { return o.Kind != r.Kind && o.Account == r.Account }); i >= 0 {
 		c.addf(key+".account", "%s is also the account of route %s, which has another kind; use separate credentials and account names", quote(r.Account), quote(c.Routes[i].Name))
 	}

@@ -37,8 +37,8 @@ const (
 
 // Options configures a bound session. A zero field means its default.
 type Options struct {
-	SystemID        string        // the message centre's name in bind_resp; default Config.SystemID
-	Window          int           // maximum number of unanswered submit_sm; reading pauses at this limit
+	SystemID        string        // the message centre's name in bind_resp (default: Config.SystemID)
+	Window          int           // number of unanswered submit_sm at which the session pauses reading
 	DeliverWindow   int           // maximum number of unanswered deliver_sm
 	EnquireLink     time.Duration // idle time before the server sends enquire_link
 	ResponseTimeout time.Duration // timeout for the ESME's response to a request
@@ -58,17 +58,19 @@ func (o Options) withDefaults(cfg *Config) Options {
 
 // Config holds the settings for all sessions of a Server. A zero field means its default.
 type Config struct {
-	SystemID             string        // sent in bind_resp if Options.SystemID is empty
+	SystemID             string        // default for Options.SystemID
 	BindTimeout          time.Duration // time allowed from connecting until the bind is answered
 	WriteTimeout         time.Duration // how long a write may stall before the session is closed
-	MaxSessions          int           // maximum number of connections; further connections are closed immediately
+	MaxSessions          int           // limit on connections (excess connections are closed immediately)
 	MaxUnbound           int           // maximum number of connections that have not bound yet
 	MaxUnboundPerAddress int           // like MaxUnbound, but per IPv4 address or IPv6 /64
 	MaxBuffered          int           // maximum bytes in the read and write buffers of all sessions
 	BindErrorBody        ErrorBody     // body of the response to a failed bind
-	Congestion           func() int    // optional; returns the congestion_state (0 to 100) for SMPP 5.0 clients; must be fast
-	Log                  *slog.Logger  // nil disables logging
-	Registerer           prometheus.Registerer
+	// Congestion is optional. It returns the congestion_state (0 to 100) for SMPP 5.0 clients,
+	// and must be fast.
+	Congestion func() int
+	Log        *slog.Logger // nil disables logging
+	Registerer prometheus.Registerer
 
 	// Refused is an optional callback. It reports each submit_sm, data_sm and submit_multi that
 	// a session refuses without calling the Backend. It is called once for each destination. If

@@ -61,12 +61,12 @@ type Server struct {
 	unlisted unlistedProxies
 
 	share    atomic.Int64 // maximum bytes that one session may buffer for writing
-	buffered atomic.Int64 // total buffered bytes of all sessions; updated periodically
+	buffered atomic.Int64 // total buffered bytes of all sessions, updated periodically
 
 	mu        sync.Mutex
-	sessions  map[*Session]netip.Addr // guarded by mu; maps each open session to its key in unboundBy
-	unbound   int                     // guarded by mu; number of connections that have not bound yet
-	unboundBy map[netip.Addr]int      // guarded by mu; number of unbound connections per address
+	sessions  map[*Session]netip.Addr // open sessions and their keys in unboundBy (guarded by mu)
+	unbound   int                     // number of connections that have not bound yet (guarded by mu)
+	unboundBy map[netip.Addr]int      // number of unbound connections per address (guarded by mu)
 	draining  bool                    // guarded by mu
 	drain     chan struct{}           // closed when draining becomes true
 	empty     chan struct{}           // closed when the last session of a draining server has ended
@@ -150,7 +150,9 @@ func (r refusal) String() string { return refusalNames[r] }
 // add registers a new session, or returns the reason for refusing it.
 func (s *Server) add(sess *Session) refusal {
 	var from netip.Addr
-	if proxyLayer(sess.conn) == nil { // Sessions from a load balancer get the per-address check later, in admitProxied.
+	// Behind a load balancer, the client's address is not known yet. admitProxied checks such a
+	// session later.
+	if proxyLayer(sess.conn) == nil {
 		from = addressKey(sess.conn.RemoteAddr())
 	}
 	s.mu.Lock()

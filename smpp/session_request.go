@@ -2,8 +2,8 @@ package smpp
 
 import "time"
 
-// Some clients mistake a deliver_sm for a response if it has the same sequence_number as one of
-// their pending requests. To avoid this, the server's sequence_numbers start high. SMPP 3.4,
+// The server's sequence_numbers start high, so that they differ from the client's. Some clients
+// mistake a deliver_sm for a response if its number equals that of a pending request. SMPP 3.4,
 // section 3.2 allows this range.
 const (
 	firstSequence = 0x10000000
@@ -12,7 +12,7 @@ const (
 
 // A request is a PDU that we sent and the ESME has not answered yet.
 type request struct {
-	resp     CommandID           // the expected response; generic_nack is accepted too
+	resp     CommandID           // the expected response (generic_nack is accepted too)
 	done     func(Status, error) // optional callback for the response or the failure
 	deadline time.Duration       // value of timers.clock at which the request times out
 }

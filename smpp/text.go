@@ -8,14 +8,14 @@ type Alphabet uint8
 // These alphabets are supported. The zero value, AlphabetGSM7, is the usual alphabet of
 // data_coding 0.
 const (
-	AlphabetGSM7     Alphabet = iota // GSM 03.38, one septet per octet; 0x1B selects the extension table
+	AlphabetGSM7     Alphabet = iota // GSM 03.38 with its extension table, one septet per octet
 	AlphabetASCII                    // called IA5 in the SMPP specification
 	AlphabetLatin1                   // ISO 8859-1
-	AlphabetUCS2                     // UTF-16; big-endian unless a byte order mark says otherwise
+	AlphabetUCS2                     // UTF-16, big-endian by default
 	AlphabetUTF8                     // used by some clients for data_coding 0
 	AlphabetGBK                      // GB 18030, which includes GBK and GB 2312
 	AlphabetCyrillic                 // ISO 8859-5
-	AlphabetHebrew                   // ISO 8859-8; characters are not reordered
+	AlphabetHebrew                   // ISO 8859-8, without reordering of characters
 
 	alphabets // number of alphabets
 )

@@ -18,8 +18,8 @@ func (v *Bind) key() sessionKey {
 }
 
 // nodeUp registers a new incarnation of a node, that is, a new run of its process. It removes
-// the binds of earlier runs, and the tokens that were kept to detect duplicates of their
-// proposals.
+// the binds and the proposal tokens of earlier runs. A proposal token lets the store detect a
+// command that was proposed twice.
 func (t *txn) nodeUp(c *NodeUp) *NodeUpResult {
 	if current, up := t.nodes[c.Node]; up && c.Incarnation <= current {
 		return &NodeUpResult{OK: c.Incarnation == current, Incarnation: current}

@@ -7,10 +7,10 @@ import (
 // A counter checks usage (a Charge) against rate limits and quotas, and records that usage. The
 // types "meter" and "phone" implement this interface.
 type counter interface {
-	// The room method returns the earliest time >= now at which the limits may allow the
-	// charge, or the constant "never". It must not modify the counter. A modification here
-	// would not be written to disk, so after a restart this node would differ from the other
-	// nodes.
+	// The room method returns the earliest time at which the limits may allow the charge. The
+	// result is at least now, and can be the constant "never". The method must not modify the
+	// counter. Such a change would not be written to disk, so this node would differ from the
+	// others after a restart.
 	room(c *Charge, now int64) int64
 	// add records the charge at the time of the transaction (t.at).
 	add(t *txn, c *Charge)
@@ -20,7 +20,7 @@ type counter interface {
 type meter struct {
 	key   string
 	rules []ruleState // one state for each element of Charge.Rules
-	dirty bool        // true if the meter must be written to the file
+	dirty bool        // changed since the last write to the database
 }
 
 // A ruleState is a meter's state for one rule.
@@ -28,7 +28,7 @@ type ruleState struct {
 	kind   RuleKind
 	bucket bucket  // used for RuleBucket
 	level  uint64  // used for RuleLevel
-	rule   Rule    // the Period and Offset that the counts are based on, to detect a changed rule
+	rule   Rule    // copy of Period and Offset, used to detect a changed rule
 	counts []spent // usage by window number (RuleWindow) or by time (RuleRolling)
 }
 
@@ -72,7 +72,7 @@ func (x *ruleState) room(r *Rule, amount uint32, now int64) int64 {
 	return now
 }
 
-// inWindow returns the count of window w.
+// inWindow returns the usage in window w.
 func (x *ruleState) inWindow(w int64) uint64 {
 	for i := range x.counts {
 		if x.counts[i].at == w {
@@ -107,8 +107,8 @@ func (m *meter) add(t *txn, c *Charge) {
 	t.touch(m)
 }
 
-// addWindows adds amount to the current time window, and drops expired windows. If another
-// window is within r.Guard of the current time, the amount counts in that window too.
+// addWindows adds amount to the current time window, and drops expired windows. Near a window
+// boundary (within r.Guard), the amount is added to the windows on both sides.
 func (x *ruleState) addWindows(r *Rule, amount uint32, now int64) {
 	first, last := r.window(now-r.guard()), r.window(now+r.guard())
 	for len(x.counts) > 0 && x.counts[0].at < first {

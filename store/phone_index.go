@@ -19,8 +19,8 @@ const (
 )
 
 // A phoneIndex finds the attempts (API calls) for a phone number. It has one Bloom filter per
-// range of attempts, oldest first, and needs two bytes per message. It is kept in memory,
-// because an index on disk would need one random write per message.
+// range of attempts, oldest first. The index is kept in memory, where it takes two bytes per
+// message. An index on disk would need one random write per message.
 type phoneIndex []*phoneBlock
 
 // A phoneBlock is a Bloom filter of the phone numbers in a range of attempts. Only the last
@@ -48,7 +48,8 @@ func phoneBit(hash, i uint64) (octet uint64, mask byte) {
 	return bit / 8, 1 << (bit % 8)
 }
 
-// The method "begun" notes a new attempt, which is added to the phone index after the commit.
+// The method "begun" collects the phone numbers of a new attempt. After the commit,
+// phoneIndex.change adds them to the index.
 func (c *changes) begun(id AttemptID, a *attemptRecord) {
 	for i := range a.members {
 		c.phones = append(c.phones, phoneEntry{id, phoneHash(a.members[i].phone)})
@@ -81,7 +82,7 @@ func (x *phoneIndex) change(c *changes) {
 		gone++
 	}
 	if gone > 0 {
-		*x = slices.Clone((*x)[gone:]) // make a copy, because readers may still use the old slice
+		*x = slices.Clone((*x)[gone:]) // readers may still use the old slice
 	}
 }
 
@@ -106,10 +107,12 @@ func (b *phoneBlock) mayHave(hash uint64) bool {
 
 // A SentMessage is a message that was delivered or may have been delivered.
 type SentMessage struct {
-	Message  Message
-	Route    string
-	Template string // TemplateCode of the API call; for a multipart message, the field Message does not have it
-	At       int64  // Unix ms at which the call began
+	Message Message
+	Route   string
+	// Template is the TemplateCode of the API call. It is a separate field because a multipart
+	// Message does not store a TemplateCode.
+	Template string
+	At       int64 // start of the API call, in Unix ms
 }
 
 // SentTo returns up to limit messages that were sent to a phone number, newest first. It omits
@@ -151,15 +154,16 @@ func (r attemptRange) sentTo(tx *bolt.Tx, phone string, limit int) (sent []SentM
 	return sent, err
 }
 
-// A callToPhone holds an API call and its message to the requested phone number.
+// A callToPhone describes one message to a phone number, and the API call that carried the
+// message.
 type callToPhone struct {
 	id      AttemptID
 	attempt attemptRecord
 	member  memberRecord
 }
 
-// eachCallTo calls visit for the attempts in r that contain the phone number, newest first,
-// until visit returns false.
+// eachCallTo calls visit for each attempt in r that contains the phone number, newest first. It
+// stops when visit returns false.
 func (r attemptRange) eachCallTo(tx *bolt.Tx, phone string, visit func(callToPhone) (more bool, err error)) error {
 	c, digits := bktAttempts.find(tx).Cursor(), []byte(phone)
 	k, raw := c.Seek(key8(uint64(r.last)))

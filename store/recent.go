@@ -13,9 +13,8 @@ type recentMessage struct {
 	until  int64
 }
 
-// duplicate returns the number of the original message if v is a duplicate, and 0 otherwise. If
-// the original belongs to a submit_multi, it returns the first accepted message of that
-// submit_multi.
+// duplicate returns the number of the original message if v is a duplicate, and 0 otherwise.
+// For a submit_multi, the first accepted message counts as the original.
 func (t *txn) duplicate(v *messageView) Number {
 	first := t.recent.Newest(digestKey(v.account, digest(v.digest)))
 	if first == nil || first.until <= t.at {
@@ -42,8 +41,8 @@ func (d *decoder) recent() (dig digest, account []byte) {
 // digestKey returns a key of machine.recent.
 func digestKey(account []byte, dig digest) string { return string(dig[:]) + string(account) }
 
-// dropDigestFromMemory removes the digest of message n from memory, unless a later message has
-// replaced it.
+// dropDigestFromMemory removes the digest of message n from memory. The digest is kept if it
+// now belongs to a later message.
 func (m *machine) dropDigestFromMemory(account []byte, dig digest, n Number) {
 	key := digestKey(account, dig)
 	if r := m.recent.Newest(key); r != nil && r.number == n {
@@ -51,17 +50,16 @@ func (m *machine) dropDigestFromMemory(account []byte, dig digest, n Number) {
 	}
 }
 
-// forget removes a message's digest, so that the same message can be accepted again. It deletes
-// the database record even if the digest is not in memory. Which digests are in memory can
-// depend on a node's restarts, but all nodes must make the same database changes.
+// forget removes a message's digest, so that the same message can be accepted again. The
+// database record is deleted even if the digest is not in memory. Memory contents can differ
+// between nodes after a restart, but all nodes must make the same database changes.
 func (t *txn) forget(n Number, v *messageView, accepted int64) {
 	t.dropDigestFromMemory(v.account, digest(v.digest), n)
 	t.del(bktRecent, recentKey(min(accepted+v.dedupeFor, maxTime), n))
 }
 
-// dropRecent deletes up to maxRecords expired digests. Every Accept command calls it with twice
-// the number of digests that the command adds. So expired digests do not accumulate between
-// Purge commands.
+// dropRecent deletes up to maxRecords expired digests. An Accept command uses it to delete up
+// to two digests for each new one. So expired digests do not accumulate between Purge commands.
 func (t *txn) dropRecent(maxRecords int) (more bool) {
 	return t.purgeFront(bktRecent, maxRecords, func(k, raw []byte) bool {
 		if int64(binary.BigEndian.Uint64(k)) > t.at {

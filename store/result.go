@@ -19,13 +19,16 @@ type Result interface {
 // An AcceptCode says whether a message was accepted.
 type AcceptCode uint8
 
-// The values of AcceptCode. They are stored in the state file, so never reuse one.
+// These are the values of AcceptCode. They are stored in the state file, so never give a number
+// a new meaning.
 const (
 	AcceptOK          AcceptCode = 1
-	AcceptOverLimit   AcceptCode = 2 // a limit would be exceeded; see AcceptItem.Limit
+	AcceptOverLimit   AcceptCode = 2 // a limit would be exceeded (see AcceptItem.Limit)
 	AcceptStalePolicy AcceptCode = 3 // the message was checked against an outdated policy
-	AcceptTokenGone   AcceptCode = 4 // the command's Token (its idempotency key) is outdated, or is not from the proposing node's current process
-	AcceptDuplicate   AcceptCode = 5 // duplicate of a recent message; see Message.Digest
+	// AcceptTokenGone means that the command's idempotency key (Token) is invalid. The key is
+	// too old, or belongs to another run of the proposing node.
+	AcceptTokenGone AcceptCode = 4
+	AcceptDuplicate AcceptCode = 5 // duplicate of a recent message (see Message.Digest)
 )
 
 // AcceptResult is the result of Accept, with one item per message.
@@ -34,53 +37,53 @@ type AcceptResult struct{ Items []AcceptItem }
 // An AcceptItem is the result of one message.
 type AcceptItem struct {
 	Code AcceptCode
-	// For AcceptOK, Number is the number assigned to the message. Each destination of a
-	// submit_multi gets its own. For AcceptDuplicate, Number identifies the original message.
-	// If the original was part of a submit_multi, Number identifies the first accepted message
-	// of that PDU, because the ESME received only that message_id.
+	// For AcceptOK, Number identifies the new message. Each destination of a submit_multi is a
+	// separate message. For AcceptDuplicate, Number identifies the original message. For a
+	// submit_multi, the first accepted message counts as the original, because the ESME
+	// received only that message_id.
 	Number Number
 	Limit  uint8 // for AcceptOverLimit, the index of the Charge whose limit was exceeded
 }
 
-// BeginResult is the result of Begin, with one item per attempt. An attempt is one call to a
-// provider's API.
+// BeginResult is the result of the command Begin, with one item per attempt. An attempt is one
+// call to a provider's API.
 type BeginResult struct{ Attempts []BegunAttempt }
 
 // A BegunAttempt permits the leader to make an API call. The call must contain only the
 // messages whose BegunMember.Granted is true.
 type BegunAttempt struct {
-	ID      AttemptID // 0 if none of the messages may be sent
+	ID      AttemptID // 0 when no message is granted
 	OutID   string
 	Members []BegunMember
 	Limit   int8  // index of the call's Charge whose limit was exceeded, or -1
-	Again   int64 // earliest time to retry the call; 0 if Limit is -1
+	Again   int64 // earliest time to retry after an exceeded limit, or 0
 }
 
 // A BegunMember says whether the leader is allowed to send a message.
 type BegunMember struct {
 	Granted bool
 	Limit   int8  // index of the Charge whose limit was exceeded, or -1
-	DueAt   int64 // the message's new due time, if a limit was exceeded
+	DueAt   int64 // the message's new due time after an exceeded limit
 }
 
-// FinishResult is the result of Finish.
+// FinishResult is the result of the command Finish, which records the outcomes of API calls.
 type FinishResult struct {
-	Applied int // number of call outcomes that were recorded in their attempts
+	Applied int // number of recorded outcomes
 	Late    int // number of outcomes that arrived too late to have an effect
 }
 
-// ReportResult is the result of Report, with one code per report.
+// ReportResult is the result of the command Report. It has one ReportCode per delivery report.
 type ReportResult struct{ Codes []ReportCode }
 
-// A ReportCode describes the effect of a report.
+// A ReportCode describes the effect of a delivery report.
 type ReportCode uint8
 
 // These are the possible result codes.
 const (
-	ReportApplied   ReportCode = 1 // the report made the message final
+	ReportApplied   ReportCode = 1 // the message has now reached a final state
 	ReportDuplicate ReportCode = 2 // the message was already final
-	ReportOrphaned  ReportCode = 3 // the report matches no message yet and was stored
-	ReportMismatch  ReportCode = 4 // the attempt is unknown or does not contain the message; the report is dropped
+	ReportOrphaned  ReportCode = 3 // stored for later: no message matches yet
+	ReportMismatch  ReportCode = 4 // dropped: the attempt is unknown or does not contain the message
 )
 
 // FoundResult, CloseResult and DeliveredResult say how many items had an effect.
@@ -99,16 +102,16 @@ type ReplaceCode uint8
 // These are the possible result codes.
 const (
 	ReplaceOK          ReplaceCode = 1
-	ReplaceLate        ReplaceCode = 2 // the message does not exist, has a different revision, or is not waiting to be sent
+	ReplaceLate        ReplaceCode = 2 // the message is missing, has changed, or is no longer waiting
 	ReplaceStalePolicy ReplaceCode = 3 // the message was checked against an outdated policy
 )
 
-// PutResult reports for each item of a Put whether it changed or removed a record. Putting the
-// same value again changes nothing, not even the record's time.
+// PutResult is the result of the command Put. Changed[i] is true if item i changed or removed a
+// record. Putting the same value again changes nothing, not even the record's time.
 type PutResult struct{ Changed []bool }
 
-// IncomingResult is the result of Incoming. Taken has one element per message, which is false
-// if the message was a duplicate.
+// IncomingResult is the result of the command Incoming. Taken[i] is false if message i was a
+// duplicate.
 type IncomingResult struct{ Taken []bool }
 
 // BindResult is the result of BindOpen.

@@ -14,7 +14,7 @@
 //
 //	acceptor.go    checks the message against the policy, and refuses it immediately if the check fails
 //	submission.go  holds the message, its session and its request until the response
-//	queue.go       limits the memory of all submissions; the node stops reading from sessions while the queue is full
+//	queue.go       limits the memory of all submissions by pausing reads from the sessions
 //	fair_queue.go  fills the next group from all sessions, round robin
 //	batcher.go     commits the group with one Accept command
 //	answer.go      writes the responses

@@ -50,9 +50,9 @@ func (a *Acceptor) SubmitList(ctx context.Context, c Client, d policy.Draft, to 
 }
 
 // decideList adds a message to s for each destination that the policy allows. If the draft has
-// an idempotency key (ref), a refused destination may have been accepted in an earlier request.
-// To find out, decideList adds a placeholder message for it, provided that the phone number is
-// valid. See probeCharges.
+// an idempotency key (ref), decideList also adds a probe for each valid but refused
+// destination. A probe finds out whether an earlier request was accepted for that destination
+// (see probeCharges).
 func (s *submission) decideList(p *policy.Current, draft policy.Draft, to []string) {
 	if s.account.Webhook != "" {
 		draft.Wants = store.WantsSuccess | store.WantsFailure
@@ -92,10 +92,9 @@ func probeCharges(cmd *store.Accept, sets map[chargeKey]int) int {
 	return set
 }
 
-// compareOriginals completes the results of the messages that the store reported as duplicates.
-// A duplicate succeeds if its content equals that of the original message, and is refused
-// otherwise. If the original has been deleted from the store, the contents are assumed to be
-// equal.
+// compareOriginals compares each duplicate message with its original in the store. The
+// duplicate succeeds if the contents are equal, and is refused otherwise. If the original has
+// been deleted, the contents are assumed to be equal.
 func (a *Acceptor) compareOriginals(ctx context.Context, d *direct) error {
 	caughtUp := false
 	for i := range d.messages {
@@ -127,8 +126,8 @@ func (a *Acceptor) compareOriginals(ctx context.Context, d *direct) error {
 	return nil
 }
 
-// original returns message n. If n was purged, it returns another message from the same
-// request.
+// original returns message n. If n was purged, another message from the same request is
+// returned instead.
 func (a *Acceptor) original(n store.Number) (store.Message, error) {
 	m, _, err := a.node.Store.Lookup(n)
 	if !errors.Is(err, store.ErrNotFound) {

@@ -21,7 +21,7 @@ const (
 	templateListAction = "QuerySmsTemplateList"
 	signListAction     = "QuerySmsSignList"
 	listPageSize       = 50                     // largest page size that the API allows
-	listEvery          = 200 * time.Millisecond // delay between calls; each account may make 10 calls per second
+	listEvery          = 200 * time.Millisecond // delay between requests (the API allows 10 per second)
 	maxListPages       = 1000
 )
 
@@ -171,11 +171,10 @@ func joined(a, b string) string {
 	return strings.TrimSpace(strings.TrimSpace(a) + " " + strings.TrimSpace(b))
 }
 
-// templateType returns the policy's class name for a template.
-//
-// The API has two type fields with different values. In OuterTemplateType, 0 is a one-time
-// code. In TemplateType, 0 is a notice. OuterTemplateType is preferred, because it is the type
-// that was submitted for review.
+// templateType returns the policy's class name for a template. The API has two type fields,
+// which number the types differently. For example, 0 means "one-time code" in
+// OuterTemplateType, but "notice" in TemplateType. OuterTemplateType is preferred, because it
+// holds the type that was submitted for review.
 func templateType(it *templateItem) string {
 	names := map[int32]string{0: "otp", 1: "notice", 2: "promotion", 3: "international"}
 	number := it.OuterTemplateType

@@ -73,7 +73,9 @@ func newPush(s provider.Sink, secret string, log *slog.Logger, reg prometheus.Re
 type push struct {
 	sink    provider.Sink
 	enabled bool
-	secret  [sha256.Size]byte // Hashes are compared, so that the comparison time does not reveal the secret's length.
+	// secret is stored as a hash, so that the time of a comparison does not reveal the secret's
+	// length.
+	secret  [sha256.Size]byte
 	log     *slog.Logger
 	metrics *pushMetrics
 	now     func() time.Time
@@ -125,8 +127,8 @@ func (p *push) authorize(path string) (what string, ok bool) {
 	return what, found && match && p.enabled
 }
 
-// take decodes one push and passes its content to the sink. Invalid input may be neither a
-// report nor an incoming message, so it is counted by URL path, in pathCounter.
+// take decodes one push and passes its content to the sink. Invalid input is counted in
+// pathCounter, the metric for the request's URL path.
 func (p *push) take(w http.ResponseWriter, req *http.Request, pathCounter *prometheus.CounterVec) {
 	ctx := req.Context()
 	d, status := p.read(w, req)
@@ -156,8 +158,8 @@ func (p *push) take(w http.ResponseWriter, req *http.Request, pathCounter *prome
 	acknowledge(w, pushAccepted)
 }
 
-// commit passes reports and incoming messages to the sink. The two calls run concurrently to
-// keep the response time short.
+// commit passes delivery reports and incoming messages to the sink. It passes both concurrently
+// to keep the response time short.
 func (p *push) commit(ctx context.Context, d *decodedPush) error {
 	var wg sync.WaitGroup
 	var reportsErr, messagesErr error
@@ -199,7 +201,9 @@ func decodeElements[T any](body []byte) (elements []T, ok bool) {
 	if json.Unmarshal(body, &elements) == nil {
 		return elements, true
 	}
-	var each []json.RawMessage // An element may be invalid. Decode them one by one to keep the valid ones.
+	// One element may be invalid. Decode the elements separately, so that the valid ones are
+	// kept.
+	var each []json.RawMessage
 	if err := json.Unmarshal(body, &each); err != nil {
 		return nil, false
 	}
@@ -217,7 +221,7 @@ func decodeElements[T any](body []byte) (elements []T, ok bool) {
 type pushedReport struct {
 	Phone      looseString `json:"phone_number"`
 	ReportTime looseString `json:"report_time"`
-	Success    looseString `json:"success"` // documented as a boolean; 1 and 0 are accepted too
+	Success    looseString `json:"success"` // true, false, 1 or 0
 	ErrCode    looseString `json:"err_code"`
 	BizID      looseString `json:"biz_id"`
 	OutID      looseString `json:"out_id"`
@@ -229,8 +233,8 @@ func (r *pushedReport) usable() bool {
 		(r.OutID != "" || cleanID(string(r.BizID)) != "")
 }
 
-// incoming converts r to a provider.IncomingReport. If r has no valid time, it uses the current
-// time.
+// incoming converts r to a provider.IncomingReport. A missing or invalid report time is
+// replaced with the current time.
 func (r *pushedReport) incoming(now func() time.Time) provider.IncomingReport {
 	said := outcomeUnsaid
 	switch strings.ToLower(string(r.Success)) {
@@ -272,7 +276,7 @@ func (s *looseString) UnmarshalJSON(raw []byte) error {
 	switch {
 	case len(raw) == 0 || raw[0] == '{' || raw[0] == '[':
 		return errors.New("not a scalar")
-	case raw[0] == '"' && plainASCII(raw): // This fast path matters because a push can contain hundreds of strings.
+	case raw[0] == '"' && plainASCII(raw): // fast path: a push can contain hundreds of strings
 		*s = looseString(strings.TrimSpace(string(raw[1 : len(raw)-1])))
 	case raw[0] == '"':
 		var text string

@@ -12,9 +12,9 @@ const (
 	queryReach = 29 * 24 * time.Hour
 	// maxSkew is the maximum clock skew that the API accepts in a call's timestamp.
 	maxSkew = 15 * time.Minute
-	// listedWithin bounds the difference between the start of a send call and the send time
-	// that QuerySendDetails lists for it. It covers clock skew, the call's duration and delays
-	// inside the API.
+	// listedWithin is how far the send time in QuerySendDetails can differ from the start of
+	// the send request. It allows for clock skew, the request's duration and delays inside the
+	// API.
 	listedWithin = maxSkew + 10*time.Minute
 	// codeBadDay is the API's error code for a day in the future.
 	codeBadDay = "isv.INVALID_PARAMETERS"
@@ -23,7 +23,7 @@ const (
 // A sendDay is a calendar day (UTC+8) on which an SMS may have been sent.
 type sendDay struct {
 	date  string // in the format of SendDate
-	early bool   // true near midnight, when the API's clock may not have reached this day yet
+	early bool   // whether the API's clock may still show the previous day
 }
 
 // notBegun reports whether err means that the API considers d a future day.
@@ -34,13 +34,13 @@ func (d sendDay) notBegun(err error) bool {
 
 func sendDate(t time.Time) string { return t.In(beijing).Format("20060102") }
 
-// undated reports whether the timestamp of a past event is unusable. That is the case if it is
-// zero, or if a wrong clock has put it in the future.
+// undated reports whether the timestamp of a past event is unusable: either zero or in the
+// future.
 func undated(at, now time.Time) bool { return at.IsZero() || at.After(now.Add(maxSkew)) }
 
-// sendDays returns the days to query for a send call that started at the time "begun".
-// QuerySendDetails searches one day at a time, and a call near midnight may be listed under
-// either day. The most likely day comes first.
+// sendDays returns the days to query for an SMS whose send request started at the time "begun".
+// QuerySendDetails searches one day at a time. An SMS sent near midnight may be listed under
+// either of two days. The most likely day comes first.
 func sendDays(begun, now time.Time) []sendDay {
 	if undated(begun, now) {
 		days := daysBetween(now.Add(-queryReach), now.Add(maxSkew), now)

@@ -16,8 +16,8 @@ func periodsAt(t time.Time) (day, month period) {
 	return 100*month + period(d), month
 }
 
-// keptPeriods limits a totals map to this many days and this many months. If the map kept only
-// the current day, a brief clock jump to another day would delete today's total.
+// keptPeriods is how many days, and how many months, a totals map keeps. One day would not be
+// enough, because a brief clock jump to another day would delete today's total.
 const keptPeriods = 3
 
 // totals holds the amounts that one node has charged to one account. It is stored as JSON.

@@ -15,8 +15,8 @@
 // steps follow:
 //
 //	courier.go   wakes the account's mailbox (its delivery goroutine) on each node that has one
-//	owner.go     chooses the node that delivers: preferably the node that accepted the message, otherwise by hash
-//	handover.go  if a new bind moves entries to this node, waits until other nodes have stopped delivering them
+//	owner.go     chooses the delivering node, preferably the node that accepted the message
+//	handover.go  waits until other nodes stop delivering the entries that this node takes over
 //	outbox.go    reads this node's entries from the outbox
 //	answered.go  waits until the message's submit_sm_resp is written, which may happen on another node
 //	mailbox.go   keeps entries until they can be sent, handles deliver_sm_resp, and schedules retries

@@ -7,9 +7,9 @@ import (
 	"smppbridge/store"
 )
 
-// The leader removes the binds of a node that it cannot reach. For maxContactGap after its last
-// contact with the leader, a node can assume that its binds still exist. This is safe, because
-// the leader waits several times longer (see Cluster.InTouch).
+// maxContactGap is how long a node may keep delivering after its last contact with the leader.
+// The leader eventually removes the binds of an unreachable node, but it waits several times
+// longer than this (see Cluster.InTouch).
 const maxContactGap = time.Second
 
 // A candidate is a node on which an account has a receiver, that is, a bind that accepts
@@ -33,8 +33,8 @@ func candidates(binds []store.Bind) []candidate {
 	return list
 }
 
-// owner returns the node with the highest weight for message n (rendezvous hashing). When a
-// node is added or removed, only that node's share of the receipts moves. Without candidates
+// owner returns the node with the highest weight for message n (rendezvous hashing). Adding or
+// removing a node therefore does not move receipts between the other nodes. Without candidates
 // the result is empty.
 func owner(list []candidate, n store.Number) string {
 	var best string
@@ -76,7 +76,7 @@ func sameBinds(a, b []store.Bind) bool {
 type phase uint8
 
 const (
-	absent     phase = iota // the node has no receiver of the account, or has lost contact with the leader
+	absent     phase = iota // no receiver on this node, or no contact with the leader
 	catchingUp              // the node is catching up with the leader
 	owning                  // the node delivers the receipts that it owns
 )
@@ -84,21 +84,25 @@ const (
 // ownership tracks which of an account's receipts this node delivers. Only the mailbox's
 // goroutine uses it.
 type ownership struct {
-	self        string
-	binds       []store.Bind // the account's binds, as last read from the store
-	nodes       []candidate  // nodes that have a receiver of the account
-	byOrigin    bool         // whether a receipt is preferably assigned to the node that accepted its message
-	phase       phase
-	generation  uint64             // increases when ownership ends, so that late replies from other nodes are ignored
-	since       int64              // store time when this node became an owner; newer receipts had no previous owner
+	self     string
+	binds    []store.Bind // the account's binds, as last read from the store
+	nodes    []candidate  // nodes that have a receiver of the account
+	byOrigin bool         // prefer the node that accepted the message
+	phase    phase
+	// generation increases when this node gives up its receipts. Late replies from other nodes
+	// can then be recognized and ignored.
+	generation uint64
+	// The field "since" is the store time at which this node became an owner. Newer receipts
+	// had no previous owner.
+	since       int64
 	lastContact time.Time          // time of the last contact with the leader
-	handovers   []*pendingHandover // previous owners that may still be delivering receipts that this node now owns
-	epoch       uint64             // increases whenever another node may have delivered a receipt that this node owns
+	handovers   []*pendingHandover // previous owners that may still be delivering this node's receipts
+	// epoch increases whenever another node may have delivered one of this node's receipts.
+	epoch uint64
 }
 
-// ownerOf returns the node that delivers r. Receipts move to a node in only two cases: that
-// node gets its first receiver, or another node loses its last receiver. The code that hands
-// receipts over between nodes handles only these two cases.
+// ownerOf returns the node that delivers r. A receipt changes its owner only when a node gets
+// its first receiver or loses its last. The code in handover.go relies on this.
 func (o *ownership) ownerOf(r *store.Receipt) string {
 	if o.byOrigin && has(o.nodes, r.Origin.Node) {
 		return r.Origin.Node
@@ -112,7 +116,7 @@ func (o *ownership) owns(r *store.Receipt) bool {
 }
 
 // leave gives up the ownership of all receipts. Before this node delivers again, it must ask
-// the other nodes which receipts they have in flight.
+// the other nodes for their receipts in flight.
 func (o *ownership) leave() {
 	o.phase, o.handovers = absent, nil
 	o.generation++
@@ -129,9 +133,8 @@ func (o *ownership) blocked(r *store.Receipt) bool {
 	return false
 }
 
-// update stores an account's current binds. It returns true if a node has lost its last
-// receiver since the previous call. In that case, some receipts of that node can move to this
-// node.
+// update stores an account's current binds. It returns true if any node has lost its last
+// receiver since the previous update. The local node may then own additional receipts.
 func (o *ownership) update(binds []store.Bind) (gone bool) {
 	if sameBinds(o.binds, binds) {
 		return false
@@ -146,10 +149,10 @@ func (o *ownership) update(binds []store.Bind) (gone bool) {
 	return gone
 }
 
-// updateRule chooses how the account's receipts are assigned to nodes: by hash, or to the node
-// that accepted the message. All nodes must use the same rule. Older releases support only the
-// hash, so the second rule requires that all nodes are upgraded. When the rule changes,
-// receipts get new owners, so this node gives up its receipts and starts over.
+// updateRule chooses the rule that assigns the account's receipts to nodes. One rule uses a
+// hash. The other prefers the node that accepted the message. All nodes must use the same rule.
+// Older releases support only the hash, so the hash is used until all nodes are upgraded. When
+// the rule changes, this node gives up all its receipts and starts over.
 func (m *mailbox) updateRule() {
 	a := m.courier.policy.Load().Accounts[m.account]
 	m.toSubmitter = a == nil || !a.Receipt.AnyBind

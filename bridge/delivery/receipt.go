@@ -18,13 +18,15 @@ import (
 // only the TLVs. So by default a receipt has both.
 type receiptForm struct {
 	text, tlvs bool
-	vendor     bool           // whether to send the vendor TLV tagCode; some clients crash on unknown tags
-	zone       *time.Location // time zone of the dates in the text; nil = UTC+8
+	// vendor enables the TLV tagCode. That TLV is optional because some clients crash on
+	// unknown tags.
+	vendor bool
+	zone   *time.Location // time zone of the dates in the text (nil means UTC+8)
 }
 
 // newReceiptForm returns an account's receipt format. During a cluster upgrade, old and new
-// nodes must send the same receipts. So the defaults of the first release apply until the
-// upgrade ends: the vendor TLV is sent, and dates are in local time.
+// nodes must use the same format. New nodes therefore keep the first release's defaults until
+// the upgrade ends. With those defaults, the vendor TLV is sent and dates are in local time.
 func newReceiptForm(a *policy.Account, upgrading bool) receiptForm {
 	c := a.Receipt
 	f := receiptForm{
@@ -40,9 +42,9 @@ func newReceiptForm(a *policy.Account, upgrading bool) receiptForm {
 }
 
 // deliverSM builds the deliver_sm of a receipt. It swaps the addresses of the submit_sm. The
-// message_id is spelled as in the submit_sm_resp, even if the account's id format has changed
-// since. The receipt does not quote the message text, because the store has already erased that
-// text.
+// message_id has the same format as in the submit_sm_resp, even if the account's settings have
+// changed. The receipt does not quote the message text, because the store has already erased
+// that text.
 func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
 	zone := cmp.Or(f.zone, configs.ChinaTime)
 	receipt := smpp.Receipt{
@@ -110,10 +112,9 @@ func codeText(code string) string {
 	return code
 }
 
-// networkCentre is the network type in network_error_code. It means that the message centre has
-// set the error code (SMPP 5.0, 4.8.4.42). SMPP 3.4 (5.3.2.31) has no such type. With type 3
-// (GSM) from SMPP 3.4, clients would mistake the bridge's codes for GSM error codes (TS
-// 29.002).
+// networkCentre is the network type that the bridge puts in network_error_code. It means "error
+// set by the message centre" (SMPP 5.0, 4.8.4.42). SMPP 3.4 (5.3.2.31) has no suitable type.
+// Its type 3 would make clients read the bridge's error codes as GSM error codes (TS 29.002).
 const networkCentre = 8
 
 // networkError returns the value for network_error_code. The value exists only if the receipt's

@@ -3,8 +3,8 @@ package delivery
 import "time"
 
 // sendHeld sends the entries of m.held (receipts and incoming messages) to the receivers, in
-// order. It skips entries that must still wait. It returns the time until it should be called
-// again.
+// order. It skips entries that must still wait. The result is the delay before sendHeld should
+// run again.
 func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration {
 	form := m.courier.forms(m.account)
 	m.round++
@@ -14,8 +14,8 @@ func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration
 	for i, p := range m.held {
 		may := m.decide(p, now)
 		if may == deliverNow && time.Since(began) > maxContactGap {
-			// This process has stalled. In the meantime, the leader may have removed this
-			// node's binds from the store, so another node may now be delivering these entries.
+			// This process has stalled for so long that the leader may consider the node dead.
+			// Another node may now be delivering these entries, so stop here.
 			m.truncateHeld(append(rest, m.held[i:]...))
 			return 0
 		}
@@ -79,8 +79,7 @@ func (m *mailbox) decide(p *pending, now time.Time) decision {
 		return awaitNode
 	}
 	if !p.responseWritten {
-		// The submit_sm_resp must be written first, because the ESME learns the message_id from
-		// it.
+		// A receipt must not overtake the submit_sm_resp, which tells the ESME the message_id.
 		if t := m.courier.responseWritten(m, &p.Receipt); t != deliverNow {
 			return t
 		}

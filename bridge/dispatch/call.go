@@ -12,10 +12,12 @@ import (
 // A call is one request to the SMS API. All of its messages have the same account, template and
 // route.
 type call struct {
-	members    []plannedMessage // at most one message per phone number, so that each delivery report matches only one message
+	// members has at most one message per phone number, so that a delivery report identifies
+	// its message.
+	members    []plannedMessage
 	route      *policy.Route
 	key        batchKey
-	probe      bool   // whether this is a trial call of the route's half-open circuit breaker
+	probe      bool   // whether the call tests the route's half-open circuit breaker
 	generation uint64 // value of circuit.generation when the call was planned
 	planned    time.Time
 }
@@ -34,9 +36,9 @@ func newCall(p *plannedMessage, r *policy.Route) *call {
 	return &call{members: []plannedMessage{*p}, route: r, key: batchKey{p.Message.Account, p.template.Code}}
 }
 
-// nextCall builds a call from the next waiting messages in q. It returns nil if none of them
-// can be sent now. The parameter "share" is the maximum number of calls that q gets in this
-// planning round. nextCall uses it as the number of messages to read from the store at a time.
+// nextCall builds an API call from the next waiting messages in q. It returns nil if no message
+// can be sent now. Messages are read from the store in chunks, and the parameter "share" is the
+// chunk size.
 func (pl *planner) nextCall(dr *roundPlan, q *backlog, share int) (*call, error) {
 	for {
 		for ; q.tried < len(q.ready); q.tried++ {
@@ -61,16 +63,16 @@ func (pl *planner) nextCall(dr *roundPlan, q *backlog, share int) (*call, error)
 	}
 }
 
-// fillCall builds a call on route r from q.ready[i] and the later messages that can share a
-// call with it. It returns nil if the call should wait for more messages.
+// fillCall builds an API call on route r. It starts with q.ready[i] and adds later messages
+// that are compatible. It returns nil if the call should wait for more messages.
 func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (*call, error) {
-	first := q.ready[i] // copy the element, because q.ready may be reallocated below
+	first := q.ready[i] // a copy: q.ready may be reallocated below
 	maxCount := min(first.batchSize(), maxRoundMessages-dr.members)
 	c := newCall(&q.ready[i], r)
 	if maxCount <= 1 || !pl.routes.takesBatches(r, &first) {
 		return c, nil
 	}
-	c.members = slices.Grow(c.members, min(maxCount, len(q.ready)-i)-1) // the following messages will probably join this call
+	c.members = slices.Grow(c.members, min(maxCount, len(q.ready)-i)-1)
 	phones := map[string]bool{provider.BareNumber(first.Message.Phone): true}
 	taken := []int{i}
 	for at := i + 1; len(c.members) < maxCount; at++ {
@@ -120,7 +122,7 @@ func (pl *planner) waitsForMore(dr *roundPlan, c *call) bool {
 	return true
 }
 
-// splitReference does not split batches with smallBatch or fewer messages.
+// smallBatch is the largest batch size that splitReference leaves unchanged.
 const smallBatch = 10
 
 // splitReference reduces a large batch to its first message if no call on the route has

@@ -10,17 +10,17 @@ import (
 	"smppbridge/store"
 )
 
-// Lanes lists the priority levels (lanes) of messages that are due to be sent, highest first.
-// Priorities keep a large number of notices from delaying one-time codes. A lower lane with due
-// messages still gets an eighth of the API calls, so a busy higher lane cannot block it. Within
-// a lane, the accounts take turns with one call each.
+// Lanes lists the priority levels (lanes) for sending, highest first. Priorities ensure that
+// bulk notices do not delay one-time codes. To prevent starvation, a lower lane with due
+// messages gets at least an eighth of the API calls. Within a lane, the accounts take turns
+// with one call each.
 var Lanes = [3]store.Action{store.ActionUrgent, store.ActionPrefer, store.ActionSend}
 
 // A lower lane gets at least 1/laneShare of the calls.
 const laneShare = 8
 
 // fairShare divides the API calls among lanes and accounts. Calls are planned in rounds, and
-// fairShare keeps its counts from one round to the next.
+// this state is kept from one round to the next.
 type fairShare struct {
 	// The field "owed" holds each lane's deficit. The deficit is the number of calls that the
 	// lane should still get, multiplied by laneShare. Calls for other lanes increase the
@@ -65,9 +65,9 @@ func (pl *planner) prepare(dr *roundPlan) {
 	}
 }
 
-// planCalls adds calls to the plan. It first serves lower lanes that have received less than
-// their share, because a higher lane could otherwise use all workers. It then serves all lanes
-// in order of priority.
+// planCalls adds API calls to the plan. It first serves the lower lanes that have received less
+// than their share. Otherwise a higher lane could take all workers. It then serves all lanes in
+// order of priority.
 func (pl *planner) planCalls(dr *roundPlan) error {
 	t := &pl.share
 	for i := 1; i < len(Lanes); i++ {
@@ -95,7 +95,8 @@ func (pl *planner) planCalls(dr *roundPlan) error {
 func (pl *planner) serveLane(dr *roundPlan, lane, maxCount int) error {
 	l, looked := &dr.lanes[lane], dr.reads
 	for left := maxCount; left > 0 && l.waiting > 0 && !dr.full(); {
-		if dr.reads-looked >= laneReads { // each lane has its own limit on store reads, so one lane cannot delay the others
+		// Each lane has its own limit on store reads, so that one lane cannot delay the others.
+		if dr.reads-looked >= laneReads {
 			dr.more = true
 			return nil
 		}
@@ -114,7 +115,9 @@ func (pl *planner) serveLane(dr *roundPlan, lane, maxCount int) error {
 		if c == nil && q.reads < backlogReads {
 			continue
 		}
-		pl.share.turn++ // the turn also counts if the backlog reached its read limit without finding a message to send
+		// The backlog has used its turn: it has either produced a call or reached its limit on
+		// store reads.
+		pl.share.turn++
 		q.lastTurn = pl.share.turn
 		if c == nil {
 			continue
@@ -133,8 +136,8 @@ func (pl *planner) add(dr *roundPlan, c *call) {
 	dr.members += len(c.members)
 }
 
-// countCalls updates the deficits of the lower lanes, given the number of calls that a round
-// made for each lane.
+// countCalls updates the deficits of the lower lanes after a round. served[i] is the number of
+// API calls that lane i got.
 func (t *fairShare) countCalls(served [len(Lanes)]int) {
 	all := 0
 	for _, n := range served {

@@ -7,13 +7,11 @@ import (
 	"smppbridge/store"
 )
 
-// After a cluster outage, failed status queries are retried for longer. outageGrace is the
-// maximum extension.
+// outageGrace is the maximum extra time for retrying status queries after a cluster outage.
 const outageGrace = time.Hour
 
-// callTime returns the start time of an API call. Status queries use this time to choose which
-// days to search at the provider. callTime returns the zero time if the stored time may be
-// wrong.
+// callTime returns the start time of an API call, or zero if the stored time may be wrong. The
+// result determines which days a status query searches at the provider.
 func (o *Outcomes) callTime(a *store.Attempt) time.Time {
 	switch {
 	case a.Route == configs.RouteDryRun:

@@ -18,19 +18,19 @@ import (
 // These constants control the polling of sent messages that have no delivery report.
 const (
 	pollEvery      = time.Second
-	pollPage       = 256 // messages per page; each round reads two pages (see pollOnce)
+	pollPage       = 256 // messages per page (see pollOnce)
 	minPollBackoff = time.Minute
 	maxPollBackoff = time.Hour
-	pollAgeDivisor = 8              // the backoff after a failed query is the time since sending, divided by this number
+	pollAgeDivisor = 8              // backoff after a failed query = message age / pollAgeDivisor
 	maxGroupSize   = 100            // maximum number of messages per query
-	queryWindow    = time.Second    // burst of a route's query rate limit, as a duration at the full rate
-	queryDay       = 24 * time.Hour // one query covers the SMS to one phone number on one calendar day (UTC+8)
+	queryWindow    = time.Second    // burst size of a route's queries = rate limit * queryWindow
+	queryDay       = 24 * time.Hour // period that one query covers, a calendar day in UTC+8
 )
 
 // pollAfter lists when to query the provider about a message without a delivery report. Each
-// age is measured from the attempt, which is the API call that sent the message. Most reports
-// arrive within a minute. If the provider is not set up to send reports, these queries are the
-// only source of results.
+// age is measured from the attempt, which is the API call that sent the message. Most delivery
+// reports arrive within a minute. If the provider is not configured to push reports, polling is
+// the only way to learn the result.
 var pollAfter = [...]struct {
 	age   time.Duration
 	label string // metric label
@@ -54,14 +54,14 @@ func retryPoll(age time.Duration) time.Duration {
 	return min(max(age/pollAgeDivisor, minPollBackoff), maxPollBackoff)
 }
 
-// A poller queries the API about messages that have no delivery report. A message that still
-// has no result after the time reportWithin gets the final state "unknown".
+// A poller queries the provider about messages that have no delivery report. When a message
+// reaches the age reportWithin, the poller gives up and sets the final state "unknown".
 type poller struct {
 	outcomes *Outcomes
 	cursor   store.DueCursor // where the next pollOnce starts its second page
 }
 
-// poll runs a poller while this node leads.
+// poll runs a poller while this node is the leader.
 func (o *Outcomes) poll(ctx context.Context) error {
 	p := &poller{outcomes: o}
 	return state.Every(ctx, pollEvery, nil, func() {
@@ -71,7 +71,7 @@ func (o *Outcomes) poll(ctx context.Context) error {
 	})
 }
 
-// unreported is a message that was sent and has no report.
+// The type unreported describes a sent message that has no delivery report.
 type unreported struct {
 	store.DueItem
 	attempt store.Attempt
@@ -83,20 +83,20 @@ type unreported struct {
 type queryKey struct {
 	route, phone string
 	day          int64
-	single       store.Number // set if the message needs a query of its own
+	single       store.Number // a message that cannot share a query, or 0
 }
 
 // A pollRound holds the messages and the query results of one call of pollOnce.
 type pollRound struct {
 	findings
-	order  []queryKey // keys of the groups; the group that has waited longest is first
+	order  []queryKey // keys of the groups, longest-waiting first
 	groups map[queryKey][]unreported
 }
 
-// pollOnce polls two pages of due messages. The first page always holds the oldest messages. If
-// their route has reached its query limit, they stay at the front and would block the messages
-// of other routes. So the second page starts where the previous call's second page ended, and
-// cycles through all remaining messages.
+// pollOnce polls two pages of due messages. The first page always holds the oldest messages.
+// Those messages can get stuck if their route has reached its query limit. The second page
+// keeps them from blocking other routes: it moves forward in each round, and cycles through the
+// remaining messages.
 func (p *poller) pollOnce(ctx context.Context) error {
 	pol, ok := p.outcomes.policy.LoadLatest()
 	if !ok {
@@ -132,7 +132,8 @@ func (p *poller) pollOnce(ctx context.Context) error {
 	return p.outcomes.commitFindings(ctx, &r.findings)
 }
 
-// addToGroup adds a message to its query group, or ends the message if it has waited too long.
+// addToGroup adds a message to its query group. A message that has waited too long gets the
+// final state "unknown" instead.
 func (p *poller) addToGroup(r *pollRound, it *store.DueItem) error {
 	a, err := p.outcomes.node.Store.Attempt(it.Status.Attempt)
 	if err != nil {
@@ -145,7 +146,9 @@ func (p *poller) addToGroup(r *pollRound, it *store.DueItem) error {
 	}
 	key := queryKey{route: a.Route, phone: it.Message.Phone, day: (a.Begun + policy.ChinaOffsetMillis) / queryDay.Milliseconds()}
 	if a.Route == configs.RouteDryRun || p.outcomes.querierOf(a.Route) != nil || p.outcomes.callTime(&a).IsZero() {
-		key.single = it.Number // A shared query needs a known date, and a provider that can list a day's SMS.
+		// This message needs its own query. Either its send date is unknown, or its provider
+		// cannot list all SMS of a day.
+		key.single = it.Number
 	}
 	if len(r.groups[key]) == 0 {
 		r.order = append(r.order, key)
@@ -198,8 +201,8 @@ func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey) error
 }
 
 // find queries the provider about the attempts of a group. The results are keyed by OutId, the
-// id that the bridge gives to each attempt. If the provider has no record of an attempt,
-// looking it up in the map gives the zero value.
+// id that the bridge gives to each attempt. An attempt that the provider does not know maps to
+// the zero value.
 func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, group []unreported) (map[string]provider.Found, error) {
 	first, last := group[0].attempt.Begun, group[0].attempt.Begun
 	if len(group) == 1 {
@@ -224,9 +227,9 @@ func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, gro
 	return found, err
 }
 
-// decide records the next step for a message after a query. Even if the query found nothing,
-// the message is not sent again, because the provider has already accepted it. The caller must
-// hold r.mu.
+// decide records the next step for a message after a query. The provider has already accepted
+// the message, so it is never resent, even if the query found nothing. The caller must hold
+// r.mu.
 func (p *poller) decide(r *pollRound, u *unreported, found provider.Found, err error) {
 	item := store.FoundItem{Number: u.Number, Revision: u.Status.Revision}
 	wait := NextPoll(u.age)

@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// newQuery builds the query that asks the provider about attempt a, an earlier API call for
-// message m.
+// newQuery builds a query that asks the provider what happened to message m. The attempt is the
+// API call that carried m.
 func newQuery(pol *policy.Policy, a *store.Attempt, m *store.Message, begun time.Time) provider.Query {
 	q := provider.Query{Route: a.Route, BizID: a.BizID, OutID: a.OutID, International: m.Phone, Begun: begun}
 	if account := pol.Accounts[m.Account]; account != nil {
@@ -20,9 +20,9 @@ func newQuery(pol *policy.Policy, a *store.Attempt, m *store.Message, begun time
 	return q
 }
 
-// requireKnown converts a Querier's result "not found" to ErrCannotAsk. A Querier's results can
-// be incomplete, so the provider may have sent the SMS anyway. ErrCannotAsk prevents the bridge
-// from sending the message again.
+// requireKnown returns ErrCannotAsk if a provider.Querier did not find the SMS. A Querier's
+// results can be incomplete, so the provider may have sent the SMS anyway. ErrCannotAsk
+// prevents the bridge from sending the message again.
 func requireKnown(found provider.Found, err error) (provider.Found, error) {
 	if err == nil && !found.Known {
 		err = provider.ErrCannotAsk

@@ -13,13 +13,13 @@ import (
 
 const (
 	maxPaddedID     = 64               // maximum length of an id with leading zeros, in characters
-	receiptLookBack = 64               // how many recent calls (submit_sm) to one phone are searched
+	receiptLookBack = 64               // number of recent submit_sm to search per phone number
 	answerExpected  = 10 * time.Second // how long after a submit_sm its response is still expected
 	matchEvery      = 20 * time.Millisecond
 )
 
-// numericID matches a result of foldID whose message_id is a decimal number, a long hexadecimal
-// number or a UUID. Letter case and leading zeros do not change the value of such an id.
+// numericID matches message_ids in which letter case and leading zeros do not matter: decimal
+// numbers, long hexadecimal numbers and UUIDs. Its input must be normalized with foldID.
 var numericID = regexp.MustCompile(`/(\d+|[\da-f-]{6,})$`)
 
 // Matches implements provider.ReportMatcher.
@@ -37,24 +37,24 @@ func (o *Outcomes) Matches(ctx context.Context, r provider.IncomingReport) bool 
 	}
 }
 
-// attemptByPhone finds the submit_sm (the call) that a receipt refers to. It searches the
-// recent calls to the receipt's phone number, and tries three comparisons in this order:
+// attemptByPhone finds the attempt (a submit_sm) that a receipt refers to. It searches the
+// recent attempts to the receipt's phone number, and tries three comparisons in this order:
 //
 //   - The ids are equal. This match wins even if its message already has a final state, so a
 //     repeated receipt is never applied to another message.
 //   - The ids are equal except for letter case and leading zeros.
 //   - The receipt's second id (d.OutID) matches in the same way.
 //
-// The last two comparisons must match exactly one call.
+// The last two comparisons must match exactly one attempt.
 //
-// The result "wait" is true if a recent call has no response yet. That response may contain the
+// The result "wait" is true if a recent attempt has no response yet. That response may contain the
 // exact id, so the caller should try again.
 func (af *attemptFinder) attemptByPhone(d *store.DeliveryReport) (found store.Attempt, wait bool) {
 	id, other := foldID(d.BizID), foldID(d.OutID)
 	if id == "" || d.Phone == "" {
 		return found, false
 	}
-	if numericID.MatchString(id) { // openAttempts uses an index, so it is faster than the search below
+	if numericID.MatchString(id) { // fast path: openAttempts uses an index
 		if fits := af.openAttempts(d, d.BizID); len(fits) == 1 {
 			return fits[0], false
 		}
@@ -66,7 +66,7 @@ func (af *attemptFinder) attemptByPhone(d *store.DeliveryReport) (found store.At
 	byID := make(map[string][]store.Attempt)
 	for _, attempt := range sent {
 		switch a, err := af.node.Store.Attempt(attempt); {
-		case err != nil || a.Begun > d.DoneAt: // the call was purged, or began after the receipt
+		case err != nil || a.Begun > d.DoneAt: // the attempt was purged, or is newer than the receipt
 		case a.BizID == d.BizID:
 			return a, false
 		case a.BizID == "":
@@ -88,9 +88,9 @@ func (af *attemptFinder) attemptByPhone(d *store.DeliveryReport) (found store.At
 	return fits[0], false
 }
 
-// openAttempts looks up the given ids in the store's index of calls that still wait for a
-// delivery report. It tries each id unchanged, in lower case and in upper case. It returns the
-// first call found that went to the receipt's phone number.
+// openAttempts looks up the given ids among the attempts that have no receipt yet. It tries
+// each id unchanged, in lower case and in upper case. It returns the first match that has the
+// phone number d.Phone.
 func (af *attemptFinder) openAttempts(d *store.DeliveryReport, bizIDs ...string) []store.Attempt {
 	for _, bizID := range bizIDs {
 		account, id := path.Split(bizID)
@@ -104,11 +104,11 @@ func (af *attemptFinder) openAttempts(d *store.DeliveryReport, bizIDs ...string)
 	return nil
 }
 
-// attemptWithoutPhone finds the unfinished call for a receipt that has no phone number. Letter
-// case is ignored only in ids that match numericID, because other ids may be case-sensitive. A
-// receipt can have two ids, one in a TLV and one in its text. If both are numbers, the second
-// id is ignored. It may be the first id in another base, and could then equal the id of an
-// unrelated message by chance.
+// attemptWithoutPhone finds the unfinished attempt for a receipt that has no phone number.
+// Letter case is ignored only in ids that match numericID, because other ids may be
+// case-sensitive. A receipt can have two ids, one in a TLV and one in its text. Two numeric ids
+// may be the same number, once in hexadecimal and once in decimal. The second id is then
+// ignored, because it could match an unrelated message by chance.
 func (af *attemptFinder) attemptWithoutPhone(d *store.DeliveryReport) store.Attempt {
 	ids := []string{d.BizID}
 	if d.OutID != "" && !(isNumber(d.BizID) && isNumber(d.OutID)) {
@@ -131,8 +131,8 @@ func isNumber(bizID string) bool {
 	return strings.Trim(path.Base(bizID), "0123456789abcdefABCDEF") == ""
 }
 
-// attemptByPadding finds an unfinished call whose id equals the receipt's id except for leading
-// zeros. The match must be unique.
+// attemptByPadding finds an unfinished attempt by the receipt's id, ignoring leading zeros. The
+// match must be unique.
 func (af *attemptFinder) attemptByPadding(d *store.DeliveryReport) (found store.Attempt) {
 	n := strings.LastIndexByte(d.BizID, '/') + 1
 	for id := strings.TrimLeft(d.BizID[n:], "0"); n > 0 && len(id) <= maxPaddedID; id = "0" + id {
@@ -146,8 +146,8 @@ func (af *attemptFinder) attemptByPadding(d *store.DeliveryReport) (found store.
 	return found
 }
 
-// foldID normalizes a BizID, the provider's id for a call. For a message centre, the BizID has
-// the form "account/message_id". foldID lowercases the message_id and removes its leading
+// foldID normalizes a BizID, the provider's id for an attempt. For a message centre, the BizID
+// has the form "account/message_id". foldID lowercases the message_id and removes its leading
 // zeros, so "a/00FF" becomes "a/ff". It returns "" for a BizID without a slash.
 func foldID(bizID string) string {
 	n := strings.LastIndexByte(bizID, '/') + 1

@@ -32,9 +32,9 @@ const (
 	// FirstBatchQuery is the delay between the refusal of a batch and the first query about it.
 	FirstBatchQuery = 2 * time.Second
 
-	batchMargin   = 4 * time.Second // minimum safety margin; it grows if the API's query results are slow to update
+	batchMargin   = 4 * time.Second // minimum safety margin
 	batchParallel = 32              // maximum number of concurrent queries per batch
-	maxBatches    = 4096            // maximum number of tracked batches; further batches are retried after resend_after
+	maxBatches    = 4096            // maximum number of tracked batches (others wait for resend_after)
 )
 
 // A batchPattern explains why members of a refused batch are missing from the query results.
@@ -49,10 +49,12 @@ const (
 // A refusedBatch is the leader's in-memory state of a refused batch. After a leader change, the
 // check of the batch starts again.
 type refusedBatch struct {
-	attempt   store.Attempt
-	answered  time.Time       // latest possible time of the API's answer, on the store's clock
-	forgetAt  time.Time       // when the batch stops being tracked, on the monotonic clock
-	reference store.AttemptID // another call that is used to test whether query results are up to date; 0 if none yet
+	attempt  store.Attempt
+	answered time.Time // latest possible time of the API's answer, on the store's clock
+	forgetAt time.Time // when the batch stops being tracked, on the monotonic clock
+	// reference is another API call from about the same time, or 0. Its appearance in the query
+	// results shows that the results are up to date.
+	reference store.AttemptID
 	pattern   batchPattern
 	confirmAt time.Time // end of the safety margin, on the monotonic clock
 	released  bool      // whether the missing members were scheduled for a retry
@@ -62,14 +64,14 @@ type refusedBatch struct {
 // Outcomes.resolve uses the map.
 type refusedBatches map[store.AttemptID]*refusedBatch
 
-// forgetDone removes a batch after its retries are scheduled or its resend_after time has
-// passed.
+// forgetDone removes the finished batches. A batch is finished when its retries are scheduled
+// or its resend_after time has passed.
 func (all refusedBatches) forgetDone(now time.Time) {
 	maps.DeleteFunc(all, func(_ store.AttemptID, b *refusedBatch) bool { return b.released || !now.Before(b.forgetAt) })
 }
 
-// refusedBatchOf takes a message whose outcome is uncertain, and returns the refused batch that
-// contained it. It returns nil if the message must be resolved individually.
+// refusedBatchOf returns the refused batch that contained the given message. The result is nil
+// if the message must be resolved individually.
 func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all refusedBatches) *refusedBatch {
 	class := pol.ClassOf(it.Message)
 	if !it.Status.Alone || it.Status.Held || !class.ResendsRefusedBatch() {
@@ -78,11 +80,10 @@ func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all ref
 	if b := all[it.Status.Attempt]; b != nil || len(all) >= maxBatches {
 		return b
 	}
-	// Status.Alone is set, so the message may not be put into a batch. If its last call was a
-	// batch, the flag must have been set after that call. Only the refusal of a batch does
-	// that.
+	// Status.Alone keeps a message out of batches. So if the message's last API call was a
+	// batch, the flag was set afterwards. That happens only when the API refuses the batch.
 	a, err := o.node.Store.Attempt(it.Status.Attempt)
-	if err != nil || len(a.Members) == 1 { // err is dropped, because resolveOne repeats the lookup and reports the error
+	if err != nil || len(a.Members) == 1 { // resolveOne repeats the lookup and reports the error
 		return nil
 	}
 	left := class.ResendAfter.Std() - o.node.Age(store.FromMillis(a.Begun))
@@ -121,7 +122,7 @@ func (o *Outcomes) resolveBatch(ctx context.Context, b *refusedBatch, f *finding
 
 // beginMargin records a new pattern and the end of its safety margin.
 func (o *Outcomes) beginMargin(ctx context.Context, pol *policy.Policy, b *refusedBatch, p batchPattern) {
-	listed, ok := store.FromMillis(b.attempt.Begun), true // start time of a call that appears in the query results
+	listed, ok := store.FromMillis(b.attempt.Begun), true // start of an API call that appears in the query results
 	if p == patternAllRefused {
 		listed, ok = o.listedReference(ctx, pol, b)
 	}
@@ -133,7 +134,9 @@ func (o *Outcomes) beginMargin(ctx context.Context, pol *policy.Policy, b *refus
 		b.pattern = patternNone
 		return
 	}
-	behind := max(0, b.answered.Sub(listed)) // the batch may be this much newer than that call, so wait longer for it to appear
+	// The batch may be newer than the listed call, and would then appear later in the query
+	// results. The margin is extended by the difference.
+	behind := max(0, b.answered.Sub(listed))
 	b.pattern, b.confirmAt = p, o.node.Steady().Add(behind+max(batchMargin, o.node.Age(listed)/2))
 }
 
@@ -177,13 +180,13 @@ func (o *Outcomes) askMembers(ctx context.Context, pol *policy.Policy, a *store.
 
 // A memberCount counts the members of a refused batch. Members whose query failed are not counted.
 type memberCount struct {
-	known   int // members that appear in the query results, have a delivery report or have a final state
+	known   int // members with a query result, a delivery report or a final state
 	sent    int // known members that definitely did not cause the refusal
 	missing int // members that a successful query did not find
 }
 
-// addKnown counts a known member with the final state e, which is 0 while delivery is pending.
-// A rejected member does not count as sent, because it may have caused the refusal.
+// addKnown counts a known member. The argument is its final state, or 0 while delivery is
+// pending. A rejected member does not count as sent, because it may have caused the refusal.
 func (c *memberCount) addKnown(e store.Ending) {
 	c.known++
 	if e == 0 || e == store.EndDelivered || e == store.EndUndeliverable {
@@ -195,7 +198,9 @@ func (c *memberCount) pattern(members int) batchPattern {
 	switch {
 	case c.sent == members-1:
 		return patternOneRefused
-	case c.known == 0 && c.missing > members/2: // a majority is enough, so that a few failed queries do not delay the batch
+	// It is enough that most members are missing. Otherwise a few failed queries would delay
+	// the whole batch.
+	case c.known == 0 && c.missing > members/2:
 		return patternAllRefused
 	}
 	return patternNone

@@ -22,7 +22,7 @@ const (
 // changes.
 type Assignment struct {
 	Owner   *Account       // account that gets the deliver_sm, or nil
-	Source  store.Address  // source_addr of the original SMS, if the message was assigned as a reply to it
+	Source  store.Address  // for a reply, the source_addr of the original SMS
 	Choices []OptOutChoice // opt-outs or opt-ins that the text requests
 }
 
@@ -55,8 +55,8 @@ func (c *Current) Assign(p *Policy, m *provider.IncomingMessage, at time.Time) (
 	return to, nil
 }
 
-// reply finds the owner of a text that replies to one of the given sent messages. It passes
-// each opt-out and opt-in to the callback.
+// reply assigns an incoming text to the sender of one of the given messages. It passes each
+// resulting opt-out and opt-in to the callback.
 func (to *Assignment) reply(p *Policy, sent []store.SentMessage, text string, choose func(account string, out bool)) {
 	found := false
 	for i := range sent {
@@ -69,7 +69,8 @@ func (to *Assignment) reply(p *Policy, sent []store.SentMessage, text string, ch
 			found = true
 			to.answers(p, &sent[i])
 			choose(a.SystemID, out)
-		case says && out: // an opt-out also applies to earlier senders; an opt-in does not
+		// Unlike an opt-in, an opt-out also applies to the senders of earlier messages.
+		case says && out:
 			choose(a.SystemID, out)
 		}
 	}
@@ -87,8 +88,8 @@ func (to *Assignment) reply(p *Policy, sent []store.SentMessage, text string, ch
 	}
 }
 
-// answers assigns the reply to the account that sent s. If that account was removed or ignores
-// replies, the reply stays unassigned, because no other account may see it.
+// The method answers assigns the reply to the account that sent s. If that account was removed
+// or ignores replies, the reply stays unassigned. No other account is allowed to see the reply.
 func (to *Assignment) answers(p *Policy, s *store.SentMessage) {
 	if a := p.Accounts[s.Message.Account]; a != nil && !a.Incoming.IgnoreReplies {
 		to.Owner, to.Source = a, s.Message.Source
@@ -108,8 +109,9 @@ func answerable(sent []store.SentMessage, sign string, at time.Time) []store.Sen
 	return sent[max(before, 0):]
 }
 
-// classOfSent returns the class of a sent message, such as "promotion". It prefers the class of
-// the template that was sent, because a multipart message is stored before its class is known.
+// classOfSent returns the class of a sent message, such as "promotion". The class is taken from
+// the template if possible. Message.Class is less reliable, because a multipart message is
+// stored before its class is known.
 func (p *Policy) classOfSent(s *store.SentMessage) string {
 	if t := p.Templates[s.Template]; t != nil {
 		return t.Class

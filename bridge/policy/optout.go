@@ -22,8 +22,8 @@ import (
 // Records are never removed.
 const SpaceOptOut = "optout"
 
-// errCodeOptedOut is the err field of a receipt for a phone number that has opted out. Receipts
-// have the same value when the provider reports USER_REJECT.
+// errCodeOptedOut is the value of a receipt's err field if the recipient has opted out. The
+// provider's error USER_REJECT maps to the same value.
 const errCodeOptedOut = "107"
 
 var errOptedOut = errors.New("the number has opted out of the account's messages of this class")
@@ -40,7 +40,9 @@ const (
 type OptOutRule struct {
 	words   map[string]bool // true for opt-out keywords, false for opt-in keywords
 	classes map[string]bool // classes that an opt-out blocks
-	out, in phrases         // keywords that may appear inside a short phrase; empty if the option "exact" is true
+	// These keywords also match inside a short phrase. Both fields are empty if the option
+	// "exact" is true.
+	out, in phrases
 }
 
 // optOutRules lets accounts with equal opt_out sections share one compiled rule.
@@ -87,7 +89,8 @@ func (o *OptOutRule) Match(text string) (out, says bool) {
 	return out, out || o.in.makeUp(text)
 }
 
-// OptOutKey returns the key of a number's record: the account, a NUL and the number.
+// OptOutKey returns the key of an opt-out record: the account's system_id, a NUL and the phone
+// number.
 func OptOutKey(account, phone string) string { return account + "\x00" + phone }
 
 // checkOptOut refuses a message if the phone number has opted out of the message's class. The
@@ -138,13 +141,13 @@ func ParseOptOutChoice(value []byte) (out bool, at time.Time, by string) {
 	ms, by, _ := strings.Cut(rest, " ")
 	n, err := strconv.ParseInt(ms, 10, 64)
 	if err != nil {
-		n = 0 // a record with a malformed time is treated as older than all others
+		n = 0 // treat the record as older than all others
 	}
 	return word == "out", store.FromMillis(n), by
 }
 
-// CommitOptOuts commits the latest choice for each key, unless the stored choice is newer. It
-// returns the number of changed records.
+// CommitOptOuts stores opt-outs and opt-ins. For each key, only the latest choice counts, and
+// it never replaces a newer record. The result is the number of changed records.
 func (c *Current) CommitOptOuts(ctx context.Context, choices []OptOutChoice) (changed int, err error) {
 	slices.SortStableFunc(choices, func(x, y OptOutChoice) int { return x.At.Compare(y.At) })
 	last := make(map[string]int, len(choices))

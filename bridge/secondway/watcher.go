@@ -18,9 +18,9 @@ import (
 
 const (
 	checkInterval = time.Second
-	maxAge        = 15 * time.Minute // a one-time code is not sent a second time if its first SMS is older than this
-	maxCandidates = 200_000          // maximum number of messages that are watched for a late delivery report
-	batchSize     = 256              // send attempts per read from the store, and second SMS per Raft command
+	maxAge        = 15 * time.Minute // age after which a one-time code gets no second SMS
+	maxCandidates = 200_000          // maximum number of watched messages
+	batchSize     = 256              // items per store read or Raft command
 )
 
 // These are the values of the metric label "result".
@@ -30,8 +30,8 @@ const (
 	resultOverLimit = "over_limit"
 )
 
-// A Watcher finds one-time codes whose delivery report is late, and queues a second SMS through
-// another provider. It works only while this node is the leader.
+// A Watcher finds one-time codes whose delivery report is late. It queues a second SMS with the
+// same code for another provider. It works only while this node is the leader.
 type Watcher struct {
 	node    *state.Node
 	current *policy.Current
@@ -74,8 +74,10 @@ func (w *Watcher) Lead(ctx context.Context) error {
 // changes.
 type search struct {
 	*Watcher
-	policy     *policy.Policy
-	minDelay   time.Duration // smallest value of the account setting second_way (the wait before a second SMS); 0 if unused
+	policy *policy.Policy
+	// minDelay is the shortest wait before a second SMS among all accounts. It is 0 if no
+	// account has the setting second_way.
+	minDelay   time.Duration
 	scan       store.AttemptScan
 	candidates []*candidate
 
@@ -90,8 +92,10 @@ type candidate struct {
 	attempt store.AttemptID
 	company string
 	called  time.Time
-	delay   time.Duration // the account's second_way setting; 0 until the message has been read
-	done    bool
+	// delay is the account's setting second_way. It is 0 until the message has been loaded from
+	// the store.
+	delay time.Duration
+	done  bool
 }
 
 func (w *Watcher) newSearch(p *policy.Policy) *search {
@@ -138,7 +142,7 @@ func (s *search) round(ctx context.Context) (err error) {
 func candidatesOf(p *policy.Policy, attempts []store.Attempt) (list []*candidate) {
 	for _, a := range attempts {
 		route := p.Routes[a.Route]
-		if route == nil { // The route was removed from the policy, so it is unknown which provider the second SMS must avoid.
+		if route == nil { // The second SMS must use a different provider. But the first provider is unknown, because its route was removed from the policy.
 			continue
 		}
 		for _, m := range a.Members {
@@ -174,8 +178,8 @@ func (s *search) checkBatch(ctx context.Context, batch []*candidate) error {
 	if len(proposed) == 0 {
 		return nil
 	}
-	// The command may be applied even if Propose returns an error. The next round can safely
-	// repeat it, because the store creates at most one second SMS per message.
+	// The command may be applied even if Propose returns an error. Proposing the command again
+	// is safe, because the store creates at most one second SMS per message.
 	result, err := s.node.Cluster.Propose(ctx, cmd)
 	if r, ok := result.(*store.AcceptResult); ok {
 		for i, item := range r.Items {

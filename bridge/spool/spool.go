@@ -12,31 +12,36 @@ import (
 )
 
 const (
-	spoolAfter    = 200 * time.Millisecond // how long to wait for the Raft commit before also saving a push to files
-	answerTimeout = 600 * time.Millisecond // Alibaba Cloud waits 700 ms for a callback's response; 100 ms are left for the network
+	// spoolAfter is how long a callback waits for the Raft commit. After that, the callback's
+	// content is also saved to files.
+	spoolAfter = 200 * time.Millisecond
+	// answerTimeout leaves 100 ms for the network, because Alibaba Cloud waits only 700 ms for
+	// a callback's response.
+	answerTimeout = 600 * time.Millisecond
 )
 
 var errNoMajority = errors.New("no majority of the voters has stored a copy")
 
 // Config configures a Spool. All fields are required.
 type Config struct {
-	Dir    string // directory for the files; created if it is missing
+	Dir    string // directory for the files, created on demand
 	NodeID string
-	Sink   provider.Sink   // commits reports and incoming messages through Raft
+	Sink   provider.Sink   // commits delivery reports and incoming messages through Raft
 	Voters func() []string // returns the ids of the cluster's voting members
 	// Copy calls [Spool.Keep] on another node.
 	Copy func(ctx context.Context, node string, encoded []byte) error
-	// RanSince returns how much of the period since the given time the cluster had a leader.
+	// RanSince returns the time elapsed since the given moment, not counting periods without a
+	// leader.
 	RanSince func(context.Context, time.Time) (time.Duration, error)
 	Log      *slog.Logger
 }
 
-// A Spool is a provider.Sink whose calls return within 600 ms. A nil error means that the
-// reports or messages are committed, or are saved on disk for a later commit.
+// A Spool is a provider.Sink whose methods return within 600 ms. A nil error means that the
+// data is either committed or saved on disk for a later commit.
 type Spool struct {
 	cfg   Config
 	files *files
-	wake  chan struct{} // capacity 1; wakes Run when a file is added
+	wake  chan struct{} // wakes Run when a file is added (capacity 1)
 }
 
 // A push is the content of one HTTP callback from Alibaba Cloud: either delivery reports or
@@ -66,9 +71,9 @@ func (s *Spool) Incoming(ctx context.Context, messages []provider.IncomingMessag
 	return s.take(ctx, push{Messages: messages})
 }
 
-// take returns nil as soon as p is committed through Raft, or a majority of the nodes has saved
-// it to a file. It continues even if the provider disconnects, because the provider might never
-// repeat the push.
+// take returns nil as soon as p is safe: either committed through Raft, or saved on a majority
+// of the nodes. The work continues even if the provider disconnects, because the provider might
+// never repeat the push.
 func (s *Spool) take(ctx context.Context, p push) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
 	defer cancel()

@@ -8,8 +8,8 @@ import (
 )
 
 // hasURL reports whether the value v contains a URL or an IP address. Alibaba Cloud's API
-// rejects both in template variables (isv.PARAM_NOT_SUPPORT_URL). The result is always false
-// for the kind Free, and for kinds that allow neither dots nor colons.
+// rejects both in template variables (isv.PARAM_NOT_SUPPORT_URL). Variables of the kind Free
+// are exempt. Kinds that allow neither dots nor colons need no check.
 func (r VarRule) hasURL(v string) bool {
 	switch r.Kind {
 	case Free, Digits, Alnum, Phone:
@@ -34,8 +34,8 @@ func HasURL(v string) bool {
 }
 
 // emailAround returns the end offset of the e-mail address that contains v[i]. It returns false
-// if there is none. It also returns false if a path or a query follows the address, because
-// that makes it a URL.
+// if there is no such address. An address followed by a path or a query counts as a URL, not as
+// an e-mail address.
 func emailAround(v string, i int) (end int, ok bool) {
 	start, end := i, i
 	for start > 0 && emailAddress.hasASCII(v[start-1]) {
@@ -57,8 +57,8 @@ func isEmail(v string) bool {
 	return name != "" && strings.IndexByte(domain, '.') > 0 && !strings.Contains(domain, "@") && isLetter(domain[len(domain)-1])
 }
 
-// badCharacter reports whether the rule is of kind Any and v contains a character that the API
-// rejects in all variables.
+// badCharacter reports whether v contains a character that the API never accepts. Only
+// variables of the kind Any are checked.
 func (r VarRule) badCharacter(v string) bool {
 	return r.Kind == Any && strings.ContainsFunc(v, refusedRune)
 }
@@ -113,9 +113,9 @@ func urlAt(v string, i int) bool {
 }
 
 // endsHost reports whether label, the run of letters after a dot, is the top-level domain of a
-// link. The argument after is the rest of the text. Brand names and abbreviations can look like
-// links (A.O.Brook/X1, T.TEST/结核感染, No.CN2026). They usually have upper-case letters,
-// so a label with upper-case letters counts as a domain in fewer cases.
+// link. The second argument is the text that follows the label. Brand names and abbreviations
+// can look like links (A.O.Brook/X1, T.TEST/结核感染, No.CN2026). Such names usually have
+// upper-case letters, so the test is stricter for a label with upper-case letters.
 func endsHost(label, after string) bool {
 	small := !strings.ContainsFunc(label, unicode.IsUpper)
 	if commonDomain(label) {

@@ -9,14 +9,14 @@ import (
 )
 
 // A Resemblance describes a text that matches no template, and names the most similar template.
-// Similarity is measured by counting the pairs of consecutive words that occur in both. A
+// Similarity is based on the pairs of consecutive words that the text and the template share. A
 // Resemblance contains no part of the text, so it is safe to log.
 type Resemblance struct {
-	Code        string // code of the most similar template; empty if none is similar at all
-	Close       bool   // true if the text contains at least half of that template's word pairs
-	OptOut      bool   // true if the text has an opt-out notice, which indicates a promotion
-	HasCode     bool   // true if the text has a number that could be a one-time code
-	OneTimeCode bool   // true if HasCode is set and the wording is typical of one-time codes
+	Code        string // TemplateCode of the most similar template, or empty
+	Close       bool   // the text is very similar to that template (see similarity.close)
+	OptOut      bool   // the text has an opt-out notice, as promotions do
+	HasCode     bool   // the text has a number that could be a one-time code
+	OneTimeCode bool   // the text also has the typical wording of a one-time code
 }
 
 // Nearest finds the template in opts.Allowed that is most similar to the text. It never chooses
@@ -58,7 +58,8 @@ func newWordIndex(patterns []*pattern) *wordIndex {
 	x := &wordIndex{patterns: patterns, sizes: make([]int, len(patterns)), byPair: make(map[uint64][]int32)}
 	for i, p := range patterns {
 		var pairs []uint64
-		for _, literal := range p.normal.spellings { // This is the fixed text without the opt-out notice. With the notice, all promotions would look similar.
+		// These literals omit the opt-out notice, which would make all promotions look similar.
+		for _, literal := range p.normal.spellings {
 			pairs = addPairs(pairs, literal.text)
 		}
 		x.sizes[i] = len(pairs)
@@ -123,7 +124,7 @@ type similarity struct{ shared, template, text int }
 // score returns the Dice coefficient: 0 if no word pairs are shared, and 1 if all are.
 func (l similarity) score() float64 { return 2 * float64(l.shared) / float64(l.template+l.text) }
 
-// close reports whether the text and the template are similar. They must share at least half of
-// the template's word pairs and at least a quarter of the text's word pairs. Without the second
+// The method close reports whether the text and the template are similar. The shared word pairs
+// must make up at least half of the template and a quarter of the text. Without the second
 // condition, a short template would be similar to every text with the same greeting.
 func (l similarity) close() bool { return 2*l.shared >= l.template && 4*l.shared >= l.text }

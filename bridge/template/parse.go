@@ -55,9 +55,8 @@ func validName(s string) bool {
 	return s != ""
 }
 
-// checkVariables returns the rule of each variable, in the order of names. A rule limits the
-// characters and the length of a value. The errors report repeated names, invalid rules, rules
-// for unknown variables, and adjacent variables with an ambiguous boundary.
+// checkVariables returns one rule for each variable name, and all errors that it finds. A rule
+// limits the characters and the length of a value.
 func checkVariables(t Template, literals, names []string) ([]VarRule, []error) {
 	var faults []error
 	rules := make([]VarRule, len(names))
@@ -89,8 +88,8 @@ func checkVariables(t Template, literals, names []string) ([]VarRule, []error) {
 	return rules, faults
 }
 
-// separable reports whether the boundary between two adjacent variables, as in ${a}${b}, is
-// unambiguous. This is true if no character is allowed in both, or if one has a fixed length.
+// separable reports whether two adjacent variables, as in ${a}${b}, can be told apart. Either
+// their character sets must not overlap, or one variable must have a fixed length.
 func separable(a, b VarRule) bool {
 	return a.Kind.disjoint(b.Kind) || a.Min == a.Max || b.Min == b.Max
 }

@@ -23,8 +23,8 @@ func (p *pattern) sample(filler rune, length func(variable int) int) string {
 	return b.String()
 }
 
-// sample returns the filler character repeated n times. It adjusts the character and the length
-// if the rule requires it.
+// sample returns the filler character repeated n times. If the rule forbids that character or
+// length, an allowed one is used instead.
 func (r VarRule) sample(filler rune, n int) string {
 	n = min(max(n, r.Min), r.Max)
 	if r.Kind == emailAddress {
@@ -70,8 +70,8 @@ func (s *Set) matches(p *pattern, text string) bool {
 	return variable == fitsAll
 }
 
-// covers reports whether p matches every text of the other pattern. The fixed text must be
-// equal, and p must accept every value that the other pattern accepts.
+// covers reports whether p matches every text that the other pattern matches. The fixed parts
+// must be equal, and p must accept every value that the other pattern accepts.
 func (p *pattern) covers(other *pattern) bool {
 	return slices.Equal(p.literals, other.literals) && slices.EqualFunc(p.rules, other.rules, func(a, b VarRule) bool {
 		return a.Min <= b.Min && b.Max <= a.Max && a.Kind.covers(b.Kind)
@@ -80,7 +80,8 @@ func (p *pattern) covers(other *pattern) bool {
 
 // covers reports whether k allows every value of the other kind.
 func (k Kind) covers(other Kind) bool {
-	const probes = "7xT中甲é（-+,.:'_@ !🙂" // Testing these characters is enough to compare the character sets of two kinds.
+	// Testing these few characters is enough to compare the character sets of two kinds.
+	const probes = "7xT中甲é（-+,.:'_@ !🙂"
 	return k == other || !k.hasForm() && !strings.ContainsFunc(probes, func(c rune) bool { return other.holds(c) && !k.holds(c) })
 }
 

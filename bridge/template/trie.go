@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// A trie finds the keys that a text begins or ends with. Edges are labelled with strings. Most
-// of the lookup time is spent on cache misses. To reduce them, nodes are small, and sibling
-// nodes and their labels are adjacent in memory.
+// A trie finds the keys that are a prefix or a suffix of a text. Edges are labelled with
+// strings. Most of the lookup time is spent on cache misses. Nodes are therefore small, and
+// siblings are adjacent in memory, as are their labels.
 type trie struct {
 	nodes []node
 	text  string // labels of all edges
@@ -17,7 +17,7 @@ type node struct {
 	label, size uint32 // trie.text[label:label+size] labels the edge from the parent
 	next        uint32 // trie.text[next+i] is the input byte that leads to child i
 	children    uint32
-	first       int32 // index of the first child; its siblings follow
+	first       int32 // index of the first child (the other children follow)
 	value       int32 // index of the key that ends here, or -1
 	up          int32 // nearest ancestor at which a key ends, or -1
 }

@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	pullInterval = time.Second            // delay after an error or when the queue is empty
-	pullPause    = 10 * time.Millisecond  // delay after a full page; Tencent allows 100 calls per second
-	pullGrace    = 500 * time.Millisecond // extra time to commit the last page after the node loses leadership
+	pullInterval = time.Second            // delay after an error or a page that is not full
+	pullPause    = 10 * time.Millisecond  // delay after a full page (Tencent allows 100 requests per second)
+	pullGrace    = 500 * time.Millisecond // time left to commit a page after losing leadership
 )
 
 // Pull fetches delivery reports and replies from Tencent's queues until ctx ends. It does so
@@ -55,10 +55,10 @@ func (c *Client) readQueue(ctx context.Context, r *route, action string, sink pr
 	}
 }
 
-// readPage reads one page of a queue, commits its entries to the sink, and returns their
-// number. Tencent returns each entry only once, so a failed commit is retried until ctx ends.
-// If the node crashes before the commit, the replies in the page are lost. Delivery reports are
-// not lost, because Query can still fetch them.
+// readPage reads one page of a queue and commits the entries to the sink. It returns the number
+// of entries. Tencent returns each entry only once, so a failed commit is retried until ctx
+// ends. If the node crashes before the commit, the SMS replies in the page are lost. Delivery
+// reports are not lost, because Query can still fetch them.
 func (c *Client) readPage(ctx context.Context, r *route, action string, sink provider.Sink) (int, *callError) {
 	resp, failure := c.call(ctx, r, request{action: action, params: map[string]any{"SmsSdkAppId": r.AppID, "Limit": pageSize}})
 	if failure != nil {

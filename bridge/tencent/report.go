@@ -22,7 +22,7 @@ var (
 type report struct {
 	SerialNo, SessionContext, PhoneNumber string
 	ReportStatus                          string
-	Description                           string // the carrier's code, such as DELIVRD
+	Description                           string // the carrier's status code, such as DELIVRD
 	UserReceiveTime                       int64
 }
 
@@ -71,8 +71,8 @@ func failedDelivery(code string) (store.Ending, string) {
 	return store.EndUndeliverable, "119"
 }
 
-// A batch holds the reports and replies from one callback, or from one poll of Tencent's
-// queues.
+// A batch holds delivery reports and SMS replies. They come from one callback, or from one poll
+// of Tencent's queues.
 type batch struct {
 	reports []provider.IncomingReport
 	replies []provider.IncomingMessage

@@ -8,9 +8,9 @@ package mesh
 // this node may join a cluster while connections are open.
 func (m *Mesh) Recheck() { m.port.recheck() }
 
-// RecheckNode checks a node's current identity, which may have changed after the handshake. If
-// the node is from another cluster, RecheckNode closes all connections with it and returns an
-// error that wraps ErrForeign. The node's next handshake is refused.
+// RecheckNode checks a peer's current identity, which may have changed after the handshake. If
+// the peer now belongs to another cluster, all connections to the peer are closed, and its next
+// handshake is refused. The returned error then wraps ErrForeign.
 func (m *Mesh) RecheckNode(peer Identity) error { return m.port.recheckNode(peer) }
 
 func (p *port) recheck() {

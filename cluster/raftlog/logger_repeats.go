@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	repeatInterval = time.Minute // minimum time between two lines about the same event and peer
+	repeatInterval = time.Minute // minimum time between log lines about the same event and peer
 	maxRepeatKeys  = 256
 )
 
@@ -14,7 +14,7 @@ const (
 // and elections several times a second.
 type repeats struct {
 	mu   sync.Mutex
-	seen map[string]repeat // guarded by mu; holds at most maxRepeatKeys entries
+	seen map[string]repeat // at most maxRepeatKeys entries (guarded by mu)
 }
 
 type repeat struct {

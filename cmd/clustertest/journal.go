@@ -16,13 +16,13 @@ import (
 
 // A listing is the content of one node's message journal.
 type listing struct {
-	byID map[string]journal.Record // a long message is listed under the message_id of each part
+	byID map[string]journal.Record // by message_id (a long message has one per part)
 	gaps []journal.Gap
 }
 
-// checkJournals waits until the journal of each node agrees with the records of the ESMEs and
-// the API. It must wait because a node may still be importing messages or copying them from
-// another node.
+// checkJournals waits until each node's journal agrees with what the ESMEs and the simulated
+// API have recorded. Waiting is necessary because the nodes fill their journals in the
+// background.
 func (p *player) checkJournals(ctx context.Context) error {
 	sent := byKey(p.lab.api.entries(p.mark))
 	return each(p.cluster.nodes, func(ctx context.Context, n *node) error {
@@ -65,17 +65,17 @@ func (n *node) listJournal(ctx context.Context) (listing, error) {
 	}
 }
 
-// allowLosses permits a journal to lack the messages that were submitted so far. The node must
-// then report their time range as a gap in its journal.
+// allowLosses relaxes the journal check: messages submitted until now may be missing. But each
+// missing message must lie in a time range that the journal reports as a gap.
 func (b *book) allowLosses() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.gapsUntil, b.lossesUntil = time.Now(), time.Now()
 }
 
-// allowGaps permits journals to report gaps that begin before the current time. Unlike
-// allowLosses, it still requires every message to be present. A recovered node always reports a
-// gap, because it cannot know whether the lost nodes had newer entries.
+// allowGaps lets a journal report a gap in the past, but still requires every message to be
+// present. This is needed after a recovery. A recovered node always reports a gap, because it
+// cannot know whether the lost nodes had newer entries.
 func (b *book) allowGaps() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

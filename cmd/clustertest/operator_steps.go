@@ -17,8 +17,8 @@ import (
 )
 
 // A step is a maintenance procedure from cluster/README.md or cluster/RECOVERY.md. Some steps
-// simulate an operator's mistake and its repair. Each step acts on a random node, which the
-// step's name calls "it".
+// simulate an operator's mistake and its repair. Each step acts on a random node. In the step
+// names below, "it" means that node.
 type step struct {
 	name string
 	play func(*operator, context.Context, *node) error
@@ -56,9 +56,8 @@ func (o *operator) replaceNode(ctx context.Context, n *node) error {
 	return inOrder(ctx, start(fresh), o.join(member, fresh), leave, kill(n), o.swap(n))
 }
 
-// emptyNode replaces n with a node that has the same id but no data. It chooses one of three
-// variants at random: remove n from the cluster first, keep n as a member, or start the empty
-// node on another host.
+// emptyNode replaces n with a node that has the same id but no data. A random choice decides
+// whether n is first removed from the cluster, and whether the host changes.
 func (o *operator) emptyNode(ctx context.Context, n *node) error {
 	member, fresh := o.others(n)[0], o.spare
 	switch o.choices.IntN(3) {
@@ -153,8 +152,8 @@ func (o *operator) restoreCopies(ctx context.Context, _ *node) error {
 }
 
 // buildBacklog prepares for a backup. It pauses sending and waits until unsent messages have
-// accumulated. It then stops the ESMEs from submitting, because restoring the backup would lose
-// any message accepted later. sendSome lets the ESMEs continue.
+// accumulated. It then stops the ESMEs, because a restore would lose any message accepted after
+// the backup. The ESMEs stay stopped until sendSome has run.
 func (o *operator) buildBacklog(ctx context.Context) error {
 	if err := inOrder(ctx, post("/v1/pause", o.cluster.nodes[0]), o.awaitTraffic, o.awaitTraffic); err != nil {
 		return err
@@ -168,8 +167,8 @@ func (o *operator) buildBacklog(ctx context.Context) error {
 	})
 }
 
-// sendSome makes a backup outdated. It runs the given action to resume sending, and kills all
-// nodes as soon as some messages are sent. The backup still lists those messages as unsent.
+// sendSome makes a backup outdated. It resumes sending by running the given action. As soon as
+// some messages are sent, it kills all nodes. The backup still lists those messages as unsent.
 func (o *operator) sendSome(resume action) action {
 	return func(ctx context.Context) error {
 		defer o.traffic.resume()
@@ -193,8 +192,8 @@ func post(path string, nodes ...*node) action {
 	})
 }
 
-// lastEntry matches the term and the index in the output of "smppbridged recover". The term is
-// optional, because the previous release does not print it.
+// lastEntry matches the Raft term and log index in the output of "smppbridged recover". The
+// term is optional, because the previous release does not print it.
 var lastEntry = regexp.MustCompile(`(?m)^(?:term +(\d+)\n)?index +(\d+)`)
 
 // recoverNewest recovers the cluster from the node with the newest Raft log. It compares terms

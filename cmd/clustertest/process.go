@@ -25,12 +25,12 @@ type process struct {
 	args   []string // the program and its arguments
 
 	mu      sync.Mutex
-	cmd     *exec.Cmd     // guarded by mu; nil while the daemon is not running
-	exited  chan struct{} // guarded by mu; closed when cmd has ended
-	env     []string      // guarded by mu; additional environment variables
-	wanted  bool          // guarded by mu; true if the daemon should be running
-	asked   bool          // guarded by mu; true if cmd is expected to exit
-	endings []ending      // guarded by mu; unexpected exits
+	cmd     *exec.Cmd     // the running daemon, or nil (guarded by mu)
+	exited  chan struct{} // closed when cmd has exited (guarded by mu)
+	env     []string      // additional environment variables (guarded by mu)
+	wanted  bool          // whether the daemon should be running (guarded by mu)
+	asked   bool          // whether cmd is expected to exit (guarded by mu)
+	endings []ending      // unexpected exits (guarded by mu)
 	watch   sync.WaitGroup
 }
 
@@ -40,7 +40,7 @@ type ending struct {
 	err error
 }
 
-// start starts the program, and keeps it running until it is stopped or killed.
+// start starts the program. After an unexpected exit, the program is restarted automatically.
 func (p *process) start() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -62,7 +62,8 @@ func (p *process) startLocked() error {
 	cmd := exec.Command(p.args[0], p.args[1:]...)
 	cmd.Env = append(os.Environ(), p.env...)
 	cmd.Stdout, cmd.Stderr = p.log, p.log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a separate process group keeps the terminal's Ctrl-C from reaching the daemon
+	// A separate process group keeps the terminal's Ctrl-C from reaching the daemon.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := p.launch(cmd); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
@@ -92,7 +93,7 @@ func (p *process) await(cmd *exec.Cmd, exited chan struct{}) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.wanted && p.cmd == nil {
-		_ = p.startLocked() // If the start fails, the test notices it in awaitReady.
+		_ = p.startLocked() // awaitReady detects a failed start
 	}
 }
 
@@ -108,7 +109,8 @@ func (p *process) signal(s syscall.Signal, ends bool) (exited <-chan struct{}, o
 		return nil, false
 	}
 	p.asked = p.asked || ends
-	_ = p.cmd.Process.Signal(s) // The error is ignored, because the process may have exited already.
+	// The error is ignored, because the process may have exited already.
+	_ = p.cmd.Process.Signal(s)
 	return p.exited, true
 }
 

@@ -54,11 +54,11 @@ type esme struct {
 	account string
 	kind    smpp.BindType
 	home    int
-	rate    float64                        // submit_sm per second; 0 = receive only
+	rate    float64                        // submit_sm per second (0 for a pure receiver)
 	source  func() (*part, *smpp.SubmitSM) // returns the next submit_sm, or nil
 	window  int
-	last    time.Time // time of the last call of esme.due; used only by the goroutine of esme.run
-	owed    float64   // number of submit_sm that are due but not sent; used only by the same goroutine
+	last    time.Time // when esme.due last ran (owned by the goroutine of esme.run)
+	owed    float64   // submit_sm that are due but unsent (owned by the same goroutine)
 }
 
 // startTraffic starts ESMEs of several accounts on every node.
@@ -156,7 +156,9 @@ func (c *capped) next() (*part, *smpp.SubmitSM) {
 	c.mu.Unlock()
 	m := c.book.compose(c.account, to, fmt.Sprintf("%06d", n%1_000_000), 1)
 	sm := submits(m, fmt.Sprintf(c.text, m.content), smpp.DataCodingUCS2)[0]
-	sm.ValidityPeriod = "000000000004000R" // valid for 4 s (SMPP 3.4, 7.1.1), so that codes delayed by the limit expire soon
+	// The message is valid for only 4 s (SMPP 3.4, 7.1.1), so that it expires soon if the limit
+	// delays it.
+	sm.ValidityPeriod = "000000000004000R"
 	return m.parts[0], sm
 }
 
@@ -165,7 +167,7 @@ type longs struct {
 	book    *book
 	account string
 	mu      sync.Mutex
-	queues  [][]waiting // guarded by mu; indexed by the ESME's home node
+	queues  [][]waiting // indexed by the ESME's home node (guarded by mu)
 }
 
 // The type "waiting" holds a message part that an ESME has not submitted yet.
@@ -193,7 +195,7 @@ func (l *longs) next(home int) (*part, *smpp.SubmitSM) {
 	return first.part, first.sm
 }
 
-// due returns how many submit_sm the rate and the window allow now.
+// due returns how many submit_sm the ESME may send now, given its rate and window.
 func (e *esme) due(now time.Time, unanswered int) int {
 	if e.rate == 0 || e.traffic.stopped.Load() {
 		return 0

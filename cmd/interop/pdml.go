@@ -65,7 +65,7 @@ func dissect(ctx context.Context, tshark, file, port string) (*wire, error) {
 	return readPDML(bytes.NewReader(out), port)
 }
 
-// readPDML reads tshark's output. port is the daemon's SMPP port.
+// readPDML parses tshark's output. The last argument is the SMPP port of smppbridged.
 func readPDML(r io.Reader, port string) (*wire, error) {
 	d := xml.NewDecoder(printable{r})
 	w := &wire{}
@@ -90,8 +90,8 @@ func readPDML(r io.Reader, port string) (*wire, error) {
 }
 
 // printable is a reader that replaces control characters and non-ASCII bytes with question
-// marks. tshark writes control characters that the XML decoder would reject. No PDU data is
-// lost, because node.Value holds it in hexadecimal.
+// marks. It is needed because tshark writes characters that the XML decoder rejects. No PDU
+// data is lost, because node.Value has the same bytes in hexadecimal.
 type printable struct{ r io.Reader }
 
 func (p printable) Read(b []byte) (int, error) {

@@ -24,8 +24,8 @@ const (
 	devSimAddr      = "127.0.0.1:18080" // shared by all nodes
 )
 
-// devCallbackSecret is the secret in the callback URL of all nodes. The simulator runs inside
-// one node and pushes its delivery reports to that node.
+// devCallbackSecret is the secret part of the URL to which the simulator pushes delivery
+// reports. All nodes use the same secret.
 const devCallbackSecret = "callbacks-of-dev-nodes"
 
 // asNode fills the unset flags with the defaults for node f.node.
@@ -75,7 +75,9 @@ func devNode(ctx context.Context, f devFlags, log *slog.Logger, out io.Writer) e
 	opts.Log = log
 	opts.NodeID = fmt.Sprintf("n%d", f.node)
 	opts.Cluster.Bootstrap = f.node == 1
-	opts.Node.Policy.Follow = false // Each start generates new password hashes. With Follow, each start would therefore store a new policy version.
+	// With Follow, the node would store a new policy version at each start, because each start
+	// generates new password hashes.
+	opts.Node.Policy.Follow = false
 	opts.CallbackSecret = devCallbackSecret
 	playing := make(chan struct{})
 	simCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // The node still needs the simulator during shutdown.

@@ -28,8 +28,8 @@ var errDay = errors.New("not a date; write the year first, such as 2026-11-20 or
 // beijing returns the time zone of the daily counts.
 func beijing() *time.Location { return time.FixedZone("UTC+8", 8*60*60) }
 
-// handleReconcile adds the routes that show the daily SMS counts and compare them with Alibaba
-// Cloud's statistics.
+// handleReconcile registers two HTTP handlers. One shows the daily SMS counts. The other
+// compares these counts with Alibaba Cloud's statistics.
 func (n *node) handleReconcile(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/days", n.started(n.days))
 	mux.HandleFunc("POST /v1/reconcile", n.started(n.reconcile))
@@ -54,8 +54,8 @@ func (n *node) queryDay(r *http.Request, name string, otherwise time.Time) (time
 	return time.Time{}, fmt.Errorf("%s: %w", name, errDay)
 }
 
-// days serves the daily counts. The query parameters "from" and "to" are dates in UTC+8. They
-// default to yesterday and today.
+// days serves the daily SMS counts. The query parameters "from" and "to" are dates in UTC+8.
+// They default to yesterday and today.
 func (n *node) days(w http.ResponseWriter, r *http.Request) {
 	today := n.cluster.Now().In(beijing())
 	from, err := n.queryDay(r, "from", today.AddDate(0, 0, -1))

@@ -25,7 +25,7 @@ const (
 	stateName      = "state.db"
 	raftName       = "raft"
 	recoveringName = "recovering" // temporary folder for a recovery from a backup
-	replacedName   = "replaced-"  // name prefix of the folder that keeps the old data after --replace
+	replacedName   = "replaced-"  // prefix of the folder to which --replace moves old data
 )
 
 func newRecover() *cobra.Command {
@@ -96,7 +96,7 @@ type recoverer struct {
 	out      io.Writer
 	log      *slog.Logger
 
-	defaultID bool // true if the configuration has no node_id
+	defaultID bool // the configuration has no node_id
 }
 
 func (r *recoverer) path(names ...string) string {
@@ -151,12 +151,14 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 	if !r.yes {
 		return usageError{errors.New("nothing was changed; add --yes to recover")}
 	}
-	j, err := attachJournal(r.cfg, st, journal.Config{Log: r.log}) // Recovery changes messages, and the journal must record those changes.
+	// Recovery changes the state of messages, and the journal must record those changes.
+	j, err := attachJournal(r.cfg, st, journal.Config{Log: r.log})
 	if err != nil {
 		return err
 	}
 	if j != nil {
-		defer j.Close() // A close error does not matter, because all journal entries are already on disk.
+		// An error from Close does not matter, because all journal entries are already on disk.
+		defer j.Close()
 	}
 	done, err := cluster.Recover(cfg, st)
 	if err != nil {
@@ -181,9 +183,9 @@ func (r *recoverer) print(p *cluster.RecoverReport) {
 }
 
 // recoverBackup recovers from a backup. It prepares all files in the folder "recovering" and
-// then moves them into place. The recovery takes effect when the state file is moved. After a
-// crash, the folder can exist while the state file is missing. The node then refuses to start
-// until the recovery is repeated, so that it cannot bootstrap an empty cluster by mistake.
+// then moves them into place. The recovery takes effect when the state file is moved. A crash
+// can leave the node with that folder but no state file. The node then refuses to start until
+// the recovery is repeated. Otherwise it could bootstrap an empty cluster by mistake.
 func (r *recoverer) recoverBackup() error {
 	if err := r.checkDataDir(); err != nil {
 		return err
@@ -237,7 +239,7 @@ func checkInterruptedRecovery(dir string) error {
 	return nil
 }
 
-// checkUnused returns an error if a process has locked the file. It does not keep the lock.
+// checkUnused returns an error if another process has locked the file.
 func checkUnused(name string) error {
 	f, err := os.Open(name)
 	if errors.Is(err, os.ErrNotExist) {

@@ -98,7 +98,7 @@ func parsePrices(typed map[string]string) (map[string]billing.Amount, error) {
 type compareRow struct {
 	groupRow
 	Traffic      float64         `json:"traffic"`
-	PerDelivered *billing.Amount `json:"per_delivered,omitempty"` // cost per delivered message; nil if no message was delivered
+	PerDelivered *billing.Amount `json:"per_delivered,omitempty"` // cost per delivered message (nil without deliveries)
 	Note         string          `json:"note,omitempty"`
 }
 

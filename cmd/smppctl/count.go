@@ -111,7 +111,7 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 // A groupRow is one output row with the statistics of a group of messages.
 type groupRow struct {
 	journal.Group
-	Handset *float64 `json:"handset_s,omitempty"` // average seconds until delivery; nil if no message was delivered
+	Handset *float64 `json:"handset_s,omitempty"` // average seconds until delivery (nil without deliveries)
 	Meaning string   `json:"meaning,omitempty"`
 }
 

@@ -121,7 +121,7 @@ func (f lintFlags) catalogs(cmd *cobra.Command) ([]bridge.CatalogStatus, error) 
 	return nil, nil
 }
 
-// A finding is a warning or a note about a template or a signature.
+// A finding is a warning or a note about a template or an SMS signature.
 type finding struct {
 	name    string // template code or signature
 	warning bool
@@ -136,7 +136,9 @@ type linter struct {
 	auditRules bool
 	findings   []finding
 
-	smppFallbacks map[string]bool // fallback templates that an SMPP route can send, so they need no approval from Alibaba Cloud
+	// smppFallbacks holds the fallback templates that an SMPP route can send. These templates
+	// need no approval from Alibaba Cloud.
+	smppFallbacks map[string]bool
 }
 
 func (l *linter) warn(name, format string, args ...any) {
@@ -279,7 +281,7 @@ func (l *linter) checkClassRules(t *configs.Template) {
 		if len(names) != 1 && !l.auditRules { // With --audit-rules, l.audit reports this problem.
 			l.note(t.Code, "is a one-time code with %d variables: the API requires exactly one", len(names))
 		}
-		compiled, _ := l.set.Lookup(t.Code) // Unlike t.Vars, the compiled template has the default lengths filled in.
+		compiled, _ := l.set.Lookup(t.Code) // unlike t.Vars, compiled.Vars includes the default lengths
 		for _, name := range names {
 			if r := compiled.Vars[name]; len(names) == 1 && (r.Min < 4 || r.Max == 0 || r.Max > 6) {
 				l.note(t.Code, "${%s} may have other lengths than 4 to 6: the API rejects such codes", name)
@@ -300,7 +302,7 @@ func (l *linter) checkUsable(code string, routed bool) {
 }
 
 // compare compares the policy's templates and signatures with those in an Alibaba Cloud
-// account. It skips any template or signature that no route of that account uses.
+// account. Only the entries that the account's routes use are compared.
 func (l *linter) compare(c *bridge.CatalogStatus) {
 	ofAccount := func(r *configs.Route) bool { return r.Account == c.Account && r.Kind == configs.KindDysmsapi }
 	routed, classes := l.policy.RoutedTemplates(ofAccount), configs.BuiltinClasses()

@@ -31,7 +31,9 @@ func newPolicyShow() *cobra.Command {
 			}
 			out := cmd.OutOrStdout()
 			if w, ok := out.(*escapingWriter); ok && !isTerminal(out) {
-				out = w.out // Do not escape control characters, because a saved copy must have the exact template texts.
+				// The output may be saved as a policy file, which needs the exact template
+				// texts. So control characters are not escaped.
+				out = w.out
 			}
 			_, err = fmt.Fprintf(out, "%s\n%s", policychange.VersionLine(p.Version), p.Document)
 			return err
@@ -132,8 +134,8 @@ func comparePolicies(ctx context.Context, node adminapi.Client, args []string) (
 	return policychange.Diff(policychange.Text(old), policychange.Text(next), policychange.Parse(old), policychange.Parse(next)), nil
 }
 
-// comparedDocument is like fetchPolicy, but args[0] can also be a file name. It converts the
-// file to the form in which a node would store the policy.
+// comparedDocument is like fetchPolicy, but args[0] can also be a file name. A file is
+// normalized in the same way as a stored policy.
 func comparedDocument(ctx context.Context, node adminapi.Client, args []string) ([]byte, error) {
 	if len(args) == 0 || isPolicyVersion(args[0]) {
 		p, err := fetchPolicy(ctx, node, args)

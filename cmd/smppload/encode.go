@@ -46,8 +46,8 @@ func (*coding) Type() string { return "auto|NUMBER" }
 type longForm uint8
 
 const (
-	longPayload longForm = iota // a single PDU, which uses message_payload if short_message is too small
-	longUDH8                    // several parts, each with a user data header that has an 8-bit reference
+	longPayload longForm = iota // a single PDU, with long texts in message_payload
+	longUDH8                    // several parts, with an 8-bit reference in the user data header
 	longUDH16                   // like longUDH8, with a 16-bit reference
 	longSAR                     // several parts, each with the sar_* TLVs
 )
@@ -119,11 +119,13 @@ func nextPlaceholder(text string) (piece, rest string, p placeholder) {
 // split splits the text into segments, one for each submit_sm.
 func (e *encodedText) split(f longForm) ([]segment, error) {
 	coding := e.coding
-	if coding >= 0x10 { // Values from 0x10 up can include a message class. They all get the size limits of 8-bit text, even if the text is in GSM 7-bit.
+	// A data_coding of 0x10 or more can include a message class. Such texts are always split
+	// like 8-bit text, even if they are in GSM 7-bit.
+	if coding >= 0x10 {
 		coding = smpp.DataCodingLatin1
 	}
-	// Parts with sar_* TLVs get the same size as with longUDH16. The SMSC converts these TLVs
-	// to a user data header with a 16-bit reference, which needs room in each SMS.
+	// With longSAR, the parts must be as small as with longUDH16. The reason is that the SMSC
+	// converts the sar_* TLVs to a user data header with a 16-bit reference.
 	alone, size := smpp.SMSSize(coding, smpp.AlphabetGSM7, f != longUDH8)
 	if f == longPayload || len(e.octets) <= alone {
 		return []segment{{octets: e.octets, places: e.places}}, nil

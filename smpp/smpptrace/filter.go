@@ -53,8 +53,8 @@ type selector struct {
 	waiting atomic.Int64 // len(awaited), readable without the lock
 
 	mu       sync.Mutex
-	awaited  map[responseKey]struct{} // guarded by mu; responses that are still expected for traced requests
-	accounts map[string]struct{}      // guarded by mu; accounts that have used the phone number
+	awaited  map[responseKey]struct{} // expected responses to traced requests (guarded by mu)
+	accounts map[string]struct{}      // accounts that have used the phone number (guarded by mu)
 }
 
 // A responseKey identifies a response by session, sequence_number and direction.
@@ -74,15 +74,16 @@ func newSelector(f Filter) *selector {
 	}
 }
 
-// The wants method reports whether to trace a PDU. The result "lost" is true if this request is
-// traced but its response will not be, because too many responses are already awaited.
+// The wants method reports whether to trace a PDU. A selector can wait for only maxAwaited
+// responses. Beyond that limit, a request is traced without its response, and the result "lost"
+// is true.
 func (f *selector) wants(p peer, sent bool, pdu []byte) (wanted, lost bool) {
 	h := headerOf(pdu)
 	body := pdu[smpp.HeaderLen:]
 	switch {
 	case h.ID.IsResponse():
-		// Always trace the response to a traced request. Comparing the system_id alone would
-		// miss a refused bind, because that session can have an empty system_id.
+		// Always trace the response to a traced request. A check of the system_id is not
+		// enough: after a refused bind, the session can have an empty system_id.
 		return f.takeAwaited(responseKey{p.id, h.Sequence, sent}) ||
 			!f.byNumber && p.systemID == f.systemID && p.systemID != "", false
 	case isBind(h.ID) && !sent:
@@ -106,8 +107,8 @@ func isBind(id smpp.CommandID) bool {
 	return id == smpp.BindTransceiverID || id == smpp.BindTransmitterID || id == smpp.BindReceiverID
 }
 
-// wantsBind reports whether a bind request is for the traced account, or for an account that
-// has used the traced number.
+// wantsBind reports whether to trace a bind request. If the filter has a system_id, the request
+// must match it. Otherwise the account must have used the traced phone number.
 func (f *selector) wantsBind(body []byte) bool {
 	id, _, _ := bytes.Cut(body, []byte{0})
 	if f.systemID != "" {

@@ -12,15 +12,17 @@ import (
 )
 
 // These constants name the types of requests between nodes. A response to subjectRows holds
-// database rows with the columns in storedColumns. If those columns change, subjectRows must
-// get a new value, so that nodes of different versions do not misread the rows.
+// database rows with the columns in storedColumns. If you change those columns, give
+// subjectRows a new value. Otherwise nodes of different versions would misread the rows.
 const (
 	subjectInventory = "journal.days"
 	subjectRows      = "journal.rows1"
 )
 
 const (
-	rowPageBytes  = 512 << 10 // target size of a page; the response must stay below 1 MiB after base64 encoding
+	// rowPageBytes is the target size of a page. After base64 encoding, the response must still
+	// be below 1 MiB.
+	rowPageBytes  = 512 << 10
 	memberTimeout = 20 * time.Second
 	importTimeout = 5 * time.Second
 )
@@ -33,7 +35,9 @@ type copySource interface {
 }
 
 type copyRequest struct {
-	AtLeast Position `json:"at_least,omitzero"` // the queried node must import the Raft log up to this entry before it responds
+	// AtLeast is a Raft log entry. The queried node responds only after its journal includes
+	// this entry.
+	AtLeast Position `json:"at_least,omitzero"`
 	Day     Day      `json:"day,omitzero"`
 	After   int64    `json:"after,omitzero"` // the last message number of the previous page
 }
@@ -43,7 +47,7 @@ type copyRequest struct {
 type rowPage struct {
 	Rows     []byte            `json:"rows"`
 	Next     int64             `json:"next"`     // copyRequest.After for the next page, or 0 on the last page
-	Imported map[string]uint64 `json:"imported"` // maps the ID of a Raft log to the last index that the day's database has imported
+	Imported map[string]uint64 `json:"imported"` // last entry written to the day's database, by Raft log ID
 	Missing  []Gap             `json:"missing"`
 }
 

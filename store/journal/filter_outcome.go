@@ -49,8 +49,8 @@ func (s *search) addReceipt(f Filter) error {
 	return nil
 }
 
-// waitingReceipts returns the numbers of the account's messages whose receipts still wait for
-// delivery. If account is "", it searches all accounts.
+// waitingReceipts lists the account's messages whose receipts still wait for delivery. An empty
+// account name selects all accounts.
 func waitingReceipts(o Outboxes, account string) (numbers []store.Number, err error) {
 	if o == nil {
 		return nil, nil

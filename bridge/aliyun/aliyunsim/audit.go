@@ -13,7 +13,8 @@ const StatusGone Status = "GONE"
 var errNoEntry = errors.New("no such template or signature")
 
 // An Audit is the result of Alibaba Cloud's review of a template or a signature. Set either
-// Template or Sign. The value "*" selects every entry of that kind that is still under review.
+// Template or Sign. The value "*" selects all templates, or all signatures, that are still
+// under review.
 type Audit struct {
 	Account  string `json:"account"`
 	Template string `json:"template,omitempty"` // template code
@@ -48,7 +49,7 @@ func (s *Server) SetAudit(v Audit) error {
 	})
 }
 
-// changeAccount calls the change function while it holds the lock of the named account.
+// changeAccount runs the given function with the named account locked.
 func (s *Server) changeAccount(name string, change func(*account) error) error {
 	i := slices.IndexFunc(s.accounts, func(a *account) bool { return a.Name == name })
 	if i < 0 {

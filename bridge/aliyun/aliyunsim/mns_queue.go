@@ -33,13 +33,15 @@ func (c QueueConfig) withDefaults() QueueConfig {
 type mnsMessage struct {
 	id       string
 	body     string // wire format, normally base64
-	seq      int64  // for a delivery report, the Entry.Seq of the SMS; otherwise 0
+	seq      int64  // Entry.Seq of the SMS (only in a delivery report)
 	enqueued time.Time
 	first    time.Time // time of the first delivery
 	next     time.Time // earliest time of the next delivery
-	handle   string    // token that a client needs to delete the message ("receipt handle"); each delivery replaces it
+	// handle is the "receipt handle", which a client needs to delete the message. Each delivery
+	// creates a new handle.
+	handle   string
 	dequeued int
-	gone     bool // true if a client has deleted the message
+	gone     bool // deleted by a client
 }
 
 // An mnsQueue is a queue of Alibaba Cloud's message service. A received message is hidden for
@@ -51,11 +53,11 @@ type mnsQueue struct {
 	visible time.Duration
 
 	mu       sync.Mutex
-	order    queue[*mnsMessage]     // guarded by mu; ordered by mnsMessage.next
-	received map[string]*mnsMessage // guarded by mu; keyed by receipt handle
-	last     int                    // guarded by mu; counter for message IDs and handles
+	order    queue[*mnsMessage]     // ordered by mnsMessage.next (guarded by mu)
+	received map[string]*mnsMessage // keyed by receipt handle (guarded by mu)
+	last     int                    // counter for message IDs and handles (guarded by mu)
 	counts   QueueCounts            // guarded by mu
-	changed  chan struct{}          // guarded by mu; closed when a message is added
+	changed  chan struct{}          // closed when a message is added (guarded by mu)
 }
 
 // QueueCounts holds the message totals of a queue.
@@ -83,10 +85,10 @@ func (q *mnsQueue) put(body string, seq int64) {
 	q.changed = make(chan struct{})
 }
 
-// take returns the visible messages, up to the given limit, and hides them. It does not wait.
-// The results next and changed tell the caller when to try again. next is the time at which a
-// hidden message may reappear, or zero if the queue is empty. changed is closed when a message
-// is added.
+// take returns the visible messages, up to the given limit, and hides them. It does not wait,
+// but tells the caller when to try again. At the time "next", a hidden message may reappear.
+// That time is zero if the queue is empty. The channel "changed" is closed when a message is
+// added.
 func (q *mnsQueue) take(most int) (list []mnsMessage, next time.Time, changed <-chan struct{}) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -220,14 +222,14 @@ func (s *Server) Queues() map[string]QueueCounts {
 	return out
 }
 
-// enqueueReport puts a report into its account's queue. It returns false if the account has no
-// queue.
+// enqueueReport puts a delivery report into the account's report queue. It returns false if the
+// account has no such queue.
 func (s *Server) enqueueReport(r report) bool {
 	q := s.queues[r.account.ReportQueue]
 	if q == nil {
 		return false
 	}
 	b := appendReports(nil, []report{r})
-	q.put(base64.StdEncoding.EncodeToString(b[1:len(b)-1]), r.seq) // b is a JSON array of one report, so strip the brackets
+	q.put(base64.StdEncoding.EncodeToString(b[1:len(b)-1]), r.seq) // strip the brackets of the JSON array
 	return true
 }

@@ -38,8 +38,8 @@ func (q *queue[T]) push(at time.Time, it T) (first bool) {
 	return i == 0
 }
 
-// due removes and returns the first item if its time has been reached. Otherwise it returns
-// false and the time at which that item is due. The time is zero if the queue is empty.
+// The method due removes and returns the first item if that item is due. Otherwise ok is false,
+// and next is the item's due time. For an empty queue, next is zero.
 func (q *queue[T]) due(now time.Time) (it T, next time.Time, ok bool) {
 	if len(q.items) == 0 {
 		return it, next, false

@@ -22,7 +22,7 @@ type account struct {
 	signList      []*Sign  // in the order of creation
 	templateList  []string // template codes, in the order of creation
 	audits        map[auditKey]Audit
-	listedFrom    map[auditKey]time.Time // time at which a new template or SMS signature (sender name) appears in list queries
+	listedFrom    map[auditKey]time.Time // when each new template or SMS signature first appears in lists
 	registrations map[registrationKey]Registration
 	applications  []Application
 }
@@ -31,7 +31,7 @@ type account struct {
 type credential struct {
 	key     *Key
 	account *account
-	macs    sync.Pool // HMAC-SHA256 instances for the secret, pooled because setup is slow
+	macs    sync.Pool // reusable HMAC-SHA256 instances for the secret
 }
 
 func newCredential(k *Key, a *account) *credential {
@@ -43,7 +43,7 @@ func newCredential(k *Key, a *account) *credential {
 // variables.
 type template struct {
 	*Template
-	literals  []string // fixed text around the variables; has len(variables)+1 entries
+	literals  []string // the len(variables)+1 pieces of fixed text around the variables
 	variables []variable
 	length    int // total number of characters in the literals
 }
@@ -139,7 +139,7 @@ func (v Variable) withDefaults() Variable {
 	return v
 }
 
-// maxContent returns the maximum combined length of the SMS signature and the text.
+// maxContent returns the length limit of a whole SMS, including its signature (sender name).
 func (t *template) maxContent() int {
 	if t.MaxContent > 0 {
 		return t.MaxContent

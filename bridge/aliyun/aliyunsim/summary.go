@@ -21,8 +21,8 @@ type Summary struct {
 	Dropped  int64          `json:"dropped"` // entries removed by LedgerLimit or a reset
 	States   map[string]int `json:"states"`
 	Accounts map[string]int `json:"accounts"`
-	// RepeatedOutIDs counts the OutIds that occur in more than one executed call. An OutId is
-	// the id that the client gives to a call.
+	// RepeatedOutIDs counts the OutIds that occur in more than one executed API call. An OutId
+	// is the client's own id for a call.
 	RepeatedOutIDs int `json:"repeated_out_ids"`
 	// Repeated is the number of texts that were sent to the same phone number more than once.
 	// Extra is the number of duplicates. For example, a text that was sent three times adds 1
@@ -33,9 +33,8 @@ type Summary struct {
 	Repeats []Repeat `json:"repeats,omitempty"`
 }
 
-// duplicateKey identifies a message by its phone number and a hash of the text that the phone
-// displays. So a duplicate is found even if it was sent with another API action or with
-// differently formatted JSON.
+// duplicateKey identifies a message by its phone number and a hash of its final text. The form
+// of the API request therefore does not affect the detection of duplicates.
 type duplicateKey struct {
 	phone phone
 	text  uint64

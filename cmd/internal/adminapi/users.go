@@ -29,25 +29,26 @@ type PasswordRequest struct {
 type UserRequest struct {
 	Name    string `json:"name"`
 	Role    string `json:"role"`
-	Token   bool   `json:"token,omitempty"`   // create a token instead of a password
-	Expires string `json:"expires,omitempty"` // validity of the token, such as 2160h; default one year
+	Token   bool   `json:"token,omitempty"`   // create an access token instead of a password
+	Expires string `json:"expires,omitempty"` // lifetime of the token, such as 2160h (default: one year)
 }
 
 // UserChange is the body of POST /v1/users/{name}. The response is a [User].
 type UserChange struct {
-	Role     string `json:"role,omitempty"`     // new role; if empty, the role does not change
+	Role     string `json:"role,omitempty"`     // new role (empty for no change)
 	Password bool   `json:"password,omitempty"` // create a new random password
 	Token    bool   `json:"token,omitempty"`    // create a new token
-	Expires  string `json:"expires,omitempty"`  // validity of the token, such as 2160h; default one year
+	Expires  string `json:"expires,omitempty"`  // lifetime of the token, such as 2160h (default: one year)
 }
 
 // A User is a person or script with access to the admin listener.
 type User struct {
 	Name    string    `json:"name"`
 	Role    string    `json:"role"`
-	Token   bool      `json:"token"`            // true if the user has a token instead of a password
+	Token   bool      `json:"token"`            // whether the user has a token instead of a password
 	Expires time.Time `json:"expires,omitzero"` // expiry time of the newest token
-	Secret  string    `json:"secret,omitempty"` // the password or token; set only in the response to the request that created it
+	// Secret is a newly created password or token. Later responses do not include it.
+	Secret string `json:"secret,omitempty"`
 }
 
 // Users is the response to GET /v1/users. DELETE /v1/users/{name} and DELETE /v1/users?all=true

@@ -50,7 +50,8 @@ func ending(m *adminapi.Message) string {
 		if m.Code == store.CodeNotNeeded {
 			return "was not sent, because " + Reason("", m.Code) + "."
 		}
-		if Reason(m.Err, "") == "" { // A deletion by the carrier would have a known error code in m.Err.
+		// If the carrier had deleted the message, m.Err would hold a known error code.
+		if Reason(m.Err, "") == "" {
 			return "was cancelled by the ESME or an operator."
 		}
 	case store.EndRejected, store.EndUndeliverable:
@@ -93,7 +94,8 @@ func Step(e *journal.Event) string {
 	}
 	outcome := e.Outcome
 	if e.Step == store.StepReceipt.String() && outcome == store.ReceiptDelivered.String() {
-		outcome += " to the client" // "delivered" alone would suggest that the SMS reached the phone.
+		// Without this suffix, "delivered" would suggest that the SMS reached the phone.
+		outcome += " to the client"
 	}
 	return list(state, cmp.Or(changes[e.Why], e.Why), outcome, e.Code, labelled("err", errCode),
 		labelled("command_status", e.Status), labelled("part", e.Part), labelled("node", e.Node), labelled("other SMS", e.OtherSMS),

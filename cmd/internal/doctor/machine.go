@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	lowDisk    = 5 << 30 // fewer free bytes cause a warning; configs/alerts.yml has the same threshold
-	spareFiles = 1000    // estimated number of file descriptors for data files, other nodes and HTTP clients
+	lowDisk    = 5 << 30 // warning threshold in free bytes, the same as in configs/alerts.yml
+	spareFiles = 1000    // file descriptors reserved for data files, other nodes and HTTP clients
 )
 
 func (d *doctor) checkPorts() {
@@ -103,7 +103,8 @@ func (d *doctor) checkFileLimit(endpoints []adminapi.Endpoint) {
 	process, limit := "the running node", d.running.FileLimit
 	if limit == 0 {
 		var own syscall.Rlimit
-		_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &own) // If this fails, the limit stays 0, which causes the warning below.
+		// If Getrlimit fails, the limit stays 0, which causes the warning below.
+		_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &own)
 		process, limit = "a node started from this shell", own.Cur
 	}
 	text := fmt.Sprintf("%s can open %d files, and needs about %d at full load", process, limit, needed)

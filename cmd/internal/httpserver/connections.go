@@ -22,9 +22,11 @@ type connections struct {
 	gauge   prometheus.Gauge
 	dropped prometheus.Counter
 
-	mu   sync.Mutex
-	open map[net.Conn]*list.Element // guarded by mu; the connection's element in idle, or nil during a request
-	idle list.List                  // guarded by mu; connections without a complete request, oldest first
+	mu sync.Mutex
+	// The field open maps each connection to its element in the idle list. The element is nil
+	// while a request is being handled. Guarded by mu.
+	open map[net.Conn]*list.Element
+	idle list.List // connections without a complete request, oldest first (guarded by mu)
 }
 
 func newConnections(limit int, metrics promauto.Factory, prefix string) *connections {
@@ -56,7 +58,8 @@ func (c *connections) watchBody(r *http.Request) *http.Request {
 		complete()
 		return r
 	}
-	watched := *r // Change a copy, because net/http expects to find its own Body in r.
+	// Only a copy of r is changed, because net/http relies on the original r.Body.
+	watched := *r
 	watched.Body = watchedBody{r.Body, complete}
 	return &watched
 }
@@ -80,7 +83,9 @@ func (c *connections) track(conn net.Conn, state http.ConnState) {
 	if excess == nil {
 		return
 	}
-	if t, ok := excess.(*tls.Conn); ok { // Close the underlying connection, because tls.Conn.Close writes to the client and could block.
+	// tls.Conn.Close writes to the client and could block, so close the underlying connection
+	// instead.
+	if t, ok := excess.(*tls.Conn); ok {
 		excess = t.NetConn()
 	}
 	c.dropped.Inc()
@@ -92,7 +97,7 @@ func (c *connections) update(conn net.Conn, state http.ConnState) (excess net.Co
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	element, known := c.open[conn]
-	if !known && state != http.StateNew { // the connection was already closed because of the limit
+	if !known && state != http.StateNew { // already closed to enforce the limit
 		return nil
 	}
 	if element != nil {

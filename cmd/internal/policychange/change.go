@@ -23,8 +23,8 @@ import (
 	"smppbridge/store"
 )
 
-// OperatorPrefix marks the author of a policy version as an operator, as in "user/alice". An
-// author can also be a node_id, but a node_id never contains a slash.
+// OperatorPrefix marks the author of a policy version as an operator, as in "user/alice". Other
+// authors are node_ids, which never contain a slash.
 const OperatorPrefix = "user/"
 
 const (
@@ -70,11 +70,12 @@ func refuse(status int, format string, args ...any) *Refusal {
 // A plan is a policy change that has been validated but not yet committed.
 type plan struct {
 	command store.ChangePolicy
-	answer  adminapi.PolicyChange // its Diff is empty if nothing changes
+	answer  adminapi.PolicyChange // an empty Diff means no change
 }
 
-// Apply validates a policy change for the authenticated user in ctx. Unless the request is a
-// dry run, Apply commits the new policy and waits until all reachable nodes use it.
+// Apply validates a policy change for the authenticated user in ctx. It then commits the new
+// policy and waits until all reachable nodes use that policy. A dry run stops after the
+// validation.
 func (s *Service) Apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {
 	switch {
 	case (strings.TrimSpace(req.Document) == "") == (req.Version == 0):
@@ -122,7 +123,9 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	p.answer = adminapi.PolicyChange{Version: cur.Version, Warnings: append([]string{}, next.Warnings()...)}
 	switch key := adminKey(old, next); {
 	case changesNothing(cur, req, doc):
-		return p, nil // checked before req.Base, so that repeating a successful request is not a conflict
+		// This case must come before the check of req.Base. Otherwise repeating a successful
+		// request would cause a conflict.
+		return p, nil
 	case req.Base != nil && *req.Base != cur.Version:
 		return p, s.conflict()
 	case key != "" && caller.Role < access.Admin:
@@ -151,8 +154,9 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	return s.withTrial(p, cur, req)
 }
 
-// document returns the requested policy and the bytes to store. A downloaded policy has a
-// comment line with its version number. If req.Base is nil, document sets it to that number.
+// The document method returns the requested policy and the bytes to store. A policy that was
+// downloaded from a node has its version number in a comment line. That number is the default
+// for req.Base.
 func (s *Service) document(req *adminapi.PolicyRequest) (*configs.Policy, []byte, error) {
 	if req.Version != 0 {
 		return s.oldDocument(req.Version)
@@ -161,7 +165,9 @@ func (s *Service) document(req *adminapi.PolicyRequest) (*configs.Policy, []byte
 	if err != nil {
 		return nil, nil, refuse(http.StatusBadRequest, "%v", err)
 	}
-	text, base := CutVersionLine(string(doc)) // cut this line after CheckPolicy, so that errors have the right line numbers
+	// The version line is removed only now, so that the errors of CheckPolicy have the right
+	// line numbers.
+	text, base := CutVersionLine(string(doc))
 	req.Base = cmp.Or(req.Base, base)
 	return next, []byte(text), nil
 }
@@ -191,8 +197,8 @@ func (s *Service) version(version uint64) (store.Policy, error) {
 	return p, err
 }
 
-// Parse parses a stored policy document. If parsing fails, it returns an empty policy instead
-// of an error, so that an operator can still replace the unreadable document.
+// Parse parses a stored policy document. An unreadable document gives an empty policy instead
+// of an error, so that an operator can still replace the document.
 func Parse(doc []byte) *configs.Policy {
 	p, err := configs.ParseStoredPolicy("policy", doc)
 	if err != nil {
@@ -201,8 +207,8 @@ func Parse(doc []byte) *configs.Policy {
 	return p
 }
 
-// adminKey checks whether next changes a setting that controls where message texts are sent.
-// Such a change requires the admin role. adminKey returns the name of the setting, or "".
+// adminKey returns the name of a changed setting that requires the admin role, or "". These are
+// the settings that control where message texts are sent.
 func adminKey(old, next *configs.Policy) string {
 	webhooks := make(map[string]string)
 	for i := range old.Accounts {

@@ -38,7 +38,7 @@ type Options struct {
 	Cluster Cluster
 	Store   *store.Store
 	Metrics prometheus.Gatherer
-	Pauses  func() ([]bridge.Brake, error) // lists the active pauses; Kind "cluster" means that all sending is paused
+	Pauses  func() ([]bridge.Brake, error) // lists the active sending pauses (Kind "cluster" pauses all sending)
 }
 
 // A Monitor lists the problems of the cluster.
@@ -72,15 +72,18 @@ func (m *Monitor) memberIDs(silent bool) (ids []string) {
 	return ids
 }
 
-// Run evaluates the alert rules every minute, until stop is closed. This samples the counters
-// and records when each problem began, even while no user requests the list of problems.
+// Run evaluates the alert rules every minute, until stop is closed. Each evaluation samples the
+// counters and records when new problems began. Without Run, this would happen only when a user
+// lists the problems.
 func (m *Monitor) Run(stop <-chan struct{}) {
 	for {
 		select {
 		case <-stop:
 			return
 		case <-time.After(interval):
-			_, _ = m.List(context.Background()) // The error is ignored. If it persists, the next caller of List gets it too.
+			// The error is ignored here, because a persistent error also reaches the next
+			// caller of List.
+			_, _ = m.List(context.Background())
 		}
 	}
 }
@@ -161,8 +164,7 @@ func (r *rule) combine(readings []reading, nodes int) (list []finding) {
 	return list
 }
 
-// track updates m.active with the latest findings. A problem that continues keeps its start
-// time.
+// track updates m.active with the latest findings. An ongoing problem keeps its start time.
 func (m *Monitor) track(found []finding, now time.Time) {
 	active := map[problemKey]finding{}
 	maps.Copy(active, m.active)

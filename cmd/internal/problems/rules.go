@@ -12,7 +12,7 @@ const accountErrors = `isv\.AMOUNT_NOT_ENOUGH|isv\.OUT_OF_SERVICE|isv\.PRODUCT_U
 	`isp\.RAM_PERMISSION_DENY|SignatureDoesNotMatch|InvalidAccessKeyId.*|Forbidden.*|NoPermission.*|` +
 	`InvalidTimeStamp.*|IncompleteSignature|InvalidSecurityToken|InvalidVersion|InvalidAction\.NotFound|no_credentials`
 
-// Rules that state.go evaluates.
+// These alert rules do not use metrics. The code in state.go evaluates them.
 var (
 	nodeDown = &rule{
 		name: "NodeDown", kind: adminapi.KindNode, serious: true, wait: time.Minute,
@@ -56,8 +56,7 @@ var (
 )
 
 // metricRules are evaluated on the metrics of all cluster members. Rules with the same name are
-// alternative conditions of one alert. If several of them are true, the alert shows the text of
-// the first.
+// alternative conditions of one alert. The alert shows the text of the first rule that matches.
 var metricRules = []*rule{{
 	name: "DiskFull", kind: adminapi.KindNode, serious: true, keep: 10 * time.Minute,
 	value: gauge("cluster_disk_free_bytes"), test: below, limit: 256 << 20,

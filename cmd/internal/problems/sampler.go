@@ -15,16 +15,16 @@ import (
 )
 
 const (
-	// Gathering all Prometheus metrics is expensive on a node with thousands of accounts. So a
-	// sample is reused: the more series it has, the longer.
+	// Gathering all Prometheus metrics is expensive on a node with thousands of accounts. So
+	// each sample is reused for a time that grows with the number of series.
 	reusePer1000Series = 2 * time.Second
 	maxReuse           = 30 * time.Second
 
 	maxObjects = 500 // maximum number of problems that a node reports for one rule
 )
 
-// A reading holds the metric values that an alert rule needs for one object, such as an account
-// or a route, on one node.
+// A reading holds one node's metric values for one alert rule and one object. An object is, for
+// example, an account or a route.
 type reading struct {
 	Rule   string  `json:"rule"`
 	Object string  `json:"object"`
@@ -42,7 +42,7 @@ type query map[string][]string
 // A series holds the current and past values of one metric, for each object.
 type series struct {
 	current map[string]float64
-	past    []sample // oldest first; increases are measured from past[0]
+	past    []sample // oldest first (past[0] is the baseline for increases)
 }
 
 type sample struct {

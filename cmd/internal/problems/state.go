@@ -11,8 +11,8 @@ import (
 // SilentAfter is how long a cluster member can fail to answer before it counts as down.
 const SilentAfter = 5 * time.Second
 
-// silent reports whether a member is down. If the member has never answered (Heard < 0), its
-// silence is measured from the start of this node.
+// silent reports whether a member is down. If the member has never answered (Heard < 0), the
+// silence is measured from this node's startup.
 func (m *Monitor) silent(member cluster.Member) bool {
 	return member.Heard > SilentAfter || member.Heard < 0 && time.Since(m.started) > SilentAfter
 }
@@ -41,8 +41,8 @@ func (m *Monitor) memberFindings(members []cluster.Member, now time.Time) (list 
 	return list
 }
 
-// pauseFindings returns a finding for each active pause of sending, even if no message is
-// waiting because of it.
+// pauseFindings returns a finding for each active sending pause, even if the pause delays no
+// message.
 func pauseFindings(pauses []bridge.Brake) (list []finding) {
 	for _, p := range pauses {
 		for _, r := range pauseRules {

@@ -16,8 +16,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// batchBytes limits the requests to /v1/explain. Messages are added to a request until it
-// reaches this size. No single message may exceed this size, so the request stays below 64 KiB.
+// batchBytes is the size at which a request to /v1/explain counts as full. It is also the size
+// limit of one message. A request therefore stays below 64 KiB.
 const batchBytes = 30 << 10
 
 var placeholder = regexp.MustCompile(`\$\{([^{}]+)\}`)
@@ -72,7 +72,7 @@ func (l *List) findColumn(variable string) (column int, err error) {
 		}
 		column = i + 1
 	}
-	number, _ := strconv.Atoi(name) // 0 if the name is not a number
+	number, _ := strconv.Atoi(name) // 0 for a non-numeric name
 	if column = cmp.Or(column, number); column < 1 {
 		return 0, fmt.Errorf("the header %q has no column %q; choose one with --var %s=COLUMN", l.records.Header, name, variable)
 	}

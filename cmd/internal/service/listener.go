@@ -10,16 +10,16 @@ import (
 // is closed, so the server sees no error.
 type listener struct {
 	systemd  Notifier
-	name     string // name in systemd's file descriptor store; see storeName
+	name     string // name in systemd's file descriptor store (see storeName)
 	addr     net.Addr
-	idle     chan struct{} // closed by Close, or when Accept finds the listener stopped
+	idle     chan struct{} // closed once the listener has stopped accepting for good
 	idleOnce sync.Once
 
 	mu      sync.Mutex
 	changed sync.Cond        // signals a change of the fields below
-	socket  *net.TCPListener // guarded by mu; nil if the listener is suspended or stopped
-	stopped bool             // guarded by mu; if true, the port is never reopened
-	drained bool             // guarded by mu; if true, the port stays closed until SetDrained(false)
+	socket  *net.TCPListener // nil while suspended or stopped (guarded by mu)
+	stopped bool             // the port is never reopened (guarded by mu)
+	drained bool             // the port stays closed until SetDrained(false) (guarded by mu)
 	closed  bool             // guarded by mu
 }
 
@@ -27,7 +27,9 @@ type listener struct {
 // which keeps the port open during a restart.
 func (l *listener) listenLocked(addr string) error {
 	var config net.ListenConfig
-	config.SetMultipathTCP(false) // Notifier.discard closes the port with shutdown(2), and assumes plain TCP
+	// Multipath TCP is disabled, because Notifier.discard relies on how shutdown(2) closes a
+	// plain TCP port.
+	config.SetMultipathTCP(false)
 	socket, err := config.Listen(context.Background(), "tcp", addr)
 	if err != nil {
 		return err

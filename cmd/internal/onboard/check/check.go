@@ -16,14 +16,17 @@ import (
 const (
 	maxContent = 500 // maximum number of characters in a template
 	oneSMS     = 70  // maximum number of characters that are billed as one SMS
-	fewValues  = 3   // a variable with at most this many distinct values gets a warning, because fixed text could replace it
-	manyTexts  = 8   // that warning is given only if the draft covers at least this many SMS texts
+	// A variable with at most fewValues distinct values gets a warning, because fixed text
+	// could replace the variable.
+	fewValues = 3
+	// That warning requires a draft that covers at least manyTexts SMS texts.
+	manyTexts = 8
 )
 
 // A Finding is one problem of a draft.
 type Finding struct {
-	Error bool   // true if the problem prevents submission; false for a warning
-	Text  string // description without a subject, such as "has a link"
+	Error bool   // whether the problem prevents submitting the draft
+	Text  string // description, such as "has a link"
 }
 
 func (f Finding) String() string {
@@ -65,7 +68,9 @@ func All(list []*drafts.Draft) map[*drafts.Draft]Findings {
 	warn := func(code, format, other string) {
 		found[byCode[code]] = append(found[byCode[code]], Finding{Text: fmt.Sprintf(format, byCode[other].ID)})
 	}
-	set, _ := template.New(valid, nil) // New cannot fail, because each template has compiled and the codes are unique.
+	// New cannot fail, because each template has already compiled and the template codes are
+	// unique.
+	set, _ := template.New(valid, nil)
 	overlaps, _ := set.Overlaps(nil)
 	for _, o := range overlaps {
 		warn(o.Winner, "also matches texts of draft %d", o.Loser)
@@ -79,7 +84,8 @@ func All(list []*drafts.Draft) map[*drafts.Draft]Findings {
 	return found
 }
 
-// Draft checks one draft alone. It does not check the signature.
+// Draft checks a single draft, without comparing it with other drafts. The SMS signature is not
+// checked.
 func Draft(d *drafts.Draft) (fs Findings) {
 	if n := utf8.RuneCountInString(d.Text); n > maxContent {
 		fs.fail("has %d characters: the API allows %d", n, maxContent)
@@ -107,8 +113,9 @@ func Draft(d *drafts.Draft) (fs Findings) {
 var plainQuotes = strings.NewReplacer("“", `"`, "”", `"`, "‘", "'", "’", "'")
 
 func (fs *Findings) wording(d *drafts.Draft) {
-	// Lint would report curly quotes as a typing mistake. In a draft they come from real SMS
-	// texts and are intended, so Lint gets a copy with straight quotes.
+	// Lint, which is called below, reports curly quotes as a typing mistake. But the quotes in
+	// a draft come from real SMS texts and are intended. So Lint gets a copy with straight
+	// quotes.
 	plain := *d
 	plain.Text = plainQuotes.Replace(d.Text)
 	set, err := compile(&plain)

@@ -9,7 +9,7 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// kindLogin marks a section that comes from one line of the logins file of opensmppbox,
+// kindLogin is the kind of a section that describes one opensmppbox login. opensmppbox is
 // Kannel's SMPP server.
 const kindLogin = "smpp-login"
 
@@ -19,7 +19,7 @@ type kannelReader struct {
 	*conversion
 	root  string   // directory of the main file
 	group *section // the group that receives the next setting
-	ended bool     // true if an empty line has followed the group's last setting
+	ended bool     // an empty line has followed the group's last setting
 	depth int      // number of nested includes
 	count int      // number of includes so far
 }
@@ -58,8 +58,8 @@ func (r *kannelReader) parse(path, text string) {
 	}
 }
 
-// hasGroupLine reports whether the block of lines up to the next empty line contains "group =".
-// A block without that line continues the previous group.
+// hasGroupLine reports whether a line "group =" comes before the next empty line. A block of
+// settings without "group =" continues the previous group.
 func hasGroupLine(lines []string) bool {
 	for _, line := range lines {
 		if strings.TrimSpace(line) == "" {
@@ -134,9 +134,9 @@ func (r *kannelReader) include(path string, at Position) {
 	}
 }
 
-// includeFile parses an included file. The same file can be included several times. If it
-// defines groups, it is parsed only once. Otherwise it holds settings that several groups
-// share, and is parsed each time.
+// includeFile parses an included file. The same file can be included several times. A file that
+// defines groups is parsed only once. Any other file holds shared settings, and is parsed each
+// time.
 func (r *kannelReader) includeFile(path string, at Position) {
 	content, err := readFile(path)
 	switch text := credfile.Text(content); {

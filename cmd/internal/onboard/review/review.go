@@ -32,10 +32,12 @@ const Help = `  y                     agree: the draft may be filed
 
 // Options control which drafts are reviewed, and how.
 type Options struct {
-	Rejected  bool // review rejected and cancelled drafts instead of new ones
-	AgreeOver int  // if positive, a new draft is agreed without a prompt if it covers more SMS texts than this and passes all checks
+	Rejected bool // review rejected and cancelled drafts instead of new ones
+	// AgreeOver accepts frequently used drafts without a prompt. Such a draft must be new, pass
+	// all checks, and cover more than AgreeOver SMS texts. Zero turns this off.
+	AgreeOver int
 
-	International bool // mark each agreed draft as a template for numbers outside mainland China
+	International bool // mark accepted drafts for use outside mainland China
 }
 
 func (o Options) selects(d *drafts.Draft) bool {

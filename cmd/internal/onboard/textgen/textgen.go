@@ -24,13 +24,13 @@ const UsualChatter = 0.02
 type Text struct {
 	Text     string
 	Template int  // index of its template, or Chatter
-	Dirty    bool // true if the text was damaged on purpose
+	Dirty    bool // whether the text was damaged on purpose
 }
 
 // Options describe the texts of one day.
 type Options struct {
 	Count   int     // number of texts
-	Day     int     // day number; it changes the variable values, but not the template frequencies
+	Day     int     // day number, which seeds the random choices
 	Chatter float64 // fraction of texts without a template, from 0 to 1
 	Dirt    float64 // fraction of texts that are damaged on purpose, from 0 to 1
 }
@@ -123,8 +123,8 @@ func (g *Generator) Strings(o Options) []string {
 	return texts
 }
 
-// fill appends the pieces of one text to parts: a fixed part, a generated value, the next fixed
-// part, and so on.
+// fill generates one text and appends its pieces to parts. Fixed pieces alternate with
+// generated values.
 func (p pattern) fill(parts []string, r *rand.Rand) []string {
 	for i, value := range p.variables {
 		parts = append(parts, p.fixed[i], value(r))
