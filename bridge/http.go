@@ -33,7 +33,9 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
 	list := make([]httpapi.Message, len(found.messages))
-	var shared string // the wait reason of all due messages; cached to avoid asking the leader for each
+	// All destinations that are due wait for the same reason. Cache that reason, because
+	// looking it up may need a request to the leader.
+	var shared string
 	for i, m := range found.messages {
 		if m.status.State == store.StateJoined {
 			if m, err = h.lookupWhole(m.number); err != nil {
@@ -56,8 +58,8 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 
 func (h httpMessages) Cancel(ctx context.Context, numbers []store.Number) error {
 	if deadline, ok := ctx.Deadline(); ok {
-		// Shorten the deadline. If the commit times out, h.cancel needs the remaining time to
-		// catch up with the leader.
+		// If the cancel command times out, h.cancel still needs time to catch up with the
+		// leader. Reserve that time by shortening the deadline.
 		var stop context.CancelFunc
 		ctx, stop = context.WithDeadline(ctx, deadline.Add(-state.CatchUpTimeout))
 		defer stop()

@@ -12,18 +12,22 @@ import (
 // An Uncertain describes a message whose API call got no answer. It is unknown whether the
 // message was sent. The text is omitted, and the phone number is masked.
 type Uncertain struct {
-	MessageID string    `json:"message_id"`
-	SystemID  string    `json:"system_id"`
-	Phone     string    `json:"phone"` // masked
-	Class     string    `json:"class,omitempty"`
-	Template  string    `json:"template_code,omitempty"`
-	Route     string    `json:"route,omitempty"` // the call's route; empty if the call's record was lost in a cluster recovery
-	OutID     string    `json:"out_id"`
-	Messages  int       `json:"messages"` // number of messages in the call
-	Since     time.Time `json:"since"`    // when the call began
-	AskAt     time.Time `json:"ask_at"`   // when the provider will next be asked whether it sent the message
-	Then      string    `json:"then"`     // policy action (on_uncertain) if the outcome stays unknown: "report" or "resend"
-	Number    uint64    `json:"number"`   // cursor for the next call of Bridge.Uncertain
+	MessageID string `json:"message_id"`
+	SystemID  string `json:"system_id"`
+	Phone     string `json:"phone"` // masked
+	Class     string `json:"class,omitempty"`
+	Template  string `json:"template_code,omitempty"`
+	// Route is the route of the API call. It is empty if a cluster recovery lost the record of
+	// that call.
+	Route    string    `json:"route,omitempty"`
+	OutID    string    `json:"out_id"`
+	Messages int       `json:"messages"` // number of messages in the same API call
+	Since    time.Time `json:"since"`    // when the API call began
+	AskAt    time.Time `json:"ask_at"`   // time of the next status query to the provider
+	// Then is the policy's on_uncertain action, either "report" or "resend". The action applies
+	// if the outcome stays unknown.
+	Then   string `json:"then"`
+	Number uint64 `json:"number"` // paging cursor for Bridge.Uncertain
 }
 
 // Uncertain returns one page of the uncertain messages, in order of acceptance, and their total

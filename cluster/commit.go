@@ -8,17 +8,15 @@ import (
 )
 
 const (
-	// In this file, a commit is a write of applied Raft entries to the state file. commitGap is
-	// the minimum time between two commits, unless a caller is waiting for the commit. Without
-	// this gap, a busy node would commit every few milliseconds, and each commit costs two disk
-	// syncs.
+	// In this file, to commit means to write applied Raft entries to the state file. commitGap
+	// is the minimum time between two commits. It does not apply while a caller is waiting for
+	// a commit. Without the gap, a busy node would commit every few milliseconds, at two disk
+	// syncs each.
 	commitGap = 20 * time.Millisecond
 
-	// A small commit costs almost as much CPU time as a large commit, so small entries are
-	// collected for longer. While the uncommitted entries total at most smallCommitBytes, the
-	// gap is gapPerEntry for each entry, but between commitGap and maxCommitGap. A leader that
-	// is sending SMS commits the results of its API calls more often than that, and those
-	// commits include the small entries.
+	// A small commit costs almost as much CPU time as a large one, so small commits wait
+	// longer. A commit is small if its entries total at most smallCommitBytes. Its gap is
+	// gapPerEntry times the number of entries, clamped between commitGap and maxCommitGap.
 	gapPerEntry      = 8 * time.Millisecond
 	maxCommitGap     = 70 * time.Millisecond
 	smallCommitBytes = 16 << 10
@@ -73,7 +71,8 @@ func (f *fsm) commitLoop(stop <-chan struct{}) {
 			return
 		}
 		for left := f.gapLeft(); left > 0 && f.progress.waiting.Load() == 0; left = f.gapLeft() {
-			gap.Reset(min(left, commitGap)) // check again soon, because a new entry can make the commit due earlier
+			// Wake up at least once per commitGap, because a new entry can shorten the wait.
+			gap.Reset(min(left, commitGap))
 			select {
 			case <-gap.C:
 			case <-f.progress.trigger:
@@ -95,8 +94,8 @@ func (f *fsm) gapLeft() time.Duration {
 	return 0
 }
 
-// gap returns the time between the last commit and the next. It depends on the number and size
-// of the uncommitted entries.
+// gap returns the time between the last commit and the next. This time depends on the number
+// and size of the uncommitted entries.
 func (f *fsm) gap() time.Duration {
 	if f.size.Load() > smallCommitBytes || store.ResponsesMayWait(f.store) {
 		return commitGap

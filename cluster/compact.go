@@ -10,10 +10,10 @@ import (
 // compactInterval is how often compactLoop checks the size of an idle Raft log.
 const compactInterval = 5 * time.Second
 
-// compactLoop deletes old log entries when the log's size comes within two segment files of
-// Config.MaxLogBytes. Raft deletes entries only after a snapshot, so the loop requests one.
-// Taking the snapshot copies no data. Raft then calls raftlog.Log.DeleteRange, which chooses
-// the entries to delete. The loop ends when stop is closed.
+// compactLoop limits the size of the Raft log, until stop is closed. It acts when the log is
+// within two segment files of Config.MaxLogBytes. Raft deletes old entries only after a
+// snapshot, so the loop requests a snapshot, which copies no data. Raft then calls
+// raftlog.Log.DeleteRange, which chooses the entries to delete.
 func (n *Node) compactLoop(stop <-chan struct{}) {
 	high := n.cfg.MaxLogBytes - 2*n.cfg.SegmentBytes
 	tick := time.NewTicker(compactInterval)

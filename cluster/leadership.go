@@ -36,13 +36,13 @@ func (r *leaderTerm) awaitReady(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// The leadership type tracks whether this node is the leader. It never misses a term, however
-// short, because Raft reports each change on a channel and blocks until the change is received.
+// The leadership type tracks whether this node is the leader. Raft sends each leadership change
+// on a channel, and blocks until the change is received. So even a very short term is noticed.
 type leadership struct {
 	mu      sync.Mutex
-	term    *leaderTerm   // guarded by mu; nil if this node is not the leader
-	changed chan struct{} // guarded by mu; closed and replaced when term changes
-	gained  uint64        // guarded by mu; number of elections won
+	term    *leaderTerm   // guarded by mu, and nil while this node is not the leader
+	changed chan struct{} // closed and replaced when term changes (guarded by mu)
+	gained  uint64        // number of elections won (guarded by mu)
 }
 
 func newLeadership() *leadership { return &leadership{changed: make(chan struct{})} }
@@ -71,7 +71,7 @@ func (l *leadership) current() *leaderTerm {
 	return l.term
 }
 
-// observe returns the current term, and a channel that is closed when it changes.
+// observe returns the current term, and a channel that is closed at the next change of term.
 func (l *leadership) observe() (*leaderTerm, <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -164,14 +164,16 @@ func (n *Node) leadOnce(outer context.Context, r *leaderTerm, work func(ctx cont
 		if ctx.Err() != nil {
 			return nil
 		}
-		// The failed Lead command may have been committed anyway. A retry is still safe,
-		// because a second Lead command finds no unfinished attempts.
+		// Despite the error, the store.Lead command may have been committed. A retry is safe:
+		// the second command would simply find no unfinished send attempts.
 		n.log.WarnContext(ctx, "lead command not committed", "err", err)
 		if !pause(ctx, retryPause) {
 			return nil
 		}
 	}
-	if n.mustRewind() { // the store's time is in the future; the next call of leadOnce corrects it
+	// Give up if the store's clock is in the future. The next call of leadOnce corrects that
+	// clock.
+	if n.mustRewind() {
 		return nil
 	}
 	n.log.InfoContext(ctx, "leading", "node", n.cfg.NodeID, "term", n.raft.CurrentTerm())
@@ -185,8 +187,8 @@ func (n *Node) leadOnce(outer context.Context, r *leaderTerm, work func(ctx cont
 	return err
 }
 
-// resolveAt returns the time at which to start checking an earlier leader's unfinished send
-// attempts.
+// An earlier leader may have left send attempts unfinished. resolveAt returns the time at which
+// this node should start to check their outcome.
 func (n *Node) resolveAt() int64 {
 	at := max(n.store.Clock(), n.clock.now().UnixMilli())
 	return at + n.cfg.ResolveDelay.Milliseconds()
@@ -207,8 +209,8 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// watchLeadership receives leadership changes from Raft until stop is closed. It must not
-// block, because that would also block Raft's main loop.
+// watchLeadership receives leadership changes from Raft until stop is closed. It must receive
+// promptly, because Raft's main loop waits for each change to be received.
 func (n *Node) watchLeadership(notices <-chan bool, stop <-chan struct{}) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -260,8 +262,8 @@ func (n *Node) retryStep(r *leaderTerm, step func(*leaderTerm) error) bool {
 	}
 }
 
-// barrier waits until the store has applied all commands of earlier leaders. Each command has a
-// timestamp, and these must not decrease. So a new leader must know the last one before it
+// barrier waits until the store has applied all commands of earlier leaders. The timestamps of
+// commands must never decrease. So a new leader must know the latest timestamp before it
 // proposes anything.
 func (n *Node) barrier(r *leaderTerm) error {
 	if err := n.queue.do(r, func() raft.Future { return n.raft.Barrier(n.cfg.EnqueueTimeout) }); err != nil {
@@ -290,9 +292,8 @@ func (n *Node) genesis(r *leaderTerm) error {
 	return nil
 }
 
-// commit proposes a command in the term r, even if the term is not ready yet. If this node
-// loses leadership, the command is not forwarded to the new leader, because the command may be
-// outdated by then.
+// commit proposes a command in the term r, even if the term is not ready yet. The command is
+// never forwarded to a later leader, because it could be outdated by then.
 func (n *Node) commit(r *leaderTerm, cmd store.Command) (store.Result, error) {
 	p := &proposal{encoded: store.Encode(0, cmd), term: r, done: make(chan struct{})}
 	if err := n.queue.add(p, false); err != nil {

@@ -79,7 +79,9 @@ func (d *nodeData) ownerAmongMembers(cfg Config) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("raft's stable store: %w", err)
 	}
-	if index == 1 && len(ids) == 1 && voted > 0 { // the cluster never had a second member, and only members vote
+	// Only members vote. So if the data records a vote and the cluster never had a second
+	// member, the only member wrote the data.
+	if index == 1 && len(ids) == 1 && voted > 0 {
 		return ids[0], nil
 	}
 	cfg.Log.Warn("this node is not among the members in its data: if it was renamed, set node_id to its old name",

@@ -51,9 +51,9 @@ func (n *Node) Propose(ctx context.Context, cmd store.Command) (store.Result, er
 	}
 }
 
-// A route says how a command may be proposed. The field "accept" marks a store.Accept, which
-// adds new messages and is the first command to be refused under load. The field "own" marks a
-// command that a follower must not forward to the leader.
+// A route says how a command may be proposed. The field "accept" marks a store.Accept command,
+// which adds new messages. Under load, these commands are refused first. The field "own" marks
+// a command that a follower must not forward to the leader.
 type route struct{ accept, own bool }
 
 func (n *Node) proposeOnce(ctx context.Context, seen leaderView, encoded []byte, how route) (store.Result, error) {

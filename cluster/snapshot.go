@@ -22,10 +22,12 @@ const fileID = "file"
 // receives snapshots from the leader.
 type snapshotStore struct {
 	store *store.Store
-	dir   string // directory of received snapshots; emptied at each start
+	dir   string // directory of received snapshots, emptied at startup
 
-	mu        sync.Mutex
-	received  map[string]*receivedSnapshot // guarded by mu; complete snapshots not yet restored, keyed by id
+	mu sync.Mutex
+	// The map "received" holds the complete snapshots that Raft has not restored yet. It is
+	// keyed by id and guarded by mu.
+	received  map[string]*receivedSnapshot
 	retention *logRetention
 	step      func(place string)
 	pace      func() *pacer // returns a rate limiter for one transfer
@@ -76,9 +78,9 @@ func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
 	}, nil
 }
 
-// List implements raft.SnapshotStore. It returns the state file as the only snapshot, so that
-// Raft applies only the entries after the file's index. The list is empty if no entry has been
-// applied yet.
+// List implements raft.SnapshotStore. It returns the state file as the only snapshot. Raft
+// therefore skips the log entries that the file already contains. The list is empty if no entry
+// has been applied yet.
 func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	index, term := s.store.Applied()
 	if index == 0 {
@@ -112,8 +114,8 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 		return s.openReceived(id)
 	}
 	src := &fileSource{store: s, pacer: s.pace()}
-	// The follower will need the log entries that follow the snapshot. Protect them before
-	// opening the snapshot, so that they cannot be deleted between the two steps.
+	// The follower will need the log entries that come after the snapshot. Protect these
+	// entries from deletion first, and only then open the snapshot.
 	index, _ := s.store.Applied()
 	s.retention.begin(src, index)
 	snap, err := s.store.Snapshot()
@@ -156,7 +158,7 @@ type snapshotSink struct {
 	store    *snapshotStore
 	snapshot receivedSnapshot
 	own      bool // true for a local snapshot, which writes no data
-	same     bool // true if the snapshot equals the state file; nothing is written then
+	same     bool // the snapshot equals the state file, so Write discards the data
 	file     *os.File
 	unsynced int // bytes written since the last sync
 }
@@ -169,8 +171,8 @@ func (s *snapshotSink) ID() string {
 	return s.snapshot.meta.ID
 }
 
-// syncEvery is how many bytes of a received snapshot are written between two syncs. A single sync of the whole file
-// would delay the syncs of the log on the same disk.
+// syncEvery is the number of bytes between two disk syncs of a received snapshot. One large
+// sync at the end would stall the Raft log, which is on the same disk.
 const syncEvery = 8 << 20
 
 // Write implements io.Writer for a snapshot from the leader. A disk error stops the node,
@@ -207,8 +209,8 @@ func (s *snapshotSink) Write(b []byte) (int, error) {
 	return n, nil
 }
 
-// Close implements raft.SnapshotSink. It syncs the complete file. If the node crashes before
-// the file is installed, it keeps its old state. The leader then sends the snapshot again.
+// Close implements raft.SnapshotSink. It syncs the received file. A node that crashes before
+// installing the file keeps its old state. The leader then sends the snapshot again.
 func (s *snapshotSink) Close() error {
 	if s.own {
 		return nil
@@ -240,7 +242,7 @@ func (s *snapshotSink) Cancel() error {
 	return os.Remove(s.snapshot.path)
 }
 
-// A fileSource reads the state file, so that Raft can send it to a follower as a snapshot.
+// A fileSource reads the state file for Raft, which sends the data to a follower as a snapshot.
 type fileSource struct {
 	*io.PipeReader
 	store *snapshotStore
@@ -289,8 +291,8 @@ func (*sameSource) Read([]byte) (int, error) { return 0, io.EOF }
 // Close implements io.Closer.
 func (*sameSource) Close() error { return nil }
 
-// A receivedSource is a received snapshot. Close removes the file, unless it has become the
-// state file.
+// A receivedSource reads the file of a received snapshot. Close removes that file, unless the
+// file has been installed as the new state file.
 type receivedSource struct {
 	*os.File
 	meta raft.SnapshotMeta

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// secondWayWarnings warns about accounts that set second_way but have only one provider. The
-// option resends a one-time code through another provider, so it needs two.
+// secondWayWarnings warns about accounts that set second_way but have only one provider. That
+// option resends a one-time code through a second provider.
 func secondWayWarnings(p *Policy) (w []string) {
 	for i := range p.Accounts {
 		a := &p.Accounts[i]

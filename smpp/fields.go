@@ -46,7 +46,7 @@ type cursor struct {
 // cstring reads a C-octet string. If the string is too long, the error has the field's status.
 // If the body ends inside the string, the status is ESME_RINVCMDLEN.
 func (c *cursor) cstring(f *field) string {
-	if len(c.rest) > 0 && c.rest[0] == 0 { // Fast path, because most fields are empty.
+	if len(c.rest) > 0 && c.rest[0] == 0 { // fast path for the many empty fields
 		c.rest = c.rest[1:]
 		return ""
 	}
@@ -73,9 +73,9 @@ func (c *cursor) failString(f *field, n int) {
 	c.fail(f.status, f.name+" is longer than the standard allows")
 }
 
-// timeString reads a schedule_delivery_time or validity_period, which is empty or exactly 16
-// octets long (SMPP 3.4, 4.4.1 and 7.1.1). It treats "0" as empty, because some clients send
-// that instead.
+// timeString reads a schedule_delivery_time or validity_period. The value must be empty or
+// exactly 16 octets long (SMPP 3.4, 4.4.1 and 7.1.1). Some clients send "0" for an empty value,
+// so that is accepted too.
 func (c *cursor) timeString(f *field) string {
 	s := c.cstring(f)
 	if s == "0" {
@@ -154,8 +154,8 @@ type decodeError string
 
 func (e decodeError) Error() string { return string(e) }
 
-// appendCString appends s as a C-octet string. It truncates s at a NUL, which would otherwise
-// shift the following fields.
+// appendCString appends s as a C-octet string. If s contains a NUL, it is cut there. Otherwise
+// the receiver would read the rest of s as the next field.
 func appendCString(b []byte, s string) []byte {
 	if i := strings.IndexByte(s, 0); i >= 0 {
 		s = s[:i]

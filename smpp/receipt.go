@@ -128,7 +128,9 @@ var receiptKeys = [...]string{"id:", " sub:", " dlvrd:", " submit date:", " done
 // "text" are optional. Times are accepted with or without seconds.
 func ParseReceipt(text string, loc *time.Location) (Receipt, error) {
 	var values [len(receiptKeys)]string
-	lower := lowerASCII(text) // Unlike strings.ToLower, this keeps the length, so offsets in lower are valid in text.
+	// Offsets into the lower-case copy must also be valid in the original text. So do not use
+	// strings.ToLower, which can change the length.
+	lower := lowerASCII(text)
 	last, at := -1, 0
 	for i, key := range receiptKeys {
 		n := strings.Index(lower[at:], key)

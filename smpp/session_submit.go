@@ -13,7 +13,9 @@ func (s *Session) submitSM(h *Header, body []byte) {
 	}
 	s.backend.SubmitSM(s, Request{h.ID, h.Sequence}, &s.submit)
 	if len(body) > 2*MaxShortMessage {
-		s.submit = SubmitSM{} // s.submit is reused. Clear it, so that it does not keep a long text in memory.
+		// The session keeps s.submit for reuse. Clear the struct, so that the long text can be
+		// freed.
+		s.submit = SubmitSM{}
 	}
 }
 
@@ -79,8 +81,9 @@ func (s *Session) takeSlot(id CommandID) Status {
 	return StatusOK
 }
 
-// refuse sends an error response to a request that has no window slot. While Server.MoveClients
-// moves the ESMEs to other servers, refuse may queue the request instead (see move.hold).
+// refuse sends an error response to a request that has no window slot. There is one exception,
+// while Server.MoveClients is moving the ESMEs to other servers. A throttled request may then
+// be queued instead (see move.hold).
 func (s *Session) refuse(st Status, h *Header, body []byte) {
 	if st == StatusThrottled && s.move.hold(s, h, body) {
 		return
@@ -103,8 +106,8 @@ func (s *Session) refuseRequest(h *Header, body []byte, err error) {
 }
 
 // destinationsOf returns the destinations of a submit_sm, data_sm or submit_multi, and nil for
-// other requests. If the body is malformed, it uses the fields that could be decoded. If no
-// destination could be decoded, it returns one empty Destination.
+// other requests. A malformed body is decoded as far as possible. If that yields no
+// destination, the result is one empty Destination.
 func destinationsOf(id CommandID, body []byte) []Destination {
 	switch id {
 	case SubmitSMID:

@@ -2,20 +2,20 @@ package store
 
 import "encoding/binary"
 
-// NoOwner is the account name under which incoming messages are queued if they belong to no
-// account. Only operators read this queue (outbox).
+// NoOwner is the account name for incoming messages that belong to no ESME account. Only
+// operators read the delivery queue (outbox) with this name.
 const NoOwner = ""
 
-// A heardMessage is stored under the digest of an incoming message, to detect duplicates. It
-// holds the message's sequence number in the outbox and the record's expiry time. Expired
-// records are ignored, so they can be deleted at any time.
+// A heardMessage is a record for detecting duplicates of an incoming message. Its key is the
+// message's digest. The record holds the message's sequence number in the outbox, and an expiry
+// time. Expired records are ignored, so they can be deleted at any time.
 type heardMessage struct {
 	seq   uint64
 	until int64
 }
 
 // incoming stores incoming messages. For each message, it also deletes up to two expired
-// digests. This limits the number of stored digests even if no Purge runs.
+// digests. So digests do not accumulate, even without a Purge command.
 func (t *txn) incoming(c *Incoming) *IncomingResult {
 	r := &IncomingResult{Taken: make([]bool, len(c.Items))}
 	for i := range c.Items {
@@ -25,7 +25,7 @@ func (t *txn) incoming(c *Incoming) *IncomingResult {
 	return r
 }
 
-// addIncoming adds an incoming message to its account's outbox, unless it is a duplicate.
+// addIncoming adds an incoming message to its account's outbox. Duplicate messages are skipped.
 func (t *txn) addIncoming(it *IncomingItem) bool {
 	if h, ok := t.heard[it.Digest]; ok && h.until > t.at {
 		return false

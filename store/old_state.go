@@ -18,10 +18,11 @@ import (
 // copy.
 type Skip struct{}
 
-// Hold is the command that is applied when the provider reports a skipped attempt number. Such
-// a report proves that the state was an old copy at the time of the Skip. The messages that
-// were waiting then may have been sent before the restore. So Hold moves them to StateUncertain
-// and sets Status.Held. A second Hold for the same Skip has no effect.
+// Hold is the command that stops the sending of old messages after a restore. It is proposed
+// when the provider reports a skipped attempt number, which proves that the state was an old
+// copy. Messages that were waiting at the time of the Skip may already have been sent. So Hold
+// moves them to StateUncertain and sets Status.Held. A second Hold for the same Skip has no
+// effect.
 type Hold struct{ Attempt AttemptID }
 
 func (*Skip) kind() Kind { return KindSkip }
@@ -35,17 +36,21 @@ const (
 	// attemptsPerMilli. No cluster makes that many calls per millisecond. So the new numbers
 	// are higher than the numbers in any other copy of the state, even after repeated restores.
 	attemptsPerMilli = 256
-	fixedAttemptSkip = 1 << 24 // number of attempts to skip if the time-based value would not be an increase
+	// fixedAttemptSkip is the fallback for a clock that is behind the attempt numbers. Skip
+	// then jumps over this many numbers.
+	fixedAttemptSkip = 1 << 24
 
-	// Message numbers must stay small, because some message_ids have only 8 digits. So a Skip
-	// command skips only one number for each millisecond since the last message or the last
-	// Skip, up to maxNumberSkip. If fewer than minNumberSkip milliseconds have passed, it skips
-	// none. A Hold command skips holdNumberSkip numbers.
+	// Message numbers must stay small, because some message_ids have only 8 digits. So Skip
+	// measures the idle time since the last message or the last Skip. It skips one number per
+	// idle millisecond, up to maxNumberSkip. If the idle time is below minNumberSkip
+	// milliseconds, no numbers are skipped. A Hold command skips holdNumberSkip numbers.
 	minNumberSkip  = 60_000
 	maxNumberSkip  = 1 << 20
 	holdNumberSkip = 1 << 24
 
-	gapRetention = 30 * 24 * 3600 * 1000 // how long a Skip is remembered, in ms; the provider also keeps its calls for only 30 days
+	// gapRetention is how long the store remembers a Skip, in ms. It matches the 30 days for
+	// which the provider keeps records of API calls.
+	gapRetention = 30 * 24 * 3600 * 1000
 )
 
 // A gap records the attempt numbers that one Skip command skipped. It is stored in the meta
@@ -141,9 +146,9 @@ func (t *txn) holdOld(c *Hold) None {
 	return None{}
 }
 
-// SkippedAttempt returns the attempt number in outID if that number proves that the state is an
-// old copy. Otherwise it returns 0. A number is proof if a Skip command skipped it, and no Hold
-// or Recover command has dealt with that Skip yet.
+// SkippedAttempt checks whether outID proves that the state is an old copy. If a Skip command
+// skipped the attempt number in outID, SkippedAttempt returns that number. Otherwise the result
+// is 0. The result is also 0 once a Hold or Recover command has dealt with the restore.
 func SkippedAttempt(s *Store, outID string) (skipped AttemptID, err error) {
 	cluster, epoch, id, err := ParseOutID(outID)
 	if err != nil || epoch < s.Epoch() {

@@ -1,8 +1,8 @@
 package store
 
-// An outbox is an account's queue of receipts and incoming messages that wait for delivery. The
-// first byte of each entry gives its kind. These values are stored on disk, so never change
-// their meaning.
+// An outbox queues the receipts and incoming messages for one ESME account. The first byte of
+// an outbox entry is one of these constants. They are stored on disk, so never change their
+// meaning.
 const (
 	outboxReceipt  = 1
 	outboxIncoming = 2
@@ -11,8 +11,8 @@ const (
 // incomingEntry reports whether an entry of an outbox is an incoming message.
 func incomingEntry(b []byte) bool { return len(b) > 0 && b[0] == outboxIncoming }
 
-// appendReceipt appends the encoded outbox entry r to b. It omits Account and Seq, because they
-// are stored in the key.
+// appendReceipt encodes the outbox entry r and appends it to b. Account and Seq are omitted,
+// because they are part of the entry's database key.
 func appendReceipt(b []byte, r *Receipt) []byte {
 	c := codec{writes: true, out: b}
 	r.walk(&c)

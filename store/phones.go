@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// chargeRetention is how long a sent message can count against its phone number's limits, in
-// ms. It is 24 hours for Alibaba Cloud's daily limit, plus a margin of one hour. Limit checks
-// ignore older records, so it does not matter when those are deleted.
+// chargeRetention is how long a sent message counts against the recipient's rate limits, in ms.
+// It is 24 hours for Alibaba Cloud's daily limit, plus a margin of one hour. Limit checks
+// ignore older records, so these records can be deleted at any time.
 const chargeRetention = 25 * 3600 * 1000
 
 // A phone counts the messages sent to one phone number. The record of one such message is
@@ -20,8 +20,8 @@ type phone struct {
 	key     string // without PhoneKeyPrefix
 }
 
-// charges returns the number's charges, oldest first. All phones share one buffer, so the slice
-// is valid only until the next call.
+// charges returns the phone number's charges, oldest first. The slice is a shared buffer. The
+// next call of this method overwrites it, even for a different phone.
 func (p *phone) charges() []spent {
 	m := p.machine
 	m.charges = m.phones.AppendValues(m.charges[:0], p.key)
@@ -30,8 +30,8 @@ func (p *phone) charges() []spent {
 
 func (p *phone) room(c *Charge, now int64) int64 { return phoneAllowsAt(p.charges(), c, now) }
 
-// phoneAllowsAt returns the earliest time >= now at which the limits may allow c. The argument
-// "charges" lists the earlier usage.
+// phoneAllowsAt returns the earliest time >= now at which the limits may allow the new charge
+// c. The slice holds the phone number's earlier charges.
 func phoneAllowsAt(charges []spent, c *Charge, now int64) int64 {
 	for len(charges) > 0 && charges[0].at <= now-chargeRetention {
 		charges = charges[1:]
@@ -56,9 +56,9 @@ func phoneAllowsAt(charges []spent, c *Charge, now int64) int64 {
 	return t
 }
 
-// BlockingRules explains why messages wait for their phone numbers' limits. For each charge, it
-// returns the rule that causes the longest delay. Each charge must have at least one rule.
-// BlockingRules blocks while Store.Apply or Store.Commit is running.
+// BlockingRules finds out which limits per phone number are delaying messages. For each charge,
+// it returns the rule that causes the longest delay. Each charge must have at least one rule.
+// BlockingRules waits while Store.Apply or Store.Commit is running.
 func (s *Store) BlockingRules(charges []Charge) []Rule {
 	s.turn.Lock()
 	defer s.turn.Unlock()

@@ -5,12 +5,14 @@ type Topic uint8
 
 // The topics.
 const (
-	WatchSend     Topic = 1 // a message was queued for sending, now or later
-	WatchOutbox   Topic = 2 // a receipt was queued for an account
-	WatchPolicy   Topic = 3 // a new version of the policy is in force
-	WatchResolve  Topic = 4 // the outcome of an API call became unknown, or a query for that outcome was scheduled
+	WatchSend   Topic = 1 // a message was queued for sending, now or later
+	WatchOutbox Topic = 2 // a receipt was queued for an account
+	WatchPolicy Topic = 3 // a new version of the policy is in force
+	// WatchResolve signals that the provider must be asked about an API call with an unknown
+	// outcome.
+	WatchResolve  Topic = 4
 	WatchOutcome  Topic = 5 // the outcome of a message or API call was recorded
-	WatchRegistry Topic = 6 // a record changed in the registry, the store's general key-value table
+	WatchRegistry Topic = 6 // the store's general key-value table changed
 )
 
 type watcher struct {

@@ -15,8 +15,8 @@ import (
 // bound.
 const slowOutbox = time.Minute
 
-// findings describes an account's problems in sentences. Current problems come first, followed
-// by the problems of the last 24 hours.
+// findings returns a readable description of each problem of an ESME account. Current problems
+// come first, followed by the problems of the last 24 hours.
 func findings(a *Account, now time.Time) []string {
 	list := []string{pauseFinding(a.Pause)}
 	for _, l := range a.Limits {

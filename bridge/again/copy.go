@@ -16,16 +16,16 @@ import (
 	"smppbridge/store"
 )
 
-// If a message class has a validity of codeValidity or less, its messages are treated as
-// one-time codes and are not resent.
+// One-time codes are never resent. A message counts as a one-time code if its class has a
+// validity of at most codeValidity.
 const codeValidity = 30 * time.Minute
 
 // A message is not resent if its ref (the client's idempotency key) expires within refMargin.
 // Otherwise the ref could expire before the resent message is committed.
 const refMargin = time.Minute
 
-// codeWords matches typical words of one-time codes. It detects codes whose message class does
-// not identify them, such as the class "international".
+// codeWords matches words that are typical of messages with a one-time code. It is needed
+// because general classes, such as "international", can contain such messages too.
 var codeWords = regexp.MustCompile(`(?i)验证码|驗證碼|校验码|动态码|动态密码|动态口令|\b(otp|passcode|(verification|security|login|your) code|one.time (code|password))\b`)
 
 // A candidate is a copy of a failed message, prepared for resending. The copy has passed the
@@ -37,8 +37,8 @@ type candidate struct {
 	cost     billing.Amount
 }
 
-// candidate returns the copy of message n. If n must not be resent, candidate counts it as
-// skipped and returns nil.
+// The candidate method prepares a copy of message n for resending. If the message must not be
+// resent, the method records the reason and returns nil.
 func (r *request) candidate(n store.Number) (*candidate, error) {
 	p := r.Policy.Load()
 	e, err := r.lookup(n, p)
@@ -101,7 +101,9 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 	switch {
 	case err != nil:
 		return nil, refusal.Of(err).Name
-	case mayBeCode(p, &m): // whyNotResend can miss a code: a long message has no stored class, and the copy may use another template.
+	// Check again for a one-time code, because whyNotResend saw only the original message. A
+	// multipart original has no stored class, and the copy may match another template.
+	case mayBeCode(p, &m):
 		return nil, skipCode
 	case m.Phone != e.message.Phone:
 		return nil, skipNumber
@@ -112,9 +114,8 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 }
 
 // cameByHTTP reports whether m was submitted without an SMPP session. If m is a resent copy,
-// cameByHTTP checks the original message instead. If the original was purged, its origin is
-// unknown. The result is then true, so that the new copy keeps the SMS signature (sender name)
-// of m.
+// cameByHTTP checks the original message instead. If the original was purged, the result is
+// true. This makes the new copy keep the SMS signature (sender name) of m.
 func (r *request) cameByHTTP(m store.Message) bool {
 	for m.Resends != 0 {
 		var err error
@@ -126,8 +127,8 @@ func (r *request) cameByHTTP(m store.Message) bool {
 }
 
 // draft returns a copy of e that can be submitted. The text is matched against the templates
-// again, because the operator may have replaced the template or the signature. But if the
-// client was allowed to name a template or signature, the copy keeps the original value.
+// again, because the operator may have replaced the template or the SMS signature. But a
+// template or signature that the client may have chosen explicitly is kept.
 //
 // The copy normally requests no receipt, because the client does not know the copy's
 // message_id. It does request one if the account has a webhook and the message has a ref. The

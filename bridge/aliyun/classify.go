@@ -13,19 +13,19 @@ import (
 	"smppbridge/bridge/provider/httpcall"
 )
 
-// A failure is the part of a call's result that is safe to log. It holds no data
-// from the request.
+// A failure describes the result of an API call. It holds no data from the request, so it is
+// safe to log.
 type failure struct {
-	code   string // result code from the API or from this package; not necessarily listed in Table
-	status int    // HTTP status; 0 if it is unknown or 200
-	detail string // a constant from this package, or the text of a system error
+	code   string // result code, from the API or from this package
+	status int    // HTTP status other than 200, or 0
+	detail string // fixed text, or the text of a system error
 
-	requestID string // the API's RequestId; may be empty
+	requestID string // the API's RequestId, or ""
 }
 
 // foreignCode sanitizes an error code that a server returned. If the code equals one of this
 // package's internal codes, the result is codeOther. Without this check, a server could answer
-// "unreachable", and the client would wrongly conclude that the request was never sent.
+// "unreachable". The client would then wrongly conclude that the request was never sent.
 func foreignCode(code string) string {
 	switch code {
 	case codeUnreachable, codeTLS, codeNoRoute, codeNoCredentials, codeTooLate, codeCanceled, codeUnsupported,
@@ -58,7 +58,7 @@ func (p reply) text(name string) string {
 	return ""
 }
 
-// classify decodes a response and determines its code.
+// classify decodes a response and determines its result code.
 func (r *route) classify(response httpcall.Response) reply {
 	got := reply{failure: failure{code: codeBadAnswer}, Response: response}
 	if response.Status >= 400 && !r.RPCV1 && response.Header.Get("Content-Type") == xmlContentType {
@@ -99,7 +99,7 @@ func jsonFields(body []byte) map[string]any {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
 	var value any
-	_ = decoder.Decode(&value) // The error is ignored: value stays nil, so the function returns nil.
+	_ = decoder.Decode(&value) // invalid JSON leaves value nil
 	fields, _ := value.(map[string]any)
 	return fields
 }
@@ -117,7 +117,7 @@ func xmlErrorFields(body []byte) map[string]any {
 	return map[string]any{"Code": strings.TrimSpace(e.Code), "RequestId": e.RequestID}
 }
 
-// describeUnknown returns the log detail for a code that is missing from the table.
+// describeUnknown returns a log text for an error code that t does not list.
 func (t *Table) describeUnknown(code string, to []provider.Recipient) string {
 	if code = t.unknownCode(code, to); code == "" {
 		return ""
@@ -125,9 +125,9 @@ func (t *Table) describeUnknown(code string, to []provider.Recipient) string {
 	return "unknown code " + code
 }
 
-// unknownCode returns the given code if it is missing from the table and safe to log. Otherwise
-// it returns "". A safe code has the form isv.NAME or isp.NAME and does not reveal the value of
-// a template parameter.
+// unknownCode returns the given error code if it is missing from t and safe to log. Otherwise
+// the result is "". A safe code has the form isv.NAME or isp.NAME, and reveals no value of a
+// template parameter.
 func (t *Table) unknownCode(code string, to []provider.Recipient) string {
 	name, found := strings.CutPrefix(code, "isv.")
 	if !found {
@@ -149,9 +149,9 @@ func (t *Table) unknownCode(code string, to []provider.Recipient) string {
 	return code
 }
 
-// revealsParam reports whether logging the name of an error code could reveal the value of a
-// template parameter. That is the case if either string contains the other. To be safe,
-// revealsParam also returns true if the parameters cannot be decoded.
+// revealsParam reports whether logging an error code's name could reveal the value of a
+// template parameter. It returns true if the name contains a value, or a value contains the
+// name. To be safe, it also returns true if the parameters cannot be decoded.
 func revealsParam(name, params string) bool {
 	var values map[string]string
 	if err := json.Unmarshal([]byte(params), &values); err != nil {

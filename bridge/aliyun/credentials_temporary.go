@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// fetchTimeout is the total timeout for all requests that are needed to fetch one temporary
-	// AccessKey.
+	// fetchTimeout limits one fetch of a temporary AccessKey. A fetch may consist of several
+	// requests.
 	fetchTimeout = 5 * time.Second
 	// maxKeysWait is the maximum time that Keys waits for a fetch in progress.
 	maxKeysWait = 500 * time.Millisecond
@@ -21,7 +21,7 @@ const (
 	// After a failed fetch, the retry delay doubles from firstRetry up to lastRetry. The delay
 	// includes random jitter.
 	firstRetry, lastRetry = time.Second, time.Minute
-	// refreshEvery is the time after a successful fetch during which Refresh does nothing.
+	// After a successful fetch, Refresh does nothing until refreshEvery has passed.
 	refreshEvery = 10 * time.Second
 )
 
@@ -51,24 +51,26 @@ type fetcher interface {
 	fetch(context.Context) (session, error)
 }
 
-// Temporary provides the temporary AccessKey of a role. Run fetches the key again after half of
-// its remaining lifetime. Renewing early leaves time for retries if the service is down or
+// Temporary provides the temporary AccessKey of a role. Run renews the key halfway between the
+// last fetch and the expiry. This leaves time for retries if the credentials service is down or
 // returns the same key. The old key stays in use until it is replaced or expires.
 type Temporary struct {
 	from fetcher
 	log  *slog.Logger
 	now  func() time.Time
-	wake chan struct{} // capacity 1; makes Run fetch immediately
+	wake chan struct{} // makes Run fetch immediately (capacity 1)
 
-	mu      sync.Mutex    // guards the fields below
-	current session       // zero if there is no AccessKey
-	err     error         // result of the last fetch
-	fetched time.Time     // time at which Temporary.current was fetched
-	pending chan struct{} // closed when the next fetch ends; nil if Keys should not wait
+	mu      sync.Mutex // guards the fields below
+	current session    // the cached AccessKey, or the zero value
+	err     error      // result of the last fetch
+	fetched time.Time  // time of the last successful fetch
+	// Keys waits on pending, which is closed when the next fetch ends. A nil channel means that
+	// Keys should not wait.
+	pending chan struct{}
 }
 
-// newTemporary does not fetch a key yet, because a node must be able to start while the
-// credentials service is down.
+// newTemporary returns a Temporary without a key. The first fetch happens in Run, so a node can
+// start while the credentials service is down.
 func newTemporary(from fetcher, log *slog.Logger) *Temporary {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
@@ -105,7 +107,7 @@ func (t *Temporary) cached() (Keys, <-chan struct{}, error) {
 			return t.current.keys, nil, nil
 		}
 		t.current = session{}
-		if t.err == nil { // The key expired although no renewal failed. So the timer in Run is late, as happens after the machine was suspended.
+		if t.err == nil { // The key has expired, but no renewal has failed. This means that the timer in Run is late, for example after the machine was suspended.
 			t.triggerFetch()
 		}
 	}

@@ -20,7 +20,7 @@ const (
 	recheckKeyFile = time.Second // minimum time between checks of a key file
 )
 
-// keyFile provides an AccessKey from a file and reloads it when the file changes.
+// keyFile provides an AccessKey from a file. It reloads the key when the file changes.
 type keyFile struct {
 	path  string
 	parse func(text string) (Keys, error)
@@ -28,7 +28,7 @@ type keyFile struct {
 
 	mu      sync.Mutex // guards the fields below
 	checked time.Time
-	seen    fs.FileInfo // file information at the last read; nil if Stat failed
+	seen    fs.FileInfo // Stat result at the last read, or nil
 	keys    Keys
 	err     error
 }
@@ -93,8 +93,8 @@ func (f *keyFile) read() (Keys, error) {
 
 var (
 	errKeyForm = errors.New("want two lines, id and secret, or the keys access_key_id and access_key_secret, or the console's AccessKey.csv")
-	// keyNames lists the parts of an AccessKey. If a file contains the values without names,
-	// they must be in this order.
+	// keyNames lists the parts of an AccessKey. A file that omits the names must list the
+	// values in this order.
 	keyNames = [3]string{"access_key_id", "access_key_secret", "security_token"}
 	// fileSyntax matches values that cannot be part of an AccessKey. Examples are placeholders
 	// such as ${SECRET}, and leftover punctuation from an unsupported file format.
@@ -104,8 +104,8 @@ var (
 // keyLines holds one line for each entry of keyNames. Line.Raw holds the value.
 type keyLines [len(keyNames)]credfile.Line
 
-// parseKeys parses a key file in any supported format. It returns an error for an ambiguous
-// file, because after a wrong guess the node would accept messages but fail to send them.
+// parseKeys parses a key file in any supported format. It rejects an ambiguous file instead of
+// guessing. With a wrong key, the node would accept messages but fail to send them.
 func parseKeys(content string) (Keys, error) {
 	found, err := findKey(slices.DeleteFunc(credfile.Lines(credfile.Folded(content)), credfile.Line.IsComment))
 	if err != nil {
@@ -132,7 +132,7 @@ func keyPart(name string) int {
 	})
 }
 
-// findKey detects the file's format and returns the lines of the key.
+// findKey detects the file's format and returns the lines that hold the parts of the AccessKey.
 func findKey(lines []credfile.Line) (found keyLines, err error) {
 	if slices.ContainsFunc(lines, func(l credfile.Line) bool { return keyPart(l.Name) >= 0 }) {
 		return namedKey(lines)
@@ -143,8 +143,9 @@ func findKey(lines []credfile.Line) (found keyLines, err error) {
 				return tableKey(header, lines[i+1:], comma)
 			}
 		}
-		// Each line must now be a value without a name. A base64 value may end in "=", but any
-		// other "=" or ":" suggests an unknown setting.
+		// The file has no known names and no CSV header so far, so this line must be a bare
+		// value. A base64 value may end in "=". Any other "=" or ":" suggests an unknown
+		// setting.
 		if i >= len(found) || strings.ContainsAny(strings.TrimRight(credfile.Value(line.Text), "="), "=:") {
 			return found, fmt.Errorf("line %d: %w", line.Number, errKeyForm)
 		}

@@ -6,8 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// reportDropped is the value of the metric label "result" for a queue message that was deleted
-// because it is invalid.
+// reportDropped is a value of the metric label "result". It marks an invalid message that was
+// deleted from an Alibaba Cloud message queue.
 const reportDropped = "dropped"
 
 // These are the values of the metric label "request".

@@ -14,24 +14,24 @@ import (
 // Counts holds the message totals of one day.
 type Counts struct {
 	Sent      int64 `json:"sent"`
-	Segments  int64 `json:"segments,omitempty"` // number of SMS parts, if known; set only in KindCount.Ours
+	Segments  int64 `json:"segments,omitempty"` // number of SMS parts (only in KindCount.Ours)
 	Delivered int64 `json:"delivered"`
 	Failed    int64 `json:"failed"`
 	Open      int64 `json:"open"`                // sent messages whose delivery result is still unknown
-	Uncertain int64 `json:"uncertain,omitempty"` // messages that may have been sent; not included in Sent
+	Uncertain int64 `json:"uncertain,omitempty"` // possibly sent messages, not included in Sent
 }
 
-// A KindCount holds the bridge's and Alibaba Cloud's counts for one kind of template, such as
-// notices or promotions.
+// A KindCount compares the bridge's message totals with Alibaba Cloud's. It covers one kind of
+// template, such as notices or promotions.
 type KindCount struct {
 	Kind   string `json:"kind"`
 	Ours   Counts `json:"ours"`   // counted by the bridge
 	Theirs Counts `json:"theirs"` // counted by Alibaba Cloud
 }
 
-// Difference returns Alibaba Cloud's count of sent messages minus the bridge's count. It is
-// unknown whether the API counts messages or segments. The result is therefore also 0 if the
-// API's count equals the bridge's segment count.
+// Difference returns Alibaba Cloud's number of sent messages minus the bridge's number. Alibaba
+// Cloud might be counting SMS segments instead of messages. So a number that equals the
+// bridge's segment total also gives 0.
 func (k *KindCount) Difference() int64 {
 	if k.Theirs.Sent == k.Ours.Segments {
 		return 0
@@ -47,7 +47,7 @@ func (k *KindCount) explained() bool {
 	return d >= 0 && d <= k.Ours.Uncertain
 }
 
-// Reconciled holds the result of comparing one day's counts for an Alibaba Cloud account.
+// Reconciled compares one day's message totals for an Alibaba Cloud account.
 type Reconciled struct {
 	Day     string      `json:"day"` // yyyymmdd, in UTC+8
 	Account string      `json:"account"`
@@ -60,9 +60,10 @@ type Reconciled struct {
 // template's kind.
 const kindUnknown = "unknown"
 
-// compareCounts lists the bridge's counts for one day next to Alibaba Cloud's counts. The list
-// has the total and one entry for each kind of template. If the kind of any template is
-// unknown, the counts per kind would be wrong, so only the total is returned.
+// compareCounts pairs the bridge's message totals for one day with Alibaba Cloud's. The first
+// entry covers all messages, and each later entry covers one kind of template. A template of
+// unknown kind would make that breakdown wrong. If there is such a template, only the first
+// entry is returned.
 func compareCounts(p *policy.Policy, account string, ours []store.DayCount, theirs []provider.DayTotal, kindOf func(code string) string) []KindCount {
 	kinds := []KindCount{{Kind: provider.KindAll}}
 	of := func(name string) *KindCount {

@@ -33,9 +33,9 @@ const maxDecodedBytes = 64 << 20
 
 var errCatalogSize = errors.New("too large for a record")
 
-// encodeCatalog encodes a provider account's list of templates and SMS signatures for the
-// store. If the result is too large, encodeCatalog omits the name, text and rejection reason of
-// each template that the policy does not use.
+// encodeCatalog encodes a provider account's templates and SMS signatures (sender names) for
+// the store. If the result is too large, encodeCatalog shortens the templates that the policy
+// does not use. These templates lose their name, text and rejection reason.
 func encodeCatalog(c *provider.Catalog, inPolicy func(code string) bool) ([]byte, error) {
 	b, err := compress(c)
 	if err != nil || len(b) <= store.MaxRecordValue {
@@ -82,7 +82,8 @@ func decodeCatalog(value []byte) (*provider.Catalog, error) {
 	return c, nil
 }
 
-// lastSync returns the time of an account's last successful sync, or zero if there was none.
+// lastSync returns the time of a provider account's last successful sync, or zero if there was
+// none.
 func (a *Accounts) lastSync(account string) time.Time {
 	r, ok := a.node.Store.Record(spaceCatalog, account+seenSuffix)
 	if !ok {

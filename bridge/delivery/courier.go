@@ -23,10 +23,10 @@ const (
 	courierIdle = 200 * time.Millisecond // interval while nothing changes
 )
 
-// A Courier delivers receipts and incoming messages to the sessions of this node. Until they
-// are acknowledged, they are stored in their account's outbox. When an account's first receiver
-// binds, the Courier starts a worker for that account, called a mailbox. Courier implements
-// session.Receivers and provider.Inbox.
+// A Courier delivers receipts and incoming messages to the SMPP sessions of this node. Each
+// receipt or message stays in a stored queue, the account's outbox, until the ESME acknowledges
+// it. The Courier runs one worker per account, called a mailbox. A mailbox starts when the
+// account's first receiver binds. Courier implements session.Receivers and provider.Inbox.
 type Courier struct {
 	node            *state.Node
 	policy          *policy.Current
@@ -35,13 +35,15 @@ type Courier struct {
 	metrics         *deliveryMetrics
 
 	mu        sync.Mutex
-	mailboxes map[string]*mailbox // guarded by mu; the key is the account name
-	unstarted []*mailbox          // guarded by mu; mailboxes that Run has not started yet
+	mailboxes map[string]*mailbox // by account name, guarded by mu
+	unstarted []*mailbox          // not yet started by Run, guarded by mu
 
-	contact atomic.Pointer[contactPeriod] // the latest period of contact with the leader; nil before the first contact
+	contact atomic.Pointer[contactPeriod] // latest period of contact with the leader, initially nil
 
-	wake        chan struct{} // signals new mailboxes; capacity 1
-	remoteNodes remoteNodes   // tracks the submit_sm_resp PDUs that other nodes have sent, because a receipt must not precede its response
+	wake chan struct{} // tells Run about new mailboxes (capacity 1)
+	// A receipt must not reach the ESME before the submit_sm_resp. So remoteNodes tracks which
+	// responses the other nodes have sent.
+	remoteNodes remoteNodes
 }
 
 // NewCourier makes a Courier for the sessions of a registry.
@@ -72,9 +74,9 @@ func (c *Courier) Join(s *session.Session) {
 	state.Signal(c.wake)
 }
 
-// Leave removes a receiver. Receipts that it has not acknowledged go to another receiver as
-// soon as one is available. The account's mailbox keeps running, because it must still remove
-// acknowledged receipts from the outbox.
+// Leave removes a receiver. The receiver's unacknowledged receipts go to the next available
+// receiver. The account's mailbox keeps running, because it must still remove acknowledged
+// receipts from the outbox.
 func (c *Courier) Leave(s *session.Session) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -83,9 +85,9 @@ func (c *Courier) Leave(s *session.Session) {
 	}
 }
 
-// Settled waits until the receipts that s has acknowledged are removed from the outbox, or
-// until ctx ends. The store must list s as bound until then. Otherwise another node would take
-// over these receipts and deliver them again.
+// Settled waits until the outbox holds no receipts that s has acknowledged, or until ctx ends.
+// During this wait, the store must still list s as bound. Otherwise another node would deliver
+// these receipts again.
 func (c *Courier) Settled(ctx context.Context, s *session.Session) error {
 	c.mu.Lock()
 	box := c.mailboxes[s.Account]

@@ -18,9 +18,9 @@ type incomingForm struct {
 	escape   bool          // whether the GSM escape character (0x1B) is allowed
 }
 
-// deliverSM builds part n of an incoming message, counted from 0. It also returns the number of
-// parts. The concatenation reference in the UDH comes from r.Seq, so a retried part keeps its
-// reference.
+// deliverSM builds part n of an incoming message, where the first part is 0. It also returns
+// the number of parts. The UDH's concatenation reference comes from r.Seq, so a retried part
+// keeps its reference.
 func (f incomingForm) deliverSM(r *store.Receipt, n int) (m *smpp.DeliverSM, of int) {
 	m = &smpp.DeliverSM{
 		ServiceType:     r.ServiceType,
@@ -32,14 +32,17 @@ func (f incomingForm) deliverSM(r *store.Receipt, n int) (m *smpp.DeliverSM, of 
 		DestinationAddr: r.Dest.Addr,
 		DataCoding:      f.dataCoding(r.Text),
 	}
-	text, _ := smpp.EncodeText(m.DataCoding, f.alphabet, r.Text) // Encoding cannot fail, because the function "encodable" has already cleaned the text.
+	// EncodeText cannot fail here. The function "encodable" cleaned the text before the message
+	// was stored.
+	text, _ := smpp.EncodeText(m.DataCoding, f.alphabet, r.Text)
 	alone, size := smpp.SMSSize(m.DataCoding, f.alphabet, false)
 	if len(text) <= alone {
 		m.ShortMessage = text
 		return m, 1
 	}
 	parts, err := smpp.Split(m.DataCoding, f.alphabet, text, size)
-	if f.payload || err != nil { // Split fails if the text needs more than 255 parts.
+	// Split fails for more than 255 parts. Such a text is also sent in message_payload.
+	if f.payload || err != nil {
 		m.TLVs = m.TLVs.With(smpp.TagMessagePayload, text)
 		return m, 1
 	}

@@ -14,7 +14,7 @@ type group struct {
 	policy.RouteChoice
 	refused  bool // whether the provider refused the previous attempt to send these messages
 	abroad   bool
-	assigned *policy.Route // the route that a split by percentage assigns to these messages, or nil
+	assigned *policy.Route // route chosen by a percentage split of the traffic, or nil
 }
 
 func (p *plannedMessage) group() group {
@@ -29,7 +29,7 @@ func (p *plannedMessage) abroad() bool { return !provider.IsMainlandMobile(p.pho
 // These ranks say how well a route suits a message. A lower rank is better.
 const (
 	rankClosed = iota
-	rankExempt // the route's circuit breaker is not closed, but does not apply to this message (see exemption)
+	rankExempt // the message may bypass the route's tripped circuit breaker (see exemption)
 	rankFailed // the message has just failed on the route
 	rankUnusable
 )
@@ -70,9 +70,9 @@ func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route,
 	}
 }
 
-// paced reports whether group w must wait before it uses route x. After the provider refuses
-// messages, their retries are rate limited. Other messages are not affected. The caller must
-// hold s.mu.
+// paced reports whether group w must wait before it uses route x. The wait slows down the
+// retries of messages that the provider has refused. Other messages are not affected. The
+// caller must hold s.mu.
 func (s *routeStates) paced(x *routeState, w group) bool {
 	return w.refused && s.node.Steady().Before(x.refusedUntil)
 }
@@ -92,8 +92,8 @@ func (s *routeStates) hasRoom(w group, now time.Time) bool {
 	return false
 }
 
-// accountHasRoom reports whether any message of an account could be sent now. A trial call
-// through a half-open circuit breaker counts too.
+// accountHasRoom reports whether any message of an ESME account could be sent now. A route with
+// a half-open circuit breaker qualifies if it allows a trial request.
 func (s *routeStates) accountHasRoom(a *policy.Account, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -115,16 +115,18 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 		return p.preferred
 	}
 	best := s.withMostCredit(p.group(), failed, now)
-	if best == nil && len(failed) > 0 { // the other routes have no capacity and may stay busy, so allow the failed route again
+	// The first try avoided the routes on which this message failed. If the other routes are
+	// all busy, allow the failed routes too.
+	if best == nil && len(failed) > 0 {
 		best = s.withMostCredit(p.group(), nil, now)
 	}
 	return best
 }
 
 // withMostCredit chooses a route by smooth weighted round-robin. Each route has a counter,
-// called its credit. First, each route with free capacity adds its weight to its credit. Then
-// the route with the highest credit is chosen, and the sum of the weights is subtracted from
-// its credit. The caller must hold s.mu.
+// called its credit. Every route with free capacity first adds its weight to its credit. The
+// route with the highest credit wins. The winner's credit then drops by the sum of the added
+// weights. The caller must hold s.mu.
 func (s *routeStates) withMostCredit(w group, failed []string, now time.Time) *policy.Route {
 	var best *policy.Route
 	var bestState *routeState

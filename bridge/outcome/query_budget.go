@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	// After maxUnanswered consecutive status queries without an answer, a route gets no queries
-	// for skipPeriod. Otherwise its slow queries would delay the queries on other routes.
-	// Failed queries are retried after queryRetry. skipPeriod is shorter, so that those retries
-	// are not skipped.
+	// Slow status queries on one route delay the queries on other routes. So after
+	// maxUnanswered unanswered queries in a row, a route gets no queries for skipPeriod.
+	// skipPeriod is shorter than queryRetry, so the pause ends before a failed query is
+	// retried.
 	maxUnanswered = findParallel
 	skipPeriod    = queryRetry / 2
 
@@ -25,14 +25,15 @@ const (
 // errUnresponsive means that a query was skipped because the route has not answered recently.
 var errUnresponsive = errors.New("the route does not answer queries")
 
-// A queryBudget limits the queries per second of each route. Queries about calls with an
-// unknown outcome are always allowed, but count against the limit. Polls for missing delivery
-// reports can use only the remaining capacity. A queryBudget also tracks unresponsive routes.
+// A queryBudget limits the status queries per second on each route. Queries about API calls
+// with an unknown outcome are always allowed, but count against the limit. Polls for missing
+// delivery reports can use only the remaining capacity. A queryBudget also tracks unresponsive
+// routes.
 type queryBudget struct {
 	steady func() time.Time
 
 	mu      sync.Mutex
-	buckets map[string]*queryBucket // guarded by mu; the key is the route name
+	buckets map[string]*queryBucket // by route name, guarded by mu
 }
 
 type queryBucket struct {

@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// retryInterval is the delay before this node tries again to load a policy that failed to load.
-// A retry can succeed if, for example, missing credentials have been added in the meantime.
+// retryInterval is the delay between attempts to load an unusable policy. A retry can succeed,
+// for example after an operator has added missing credentials.
 const retryInterval = 5 * time.Second
 
 // Hooks are the callbacks of a Current.
@@ -25,8 +25,8 @@ type Hooks struct {
 	// Before is an optional callback that runs before a policy takes effect, for example to set
 	// up routes. If it returns an error, the policy is not used.
 	Before func(*configs.Policy) error
-	// Missing returns the templates and SMS signatures (sender names) that the policy uses but
-	// an Alibaba Cloud account lacks. The map is keyed by account.
+	// Missing compares the policy with each Alibaba Cloud account. It returns the templates and
+	// SMS signatures (sender names) that each of these accounts lacks.
 	Missing func(*configs.Policy) map[string]*Missing
 	// After is called when a policy has taken effect. It is called again when the result of
 	// Missing changes.
@@ -42,19 +42,21 @@ type Current struct {
 	node    *state.Node
 	hooks   Hooks
 	metrics *policyMetrics
-	Changed chan struct{} // capacity 1; tells the dispatcher that the policy or the pauses have changed
+	// Changed signals the dispatcher when the policy or the list of pauses changes. The channel
+	// has capacity 1.
+	Changed chan struct{}
 
 	Budgets *billing.Budgets // the spending of all accounts
 
 	refusals refusalLimiters
 
 	inForce  atomic.Pointer[Policy]
-	unusable atomic.Pointer[unusablePolicy] // nil = the last policy tried was usable
+	unusable atomic.Pointer[unusablePolicy] // last failed load, or nil after a successful load
 	loadMu   sync.Mutex                     // held while a policy is loaded
 
 	paused        atomic.Pointer[Pauses]
 	pausesMu      sync.Mutex // held while the pauses are loaded
-	pausesVersion uint64     // guarded by pausesMu; version of the stored pauses when they were last loaded
+	pausesVersion uint64     // version of the loaded pauses, guarded by pausesMu
 }
 
 // An unusablePolicy is a policy version that this node could not load. For example, the policy
@@ -120,9 +122,8 @@ func (c *Current) Follow(ctx context.Context) error {
 	}
 }
 
-// Reload loads the latest stored policy if this node does not use it yet. Reload may be called
-// for every submit. So after a failure, it returns the same error for [retryInterval] without
-// trying again.
+// Reload loads the latest stored policy if this node does not use that version yet. Reload must
+// be cheap, because every submit may call it. So a load error is cached for [retryInterval].
 func (c *Current) Reload() error {
 	c.loadMu.Lock()
 	defer c.loadMu.Unlock()
@@ -170,8 +171,8 @@ func (c *Current) load(p *store.Policy) error {
 	return nil
 }
 
-// activate marks the missing templates and signatures in p, and puts p into force. The caller
-// holds c.loadMu.
+// activate records in p which templates and SMS signatures the provider lacks. It then makes p
+// the current policy. The caller holds c.loadMu.
 func (c *Current) activate(p *Policy, missing map[string]*Missing) {
 	p.setMissing(missing)
 	c.attachEvidence(p)
@@ -183,8 +184,9 @@ func (c *Current) activate(p *Policy, missing map[string]*Missing) {
 	state.Signal(c.Changed)
 }
 
-// RecheckMissing recompiles the policy if the result of Hooks.Missing has changed. If another
-// policy is being loaded, it returns false immediately, and the caller must try again.
+// RecheckMissing recompiles the policy if the result of Hooks.Missing has changed. While
+// another policy is being loaded, RecheckMissing returns false at once. The caller must then
+// try again.
 func (c *Current) RecheckMissing() (done bool, err error) {
 	if !c.loadMu.TryLock() {
 		return false, nil

@@ -8,13 +8,13 @@ import (
 	"smppbridge/store"
 )
 
-// AllAccounts is used in place of an account name when a recipient opts out and the bridge
-// cannot tell from which account. This "shared" opt-out blocks the messages of every account,
-// except one-time codes. If the recipient later opts in to one account, that account may send
-// again.
+// AllAccounts is the account name of a "shared" opt-out. The bridge records such an opt-out
+// when it cannot tell which ESME account the recipient meant. A shared opt-out blocks the
+// messages of every account, except one-time codes. If the recipient later opts in to one
+// account, that account may send again.
 const AllAccounts = ""
 
-// HeedsOptOuts reports whether an opt-out stops any messages of the account.
+// HeedsOptOuts reports whether opt-outs apply to at least one of the account's message classes.
 func (a *Account) HeedsOptOuts() bool { return len(a.OptOutRule.classes) > 0 }
 
 // optedOut reports whether an opt-out blocks an account's message to a phone number. The caller
@@ -37,10 +37,10 @@ func (c *Current) SharedOptOut(account, phone string) bool {
 	return !ok || chosenAt(own).Before(chosenAt(shared))
 }
 
-// chosenAt returns the time at which a recipient opted out or in. A record holds both that time
-// and the time at which it was written. A choice dated more than a minute after the write comes
-// from a wrong clock, so chosenAt returns the write time instead. The write time is more
-// reliable, because the store corrects it after a clock jump.
+// chosenAt returns the time at which a recipient opted out or in. A record holds two times: the
+// choice time and the write time. If the choice time is over a minute later, it came from a
+// wrong clock. chosenAt then returns the write time, which the store corrects after a clock
+// jump.
 func chosenAt(r store.Record) time.Time {
 	_, at, _ := ParseOptOutChoice(r.Value)
 	if put := store.FromMillis(r.At); at.Sub(put) > time.Minute {
@@ -57,7 +57,8 @@ func (c *Current) needsRecord(x *OptOutChoice) bool {
 	case ok && chosenAt(r).After(x.At):
 		return false
 	case account == AllAccounts, !x.Out && c.SharedOptOut(account, phone):
-		return true // store even an unchanged choice, because SharedOptOut needs its latest time
+		// SharedOptOut compares the times of choices, so even a repeated choice must be stored.
+		return true
 	case ok:
 		return isOut(r.Value) != x.Out
 	}

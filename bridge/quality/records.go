@@ -12,8 +12,8 @@ import (
 )
 
 // A Decision divides messages among routes. Decisions are stored as JSON in two namespaces of
-// the replicated key-value store. One holds the current decisions, and the other archives the
-// decisions that they replaced.
+// the replicated key-value store. spaceCurrent holds the current decisions, and spaceReplaced
+// is the archive of earlier decisions.
 const (
 	spaceCurrent  = "quality"
 	spaceReplaced = "quality-replaced" // Record.At is the time when the decision was replaced.
@@ -87,7 +87,7 @@ func encode(d Decision) []byte {
 	if len(d.Shares) == 0 {
 		return nil
 	}
-	value, _ := json.Marshal(d) // Marshal cannot fail, because all numbers are finite.
+	value, _ := json.Marshal(d) // cannot fail: d contains no NaN or infinity
 	return value
 }
 

@@ -27,21 +27,21 @@ type passwords struct {
 	compare  func(password, hash string) (bool, error)
 
 	mu    sync.Mutex
-	right map[string]digest   // guarded by mu; maps a hash to the digest of its verified password
-	wrong map[digest]struct{} // guarded by mu; digests of failed attempts
+	right map[string]digest   // digest of each hash's correct password, guarded by mu
+	wrong map[digest]struct{} // digests of wrong passwords, guarded by mu
 }
 
 // A digest is a cache key. It is the SHA-256 of the process's secret, an argon2id hash and a
 // password.
 type digest [sha256.Size]byte
 
-// maxWrong is the size of the cache of wrong passwords, which is cleared when it is full.
-// Correct passwords are cached separately, so guesses cannot evict them. The policy has one
-// correct password per hash, so the cache of correct passwords needs no limit.
+// maxWrong is the capacity of the cache of wrong passwords. That cache is cleared when it is
+// full. Correct passwords have a separate cache, so guesses cannot evict them. The separate
+// cache holds at most one entry for each hash in the policy.
 const maxWrong = 10_000
 
-// newPasswords returns a verifier with "common" slots for all clients, and one extra slot for
-// trusted addresses.
+// newPasswords returns a verifier. The argument is the number of verification slots that all
+// clients share.
 func newPasswords(common int) *passwords {
 	p := &passwords{
 		common:   make(chan struct{}, max(common, 1)),
@@ -57,11 +57,13 @@ func newPasswords(common int) *passwords {
 // An attempt is a password that an ESME has sent.
 type attempt struct {
 	hash, password string
-	oldHash        string       // optional hash of the previous password, which is also accepted
-	unlocks        bool         // true if a correct password resets the count of wrong passwords
-	deadline       time.Time    // optional deadline for getting a verification slot
-	trusted        bool         // true if the client's address is trusted
-	allowed        func() error // returns an error if the client was locked out while it waited for a slot
+	oldHash        string    // optional hash of the previous password, which is also accepted
+	unlocks        bool      // whether a correct password resets the count of wrong passwords
+	deadline       time.Time // optional deadline for getting a verification slot
+	trusted        bool      // whether the client's IP address is trusted
+	// The function "allowed" runs after the wait for a verification slot. It returns an error
+	// if the client was locked out during the wait.
+	allowed func() error
 }
 
 // verify returns nil if the password is correct, and policy.RefusedPassword if it is wrong. Any
@@ -101,8 +103,8 @@ func (p *passwords) matches(hash, password string) (bool, error) {
 	return right, err
 }
 
-// cached returns the cached result of an attempt. The cache key includes the hash. So once a
-// hash is removed from the policy, the cache cannot keep its password working.
+// cached returns the cached result of an attempt. Results are cached per hash. So an old
+// password stops working as soon as the policy no longer has its hash.
 func (p *passwords) cached(a attempt) (right, ok bool) {
 	right, ok = p.recall(a.hash, p.digest(a.hash, a.password))
 	if right || a.oldHash == "" {
@@ -173,7 +175,8 @@ func (p *passwords) remember(hash string, d digest, right bool) {
 	p.wrong[d] = struct{}{}
 }
 
-// retain removes cached correct passwords whose hashes are not in pol.
+// retain prunes the cache of correct passwords. It keeps only the entries for hashes that the
+// policy contains.
 func (p *passwords) retain(pol *policy.Policy) {
 	hashes := make(map[string]bool, len(pol.Accounts))
 	for _, a := range pol.Accounts {

@@ -13,10 +13,10 @@ import (
 	"smppbridge/smpp"
 )
 
-// subjectProbe identifies a request that makes another node close an account's dead
-// (unresponsive) sessions, to make room for a new bind. The request is a format byte followed
-// by the account name. The response is only the format byte. The node responds after it has
-// removed the dead sessions from the store's list of binds.
+// subjectProbe is the name of a request between nodes. The receiving node closes an account's
+// dead (unresponsive) sessions, to make room for a new bind. It responds after it has removed
+// these sessions from the store's list of binds. The request is a format byte followed by the
+// account name. The response is only the format byte.
 const (
 	subjectProbe = "probe"
 	probeFormat  = 1
@@ -37,7 +37,7 @@ var (
 // A probeRound sends an enquire_link to each idle session of an account, and closes the
 // sessions that do not respond. Its fields are guarded by bindRecords.mu.
 type probeRound struct {
-	ended     chan struct{} // closed when the current round ends; nil if no round is running
+	ended     chan struct{} // closed at the end of the round, and nil between rounds
 	notBefore time.Time     // earliest start of the next round
 }
 
@@ -85,8 +85,8 @@ func (b *bindRecords) probeOwn(account string) (ended <-chan struct{}) {
 	return b.beginLocked(&a.ownProbe, func(ctx context.Context) { b.closeDead(ctx, sessions) })
 }
 
-// probeNodes makes all nodes close the dead sessions of an account in parallel, and waits for
-// the nodes.
+// probeNodes asks the nodes in parallel to close an account's dead sessions. It waits for their
+// responses.
 func (b *bindRecords) probeNodes(ctx context.Context, account string) {
 	own, others := b.probeOwn(account), b.otherNodes(account)
 	asking, cancel := context.WithTimeout(ctx, remoteProbeTimeout)
@@ -108,8 +108,9 @@ func (b *bindRecords) probeNodes(ctx context.Context, account string) {
 	}
 	asked.Wait()
 	if len(others) > 0 {
-		// The other nodes have removed their dead binds. Wait until this node's store shows the
-		// removals, so that a pending bind request finds the free slots.
+		// The other nodes have removed their dead binds from the store. Wait until this node
+		// has applied those removals. Otherwise the new bind would still be over the account's
+		// limit.
 		_ = b.node.Cluster.Sync(asking)
 	}
 }
@@ -161,7 +162,9 @@ func (b *bindRecords) closeDead(ctx context.Context, sessions []*Session) {
 			"remote", s.RemoteAddr().String())
 		b.registry.metrics.replaced.Inc()
 		s.Close(errDead)
-		b.release(s) // Free the bind slot now. The Closed callback does so too, but a blocked write to the ESME can delay that callback.
+		// Remove the bind record now. Registry.Closed would also remove it, but a blocked write
+		// to the ESME can delay that callback.
+		b.release(s)
 	}
 	for i, s := range silent {
 		if dead[i] {
@@ -228,8 +231,12 @@ func idleSessions(sessions []*Session) []*Session {
 func alive(ctx context.Context, s *smpp.Session) bool {
 	before := s.Silent()
 	if err := s.Probe(ctx); err == nil || errors.Is(err, smpp.ErrClosed) {
-		return true // A closed session frees its own bind slot, so the caller need not treat it as dead.
+		// A session that is already closed removes its own bind record. Report it as alive, so
+		// that the caller leaves it alone.
+		return true
 	}
-	<-ctx.Done() // Probe fails early if the account has a short response_timeout, but the ESME gets the full probeTimeout.
+	// Give the ESME the full probeTimeout. Probe may have failed sooner, because the account
+	// can have a shorter response_timeout.
+	<-ctx.Done()
 	return s.Silent()-before < probeTimeout/2
 }

@@ -28,23 +28,29 @@ type Session struct {
 	*smpp.Session
 	Account  string
 	Client   Client
-	ShortIDs bool // true if the client's message_ids are limited to 8 characters
+	ShortIDs bool // limits the client's message_ids to 8 characters
 
-	bindLock chan struct{} // capacity 1; a lock that is held while the bind record is replaced or removed
-	evicted  bool          // guarded by bindRecords.mu; true if the session must end because its lost bind record could not be recreated
-	released chan struct{} // closed when its bind record has been removed
+	// bindLock is a lock, implemented as a channel of capacity 1. It is held while the bind
+	// record is replaced or removed.
+	bindLock chan struct{}
+	// evicted is set when the bind record was lost and could not be recreated. The session must
+	// then end. bindRecords.mu guards this field.
+	evicted  bool
+	released chan struct{} // closed after the removal of the bind record
 	answered answerMarks
 	boundAt  int64 // time of the bind, in Unix milliseconds
 
-	suspended  atomic.Bool
-	recordSeen uint64 // guarded by bindRecords.mu; number of the last periodic check that found the bind record in the store
+	suspended atomic.Bool
+	// A periodic check looks for the bind record in the store. recordSeen is the sequence
+	// number of the last check that found the record. bindRecords.mu guards this field.
+	recordSeen uint64
 
 	passwordHash string // the hash that the bind's password matched
 }
 
-// SuspendReceiving(true) tells the other nodes that the session cannot receive deliver_sm, by
-// clearing the Receives flag in its bind record. SuspendReceiving(false) restores the flag. The
-// record is updated asynchronously (see rebind.go). The cluster version must be
+// SuspendReceiving(true) clears the Receives flag in the session's bind record. This tells the
+// other nodes that the session cannot receive deliver_sm. SuspendReceiving(false) restores the
+// flag. The record is updated asynchronously (see rebind.go). The cluster version must be
 // store.SubmitterVersion or later.
 func (s *Session) SuspendReceiving(on bool) { s.suspended.Store(on) }
 
@@ -59,9 +65,9 @@ type Receivers interface {
 	// Leave removes a session. Its unacknowledged messages are redelivered when another session
 	// is available.
 	Leave(s *Session)
-	// Settled waits until the messages that s has acknowledged are removed from the account's
-	// outbox, or ctx ends. The bind record of s must not be deleted before then. Otherwise
-	// another node could take over the outbox and deliver those messages again.
+	// Settled waits until the account's delivery queue holds no messages that s has
+	// acknowledged, or until ctx ends. The bind record of s must not be deleted before then.
+	// Otherwise another node could deliver those messages again.
 	Settled(ctx context.Context, s *Session) error
 }
 
@@ -101,12 +107,12 @@ func NewRegistry(node *state.Node, current *policy.Current, options smpp.Options
 	return r
 }
 
-// DeliverTo sets the Receivers to which the Registry adds receiver and transceiver sessions.
+// DeliverTo sets the component that delivers to receiver and transceiver sessions.
 func (r *Registry) DeliverTo(receivers Receivers) { r.receivers = receivers }
 
-// Run keeps the bind records consistent with the open sessions and removes expired login
-// lockouts, until ctx ends. It returns ErrSucceeded if a newer process has taken over this
-// node's id.
+// Run works until ctx ends. It keeps the bind records consistent with the open sessions, and
+// removes expired login lockouts. It returns ErrSucceeded if a successor process has taken over
+// this node's id.
 func (r *Registry) Run(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return r.pruneRefused(ctx) })
@@ -189,9 +195,9 @@ func (r *Registry) Closed(s *smpp.Session) {
 	r.records.release(v.(*Session))
 }
 
-// Written reports whether the submit_sm_resp for the submit with origin o has been written, so
-// that the receipt may follow. If the session has ended or belongs to another process, there is
-// nothing to wait for and the result is true.
+// Written reports whether the submit_sm_resp has been written for the submit that o identifies.
+// The receipt must wait for that response. Written also returns true if the session has ended
+// or belongs to another process.
 func (r *Registry) Written(o store.Origin) bool {
 	if o.Node != r.node.ID || o.Incarnation != r.node.Incarnation.Load() {
 		return true

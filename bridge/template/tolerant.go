@@ -20,19 +20,20 @@ const (
 	costForbidden = math.MaxInt32 / 4
 )
 
-// splitBudget is the maximum number of bytes to check for one text and one template. Ordinary
-// texts need a few hundred bytes. At the limit, the search stops and uses the best split that
-// it has found.
+// splitBudget limits the search for the cheapest split. It is the number of bytes that may be
+// examined for one text and one template. Ordinary texts need a few hundred bytes. At the
+// limit, the best split so far is used.
 const splitBudget = 1 << 16
 
-// A splitter extracts the values of a normalized pattern from a normalized text.
+// A splitter matches a text against a template's pattern and extracts the variables' values.
+// Both the text and the pattern have normalized punctuation.
 type splitter struct {
 	*normalText
 	pattern *pattern
-	limit   int // offset in the text of the pattern's last literal
+	limit   int // text offset where the pattern's last literal starts
 	budget  int
-	choice  bool // true if the text can be split in more than one way
-	narrow  bool // if true, compare with the template's literals in half-width form, such as "," for "，"
+	choice  bool // whether several splits are possible
+	narrow  bool // use the literals' half-width form, such as "," for "，"
 
 	values, best values
 	bestCost     int
@@ -52,7 +53,9 @@ func (s *Set) splitNormal(p *pattern, n *normalText, out *values) (reason Reason
 		return NoTemplate, fitsAll
 	}
 	if len(p.rules) == 1 && p.chars == 0 && !p.optOut && p.ending != "" && n.ending == "" {
-		return NoTemplate, fitsNothing // The text lacks the template's final punctuation. Tolerating that would make "${a}。" match every text.
+		// The template is just a variable plus final punctuation, such as "${a}。". Here the
+		// text must have final punctuation too, or the template would match every text.
+		return NoTemplate, fitsNothing
 	}
 	sp := splitter{normalText: n, pattern: p, limit: len(n.text) - len(p.suffix()), budget: splitBudget,
 		bestCost: costForbidden, refused: fitsNothing}
@@ -92,7 +95,9 @@ func (sp *splitter) place(i, from, cost int) {
 			return
 		}
 		if at += skip; at < len(sp.text) && !utf8.RuneStart(sp.text[at]) {
-			continue // An empty literal matches at every byte, so skip positions inside a multi-byte character.
+			// An empty literal matches at every byte, so skip positions inside a multi-byte
+			// character.
+			continue
 		}
 		sp.budget -= 1 + len(literal)
 		sp.choice, found = sp.choice || found, true
@@ -123,8 +128,8 @@ func (sp *splitter) lastValue(from int) string {
 	return v
 }
 
-// cutOwnEnding removes the punctuation at the end of v if it belongs to the template rather
-// than to the value. v must be the value of the last variable, and must end with punctuation.
+// cutOwnEnding removes the template's own final punctuation from v. Punctuation that is part of
+// the value stays. v must be the value of the last variable, and must end with punctuation.
 func (p *pattern) cutOwnEnding(v string) string {
 	last, size := utf8.DecodeLastRuneInString(v)
 	switch {
@@ -139,7 +144,7 @@ func (p *pattern) cutOwnEnding(v string) string {
 		}
 		return v
 	case fold(last) == '!' && !p.optOut, strings.HasSuffix(v, "...") && !strings.HasSuffix(v, "...."):
-		return v // The text ends with "!" or "...", which is part of the value.
+		return v // the final "!" or "..." belongs to the value
 	}
 	return cutSecondStop(strings.TrimRightFunc(v[:len(v)-size], isBlank), v[len(v)-size:])
 }
@@ -184,9 +189,9 @@ func (sp *splitter) literalCost(i, at int) (cost int) {
 	return min(cost+sp.gapCost(at, want.before)+sp.gapCost(end, want.after), costForbidden)
 }
 
-// gapCost compares the white space of the text and the template at one end of a literal, and
-// returns the cost of the difference. Extra white space in the text costs nothing. Where the
-// template has a space, the split must not cut through a word or a number.
+// gapCost returns the cost of a white space mismatch before or after a literal. Extra white
+// space in the text costs nothing. The text may also omit a space that the template has, but
+// not between two letters or two digits.
 func (sp *splitter) gapCost(at int, want gap) int {
 	switch got := sp.gapAt(at); {
 	case got == want || want == noGap || at == 0 || at == len(sp.text):

@@ -11,8 +11,8 @@ import (
 )
 
 // Callback returns the HTTP handler for the delivery reports and SMS replies that Tencent
-// pushes. The handler acknowledges a request only after the sink has accepted the reports and
-// replies in it. The caller must authenticate requests and limit their size.
+// pushes. The handler passes them to sink, and acknowledges the request only after sink has
+// accepted them. The caller must authenticate requests and limit their size.
 func (c *Client) Callback(sink provider.Sink) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		status, result := http.StatusOK, 0
@@ -33,8 +33,8 @@ func (c *Client) Callback(sink provider.Sink) http.Handler {
 	})
 }
 
-// acceptPush commits the entries in a request and returns the HTTP status for the response. The
-// request body is a JSON array or a single JSON object.
+// acceptPush passes a request's delivery reports and SMS replies to sink. It returns the HTTP
+// status for the response. The request body is a JSON array or a single JSON object.
 func (c *Client) acceptPush(req *http.Request, sink provider.Sink) int {
 	body, err := io.ReadAll(req.Body)
 	if err != nil {
@@ -58,8 +58,8 @@ func (c *Client) acceptPush(req *http.Request, sink provider.Sink) int {
 	return http.StatusOK
 }
 
-// A pushedEntry is a delivery report or a reply in a callback. Fields of type json.Number
-// accept numbers with or without quotes.
+// A pushedEntry is one delivery report or SMS reply that Tencent has pushed. Fields of type
+// json.Number accept numbers with or without quotes.
 type pushedEntry struct {
 	NationCode json.Number `json:"nationcode"`
 	Mobile     string      `json:"mobile"`

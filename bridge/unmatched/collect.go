@@ -11,10 +11,10 @@ import (
 	"smppbridge/cluster/gather"
 )
 
-// Collect returns a sample of the texts that matched no template, merged from all nodes. It
-// also lists the nodes that did not answer. An empty account name selects all accounts. Only
-// accounts with the option "learn" keep such texts, so Collect fails if no selected account has
-// that option.
+// Collect returns a sample of the SMS texts that matched no template. It merges the samples of
+// all nodes, and lists the nodes that did not answer. An empty account name selects all ESME
+// accounts. Texts are kept only for accounts with the option "learn". Collect fails if no
+// selected account has that option.
 func (r *Recorder) Collect(ctx context.Context, account string) ([]string, []gather.Unanswered, error) {
 	switch samples := r.samples(); {
 	case account != "" && samples[account] == nil:
@@ -41,9 +41,9 @@ func (r *Recorder) local(_ context.Context, account string) (all []entry, _ erro
 	return lowestRanks(all), nil
 }
 
-// lowestRanks removes duplicates and cuts entries down to the size of one sample. Each entry's
-// rank is a random number, so keeping the lowest ranks gives a random selection. Texts are
-// measured as JSON, because the sample must fit into an API response.
+// lowestRanks removes duplicates and keeps as many entries as fit into one sample. Each entry's
+// rank is a random number, so keeping the lowest ranks gives a random selection. The size limit
+// applies to the JSON encoding, because the sample must fit into an API response.
 func lowestRanks(entries []entry) []entry {
 	slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.Rank, b.Rank) })
 	entries = slices.CompactFunc(entries, func(a, b entry) bool { return a.Rank == b.Rank })

@@ -11,9 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// partsTimeout is the extra time, beyond the route's Timeout, for submitting a message in
-// several parts. It must be below 10 s, because the bridge gives up on a call after Timeout +
-// 10 s.
+// partsTimeout is added to the route's Timeout for a multipart message. It must be below 10 s,
+// because the bridge abandons a send attempt after Timeout + 10 s.
 const partsTimeout = 8 * time.Second
 
 // These are values for the type of number (TON) and the numbering plan (NPI) of an address
@@ -24,9 +23,9 @@ const (
 	npiISDN          = 1
 )
 
-// send submits a message. Each part is sent after the previous part was accepted, so a rejected
-// first part means that nothing was sent. Only the last part requests a receipt, and its
-// message_id identifies the message.
+// send submits a message to the upstream message centre. Each part waits until the previous
+// part has been accepted. So if the first part is rejected, nothing has been sent. Only the
+// last part requests a receipt. That part's message_id identifies the whole message.
 func (r *route) send(ctx context.Context, call *provider.Call) provider.Answer {
 	if len(call.Recipients) != 1 || call.Recipients[0].Original == nil {
 		return answers[codeUnsupported]
@@ -57,8 +56,8 @@ func (r *route) sendSingle(l *link, m *smpp.SubmitSM, call *provider.Call) provi
 	return r.toAnswer(resp)
 }
 
-// sendParts submits a long message in several parts. If the second or a later part is rejected,
-// the message fails permanently. A retry would send the earlier parts twice.
+// sendParts submits a long message in several parts. Once the first part is accepted, a retry
+// would duplicate that part. So the rejection of any later part fails the message permanently.
 func (r *route) sendParts(l *link, parts []*smpp.SubmitSM, call *provider.Call) provider.Answer {
 	until := time.Now().Add(r.Timeout + partsTimeout)
 	before := call.Before
@@ -86,7 +85,7 @@ func (r *route) sendParts(l *link, parts []*smpp.SubmitSM, call *provider.Call) 
 			return r.laterPartAnswer(resp)
 		}
 	}
-	return answers[codeUnsupported] // unreachable, because parts is never empty
+	return answers[codeUnsupported] // unreachable: parts is never empty
 }
 
 // pause waits for d, or until the connection closes.
@@ -107,8 +106,8 @@ func (r *route) toAnswer(resp response) provider.Answer {
 	return accepted(r.bizID(resp.id, r.answerBase()))
 }
 
-// firstPartAnswer converts a response for the first part that arrived after the timeout. The
-// other parts were never sent, so the message fails even if the status is ESME_ROK.
+// firstPartAnswer converts a late response for the first part to an Answer. After the timeout,
+// sendParts did not send the other parts. So the message fails even if the status is ESME_ROK.
 func (r *route) firstPartAnswer(resp response) provider.Answer {
 	if resp.status != smpp.StatusOK {
 		return refusal(resp.status)

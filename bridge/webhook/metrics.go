@@ -30,9 +30,9 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	return m
 }
 
-// gauges computes its values from the replicated store at each scrape. The values therefore
-// survive a change of leader, and alerts on them keep firing. Only accounts with waiting
-// webhook events have series.
+// gauges is a Prometheus collector that reads the replicated store at each scrape. Its values
+// therefore survive a change of leader, so alerts keep firing. It reports only the accounts
+// that have webhook events waiting.
 type gauges struct {
 	poster             *Poster
 	oldest, keyMissing *prometheus.Desc
@@ -57,7 +57,9 @@ func (g gauges) Describe(ch chan<- *prometheus.Desc) {
 func (g gauges) Collect(ch chan<- prometheus.Metric) {
 	node := g.poster.node
 	for _, account := range g.poster.waitingAccounts() {
-		if list, _ := node.Store.Outbox(account, 0, 1); len(list) > 0 { // the error is ignored; the account's worker reads the same outbox and logs errors
+		// A read error is ignored here. The worker that posts the account's events reads the
+		// same data and logs the error.
+		if list, _ := node.Store.Outbox(account, 0, 1); len(list) > 0 {
 			ch <- prometheus.MustNewConstMetric(g.oldest, prometheus.GaugeValue, g.poster.age(&list[0]).Seconds(), account)
 		}
 		if len(accountkey.Valid(node.Store, account, node.Now())) == 0 {
@@ -66,7 +68,7 @@ func (g gauges) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// age returns how long an entry has been in the outbox.
+// age returns how long an event has been waiting for delivery.
 func (p *Poster) age(e *store.Receipt) time.Duration {
 	return max(p.node.Now().Sub(store.FromMillis(e.QueuedAt)), 0)
 }

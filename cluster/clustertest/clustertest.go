@@ -22,8 +22,8 @@ import (
 // sync takes half a second.
 const waitTimeout = time.Minute
 
-// host is the address where nodes listen. No other tests use it, so a node finds its port free
-// when it restarts.
+// host is the address on which the nodes listen. Other tests do not use this address, so they
+// cannot take a stopped node's port.
 const host = "127.0.0.2"
 
 // A Cluster is a set of nodes under test.
@@ -37,7 +37,7 @@ type Cluster struct {
 
 type member struct {
 	dir   string
-	alone bool // set by Add and Empty; the node starts without peers and waits to be joined
+	alone bool // starts without peers and waits for Join (see Add and Empty)
 	net   *network
 	node  *cluster.Node // nil while the node is down
 	store *store.Store  // nil while the node is down
@@ -88,8 +88,8 @@ func (c *Cluster) settle() int {
 // usedAddrs is the set of all node addresses in this process.
 var usedAddrs sync.Map
 
-// listenAtNewPort listens on a port that no other node has used. A port that looks free may
-// belong to a stopped node in a parallel test, and that node needs the port to restart.
+// listenAtNewPort listens on a port that no other node has used. A free port may belong to a
+// stopped node in a parallel test. That node will need the port when it restarts.
 func listenAtNewPort() (l net.Listener, err error) {
 	for try := 0; ; try++ {
 		if l, err = net.Listen("tcp", host+":0"); err != nil {
@@ -144,7 +144,7 @@ func (c *Cluster) Start(i int) {
 		Listener: l, Dial: m.net.dial, Fatal: m.fail,
 		// Long timeouts keep a slow leader from losing leadership on a busy machine.
 		HeartbeatTimeout: time.Second, ElectionTimeout: time.Second, LeaderLeaseTimeout: time.Second,
-		SegmentBytes: 4 << 20, // a new node fills one Raft log segment with zeros, so small segments start faster
+		SegmentBytes: 4 << 20, // small segments speed up the creation of the Raft log
 	}
 	if m.alone {
 		cfg.Peers, cfg.Bootstrap = nil, false
@@ -192,8 +192,8 @@ func (c *Cluster) Crash(i int) {
 	c.Stop(i)
 }
 
-// Empty deletes all data of node i, which must be down. After its next start the node waits to
-// be joined.
+// Empty deletes all data of node i, which must be down. After its next start, the node waits
+// until the test calls Join for it.
 func (c *Cluster) Empty(i int) {
 	c.t.Helper()
 	m := c.nodes[i]
@@ -225,8 +225,8 @@ func (c *Cluster) Leader() int {
 	return leader
 }
 
-// Propose proposes cmd on the current leader, and retries until it has a result. If cmd has a
-// store.Token, it is applied only once despite the retries.
+// Propose proposes cmd on the current leader, and retries until the proposal succeeds. A
+// command with a store.Token is applied only once, despite the retries.
 func (c *Cluster) Propose(cmd store.Command) store.Result {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)

@@ -25,8 +25,8 @@ const (
 const (
 	mixPortA = "8081"
 	mixPortB = "8082"
-	// mixAccountQPS is the simulated API's rate limit for the second account. It is lower than
-	// the qps of that account's route, so the API can throttle the route's calls.
+	// mixAccountQPS is the simulated API's rate limit for the second Alibaba Cloud account. The
+	// route mix-b is configured to send faster, so that the test covers throttling.
 	mixAccountQPS = 120
 )
 
@@ -45,7 +45,8 @@ func mixTemplates() []aliyunsim.Template {
 	}
 }
 
-// secondAccount returns a copy of the given account with a different AccessKey and rate limits.
+// secondAccount copies a simulated Alibaba Cloud account, and gives the copy its own AccessKey
+// and rate limits.
 func secondAccount(first aliyunsim.Account) aliyunsim.Account {
 	first.Name, first.Keys = "second", []aliyunsim.Key{{ID: "second-key", Secret: "second-secret"}}
 	first.QPS = map[string]int{"SendSms": mixAccountQPS, "SendBatchSms": mixAccountQPS, "*": -1}

@@ -22,8 +22,8 @@ type adminListener struct {
 	certificates *certs.Server // nil if TLS is off
 }
 
-// serve opens the TCP port. It looks up each request's route in mux to find the required role.
-// If the caller has that role, h handles the request.
+// serve opens the TCP port and passes authorized requests to h. It uses mux only to identify a
+// request's endpoint, which determines the required user role.
 func (a *adminListener) serve(mux *http.ServeMux, h http.Handler) (err error) {
 	n, cfg := a.node, a.node.opts.HTTP
 	pages, err := console.New(console.Config{
@@ -68,8 +68,8 @@ func (a *adminListener) awaitsVote() bool {
 	return !voter && a.node.cluster.LeaderID() != ""
 }
 
-// trustUsers tells the access guard that the stored list of users is up to date. It runs after
-// the node has caught up with its cluster.
+// trustUsers tells the access guard that the stored list of users is up to date. The node calls
+// trustUsers after catching up with the cluster.
 func (a *adminListener) trustUsers(context.Context) error {
 	a.guard.CaughtUp()
 	return nil

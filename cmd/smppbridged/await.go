@@ -15,7 +15,7 @@ const (
 	awaitLogAfter = time.Second      // minimum wait before the first log message
 	awaitLogEvery = 30 * time.Second // interval between further log messages
 	awaitPause    = 20 * time.Millisecond
-	syncWithin    = 5 * time.Second // timeout of one attempt to catch up with all commits
+	syncWithin    = 5 * time.Second // timeout of one attempt to catch up with the leader
 )
 
 // aloneWithin is the startup timeout of a single-node cluster. Such a node never waits for
@@ -46,7 +46,9 @@ func (n *node) await(ctx context.Context, what string, try func(context.Context)
 			logged = time.Now()
 			n.log.WarnContext(ctx, "waiting", "for", what, "err", err)
 			if member, _ := n.membership(); !member {
-				n.systemd.listeners.CloseInherited() // The node cannot serve until it joins, so let clients try another node.
+				// The node cannot serve until it joins the cluster. Close the sockets inherited
+				// from systemd, so that clients try another node.
+				n.systemd.listeners.CloseInherited()
 			}
 			n.systemd.ready(reason)
 		}
@@ -69,9 +71,9 @@ func (n *node) alone() bool {
 	return len(members) == 1 && members[0].ID == n.opts.NodeID
 }
 
-// awaitMembership waits until the cluster has a leader and this node is a voter that has
-// applied all committed entries. The components that start after this call need an up-to-date
-// store.
+// awaitMembership waits until the cluster has a leader and this node is a voter. It then waits
+// until the node has applied all committed entries. The components that start afterwards need
+// an up-to-date store.
 func (n *node) awaitMembership(ctx context.Context) error {
 	return n.await(ctx, "the cluster", func(ctx context.Context) error {
 		member, voter := n.membership()
@@ -80,7 +82,9 @@ func (n *node) awaitMembership(ctx context.Context) error {
 		case err != nil && !member && !errors.Is(err, cluster.ErrRemoved):
 			return fmt.Errorf("%w: to add this node, run `smppctl cluster join %s %s` on a member", err, n.opts.NodeID, n.cluster.Addr())
 		case err != nil && !errors.Is(err, store.ErrFull):
-			return err // ErrFull does not block startup, because a node with a full store must still send its backlog.
+			// The condition above excludes ErrFull. A node with a full store must still start,
+			// so that it can send its backlog.
+			return err
 		case !voter:
 			return errors.New("this node has no vote yet: it is catching up with the other members")
 		}

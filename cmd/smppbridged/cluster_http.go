@@ -22,9 +22,9 @@ const (
 	maxMembersDoc = 4 << 10          // maximum size of a request in bytes
 )
 
-// handleCluster registers the HTTP handlers for cluster membership and leadership. They work as
-// soon as the cluster port is open, so an operator can inspect a node that is not a member yet.
-// Only /v1/cluster/leave requires a fully started node.
+// handleCluster registers the HTTP handlers for cluster membership and leadership. The handlers
+// work as soon as the cluster port is open. An operator can therefore inspect a node that is
+// not a member yet. Only /v1/cluster/leave requires a fully started node.
 func (n *node) handleCluster(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/cluster", n.whenOpen(n.clusterStatus))
 	mux.HandleFunc("GET /v1/cluster/snapshot", n.whenOpen(n.clusterSnapshot))
@@ -34,7 +34,8 @@ func (n *node) handleCluster(mux *http.ServeMux) {
 	mux.HandleFunc("POST /v1/cluster/leave", n.started(n.clusterLeave))
 }
 
-// whenOpen wraps h so that it refuses requests until the cluster port is open.
+// whenOpen returns a handler that refuses requests until the cluster port is open. Later
+// requests go to h.
 func (n *node) whenOpen(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if !n.opened.Load() {
@@ -119,8 +120,8 @@ func (n *node) change(w http.ResponseWriter, r *http.Request, needsAddr bool, do
 	writeJSON(w, http.StatusOK, map[string]string{"node": req.Node})
 }
 
-// clusterTransfer transfers leadership to the node in the request. If the request names no
-// node, the most up-to-date member becomes the leader.
+// clusterTransfer transfers leadership to the node that the request names. By default, the most
+// up-to-date member becomes the leader.
 func (n *node) clusterTransfer(w http.ResponseWriter, r *http.Request) {
 	req, err := readMember(r, false, false)
 	if err != nil {

@@ -20,8 +20,8 @@ const chunkWithin = 30 * time.Second
 var errStopping = errors.New("the node is stopping")
 
 // clusterSnapshot serves a backup, which is a consistent copy of the state file with checksums.
-// The node first catches up with the leader. If that fails, it sends its local state and sets
-// HeaderStale.
+// The node first tries to catch up with the leader. If the node cannot catch up, it still sends
+// the backup, but sets HeaderStale.
 func (n *node) clusterSnapshot(w http.ResponseWriter, r *http.Request) {
 	if !n.snapshots.TryLock() {
 		writeJSON(w, http.StatusTooManyRequests, map[string]string{"error": "another snapshot is being read; try again when it is done"})
@@ -60,7 +60,7 @@ func (n *node) sendSnapshot(w http.ResponseWriter, snap *store.Snapshot) error {
 	go func() { // This goroutine exits when sendSnapshot returns.
 		select {
 		case <-n.ending:
-			_ = rc.SetWriteDeadline(time.Now()) // The error is ignored, because the connection may already be closed.
+			_ = rc.SetWriteDeadline(time.Now()) // fails harmlessly on a closed connection
 		case <-ctx.Done():
 		}
 	}()
@@ -68,7 +68,8 @@ func (n *node) sendSnapshot(w http.ResponseWriter, snap *store.Snapshot) error {
 	if err != nil {
 		return fmt.Errorf("send snapshot: %w", err)
 	}
-	return rc.SetWriteDeadline(time.Time{}) // Clear the deadline, because the connection may be reused.
+	// Clear the deadline, because the connection may be reused.
+	return rc.SetWriteDeadline(time.Time{})
 }
 
 // deadlineWriter sets a new deadline for each write.
@@ -82,7 +83,7 @@ func (w deadlineWriter) Write(b []byte) (int, error) {
 	if err := w.rc.SetWriteDeadline(time.Now().Add(chunkWithin)); err != nil {
 		return 0, err
 	}
-	select { // On shutdown, sendSnapshot aborts writes by setting an expired deadline. The call above may have overwritten that deadline, so the check for shutdown must come after it.
+	select { // On shutdown, sendSnapshot aborts writes by setting an expired deadline. SetWriteDeadline above may have just overwritten that deadline, so check for shutdown now.
 	case <-w.ending:
 		return 0, errStopping
 	default:

@@ -11,8 +11,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// subjectRoutes names the request with which a node asks the leader for the state of the SMS
-// routes. The request has no body. The response is adminapi.Routes as JSON.
+// subjectRoutes is the name of a request between nodes. The request asks the leader for the
+// state of the SMS routes, and has no body. The response is adminapi.Routes as JSON.
 const subjectRoutes = "routes"
 
 // routesWithin is the timeout for the leader's response.

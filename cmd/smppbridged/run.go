@@ -103,14 +103,14 @@ func newLogger(out io.Writer, cfg configs.Log, level *slog.LevelVar) *slog.Logge
 
 func setLevel(level *slog.LevelVar, name string) {
 	var l slog.Level
-	if err := l.UnmarshalText([]byte(name)); err == nil { // An error is not expected, because package configs has validated the name.
+	if err := l.UnmarshalText([]byte(name)); err == nil { // package configs has already validated the name
 		level.Set(l)
 	}
 }
 
 // reloadOn reloads the certificates and the log level on each SIGHUP, until ctx ends. If the
-// option policy.follow is true, it also reloads the policy file. An invalid file changes
-// nothing. If policy.watch is set, reloadOn also polls the policy file for changes.
+// option policy.follow is true, SIGHUP also reloads the policy file. A file with errors is not
+// applied. If policy.watch is set, reloadOn also polls the policy file for changes.
 func reloadOn(ctx context.Context, hangups <-chan os.Signal, n *node, file string, level *slog.LevelVar) {
 	for {
 		select {

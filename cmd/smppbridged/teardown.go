@@ -21,7 +21,7 @@ type step struct {
 	stop    func(context.Context) error
 }
 
-// defaultGrace is the time that a step gets to return after its context has ended.
+// defaultGrace is how long the teardown waits for a step after the step's context has ended.
 const defaultGrace = 500 * time.Millisecond
 
 var errAbandoned = errors.New("the step timed out and was abandoned")
@@ -37,8 +37,9 @@ func (t *teardown) addSlow(name string, timeout, grace time.Duration, stop func(
 	t.steps = append(t.steps, step{name, timeout, grace, stop})
 }
 
-// run runs all steps. If a step fails or times out, it logs the error and continues. Cancelling
-// the context forces the shutdown: each remaining step then gets only its grace period.
+// run runs all steps. A failure or timeout of one step is logged, and the next step still runs.
+// Cancelling the context forces the shutdown: each remaining step then gets only its grace
+// period.
 func (t *teardown) run(force context.Context) {
 	for i := len(t.steps) - 1; i >= 0; i-- {
 		s := t.steps[i]
@@ -58,7 +59,8 @@ func (s step) run(force context.Context) error {
 	ctx, cancel := context.WithTimeout(force, s.timeout)
 	defer cancel()
 	done := make(chan error, 1)
-	go func() { done <- s.stop(ctx) }() // This goroutine keeps running if the step is abandoned.
+	// If the step is abandoned, this goroutine keeps running.
+	go func() { done <- s.stop(ctx) }()
 	select {
 	case err := <-done:
 		return err

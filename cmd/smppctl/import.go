@@ -73,8 +73,9 @@ func (f *gatewayImport) run(cmd *cobra.Command, paths []string) (err error) {
 	return err
 }
 
-// printImportNotes prints the importer's notes, grouped by kind. It returns the number of notes
-// that warn that the new policy is more permissive than the old gateway.
+// printImportNotes prints the importer's notes, grouped by kind. It returns the number of
+// importer.Wider notes. Such a note warns that the new policy allows more than the old gateway
+// did.
 func printImportNotes(out io.Writer, notes []importer.Note) (wider int) {
 	for i, note := range notes {
 		if i == 0 || note.Kind != notes[i-1].Kind {

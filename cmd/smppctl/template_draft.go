@@ -16,8 +16,8 @@ import (
 	"smppbridge/cmd/internal/onboard/source"
 )
 
-// fromNode is a special value of --from. It makes the command fetch the texts for which a
-// running node found no template.
+// fromNode is a special value of --from. With this value, the command asks a running node for
+// the SMS texts that matched no template.
 const fromNode = "node"
 
 type draftFlags struct {
@@ -149,7 +149,7 @@ func (f *draftFlags) inferWithRest(corpus *infer.Corpus) (*infer.Result, error) 
 	if err != nil {
 		return nil, err
 	}
-	w := bufio.NewWriter(file) // Write errors are ignored below, because w.Flush returns them.
+	w := bufio.NewWriter(file) // w.Flush reports any write error
 	lineBreaks := strings.NewReplacer("\r", " ", "\n", " ")
 	f.infer.Rest = func(text string) { w.WriteString(lineBreaks.Replace(text) + "\n") }
 	result, err := corpus.Infer(f.infer)

@@ -62,9 +62,9 @@ func addDraftRows(table *textTable, r *infer.Result) {
 	}
 }
 
-// addDraftSignatures adds a row to the table for each SMS signature (sender name) in the texts.
-// It also asks the node whether each Alibaba Cloud account has an approval for the signature.
-// If the node does not respond, those columns are omitted.
+// addDraftSignatures adds a table row for each SMS signature (sender name) found in the input.
+// It asks the node for each signature's approval state at Alibaba Cloud and the carriers. If
+// the node does not respond, the approval columns are omitted.
 func addDraftSignatures(cmd *cobra.Command, table *textTable, node adminapi.Client, r *infer.Result) {
 	var catalogs adminapi.Catalogs
 	var err error

@@ -83,7 +83,7 @@ func serveEcho(ctx context.Context, f echoFlags, out, errOut io.Writer) error {
 	log := slog.New(slog.NewTextHandler(errOut, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	srv := smpp.NewServer(smpp.Config{SystemID: "echo", Log: log}, &echo{window: f.window})
 	if err := srv.Serve(ctx, l); err != nil {
-		_ = stop() // Ignore this error, because the server's error is more important.
+		_ = stop() // the error from Serve takes priority
 		return err
 	}
 	return stop()

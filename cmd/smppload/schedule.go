@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// timeSlice is the resolution of a schedule. All messages that fall into the same time slice are
-// sent at the start of that slice. Timers are not precise enough for shorter slices.
+// timeSlice is the resolution of a schedule. Each message is sent at the start of its time
+// slice. Timers are not precise enough for shorter slices.
 const timeSlice = time.Millisecond
 
 // forever is the duration of a wait that has no timeout.
@@ -23,11 +23,11 @@ const forever = time.Duration(math.MaxInt64)
 // higher rates, a turn is one time slice, so that one Write call can carry several messages.
 // This leaves more CPU time for a server on the same machine.
 type schedule struct {
-	rate     int64         // messages per second; 0 means as fast as the SMPP windows allow
+	rate     int64         // messages per second, or 0 for no limit
 	duration time.Duration // 0 means no limit
 	messages int64         // 0 means no limit
 	binds    int64
-	plan     *plan // parsed --schedule; if set, rate and duration are ignored
+	plan     *plan // parsed --schedule, which overrides rate and duration
 }
 
 // timed reports whether messages have fixed send times.

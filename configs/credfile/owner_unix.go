@@ -9,11 +9,12 @@ import (
 	"syscall"
 )
 
-// sharedByRoot reports whether root owns the file and shares it only with a group that this
-// process belongs to. Kubernetes mounts a Secret in this way for a pod with fsGroup.
+// sharedByRoot reports whether root owns the file and shares it with only one group. This
+// process must belong to that group. Kubernetes mounts a Secret in this way for a pod with
+// fsGroup.
 func sharedByRoot(info fs.FileInfo) bool {
 	stat, ok := info.Sys().(*syscall.Stat_t)
-	groups, _ := os.Getgroups() // If this fails, only the primary group is checked.
+	groups, _ := os.Getgroups() // on error, only the primary group is checked
 	return ok && user{os.Geteuid(), append(groups, os.Getegid())}.mayShare(int(stat.Uid), int(stat.Gid), info.Mode())
 }
 
@@ -24,8 +25,8 @@ type user struct {
 }
 
 func (u user) mayShare(owner, group int, mode fs.FileMode) bool {
-	// Files that root creates have group 0 by default. A root process is in that group anyway,
-	// so for such a process group 0 does not count as deliberate sharing.
+	// The file's group must have been chosen deliberately. If this process runs as root, group
+	// 0 does not qualify: it is just the default for root's files.
 	chosen := u.id != 0 || group != 0
 	return owner == 0 && mode.Perm()&0o037 == 0 && chosen && slices.Contains(u.groups, group)
 }

@@ -124,7 +124,7 @@ func (p *player) send(words []string, rest string) error {
 	}
 	pdu := smpp.NewPDU(id)
 	if bind, ok := pdu.(*smpp.Bind); ok {
-		bind.InterfaceVersion = 0x34 // This is a default; the dialogue can set another version.
+		bind.InterfaceVersion = 0x34 // a default that the dialogue can override
 	}
 	h := smpp.Header{ID: id, Sequence: p.nextSeq(id)}
 	for _, word := range words {

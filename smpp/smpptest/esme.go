@@ -74,7 +74,8 @@ func (e *ESME) write(b []byte) error {
 	return err
 }
 
-// Next returns the next PDU. Its body is nil if package smpp has no type for it.
+// Next returns the header and body of the next PDU. The body is nil if package smpp has no type
+// for the command_id.
 func (e *ESME) Next() (smpp.Header, smpp.PDU) {
 	e.t.Helper()
 	h, p, err := e.next(e.Timeout)

@@ -104,11 +104,13 @@ func (g *groupSums) sums() Sums {
 type groupCounter struct {
 	*search
 	by     []string
-	level  int                   // level of detail to read from the minutes table; see minutesLevel
+	level  int                   // level of detail in the table "minutes" (see minutesLevel)
 	groups map[string]*groupSums // keyed by the column values, each followed by keyEnd
 }
 
-const keyEnd = "\x00\xff" // this separator sorts first and cannot occur in UTF-8 text
+// keyEnd ends each column value in a group's key. It sorts before ordinary text and cannot
+// occur in UTF-8.
+const keyEnd = "\x00\xff"
 
 // addDay adds one day to the result. It prefers the daily sums in the table "counts". If these
 // lack the needed detail, it reads the per-minute sums or the individual messages.
@@ -121,9 +123,9 @@ func (c *groupCounter) addDay(conn *sqlite3.Conn, d Day) error {
 	}
 	needsMessages := len(c.details.with(c.period(d)).terms) > 0 ||
 		slices.ContainsFunc(c.by, func(name string) bool { _, sql := groupColumn(name, d); return sql == "" })
-	// One row of "counts" can sum up messages that this query must separate, such as delivered
-	// and waiting ones. The SQL condition in "mixed" detects such rows. Only rows without an
-	// error code need this check, because the other rows are not used below.
+	// One row of "counts" can combine messages that this query must separate, such as delivered
+	// and waiting ones. The SQL condition in "mixed" detects such rows. The check skips rows
+	// with an error code, because their messages are always read from other tables.
 	var mixed string
 	switch {
 	case needsMessages:

@@ -15,9 +15,9 @@ const ErasedPhone = "erased"
 const erasable = `number IN (SELECT number FROM json_each(?) AS p CROSS JOIN messages ON phone = p.key AND accepted <= p.value)`
 
 // Erase removes personal data from the messages of day d. The map gives a cutoff time in Unix
-// ms for each phone number. Each message to that number that was accepted up to the cutoff
-// loses its phone number, text and event history. The other columns stay, so that counts and
-// bills do not change.
+// ms for each phone number. Messages accepted after the cutoff are not changed. The number's
+// other messages lose their phone number, text and event history. The remaining columns stay,
+// so that statistics and bills do not change.
 func (j *Journal) Erase(ctx context.Context, d Day, until map[string]int64) error {
 	object, err := json.Marshal(until)
 	if err != nil {

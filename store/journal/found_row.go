@@ -20,8 +20,8 @@ import (
 const reasonSQL = `CASE WHEN state NOT IN ('failed', 'unknown') THEN '' WHEN ending = 3 THEN 'expired'
 	WHEN ending = 4 AND code <> '` + store.CodeNotNeeded + `' THEN 'cancelled' WHEN code <> '' THEN code ELSE err END`
 
-// A foundRow is a row of the messages table. Its Record has the full phone number, and
-// Record.Steps is empty.
+// A foundRow is a row of the table "messages". In the embedded Record, the phone number is not
+// masked and Steps is empty.
 type foundRow struct {
 	Record
 	whole  store.Number
@@ -77,8 +77,8 @@ func (s *search) rowsNear(ctx context.Context, near time.Time, numbers ...store.
 	return s.rowsOf(ctx, days, numbers...)
 }
 
-// rowsOf searches the given days of the journal in order, until it has found a row for each
-// message number.
+// rowsOf returns the rows with the given message numbers. It searches the given days in order,
+// and stops when all rows are found.
 func (s *search) rowsOf(ctx context.Context, days []Day, numbers ...store.Number) (rows []foundRow, err error) {
 	for i := 0; i < len(days) && len(rows) < len(numbers) && err == nil; i++ {
 		err = s.read(ctx, days[i], func(conn *sqlite3.Conn) error {
@@ -91,8 +91,8 @@ func (s *search) rowsOf(ctx context.Context, days []Day, numbers ...store.Number
 	return rows, err
 }
 
-// events returns the events of a message in chronological order. For a long message, they
-// include the acceptance and the receipt of each part.
+// events returns the events of a message in chronological order. For a multipart message, the
+// result also shows each part's acceptance and delivery receipt.
 func (s *search) events(ctx context.Context, r foundRow) ([]Event, error) {
 	parts, err := s.rowsNear(ctx, r.AcceptedAt, r.parts...)
 	var first, last []Event

@@ -29,13 +29,14 @@ func (j *Journal) FirstDay() Day {
 // keptDays returns the maximum number of calendar days that the retention period overlaps.
 func (c *Config) keptDays() int { return int((c.Retention.Milliseconds()+dayMillis-1)/dayMillis) + 1 }
 
-// housekeeping removes old days and watches the disk. Only Journal.Run uses it.
+// housekeeping removes the files of expired days and watches the free disk space. Only
+// Journal.Run uses this type.
 type housekeeping struct {
 	j            *Journal
 	last         time.Time // when expire last ran
 	started      bool
 	free         int64 // free disk space in bytes
-	diskTooSmall bool  // true if the disk is too small for the retention period
+	diskTooSmall bool  // whether the disk is too small for the retention period
 }
 
 func (h *housekeeping) run(ctx context.Context) {
@@ -50,12 +51,10 @@ func (h *housekeeping) run(ctx context.Context) {
 	}
 }
 
-// expire removes the days before FirstDay.
-//
-// If the wall clock jumps forward, days must not be removed too early. So expiry uses a stored
-// "trusted time". The trusted time follows the wall clock, but advances by at most two hours
-// for each hour that the process runs. As a result, days that expired during a downtime are
-// removed gradually.
+// expire removes the files of the days before FirstDay. A forward jump of the wall clock must
+// not remove files too early, so expiry uses a stored "trusted time". That time follows the
+// wall clock, but advances at most two hours per hour of uptime. After a downtime, the expired
+// files are therefore removed gradually.
 func (h *housekeeping) expire(ctx context.Context) error {
 	j, ran := h.j, time.Since(h.last)
 	h.last = time.Now()
@@ -81,9 +80,9 @@ func (h *housekeeping) expire(ctx context.Context) error {
 	return errors.Join(err, readErr)
 }
 
-// remove deletes a day's file and then records that the day is missing. In this order, it also
-// works on a full disk. If the retention period is extended later, the record lets searches
-// report the missing day.
+// remove deletes a day's file and then records that the day is missing. Deleting comes first,
+// because a full disk would have no room for the record. If the retention period is extended
+// later, searches use the record to report the missing day.
 func (h *housekeeping) remove(hold Hold, d Day) error {
 	j, day := h.j, Gap{From: d.Start(), Until: d.End()}
 	err := j.swapDay(d, false, func() error { return errors.Join(os.RemoveAll(j.Path(d)), os.RemoveAll(j.Path(d)+damagedSuffix)) })

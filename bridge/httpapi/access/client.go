@@ -12,9 +12,13 @@ type Proxies []netip.Prefix
 
 // A Client describes the origin of a request.
 type Client struct {
-	Addr      netip.AddrPort // zero if a proxy sent an invalid address; the port is 0 if it is unknown
-	Encrypted bool           // true if the client used TLS to connect to this node or to a proxy
-	Exposed   bool           // true for plain HTTP from another host, unless that host is a trusted proxy
+	// Addr is the client's address. An unknown port is 0. The whole value is zero if a proxy
+	// sent an invalid address.
+	Addr      netip.AddrPort
+	Encrypted bool // whether the client used TLS to this node or a proxy
+	// Exposed is true for a plain HTTP request from another host. Requests from trusted proxies
+	// do not count as exposed.
+	Exposed bool
 }
 
 // ClientOf returns the origin of r.

@@ -16,7 +16,8 @@ import (
 // maxSkew is the maximum difference between a request's timestamp and this node's clock.
 const maxSkew = 5 * time.Minute
 
-// A signature holds the three headers of a signed request. It is zero for other requests.
+// A signature holds the three authentication headers of a signed request. It is zero for an
+// unsigned request.
 type signature struct {
 	nonce     string
 	timestamp string // Unix seconds
@@ -27,9 +28,8 @@ func signatureOf(r *http.Request) signature {
 	return signature{r.Header.Get("Webhook-Id"), r.Header.Get("Webhook-Timestamp"), r.Header.Get("Webhook-Signature")}
 }
 
-// verify returns nil if the request has a recent signature from one of the keys. It checks the
-// HMAC before the timestamp and the nonce, so a client without a valid key learns nothing from
-// the error.
+// verify returns nil if the request was recently signed with one of the keys. The HMAC is
+// checked first, so that a client without a valid key learns nothing from the error.
 func (s signature) verify(r *http.Request, body []byte, keys []accountkey.Key, now time.Time) error {
 	payload := append([]byte(r.Method+" "+r.URL.RequestURI()+"\n"), body...)
 	if !slices.ContainsFunc(keys, func(k accountkey.Key) bool { return s.contains(k.Sign(s.nonce, s.timestamp, payload)) }) {
@@ -39,7 +39,8 @@ func (s signature) verify(r *http.Request, body []byte, keys []accountkey.Key, n
 	if err != nil || seconds < now.Add(-maxSkew).Unix() || seconds > now.Add(maxSkew).Unix() {
 		return policy.RefusedTimestamp
 	}
-	if !ref.Valid(s.nonce) { // dots separate the signed fields, so a nonce must not contain one
+	// Dots separate the fields of the signed text, so the nonce must not contain a dot.
+	if !ref.Valid(s.nonce) {
 		return policy.RefusedNonce
 	}
 	return nil

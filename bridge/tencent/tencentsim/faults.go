@@ -15,8 +15,8 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// This simulator uses the fault kinds of package aliyunsim, in three groups. A call gets at
-// most one fault from each group.
+// This simulator uses the fault kinds of package aliyunsim, in three groups. An API call gets
+// at most one fault from each group.
 var (
 	latencyFaults = []aliyunsim.FaultKind{aliyunsim.FaultLatency}
 	answerFaults  = []aliyunsim.FaultKind{
@@ -66,8 +66,9 @@ type chosenFault struct {
 	delay time.Duration
 }
 
-// chooseFault selects the fault to inject into a call, if any. It tries the configured faults
-// of the given kinds in order, each with its probability. The caller must hold s.mu.
+// chooseFault selects the fault to inject into an API call, if any. It goes through the
+// configured faults of the given kinds. Each fault can trigger with its own probability, and
+// the first to trigger is returned. The caller must hold s.mu.
 func (s *Server) chooseFault(kinds []aliyunsim.FaultKind, action string, phones []string) chosenFault {
 	for i, f := range s.faults {
 		applies := slices.Contains(kinds, f.Kind) && (f.Action == "*" || cmp.Or(f.Action, "SendSms") == action) &&
@@ -86,14 +87,15 @@ func (s *Server) chooseFault(kinds []aliyunsim.FaultKind, action string, phones 
 	return chosenFault{}
 }
 
-// answer executes a valid call and writes its response. An injected fault can prevent either
-// step.
+// answer executes a valid API call and writes the response. An injected fault can prevent
+// either step.
 func (s *Server) answer(ctx context.Context, w http.ResponseWriter, c *call) {
 	phones := append([]string{c.PhoneNumber}, c.PhoneNumberSet...)
 	s.mu.Lock()
 	latency, f := s.chooseFault(latencyFaults, c.action, phones), s.chooseFault(answerFaults, c.action, phones)
 	s.mu.Unlock()
-	sleep(ctx, latency.delay) // The call is executed even if the client disconnects.
+	// A client disconnect ends this sleep early, but does not cancel the API call.
+	sleep(ctx, latency.delay)
 	response := object{}
 	if f.executes() {
 		s.mu.Lock()
@@ -164,7 +166,8 @@ func (f *chosenFault) write(ctx context.Context, w http.ResponseWriter, body []b
 	w.WriteHeader(status)
 	_, _ = w.Write(body[:len(body)/2])
 	if f.Kind == aliyunsim.FaultTruncated {
-		return // net/http closes the connection, because the body is shorter than Content-Length.
+		// The body is now shorter than Content-Length, so net/http closes the connection.
+		return
 	}
 	if f.Kind == aliyunsim.FaultSlowBody {
 		f.flushAndWait(ctx, w)

@@ -13,12 +13,14 @@ import (
 
 const (
 	maxRequest = 4 << 10
-	readWithin = 30 * time.Second // must exceed a handler's run time, because the read deadline also cancels the request
+	// readWithin is the timeout for reading a request. The timeout also cancels the request's
+	// context, so it must exceed the handler's run time.
+	readWithin = 30 * time.Second
 )
 
 var validName = regexp.MustCompile(`^[\pL\pN][\pL\pN._@-]{0,63}$`)
 
-// AddRoutes adds the routes for logins and users.
+// AddRoutes registers the HTTP handlers for logins and user management.
 func (g *Guard) AddRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("POST /v1/login", g.serve(g.login))
 	mux.HandleFunc("POST /v1/logout", g.serve(g.logout))
@@ -43,8 +45,8 @@ func (g *Guard) serve(h func(http.ResponseWriter, *http.Request) (any, error)) h
 	}
 }
 
-// available returns an error if the connection is not secure enough for passwords, or if the
-// node is still starting and has not called Attach.
+// available returns an error if the connection is not secure enough for passwords. It also
+// fails during startup, until the node has called Attach.
 func (g *Guard) available(r *http.Request) error {
 	switch {
 	case g.Exposed(r):
@@ -55,9 +57,9 @@ func (g *Guard) available(r *http.Request) error {
 	return nil
 }
 
-// readRequest decodes the body. Its error does not quote the body, which can hold a password.
+// readRequest decodes the request body. The body can hold a password, so errors never quote it.
 func readRequest(w http.ResponseWriter, r *http.Request, fields string, into any) error {
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(readWithin)) // The error is ignored, because not every ResponseWriter supports deadlines.
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(readWithin)) // best effort: not every ResponseWriter supports deadlines
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequest))
 	d.DisallowUnknownFields()
 	if d.Decode(into) != nil {
@@ -121,7 +123,7 @@ func (g *Guard) putUser(r *http.Request, name string, req adminapi.UserChange, i
 	return doc, nil
 }
 
-// newUpdate validates a request to change a user, and generates the requested password or
+// newUpdate validates a request to change a user, and generates the requested password or API
 // token.
 func newUpdate(req adminapi.UserChange) (u update, err error) {
 	if req.Role != "" {

@@ -19,20 +19,26 @@ type Message struct {
 	bridge.Where
 	Progress string          `json:"progress"` // waiting, sent, delivered, failed or unknown
 	Steps    []journal.Event `json:"steps"`
-	Missing  []journal.Gap   `json:"missing"`          // periods for which the journal may lack steps
-	Purged   bool            `json:"purged,omitempty"` // true if the message was deleted from the replicated store and remains only in the journal
+	Missing  []journal.Gap   `json:"missing"` // periods for which the journal may lack steps
+	// Purged is true if the message was deleted from the replicated store. Only the node's
+	// message history (the journal) still has the message.
+	Purged bool `json:"purged,omitempty"`
 
-	Choices []quality.Choice `json:"choices,omitempty"` // why each API call used its route; set if the policy has "quality: prefer"
+	// Choices explains how the route of each provider API call was chosen. It is set only if
+	// the policy has "quality: prefer".
+	Choices []quality.Choice `json:"choices,omitempty"`
 
 	// These fields are set only if the request has the parameter explain=true.
-	WaitedFor    []string `json:"waited_for,omitempty"`    // the pauses and sending hours that delayed the message, as values of bridge.Wait.Reason
-	ReceiptWaits bool     `json:"receipt_waits,omitempty"` // true if the client has not collected the receipt yet
+	WaitedFor    []string `json:"waited_for,omitempty"`    // why the message was delayed (see bridge.Wait.Reason)
+	ReceiptWaits bool     `json:"receipt_waits,omitempty"` // the client has not collected the receipt yet
 }
 
 // MessageNotFound is the response to GET /v1/messages/{id} with status 404.
 type MessageNotFound struct {
-	Error   string        `json:"error"`
-	Missing []journal.Gap `json:"missing,omitempty"` // gaps in the journal; the message may have been accepted during one of them
+	Error string `json:"error"`
+	// Missing lists the periods that the journal does not cover. The message may have been
+	// accepted during such a period.
+	Missing []journal.Gap `json:"missing,omitempty"`
 }
 
 // NoMessage returns a MessageNotFound. It repeats the journal's gaps in the Error field,

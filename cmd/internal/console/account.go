@@ -47,7 +47,9 @@ func accountPage(r *request) error {
 	v.Heading = objectHeading(r, title, accountStatus(a.Pause, a.Blocked), v.Problems)
 	v.Traffic = r.traffic(journal.Filter{Account: id})
 	v.Traffic.markFigures(v.Problems)
-	v.Traffic.Figures[2], v.Traffic.Figures[3] = accountFigures(r, a, v.Problems) // This page shows the outbox and the refusals instead of the unfinished messages and the delivery time.
+	// Replace two of the standard figures with the account's waiting receipts and refused
+	// submits.
+	v.Traffic.Figures[2], v.Traffic.Figures[3] = accountFigures(r, a, v.Problems)
 	for _, p := range a.Problems {
 		if p.Operation == refusal.OpSubmit {
 			v.Refusals = append(v.Refusals, refusalRow{p, refusedURL(r, id, p.Reason)})
@@ -67,8 +69,8 @@ func accountPage(r *request) error {
 	return r.render(page{Template: "account.html", Title: title, Refresh: statusInterval, View: v})
 }
 
-// objectHeading returns the heading for the page of an account or template. The optional status
-// is a translation key.
+// objectHeading returns the heading of an account page or a template page. The argument
+// "status" is a translation key, or "".
 func objectHeading(r *request, title, status string, problems problemList) string {
 	switch {
 	case status != "":

@@ -7,7 +7,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// errText explains the err field of a receipt. It returns an unknown code unchanged.
+// errText explains the error code in a receipt's "err" field. If the code is unknown, errText
+// returns the code itself.
 func (l *language) errText(code string) string { return l.word("err."+cmp.Or(code, "000"), code) }
 
 // errClause is like errText, but for use after a colon. In English, it lowercases the first
@@ -23,13 +24,16 @@ func (l *language) errClause(code string) string {
 // failureOf returns the code that explains why a message was not delivered. errText translates
 // this code.
 func failureOf(m journal.Record) string {
-	if m.Reason == "cancelled" && m.Err <= "000" { // With an error code, it was the carrier that deleted the message.
+	// Report a cancellation only if there is no error code. An error code means that the
+	// carrier deleted the message.
+	if m.Reason == "cancelled" && m.Err <= "000" {
 		return m.Reason
 	}
 	return m.Err
 }
 
-// outcome returns the state of a message, with the reason if it ended without a delivery.
+// outcome describes the state of a message. For the states "failed" and "unknown", it adds the
+// reason.
 func (l *language) outcome(m journal.Record) string {
 	state := l.word("state."+m.State, m.State)
 	if m.State != journal.StateFailed && m.State != journal.StateUnknown {

@@ -14,7 +14,7 @@ const overviewRows = 5
 type overviewView struct {
 	Answer        string
 	Updated       string
-	Stopped       bool // true if the user has turned automatic updates off
+	Stopped       bool // whether the user has turned automatic updates off
 	Problems      problemList
 	Traffic       traffic
 	Accounts      accountsTable
@@ -23,8 +23,8 @@ type overviewView struct {
 	Routes        routeTable
 }
 
-// overviewPage renders the Overview page. Users need it most during an outage, so it shows the
-// problems and nodes even if the traffic, accounts or routes cannot be loaded.
+// overviewPage renders the Overview page. During an outage, the traffic, accounts or routes may
+// fail to load. The page then still shows the problems and the nodes.
 func overviewPage(r *request) (err error) {
 	v := overviewView{Updated: formatClock(r.now), Stopped: r.FormValue("updates") == "off", Problems: r.problems()}
 	if v.Nodes, err = r.nodeTable(v.Problems); err != nil {
@@ -54,8 +54,8 @@ func overviewPage(r *request) (err error) {
 	return r.render(p)
 }
 
-// markFigures highlights the figures for delivered and for unfinished messages if a related
-// alert is active. The most serious alert decides the colour.
+// markFigures highlights two figures: the delivered messages and the unfinished messages. Each
+// figure gets the colour of its most serious active alert, if it has one.
 func (t traffic) markFigures(list problemList) {
 	class := func(names ...string) string {
 		return list.where(func(p *problemRow) bool { return slices.Contains(names, p.Name) }).Class()

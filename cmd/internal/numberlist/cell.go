@@ -40,16 +40,18 @@ var (
 	// remark matches the start of a remark in brackets after a number, as in
 	// "13512340000(home)".
 	remark = regexp.MustCompile(`(\d)\((\pL)`)
-	// damaged matches a mainland number with a wrong length, an exponent, or hidden or mistyped digits.
+	// damaged matches a malformed phone number of mainland China. The number may have a wrong
+	// length, an exponent, or masked or mistyped digits.
 	damaged = regexp.MustCompile(`^(?:\+?86)?1(?:[3-9][\d*xXoOl]{8,10}|[.,][3-9]\d*[eE]\+?10)$|^\+\d{7}`)
 )
 
 // A value with fewer than fewestDigits digits is never treated as a phone number.
 const fewestDigits = 7
 
-// Clean normalizes a typed or exported number. It removes quotes, separators and a trailing
-// ".0", and converts full-width digits. It returns an error if scientific notation has lost
-// digits. It does not check that the result is a phone number.
+// Clean normalizes a phone number that was typed by hand or exported from a spreadsheet. It
+// removes quotes, separators and a trailing ".0", and converts full-width digits. It returns an
+// error for a number in scientific notation that has lost digits. It does not check that the
+// result is a valid phone number.
 func Clean(s string) (string, error) {
 	s = strings.Trim(textfile.Fold(s), " \t\"'`=,;")
 	if countDigits(s) == len(s) {
@@ -91,17 +93,17 @@ func countDigits(s string) (n int) {
 	return n
 }
 
-// A cell is the result of parsing one field of a phone number list. A field without a phone
-// number, such as a word, a date or a small number, gives the zero cell.
+// A cell is the result of parsing one field of a phone number list. The cell is zero if the
+// field holds something else, such as a word or a date.
 type cell struct {
 	numbers []string
 	err     error
-	certain bool // true if the field is clearly meant as a phone number, even if it is invalid
+	certain bool // clearly meant as a phone number, though possibly invalid
 }
 
 func (c cell) isText() bool { return len(c.numbers) == 0 && c.err == nil }
 
-// readCell finds the numbers in a field, which may also hold names, dates and ids.
+// readCell finds the phone numbers in a field. The field may also hold names, dates and ids.
 func readCell(field, country string) cell {
 	if countDigits(field) == len(field) || thousands.MatchString(field) || exponent.MatchString(field) {
 		return readValue(field, country)
@@ -146,8 +148,8 @@ func splitValues(field, country string) (values []string) {
 	return values
 }
 
-// continues reports whether the digits in group belong to the phone number that begins with
-// start. For example, "0000" continues "135 1234".
+// continues reports whether a group of digits is the next part of a phone number. For example,
+// the group "0000" continues the start "135 1234".
 func continues(start, group, country string) bool {
 	const whole = 10 // a group with this many digits is a separate number
 	digits := withoutSeparators(start)

@@ -13,22 +13,25 @@ import (
 
 // Options say how to read a file with phone numbers.
 type Options struct {
-	CountryCode string // default country code; 86 if empty
-	Columns     []int  // columns with the phone numbers, counted from 1; detected automatically if empty
-	Sheet       string // name of the .xlsx sheet to read; required if several sheets hold phone numbers
+	CountryCode string // country code for local numbers (default 86)
+	// Columns lists the columns with phone numbers. The first column is 1. If the list is
+	// empty, Read detects the columns.
+	Columns []int
+	// Sheet names the .xlsx sheet to read. It is required if several sheets hold phone numbers.
+	Sheet string
 }
 
-// A List holds the numbers of a file, in the file's order.
+// A List holds the phone numbers from a file, in their original order.
 type List struct {
 	Numbers []Number
-	Sheet   string // name of the sheet that was read; empty for a text file
+	Sheet   string // name of the .xlsx sheet that was read, or ""
 	Columns []int  // columns that were read, counted from 1
-	Skipped []int  // lines with content but without a number, such as titles and headers
+	Skipped []int  // non-empty lines without a phone number, such as headers
 }
 
 // A Number is a phone number and its place in the file.
 type Number struct {
-	Phone string // digits, with a leading "+" if the number was written with one
+	Phone string // the digits, including any leading "+"
 	Line  int
 }
 
@@ -121,9 +124,8 @@ func (t table) list(opts Options) (*List, error) {
 	return list, nil
 }
 
-// checkSkipped returns an error if a row was skipped although it has a phone number outside the
-// detected column. This happens when an unquoted comma in a person's name shifts the row's
-// columns.
+// checkSkipped returns an error if a skipped row has a phone number in the wrong column. For
+// example, an unquoted comma in a person's name shifts the later fields by one column.
 func (t table) checkSkipped(list *List) error {
 	width := len(t.header())
 	for _, r := range t {
@@ -168,7 +170,8 @@ func (t table) collect(columns []int) (*List, error) {
 		total := totalLabel.MatchString(cmp.Or(r.fields...))
 		for _, column := range columns {
 			field, c := r.at(column)
-			if total && !c.certain { // a number in a "total" row is a sum, not a phone number
+			// A number in a "total" row is probably a sum, not a phone number.
+			if total && !c.certain {
 				continue
 			}
 			if c.isText() && field != "" && (!label || lostValue.MatchString(field)) {
@@ -236,9 +239,9 @@ func (t table) findColumns() ([]int, error) {
 	return nil, nil
 }
 
-// holdsTimes reports whether a column has several Unix timestamps and no phone number. One
-// timestamp is not enough: ten digits that start with 1 could also be a Chinese mobile number
-// with a missing digit.
+// holdsTimes reports whether a column has several Unix timestamps and no phone number. A single
+// timestamp is not enough, because it looks like a Chinese mobile number with one digit
+// missing.
 func (t table) holdsTimes(column int) bool {
 	times := 0
 	for _, r := range t {
@@ -251,8 +254,8 @@ func (t table) holdsTimes(column int) bool {
 	return times > 1
 }
 
-// columnsWith returns the columns in which at least one cell passes the test. For the error
-// about ambiguous columns, it also returns the line at which it found a second column.
+// columnsWith returns the columns in which at least one cell passes the test. It also returns
+// the line where the second such column was found, for use in an error message.
 func (t table) columnsWith(test func(column int, c cell) bool) (columns []int, line int) {
 	seen := map[int]bool{}
 	for _, r := range t {

@@ -17,7 +17,7 @@ import (
 
 // A Notifier sends messages to systemd.
 type Notifier struct {
-	Socket string // value of $NOTIFY_SOCKET; if it is empty, nothing is sent
+	Socket string // value of $NOTIFY_SOCKET, or "" to send nothing
 	Log    *slog.Logger
 }
 

@@ -11,7 +11,9 @@ const (
 	progressEvery = 2 * time.Second
 	busyCPU       = progressEvery / 20 // minimum CPU time per interval that counts as progress
 	extendBy      = time.Minute
-	maxStart      = time.Hour // upper limit for extending the start timeout; an endless loop would otherwise extend it forever
+	// After maxStart, systemd's start timeout is no longer extended. Without this limit, an
+	// endless loop would count as progress forever.
+	maxStart = time.Hour
 )
 
 // usage is the work that the process has done so far.
@@ -21,8 +23,8 @@ type usage struct {
 }
 
 // ExtendStart extends systemd's start timeout while the process makes progress, until ctx ends.
-// bbolt and Raft do not report their progress, so disk I/O or CPU use counts as progress. If
-// the disk hangs or the process deadlocks, both stop and the timeout expires.
+// bbolt and Raft do not report their progress, so disk I/O or CPU use counts as progress. A
+// hung disk or a deadlock stops this activity, and the timeout then expires.
 func (n Notifier) ExtendStart(ctx context.Context) {
 	onProgress(ctx, processUsage, func() { n.Notify(fmt.Sprint("EXTEND_TIMEOUT_USEC=", extendBy.Microseconds())) })
 }

@@ -48,7 +48,8 @@ func Attributes(class string) []Attribute {
 	return slices.DeleteFunc(slices.Clone(attributes), func(a Attribute) bool { return !slices.Contains(a.Classes, class) })
 }
 
-// LookupAttribute returns the named attribute. It returns false if the class does not allow it.
+// LookupAttribute returns the named attribute, and reports whether the message class allows
+// that attribute.
 func LookupAttribute(class, name string) (Attribute, bool) {
 	for _, a := range attributes {
 		if a.Name == name {
@@ -64,8 +65,9 @@ func (a Attribute) Fits(value string) bool {
 	return a.form != nil && a.Min <= n && n <= a.Max && a.form.MatchString(value) && !template.HasURL(value)
 }
 
-// ChooseAttribute returns the first candidate that is allowed for the message class and accepts
-// all values. If there is none, it returns the least restrictive attribute of the class.
+// ChooseAttribute picks an attribute for a variable with the given values. It returns the first
+// candidate that the message class allows and that fits all values. If no candidate qualifies,
+// it returns the least restrictive attribute of the class.
 func ChooseAttribute(class string, values []string, candidates ...string) string {
 	for _, name := range candidates {
 		if a, ok := LookupAttribute(class, name); ok && !slices.ContainsFunc(values, func(v string) bool { return !a.Fits(v) }) {

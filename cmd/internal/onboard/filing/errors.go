@@ -12,15 +12,15 @@ import (
 
 const codeQuota = "isv.TEMPLATE_COUNT_OVER_LIMIT"
 
-// uncertain reports whether the API may have executed a failed call.
+// uncertain reports whether an API request may have taken effect despite the error.
 func uncertain(err error) bool {
 	e, ok := errors.AsType[*aliyun.FilingError](err)
 	return ok && e.Uncertain
 }
 
-// concernsEntry reports whether the error applies only to the one template or SMS signature
-// (sender name) that was submitted for approval. Other errors, such as a suspended account,
-// would make the next submission fail too.
+// concernsEntry reports whether the error affects only the submitted template or SMS signature
+// (sender name). Other errors, such as a suspended Alibaba Cloud account, would make the next
+// submission fail too.
 func concernsEntry(err error) bool {
 	code := aliyun.ErrorCode(err)
 	ofAccount := []string{codeQuota, "isv.INTERFACE_OFFLINE", "isv.OUT_OF_SERVICE", "isv.AMOUNT_NOT_ENOUGH", "isv.DENY_IP_RANGE",

@@ -11,7 +11,8 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// An account holds the keys of configs.Account that an import can set.
+// An account holds the fields of configs.Account that can be imported from another gateway's
+// configuration.
 type account struct {
 	SystemID     string  `yaml:"system_id"`
 	PasswordHash string  `yaml:"password_hash"`
@@ -99,7 +100,8 @@ func (c *conversion) passwordOf(a *account) (password, problem string) {
 	return password, ""
 }
 
-// ReadPasswords reads a file whose lines hold a user name, one space or tab, and a password.
+// ReadPasswords reads a password file. Each line has a user name and a password, separated by
+// one space or tab.
 func ReadPasswords(path string) (map[string]string, error) {
 	content, err := readFile(path)
 	if err != nil {

@@ -30,12 +30,12 @@ type streamKey struct{ hosts, ports gopacket.Flow }
 // A stream is one direction of a TCP connection.
 type stream struct {
 	hosts         string
-	started       bool      // true if the next sequence number is known
+	started       bool      // whether the next sequence number is known
 	initial       uint32    // sequence number of the first byte after SYN
 	next          uint32    // sequence number of the next expected byte
 	waiting       []segment // unprocessed segments, sorted by sequence number
 	buffer        []byte    // reassembled bytes that do not form a whole PDU yet
-	aligned       bool      // true if the buffer starts at the beginning of a PDU
+	aligned       bool      // whether buffer starts at a PDU boundary
 	isSMPP, isTLS bool
 }
 
@@ -62,7 +62,8 @@ func (a *assembler) add(hosts gopacket.Flow, tcp *layers.TCP) {
 	}
 	seq := tcp.Seq
 	if tcp.SYN {
-		if seq++; !s.started || s.initial != seq { // This SYN is not a retransmission, so a new connection starts on these ports.
+		// A SYN starts a new connection on these ports, unless it is a retransmission.
+		if seq++; !s.started || s.initial != seq {
 			a.finish(s)
 			*s = stream{hosts: s.hosts, started: true, initial: seq, next: seq}
 		}
@@ -74,8 +75,8 @@ func (a *assembler) add(hosts gopacket.Flow, tcp *layers.TCP) {
 }
 
 // advance processes the waiting segments up to the first gap in the stream. If the number of
-// waiting segments exceeds the limit, it treats the missing bytes as lost and continues after
-// the gap.
+// waiting segments exceeds the limit, the missing bytes are considered lost. Processing then
+// continues after the gap.
 func (a *assembler) advance(s *stream, limit int) {
 	a.buffered -= len(s.buffer)
 	for len(s.waiting) > 0 {
