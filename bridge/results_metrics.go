@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// resultMetrics counts messages by final state. Each series is created on first use, because
-// there are too many combinations of account and error to create in advance.
+// resultMetrics counts messages by final state. There are many possible combinations of account
+// and error code, so each series is created only on first use.
 type resultMetrics struct {
 	policy                *policy.Current
 	byAccount, byTemplate *prometheus.CounterVec
@@ -30,8 +30,9 @@ func newResultMetrics(current *policy.Current, reg prometheus.Registerer) *resul
 	}
 }
 
-// count adds messages to both counters. An ESME can choose f.Template, and an upstream SMSC can
-// choose f.Err. Unexpected values are replaced with "other", to limit the number of series.
+// count adds messages to both counters. Two labels come from outside: f.Template from an ESME,
+// and f.Err from an upstream SMSC. Unexpected values are replaced with "other", to limit the
+// number of series.
 func (m *resultMetrics) count(f store.FinalCount) {
 	if p := m.policy.Load(); p == nil || p.Templates[f.Template] == nil {
 		f.Template = "other"
@@ -50,7 +51,8 @@ func resultState(e store.Ending) string {
 		return "delivered"
 	case store.EndUnknown:
 		return "unknown"
-	case store.EndDeleted: // Cancelled messages are counted separately, so that they do not trigger the alert for failures.
+	// Cancelled messages are counted separately, so that they do not trigger the failure alert.
+	case store.EndDeleted:
 		return "cancelled"
 	}
 	return "failed"

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// RanSince returns the cluster's uptime between the given time and now. Only time with a leader
-// counts. The result can be up to one minute too low.
+// RanSince returns the cluster's uptime since the given time. Periods without a leader are
+// excluded. The result can be up to one minute too low.
 func (b *Bridge) RanSince(ctx context.Context, at time.Time) (time.Duration, error) {
 	if err := b.state.CatchUp(ctx); err != nil {
 		return 0, err

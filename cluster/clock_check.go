@@ -8,16 +8,17 @@ import (
 )
 
 const (
-	// maxJump is the largest jump of the wall clock that is tolerated. The same limit applies
-	// to the difference between the wall clock and the time in the SMS API's responses.
+	// maxJump is the largest tolerated jump of the wall clock. It is also the largest tolerated
+	// difference from the SMS API's clock.
 	maxJump = time.Minute
 
 	// At startup, the wall clock may be up to maxDowntime later than the last timestamp in the
 	// store. A larger gap is treated as a possible clock jump.
 	maxDowntime = 5 * time.Minute
 
-	// If no other time source is available, a clock jump is accepted after these delays. An
-	// unconfirmed forward jump stops the leader from sending messages, so its delay is shorter.
+	// If no other time source is available, a clock jump is accepted after these delays. The
+	// delay for a forward jump is shorter, because the leader sends no messages during that
+	// delay.
 	forwardJumpDelay  = time.Minute
 	backwardJumpDelay = 5 * time.Minute
 
@@ -35,25 +36,25 @@ const (
 // A checkedClock is the wall clock, checked against other time sources: the SMS API, NTP and
 // the other nodes.
 //
-// When the wall clock jumps relative to the monotonic clock, it is "in doubt". The new time may
+// The wall clock is "in doubt" after it jumps relative to the monotonic clock. The new time may
 // be correct, because the monotonic clock stops while a machine is suspended. So the new time
-// is used, but the leader stops sending messages until the time has been checked. If another
-// source shows that the wall clock is wrong, the checkedClock switches to that source's time.
-// It then advances with the monotonic clock.
+// is used, but the leader sends no messages until that time has been checked. If another source
+// shows that the wall clock is wrong, the checkedClock switches to that source's time. From
+// then on, the monotonic clock advances the time.
 //
 // The "origin" of a clock is its current time minus the uptime of this node. The origin changes
-// only when the clock jumps, so the code compares clocks by their origins.
+// only when the clock jumps, so clocks are compared by their origins.
 type checkedClock struct {
 	wall   func() time.Time
 	uptime func() time.Duration // the monotonic clock
-	wake   chan struct{}        // capacity 1; triggers a query of the time sources
+	wake   chan struct{}        // triggers a query of the time sources
 
 	mu        sync.Mutex         // guards the fields below
 	origin    time.Time          // origin of the wall clock
 	believed  time.Time          // origin of the last trusted time
-	api       time.Time          // origin of the API's clock; zero if unknown since the last jump
-	source    string             // time source in use; "" for the wall clock
-	confirmed bool               // the API or NTP confirmed the wall clock after its last jump
+	api       time.Time          // origin of the API's clock, or zero while unknown
+	source    string             // time source in use, or "" for the wall clock
+	confirmed bool               // the API or NTP confirmed the time since the last jump
 	jumps     int                // number of clock jumps
 	doubt     *clockDoubt        // nil if the clock is not in doubt
 	sureUntil time.Duration      // uptime at which the result of the last check expires
@@ -64,14 +65,14 @@ type checkedClock struct {
 type clockDoubt struct {
 	since   time.Duration // uptime when the doubt began
 	forward bool
-	atStart bool // true if the jump was found at startup, where downtime could explain it
-	asked   bool // true if the time sources were queried without a result
+	atStart bool // the jump was found at startup and may be downtime
+	asked   bool // the time sources were queried without a result
 }
 
 // clockEvidence holds the answers of the other time sources.
 type clockEvidence struct {
 	jumps        int       // value of checkedClock.jumps before the sources were queried
-	api          time.Time // origin of the API's clock; zero if the API did not answer
+	api          time.Time // origin of the API's clock, or zero for no answer
 	noAPI        bool      // there is no API, or its response has no time
 	synchronized bool      // NTP has synchronized the wall clock
 	voters       clockView
@@ -100,8 +101,8 @@ func (c *checkedClock) now() time.Time {
 	return c.nowLocked()
 }
 
-// nowLocked returns the time. After a clock jump it first stops the leader's work, so that no
-// decision based on the new time is committed.
+// nowLocked returns the time. If it detects a clock jump, it first stops the leader's work.
+// This prevents the leader from committing decisions based on an unchecked time.
 func (c *checkedClock) nowLocked() time.Time {
 	wall, was := c.wall(), c.origin
 	c.origin = c.originOf(wall)
@@ -134,15 +135,16 @@ func (c *checkedClock) settleLocked(origin time.Time, source string) {
 	if !withinMaxJump(origin, c.believed) {
 		c.stopWork()
 	}
-	if source != "" && origin.Sub(c.believed).Abs() <= time.Second { // ignore a small difference, because the sources are only accurate to a second
+	// The sources are only accurate to a second, so ignore a smaller difference.
+	if source != "" && origin.Sub(c.believed).Abs() <= time.Second {
 		origin = c.believed
 	}
 	c.believed, c.source, c.doubt, c.sureUntil = origin, source, nil, c.uptime()+maxJump
 }
 
 // judge decides which time source is right. If the API and the wall clock disagree, the API
-// normally wins. The exception is a wall clock that NTP keeps synchronized, or that was
-// confirmed earlier and has not jumped since.
+// normally wins. The wall clock wins if NTP keeps it synchronized. The wall clock also wins if
+// it has been confirmed since its last jump.
 func (c *checkedClock) judge(e clockEvidence) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -161,7 +163,8 @@ func (c *checkedClock) judge(e clockEvidence) {
 	case answered && (!c.confirmed || c.doubt != nil):
 		c.confirmed = false
 		c.settleLocked(e.api, sourceAPI)
-	case c.source == sourceAPI && c.doubt == nil: // the API did not answer this time; keep following its last known time
+	// The API did not answer this query. Keep using the time derived from its last answer.
+	case c.source == sourceAPI && c.doubt == nil:
 	case outvoted:
 		c.settleLocked(c.origin.Add(-e.voters.offset), sourceVoters)
 	case c.doubt != nil:
@@ -196,12 +199,12 @@ func (c *checkedClock) sure() bool {
 	return c.doubt == nil
 }
 
-// admit reports whether the leader may start sending messages. If so, the clock will call stop
-// when sending must end.
+// admit reports whether the leader may start sending messages. If so, the function "stop" will
+// be called when sending must end.
 //
-// A clock in doubt blocks sending, with one exception: it jumped backwards, and the other
-// sources were asked but did not know the time. The leader then continues from the timestamp of
-// the last command.
+// A clock in doubt normally blocks sending. The exception is a backward jump that the other
+// sources were asked about without a result. The leader then continues from the timestamp of
+// the last store command.
 func (c *checkedClock) admit(stop context.CancelFunc) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -234,9 +237,9 @@ func (c *checkedClock) hint(date time.Time) (differs bool) {
 type clockStatus struct {
 	jumps      int
 	doubted    bool
-	unasked    bool // the clock is in doubt, and the sources were not queried yet
+	unasked    bool // in doubt, and the sources were not queried yet
 	source     string
-	ahead      time.Duration // how far the wall clock is ahead of the last trusted time
+	ahead      time.Duration // wall clock minus the last trusted time
 	apiKnown   bool
 	aheadOfAPI time.Duration
 }
@@ -253,7 +256,8 @@ func (c *checkedClock) status() clockStatus {
 	return s
 }
 
-// fault returns an error that says how the wall clock is wrong, or nil if it is right.
+// fault returns an error that describes a wrong wall clock. It returns nil if the clock is
+// right.
 func (s clockStatus) fault() error {
 	switch {
 	case s.doubted && s.ahead.Abs() > maxJump:

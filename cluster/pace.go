@@ -2,20 +2,21 @@ package cluster
 
 import "time"
 
-// A pacer slows down the transfer of a Raft snapshot, because the transfer competes with
-// proposals for CPU and disk. It enforces a byte rate. While proposals are waiting, it also
-// makes the sender sleep for about as long as it has worked.
+// A pacer limits the byte rate of a Raft snapshot transfer, which competes with proposals for
+// CPU and disk. While proposals are waiting, the sender must also sleep for about half of the
+// time.
 type pacer struct {
 	rate  int64       // maximum bytes per second
 	busy  func() bool // reports whether proposals are waiting
 	now   func() time.Time
 	sleep func(time.Duration)
 
-	woke time.Time     // when the last sleep ended; zero if nothing was sent yet
+	woke time.Time     // when pacer.sent last returned, or zero
 	debt time.Duration // accumulated time to sleep
 }
 
-// minSleep is the minimum sleep. Shorter delays accumulate until they reach it.
+// minSleep is the minimum length of one sleep. Shorter delays accumulate until their sum
+// reaches minSleep.
 const minSleep = 2 * time.Millisecond
 
 // maxSleep is the maximum length of one sleep. It is short, because a snapshot transfer cannot

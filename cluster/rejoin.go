@@ -17,7 +17,9 @@ const (
 // An instance is one process of a node.
 type instance struct {
 	data condition
-	run  string // random process id; "" if the node did not answer or runs an older release
+	// run is a random process id. It is empty if the node did not answer or runs an older
+	// release.
+	run string
 }
 
 // answerInstance is the Handler of subjectInstance.
@@ -45,7 +47,7 @@ func (s *dataGuard) instanceAt(ctx context.Context, id, addr string) instance {
 
 var errMoved = errors.New("the node was joined at another address")
 
-// rejoin handles a request to join a node that is already a member. The member may have a new
+// rejoin handles a join request for a node that is already a member. The member may have a new
 // address, may have lost data, or both.
 func (s *dataGuard) rejoin(ctx context.Context, was raft.Server, addr string) error {
 	n, id, moved := s.node, string(was.ID), string(was.Address) != addr
@@ -81,15 +83,15 @@ func (s *dataGuard) rejoin(ctx context.Context, was raft.Server, addr string) er
 	return nil
 }
 
-// demote turns a member that has lost data into a non-voter. The leader refuses connections
-// with such a member until it is demoted. When the member has caught up, Node.promote makes it
-// a voter again.
+// demote turns a member that has lost data into a non-voter. Until then, the leader refuses
+// connections with this member. Node.promote restores the vote when the member has caught up.
 func (s *dataGuard) demote(ctx context.Context, id string) error {
 	n := s.node
 	if _, err := n.verifyLeader(ctx); err != nil { // the other voters must form a majority without this member
 		return err
 	}
-	n.peers.done(id, &peerState{}) // forget the member's last status report, which is from before the data loss
+	// Forget the member's last known status, which is from before the data loss.
+	n.peers.done(id, &peerState{})
 	if err := n.await(ctx, n.raft.DemoteVoter(raft.ServerID(id), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}
@@ -97,11 +99,12 @@ func (s *dataGuard) demote(ctx context.Context, id string) error {
 	return nil
 }
 
-// refuseDuplicate returns an error if two processes use the member's node id: one at its old
-// address, and one at its new address.
+// refuseDuplicate returns an error if two processes use the member's node id. It compares the
+// processes at the member's old and new addresses.
 //
-// Older releases report no process id, so this check cannot detect two such processes. The new
-// address is then accepted, and rejoin disconnects the process at the old address.
+// Older releases report no process id, so the check passes if both processes run such a
+// release. The new address is then accepted, and rejoin disconnects the process at the old
+// address.
 func (s *dataGuard) refuseDuplicate(ctx context.Context, was raft.Server, addr string, joiner instance) error {
 	id, old := string(was.ID), string(was.Address)
 	first := instance{run: s.run}
@@ -137,12 +140,12 @@ func (s *dataGuard) logDuplicate(id, first, second string) {
 	s.warn("two nodes have the same node_id: the second one is refused", id, "addr", first, "second_addr", second)
 }
 
-// rejoinLoop runs until ctx ends. On the leader, it calls rejoin for members that run on an old
-// copy of their data.
+// rejoinLoop runs until ctx ends. On the leader, it calls rejoin for members that were started
+// with an old copy of their data.
 //
-// On a node that knows no leader, the loop opens new connections to the other voters. The
-// cluster may have replaced this node with another process that has the same id. The node can
-// learn that only from the handshake of a new connection.
+// If this node knows no leader, the loop opens new connections to the other voters. The purpose
+// is to learn whether another process has taken over this node's id. Only the handshake of a
+// new connection reveals that.
 func (s *dataGuard) rejoinLoop(ctx context.Context) {
 	n := s.node
 	tick := time.NewTicker(n.cfg.PulseInterval)
@@ -178,14 +181,16 @@ func (s *dataGuard) rejoinOutdated(ctx context.Context, id string) {
 		return
 	}
 	s.mu.Lock()
-	delete(s.others, id) // If this attempt fails, the member may be down. Do not retry until it reconnects.
+	// Forget that the member is outdated. The member may be down, so a failed rejoin should not
+	// be retried until the member reconnects.
+	delete(s.others, id)
 	s.mu.Unlock()
 	if err := s.rejoin(ctx, m, string(m.Address)); err != nil && ctx.Err() == nil {
 		s.warn("cannot rejoin a node that has an old copy of its data", id, "err", err)
 	}
 }
 
-// start registers the request handlers and starts the goroutines. They run until ctx ends.
+// start registers the request handlers, and starts goroutines that run until ctx ends.
 func (s *dataGuard) start(ctx context.Context) {
 	n := s.node
 	n.Answer(subjectInstance, s.answerInstance)

@@ -12,8 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// maxLag is the maximum number of log entries that a node may lack when it becomes a voter or
-// the leader.
+// maxLag is how many log entries a node may be behind when it becomes a voter or the leader.
 const maxLag = 1000
 
 // handOver transfers leadership to the given voter. An empty id selects the most up-to-date
@@ -57,12 +56,12 @@ func (n *Node) handOver(ctx context.Context, id string) error {
 	return errors.Join(errs...)
 }
 
-// yield transfers leadership on behalf of one of the leader's periodic tasks. The context of
-// such a task is cancelled when leadership ends, which would make a successful transfer look
-// like a failure. So yield uses its own context.
+// yield transfers leadership for one of the leader's periodic tasks. It does not use the task's
+// context, which is cancelled when leadership ends. That cancellation would make a successful
+// transfer look like a failure.
 //
-// That context is cancelled when the node stops. Otherwise yield could wait forever, because
-// hashicorp/raft 1.7.3 never completes a transfer after a shutdown.
+// The wait for the transfer does end when the node stops. Otherwise yield could block forever,
+// because hashicorp/raft 1.7.3 never completes a transfer after a shutdown.
 func (n *Node) yield(r *leaderTerm) error { return n.yieldTo(r, "") }
 
 // yieldTo is like yield, but hands over to the given voter.
@@ -100,7 +99,9 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 	own, _ := n.store.Applied()
 	var fit []raft.Server
 	var errs []error
-	applied := make(map[raft.ServerID]uint64) // a local copy, because n.peers can change during the sort
+	// The sort below uses this copy of the applied indexes, because n.peers can change at any
+	// time.
+	applied := make(map[raft.ServerID]uint64)
 	for i, s := range others {
 		switch p, objection := asked[i], n.reach.objection(string(s.ID)); {
 		case p.heard.IsZero():
@@ -125,8 +126,7 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 	return fit, nil
 }
 
-// successorDelay is how long the leader waits for other voters after the first one has
-// answered.
+// successorDelay is how long askSuccessors waits for further answers after the first answer.
 const successorDelay = 200 * time.Millisecond
 
 // askSuccessors asks each voter for its status. The result has a zero value for each voter that

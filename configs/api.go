@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// BindHTTP is the entry of an account's bind.types that allows requests to the HTTP API.
+// BindHTTP is a value for an account's bind.types list. It lets the account use the HTTP API.
 const BindHTTP = "http"
 
 // API configures the listener of the HTTP API, through which applications send messages.
@@ -87,7 +87,7 @@ func (c *policyCheck) checkHTTP(key string, a *Account) {
 		c.addf(key+".webhook", "is not an HTTP URL; allowed: such as https://shop.example.com/sms")
 	}
 	if len(types) == 0 || slices.Contains(types, "receiver") || slices.Contains(types, "transceiver") {
-		c.addf(key+".webhook", "gets all receipts, so the account cannot bind to receive them; set bind.types to [http], [transmitter] or both")
+		c.addf(key+".webhook", "gets all receipts, so the account cannot also receive them over SMPP; set bind.types to [http], [transmitter] or both")
 	}
 }
 

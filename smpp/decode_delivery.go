@@ -1,13 +1,15 @@
 package smpp
 
-// DecodeDelivery decodes a deliver_sm or data_sm from a message centre. If the only problem is
-// a truncated last optional parameter, it returns both a message and an error. That message
-// lacks the truncated parameter. For all other errors, the message is nil.
+// DecodeDelivery decodes a deliver_sm or data_sm from a message centre. On an error, the
+// message is normally nil. The exception is a PDU whose last TLV is truncated. DecodeDelivery
+// then returns both the error and the message without that TLV.
 func DecodeDelivery(h Header, body []byte) (*DeliverSM, error) {
 	p, err := Decode(h, body)
 	if err != nil && StatusOf(err, StatusSysErr) == StatusInvOptParStream {
 		p = NewPDU(h.ID)
-		_ = p.decode(string(body)) // The error is the same as above. Only the mandatory fields are needed, and decode sets them first.
+		// Decode again to get the mandatory fields. They are set before decode fails on the
+		// TLVs, so the error is ignored.
+		_ = p.decode(string(body))
 		end := min(len(p.AppendBody(nil)), len(body))
 		for tag, value := range TLVs(body[end:]).All() {
 			whole := string(TLVs("").With(tag, value))

@@ -24,7 +24,7 @@ func parseHeader(b []byte) Header {
 	}
 }
 
-// A PDU is the body of one command. The types of this package implement it.
+// A PDU is the body of one command. Only types in this package implement the interface.
 type PDU interface {
 	// CommandID returns the PDU's command_id.
 	CommandID() CommandID
@@ -74,7 +74,7 @@ func Decode(h Header, body []byte) (PDU, error) {
 	return p, nil
 }
 
-// NewPDU returns the empty PDU of a command, or nil if this package has no type for it.
+// NewPDU returns an empty PDU for a command. It returns nil for an unknown command.
 func NewPDU(id CommandID) PDU {
 	if id.IsResponse() {
 		return newResponse(id)

@@ -14,9 +14,8 @@ import (
 // Errors of DeliverSM.
 var (
 	// ErrWindowFull is returned by DeliverSM if the deliver window or the output buffer is
-	// full. The caller should retry on a timer. Waiting for the callback of an earlier
-	// DeliverSM is not enough: the buffer can be full of responses while no deliver_sm is
-	// pending, and then no callback comes.
+	// full. The caller should retry on a timer, and not wait for the callback of an earlier
+	// DeliverSM. Responses alone can fill the buffer, so there may be no pending callback.
 	ErrWindowFull = errors.New("deliver window full")
 	// ErrClosed is returned by DeliverSM, or passed to its callback, if the session is ending
 	// or has ended.
@@ -27,16 +26,18 @@ var (
 	ErrNotReceiver = errors.New("session is not bound as a receiver")
 )
 
-// A state is a session state of SMPP 3.4, 2.2, or a transition between two of them.
+// A state is a session state (SMPP 3.4, section 2.2) or a transition between two such states.
 type state uint8
 
 const (
-	stateOpen      state = iota // The ESME is connected but has not sent a bind.
-	stateBinding                // Backend.Bind is running.
-	stateBound                  // The bind has succeeded.
-	stateUnbinding              // The ESME sent unbind or closed its sending side. Pending submits still get responses.
-	stateClosing                // Reading has stopped, and the queued output is being written.
-	stateClosed                 // The connection is closed.
+	stateOpen    state = iota // The ESME is connected but has not sent a bind.
+	stateBinding              // Backend.Bind is running.
+	stateBound                // The bind has succeeded.
+	// In stateUnbinding, the ESME has sent unbind or half-closed the connection. Pending
+	// submits still get responses.
+	stateUnbinding
+	stateClosing // Reading has stopped, and the queued output is being written.
+	stateClosed  // The connection is closed.
 )
 
 // A Session is one connection of an ESME.
@@ -44,7 +45,8 @@ type Session struct {
 	srv     *Server
 	serving *serving
 	conn    net.Conn
-	raw     net.Conn // conn without its TLS and PROXY layers; closing it never blocks
+	// raw is conn without the TLS and PROXY layers. Closing raw never blocks.
+	raw     net.Conn
 	id      uint64
 	since   time.Time
 	backend Backend
@@ -58,16 +60,18 @@ type Session struct {
 	strict   bool // true after EnforceVersion was called
 
 	frames     *Reader       // used only by the reader goroutine
-	submit     SubmitSM      // used only by the reader goroutine; reused for each Backend.SubmitSM call
+	submit     SubmitSM      // reused by the reader goroutine for each Backend.SubmitSM call
 	writerDone chan struct{} // closed when the writer has returned
 
 	reads   progress      // counts the calls of conn.Read, to detect a silent ESME
 	writes  progress      // counts the calls of conn.Write, to detect a blocked write
 	written atomic.Uint64 // the value that Written returns
 
-	mu       sync.Mutex
-	state    state              // guarded by mu
-	draining bool               // guarded by mu; if true, refuse submits and send unbind when idle
+	mu    sync.Mutex
+	state state // guarded by mu
+	// A draining session refuses submits, and sends unbind when it becomes idle. The field is
+	// guarded by mu.
+	draining bool
 	unbound  bool               // guarded by mu; true after the server has queued its unbind
 	bound    bool               // guarded by mu; Backend.Bind has succeeded
 	opts     Options            // guarded by mu; set by a successful bind
@@ -75,24 +79,31 @@ type Session struct {
 	endErr   error              // guarded by mu; error to log with that reason
 	cancel   context.CancelFunc // guarded by mu; cancels the context of Backend.Bind
 
-	inflight        int       // guarded by mu; number of the ESME's unanswered requests
-	maxResponseSize int       // guarded by mu; upper bound on the size of a response, in bytes
-	wakeAt          int       // guarded by mu; wake the reader when inflight <= wakeAt; -1 if the reader is not waiting
-	room            sync.Cond // uses mu; the reader waits here for a window slot or for output buffer space
+	inflight        int // guarded by mu; number of the ESME's unanswered requests
+	maxResponseSize int // guarded by mu; upper bound on the size of a response, in bytes
+	// A waiting reader is woken when inflight <= wakeAt. The value is -1 while the reader is
+	// not waiting. The field is guarded by mu.
+	wakeAt int
+	// The reader waits on room for a window slot or for output buffer space. The lock is mu.
+	room sync.Cond
 
-	out        []byte    // guarded by mu; encoded PDUs that are queued for the writer
-	writing    int       // guarded by mu; size of the writer's current batch
-	spare      []byte    // guarded by mu; empty buffer that becomes the next s.out
-	early      []byte    // guarded by mu; deliver_sm PDUs that are held until the bind response is queued
-	outMark    uint64    // guarded by mu; highest mark (see Respond) of the queued responses
-	writerIdle bool      // guarded by mu; true while the writer waits for output
-	more       sync.Cond // uses mu; the writer waits here for output or for the session to end
+	out        []byte // guarded by mu; encoded PDUs that are queued for the writer
+	writing    int    // guarded by mu; size of the writer's current batch
+	spare      []byte // guarded by mu; empty buffer that becomes the next s.out
+	early      []byte // guarded by mu; deliver_sm PDUs waiting for the bind response
+	outMark    uint64 // guarded by mu; highest mark (see Respond) of the queued responses
+	writerIdle bool   // guarded by mu; true while the writer waits for output
+	// The writer waits on this condition until there is output or the session ends. The lock is
+	// mu.
+	more sync.Cond
 
-	nextSeq    uint32             // guarded by mu
-	pending    map[uint32]request // guarded by mu; the server's unanswered requests, by sequence_number; may be nil
-	delivering int                // guarded by mu; number of unanswered deliver_sm PDUs
-	timers     timers             // guarded by mu
-	move       move               // guarded by mu
+	nextSeq uint32 // guarded by mu
+	// pending holds the server's unanswered requests by sequence_number. It may be nil, and is
+	// guarded by mu.
+	pending    map[uint32]request
+	delivering int    // guarded by mu; number of unanswered deliver_sm PDUs
+	timers     timers // guarded by mu
+	move       move   // guarded by mu
 }
 
 func newSession(v *serving, conn net.Conn) *Session {
@@ -156,7 +167,7 @@ func (s *Session) BindType() BindType { return s.bindType }
 // and 0x50 for SMPP 5.0. Clients also send 0x33, 0x00 and other values.
 func (s *Session) InterfaceVersion() byte { return s.version }
 
-// TLS returns the state of the connection's TLS; ok is false for a plain connection.
+// TLS returns the TLS state of the connection. For a plain connection, ok is false.
 func (s *Session) TLS() (state tls.ConnectionState, ok bool) {
 	c, ok := s.conn.(interface{ ConnectionState() tls.ConnectionState })
 	if !ok {
@@ -224,8 +235,8 @@ func (s *Session) DeliverSM(m *DeliverSM, done func(Status, error)) error {
 }
 
 // Probe sends an enquire_link and returns nil when the ESME answers. Otherwise it returns
-// ErrClosed, ErrTimeout or ctx's error. A backend can use it to find dead sessions when a bind
-// limit is reached.
+// ErrClosed, ErrTimeout or ctx's error. When a bind limit is reached, a backend can use Probe
+// to find dead sessions.
 func (s *Session) Probe(ctx context.Context) error {
 	answer := make(chan error, 1)
 	s.mu.Lock()

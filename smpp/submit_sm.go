@@ -123,7 +123,7 @@ func (m *SubmitSMResp) AppendBody(b []byte) []byte {
 	return append(b, m.TLVs...)
 }
 
-// decode also accepts an empty body, because an error response has no body.
+// decode accepts an empty body, because an error response has no body.
 func (m *SubmitSMResp) decode(body string) error {
 	if body == "" {
 		return nil
@@ -134,8 +134,9 @@ func (m *SubmitSMResp) decode(body string) error {
 	return c.err
 }
 
-// appendMessageIDResp appends a submit_sm_resp, a data_sm_resp, or a submit_multi_resp without
-// failed destinations. It is faster than Append, because it avoids the PDU interface.
+// appendMessageIDResp appends a submit_sm_resp, data_sm_resp or submit_multi_resp. The
+// submit_multi_resp lists no failed destinations. This function avoids the PDU interface, so it
+// is faster than Append.
 func appendMessageIDResp(b []byte, id CommandID, st Status, seq uint32, messageID string) []byte {
 	start := len(b)
 	b = AppendHeader(b, id, st, seq)

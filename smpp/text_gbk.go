@@ -11,8 +11,8 @@ import (
 // cases apart.
 const gbkReplacement = "\x84\x31\xA4\x37"
 
-// decodeGBK decodes GB 18030 and refuses invalid sequences. It validates the input itself,
-// because the decoder in golang.org/x/text does not report invalid sequences.
+// decodeGBK decodes GB 18030 and refuses invalid sequences. It needs its own checks, because
+// the decoder in golang.org/x/text does not report such sequences.
 func decodeGBK(octets string) (string, error) {
 	i := asciiPrefixLen(octets)
 	if i == len(octets) {
@@ -30,7 +30,8 @@ func decodeGBK(octets string) (string, error) {
 		return "", characterError(AlphabetGBK, 0)
 	}
 	i = 0
-	for _, r := range text { // Step through the input in parallel; each valid sequence has produced one rune.
+	// Each input sequence has produced one rune. Check each rune against its sequence.
+	for _, r := range text {
 		n := gbkLength(octets[i:])
 		if r == utf8.RuneError && octets[i:i+n] != gbkReplacement || !gbkHas(r) {
 			return "", characterError(AlphabetGBK, i)

@@ -11,7 +11,7 @@ const tlvHeaderLen = 4
 // PDU are always well-formed.
 type TLVs string
 
-// Get returns the value of the first parameter with that tag.
+// Get returns the value of the first parameter with the given tag.
 func (t TLVs) Get(tag Tag) (string, bool) {
 	for len(t) >= tlvHeaderLen {
 		got, value, rest := t.cut()

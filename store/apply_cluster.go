@@ -15,16 +15,17 @@ func (t *txn) genesis(c *Genesis) None {
 	return None{}
 }
 
-// nodeDown removes the bind records of an unreachable node. It does not invalidate the node's
-// incarnation, which identifies the node's process. That process may still be running, and can
-// record its binds again when it reconnects.
+// nodeDown removes the bind records of an unreachable node. The node's process may still be
+// running, so its incarnation (the id of this run) stays valid. The process can then record its
+// binds again when it reconnects.
 func (t *txn) nodeDown(c *NodeDown) None {
 	t.dropBinds(c.Node, func(incarnation uint64) bool { return incarnation == c.Incarnation })
 	return None{}
 }
 
 // raise increases the cluster version. It returns an error if this release does not know the
-// new version. The node then stops, because it would apply later entries incorrectly.
+// new version. The error stops the node, which would otherwise apply later Raft entries
+// incorrectly.
 func (t *txn) raise(c *Raise) (None, error) {
 	if c.Version <= t.meta.clusterVersion {
 		return None{}, nil
@@ -42,9 +43,9 @@ func (t *txn) mark(index uint64) None {
 	return None{}
 }
 
-// verify compares this node's state hash with the hash of the majority. Each node records its
-// hash when it applies a Mark command, and keeps only the latest one. So a Verify that refers
-// to an earlier Mark is ignored.
+// verify compares this node's state hash with the hash of the majority. A node records its hash
+// at each Mark command, and keeps only the latest hash. A Verify command for an earlier Mark is
+// therefore ignored.
 func (t *txn) verify(c *Verify) (None, error) {
 	if t.meta.markIndex == c.Mark && t.meta.markHash != c.Hash {
 		return None{}, fmt.Errorf("%w at an entry before %d: this node has hash %016x, the majority has %016x",

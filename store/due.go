@@ -18,8 +18,8 @@ type DueItem struct {
 	Status  Status
 }
 
-// A DueCursor is the position of the last message read, in order of due time and number. The
-// zero DueCursor is the start.
+// A DueCursor is the position of the last message that was read. Messages are ordered by due
+// time and then by number. The zero DueCursor is the start.
 type DueCursor struct {
 	At     int64
 	Number Number
@@ -32,8 +32,8 @@ type DueAccount struct {
 	Count   int
 }
 
-// errByAccount is returned when Due is called with a send action, that is, one of
-// sendingActions. Messages that wait to be sent are indexed by account.
+// errByAccount is returned when Due is called with a send action (see sendingActions). Such a
+// lookup needs an account, because these messages are indexed by account.
 var errByAccount = errors.New("a send action needs an account; use DueOf")
 
 // Due returns the messages that wait for the given action and have DueAt <= until. It returns
@@ -54,7 +54,9 @@ func (s *Store) DueOf(a Action, account string, after DueCursor, until int64, li
 	var items []DueItem
 	next := after
 	err := s.read(func(tx *bolt.Tx) error {
-		var places []DueCursor // Collect the positions first, so that the slice of large DueItems can be allocated at its final size.
+		// A DueItem is large. Collect the positions first, so that the result can be allocated
+		// at its final size.
+		var places []DueCursor
 		err := walkDue(tx, duePrefix(a, account), after, func(at int64, n Number) (bool, error) {
 			if at > until || len(places) >= limit {
 				return false, nil
@@ -105,18 +107,18 @@ func dueUnder(k, prefix []byte) bool {
 	return len(k) == len(prefix)+duePlace && bytes.HasPrefix(k, prefix)
 }
 
-// DueAccounts returns the accounts whose messages wait for the given send action, sorted by
-// name. The counts include messages that are not due yet. They come from memory, so the call is
-// cheap.
+// DueAccounts lists the accounts that have messages waiting for the given send action. The list
+// is sorted by name. The message counts include messages that are not due yet. DueAccounts
+// reads only memory, so it is cheap.
 func (s *Store) DueAccounts(a Action) []DueAccount {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return slices.Clone(s.view.due.of(a))
 }
 
-// NextDueOf returns the earliest due time of an account's messages that wait for the given send
-// action. It considers only messages with DueAt > after. If there is no such message, ok is
-// false.
+// NextDueOf returns the next time at which one of the account's messages is due for the given
+// send action. It considers only messages with DueAt > after. If there is no such message, ok
+// is false.
 func (s *Store) NextDueOf(a Action, account string, after int64) (at int64, ok bool, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		at, ok = firstDue(bktDue.find(tx).Cursor(), duePrefix(a, account), after)
@@ -149,8 +151,8 @@ func firstDueOfAll(tx *bolt.Tx, a Action, accounts []DueAccount, after int64) (f
 	return first, ok
 }
 
-// firstDue returns the earliest due time among the keys with the given prefix. It considers
-// only times > after.
+// firstDue searches the keys with the given prefix. It returns the earliest due time t with t >
+// after.
 func firstDue(c *bolt.Cursor, prefix []byte, after int64) (at int64, ok bool) {
 	k, _ := c.Seek(appendPlace(slices.Clone(prefix), max(after+1, 0), 0))
 	if !dueUnder(k, prefix) {
@@ -177,7 +179,7 @@ func (c *dueCounts) of(a Action) []DueAccount {
 	return nil
 }
 
-// add changes the count of an account. It ignores actions that do not send.
+// add changes an account's message count. It does nothing unless the action is a send action.
 func (c *dueCounts) add(a Action, account string, by int) {
 	which := slices.Index(sendingActions[:], a)
 	if which < 0 {
@@ -223,7 +225,9 @@ func (l *loadedState) loadDue(tx *bolt.Tx) error {
 			}
 			(*list)[len(*list)-1].Count++
 		}
-		slices.SortFunc(*list, func(a, b DueAccount) int { return strings.Compare(a.Account, b.Account) }) // Each key stores the length of the name before the name, so the bucket is not in alphabetical order.
+		// The bucket is not in alphabetical order, because each account name in a key has a
+		// length prefix.
+		slices.SortFunc(*list, func(a, b DueAccount) int { return strings.Compare(a.Account, b.Account) })
 	}
 	return nil
 }

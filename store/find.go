@@ -18,8 +18,8 @@ func (s *Store) LastNumber() Number {
 }
 
 // NewestNumbers returns the numbers of the newest messages, in ascending order. The argument
-// limit is the maximum length of the list. The numbers are not always consecutive, because the
-// commands Skip, Hold and Recover leave gaps.
+// "limit" is the maximum length of the list. The numbers are not always consecutive, because
+// some store commands skip numbers.
 func NewestNumbers(s *Store, limit int) (numbers []Number, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		c := bktStates.find(tx).Cursor()
@@ -32,9 +32,9 @@ func NewestNumbers(s *Store, limit int) (numbers []Number, err error) {
 	return numbers, err
 }
 
-// SetOf takes one part of a multipart message that is still incomplete, and returns the part of
-// that message that arrived first. A Close command for the returned number ends all the parts.
-// The error wraps ErrNotFound if the given part is not in StatePart.
+// SetOf returns the earliest-received part of an incomplete multipart message. The argument is
+// any part of that message. Passing the result to the store command Close gives all parts a
+// final state. The error wraps ErrNotFound if the given part is not in StatePart.
 func (s *Store) SetOf(part Number) (first Number, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		m, st, err := readMessages(tx).read(part)
@@ -72,9 +72,10 @@ func setOf(c *bolt.Cursor, m *Message, part Number) Number {
 }
 
 // ByMessageID returns the account's newest message that has the given message_id in the given
-// format. For a submit_multi it returns the number of the first accepted message. This works
-// even after that message is deleted, if another message of the submit_multi still exists. The
-// error wraps ErrNotFound if there is no match.
+// format. The error wraps ErrNotFound if there is no match.
+//
+// For a submit_multi, the result is the number of the first accepted message. That number is
+// found as long as any message of the submit_multi is still stored.
 func (s *Store) ByMessageID(account string, shape Shape, id string) (n Number, err error) {
 	n, err = shape.Parse(id, s.LastNumber())
 	if err != nil {

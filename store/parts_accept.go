@@ -6,10 +6,9 @@ import (
 	"slices"
 )
 
-// The store remembers the recent parts of long messages in partsHistory records, even if the
-// parts were refused. Refused parts do not count against an account's normal limits, so a
-// client could create any number of records. These constants define a rate limit that prevents
-// this.
+// These constants limit how fast refused parts can create partsHistory records. Such a record
+// lists the recent parts of long messages, including refused parts. An account's normal limits
+// ignore refused parts. Without this extra limit, a client could create any number of records.
 const (
 	refusalsPerSecond = 500
 	refusalsBurst     = 100_000
@@ -35,7 +34,9 @@ func (s *partSubmission) apply() AcceptItem {
 		t.fail(err)
 		return AcceptItem{}
 	}
-	dropHistories(t, 2) // Delete up to two expired records. A part adds at most one, so this keeps up.
+	// Delete up to two expired records. Each part adds at most one record, so expired records
+	// do not accumulate.
+	dropHistories(t, 2)
 	h, p := loadHistory(t, &s.message), newArrival(t, &s.message, t.at)
 	i, duplicateOf := s.findMessage(h, p)
 	x := &h.messages[i]
@@ -46,7 +47,9 @@ func (s *partSubmission) apply() AcceptItem {
 		item, n = AcceptItem{Code: AcceptDuplicate, Number: t.head(seen.number)}, seen.number
 	case s.message.RefusedPart != 0:
 		item.Code = AcceptOverLimit
-	case duplicateOf != 0 && x.set == 0: // If x has waiting parts, this part belongs to x even if an earlier message had an equal part.
+	// The part equals a part of an earlier message. It is treated as a duplicate only if x has
+	// no waiting parts.
+	case duplicateOf != 0 && x.set == 0:
 		item = AcceptItem{Code: AcceptDuplicate, Number: duplicateOf}
 	default:
 		item = s.admit(x)
@@ -58,9 +61,8 @@ func (s *partSubmission) apply() AcceptItem {
 	return item
 }
 
-// findMessage returns the index of the part's long message in h.messages. If the part looks
-// like a duplicate, because a recent message has the same Digest, duplicateOf is that message's
-// number.
+// findMessage returns the index of the part's long message in h.messages. If a recent message
+// has the same Digest as the part, duplicateOf is the number of that recent message.
 func (s *partSubmission) findMessage(h *partsHistory, p *arrival) (i int, duplicateOf Number) {
 	if s.view.digest != nil {
 		duplicateOf = s.t.duplicate(&s.view)
@@ -77,8 +79,8 @@ func (s *partSubmission) findMessage(h *partsHistory, p *arrival) (i int, duplic
 	return h.match(p), duplicateOf
 }
 
-// admit stores the part and adds it to the long message x, unless that would exceed one of the
-// account's limits.
+// admit stores the part and adds it to the long message x. It refuses a part that would exceed
+// a limit of the ESME account.
 func (s *partSubmission) admit(x *longMessage) AcceptItem {
 	t, m := s.t, &s.message
 	if s.charges != nil {

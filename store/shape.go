@@ -16,8 +16,8 @@ const (
 	ShapeDec10 Shape = 2 // 10 decimal digits: the number modulo 10^10
 )
 
-// modulus returns the number of distinct message_ids in this format, or 0 if the ids never
-// repeat.
+// modulus returns the number of distinct message_ids in this format. It returns 0 for a format
+// whose ids never repeat.
 func (s Shape) modulus() uint64 {
 	switch s {
 	case ShapeHex8:
@@ -39,8 +39,8 @@ func (s Shape) Spell(n Number) string {
 	return n.String()
 }
 
-// zeroPadded formats v with leading zeros, for a width of up to 10. It runs for every submit,
-// so it avoids the slower fmt.Sprintf.
+// zeroPadded formats v with leading zeros. The width must be at most 10. The function runs for
+// every submit, so it avoids the slower fmt.Sprintf.
 func zeroPadded(v uint64, base, width int) string {
 	const zeros = "0000000000"
 	b := strconv.AppendUint(append(make([]byte, 0, 32), zeros...), v, base)
@@ -48,8 +48,8 @@ func zeroPadded(v uint64, base, width int) string {
 }
 
 // Parse is the inverse of Spell. In ShapeHex8 and ShapeDec10 the ids wrap around, so several
-// numbers can have the same message_id. Parse then returns the highest of them that does not
-// exceed the argument "latest".
+// numbers can have the same message_id. Parse then returns the highest such number n with n <=
+// latest.
 func (s Shape) Parse(id string, latest Number) (Number, error) {
 	base, digits := 16, 10
 	switch s {

@@ -9,16 +9,18 @@ import (
 
 // Uncertain describes a message that may or may not have been sent.
 type Uncertain struct {
-	DueItem        // DueAt is when the provider will next be asked about the message
-	OutID   string // id that the bridge gave to the API call that may have sent the message
-	Route   string // the call's route; empty if the call's record was lost in a recovery
-	Since   int64  // start of the call, in Unix ms
-	Members int    // number of messages in the call
+	DueItem        // DueAt is the time of the next query to the provider.
+	OutID   string // the bridge's id for the message's API call
+	// Route is the route of the API call. It is empty if the call's record was lost in a
+	// cluster recovery.
+	Route   string
+	Since   int64 // start of the call, in Unix ms
+	Members int   // number of messages in the call
 }
 
 // Unresolved returns the uncertain messages with Number > after, in ascending order. It returns
-// at most limit messages. Their total count is in Figures.Messages. Each call scans all
-// uncertain messages, but its memory use depends only on limit.
+// at most limit messages. Figures.Messages has the total number of uncertain messages.
+// Unresolved always scans all of them, but its memory use depends only on limit.
 func (s *Store) Unresolved(after Number, limit int) ([]Uncertain, error) {
 	var list []Uncertain
 	err := s.read(func(tx *bolt.Tx) error {
@@ -46,9 +48,9 @@ func (s *Store) Unresolved(after Number, limit int) ([]Uncertain, error) {
 	return list, nil
 }
 
-// unresolved returns the message numbers for Store.Unresolved. It must scan all uncertain
-// messages, because their index, bktDue, is sorted by time and not by number. To save memory,
-// it trims the list whenever the list exceeds twice the limit.
+// unresolved returns the message numbers for Store.Unresolved. The bktDue index is sorted by
+// time, so all uncertain messages must be scanned. To save memory, the list is trimmed whenever
+// it exceeds twice the limit.
 func unresolved(tx *bolt.Tx, after Number, limit int) (numbers []Number) {
 	limit = min(max(limit, 0), maxUnresolved)
 	cut := func() {

@@ -12,17 +12,18 @@ import (
 
 // A submission is a submit_sm, data_sm or submit_multi that has no response yet.
 type submission struct {
-	session  *session.Session
-	request  smpp.Request
-	pdu      smpp.SubmitSM // kept so that it can be checked again after a policy change
-	at       time.Time
-	account  *policy.Account
-	message  store.Message
-	caps     uint64  // bit mask of the policy's caps (limits) that apply to the message
-	multi    *multi  // set only for a submit_multi
-	direct   *direct // set only by Acceptor.Submit; the session and request fields are then empty
-	memBytes int64   // bytes counted against the queue's limit
-	order    uint64  // position in the order of arrival; set by fairQueue.add
+	session *session.Session
+	request smpp.Request
+	pdu     smpp.SubmitSM // kept for a second check after a policy change
+	at      time.Time
+	account *policy.Account
+	message store.Message
+	caps    uint64 // bit mask of the policy's limits that apply
+	multi   *multi // set only for a submit_multi
+	// direct is set only by Acceptor.Submit. The session and request fields are then empty.
+	direct   *direct
+	memBytes int64  // bytes counted against the submission queue's memory limit
+	order    uint64 // arrival order, set by fairQueue.add
 
 	// If refused is set, the submission is not a client's request. It only tells the store
 	// which parts of long messages were refused (see parts.go). The request and message fields
@@ -44,8 +45,8 @@ func (s *submission) estimateMemory() {
 }
 
 // dropTexts clears all fields that the SMPP response does not need. This frees memory while the
-// response waits for the provider's answer. The strings of a decoded PDU share one buffer, so
-// keeping any of them would keep the whole PDU in memory.
+// bridge waits for the provider's answer. The phone number is cloned because all strings of a
+// decoded PDU share one buffer.
 func (s *submission) dropTexts() {
 	m := &s.message
 	s.pdu, s.message = smpp.SubmitSM{}, store.Message{Shape: m.Shape, AnswerBy: m.AnswerBy, Origin: m.Origin, Phone: strings.Clone(m.Phone)}
@@ -81,7 +82,7 @@ func (s *submission) encodedSize() int {
 	return 200*s.messages() + len(s.message.Text) + len(s.message.Params)
 }
 
-// memoryOf returns the total size of the submissions, as counted against the queue's limit.
+// memoryOf returns the estimated memory use of the submissions, in bytes.
 func memoryOf(list []*submission) (memBytes int64) {
 	for _, s := range list {
 		memBytes += s.memBytes

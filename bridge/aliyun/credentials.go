@@ -10,8 +10,8 @@ import (
 	"smppbridge/bridge/aliyun/acs"
 )
 
-// Credentials provides the AccessKey for the next call. Implementations are safe for concurrent
-// use and return quickly. Their errors never contain any part of a key.
+// Credentials provides the AccessKey for the next API call. Implementations are safe for
+// concurrent use and return quickly. Their errors never contain any part of a key.
 type Credentials interface {
 	Keys() (Keys, error)
 }
@@ -28,8 +28,8 @@ type accessKey struct{ id, secret, token string }
 // errKeys means that an AccessKey is malformed.
 var errKeys = errors.New("AccessKey id and secret must be printable ASCII without spaces")
 
-// newKeys validates an AccessKey and wraps it in Keys. The id and the token are sent in HTTP
-// headers, where a line break would make the call fail.
+// newKeys validates an AccessKey and wraps it in Keys. The id and the security token are sent
+// in HTTP headers, so they must not contain line breaks.
 func newKeys(id, secret, token string) (Keys, error) {
 	if !printable(id) || !printable(secret) || id == "" || secret == "" || !printable(token) {
 		return Keys{}, errKeys

@@ -20,8 +20,8 @@ const (
 	// the metadata service. Each fetch of credentials gets a new token.
 	metadataTokenLife = "60"
 	// metadataTokenTimeout is the timeout of the token request. The response has a low IP hop
-	// limit, so it may never arrive if the bridge runs in a container. A short timeout leaves
-	// time to fetch the credentials without a token.
+	// limit, so it may never reach a container. A short timeout leaves time to fetch the
+	// credentials without a token.
 	metadataTokenTimeout = time.Second
 
 	envMetadataOff  = "ALIBABA_CLOUD_ECS_METADATA_DISABLED"
@@ -32,7 +32,7 @@ const (
 // An InstanceRole is the role that is attached to an Alibaba Cloud virtual machine (ECS
 // instance).
 type InstanceRole struct {
-	Name     string // if empty, the metadata service provides the name
+	Name     string // default: the name that the metadata service reports
 	Endpoint string // overrides the metadata service's URL in tests
 }
 
@@ -132,8 +132,8 @@ func (i *instance) keys(ctx context.Context, token string) (session, error) {
 	return answer.session()
 }
 
-// request sends a request to the metadata service and returns the response body. It omits the
-// header if its value is empty.
+// request sends a request to the metadata service and returns the response body. A header with
+// an empty value is not sent.
 func (i *instance) request(ctx context.Context, method, path, header, value string) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, method, i.role.Endpoint+path, nil)
 	if err != nil {

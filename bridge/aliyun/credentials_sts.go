@@ -43,11 +43,13 @@ const (
 // A Role is a role in Alibaba Cloud's access management (RAM). STS issues temporary credentials
 // for the role.
 type Role struct {
-	ARN         string        // acs:ram::ACCOUNT:role/NAME
-	SessionName string        // defaults to DefaultRoleSession
-	Duration    time.Duration // credential lifetime in whole seconds, up to the role's limit; default 1h
-	ExternalID  string        // for AssumeRole, if the role's trust policy requires it
-	Endpoint    string        // host[:port], or an http:// URL on loopback; defaults to DefaultSTS
+	ARN         string // acs:ram::ACCOUNT:role/NAME
+	SessionName string // defaults to DefaultRoleSession
+	// Duration is the lifetime of the credentials, in whole seconds. It must not exceed the
+	// role's limit. The default is one hour.
+	Duration   time.Duration
+	ExternalID string // required for AssumeRole by some trust policies
+	Endpoint   string // host[:port] or a loopback http:// URL (default DefaultSTS)
 }
 
 // An OIDCRole is a Role that trusts the tokens of an OpenID Connect identity provider. ARN,
@@ -56,8 +58,10 @@ type Role struct {
 // service (ACK) sets these variables if its RRSA feature is enabled.
 type OIDCRole struct {
 	Role
-	Provider  string // the provider's ARN: acs:ram::ACCOUNT:oidc-provider/NAME
-	TokenFile string // file with the OIDC token; read before each STS request, because tokens expire
+	Provider string // the provider's ARN: acs:ram::ACCOUNT:oidc-provider/NAME
+	// TokenFile holds the OIDC token. Tokens expire, so the file is read before each STS
+	// request.
+	TokenFile string
 }
 
 // AssumeRole uses the base credentials to get temporary credentials for a role. Nothing is
@@ -229,7 +233,8 @@ func (o *oidc) fetch(ctx context.Context) (session, error) {
 		"Action": {"AssumeRoleWithOIDC"}, "Version": {stsVersion}, "Format": {"JSON"},
 		"Timestamp": {o.now().UTC().Format(time.RFC3339)}, "SignatureNonce": {acs.NewNonce()},
 	}.Encode()
-	form := o.parameters() // the token goes in the body, because proxies log URLs
+	// The OIDC token goes in the body, because proxies log URLs.
+	form := o.parameters()
 	form.Set("OIDCProviderArn", o.provider)
 	form.Set("OIDCToken", token)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, target.String(), strings.NewReader(form.Encode()))

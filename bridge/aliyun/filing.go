@@ -11,7 +11,9 @@ import (
 
 // A TemplateApplication asks Alibaba Cloud to approve a template.
 type TemplateApplication struct {
-	Code          string // code of a rejected template to resubmit; empty for a new template
+	// Code is empty for a new template. To resubmit a rejected template, set Code to its
+	// TemplateCode.
+	Code          string
 	Name, Text    string
 	Class         string // otp, notice or promotion
 	International bool
@@ -20,7 +22,7 @@ type TemplateApplication struct {
 	Remark        string            // note for the reviewer, with the purpose and a complete example
 	Website       string            // sent as the parameter ApplySceneContent
 	Contacts      []Contact         // sent as the parameter TrafficDriving
-	Proofs        []string          // storage keys of supporting documents that were uploaded earlier; sent as the parameter MoreData
+	Proofs        []string          // keys of uploaded supporting documents, sent as MoreData
 }
 
 // A Contact names the owner of a phone number that appears in a template's fixed text.
@@ -93,9 +95,9 @@ func (c *Client) Template(ctx context.Context, route, code string) (TemplateDeta
 type SignApplication struct {
 	Name, Remark  string
 	Qualification string // ID of an approved Qualification
-	Trademark     string // the TrademarkId; empty if the signature is the company's name
-	Authorization string // the AuthorizationLetterId; empty unless a third party owns the signature
-	Update        bool   // true if the account already has the signature
+	Trademark     string // TrademarkId, for a signature that is a trademark
+	Authorization string // AuthorizationLetterId, for a signature that a third party owns
+	Update        bool   // resubmit an existing signature
 }
 
 // FileSign submits an SMS signature for approval, and returns the OrderId. It calls
@@ -129,8 +131,14 @@ type SignDetails struct {
 // A SignRegistration is the state of a signature at one carrier.
 type SignRegistration struct {
 	OperatorCode string // "mobile", "unicom" or "telecom" (China Mobile, China Unicom, China Telecom)
-	// RegisterStatus is -2 (not submitted), -1 (in progress), 0 (refused), 1 (registered, but not
-	// verified), 2 (lapsed) or 3 (registered). It is nil if the answer omits it.
+	// RegisterStatus is nil if the API omits the field. The values are:
+	//
+	//	-2  not submitted
+	//	-1  in progress
+	//	 0  refused
+	//	 1  registered, but not verified
+	//	 2  lapsed
+	//	 3  registered
 	RegisterStatus        *int
 	RegisterStatusReasons []struct {
 		ReasonCode     string

@@ -27,17 +27,17 @@ const (
 	DefaultReceivers = 8
 )
 
-// A Queue configures the message queues from which the bridge reads an account's delivery
-// reports and incoming messages. Queues are an alternative to HTTP callbacks.
+// A Queue configures the message queues of one Alibaba Cloud account. The bridge reads delivery
+// reports and incoming messages from these queues, as an alternative to HTTP callbacks.
 type Queue struct {
 	Name          string // used in metrics and logs
-	Endpoint      string // host[:port] of the queue service; defaults to DefaultQueueEndpoint
-	TokenEndpoint string // host[:port] of the API that issues queue credentials; defaults to DefaultTokenEndpoint
+	Endpoint      string // host[:port] of the queue service (default DefaultQueueEndpoint)
+	TokenEndpoint string // host[:port] that issues queue credentials (default DefaultTokenEndpoint)
 	Plain         bool   // use HTTP instead of HTTPS, for simulators
 	Credentials   Credentials
 	Reports       string // name of the delivery report queue; optional
 	Incoming      string // name of the incoming message queue; optional
-	Receivers     int    // concurrent long polls per queue; defaults to DefaultReceivers
+	Receivers     int    // concurrent long polls per queue (default DefaultReceivers)
 }
 
 // Queues reads message queues and passes each message to a provider.Sink at least once. It
@@ -148,7 +148,7 @@ func (cfg *Queue) complete() error {
 	case cfg.Credentials == nil:
 		return errors.New("no credentials")
 	case cfg.Reports == "" && cfg.Incoming == "":
-		return errors.New("name a queue for reports or for incoming messages")
+		return errors.New("no queue name is set for delivery reports or for incoming messages")
 	case cfg.Receivers < 1:
 		return errors.New("receivers must be 1 or more")
 	}
@@ -162,8 +162,8 @@ func (cfg *Queue) scheme() string {
 	return "https"
 }
 
-// Run reads the queues until ctx ends, and then waits for its goroutines to stop. It is enough
-// that the cluster's leader calls Run, but several nodes can safely read the same queue.
+// Run reads the queues until ctx ends, and then waits for its goroutines to stop. Only the
+// cluster's leader needs to call Run. However, several nodes can safely read the same queue.
 func (q *Queues) Run(ctx context.Context, sink provider.Sink) error {
 	for ctx.Err() == nil {
 		q.mu.Lock()

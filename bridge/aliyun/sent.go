@@ -65,8 +65,8 @@ func (r *route) sent(ctx context.Context, phone string, first time.Time, days []
 	return sent, nil
 }
 
-// ErrorCode returns the code of a failed query, such as "SignatureDoesNotMatch". It returns ""
-// for other errors.
+// ErrorCode returns the API error code of a failed query, such as "SignatureDoesNotMatch". It
+// returns "" for other errors.
 func ErrorCode(err error) string {
 	if e, ok := errors.AsType[*callError](err); ok {
 		return e.code

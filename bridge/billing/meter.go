@@ -20,7 +20,7 @@ const (
 
 const defaultWarnPercent = 80
 
-// Spending holds an account's budgets and the amounts that it has spent on all nodes together.
+// Spending holds an ESME account's budgets and its total spending on all nodes.
 type Spending struct {
 	Day   Usage  `json:"day"`
 	Month Usage  `json:"month"`
@@ -51,15 +51,17 @@ type Meter struct {
 	account string
 	node    string        // this node's id
 	saveNow chan struct{} // wakes the goroutine that saves the meters
-	logged  string        // the last logged state; only Budgets.logChanges uses it
+	logged  string        // last state that Budgets.logChanges logged
 
 	mu      sync.Mutex // guards the fields below
 	budget  configs.Budget
 	byNode  map[string]totals
-	records map[string][]byte // the stored totals of each node, as last passed to load
-	charged bool              // true after the first Charge; this node's totals in memory then take precedence over the stored ones
-	dirty   bool              // this node's totals must be saved
-	unsaved Amount            // sum of the charges since the last save
+	records map[string][]byte // each node's encoded totals, as last loaded
+	// charged is set by the first Charge. After that, this node's totals are not reloaded from
+	// the store.
+	charged bool
+	dirty   bool   // this node's totals must be saved
+	unsaved Amount // sum of the charges since the last save
 }
 
 // Spending returns the spending for the day and month of the given time.
@@ -136,9 +138,9 @@ func (m *Meter) load(node string, record []byte) error {
 	return nil
 }
 
-// takeUnsaved returns this node's encoded totals and marks them as saved. It returns nil if
-// they have not changed. If the account has no budget, it returns the totals only if the
-// parameter "all" is true.
+// takeUnsaved returns this node's encoded totals and marks them as saved. It returns nil if the
+// totals have not changed. It also returns nil for an account without a budget, unless the
+// argument is true.
 func (m *Meter) takeUnsaved(all bool) []byte {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -14,7 +14,7 @@ import (
 // cachedVersions is the maximum number of price lists in memory.
 const cachedVersions = 32
 
-// missingGrace is how long Cost expects a missing policy version to still arrive in the store.
+// missingGrace is the time after which a missing policy version can be considered lost.
 const missingGrace = 5 * time.Minute
 
 // Prices reads the prices of past policy versions from the store. Its methods may be called
@@ -30,10 +30,10 @@ type Prices struct {
 // A firstMiss records when a policy version was first found to be missing.
 type firstMiss struct {
 	at    time.Time
-	index uint64 // index of the last applied log entry at that time
+	index uint64 // last applied Raft index at that time
 }
 
-// A priceList holds the prices of one segment, by TemplateCode and by route name.
+// A priceList holds the prices per SMS segment, by TemplateCode and by route name.
 type priceList struct{ templates, routes map[string]Amount }
 
 // NewPrices returns the prices of the policies in s.
@@ -73,9 +73,9 @@ func (p *Prices) Cost(version uint64, template, route string, segments int) (Amo
 	}
 }
 
-// lost reports whether a policy version is permanently missing. This is assumed if the version
-// has been missing for missingGrace while the store has applied other log entries. The caller
-// holds p.mu.
+// lost reports whether a policy version is permanently missing. The version must have been
+// missing for at least missingGrace. The store must also have applied other Raft entries in
+// that time. The caller holds p.mu.
 func (p *Prices) lost(version uint64) bool {
 	index, _ := p.store.Applied()
 	first, ok := p.missing[version]

@@ -10,9 +10,9 @@ import (
 
 var variablePattern = regexp.MustCompile(`\$\{([^{}]+)\}`)
 
-// A mismatch lists the variables of a template in the policy and in the provider account. It is
-// recorded if the provider's approved text has a variable that the policy's text lacks. The
-// bridge never sends that variable, so the API rejects every message with this template.
+// A mismatch describes a template whose approved text at the provider has a variable that the
+// policy's text lacks. The bridge never sends that variable, so the API rejects every message
+// with this template. The fields list the variables of both texts.
 type mismatch struct{ inPolicy, inAccount []string }
 
 // mismatches returns the mismatches of a provider account, keyed by TemplateCode. It checks
@@ -50,7 +50,7 @@ func variableNames(text string) (names []string) {
 	return names
 }
 
-// logMismatches logs an account's new and changed mismatches.
+// logMismatches logs the new and changed mismatches of a provider account.
 func (a *Accounts) logMismatches(account string, last, next map[string]mismatch) {
 	for code, m := range next {
 		if old := last[code]; !slices.Equal(old.inPolicy, m.inPolicy) || !slices.Equal(old.inAccount, m.inAccount) {

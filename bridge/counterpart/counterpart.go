@@ -38,9 +38,9 @@ func SendsText(kind, number string) bool {
 	return SendsOnlyText(kind) || sendsTextAbroad(kind) && !strings.HasPrefix(number, mainlandCode)
 }
 
-// Usable reports whether routes of the given kind can ever send template t. This is true if the
-// provider has an ID for t. It is also true if the provider sends plain text abroad and t is
-// allowed outside mainland China.
+// Usable reports whether routes of the given kind can ever send template t. Normally the
+// provider must have an ID for t. Some providers send plain text outside mainland China. They
+// need no ID for a template that is allowed there.
 func Usable(doc *configs.Policy, kind string, t *configs.Template) bool {
 	return ID(kind, t) != "" || sendsTextAbroad(kind) && cmp.Or(t.Numbers, doc.Classes[t.Class].Numbers) != configs.NumbersMainland
 }
@@ -58,8 +58,8 @@ func Reaches(r *configs.Route, t *configs.Template, number string) bool {
 	return ID(r.Kind, t) != "" || SendsText(r.Kind, number)
 }
 
-// Translate changes a call so that it uses the counterpart of template t. It sets the template
-// ID and the SMS signature (sender name), and lists the variable values in the provider's
+// Translate changes an API call to use the counterpart of template t. It sets the template ID
+// and the SMS signature (sender name). It also lists the variable values in the provider's
 // order. It does nothing if the provider needs no counterparts.
 func Translate(call *provider.Call, t *configs.Template) {
 	c := t.Counterpart(call.Kind)

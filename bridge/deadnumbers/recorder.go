@@ -15,17 +15,17 @@ import (
 )
 
 const (
-	errNoSuchNumber = "102" // value of the receipt's err field if the phone number does not exist
+	errNoSuchNumber = "102" // receipt error code for a nonexistent phone number
 
 	maxPerAccount = 100_000   // maximum number of records of one account
 	maxRecords    = 1_000_000 // maximum number of records of all accounts
 	maxQueued     = 100_000   // maximum length of Recorder.newer
-	replayMillis  = 60_000    // A new leader processes the results of the last minute again.
+	replayMillis  = 60_000    // how far back a new leader processes results again
 )
 
-// A Recorder updates each account's list of nonexistent phone numbers. Only the leader writes
-// to the lists. However, every node queues the latest delivery results, so that a new leader
-// can write the changes that the old leader missed.
+// A Recorder updates each ESME account's list of nonexistent phone numbers. Only the leader
+// writes to the lists. However, every node keeps the latest delivery results in a queue. A new
+// leader can then write the changes that the old leader missed.
 type Recorder struct {
 	node     *state.Node
 	settings atomic.Pointer[settings]
@@ -33,7 +33,7 @@ type Recorder struct {
 	mu           sync.Mutex
 	older, newer []store.PhoneResult // guarded by mu
 
-	counts map[string]int // number of records per account; only Lead uses it
+	counts map[string]int // records per account (used only by Lead)
 }
 
 type settings struct {
@@ -103,7 +103,7 @@ func (r *Recorder) Lead(ctx context.Context) error {
 			since, err = 0, r.commit(ctx, r.changes(r.take(since)))
 		}
 		if err != nil && ctx.Err() == nil {
-			r.node.Log.ErrorContext(ctx, "cannot update the dead numbers", "err", err)
+			r.node.Log.ErrorContext(ctx, "cannot update the lists of nonexistent phone numbers", "err", err)
 		}
 	})
 }
@@ -138,15 +138,15 @@ func (r *Recorder) changes(results []store.PhoneResult) (items []store.PutItem) 
 	return items
 }
 
-// forgotten reports whether an operator erased the phone number's data with "smppctl forget" at
-// or after the given time.
+// forgotten reports whether the phone number's data was erased at or after the given time.
+// Operators erase such data with "smppctl forget".
 func (r *Recorder) forgotten(phone string, at int64) bool {
 	request, ok := r.node.Store.Record(SpaceForgotten, phone)
 	return ok && at <= request.At
 }
 
-// purge deletes the expired records and counts the remaining records. It also deletes any
-// record that was written while "smppctl forget" was erasing its phone number.
+// purge deletes the expired records and counts the remaining records. It also deletes the
+// records that "smppctl forget" missed because of a concurrent write.
 func (r *Recorder) purge(ctx context.Context) error {
 	r.counts = map[string]int{}
 	for after, now := "", r.node.Now().UnixMilli(); ctx.Err() == nil; {

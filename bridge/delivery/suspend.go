@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// suspendFor is how long a node stops delivering an account's receipts if none of the account's
-// receiver binds on that node answers.
+// suspendFor is the length of a suspension. A node suspends the delivery of an account's
+// receipts when the account's local receiver sessions all stop answering.
 const suspendFor = time.Minute
 
-// suspended reports whether this node must stop delivering. It must stop if all its receivers
-// are unresponsive and another node has receivers.
+// suspended reports whether this node must stop delivering the account's receipts. It must stop
+// if all local receivers are unresponsive and another node has receivers.
 //
-// As soon as no deliver_sm is in flight, the method marks this node's binds as not receiving.
-// The other nodes then take over its receipts.
+// As soon as no deliver_sm is in flight, the method marks the local binds as not receiving. The
+// other nodes then deliver this node's receipts.
 func (m *mailbox) suspended(receivers []*receiver) bool {
 	o, now := &m.ownership, time.Now()
 	answering := slices.ContainsFunc(receivers, func(r *receiver) bool { return !r.unresponsive() })

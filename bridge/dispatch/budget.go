@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// chargeBudgets adds the cost of each message in the planned API calls to its account's
-// spending. If an account's budget runs out, its remaining messages are removed from the calls
-// and go back to waiting. Calls that have no messages left are dropped.
+// chargeBudgets charges each message in the planned API calls to the message's ESME account.
+// When an account's budget runs out, the account's remaining messages return to the queue.
+// Calls that have no messages left are dropped.
 func (l *leadership) chargeBudgets(dr *roundPlan) {
 	dr.calls = slices.DeleteFunc(dr.calls, func(c *call) bool {
 		charged := c.members[:0]
@@ -35,7 +35,9 @@ func (l *leadership) chargeBudgets(dr *roundPlan) {
 func (p *plannedMessage) charge(r *policy.Route, now time.Time) {
 	p.size = p.segments(r)
 	if s := &p.Status; s.Alone && s.State == store.StateRetry && s.Err == "" {
-		return // Do not charge p twice. It was charged for an earlier batch call, and not refunded because that call's outcome was unknown.
+		// Message p was already charged for an earlier batch call. That charge was not
+		// refunded, because the call's outcome was unknown.
+		return
 	}
 	p.cost, p.chargedAt = p.routes.Account.PriceOn(r, p.template)*billing.Amount(p.size), now
 	p.routes.Account.Meter.Charge(p.cost, now)

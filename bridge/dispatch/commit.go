@@ -11,26 +11,32 @@ import (
 	"smppbridge/store"
 )
 
-// A call to the provider's API must start within both of these times, or it is dropped. After a
-// longer delay, another leader may have taken over its messages.
+// Before each API call, the leader commits a store.Begin command. The call is dropped unless it
+// starts within both of these times. After a longer delay, another leader may have taken over
+// the call's messages.
 const (
-	callWithin  = time.Second     // measured from the commit of the Begin command
-	beginWithin = 2 * time.Second // measured from the proposal of Begin, because a suspended process learns of the commit late
+	callWithin = time.Second // measured from the commit of the Begin command
+	// beginWithin is measured from the proposal of the command. It is needed because a
+	// suspended process learns of the commit late.
+	beginWithin = 2 * time.Second
 )
 
-// begin commits a Begin command, which records each planned call as an attempt. It then starts
-// the calls that the store allowed. It returns how long to wait before the next round.
+// begin commits a store.Begin command, which records each planned API call as an attempt. It
+// then starts the calls that the store allowed. It returns how long to wait before the next
+// round.
 //
 // A crash before the commit leaves the messages unchanged. A crash after the commit leaves
-// attempts without an outcome. After their deadline (CallBy), package outcome checks whether
-// the messages were sent. They are not retried before that check.
+// attempts without a result. When such an attempt reaches its deadline (CallBy), package
+// outcome checks whether the messages were sent. The messages are not retried before that
+// check.
 func (l *leadership) begin(ctx context.Context, dr *roundPlan) (time.Duration, error) {
 	if l.chargeBudgets(dr); len(dr.calls) == 0 {
 		return 0, nil
 	}
 	cmd := l.command(dr.calls)
 	watch := store.WatchBegin(l.node.Store, l.node.ID, cmd)
-	before := time.Now().Add(beginWithin) // time.Now is used instead of the node's clock, because it is monotonic
+	// This deadline needs a monotonic clock, so it uses time.Now and not the node's clock.
+	before := time.Now().Add(beginWithin)
 	res, err := l.node.Cluster.Propose(ctx, cmd)
 	if after := time.Now().Add(callWithin); after.Before(before) {
 		before = after
@@ -50,7 +56,9 @@ func (l *leadership) begin(ctx context.Context, dr *roundPlan) (time.Duration, e
 	}
 	l.updatePace(dr.calls, begun.Attempts)
 	waiting := postponed(dr.calls, begun.Attempts)
-	wait := errorDelay // If the store allows no call because its clock lags, this delay prevents a busy loop.
+	// A store with a lagging clock may allow none of the calls. This default delay then
+	// prevents a busy loop.
+	wait := errorDelay
 	for i := range begun.Attempts {
 		a, c := begun.Attempts[i], dr.calls[i]
 		l.metrics.deferred(c.route.Name, &a)
@@ -64,7 +72,7 @@ func (l *leadership) begin(ctx context.Context, dr *roundPlan) (time.Duration, e
 		}
 		l.cpuLimit.started++
 		l.calls.Add(1)
-		go l.send(ctx, c, a, before) // the route's worker count limits these goroutines
+		go l.send(ctx, c, a, before) // at most one goroutine for each worker of the route
 	}
 	return wait, l.endOverLimit(ctx, waiting, dr.now)
 }
@@ -104,9 +112,9 @@ func (l *leadership) command(calls []*call) *store.Begin {
 	return cmd
 }
 
-// keepGranted removes from c the messages that the store did not allow to be sent. If the store
-// postponed a message because of a limit, the message waits for its new due time. The other
-// removed messages return to their account's queue, so that a later round can plan them again.
+// keepGranted keeps in c only the messages that the store allowed to be sent. A message that a
+// limit postponed waits for its new due time. The other removed messages return to their ESME
+// account's queue for a later round.
 func (c *call) keepGranted(begun []store.BegunMember) {
 	granted := c.members[:0]
 	for i := range c.members {
@@ -148,15 +156,16 @@ func (l *leadership) updatePace(calls []*call, begun []store.BegunAttempt) {
 	}
 }
 
-// phoneCharges returns the charges that count message p against the limits per phone number.
-// The policy option second_way sends a one-time code again through another provider. That
-// second SMS, which has AvoidCompany set, is not counted again.
+// phoneCharges returns the charges that count message p against the limits per phone number. A
+// message with AvoidCompany set is not counted. Such a message only repeats a one-time code
+// through another provider (policy option second_way).
 func (p *plannedMessage) phoneCharges() []store.Charge {
 	if len(p.template.PhoneLimits) == 0 || p.Message.AvoidCompany != "" {
 		return nil
 	}
 	key := p.template.PhoneKey(p.Message.SignName, p.Message.Phone)
-	if p.routes.Account.DryRun { // a dry run must not use up the limits of real messages
+	// A dry run gets its own key, so that it does not use up the limits of real messages.
+	if p.routes.Account.DryRun {
 		key += "/" + configs.RouteDryRun
 	}
 	return []store.Charge{{Key: key, Amount: 1, Rules: p.template.PhoneLimits}}

@@ -8,8 +8,7 @@ import (
 	"smppbridge/store"
 )
 
-// learn updates a route's circuit breaker and sending rate from the provider's answer to a
-// call.
+// learn uses the answer to an API call to update the route's circuit breaker and sending rate.
 func (s *routeStates) learn(c *call, a *provider.Answer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -18,7 +17,9 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	if a.Kind == store.OutcomeAccepted {
 		delete(x.singly, c.key.template)
 	}
-	if a.Throttled && !c.repeats(a) { // a message that is throttled again on a retry does not lower the rate again
+	// Throttling lowers the rate, unless the same message was already throttled on its previous
+	// attempt.
+	if a.Throttled && !c.repeats(a) {
 		x.rate.halve(c.route.QPS, now)
 	}
 	switch {
@@ -36,11 +37,13 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	}
 }
 
-// learnSuccess counts a call that shows that the route works. The caller must hold s.mu.
+// learnSuccess handles an answer that shows that the route works. The caller must hold s.mu.
 func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	x.outages, x.refusals = nil, nil
 	switch {
-	case x.circuit.exempt == exemptUnrefused && a.Kind == store.OutcomeAccepted: // The circuit opened because the provider refused messages. This one was accepted, so the route works.
+	// The circuit opened because the provider refused messages. An accepted message shows that
+	// the route works again.
+	case x.circuit.exempt == exemptUnrefused && a.Kind == store.OutcomeAccepted:
 		x.circuit.close(now)
 		s.logCircuit(c.route.Name, x)
 	case (c.probe || x.circuit.closed()) && x.circuit.success(c.generation, now):
@@ -48,10 +51,9 @@ func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, n
 	}
 }
 
-// learnOutage handles a call that got no usable answer. A failure to connect always counts
-// against the route's circuit breaker. If the request was sent, the cause could be one bad
-// message instead of the route. Such failures therefore count only once for each phone number.
-// The caller must hold s.mu.
+// learnOutage handles an API call that got no usable answer. A failure to connect always counts
+// against the route's circuit breaker. A failure after the request was sent counts only once
+// per phone number, because one bad message could be the cause. The caller must hold s.mu.
 func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	p, written := &c.members[0], a.Kind != store.OutcomeRetry
 	counts := x.outages.add(p.phone()) || !written

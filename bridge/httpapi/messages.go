@@ -13,13 +13,13 @@ import (
 
 // Messages finds and cancels accepted messages. Package bridge implements it.
 type Messages interface {
-	// Find returns the account's messages with the given id. It also returns the id, spelled as
-	// it was when the messages were accepted. It first waits until this node has caught up with
+	// Find returns the account's messages with the given id. The string result is the id in the
+	// exact form that the bridge issued. Find first waits until this node has caught up with
 	// the leader. If no message is found, the error has the status ESME_RINVMSGID.
 	Find(ctx context.Context, account, id string) (string, []Message, error)
-	// Cancel cancels those of the messages that are still waiting to be sent. If any message is
-	// no longer waiting, the error has the status ESME_RCANCELFAIL. After any other error, it
-	// is unknown whether the messages were cancelled.
+	// Cancel cancels each listed message that is still waiting to be sent. If any message is no
+	// longer waiting, the error has the status ESME_RCANCELFAIL. After any other error, it is
+	// unknown whether the messages were cancelled.
 	Cancel(ctx context.Context, numbers []store.Number) error
 }
 
@@ -29,7 +29,7 @@ type Message struct {
 	Phone    string // phone number in the form that the client submitted
 	Code     string // the provider's result code; see store.Message
 	Status   store.Status
-	WaitsFor string // reason why the message is still waiting; empty if it is not waiting
+	WaitsFor string // why the message is still waiting, or ""
 }
 
 // message handles GET and DELETE requests for a message id.
@@ -47,9 +47,9 @@ func (h *handler) message(ctx context.Context, c Caller, r *http.Request, _ []by
 	return Answer[any]{Message: "ok", Data: progress(id, found)}, nil
 }
 
-// cancel cancels the waiting messages and returns their new states. It succeeds even if an
-// earlier request has already cancelled the messages, so a client can repeat a DELETE whose
-// response was lost.
+// cancel cancels the waiting messages and returns their new states. It also succeeds if the
+// messages were already cancelled. A client can therefore repeat a DELETE after a lost
+// response.
 func (h *handler) cancel(ctx context.Context, account, id string, found []Message) ([]Message, error) {
 	numbers := make([]store.Number, len(found))
 	for i := range found {
@@ -63,7 +63,7 @@ func (h *handler) cancel(ctx context.Context, account, id string, found []Messag
 		return nil, &Error{Code: smpp.StatusUnknownErr, Message: "the result is unknown; repeat the request"}
 	}
 	if !slices.ContainsFunc(found, func(m Message) bool { return m.Status.Ending == store.EndDeleted }) {
-		return nil, &Error{Code: smpp.StatusCancelFail, Message: "nothing is waiting", Data: progress(id, found)}
+		return nil, &Error{Code: smpp.StatusCancelFail, Message: "cannot cancel: no message with this id is still waiting", Data: progress(id, found)}
 	}
 	return found, nil
 }
@@ -86,8 +86,8 @@ func progress(id string, messages []Message) Progress {
 	return p
 }
 
-// FinalState returns the API's state and reason for a message in a final state. The argument
-// "code" is the provider's result code. receiptErr is the "err" field of the receipt.
+// FinalState returns the state and the reason that the HTTP API shows for a finished message.
+// The last two arguments are the provider's result code and the receipt's "err" field.
 func FinalState(ending store.Ending, code, receiptErr string) (state, reason string) {
 	switch ending {
 	case store.EndDelivered:

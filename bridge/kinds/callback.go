@@ -11,10 +11,10 @@ import (
 
 const maxCallbackBody = 4 << 20
 
-// Callbacks returns a handler for the reports that providers push over HTTP. It serves
+// Callbacks returns a handler for the delivery reports that providers push over HTTP. It serves
 // /callback/SECRET/KIND for each kind of provider that has a Callback. All other requests go to
-// the fallback handler, including requests with a wrong secret. If the secret is empty, every
-// request goes to the fallback handler.
+// the fallback handler, including requests with a wrong secret. If the configured secret is
+// empty, every request goes to the fallback handler.
 func (t *Table) Callbacks(sink provider.Sink, secret string, fallback http.Handler) http.Handler {
 	handlers := map[string]http.Handler{}
 	for _, k := range t.kinds {

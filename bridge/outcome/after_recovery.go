@@ -18,15 +18,15 @@ import (
 
 // decideHeld determines whether a message on hold was already sent. Waiting messages are put on
 // hold when the cluster is recovered from old data (store.Recover, store.Hold). Such a message
-// may have been sent by an API call that the old data does not record. So decideHeld queries
-// every route for all SMS to the phone number since the message was accepted.
+// may have been sent by an API call that the old data does not record. So decideHeld asks every
+// route to list its recent SMS to the message's phone number.
 //
 // An SMS is normally identified by its OutId, the call ID that the bridge passes to the API. If
 // the store has lost that ID, the SMS is matched by template and parameters. This is less
 // exact: if two held messages are identical, one SMS makes both count as sent.
 //
-// The provider lists an SMS only after a delay. The wait for it is counted from the recovery,
-// because an unrecorded call may have been made just before the recovery.
+// The provider lists an SMS only after a delay. An unrecorded call may have been made just
+// before the recovery, so this delay is measured from the recovery.
 func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.Attempt, f *findings) error {
 	recovered, err := o.node.Store.Recovered()
 	if err != nil {
@@ -50,33 +50,41 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 	switch {
 	case found.Known && found.Final:
 		f.reports = append(f.reports, reportFound(it, a, found))
-	case (own || !found.Known && (err == nil || unasked)) && a.BizID != "": // The provider accepted the stored attempt (it has a BizID), so a delivery report may still arrive.
+	// A BizID shows that the provider accepted the stored attempt. A delivery report may still
+	// arrive.
+	case (own || !found.Known && (err == nil || unasked)) && a.BizID != "":
 		item.Sent, item.DueAt = true, o.node.Now().Add(NextPoll(o.node.Age(store.FromMillis(a.Begun)))).UnixMilli()
 		f.found = append(f.found, item)
 	case unasked && !found.Known:
 		o.decideWithoutQuery(it, age, f)
-	default: // A pushed delivery report cannot be matched to a lost OutId, so only queries can reveal the result.
+	// The OutId is lost, so a delivery report could not be matched to the message. Only queries
+	// can reveal the result.
+	default:
 		o.decideOpen(it, age, reply{err == nil, found.Known}, f)
 	}
 	return nil
 }
 
-// findHeld looks for the message among the SMS sent to its phone number. The result "own" is
-// true if one of these SMS came from the given attempt. If findHeld returns an error, the
-// search was incomplete, so the message may have been sent. ErrCannotAsk means that one of the
+// findHeld searches for the message among the SMS that were sent to the same phone number. The
+// result "own" is true if one of these SMS came from the given attempt. After an error, the
+// search is incomplete, so the message may have been sent. ErrCannotAsk means that one of the
 // message's possible routes cannot be queried.
 func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Attempt) (found provider.Found, own bool, err error) {
 	pol := o.policy.Load()
 	m := it.Message
 	acct := pol.Accounts[m.Account]
 	if m.TemplateCode == "" && acct != nil {
-		_, _ = acct.MatchJoined(&m) // This fills in the template. The error is ignored, because a message that matches no template cannot have been sent.
+		// Fill in the template. The error is ignored, because a message without a matching
+		// template cannot have been sent.
+		_, _ = acct.MatchJoined(&m)
 	}
 	var unasked error
 	since := min(a.Begun, it.Status.AcceptedAt)
 	for _, route := range routesToSearch(pol, a) {
 		switch err := o.routes.checkRoute(pol, route, since); {
-		case errors.Is(err, provider.ErrCannotAsk): // The route may have switched to another Alibaba Cloud account, so the query below may miss the SMS.
+		// The route may have switched to another Alibaba Cloud account, so the query below may
+		// miss the SMS.
+		case errors.Is(err, provider.ErrCannotAsk):
 			unasked = err
 		case err != nil:
 			return found, own, err
@@ -121,8 +129,8 @@ func routesToSearch(pol *policy.Policy, a *store.Attempt) []string {
 	return routes
 }
 
-// carries reports whether an SMS has the message's template and contains all its parameter
-// values. Spaces are ignored, because the API may change them.
+// carries reports whether an SMS has the template and all parameter values of m. Spaces are
+// ignored, because the API may change them.
 func carries(s *provider.SentSMS, m *store.Message) bool {
 	if m.TemplateCode == "" || s.Template != m.TemplateCode {
 		return false

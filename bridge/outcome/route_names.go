@@ -14,10 +14,10 @@ import (
 	"smppbridge/store"
 )
 
-// spaceRoutes is a namespace in the store's key-value registry. For each route name, it records
-// the route's identity: its kind and its provider account. A new policy can point the same name
-// at another account. The time of the record then shows which API calls may have used the old
-// account.
+// spaceRoutes is a namespace in the store's key-value registry. It maps each route name to the
+// route's identity: the provider kind and the provider account. A new policy can give the same
+// route another account. API calls that are older than the route's record may then have used
+// the old account.
 const spaceRoutes = "routes"
 
 // reusedSuffix marks the record of a route whose identity has changed.
@@ -27,10 +27,10 @@ const reusedSuffix = " anew"
 // yet.
 var errNotRecorded = errors.New("the route's kind and account are not recorded yet")
 
-// identityOf returns a route's identity, which consists of its kind and account. While the
-// identity stays the same, the provider can be asked about the route's earlier calls, even if
-// the endpoint or access key changes. SMPP routes do not support such queries, so their
-// identity omits the account.
+// identityOf returns a route's identity, which consists of the provider kind and the provider
+// account. Earlier API calls can be queried only while the identity stays the same. A new
+// endpoint or access key does not matter. SMPP routes support no queries, so their identity
+// omits the account.
 func identityOf(r *configs.Route) string {
 	if r.Kind == configs.KindSMPP {
 		return r.Kind
@@ -46,9 +46,9 @@ type routeNames struct {
 
 // recordRoutes updates the route identities while this node is the leader.
 //
-// Only the leader makes API calls, and its API clients switch to a new policy before
-// recordRoutes sees that policy. So every call that starts after a record's time uses the
-// recorded account.
+// Every API call that starts after a record was written uses the recorded account. This is true
+// because only the leader makes calls, and its API clients get each new policy before
+// recordRoutes does.
 func (rn *routeNames) recordRoutes(ctx context.Context) error {
 	changed, stop := rn.node.Store.Watch(store.WatchPolicy)
 	defer stop()
@@ -94,9 +94,10 @@ func (rn *routeNames) recordedIdentity(route string) (s routeIdentity, known boo
 	return s, known
 }
 
-// checkRoute checks whether a call that began at the given time (Unix ms) can still be queried.
-// It returns ErrCannotAsk if the route may have used another account at that time. A query with
-// the current account would not find the call, and the message would be sent twice.
+// checkRoute checks whether an API call can still be queried. The last argument is the call's
+// start time in Unix ms. The error is ErrCannotAsk if the route may have used another provider
+// account at that time. A query with the current account would miss the call, and the message
+// would be sent twice.
 func (rn *routeNames) checkRoute(pol *policy.Policy, route string, begun int64) error {
 	r := pol.Routes[route]
 	if r == nil {
@@ -114,9 +115,9 @@ func (rn *routeNames) checkRoute(pol *policy.Policy, route string, begun int64) 
 	return nil
 }
 
-// policyChanged reports whether the store has a newer policy than pol. If so, a query that just
-// went to the provider may have used a different account than pol names. The API clients get
-// their policy from the store, so they are never ahead of it.
+// policyChanged reports whether the store has a newer policy than pol. If so, a recent query
+// may have used a provider account from the newer policy. Checking the store is enough, because
+// the API clients get their policy from the store.
 func (rn *routeNames) policyChanged(pol *policy.Policy) bool {
 	return rn.node.Store.Policy().Version != pol.Version
 }

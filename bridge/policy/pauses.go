@@ -20,13 +20,13 @@ import (
 // "kind/name".
 const SpacePause = "brake"
 
-// The kind of a pause names the thing that is paused. The mode says what happens to its
-// messages.
+// The kind of a pause names the thing that is paused. The mode says what happens to the
+// affected messages.
 const (
 	PauseAccount  = "account"
 	PauseTemplate = "template"
 	PauseRoute    = "route"
-	PausePrefix   = "prefix" // a phone number prefix of one account; see PrefixName
+	PausePrefix   = "prefix" // a phone number prefix of one account (see PrefixName)
 
 	PauseHold   = "hold"   // submits are accepted, but messages are not sent
 	PauseRefuse = "refuse" // new submits are refused, and messages accepted earlier are not sent
@@ -58,7 +58,7 @@ type pauseRecord struct {
 // Pauses is an immutable snapshot of all pauses.
 type Pauses struct {
 	List  []Pause
-	modes map[string]string // maps "kind/name" to the mode; nil = nothing is paused
+	modes map[string]string // maps "kind/name" to the mode
 
 	prefixes map[string][]pausedPrefix // the key is the account's system_id
 }
@@ -78,8 +78,9 @@ func SplitPrefixName(name string) (account, digits string) {
 	return "", ""
 }
 
-// PrefixMode returns the mode in which a message's destination is paused, or "" if no paused
-// prefix matches it. If several prefixes match, PauseRefuse takes precedence over PauseHold.
+// PrefixMode returns the mode of the pause whose prefix matches the message's phone number. It
+// returns "" if there is no such pause. If several prefixes match, PauseRefuse takes precedence
+// over PauseHold.
 func (s *Pauses) PrefixMode(a *Account, m *store.Message) (mode string) {
 	if s == nil || len(s.prefixes[a.SystemID]) == 0 {
 		return ""
@@ -136,8 +137,8 @@ func (c *Current) LoadPauses() (*Pauses, error) {
 	return next, nil
 }
 
-// parsePause parses a stored pause. If the value is unreadable, the mode is PauseHold, because
-// the existence of the record shows that an operator wanted to stop sending.
+// parsePause parses a stored pause. An unreadable record still shows that an operator wanted to
+// stop sending, so it gets the mode PauseHold.
 func parsePause(r *store.Record) Pause {
 	var v pauseRecord
 	if json.Unmarshal(r.Value, &v) != nil || v.Mode != PauseRefuse {
@@ -173,8 +174,8 @@ func (c *Current) FollowPauses(ctx context.Context) error {
 	}
 }
 
-// checkPause refuses a submit if an operator has paused its account or template in the mode
-// [PauseRefuse].
+// checkPause returns an error if the named account or template is paused in the mode
+// [PauseRefuse]. The refusal is counted in the metrics.
 func (c *Current) checkPause(kind, name string) error {
 	err := c.pauseError(kind, name)
 	if err != nil {

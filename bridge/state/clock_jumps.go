@@ -33,9 +33,13 @@ type clockJump struct {
 
 // These constants are the thresholds and limits of clockJumps.
 const (
-	minJump   = 250 * time.Millisecond // smaller differences are ignored, because two clocks cannot be read at the same instant
-	minRewind = 2 * time.Minute        // smaller backward jumps are ignored; they only make events seem younger, which delays timeouts
-	maxJumps  = 32                     // maximum number of stored jumps; the oldest jumps are merged
+	// minJump is the threshold for forward jumps. Small differences are normal, because two
+	// clocks cannot be read at the same instant.
+	minJump = 250 * time.Millisecond
+	// minRewind is the threshold for backward jumps. Ignoring a smaller jump only delays
+	// timeouts.
+	minRewind = 2 * time.Minute
+	maxJumps  = 32 // maximum number of stored jumps
 )
 
 // newClockJumps returns a clockJumps that compares the state clock with a monotonic clock.
@@ -63,9 +67,9 @@ func (a *clockJumps) since(begun time.Time) time.Duration {
 func (a *clockJumps) checkLocked() {
 	before := a.steady()
 	shown := a.clock().Round(0)
-	// Compute the latest time that the state clock could show without a jump. The monotonic
-	// interval encloses both readings of the state clock, the previous and the current. So a
-	// stall of the process between two clock reads cannot look like a forward jump.
+	// Compute the latest time that the state clock could show without a jump. The elapsed time
+	// is measured from before the previous reading of that clock until after the current
+	// reading. A stalled process therefore cannot mistake the stall for a forward jump.
 	until := a.lastClock.Add(a.steady().Sub(a.lastSteady))
 	if by := shown.Sub(until); by > minJump {
 		a.jumps = append(a.jumps, clockJump{until: until, by: by})
@@ -74,7 +78,9 @@ func (a *clockJumps) checkLocked() {
 		a.undoJumpsLocked(back, shown)
 	}
 	if len(a.jumps) > maxJumps {
-		a.jumps[1].by += a.jumps[0].by // Merge the two oldest jumps. Events between them then seem younger, which is safe.
+		// Merge the two oldest jumps. Events between these jumps then seem younger, which is
+		// safe.
+		a.jumps[1].by += a.jumps[0].by
 		a.jumps = a.jumps[1:]
 	}
 	a.lastClock, a.lastSteady = shown, before

@@ -30,15 +30,16 @@ func (s *Set) Named(code, text string, opts Options) (Match, error) {
 		return Match{}, miss
 	}
 	if r := s.read(text, opts.Allowed, 0); r.body == "" && len(t.names) == 0 {
-		sign, _ := s.signName(r, opts) // The error is ignored, because s.match has already checked the signature.
+		// The error is ignored, because s.match has already checked the SMS signature.
+		sign, _ := s.signName(r, opts)
 		return Match{SignName: sign, Code: t.Code, Params: t.params(nil), Index: int(i)}, nil
 	}
 	return Match{}, &NoMatch{Reason: NoTemplate, Code: t.Code}
 }
 
-// LongestText returns an upper bound for the size, in UTF-8 bytes, of the texts that Match,
-// Named and Fill accept. The bound allows for the longest template with its longest values, an
-// SMS signature at each end, and some white space.
+// LongestText returns an upper bound on the size of any text that Match, Named or Fill accepts.
+// The size is in UTF-8 bytes. The bound assumes the longest template with its longest values.
+// It adds room for two SMS signatures and some white space.
 func (s *Set) LongestText() int {
 	const padding = 256 // extra bytes for white space around the text
 	sign, body := 0, 0

@@ -6,7 +6,7 @@ import (
 )
 
 // A signature is the sender's name in an SMS, as in "【Bank】Your code is 1234". The
-// provider's API encloses it in these brackets.
+// provider's API encloses the signature in these brackets.
 const (
 	openBracket  = "【"
 	closeBracket = "】"
@@ -15,7 +15,8 @@ const (
 // A bracketPair is a pair of brackets that can enclose a signature.
 type bracketPair struct {
 	open, close string
-	round       bool // true for parentheses, which often contain a remark instead of a signature
+	// round is true for parentheses. They often contain a remark instead of a signature.
+	round bool
 }
 
 // signatureBrackets lists the brackets that clients put around signatures. The first entry is
@@ -31,8 +32,8 @@ const (
 	back
 )
 
-// cut removes a name in these brackets from one side of a text. It returns the name and the
-// remaining text.
+// cut removes a name that is enclosed in the brackets b from one side of a text. It returns the
+// name and the remaining text.
 func (b *bracketPair) cut(text string, side sides) (name, rest string, ok bool) {
 	if side == front {
 		if text, ok = strings.CutPrefix(text, b.open); ok {
@@ -50,16 +51,18 @@ func (b *bracketPair) cut(text string, side sides) (name, rest string, ok bool) 
 // A strippedText is a text whose signatures were removed.
 type strippedText struct {
 	body      string
-	sign      int32 // index in Set.signNames, or -1 if the text has no signature
+	sign      int32 // index in Set.signNames, or -1 for no signature
 	label     sides // sides where 【】 encloses an unknown name
-	ambiguous sides // sides where the removed name might be template text instead of a signature
+	ambiguous sides // sides where the removed name might belong to the template
 }
 
-// read removes the signatures from both ends of a text. The first signature in 【】 becomes the
-// signature of the message. If there is none, the first signature in other brackets is used.
+// read removes the signatures from both ends of a text. The first signature in 【】 becomes
+// the signature of the message. If there is none, the first signature in other brackets is
+// used.
 //
-// A name in brackets can also be part of a template's text. So on the sides listed in keep,
-// such names stay in the text. Only the first signature in 【】 is always removed.
+// A name in brackets can also be part of a template's text. The parameter "keep" selects the
+// sides on which such names stay in the text. The first signature in 【】 is removed
+// regardless of this parameter.
 func (s *Set) read(text string, allowed *Subset, keep sides) strippedText {
 	r := strippedText{body: trim(strings.TrimPrefix(text, "\uFEFF")), sign: -1}
 	for side := front; side <= back && r.sign < 0; side++ {
@@ -94,9 +97,9 @@ func (s *Set) signNumber(name string) (n int32, known bool) {
 // cutStop removes a full stop from the end of a text.
 func cutStop(text string) string { return strings.TrimSuffix(strings.TrimSuffix(text, "。"), ".") }
 
-// cutBeforeNotice removes a signature that stands directly before a final opt-out notice, such
-// as "reply R to unsubscribe". It reports whether there was such a signature. This order occurs
-// when a gateway appends the notice to a text that ends with a signature.
+// cutBeforeNotice removes a signature that directly precedes a final opt-out notice, such as
+// "reply R to unsubscribe". It reports whether there was such a signature. Such texts come from
+// gateways that append the notice after the client's signature.
 func (s *Set) cutBeforeNotice(r *strippedText) bool {
 	from := max(0, len(r.body)-maxNoticeBytes)
 	for i := range signatureBrackets {
@@ -184,14 +187,14 @@ func (s *Set) signName(r strippedText, opts Options) (string, *NoMatch) {
 	case !opts.Allowed.hasSign(n):
 		return "", &NoMatch{Reason: SignatureNotAllowed}
 	}
-	// A substring of the text would keep the whole text in memory, so return the Set's copy of
-	// the name.
+	// Return the Set's copy of the name. A substring of the text would keep the whole text in
+	// memory.
 	return s.signNames[n], nil
 }
 
-// refineError chooses the error for a refused text. If the text has no known signature but has
-// another name in 【】, the sender probably meant that name as a signature. In that case the
-// reason is UnknownSignature. Otherwise the given error is returned.
+// refineError chooses the error for a refused text. Normally it returns the given error. It
+// returns UnknownSignature if the text has an unknown name in 【】 and no known signature.
+// The sender probably meant that name as the signature.
 func (r strippedText) refineError(miss *NoMatch) *NoMatch {
 	if r.label != 0 && r.sign < 0 {
 		return &NoMatch{Reason: UnknownSignature}
@@ -215,7 +218,9 @@ func maySpace(three string, outer byte) bool {
 		return outer <= ' '
 	}
 	if lead := three[0]; lead != 0xE3 {
-		return lead < 0xE4 // A lead byte of 0xE4 or more means U+4000 or above, where Unicode has no white space.
+		// A lead byte of 0xE4 or more means U+4000 or above. Unicode has no white space in that
+		// range.
+		return lead < 0xE4
 	}
 	return three == "\u3000"
 }

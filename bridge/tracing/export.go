@@ -28,8 +28,8 @@ type exporter struct {
 	opts    Options
 	client  http.Client
 	queue   chan *span
-	wake    chan struct{} // signals that a full batch is queued; the capacity is 1
-	failing bool          // true if the last request failed; used only by Run
+	wake    chan struct{} // signals that a full batch is queued
+	failing bool          // whether the last request failed (used only by Run)
 
 	exported, failed, dropped prometheus.Counter
 }
@@ -81,7 +81,7 @@ func (e *exporter) Run(ctx context.Context) {
 	e.flush(late)
 }
 
-// flush exports the spans that are in the queue at the time of the call.
+// flush exports the queued spans. It does not wait for more spans.
 func (e *exporter) flush(ctx context.Context) {
 	for left := len(e.queue); left > 0 && ctx.Err() == nil; left -= maxBatch {
 		spans := make([]*span, min(left, maxBatch))
@@ -122,7 +122,7 @@ func (e *exporter) post(ctx context.Context, spans []*span) error {
 	return nil
 }
 
-// withoutURL removes the URL from an error, because the URL can contain a token.
+// withoutURL removes the URL from an error, because the URL can contain a secret.
 func withoutURL(err error) error {
 	if u, ok := errors.AsType[*url.Error](err); ok {
 		return u.Err

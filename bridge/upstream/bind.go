@@ -119,9 +119,8 @@ func printable(s string) string {
 	return s
 }
 
-// classifyBindError maps a bind error to two strings. Until the next bind attempt, every send
-// on the route fails with the first string as its Answer.Code. The second string is the
-// "result" label for the bind metric.
+// classifyBindError maps a bind error to an error code and a metric label. Until the next bind
+// attempt, every send on the route fails with this error code.
 func classifyBindError(err error) (code, result string) {
 	var refused *smpp.StatusError
 	var unknown x509.UnknownAuthorityError

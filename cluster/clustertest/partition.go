@@ -33,8 +33,8 @@ func (c *Cluster) Heal() {
 	})
 }
 
-// Lag delays every read on a connection between nodes by d. To simulate packet loss, it delays
-// a random fraction of the reads (chance) by an additional time (stall). One read returns at
+// Lag adds the delay d to every read on connections between nodes. To simulate packet loss, a
+// read also waits for the duration "stall" with the probability "chance". One read returns at
 // most about 64 KiB, so Lag also limits throughput.
 func (c *Cluster) Lag(d time.Duration, chance float64, stall time.Duration) {
 	c.net.change(func() { c.net.delay, c.net.stalls, c.net.stall = d, chance, stall })
@@ -50,7 +50,7 @@ func (c *Cluster) others(i int) []int {
 	return others
 }
 
-// ProposeOn proposes cmd on node i, and retries until it has a result.
+// ProposeOn proposes cmd on node i, and retries until the proposal succeeds.
 func (c *Cluster) ProposeOn(i int, cmd store.Command) store.Result {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)

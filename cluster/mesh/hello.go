@@ -57,9 +57,11 @@ var ErrForeign = errors.New("connection refused")
 // set.
 type Identity struct {
 	Node    string
-	Cluster string        // cluster id; "" if the node has not joined or created a cluster yet
-	Epoch   uint64        // incremented each time an operator recovers the cluster
-	Lineage store.Lineage // random value that tells clusters with the same id apart; renewed at each recovery
+	Cluster string // cluster id, empty until the node joins or creates a cluster
+	Epoch   uint64 // incremented each time an operator recovers the cluster
+	// Lineage is a random value that distinguishes clusters with the same id. Each recovery
+	// generates a new value.
+	Lineage store.Lineage
 }
 
 func (id Identity) append(b []byte) []byte {
@@ -156,7 +158,9 @@ func sendHello(c io.ReadWriter, kind byte, self Identity, wantNode string) (Iden
 	if status[0] == tlsAlert {
 		return Identity{}, fmt.Errorf("%w: the cluster port there speaks TLS, this node does not", ErrForeign)
 	}
-	if status[0] == helloUnknown { // return early, because another version may encode the rest of the answer differently
+	// Do not read the rest of this answer. Another version of the program may encode it
+	// differently.
+	if status[0] == helloUnknown {
 		return Identity{}, fmt.Errorf("%w: the other node runs another version of the program, with an incompatible handshake", ErrForeign)
 	}
 	peer, err := readIdentity(c)
@@ -184,7 +188,8 @@ func explainTLS(err error) error {
 }
 
 // alertPlain sends a TLS alert if an unencrypted hello arrives at a TLS port. Package
-// crypto/tls sends nothing in this case, so the dialling node would not learn why it failed.
+// crypto/tls sends nothing, so without the alert the dialling node would not learn why the
+// connection failed.
 func alertPlain(err error) error {
 	if header := (tls.RecordHeaderError{}); errors.As(err, &header) && header.Conn != nil {
 		_, _ = header.Conn.Write([]byte{tlsAlert, 3, 3, 0, 2, 2, 10}) // the fatal alert unexpected_message (RFC 8446, section 6)

@@ -87,8 +87,9 @@ func (l *Log) cutAt(first, to uint64) (uint64, error) {
 	return cut, nil
 }
 
-// segmentEnd returns the last index of the newest segment that can be deleted, or 0 if there is
-// none. The result is never above the argument "to", and at least l.keep bytes of log remain.
+// segmentEnd finds the newest segment that can be deleted, and returns the index of its last
+// entry. It returns 0 if there is no such segment. The result never exceeds the argument "to".
+// At least l.keep bytes of the log remain after that index.
 func (l *Log) segmentEnd(segments []segment, to uint64) uint64 {
 	var kept int64
 	for i := len(segments) - 1; i >= 0; i-- {
@@ -139,7 +140,8 @@ func listSegments(dir string) ([]segment, error) {
 		s.size = info.Size()
 		segments = append(segments, s)
 	}
-	return segments, nil // already in index order, because Glob sorts the zero-padded names
+	// The segments are already in index order, because Glob sorts the zero-padded names.
+	return segments, nil
 }
 
 func total(segments []segment) int64 {

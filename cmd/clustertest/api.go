@@ -21,7 +21,7 @@ import (
 // The policy refers to these settings of the simulated SMS API.
 const (
 	apiPort = "8080"
-	apiQPS  = 700 // the route's rate limit; twice the normal load, so it is reached only after a backlog
+	apiQPS  = 700 // the route's rate limit, twice the test's normal load
 	// templateCapped is a template for one-time codes. It is used to test the API's limit on
 	// messages per phone number.
 	templateCapped = "SMS_100000005"
@@ -31,7 +31,7 @@ const (
 // balancer.
 type api struct {
 	sim      *aliyunsim.Server
-	password string // hash of the accounts' password
+	password string // hash of the ESME accounts' password
 	balancer *balancer
 	done     chan error
 	last     int64 // result of the last call of api.mark
@@ -46,7 +46,9 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 		return nil, err
 	}
 	a := &api{password: hash, balancer: newBalancer(), done: make(chan error, 1)}
-	cfg := aliyunsim.DevConfig() // no rate limit here, so that the test can see whether the nodes exceed apiQPS
+	// This configuration has no rate limit, so the test can see whether the nodes exceed
+	// apiQPS.
+	cfg := aliyunsim.DevConfig()
 	cfg.Accounts[0].Templates = append(cfg.Accounts[0].Templates, aliyunsim.Template{
 		Code: templateCapped, Content: "动态密码${code}，请勿转发。", Type: aliyunsim.TypeCode,
 	})
@@ -59,9 +61,11 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 	cfg.Seed = o.seed
 	cfg.ReportURL = "http://callbacks/callback/" + callbackSecret + "/smsreport"
 	cfg.Transport = a.balancer
-	cfg.SkipURLCheck = true // the simulator's check of ReportURL is not a POST, and the balancer handles only POST
-	// With a short idle timeout, many calls need a new connection. The test can then suspend a
-	// node while the node is connecting.
+	// The balancer handles only POST requests, and the simulator would check ReportURL with
+	// another method.
+	cfg.SkipURLCheck = true
+	// With a short idle timeout, many API calls need a new connection. The test can then
+	// suspend a node while the node is connecting.
 	cfg.IdleTimeout = 300 * time.Millisecond
 	cfg.Reports = aliyunsim.ReportConfig{
 		Delay: 100 * time.Millisecond, Jitter: 200 * time.Millisecond, Window: 20 * time.Millisecond,
@@ -104,8 +108,8 @@ func repeated(d time.Duration, n int) []time.Duration {
 	return list
 }
 
-// A balancer distributes pushed reports over the nodes, because Alibaba Cloud pushes to only
-// one URL. It uses round-robin, and tries the next node after a failure.
+// A balancer distributes delivery reports over the nodes, because Alibaba Cloud pushes to only
+// one URL. The balancer uses round-robin, and tries the next node after a failure.
 type balancer struct {
 	transport *http.Transport
 
@@ -148,7 +152,7 @@ func (b *balancer) fails() (before, after bool) {
 	return x < b.rates.before, x >= b.rates.before && x < b.rates.before+b.rates.after
 }
 
-// order returns the hosts in the order in which to try them for one push.
+// order returns the hosts to try for one push, first choice first.
 func (b *balancer) order() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -209,7 +213,7 @@ func (a *api) entries(since int64) []aliyunsim.Entry {
 	return list
 }
 
-// unreported counts the reports that have not been pushed yet.
+// unreported counts the delivery reports that have not been pushed yet.
 func (a *api) unreported() int { return a.sim.Counters().Reports.Pending }
 
 // limitControls counts the calls that the API rejected because one phone number got too many

@@ -128,8 +128,8 @@ func killAll(ctx context.Context, r *round) error {
 }
 
 // powerLoss kills a node, drops its unsynced writes and restarts it. The process is suspended
-// before its disk is switched off. Otherwise it could still answer clients, which is impossible
-// in a real power loss.
+// before its disk is switched off. Otherwise the process could answer clients after the
+// simulated power loss.
 func powerLoss(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	if err := unplug(n); err != nil {
@@ -161,12 +161,14 @@ func diskErrors(ctx context.Context, r *round, n *node) error {
 	}) != nil {
 		return fmt.Errorf("%s did not exit after its disk failed: %w", n.id, errRunning)
 	}
-	n.proc.kill() // kill also disables automatic restarts, which would disturb remounting the disk
+	// The process has already exited. kill prevents an automatic restart while the disk is
+	// being remounted.
+	n.proc.kill()
 	return plug(ctx, n)
 }
 
-// diskFull fills a node's disk for a while. The node may refuse submits or exit. If it exits,
-// it is restarted, as under systemd.
+// diskFull fills a node's disk for a while. The node is allowed to refuse submits or to exit. A
+// node that exits is restarted, as under systemd.
 func diskFull(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	r.exitsAllowed = true
@@ -247,10 +249,10 @@ func frozen(d time.Duration) func(context.Context, *round, *node) error {
 	}
 }
 
-// freezeCalling suspends the leader in the middle of its API calls. It first slows the link to
-// the API, so that some calls are recorded in the store but not sent yet. The suspension lasts
-// longer than resend_after, the time after which a message with an unknown outcome may be sent
-// again.
+// freezeCalling suspends the leader in the middle of its API calls. The link to the API is
+// slowed first, so that some calls are recorded but not sent yet. The suspension lasts longer
+// than the policy's resend_after. After that time, a message with an unknown outcome may be
+// sent again.
 func freezeCalling(ctx context.Context, r *round) error {
 	n, err := r.cluster.leader(ctx)
 	if err != nil {

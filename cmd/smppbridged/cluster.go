@@ -75,9 +75,9 @@ func (n *node) stepDown(ctx context.Context) error {
 	return n.cluster.StepDown(ctx)
 }
 
-// leave removes the node from its cluster if an operator has requested that. It runs during
-// shutdown, after the SMPP sessions have ended and the ESMEs' last acknowledgements are
-// committed.
+// leave removes the node from its cluster if an operator has requested the removal. It runs
+// late in the shutdown. By then the SMPP sessions have ended, and the ESMEs' last
+// acknowledgements are committed.
 func (n *node) leave(ctx context.Context) error {
 	select {
 	case <-n.leaving:
@@ -93,5 +93,5 @@ func (n *node) leave(ctx context.Context) error {
 	return nil
 }
 
-// errAlone is returned when the only member is told to leave.
+// errAlone is returned when a cluster's only member is told to leave.
 var errAlone = errors.New("this node is the only member and cannot leave the cluster: stop it instead")

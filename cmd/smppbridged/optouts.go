@@ -36,11 +36,12 @@ func (n *node) handleOptOuts(mux *http.ServeMux) {
 type numberQuery struct {
 	account, after string
 	limit          int
-	full           bool // if true, the phone numbers are not masked
+	full           bool // show the phone numbers unmasked
 	cursors        access.Cursors
 }
 
-// readNumberQuery parses the query parameters. If it returns false, it has written an error.
+// readNumberQuery parses the query parameters. On failure, it writes an error response and
+// returns false.
 func readNumberQuery(w http.ResponseWriter, r *http.Request, encrypted access.Cursors) (numberQuery, bool) {
 	q := r.URL.Query()
 	account, full := q.Get("account"), q.Get("full") == "true"
@@ -53,9 +54,11 @@ func readNumberQuery(w http.ResponseWriter, r *http.Request, encrypted access.Cu
 	}
 	var cursors access.Cursors
 	if !full && access.CallerOf(r.Context()).LoggedIn {
-		cursors = encrypted // The cursor contains a full phone number, so it must not be readable.
+		// A page cursor contains an unmasked phone number, so encrypt the cursor.
+		cursors = encrypted
 	}
-	limit, _ := strconv.Atoi(cmp.Or(q.Get("limit"), strconv.Itoa(optOutPage))) // The error is ignored, because an invalid limit fails the range check below.
+	// The error is ignored, because an invalid limit fails the range check below.
+	limit, _ := strconv.Atoi(cmp.Or(q.Get("limit"), strconv.Itoa(optOutPage)))
 	after, err := cursors.Decode(q.Get("after"))
 	if err != nil || limit < 1 || limit > maxOptOutPage {
 		writeError(w, http.StatusBadRequest, errOptOutPage)
@@ -80,7 +83,7 @@ func (n *node) optOuts(w http.ResponseWriter, r *http.Request, encrypted access.
 	doc := adminapi.OptOuts{Account: q.account, OptOuts: make([]adminapi.OptOut, len(list)), Next: q.cursors.Encode(next)}
 	var known bool
 	// An account that was removed from the policy can still have opt-outs. So an unknown
-	// account is an error only if its list is empty.
+	// account is an error only if no opt-outs were found.
 	if doc.CountryCode, known = n.bridge.CountryCode(q.account); !known && len(list) == 0 {
 		writeError(w, http.StatusNotFound, bridge.ErrNoAccount)
 		return

@@ -24,15 +24,15 @@ type esme struct {
 	receipts chan receipt
 	lost     chan error // receives one error when the connection is lost
 
-	textRefused bool // true if a receipt suggests that the node refused the text
+	textRefused bool // set when a receipt suggests that the node refused the text
 }
 
 // responseTimeout is the timeout for a submit_sm_resp. It is long because even a late response
 // tells the user whether the node accepted the message.
 const responseTimeout = time.Minute
 
-// bindESME connects and binds. The client does not reconnect after a lost connection, because
-// it could have missed receipts while it was disconnected.
+// bindESME connects and binds. The client never reconnects, because it could miss receipts
+// between two connections.
 func bindESME(ctx context.Context, addr, systemID, password string) (*esme, error) {
 	e := &esme{receipts: make(chan receipt, 1024), lost: make(chan error, 1)}
 	e.tc = &gosmpp.Transceiver{Addr: addr, User: systemID, Passwd: password, RespTimeout: responseTimeout, Handler: e.handle}
@@ -134,8 +134,8 @@ func printID(out io.Writer, id, part string) error {
 	return err
 }
 
-// refusalError wraps the error of a failed submit. If the error has an SMPP status, it also
-// prints that status.
+// refusalError wraps the error of a failed submit. If the error has an SMPP status,
+// refusalError prints that status.
 func refusalError(out io.Writer, err error) error {
 	if status := pdu.Status(0); errors.As(err, &status) {
 		fmt.Fprintf(out, "submit_sm_resp  status=0x%08X (%v)\n", uint32(status), status)
@@ -146,7 +146,7 @@ func refusalError(out io.Writer, err error) error {
 
 // A receipt holds the status fields of a deliver_sm. It omits the text of the original message.
 type receipt struct {
-	id   string // empty if the deliver_sm is not a receipt
+	id   string // empty for a deliver_sm that is not a receipt
 	stat string
 	err  string
 }
@@ -174,8 +174,8 @@ func (e *esme) handle(p pdu.Body) {
 	}
 }
 
-// parseReceipt reads the fields from the receipt's text. It reads missing fields from the TLVs,
-// because some accounts get receipts without text.
+// parseReceipt reads the fields from the receipt's text. Some accounts get receipts without
+// text, so the TLVs serve as a fallback.
 func parseReceipt(p pdu.Body) receipt {
 	var r receipt
 	if sm := p.Fields()[pdufield.ShortMessage]; sm != nil {

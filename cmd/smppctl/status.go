@@ -38,8 +38,8 @@ func newStatus() *cobra.Command {
 	return cmd
 }
 
-// printStatus prints a ten-line summary of the node and the cluster. If the request for pauses,
-// routes or message counts fails, the corresponding line shows the error.
+// printStatus prints a ten-line summary of the node and the cluster. Three of the lines need a
+// request of their own. If such a request fails, its line shows the error.
 func printStatus(ctx context.Context, out io.Writer, node adminapi.Client) error {
 	var s adminapi.Status
 	if err := node.Ask(ctx, http.MethodGet, "/v1/status", nil, &s); err != nil {

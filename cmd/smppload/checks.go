@@ -15,11 +15,13 @@ type receiptChecker struct {
 	texts  *textSet
 	expect states
 
-	early          uint64 // receipts that arrived before their submit_sm_resp on the same connection
-	overtook       uint64 // like early, but on a different connection; this is not an error
+	early uint64 // receipts that arrived before their submit_sm_resp on the same connection
+	// overtook counts the receipts that arrived before their submit_sm_resp on a different
+	// connection. That order is not an error.
+	overtook       uint64
 	wrongAddresses uint64
 	wrongState     uint64
-	interim        uint64 // receipts with a non-final state, which the client never requests
+	interim        uint64 // unrequested receipts with a non-final state
 
 	held       map[messageID]receipt    // receipts whose submit_sm_resp has not arrived yet
 	lost       map[uint64]int           // number of unanswered submit_sm per phone number
@@ -41,8 +43,8 @@ func newChecks(t *textSet, expect states) *receiptChecker {
 	}
 }
 
-// checkState checks that the receipt has an expected state, and that its text and its TLV show the
-// same state.
+// checkState checks that the receipt has an expected state. The receipt's text and its
+// message_state TLV must also agree.
 func (c *receiptChecker) checkState(r *receipt) {
 	if !c.expect.has(r.state) || r.stateMismatch {
 		c.wrongState++
@@ -56,8 +58,8 @@ func (c *receiptChecker) checkAddresses(r *receipt, p submitKey) {
 	}
 }
 
-// recordResponse handles a submit_sm_resp. If the message's receipt has already arrived, it counts
-// that receipt as early and checks its addresses.
+// recordResponse handles a submit_sm_resp. If the message's receipt has already arrived, that
+// receipt is counted as early, and its addresses are checked.
 func (c *receiptChecker) recordResponse(id messageID, p submitKey, conn uint32) {
 	r, ok := c.held[id]
 	if !ok {
@@ -90,8 +92,8 @@ func (c *receiptChecker) countForLostResponses() uint64 {
 	return n
 }
 
-// The server may notice a broken connection before this client does. maxDetectionLag is how
-// much later the client is allowed to notice it.
+// maxDetectionLag allows for this client noticing a broken connection later than the server
+// does.
 const maxDetectionLag = time.Second
 
 // countRedelivered counts the duplicate receipts that were caused by a broken connection. The

@@ -25,14 +25,15 @@ type plan struct {
 type stage struct {
 	start, length time.Duration
 	from, to      int64 // messages per second at the start and at the end of the stage
-	base          int64 // total units of all earlier stages; see unitsPerMessage
+	base          int64 // total of all earlier stages, in units (see unitsPerMessage)
 	first, end    int64 // range of message numbers: [first, end)
 }
 
-// A stage's number of messages need not be whole: 1 message per second for 1.5 s gives 1.5
-// messages. So a plan counts in units of 1/2000 message. A stage has (start rate + end rate) /
-// 2 * milliseconds / 1000 messages. In units, that is (start rate + end rate) * milliseconds,
-// which is always an integer.
+// A stage can hold a fraction of a message. For example, 1 message per second for 1.5 s gives
+// 1.5 messages. So a plan counts in units of 1/2000 message. The number of units in a stage is
+// always an integer:
+//
+//	(start rate + end rate) * milliseconds
 const unitsPerMessage = 2000
 
 // These limits ensure that the number of units in a plan cannot overflow an int64.
@@ -85,7 +86,7 @@ func parseStage(text string) (stage, error) {
 		return stage{}, errors.New("the duration cannot be read")
 	}
 	if s.length <= 0 || s.length > maxPlanLength || s.length%time.Millisecond != 0 {
-		return stage{}, errors.New("the duration is not a positive number of milliseconds, or too long")
+		return stage{}, errors.New("the duration is too long, or is not a positive whole number of milliseconds")
 	}
 	from, to, ramp := strings.Cut(rates, "-")
 	if !ramp {
@@ -111,7 +112,7 @@ func (p *plan) sendTime(n int64) time.Duration {
 	return s.start + s.sliceIndex(n)*timeSlice
 }
 
-// length returns the plan's duration, without any final stages that send no messages.
+// length returns the time at which the last stage with messages ends.
 func (p *plan) length() time.Duration {
 	last := &p.stages[len(p.stages)-1]
 	return last.start + last.length
@@ -142,8 +143,9 @@ func (p *plan) stageOf(n int64) *stage {
 	return &p.stages[i]
 }
 
-// bySlice reports whether the binds take turns after each time slice (one millisecond), as they
-// do at high rates. At low rates, they take turns after each message.
+// bySlice reports whether each bind sends for a whole time slice (one millisecond) before the
+// next bind's turn. This is the case at high rates. At low rates, the binds take turns after
+// each message.
 func (s *stage) bySlice() bool { return max(s.from, s.to) > int64(time.Second/timeSlice) }
 
 // bindSelector returns the turn in which message n is sent. The index of the sending bind is
@@ -190,13 +192,12 @@ func (s *stage) time(n int64) time.Duration {
 	from := float64(s.from)
 	root := from + math.Sqrt(max(from*from+slope*float64(u), 0))
 	if root == 0 {
-		return 0 // This is the first message of a stage that starts at rate 0.
+		return 0 // first message of a stage that starts at rate 0
 	}
 	return min(time.Duration(float64(u)/root*float64(time.Millisecond)), s.length-1)
 }
 
-// sliceStart returns the number of the first message that is sent in time slice k of this
-// stage, or later.
+// sliceStart returns the number of the stage's first message whose time slice is at least k.
 func (s *stage) sliceStart(k time.Duration) int64 {
 	t := float64(k*timeSlice) / float64(time.Millisecond)
 	slope := float64(s.to-s.from) / float64(s.length.Milliseconds())

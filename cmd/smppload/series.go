@@ -17,7 +17,7 @@ type series struct {
 // response or receipt arrived.
 type seriesRow struct {
 	Second    int     `json:"second"`    // seconds since the start of the run
-	Submitted uint64  `json:"submitted"` // submits written in this second, excluding those that never got a response
+	Submitted uint64  `json:"submitted"` // submits sent in this second and answered at any time
 	Accepted  uint64  `json:"accepted"`
 	Refused   uint64  `json:"refused"`
 	Receipts  uint64  `json:"receipts"` // number of messages that got their final receipt
@@ -32,8 +32,8 @@ func newSeries() *series {
 	return &series{rows: []seriesRow{{}}, resp: new(histogram), receipt: new(histogram)}
 }
 
-// advance adds rows until the last row covers the given time. If the time belongs to an earlier
-// row, advance does nothing, and the caller's result is counted in the last row.
+// advance adds rows until the last row covers the given time. It never moves back, so an event
+// with an earlier time is counted in the last row.
 func (s *series) advance(now time.Duration) {
 	for len(s.rows) <= int(now/time.Second) {
 		s.finish()
@@ -54,8 +54,8 @@ func (s *series) finish() {
 	}
 }
 
-// addResponse counts a submit_sm_resp in the current row. It also counts the matching submit_sm,
-// in the row for the second in which that PDU was sent.
+// addResponse counts a submit_sm_resp in the current row. The matching submit_sm is counted in
+// the row of its send time.
 func (s *series) addResponse(now time.Duration, a *answer) {
 	row := &s.rows[len(s.rows)-1]
 	if a.status == smpp.StatusOK {

@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// DecodeLines returns the lines of a file that may mix encodings, such as a log. A line in an
-// unknown encoding is returned unchanged. A CR without an LF ends a line only if the file does
-// not separate its lines with LF. The only possible error is an [EncodingError] for damaged
-// UTF-16.
+// DecodeLines returns the lines of a file, such as a log. The lines may have different
+// encodings. A line in an unknown encoding is returned unchanged. Lines normally end with LF or
+// CRLF. A file without such separators is split at each CR. The only possible error is an
+// [EncodingError] for damaged UTF-16.
 func DecodeLines(data []byte) ([]string, error) {
 	text, err := decodeEach(data, "\n")
 	if !strings.Contains(strings.TrimSuffix(text, "\n"), "\n") {
@@ -22,14 +22,16 @@ func DecodeLines(data []byte) ([]string, error) {
 func DecodeRecords(data []byte) ([]string, error) {
 	end := "\x00"
 	if utf16Order(data[:min(len(data), 2)]) == nil {
-		end = "\x1e" // Replace the NUL separators, or decodeEach could mistake the file for UTF-16.
+		// Replace the NUL separators. Otherwise decodeEach could mistake the file for UTF-16.
+		end = "\x1e"
 		data = bytes.ReplaceAll(data, []byte{0}, []byte(end))
 	}
 	text, err := decodeEach(data, end)
 	return strings.Split(text, end), err
 }
 
-// decodeEach decodes data as a whole or, if that fails, record by record.
+// decodeEach first tries to decode data as a whole. If that fails, it decodes each record
+// separately.
 func decodeEach(data []byte, end string) (string, error) {
 	text, complete := toUTF8(data)
 	switch {

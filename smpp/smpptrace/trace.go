@@ -28,7 +28,7 @@ const (
 type Options struct {
 	Time     time.Duration // duration of the trace; at most MaxTime
 	Size     int64         // maximum file size in bytes; at most DefaultSize
-	Unmasked bool          // if true, texts and phone numbers are not masked
+	Unmasked bool          // show texts and phone numbers unmasked
 }
 
 var errOptions = fmt.Errorf("time and size of a trace must be positive and at most %s and %d bytes", MaxTime, DefaultSize)
@@ -73,8 +73,8 @@ type Status struct {
 	Octets   int64     `json:"octets"`  // file size in bytes
 }
 
-// A Trace writes the selected PDUs to a file and to the log, until it reaches its time or size
-// limit. It implements smpp.Tracer.
+// A Trace writes selected PDUs to a file and to the log. The trace ends at a time limit or a
+// size limit. Trace implements smpp.Tracer.
 type Trace struct {
 	opts  Options
 	log   *slog.Logger
@@ -125,7 +125,8 @@ func (t *Trace) PDU(s *smpp.Session, sent bool, pdus []byte) {
 	for len(pdus) >= smpp.HeaderLen {
 		n := int(headerOf(pdus).Length)
 		if n < smpp.HeaderLen || n > len(pdus) {
-			return // This cannot happen, because sessions pass only complete PDUs.
+			// This cannot happen, because sessions pass only complete PDUs.
+			return
 		}
 		wanted, lost := t.sel.wants(p, sent, pdus[:n])
 		if wanted {
@@ -169,14 +170,14 @@ func (t *Trace) Run(ctx context.Context) error {
 	return nil
 }
 
-// run writes batches of PDUs until the trace ends. After each batch, it sleeps for the same
-// time that the batch took to write. It therefore uses at most half of one CPU core. If it
-// cannot keep up, the queue fills and drops PDUs.
+// run writes batches of PDUs until the trace ends. After each batch, it sleeps for as long as
+// the writing took. Tracing therefore uses at most half of one CPU core. If PDUs arrive too
+// fast, the queue fills and drops some.
 func (t *Trace) run(ctx context.Context, timeUp <-chan time.Time) (Reason, error) {
 	var spare batch
 	rest := time.NewTimer(0)
 	defer rest.Stop()
-	var wake <-chan struct{} // nil while the loop sleeps, which disables the case <-wake
+	var wake <-chan struct{} // nil while the loop sleeps
 	for {
 		select {
 		case <-ctx.Done():
@@ -196,11 +197,11 @@ func (t *Trace) run(ctx context.Context, timeUp <-chan time.Time) (Reason, error
 	}
 }
 
-// yieldEvery is the number of PDUs to write between calls of runtime.Gosched. Writing them
-// takes about 50 µs.
+// yieldEvery is the number of PDUs to write between calls of runtime.Gosched. Writing this many
+// PDUs takes about 50 µs.
 const yieldEvery = 16
 
-// writeWaiting writes the queued PDUs. If spare is not nil, it holds the previous batch, whose
+// writeWaiting writes the queued PDUs. The optional argument is the previous batch, whose
 // memory is reused.
 func (t *Trace) writeWaiting(spare *batch) error {
 	if spare == nil {
@@ -220,7 +221,9 @@ func (t *Trace) writeWaiting(spare *batch) error {
 		written++
 		octets = octets[r.octets:]
 		if i%yieldEvery == yieldEvery-1 {
-			runtime.Gosched() // Let the SMPP sessions run. Without this call, they could wait 10 ms for the scheduler to preempt this goroutine.
+			// Let the SMPP sessions run. Otherwise they could wait 10 ms until the scheduler
+			// preempts this goroutine.
+			runtime.Gosched()
 		}
 	}
 	t.mu.Lock()
@@ -231,7 +234,7 @@ func (t *Trace) writeWaiting(spare *batch) error {
 	return err
 }
 
-// write masks, writes and logs one PDU.
+// write masks one PDU, and then writes it to the file and the log.
 func (t *Trace) write(r *record, pdu []byte) error {
 	h := headerOf(pdu)
 	pdu = mask(pdu, r.sent, t.opts.Unmasked)

@@ -7,27 +7,33 @@ import (
 )
 
 const (
-	searchWait = 2 * time.Second        // maximum time that a search waits for the import of recent changes
-	pollWait   = 250 * time.Millisecond // the same limit for a poll, which is a lookup that a script repeats often
+	// searchWait is how long a search waits for recent message changes to be imported into the
+	// journal.
+	searchWait = 2 * time.Second
+	// pollWait is how long a poll waits for that import. A poll is a lookup that a script
+	// repeats often.
+	pollWait = 250 * time.Millisecond
 
-	// pollBurst limits the CPU time that polls can use. Polls may start imports without a break
-	// until the imports have run for about this long. After that, each import is followed by a
-	// pause in which polls start no import.
+	// pollBurst limits the CPU time that polls can use. At first, every poll may start an
+	// import. When these imports have run for about pollBurst in total, polls must pause
+	// between imports.
 	pollBurst = time.Second
 )
 
-// A catchUp imports recent message changes from log files into the journal before a read.
-// Journal.Sync always finishes its current log file, even after a deadline. So the import runs
-// in a goroutine, and the reader can stop waiting for it.
+// A catchUp brings the journal up to date before a read. It calls Journal.Sync, which imports
+// log files of recent message changes. Sync always finishes the current file, even after a
+// deadline. Sync therefore runs in a goroutine, so that the reader can stop waiting.
 type catchUp struct {
 	running sync.WaitGroup
 
-	mu         sync.Mutex
-	closed     bool      // guarded by mu
-	pauseUntil time.Time // guarded by mu; each import by a poll adds pauseFactor times its duration
+	mu     sync.Mutex
+	closed bool // guarded by mu
+	// Each import that a poll starts advances pauseUntil by pauseFactor times the import's
+	// duration. The field is guarded by mu.
+	pauseUntil time.Time
 }
 
-// wait starts an import, and reports whether it finished within the time limit.
+// wait starts an import, and reports whether the import finished within the time limit.
 func (c *catchUp) wait(ctx context.Context, j *Journal, limit time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -47,8 +53,8 @@ func (c *catchUp) wait(ctx context.Context, j *Journal, limit time.Duration) boo
 	}
 }
 
-// poll is like catchUp.wait, but limits the time spent on imports (see pollBurst). While the
-// limit is exceeded, it returns false at once.
+// poll is like catchUp.wait, but limits the time spent on imports (see pollBurst). While that
+// limit is exceeded, poll returns false at once.
 func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	if j.Backlog() == 0 {
 		return true
@@ -68,7 +74,8 @@ func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pause := max(c.pauseUntil.Sub(began), 0) + pauseFactor*worked
-	c.pauseUntil = began.Add(min(pause, 2*pauseFactor*pollBurst)) // concurrent polls each add a pause for the same import, so cap the total
+	// Cap the pause, because several concurrent polls can add time for the same import.
+	c.pauseUntil = began.Add(min(pause, 2*pauseFactor*pollBurst))
 	return ok
 }
 

@@ -16,9 +16,11 @@ import (
 )
 
 const (
-	watchEvery    = time.Second      // interval between checks for gaps, damaged files and a backup to restore
-	compareEvery  = 10 * time.Minute // interval between comparisons with other members; also the maximum retry delay
-	statusTimeout = 3 * time.Second  // timeout for each phase of Status: the import, and the queries to other members
+	watchEvery = time.Second // how often Run checks whether a repair is needed
+	// compareEvery is how often Run compares the journal with other members. It is also the
+	// longest delay before a failed repair is retried.
+	compareEvery  = 10 * time.Minute
+	statusTimeout = 3 * time.Second // timeout for each of the two waits in Status
 )
 
 // Peers carries requests between nodes. *cluster.Node implements it.
@@ -27,9 +29,10 @@ type Peers interface {
 	Answer(subject string, h func(ctx context.Context, from string, request []byte) ([]byte, error))
 }
 
-// Copies repairs a node's journal (the searchable message history), which has one file per day.
-// It renames damaged files, and copies missing periods (gaps) from other cluster members or
-// from a backup. It also checks that the other members have the same counts for each day.
+// Copies repairs a node's journal, which is the searchable message history. The journal has one
+// file per day. Copies renames damaged files. It fills gaps (missing periods) from other
+// cluster members or from a backup. It also compares each day's message counts with those of
+// the other members.
 type Copies struct {
 	j         *Journal
 	cluster   Peers
@@ -38,9 +41,9 @@ type Copies struct {
 	exporting sync.Mutex // guards the temporary file of Export
 
 	// Only Run uses these fields.
-	tried    map[string]map[Day]string // for each member, the days that were already copied (see copyRun.tried)
-	imported bool                      // true if Sync has succeeded and no damage was found after that
-	restored bool                      // true if the backup in restoreDir has been merged into the journal
+	tried    map[string]map[Day]string // days already copied from each member
+	imported bool                      // set after a successful Sync, cleared when damage is found
+	restored bool                      // set after the backup in restoreDir has been merged
 }
 
 // NewCopies returns a Copies and registers its handlers for requests from other members. The
@@ -65,9 +68,9 @@ func NewCopies(j *Journal, cluster Peers, others func() []string) *Copies {
 	}
 }
 
-// Run repairs the journal and compares it with the other members until ctx ends. It logs errors
-// and tries again. Call Run only after the node has committed a Raft entry: the journal detects
-// a gap only when it receives an entry from after the gap.
+// Run repairs the journal and compares it with the other members until ctx ends. Errors are
+// logged, and the repair is retried. Call Run only after the node has committed a Raft entry.
+// The journal cannot detect a gap until it receives an entry that is newer than the gap.
 func (c *Copies) Run(ctx context.Context) error {
 	watch, compare := time.NewTicker(watchEvery), time.NewTicker(compareEvery)
 	defer watch.Stop()
@@ -98,19 +101,19 @@ func (c *Copies) Run(ctx context.Context) error {
 	}
 }
 
-// situation returns a string that changes when gaps, damaged files, a backup to restore or
-// members appear or disappear. After such a change, Run starts a repair immediately.
+// situation summarizes the state that repairs depend on. Run starts a repair whenever the
+// returned string changes.
 func (c *Copies) situation() string {
 	return fmt.Sprint(c.j.progress.get().Gaps, len(knownDamage(c.j)), hasRestore(c.j), c.others())
 }
 
-// checkOneDay checks one day file, so that damage is found even if no query reads the file. It
-// chooses the day from the current time, so that a restarted node does not check the same days
+// checkOneDay checks the file of one day. This finds damage in files that no query reads. The
+// current time determines which day is checked, so a restart does not begin with the same days
 // again.
 func (c *Copies) checkOneDay(ctx context.Context, now time.Time) {
 	if days := c.j.Days(); len(days) > 0 {
 		turn := uint64(now.UnixNano() / int64(compareEvery))
-		_ = c.j.Read(ctx, days[turn%uint64(len(days))], checkPages) // the error can be ignored, because Read itself records any damage
+		_ = c.j.Read(ctx, days[turn%uint64(len(days))], checkPages) // Read itself records any damage.
 	}
 }
 
@@ -131,8 +134,8 @@ func (c *Copies) round(ctx context.Context) error {
 	return errors.Join(c.restore(ctx), c.copyFromMembers(ctx), removeRepaired(c.j))
 }
 
-// copyFromMembers fills gaps from the other members, and counts the days that differ from
-// theirs. It ignores errors if no gap remains afterwards.
+// copyFromMembers fills gaps with data from the other members. It also counts the days on which
+// the journals differ. It ignores errors if no gap remains afterwards.
 func (c *Copies) copyFromMembers(ctx context.Context) (err error) {
 	others, differing := c.others(), map[Day]bool{}
 	maps.DeleteFunc(c.tried, func(node string, _ map[Day]string) bool { return !slices.Contains(others, node) })
@@ -159,7 +162,7 @@ func (c *Copies) copyFromMembers(ctx context.Context) (err error) {
 // Status describes a node's journal.
 type Status struct {
 	Inventory
-	BacklogBytes int64        `json:"backlog_bytes"` // size of the message changes that wait to be imported
+	BacklogBytes int64        `json:"backlog_bytes"` // size of the message updates not yet in the journal
 	Damaged      []Day        `json:"damaged"`       // days whose damaged files are not repaired yet
 	Members      []Comparison `json:"members"`
 }
@@ -168,10 +171,10 @@ type Status struct {
 // days that are complete on both nodes.
 type Comparison struct {
 	Node      string `json:"node"`
-	Same      int    `json:"same"` // number of equal days
+	Same      int    `json:"same"` // number of days on which both journals agree
 	Different []Day  `json:"different,omitempty"`
 	Missing   []Gap  `json:"missing,omitempty"` // periods that the member's journal lacks
-	Error     string `json:"error,omitempty"`   // set if the member is down or runs a release without a journal
+	Error     string `json:"error,omitempty"`   // why the member could not be queried
 }
 
 // Status first brings the journal up to date. It then lists the journal's days and compares
@@ -179,7 +182,8 @@ type Comparison struct {
 func (c *Copies) Status(ctx context.Context) (Status, error) {
 	importing, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	_ = c.j.Sync(importing) // if the import fails, BacklogBytes shows how much remains
+	// An error from Sync is ignored. BacklogBytes then shows how far the journal is behind.
+	_ = c.j.Sync(importing)
 	own, err := takeInventory(ctx, c.j)
 	others := c.others()
 	s := Status{Inventory: own, BacklogBytes: c.j.Backlog(), Damaged: daysSetAside(c.j), Members: make([]Comparison, len(others))}

@@ -5,9 +5,9 @@ import (
 	"math"
 )
 
-// TimeLimits lists the possible values of the column "within", in seconds. That column rounds a
-// message's delivery time up to the next limit: 7 seconds become 10. It is empty if the
-// delivery took longer than the last limit, or if the message was not delivered.
+// TimeLimits lists the possible values of the column "within", in seconds. That column holds
+// the time that a delivery took, rounded up to the next limit: 7 becomes 10. The column is
+// empty for undelivered messages and for times above the last limit.
 var TimeLimits = [...]int{5, 10, 30, 60}
 
 func withinSQL() string {
@@ -18,13 +18,13 @@ func withinSQL() string {
 	return sql + " ELSE '' END"
 }
 
-// firstTriesSQL implements Filter.FirstTries: it excludes retried messages and the second SMS
-// of a one-time code. The column "steps" holds a message's events, in the format of
-// appendStepLine.
+// firstTriesSQL implements Filter.FirstTries. It excludes retried messages, and one-time codes
+// that were repeated through a second provider. The column "steps" holds a message's events, in
+// the format of appendStepLine.
 const firstTriesSQL = "NOT instr(steps, ' retry') AND NOT instr(steps, ' second_of')"
 
-// DeliversLess reports whether a has a significantly lower delivery rate than b. The difference
-// is significant if the two confidence intervals do not overlap.
+// DeliversLess reports whether the first delivery rate is significantly lower than the second.
+// The difference is significant if the two confidence intervals do not overlap.
 func DeliversLess(a, b Sums) bool {
 	_, high := interval(a)
 	low, _ := interval(b)

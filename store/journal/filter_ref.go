@@ -34,9 +34,9 @@ func withNumber(rows []foundRow, n store.Number) []foundRow {
 }
 
 // PhoneOf returns the unmasked phone number of a message. It accepts a message_id or a
-// Record.Ref. If several messages have that id, it prefers a message whose id is in the default
-// format. For a submit_multi, it uses the first destination. The error wraps ErrBadQuery if the
-// journal has no such message.
+// Record.Ref. If several messages have the same id, a message with the default id format is
+// preferred. For a submit_multi, the result is the first destination. The error wraps
+// ErrBadQuery if the journal has no such message.
 func (j *Journal) PhoneOf(ctx context.Context, ref string) (string, error) {
 	id, number := SplitRef(cleanID(ref))
 	rows, err := (&search{journal: j}).rowsWithID(ctx, exactIDs(id))

@@ -12,10 +12,12 @@ import (
 	"smppbridge/store"
 )
 
-// importFiles moves the steps (message events) from the given files into the day files, which
-// are one SQLite database per day. After each file it calls rest, which may sleep. If a day
-// file cannot be written, all later steps of that day wait for the next call to importFiles.
-// This keeps the steps of each day in order.
+// importFiles moves steps (message events) from the given files into the day files. A day file
+// is the SQLite database of one day. After each input file, importFiles calls the function
+// "rest", which may sleep.
+//
+// The steps of each day must stay in order. So if a day file cannot be written, that day's
+// later steps wait until importFiles runs again.
 func importFiles(ctx context.Context, j *Journal, files []*stepsFile, rest func(worked time.Duration)) error {
 	failed := map[Day]bool{}
 	for _, f := range files {
@@ -38,7 +40,7 @@ func importFiles(ctx context.Context, j *Journal, files []*stepsFile, rest func(
 	return nil
 }
 
-// A fileImport is the import of one steps file.
+// A fileImport holds the state for importing one file of steps.
 type fileImport struct {
 	j      *Journal
 	file   *stepsFile
@@ -46,12 +48,14 @@ type fileImport struct {
 
 	days  map[Day][]*store.StepBatch      // for each day, the batches that contain its steps
 	parts map[store.Number][]store.Number // the parts of each long message
-	moved map[[2]Day][]store.Number       // messages that a clock correction moved to another day; the key is {old day, new day}
+	// moved lists the messages that a clock correction moved to another day. The key is {old
+	// day, new day}.
+	moved map[[2]Day][]store.Number
 }
 
 // run writes the day files, saves the progress and removes the steps file, in this order. After
-// a crash, the steps file is imported again. That is safe, because steps that a day file
-// already has are skipped.
+// a crash, the steps file is imported again. That is safe, because the second import skips the
+// steps that are already stored.
 func (im *fileImport) run() error {
 	batches, unread, err := im.file.read()
 	if err != nil {
@@ -65,7 +69,7 @@ func (im *fileImport) run() error {
 	}
 	left := []Day{}
 	// Import the newest day first. A clock correction (store.Rewind) copies rows from a newer
-	// day to an older day, so the newer day's rows must be complete by then.
+	// day to an older day. Those rows must be up to date before they are copied.
 	for _, d := range slices.Backward(slices.Sorted(maps.Keys(im.days))) {
 		if im.failed[d] || !im.importDay(d) {
 			left = append(left, d)
@@ -165,8 +169,8 @@ func (im *fileImport) applyStep(w *rowWriter, s *store.Step) error {
 		return err
 	}
 	if changesDay(s) {
-		// Copy the message's row from its old day. If that fails, the step has enough fields to
-		// build a new row, so the error is ignored.
+		// Copy the message's row from its old day. An error is ignored, because the step has
+		// enough fields to build a new row.
 		_ = im.j.Read(context.Background(), dayAt(s.OldAcceptedAt), r.copyFrom)
 	}
 	r.apply(s)
@@ -179,8 +183,8 @@ func (im *fileImport) applyStep(w *rowWriter, s *store.Step) error {
 	return nil
 }
 
-// removeMoved deletes messages from their old day file after a clock correction has moved them
-// to another day. It keeps them if the new day's file could not be written.
+// removeMoved deletes the old rows of messages that a clock correction moved to another day. If
+// the new day's file could not be written, the old rows stay.
 func (im *fileImport) removeMoved() {
 	for move, numbers := range im.moved {
 		if im.failed[move[1]] || !im.j.hasDay(move[0]) {

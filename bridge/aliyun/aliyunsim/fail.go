@@ -20,7 +20,7 @@ const (
 	loginPage = "<html><body>Please log in to use this network.</body></html>\n"
 )
 
-// fail answers a call with an injected fault.
+// fail answers an API call with an injected fault.
 func (s *Server) fail(w http.ResponseWriter, c *call, a *action, f callFault) {
 	var out answer
 	if f.executes() {
@@ -67,7 +67,7 @@ func (s *Server) fail(w http.ResponseWriter, c *call, a *action, f callFault) {
 	}
 }
 
-// executes reports whether the call is executed despite the fault.
+// executes reports whether the simulator executes the API call despite the fault.
 func (f *callFault) executes() bool {
 	switch f.Kind {
 	case FaultHang, FaultSlowBody, FaultIdleClose:
@@ -144,7 +144,7 @@ func (s *Server) sendSlowly(w http.ResponseWriter, c *call, a answer, d time.Dur
 // closeConn closes the connection of w without a response.
 func closeConn(w http.ResponseWriter) {
 	conn, _, err := http.NewResponseController(w).Hijack()
-	if err != nil { // The writer has no connection; it may be an httptest.ResponseRecorder.
+	if err != nil { // Some writers, such as httptest.ResponseRecorder, have no connection to close.
 		w.WriteHeader(http.StatusBadGateway)
 		return
 	}

@@ -2,8 +2,8 @@ package aliyunsim
 
 import "sync"
 
-// A gate counts the calls in progress, so that Server.Run can wait for them. Waiting for the
-// http.Server is not enough, because it does not track hijacked connections.
+// A gate counts the API calls in progress, so that Server.Run can wait for them. The
+// http.Server cannot do this, because it does not track hijacked connections.
 type gate struct {
 	stop  chan struct{} // closed by gate.shut, to cancel waiting calls
 	empty chan struct{} // closed when the gate is shut and all calls have ended

@@ -45,8 +45,8 @@ func parseAuthorization(h string) (a authorization, ok bool) {
 // emptySum is the SHA-256 of an empty body. SendSms requests have no body.
 const emptySum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
-// verifyACS3 checks the V3 signature of a call. If the signature is wrong, it also returns the
-// text that the client should have signed.
+// verifyACS3 checks the V3 signature of an API request. If the signature is wrong, toSign is
+// the text that the client should have signed.
 func verifyACS3(c *call, a authorization, cred *credential) (toSign string, ok bool) {
 	payload := emptySum
 	if len(c.body) > 0 {
@@ -143,7 +143,7 @@ func appendHeaderValues(buf []byte, h http.Header, name string) []byte {
 	return buf
 }
 
-// verifyV1 checks the RPC v1 signature of a call. If the signature is wrong, it also returns
+// verifyV1 checks the RPC v1 signature of an API request. If the signature is wrong, toSign is
 // the text that the client should have signed.
 func verifyV1(c *call, key *Key) (toSign string, ok bool) {
 	query := appendCanonicalParams(make([]byte, 0, 1024), c.params, "Signature")

@@ -113,8 +113,8 @@ func (v *Validator) Webhook(name string, body []byte) error {
 	return v.validate(body, "webhooks", name, "post", "requestBody")
 }
 
-// find returns the method and path under which the document lists a request, for example "get"
-// and "/messages/{id}".
+// find returns the keys of a request's operation in the OpenAPI document, for example "get" and
+// "/messages/{id}".
 func (v *Validator) find(method, path string) (methodKey, template string, err error) {
 	_, pattern := v.routes.Handler(&http.Request{Method: method, URL: &url.URL{Path: path}})
 	template, ok := strings.CutPrefix(pattern, method+" ")
@@ -124,8 +124,8 @@ func (v *Validator) find(method, path string) (methodKey, template string, err e
 	return strings.ToLower(method), template, nil
 }
 
-// validate checks a body against its schema. The keys form the path to a request body or a
-// response in the document.
+// validate checks a body against its schema. The keys are the location of the body's
+// description in the OpenAPI document.
 func (v *Validator) validate(body []byte, keys ...string) error {
 	location := documentURL + "#"
 	for _, key := range append(keys, "content", jsonType, "schema") {

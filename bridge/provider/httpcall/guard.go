@@ -11,14 +11,14 @@ import (
 // One check of the deadline is not enough, because the process can be suspended after the
 // check. When the process resumes, another node may already have sent the same SMS.
 type writeGuard struct {
-	by  time.Time // deadline for writing the request; zero means none
+	by  time.Time // deadline for writing the request, or zero
 	now func() time.Time
 
 	mu      sync.Mutex
 	conn    net.Conn // guarded by mu
-	begun   bool     // guarded by mu; writing began in time, so the API may get the request
-	refused bool     // guarded by mu; the guard closed the connection to prevent a late write
-	judged  bool     // guarded by mu; judge has returned the call's result, so it is too late to write
+	begun   bool     // guarded by mu; writing began before the deadline
+	refused bool     // guarded by mu; the connection was closed to prevent writing
+	judged  bool     // guarded by mu; set by judge to forbid later writes
 }
 
 func (x *writeGuard) trace() *httptrace.ClientTrace {
@@ -26,8 +26,8 @@ func (x *writeGuard) trace() *httptrace.ClientTrace {
 }
 
 // gotConn checks the deadline again, because dialling may have been slow. It also sets a write
-// deadline, in case the process freezes later. After a freeze, the runtime runs expired timers
-// before other goroutines, so the write fails.
+// deadline, in case the process is suspended later. When the process resumes, the runtime runs
+// expired timers first, so a late write fails.
 func (x *writeGuard) gotConn(info httptrace.GotConnInfo) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -37,9 +37,9 @@ func (x *writeGuard) gotConn(info httptrace.GotConnInfo) {
 	}
 }
 
-// wroteHeaderField checks the deadline for the last time, when the first header is written.
-// This can be long after gotConn. It is still safe to abort, because the API cannot execute a
-// request with incomplete headers.
+// wroteHeaderField makes the final deadline check when the first header is written. This can
+// happen long after gotConn. Aborting is still safe, because the API cannot execute a request
+// with incomplete headers.
 func (x *writeGuard) wroteHeaderField(string, []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -84,8 +84,8 @@ func (x *writeGuard) judge(f *Failure) *Failure {
 	return f
 }
 
-// Past reports whether the deadline has been reached. It checks both the monotonic clock and
-// the wall clock, because the monotonic clock stops while the machine is suspended.
+// Past reports whether the deadline has been reached. The monotonic clock stops while the
+// machine is suspended, so Past checks the wall clock too.
 func Past(by, now time.Time) bool {
 	return !now.Before(by) || now.Round(0).After(by.Round(0))
 }

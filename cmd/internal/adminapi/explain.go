@@ -10,14 +10,20 @@ const DefaultCandidates = 3
 
 // ExplainRequest is the body of POST /v1/explain. The text is in the body because proxies log URLs.
 type ExplainRequest struct {
-	Text       string `json:"text"`
-	Account    string `json:"account,omitempty"`   // a system_id; if empty, all templates and SMS signatures (sender names) are allowed
-	SignName   string `json:"sign_name,omitempty"` // used if the text has no signature; defaults to the account's sign_name
-	Candidates int    `json:"candidates"`          // maximum number of similar templates to list
+	Text string `json:"text"`
+	// Account is a system_id. If it is empty, all templates and SMS signatures (sender names)
+	// are allowed.
+	Account string `json:"account,omitempty"`
+	// SignName is used for a text without an SMS signature. The default is the account's
+	// sign_name.
+	SignName   string `json:"sign_name,omitempty"`
+	Candidates int    `json:"candidates"` // maximum number of similar templates to list
 
 	// If Messages is not nil, Text is ignored and the response is a [Preview].
 	Messages []PlannedMessage `json:"messages,omitzero"`
-	Template string           `json:"template,omitempty"` // TemplateCode for all Messages; if empty, each text is matched against the templates
+	// Template is the TemplateCode for all Messages. If it is empty, the node finds a matching
+	// template for each text.
+	Template string `json:"template,omitempty"`
 }
 
 // A PlannedMessage is a message to preview. It has either a text or the parameters for

@@ -1,5 +1,6 @@
-// Package adminapi defines the JSON requests and responses of smppbridged's admin API under
-// /v1/, and a client for the tools. It reuses the types of package bridge where they exist.
+// Package adminapi defines the JSON requests and responses of smppbridged's admin API (/v1/).
+// It reuses types of package bridge where possible. It also provides a client for the
+// command-line tools.
 package adminapi
 
 import (
@@ -13,14 +14,16 @@ import (
 
 // Error is the response to a request that failed.
 type Error struct {
-	Error             string `json:"error"`
-	*smpptrace.Status        // describes the running PDU trace, if the request tried to start a second one
+	Error string `json:"error"`
+	// Status describes the running PDU trace. It is set if the request tried to start a second
+	// trace.
+	*smpptrace.Status
 }
 
 // Brakes is the response to GET /v1/brakes. A brake pauses part of the traffic, such as the
 // messages of one account.
 type Brakes struct {
-	Paused bool           `json:"paused"` // true if all sending is paused on this node; see /v1/pause
+	Paused bool           `json:"paused"` // whether /v1/pause has paused all sending on this node
 	Brakes []bridge.Brake `json:"brakes"`
 }
 
@@ -62,7 +65,7 @@ type Outcome struct {
 	Status string `json:"command_status"`
 	Stat   string `json:"stat,omitempty"`
 	Err    string `json:"err"`
-	Policy bool   `json:"policy"` // true if the handling comes from the policy, and is not built in
+	Policy bool   `json:"policy"` // true for handling that the policy defines, false for built-in handling
 }
 
 // Routes is the response to GET /v1/routes.
@@ -70,7 +73,9 @@ type Routes struct {
 	Leader string                 `json:"leader"` // the node that reported the routes
 	Routes []dispatch.RouteStatus `json:"routes"`
 
-	Quality []quality.Decision `json:"quality,omitempty"` // how traffic is divided among routes, for accounts with "quality: prefer"
+	// Quality shows how traffic is divided among routes. It covers the accounts with "quality:
+	// prefer".
+	Quality []quality.Decision `json:"quality,omitempty"`
 }
 
 // Days is the response to GET /v1/days.
@@ -88,7 +93,7 @@ type Day struct {
 	Delivered uint64 `json:"delivered"`
 	Failed    uint64 `json:"failed"`
 	Unknown   uint64 `json:"unknown"`
-	Uncertain uint64 `json:"uncertain"` // messages that may have been sent; not included in Sent
+	Uncertain uint64 `json:"uncertain"` // possibly sent, and not included in Sent
 }
 
 // Reconciled is the response to POST /v1/reconcile.
@@ -100,14 +105,16 @@ type Reconciled struct {
 type OptOuts struct {
 	Account string   `json:"account"`
 	OptOuts []OptOut `json:"optouts"`
-	Next    string   `json:"next,omitempty"` // pass as ?after to get the next page; empty on the last page
+	// Next is the value of the query parameter "after" for the next page. It is empty on the
+	// last page.
+	Next string `json:"next,omitempty"`
 
 	CountryCode string `json:"country_code,omitempty"` // the account's default country code
 }
 
 // OptOut is a phone number whose owner has opted out.
 type OptOut struct {
-	Phone string    `json:"phone"` // masked unless the request has full=true
+	Phone string    `json:"phone"` // masked by default, complete with full=true
 	Since time.Time `json:"since"`
 	By    string    `json:"by"` // source of the opt-out: "message" or "operator"
 }

@@ -18,13 +18,15 @@ const maxMessageIDLength = 10
 type searchView struct {
 	messageList
 	Heading, Period string
-	Input           string // the search text, for repeating the search over all days; empty if all days were searched
-	More            bool
+	// Input is the search text. The page uses it to offer a search of all days. It is empty if
+	// all days were already searched.
+	Input string
+	More  bool
 }
 
 // searchMessages handles the console's search form. It normally redirects to the page of a
-// message or to a filtered list. Phone numbers must not appear in URLs, so it renders the
-// results itself if the redirect would need one.
+// message or to a filtered list. However, phone numbers must not appear in URLs. If the URL
+// would need a phone number, the results are rendered directly.
 func searchMessages(r *request) (err error) {
 	input := strings.TrimSpace(textfile.Fold(r.PostFormValue("q")))
 	if input == "" {
@@ -39,9 +41,8 @@ func searchMessages(r *request) (err error) {
 	if notPhone == nil {
 		byPhone, err = findMessages(r, journal.Query{Filter: journal.Filter{Phone: input, Since: since}})
 	}
-	// The input could also be a message id. A search for a provider's message id is slow,
-	// because it reads all messages. So it is usually skipped if the input looks like a phone
-	// number.
+	// The input could also be a message id. A search for a provider's message id must read all
+	// messages. This slow search is usually skipped if the input looks like a phone number.
 	mayBeID := notPhone != nil || len(input) <= maxMessageIDLength ||
 		len(byPhone.Messages) == 0 && (!since.IsZero() || !provider.IsMainlandMobile(input))
 	if err == nil && mayBeID {
@@ -71,8 +72,8 @@ func searchMessages(r *request) (err error) {
 }
 
 // isOnePhone reports whether all found messages went to the same phone number. It returns false
-// for an input with wildcards, such as 138****0000. Such an input can match different numbers,
-// which look equal because the results are masked.
+// for an input with wildcards, such as 138****0000. Such an input can match different numbers
+// that look equal after masking.
 func isOnePhone(input string, found []journal.Record) bool {
 	return len(found) > 0 && !strings.ContainsAny(input, "*xX×•●") &&
 		!slices.ContainsFunc(found, func(m journal.Record) bool { return m.Phone != found[0].Phone })

@@ -12,7 +12,7 @@ import (
 // carrier.
 type registrationRow struct {
 	Signature    string
-	CloudAccount string // empty if there is only one account
+	CloudAccount string // set only when there are several provider accounts
 	Carriers     []provider.Registration
 	failures     int
 }
@@ -22,7 +22,8 @@ func registrationRows(r *request) (rows []registrationRow, omitted int, err erro
 	var catalogs adminapi.Catalogs
 	err = r.shared(statusInterval, "/v1/catalog", nil, &catalogs)
 	for _, c := range catalogs.Accounts {
-		if c.Kind != "" { // An empty Kind means Alibaba Cloud, the only provider that lists registrations.
+		// Only Alibaba Cloud lists registrations, and its accounts have an empty Kind.
+		if c.Kind != "" {
 			continue
 		}
 		for _, s := range c.Signatures {

@@ -19,7 +19,7 @@ const (
 type barChart struct {
 	Y, X    []string // axis labels
 	Layers  []barLayer
-	Missing string // SVG path that marks the minutes for which the message history is incomplete
+	Missing string // SVG path that marks the minutes with incomplete data
 	Rows    []barRow
 }
 
@@ -75,8 +75,8 @@ func axisTop(n int64) int64 {
 	return max((n+step-1)/step, 1) * step
 }
 
-// stackBars returns one layer for each message state. The failed messages form the bottom
-// layer, so that their heights are easy to compare.
+// stackBars returns one layer for each message state. Failed messages form the bottom layer,
+// where the minutes are easiest to compare.
 func stackBars(minutes []journal.Sums, top int64) []barLayer {
 	layers := []barLayer{
 		{State: journal.StateFailed, Class: "f-f"}, {State: journal.StateUnknown, Class: "f-u"},

@@ -52,8 +52,8 @@ type checker struct {
 
 func (c *checker) note(_ any, err error) { c.faults = append(c.faults, err) }
 
-// canRead reports whether the files can be checked. If a path has an unresolved variable, it
-// adds a warning and returns false.
+// canRead reports whether the files can be checked. If a path refers to an unset environment
+// variable, canRead adds a warning and returns false.
 func (c *checker) canRead(key string, files ...string) bool {
 	if slices.ContainsFunc(files, configs.IsUnresolved) {
 		c.warnings = append(c.warnings, key+": not checked; set CREDENTIALS_DIRECTORY to a folder with the service's credentials")
@@ -63,8 +63,7 @@ func (c *checker) canRead(key string, files ...string) bool {
 }
 
 func (c *checker) credential(name string, cred configs.Credential, log *slog.Logger) {
-	// A credential with Base is derived from another credential, which is checked separately.
-	// It has no file of its own.
+	// If Base is set, cred has no file of its own. The base credential is checked separately.
 	if cred.Base != "" || !c.canRead("credentials."+name, cred.File, cred.CAFile) {
 		return
 	}

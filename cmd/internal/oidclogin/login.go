@@ -29,14 +29,14 @@ import (
 
 // Path is the URL path that starts a login. It is also the path of the redirect URI. The
 // optional parameter "next" names the console page to show after the login. Without that
-// parameter, the login ends on a page with a token for the command-line tool smppctl.
+// parameter, the last page shows a session token for the command-line tool smppctl.
 const Path = "/login/oidc"
 
 const (
 	loginSeconds    = 600 // time limit for logging in at the provider
 	providerTimeout = 10 * time.Second
 	maxRequests     = 32   // maximum number of concurrent requests
-	maxNext         = 3000 // maximum size of the escaped parameter "next", which must fit into a cookie
+	maxNext         = 3000 // limits the escaped parameter "next" to fit into a cookie
 )
 
 const tokenPage = `You are logged in as %s with the role %s, until %s.
@@ -52,7 +52,8 @@ type Handler struct {
 	Log    *slog.Logger
 	// LogIn issues a session token for the user and stores it in a cookie.
 	LogIn func(w http.ResponseWriter, r *http.Request, name string, role access.Role) (adminapi.Login, error)
-	// Failed records a failed login. The name is empty unless a valid ID token has arrived.
+	// Failed records a failed login. The name comes from a valid ID token, and is empty without
+	// one.
 	Failed func(r *http.Request, name string)
 
 	provider atomic.Pointer[oidc.Provider] // nil until discovery succeeds
@@ -108,8 +109,8 @@ func attemptCookie(r *http.Request, value string, seconds int) *http.Cookie {
 	return c
 }
 
-// finish handles the provider's callback. It returns the user's name, if that is known, and whether
-// the user is logged in.
+// finish handles the provider's callback and reports whether the login succeeded. The returned
+// name is empty if the user could not be identified.
 func (h *Handler) finish(w http.ResponseWriter, r *http.Request) (name string, ok bool) {
 	expired, query := attemptCookie(r, "", -1), r.URL.Query()
 	cookie, _ := r.Cookie(expired.Name)
@@ -141,7 +142,8 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) (name string, o
 		access.WriteError(w, err)
 		return claims.name(), false
 	}
-	if next != "" { // This is not an open redirect: /login checks that next is on this site.
+	// This is not an open redirect. The /login handler accepts only targets on this site.
+	if next != "" {
 		http.Redirect(w, r, "/login?next="+next, http.StatusSeeOther)
 		return login.Name, true
 	}

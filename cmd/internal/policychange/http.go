@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	maxRequest    = 32 << 20 // maximum body size in bytes; enough for the largest policy with JSON escapes
+	maxRequest    = 32 << 20 // bytes, enough for the largest policy in JSON
 	catchUpWithin = 3 * time.Second
 )
 
-// Post answers POST /v1/policy. It refuses unknown fields, so that a request with a misspelled
-// dry_run cannot change the policy.
+// Post answers POST /v1/policy. It refuses unknown fields. Otherwise, a misspelled dry_run
+// field would be ignored, and the request would change the policy.
 func (s *Service) Post(r *http.Request) (any, error) {
 	var req adminapi.PolicyRequest
 	d := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxRequest))
@@ -61,7 +61,9 @@ func (s *Service) History(r *http.Request) (any, error) {
 func (s *Service) newestVersion(ctx context.Context) uint64 {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
 	defer cancel()
-	_ = s.sync(ctx) // The error is ignored, so that operators can read the local policy while the cluster has no majority.
+	// sync fails while the cluster has no majority. The error is ignored, so that operators can
+	// still read the local policy.
+	_ = s.sync(ctx)
 	return s.Store.Policy().Version
 }
 

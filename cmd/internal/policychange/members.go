@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	subjectCheck = "policy-check" // type of a request between nodes; see checkRequest and checkAnswer
+	subjectCheck = "policy-check" // identifies a checkRequest between nodes
 	checkWithin  = 5 * time.Second
 	pollEvery    = 50 * time.Millisecond
 )
@@ -28,12 +28,12 @@ type checkRequest struct {
 type routeCredentials struct{ Kind, Credentials string }
 
 type checkAnswer struct {
-	Fault   string // error text; empty if the member has all credentials
-	Follows string // path of the member's policy file, if policy.follow is set
+	Fault   string // error text about missing credentials, or ""
+	Follows string // the member's policy file, set only with policy.follow
 }
 
 // checkMembers asks each cluster member whether it has the credentials that the new policy
-// needs. It returns an error if a member lacks any.
+// needs. A missing credential is an error.
 func (s *Service) checkMembers(ctx context.Context, next *configs.Policy) (warnings []string, err error) {
 	var req checkRequest
 	for _, r := range next.Routes {
@@ -65,7 +65,7 @@ func (s *Service) checkMembers(ctx context.Context, next *configs.Policy) (warni
 func (s *Service) askMember(ctx context.Context, member string, req checkRequest) (a checkAnswer, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkWithin)
 	defer cancel()
-	b, _ := json.Marshal(req) // Marshal cannot fail, because req holds only strings
+	b, _ := json.Marshal(req) // Encoding strings cannot fail.
 	if b, err = s.Cluster.Ask(ctx, member, subjectCheck, b); err == nil {
 		err = json.Unmarshal(b, &a)
 	}

@@ -10,15 +10,15 @@ import (
 const (
 	minFailures = 10 // the failure rate is judged only after this many failures
 	maxPercent  = 5  // failure rate in percent that is always tolerated
-	minResults  = 50 // a trial can pass only if this many messages have succeeded or failed
+	minResults  = 50 // minimum number of finished messages for a trial to pass
 
-	// Results are counted in the message journal. If the journal is incomplete when a trial
-	// should end, the trial continues for at most journalWait.
+	// journalWait is the maximum extension of a trial. A trial takes its results from the
+	// journal (the message history), and is extended while the journal is incomplete.
 	journalWait = 5 * time.Minute
 )
 
-// A verdict is the state of a trial, which tests a policy change on one account. The verdict
-// appears in the policy's history.
+// A verdict is the state of a trial. A trial tests a policy change on one ESME account. The
+// verdict appears in the policy's history.
 type verdict string
 
 const (

@@ -16,7 +16,7 @@ import (
 	"smppbridge/store/journal"
 )
 
-// checkEvery is how often an Eraser looks for new requests and changed files.
+// checkEvery is how often an Eraser looks for new erasure requests and changed files.
 const checkEvery = 5 * time.Second
 
 // An Eraser removes phone numbers from one node's files after a request to forget those
@@ -28,14 +28,18 @@ type Eraser struct {
 	EraseRefused func(until map[string]int64) error // erases the numbers from the records of refused submits
 	Log          *slog.Logger
 
-	mu    sync.Mutex
-	until map[string]int64       // guarded by mu; each phone number's records are erased up to this time
-	clean map[journal.Day]string // guarded by mu; the fileVersion of each day's file before it was last cleaned
+	mu sync.Mutex
+	// The field "until" maps each phone number to the time of its erasure request. Later
+	// records are kept. The field is guarded by mu.
+	until map[string]int64
+	// clean holds the fileVersion of each day's file, taken just before the last erasure. It is
+	// guarded by mu.
+	clean map[journal.Day]string
 }
 
-// Run erases records until ctx ends. The journal has one file per day, and Run checks a file
-// again whenever it changes. This is needed because a late event, or rows copied from another
-// node, can bring an erased phone number back.
+// Run erases records until ctx ends. The journal has one file per day, and each file is checked
+// again after every change. An erased phone number can reappear through a late event, or
+// through rows copied from another node.
 func (e *Eraser) Run(ctx context.Context) {
 	for pause := time.Duration(0); state.Sleep(ctx, pause); {
 		pause = checkEvery
@@ -61,8 +65,8 @@ func (e *Eraser) erase(ctx context.Context) error {
 	}
 	if !maps.Equal(until, e.until) {
 		e.clean = nil
-		// New events wait in separate files until the journal imports them, and these files
-		// contain phone numbers too. Sync imports and deletes them.
+		// New message events wait in temporary files, which contain phone numbers too. Sync
+		// moves the events into the journal and deletes these files.
 		if err = errors.Join(e.Journal.Sync(ctx), e.EraseRefused(until)); err == nil {
 			e.until = until
 		}

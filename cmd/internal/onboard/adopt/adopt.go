@@ -16,9 +16,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Options lists the accounts and routes that should be allowed to use the new templates and SMS
-// signatures (sender names). If the policy has only one account, that account is selected
-// automatically. If it has only one Alibaba Cloud route, that route is selected automatically.
+// Options lists the accounts and routes that may use the new templates and SMS signatures
+// (sender names). If the policy has only one account, that account is selected automatically.
+// The same applies to a single Alibaba Cloud route.
 type Options struct {
 	Accounts, Routes []string
 	Rehearsal        bool // accept template codes that come from the simulator
@@ -40,7 +40,7 @@ type Change struct {
 // Prepare reads the policy at path and adds the approved drafts to it in memory.
 func Prepare(path string, content *drafts.Content, o Options) (*Change, error) {
 	if content.Calls.Simulator && !o.Rehearsal {
-		return nil, errors.New("the drafts have the simulator's codes, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
+		return nil, errors.New("the drafts have template codes from the simulator, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
 	}
 	c := new(Change)
 	if err := c.read(path); err != nil {
@@ -92,9 +92,8 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 			c.note("%s has another text in the policy than draft %d. It stays unchanged.", d.Code, d.ID)
 		}
 		c.codes = append(c.codes, d.Code)
-		// The drafts may not record that the signature is approved. But Alibaba Cloud approves
-		// a template for mainland China only if its signature is approved, so the signature can
-		// be adopted too.
+		// Adopt the template's signature even if the drafts do not record its approval. Alibaba
+		// Cloud approves a template for mainland China only after approving the signature.
 		if s := content.Signature(d.Signature); d.Signature != "" && !d.International && (s == nil || s.State == drafts.Unfiled) {
 			c.signatures = append(c.signatures, d.Signature)
 		}
@@ -107,7 +106,9 @@ func templateEntry(d *drafts.Draft) string {
 	if d.ClientText != "" {
 		lines = append(lines, "approved_text: "+strconv.Quote(d.Text))
 	}
-	if d.International && d.Class == drafts.OTP { // d.Type would return the class "international". Write "otp" instead, so that one-time passwords keep their high priority.
+	// d.Type would return the class "international". Write "otp" instead, so that one-time
+	// passwords keep their high priority.
+	if d.International && d.Class == drafts.OTP {
 		lines = append(lines, "class: "+d.Class, "numbers: "+configs.NumbersInternational)
 	} else {
 		lines = append(lines, "class: "+d.Type())
@@ -151,7 +152,8 @@ func missing(list, wanted []string) (entries []string) {
 	return entries
 }
 
-// An owner is an account or a route, with the templates and signatures that it may use.
+// An owner is an account or a route. The lists hold the templates and signatures that the owner
+// may use.
 type owner struct {
 	name                  string
 	templates, signatures []string

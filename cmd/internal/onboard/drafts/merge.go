@@ -36,9 +36,9 @@ func setStyle(n *yaml.Node) {
 	}
 }
 
-// merge performs a three-way merge of YAML nodes, so that saving keeps the user's own edits. It
-// finds the program's changes by comparing base with current, and applies them to disk, the
-// node read from the file. If the program added the node, base is nil.
+// merge performs a three-way merge of YAML nodes, so that saving keeps the user's own edits.
+// The differences between base and current are the program's changes. They are applied to the
+// node "disk", which was read from the file. For a node that the program added, base is nil.
 func merge(disk, base, current *yaml.Node) {
 	if base == nil {
 		base = &yaml.Node{}
@@ -73,9 +73,8 @@ func mergeFields(disk, base, current *yaml.Node) {
 	}
 }
 
-// mergeItems merges lists. If the user deleted an entry from the file while the program changed
-// it, the entry is restored. The change may be the only record that a template was submitted to
-// the provider.
+// mergeItems merges lists. If the user deleted an entry that the program has changed, the entry
+// is restored. That entry may be the only record that a template was submitted to the provider.
 func mergeItems(disk, base, current *yaml.Node) {
 	onDisk, before, after := byIdentity(disk), byIdentity(base), byIdentity(current)
 	disk.Content = slices.DeleteFunc(disk.Content, func(n *yaml.Node) bool {
@@ -98,8 +97,8 @@ func byIdentity(list *yaml.Node) map[string]*yaml.Node {
 	return items
 }
 
-// identity returns the key that identifies a list entry. The key is the id of a template draft,
-// the name of a variable or SMS signature, or the value of a scalar.
+// identity returns the key that identifies a list entry. For a mapping, the key is its "id" or
+// "name" field. For a scalar, the key is its value.
 func identity(n *yaml.Node) string {
 	for _, key := range []string{"id", "name"} {
 		if value := field(n, key); value != nil {

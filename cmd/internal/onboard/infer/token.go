@@ -15,7 +15,7 @@ import (
 type token uint32
 
 const (
-	gap      token = unicode.MaxRune + 1 + iota // a wildcard in a pattern; it matches one or more tokens
+	gap      token = unicode.MaxRune + 1 + iota // a wildcard that matches one or more tokens
 	number                                      // a number, an identifier or an e-mail address
 	dateTime                                    // a date, a time or both
 
@@ -69,8 +69,8 @@ var (
 )
 
 // tokenize returns the tokens of a text and their positions. It ignores white space and any
-// final "." or "!", and treats full-width punctuation as ASCII. A node does the same when it
-// matches a text against templates.
+// final "." or "!". It treats full-width punctuation as ASCII. The gateway's template matching
+// follows the same rules.
 func tokenize(text string) (tokens []token, spans []span) {
 	tokens, spans = make([]token, 0, len(text)/3+1), make([]span, 0, len(text)/3+1)
 	for at := 0; at < len(text); {
@@ -101,7 +101,8 @@ func narrow(c rune) rune {
 
 func isDigit(c rune) bool { return '0' <= c && c <= '9' || '０' <= c && c <= '９' }
 
-// inWord reports whether c is a digit, or a letter of a script that puts spaces between words.
+// inWord reports whether c can be part of a word. This is true for digits, and for letters of
+// scripts that separate words with spaces.
 func inWord(c rune) bool { return isDigit(c) || c < 0x0E00 && unicode.IsLetter(c) }
 
 // scanWord returns the first token of s and its length in bytes. The string must begin with a
