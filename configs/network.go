@@ -6,8 +6,8 @@ import (
 )
 
 // ParseNetwork parses a network in CIDR notation, or a single address. It refuses IPv4-mapped
-// IPv6 addresses such as ::ffff:10.0.0.1. They would never match a client, because the node
-// converts a client address of this form to IPv4 before comparing it.
+// IPv6 addresses such as ::ffff:10.0.0.1. Such an entry would never match, because the node
+// converts mapped client addresses to plain IPv4.
 func ParseNetwork(s string) (netip.Prefix, error) {
 	p, err := netip.ParsePrefix(s)
 	if err != nil {

@@ -1,7 +1,7 @@
 package configs
 
-// RoutedTemplates returns a function that reports whether some route can send the template with
-// a given code. A route r is considered only if chosen(r) is true.
+// RoutedTemplates selects the routes for which chosen returns true. The returned function takes
+// a template code, and reports whether any selected route can send that template.
 func (p *Policy) RoutedTemplates(chosen func(*Route) bool) func(code string) bool {
 	all, listed := false, map[string]bool{}
 	for i := range p.Routes {

@@ -6,27 +6,29 @@ import (
 	"slices"
 )
 
-// An end describes how a message becomes final.
+// An end value holds the details of a message's final state.
 type end struct {
 	ending Ending
 	err    string
 	code   string // the SMS provider's result code
-	doneAt int64  // time from the delivery report; 0 means now
+	doneAt int64  // time from the delivery report, or 0 for now
 
-	attempt *attemptRecord // the attempt that the delivery report refers to; nil means the last attempt
+	attempt *attemptRecord // the delivery report's send attempt, or nil for the last attempt
 
-	// The field "answers" is true if the message was certainly not sent. If the ESME is still
-	// waiting for its submit_sm_resp, that response then reports the failure in place of a
-	// receipt.
+	// The field "answers" is true if the message was certainly not sent. The ESME may still be
+	// waiting for its submit_sm_resp. If so, the submit_sm_resp reports the failure, and there
+	// is no receipt.
 	answers bool
 
-	// The field "parts" is true if the parts of a long message end together. Parts with the
-	// flag OneReceipt share a single receipt. The field "one" is the message number of the part
-	// that gets this receipt, or 0 if there is no receipt.
+	// The field "parts" is true if the parts of a long message become final together. Parts
+	// with the flag OneReceipt share a single receipt. The field "one" identifies the part that
+	// gets this receipt. It is 0 if no part does.
 	parts bool
 	one   Number
 
-	incomplete Number // if a long message ends with parts missing, the one part that ReportFinals reports; otherwise 0
+	// This field is set only for a long message with missing parts. It names the part that
+	// represents the whole message in ReportFinals.
+	incomplete Number
 }
 
 // fits reports whether the message flags request a receipt for the final state e.
@@ -48,14 +50,11 @@ func (e *end) wanted(n Number, v *messageView) bool {
 	return fits(v.flags, e.ending)
 }
 
-// final makes message n final. The argument "was" is its current status. The method cancels the
-// message's next scheduled action and lowers the account's count of unfinished messages. It
-// also erases the texts and queues any requested receipt. No receipt is queued if the
-// submit_sm_resp reports the failure.
-//
-// If n was joined from the parts of a long message, the parts become final too, and only they
-// get receipts. If n has a partner (the same SMS, sent through another provider), settlePair
-// handles the receipt, the parts and the account's count.
+// final moves message n from the status "was" to a final state. It cancels the message's next
+// scheduled action and lowers the account's count of unfinished messages. It also erases the
+// message's texts and queues any requested receipt. If n was joined from parts, the parts
+// become final too, and only the parts get receipts. If n has a partner (a copy for another
+// provider), some of this work is left to settlePair.
 func (t *txn) final(n Number, was *Status, e end) {
 	raw, v := t.message(n)
 	if t.err != nil {
@@ -99,9 +98,9 @@ func (t *txn) final(n Number, was *Status, e end) {
 	settlePair(t, n, was.Partner)
 }
 
-// queueReceipt adds the receipt of message n to its account's outbox. The receipt carries the
-// message_id that the ESME was given. For a submit_multi, this is the message_id of the first
-// accepted message.
+// queueReceipt adds the receipt of message n to the ESME account's outbox. The receipt carries
+// the message_id that the ESME was given. All destinations of a submit_multi use the message_id
+// of the first accepted destination.
 func (t *txn) queueReceipt(n Number, raw []byte, s *Status, code string) (seq uint64) {
 	head := decoder{b: raw}
 	v := head.view()
@@ -127,8 +126,9 @@ func (t *txn) queueReceipt(n Number, raw []byte, s *Status, code string) (seq ui
 	return r.Seq
 }
 
-// attemptDone updates the daily statistics and the BizID index after a message has reached its
-// final state. That index finds a send attempt by the provider's id for the API call (BizID).
+// attemptDone runs when a message has become final. It updates the daily statistics and the
+// BizID index. A BizID is the provider's id for an API call, and the index maps it to a send
+// attempt.
 func (t *txn) attemptDone(was *Status, e *end) {
 	last := e.attempt
 	if last == nil || last.id != was.Attempt {
@@ -139,12 +139,14 @@ func (t *txn) attemptDone(was *Status, e *end) {
 		t.view.bizDone(last.bizID, was.Attempt)
 	}
 	if e.attempt != nil {
-		last = e.attempt // The statistics use the attempt in the delivery report, even if a retry followed it.
+		// The delivery report may refer to an earlier attempt. The statistics then use that
+		// attempt.
+		last = e.attempt
 	}
 	t.bookEnd(last, was, e)
 }
 
-// bizDone records in the BizID index that the attempt has one unfinished message fewer.
+// bizDone decrements the attempt's number of unfinished messages in the BizID index.
 func (t *txn) bizDone(id AttemptID) {
 	if a := t.attemptHead(id); a.bizID != "" {
 		t.view.bizDone(a.bizID, id)
@@ -177,8 +179,8 @@ func (t *txn) endParts(whole Number, raw []byte, e end) {
 }
 
 // endTogether makes the parts of one long message final, in the given order. The parts with the
-// flag OneReceipt share a single receipt. If any of them requests a receipt, the last of them
-// gets it.
+// flag OneReceipt share a single receipt, which any of these parts can request. The receipt is
+// queued for the last such part.
 func (t *txn) endTogether(parts []Number, e end) {
 	e.parts, e.one, e.answers, e.attempt = true, 0, false, nil
 	var last Number
@@ -202,7 +204,9 @@ func (t *txn) endTogether(parts []Number, e end) {
 func (t *txn) report(c *Report) *ReportResult {
 	r := &ReportResult{Codes: make([]ReportCode, len(c.Reports))}
 	t.view.biz = slices.Grow(t.view.biz, len(c.Reports))
-	var a attemptRecord // the previous report's attempt, cached because the reports of a call usually arrive together
+	// Consecutive delivery reports usually belong to the same attempt, so the attempt's record
+	// is cached.
+	var a attemptRecord
 	for i := range c.Reports {
 		d := &c.Reports[i]
 		if a.id != d.Attempt {
@@ -217,9 +221,9 @@ func (t *txn) report(c *Report) *ReportResult {
 	return r
 }
 
-// deliveryReport ends the message that a report refers to. The argument a is the report's
-// attempt, or an empty record if the attempt is unknown. A late report can refer to an earlier
-// attempt of a message that was already retried.
+// deliveryReport applies a delivery report, which makes the message final. The second argument
+// is the report's send attempt, or an empty record if the attempt is unknown. If the message
+// was retried, a late report can refer to an earlier attempt.
 func (t *txn) deliveryReport(d *DeliveryReport, a *attemptRecord) ReportCode {
 	if d.Number == 0 {
 		if d.Orphan == 0 {
@@ -280,9 +284,11 @@ func (t *txn) close(c *Close) *CloseResult {
 			continue
 		}
 		if it.Ending == EndExpired && t.early(it.Number, &was) {
-			continue // The message has not expired. The clock must have jumped on the node that sent this command.
+			// The message has not expired yet. The node that proposed this command must have a
+			// wrong clock.
+			continue
 		}
-		e := end{ending: it.Ending, err: it.Err, answers: was.Action.Sends()} // If the message is still queued for sending, it was certainly not sent.
+		e := end{ending: it.Ending, err: it.Err, answers: was.Action.Sends()} // A message in the send queue was certainly not sent.
 		if it.Ending == EndDeleted && was.Partner != 0 && was.Partner < it.Number {
 			e.code = CodeNotNeeded
 		}
@@ -297,7 +303,7 @@ func (t *txn) close(c *Close) *CloseResult {
 	return r
 }
 
-// closes reports whether a Close command is allowed to give a message the final state e. If the
+// closes reports whether the store command Close may give a message the final state e. If the
 // message was possibly sent, only EndUnknown and EndUndeliverable are allowed.
 func closes(e Ending, s *Status) bool {
 	switch {
@@ -309,9 +315,9 @@ func closes(e Ending, s *Status) bool {
 	return false
 }
 
-// early reports whether it is too early to expire message n. For a message that was joined from
-// parts, it always returns false. The policy can give such a message an earlier expiry time
-// than the stored one.
+// early reports whether it is too early to expire message n. It always returns false for a
+// message that was joined from parts. The policy can make such a message expire before its
+// stored expiry time.
 func (t *txn) early(n Number, s *Status) bool {
 	if s.Action == ActionParts {
 		return s.DueAt > t.at

@@ -1,7 +1,8 @@
 package store
 
-// An arena provides memory for the values of one transaction. bbolt requires these values to
-// stay valid until the commit. The next transaction then reuses the memory.
+// An arena provides memory for the values that one database transaction writes. The bbolt
+// database requires these values to stay valid until the commit. The next transaction then
+// reuses the memory.
 type arena struct {
 	chunks [][]byte
 	used   int // number of chunks in use

@@ -21,12 +21,12 @@ import (
 const (
 	backupMagic = "smppbridge backup 1\n"
 	backupBlock = 64 << 10
-	labelOffset = 128 // offset in a meta page; bbolt uses the first 80 bytes
+	labelOffset = 128 // offset in a meta page, beyond bbolt's 80 bytes
 	labelSize   = len(backupMagic) + 8 + 4 + crc32.Size
 )
 
 // ErrNoChecksum is returned for a file without checksums. Such a file is a plain copy of a
-// state file, or a backup that the first release wrote.
+// state file, or a backup from smppbridge's first release.
 var ErrNoChecksum = errors.New("the backup has no checksum")
 
 // A backupLabel describes the layout of a backup file.
@@ -105,9 +105,9 @@ func (b *backupWriter) flush() error {
 	return err
 }
 
-// CheckBackup verifies the checksums of a backup with the given size in bytes. If the backup is
-// damaged, the error names the first damaged byte range. If it has no checksums, the error is
-// ErrNoChecksum.
+// CheckBackup verifies the checksums of a backup. The argument "size" is the file's size in
+// bytes. For a damaged backup, the error names the first damaged byte range. For a file without
+// checksums, the error is ErrNoChecksum.
 func CheckBackup(r io.ReaderAt, size int64) error {
 	l, err := readLabel(r)
 	if err != nil {
@@ -116,8 +116,9 @@ func CheckBackup(r io.ReaderAt, size int64) error {
 	return l.check(r, size)
 }
 
-// UnpackBackup verifies the backup at path like CheckBackup, and converts it into a plain state
-// file for RestoreFile. If it returns ErrNoChecksum, the file is unchanged.
+// UnpackBackup converts the backup at path into a plain state file for RestoreFile. It first
+// verifies the checksums, as CheckBackup does. If the error is ErrNoChecksum, the file is
+// unchanged.
 func UnpackBackup(path string) (err error) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {

@@ -81,13 +81,13 @@ func sendKey(at int64, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(k, seq)
 }
 
-// Each key of bktDue, the index of scheduled actions, ends with a time and a message number.
-// duePlace is their combined size in bytes.
+// duePlace is the size in bytes of a time plus a message number. These two values end each key
+// of bktDue, the index of scheduled actions.
 const duePlace = 16
 
-// duePrefix returns the prefix of an action's keys in bktDue. For actions that send a message,
-// the prefix includes the account, so that each account's backlog can be read separately. Other
-// actions use the empty account name.
+// duePrefix returns the prefix of an action's keys in bktDue. If the action sends a message,
+// the prefix includes the ESME account. So each account's backlog can be read separately. Other
+// actions use an empty account name.
 func duePrefix(a Action, account string) []byte {
 	return appendDuePrefix(make([]byte, 0, len(account)+3+duePlace), a, account)
 }
@@ -119,8 +119,8 @@ func parsePlace(k []byte) (at int64, n Number) {
 	return int64(binary.BigEndian.Uint64(k)), Number(binary.BigEndian.Uint64(k[8:]))
 }
 
-// The first message of a submit_multi is called its head. Under memberKey, each message stores
-// the number of its head. Under headKey, the head stores the numbers of all messages.
+// The first message of a submit_multi is called the head. The record at memberKey maps any
+// message to its head. The record at headKey maps the head to all messages of the submit_multi.
 func memberKey(n Number) []byte { return groupKey(0, n) }
 func headKey(n Number) []byte   { return groupKey(1, n) }
 
@@ -128,7 +128,7 @@ func groupKey(part byte, n Number) []byte {
 	return binary.BigEndian.AppendUint64(append(make([]byte, 0, 9), part), uint64(n))
 }
 
-// recentKey returns a key of bktRecent, which is used to detect duplicate messages. These keys
+// recentKey returns a key of bktRecent, the bucket for detecting duplicate messages. These keys
 // sort by expiry time.
 func recentKey(until int64, n Number) []byte {
 	k := binary.BigEndian.AppendUint64(make([]byte, 0, 16), uint64(until))
@@ -151,8 +151,9 @@ func appendOutboxKey(k []byte, account string, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(appendString(k, account, maxString), seq)
 }
 
-// tokenKey returns the key under which the result of an Accept command is kept for retries. The
-// key with seq 0 is special: it holds the lowest seq that the node may still retry.
+// tokenKey returns the key for the result of an Accept command. The result is stored in case
+// the node retries the command. The record with seq 0 is special: it holds the lowest seq that
+// the node may still retry.
 func tokenKey(node string, incarnation, seq uint64) []byte {
 	k := binary.BigEndian.AppendUint64(namePrefix(node, 16), incarnation)
 	return binary.BigEndian.AppendUint64(k, seq)

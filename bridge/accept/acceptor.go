@@ -21,9 +21,9 @@ type Options struct {
 	Node     *state.Node
 	Policy   *policy.Current
 	Sessions *session.Registry
-	// StatusOf maps the "err" field of a receipt to a command_status. It is used for accounts
-	// with "ack: submitted", whose submit_sm_resp reports a failure at the provider. If
-	// StatusOf is nil or returns ESME_ROK, such a failure is reported as ESME_RSUBMITFAIL.
+	// StatusOf maps the "err" field of a receipt to a command_status. Accounts with "ack:
+	// submitted" need this mapping, because they learn of a provider's failure in the
+	// submit_sm_resp. If StatusOf is nil or returns ESME_ROK, the status is ESME_RSUBMITFAIL.
 	StatusOf func(err string) smpp.Status
 	// OnRefusal is an optional callback for each refused submit. It must not block.
 	OnRefusal func(refusal.Submit)
@@ -73,21 +73,20 @@ func (a *Acceptor) Run(ctx context.Context) error {
 // policy takes effect.
 func (a *Acceptor) UsePolicy(p *policy.Policy) { a.metrics.start(p) }
 
-// SubmitSM handles a submit_sm or data_sm and responds asynchronously. The session's reader
-// goroutine calls it. The call blocks while the queue is full.
+// SubmitSM handles a submit_sm or data_sm and responds asynchronously. It runs on the session's
+// reader goroutine. It blocks while the queue of unanswered submits is full.
 func (a *Acceptor) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	sess, ok := a.sessions.Find(s.ID())
-	if !ok { // should not happen, because a bound session stays registered until it has ended
+	if !ok { // Not expected: every bound session is registered.
 		s.Close(session.ErrStopping)
 		return
 	}
 	a.take(&submission{session: sess, request: r, pdu: *m, at: a.arrivals.now(a.node.Now)})
 }
 
-// An arrivalClock provides the arrival times of submits. Reading the node's clock for every
-// submit would be too slow, because each read takes two locks and checks for clock jumps. So
-// arrivalClock reuses one reading for up to maxReadingAge, and adds the time that has passed
-// since that reading.
+// An arrivalClock provides the arrival times of submits. The node's clock is too slow for this
+// purpose, because each read takes two locks and checks for clock jumps. So an arrivalClock
+// caches one reading for up to maxReadingAge, and adds the elapsed time.
 type arrivalClock struct{ reading atomic.Pointer[time.Time] }
 
 const maxReadingAge = 500 * time.Microsecond
@@ -103,11 +102,14 @@ func (c *arrivalClock) now(read func() time.Time) time.Time {
 	return now
 }
 
-// take passes a submission to the batcher if the policy allows it, and refuses it otherwise.
+// take checks a submission against the policy. It passes an allowed submission to the batcher,
+// which commits submissions in groups.
 func (a *Acceptor) take(sub *submission) {
 	if a.decideSubmission(sub) {
 		a.batcher.add(sub)
-	} else if parts := a.refusedParts(sub); parts != nil { // tell the store that a part of a long message was refused; the batcher keeps the order of the parts
+	} else if parts := a.refusedParts(sub); parts != nil {
+		// The store must be told that a part of a long message was refused. This notice goes
+		// through the batcher, so that it stays in order with the other parts.
 		a.batcher.add(&submission{session: sub.session, at: sub.at, refused: parts})
 	}
 }
@@ -135,9 +137,9 @@ func (a *Acceptor) decideSubmission(sub *submission) bool {
 	return true
 }
 
-// awaitNewerPolicy is called when s was checked against an outdated policy. It waits until this
-// node has the newer policy, which reaches a follower later than the leader. The wait also
-// delays later submissions. That is acceptable, because most of them need the new policy too.
+// awaitNewerPolicy waits until this node has a newer policy than the one used for s. A follower
+// may have to wait, because it receives a new policy later than the leader. The submissions
+// behind s wait too, but most of them also need the new policy.
 func (a *Acceptor) awaitNewerPolicy(s *submission) {
 	ctx, cancel := context.WithTimeout(context.Background(), state.AcceptTimeout-a.node.Now().Sub(s.at))
 	defer cancel()
@@ -148,17 +150,21 @@ func (a *Acceptor) awaitNewerPolicy(s *submission) {
 	}
 }
 
-// decideAgain checks a submission again after a policy change, and puts it back into the queue.
-// It ignores the queue's size limit. Waiting for space would deadlock, because the caller frees
-// the space only after decideAgain returns.
+// decideAgain rechecks a submission after a policy change and queues the submission again. The
+// queue's size limit is ignored. Waiting for space would deadlock, because the caller frees
+// space only after decideAgain returns.
 func (a *Acceptor) decideAgain(s *submission) {
 	a.awaitNewerPolicy(s)
 	if err := a.policy.Reload(); err != nil || a.policy.Load().Version == s.account.Version {
-		a.node.Log.Debug("latest policy is not in force on this node", "version", s.account.Version, "err", err) // debug level, because this repeats for every submission; the cause is logged elsewhere
+		// Log at debug level, because the line repeats for every submission. The cause is
+		// logged elsewhere.
+		a.node.Log.Debug("latest policy is not in force on this node", "version", s.account.Version, "err", err)
 		a.refuseUncommitted(s, smpp.StatusSysErr, err)
 		return
 	}
-	s.session.DropMark(s.message.Origin.Mark) // release the place of s in the session's response order; s gets a new place when it is proposed again
+	// Remove s from the session's response order. It gets a new position when it is proposed
+	// again.
+	s.session.DropMark(s.message.Origin.Mark)
 	if !a.decideSubmission(s) {
 		parts := a.refusedParts(s)
 		if parts == nil {

@@ -17,11 +17,13 @@ const MaxDrafts = 200
 
 // A Result reports whether [Acceptor.Submit] accepted a message.
 type Result struct {
-	Number    store.Number // serial number of the new message; for a duplicate, that of the original message
-	Shape     store.Shape  // format of the message_id
+	// Number is the message's serial number. A duplicate gets the number of the original
+	// message.
+	Number    store.Number
+	Shape     store.Shape // format of the message_id
 	Duplicate bool
 	Err       error // a *smpp.StatusError with the reason for the refusal
-	OverLimit bool  // a limit caused the refusal, so a later retry can succeed
+	OverLimit bool  // refused by a sending limit, so a later retry can succeed
 }
 
 // direct holds messages that were submitted without an SMPP session. Once the struct is in the
@@ -31,17 +33,19 @@ type direct struct {
 	messages []directMessage
 	results  []Result    // one result for each requested message
 	size     int         // estimated encoded size of the messages, in bytes
-	done     chan commit // receives the result of the commit; capacity 1
+	done     chan commit // buffered channel for the result of the commit
 }
 
 type directMessage struct {
 	store.Message
 	caps   uint64 // bit mask of the policy's caps (volume limits) that apply
 	result int    // index in direct.results
-	probe  bool   // the entry is not sent, but only checks for an earlier duplicate; see probeCharges
+	// A probe is never sent. It only asks the store whether the message is a duplicate (see
+	// probeCharges).
+	probe bool
 }
 
-// A commit holds the result of the Accept command for a submission without a session.
+// A commit holds the result of the store.Accept command for one submission.
 type commit struct {
 	items []store.AcceptItem
 	err   error
@@ -97,12 +101,12 @@ func (a *Acceptor) submitDirect(ctx context.Context, account string, timeout <-c
 	return nil, ctx.Err()
 }
 
-// has reports whether the first item has the given code. Use it only for codes that apply to
-// the whole submission.
+// has reports whether the first item has the given AcceptCode. Use this method only for an
+// AcceptCode that applies to the whole submission.
 func (c commit) has(code store.AcceptCode) bool { return len(c.items) > 0 && c.items[0].Code == code }
 
-// decideDrafts checks each message against the policy and adds the allowed messages to s. The
-// result of each refused message holds its error.
+// decideDrafts checks each message against the policy and adds the allowed messages to s. For a
+// refused message, it stores the error in s.direct.results.
 func (s *submission) decideDrafts(p *policy.Current, drafts []policy.Draft) {
 	d := s.direct
 	d.results = make([]Result, len(drafts))
@@ -120,8 +124,8 @@ func (d *direct) add(m directMessage) {
 	d.size += 200 + len(m.Text) + len(m.Params) + len(m.Echo)
 }
 
-// commitDirect queues s and waits for its outcome. The wait is limited by the batcher's
-// timeouts, and by the timeout channel.
+// commitDirect queues s and waits for the result of the commit. It gives up when the batcher
+// times out or the timeout channel fires.
 func (q *batcher) commitDirect(s *submission, timeout <-chan struct{}) commit {
 	if len(s.direct.messages) == 0 {
 		return commit{}
@@ -146,9 +150,8 @@ func (q *batcher) commitDirect(s *submission, timeout <-chan struct{}) commit {
 	}
 }
 
-// appendDirect adds the messages of s.direct to cmd. A receipt normally waits until the session
-// in the message's Origin has sent the submit_sm_resp. These messages have no session, so their
-// receipts do not wait.
+// appendDirect adds the messages of s.direct to cmd. Their Origin names no session, so their
+// receipts do not wait for a submit_sm_resp.
 func (s *submission) appendDirect(cmd *store.Accept, sets map[chargeKey]int) {
 	for _, m := range s.direct.messages {
 		m.Origin = store.Origin{Node: cmd.Token.Node, Incarnation: cmd.Token.Incarnation}
@@ -162,9 +165,9 @@ func (s *submission) appendDirect(cmd *store.Accept, sets map[chargeKey]int) {
 	}
 }
 
-// fillResults copies the store's decisions into the results of s. A probe (see probeCharges)
-// stands for a message that the policy has already refused. If the store refuses the probe too,
-// the result keeps the policy's error.
+// fillResults copies the store's decisions into the results of s. A probe is a duplicate check
+// for a message that the policy has already refused (see probeCharges). If the store refuses
+// the probe too, the result keeps the policy's error.
 func (a *Acceptor) fillResults(s *submission, items []store.AcceptItem) {
 	for i, item := range items {
 		m := &s.direct.messages[i]

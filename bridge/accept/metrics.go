@@ -11,8 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// acceptMetrics counts submits by response. The number of series is limited, because each label
-// value is a constant or an account name from the policy.
+// acceptMetrics counts submits by their response status. Each label value is a constant or a
+// configured account name, so the number of series is bounded.
 type acceptMetrics struct {
 	submits    *prometheus.CounterVec
 	duplicates *prometheus.CounterVec
@@ -20,7 +20,7 @@ type acceptMetrics struct {
 	latency    prometheus.Histogram
 
 	mu sync.RWMutex
-	ok map[string]prometheus.Counter // guarded by mu; cache of each account's ESME_ROK counter
+	ok map[string]prometheus.Counter // each account's ESME_ROK counter, guarded by mu
 }
 
 func newAcceptMetrics(reg prometheus.Registerer) *acceptMetrics {
@@ -79,8 +79,8 @@ func (m *acceptMetrics) refused(account string, status smpp.Status) {
 	m.submits.WithLabelValues(account, status.String()).Inc()
 }
 
-// ackMetrics covers accounts with the setting "ack: submitted". Their submit_sm_resp is delayed
-// until the provider's API has answered.
+// ackMetrics holds the metrics for ESME accounts with the setting "ack: submitted". This
+// setting delays the submit_sm_resp until the provider's API has answered.
 type ackMetrics struct {
 	waiting prometheus.Gauge
 	acks    *prometheus.CounterVec
@@ -126,7 +126,7 @@ func (a ack) String() string {
 	return "other"
 }
 
-// answered updates the metrics when a submit stops waiting.
+// answered updates the metrics when a submit stops waiting for the provider's API.
 func (m *ackMetrics) answered(what ack, took time.Duration) {
 	m.waiting.Dec()
 	m.acks.WithLabelValues(what.String()).Inc()

@@ -30,7 +30,7 @@ const maxKeys = 10
 // These registry namespaces are keyed by system_id.
 const (
 	spaceKeys = "accountkey"     // each record holds a keyRing as JSON
-	spaceOff  = "accountkey-off" // each record holds a random value that every call of Off replaces
+	spaceOff  = "accountkey-off" // each record holds a random value, written by the function Off
 )
 
 // ErrConflict means that no key was created. Either the account has too many keys, or a
@@ -53,19 +53,19 @@ func (k Key) Sign(id, timestamp string, payload []byte) string {
 
 // A keyRing holds an account's keys, newest first.
 type keyRing struct {
-	// Off is the value of the account's spaceOff record when New built this ring. Disabling the
-	// keys changes that record, and a ring with an outdated value is invalid. So a call of New
-	// that races with the disabling cannot bring the old keys back.
+	// Off is a copy of the account's spaceOff record. The ring is valid only while the copy
+	// matches the record. Disabling the keys changes the record, so a concurrent call of New
+	// cannot restore the old keys.
 	Off  string      `json:"off,omitempty"`
 	Keys []storedKey `json:"keys"`
 }
 
 type storedKey struct {
 	Key   Key   `json:"key"`
-	Until int64 `json:"until,omitempty"` // expiry time in Unix ms; 0 for the newest key, which does not expire
+	Until int64 `json:"until,omitempty"` // expiry time in Unix ms, or 0 for the newest key
 }
 
-// load returns the account's ring without disabled and expired keys.
+// load returns the account's key ring. It leaves out keys that are disabled or expired.
 func load(s *store.Store, account string, now time.Time) keyRing {
 	record, ok := s.Record(spaceKeys, account)
 	off, _ := s.Record(spaceOff, account)
@@ -86,8 +86,8 @@ func Valid(s *store.Store, account string, now time.Time) []Key {
 	return keys
 }
 
-// New creates and commits a random key for the account. Each replaced key stays valid for the
-// duration Overlap. So even two calls in a row do not disable a key that the client still uses.
+// New creates and commits a random key for the account. The client may still use an older key,
+// so each replaced key stays valid for [Overlap]. Calling New again does not shorten that time.
 func New(ctx context.Context, n *state.Node, account string) (Key, error) {
 	if err := n.CatchUp(ctx); err != nil {
 		return nil, err

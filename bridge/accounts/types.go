@@ -8,30 +8,33 @@ import (
 	"smppbridge/cluster/gather"
 )
 
-// A Report describes accounts, sorted by system_id.
+// A Report describes the state of ESME accounts. The accounts are sorted by system_id.
 type Report struct {
-	Accounts   []Account           `json:"accounts"`
-	Unanswered []gather.Unanswered `json:"unanswered"`         // nodes that did not answer; the report lacks their sessions and problems
+	Accounts []Account `json:"accounts"`
+	// Unanswered lists the nodes that did not respond. Their data is missing from the report.
+	Unanswered []gather.Unanswered `json:"unanswered"`
 	Warnings   []string            `json:"warnings,omitempty"` // other reasons why the report is incomplete
 }
 
-// An Account is the state of one account.
+// An Account is the state of one ESME account.
 type Account struct {
-	SystemID  string            `json:"system_id"`
-	Blocked   []string          `json:"blocked,omitempty"` // reasons why submits are currently refused
-	Pause     *policy.Pause     `json:"pause,omitempty"`
-	Bound     int               `json:"bound"`
-	BindLimit int               `json:"bind_limit"`
-	Receivers int               `json:"receivers"`         // number of binds that can receive deliver_sm
-	Rate      float64           `json:"rate"`              // allowed messages per second; 0 = unlimited
-	Limits    []Limit           `json:"limits,omitempty"`  // the limits under the policy key "caps" appear only in a single-account report
-	Budget    *billing.Spending `json:"budget,omitempty"`  // nil if the account has no budget
-	Outbox    int               `json:"outbox"`            // number of receipts and incoming messages that wait for delivery
-	Refused   int               `json:"refused"`           // number of refused submits in the last 24 hours
-	Webhook   bool              `json:"webhook,omitempty"` // whether receipts and incoming messages are posted to a webhook
-	HTTP      bool              `json:"http,omitempty"`    // whether bind.types includes "http"; such an account needs no SMPP bind
-	Keys      int               `json:"keys,omitempty"`    // number of valid keys for signing webhook requests
-	// Problem is the operation and reason of the most frequent problem, such as "bind password".
+	SystemID  string        `json:"system_id"`
+	Blocked   []string      `json:"blocked,omitempty"` // reasons why submits are currently refused
+	Pause     *policy.Pause `json:"pause,omitempty"`
+	Bound     int           `json:"bound"`
+	BindLimit int           `json:"bind_limit"`
+	Receivers int           `json:"receivers"` // number of binds that can receive deliver_sm
+	Rate      float64       `json:"rate"`      // allowed messages per second; 0 = unlimited
+	// Limits includes the policy's volume limits ("caps") only in a single-account report.
+	Limits  []Limit           `json:"limits,omitempty"`
+	Budget  *billing.Spending `json:"budget,omitempty"`  // nil if the account has no budget
+	Outbox  int               `json:"outbox"`            // number of queued receipts and incoming messages
+	Refused int               `json:"refused"`           // number of refused submits in the last 24 hours
+	Webhook bool              `json:"webhook,omitempty"` // whether receipts and incoming messages are posted to a webhook
+	HTTP    bool              `json:"http,omitempty"`    // whether the account may use the HTTP API
+	Keys    int               `json:"keys,omitempty"`    // number of valid keys for signing webhook requests
+	// Problem names the most frequent problem as "OPERATION REASON". For example, "bind
+	// password" means binds with a wrong password.
 	Problem string `json:"problem,omitempty"`
 
 	// The following fields are set only in a single-account report.
@@ -42,8 +45,8 @@ type Account struct {
 	Messages    *Messages `json:"messages,omitempty"`
 }
 
-// A Limit reports how much of a limit is used. For a rate limit, the Limit field is the burst
-// size.
+// A Limit describes one sending limit and its current usage. For a rate limit, the Limit field
+// is the burst size.
 type Limit struct {
 	Name      string    `json:"name"` // name of the refusal.Reason for this limit
 	Cap       string    `json:"cap,omitempty"`
@@ -59,7 +62,8 @@ type Binds struct {
 	Unanswered []gather.Unanswered `json:"unanswered"`
 }
 
-// A Bind is a bound session. If its node did not answer, only the first four fields are set.
+// A Bind is a bound session. If the session's node could not be queried, only the first four
+// fields are set.
 type Bind struct {
 	Account    string    `json:"account"`
 	Node       string    `json:"node"`
@@ -74,15 +78,15 @@ type Bind struct {
 	Window     int       `json:"window"`  // maximum value of Pending
 }
 
-// A Problem counts the events of the last 24 hours that have the same reason. An event is a
-// refused submit, a refused bind, a failed deliver_sm or a failed POST to a webhook.
+// A Problem counts the failures that had one reason in the last 24 hours. These can be refused
+// submits, refused binds, failed deliver_sm requests or failed webhook requests.
 type Problem struct {
 	Account   string `json:"account"`
 	Operation string `json:"operation"` // submit, bind, deliver_sm or webhook
 	Reason    string `json:"reason"`
 	Count     int    `json:"count"`
 
-	// These fields describe the latest event.
+	// These fields describe the latest failure.
 	Last    time.Time `json:"last,omitzero"`
 	Address string    `json:"address,omitempty"`
 	Status  string    `json:"status,omitempty"`
@@ -91,12 +95,13 @@ type Problem struct {
 
 // Messages counts the messages that an account submitted in the last 24 hours.
 type Messages struct {
-	Accepted   int64     `json:"accepted"`
-	Delivered  int64     `json:"delivered"`
-	Failed     int64     `json:"failed"`
-	Unknown    int64     `json:"unknown"`
-	Failures   []Failure `json:"failures,omitempty"`   // most frequent first
-	Incomplete bool      `json:"incomplete,omitempty"` // true if the message history (journal) lacks part of these 24 hours
+	Accepted  int64     `json:"accepted"`
+	Delivered int64     `json:"delivered"`
+	Failed    int64     `json:"failed"`
+	Unknown   int64     `json:"unknown"`
+	Failures  []Failure `json:"failures,omitempty"` // most frequent first
+	// Incomplete is true if the message history does not cover the whole 24 hours.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // A Failure counts the messages that failed for the same reason.

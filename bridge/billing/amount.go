@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// An Amount is money in millionths of the policy's currency. Sums of integers are exact, so all
-// nodes compute the same bill. In JSON, an Amount is a decimal number of currency units, such
-// as 0.045.
+// An Amount is an amount of money, in millionths of the configured currency. Sums of integers
+// are exact, so all nodes compute the same bill. In JSON, an Amount is a decimal number of
+// currency units, such as 0.045.
 type Amount int64
 
 const unit = 1_000_000

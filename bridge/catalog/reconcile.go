@@ -22,7 +22,7 @@ import (
 const (
 	reconcileInterval = time.Minute      // how often the leader checks whether a comparison is due
 	reconcileRetry    = 10 * time.Minute // retry delay after a failure
-	resultsKept       = 40               // days to keep results; the store keeps its daily counts equally long
+	resultsKept       = 40               // days for which comparison results are kept
 )
 
 // spaceReconcile is the store namespace for comparison results. Each key is DAY/ACCOUNT, and
@@ -32,7 +32,7 @@ const spaceReconcile = "reconcile"
 // dayFormat is the store's date layout.
 const dayFormat = "20060102"
 
-// chinaTime is the time zone of the daily counts, both in the bridge and at Alibaba Cloud.
+// chinaTime is the time zone in which the bridge and Alibaba Cloud count messages per day.
 var chinaTime = time.FixedZone("UTC+8", int(policy.ChinaOffsetMillis/1000))
 
 // errNoPolicy is returned by Compare while this node has not loaded the latest policy.
@@ -44,7 +44,9 @@ type Reconciler struct {
 	policy  *policy.Current
 	totals  provider.Totaller
 	metrics *reconcileMetrics
-	tried   map[string]time.Time // time of the last attempt for each DAY/ACCOUNT key; only Run uses it
+	// tried holds the time of the last comparison attempt for each DAY/ACCOUNT key. Only Run
+	// uses this map.
+	tried map[string]time.Time
 }
 
 // NewReconciler returns a Reconciler for a node. The metrics registerer can be nil.
@@ -52,17 +54,18 @@ func NewReconciler(node *state.Node, current *policy.Current, totals provider.To
 	return &Reconciler{node: node, policy: current, totals: totals, metrics: newReconcileMetrics(reg)}
 }
 
-// Run compares yesterday's counts once a day, at the time of day that the policy sets. It runs
-// on the leader until ctx ends.
+// Run compares yesterday's message counts once a day. The policy sets the time of day. The
+// leader calls Run, which returns when ctx ends.
 func (r *Reconciler) Run(ctx context.Context) error {
 	r.tried = map[string]time.Time{}
-	defer r.metrics.reset() // Clear the gauges when leadership ends, because only the leader should export them.
+	defer r.metrics.reset() // Only the current leader should export the gauges.
 	return state.Every(ctx, reconcileInterval, nil, func() {
 		r.compareYesterday(ctx)
 	})
 }
 
-// compareYesterday compares yesterday's counts for all accounts that have no result yet.
+// compareYesterday compares yesterday's message counts for each Alibaba Cloud account that has
+// no stored result yet.
 func (r *Reconciler) compareYesterday(ctx context.Context) {
 	pol, ok := r.policy.LoadLatest()
 	now := r.node.Now().In(chinaTime)
@@ -124,9 +127,9 @@ func (r *Reconciler) record(ctx context.Context, key string, result *Reconciled)
 	return nil
 }
 
-// The log method logs the result of a comparison. If an API call had an unknown outcome,
-// Alibaba Cloud may have counted a message that the bridge did not. A difference that such
-// calls cannot explain is logged as a warning.
+// The log method logs the result of a comparison. API calls with an unknown outcome can make
+// the two message counts differ. If such calls cannot explain the difference, the line is
+// logged as a warning.
 func (r *Reconciler) log(ctx context.Context, result *Reconciled) {
 	all := &result.Kinds[0]
 	level, msg := slog.LevelInfo, "counts agree with the account's"
@@ -140,8 +143,8 @@ func (r *Reconciler) log(ctx context.Context, result *Reconciled) {
 		"uncertain", all.Ours.Uncertain, "difference", all.Difference())
 }
 
-// Compare compares the counts of all Alibaba Cloud accounts for one day in UTC+8. The argument
-// can be any time on that day. The results are not stored.
+// Compare compares one day's message counts for every Alibaba Cloud account. The day is in
+// UTC+8, and the argument can be any time on that day. The results are not stored.
 func (r *Reconciler) Compare(ctx context.Context, day time.Time) ([]Reconciled, error) {
 	pol, ok := r.policy.LoadLatest()
 	if !ok {
@@ -158,8 +161,8 @@ func (r *Reconciler) Compare(ctx context.Context, day time.Time) ([]Reconciled, 
 	return list, nil
 }
 
-// compareAccount compares an account's counts for one day. It tries each of the account's
-// routes until a query succeeds.
+// compareAccount compares one day's message counts for one Alibaba Cloud account. It tries each
+// of the account's routes until a query succeeds.
 func (r *Reconciler) compareAccount(ctx context.Context, pol *policy.Policy, account string, day time.Time) (*Reconciled, error) {
 	day = day.In(chinaTime)
 	name := day.Format(dayFormat)
@@ -184,8 +187,8 @@ func (r *Reconciler) compareAccount(ctx context.Context, pol *policy.Policy, acc
 	return nil, err
 }
 
-// catalogKinds maps each template code of an account to its message kind, such as
-// provider.KindNotice.
+// catalogKinds returns the message kind, such as provider.KindNotice, of each template in an
+// account. The keys are template codes.
 func (r *Reconciler) catalogKinds(account string) map[string]string {
 	rec, ok := r.node.Store.Record(spaceCatalog, account)
 	if !ok {
@@ -193,7 +196,7 @@ func (r *Reconciler) catalogKinds(account string) map[string]string {
 	}
 	c, err := decodeCatalog(rec.Value)
 	if err != nil {
-		return nil // The error is dropped, because Accounts.read decodes the same record and logs it.
+		return nil // Accounts.read decodes the same record and logs the error.
 	}
 	kinds := make(map[string]string, len(c.Templates))
 	for _, t := range c.Templates {

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// The constant "space" names the part of the registry (the cluster's key-value store) that
-	// holds the lists. Each key consists of the account, a NUL byte and the phone number.
+	// The lists are stored in this namespace of the registry (the cluster's key-value store).
+	// Each key consists of the ESME account, a NUL byte and the phone number.
 	space = "dead"
 
 	// SpaceForgotten is the registry namespace that holds the phone numbers passed to "smppctl
@@ -25,7 +25,7 @@ const (
 	dayMillis      = 24 * 3600 * 1000
 	failuresNeeded = 3
 	refusedFor     = 30 * dayMillis
-	failureKeptFor = 100 * dayMillis // long enough that a number with only one message per month can reach three failures
+	failureKeptFor = 100 * dayMillis // long enough to collect three failures at one message per month
 	pageSize       = 1000            // maximum number of records to read or change at once
 )
 
@@ -43,8 +43,9 @@ func (f failures) refused(now int64) bool {
 	return f.count() >= failuresNeeded && now < f.last()+refusedFor
 }
 
-// The unexpired method returns the failures that still count. After three failures, messages to
-// the phone number are refused for 30 days, and then all three failures expire together.
+// The method "unexpired" returns the failures that still count. After three failures, messages
+// to the phone number are refused for 30 days. All three failures expire at the end of that
+// period.
 func (f failures) unexpired(now int64) failures {
 	if f.refused(now) {
 		return f
@@ -81,8 +82,9 @@ type DeadNumber struct {
 	Until time.Time `json:"until"`
 }
 
-// List returns up to limit entries whose phone numbers sort after the cursor "after". The result
-// "next" is the cursor for the next call, or "" at the end. The limit must be positive.
+// List returns one page of an account's list, sorted by phone number. To get the following
+// page, pass the result "next" as the argument "after". On the last page, "next" is empty. The
+// limit is the page size, and must be positive.
 func List(s *store.Store, account, after string, limit int, now time.Time) (list []DeadNumber, next string, err error) {
 	list = []DeadNumber{}
 	for {

@@ -10,8 +10,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// After maxTimeouts response timeouts in a row, a receiver is chosen last. It gets only one
-// deliver_sm at a time until it answers again.
+// After maxTimeouts response timeouts in a row, a receiver counts as unresponsive, and other
+// receivers are preferred. An unresponsive receiver gets only one deliver_sm at a time.
 const maxTimeouts = 3
 
 // A receiver is a session that accepts deliver_sm. Its counters need no lock, because only the
@@ -20,7 +20,7 @@ type receiver struct {
 	*session.Session
 	inFlight int    // number of deliver_sm without a response
 	silent   int    // number of consecutive response timeouts
-	fullIn   uint64 // the last delivery pass (mailbox.round) that found this session's window full
+	fullIn   uint64 // the last mailbox.round in which the window was full
 }
 
 // unresponsive reports whether the receiver has stopped responding. An ESME can hang while its
@@ -40,8 +40,8 @@ func (r *receiver) noteResponse(err error) {
 	}
 }
 
-// tallyFailure adds a failed deliver_sm to its account's statistics. It ignores a successful
-// deliver_sm.
+// tallyFailure counts a failed deliver_sm in the ESME account's statistics. It ignores a
+// successful deliver_sm.
 func (c *Courier) tallyFailure(r deliverResult, now time.Time) {
 	var reason string
 	switch {
@@ -66,16 +66,18 @@ func (c *Courier) tallyFailure(r deliverResult, now time.Time) {
 type offerResult uint8
 
 const (
-	taken   offerResult = iota
-	full                // all receivers are full; a response will wake the mailbox
-	blocked             // a receiver has no room although no deliver_sm is in flight: its ESME has stopped reading
-	busy                // the entry's preferred receivers are full, but others may have room
+	taken offerResult = iota
+	full              // all receivers are full until a deliver_sm_resp arrives
+	// An ESME has stopped reading. Its session has no room, although no deliver_sm is in
+	// flight.
+	blocked
+	busy // the entry's preferred receivers are full, but others may have room
 )
 
 // offer sends p to a receiver that has room in its window. The first choice for a receipt is
 // the bind that submitted the message. The second choice is another bind of the same client. If
-// such a bind is responsive but full, the receipt waits for it. Otherwise offer chooses a
-// receiver round-robin, and tries unresponsive receivers last.
+// one of these binds is responsive but full, the receipt waits for room. Other receivers are
+// tried round-robin, with unresponsive receivers last.
 func (m *mailbox) offer(receivers []*receiver, form forms, p *pending) offerResult {
 	if p.pinned(receivers) {
 		if m.send(p.receiver, form, p) {
@@ -127,7 +129,7 @@ func (m *mailbox) send(to *receiver, form forms, p *pending) bool {
 		m.inFlight++
 		p.stage = unanswered
 		return true
-	case errors.As(err, &se): // the entry cannot be encoded, so no other receiver can take it
+	case errors.As(err, &se): // an encoding error, which another receiver would get too
 		m.discard(p, se.Status)
 		return true
 	case errors.Is(err, smpp.ErrWindowFull):

@@ -2,14 +2,14 @@ package delivery
 
 import "smppbridge/bridge/session"
 
-// A submitter identifies the session that submitted a message, so that the receipt can go to
-// the same session. Many clients track their messages per connection, and drop a receipt that
-// arrives on another connection.
+// A submitter identifies the session that submitted a message. The message's receipt should go
+// to the same session. Many clients track their messages per connection, and drop a receipt
+// that arrives on another connection.
 type submitter struct {
 	lookedUp bool
-	known    bool // whether this process has a record of the session, open or closed
+	known    bool // true for an open or closed session that this process remembers
 	client   session.Client
-	bind     *receiver // nil if the session is a transmitter or had already ended
+	bind     *receiver // nil for a transmitter or an ended session
 }
 
 // A rank says how suitable a receiver is for a receipt or incoming message. Lower ranks are
@@ -42,9 +42,9 @@ func (m *mailbox) submitterOf(p *pending, receivers []*receiver) submitter {
 	return p.submitter
 }
 
-// rank returns the rank of a receiver, given the number of failed delivery attempts. A
-// receipt's first attempt goes to the submitting bind even if that bind is unresponsive. A
-// response to this attempt shows that the bind has recovered.
+// rank returns how suitable a receiver is. The argument "tries" is the number of failed
+// delivery attempts. The first attempt goes to the submitting bind, even if that bind is
+// unresponsive. This gives the bind a chance to show that it has recovered.
 func (s *submitter) rank(to *receiver, tries int) rank {
 	switch {
 	case to == s.bind && (!to.unresponsive() || tries == 0):

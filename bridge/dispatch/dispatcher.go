@@ -23,7 +23,8 @@ type Options struct {
 	Registerer prometheus.Registerer // nil = metrics are not registered
 }
 
-// A Dispatcher sends accepted messages when they are due, while this node leads the cluster.
+// A Dispatcher sends accepted messages when they are due. It is active only on the cluster's
+// leader.
 type Dispatcher struct {
 	node     *state.Node
 	policy   *policy.Current
@@ -61,8 +62,8 @@ func (d *Dispatcher) Lead(ctx context.Context) error {
 // UsePolicy creates the Prometheus counters that a new policy needs.
 func (d *Dispatcher) UsePolicy(p *policy.Policy) { d.metrics.start(p) }
 
-// Pause stops sending on this node. New messages are still accepted, but they wait until Resume
-// is called. Calls in flight finish normally.
+// Pause stops this node from sending messages. New messages are still accepted, but they wait
+// until Resume is called. API calls in flight finish normally.
 func (d *Dispatcher) Pause() { d.paused.Store(true) }
 
 // Resume restarts sending after Pause. Waiting messages are sent immediately.

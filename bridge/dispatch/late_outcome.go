@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// errCodeNotCalled is the receipt error code for a message whose API call was planned but never
-// made.
+// errCodeNotCalled is an error code for receipts. It means that the message's API call was
+// planned but never made.
 const errCodeNotCalled = "098"
 
 // withdraw undoes a Begin command that may or may not have been committed. A Begin records API
@@ -34,8 +34,8 @@ func (l *leadership) withdraw(ctx context.Context, watch *store.BeginWatch) {
 // not executed.
 func recordNotCalled(ctx context.Context, node *state.Node, watch *store.BeginWatch) error {
 	if watch.Result() == nil {
-		// Commit an empty command to settle the question. Once this command is committed, the
-		// earlier Begin either is committed too or never will be.
+		// It is unknown whether the Begin command was committed, so commit an empty command
+		// after it. From then on, an uncommitted Begin command can never be committed.
 		if _, err := node.Commit(ctx, &store.Finish{}); err != nil {
 			return fmt.Errorf("wait for the result of a Begin: %w", err)
 		}
@@ -61,15 +61,15 @@ func recordNotCalled(ctx context.Context, node *state.Node, watch *store.BeginWa
 	return nil
 }
 
-// recordLater commits outcomes as soon as this node reaches a leader again.
+// recordLater commits the outcomes of API calls as soon as this node can reach a leader.
 func (r *recorder) recordLater(outcomes []store.Outcome) {
 	retryInBackground(r.node, func(ctx context.Context) error { return finishLate(ctx, r.node, outcomes) })
 }
 
-// finishLate proposes outcomes once, without retries. The store ignores an outcome for a
-// message that is already final or has a newer attempt. A due time in the past is moved to now.
-// The leader reads the queue in order of due time and rarely goes back, so it would be slow to
-// find such a message.
+// finishLate tries once to commit the outcomes of API calls. The store ignores an outcome if
+// the message is already final or has a newer attempt. finishLate replaces each past due time
+// with the current time. Otherwise the retry would be delayed, because the leader rarely
+// rereads the earlier part of the send queue.
 func finishLate(ctx context.Context, node *state.Node, outcomes []store.Outcome) error {
 	cmd := &store.Finish{Detailed: node.Detailed()}
 	now := node.Clock().UnixMilli()
@@ -83,9 +83,9 @@ func finishLate(ctx context.Context, node *state.Node, outcomes []store.Outcome)
 	return nil
 }
 
-// retryInBackground calls step in a goroutine until it succeeds or the node stops. The number
-// of these goroutines stays bounded: if commits keep failing, the node loses leadership and
-// starts no more API calls.
+// retryInBackground starts a goroutine that retries step until step succeeds or the node stops.
+// These goroutines cannot accumulate without limit. If commits keep failing, the node loses
+// leadership and starts no more API calls.
 func retryInBackground(node *state.Node, step func(context.Context) error) {
 	node.Go(func(ctx context.Context) {
 		for err := step(ctx); err != nil; err = step(ctx) {

@@ -12,15 +12,16 @@ import (
 
 // A probe is a real message that tests whether a failed route works again. It is sent when the
 // route's circuit breaker is half-open. A probe may be delayed or lost, so the planner searches
-// for the least important message. It searches the backlogs, each holding one account's waiting
-// messages in one lane (priority level). These constants limit the search.
+// the backlogs for the least important message. A backlog holds one account's waiting messages
+// in one lane (priority level). These constants limit the search.
 const (
 	probeReads       = 64               // maximum number of messages read per backlog
 	probeBacklogs    = 32               // maximum number of backlogs searched per lane
-	urgentProbeDelay = 10 * time.Second // how long to wait for a non-urgent probe before an urgent message may be used; see mayProbe
+	urgentProbeDelay = 10 * time.Second // delay before an urgent message may be a probe (see mayProbe)
 )
 
-// planProbes adds a call with one message for each half-open route that has no probe in flight.
+// planProbes plans a probe for each half-open route that has none in flight. Each probe gets
+// its own API call.
 func (pl *planner) planProbes(dr *roundPlan) error {
 	for _, name := range slices.Sorted(maps.Keys(dr.policy.Routes)) {
 		r := dr.policy.Routes[name]
@@ -53,17 +54,18 @@ func (s *routeStates) wantsProbe(r *policy.Route, now time.Time) bool {
 }
 
 // probeCandidate returns a message for probing route r, or nil. It prefers messages that may be
-// batched, then other non-urgent messages. Urgent messages, such as one-time codes, come last;
-// see mayProbe. A message that the provider has refused before is used only if there is no
-// other candidate, because without a probe the route would never recover. If that message is
-// refused again, the refusal does not count as a failure of the route.
+// batched, then other non-urgent messages, then urgent messages (see mayProbe). The last resort
+// is a message that the provider has refused before. Even such a probe is useful, because a
+// route cannot recover without one. A repeated refusal does not count as a failure of the
+// route.
 func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessage, error) {
 	var second, retry *plannedMessage
 	turn := pl.routes.searchTurn(r)
 	for i := len(Lanes) - 1; i >= 0; i-- {
 		for _, q := range dr.backlogsFor(i, r, turn) {
 			from := q.waitsFor(r)
-			if from.At < pl.unchecked { // after a restore from a backup, older messages may already have been sent
+			// Skip messages from before a backup was restored. They may already have been sent.
+			if from.At < pl.unchecked {
 				from = store.DueCursor{At: pl.unchecked}
 			}
 			items, _, err := pl.node.Store.DueOf(q.lane, q.name, from, dr.now.UnixMilli(), probeReads)
@@ -93,8 +95,8 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 	return cmp.Or(second, retry), nil
 }
 
-// searchTurn returns the number of earlier probe searches for r, and increments it. backlogsFor
-// uses this number to give each search different backlogs.
+// searchTurn counts a new probe search for r, and returns the number of earlier searches.
+// backlogsFor uses this number to rotate through the backlogs.
 func (s *routeStates) searchTurn(r *policy.Route) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -103,8 +105,8 @@ func (s *routeStates) searchTurn(r *policy.Route) int {
 	return x.searches - 1
 }
 
-// backlogsFor returns the lane's backlogs for accounts that may use route r. It returns at most
-// probeBacklogs of them.
+// backlogsFor returns up to probeBacklogs backlogs of a lane. It considers only accounts that
+// may use route r.
 func (dr *roundPlan) backlogsFor(lane int, r *policy.Route, turn int) []*backlog {
 	var list []*backlog
 	for _, q := range dr.lanes[lane].backlogs {

@@ -7,17 +7,19 @@ import (
 	"smppbridge/store"
 )
 
-// When the provider throttles a call, the route's rate is halved. The rate then grows each
-// second by a tenth of the configured qps.
+// When the provider throttles an API call, the route's rate is halved. Each second, the rate
+// then grows by a tenth of the route's qps setting (calls per second).
 const (
-	rateScale        = 1000                   // the store needs integer limits, so rates are given to it in calls per 1,000 seconds
+	// The store accepts only integer limits, so rates are converted to API calls per rateScale
+	// seconds.
+	rateScale        = 1000
 	rateIncrease     = 0.1                    // increase per second, as a fraction of qps
-	minRate          = 0.01                   // lowest rate, as a fraction of qps; a lower rate would recover too slowly
-	throttleTogether = 500 * time.Millisecond // after the rate is halved, further throttled calls are ignored for this long
+	minRate          = 0.01                   // lowest rate, as a fraction of qps
+	throttleTogether = 500 * time.Millisecond // minimum time between two halvings
 )
 
-// rate is the number of calls per second that a route may make. It drops below the route's qps
-// after throttling. The zero value allows the full qps.
+// A rate is the number of API calls per second that a route may currently make. After
+// throttling, this number is below the route's qps. A zero-valued struct allows the full qps.
 type rate struct {
 	base   float64
 	at     time.Time // time when the field "base" was set
@@ -32,7 +34,7 @@ func (t *rate) now(qps int, at time.Time) float64 {
 	return min(float64(qps), t.base+rateIncrease*float64(qps)*at.Sub(t.at).Seconds())
 }
 
-// halve halves the rate after the provider has throttled a call.
+// halve halves the rate after the provider has throttled an API call.
 func (t *rate) halve(qps int, at time.Time) {
 	if t.halved && at.Sub(t.at) < throttleTogether {
 		return
@@ -40,9 +42,9 @@ func (t *rate) halve(qps int, at time.Time) {
 	t.base, t.at, t.halved = max(t.now(qps, at)/2, minRate*float64(qps)), at, true
 }
 
-// charge returns the store.Charge that counts one call against the route's rate limit. The
-// replicated store enforces the limit, so it applies to the whole cluster. The Charge also
-// contains the value of the limit, because the store does not read the policy.
+// charge returns the store.Charge that counts one API call against the route's rate limit. The
+// replicated store enforces this limit for the whole cluster. The store does not read the
+// policy, so the Charge also carries the limit's value.
 func (s *routeStates) charge(r *configs.Route) []store.Charge {
 	s.mu.Lock()
 	perSecond := float64(r.QPS)

@@ -13,16 +13,16 @@ import (
 	"smppbridge/store"
 )
 
-// The SMS API documents these sizes for a single segment and for each segment of a long
-// message.
+// These segment sizes come from the SMS API's documentation. In each pair, the first value is
+// for a single SMS. The second is for each segment of a long message.
 const (
 	oneSegment, eachSegment = 70, 67   // characters
 	oneGSM, eachGSM         = 160, 153 // septets, for international messages
 )
 
-// segments returns the number of billed segments on a route. The number depends on the route,
-// because routes send different texts. An SMPP route sends the client's text. An API route
-// sends the template text and SMS signature (sender name) that the provider has approved.
+// segments returns how many SMS segments are billed if route r sends the message. The text that
+// is sent depends on the route. An SMPP route sends the client's text. An API route sends the
+// approved template text and an SMS signature (sender name).
 func (p *plannedMessage) segments(r *policy.Route) int {
 	a, t := p.routes.Account, p.template
 	c := t.Counterpart(r.Kind)
@@ -61,7 +61,9 @@ func segmentsWith(wording string, a *policy.Account, t *policy.Template, m *stor
 		text = filled(wording, m)
 	}
 	if m.SignName != "" {
-		text = "[" + m.SignName + "]" + text // A Chinese signature uses 【】, but in UCS-2 that is as long as [].
+		// A Chinese signature really uses 【】, but both kinds of bracket have the same
+		// length in UCS-2.
+		text = "[" + m.SignName + "]" + text
 	}
 	return segmentsAbroad(text)
 }

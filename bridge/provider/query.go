@@ -7,19 +7,19 @@ import (
 
 // A Query identifies an earlier API call that sent a message to one recipient.
 type Query struct {
-	Route         string
-	BizID         string // the provider's id of the call; empty if the call's answer was lost
+	Route string
+	// BizID is the provider's id for the API call. It is empty if the response was lost.
+	BizID         string
 	OutID         string
 	International string    // the phone number with its country code, without "+"
-	Begun         time.Time // start of the call; zero = unknown
+	Begun         time.Time // start of the API call, or zero for unknown
 }
 
-// A Querier looks up earlier calls at a provider whose query results can be incomplete. For
-// such a provider, the bridge uses Query instead of the methods Find and Sent of [Sender]. The
-// provider may have executed a call that Query does not find, so the bridge does not resend
-// that call's message.
+// A Querier looks up earlier API calls at a provider whose query results can be incomplete. For
+// such a provider, the bridge uses Query instead of Sender.Find and Sender.Sent. An empty
+// result does not prove that the SMS was never sent, so the bridge does not resend it.
 type Querier interface {
-	// Query returns the state of a call. It returns a zero Found if the provider shows no such
-	// call, and ErrCannotAsk if q lacks the id that the provider needs.
+	// Query returns the state of an API call. If the provider lists no such call, the result is
+	// the zero value. If q lacks the id that the provider needs, the error is ErrCannotAsk.
 	Query(ctx context.Context, q Query) (Found, error)
 }

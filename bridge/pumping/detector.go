@@ -35,18 +35,21 @@ const (
 	saveEvery  = 10 * time.Minute
 	readSize   = 1000 // messages per read transaction
 
-	maxSuspects = 100  // maximum number of reported prefixes per account
-	maxPauses   = 5000 // When this many pauses exist, the detector adds no more. This leaves room for pauses by operators.
+	maxSuspects = 100 // maximum number of reported prefixes per account
+	// The detector stops pausing prefixes when maxPauses pauses exist. The total number of
+	// pauses is limited, and operators must still be able to add their own.
+	maxPauses = 5000
 )
 
-// A Detector checks the traffic of the accounts that enable "pumping" in the policy.
+// A Detector looks for SMS pumping in the traffic of ESME accounts. The policy setting
+// "pumping" enables detection for an account.
 type Detector struct {
 	node   *state.Node
 	policy *policy.Current
 	gauge  *prometheus.GaugeVec
 
 	// Only Lead uses these fields.
-	accounts map[string]*traffic // nil until the saved counts are loaded
+	accounts map[string]*traffic // nil until the saved message counts are loaded
 	last     store.Number        // the read position: the last message that was read
 	saved    time.Time
 	reported map[series]bool
@@ -108,12 +111,13 @@ func (d *Detector) round(ctx context.Context) error {
 	return d.saveAll(ctx)
 }
 
-// load reads the saved counts and the read position.
+// load reads the saved message counts and the read position.
 func (d *Detector) load() error {
 	records, err := d.node.Store.Records(spaceTraffic, "", math.MaxInt)
 	d.accounts, d.last = map[string]*traffic{}, d.node.Store.LastNumber()
 	for _, r := range records {
-		if t := new(traffic); json.Unmarshal(r.Value, t) == nil { // If the record is invalid, the account starts with empty counts.
+		// An invalid record is skipped, so counting for its account restarts at zero.
+		if t := new(traffic); json.Unmarshal(r.Value, t) == nil {
 			d.accounts[r.Key] = t
 		}
 	}
@@ -125,7 +129,7 @@ func (d *Detector) load() error {
 }
 
 // selectAccounts starts tracking the accounts that have detection enabled. It deletes the
-// counts of all other accounts.
+// message counts of all other accounts.
 func (d *Detector) selectAccounts(ctx context.Context, p *policy.Policy) error {
 	enabled := func(a *policy.Account) bool {
 		return a != nil && (a.Pumping == configs.PumpingAlert || a.Pumping == configs.PumpingPause)
@@ -167,9 +171,9 @@ func (d *Detector) read(ctx context.Context, p *policy.Policy) error {
 	return ctx.Err()
 }
 
-// check looks for prefixes to which an account sends too many messages, and pauses them if the
-// policy says so. It also notices when an operator has resumed a prefix. It adds all paused and
-// suspected prefixes to the map "found".
+// check finds the phone number prefixes that get too many messages from an account. Depending
+// on the policy, it pauses sending to these prefixes. It also notices when an operator has
+// lifted such a pause. All paused or suspected prefixes are added to the map "found".
 func (d *Detector) check(ctx context.Context, a *policy.Account, t *traffic, found map[series]bool) error {
 	pauses, err := d.policy.LoadPauses()
 	if err != nil {
@@ -202,7 +206,8 @@ func (d *Detector) check(ctx context.Context, a *policy.Account, t *traffic, fou
 		if err != nil {
 			return err
 		}
-		item.Absent = true // Do not overwrite a pause that an operator has set for this prefix.
+		// An operator may have paused this prefix already. Do not overwrite that pause.
+		item.Absent = true
 		items = append(items, item)
 		t.pause(s.prefix)
 	}
@@ -212,9 +217,9 @@ func (d *Detector) check(ctx context.Context, a *policy.Account, t *traffic, fou
 	return d.save(ctx, a.SystemID, t, items)
 }
 
-// save commits an account's counts and its new pauses in one command. So a prefix is never
-// stored with the flag Paused unless its pause is stored too. If Detector.check later finds the
-// flag but no pause, it knows that an operator has resumed the prefix.
+// save commits an account's message counts and new pauses in one command. So a prefix's Paused
+// flag is always stored together with the pause itself. Detector.check relies on this: a flag
+// without a pause means that an operator has lifted the pause.
 func (d *Detector) save(ctx context.Context, account string, t *traffic, pauses []store.PutItem) error {
 	value, err := t.encode()
 	if err != nil {
@@ -229,9 +234,9 @@ func (d *Detector) save(ctx context.Context, account string, t *traffic, pauses 
 	return d.node.CatchUp(ctx)
 }
 
-// saveAll first saves all changed counts and then saves the read position. If the node crashes
-// between these steps, some messages are read again. The field traffic.Last prevents them from
-// being counted twice.
+// saveAll first saves all changed message counts and then saves the read position. If the node
+// crashes between these steps, some messages are read again. The field traffic.Last ensures
+// that no message is counted twice.
 func (d *Detector) saveAll(ctx context.Context) error {
 	for id, t := range d.accounts {
 		if t.unsaved {
@@ -245,7 +250,8 @@ func (d *Detector) saveAll(ctx context.Context) error {
 	return err
 }
 
-// report sets the gauge to 1 for the given prefixes and deletes all its other series.
+// report sets the gauge to 1 for the given prefixes. It deletes the series of all other
+// prefixes.
 func (d *Detector) report(found map[series]bool) {
 	for s := range found {
 		d.gauge.WithLabelValues(s.account, "+"+s.digits).Set(1)

@@ -12,7 +12,9 @@ import (
 
 const (
 	dayMinutes = 24 * 60
-	weeks      = 6 // The baseline (an account's usual traffic) covers the current week and the five weeks before it.
+	// The baseline is an account's usual traffic. It covers this many weeks, including the
+	// current week.
+	weeks = 6
 
 	maxPrefixes   = 4096 // maximum number of prefixes in memory, per account
 	savedPrefixes = 600  // maximum number of prefixes that are saved per account
@@ -36,13 +38,12 @@ type prefix struct {
 	Digits string `json:"digits"` // leading digits of the phone numbers, including the country code
 	Level  level  `json:"level"`
 
-	// Pending holds the peak levels of today and yesterday. They are not yet part of the
-	// baseline. Fraud is detected by comparing traffic with the baseline, so an ongoing attack
-	// must not raise the baseline.
+	// Pending holds the peak levels of today and yesterday. These peaks enter the baseline only
+	// later. Otherwise, an ongoing attack would raise the baseline and look like usual traffic.
 	Pending [2]level     `json:"pending,omitzero"`
 	Weeks   [weeks]level `json:"weeks,omitzero"` // the baseline: each week's peak, newest first
 
-	Active       uint16 `json:"active,omitzero"` // bit i is set if a message was accepted i minutes ago
+	Active       uint16 `json:"active,omitzero"` // bit i marks a message accepted i minutes ago
 	Paused       bool   `json:"paused,omitzero"` // sending to these numbers was paused because of suspected fraud
 	TrustedUntil int64  `json:"trusted_until,omitzero"`
 }
@@ -75,7 +76,7 @@ func countryOf(digits string) string {
 
 // A traffic value holds the message counts of one account. It is stored as JSON.
 type traffic struct {
-	Minute   int64        `json:"minute"` // when the counts last decayed, in Unix minutes
+	Minute   int64        `json:"minute"` // time of the last call of advance, in Unix minutes
 	Days     int          `json:"days"`   // number of finished days that had traffic
 	Last     store.Number `json:"last"`   // the last message that was counted
 	Prefixes []*prefix    `json:"prefixes"`
@@ -101,7 +102,7 @@ func (t *traffic) add(phone string) {
 		p.Level[long]++
 		p.Active |= 1
 		switch {
-		case p != country && p.Level[long] < 10: // Blocks with so little traffic need no baseline.
+		case p != country && p.Level[long] < 10: // A quiet block of phone numbers needs no baseline.
 		case t.Minute < max(p.TrustedUntil, country.TrustedUntil):
 			p.Weeks[0].raise(p.Level)
 		default:
@@ -166,8 +167,9 @@ func (t *traffic) endDay(endsWeek bool) {
 	}
 }
 
-// The method "important" splits the prefixes into those worth saving and the rest. Paused and
-// recently resumed prefixes come first, followed by the prefixes with the highest peaks.
+// The method "important" selects the prefixes to save, and also returns the others. It prefers
+// prefixes that are paused or were recently resumed. It then takes the prefixes with the
+// highest peaks.
 func (t *traffic) important() (kept, others []*prefix) {
 	weight := func(p *prefix) float32 {
 		if p.Paused || p.TrustedUntil > t.Minute {
@@ -191,8 +193,8 @@ func (t *traffic) important() (kept, others []*prefix) {
 	return kept[:n], append(others, kept[n:]...)
 }
 
-// prune frees memory. It keeps the prefixes that would be saved, plus the maxPrefixes/4 busiest
-// remaining prefixes.
+// prune drops prefixes to free memory. It keeps the prefixes that would be saved. Of the
+// others, it keeps the busiest maxPrefixes/4.
 func (t *traffic) prune() {
 	kept, others := t.important()
 	slices.SortFunc(others, func(a, b *prefix) int { return cmp.Compare(b.Level[long], a.Level[long]) })

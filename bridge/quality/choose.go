@@ -14,13 +14,14 @@ import (
 // maxCached is the maximum number of decisions that a Chooser caches.
 const maxCached = 10_000
 
-// A Chooser selects a route for each message. It follows a stored Decision, which gives each
-// route a percentage of the traffic (a share) according to its measured delivery quality.
+// A Chooser selects a route for each message by following a stored Decision. A Decision gives
+// each route a share (a percentage of the traffic). The shares depend on the measured delivery
+// quality.
 type Chooser struct {
 	Store *store.Store
 
 	mu      sync.Mutex
-	version uint64             // guarded by mu; the cache is valid while Store.RegistryVersion has this value
+	version uint64             // the cache's Store.RegistryVersion, guarded by mu
 	cache   map[Scope]Decision // guarded by mu
 }
 
@@ -49,9 +50,9 @@ func (c *Chooser) Prefer(routes policy.RouteChoice, t *policy.Template, n store.
 	return nil
 }
 
-// candidates returns those of the given routes that compete for a message. They all have one
-// priority: that of the first route with a share in d, or else the best priority. Routes with a
-// fixed Percent are left out.
+// candidates returns the routes that compete for a message. Routes with a fixed Percent never
+// compete. All candidates have the same priority as the first route with a share in d. If no
+// route has a share, the best priority is used.
 func (d *Decision) candidates(routes policy.RouteChoice) []*policy.Route {
 	list := slices.DeleteFunc(slices.Collect(routes.All()), func(r *policy.Route) bool { return r.Percent != nil })
 	if len(list) == 0 {
@@ -101,13 +102,13 @@ const (
 	NotCompared = "not_compared" // The route was not part of the decision.
 )
 
-// A Choice explains the route of one call.
+// A Choice explains why a route was chosen for one attempt to send a message.
 type Choice struct {
 	At        time.Time `json:"at"`
 	Route     string    `json:"route"`
 	Why       string    `json:"why"`       // share, substitute or not_compared
 	Preferred string    `json:"preferred"` // the route to which the decision assigned the message
-	Decision  Decision  `json:"decision"`  // the decision that was in force at the time of the call
+	Decision  Decision  `json:"decision"`  // the decision in force during the attempt
 }
 
 // Explain returns a Choice for each attempt to send a message. It skips an attempt if no

@@ -9,9 +9,9 @@ import (
 // maxEndedSessions is the maximum number of endedSession records per account.
 const maxEndedSessions = 256
 
-// A Client identifies the program that opened a session, based on its address and bind request.
-// A program's transmitter and receiver have the same Client. The Client stays the same when the
-// program reconnects.
+// A Client identifies the program that opened a session. It consists of the IP address and some
+// fields of the bind request. A program's transmitter and receiver have the same Client, even
+// after a reconnect.
 type Client struct {
 	addr        netip.Addr
 	systemType  string
@@ -28,8 +28,9 @@ type endedSession struct {
 	client Client
 }
 
-// ClientOf returns the Client that submitted the message with origin o. It returns false if the
-// session was on another node, ended before this node restarted, or is no longer tracked.
+// ClientOf returns the Client of the session that o identifies. It returns false for a session
+// on another node, or from before this node's restart. It also returns false for an ended
+// session whose record has been dropped.
 func (r *Registry) ClientOf(account string, o store.Origin) (c Client, ok bool) {
 	if o.Node != r.node.ID || o.Incarnation != r.node.Incarnation.Load() {
 		return Client{}, false

@@ -24,11 +24,12 @@ type Explanation struct {
 type Candidate struct {
 	Code     string
 	Template string // the template's text
-	Why      string // reason for the mismatch; empty if the template matches
+	Why      string // reason for the mismatch, or empty for a match
 }
 
-// Explain returns the result of Match. For the n most similar templates, it also says why they
-// did not match. It is slow, because it compares the text with every template.
+// Explain returns the result of Set.Match, together with the n most similar templates. It says
+// why each of these templates did not match. Explain is slow, because it compares the text with
+// every template.
 func (s *Set) Explain(text string, opts Options, n int) Explanation {
 	var e Explanation
 	if m, err := s.Match(text, opts); err == nil {
@@ -57,9 +58,9 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 	return e
 }
 
-// Difference describes the first difference between a text and the template with this code. It
-// returns "" if the template matches. The description quotes only the [Shape] of the text, so
-// it reveals no words or numbers.
+// Difference describes the first difference between a text and the template with the given
+// template code. It returns "" if the template matches. Quotations from the text are masked
+// with [Shape], so they reveal no words or numbers.
 func (s *Set) Difference(code, text string, opts Options) string {
 	i, ok := s.byCode[code]
 	if !ok || !opts.Allowed.belongsTo(s) {
@@ -112,7 +113,7 @@ func (e Explanation) String() string {
 }
 
 // mismatchReason explains why a template does not match a text. It returns "" if the template
-// matches. Quoted parts of the text are first passed to the show function, which can mask them.
+// matches. Each quotation from the text passes through show(), which can mask it.
 func (s *Set) mismatchReason(t *compiled, n *normalText, allowed *Subset, show func(string) string) string {
 	if allowed.first([]int32{t.rank}, t.rank+1) < 0 {
 		return "the account may not use it"
@@ -143,8 +144,8 @@ func (s *Set) mismatchReason(t *compiled, n *normalText, allowed *Subset, show f
 	return fmt.Sprintf("%s = %q: holds traditional Chinese characters, which the API rejects in variables", t.names[bad], show(v))
 }
 
-// literalMismatch describes the first difference between a text and the fixed parts of a
-// pattern. Both must be normalized.
+// literalMismatch describes the first difference between a normalized text and the fixed parts
+// of a normalized pattern.
 func (p *pattern) literalMismatch(names []string, n *normalText, show func(string) string) string {
 	prefix, written := p.prefix(), p.exact.literals
 	if same := commonPrefix(n.text, prefix); same != prefix || len(p.rules) == 0 && same != n.text {

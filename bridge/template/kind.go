@@ -14,8 +14,8 @@ import (
 // [ParseRule] to get the exact rule of one attribute.
 type Kind uint8
 
-// These are the possible values of Kind. Each comment lists the related attributes in
-// parentheses.
+// These are the possible values of Kind. The names in parentheses are Alibaba Cloud's
+// attributes.
 const (
 	Any    Kind = iota // any character that the API accepts in a variable (others, address, user_nick, …)
 	Digits             // 0 to 9 (numberCaptcha, verifyTime)
@@ -27,7 +27,7 @@ const (
 	Free               // any text, even characters that the API rejects
 
 	// Each of the following kinds corresponds to exactly one attribute.
-	nationalPhone  // same characters as Phone; a "+86" prefix is accepted and removed later
+	nationalPhone  // like Phone, but a "+86" prefix is removed before sending
 	trackingNumber // same characters as Alnum
 	unitName       // Chinese characters and full-width parentheses
 	pickUpCode     // digits, "-" and "_"
@@ -69,8 +69,8 @@ func (k Kind) String() string {
 	return fmt.Sprintf("Kind(%d)", uint8(k))
 }
 
-// ParseKind returns the kind named s. The name can be a kind such as "digits" or an attribute
-// such as "numberCaptcha".
+// ParseKind returns the kind named s, such as "digits". It also accepts the name of an Alibaba
+// Cloud attribute, such as "numberCaptcha".
 func ParseKind(s string) (Kind, error) {
 	for k, name := range kindNames {
 		if s == name {
@@ -137,7 +137,8 @@ func (r VarRule) accepts(v string) bool {
 }
 
 // isHan reports whether three bytes are the UTF-8 encoding of a character from U+5000 to
-// U+8FFF. Most Chinese characters in common use are in this range, so they need no decoding.
+// U+8FFF. This range contains most common Chinese characters. The test is faster than decoding
+// the character.
 func isHan(a, b, c byte) bool {
 	return 0xE5 <= a && a <= 0xE8 && b&0xC0 == 0x80 && c&0xC0 == 0x80
 }
@@ -232,8 +233,8 @@ func (k Kind) disjoint(other Kind) bool {
 	return true
 }
 
-// wide reports whether the kind allows non-ASCII characters. All such kinds allow some of the
-// same Chinese characters.
+// wide reports whether the kind allows non-ASCII characters. Any two such kinds have some
+// Chinese characters in common.
 func (k Kind) wide() bool {
 	switch k {
 	case Any, Free, Name, Time, unitName:

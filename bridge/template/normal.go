@@ -12,15 +12,16 @@ import (
 // A normalText holds an SMS text in its original and its normalized form. Normalization removes
 // differences in spacing, character width and style of punctuation.
 type normalText struct {
-	raw     string  // the client's original text
-	text    string  // the normalized text
-	offsets []int32 // for each normalized byte, the offset of its character in raw
-	optOut  bool    // true if cutEnding removed an opt-out notice
-	ending  string  // original form of the punctuation that cutEnding removed
+	raw  string // the client's original text
+	text string // the normalized text
+	// offsets maps each byte of text to the offset of the corresponding character in raw.
+	offsets []int32
+	optOut  bool   // true if cutEnding removed an opt-out notice
+	ending  string // original form of the punctuation that cutEnding removed
 }
 
-// normalize removes white space and calls fold on all other characters. The result is valid
-// only until the scratch memory is reused.
+// normalize removes white space and calls fold on all other characters. The result uses the
+// buffers in work, and is valid only until they are reused.
 func normalize(raw string, work *scratch) normalText {
 	text, offsets := work.normal[:0], work.origins[:0]
 	for i := 0; i < len(raw); {
@@ -82,7 +83,7 @@ const (
 var optOutNotice = regexp.MustCompile(`[(/]?((如需|若需)?` + noticeLeave + `,?(` + noticeReply + `)?` + noticeWord +
 	`|(` + noticeReply + noticeWord + `|TD|\bT),?(即?可)?` + noticeLeave + `)\.?\)?$`)
 
-// maxNoticeBytes is the maximum size of a match of optOutNotice, in bytes.
+// maxNoticeBytes is the length of the longest string that optOutNotice can match.
 const maxNoticeBytes = 36
 
 // cutEnding removes the full stops and exclamation marks at the end of the text. It also

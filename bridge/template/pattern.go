@@ -6,16 +6,18 @@ import (
 	"unicode/utf8"
 )
 
-// A pattern is the part of a template that matching needs: the literals (the fixed pieces of
-// text) and one rule for each variable. Templates that differ only in their TemplateCode or
-// variable names share a pattern.
+// A pattern holds the data for matching texts against a template. It consists of the literals
+// (the fixed pieces of text) and one rule for each variable. Templates share a pattern if only
+// their TemplateCode or variable names differ.
 type pattern struct {
 	literals []string // has len(rules)+1 elements
 	rules    []VarRule
-	chars    int      // total number of characters in the literals
-	best     int32    // copy of ranks[0], for fast access
-	ranks    []int32  // templates that use this pattern, as ascending indexes in Set.byRank
-	normal   *pattern // this pattern with normalized punctuation and spacing; a normalized pattern points to itself
+	chars    int     // total number of characters in the literals
+	best     int32   // copy of ranks[0], for fast access
+	ranks    []int32 // templates that use this pattern, as ascending indexes in Set.byRank
+	// normal is this pattern with normalized punctuation and spacing. In a normalized pattern,
+	// the field points to the pattern itself.
+	normal *pattern
 
 	// The following fields are set only in a normalized pattern.
 	exact     *pattern
@@ -24,7 +26,7 @@ type pattern struct {
 	ending    string     // the punctuation after the last word or variable
 }
 
-// splits holds, for each variable, the offset in a text at which its value ends.
+// splits holds the end offset of each variable's value in a text.
 type splits [maxVariables]int32
 
 func newPattern(literals []string, rules []VarRule) *pattern {
@@ -49,8 +51,8 @@ func (p *pattern) suffix() string {
 	return p.literals[len(p.rules)]
 }
 
-// hasBrackets reports whether the template starts with a bracket, ends with one, or both, as
-// selected by want.
+// hasBrackets reports whether the template has a bracket on every side that want selects
+// (front, back or both).
 func (p *pattern) hasBrackets(want sides) bool {
 	literals := p.normal.literals
 	return (bracketSides(literals[0])&front|bracketSides(literals[len(p.rules)])&back)&want == want
@@ -62,9 +64,9 @@ const (
 	fitsNothing = -2 // the text does not have the pattern's literals
 )
 
-// split extracts the values of p's variables from the text into *out. On success, the result
-// "variable" is fitsAll. If a value breaks its rule, the result is the index of that variable,
-// and *out contains the invalid value.
+// split extracts the values of p's variables from the text, and stores them in *out. On
+// success, the second result is fitsAll. If a value is invalid, the second result is the
+// variable's index, and *out contains that value.
 func (s *Set) split(p *pattern, text string, out *values) (reason Reason, variable int) {
 	var ends splits
 	if !p.fits(text, &ends) {
@@ -83,9 +85,9 @@ func (s *Set) split(p *pattern, text string, out *values) (reason Reason, variab
 	return s.checkContent(p, out)
 }
 
-// looksWrong reports whether the text was probably split at the wrong place. One sign is a
-// blank value. The other is a split inside nested brackets: the template "(${a})${b}" and the
-// text "(x(y))z" give a = "x(y".
+// looksWrong reports whether the text was probably split at the wrong place. It looks for a
+// blank value, or for a split inside nested brackets. For example, the template "(${a})${b}"
+// and the text "(x(y))z" give a = "x(y".
 func (p *pattern) looksWrong(v *values) bool {
 	for i := range len(p.rules) - 1 {
 		if trim(v[i]) == "" || strings.HasPrefix(p.normal.literals[i+1], ")") && !balanced(v[i]) {

@@ -5,9 +5,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// encode encodes text with the ESME's data_coding if possible, so that a flash SMS stays a
-// flash SMS. Otherwise it uses the route's default alphabet or UCS-2. It never uses
-// smpp.DataCodingGBK, because that value is not standard SMPP.
+// encode encodes text for the upstream SMSC. It prefers the ESME's data_coding, so that a flash
+// SMS stays a flash SMS. The fallback is the route's default alphabet or UCS-2.
+// smpp.DataCodingGBK is never used, because it is not standard SMPP.
 func encode(wanted byte, zero smpp.Alphabet, text string) (coding byte, octets string, err error) {
 	if wanted != smpp.DataCodingGBK {
 		if octets, err = smpp.EncodeText(wanted, zero, text); err == nil {
@@ -19,8 +19,8 @@ func encode(wanted byte, zero smpp.Alphabet, text string) (coding byte, octets s
 	return coding, octets, err
 }
 
-// cut builds one or more submit_sm PDUs for the encoded text. Each PDU is a copy of head with
-// the text, or a part of it, added. Only the last part can request a receipt.
+// cut builds one or more submit_sm PDUs for the encoded text. The other fields of each PDU are
+// copied from head. Only the last PDU can request a receipt.
 func (r *route) cut(head *smpp.SubmitSM, octets string) ([]*smpp.SubmitSM, error) {
 	alone, size := smpp.SMSSize(head.DataCoding, r.alphabet, false)
 	one := *head

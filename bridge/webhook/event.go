@@ -40,9 +40,9 @@ type Received struct {
 }
 
 // eventID returns the value of the webhook-id header for a queued event. The id must be unique,
-// because receivers ignore repeated ids. Two events can have the same Seq, for example if one
-// backup is restored twice. So the id also contains the time when the event was queued. That
-// time stays the same after a recovery of the cluster.
+// because webhook servers ignore repeated ids. The sequence number e.Seq can repeat, for
+// example if one backup is restored twice. So the id also contains the time when the event was
+// queued. Recovering the cluster does not change that time.
 func eventID(clusterID string, e *store.Receipt) string {
 	return fmt.Sprintf("%s-%x-%x", clusterID, e.Seq, e.QueuedAt)
 }

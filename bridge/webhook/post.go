@@ -23,7 +23,7 @@ const (
 	// bodyTimeout limits the time for reading a response body. The body is discarded, but
 	// reading it allows the connection to be reused.
 	bodyTimeout = 100 * time.Millisecond
-	maxResponse = 64 << 10 // maximum number of header bytes, and of body bytes, that are read from a response
+	maxResponse = 64 << 10 // read limit in bytes, applied separately to headers and body
 )
 
 // The results of a POST.
@@ -41,7 +41,7 @@ type target struct {
 }
 
 // A failure describes a failed POST. It never quotes the URL or the server's response, because
-// they can contain secrets.
+// either could contain a secret.
 type failure struct{ reason, detail string }
 
 func newClient() *http.Client {
@@ -71,7 +71,9 @@ func (p *Poster) post(ctx context.Context, to target, entry *store.Receipt) *fai
 		return classify(err)
 	}
 	defer resp.Body.Close()
-	if resp.StatusCode >= http.StatusOK { // skip the body of HTTP 101, because cancel could not interrupt that read
+	// The body of an HTTP 101 response is not read, because cancel could not interrupt the
+	// read.
+	if resp.StatusCode >= http.StatusOK {
 		defer time.AfterFunc(bodyTimeout, cancel).Stop()
 		_, _ = io.CopyN(io.Discard, resp.Body, maxResponse)
 	}

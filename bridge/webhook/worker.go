@@ -12,33 +12,34 @@ import (
 )
 
 const (
-	// After this many different events have failed in a row, only one POST runs at a time.
+	// When serialAfter different events have failed in a row, the worker runs only one POST at
+	// a time.
 	serialAfter = 3
-	// Once pauseAfter POSTs have failed in a row, each further failure is followed by a wait of
-	// failurePause. POSTs to a closed port fail instantly, so without this wait a large backlog
-	// would keep the CPU busy.
+	// After pauseAfter consecutive failures, the worker waits for failurePause after each
+	// failed POST. Without the wait, a large backlog would keep the CPU busy, because a POST to
+	// a closed port fails instantly.
 	pauseAfter   = 100
 	failurePause = 100 * time.Millisecond
 	// logInterval is the minimum time between two warnings about one account.
 	logInterval = time.Minute
 )
 
-// A worker posts one account's events (receipts and incoming messages) to its webhook. It runs
-// on the Raft leader, and reads the events from the account's outbox, a replicated queue. Other
-// goroutines use only the worker's channels.
+// A worker posts events (receipts and incoming messages) to one account's webhook. The worker
+// runs on the Raft leader. It reads the events from the account's outbox, a replicated queue.
+// Other goroutines use only the worker's channels.
 type worker struct {
 	*Poster
 	account string
-	wake    chan struct{} // tells the worker to check its outbox; the capacity is 1
+	wake    chan struct{} // buffered signal to check the outbox
 	results chan result
 
 	queue       queue
 	target      target
 	running     int      // number of running POSTs
 	retrying    int      // number of running POSTs that are retries
-	received    []uint64 // outbox sequence numbers of acknowledged events that must still be removed
-	failures    int      // number of failures after the last success
-	failedSeqs  []uint64 // up to serialAfter different events that failed after the last success
+	received    []uint64 // sequence numbers of acknowledged events that are still in the outbox
+	failures    int      // number of failures since the last success
+	failedSeqs  []uint64 // events that failed since the last success (at most serialAfter)
 	pausedUntil time.Time
 	loggedAt    time.Time
 }
@@ -46,7 +47,7 @@ type worker struct {
 // A result describes a finished POST.
 type result struct {
 	attempt *attempt
-	failure *failure // nil if the receiver answered with 2xx
+	failure *failure // nil for a 2xx response
 }
 
 func newWorker(p *Poster, account string) *worker {
@@ -75,8 +76,8 @@ func (w *worker) run(ctx context.Context) {
 	for w.running > 0 {
 		w.handleResults(ctx, <-w.results)
 	}
-	// Remove acknowledged events, so that the next leader does not post them again. Do it in
-	// the background, so that it does not delay the leader change.
+	// Remove the acknowledged events from the outbox, so that the next leader does not post
+	// them again. The removal runs in the background to avoid delaying the leader change.
 	w.node.Go(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, state.ShutdownGrace)
 		defer cancel()
@@ -85,7 +86,7 @@ func (w *worker) run(ctx context.Context) {
 }
 
 // startPosts starts POSTs until the concurrency limit is reached or no event is due. It returns
-// the time at which it should be called again, or the zero time if no timer is needed.
+// the time at which the worker should wake up. A zero time means that no timer is needed.
 func (w *worker) startPosts(ctx context.Context) time.Time {
 	window := w.loadTarget()
 	if time.Now().Before(w.pausedUntil) {
@@ -106,14 +107,14 @@ func (w *worker) startPosts(ctx context.Context) time.Time {
 		w.running++
 		w.retrying += min(a.failures, 1)
 		to := w.target
-		go func() { w.results <- result{a, w.post(ctx, to, &a.entry)} }() // cannot block forever, because worker.run receives every result
+		go func() { w.results <- result{a, w.post(ctx, to, &a.entry)} }() // worker.run receives every result, so this goroutine ends
 	}
 	return time.Time{}
 }
 
-// loadTarget reads the account's webhook URL and signing keys, and returns the maximum number
-// of concurrent POSTs. If the URL has changed, failed events are retried at once, because the
-// old URL probably caused the failures.
+// loadTarget reads the account's webhook URL and signing keys. It returns the maximum number of
+// concurrent POSTs. After a change of the URL, failed events are retried at once. The old URL
+// probably caused those failures.
 func (w *worker) loadTarget() (window int) {
 	a, keys := w.policy.Load().Accounts[w.account], accountkey.Valid(w.node.Store, w.account, w.node.Now())
 	if a == nil || a.Webhook == "" || len(keys) == 0 {
@@ -129,8 +130,8 @@ func (w *worker) loadTarget() (window int) {
 	return a.Session.DeliverWindow
 }
 
-// handleResults handles r and all other available results, so that one Raft command can remove
-// all acknowledged events from the outbox.
+// handleResults handles r and any other results that are ready. This batching lets one Raft
+// command remove many acknowledged events from the outbox.
 func (w *worker) handleResults(ctx context.Context, r result) {
 	for {
 		w.running--
@@ -172,7 +173,7 @@ func (w *worker) noteFailure(a *attempt, f *failure) {
 }
 
 // removeReceived removes acknowledged events from the outbox. If the node crashes before the
-// removal is committed, the next leader posts them again with the same ids.
+// commit, the next leader posts these events again with the same ids.
 func (w *worker) removeReceived(ctx context.Context) {
 	if len(w.received) == 0 {
 		return

@@ -24,8 +24,8 @@ const maxBodyBytes = 1 << 20
 // wait.
 const maxRequests = 256
 
-// A Handler answers one type of request from other nodes. The name of that type is called the
-// subject. The handler's context ends when the caller of Ask gives up, or when either node
+// A Handler answers one type of request from other nodes. Each request type has a name, called
+// its subject. The handler's context ends when the caller of Ask gives up, or when either node
 // stops.
 type Handler func(ctx context.Context, from string, request []byte) ([]byte, error)
 
@@ -42,22 +42,25 @@ type Options struct {
 	Node string          // this node's id
 	Self func() Identity // returns this node's current identity
 
-	Admission Admission // accepts or refuses connections after the handshake; if nil, all are accepted
+	// Admission accepts or refuses each connection after the handshake. A nil Admission accepts
+	// every connection.
+	Admission Admission
 
 	Addr     string       // address that the other nodes dial
-	Listen   string       // address to listen on; defaults to Addr
-	Listener net.Listener // optional; used instead of opening a listener
+	Listen   string       // address to listen on (default Addr)
+	Listener net.Listener // optional listener that is already open
 
 	Dial                 func(addr string, timeout time.Duration) (net.Conn, error) // defaults to a TCP dial
-	ServerTLS, ClientTLS *tls.Config                                                // if both are nil, connections are not encrypted
+	ServerTLS, ClientTLS *tls.Config                                                // both nil for unencrypted connections
 
 	// Peers and Servers both provide the addresses of the other nodes. If they disagree, Peers
 	// is used. Servers returns the members of Raft's configuration, or nil while Raft starts.
 	Peers   map[raft.ServerID]raft.ServerAddress
 	Servers func() []raft.Server
 
-	HeartbeatTimeout time.Duration  // a connection is closed if it is silent for twice this duration
-	Limits           map[string]int // maximum bytes of a request or answer, by subject; default 1 MiB
+	// A connection is closed after 2*HeartbeatTimeout of silence.
+	HeartbeatTimeout time.Duration
+	Limits           map[string]int // maximum request or answer size by subject (default 1 MiB)
 	Log              *slog.Logger
 }
 
@@ -65,7 +68,8 @@ type Options struct {
 func (o *Options) limit(subject string) int { return cmp.Or(o.Limits[subject], maxBodyBytes) }
 
 // A Mesh connects a node to all other nodes. Requests to one node share a connection, with one
-// stream per request. The connection is opened on demand and kept while that node is a member.
+// stream per request. The connection is opened on demand. It stays open while the remote node
+// is a cluster member.
 type Mesh struct {
 	opts Options
 	port *port
@@ -78,7 +82,7 @@ type Mesh struct {
 	mu       sync.Mutex
 	handlers map[string]Handler // guarded by mu
 	peers    map[string]*peer   // guarded by mu
-	closed   bool               // guarded by mu; if true, no new goroutines are started
+	closed   bool               // prevents new goroutines, guarded by mu
 }
 
 // Listen opens the cluster port and starts accepting connections. Requests are answered only
@@ -100,13 +104,14 @@ func newMesh(opts Options, p *port) *Mesh {
 		book: &addressBook{self: raft.ServerID(opts.Node), port: p, peers: opts.Peers, servers: opts.Servers},
 		stop: make(chan struct{}), handlers: make(map[string]Handler), peers: make(map[string]*peer),
 	}
-	// These two settings add up to two heartbeat timeouts. A connection that is silent for that
-	// long is closed. If the silent node was the leader, Raft has started an election by then.
+	// Together, the next two settings close a connection after two heartbeat timeouts of
+	// silence. If the silent node was the leader, Raft has started an election by then.
 	m.mux.KeepAliveInterval = opts.HeartbeatTimeout / 2
 	m.mux.ConnectionWriteTimeout = opts.HeartbeatTimeout * 3 / 2
-	m.mux.AcceptBacklog = 2 * maxRequests // doubled, because cancelled requests can still occupy the backlog
+	m.mux.AcceptBacklog = 2 * maxRequests // with extra room for cancelled requests
 	m.mux.MaxStreamWindowSize = 1 << 20
-	m.mux.StreamOpenTimeout = 0 // no timeout, because a healthy but busy node can be slow to accept a stream
+	// Disable this timeout, because a healthy but busy node can be slow to accept a stream.
+	m.mux.StreamOpenTimeout = 0
 	m.mux.StreamCloseTimeout = 10 * time.Second
 	m.mux.LogOutput, m.mux.Logger = nil, muxLog{opts.Log}
 	return m
@@ -141,7 +146,8 @@ func (m *Mesh) handler(subject string) Handler {
 	return m.handlers[subject]
 }
 
-// Go runs f in a goroutine that Close waits for. After Close it does not run f, and returns false.
+// Go runs f in a goroutine that Close waits for. If the mesh is already closed, Go returns
+// false without running f.
 func (m *Mesh) Go(f func()) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -194,8 +200,8 @@ func (m *Mesh) peer(id string) *peer {
 	return p
 }
 
-// Ask sends a request to another node and returns its answer. If its error does not wrap ErrNotSent, the other node may
-// have carried out the request. A node may ask itself.
+// Ask sends a request to a node and returns the answer. The target may be the local node. After
+// an error, the request may still have been executed, unless the error wraps ErrNotSent.
 func (m *Mesh) Ask(ctx context.Context, node, subject string, request []byte) ([]byte, error) {
 	if node == string(m.book.self) {
 		return m.askSelf(ctx, subject, request)
@@ -218,12 +224,14 @@ func (m *Mesh) Ask(ctx context.Context, node, subject string, request []byte) ([
 	return answer, nil
 }
 
-// await runs one call and returns its outcome. If ctx ends, await returns at once, and the call
-// finishes in the background.
+// await runs one request and returns the answer. If ctx ends, await returns at once, and the
+// request finishes in the background.
 func (m *Mesh) await(ctx context.Context, c *call, run func(ctx context.Context, c *call)) ([]byte, error) {
 	if !m.Go(func() { run(ctx, c) }) {
 		c.state.Store(callGivenUp)
-		run(ctx, c) // The mesh is closed, so this sends nothing. It only frees the call's place in peer.slots.
+		// The mesh is closed, so run sends nothing. It only releases the request's slot in
+		// peer.slots.
+		run(ctx, c)
 		return nil, errPeerClosed
 	}
 	select {

@@ -42,24 +42,25 @@ func (m *Mesh) newCall(subject string, request []byte) *call {
 type peer struct {
 	mesh  *Mesh
 	id    string
-	at    string        // address to dial; if empty, the address is looked up by id
+	at    string        // optional address that overrides the lookup by id
 	slots chan struct{} // semaphore that limits the calls in progress to maxRequests
 
-	mu       sync.Mutex
-	session  *yamux.Session // guarded by mu; may be nil or closed
-	addr     string         // guarded by mu; remote address of session
-	dialing  chan struct{}  // guarded by mu; closed when the current dial ends; nil if not dialling
-	err      error          // guarded by mu; error of the last dial
-	failures int            // guarded by mu; number of consecutive failed dials
-	retryAt  time.Time      // guarded by mu; earliest time of the next dial
+	mu      sync.Mutex
+	session *yamux.Session // possibly nil or closed, guarded by mu
+	addr    string         // the session's remote address, guarded by mu
+	// dialing is non-nil during a dial, and is closed when the dial ends. It is guarded by mu.
+	dialing  chan struct{}
+	err      error     // error of the last dial, guarded by mu
+	failures int       // number of consecutive failed dials, guarded by mu
+	retryAt  time.Time // earliest time of the next dial, guarded by mu
 }
 
 func newPeer(m *Mesh, id string) *peer {
 	return &peer{mesh: m, id: id, slots: make(chan struct{}, maxRequests)}
 }
 
-// exchange sends c's request and reads the answer, unless ctx ends first. The caller must
-// acquire a slot in p.slots, and exchange releases it.
+// exchange sends c's request and reads the answer, unless ctx ends first. The caller must first
+// acquire a slot in p.slots. The slot is released when exchange returns.
 func (p *peer) exchange(ctx context.Context, c *call) {
 	defer func() { <-p.slots }()
 	defer close(c.done)
@@ -108,9 +109,9 @@ func (p *peer) connect(ctx context.Context) (*yamux.Session, error) {
 	return p.session, p.err
 }
 
-// current returns the session if it is open. During a backoff it returns the last dial's error.
-// Otherwise it starts a dial if needed, and returns a channel that is closed when the dial
-// ends.
+// The method "current" returns the open session, if there is one. During a backoff, the method
+// returns the last dial's error. Otherwise it makes sure that a dial is running. The returned
+// channel is closed when that dial ends.
 func (p *peer) current() (*yamux.Session, <-chan struct{}, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -166,7 +167,7 @@ func (p *peer) open() (*yamux.Session, string, error) {
 		return nil, addr, err
 	}
 	select {
-	case <-p.mesh.stop: // Mesh.Close has started, and may not know about this new session
+	case <-p.mesh.stop: // Mesh.Close is running and may have missed this session
 		_ = session.Close()
 		return nil, addr, errPeerClosed
 	default:

@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	helloTimeout = 5 * time.Second // timeout of the handshake (TLS and hello.go) on an incoming connection
+	helloTimeout = 5 * time.Second // timeout of an incoming connection's handshake, including TLS
 	dialTimeout  = 2 * time.Second // applies separately to the dial and to the handshake
 	rpcTimeout   = 5 * time.Second // timeout of a Raft request, or of each 256 KiB of a snapshot
 )
 
-// maxPending is the maximum number of incoming connections that have not yet sent their first
-// message, the "hello". At the limit, the oldest of them is closed. This is unlikely to hit a
-// real node, because nodes send the hello within milliseconds.
+// maxPending limits the incoming connections that have not yet sent their first message, the
+// "hello". At the limit, the oldest such connection is closed. Real nodes are rarely affected,
+// because they send the hello within milliseconds.
 const maxPending = 64
 
 // A port is the node's cluster port. It holds the TCP listener and all connections with other
@@ -37,12 +37,15 @@ type port struct {
 	raft     chan net.Conn            // accepted connections that carry Raft's messages
 	mesh     chan *portConn           // accepted connections that carry all other requests between nodes
 	closed   chan struct{}
-	wg       sync.WaitGroup // tracks the acceptLoop and receive goroutines, which Close ends
+	wg       sync.WaitGroup // tracks the goroutines that run acceptLoop and receive
 	refusals logLimiter
 
-	mu      sync.Mutex
-	conns   map[*portConn]struct{} // guarded by mu; all open connections; nil after Close
-	pending []*portConn            // guarded by mu; incoming connections without a hello, oldest first
+	mu sync.Mutex
+	// conns holds all open connections, and is nil after Close. It is guarded by mu.
+	conns map[*portConn]struct{}
+	// pending holds the incoming connections that have sent no hello, oldest first. It is
+	// guarded by mu.
+	pending []*portConn
 }
 
 // listenPort opens the cluster port. Call port.run to start accepting connections.
@@ -117,7 +120,7 @@ func (p *port) receive(c net.Conn) {
 		conn.Conn = tls.Server(c, p.opts.ServerTLS)
 	}
 	kind, peer, err := answerHello(conn, p.opts.Self())
-	admitted := err == nil && p.admit(conn, kind, Link{Node: peer.Node}) == nil // the error of admit is dropped, because Options.Admission has already logged it
+	admitted := err == nil && p.admit(conn, kind, Link{Node: peer.Node}) == nil // Options.Admission logs its own errors
 	p.identified(conn, peer)
 	if err != nil {
 		p.logRefusal("refused a connection to the cluster port", c.RemoteAddr(), err)
@@ -140,9 +143,8 @@ func (p *port) receive(c net.Conn) {
 	}
 }
 
-// logRefusal logs a refused or closed connection, at most once a minute for each remote host
-// and msg. The limit does not use the node name from the hello, because a client could evade it
-// by changing that name.
+// logRefusal logs a refused or closed connection. Each msg is logged at most once a minute per
+// remote host. A limit per node name would not work, because a client can claim any name.
 func (p *port) logRefusal(msg string, addr net.Addr, err error) {
 	if addr == nil || errors.Is(err, net.ErrClosed) || errors.Is(err, io.EOF) {
 		return // the client probably only tested whether the port is open
@@ -165,8 +167,8 @@ func (p *port) Accept() (net.Conn, error) {
 }
 
 // Dial implements raft.StreamLayer. The handshake checks that the expected node answers at
-// addr, because Raft does not check this. If another member answered, Raft would count that
-// member's acknowledgements twice.
+// addr. Raft itself has no such check. If one member answered at two addresses, Raft would
+// count that member's acknowledgements twice.
 func (p *port) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	conn, err := p.connect(notedRaft, string(addr), p.nodeAt(string(addr)), timeout)
 	if err != nil {
@@ -226,7 +228,7 @@ func clientTLS(cfg *tls.Config, addr string) *tls.Config {
 // Addr implements net.Listener.
 func (p *port) Addr() net.Addr {
 	if p.opts.Listen != "" {
-		return advertised(p.opts.Addr) // the listener's address may be a wildcard, which other nodes could not dial
+		return advertised(p.opts.Addr) // the listener may have a wildcard address such as 0.0.0.0
 	}
 	return p.listener.Addr()
 }
@@ -239,8 +241,8 @@ func (advertised) Network() string { return "tcp" }
 
 func (a advertised) String() string { return string(a) }
 
-// Close closes the listener and every connection. Raft's transport does not close incoming
-// connections itself, so their goroutines would otherwise leak.
+// Close closes the listener and every connection. This includes Raft's incoming connections.
+// Raft's transport never closes those, so it would leak a goroutine for each.
 func (p *port) Close() error {
 	p.mu.Lock()
 	conns := p.conns
@@ -258,8 +260,8 @@ func (p *port) Close() error {
 	return err
 }
 
-// track registers a connection until it is closed. It returns nil if the port is closed. The
-// "accepted" flag marks an incoming connection, which has not sent its hello yet.
+// track adds a connection to the port's set of open connections. It returns nil if the port is
+// closed. The "accepted" flag marks an incoming connection, which has not sent its hello yet.
 func (p *port) track(c net.Conn, accepted bool) *portConn {
 	limitSilence(c)
 	conn := &portConn{Conn: c, tcp: c, port: p}
@@ -313,15 +315,19 @@ func limitSilence(c net.Conn) {
 // A portConn is a connection that its port tracks and can close.
 type portConn struct {
 	net.Conn
-	tcp   net.Conn // the TCP connection; if TLS is off, it is the same as Conn
-	port  *port
-	probe bool     // true if Mesh.AskAt opened the connection for a single request; must be set before peer
-	peer  Identity // identity from the hello; set under port.mu before the connection is used
+	tcp  net.Conn // the underlying TCP connection, without TLS
+	port *port
+	// probe is true if Mesh.AskAt opened the connection for a single request. Set this field
+	// before setting the peer field.
+	probe bool
+	// peer is the other node's identity, taken from the hello. It is set under port.mu, before
+	// the connection is used.
+	peer Identity
 }
 
-// Close implements net.Conn. It skips the TLS close_notify alert, which could block if the peer
-// is unreachable. The peer does not need that alert to detect a truncated message, because all
-// messages include their length.
+// Close implements net.Conn. It skips the TLS close_notify alert, because sending the alert to
+// an unreachable peer could block. The peer can still detect truncation, because every message
+// includes its length.
 func (c *portConn) Close() error {
 	c.port.mu.Lock()
 	delete(c.port.conns, c)

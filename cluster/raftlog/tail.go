@@ -33,8 +33,8 @@ type tail struct {
 	ended chan struct{} // closed when run has ended
 
 	mu      sync.Mutex
-	entries []*raft.Log // guarded by mu; the entries have consecutive indexes
-	err     error       // guarded by mu; set if a write has failed
+	entries []*raft.Log // entries with consecutive indexes, guarded by mu
+	err     error       // the error of a failed write, guarded by mu
 	closed  bool        // guarded by mu
 	added   sync.Cond   // uses mu; signalled when entries are added
 	written sync.Cond   // uses mu; signalled after each write

@@ -16,8 +16,8 @@ import (
 	"time"
 )
 
-// defaultTimeout limits most waits for the cluster. It is long, because one disk sync can take
-// half a second on a busy machine.
+// defaultTimeout is the usual timeout when the test waits for the cluster. It is long, because
+// one disk sync can take half a second on a busy machine.
 const defaultTimeout = 90 * time.Second
 
 // joinTimeout is the timeout for a new node to catch up.
@@ -41,7 +41,8 @@ type lab struct {
 	probed chan error
 }
 
-// newLab creates the namespaces and starts the API. Its goroutines end with ctx.
+// newLab creates the namespaces and starts the simulated SMS API. The lab's goroutines run
+// until ctx ends.
 func newLab(ctx context.Context, o options, dir string) (*lab, error) {
 	if err := errors.Join(os.RemoveAll(filepath.Join(dir, certsDir)), checkPower(ctx, dir)); err != nil {
 		return nil, fmt.Errorf("prepare %s: %w", dir, err)
@@ -181,7 +182,7 @@ func (c *cluster) awaitReady(ctx context.Context, nodes ...*node) error {
 	return nil
 }
 
-// dump saves each node's goroutine stacks and cluster status next to its log.
+// dump saves each node's goroutine stacks and cluster status in the directory of the log files.
 func (c *cluster) dump(ctx context.Context) {
 	for _, n := range c.nodes {
 		if b, err := n.get(ctx, "/debug/pprof/goroutine?debug=2"); err == nil {
@@ -196,8 +197,8 @@ func (c *cluster) dump(ctx context.Context) {
 // errNoLeader means that the nodes did not agree on a leader in time.
 var errNoLeader = errors.New("the nodes do not agree on a leader")
 
-// leader waits until the nodes agree on a leader, and returns that leader. It ignores the nodes
-// that are passed as arguments.
+// leader waits until the nodes agree on a leader, and returns that leader. The nodes in the
+// "except" list are ignored.
 func (c *cluster) leader(ctx context.Context, except ...*node) (*node, error) {
 	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()

@@ -53,7 +53,7 @@ type receipt struct {
 	at      time.Time
 	session *session
 
-	restores int // how often the cluster had been restored from a backup when this receipt arrived
+	restores int // number of backup restores before this receipt arrived
 }
 
 // whole reports whether all parts were accepted.
@@ -72,20 +72,24 @@ func (m *message) key() string { return m.phone + "/" + m.content }
 // A book records all submits, responses and receipts of one cluster.
 type book struct {
 	mu       sync.Mutex
-	round    int                  // guarded by mu
-	messages []*message           // guarded by mu
-	byKey    map[string]*message  // guarded by mu
-	byID     map[string]*part     // guarded by mu
-	stray    map[string][]receipt // guarded by mu; receipts whose message_id has not appeared in a submit_sm_resp yet
-	restores int                  // guarded by mu
-	open     int                  // guarded by mu; number of parts that wait for a response
-	oks      []okay               // guarded by mu
-	stall    time.Duration        // guarded by mu; longest time for which the test machine was unresponsive in this round
+	round    int                 // guarded by mu
+	messages []*message          // guarded by mu
+	byKey    map[string]*message // guarded by mu
+	byID     map[string]*part    // guarded by mu
+	// stray holds receipts whose message_id has not appeared in a submit_sm_resp yet. It is
+	// guarded by mu.
+	stray    map[string][]receipt
+	restores int           // guarded by mu
+	open     int           // number of unanswered parts, guarded by mu
+	oks      []okay        // guarded by mu
+	stall    time.Duration // the test machine's longest freeze in this round, guarded by mu
 
 	gapsUntil   time.Time // guarded by mu; see allowGaps
 	lossesUntil time.Time // guarded by mu; see allowLosses
 
-	numbers *atomic.Int64 // message counter; shared by all books, so that a new cluster uses new phone numbers
+	// numbers counts the messages. All books share this counter, so that a new cluster uses new
+	// phone numbers.
+	numbers *atomic.Int64
 }
 
 // The type "okay" records when an ESME_ROK arrived, and from which node.
@@ -110,7 +114,7 @@ func (b *book) begin() int {
 	return b.round
 }
 
-// stalled records the longest time for which the test machine was unresponsive in this round.
+// stalled records the test machine's longest freeze in this round.
 func (b *book) stalled(d time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -182,8 +186,8 @@ func (b *book) received(r receipt) {
 	b.stray[r.id] = append(b.stray[r.id], r)
 }
 
-// waiting counts the responses and receipts that have not arrived yet. It expects receipts for
-// a message only if all its parts were accepted.
+// waiting counts the responses and receipts that have not arrived yet. Receipts are expected
+// only for messages whose parts were all accepted.
 func (b *book) waiting() (answers, receipts int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// wrongClock restarts a node with a clock that is wrong by hours or years. The node must warn
-// about its clock in /readyz, and must not become leader. The times that it sends to ESMEs must
-// still be correct.
+// wrongClock restarts a node with a clock that is wrong by hours or years. The node's /readyz
+// must warn about the clock, and the node must not become leader. ESMEs must still receive
+// correct timestamps from the node.
 func wrongClock(ctx context.Context, r *round, n *node) error {
 	offsets := []string{"8h", "-8h", "87600h", "-87600h"}
 	if err := restartWithClock(ctx, r, n, offsets[r.random.IntN(len(offsets))]); err != nil {

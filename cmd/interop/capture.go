@@ -14,13 +14,13 @@ import (
 	"time"
 )
 
-// capture is a dumpcap process that records the traffic on smppbridged's SMPP port. To
-// synchronize with dumpcap, this program sends a UDP marker to that port at the start and at
-// the end. When the first marker appears in the capture file, dumpcap is running. When the
-// second appears, all earlier packets are in the file.
+// A capture is a dumpcap process that records the traffic on smppbridged's SMPP port. This
+// program sends a UDP marker to that port before and after the test. Once the first marker is
+// in the capture file, dumpcap is running. Once the second marker is there, the file is
+// complete.
 type capture struct {
 	cmd   *exec.Cmd
-	said  bytes.Buffer // stderr of dumpcap; read only after it exits
+	said  bytes.Buffer // dumpcap's stderr, safe to read once dumpcap has exited
 	tools tools
 	addr  string // the daemon's SMPP address
 	file  string

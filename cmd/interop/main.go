@@ -37,10 +37,10 @@ const runLimit = 9 * time.Minute
 type options struct {
 	daemon  string
 	install bool
-	maybe   bool   // exit with status 0 and print a notice if this machine cannot run the test
+	maybe   bool   // set by --optional
 	cache   string // directory that caches the npm package between runs
-	keep    string // directory for the logs and the capture; if empty, a temporary directory is used
-	only    string // substring of the names of the clients to run; empty runs all
+	keep    string // directory for logs and packet capture (default: a temporary directory)
+	only    string // substring that selects clients by name (default: all clients)
 }
 
 func main() {

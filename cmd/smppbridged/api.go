@@ -76,8 +76,8 @@ func (a *apiListener) listen() (net.Listener, error) {
 	return l, err
 }
 
-// watchHTTPCertificates reloads the certificate files when they change, until srv shuts down.
-// It also exports the certificate's expiry time as a metric.
+// watchHTTPCertificates reloads the certificate files whenever they change. It stops when srv
+// shuts down. It also exports the certificate's expiry time as a metric.
 func watchHTTPCertificates(srv *http.Server, c *certs.Server, reg prometheus.Registerer, listener string) {
 	reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_" + listener + "_certificate_expiry_timestamp_seconds",
@@ -88,13 +88,12 @@ func watchHTTPCertificates(srv *http.Server, c *certs.Server, reg prometheus.Reg
 	go func() { _ = c.Run(ctx) }() // Run returns only when ctx is cancelled.
 }
 
-// drainAtStop closes the port when the node begins to stop, and gives running requests up to
-// drain_time to finish. The SMPP sessions drain during the same period, so the two waits do not
-// add up.
+// drainAtStop closes the port when the node begins to stop. Running HTTP requests then have
+// drain_time to finish. The SMPP sessions drain in parallel, so the node waits only once.
 func (a *apiListener) drainAtStop(srv *http.Server) {
 	n, drainTime := a.node, a.node.opts.DrainTime.Std()
 	drained := make(chan error, 1)
-	go func() { // This goroutine exits at most drainTime after the node begins to stop.
+	go func() { // ends within drainTime of the start of the shutdown
 		<-n.ending
 		ctx, cancel := context.WithTimeout(context.Background(), drainTime)
 		defer cancel()

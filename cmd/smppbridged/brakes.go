@@ -24,8 +24,8 @@ const (
 )
 
 // handleBrakes registers the admin API endpoints that pause traffic, cancel waiting messages
-// and list uncertain messages. A pause is called a "brake". A message is uncertain if the node
-// does not know whether the provider accepted it.
+// and list uncertain messages. The API calls a pause a "brake". An uncertain message may or may
+// not have been accepted by the provider.
 func (n *node) handleBrakes(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/brakes", n.started(n.brakes))
 	mux.HandleFunc("POST /v1/brakes", n.started(n.setBrake))
@@ -49,7 +49,7 @@ func (n *node) brakes(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, adminapi.Brakes{Paused: n.bridge.Paused(), Brakes: list})
 }
 
-// readRequest reads a small JSON body. The error never quotes the body.
+// readRequest reads a small JSON body. A returned error never quotes the body.
 func readRequest(r *http.Request, what string, into any) error {
 	d := json.NewDecoder(io.LimitReader(r.Body, maxBrakeDoc))
 	d.DisallowUnknownFields()
@@ -90,8 +90,8 @@ func (n *node) releaseBrake(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// pauseOrCancelCode returns the HTTP status for a failed pause, resume or cancel. 503 means
-// that a retry may succeed.
+// pauseOrCancelCode returns the HTTP status for a failed request to pause, resume or cancel.
+// Status 503 means that a retry may succeed.
 func pauseOrCancelCode(err error) int {
 	switch {
 	case errors.Is(err, bridge.ErrBadBrake), errors.Is(err, bridge.ErrBadSelection):
@@ -104,9 +104,8 @@ func pauseOrCancelCode(err error) int {
 	return http.StatusServiceUnavailable
 }
 
-// cancelMany responds after all selected messages are cancelled, which is slow for a large
-// backlog. If the client disconnects, the work stops. Messages that are already cancelled stay
-// cancelled.
+// cancelMany cancels the selected messages and then responds. This can take a long time for a
+// large backlog. If the HTTP client disconnects, the remaining messages are not cancelled.
 func (n *node) cancelMany(w http.ResponseWriter, r *http.Request) {
 	var req adminapi.CancelRequest
 	if err := readRequest(r, "the fields account, template, route, class, before, dry_run", &req); err != nil {
@@ -125,9 +124,9 @@ func (n *node) cancelMany(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, done)
 }
 
-// uncertain lists the messages whose call to the provider has an unknown outcome. The query
-// parameter "limit" is the page size. The parameter "after" is the last message number of the
-// previous page.
+// The handler "uncertain" lists the messages that the provider may or may not have accepted.
+// The query parameter "limit" is the page size. The parameter "after" is the last message
+// number of the previous page.
 func (n *node) uncertain(w http.ResponseWriter, r *http.Request) {
 	limit, after := uint64(defaultUncertainPage), uint64(0)
 	for key, into := range map[string]*uint64{"limit": &limit, "after": &after} {

@@ -10,8 +10,8 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 )
 
-// clusterTLS loads the certificates of the cluster port, if configured. It watches their files
-// until the cluster has stopped.
+// clusterTLS loads the certificates of the cluster port, if TLS is configured. It then watches
+// the certificate files for changes until the node shuts down.
 func (n *node) clusterTLS(cfg *cluster.Config) error {
 	defer n.registerPeerExpiry()
 	c := n.opts.Cluster.TLS
@@ -37,9 +37,8 @@ func (n *node) clusterTLS(cfg *cluster.Config) error {
 	return nil
 }
 
-// registerPeerExpiry registers a metric for the expiry time of the cluster certificate. From
-// then on, a metrics request can read n.peers at any time. To avoid a data race, set n.peers
-// before calling this method.
+// registerPeerExpiry registers a metric for the expiry time of the cluster certificate. Set
+// n.peers before calling this method, because the metric reads that field without a lock.
 func (n *node) registerPeerExpiry() {
 	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_cluster_certificate_expiry_timestamp_seconds",

@@ -13,8 +13,8 @@ import (
 )
 
 // startMessageLog starts the optional message log, which gets one line for each finished
-// message. It must be called before the bridge runs. The log stops after the store has closed,
-// so that the last messages are logged too.
+// message. Call startMessageLog before the bridge runs. At shutdown, the node closes the store
+// before it stops the log, so the last messages are logged too.
 func startMessageLog(n *node) {
 	cfg := n.opts.MessageLog
 	if !cfg.Enabled {
@@ -28,7 +28,7 @@ func startMessageLog(n *node) {
 	store.ReportFinals(n.store, n.opts.NodeID, n.cluster.Now().UnixMilli(), lines)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	go func() { // n.stopMessageLog ends this goroutine, unless a disk write hangs.
+	go func() { // runs until n.stopMessageLog is called
 		defer close(done)
 		lines.Run(ctx)
 	}()

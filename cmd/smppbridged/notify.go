@@ -11,8 +11,8 @@ import (
 	"smppbridge/cmd/internal/service"
 )
 
-// inheritedWithin limits how long clients wait during a restart. systemd keeps the listening
-// sockets open, and the new process inherits them. Connections wait on these sockets until the
+// inheritedWithin limits how long clients wait during a restart. The new process inherits the
+// listening sockets, which systemd has kept open. Connections wait on these sockets until the
 // process is ready. The limit is long enough for a normal start, including a Raft election.
 const inheritedWithin = 10 * time.Second
 
@@ -32,8 +32,9 @@ func newSystemdUnit(n *node) *systemdUnit {
 	return &systemdUnit{node: n, notifier: notifier, listeners: listeners, stopTask: func() {}}
 }
 
-// The starting method extends systemd's start timeout, and limits how long connections wait on
-// inherited ports. Call the returned function when the start has succeeded or failed.
+// The method "starting" extends systemd's start timeout. It also limits how long connections
+// wait on inherited sockets. Call the returned function when the node has started or has failed
+// to start.
 func (u *systemdUnit) starting() (ended func()) {
 	u.runTask(u.notifier.ExtendStart)
 	limit := time.AfterFunc(inheritedWithin, u.listeners.CloseInherited)
@@ -59,8 +60,8 @@ func (u *systemdUnit) ready(status string) {
 	}
 }
 
-// The stopping method tells systemd that the node is stopping. New connections then wait until
-// the node has been restarted.
+// The method "stopping" tells systemd that the node is shutting down. New connections then wait
+// until the node has been restarted.
 func (u *systemdUnit) stopping() {
 	u.listeners.StopAccepting()
 	u.notifier.Notify(daemon.SdNotifyStopping)

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// maxInputFile is the maximum size of an input file, in bytes. The whole file is read into
-// memory, because all lines are needed to detect its encoding.
+// maxInputFile is the maximum size of an input file, in bytes. Detecting the character encoding
+// requires all lines, so the whole file is read into memory.
 const maxInputFile = 1 << 30
 
 // readInputFile returns the content of a file, or of standard input if name is "-".

@@ -16,9 +16,9 @@ var (
 	errUnbindResp = errors.New("the server answered unbind")
 )
 
-// An input is the io.Reader from which a session reads its PDUs. Before Read blocks on the
-// connection, it adds the PDUs handled so far to the results of the load test. It releases b.mu
-// while it is blocked.
+// An input is the io.Reader from which a session reads its PDUs. Each Read first records the
+// results of the PDUs that were already handled. Read then releases b.mu while it waits for
+// data.
 type input struct{ b *bind }
 
 func (in input) Read(p []byte) (int, error) {
@@ -44,8 +44,8 @@ func (b *bind) endBatchLocked() {
 	}
 }
 
-// read is the session's reader goroutine. It starts with b.mu already locked by newBind. It
-// releases the lock only in input.Read and during a reconnect.
+// read is the session's reader goroutine. It inherits the lock b.mu from newBind. It releases
+// the lock only in input.Read and during a reconnect.
 func (b *bind) read(ctx context.Context) {
 	defer b.mu.Unlock()
 	for {
@@ -107,8 +107,8 @@ func (b *bind) unboundLocked(h *smpp.Header) {
 	}
 }
 
-// answeredLocked records the response to a submit_sm, which makes room in the window. It treats
-// a generic_nack as an error response to the request with the same sequence_number.
+// answeredLocked records the response to a submit_sm and frees a slot in the window. A
+// generic_nack counts as an error response to the request with the same sequence_number.
 func (b *bind) answeredLocked(h *smpp.Header, body []byte) {
 	if len(b.ring) == 0 {
 		b.batch.stray++
@@ -164,8 +164,8 @@ func (b *bind) deliveredLocked(h *smpp.Header, body []byte) {
 }
 
 // readReceipt returns the message_id and the state of a receipt. It prefers the TLVs, because
-// they are faster to read, and checks that the receipt's text has the same values. If the TLVs
-// are missing, it parses the text instead.
+// they are faster to read. It also notes whether the receipt's text disagrees with the TLVs. If
+// the TLVs are missing, it parses the text instead.
 func readReceipt(m *smpp.DeliverSM) (receipt, bool) {
 	id, hasID := m.TLVs.Get(smpp.TagReceiptedMessageID)
 	state, hasState := m.TLVs.Get(smpp.TagMessageState)

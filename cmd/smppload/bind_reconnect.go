@@ -9,18 +9,18 @@ import (
 	"time"
 )
 
-// maxBackoff is the maximum backoff before a reconnect, without jitter. If a connection stays
-// open for longer than maxBackoff, the backoff returns to its initial value.
+// maxBackoff is the longest wait before a reconnect, not counting jitter. The backoff is reset
+// once a connection has stayed open for longer than maxBackoff.
 const maxBackoff = 5 * time.Second
 
 // A backoff computes the wait before a reconnect. The zero value is ready to use.
 type backoff struct {
 	wait  time.Duration
-	since time.Duration // time of the last successful reconnect, measured from the start of the load test
+	since time.Duration // time from the test's start to the last successful reconnect
 }
 
-// next returns the time to wait. The time starts at the given initial value and doubles with
-// each call. Jitter prevents all sessions from reconnecting at the same time.
+// next returns the delay before the next reconnect. The delay starts at "first" and doubles
+// with each call. Jitter spreads the reconnects of different sessions over time.
 func (r *backoff) next(first, now time.Duration) time.Duration {
 	if r.wait == 0 || now-r.since > maxBackoff {
 		r.wait = first
@@ -93,7 +93,9 @@ func (b *bind) reconnectLocked(ctx context.Context) bool {
 		}
 		if err := b.connectLocked(ctx); err != nil {
 			b.addrIndex++
-			continue // Ignore this error. The report shows b.err, the error that first broke the connection.
+			// This error is dropped. The test's summary shows only b.err, the error that first
+			// broke the connection.
+			continue
 		}
 		b.retry.since = b.run.clock()
 		if b.phase >= unbinding {

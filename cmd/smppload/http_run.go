@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// An httpRun is one load test of the HTTP API. Each connection has a goroutine that receives
-// messages from the channel "due" and sends them. The load test ends if any connection breaks.
+// An httpRun is one load test of the HTTP API. Each connection has its own goroutine, which
+// takes messages from the channel "due" and submits them. The load test ends if any connection
+// breaks.
 type httpRun struct {
 	start time.Time
 	due   chan dueMessage
@@ -85,7 +86,8 @@ func (r *httpRun) pace(ctx context.Context, times schedule) {
 		if !ok {
 			return
 		}
-		time.Sleep(at - now) // This need not watch ctx: the lowest rate is 1/s, so it sleeps for at most one second.
+		// The sleep can ignore ctx. It lasts at most one second, because --rate is at least 1.
+		time.Sleep(at - now)
 		select {
 		case r.due <- dueMessage{n, at}:
 		case <-ctx.Done():

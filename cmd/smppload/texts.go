@@ -56,8 +56,8 @@ func newTexts(o messageOptions, first int64) (*textSet, error) {
 	return t, nil
 }
 
-// forMessage returns the encoded text for message number n. The choice is deterministic, so a repeated
-// load test sends the same texts.
+// forMessage returns the encoded text for message number n. The same n always selects the same
+// text, so a load test is repeatable.
 func (t *textSet) forMessage(n int64) *message {
 	if len(t.messages) == 1 {
 		return t.messages[0]
@@ -105,9 +105,9 @@ func (t *textSet) appendTo(b []byte, seq uint32, p submitKey) []byte {
 // --dest-prefix.
 func (t *textSet) phoneOf(p submitKey) uint64 { return uint64(t.first+p.number()) % t.phones }
 
-// phoneIn returns the phone number in a receipt, without the digits of --dest-prefix. A receipt
-// must have the addresses of its submit_sm, with source and destination swapped. The second
-// result is false if no submit_sm of this load test could have those addresses.
+// phoneIn returns the phone number in a receipt, without the digits of --dest-prefix. It
+// returns false if the receipt's addresses cannot belong to this load test. A correct receipt
+// has the addresses of its submit_sm, with source and destination swapped.
 func (t *textSet) phoneIn(m *smpp.DeliverSM) (uint64, bool) {
 	digits, ok := strings.CutPrefix(m.SourceAddr, t.prefix)
 	if !ok || len(m.SourceAddr) != phoneDigits || m.SourceAddrTON != destTON || m.SourceAddrNPI != destNPI ||

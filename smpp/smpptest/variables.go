@@ -50,8 +50,8 @@ func (v variables) expandAll(words []string) ([]string, error) {
 	return out, nil
 }
 
-// capture sets variables from a received PDU. For each word of the form field=$name, it stores
-// the field's value in the variable, unless the variable is already set.
+// capture sets variables from a received PDU. For example, the word "message_id=$id" stores the
+// PDU's message_id in $id. A variable that is already set keeps its value.
 func (v variables) capture(h smpp.Header, pdu smpp.PDU, words []string) error {
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, "=")

@@ -18,12 +18,13 @@ import (
 	"smppbridge/store"
 )
 
-// groupSpan is an upper bound for the difference between two message numbers (internal serial
-// numbers) of one submit_multi. Each of its up to 255 destinations gets its own number.
+// groupSpan is an upper bound on how far apart the message numbers of one submit_multi can be.
+// A message number is an internal serial number. A submit_multi has up to 255 destinations, and
+// each gets its own number.
 const groupSpan = 1024
 
-// cleanID removes quotes and other extra characters from an id that was copied from a receipt,
-// a URL or a spreadsheet.
+// cleanID removes quotes and other extra characters from a pasted id. Users copy ids from
+// receipts, URLs and spreadsheets.
 func cleanID(id string) string {
 	id = strings.ToLower(strings.Trim(textfile.Fold(id), " \t\r\n\"'=,;"))
 	if plain, err := url.PathUnescape(id); err == nil {
@@ -53,7 +54,7 @@ func exactIDs(id string) (list []formattedID) {
 func convertedIDs(id string) (list []formattedID) {
 	id, isHex := strings.CutPrefix(id, "0x")
 	if !isHex && strings.HasPrefix(id, "0") && exactIDs(id) != nil {
-		return nil // leading zeros show that the id was not converted
+		return nil // a converted id has no leading zeros
 	}
 	for _, base := range []int{16, 10} {
 		n, err := strconv.ParseUint(id, base, 63)
@@ -66,9 +67,9 @@ func convertedIDs(id string) (list []formattedID) {
 	return list
 }
 
-// addID restricts the search to the messages whose message_id is f.ID. If there are none, it
-// assumes that the SMS provider assigned the id, and searches the "steps" column, which lists
-// the events of each message. It reports whether f.ID is a message_id.
+// addID restricts the search to the messages whose message_id is f.ID, and reports whether
+// there are any. If there are none, f.ID may be an id that the SMS provider assigned. The
+// search then looks in the "steps" column, which lists each message's events.
 func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err error) {
 	id := cleanID(f.ID)
 	messageID, number := SplitRef(id)
@@ -82,7 +83,9 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 			return false, err
 		}
 		var numbers []store.Number
-		var pairs []string // (number, id format); the file of another day may use the same number with another format
+		// Each pair is a message number and an id format. The number alone is not enough,
+		// because another day's database may use it with a different format.
+		var pairs []string
 		for _, r := range rows {
 			numbers = append(numbers, cmp.Or(r.whole, r.Number))
 			pairs = append(pairs, fmt.Sprintf("(%d, %d)", cmp.Or(r.whole, r.Number), r.shape))
@@ -142,10 +145,10 @@ func containsID(steps, id, anchor []byte) bool {
 	return false
 }
 
-// checkExactID returns an error if an id is ambiguous (see Filter.ExactID). The rows are all
-// messages that match the id. If they belong to several accounts, the user must name the
-// account. Other filters, such as the state, do not resolve the ambiguity, because they could
-// select the wrong message.
+// checkExactID returns an error if an id is ambiguous (see Filter.ExactID). The argument rows
+// holds every message that matches the id. If these messages belong to several ESME accounts,
+// the user must name the account. Other filters are ignored here, because they could select the
+// wrong message.
 func checkExactID(rows []foundRow, account string, converted bool) error {
 	for _, r := range rows {
 		switch {
@@ -158,15 +161,15 @@ func checkExactID(rows []foundRow, account string, converted bool) error {
 	return nil
 }
 
-// hasProviderID reports whether id is one of the ids of the API call in e: its OutId, RequestId
-// or BizId. The suffix of a BizId is optional, so "123" matches "123^0".
+// hasProviderID reports whether id equals the event's OutId, RequestId or BizId. The suffix of
+// a BizId is optional, so "123" matches "123^0".
 func (e Event) hasProviderID(id string) bool {
 	short, _, _ := strings.Cut(e.BizID, "^")
 	return slices.ContainsFunc([]string{e.OutID, e.RequestID, e.BizID, short}, func(s string) bool { return strings.EqualFold(s, id) })
 }
 
-// rowsWithID searches all days for messages and parts with one of the message_ids. The newest
-// rows come first, but the destinations of a submit_multi keep their order.
+// rowsWithID returns the rows that have one of the given message_ids. It searches all days. The
+// newest rows come first, but the destinations of a submit_multi keep their order.
 func (s *search) rowsWithID(ctx context.Context, spellings []formattedID) (rows []foundRow, err error) {
 	if spellings == nil {
 		return nil, nil

@@ -9,25 +9,31 @@ import (
 
 // A StepsQuery names one message for Journal.Steps.
 type StepsQuery struct {
-	MessageID string // the id exactly as the ESME received it; if several messages have it, the newest is used
+	// MessageID is the id exactly as the ESME received it. If several messages have this id,
+	// the newest message is used.
+	MessageID string
 
 	// Number and AcceptedAt can be given instead of MessageID. Then only one day has to be
 	// searched.
 	Number     store.Number
 	AcceptedAt time.Time
 
-	// The journal imports events in the background, so it can lack the newest ones. If Wait is
-	// true, Journal.Steps waits up to searchWait for the import. Otherwise it waits briefly or
-	// not at all.
+	// The journal copies events from the store in the background, so the newest events can be
+	// missing. If Wait is true, Journal.Steps waits up to searchWait for these events.
+	// Otherwise it waits briefly or not at all.
 	Wait bool
 }
 
 // A Timeline is the answer to a StepsQuery.
 type Timeline struct {
-	Record               // the message, with a masked phone number; Number is 0 if it was not found
-	Ending  store.Ending // final state, or 0 if the message is not final
+	// Record is the message, with a masked phone number. Record.Number is 0 if no message was
+	// found.
+	Record
+	Ending  store.Ending // final state, or 0 for an unfinished message
 	Carrier string       // mobile network of the phone number
-	IsPart  bool         // true if the query named one part of a multipart message; Record describes the whole message
+	// IsPart is true if the query named one part of a multipart message. Record still describes
+	// the whole message.
+	IsPart  bool
 	Missing []Gap
 }
 

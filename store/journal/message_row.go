@@ -8,7 +8,7 @@ import (
 	"smppbridge/store"
 )
 
-// A countsKey is the primary key of the counts table.
+// A countsKey is the primary key of the SQL table "counts", which holds message statistics.
 type countsKey struct{ account, template, sign, class, route, err string }
 
 // A messageRow is a row of the messages table.
@@ -20,7 +20,7 @@ type messageRow struct {
 	phone, state, code, parts, text         string
 	steps                                   []byte
 
-	indexed  bool // true if the database already has this row, and its phone column needs no update
+	indexed  bool // the database already has this row, with the same phone number
 	unpriced bool // true if the cost must be computed again
 }
 
@@ -54,8 +54,8 @@ func (r *messageRow) apply(s *store.Step) {
 	case s.Reason == store.ReasonClock && r.ended != 0:
 		r.ended = min(r.ended, s.At)
 	case r.state == StateDelivered:
-		// A delivered message stays delivered. Later steps can occur if the cluster was
-		// restored from a backup and handles the message again.
+		// A delivered message stays delivered, so later steps do not change the state. Such
+		// steps occur when a cluster is restored from a backup and processes the message again.
 	case s.Kind == store.StepEnded:
 		r.end(s)
 	case s.Kind == store.StepCall:
@@ -77,8 +77,7 @@ func (r *messageRow) apply(s *store.Step) {
 }
 
 // describe copies the account, template and similar fields from a step. Later steps can fill in
-// empty fields. For example, a long message gets its template only from the step of its API
-// call.
+// empty fields. For example, the template of a long message first appears in a StepCall.
 func (r *messageRow) describe(s *store.Step) {
 	r.template, r.sign, r.class = cmp.Or(s.TemplateCode, r.template), cmp.Or(s.SignName, r.sign), cmp.Or(s.Class, r.class)
 	if s.Describes() {
@@ -88,8 +87,8 @@ func (r *messageRow) describe(s *store.Step) {
 	}
 }
 
-// end records the final state. After a restore from a backup, a message can reach a final state
-// a second time without a new API call. The second final state replaces the first only if it is
+// The method "end" records the message's final state. After a restore from a backup, a message
+// can become final a second time. The first final state is then kept, unless the second one is
 // "delivered".
 func (r *messageRow) end(s *store.Step) {
 	if r.ended != 0 && s.Ending != store.EndDelivered {
@@ -111,10 +110,10 @@ func (r *messageRow) charge(segments int64) {
 	r.segments, r.cost, r.unpriced = segments, 0, segments > 0
 }
 
-// CountedSQL is the SQL condition for the rows that count as messages in statistics. It
-// excludes the individual parts of long messages. With the policy option second_way, a one-time
-// code has two SMS, and one may be cancelled as unnecessary. That SMS is also excluded, unless
-// it was sent.
+// CountedSQL is the SQL condition that selects the rows for statistics. It excludes the
+// individual parts of long messages. It also excludes an SMS that was cancelled as unnecessary
+// and never sent. This happens with the policy option second_way, which can create two SMS for
+// a one-time code.
 const CountedSQL = "whole = 0 AND (code <> '" + store.CodeNotNeeded + "' OR segments > 0)"
 
 // counted reports whether CountedSQL selects the row.
@@ -122,7 +121,7 @@ func (r *messageRow) counted() bool {
 	return r.whole == 0 && (r.code != store.CodeNotNeeded || r.segments > 0)
 }
 
-// countsChange holds the amounts to add to the counts table, in column order.
+// countsChange holds the amounts to add to the table "counts", in column order.
 type countsChange map[countsKey]*[8]int64
 
 // add adds the row's values to the sums if sign is 1, and subtracts them if sign is -1.

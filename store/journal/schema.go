@@ -67,7 +67,7 @@ const schemaVersion = 2
 // The values of the "state" column.
 const (
 	StateWaiting   = "waiting" // the message can still be cancelled
-	StateSent      = "sent"    // the message was sent, or may have been sent, to the provider
+	StateSent      = "sent"    // the provider has, or may have, the message
 	StateDelivered = "delivered"
 	StateFailed    = "failed"
 	StateUnknown   = "unknown"
@@ -98,7 +98,7 @@ func (d Day) Start() time.Time { return time.UnixMilli(int64(d)*dayMillis - zone
 // End returns the first moment of the next day.
 func (d Day) End() time.Time { return (d + 1).Start() }
 
-func (d Day) String() string { return d.End().Format(time.DateOnly) } // End is 16:00 UTC on the wanted date; Start is on the date before
+func (d Day) String() string { return d.End().Format(time.DateOnly) } // in UTC, Start falls on the previous date
 
 // MarshalText implements encoding.TextMarshaler.
 func (d Day) MarshalText() ([]byte, error) { return []byte(d.String()), nil }

@@ -11,22 +11,22 @@ import (
 	"time"
 )
 
-// ownDestCode is the default dest_code, which identifies the number that a phone replied to.
-// Alibaba Cloud assigns this code itself. It is unrelated to the SmsUpExtendCode parameter of
-// SendSms.
+// ownDestCode is the default dest_code, which identifies the number that a phone replied to. In
+// the real service, Alibaba Cloud assigns the dest_code. The value is unrelated to the
+// SmsUpExtendCode parameter of SendSms.
 const ownDestCode = "7310482"
 
 // An SmsUp is an incoming (mobile-originated) SMS.
 type SmsUp struct {
 	Phone    string `json:"phone_number"`
 	Content  string `json:"content"`
-	DestCode string `json:"dest_code"`           // assigned by the Server if empty
-	SignName string `json:"sign_name,omitempty"` // missing from Alibaba Cloud's documentation; omitted if empty
-	SendTime string `json:"send_time,omitempty"` // in the API's time format; empty means now
-	// SequenceID is assigned by the Server if it is 0. Reuse an ID to simulate a repeated
+	DestCode string `json:"dest_code"`           // empty means ownDestCode
+	SignName string `json:"sign_name,omitempty"` // optional, and not documented by Alibaba Cloud
+	SendTime string `json:"send_time,omitempty"` // in the API's time format (default: now)
+	// If SequenceID is 0, the Server assigns the next ID. Reuse an ID to simulate a repeated
 	// delivery.
 	SequenceID int64 `json:"sequence_id,omitempty"`
-	// Queue names the message queue that receives the message. If it is empty, the message is
+	// Queue names the message queue that receives this SMS. If no queue is named, the SMS is
 	// pushed to the callback URL.
 	Queue string `json:"queue,omitempty"`
 	// State is the delivery state, which the Server sets. A message gets StatePushed as soon as
@@ -36,10 +36,10 @@ type SmsUp struct {
 
 // IncomingConfig says how incoming messages are pushed.
 type IncomingConfig struct {
-	Batch   int           // maximum number of messages per POST; 0 means 100
-	Timeout time.Duration // timeout of one POST; 0 means PushTimeout
-	// Retries lists the delays before the retries of a failed push; nil means 1, 5 and 10
-	// minutes. The messages are dropped after the last retry.
+	Batch   int           // maximum number of messages per POST (default 100)
+	Timeout time.Duration // timeout of one POST (default PushTimeout)
+	// Retries lists the delay before each retry of a failed push. The default is 1, 5 and 10
+	// minutes. If the last retry fails, the messages are dropped.
 	Retries []time.Duration
 }
 
@@ -64,10 +64,11 @@ type ups struct {
 	log  *slog.Logger
 	wake chan struct{} // wakes the run method when messages are added
 
-	mu    sync.Mutex
-	list  []*SmsUp       // all received messages; mu guards the list and the messages' states
+	mu sync.Mutex
+	// list holds all received messages. The list and each message's State are guarded by mu.
+	list  []*SmsUp
 	queue queue[upBatch] // guarded by mu
-	next  int64          // guarded by mu; next SequenceID
+	next  int64          // the next SequenceID, guarded by mu
 }
 
 // An upBatch holds the messages of one POST.
@@ -81,8 +82,8 @@ func newUps(cfg Config) *ups {
 		callback: newCallback(cfg, cfg.IncomingURL, cfg.Incoming.Timeout)}
 }
 
-// add stores messages and schedules their push. If a message's Queue is set, it goes to the
-// enqueue function instead.
+// add stores messages and schedules their push to the callback URL. A message that names a
+// Queue is passed to enqueue instead.
 func (u *ups) add(list []SmsUp, enqueue func(queue string, body []byte) error) ([]SmsUp, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -199,8 +200,8 @@ func appendUps(b []byte, list []*SmsUp) []byte {
 	return append(b, ']')
 }
 
-// appendJSON appends m in the API's format. sequence_id is a JSON string in an HTTP callback,
-// but a JSON number in a queue message.
+// appendJSON appends m in the API's format. The field sequence_id is a JSON string in an HTTP
+// callback, but a JSON number in a queue message.
 func (m *SmsUp) appendJSON(b []byte) []byte {
 	b = appendJSON(append(b, `{"phone_number":`...), m.Phone)
 	b = appendJSON(append(b, `,"send_time":`...), m.SendTime)

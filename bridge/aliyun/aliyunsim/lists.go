@@ -27,7 +27,7 @@ type templateItem struct {
 	TemplateCode      string
 	TemplateName      string
 	TemplateContent   string
-	TemplateType      int // the same type as OuterTemplateType, but in another numbering; see TemplateType.inList
+	TemplateType      int // like OuterTemplateType, but numbered differently (see TemplateType.inList)
 	OuterTemplateType int
 	AuditStatus       Status
 	CreateDate        string
@@ -85,7 +85,9 @@ func (s *Server) querySmsSignList(c *call) (answer, *apiError) {
 	for i := range pageBounds(len(all), page, size) {
 		g := all[(page-1)*size+i]
 		audit := a.audits[auditKey{sign: g.Name}]
-		if g != a.signs[g.Name] { // The Config lists this name more than once. a.audits applies only to the last entry, so this one keeps its configured status.
+		// The Config has several signatures with this name, and a.audits describes only the
+		// last one. The earlier signatures keep their configured status.
+		if g != a.signs[g.Name] {
 			audit = Audit{Status: g.Status}
 		}
 		business := "通用"

@@ -6,18 +6,17 @@ import (
 	"unicode/utf8"
 )
 
-// These constants limit the number of recipients in one call and the length of an OutId (the
-// caller's own id for the call).
+// These are the limits of one API call. An OutId is an id that the client chooses for the call.
 const (
 	maxPhones = 1000
 	maxBatch  = 100
 	maxOutID  = 256
 )
 
-// codeOK is the Code of an accepted call.
+// codeOK is the value of the Code field in a successful response.
 const codeOK = "OK"
 
-// A message holds the unvalidated parameters for one recipient of a call.
+// A message holds the unvalidated parameters for one recipient of an API call.
 type message struct {
 	phone    string
 	sign     string
@@ -163,7 +162,7 @@ func (s *Server) check(a *account, m message) (checked, *apiError) {
 		return out, businessError("isv.SMS_SIGNATURE_SCENE_ILLEGAL", "签名的适用场景与短信类型不匹配")
 	case p.mainland() && t.Type == TypeInternational:
 		return out, businessError("isv.DOMESTIC_NUMBER_NOT_SUPPORTED", "国际/港澳台消息模板不支持发送境内号码")
-	case !p.mainland() && t.Type != TypeInternational: // The real API may return a different code here.
+	case !p.mainland() && t.Type != TypeInternational: // The real API may return a different error code here.
 		return out, businessError("isv.MOBILE_NUMBER_ILLEGAL", "非法手机号")
 	case t.Type == TypePromotion && s.cfg.NightCode != "" && s.now().UTC().Hour() >= 12: // 20:00 to 8:00 in UTC+8
 		return out, businessError(s.cfg.NightCode, messageOf(s.cfg.NightCode))
@@ -207,5 +206,5 @@ func messageOf(code string) string {
 	return code
 }
 
-// invalidParameters returns the error for invalid values that have no specific code.
+// invalidParameters returns the generic error for an invalid parameter.
 func invalidParameters() *apiError { return businessError("isv.INVALID_PARAMETERS", "参数异常") }

@@ -29,7 +29,7 @@ type call struct {
 	Limit, Offset, International     int
 
 	action       string
-	earlyReports []push // reports to push before the call is answered
+	earlyReports []push // delivery reports to push before the API response
 }
 
 // actions describes the supported API actions. Each has a rate limit in calls per second, its

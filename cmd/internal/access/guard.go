@@ -29,7 +29,8 @@ type Auditor interface {
 
 // A Guard authenticates and authorizes the requests to one node's admin listener.
 type Guard struct {
-	Audit Auditor // may be nil; must be set before the first request
+	// Audit is optional. Set it before the first request.
+	Audit Auditor
 
 	proxies  apiaccess.Proxies
 	insecure bool
@@ -37,11 +38,11 @@ type Guard struct {
 	logins   *session.Logins
 	sites    http.CrossOriginProtection
 	state    atomic.Pointer[state] // nil until Attach is called
-	caughtUp atomic.Bool           // true after the store has caught up with the leader for the first time
+	caughtUp atomic.Bool           // true once the store has caught up with the leader
 }
 
-// NewGuard returns a Guard. Until [Guard.Attach] is called, it refuses all endpoints that need
-// a role. The refusal uses the error from the function "starting", which describes the node's
+// NewGuard returns a Guard. Until [Guard.Attach] is called, the Guard refuses every request
+// that needs a role. It responds with the error from starting(), which describes the node's
 // startup progress.
 func NewGuard(cfg configs.HTTP, starting func() error, reg prometheus.Registerer) *Guard {
 	g := &Guard{proxies: cfg.Proxies(), insecure: cfg.Insecure, starting: starting, logins: session.NewLogins(time.Now)}
@@ -52,15 +53,15 @@ func NewGuard(cfg configs.HTTP, starting func() error, reg prometheus.Registerer
 	return g
 }
 
-// Attach gives the Guard the replicated state, which holds the users, and the clock by which
-// tokens expire. The function "joining" reports whether a starting node still has to receive
-// the state from its cluster.
+// Attach connects the Guard to the replicated store, which holds the users. The Guard uses
+// now() to check whether an access token has expired. The function "joining" reports whether
+// this node still has to receive the cluster's data.
 func (g *Guard) Attach(st *store.Store, c Cluster, now func() time.Time, joining func() bool) {
 	g.state.Store(&state{store: st, cluster: c, now: now, joining: joining, changing: make(chan struct{}, 1)})
 }
 
-// CaughtUp tells the Guard that the store is up to date. A cluster without users needs no
-// login. Before this call, the store may lack users only because they are not replicated yet.
+// CaughtUp tells the Guard that the store is up to date. From then on, an empty user table
+// really means that the cluster has no users and needs no login.
 func (g *Guard) CaughtUp() { g.caughtUp.Store(true) }
 
 // Wrap returns a handler that checks the caller's role and then calls next. It uses mux to find
@@ -97,7 +98,7 @@ func (g *Guard) identify(r *http.Request, pattern string) (Caller, error) {
 	attached := g.state.Load() != nil
 	t, err := g.latest(r)
 	switch secret := tokenOf(r); {
-	case !attached && pattern == "": // No endpoint matches. The mux's 404 or 405 reveals nothing, so it is allowed during startup.
+	case !attached && pattern == "": // No endpoint matches. A 404 or 405 is safe even during startup.
 		c.Role = View
 		return c, nil
 	case err != nil:
@@ -122,9 +123,10 @@ func (g *Guard) identify(r *http.Request, pattern string) (Caller, error) {
 	return c, nil
 }
 
-// awaitsUsers reports whether a request must be refused although the store has no users, which
-// normally means that no login is needed. A joining node can receive the cluster's SMS data
-// before it receives the users. It must not serve that data without a login.
+// awaitsUsers reports whether a request must be refused until the user table is replicated.
+// Normally, an empty user table means that no login is needed. But a joining node can receive
+// the cluster's SMS data before the user table. The node must not serve that data without a
+// login.
 func (g *Guard) awaitsUsers(pattern string) bool {
 	if g.caughtUp.Load() || describesStart(pattern) || pattern == "" {
 		return false
@@ -132,8 +134,8 @@ func (g *Guard) awaitsUsers(pattern string) bool {
 	return strings.Contains(pattern, " /v1/users") || g.state.Load().joining()
 }
 
-// describesStart reports whether an endpoint helps to diagnose a starting node. An operator
-// needs these endpoints while adding a new node, before that node has received the users.
+// describesStart reports whether an endpoint helps to diagnose a starting node. Operators need
+// these endpoints even before a new node has received the user table.
 func describesStart(pattern string) bool {
 	return pattern == "GET /v1/cluster" || pattern == "GET /v1/cluster/readiness" || pattern == "GET /v1/setup"
 }
@@ -162,9 +164,10 @@ func tokenOf(r *http.Request) string {
 	return ""
 }
 
-// crossSite reports whether another website caused a request to the API. A browser sends the
-// login cookie even when it only follows a link, but http.CrossOriginProtection allows every
-// GET. So crossSite checks each request as if it were a POST.
+// crossSite reports whether another website caused a request to the API. GET requests must be
+// checked too, because a browser sends the login cookie when it follows a link.
+// http.CrossOriginProtection allows every GET, so crossSite presents each request to it as a
+// POST.
 func (g *Guard) crossSite(r *http.Request) bool {
 	api := strings.HasPrefix(r.URL.Path, "/v1/") || strings.HasPrefix(r.URL.Path, "/debug/")
 	return api && g.sites.Check(&http.Request{Method: http.MethodPost, URL: r.URL, Host: r.Host, Header: r.Header}) != nil

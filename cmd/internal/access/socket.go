@@ -13,18 +13,18 @@ import (
 )
 
 // ListenSocket opens the admin socket. It replaces a socket file that a crashed process left
-// behind. The caller must open the store first, because the store's lock ensures that no other
-// node uses the directory.
+// behind. The caller must open the store first. The store's file lock proves that no running
+// node owns the old socket.
 func ListenSocket(ctx context.Context, dataDir string) (net.Listener, error) {
 	path, err := filepath.Abs(filepath.Join(dataDir, adminapi.SocketName))
 	if err != nil {
 		return nil, err
 	}
 	if info, err := os.Lstat(path); err == nil && info.Mode().Type() == fs.ModeSocket {
-		_ = os.Remove(path) // the error is ignored, because Listen below fails if the file remains
+		_ = os.Remove(path) // a failure here makes Listen fail below
 	}
-	// On Linux, a mode that is set before bind(2) applies to the socket file from its creation,
-	// so other users never have a chance to connect. Other systems rely on the Chmod below.
+	// Set the file mode before bind(2), so that other users never have a chance to connect.
+	// This works on Linux. Other systems rely on the Chmod below.
 	config := net.ListenConfig{Control: func(_, _ string, c syscall.RawConn) error {
 		return c.Control(func(fd uintptr) { _ = syscall.Fchmod(int(fd), 0o600) })
 	}}

@@ -18,8 +18,8 @@ const (
 	tokenOverlap  = 24 * time.Hour // how long a replaced token stays valid
 )
 
-// The table of users and tokens is stored as one record of limited size. These limits ensure
-// that it fits.
+// All users and access tokens are stored in one record. These limits keep the record below the
+// store's maximum record size.
 const (
 	maxUsers         = 200
 	maxTokens        = 800
@@ -35,16 +35,17 @@ type table struct {
 }
 
 type user struct {
-	Role     Role   `json:"role"`
-	Password string `json:"password,omitempty"` // argon2id hash; empty for a script, which uses a token instead
-	Expires  int64  `json:"expires,omitempty"`  // expiry time of a script's newest token, in Unix seconds
+	Role Role `json:"role"`
+	// Password is an argon2id hash. It is empty for a script, which logs in with a token.
+	Password string `json:"password,omitempty"`
+	Expires  int64  `json:"expires,omitempty"` // expiry time of a script's newest token, in Unix seconds
 }
 
 type token struct {
 	Hash     string `json:"hash"`
 	Name     string `json:"name"`
 	Expires  int64  `json:"expires"`            // expiry time in Unix seconds
-	External Role   `json:"external,omitempty"` // role from an identity provider; None for a local user
+	External Role   `json:"external,omitempty"` // role from an identity provider, or None for a local user
 }
 
 func newToken() string { return "smppb_" + rand.Text() }
@@ -54,7 +55,8 @@ func hashToken(secret string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
-// find returns a token and its current role. The role is None for an unknown or expired token.
+// find returns the token with the given secret, and the role that the token grants. The role is
+// None for an unknown or expired token.
 func (t *table) find(secret string, now time.Time) (token, Role) {
 	hash := hashToken(secret)
 	for _, k := range t.Tokens {
@@ -76,7 +78,8 @@ func (t *table) revoke(match func(token) bool) int {
 	return before - len(t.Tokens)
 }
 
-// addToken adds k. If the owner has too many tokens, it removes the owner's oldest token.
+// addToken adds k to the table. If k's user has too many tokens, that user's oldest token is
+// removed.
 func (t *table) addToken(k token) {
 	var own []token
 	for _, old := range t.Tokens {
@@ -90,7 +93,7 @@ func (t *table) addToken(k token) {
 	t.Tokens = append(t.Tokens, k)
 }
 
-// check returns an error if the table must not be stored.
+// check validates the table before it is stored.
 func (t *table) check() error {
 	hasAdmin := slices.ContainsFunc(slices.Collect(maps.Values(t.Users)), func(u user) bool { return u.Role == Admin })
 	switch {

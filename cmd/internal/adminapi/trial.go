@@ -16,8 +16,10 @@ type Trial struct {
 	Current TrialResults `json:"current"`
 	Usual   TrialResults `json:"usual"` // results of the 24 hours before the trial
 
-	Unanswered []string `json:"unanswered,omitempty"` // nodes that did not respond; the results lack the submits that these nodes refused
-	Incomplete string   `json:"incomplete,omitempty"` // reason why some messages may not be counted
+	// Unanswered lists the nodes that did not respond. Submits that these nodes refused are not
+	// counted.
+	Unanswered []string `json:"unanswered,omitempty"`
+	Incomplete string   `json:"incomplete,omitempty"` // why the message totals may be too low
 }
 
 // TrialResults counts the delivered messages, failed messages and refused submits of an account.

@@ -22,9 +22,9 @@ func (c *Console) addAssets() {
 }
 
 // addAsset serves a file and returns its URL. The URL contains a hash of the content, so
-// browsers may cache the file forever. During an upgrade, a page from another node can link to
-// the same file with a different hash. This node then serves its own version of the file, but
-// does not mark it as cacheable.
+// browsers may cache the file forever. During an upgrade, a browser may request another
+// version's hash. The handler then serves the local version of the file, without the caching
+// header.
 func (c *Console) addAsset(name, contentType string, content []byte) string {
 	path := fmt.Sprintf("/assets/%.6x/%s", sha256.Sum256(content), name)
 	c.mux.HandleFunc("GET /assets/{hash}/"+name, func(w http.ResponseWriter, r *http.Request) {

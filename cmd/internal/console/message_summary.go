@@ -13,13 +13,16 @@ import (
 
 // A messageSummary holds the sentences at the top of a message's page.
 type messageSummary struct {
-	Heading  string
-	Details  []string
-	Customer string // text that support staff can pass on to the customer; it names no template, account or carrier code
+	Heading string
+	Details []string
+	// Customer is a text that support staff can pass on to the customer. It omits internal
+	// details such as templates and error codes.
+	Customer string
 }
 
-// customerAdvice maps a receipt's err code to the suffix of a translation key
-// "customer.advice.*". It lists only errors that are specific to the recipient's phone.
+// customerAdvice selects the advice for a receipt's error code. For example, "number" selects
+// the translation key "customer.advice.number". The map lists only errors that are specific to
+// the recipient's phone.
 var customerAdvice = map[string]string{
 	"033": "number", "102": "number", "101": "reach", "104": "reach", "103": "carrier", "106": "carrier", "115": "carrier",
 	"038": "limit", "039": "limit", "040": "limit", "105": "limit", "107": "opted_out",
@@ -29,7 +32,9 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	accepted := formatTime(m.AcceptedAt, "01-02 15:04")
 	advice := r.t("customer.advice." + cmp.Or(customerAdvice[m.Err], "other"))
 	s := messageSummary{Heading: r.t("message."+m.State, r.errClause(failureOf(m))), Customer: r.t("customer."+m.State, accepted, advice)}
-	if live.SecondOf != "" && m.State != journal.StateDelivered { // This message is the second SMS for a one-time code. The first may have arrived, so offer no text for the customer.
+	// This message repeats a one-time code. The first SMS may have arrived, so a failure text
+	// would mislead the customer.
+	if live.SecondOf != "" && m.State != journal.StateDelivered {
 		s.Details, s.Customer = []string{r.t("message.second_of", live.SecondOf)}, ""
 	}
 	switch {
@@ -39,7 +44,7 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 		s.Heading, s.Customer = r.t("message.dry_run"), r.t("customer.failed", accepted, advice)
 	case m.State == journal.StateDelivered:
 		s.Heading = r.t("message.delivered", r.duration(deliveryTime(m)))
-		if deliveryTime(m) < time.Second { // Delivery reports have a resolution of one second, so show no duration below that.
+		if deliveryTime(m) < time.Second { // Delivery reports have only whole seconds.
 			s.Heading = r.t("message.delivered_at_once")
 		}
 		s.Customer = r.t("customer.delivered", accepted, clockOnDay(m.AcceptedAt.Add(deliveryTime(m)), m.AcceptedAt))
@@ -79,7 +84,7 @@ func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 	}
 }
 
-// explainDelay names the main cause if a message was late or had to wait for a limit.
+// explainDelay adds a sentence about the main cause of a message's delay.
 func (s *messageSummary) explainDelay(r *request, m journal.Record, causeKnown bool) {
 	spans := timeSpans(r, m)
 	limited := slices.ContainsFunc(m.Steps, func(e journal.Event) bool { return e.Why == store.ReasonLimit.String() })
@@ -94,7 +99,7 @@ func (s *messageSummary) explainDelay(r *request, m journal.Record, causeKnown b
 	switch {
 	case cause != placeBridge:
 	case causeKnown && !limited:
-		cause = "known" // summarizeMessage lists the causes from live.WaitedFor after this sentence
+		cause = "known" // summarizeMessage appends the causes from live.WaitedFor
 	case limited:
 		cause = "limit"
 	case slices.ContainsFunc(m.Steps, func(e journal.Event) bool { return e.Outcome == "retry" || e.Why == store.ReasonRetry.String() }):
@@ -104,7 +109,7 @@ func (s *messageSummary) explainDelay(r *request, m journal.Record, causeKnown b
 	s.Customer += r.word("customer.delay."+cause, r.t("customer.delay.other"))
 }
 
-// clockOnDay formats t, and adds its date if that differs from the given day.
+// clockOnDay formats t as a time of day. It adds the date unless t is on the given day.
 func clockOnDay(t, day time.Time) string {
 	if journal.DayOf(t) != journal.DayOf(day) {
 		return formatDateTime(t)

@@ -15,7 +15,7 @@ var verdicts = map[string]string{
 	quality.FewReports:   "too few reports",
 }
 
-// Verdict says how a route's delivery quality compares with that of other routes. This
+// Verdict returns a phrase, such as "slower", that compares a route with the other routes. This
 // comparison determines the route's share of the traffic.
 func Verdict(s quality.Share) string { return cmp.Or(verdicts[s.Verdict], s.Verdict) }
 

@@ -9,9 +9,9 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// checkAliyunIntl checks that a route's endpoint at Alibaba Cloud's international site is
-// reachable. It then tests the AccessKey without sending an SMS, by querying a made-up message
-// id.
+// checkAliyunIntl checks a route to Alibaba Cloud's international API. It first checks that the
+// endpoint is reachable. It then tests the AccessKey by querying a made-up message id. No SMS
+// is sent.
 func (p *probe) checkAliyunIntl(ctx context.Context) {
 	p.checkHTTP(ctx, failClockOffset)
 	failed := slices.ContainsFunc(p.findings, func(f Finding) bool { return f.Result == Fail })

@@ -13,10 +13,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// Explain adds two facts to a message that [Messages.Where] returned: why the message was
-// delayed (WaitedFor), and whether its receipt is still queued (ReceiptWaits). It reads the
-// audit log, an earlier policy and the account's queue of receipts. If one of these cannot be
-// read, the corresponding fact is omitted.
+// Explain adds two fields to a result of [Messages.Where]. WaitedFor says why the message was
+// delayed. ReceiptWaits says whether the receipt is still queued. Explain omits any information
+// that it cannot read.
 func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	if a.Progress == journal.StateWaiting || len(a.Steps) == 0 {
 		return
@@ -30,9 +29,8 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	}
 }
 
-// hoursAt returns the hours of the day in which a traffic class was allowed to send. It uses
-// the policy that was in force at the given time. If that policy is not available, it returns
-// the whole day.
+// hoursAt returns the daily sending hours of a traffic class. It uses the policy that was in
+// force at the given time. If that policy is not available, the result is the whole day.
 func (m Messages) hoursAt(class string, at time.Time) (hours configs.Hours) {
 	stored := m.Store.Policy()
 	for stored.At > at.UnixMilli() {
@@ -47,9 +45,9 @@ func (m Messages) hoursAt(class string, at time.Time) (hours configs.Hours) {
 	return hours
 }
 
-// waitedFor returns the reasons why a message was delayed: sending was paused, or the time was
-// outside the sending hours. It examines the period from the acceptance of the message to its
-// last API call. If there was no call, the period lasts until the message's final state.
+// waitedFor returns the reasons why a message was delayed. A reason is either an operator's
+// pause or the daily sending hours. The delay lasts from the message's acceptance to its last
+// API call. Without an API call, the delay lasts until the message becomes final.
 func waitedFor(a *adminapi.Message, pauses []audit.Pause, hours func() configs.Hours) (reasons []string) {
 	var called, ended time.Time
 	for _, e := range a.Steps {
@@ -67,8 +65,9 @@ func waitedFor(a *adminapi.Message, pauses []audit.Pause, hours func() configs.H
 			continue
 		}
 		resumed := p.Until.After(a.AcceptedAt) && p.Until.Before(until.Add(time.Second)) // The extra second allows for clock differences.
-		// A pause without a recorded end normally counts as still active. A global pause (empty
-		// Kind) does not, because a restart can end it without an audit entry.
+		// If the audit log shows no end for a pause, the pause is assumed to be still active. A
+		// global pause (empty Kind) is an exception, because a restart can end it without an
+		// audit entry.
 		endedInPause := called.IsZero() && (p.Until.After(until) || p.Until.IsZero() && p.Kind != "")
 		if reason := cmp.Or(p.Kind, "sending") + "_paused"; (resumed || endedInPause) && !slices.Contains(reasons, reason) {
 			reasons = append(reasons, reason)

@@ -29,8 +29,8 @@ func certificateFiles(c configs.SMPPTLS) certs.ServerFiles {
 	return files
 }
 
-// HTTPCertificates loads the TLS files of an HTTP listener. Errors begin with the given
-// configuration key.
+// HTTPCertificates loads the TLS files of an HTTP listener. The argument "key" is the setting's
+// name for error messages, such as "api.tls".
 func HTTPCertificates(key string, c configs.HTTPTLS, log *slog.Logger) (*certs.Server, error) {
 	server, err := certs.LoadServer(certs.ServerFiles{Cert: c.CertFile, Key: c.KeyFile}, log)
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 	"smppbridge/configs"
 )
 
-// The systemd unit copies secret files from secretsDir to $CREDENTIALS_DIRECTORY. If a file is
-// absent from secretsDir, systemd creates the copy anyway, with a placeholder as its content.
-// The unit's SetCredential lines define that placeholder.
+// The systemd unit copies secret files from secretsDir to $CREDENTIALS_DIRECTORY. For each
+// absent file, systemd creates a file that contains only a placeholder word. The unit's
+// SetCredential lines define that word.
 const (
 	secretsDir  = "/etc/smppbridge"
 	placeholder = "missing"
@@ -29,7 +29,9 @@ func CheckPlaceholders(cfg *configs.Node, dir string) error {
 			if dir == "" || filepath.Dir(file) != filepath.Clean(dir) {
 				continue
 			}
-			if content, _ := os.ReadFile(file); string(content) == placeholder { // a read error is ignored here, and reported when the file is loaded
+			// A read error is ignored here. The code that loads the file reports the error
+			// later.
+			if content, _ := os.ReadFile(file); string(content) == placeholder {
 				faults = append(faults, fmt.Errorf("%s: %s is missing: create it with mode 0600, then run `systemctl restart smppbridged`",
 					key, filepath.Join(secretsDir, filepath.Base(file))))
 			}

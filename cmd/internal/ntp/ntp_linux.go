@@ -7,7 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// timesyncFile is touched by systemd-timesyncd whenever it has synchronised the clock.
+// timesyncFile is the file that systemd-timesyncd touches after each synchronisation of the
+// clock.
 const timesyncFile = "/run/systemd/timesync/synchronized"
 
 // Synchronized reports whether NTP has synchronised the machine's clock. If the clock is set by

@@ -21,7 +21,7 @@ func isWorkbook(data []byte) bool {
 	return bytes.HasPrefix(data, []byte(xlsxMagic)) || bytes.HasPrefix(data, []byte(xlsMagic))
 }
 
-// OpenWorkbook opens an .xlsx file. Date formats that depend on the locale get their Chinese form.
+// OpenWorkbook opens an .xlsx file. It uses the Chinese locale to format dates.
 func OpenWorkbook(data []byte) (*excelize.File, error) {
 	if bytes.HasPrefix(data, []byte(xlsMagic)) {
 		return nil, errors.New("this is an .xls file or has a password; save it as .xlsx or CSV without a password")
@@ -53,9 +53,9 @@ func readWorkbook(data []byte, opts Options) (*List, error) {
 	return list, nil
 }
 
-// chooseSheet returns the sheet that opts.Sheet names, or else the sheet that has phone
-// numbers. If several sheets have phone numbers, it returns an error. If none has any, it
-// returns the first non-empty sheet.
+// chooseSheet selects the sheet to read. If opts.Sheet is empty, chooseSheet looks for the
+// sheet with phone numbers. Finding several such sheets is an error. If no sheet has phone
+// numbers, the first non-empty sheet is used.
 func chooseSheet(book *excelize.File, opts Options) (chosen string, rows table, err error) {
 	names := book.GetSheetList()
 	if opts.Sheet != "" {
@@ -104,8 +104,8 @@ func storedValues(book *excelize.File, name string) ([][]string, error) {
 	for y, fields := range lines {
 		for x, field := range fields {
 			// Some programs store numeric cells in scientific notation. Such a value is exact,
-			// so convert it to plain digits. Do not convert a text cell, where the same
-			// notation may have lost digits.
+			// so convert it to plain digits. Do not convert text cells, because a text such as
+			// "1.38E+10" may have been rounded.
 			if exponent.MatchString(field) && isNumeric(book, name, x+1, y+1) {
 				if value, err := strconv.ParseFloat(field, 64); err == nil {
 					fields[x] = strconv.FormatFloat(value, 'f', -1, 64)
@@ -117,7 +117,7 @@ func storedValues(book *excelize.File, name string) ([][]string, error) {
 }
 
 func isNumeric(book *excelize.File, sheet string, column, line int) bool {
-	name, _ := excelize.CoordinatesToCellName(column, line) // on an error, name is empty and GetCellType below rejects it
+	name, _ := excelize.CoordinatesToCellName(column, line) // an error here makes GetCellType fail below
 	kind, err := book.GetCellType(sheet, name)
 	return err == nil && (kind == excelize.CellTypeNumber || kind == excelize.CellTypeUnset)
 }

@@ -12,16 +12,15 @@ import (
 	"smppbridge/store"
 )
 
-// Trial answers GET /v1/policy/trial. In a trial, a policy change applies to one account for a
-// while before it applies to the others.
+// Trial answers GET /v1/policy/trial. A trial tests a policy change on one ESME account before
+// the other accounts get the change.
 func (s *Service) Trial(r *http.Request) (any, error) {
 	s.newestVersion(r.Context())
 	return s.Trials.Status(r.Context())
 }
 
-// changesNothing reports whether a request would have no effect. If no trial is running, it
-// compares doc with the current policy. During a trial, only a request for the same trial has
-// no effect.
+// changesNothing reports whether a request would have no effect. Normally it compares doc with
+// the current policy. During a trial, it reports whether the request repeats the running trial.
 func changesNothing(cur store.Policy, req adminapi.PolicyRequest, doc []byte) bool {
 	if len(cur.Trial) > 0 {
 		t, err := trial.NewPlan(req.First, req.For, doc)
@@ -30,9 +29,9 @@ func changesNothing(cur store.Policy, req adminapi.PolicyRequest, doc []byte) bo
 	return bytes.Equal(cur.Doc, doc) || req.Version == 0 && Same(cur.Doc, doc)
 }
 
-// withTrial turns the validated change p into a trial for the account req.First, if that field
-// is set. The diff still shows the changes to all accounts, because they are applied without
-// another confirmation if the trial passes.
+// withTrial turns the validated change p into a trial, if req.First names a trial account. The
+// diff in the response still covers all accounts. The operator must see the whole change now,
+// because a successful trial applies it automatically.
 func (s *Service) withTrial(p plan, cur store.Policy, req adminapi.PolicyRequest) (plan, error) {
 	if req.First == "" && req.For == "" {
 		if len(cur.Trial) > 0 {
@@ -51,7 +50,9 @@ func (s *Service) withTrial(p plan, cur store.Policy, req adminapi.PolicyRequest
 		return p, refuse(http.StatusConflict, "a trial cannot begin until all members are upgraded and none has cluster.hold_version")
 	case s.Trials.Journal == nil:
 		return p, refuse(http.StatusConflict, "%v", trial.ErrNoJournal)
-	case len(cur.Trial) > 0: // Trials cannot be nested. A rollback of the second trial would restore the unproven policy of the first.
+	// Trials cannot be nested. Rolling back a second trial would restore the first trial's
+	// untested policy.
+	case len(cur.Trial) > 0:
 		return p, refuse(http.StatusConflict, "another trial is running: wait for its end, or roll it back")
 	}
 	mixed, err := trial.Mix(cur.Doc, t.Document, t.Account)

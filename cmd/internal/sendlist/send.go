@@ -22,7 +22,7 @@ import (
 const (
 	parallel       = 8 // maximum number of concurrent HTTP requests
 	requestTimeout = 15 * time.Second
-	maxRetryAfter  = time.Minute // a longer Retry-After makes the message fail
+	maxRetryAfter  = time.Minute // the longest Retry-After that Send waits for
 )
 
 // A sender holds the state of one call of Send.
@@ -34,11 +34,11 @@ type sender struct {
 
 	mu                sync.Mutex // guards the fields below, and writes to out
 	done              int
-	finished, printed time.Time // times of the last completed message and of the last progress output
+	finished, printed time.Time // when the last message was completed, and when progress was last printed
 }
 
-// Send submits one message for each pending line of the recipient list, and prints its
-// progress. After ctx ends, it still waits for the running requests. An error means that Send
+// Send submits one message for each pending line of the recipient list. It prints the progress
+// to out. After ctx ends, Send still waits for the running requests. An error means that Send
 // stopped before the end of the list.
 func (l *List) Send(ctx context.Context, out io.Writer) error {
 	lines := l.pendingLines()
@@ -51,8 +51,8 @@ func (l *List) Send(ctx context.Context, out io.Writer) error {
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 	defer s.client.CloseIdleConnections()
-	// Send the first line alone. If the password is wrong, parallel requests would cause a
-	// lockout.
+	// Send the first line alone, to test the password. Several parallel requests with a wrong
+	// password would cause a lockout.
 	if err := s.sendLine(ctx, lines[0]); err != nil {
 		return err
 	}
@@ -87,8 +87,8 @@ func (s *sender) sendLine(ctx context.Context, n *line) error {
 	return errors.New("interrupted")
 }
 
-// showProgress prints the progress at most every two seconds, and at the end. It returns the
-// time since a line of the list was last completed.
+// showProgress prints the progress at most every two seconds, and after the last message. It
+// returns the time since any message was last completed.
 func (s *sender) showProgress(n *line, a answer) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -132,7 +132,7 @@ func (s *sender) attempt(ctx context.Context, n *line) (a answer, err error) {
 	case a.status != 0 && a.status != http.StatusTooManyRequests && a.status != http.StatusServiceUnavailable:
 		err = a.err
 	}
-	if uncertain { // keep stateStarted, because the earlier request may still have been accepted
+	if uncertain { // An earlier request may have been accepted, so the state stays stateStarted.
 		return a, err
 	}
 	return a, cmp.Or(s.progress.record(&n.entry, stateNotSent), err)
@@ -140,10 +140,11 @@ func (s *sender) attempt(ctx context.Context, n *line) (a answer, err error) {
 
 // An answer is the result of one request.
 type answer struct {
-	status     int  // HTTP status; 0 if the node did not answer
-	unknown    bool // true if it is unknown whether the message was accepted
+	status     int  // HTTP status, or 0 for no response
+	unknown    bool // the message may or may not have been accepted
 	retryAfter time.Duration
-	err        error // the answer as text; not nil even after a success
+	// err describes the result in words. It is set even for a successful request.
+	err error
 }
 
 func (s *sender) post(ctx context.Context, n *line) answer {

@@ -18,8 +18,8 @@ type nodeCount struct {
 // Key implements gather.Item. Each node returns only one item.
 func (nodeCount) Key() string { return "count" }
 
-// Count returns the number of an account's refused submits in a period, summed over all nodes.
-// It also returns the nodes that did not respond.
+// Count returns how many of an account's submits the whole cluster refused in a period. It also
+// returns the nodes that did not respond.
 func (l *Log) Count(ctx context.Context, account string, since, before time.Time) (sum int64, _ []gather.Unanswered) {
 	counts, unanswered := l.counts.Collect(ctx, Query{Account: account, Since: since, Before: before})
 	for _, c := range counts {

@@ -15,23 +15,26 @@ const (
 	retention  = 7 * 24 * time.Hour
 	maxRecords = 1_000_000
 
-	// Refusals wait in a queue until they are written. Once the queue holds maxQueued records,
-	// it accepts more only from accounts that have fewer than reservedQueued records in it. So
-	// one account cannot crowd out the others. The absolute limit is 2*maxQueued.
+	// Refusals wait in a queue until they are written to disk. When the queue reaches maxQueued
+	// records, a limit of reservedQueued records per account applies to further additions. So
+	// one account cannot crowd out the others. The queue never exceeds 2*maxQueued records.
 	maxQueued      = 50_000
 	reservedQueued = 1000
 
-	writeEvery  = time.Second
-	pauseFactor = 19 // ratio of the pause after a write to the write's duration, so writing takes 5% of the time
+	writeEvery = time.Second
+	// After a write, Run pauses for pauseFactor times the write's duration. Writing then takes
+	// about 5% of the time.
+	pauseFactor = 19
 	maxPause    = 30 * time.Second
 )
 
 // Options configures a Log.
 type Options struct {
-	Path  string // path of the SQLite file, whose directory must exist; "" disables the Log
+	// Path names the SQLite file. Its directory must exist. An empty Path disables the Log.
+	Path  string
 	Nodes gather.Nodes
-	// Hidden reports whether searches must omit a record because its phone number was erased
-	// (see package forget).
+	// Hidden reports whether an operator has erased the data of a phone number for the given
+	// time (see package forget). Searches omit such records.
 	Hidden func(phone string, at time.Time) bool
 	Log    *slog.Logger
 	Now    func() time.Time
@@ -48,14 +51,14 @@ type Log struct {
 
 	fileMu  sync.Mutex
 	file    file // guarded by fileMu
-	stopped bool // guarded by fileMu; true after Run has returned
+	stopped bool // true after Run has returned, guarded by fileMu
 }
 
 // A batch holds the refusals that were queued since the last write.
 type batch struct {
 	submits []refusal.Submit
 	counts  map[string]int       // number of submits of each account
-	lost    map[string]time.Time // for each account, the time of the newest refusal that could not be recorded
+	lost    map[string]time.Time // time of each account's newest dropped refusal
 }
 
 func newBatch() batch { return batch{counts: map[string]int{}, lost: map[string]time.Time{}} }
@@ -66,8 +69,8 @@ func (b *batch) drop(account string, at time.Time) {
 	}
 }
 
-// New returns a Log. The file is opened only on first use, so a damaged file cannot prevent the
-// node from starting.
+// New returns a Log. The SQLite file is opened only on first use, so a damaged file cannot
+// prevent the node from starting.
 func New(o Options) *Log {
 	l := &Log{opts: o, queue: newBatch(), file: file{path: o.Path, capacity: maxRecords}}
 	l.lists = gather.NewList(o.Nodes, "refused", l.findLocal)
@@ -114,9 +117,9 @@ func (l *Log) Run(ctx context.Context) error {
 	return errors.Join(err, l.file.close())
 }
 
-// withFile runs the callback while it holds fileMu. If the callback fails, withFile closes the
-// file, which rolls back an open transaction. If the file is damaged, withFile replaces it with
-// an empty file and runs the callback again.
+// withFile locks fileMu and runs the callback. If the callback fails, withFile closes the file
+// to roll back any open transaction. If the file is damaged, withFile replaces it with an empty
+// file and runs the callback again.
 func (l *Log) withFile(use func() error) error {
 	l.fileMu.Lock()
 	defer l.fileMu.Unlock()
@@ -142,7 +145,7 @@ func (l *Log) withFile(use func() error) error {
 	return err
 }
 
-// write moves the queue to the file. The caller holds fileMu.
+// write moves the queued refusals to the SQLite file. The caller holds fileMu.
 func (l *Log) write() error {
 	l.queueMu.Lock()
 	b := l.queue

@@ -7,13 +7,15 @@ import (
 )
 
 const (
-	damagedRatio       = 15 // minimum size ratio of an intact cluster to its damaged version; see markDamaged
+	// A group of texts counts as damaged only if the intact group is at least this many times
+	// larger.
+	damagedRatio       = 15
 	minTruncatedLength = 30 // Texts with fewer characters are assumed to be complete.
 )
 
-// markDamaged marks each cluster (group of similar texts) whose texts are damaged versions of
-// those in a much larger cluster. A text is damaged if it is truncated or has an empty
-// variable. The clusters must be sorted by size, largest first.
+// markDamaged marks the clusters (groups of similar texts) that consist of damaged texts. A
+// damaged text is truncated or has an empty variable. The intact form of the text must have its
+// own, much larger cluster. The clusters must be sorted by size, largest first.
 func markDamaged(clusters []cluster) {
 	sizes := make([]int, len(clusters))
 	for i := range clusters {
@@ -26,8 +28,9 @@ func markDamaged(clusters []cluster) {
 	}
 }
 
-// isDamagedIn reports whether e looks like a damaged text of pattern p. Such a text does not
-// match p, but matches the beginning of p, or p with one variable removed.
+// isDamagedIn reports whether e looks like a damaged text of pattern p. A truncated text
+// matches only the beginning of p. A text with an empty value matches only after one variable
+// is removed from p.
 func (p pattern) isDamagedIn(e *entry) bool {
 	if p.match(e.tokens, nil) {
 		return false
@@ -83,8 +86,8 @@ func mergeSpecialCases(clusters []cluster) []cluster {
 	return clusters
 }
 
-// absorb adds the entries of special to c, if c's pattern is a suitable generalization. It
-// reports whether it added them.
+// absorb merges the cluster "special" into c if c's pattern is a suitable generalization. It
+// reports whether the merge happened.
 func (c *cluster) absorb(special cluster) bool {
 	if c.damaged || special.damaged || !c.pattern.match(special.pattern, nil) {
 		return false
@@ -95,9 +98,8 @@ func (c *cluster) absorb(special cluster) bool {
 	if tooGeneral || kept < all && 50*size < specialSize {
 		return false
 	}
-	// If c has fewer variables, one of them spans several variables of special and the fixed
-	// words between them. A merge would lose those words, so it is refused if c is much smaller
-	// than special.
+	// If c's pattern has fewer variables, a merge loses fixed words. For example, "${a} to
+	// ${b}" would become "${x}". Refuse such a merge if c is by far the smaller cluster.
 	if c.pattern.variables() < special.pattern.variables() && 5*size < specialSize {
 		return false
 	}

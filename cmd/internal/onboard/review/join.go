@@ -51,8 +51,8 @@ func (r *dialogue) join(d *drafts.Draft, argument string) error {
 // token matches a variable, a word or number, or one other character.
 var token = regexp.MustCompile(`(?s)\$\{\w+\}|[[:alnum:]]+|.`)
 
-// commonText returns a template for both texts. It keeps their common prefix and suffix, and
-// puts one new variable between them.
+// commonText returns a template that covers both texts. The template consists of the common
+// prefix, one new variable and the common suffix.
 func commonText(first, second string) string {
 	a, b := token.FindAllString(first, -1), token.FindAllString(second, -1)
 	limit := min(len(a), len(b)) - 1 // Leave at least one token for the variable.
@@ -63,8 +63,8 @@ func commonText(first, second string) string {
 	for head+tail < limit && a[len(a)-1-tail] == b[len(b)-1-tail] {
 		tail++
 	}
-	// Two variables must not be adjacent. If a variable would stand next to the new one, drop
-	// it from the prefix or suffix.
+	// Two variables must not be adjacent. So the new variable also replaces any existing
+	// variable next to it.
 	if head > 0 && drafts.Placeholder.MatchString(a[head-1]) {
 		head--
 	}

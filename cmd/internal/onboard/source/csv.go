@@ -17,15 +17,15 @@ const noDelimiter = '\x1f'
 func (r *reader) newCSV(in io.Reader, delimiter rune) *csv.Reader {
 	c := csv.NewReader(in)
 	c.Comma, c.FieldsPerRecord, c.LazyQuotes = delimiter, -1, true
-	// A space after a delimiter may be padding, or part of an unquoted SMS text. Treat it as
-	// padding only if the file also has a space before a quoted cell, as in: 1, "text".
+	// A space after a delimiter may be padding, or part of an unquoted SMS text. A row such as
+	// `1, "text"` proves that the file uses padding. Spaces are trimmed only in such files.
 	c.TrimLeadingSpace = delimiter != '\t' && strings.Contains(r.head, string(delimiter)+` "`)
 	return c
 }
 
 // findDelimiter returns the most likely delimiter and reports whether the file is certainly a
-// table. A plain list of SMS texts contains commas too. So "certain" is true only if the file
-// has a header, or a column of phone numbers, dates or row numbers.
+// table. Commas alone prove nothing, because SMS texts contain commas too. The proof is a
+// header row, or a column of phone numbers, dates or row numbers.
 func (r *reader) findDelimiter() (delimiter rune, certain bool) {
 	lines := r.headLines()
 	lines = lines[:min(len(lines), sampleRows)]
@@ -97,7 +97,7 @@ func (r *reader) csvRows(delimiter rune) func() []string {
 			lines++
 		}
 		quotes += strings.Count(line, `"`)
-		line, _ = r.decode(line) // The error is ignored here, because readRow skips undecodable texts.
+		line, _ = r.decode(line) // readRow skips undecodable texts later.
 		return line + "\n", nil
 	}}, delimiter)
 	return func() []string {
