@@ -14,8 +14,8 @@ func NewAccountReporter(b *Bridge, nodes gather.Nodes, j *journal.Journal) *acco
 	return accounts.NewReporter(accounts.Options{Node: b.state, Policy: b.policy, Sessions: b.sessions, Nodes: nodes, Journal: j})
 }
 
-// NewHTTPGuard returns a Guard that authenticates HTTP requests. It uses the same accounts as
-// SMPP binds do, and the same lockouts after wrong passwords.
+// NewHTTPGuard returns a Guard that authenticates HTTP requests. HTTP requests and SMPP binds
+// use the same accounts. A lockout after wrong passwords applies to both.
 func NewHTTPGuard(b *Bridge, cfg configs.API) *access.Guard {
 	return access.NewGuard(b.state, b.sessions, cfg, b.cfg.Registerer)
 }

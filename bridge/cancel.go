@@ -13,9 +13,11 @@ import (
 
 // Limits for cancelling messages.
 const (
-	cancelTries     = 5    // maximum number of tries; a try fails if a message changes before the commit
+	// cancelTries is the maximum number of tries. Another try is needed when a message changes
+	// before its cancellation is committed.
+	cancelTries     = 5
 	cancelReadSize  = 512  // waiting messages per read transaction
-	cancelBatchSize = 1024 // messages per command
+	cancelBatchSize = 1024 // messages per store command
 )
 
 // errCodeDeleted is the value of the "err" field in the receipts of cancelled messages.
@@ -46,8 +48,8 @@ func (o *operations) cancelSM(ctx context.Context, account string, c *smpp.Cance
 	return o.cancel(ctx, numbers)
 }
 
-// cancelMatcher returns a function that reports whether a message has the service_type and destination of c. Fields
-// that c leaves empty match all messages.
+// cancelMatcher returns a filter for messages. The filter selects those with the service_type
+// and destination of c. An empty field in c matches all messages.
 func (o *operations) cancelMatcher(account string, c *smpp.CancelSM) func(*store.Message) bool {
 	a, to := o.policy.Load().Accounts[account], store.Address{TON: c.DestAddrTON, Addr: c.DestinationAddr}
 	return func(m *store.Message) bool {
@@ -56,9 +58,9 @@ func (o *operations) cancelMatcher(account string, c *smpp.CancelSM) func(*store
 	}
 }
 
-// cancelBetween cancels the account's waiting messages that have the source and destination
-// address of c (SMPP 3.4, 4.9.1). The destination is required. An empty source_addr matches
-// only messages with an empty source_addr.
+// cancelBetween cancels the account's waiting messages by source and destination address (SMPP
+// 3.4, 4.9.1). The destination is required. An empty source_addr matches only messages with an
+// empty source_addr.
 func (o *operations) cancelBetween(ctx context.Context, account string, c *smpp.CancelSM) error {
 	if c.DestinationAddr == "" {
 		return &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errNoSuchMessage}
@@ -125,9 +127,9 @@ func (o *operations) cancel(ctx context.Context, numbers []store.Number) error {
 	return o.cancelLate(ctx, numbers)
 }
 
-// cancelLate handles messages that can no longer be cancelled, and returns ESME_RCANCELFAIL.
-// With the option second_way, an undelivered one-time code is sent again through another
-// provider. cancelLate prevents this second SMS.
+// cancelLate handles messages that can no longer be cancelled, and returns ESME_RCANCELFAIL. It
+// still prevents a "second SMS" for them. A second SMS repeats an undelivered one-time code
+// through another provider (policy option second_way).
 func (o *operations) cancelLate(ctx context.Context, numbers []store.Number) error {
 	seconds := o.secondCanceller()
 	var open []store.Number
@@ -150,8 +152,8 @@ func (o *operations) secondCanceller() secondway.Canceller {
 	return secondway.Canceller{Node: o.state, Policy: o.policy.Load()}
 }
 
-// cancelSecondsMatching prevents the second SMS (see cancelLate) for each message of the
-// account that the function "match" selects. It returns the number of affected messages.
+// cancelSecondsMatching selects messages of the account with the function "match". It prevents
+// their second SMS (see cancelLate) and returns the number of affected messages.
 func (o *operations) cancelSecondsMatching(ctx context.Context, account string, match func(*store.DueItem) bool) (int, error) {
 	seconds := o.secondCanceller()
 	numbers, err := seconds.Find(ctx, account, match)
@@ -164,8 +166,9 @@ func (o *operations) cancelSecondsMatching(ctx context.Context, account string, 
 	return len(numbers), nil
 }
 
-// commitCancel commits the cancellations and returns how many took effect. An item has no
-// effect if its message has changed since it was read, for example because sending has started.
+// commitCancel commits the cancellations and returns how many took effect. The store ignores a
+// cancellation if the message has changed in the meantime. For example, sending may have
+// started.
 func (o *operations) commitCancel(ctx context.Context, items []store.CloseItem) (done int, err error) {
 	for batch := range slices.Chunk(items, cancelBatchSize) {
 		res, err := o.state.Commit(ctx, &store.Close{Items: batch})
@@ -187,8 +190,8 @@ func cancelItem(n store.Number, revision uint32) store.CloseItem {
 
 // cancelItems returns the store.Close entries that cancel the given messages. The result "late"
 // is true if some messages can no longer be cancelled. Cancelling one part cancels the whole
-// long message, because the message cannot be sent with a missing part. If a second SMS (see
-// cancelLate) is already queued for a message, it is cancelled too.
+// long message, because the message cannot be sent with a missing part. A queued second SMS
+// (see cancelLate) is cancelled too.
 func (o *operations) cancelItems(numbers []store.Number) (items []store.CloseItem, late bool, err error) {
 	seen := make(map[store.Number]bool, len(numbers))
 	for queue := slices.Clone(numbers); len(queue) > 0; queue = queue[1:] {

@@ -66,8 +66,8 @@ func (b *Bridge) countWaiting(account string) (count int) {
 }
 
 // SetBrake pauses an account, a template or a route, or updates an existing pause. It returns
-// when the pause is committed, so other nodes may apply the pause slightly later. API calls
-// that are already running continue.
+// when the pause is committed. Other nodes may apply the pause slightly later. Running calls to
+// the SMS API are not interrupted.
 func (b *Bridge) SetBrake(ctx context.Context, x Brake) error {
 	if err := b.checkPause(&x); err != nil {
 		return err
@@ -99,7 +99,7 @@ func (b *Bridge) checkPause(x *Brake) error {
 		if account == "" {
 			return fmt.Errorf("%w; write the account and the prefix like shop:+234", ErrBadBrake)
 		}
-		if !b.state.Detailed() { // The cluster may have older nodes, which would ignore a prefix pause.
+		if !b.state.Detailed() { // nodes of an older release would ignore a prefix pause
 			return ErrTooOld
 		}
 		known = pol.Accounts[account] != nil

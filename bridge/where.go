@@ -21,7 +21,7 @@ type Where struct {
 	State      string    `json:"state"`
 	Ending     uint8     `json:"message_state,omitempty"` // SMPP 3.4, 5.2.28
 	Err        string    `json:"err,omitempty"`
-	Code       string    `json:"code,omitempty"` // the API's code for the final state
+	Code       string    `json:"code,omitempty"` // provider's result code for the final state
 	Tries      int       `json:"attempts"`
 	OutID      string    `json:"out_id,omitempty"`
 	BizID      string    `json:"biz_id,omitempty"`
@@ -30,35 +30,40 @@ type Where struct {
 	ChangedAt  time.Time `json:"changed_at"`
 	DueAt      time.Time `json:"due_at,omitzero"`
 	WaitsFor   string    `json:"waits_for,omitempty"` // Reason field of the first element in Waits
-	Waits      *[]Wait   `json:"waits,omitempty"`     // all reasons why the message is not sent yet; a pointer, so that the struct is comparable
-	ExpiresAt  time.Time `json:"expires_at,omitzero"`
-	DoneAt     time.Time `json:"done_at,omitzero"`
-	PartOf     string    `json:"part_of,omitempty"`    // id of the whole long message, if this message is one of its parts
-	SecondSMS  string    `json:"second_sms,omitempty"` // id of the copy that was sent through another provider because the delivery report was late (second_way)
-	SecondOf   string    `json:"second_of,omitempty"`  // id of the original message, if this message is such a copy
-	// AsOf is set only if this node could not reach the leader. The other fields then show the
-	// message as it was at this time, and may be out of date.
+	// Waits lists all reasons why the message is not sent yet. The field is a pointer so that
+	// Where values can be compared with ==.
+	Waits     *[]Wait   `json:"waits,omitempty"`
+	ExpiresAt time.Time `json:"expires_at,omitzero"`
+	DoneAt    time.Time `json:"done_at,omitzero"`
+	PartOf    string    `json:"part_of,omitempty"` // id of the long message that this part belongs to
+	// With the option second_way, a late delivery report causes a copy to be sent through
+	// another provider. In the original message, SecondSMS is the id of the copy. In the copy,
+	// SecondOf is the id of the original.
+	SecondSMS string `json:"second_sms,omitempty"`
+	SecondOf  string `json:"second_of,omitempty"`
+	// AsOf is set only if this node could not reach the leader. The other fields may then be
+	// out of date. They show the message as it was at the time AsOf.
 	AsOf time.Time `json:"as_of,omitzero"`
 }
 
-// errLeaderUnreachable means that a message was not found, but that this node's store may be
-// out of date. The message may exist on other nodes.
+// errLeaderUnreachable means that this node did not find a message and could not catch up with
+// the leader. The message may exist on other nodes.
 var errLeaderUnreachable = errors.New("not known to this node, which cannot reach the leader")
 
 // syncTimeout is the maximum time that an operator's query waits for the leader.
 const syncTimeout = 2 * time.Second
 
-// Where finds a message by the message_id that its ESME received, in any supported format. If
-// messages of two accounts have the same message_id, it returns the newer one. For a part of a
-// long message it shows the state of the whole message. For a submit_multi it shows the first
-// destination.
+// Where finds a message by the message_id that its ESME received. The id may have any supported
+// format. If two accounts have a message with this id, Where returns the newer message. For a
+// part of a long message, it shows the state of the whole message. For a submit_multi, it shows
+// the first destination.
 //
-// The error wraps store.ErrNotFound if there is no such message or it was purged. It wraps
+// The error wraps store.ErrNotFound for an unknown or purged message. It wraps
 // strconv.ErrSyntax if messageID is malformed.
 //
-// If this node cannot catch up with the leader, Where uses the local state and sets AsOf. The
-// error for a missing message then does not wrap store.ErrNotFound, because the message may
-// exist.
+// If this node cannot catch up with the leader, Where uses the local state and sets AsOf. A
+// message that is missing locally may then exist on other nodes. So that error does not wrap
+// store.ErrNotFound.
 func (b *Bridge) Where(ctx context.Context, messageID string) (Where, error) {
 	syncing, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
@@ -78,8 +83,8 @@ func (b *Bridge) Where(ctx context.Context, messageID string) (Where, error) {
 	return w, nil
 }
 
-// where describes a message from this node's store. If the message is waiting, it also asks the
-// leader why.
+// The method "where" describes a message from this node's store. For a waiting message, the
+// method also asks the leader for the reasons.
 func (b *Bridge) where(ctx context.Context, found storedMessage) Where {
 	n, m, st := found.number, found.Message, found.status
 	w := Where{

@@ -2,8 +2,8 @@ package cluster
 
 import "context"
 
-// Answer registers h as the handler for the given subject, which names a type of request.
-// Requests that arrive before the handler is registered are refused.
+// Answer registers h as the handler for a subject. A subject names a type of request. The node
+// refuses requests for a subject that has no handler yet.
 func (n *Node) Answer(subject string, h func(ctx context.Context, from string, request []byte) ([]byte, error)) {
 	n.mesh.Handle(subject, h)
 }

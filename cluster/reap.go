@@ -9,18 +9,18 @@ import (
 )
 
 // A reaper removes stale SMPP binds from the store. A bind is stale if its node has left the
-// cluster or has been unreachable for Config.ReapAfter. Stale binds would count towards the
-// bind limits and would delay receipts.
+// cluster or has been unreachable for Config.ReapAfter. If such binds stayed, they would count
+// towards the bind limits and delay receipts.
 type reaper struct {
 	node  *Node
-	awake time.Time // when this node became leader or last resumed after being suspended
+	awake time.Time // start of this node's uninterrupted time as leader
 	turn  time.Time // when reap was last called
 }
 
-// reap runs periodically on the leader. It removes no binds until the leader has run for
-// ReapAfter without interruption. Before that, a healthy node could look unreachable just
-// because it has not been polled recently. An interruption is, for example, a SIGSTOP or a
-// suspended machine.
+// reap runs periodically on the leader. A new leader has not polled the other nodes yet, so
+// healthy nodes can look unreachable. The same happens after the leader was suspended, for
+// example by SIGSTOP. So reap removes no binds until the leader has run for ReapAfter without
+// interruption.
 func (p *reaper) reap(_ context.Context, r *leaderTerm) error {
 	n := p.node
 	now := time.Now()

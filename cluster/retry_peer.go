@@ -19,8 +19,9 @@ import (
 type unreachablePeers struct {
 	abandoned func(id raft.ServerID, term uint64) bool // reports whether a blocked request should give up
 
-	mu    sync.Mutex
-	peers map[raft.ServerID]chan struct{} // guarded by mu; closed when the peer answers
+	mu sync.Mutex
+	// peers is guarded by mu. Each channel is closed when its peer answers.
+	peers map[raft.ServerID]chan struct{}
 }
 
 // retryCheckInterval is how often a blocked request checks whether to give up.
@@ -108,9 +109,12 @@ func (a *unreachablePeers) note(id raft.ServerID, failed bool) {
 	}
 }
 
-// retryAbandoned reports whether a blocked request to a peer should give up. This is the case
-// if this node is stopping, if it is no longer the leader in the given term, or if the peer was
-// removed.
+// retryAbandoned reports whether a blocked request to a peer should give up. Any of these
+// reasons is enough:
+//
+//   - This node is stopping.
+//   - This node is no longer the leader in the given term.
+//   - The peer was removed from the cluster.
 func (n *Node) retryAbandoned(id raft.ServerID, term uint64) bool {
 	select {
 	case <-n.stop:

@@ -11,10 +11,12 @@ import (
 
 // A Fault is one error in a YAML document, such as a node configuration or a policy.
 type Fault struct {
-	File string // name of the document; empty for a struct built in Go
+	File string // name of the document, or "" for a struct built in Go
 	Line int    // line number; 0 = unknown
-	Key  string // path of the key, e.g. accounts[0].rate; empty for the whole document
-	Msg  string // describes the problem and the allowed values
+	// Key is a path such as accounts[0].rate. It is empty for an error that concerns the whole
+	// document.
+	Key string
+	Msg string // describes the problem and the allowed values
 }
 
 // Error returns "file:line: key: message" and omits the unknown parts.
@@ -64,7 +66,7 @@ type checker struct {
 	structs map[reflect.Type]map[string]int // cached results of fieldsByKey
 
 	text   []byte       // the document in UTF-8
-	stored bool         // true for a policy from the cluster's state, false for a file
+	stored bool         // true for a policy that was read from the cluster's store
 	padded []*yaml.Node // numbers with leading zeros, in the order of the document
 }
 
@@ -87,8 +89,8 @@ func (c *checker) addAt(line int, key, msg string) {
 	c.faults = append(c.faults, Fault{File: c.file, Line: line, Key: key, Msg: msg})
 }
 
-// The line method returns the line number of key. If the document lacks the key, it returns the
-// line of the nearest enclosing key.
+// The line method returns the line number of key. For a key that is missing from the document,
+// the nearest enclosing key is used.
 func (c *checker) line(key string) int {
 	for {
 		if line, ok := c.lines[key]; ok {

@@ -36,8 +36,10 @@ func (m *QuerySM) decode(body string) error {
 
 // A QuerySMResp answers a QuerySM (SMPP 3.4, 4.8.2).
 type QuerySMResp struct {
-	MessageID    string
-	FinalDate    string // absolute time from FormatTime; empty until the message has a final state
+	MessageID string
+	// FinalDate is an absolute time (see FormatTime). It is empty until the message has a final
+	// state.
+	FinalDate    string
 	MessageState MessageState
 	ErrorCode    byte
 	TLVs         TLVs

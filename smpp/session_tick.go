@@ -4,9 +4,9 @@ import "time"
 
 // timers holds a session's timers. Only Session.tick advances them.
 //
-// Response timeouts use timers.clock instead of real time. That clock stops while the reader
-// goroutine waits for a window slot or for the backend. The server cannot read the ESME's
-// responses during such a wait, so the wait must not cause a timeout.
+// The reader goroutine sometimes waits for a window slot or for the backend. It cannot read the
+// ESME's responses meanwhile, so such a wait must not cause a timeout. Response timeouts
+// therefore use timers.clock, which stops during these waits.
 type timers struct {
 	clock        time.Duration
 	nextDeadline time.Duration // no pending request expires before this clock value
@@ -17,7 +17,9 @@ type timers struct {
 	reads, writes uint32        // values of Session.reads and Session.writes at the last tick
 	waited        time.Duration // time spent waiting for the bind, the unbind or the close
 	stalled       time.Duration // how long the current Write has blocked
-	unbindOver    bool          // true if the wait for pending responses after an unbind has timed out
+	// An unbinding session waits for pending responses. unbindOver is true when that wait has
+	// timed out.
+	unbindOver bool
 }
 
 // tick advances the session's timers. Only the ticker goroutine calls it.

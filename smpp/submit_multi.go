@@ -16,7 +16,7 @@ const (
 type Destination struct {
 	TON, NPI byte
 	Addr     string
-	List     string // name of a distribution list; if it is set, Addr is empty
+	List     string // name of a distribution list, used instead of Addr
 }
 
 // A SubmitMulti is a submit_multi (SMPP 3.4, 4.5.1).
@@ -64,8 +64,8 @@ func (m *SubmitMulti) decode(body string) error {
 	if n < 1 || n > MaxDestinations {
 		c.fail(StatusInvNumDests, "number_of_dests must be between 1 and 254")
 	}
-	// Limit the allocation to the number of destinations that fit in the body. Each needs at
-	// least three octets.
+	// Do not allocate more destinations than the body can hold. A destination takes at least
+	// three octets.
 	m.Destinations = make([]Destination, 0, min(n, len(c.rest)/3))
 	for ; n > 0 && c.err == nil; n-- {
 		m.Destinations = append(m.Destinations, c.destination())

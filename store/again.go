@@ -3,13 +3,13 @@ package store
 // AgainVersion is the minimum cluster version for Redeliver and Message.Resends.
 const AgainVersion = 4
 
-// Redeliver is the command that queues the receipts of final messages again. Its result is
-// None.
+// Redeliver is the command that queues delivery receipts again, for messages in a final state.
+// Its result is None.
 type Redeliver struct{ Items []RedeliverItem }
 
-// A RedeliverItem names a message and its last receipt. The item has no effect if that receipt
-// is still queued for the ESME, or if the message has a newer receipt. So the command is safe
-// to repeat.
+// A RedeliverItem names a message and its last receipt. The store ignores the item if that
+// receipt is still queued for the ESME. It also ignores the item if the message has a newer
+// receipt. So the command is safe to repeat.
 type RedeliverItem struct {
 	Number  Number
 	Receipt uint64 // expected value of Status.Receipt
@@ -41,9 +41,9 @@ func applyRedeliver(t *txn, c *Redeliver) None {
 	return None{}
 }
 
-// acceptCopy accepts the copy that is created when an operator resends a message. It sets
+// acceptCopy handles an operator's resend, which submits a copy of a message. It sets
 // Status.Resent on the original message, so that a second copy is refused. If the original has
-// been deleted, that flag cannot be checked, so every copy is refused.
+// been deleted, Status.Resent cannot be checked, so every copy is refused.
 func acceptCopy(t *txn, raw []byte, v messageView, set *chargeSet, counted bool) AcceptItem {
 	original := v.resends
 	s, ok := t.status(original)

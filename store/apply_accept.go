@@ -52,9 +52,10 @@ func (t *txn) accept(body []byte) (Result, error) {
 	return result, nil
 }
 
-// openSets looks in each set of charges for the counter of an account's unfinished messages
-// (see OpenKey). A charge names a counter that an accepted message increases. For each set,
-// openSets returns the account's name, or "" if the set lacks that counter.
+// openSets returns one account name for each set of charges. A charge names a counter that
+// increases when a message is accepted. One kind of counter tracks an account's unfinished
+// messages (see OpenKey). If a set includes such a counter, its result is that account.
+// Otherwise its result is "".
 func openSets(sets [][]Charge) []string {
 	accounts := make([]string, len(sets))
 	for i, set := range sets {
@@ -106,8 +107,8 @@ func (t *txn) acceptMessage(raw []byte, v *messageView, set *chargeSet, counted 
 	return AcceptItem{Code: AcceptOK, Number: n}
 }
 
-// number allocates the next message number. The message_id is derived from this number in the
-// format s. Short formats wrap around, so two numbers can give the same message_id. A number is
+// number allocates the next message number. The message_id is this number written in the format
+// s. Short formats wrap around, so two numbers can give the same message_id. A number is
 // skipped if its message_id is still in use.
 func (t *txn) number(s Shape) Number {
 	t.meta.nextNumber++
@@ -132,8 +133,8 @@ func (t *txn) spelt(n, m uint64) bool {
 	return false
 }
 
-// sendDue returns the time at which a message is due: its send time, or its expiry if that is
-// earlier.
+// sendDue returns when a message is due. This is the earlier of its send time and its expiry
+// time.
 func sendDue(at int64, v *messageView) int64 {
 	at = max(at, v.sendAt)
 	if v.expires > 0 {
@@ -142,9 +143,12 @@ func sendDue(at int64, v *messageView) int64 {
 	return at
 }
 
-// The method "known" detects a retried Accept command by its token, which is the command's
-// unique id. If the command was already applied, the method returns the stored result. If the
-// token is outdated, it returns n items with AcceptTokenGone. For a new token it returns nil.
+// The method "known" detects a retried Accept command. The token is the command's unique id.
+// The method returns:
+//
+//   - the stored result, if the command was already applied
+//   - n items with AcceptTokenGone, if the token is outdated
+//   - nil, if the token is new
 func (t *txn) known(token *Token, n int) (Result, error) {
 	if v := t.get(bktTokens, tokenKey(token.Node, token.Incarnation, token.Seq)); v != nil {
 		r, err := decodeAcceptResult(v)
@@ -174,8 +178,8 @@ func (t *txn) lowest(token *Token) uint64 {
 }
 
 // remember stores the result of an Accept command, so that a retry gets the same result. It
-// also deletes the results of older commands that the same node will not retry. There are few
-// of these, because a node has at most two Accept commands in flight.
+// also deletes older results that the submitting node no longer needs. This is cheap, because a
+// node has at most two Accept commands in flight.
 func (t *txn) remember(token *Token, r *AcceptResult) {
 	lowest := min(token.Lowest, token.Seq)
 	if known := t.lowest(token); lowest > known {

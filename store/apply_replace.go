@@ -25,14 +25,16 @@ func (t *txn) replace(c *Replace) *ReplaceResult {
 	next.Action, next.DueAt = v.send(), sendDue(t.at, &v)
 	t.move(c.Number, &was, next)
 	t.steps.change(c.Number, ReasonReplaced, &was, &next)
-	t.view.touch(WatchSend) // Wake the dispatcher even if the due time is unchanged, because it must read the new message content.
+	// The dispatcher must read the new message content. So wake the dispatcher even if the due
+	// time is unchanged.
+	t.view.touch(WatchSend)
 	return &ReplaceResult{Code: ReplaceOK}
 }
 
 // replaced returns a copy of the old message, updated from m. It updates only the fields that a
 // replace_sm can change. The account, the addresses and the message_id stay the same. The
-// digest for duplicate detection is cleared, so that a new submit of the original text does not
-// count as a duplicate.
+// digest for duplicate detection is cleared. Otherwise a new submit of the old text would count
+// as a duplicate.
 func replaced(old, m *Message) *Message {
 	r := *old
 	r.RegisteredDelivery, r.Class, r.SignName, r.TemplateCode = m.RegisteredDelivery, m.Class, m.SignName, m.TemplateCode

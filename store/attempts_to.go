@@ -7,13 +7,15 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// AttemptsTo returns the ids of the most recent API calls for a phone number, newest first. The
-// argument limit is the maximum number of results. Unlike SentTo, AttemptsTo includes the calls
-// of failed messages.
+// AttemptsTo returns the ids of the latest send attempts (API calls) for a phone number, newest
+// first. It returns at most limit ids. Unlike SentTo, AttemptsTo includes the attempts of
+// failed messages.
 func (s *Store) AttemptsTo(phone string, limit int) (ids []AttemptID, err error) {
 	hash := phoneHash(phone)
 	s.mu.RLock()
-	full := s.view.phones[:max(len(s.view.phones)-1, 0)] // Only the last block of the phone index changes. The others can be read after the unlock.
+	// The phone index is a list of blocks, and only the last block changes. So the earlier
+	// blocks can be read without the lock.
+	full := s.view.phones[:max(len(s.view.phones)-1, 0)]
 	ranges := s.view.phones[len(full):].ranges(hash)
 	s.mu.RUnlock()
 	ranges = append(ranges, full.ranges(hash)...)

@@ -14,17 +14,17 @@ const AuditVersion = 4
 // MaxAuditEntry is the maximum size of Audit.Entry, in bytes.
 const MaxAuditEntry = 16 << 10
 
-// These are the keys of the audit log. They are in the meta bucket, so snapshots and backups
-// contain the log. The first three are prefixes, and their comments have the form "rest of the
-// key → value".
+// These are the bbolt keys of the audit log. They are in the meta bucket, so snapshots and
+// backups contain the log. The first three constants are key prefixes. Their comments have the
+// form "rest of the key → value".
 const (
 	metaAuditEntry  = "audit/entry/" // sequence number → time, id, entry
 	metaAuditID     = "audit/id/"    // id → sequence number
-	metaAuditSlot   = "audit/slot/"  // slot → sequence number (ring buffer for entries with Audit.Cap > 0)
+	metaAuditSlot   = "audit/slot/"  // ring buffer slot → sequence number (see Audit.Cap)
 	metaAuditSeq    = "audit/seq"    // last sequence number used
 	metaAuditCapped = "audit/capped" // number of entries ever appended with Audit.Cap > 0
 
-	auditHeader = 16 // bytes used by the time and the id at the start of a value
+	auditHeader = 16 // size of the time and id that precede an entry
 
 	// Each Audit command adds one entry and deletes up to auditPurge expired entries. If the
 	// leader's clock is far ahead, all entries appear expired. The limit keeps one command from
@@ -35,10 +35,13 @@ const (
 // Audit is the command that appends an entry to the audit log. It also deletes a few expired
 // entries. Its result is None.
 type Audit struct {
-	ID      uint64 // a repeated command with the same ID has no effect
-	Entry   []byte // the store does not interpret these bytes
-	KeepFor int64  // entries older than this many ms are deleted; 0 keeps all entries
-	Cap     uint64 // 0 means uncapped; of all capped entries, the log keeps only the newest Cap
+	ID    uint64 // a repeated command with the same ID has no effect
+	Entry []byte // the store does not interpret these bytes
+	// KeepFor is the age in ms at which entries expire. With 0, entries never expire.
+	KeepFor int64
+	// If Cap is positive, the entry goes into a ring buffer with Cap slots. When the ring is
+	// full, each new entry replaces the oldest one.
+	Cap uint64
 }
 
 // An AuditRecord is a stored entry of the audit log.
@@ -74,7 +77,9 @@ func applyAudit(t *txn, c *Audit) None {
 		t.put(bktMeta, slot, key8(seq))
 	}
 	for range auditPurge {
-		k, v := t.bucket(bktMeta).Cursor().Seek([]byte(metaAuditEntry)) // Seek finds the oldest entry. There is at least one, because an entry was just added.
+		// Seek finds the oldest entry. The log cannot be empty, because an entry was just
+		// added.
+		k, v := t.bucket(bktMeta).Cursor().Seek([]byte(metaAuditEntry))
 		if c.KeepFor == 0 || len(v) < auditHeader || int64(binary.BigEndian.Uint64(v)) >= t.at-c.KeepFor {
 			break
 		}

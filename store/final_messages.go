@@ -5,8 +5,10 @@ import "encoding/binary"
 // A FinalMessage describes a message that has reached a final state, such as delivered or
 // expired. A multipart message is one FinalMessage, even if some of its parts never arrived.
 type FinalMessage struct {
-	Step             // the event that ended the message (StepEnded), with Step.OutID set
-	MessageID string // the id that the client received; for a long message, the id of its first part
+	Step // the event that ended the message (StepEnded), with Step.OutID set
+	// MessageID is the id that the client received. A long message has the id of its first
+	// part.
+	MessageID string
 }
 
 // A FinalReceiver receives final messages. Its methods are never called concurrently. They must
@@ -19,8 +21,8 @@ type FinalReceiver interface {
 	Receive([]FinalMessage)
 }
 
-// keptFinals is the largest capacity at which the slice finalReporter.messages is reused for
-// the next commit. A larger slice is freed.
+// keptFinals limits the memory kept between commits. The slice finalReporter.messages is freed
+// if its capacity is larger.
 const keptFinals = 8192
 
 // A finalReporter collects the messages for a FinalReceiver. It never changes the store. Its
@@ -30,17 +32,17 @@ type finalReporter struct {
 	node     string
 	started  int64
 	live     bool         // true when the replay of old log entries has finished
-	leads    bool         // true if this node was the leader at the current log entry
+	leads    bool         // whether this node was the leader at the current log entry
 	steps    stepRecorder // used only to build FinalMessage.Step
 	messages []FinalMessage
 }
 
-// ReportFinals registers a receiver for the messages that become final while the given node is
-// the leader. [ObserveFinals] defines this period. ReportFinals works with or without
+// ReportFinals registers a receiver for final messages. Messages are reported only while the
+// given node is the leader, as defined by [ObserveFinals]. ReportFinals works with or without
 // ReportSteps.
 //
 // The argument "started" is the start time of the process, in Unix ms. Older log entries are
-// not reported. So a node that rebuilds its state from the log does not report messages twice.
+// not reported. This prevents repeated reports when a node replays its Raft log.
 func ReportFinals(s *Store, node string, started int64, to FinalReceiver) {
 	s.turn.Lock()
 	defer s.turn.Unlock()
@@ -58,17 +60,17 @@ func (r *finalReporter) beginEntry(t *txn, index uint64, leaders *beginWatches) 
 	r.steps.beginEntry(index)
 }
 
-// endEntry sets r.live at the first log entry that is not older than the process. The flag is
-// never cleared, so reporting continues even if the clock is set back.
+// endEntry sets r.live when a log entry's time reaches the start time of the process. The flag
+// is never cleared, so reporting continues even if the clock is set back.
 func (r *finalReporter) endEntry(at int64) {
 	if r != nil && at >= r.started {
 		r.live = true
 	}
 }
 
-// add collects message n if the receiver wants it. A one-time code can have two SMS, for
-// different providers (see SecondWay). If one of them is cancelled as unnecessary, add omits
-// it.
+// add collects message n if the receiver wants it. A one-time code can be queued twice, for
+// different providers (see SecondWay). A copy that is cancelled as unnecessary is not
+// collected.
 func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 	if r == nil || !r.leads || !r.live || e.parts && n != e.incomplete || e.code == CodeNotNeeded {
 		return
@@ -80,11 +82,15 @@ func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 	m := FinalMessage{Step: r.steps.endedStep(n, raw, status, e)}
 	m.Index, m.At, m.Number = r.steps.index, t.at, n
 	m.AcceptedAt, m.State, m.Tries = status.AcceptedAt, status.State, status.Tries
-	if m.Route != "" { // a cluster recovery creates placeholder API calls, which have no route and no OutId
+	// Only a real API call has a route and an OutId. The placeholder calls that a cluster
+	// recovery creates have neither.
+	if m.Route != "" {
 		m.OutID = outID(t.cluster, t.epochOf(m.Attempt), m.Attempt)
 	}
 	m.MessageID = t.clientID(&m.Step, raw)
-	if first := status.Partner; first != 0 && first < n { // This is the second SMS for a message (see SecondWay). The client knows only the id of the first.
+	// Message n is a copy for another provider (see SecondWay). The client knows only the id of
+	// the original.
+	if first := status.Partner; first != 0 && first < n {
 		s := Step{Number: first}
 		raw, _ = t.message(first)
 		r.steps.describe(&s, first, raw)

@@ -1,7 +1,7 @@
 package store
 
-// A messageView holds the fields at the start of an encoded Message, which are those that
-// Store.Apply needs. Its slices point into the encoded bytes.
+// A messageView holds the first fields of an encoded Message. These are the fields that
+// Store.Apply needs. The view's slices point into the encoded bytes.
 type messageView struct {
 	flags     uint32
 	policy    uint64
@@ -20,7 +20,7 @@ type messageView struct {
 	avoidCompany []byte
 }
 
-// The send method returns the Action that sends the message at its priority.
+// The send method returns the send Action for the message's priority.
 func (v *messageView) send() Action {
 	switch {
 	case v.flags&flagUrgent != 0:
@@ -33,8 +33,8 @@ func (v *messageView) send() Action {
 
 func (v *messageView) shape() Shape { return Shape(v.flags & flagShape >> shapeShift) }
 
-// concatenated reports whether the message is a part of a long message. If its part number is
-// out of range, it is treated as an ordinary message.
+// concatenated reports whether the message is a part of a long message. A part with an
+// out-of-range part number counts as an ordinary message.
 func (v *messageView) concatenated() bool {
 	return v.segment.Total > 1 && v.segment.Seq >= 1 && v.segment.Seq <= v.segment.Total
 }
@@ -86,7 +86,7 @@ func (d *decoder) view() messageView {
 }
 
 // nonzeroTime reads an optional time field. The value 0 is an error, because the encoder omits
-// the field in that case.
+// zero times.
 func (d *decoder) nonzeroTime() int64 {
 	t := d.time()
 	if t == 0 {

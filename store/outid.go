@@ -7,8 +7,8 @@ import (
 )
 
 // outID formats the OutId of an attempt: "<cluster id>-<epoch>-<attempt in hexadecimal>". An
-// attempt is one API call. The bridge sends the OutId with the call, and the provider returns
-// it in delivery reports.
+// attempt is one call to a provider's SMS API. The bridge sends the OutId with the call. The
+// provider repeats the OutId in delivery reports.
 func outID(cluster string, epoch uint64, id AttemptID) string {
 	b := append(make([]byte, 0, 64), cluster...)
 	b = strconv.AppendUint(append(b, '-'), epoch, 10)

@@ -2,9 +2,10 @@ package store
 
 import "slices"
 
-// StepsVersion is the first cluster version in which the commands Begin, Finish and Delivered
-// may set their Detailed field. A detailed command is encoded with a different Kind. It carries
-// additional fields for the journal, which records the history of each message.
+// StepsVersion is the first cluster version that allows the Detailed field of the commands
+// Begin, Finish and Delivered. With Detailed set, a command is encoded with a different Kind
+// and carries additional fields. These fields are for the journal, which records the history of
+// each message.
 const StepsVersion = 4
 
 func (m *Begin) kind() Kind {
@@ -36,8 +37,9 @@ func (m *Delivered) walkDetails(c *codec) {
 	}
 }
 
-// result returns the reason why the command removes the outbox entry Seqs[i]. If the client
-// refused the entry, commandStatus is the status of its response.
+// result returns why the command removes the entry Seqs[i] from the outbox (the queue of
+// receipts for clients). If the client refused the entry, commandStatus is the status of the
+// client's response.
 func (m *Delivered) result(i int) (result ReceiptResult, commandStatus uint32) {
 	switch {
 	case !m.Detailed:
@@ -50,8 +52,8 @@ func (m *Delivered) result(i int) (result ReceiptResult, commandStatus uint32) {
 	return ReceiptDelivered, 0
 }
 
-// walkDetails encodes or decodes the optional fields at the end of an attempt's record. They
-// are present only if Begin.Detailed was set.
+// walkDetails encodes or decodes the optional fields at the end of an attemptRecord. They are
+// present only if the attempt's Begin command had Detailed set.
 func (a *attemptRecord) walkDetails(c *codec) {
 	if c.in.left() == 0 && !slices.ContainsFunc(a.members, func(m memberRecord) bool { return m.class != "" || m.signName != "" }) {
 		return

@@ -15,24 +15,24 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 )
 
-// Errors that callers can test for.
+// Callers can test for these errors with errors.Is.
 var (
-	// ErrNotFound is wrapped when there is no such message, attempt or version.
+	// ErrNotFound means that the requested message, send attempt or version does not exist.
 	ErrNotFound = errors.New("not found")
 
-	// ErrClosed is wrapped by the errors of calls made after Close.
+	// ErrClosed means that the Store was used after Store.Close.
 	ErrClosed = errors.New("store is closed")
 
-	// ErrLocked is wrapped by Open when another process has the file open.
+	// ErrLocked means that Open failed because another process has the state file open.
 	ErrLocked = errors.New("another process uses the file")
 )
 
 // Options configures Open.
 type Options struct {
-	// ClusterID is the initial cluster id: 1 to 8 lower-case letters and digits. The id becomes
-	// part of the reference (OutId) that each call to the SMS API carries. This option is used
-	// only when the file is created, and the Genesis command replaces the id later. If
-	// ClusterID is empty, no message is sent before that command.
+	// ClusterID is the initial cluster id: 1 to 8 lower-case letters and digits. Each request
+	// to the SMS API carries the id in its OutId field. This option is used only when the state
+	// file is created. Later, the Genesis command replaces the id. If ClusterID is empty, no
+	// message is sent before that command.
 	ClusterID string
 
 	// NoSync skips the fsync of each commit. Use it only in tests and benchmarks, because a
@@ -63,12 +63,15 @@ type Store struct {
 
 	turn    sync.Mutex // serialises all changes of the state
 	machine *machine   // guarded by turn
-	arena   arena      // guarded by turn; memory for the staged values
-	staged  *txn       // guarded by turn; the uncommitted transaction, or nil
-	failed  error      // guarded by turn; if not nil, every Stage and Commit returns this error
+	arena   arena      // memory for the staged values (guarded by turn)
+	staged  *txn       // uncommitted transaction, or nil (guarded by turn)
+	// Once failed is set, Stage and Commit always return this error. The field is guarded by
+	// turn.
+	failed error
 
-	mu       sync.RWMutex
-	file     *file                 // guarded by mu; a writer must hold both mu and turn
+	mu sync.RWMutex
+	// The field file is guarded by mu. Changing the field requires both mu and turn.
+	file     *file
 	view     view                  // guarded by mu
 	watchers map[*watcher]struct{} // guarded by mu
 	closed   bool                  // guarded by mu
@@ -78,20 +81,23 @@ type Store struct {
 	finalReporter *finalReporter // guarded by turn; may be nil
 	phoneObserver PhoneObserver  // guarded by turn; may be nil
 
-	buffers writeBuffers // guarded by turn; staged changes that bbolt has not received yet
+	buffers writeBuffers // staged changes not yet passed to bbolt (guarded by turn)
 
-	answerBy atomic.Int64 // highest Message.AnswerBy deadline of all messages staged since Open
+	answerBy atomic.Int64 // latest Message.AnswerBy deadline staged since Open
 
 	begins beginWatches
 	finals finalsObserver // guarded by turn
 	steps  *stepsReporter // guarded by turn; may be nil
 }
 
-// A file is an open bbolt file with its readers. Restore replaces it.
+// A file is an open bbolt database and a count of its readers. Restore replaces the store's
+// file with a new one.
 type file struct {
 	pageSize int
 	db       *bolt.DB
-	readers  sync.WaitGroup // counts active readers; Add may be called only on the store's current file, with Store.mu held
+	// readers counts the active readers. Call readers.Add only on the store's current file,
+	// with Store.mu held.
+	readers sync.WaitGroup
 }
 
 // close waits for the readers, then closes the file.
@@ -193,7 +199,7 @@ func SyncDir(path string) error {
 func (s *Store) boltOptions() bolt.Options {
 	return bolt.Options{
 		Timeout:         lockTimeout,
-		NoFreelistSync:  true, // Do not write the list of free pages at each commit. bbolt rebuilds it when it opens the file.
+		NoFreelistSync:  true, // bbolt rebuilds the list of free pages at startup
 		FreelistType:    bolt.FreelistMapType,
 		InitialMmapSize: s.options.MmapSize,
 		NoSync:          s.options.NoSync,
@@ -280,15 +286,15 @@ func (s *Store) Configuration() (index uint64, conf []byte) {
 }
 
 // Clock returns the state clock, in Unix ms. The state clock is the highest timestamp of the
-// applied entries, unless a Rewind has set it back.
+// applied entries. Only a Rewind command sets the clock back.
 func (s *Store) Clock() int64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.view.meta.clock
 }
 
-// ResponsesMayWait reports whether any node may be delaying a submit response until the message
-// is sent. Such a message has a deadline, Message.AnswerBy. The result is only a hint for
-// scheduling. It becomes true as soon as such a message is staged, and stays true until the
-// state clock reaches the latest deadline.
+// ResponsesMayWait reports whether a submit response may be waiting on any node. Some submits
+// are answered only after their message is sent. Such a message has a deadline,
+// Message.AnswerBy. The result becomes true when such a message is staged. It stays true until
+// the state clock reaches the latest deadline. Use it only as a hint for scheduling.
 func ResponsesMayWait(s *Store) bool { return s.answerBy.Load() > s.Clock() }

@@ -17,43 +17,46 @@ import (
 	"smppbridge/store"
 )
 
-// These constants control how often acks checks whether a delayed submit_sm_resp can be
-// written.
+// These constants control how often the delayed submit responses are checked. See the type
+// acks.
 const (
 	ackIdle        = time.Minute           // check interval while no submission waits
-	advanceEvery   = 50 * time.Millisecond // check interval while waiting for the store's clock to reach a deadline
+	advanceEvery   = 50 * time.Millisecond // check interval while the store's clock lags behind a deadline
 	advanceWithin  = time.Second
 	ackSleepFactor = 4 // after a check that took time d, sleep for ackSleepFactor*d
 	maxAckSleep    = 50 * time.Millisecond
 )
 
-// acks responds to the submits of accounts with "ack: submitted". Their messages are accepted
-// and sent as usual. But the submit_sm_resp is delayed until the provider's API accepts the
-// message or the message fails. The deadline for the response is Message.AnswerBy.
+// The type acks responds to the submits of accounts with the setting "ack: submitted". Their
+// messages are stored and sent as usual. But the submit_sm_resp is delayed until the provider's
+// API accepts the message or the message fails. The deadline for the response is
+// Message.AnswerBy.
 //
 // The store decides which submits get an error response. It marks a message as Refused if the
 // message fails before AnswerBy and the API never accepted it. Such a message gets no receipt,
-// so it must not get ESME_ROK.
+// so its response must report the failure.
 //
-// A message can no longer be marked as Refused after the API has accepted it, or after the
-// store's clock has passed AnswerBy. The store's clock is the timestamp of the last command. In
-// both cases acks responds with ESME_ROK, and the receipt reports the final state.
+// The response is ESME_ROK as soon as the message can no longer become Refused. The receipt
+// then reports the final state. This happens in two cases:
 //
-// If this node stops or crashes while a submission waits, the ESME sees a broken connection and
-// gets no response. The message is still sent. If it fails before AnswerBy, it gets no receipt,
-// because the ESME never received its message_id.
+//   - The API has accepted the message.
+//   - The store's clock has passed AnswerBy. That clock is the timestamp of the last command.
+//
+// This node can stop or crash while a submission waits. The ESME then sees a broken connection
+// and gets no response. The message is still sent. If it fails before AnswerBy, no receipt
+// follows, because the ESME never received a message_id.
 type acks struct {
 	acceptor *Acceptor
 	metrics  *ackMetrics
-	wake     chan struct{} // capacity 1; signals new entries in acks.fresh
-	proposed chan struct{} // capacity 1; signals that proposeEmpty has returned
+	wake     chan struct{} // signals new entries in acks.fresh
+	proposed chan struct{} // signals that proposeEmpty has returned
 	running  sync.WaitGroup
 
 	mu      sync.Mutex
-	fresh   []waiter // guarded by mu; submissions that have not been checked yet
-	stopped bool     // guarded by mu; if true, acks.await accepts no more submissions
+	fresh   []waiter // submissions that have not been checked yet (guarded by mu)
+	stopped bool     // makes acks.await refuse new submissions (guarded by mu)
 
-	// Only the goroutine of the run method uses these fields.
+	// Only the goroutine that executes acks.run uses these fields.
 	waiting   []waiter
 	proposing bool      // proposeEmpty is running
 	proposeAt time.Time // earliest time of the next proposeEmpty
@@ -75,9 +78,8 @@ func newAcks(a *Acceptor, reg prometheus.Registerer) *acks {
 	}
 }
 
-// await delays the response to sub until the API accepts message n, the message fails, or its
-// AnswerBy passes. If sub is a duplicate, n is the original message, and both submits get the
-// same response.
+// await delays the response to sub until message n has a result or reaches its deadline. If sub
+// is a duplicate, n is the original message. Both submits then get the same response.
 func (a *acks) await(sub *submission, n store.Number) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -118,9 +120,9 @@ func (a *acks) run(ctx context.Context) error {
 	}
 }
 
-// round responds to the submissions whose result is known. If the parameter "all" is false, it
-// checks only new submissions. It returns how long the caller should sleep. The sleep leaves
-// CPU time to other goroutines, because checking thousands of submissions takes milliseconds.
+// round responds to the submissions whose result is known. If the parameter "all" is false,
+// only new submissions are checked. Checking thousands of submissions takes milliseconds. So
+// round returns a time for the caller to sleep, which leaves CPU time to other goroutines.
 func (a *acks) round(all bool) time.Duration {
 	began := time.Now()
 	if all {
@@ -140,14 +142,20 @@ func (a *acks) round(all bool) time.Duration {
 // answerDecided responds to the submissions whose result is known. It filters the slice in
 // place and returns the remaining submissions.
 func (a *acks) answerDecided(list []waiter) []waiter {
-	clock := a.acceptor.node.Store.Clock() // read the clock before the messages, so that their states are at least as new as the clock
+	// Read the clock first. The message states read below are then at least as recent as this
+	// clock value.
+	clock := a.acceptor.node.Store.Clock()
 	rest := list[:0]
 	for i := range list {
 		w := &list[i]
 		what, errCode := a.decide(w, clock)
-		deadline := store.FromMillis(w.sub.message.AnswerBy) // this submit's own deadline; for a duplicate, w.answerBy belongs to the original message
+		// Use this submit's own deadline. For a duplicate submit, w.answerBy is the deadline of
+		// the original message.
+		deadline := store.FromMillis(w.sub.message.AnswerBy)
 		if what != ackRefused && a.acceptor.node.Now().Sub(deadline) >= state.AcceptTimeout {
-			what = ackUnsettled // too late for ESME_ROK: another node may have stopped waiting for it and delivered the receipt
+			// It is too late to respond with ESME_ROK. Another node may already have delivered
+			// the receipt, and a response must not follow its receipt.
+			what = ackUnsettled
 		}
 		if what == ackPending {
 			rest = append(rest, *w)
@@ -160,8 +168,8 @@ func (a *acks) answerDecided(list []waiter) []waiter {
 }
 
 // decide chooses the response to a submission, given the store's clock. errCode is the
-// message's error code, in the format of a receipt's "err" field. For an expired message it is
-// always policy.ErrCodeExpired, not the error of the last attempt.
+// message's error code, in the format of a receipt's "err" field. An expired message always
+// gets policy.ErrCodeExpired, even if a send attempt failed with another error.
 func (a *acks) decide(w *waiter, clock int64) (what ack, errCode string) {
 	if w.number > a.acceptor.node.Store.LastNumber() {
 		return ackPending, "" // the message has not reached this node's store yet
@@ -231,7 +239,7 @@ func (a *acks) answer(w *waiter, what ack, errCode string) {
 func (a *Acceptor) statusFor(errCode string) smpp.Status {
 	st := smpp.StatusOK
 	switch {
-	case errCode == policy.ErrCodeExpired: // a submit_sm that is already expired when it arrives gets the same status
+	case errCode == policy.ErrCodeExpired: // same status as for a submit_sm that arrives already expired
 		st = smpp.StatusInvExpiry
 	case a.statusOf != nil:
 		st = a.statusOf(errCode)
@@ -242,9 +250,9 @@ func (a *Acceptor) statusFor(errCode string) smpp.Status {
 	return st
 }
 
-// advanceClock moves the store's clock forward when the earliest response deadline has passed.
-// Only commands move that clock, so advanceClock proposes an empty command. It returns the
-// delay until the next check.
+// advanceClock moves the store's clock forward once the earliest response deadline has passed
+// in real time. Only commands move the store's clock, so advanceClock proposes an empty
+// command. The result is the delay until the next check.
 func (a *acks) advanceClock(ctx context.Context) time.Duration {
 	if len(a.waiting) == 0 {
 		return ackIdle

@@ -25,12 +25,14 @@ const (
 	maxGroup      = 400
 	maxGroupBytes = 128 << 10
 	maxInFlight   = 2
-	lingerBelow   = 64 // a group below this size waits for more submissions while another group is being committed
-	linger        = 5 * time.Millisecond
+	// While a commit is running, a group smaller than lingerBelow waits for more submissions.
+	lingerBelow = 64
+	linger      = 5 * time.Millisecond
 )
 
-// A failed proposal, for example after a leader failure, is retried with an exponential backoff
-// between these bounds. They are low because all submits wait during the backoff.
+// A proposal can fail, for example when the leader crashes. It is then retried with an
+// exponential backoff between these bounds. The bounds are low, because all submits wait during
+// the backoff.
 const (
 	minBackoff = 2 * time.Millisecond
 	maxBackoff = 50 * time.Millisecond
@@ -47,17 +49,17 @@ type batcher struct {
 	queue    *queue
 
 	mu   sync.Mutex
-	open []uint64 // guarded by mu; sorted Token.Seq values of the groups that are being committed
+	open []uint64 // sorted Token.Seq of the groups in flight (guarded by mu)
 
-	wake    chan struct{} // capacity 1; signals that the queue is not empty
-	recheck chan struct{} // capacity 1; signals that the result of shouldLinger may have changed
+	wake    chan struct{} // signals that the queue is not empty
+	recheck chan struct{} // signals that the result of shouldLinger may have changed
 	slots   chan struct{} // semaphore for the groups in flight
 	running sync.WaitGroup
 	spare   sync.Pool // pool of finished *store.Accept commands, kept to reuse their Messages slices
 
-	// Only the goroutine of the run method uses these fields.
+	// Only the goroutine that executes batcher.run uses these fields.
 	seq      uint64        // the most recently assigned Token.Seq
-	previous chan struct{} // closed when the responses of the most recently started group have been sent
+	previous chan struct{} // closed when the newest group has been answered
 }
 
 func newBatcher(a *Acceptor, memBytes int64, reg prometheus.Registerer) *batcher {
@@ -128,7 +130,9 @@ func (q *batcher) run(ctx context.Context) error {
 func (q *batcher) stop() {
 	left := q.queue.close()
 	q.running.Wait()
-	left = append(left, q.queue.close()...) // a group in flight may have put submissions back into the queue (see decideAgain)
+	// Empty the queue a second time. The groups in flight may have put submissions back (see
+	// decideAgain).
+	left = append(left, q.queue.close()...)
 	for _, s := range left {
 		s.abandon(session.ErrStopping)
 	}
@@ -159,7 +163,7 @@ func (q *batcher) awaitSlot(ctx context.Context) bool {
 	}
 }
 
-// cutoff returns the oldest arrival time that has not timed out yet.
+// cutoff returns a time limit: submissions that arrived earlier have timed out.
 func (q *batcher) cutoff() time.Time { return q.acceptor.node.Now().Add(-state.AcceptTimeout) }
 
 // refuseLate refuses submissions that have waited too long in the queue. Their ESMEs have
@@ -175,9 +179,9 @@ func (q *batcher) refuseLate(late []*submission) {
 	q.queue.release(memoryOf(late))
 }
 
-// awaitMore delays a small group until the previous group has been answered, so that more
-// submissions can join it. Slow disks or networks therefore lead to fewer and larger commits.
-// If no group is in flight, awaitMore returns immediately.
+// awaitMore lets a small group collect more submissions while the previous group is in flight.
+// Slow disks or networks therefore lead to fewer and larger commits. If no group is in flight,
+// awaitMore returns immediately.
 func (q *batcher) awaitMore(ctx context.Context) {
 	if !q.shouldLinger() {
 		return
@@ -195,9 +199,9 @@ func (q *batcher) awaitMore(ctx context.Context) {
 	}
 }
 
-// shouldLinger reports whether the next group should wait for more submissions. It should if it
-// is small and another group is in flight. The count of used slots includes the next group
-// itself.
+// shouldLinger reports whether the next group should wait for more submissions. A small group
+// waits while another group is in flight. The next group already holds one of q.slots, so the
+// code checks for more than one.
 func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.length.Load() < lingerBelow }
 
 // startGroup starts a goroutine that proposes a group and sends its responses. Groups are
@@ -231,7 +235,8 @@ func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 		close(after)
 		q.queue.release(memBytes)
 		q.closeToken(cmd.Token.Seq)
-		clear(cmd.Messages) // cmd can be reused, because Propose keeps only an encoded copy
+		// Propose keeps only an encoded copy of cmd, so cmd can be reused.
+		clear(cmd.Messages)
 		q.spare.Put(cmd)
 		<-q.slots
 		if q.queue.finish(group) {
@@ -335,7 +340,9 @@ func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.Accept
 			return accepted, nil
 		}
 		if !errors.Is(err, store.ErrNotProposed) && !unknown {
-			unknown, wait = true, 0 // retry immediately: the leader has probably failed, and Propose waits for a new leader
+			// The leader has probably failed. Retry without a backoff, because Propose itself
+			// waits for a new leader.
+			unknown, wait = true, 0
 		}
 		full := !unknown && errors.Is(err, store.ErrFull) && time.Since(began) > storeFullTimeout
 		if full || !state.Sleep(ctx, wait) {
@@ -352,9 +359,9 @@ func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.Accept
 // closed without a response, because both ESME_ROK and an error could be wrong.
 var ErrUnsettled = errors.New("outcome of the commit is unknown")
 
-// A chargeKey identifies the limits that a message counts against. These are its account's
-// limits and any matching caps (limits on messages per period). The field "caps" has one bit
-// for each cap.
+// A chargeKey identifies the limits that apply to a message. These are the account's limits and
+// any matching caps. A cap limits the messages per period. The field "caps" has one bit for
+// each matching cap.
 type chargeKey struct {
 	account *policy.Account
 	caps    uint64

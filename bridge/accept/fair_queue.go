@@ -23,8 +23,7 @@ type fairQueue struct {
 	length    int                   // total number of queued submissions
 	added     uint64                // number of calls of fairQueue.add
 
-	// partsInFlight lists the sessions that have parts of a long message in an unfinished
-	// group. The value is that group.
+	// partsInFlight maps a session to the unfinished group that holds its long-message parts.
 	partsInFlight map[any][]*submission
 }
 
@@ -109,9 +108,9 @@ func (n *sessionQueue) reset() {
 	}
 }
 
-// takeGroup removes and returns as many submissions as fit into one store.Accept command.
-// Submissions that arrived before cutoff have timed out, and are returned in late instead. A
-// submit_multi is never split between groups.
+// takeGroup removes and returns as many submissions as fit into one store.Accept command. A
+// submission that arrived before cutoff has timed out. It goes into the result "late" instead
+// of the group. A submit_multi is never split between groups.
 func (l *fairQueue) takeGroup(cutoff time.Time) (group, late []*submission) {
 	turn := max(1, maxGroup/max(1, len(l.ring)))
 	group = make([]*submission, 0, min(l.length, maxGroup))
@@ -149,7 +148,8 @@ func (l *fairQueue) ready(own *sessionQueue) bool {
 // anyReady reports whether any submission can join the next group.
 func (l *fairQueue) anyReady() bool { return slices.ContainsFunc(l.ring, l.ready) }
 
-// begin records which sessions have parts of long messages in a new group.
+// begin is called for a new group. It records the sessions that have long-message parts in that
+// group.
 func (l *fairQueue) begin(group []*submission) {
 	if l.partsInFlight == nil {
 		l.partsInFlight = make(map[any][]*submission)

@@ -25,8 +25,8 @@ func newSyncMetrics(reg prometheus.Registerer) *syncMetrics {
 	}
 }
 
-// init creates the counters for a policy's accounts, so that they are exported with the value 0
-// before the first sync.
+// init creates the counters for the policy's provider accounts. They are then exported as 0
+// until the first catalog is read.
 func (m *syncMetrics) init(doc *configs.Policy) {
 	for _, account := range catalogAccounts(doc) {
 		for _, result := range []string{syncOK, syncDenied, syncFailed} {
@@ -127,8 +127,8 @@ func countRegistrations(s *Status, doc *configs.Policy) map[carrierState]int {
 	return counts
 }
 
-// reconcileMetrics exports the result of the daily comparison between the bridge's SMS counts
-// and Alibaba Cloud's counts. Only the leader sets these metrics.
+// reconcileMetrics exports the result of the daily reconciliation. This compares how many SMS
+// the bridge and Alibaba Cloud have each counted. Only the leader sets these metrics.
 type reconcileMetrics struct {
 	difference *prometheus.GaugeVec
 	uncertain  *prometheus.GaugeVec
@@ -151,8 +151,8 @@ func newReconcileMetrics(reg prometheus.Registerer) *reconcileMetrics {
 	}
 }
 
-// show sets the gauges of an account. The number of time series is bounded, because the only
-// labels are the account and the template kind.
+// show sets the gauges of a provider account. The only labels are the account and the template
+// kind, so the number of time series is bounded.
 func (m *reconcileMetrics) show(result *Reconciled) {
 	begin, err := time.ParseInLocation(dayFormat, result.Day, chinaTime)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 const (
 	maxRead      = 128              // maximum number of messages per read
 	backlogReads = 1024             // maximum number of messages read from one backlog per round
-	rewindAge    = 2 * time.Second  // once per second, the messages that became due this recently are read again
-	rewindAll    = 30 * time.Second // interval at which all messages are read again, in case one was missed
+	rewindAge    = 2 * time.Second  // how far backlog.readTo moves back, once per second
+	rewindAll    = 30 * time.Second // interval at which backlog.readTo moves back to the beginning
 )
 
 // A backlog tracks the due messages of one account in one lane (priority level). A message that
@@ -52,7 +52,7 @@ type backlog struct {
 
 // A source is a position in a backlog from which messages are read during one round.
 type source struct {
-	routes *group // the group to read; if nil, all messages after backlog.readTo are read
+	routes *group // the group to read, or nil for all messages after backlog.readTo
 	at     store.DueCursor
 }
 
@@ -79,8 +79,8 @@ func (q *backlog) rewind(at int64) {
 	}
 }
 
-// startRound chooses the sources from which this round reads the backlog. acct is nil if the policy no longer has
-// the account.
+// startRound chooses the positions from which this round reads the backlog. acct is nil if the
+// account was removed from the policy.
 func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 	q.ready, q.tried, q.reads, q.sources, q.done = q.ready[:0], 0, 0, q.sources[:0], false
 	switch {
@@ -94,7 +94,9 @@ func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 	for w, at := range q.waiting {
 		if pl.routes.hasRoom(w, now) {
 			q.sources = append(q.sources, source{routes: &w, at: at})
-			delete(q.waiting, w) // endRound restores the cursor if messages remain
+			// If this round leaves some of the group's messages unsent, endRound adds the group
+			// to q.waiting again.
+			delete(q.waiting, w)
 		}
 	}
 	if all := (source{at: q.readTo}); pl.canSend(&all, acct, now) {
@@ -103,9 +105,10 @@ func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 	q.done = len(q.sources) == 0
 }
 
-// canSend reports whether messages from a source can be sent now. It is called before each
-// read, because routes can run out of capacity during a round. If the account was removed from
-// the policy, its messages must still be read in order to fail them.
+// canSend reports whether the messages at s can be sent now. It is called before each read,
+// because routes can run out of capacity during a round. A nil acct means that the account was
+// removed from the policy. Its messages must still be read, so that they can be marked as
+// failed.
 func (pl *planner) canSend(s *source, acct *policy.Account, now time.Time) bool {
 	if s.routes != nil {
 		return pl.routes.hasRoom(*s.routes, now)
@@ -147,7 +150,7 @@ func (pl *planner) read(dr *roundPlan, q *backlog, limit int) (bool, error) {
 			return false, nil
 		}
 		limit = min(limit, maxRead, backlogReads-q.reads)
-		if s.at.At < pl.unchecked { // Skip messages restored from a backup, which may already have been sent. Reading them would delay new messages.
+		if s.at.At < pl.unchecked { // Skip the messages that were restored from a backup. They are held back, because they may already have been sent. Reading them would only delay new messages.
 			s.at = store.DueCursor{At: pl.unchecked}
 		}
 		items, next, err := pl.node.Store.DueOf(q.lane, q.name, s.at, dr.now.UnixMilli(), limit)

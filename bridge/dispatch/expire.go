@@ -15,21 +15,27 @@ import (
 // These constants control the scan for expired messages.
 const (
 	expireEvery    = time.Second
-	maxExpireReads = 5000            // approximate limit on the messages read by one call of expirer.round
-	expireAge      = 2 * time.Second // messages that became due more recently are skipped, because most are about to be sent
+	maxExpireReads = 5000 // approximate limit on the messages read per round
+	// The scan skips messages that have been due for less than expireAge. Most of them are
+	// about to be sent.
+	expireAge = 2 * time.Second
 )
 
 // An expirer marks messages as expired. It scans all messages that are due to be sent, one
-// account after another. The planner, which picks the messages to send, does not find all
-// expired messages, because it skips those whose routes are busy or unusable.
+// account after another.
+//
+// The planner also finds expired messages while it picks the messages to send. But the planner
+// skips messages whose routes are busy or unusable, so this separate scan is needed.
 type expirer struct {
 	node    *state.Node
 	current *policy.Current
 	results *outcome.Outcomes
 	paused  *atomic.Bool // see Dispatcher.Pause
 
-	lane    int
-	account string // account that is being scanned; "" at the start of a lane (a send queue, see Lanes)
+	lane int
+	// account is the account that is being scanned. It is "" when the scan enters a new lane (a
+	// send queue, see Lanes).
+	account string
 	at      store.DueCursor
 }
 
@@ -51,9 +57,9 @@ func (s *expirer) run(ctx context.Context) error {
 	}
 }
 
-// round reads about maxExpireReads messages and closes the expired ones. The next round
-// continues after the last message read. If the policy changes during a round, that round
-// closes nothing, because its decisions may be outdated.
+// round reads about maxExpireReads messages and gives the expired ones their final state. The
+// next round continues after the last message read. If the policy changes during a round, the
+// round's decisions may be outdated and are discarded.
 func (s *expirer) round(ctx context.Context) error {
 	pol, now := s.current.Load(), s.node.Clock()
 	var closing []store.CloseItem

@@ -12,8 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// dispatchMetrics counts calls of the SMS API. The number of label values is bounded, because
-// they are constants or names from the policy.
+// dispatchMetrics counts calls of the SMS API. Each label value is a constant or a name from
+// the policy. So the number of time series is bounded.
 type dispatchMetrics struct {
 	outcomes *prometheus.CounterVec
 	limited  *prometheus.CounterVec
@@ -26,8 +26,8 @@ type dispatchMetrics struct {
 	byBatch map[batchKey]segmentCounters // guarded by mu
 }
 
-// segmentCounters caches the counters of one account and template, to avoid a label lookup per
-// call.
+// segmentCounters caches the counters for one pair of ESME account and template. This avoids a
+// label lookup for each API call.
 type segmentCounters struct{ segments, cost prometheus.Counter }
 
 func newDispatchMetrics(reg prometheus.Registerer) *dispatchMetrics {
@@ -62,14 +62,14 @@ func (m *dispatchMetrics) start(p *policy.Policy) {
 	}
 }
 
-// outcome counts a completed call and records its number of messages.
+// outcome counts a completed API call and records how many messages the call carried.
 func (m *dispatchMetrics) outcome(route string, k store.OutcomeKind, messages int) {
 	m.outcomes.WithLabelValues(route, outcomeName(k)).Inc()
 	m.batches.Observe(float64(messages))
 }
 
-// deferred updates the counter of postponed sends. It adds 1 if the route's rate limit
-// postponed the call, and 1 for each message that a per-phone limit postponed.
+// deferred updates the counter of postponed sends. An API call that hit the route's rate limit
+// counts once. Each message that hit a per-phone limit also counts once.
 func (m *dispatchMetrics) deferred(route string, a *store.BegunAttempt) {
 	if a.Limit >= 0 {
 		m.limited.WithLabelValues(route, "qps").Inc()
@@ -81,7 +81,7 @@ func (m *dispatchMetrics) deferred(route string, a *store.BegunAttempt) {
 	}
 }
 
-// countSegments counts the segments of a call that the API accepted, and their cost.
+// countSegments records the number and the cost of the SMS segments in an accepted API call.
 func (m *dispatchMetrics) countSegments(c *call) {
 	if c.route.Kind == configs.RouteDryRun {
 		return

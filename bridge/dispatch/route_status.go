@@ -22,10 +22,12 @@ type RouteStatus struct {
 	Until    time.Time `json:"until,omitzero"` // time when an open circuit becomes half-open
 	Code     string    `json:"code,omitempty"` // API error code that opened the circuit
 	QPS      int       `json:"qps"`
-	Rate     float64   `json:"rate"` // allowed calls per second; less than QPS after the provider has throttled the route
-	Workers  int       `json:"workers"`
-	Running  int       `json:"running"`           // calls in flight
-	Stopped  bool      `json:"stopped,omitempty"` // whether an operator has paused the route
+	// Rate is the current limit on API calls per second. It falls below QPS when the provider
+	// throttles the route.
+	Rate    float64 `json:"rate"`
+	Workers int     `json:"workers"`
+	Running int     `json:"running"`           // API calls in flight
+	Stopped bool    `json:"stopped,omitempty"` // whether an operator has paused the route
 }
 
 // Routes returns the state of the policy's routes. Only the leader has this state, so ok is
@@ -59,7 +61,8 @@ func (d *Dispatcher) Routes() (list []RouteStatus, ok bool) {
 	return list, true
 }
 
-// routeGauges exposes the state of the routes while this node leads. It is read at each scrape.
+// routeGauges exports the state of the routes while this node is the leader. The values are
+// computed at each scrape.
 type routeGauges struct {
 	dispatcher *Dispatcher
 
@@ -110,8 +113,8 @@ func (f *routeGauges) Collect(ch chan<- prometheus.Metric) {
 	gauge(f.stranded, float64(f.dispatcher.stranded()))
 }
 
-// stranded counts the messages that are due to be sent, but whose account has no usable route.
-// A route is unusable if it is paused or its circuit breaker is not closed.
+// stranded counts the queued messages of ESME accounts that have no usable route. A route is
+// usable if it is not paused and its circuit breaker is closed.
 func (d *Dispatcher) stranded() (count int) {
 	sending, pol := d.leading.Load(), d.policy.Load()
 	if sending == nil {

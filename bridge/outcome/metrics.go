@@ -7,8 +7,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// If a message's delivery report is missing, the bridge polls the provider's API for its state.
-// These are the possible results.
+// If a delivery report is missing, the bridge polls the provider's API for the message's state.
+// These are the possible results of a poll.
 const (
 	pollEnded   = "ended"
 	pollWaiting = "waiting" // the API has no delivery result yet
@@ -16,7 +16,7 @@ const (
 	pollFailed  = "failed"  // the query failed
 )
 
-// outcomeMetrics counts delivery reports and messages without a report.
+// outcomeMetrics counts delivery reports. It also counts the messages whose report is missing.
 type outcomeMetrics struct {
 	reports    *prometheus.CounterVec
 	unresolved prometheus.Counter
@@ -51,7 +51,7 @@ func newOutcomeMetrics(reg prometheus.Registerer) *outcomeMetrics {
 	return m
 }
 
-// polled counts the result of a query for one message.
+// polled counts one poll with the given result.
 func (m *outcomeMetrics) polled(result string) { m.polls.WithLabelValues(result).Inc() }
 
 // unreported counts a message that still has no report at the given age.

@@ -19,15 +19,15 @@ const (
 	errCodeNoTemplate = "031" // the policy lacks the message's account, template or route
 )
 
-// errRepeated refuses a destination that a submit_multi names twice.
+// errRepeated is the error for a destination that appears twice in a submit_multi.
 var errRepeated = errors.New("destination is named twice")
 
 // MaySubmit decides whether to accept a submit_sm. It checks the fields, the template, the
-// phone number, the opt-out list, the budget, and whether sending is paused. It overwrites msg
-// with the message to store.
+// phone number, the opt-out list, the budget and any pauses. It overwrites msg with the message
+// to store.
 //
-// The result "caps" has one bit for each cap (a limit on messages per period) that applies to
-// the message. Any error is a *smpp.StatusError with the reason for the refusal.
+// A cap is a limit on messages per period. The result "caps" is a bit set of the caps that
+// apply to the message. Any error is a *smpp.StatusError with the reason for the refusal.
 func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, now time.Time) (caps uint64, err error) {
 	if err = c.checkPause(PauseAccount, a.SystemID); err != nil {
 		return 0, err
@@ -50,8 +50,10 @@ func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, no
 	return a.capsOf(msg), nil
 }
 
-// destinationError refuses the phone number in two cases. Either sending to its prefix is
-// paused, or the number is known to be unreachable and the account refuses such numbers.
+// destinationError refuses the phone number in two cases:
+//
+//   - The number's prefix is paused in the mode "refuse".
+//   - The number is known to be unreachable, and the account refuses such numbers.
 func (c *Current) destinationError(a *Account, msg *store.Message) error {
 	if c.paused.Load().PrefixMode(a, msg) == PauseRefuse {
 		return refusal.PrefixPaused.Because(errors.New("the prefix of the number is paused"))
@@ -128,7 +130,7 @@ type List struct {
 	draft   *Draft
 	now     time.Time
 	content store.Message
-	err     error           // if set, every destination is refused with this error
+	err     error           // error in the draft, returned for every destination
 	seen    map[string]bool // phone numbers of the destinations that were already checked
 }
 
@@ -147,7 +149,8 @@ func (c *Current) NewList(a *Account, d *Draft, now time.Time) *List {
 	return l
 }
 
-// MaySubmitTo overwrites msg with the message for one destination, and returns its caps.
+// MaySubmitTo overwrites msg with the message for one destination. It returns the caps that
+// apply to that message.
 func (l *List) MaySubmitTo(msg *store.Message, to string) (caps uint64, err error) {
 	if l.err != nil {
 		return 0, l.err
@@ -190,12 +193,12 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	switch v := t.ValidityOf(m, s); {
 	case v.over(now):
 		return nil, RouteChoice{}, expired(s)
-	case v.EndsByLimit(now): // the message would expire before the time of day at which it may be sent
+	case v.EndsByLimit(now): // the message would expire before its sending hours begin
 		return nil, RouteChoice{}, &End{store.EndRejected, cmp.Or(s.Err, errCodeHours)}
 	}
 	// Check the opt-out list again, because the recipient may have opted out after the submit.
-	// The check also depends on the template's class, which is unknown when a long message is
-	// submitted.
+	// Also, the check needs the template's class. For a long message, that class was unknown at
+	// submit time.
 	if c.checkOptOut(routes.Account, t.Class, m.Phone) != nil {
 		return nil, RouteChoice{}, &End{store.EndRejected, errCodeOptedOut}
 	}
@@ -227,7 +230,9 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 		return nil, RouteChoice{}, ErrUnknownAccount
 	}
 	t := p.Templates[m.TemplateCode]
-	if m.Params == "" { // only a long message still lacks its template parameters, even if the ESME named the template
+	// Empty parameters mean that this is a long message. Its parameters must still be extracted
+	// from the joined text, even if the ESME named the template.
+	if m.Params == "" {
 		var err error
 		if t, err = a.MatchJoined(m); err != nil {
 			return nil, RouteChoice{}, err
@@ -240,15 +245,17 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 		return nil, RouteChoice{}, errUnknownTemplate
 	}
 	routes, offered := a.routesFor(t, m)
-	if !offered { // A template that lost the provider's approval still counts as offered. Its messages wait for a new approval.
+	// The variable "offered" stays true if the provider has withdrawn its approval of the
+	// template. The message then waits for a new approval.
+	if !offered {
 		return nil, RouteChoice{}, ErrNoRoute
 	}
 	return t, routes.withoutCompany(m.AvoidCompany), nil
 }
 
-// ClassOf returns the rules of the message's class. They say what to do when it is unknown
-// whether an API call sent the message. If the message's template was removed from the policy,
-// the returned rules forbid sending it again.
+// ClassOf returns the rules of the message's class. The rules say whether to resend the message
+// after an API call with an unknown outcome. If the message's template was removed from the
+// policy, the returned rules forbid a resend.
 func (p *Policy) ClassOf(m store.Message) configs.Class {
 	if acct := p.Accounts[m.Account]; m.TemplateCode == "" && acct != nil {
 		if t, err := acct.MatchJoined(&m); err == nil {
@@ -257,7 +264,9 @@ func (p *Policy) ClassOf(m store.Message) configs.Class {
 	}
 	if t := p.Templates[m.TemplateCode]; t != nil {
 		class := t.ClassRules
-		if m.AvoidCompany != "" { // This message is already a resend through another provider, so it is never repeated.
+		// This message is itself a copy that goes through a second provider. Such a copy is
+		// never resent.
+		if m.AvoidCompany != "" {
 			class.OnUncertain = "report"
 		}
 		return class

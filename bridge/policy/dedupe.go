@@ -48,10 +48,10 @@ func (d *Draft) schedule() string {
 	return strconv.FormatInt(d.SendAt.UnixMilli(), 10)
 }
 
-// setRef applies d.Ref, the client's optional idempotency key. With a key, duplicates are
-// detected by the key and the phone number instead of the content. setRef also stores a hash of
-// the content in msg.Echo. That hash uses the request's fields and not the matched template, so
-// a policy change does not affect it.
+// setRef applies d.Ref, the client's optional idempotency key. With a key, two messages are
+// duplicates if their keys and phone numbers are equal. setRef also stores a hash of the
+// content in msg.Echo. The hash covers only the request's own fields, so it stays the same
+// after a policy change.
 func (d *Draft) setRef(msg *store.Message, now time.Time) {
 	if d.Ref == "" {
 		return
@@ -78,10 +78,9 @@ func inheritDigest(msg, original *store.Message) {
 	}
 }
 
-// Probe returns a message without content, which is used only to find out whether the request
-// is a duplicate. Its digest is computed from the idempotency key (Draft.Ref) and the
-// destination. ok is false if the request has no such key, or if the destination is not a phone
-// number.
+// Probe returns a message without content. The caller uses it to find out whether the request
+// is a duplicate. The message's digest is computed from the idempotency key (Draft.Ref) and the
+// destination. ok is false if the key is missing or the destination is not a phone number.
 func (l *List) Probe(to string) (m store.Message, ok bool) {
 	phone, _, err := l.account.readAddress(store.Address{Addr: to})
 	if err != nil || l.draft.Ref == "" {

@@ -12,21 +12,27 @@ import (
 )
 
 const (
-	refreshAfter = time.Hour // After this time, a Decision is saved again to update its statistics, even if its percentages are unchanged.
-	itemsPerPut  = 256       // This must be even, because the function replace returns two items that must be committed together.
+	// A Decision older than refreshAfter is saved again, even if only its statistics have
+	// changed.
+	refreshAfter = time.Hour
+	// itemsPerPut must be even. The function "replace" returns items in pairs, and a pair must
+	// not be split between commits.
+	itemsPerPut = 256
 )
 
 // Options configures a Controller.
 type Options struct {
-	Journal Counter // If Journal is nil, delivery results are not measured, and traffic returns to the configured route weights.
+	// Journal provides the delivery results. If Journal is nil, the traffic returns to the
+	// configured route weights.
+	Journal Counter
 
-	// Updates lets tests trigger additional updates. The update uses the received value as the
-	// current time.
+	// Updates lets tests trigger additional updates. A test sends the value that the update
+	// should use as the current time.
 	Updates <-chan time.Time
 }
 
-// A Controller periodically decides which share of the traffic each route gets, and stores the
-// results as Decision values. It works only while its node is the leader.
+// A Controller periodically decides each route's share of the traffic. It stores the results as
+// Decision values. It works only while its node is the leader.
 type Controller struct {
 	opts      Options
 	node      *state.Node
@@ -136,8 +142,8 @@ func (c *Controller) changes(pol *policy.Policy, m *meter, now time.Time) (items
 	return items, err
 }
 
-// commit stores the items. They contain absolute percentages, so committing them twice is
-// harmless.
+// commit stores the items. They contain the new percentages rather than differences, so a
+// repeated commit is harmless.
 func (c *Controller) commit(ctx context.Context, items []store.PutItem) error {
 	if len(items) == 0 {
 		return nil

@@ -12,8 +12,8 @@ import (
 const (
 	period      = 10 * time.Minute
 	periodCount = 36              // number of periods that are kept
-	reportWait  = 3 * time.Minute // time to wait for delivery reports before a finished period is read
-	maxRead     = 100_000         // If a period has more messages, only its last minutes are read.
+	reportWait  = 3 * time.Minute // wait for delivery reports after the end of a period
+	maxRead     = 100_000         // limit on the messages read per period (see meter.read)
 	maxScopes   = 500             // maximum number of scopes (pairs of template and carrier) per account
 )
 
@@ -22,8 +22,8 @@ type Counter interface {
 	Count(context.Context, journal.CountQuery) (journal.Counts, error)
 }
 
-// A meter caches the delivery statistics of recent periods, so that each period is read only
-// once from the journal (the message history).
+// A meter caches the delivery statistics of recent periods. It reads each period only once from
+// the journal (the message history).
 type meter struct {
 	journal  Counter // nil if the journal is disabled
 	accounts []string
@@ -31,7 +31,7 @@ type meter struct {
 	results  map[Scope]map[string]*series // indexed by scope and then by route name
 }
 
-// advance reads the periods that have ended since the last call. The accounts must be sorted.
+// advance reads the finished periods that are not cached yet. The account names must be sorted.
 func (m *meter) advance(ctx context.Context, accounts []string, now time.Time) error {
 	end := now.Add(-reportWait).Truncate(time.Minute)
 	oldest := end.Add(-periodCount * period)
@@ -50,8 +50,8 @@ func (m *meter) advance(ctx context.Context, accounts []string, now time.Time) e
 
 // read counts the messages of a period with two queries. The first query is cheap and returns
 // only the total of each minute. The second query groups the messages by account, template,
-// carrier, route and delivery time. To limit the cost of the second query, read skips the
-// oldest minutes until at most maxRead messages remain. The last minute is never skipped.
+// carrier, route and delivery time. That query is expensive, so it skips the oldest minutes
+// until at most maxRead messages remain. The last minute is never skipped.
 func (m *meter) read(ctx context.Context, f journal.Filter) ([]journal.Group, error) {
 	minutes, err := m.journal.Count(ctx, journal.CountQuery{Filter: f, By: []string{"minute"}})
 	if err != nil || minutes.Total.Accepted == 0 {
@@ -70,8 +70,8 @@ func (m *meter) read(ctx context.Context, f journal.Filter) ([]journal.Group, er
 	return counts.Groups, err
 }
 
-// addPeriod drops the oldest period and adds a new one. The argument holds the counts that read
-// returned for the new period.
+// addPeriod drops the oldest period and adds a new one. The argument is the result of
+// meter.read for the new period.
 func (m *meter) addPeriod(groups []journal.Group) {
 	m.end = m.end.Add(period)
 	scopes := m.dropOldest()

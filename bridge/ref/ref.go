@@ -22,12 +22,12 @@ import (
 const (
 	// MaxLength is the maximum length of a ref.
 	MaxLength = 64
-	// Period is how long a ref is remembered after the send time of its message. Callers may
-	// retry a request for 24 hours. The extra 10 minutes cover the time for which the last
-	// signed request remains valid.
+	// Period is how long the gateway remembers a ref, counted from the message's send time.
+	// Clients may retry a request for 24 hours. Period is 10 minutes longer, because the
+	// signature of the last retry stays valid for a while.
 	Period = 24*time.Hour + 10*time.Minute
 
-	tag smpp.Tag = 0x1405 // this optional parameter holds the content hash, followed by the ref
+	tag smpp.Tag = 0x1405 // TLV with the content hash, followed by the ref
 
 	hashSize = 8
 )

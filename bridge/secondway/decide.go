@@ -8,9 +8,10 @@ import (
 	"smppbridge/store"
 )
 
-// decide checks candidate c, a one-time code whose delivery report may be overdue. Such a code
-// is sent a second time, through another provider. The method returns that second SMS, or nil
-// if none is needed now. It sets c.done if the candidate needs no further check.
+// decide checks whether candidate c needs a second SMS. A candidate is a sent message with a
+// one-time code. If its delivery report is overdue, the message is sent again through another
+// provider. The method returns that second SMS, or nil if none is needed now. It sets c.done if
+// the candidate needs no further check.
 func (s *search) decide(c *candidate) (*store.SecondWayItem, error) {
 	age := s.node.Age(c.called)
 	if age < c.delay {
@@ -32,8 +33,8 @@ func (s *search) decide(c *candidate) (*store.SecondWayItem, error) {
 }
 
 // eligible reports whether the candidate still awaits its delivery report and has no second
-// SMS. If the cluster was recovered after a loss of nodes, all messages from before the
-// recovery are ineligible. The lost nodes may already have sent their second SMS.
+// SMS. The message must also be newer than the cluster's last disaster recovery. For an older
+// message, a lost node may already have sent the second SMS.
 func (s *search) eligible(c *candidate, status *store.Status) bool {
 	return awaitsReport(status) && status.Attempt == c.attempt && status.Partner == 0 && !status.NoSecond && status.AcceptedAt > s.recoveredAt
 }

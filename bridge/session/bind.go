@@ -14,8 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// Bind accepts or refuses a bind request. An accepted bind is committed to the replicated state
-// before Bind returns, so the commit precedes the bind_resp. Bind implements smpp.Backend.
+// Bind accepts or refuses a bind request. It commits an accepted bind to the replicated state
+// before the bind_resp is sent. Bind implements smpp.Backend.
 func (r *Registry) Bind(ctx context.Context, s *smpp.Session, req *smpp.Bind) (smpp.Options, error) {
 	peer := policy.NewPeer(s)
 	acct, err := r.authenticate(ctx, peer, req)
@@ -30,8 +30,8 @@ func (r *Registry) Bind(ctx context.Context, s *smpp.Session, req *smpp.Bind) (s
 	return r.optionsOf(acct), nil
 }
 
-// recordRefusal logs a refusal, after adding the reason and the account to k. If the account
-// exists, it also counts the refusal in the account's statistics.
+// recordRefusal fills in the reason and the account in k, and logs the refusal. If the account
+// exists, the refusal is also counted in the account's statistics.
 func (r *Registry) recordRefusal(ctx context.Context, k refusalKind, acct *policy.Account, from net.Addr, err error) {
 	k.reason = policy.RefusalReason(err)
 	if acct != nil {
@@ -44,8 +44,8 @@ func (r *Registry) recordRefusal(ctx context.Context, k refusalKind, acct *polic
 	r.refusals.add(ctx, k, err)
 }
 
-// authenticate checks a bind request, except for the bind limit. If the account exists, it is
-// returned even with an error.
+// authenticate checks a bind request, but not the account's bind limit. If the account exists,
+// authenticate returns it even when the check fails.
 func (r *Registry) authenticate(ctx context.Context, peer *policy.Peer, req *smpp.Bind) (*policy.Account, error) {
 	pol := r.policy.Load()
 	if pol.Version == 0 {
@@ -63,7 +63,8 @@ func (r *Registry) authenticate(ctx context.Context, peer *policy.Peer, req *smp
 		r.lockout.unknownAccount(peer.Network())
 		err = policy.RefusedUnknown
 	}
-	if err != nil && locked && !pol.Doc.StrictLockout { // the status and the response time must not reveal whether the system_id exists
+	// Neither the status nor the response time may reveal whether the system_id exists.
+	if err != nil && locked && !pol.Doc.StrictLockout {
 		state.Sleep(ctx, refuseAfter-time.Since(began))
 		err = &smpp.StatusError{Status: smpp.StatusBindFail, Err: err}
 	}
@@ -71,9 +72,9 @@ func (r *Registry) authenticate(ctx context.Context, peer *policy.Peer, req *smp
 }
 
 // checkAccount checks the peer's access rights and password. Too many wrong passwords lock the
-// peer's address. If strict is false, passwords from a locked address are still verified, but
-// at a limited rate. If strict is true, they are at most compared with the cache of verified
-// passwords.
+// peer's address. Normally, passwords from a locked address are still verified, but at a
+// limited rate. If strict is true, a locked address is refused unless checkCached accepts the
+// attempt.
 func (r *Registry) checkAccount(ctx context.Context, peer *policy.Peer, acct *policy.Account, a attempt, strict bool) error {
 	from := source{account: acct.SystemID, network: peer.Network()}
 	trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(peer.Addr)
@@ -96,8 +97,8 @@ func (r *Registry) checkAccount(ctx context.Context, peer *policy.Peer, acct *po
 }
 
 // checkPassword verifies a password if no lockout applies, and records the result. A password
-// that is already cached as wrong is refused immediately, and does not count towards a lockout
-// again.
+// that is cached as wrong is refused immediately. Such a repeated mistake does not count
+// towards a lockout.
 func (r *Registry) checkPassword(ctx context.Context, from source, a attempt) error {
 	right, cached := r.passwords.cached(a)
 	if cached && !right {
@@ -126,12 +127,12 @@ func (r *Registry) checkPassword(ctx context.Context, from source, a attempt) er
 }
 
 // checkInTurn verifies a password from a locked address. Such an address gets one attempt per
-// interval, called a turn, and checkInTurn waits for it. A correct password does not use up the
-// turn.
+// interval, called a turn. checkInTurn waits for the next turn. A correct password does not use
+// up the turn.
 //
 // An attacker and a legitimate client may share the address. So a refusal is delayed until the
-// next turn has begun. While an attacker with one connection waits for that refusal, the
-// legitimate client can take the turn.
+// next turn has begun. The delay blocks the attacker's connection, and the legitimate client
+// can take the turn.
 func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, locked error) (err error) {
 	began := time.Now()
 	a.allowed = func() error {
@@ -147,7 +148,9 @@ func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, lock
 		}
 		turn = r.lockout.takeTurn(from)
 	}
-	if turn == nil { // Check the cache only after the wait. Otherwise an attacker could test passwords at full speed.
+	// No turn became free. The cache is checked only now, after the wait. Otherwise an attacker
+	// could test passwords against the cache at full speed.
+	if turn == nil {
 		err = r.checkCached(from, a, locked)
 	} else if err = r.checkPassword(ctx, from, a); err == nil {
 		r.lockout.returnTurn(turn)
@@ -185,8 +188,8 @@ func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Sessio
 	return nil
 }
 
-// fitVersion decides whether the restrictions of SMPP 3.3, such as short message ids, apply to
-// s. The decision holds until the session ends.
+// fitVersion decides whether s gets the restrictions of SMPP 3.3, such as short message ids.
+// The decision holds until the session ends.
 func (r *Registry) fitVersion(acct *policy.Account, s *Session) {
 	if s.InterfaceVersion() >= 0x34 || acct.LaxVersion {
 		return

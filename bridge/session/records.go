@@ -26,11 +26,11 @@ type bindRecords struct {
 	closing  chan struct{} // semaphore for BindClose commands
 
 	mu       sync.Mutex
-	accounts map[string]*accountBinds // guarded by mu; accounts that have bound to this process
-	// A session enters this map before its BindOpen is proposed. It leaves the map after its
-	// BindClose is committed.
-	sessions    map[uint64]*Session // guarded by mu; the key is the session id
-	comparisons uint64              // guarded by mu; how often the records were compared with the sessions
+	accounts map[string]*accountBinds // accounts that have bound to this process (guarded by mu)
+	// A session enters this map before its store.BindOpen command is proposed. It leaves the
+	// map after its store.BindClose command is committed.
+	sessions    map[uint64]*Session // by session id (guarded by mu)
+	comparisons uint64              // number of comparisons between records and sessions (guarded by mu)
 }
 
 // accountBinds holds the binds of one account on this node. Its fields are guarded by
@@ -45,14 +45,16 @@ type accountBinds struct {
 }
 
 const (
-	bindSlotWait   = 500 * time.Millisecond // how long a bind waits while its account is at the limit; a running probe extends the wait
-	bindPoll       = 100 * time.Millisecond // how often a waiting bind checks whether other nodes have removed records
+	// bindSlotWait is how long a bind waits while its account is at the limit. A running probe
+	// extends the wait.
+	bindSlotWait   = 500 * time.Millisecond
+	bindPoll       = 100 * time.Millisecond // interval at which a waiting bind checks for a free slot
 	bindTries      = 2                      // maximum number of BindOpen commands per bind
-	releaseTimeout = 2 * time.Second        // how long a probe waits until the records of dead sessions are removed
+	releaseTimeout = 2 * time.Second        // time that a probe allows for removing dead sessions' records
 )
 
 // maxClosing is the maximum number of BindClose commands in flight. Without this limit, a mass
-// disconnect would fill the queue of Raft proposals and leave no room for submits.
+// disconnect would fill the queue of Raft proposals. That would block submits.
 const maxClosing = 256
 
 func newBindRecords(r *Registry) *bindRecords {
@@ -94,9 +96,9 @@ func (b *bindRecords) open(ctx context.Context, s *Session, cmd *store.BindOpen)
 		ok = ok && r.OK
 		b.opened(s, ok)
 		if err != nil {
-			// The command may still be applied later. The background task keepBinds then
-			// removes the stale record. Proposing a BindClose here would be harmful: while
-			// there is no leader, every failed bind would leave one more proposal waiting.
+			// Despite the error, the command may still be applied later. The background task
+			// keepBinds then removes the stale record. Do not propose a BindClose here. While
+			// there is no leader, such proposals would pile up, one for each failed bind.
 			b.untrack(s)
 			return err
 		}
@@ -108,8 +110,8 @@ func (b *bindRecords) open(ctx context.Context, s *Session, cmd *store.BindOpen)
 	return policy.RefusedLimit
 }
 
-// track registers a session before its BindOpen is proposed. Otherwise keepBinds, which removes
-// records that have no session, could remove the new record.
+// track registers a session before its BindOpen is proposed. The order matters, because
+// keepBinds removes the records of unregistered sessions.
 func (b *bindRecords) track(s *Session) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -187,24 +189,28 @@ func (b *bindRecords) reserve(cmd *store.BindOpen) (changed <-chan struct{}, ok 
 	return a.changed, false
 }
 
-// release removes the record of an ended session in the background. If this node crashes first,
-// the record is removed when the node restarts. If a delayed BindOpen recreates the record
-// after its removal, keepBinds removes it again.
+// release starts a background task that removes the record of an ended session. If this node
+// crashes first, the record is removed when the node restarts. A delayed BindOpen can recreate
+// the record. keepBinds then removes the record again.
 func (b *bindRecords) release(s *Session) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	a := b.accountLocked(s.Account)
 	if _, ok := a.bound[s]; !ok {
-		return // another call has already started the removal
+		return // the removal has already started
 	}
 	delete(a.bound, s)
 	a.rememberLocked(s)
 	b.node.Go(func(ctx context.Context) {
-		_ = b.registry.receivers.Settled(ctx, s) // First commit which receipts the ESME has acknowledged, or another node could resend them.
-		s.bindLock <- struct{}{}                 // Keep b.rebind from recreating the record after the BindClose.
+		// First wait until the ESME's acknowledgements of receipts are committed. Otherwise
+		// another node could resend those receipts.
+		_ = b.registry.receivers.Settled(ctx, s)
+		s.bindLock <- struct{}{} // Keep b.rebind from recreating the record after the BindClose.
 		cmd := &store.BindClose{Node: b.node.ID, Incarnation: b.node.Incarnation.Load(), Session: s.ID()}
 		b.closing <- struct{}{}
-		_, _ = b.node.Commit(ctx, cmd) // Commit fails only if this node is stopping. Its next start removes the record.
+		// Commit fails only if this node is stopping. The record is then removed when the node
+		// restarts.
+		_, _ = b.node.Commit(ctx, cmd)
 		<-b.closing
 		<-s.bindLock
 		close(s.released)

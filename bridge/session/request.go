@@ -15,7 +15,7 @@ const passwordTimeout = 8 * time.Second
 // A Request holds the credentials of an HTTP request: a password, an HMAC signature, or both.
 type Request struct {
 	Peer     *policy.Peer
-	From     net.Addr // the client's address; recorded if the request is refused
+	From     net.Addr // client's address, for the record of a refusal
 	SystemID string
 	Password string
 	// Signature verifies the request's signature. It is nil if the request is not signed.
@@ -56,11 +56,11 @@ func (r *Registry) checkRequest(ctx context.Context, pol *policy.Policy, acct *p
 		// Too many wrong passwords cause a lockout. During a lockout, a request from an
 		// untrusted address is refused immediately. A request from a trusted address waits for
 		// a rate-limited password check, as a bind does. So the legitimate client keeps
-		// working, while guessing stays slow.
+		// working, but an attacker can guess only slowly.
 		trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(req.Peer.Addr)
-		// Unlike a bind, a successful request does not reset the count of wrong passwords. A
-		// legitimate client would reset it so often that an attacker at the same address would
-		// never be locked out.
+		// Unlike a bind, a successful HTTP request does not reset the count of wrong passwords.
+		// Otherwise a legitimate client would reset the count constantly. An attacker at the
+		// same address would then never be locked out.
 		a := attempt{password: req.Password, deadline: time.Now().Add(passwordTimeout)}
 		err = r.checkAccount(ctx, req.Peer, acct, a, pol.Doc.StrictLockout || !trusted)
 	}

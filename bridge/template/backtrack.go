@@ -2,15 +2,15 @@ package template
 
 import "unicode/utf8"
 
-// backtrack splits a text into the values of p's variables, so that every value has the allowed
-// characters and length. It prefers the shortest first value, then the shortest second value,
-// and so on. On success, it stores the end offsets of the values in *ends and returns true. The
-// caller must first check the text with pattern.fits.
+// backtrack splits a text into the values of p's variables. Every value must have the allowed
+// characters and length. backtrack prefers the shortest first value, then the shortest second
+// value, and so on. On success, it stores the end offsets of the values in *ends and returns
+// true. The caller must first check the text with pattern.fits.
 //
 // The algorithm uses dynamic programming, from the last variable to the first. For each
-// variable, markEnds finds the positions where the value can end so that the rest of the text
-// matches. Then markStarts finds the positions where the value can begin. Both steps take
-// linear time, even for a repetitive text.
+// variable, markEnds finds where the value can end, given that the remaining text must match.
+// Then markStarts finds where the value can begin. Both steps take linear time, even for a
+// repetitive text.
 func (p *pattern) backtrack(text string, ends *splits, s *scratch) bool {
 	base, limit := len(p.prefix()), len(text)-len(p.suffix())
 	s.measure(text[base:limit])
@@ -51,9 +51,10 @@ func (s *scratch) measure(text string) {
 	s.offsets = append(s.offsets, int32(len(text)))
 }
 
-// find records in s.found every position in text where the literal (a fixed part of the
-// template) begins. It uses the Knuth-Morris-Pratt algorithm, which takes linear time even for
-// repetitive texts. A literal is valid UTF-8, so it matches only at character boundaries.
+// find sets s.found for every position where the literal begins in text. A literal is a fixed
+// part of the template. The search uses the Knuth-Morris-Pratt algorithm, which takes linear
+// time even for repetitive texts. A literal is valid UTF-8, so it matches only at character
+// boundaries.
 func (s *scratch) find(text, literal string) {
 	s.found = resize(s.found, len(s.offsets))
 	if literal == "" { // The empty literal between two adjacent variables matches everywhere.
@@ -99,10 +100,9 @@ func (s *scratch) extend(literal string, matched int, c byte) int {
 	return matched
 }
 
-// markEnds finds the positions where the current variable's value can end. The literal that
-// follows the variable must begin at such a position, and the next variable must be able to
-// begin after that literal. markEnds sets next[i] to the first such position at or after i, or
-// to -1.
+// markEnds finds the positions where the current variable's value can end. Such a position must
+// be followed by the literal, and then by a valid start of the next variable. markEnds sets
+// next[i] to the first such position at or after i. If there is none, next[i] is -1.
 func (s *scratch) markEnds(text, literal string, next []int32) {
 	s.find(text, literal)
 	chars := utf8.RuneCountInString(literal)

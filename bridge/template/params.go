@@ -2,9 +2,10 @@ package template
 
 import "strings"
 
-// Params builds TemplateParam, the JSON object with a template's values that the SMS API
-// expects. The argument "code" selects the template. The keys of the map must be exactly the
-// template's variables. The values are checked as in Match. The error is a *NoMatch.
+// Params builds the TemplateParam field of an SMS API request. This field is a JSON object with
+// the values of a template's variables. The argument "code" is the template code. The keys of
+// the map must be exactly the template's variables. The values are checked as in Match. Any
+// error is a *NoMatch.
 func (s *Set) Params(code string, values map[string]string) (string, error) {
 	i, ok := s.byCode[code]
 	if !ok {

@@ -9,7 +9,9 @@ import (
 // A phrase recognizes words that reveal the purpose of an SMS text, such as "your verification
 // code is".
 type phrase struct {
-	hints   []string // lower-case keywords; the slower regexp runs only if the text has a keyword
+	// hints holds lower-case keywords. The regexp is slow, so it runs only on texts that
+	// contain one of them.
+	hints   []string
 	wording *regexp.Regexp
 }
 
@@ -28,7 +30,7 @@ func (ms phrases) foundIn(text string) bool {
 }
 
 // optOutPhrases match an opt-out notice, such as "reply STOP", in a normalized text. The notice
-// need not end the text, because a link or other words can follow it.
+// can be followed by a link or other words.
 var optOutPhrases = phrases{
 	newPhrase("退 拒 阅", noticeLeave+`,?`+noticeReply+noticeWord+`|`+noticeReply+noticeWord+`([至到]\d+)?,?(即?可)?`+noticeLeave),
 	newPhrase("退订", `退订,?`+noticeReply+`["(]?\w|`+noticeReply+`["(]?\w{1,5}[")]?退订`),
@@ -43,8 +45,8 @@ const (
 	englishName = `(?i:\b((your|verification|security|login|sign-in|auth\w*) code|one[- ]time (code|password|pin)|passcode|otp)\b)`
 )
 
-// codeValue matches a possible one-time code, and codePhrases match the typical wording around
-// it. Convert full-width characters to ASCII before matching.
+// codeValue matches a possible one-time code. codePhrases match the typical wording around such
+// a code. The caller must first convert full-width characters to ASCII.
 var (
 	codeValue   = regexp.MustCompile(`\b(\d{4,8}|\d{3}[ -]\d{3})\b|([码碼是为:]|\bis)` + codeOpening + `[[:alnum:]]{4,8}\b`)
 	codePhrases = phrases{

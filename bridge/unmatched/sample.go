@@ -10,16 +10,18 @@ import (
 )
 
 const (
-	maxTexts       = 20_000   // limit for one account's sample, and for the merged sample from Recorder.Collect
-	maxTextBytes   = 2048     // Longer texts are not sampled, because a template has at most 500 characters.
-	maxSampleBytes = 8 << 20  // limit for one account's sample, and for the merged sample from Recorder.Collect
-	maxNodeBytes   = 64 << 20 // limit for all samples on a node, divided equally among the accounts
+	maxTexts = 20_000 // limit per account, and for the result of Recorder.Collect
+	// Texts longer than maxTextBytes are not sampled, because a template has at most 500
+	// characters.
+	maxTextBytes   = 2048
+	maxSampleBytes = 8 << 20  // limit per account, and for the result of Recorder.Collect
+	maxNodeBytes   = 64 << 20 // limit per node, divided equally among the accounts
 	entryOverhead  = 64       // approximate size in bytes of an entry without its text
 )
 
 // An entry is a sampled text.
 type entry struct {
-	Rank uint64 `json:"rank"` // random number; entries with the same rank count as the same message
+	Rank uint64 `json:"rank"` // random number that also identifies the message
 	At   int64  `json:"at"`   // Unix seconds
 	Text string `json:"text"`
 }
@@ -76,9 +78,8 @@ func (s *sample) countRemoval(e entry) {
 	s.changes++
 }
 
-// unexpired removes the expired entries and returns a copy of the others. It also removes
-// entries whose timestamps are far in the future, because those timestamps come from a wrong
-// clock.
+// unexpired removes the expired entries and returns a copy of the others. A timestamp far in
+// the future comes from a wrong clock. An entry with such a timestamp also counts as expired.
 func (s *sample) unexpired(now time.Time) (_ []entry, changes uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -21,7 +21,7 @@ type metrics struct {
 	isBound   func(route string) bool
 
 	mu     sync.Mutex
-	routes map[string]bool // guarded by mu; routes that have metrics
+	routes map[string]bool // routes that have metrics (guarded by mu)
 }
 
 func newMetrics(reg prometheus.Registerer, bound func(string) bool) (*metrics, error) {

@@ -16,13 +16,15 @@ import (
 // These are message types in the esm_class of a deliver_sm (SMPP 3.4, 5.2.12).
 const (
 	typeMask    byte = 0x3C
-	typeAck     byte = 0x08 // delivery acknowledgement; some centres use this type for receipts
+	typeAck     byte = 0x08 // delivery acknowledgement, used for receipts by some message centres
 	typeInterim byte = 0x20 // an intermediate notification
 )
 
-const maxID = 128 // maximum length of a message_id in octets; SMPP 3.4 allows only 64
+// maxID is the maximum length of a message_id in octets. It is more tolerant than SMPP 3.4,
+// which allows 64.
+const maxID = 128
 
-const maxCodeLength = 64 // maximum length of a report's Code, in bytes
+const maxCodeLength = 64 // maximum length of IncomingReport.Code, in bytes
 
 // isReceipt reports whether m is a receipt. Some message centres do not set the receipt type in
 // esm_class. Their receipts are recognised by the receipted_message_id TLV.
@@ -62,8 +64,9 @@ func (r *route) readReceipt(m *smpp.DeliverSM) (report provider.IncomingReport, 
 	return report, true
 }
 
-// receiptIDs converts the message_ids in a receipt's TLV and in its text to BizIDs (see
-// route.bizID). The second result is set only if the two name different messages.
+// receiptIDs converts a receipt's message_ids to BizIDs (see route.bizID). A receipt can have
+// one id in a TLV and one in its text. The second result is set only if these ids refer to
+// different messages.
 func (r *route) receiptIDs(param, text string) (first, second string) {
 	if len(param) > maxID || len(text) > maxID {
 		return "", ""
@@ -102,14 +105,15 @@ func receiptFields(m *smpp.DeliverSM) map[string]string {
 	if payload, ok := m.TLVs.Get(smpp.TagMessagePayload); ok && text == "" {
 		text = payload
 	}
-	if strings.HasPrefix(text, "\x00") { // The text is in UCS-2. Removing the zero bytes converts its fields to ASCII.
+	// The text is in UCS-2. Removing the zero bytes converts its fields to ASCII.
+	if strings.HasPrefix(text, "\x00") {
 		text = strings.ReplaceAll(text, "\x00", "")
 	}
 	text = spacedField.ReplaceAllString(strings.ReplaceAll(text, " date:", "_date:"), "$1$2")
 	fields := make(map[string]string)
 	for _, match := range receiptField.FindAllStringSubmatch(text, -1) {
 		name := strings.ToLower(match[1])
-		if name == "text" { // the rest quotes the original SMS, and must not be parsed as fields
+		if name == "text" { // the rest is a quote from the original SMS
 			break
 		}
 		if fields[name] == "" {
@@ -182,9 +186,10 @@ func isErr(s string) bool {
 	return len(s) == 3 && s != "000"
 }
 
-// receiptPhone returns the recipient's phone number. It is normally the receipt's source_addr,
-// but some centres swap the two addresses. They are assumed to be swapped if source_addr is the
-// route's own sender address or a Chinese service number (prefix 106).
+// receiptPhone returns the recipient's phone number, which is normally the receipt's
+// source_addr. Some centres swap the two addresses. So destination_addr is used if source_addr
+// looks like a sender. That means the route's own address or a Chinese service number (prefix
+// 106).
 func (r *route) receiptPhone(m *smpp.DeliverSM) string {
 	source := phoneOf(m.SourceAddr)
 	if strings.HasPrefix(strings.TrimPrefix(source, "86"), "106") || source != "" && source == phoneOf(r.SMPP.SourceAddr) {
@@ -202,10 +207,9 @@ func phoneOf(addr string) string {
 	return addr
 }
 
-// bizID converts a centre's message_id to a BizID, the key by which the bridge matches receipts
-// to messages. It prepends the name of the route's account at the centre, because different
-// centres may use the same ids. If base is not 0, it parses id in that base and converts it to
-// hexadecimal.
+// bizID converts a centre's message_id to a BizID. The bridge uses BizIDs to match receipts to
+// messages. Different centres may use the same ids, so a BizID begins with the route's provider
+// account. If base is not 0, the id is converted from that base to hexadecimal.
 func (r *route) bizID(id string, base int) string {
 	if id == "" {
 		return ""

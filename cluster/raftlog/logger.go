@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// NewLogger returns a logger for the Raft libraries that writes to log. It lowers level Info to
-// Debug, because the node logs the important events itself. It also uses Debug for a warning or
-// an error that repeats within a minute.
+// NewLogger adapts log for use by the Raft libraries. Their Info lines are logged at level
+// Debug, because the node logs the important events itself. If a warning or an error repeats
+// within a minute, the repetition is also logged at Debug.
 func NewLogger(log *slog.Logger) hclog.Logger {
 	l := hclog.NewInterceptLogger(&hclog.LoggerOptions{Output: io.Discard, Level: hclog.Off})
 	l.RegisterSink(&slogSink{log: log})

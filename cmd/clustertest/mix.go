@@ -18,12 +18,18 @@ import (
 // These settings belong to the test scenario "mix", which injects all kinds of API faults
 // together.
 const (
-	mixResendAfter  = "8s"            // Nodes wait this long before a resend. By then, API queries list every sent message.
-	mixDrain        = 4 * time.Minute // The test waits this long for the last receipts. All messages expire within this time.
-	mixMinDelivered = 0.7             // A run fails if the share of DELIVRD receipts is lower than this.
-	mixShort        = time.Minute     // Only longer runs drop delivery reports, because a node needs two minutes to notice a missing one.
-	mixMinInterval  = 3 * time.Second // minimum time between changes of the faults
-	mixMaxInterval  = 7 * time.Second
+	// mixResendAfter is how long a node waits before it resends a message. After this time, a
+	// query to the API reliably shows whether the message was sent.
+	mixResendAfter = "8s"
+	// mixDrain is how long the test waits for the last receipts. It is long enough for any
+	// unsent message to expire.
+	mixDrain        = 4 * time.Minute
+	mixMinDelivered = 0.7 // share of DELIVRD receipts that a run needs to pass
+	// A node needs two minutes to notice a missing delivery report. So reports are dropped only
+	// in runs longer than mixShort.
+	mixShort       = time.Minute
+	mixMinInterval = 3 * time.Second // minimum time between changes of the faults
+	mixMaxInterval = 7 * time.Second
 )
 
 // mixFleet returns the ESMEs of one node. All nodes together get 500 messages per second.
@@ -109,8 +115,8 @@ func outage(random *rand.Rand) aliyunsim.Outage {
 		ForMS: 1000 + random.IntN(5000)}
 }
 
-// bursts returns one random fault, which hits a limited number of API calls. Other calls
-// succeed in between, so the bridge's circuit breaker does not stay open for long.
+// bursts returns one random fault that affects a limited number of API calls. Successful calls
+// are mixed in, so the bridge's circuit breaker does not stay open for long.
 func bursts(random *rand.Rand) aliyunsim.Faults {
 	all := aliyunsim.Faults{
 		{Kind: aliyunsim.FaultThrottle, Count: 8, Probability: 0.5},

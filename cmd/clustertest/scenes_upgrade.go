@@ -42,15 +42,17 @@ func rollingUpgrade(ctx context.Context, r *round) error {
 	})
 }
 
-// upgrade restarts a node with the daemon under test. The first node is killed instead of
-// stopped. This checks that the new daemon can open the data after a crash of the previous
-// release.
+// upgrade restarts a node with the daemon under test. On the first node, the old daemon is
+// killed instead of stopped cleanly. This checks that the new daemon can open the data left by
+// a crash.
 func upgrade(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	defer r.endFault(n)
 	if n.index == 0 {
 		n.proc.kill()
-		r.book.allowLosses() // The previous release keeps no message journal, so the journal may lack earlier messages.
+		// The previous release keeps no message journal. So messages from before the upgrade
+		// may be missing from the journal.
+		r.book.allowLosses()
 	} else if err := n.proc.terminate(ctx, stopTimeout); err != nil {
 		return err
 	}

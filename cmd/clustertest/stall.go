@@ -10,17 +10,19 @@ import (
 	"time"
 )
 
-// If the test machine is unresponsive for this long, the test tolerates refused submits and
-// disconnects. A Raft election needs about six disk syncs in a row, so at 400 ms per sync it
-// takes more than two seconds. After two seconds without a leader, a node refuses submits.
+// stalled is the delay at which the test machine counts as unresponsive. The test then
+// tolerates refused submits and disconnects.
+//
+// A node refuses submits after two seconds without a leader. A Raft election needs about six
+// disk syncs in a row. At 400 ms per sync, the election exceeds those two seconds.
 const stalled = 400 * time.Millisecond
 
 // A probe detects periods in which the test machine is unresponsive. It measures how late a
 // timer fires and how long a disk sync takes. On a shared machine, each can take seconds.
 type probe struct {
 	mu    sync.Mutex
-	worst time.Duration // guarded by mu; longest stall since the last call of probe.take
-	since time.Time     // guarded by mu; start of the current measurement
+	worst time.Duration // longest stall since the last probe.take (guarded by mu)
+	since time.Time     // start of the current measurement (guarded by mu)
 }
 
 // probeEvery is the interval between measurements.

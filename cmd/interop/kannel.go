@@ -101,11 +101,12 @@ func (r *kannelRun) listen() (stop func(), err error) {
 	}
 	r.callback = "http://" + l.Addr().String() + "/"
 	srv := &http.Server{Handler: http.HandlerFunc(r.report), ReadHeaderTimeout: 5 * time.Second}
-	go func() { _ = srv.Serve(l) }() // exits when the stop function is called
+	go func() { _ = srv.Serve(l) }() // runs until srv is closed
 	return func() { srv.Close() }, nil
 }
 
-// The bits of Kannel's dlr-mask, which are also the types of its reports.
+// These are the bits of Kannel's dlr-mask. Kannel uses the same values for the type of a
+// delivery report.
 const (
 	dlrDelivered   = 1
 	dlrFailed      = 2
@@ -154,8 +155,8 @@ func (r *kannelRun) send(ctx context.Context, m message, smscID string) error {
 		"charset": {"UTF-8"}, "text": {m.Text}, "coding": {"0"}, "smsc": {smscID},
 		"dlr-mask": {strconv.Itoa(dlrEverything)},
 		"dlr-url":  {r.callback + "?name=" + url.QueryEscape(m.Name) + "&" + dlrParameters},
-		// Clients may still send a vendor TLV that their previous provider required. The daemon
-		// must ignore it for this account.
+		// Add a vendor TLV, like a client that is still configured for its previous provider.
+		// For the test's account, smppbridged must ignore this TLV.
 		"meta-data": {"?smpp?entity_id=1101000000000000001"},
 	}
 	if m.Coding == "ucs2" {

@@ -5,14 +5,14 @@ import (
 	"fmt"
 )
 
-// operands holds the text and the phone numbers for testing SMPP operations other than a plain
-// submit_sm. Each client script runs these operations after it has received the receipts of its
-// ordinary messages.
+// operands holds the text and the phone numbers for testing further SMPP operations, such as
+// data_sm and cancel_sm. Each client script first submits its ordinary messages and waits for
+// their receipts. Then it runs these operations.
 type operands struct {
 	Text      string   `json:"text"`      // text for data_sm and submit_multi
 	Data      string   `json:"data"`      // destination of data_sm
-	Multi     []string `json:"multi"`     // destinations of submit_multi; the last one is invalid
-	Scheduled string   `json:"scheduled"` // destination of a scheduled submit_sm, which is replaced and then cancelled
+	Multi     []string `json:"multi"`     // destinations of submit_multi, ending with an invalid one
+	Scheduled string   `json:"scheduled"` // destination of the scheduled message for replace_sm and cancel_sm
 }
 
 // operandsFor returns the operands of the n-th client.
@@ -52,7 +52,7 @@ func operations() []operation {
 	}
 }
 
-// checkOperations checks the response to each operation, and the texts that reached the
+// checkOperations checks the response to each operation. It also checks which texts reached the
 // simulated SMS API.
 func (r *report) checkOperations(rec record, sent map[string][]string) {
 	if !rec.client.operates {

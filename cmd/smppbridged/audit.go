@@ -9,10 +9,10 @@ import (
 
 // newAuditLog returns the node's audit log.
 //
-// If the cluster cannot store a request's audit entry, a request from a logged-in user is
-// refused. Callers that need no login are still served, so that they can take a snapshot of a
-// cluster that has lost its majority. These callers are root on the admin socket and, if no
-// users exist, all clients.
+// A logged-in user's request is refused if the cluster cannot store its audit entry. Callers
+// that need no login are served anyway. This lets them take a snapshot after the cluster has
+// lost its majority. The root user on the admin socket needs no login. While no users are
+// defined, no client needs one.
 func newAuditLog(opts options) *audit.Log {
 	return audit.New(audit.Config{
 		Node:      opts.NodeID,

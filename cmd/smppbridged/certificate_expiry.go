@@ -19,7 +19,7 @@ const (
 // An expiryWatch tracks which of a node's certificates expire soon.
 type expiryWatch struct {
 	current atomic.Pointer[[]string]
-	logged  time.Time // time of the last log entry; used only by the check method
+	logged  time.Time // when expiryWatch.check last logged the warnings
 }
 
 // watchExpiry checks the certificates until the node stops.
@@ -41,7 +41,7 @@ func (n *node) watchExpiry(context.Context) error {
 // check updates the list of warnings. It logs the warnings when they change, and repeats them
 // once a day.
 func (w *expiryWatch) check(n *node) {
-	now := time.Now() // Use the machine's own clock, because TLS checks expiry against that clock.
+	now := time.Now() // the system clock, which TLS also uses
 	warnings := expiringCertificates(n, now)
 	if slices.Equal(warnings, w.warnings()) && now.Sub(w.logged) < expiryLogEvery {
 		return

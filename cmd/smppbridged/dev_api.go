@@ -12,7 +12,7 @@ import (
 // devWebAccount is the HTTP-only account in the built-in policy.
 const devWebAccount = "web"
 
-// devAPIHelp returns the lines of the dev command's output that describe the HTTP API.
+// devAPIHelp returns the text about the HTTP API that `smppbridged dev` prints.
 func devAPIHelp(ctx context.Context, n *node) string {
 	if n.apiAddr == nil {
 		return ""
@@ -23,13 +23,15 @@ curl      curl -u %[2]s:secret http://%[1]s/api/sms/send -d phone=13800138000 -d
 `, n.apiAddr, devWebAccount, devKey(ctx, n))
 }
 
-// devKey returns the key that signs the webhooks and requests of devWebAccount. On failure, it
-// returns a message to print instead. It reuses an existing key, so the key stays the same
-// after a restart and on all nodes of a cluster.
+// devKey returns the key that signs the webhooks and requests of devWebAccount. It creates a
+// key only if none exists. So the key is the same on all nodes and after a restart. On failure,
+// the result is an error text to print in place of the key.
 func devKey(ctx context.Context, n *node) string {
 	ctx, cancel := context.WithTimeout(ctx, announceWithin)
 	defer cancel()
-	_ = n.cluster.Sync(ctx) // Another node may have created the key. Ignore errors: NewAccountKey below reports an unavailable cluster.
+	// Catch up with the leader, because another node may have created the key. The error is
+	// ignored, because NewAccountKey below reports an unavailable cluster.
+	_ = n.cluster.Sync(ctx)
 	if keys := accountkey.Valid(n.store, devWebAccount, time.Now()); len(keys) > 0 {
 		return keys[0].Text()
 	}

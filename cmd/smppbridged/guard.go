@@ -14,9 +14,9 @@ import (
 	"smppbridge/configs"
 )
 
-// openPaths are exempt from guardAdmin's check of the Host header, because health checks and
-// Prometheus may use any name for the node. This is safe, because these paths reveal no
-// messages and change nothing. The built-in manual is exempt too.
+// openPaths lists the paths for which guardAdmin accepts any Host header. Health checks and
+// Prometheus need this, because they may use any name for the node. These paths reveal no
+// messages and change nothing. guardAdmin also accepts any Host header for the built-in manual.
 var openPaths = []string{"/healthz", "/readyz", "/metrics"}
 
 var errOtherSite = errors.New("requests from a page of another site are not allowed")
@@ -60,7 +60,8 @@ func isOwnHost(host, own string) bool {
 	return err == nil
 }
 
-// guardCallback refuses clients outside the given networks. An empty list allows all clients.
+// guardCallback protects the callback listener by refusing HTTP clients outside the given
+// networks. An empty list allows all clients.
 func guardCallback(from []string, h http.Handler) (http.Handler, error) {
 	if len(from) == 0 {
 		return h, nil

@@ -10,8 +10,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// outcomeTable returns the table that says how to handle each API result code. Entries in the
-// policy override the defaults.
+// outcomeTable returns the rules for handling each result code of the SMS API. Entries in the
+// policy override the default rules.
 func outcomeTable(p *configs.Policy) (*aliyun.Table, error) {
 	over := make(map[string]aliyun.Outcome, len(p.Outcomes))
 	for code, o := range p.Outcomes {

@@ -37,7 +37,8 @@ func (s setupRoutes) policy() *configs.Policy {
 
 func (s setupRoutes) setup(w http.ResponseWriter, _ *http.Request) {
 	var limit syscall.Rlimit
-	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) // If this fails, the limit is reported as 0.
+	// The error is ignored: the response then shows a file limit of 0.
+	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit)
 	cfg := &s.node.opts.Node
 	writeJSON(w, http.StatusOK, adminapi.Setup{
 		DataDir: cfg.DataDir, Listeners: adminapi.ListenersOf(cfg), FileLimit: limit.Cur, Endpoints: adminapi.EndpointsOf(s.policy()),
@@ -66,7 +67,8 @@ func (s setupRoutes) template(w http.ResponseWriter, r *http.Request) {
 func (s setupRoutes) logLevel(w http.ResponseWriter, r *http.Request) {
 	current, configured, until := s.node.logLevel.Levels(r.Context())
 	answer := adminapi.LogLevel{Level: strings.ToLower(current.String()), Configured: strings.ToLower(configured.String()), Until: until}
-	if s.node.up.Load() { // Startup may still change NodeID, so read it only afterwards.
+	// NodeID can change during startup, so it is reported only after the node has started.
+	if s.node.up.Load() {
 		answer.Node = s.node.opts.NodeID
 	}
 	writeJSON(w, http.StatusOK, answer)

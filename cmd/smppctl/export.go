@@ -51,16 +51,18 @@ func (f *format) Set(s string) error {
 
 // A column is one column of a table or a CSV file with rows of type T.
 type column[T any] struct {
-	name    string
-	cell    func(*T) string
-	numeric bool // skips the escaping of spreadsheet formulas in CSV; only for numbers and times, never for user input
-	csvOnly bool // true if the table format omits the column
+	name string
+	cell func(*T) string
+	// CSV cells are normally escaped, so that a spreadsheet does not run them as formulas. A
+	// numeric column is not escaped. Set this only for numbers and times, never for user input.
+	numeric bool
+	csvOnly bool // hides the column in the table format
 }
 
 // An export prints rows in one format. The jsonl format ignores the columns and prints all
 // fields of T.
 type export[T any] struct {
-	out     *bufio.Writer // Writes need no error check, because Flush returns their errors.
+	out     *bufio.Writer // write errors are reported by Flush
 	format  format
 	columns []column[T]
 	table   *textTable
@@ -86,8 +88,8 @@ func newExport[T any](out io.Writer, f format, columns []column[T]) *export[T] {
 	return e
 }
 
-// write prints one page of rows. In the table format, it buffers the rows until close is
-// called, because alignment needs all rows.
+// write prints one page of rows. Aligning a table needs all rows, so table output is buffered
+// until e.close is called.
 func (e *export[T]) write(rows []T) error {
 	lines := json.NewEncoder(e.out)
 	lines.SetEscapeHTML(false)

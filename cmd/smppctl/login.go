@@ -50,9 +50,9 @@ func newLogin() *cobra.Command {
 	return cmd
 }
 
-// obtainToken prompts for a name and a password, logs in, and returns the token. The user can
-// also paste a token at the name prompt. In that case, obtainToken checks the token with the
-// node.
+// obtainToken prompts for a name and a password, logs in, and returns the login token. The user
+// can also paste an existing token at the name prompt. obtainToken then asks the node whether
+// that token is valid.
 func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_ string, err error) {
 	var answer string
 	switch {
@@ -135,8 +135,8 @@ func (p prompter) readVisible(label string) (string, error) {
 	return strings.TrimPrefix(p.lines.Text(), "\ufeff"), nil
 }
 
-// readHidden reads a line without showing it on the terminal. If the user presses Ctrl-C, it
-// restores the terminal's settings.
+// readHidden reads a line without showing it on the terminal. The terminal's settings are
+// restored even if the user presses Ctrl-C.
 func (p prompter) readHidden(label string) (string, error) {
 	if !p.terminal {
 		return p.readVisible(label)

@@ -57,7 +57,9 @@ func run() int {
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
 	err := execute(newRoot(), os.Args[1:], signals)
-	signal.Stop(signals) // Restore the default handling of Ctrl-C, because printing the error can block.
+	// Printing the error can block. Restore the default signal handling first, so that Ctrl-C
+	// ends the process.
+	signal.Stop(signals)
 	if err != nil {
 		fmt.Fprintln(&escapingWriter{out: os.Stderr}, "smppctl:", err)
 	}
@@ -105,8 +107,8 @@ func newRoot() *cobra.Command {
 	return root
 }
 
-// refuseUnknownSubcommands makes each command group, such as "smppctl cluster", fail for an
-// unknown subcommand. By default, Cobra does this only for the root command. Without a
+// refuseUnknownSubcommands makes an unknown subcommand an error in each command group, such as
+// "smppctl cluster". By default, Cobra does this only for the root command. Without a
 // subcommand, a group prints its help.
 func refuseUnknownSubcommands(parent *cobra.Command) {
 	for _, group := range parent.Commands() {

@@ -81,7 +81,9 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 		return err
 	}
 	defer e.close()
-	defer context.AfterFunc(ctx, e.close)() // Submit has no context parameter, so closing the client is the only way to cancel it.
+	// A submit takes no context. The only way to interrupt a submit is to close the SMPP
+	// client.
+	defer context.AfterFunc(ctx, e.close)()
 	fmt.Fprintf(out, "bound to %s as %s\n", f.addr, f.systemID)
 	ids, err := e.submit(out, message)
 	if err != nil && ctx.Err() != nil {

@@ -15,7 +15,7 @@ import (
 const columnGap = 2
 
 // A textTable prints rows with aligned columns. It measures each cell by its width in a
-// terminal, where a Chinese character is twice as wide as a Latin letter.
+// terminal. A Chinese character is twice as wide as a Latin letter.
 type textTable struct {
 	out  io.Writer
 	rows [][]string
@@ -41,7 +41,7 @@ func (t *textTable) rowf(format string, args ...any) {
 
 // Flush writes the rows.
 func (t *textTable) Flush() error {
-	w := bufio.NewWriter(t.out) // The writes below need no error checks, because w.Flush returns their first error.
+	w := bufio.NewWriter(t.out) // write errors are reported by w.Flush
 	var widths []int
 	for i, row := range t.rows {
 		if i == 0 || len(t.rows[i-1]) == 1 {

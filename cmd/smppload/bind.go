@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	bindTimeout = 30 * time.Second // This is long because the server checks passwords slowly, one at a time.
-	maxWrite    = 32 << 10         // The writer flushes its buffer at this size, in bytes.
+	// bindTimeout is long, because the server checks passwords slowly and one at a time.
+	bindTimeout = 30 * time.Second
+	maxWrite    = 32 << 10 // bytes that the writer buffers before it flushes
 )
 
 // A bind is one SMPP session, which can continue over several connections. It has a reader
@@ -32,10 +33,11 @@ type bind struct {
 	deliv     smpp.DeliverSM // used only by the reader
 	frames    *smpp.Reader   // used only by the reader
 	retry     backoff        // used only by the reader
-	addrIndex int            // index of the server address to dial; used only by the reader
+	addrIndex int            // index of the server address (used only by the reader)
 	out       net.Conn       // the writer's private copy of conn
 
-	idle  chan struct{} // closed after the response to the last submit, or when the session ends
+	// idle is closed when the last submit has its response, or when the session ends.
+	idle  chan struct{}
 	ended chan struct{} // closed when the session ends
 
 	mu           sync.Mutex // guards the fields below
@@ -53,7 +55,7 @@ type bind struct {
 	reconnecting bool   // true during a reconnect
 	gotUnbind    bool   // true if the server sent unbind on this connection
 	replies      []byte // encoded responses that wait to be written
-	writerWaits  bool   // true if the writer is sleeping and must be woken for new work
+	writerWaits  bool   // true while the writer sleeps
 	broken       int    // number of broken connections
 	reconnects   int    // number of successful reconnects
 	err          error  // first connection error, or nil
@@ -80,7 +82,7 @@ const (
 // A run holds the state that all sessions of a load test share.
 type run struct {
 	dialer    *dialer
-	request   smpp.Bind // bind request; each session sets the Type in its own copy
+	request   smpp.Bind // bind request without its Type
 	texts     *textSet
 	schedule  schedule
 	window    int
@@ -93,7 +95,7 @@ type run struct {
 }
 
 // dial connects and binds. addrIndex selects the server address. bindIndex determines which
-// messages the session submits. It is negative for a session that submits nothing.
+// messages the session submits. With a negative bindIndex, the session submits nothing.
 func dial(ctx context.Context, r *run, kind smpp.BindType, bindIndex int64, addrIndex int) (*bind, error) {
 	b := newBind(r, kind, bindIndex)
 	b.addrIndex = addrIndex
@@ -103,8 +105,8 @@ func dial(ctx context.Context, r *run, kind smpp.BindType, bindIndex int64, addr
 	return b, nil
 }
 
-// newBind returns an unconnected bind with b.mu locked. The reader goroutine, which starts
-// later, inherits the lock.
+// newBind returns an unconnected session with b.mu locked. The reader goroutine starts later
+// and takes over the lock.
 func newBind(r *run, kind smpp.BindType, bindIndex int64) *bind {
 	b := &bind{
 		run: r, kind: kind,
@@ -122,8 +124,8 @@ func newBind(r *run, kind smpp.BindType, bindIndex int64) *bind {
 	return b
 }
 
-// ringSize returns the length of bind.ring, which is several times the SMPP window. With that
-// much room, a new sequence_number rarely maps to a slot that an old request still occupies.
+// ringSize returns the length of bind.ring. The ring is several times larger than the SMPP
+// window. So a new sequence_number rarely maps to an occupied slot.
 func ringSize(window int) int { return 1 << bits.Len(uint(4*window)) }
 
 // connectLocked connects and binds. It releases the lock while it waits.
@@ -223,9 +225,9 @@ func (b *bind) close() {
 	b.conn.Close()
 }
 
-// signalDoneLocked closes b.idle if the session has finished its submits, and b.ended if the
-// session has ended. When b.idle closes, the statistics already include all responses, because
-// the reader records PDUs before it calls this method.
+// signalDoneLocked closes b.idle if the session has finished its submits. It closes b.ended if
+// the session has ended. The reader records PDUs before it calls this method. So the statistics
+// include all responses by the time b.idle is closed.
 func (b *bind) signalDoneLocked() {
 	closeIf(b.idle, b.phase > submitting && b.unanswered == 0 && len(b.resubmits) == 0 || b.phase == over)
 	closeIf(b.ended, b.phase == over)

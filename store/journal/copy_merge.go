@@ -12,8 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// mergeRows merges encoded rows from another journal into this journal's file for one day.
-// Merging the same rows again changes nothing.
+// mergeRows merges encoded rows from another journal into conn. That database holds one day of
+// the local journal. Merging the same rows again changes nothing.
 func mergeRows(conn *sqlite3.Conn, cfg *Config, rows []byte) error {
 	w, err := newRowWriter(conn, cfg)
 	if err != nil {
@@ -41,11 +41,13 @@ func mergeRows(conn *sqlite3.Conn, cfg *Config, rows []byte) error {
 func (r *messageRow) merge(theirs messageRow) {
 	merged := theirs
 	switch onlyOwn := extraLines(r.steps, theirs.steps); {
-	case r.phone == ErasedPhone || theirs.phone == ErasedPhone: // erasing a phone number also deletes the steps, so they cannot be compared
+	case r.phone == ErasedPhone || theirs.phone == ErasedPhone: // an erased row has no steps to compare
 		if r.finality() > theirs.finality() {
 			merged = *r
 		}
-		merged.phone = cmp.Or(r.phone, theirs.phone) // if r still has the phone number, keep it: Journal.Erase needs it later to find and wipe the row
+		// If r still has the phone number, keep the number. Journal.Erase needs it later to
+		// find and wipe the row.
+		merged.phone = cmp.Or(r.phone, theirs.phone)
 	case len(onlyOwn) == 0:
 	case len(extraLines(theirs.steps, r.steps)) == 0:
 		merged = *r
@@ -90,8 +92,8 @@ func (r *messageRow) fillFrom(o *messageRow) {
 }
 
 // extraLines returns the lines that are in "steps" but not in "other". Each line describes one
-// step. Only its time and kind are compared. The remaining fields depend on earlier lines, so
-// they can differ between journals.
+// step. Lines are compared only by the step's time and kind. The other fields depend on earlier
+// lines, so they can differ between journals.
 func extraLines(steps, other []byte) (extra []string) {
 	if len(steps) == 0 {
 		return nil
@@ -113,8 +115,8 @@ func extraLines(steps, other []byte) (extra []string) {
 	return extra
 }
 
-// joinLines concatenates step lines. Like appendStepLine, it omits the provider's id (BizId)
-// from an "ended" line if an earlier line already has that id.
+// joinLines concatenates step lines. An "ended" line can repeat the provider's id (BizId) from
+// an earlier line. joinLines drops such a repeated id, as appendStepLine does.
 func joinLines(lines []string) (steps []byte) {
 	for _, line := range lines {
 		if f := strings.Fields(line); len(f) == 7 && f[1] == store.StepEnded.String() && bytes.Contains(steps, []byte(f[6])) {
@@ -130,6 +132,6 @@ func joinLines(lines []string) (steps []byte) {
 
 func lineTime(line string) int64 {
 	field, _, _ := strings.Cut(line, " ")
-	ms, _ := strconv.ParseInt(field, 10, 64) // a line without a valid time gets 0, so it sorts first
+	ms, _ := strconv.ParseInt(field, 10, 64) // an invalid time becomes 0 and sorts first
 	return ms
 }

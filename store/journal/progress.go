@@ -24,20 +24,20 @@ type Position struct {
 func lineageKey(l store.Lineage) string { return hex.EncodeToString(l[:]) }
 
 // Position returns the last Raft log entry that the journal has imported. The journal has one
-// file per day. If the import into one of them has failed (see Faults), that file may still
-// lack earlier entries.
+// database file per day. After a write error (see Faults), one such file may still lack earlier
+// entries.
 func (j *Journal) Position() Position { return j.progress.get().Last }
 
-// A progressRecord is the content of progress.json, which records how far the import has come.
-// It also lists the gaps, which are periods with missing data. A gap cannot be stored in its
-// day's file, because that file often does not exist.
+// A progressRecord is the content of progress.json. It records how much of the Raft log the
+// journal has imported. It also lists the gaps, which are periods with missing data. Gaps are
+// stored here because a day with a gap often has no database file.
 type progressRecord struct {
 	File     uint64            `json:"file"` // sequence number of the last imported file of steps (message events)
 	Last     Position          `json:"last"`
 	Lineages map[string]uint64 `json:"lineages"` // last imported index of each Raft log
 	Gaps     []Gap             `json:"gaps"`     // sorted, without overlaps
 	Days     []Day             `json:"days"`     // days that had a file at the last import
-	Trusted  time.Time         `json:"trusted"`  // the time used to expire days; see housekeeping.expire
+	Trusted  time.Time         `json:"trusted"`  // time that housekeeping.expire uses to find expired days
 }
 
 // end returns the time just after the last imported log entry.
@@ -45,32 +45,38 @@ func (p progressRecord) end() time.Time { return time.UnixMilli(p.Last.Clock + 1
 
 var errOtherCluster = errors.New("the journal has the messages of another cluster")
 
-// startsOtherCluster reports whether b is the first batch of a new cluster, while the journal
-// holds messages of an earlier cluster. A new cluster numbers its messages from 1, so its
-// messages would overwrite the earlier ones.
+// startsOtherCluster detects a new cluster that uses the journal of an earlier cluster. It
+// returns true for the new cluster's first batch. A new cluster numbers its messages from 1, so
+// its messages would overwrite the earlier ones.
 func (p progressRecord) startsOtherCluster(b *store.StepBatch) bool {
 	genesis := b.Previous == store.Lineage{} && b.Lineage != b.Previous
 	return genesis && len(p.Days) > 0 && len(p.Lineages) > 0 && p.Last.Lineage != lineageKey(b.Previous) &&
 		p.Lineages[lineageKey(b.Lineage)] == 0
 }
 
-// advance records that batch b is imported. It returns any periods before or within b for which
-// data is missing.
+// advance records that batch b is imported. If data is missing before or within b, advance
+// returns the affected periods.
 func (p *progressRecord) advance(b *store.StepBatch) (gaps []Gap) {
 	add := func(from, until int64) {
 		gaps = append(gaps, Gap{From: time.UnixMilli(min(from, until)).UTC(), Until: time.UnixMilli(until + 1).UTC()})
 	}
 	if b.First > p.Lineages[lineageKey(b.Previous)]+1 && b.From != 0 {
-		add(p.Last.Clock, b.From) // The entries before b are missing, because of a snapshot, a disabled journal or a damaged file.
+		// Log entries before b are missing. Possible causes are a Raft snapshot, a disabled
+		// journal and a damaged file.
+		add(p.Last.Clock, b.From)
 	}
 	if b.Previous != b.Lineage && b.Previous != (store.Lineage{}) {
-		add(p.Last.Clock, b.Until) // A disaster recovery began a new log. The end of the old log may be lost.
+		// A disaster recovery began a new Raft log. The last entries of the old log may be
+		// lost.
+		add(p.Last.Clock, b.Until)
 	}
 	switch key := lineageKey(b.Lineage); {
 	case b.Last > p.Lineages[key]:
 		p.Lineages[key], p.Last = b.Last, Position{key, b.Last, b.Until}
 	case b.Until > p.Last.Clock:
-		add(p.Last.Clock, b.Until) // The node started from an old copy of its data, so b reuses imported indexes.
+		// The node started from an old copy of its data. So b has new entries under log indexes
+		// that were already imported.
+		add(p.Last.Clock, b.Until)
 	}
 	return gaps
 }

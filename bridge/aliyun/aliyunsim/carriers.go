@@ -18,12 +18,12 @@ const (
 
 // A Registration says whether a mobile carrier has registered an SMS signature (sender name).
 // Signatures from the Config have the initial status RegisterDone. Messages are delivered only
-// if the status is RegisterDone or RegisterUnverified. Otherwise their delivery reports have
-// the code PORT_NOT_REGISTERED.
+// if the status is RegisterDone or RegisterUnverified. With any other status, they fail with
+// the error code PORT_NOT_REGISTERED.
 type Registration struct {
 	Account    string `json:"account"`
 	Sign       string `json:"sign"`
-	Carrier    string `json:"carrier,omitempty"` // mobile, unicom or telecom; empty means all three
+	Carrier    string `json:"carrier,omitempty"` // "mobile", "unicom", "telecom", or "" for all three
 	Status     int    `json:"status"`
 	ReasonCode string `json:"reason_code,omitempty"` // the default depends on Status
 	Reason     string `json:"reason,omitempty"`

@@ -5,13 +5,16 @@ import (
 	"slices"
 )
 
-// chunkSize is the number of records in a chunk. The ledger allocates and drops whole chunks.
+// chunkSize is the number of records in a chunk. Records are allocated and dropped in whole
+// chunks.
 const chunkSize = 4096
 
-// A chunk holds consecutive records of the ledger, which lists all sent messages. The records
-// are encoded to save memory, because a load test creates a million of them.
+// A chunk holds consecutive records of the ledger. The ledger is the simulator's list of sent
+// messages. A load test creates a million records, so they are encoded compactly.
 type chunk struct {
-	base    int64 // time of the first record; other times are stored as offsets
+	// base is the time of the first record. The records store their times as differences, to
+	// save space.
+	base    int64
 	encoded []byte
 	offsets []uint32 // start of each record in the field "encoded"
 	states  []State

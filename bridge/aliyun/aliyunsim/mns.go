@@ -26,7 +26,8 @@ const (
 	mnsWait     = 30 // maximum duration of a long poll, in seconds
 )
 
-// These action names identify queue requests in injected faults and in counters.
+// These are the names of the queue requests. Fault injection and the request counters use these
+// names.
 const (
 	actionReceive = "BatchReceiveMessage"
 	actionDelete  = "BatchDeleteMessage"
@@ -145,8 +146,8 @@ type mnsReceived struct {
 	Priority         int
 }
 
-// receiveMessages returns the queue's visible messages. If there are none, it waits for at most
-// the time in the request parameter "waitseconds".
+// receiveMessages returns the queue's visible messages. If there are none, it waits for some.
+// The request parameter "waitseconds" limits the wait.
 func (s *Server) receiveMessages(c *call) (answer, *apiError) {
 	most, err := strconv.Atoi(c.get("numOfMessages"))
 	wait := 0
@@ -214,7 +215,7 @@ func (s *Server) deleteMessages(c *call) (answer, *apiError) {
 	return answer{status: http.StatusNoContent, code: codeOK}, nil
 }
 
-// putMessage handles the control API request that adds a message to a queue.
+// putMessage adds a message to a queue. It is a handler of the simulator's control API.
 func (s *Server) putMessage(w http.ResponseWriter, r *http.Request) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
 	if err == nil {

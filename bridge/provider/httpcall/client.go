@@ -29,9 +29,9 @@ const (
 // Config configures a Client.
 type Config struct {
 	Proxy          *url.URL         // nil for direct connections; see ProxyFor
-	Timeout        time.Duration    // time limit for a whole call; required
+	Timeout        time.Duration    // time limit for a request and its response (required)
 	ConnectTimeout time.Duration    // time limit for dialling
-	Now            func() time.Time // the clock for write deadlines; defaults to time.Now
+	Now            func() time.Time // clock for write deadlines (default: time.Now)
 }
 
 // A Client sends requests and reuses its connections. It is safe for concurrent use.
@@ -52,8 +52,8 @@ func New(cfg Config) *Client {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	// A writeGuard stops a late request by closing its connection. HTTP/2 is disabled, because
-	// other calls would share that connection.
+	// If a request misses its write deadline, a writeGuard closes the connection. With HTTP/2,
+	// that would also abort other requests on the connection. So only HTTP/1 is enabled.
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
 	return &Client{cfg, &http.Transport{
@@ -88,7 +88,8 @@ func (c *Client) Do(ctx context.Context, req *http.Request, writeBy time.Time) (
 	return response, guard.judge(failure)
 }
 
-// mayBeResent reports whether net/http might send req again after it loses a connection.
+// mayBeResent reports whether net/http might automatically send req again after a broken
+// connection.
 func mayBeResent(req *http.Request) bool {
 	_, hasKey := req.Header["Idempotency-Key"]
 	_, hasXKey := req.Header["X-Idempotency-Key"]
@@ -114,5 +115,5 @@ func readResponse(resp *http.Response) (Response, *Failure) {
 	return out, nil
 }
 
-// CloseIdleConnections closes unused connections. It does not interrupt calls.
+// CloseIdleConnections closes unused connections. It does not interrupt running requests.
 func (c *Client) CloseIdleConnections() { c.transport.CloseIdleConnections() }

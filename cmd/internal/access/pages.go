@@ -3,7 +3,7 @@ package access
 import "net/http"
 
 // Identify authenticates a request for a page of the web console. On error, the returned Caller
-// has an address but no role. [StatusOf] returns the HTTP status of the error.
+// has the client's IP address but no role. Pass the error to [StatusOf] to get the HTTP status.
 func (g *Guard) Identify(r *http.Request) (Caller, error) {
 	return g.identify(r, "GET /v1/status")
 }
@@ -21,8 +21,8 @@ func (g *Guard) Exposed(r *http.Request) bool {
 	return !g.insecure && !OnSocket(r) && (c.Exposed || plainToProxy)
 }
 
-// Authorize checks the caller's role like [Guard.Wrap], but does not authenticate. It is for
-// requests made within the process, whose context already holds the [Caller].
+// Authorize checks the caller's role like [Guard.Wrap], but does not authenticate. Use it for
+// requests made within the process. The context of such a request already holds the [Caller].
 func Authorize(mux *http.ServeMux, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, pattern := mux.Handler(r); pattern == "" || Permit(w, r, RoleOf(pattern)) {

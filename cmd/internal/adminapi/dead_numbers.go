@@ -2,11 +2,12 @@ package adminapi
 
 import "smppbridge/bridge/deadnumbers"
 
-// DeadNumbers is the response to GET /v1/dead-numbers. A dead number is a phone number that
-// delivery reports show not to exist.
+// DeadNumbers is the response to GET /v1/dead-numbers. A phone number is dead if delivery
+// reports say that it does not exist.
 type DeadNumbers struct {
-	Numbers []deadnumbers.DeadNumber `json:"numbers"`        // masked unless the request has full=true
-	Next    string                   `json:"next,omitempty"` // pass as ?after to get the next page; empty on the last page
+	Numbers []deadnumbers.DeadNumber `json:"numbers"` // masked by default, complete with ?full=true
+	// Next is the value of ?after that fetches the next page. It is empty on the last page.
+	Next string `json:"next,omitempty"`
 }
 
 // DeadNumbersRequest is the body of POST /v1/dead-numbers.
@@ -17,5 +18,5 @@ type DeadNumbersRequest struct {
 
 // DeadNumbersRemoved is the response to POST /v1/dead-numbers.
 type DeadNumbersRemoved struct {
-	Removed int `json:"removed"` // how many of the requested phone numbers had recorded failures to remove
+	Removed int `json:"removed"` // count of phone numbers whose failure records were deleted
 }

@@ -55,8 +55,8 @@ func (l *Log) parseQuery(v url.Values) (q query, err error) {
 			return q, fmt.Errorf("since: %w", err)
 		}
 	}
-	// Hide the expired entries. The store may still have some, because it deletes them only
-	// when it appends new entries.
+	// Hide the expired entries. They may still be stored, because the store deletes expired
+	// entries only while appending new ones.
 	if oldest := l.now().Add(-l.cfg.Retention); l.cfg.Retention > 0 && q.since.Before(oldest) {
 		q.since = oldest
 	}

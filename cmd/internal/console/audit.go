@@ -20,8 +20,10 @@ type auditView struct {
 	Since, By string
 	Total     int                   // number of matching entries on all pages
 	Entries   []adminapi.AuditEntry // newest first
-	Older     uint64                // the next page has the entries below this sequence number; 0 on the last page
-	Warning   string
+	// The next page shows the entries with a sequence number below Older. Older is 0 on the
+	// last page.
+	Older   uint64
+	Warning string
 }
 
 // auditPage shows the audit log and handles its filter form. The form uses POST, so that no
@@ -32,7 +34,7 @@ func auditPage(r *request) error {
 		return r.refuse(http.StatusBadRequest, "audit.bad_time")
 	}
 	view := auditView{Since: formatTime(since, time.DateTime), By: strings.TrimSpace(r.PostFormValue("by"))}
-	below, _ := strconv.ParseUint(r.FormValue("below"), 10, 64) // a missing or invalid value gives 0, which selects the first page
+	below, _ := strconv.ParseUint(r.FormValue("below"), 10, 64) // on error 0, which selects the first page
 	if r.Method == http.MethodPost && view.By == "" && below == 0 {
 		return r.redirect("/audit?since=" + url.QueryEscape(view.Since))
 	}

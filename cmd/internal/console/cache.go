@@ -19,13 +19,14 @@ type queryKey struct {
 }
 
 type cachedQuery struct {
-	at     time.Time
-	result func() ([]byte, error) // the first call runs the query, and other calls wait for it
-	size   int                    // size of the query and its result in bytes; guarded by queryCache.mu
+	at time.Time
+	// result runs the query only once. Concurrent callers wait for the same result.
+	result func() ([]byte, error)
+	size   int // bytes in the query and its result (guarded by queryCache.mu)
 }
 
-// A queryCache holds results of admin API queries, so that console users with the same role can
-// share them. Errors are not cached.
+// A queryCache holds results of admin API queries. Console users with the same role share the
+// results. Errors are not cached.
 type queryCache struct {
 	mu      sync.Mutex
 	queries map[queryKey]*cachedQuery // guarded by mu

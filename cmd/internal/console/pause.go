@@ -12,11 +12,12 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// A pausePanel is the form that pauses or resumes an account, a template or a route. The HTML
-// template block "pause" renders it.
+// A pausePanel is a form that pauses or resumes an account, an SMS template or a route. The
+// HTML block "pause" renders the form.
 type pausePanel struct {
 	panel
-	CanRefuse bool // if true, the user can choose whether new messages wait or are refused
+	// CanRefuse lets the user choose whether new messages wait or are refused during the pause.
+	CanRefuse bool
 }
 
 // newPausePanel returns the form that pauses the named account, template or route. If pause is

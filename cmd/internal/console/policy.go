@@ -20,7 +20,7 @@ type policyView struct {
 	Versions   []adminapi.PolicyVersion // newest first
 	Current    adminapi.PolicyVersion
 	Selected   uint64 // the page compares this version with the previous one
-	Previous   uint64 // 0 if the previous version is not stored
+	Previous   uint64 // version before Selected, or 0 when unavailable
 	Diff       policyDiff
 	Trial      *policyTrial
 	TrialError error
@@ -30,7 +30,7 @@ type policyView struct {
 
 type policyTrial struct {
 	*adminapi.Trial
-	Limit float64 // maximum percentage of failures during the trial; above it, the new policy is rolled back
+	Limit float64 // failure percentage above which the new policy is rolled back
 	Left  time.Duration
 }
 
@@ -72,8 +72,8 @@ func policyUndoPanel(r *request, current uint64) *panel {
 	}
 }
 
-// loadPolicyTrial returns the running trial, or nil. A trial is a period in which a new policy
-// is rolled back if too many messages fail.
+// loadPolicyTrial returns the running trial, or nil. A trial is the test period of a new
+// policy. If too many messages fail in that period, the policy is rolled back.
 func loadPolicyTrial(r *request, version uint64) (*policyTrial, error) {
 	var status adminapi.TrialStatus
 	// r.shared caches responses by URL. The fragment after "#" gives each policy version its
@@ -91,8 +91,8 @@ func comparePolicies(r *request, from, to uint64) ([]byte, error) {
 	if err := cmp.Or(r.query(fmt.Sprint("/v1/policy?version=", from), nil, &old), r.query(fmt.Sprint("/v1/policy?version=", to), nil, &next)); err != nil {
 		return nil, err
 	}
-	// Diff needs the parsed policies to hide their webhook URLs. Parsing a large policy is
-	// slow, so try without parsing first, and parse only if the diff contains a URL.
+	// Diff needs the parsed policies to hide their webhook URLs, but parsing a large policy is
+	// slow. So the policies are parsed only if a first diff contains a URL.
 	diff := policychange.Diff(old.Document, next.Document, new(configs.Policy), new(configs.Policy))
 	if strings.Contains(diff, "://") {
 		diff = policychange.Diff(old.Document, next.Document, policychange.Parse([]byte(old.Document)), policychange.Parse([]byte(next.Document)))
@@ -106,7 +106,7 @@ type policyDiff struct {
 }
 
 type policyDiffLine struct {
-	Number            int // line number; 0 for a separator or a remark
+	Number            int // line number, or 0 for a separator or a remark
 	Class, Sign, Text string
 }
 
@@ -116,7 +116,7 @@ func parsePolicyDiff(unified string) (d policyDiff) {
 		l := policyDiffLine{Text: strings.TrimSuffix(line[1:], "\n")}
 		switch line[0] {
 		case '@':
-			_, _ = fmt.Sscanf(line, "@@ -%d,%d +%d", &old, new(int), &next) // policychange.Diff always writes this form
+			_, _ = fmt.Sscanf(line, "@@ -%d,%d +%d", &old, new(int), &next) // policychange.Diff writes every hunk header in this format
 			l.Text = "…"
 		case '-':
 			l.Number, l.Class, l.Sign = old, "del", "−"

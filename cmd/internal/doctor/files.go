@@ -40,9 +40,8 @@ func (d *doctor) checkConfiguration() bool {
 	d.cfg.ResolveFiles(filepath.Dir(d.File))
 	d.checkServiceAccess()
 	if os.Getenv("CREDENTIALS_DIRECTORY") == "" {
-		// Outside systemd, $CREDENTIALS_DIRECTORY is not set. The systemd unit fills that
-		// directory with files from the configuration file's directory, so look for the files
-		// there.
+		// Only systemd sets $CREDENTIALS_DIRECTORY. The files in that directory are copies.
+		// Check the originals instead, which are next to the configuration file.
 		content = bytes.ReplaceAll([]byte(credfile.Text(content)), []byte("$CREDENTIALS_DIRECTORY/"), []byte("./"))
 		if cfg, err := configs.ParseNode(d.File, content); err == nil {
 			cfg.ResolveFiles(filepath.Dir(d.File))
@@ -52,8 +51,8 @@ func (d *doctor) checkConfiguration() bool {
 	return true
 }
 
-// failFile reports an unusable file, with advice on how to fix it. If the cause is the file's
-// permissions, advice about permissions replaces the given advice.
+// failFile reports an unusable file, with advice on how to fix it. For a permission error,
+// failFile ignores the argument "advice" and gives its own.
 func (d *doctor) failFile(check string, err error, advice string) {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
@@ -64,9 +63,8 @@ func (d *doctor) failFile(check string, err error, advice string) {
 	d.add(Fail, check, err.Error(), advice)
 }
 
-// checkServiceAccess warns about configured files that the user of the systemd service cannot
-// read. It skips paths that still contain "$CREDENTIALS_DIRECTORY", because systemd reads those
-// files as root.
+// checkServiceAccess warns if the systemd service's user cannot read a configured file. Paths
+// under $CREDENTIALS_DIRECTORY are skipped, because systemd reads those files as root.
 func (d *doctor) checkServiceAccess() {
 	if d.User == nil {
 		return
@@ -78,10 +76,10 @@ func (d *doctor) checkServiceAccess() {
 	for _, cred := range c.Credentials {
 		files = append(files, cred.File, cred.CAFile)
 	}
-	policy, _ := configs.ReadPolicySource(c.Policy.File) // The error is ignored here, because checkPolicy reports it.
+	policy, _ := configs.ReadPolicySource(c.Policy.File) // checkPolicy reports this error
 	files = append(files, policy.Files...)
 	slices.Sort(files)
-	groups, _ := d.User.GroupIds() // If this lookup fails, only the user's primary group is used.
+	groups, _ := d.User.GroupIds() // on error, only the primary group is used
 	groups = append(groups, d.User.Gid)
 	for _, file := range slices.Compact(files) {
 		var s syscall.Stat_t
@@ -169,27 +167,29 @@ func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 	}
 }
 
-// A keyChain maps names to entries of the configuration section "credentials". It holds one
-// entry, and all entries that it depends on through the key "base".
+// A keyChain holds entries of the configuration section "credentials", by name. An entry can
+// refer to another entry with the setting "base". A keyChain contains one entry, its base, the
+// base of that, and so on.
 type keyChain map[string]aliyun.Credentials
 
-// joinServiceGroups adds this process to the groups of the service's user, so that the checks
-// accept the same secret files as the service. Package credfile accepts a group-readable file
-// of root only if the process is in the file's group. Joining the groups requires root
-// privileges.
+// joinServiceGroups adds this process to the groups of the service's user. This requires root
+// privileges. The checks then accept the same secret files as the service does.
+//
+// The groups matter for a file that is owned by root and readable by its group. Package
+// credfile accepts such a file only if the process is in that group.
 func (d *doctor) joinServiceGroups() (leave func()) {
 	own, err := os.Getgroups()
 	if d.User == nil || err != nil {
 		return func() {}
 	}
 	groups := slices.Clone(own)
-	ids, _ := d.User.GroupIds() // If this lookup fails, only the user's primary group is used.
+	ids, _ := d.User.GroupIds() // on error, only the primary group is used
 	for _, id := range append(ids, d.User.Gid) {
 		if group, err := strconv.Atoi(id); err == nil {
 			groups = append(groups, group)
 		}
 	}
-	_ = syscall.Setgroups(groups) // If this fails, the process keeps its own groups.
+	_ = syscall.Setgroups(groups) // on error, the process keeps its own groups
 	return func() { _ = syscall.Setgroups(own) }
 }
 

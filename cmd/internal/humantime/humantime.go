@@ -1,5 +1,5 @@
-// Package humantime parses the times that operators type. The default time zone is UTC+8, which
-// the journal and Alibaba Cloud's bills also use.
+// Package humantime parses times entered by operators. The default time zone is UTC+8, as in
+// the message journal and in Alibaba Cloud's bills.
 package humantime
 
 import (
@@ -60,7 +60,7 @@ func Duration(s string) (time.Duration, bool) {
 	return d, err == nil && d >= 0
 }
 
-// withDate replaces "TODAY" or "YESTERDAY" with the date. If s is only a time of day, it adds
+// withDate replaces "TODAY" or "YESTERDAY" with the date. A bare time such as "10:00" gets
 // today's date.
 func withDate(s string, now time.Time) string {
 	if rest, ok := strings.CutPrefix(s, "YESTERDAY"); ok {

@@ -1,6 +1,6 @@
 // Package lookup finds messages in a node's store and in its journal. The store holds the
 // current state of recent messages. The journal is a history of each message's events
-// ("steps"), and keeps them after the store has purged the message.
+// ("steps"). This history remains after the store has purged the message.
 package lookup
 
 import (
@@ -60,8 +60,8 @@ func (m Messages) Count(ctx context.Context, q journal.CountQuery) (journal.Coun
 	return counts, err
 }
 
-// keptFrom detects a search that reaches further back than the journal does. In that case it
-// returns the start of the journal's oldest day. Otherwise it returns the zero time.
+// keptFrom returns the start of the journal's oldest day, if the search begins before that day.
+// Otherwise it returns the zero time.
 func (m Messages) keptFrom(since time.Time) time.Time {
 	if first := m.Journal.FirstDay().Start(); !since.IsZero() && since.Before(first) {
 		return first
@@ -69,8 +69,8 @@ func (m Messages) keptFrom(since time.Time) time.Time {
 	return time.Time{}
 }
 
-// syncWithLeader waits until this node has caught up with the leader. If the leader is
-// unreachable, it returns the period for which messages may be missing.
+// syncWithLeader waits until this node has caught up with the leader. On failure, it returns
+// the period in which this node may lack messages.
 func (m Messages) syncWithLeader(ctx context.Context) []journal.Gap {
 	ctx, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
@@ -84,9 +84,9 @@ func (m Messages) sinceLastEntry() journal.Gap {
 	return journal.Gap{From: store.FromMillis(m.Store.Clock()).UTC(), Until: time.Now().UTC()}
 }
 
-// Where returns a message's state from Bridge.Where, together with its steps from the journal.
-// It also finds purged messages. Even if the message is not found, the result lists the periods
-// for which the journal is incomplete. See journal.StepsQuery for the parameter "wait".
+// Where combines a message's state from Bridge.Where with its steps from the journal. It also
+// finds purged messages. The result lists the gaps in the journal, even if the message is not
+// found. See journal.StepsQuery for the parameter "wait".
 func (m Messages) Where(ctx context.Context, messageID string, wait bool) (adminapi.Message, error) {
 	where, stateErr := m.Bridge.Where(ctx, messageID)
 	switch {
@@ -164,9 +164,9 @@ func (m Messages) progress(w bridge.Where) string {
 	return journal.StateWaiting
 }
 
-// purgedWhere describes a message that remains only in the journal. Such a message is always
-// final. The journal can lack its last steps, for example after a restore from a backup. The
-// outcome is then reported as unknown.
+// purgedWhere describes a message that remains only in the journal. Such a message always has a
+// final state. The message's last steps can be missing, for example after a restore from a
+// backup. The outcome is then reported as unknown.
 func purgedWhere(messageID string, t journal.Timeline) bridge.Where {
 	w := bridge.Where{
 		MessageID: strings.ToLower(messageID), SystemID: t.Account, Phone: t.Phone, Class: t.Class, Template: t.Template,
@@ -185,9 +185,10 @@ func purgedWhere(messageID string, t journal.Timeline) bridge.Where {
 	return w
 }
 
-// addSecondWay handles a purged message that was sent as two SMS because of the setting
-// second_way. It adds the id of the other SMS to a. If the client was told the outcome of the
-// second SMS, a gets that outcome too.
+// addSecondWay completes the description of a purged message. With the setting second_way, a
+// copy of a message can be sent through another provider. addSecondWay adds the id of the copy
+// or of the original. If the client was told the copy's outcome, the description shows that
+// outcome too.
 func (m Messages) addSecondWay(ctx context.Context, a *adminapi.Message) error {
 	delivered := false
 	for _, e := range a.Steps {

@@ -10,9 +10,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Credentials opens the configured sources of Alibaba Cloud AccessKeys. If a source names
-// another source in its Base field, the other source is opened first. The caller must ensure
-// that every Base exists in cfg, and that these references form no cycle.
+// Credentials opens the configured sources of Alibaba Cloud AccessKeys. A source can depend on
+// another source through its Base field. The base is then opened first. Every Base must exist
+// in cfg, and the dependencies must not form a cycle.
 func Credentials(cfg map[string]configs.Credential, log *slog.Logger) (map[string]aliyun.Credentials, error) {
 	m := make(map[string]aliyun.Credentials, len(cfg))
 	var open func(name string) error
@@ -111,8 +111,8 @@ func TencentKeys(cfg map[string]configs.Credential) (map[string]*tencent.KeyFile
 	return m, nil
 }
 
-// CallbackSecret returns the secret part of the URLs to which providers post delivery reports.
-// It returns "" if the node has no listener for these callbacks.
+// CallbackSecret returns the secret part of the callback URLs. Providers post delivery reports
+// to these URLs. The result is "" if the node has no callback listener.
 func CallbackSecret(c configs.Callback) (string, error) {
 	secret, err := c.ReadSecret()
 	if err != nil {

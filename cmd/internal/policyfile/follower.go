@@ -34,17 +34,18 @@ type Follower struct {
 
 	Commit func(context.Context, *store.PutPolicy) error // returns after this node has applied the command
 
-	handled []byte // the last document from the file that was applied or deliberately skipped
-	version uint64 // policy version at which the file was last handled; appliedMeanwhile searches the later versions
+	handled []byte // file content that was last applied or deliberately skipped
+	// version is the cluster's policy version at the time when the file was last handled.
+	version uint64
 	watch   watchState
 }
 
-// Seed runs at startup. It applies doc, the content of the policy file, if the cluster has no
-// policy yet.
+// Seed runs at startup. The argument doc is the content of the policy file. If the cluster has
+// no policy yet, Seed applies doc.
 //
-// If policy.follow is set and the current policy came from this node, Seed replaces it with
-// doc. So a restart applies edits to the file. Seed never replaces a policy from another node,
-// because that policy may be newer than this node's file.
+// With policy.follow set, Seed also replaces a policy that came from this node's file. So edits
+// to the file take effect at a restart. Seed never replaces a policy from another node, because
+// that policy may be newer than this node's file.
 func (f *Follower) Seed(ctx context.Context, doc []byte) error {
 	if err := f.Cluster.Sync(ctx); err != nil {
 		return err
@@ -64,14 +65,15 @@ func (f *Follower) Seed(ctx context.Context, doc []byte) error {
 		if err := f.replace(ctx, cur, doc); !errors.Is(err, errWaiting) {
 			return err
 		}
-		f.handled = cur.Doc // Poll then sees the file as changed, and tries to apply it again
+		// Make the file look changed, so that Poll tries again to apply it.
+		f.handled = cur.Doc
 	}
 	return nil
 }
 
-// Reload handles SIGHUP. The argument settings comes from the newly read node configuration. If
-// the policy file has not changed, it does not replace a policy that an operator applied.
-// Otherwise a SIGHUP that is sent to load a new certificate would undo `smppctl policy apply`.
+// Reload handles SIGHUP. The argument settings comes from the newly read node configuration. An
+// unchanged policy file does not replace a policy that an operator applied. Otherwise, sending
+// SIGHUP to load a new certificate would undo `smppctl policy apply`.
 func (f *Follower) Reload(ctx context.Context, settings configs.NodePolicy) error {
 	before := f.Config.Policy
 	f.Config.Policy = settings
@@ -117,7 +119,9 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 		var refusal *policychange.Refusal
 		switch err := policychange.CheckWaiting(ctx, f.Store, cur.Doc, doc); {
 		case errors.As(err, &refusal):
-			return errWaiting // unlike err, it has a constant text, so Poll logs it only once
+			// The text of err can vary. errWaiting has a constant text, so Poll logs the
+			// problem only once.
+			return errWaiting
 		case err != nil:
 			return err
 		}
@@ -133,8 +137,8 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 	return nil
 }
 
-// byOperator reports whether an operator applied p. In that case, p.Author contains a slash. If
-// p came from a node's file, p.Author is the node_id, which never contains one.
+// byOperator reports whether an operator applied p. For an operator, p.Author contains a slash.
+// For a node's policy file, p.Author is the node_id, which never contains a slash.
 func byOperator(p store.Policy) bool { return strings.Contains(p.Author, "/") }
 
 // warnIfIgnored is called for a document that is not applied. It logs a warning if the document

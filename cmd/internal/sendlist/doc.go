@@ -1,10 +1,10 @@
-// Package sendlist sends one message for each line of a CSV file or workbook, through the HTTP
-// API.
+// Package sendlist sends one message for each line of a CSV file or workbook. It uses the
+// gateway's HTTP API.
 //
-// Two mechanisms prevent duplicate SMS. First, a progress file records each request before it
-// starts, and its result afterwards. Second, each request has an idempotency key, its ref. A
-// request without a result is repeated with the same ref, but only while the node still
-// remembers that ref.
+// Two mechanisms prevent duplicate SMS. First, each request is written to a progress file
+// before it is sent. The result is added afterwards. Second, each request has an idempotency
+// key, called its ref. A request without a result is repeated with the same ref. The gateway
+// remembers a ref for a limited time. After that time, the request is not repeated.
 //
 //	list.go      Open reads the file and decides which lines to send
 //	content.go   builds each line's message and queries its text and price

@@ -23,24 +23,23 @@ const (
 	commitWithin    = 15 * time.Second
 	reportUndoneFor = 24 * time.Hour
 
-	// Name is the author that the policy history and the audit log show when a Monitor ends a
-	// trial.
+	// Name identifies the Monitor as an author in the policy history and the audit log.
 	Name = "[trial]"
 )
 
-// A Monitor watches a trial, in which a policy change is tried on one account first. It reports
-// the trial's status, and finally applies or undoes the change. The fields Journal and Every
-// are optional.
+// A Monitor supervises policy trials. A trial tests a policy change on one ESME account. The
+// Monitor reports the trial's status. At the end, it applies the change to all accounts or
+// undoes the change. The fields Journal and Every are optional.
 type Monitor struct {
 	Store   *store.Store
 	Journal *journal.Journal
 	Refused *refused.Log
-	// Commit stores a new policy version with its author and an audit entry. It fails if the
-	// policy has changed since the version given in Base.
+	// Commit stores a new policy version and an audit entry. It fails if the command's Base
+	// field is not the current policy version.
 	Commit func(context.Context, *store.ChangePolicy) error
 	Now    func() time.Time
 	Log    *slog.Logger
-	Every  time.Duration // interval between checks; the default is 10 s
+	Every  time.Duration // interval between checks (default: 10 s)
 
 	baseline atomic.Pointer[baseline]
 }
@@ -50,8 +49,8 @@ func UndoneBy(p store.Policy) bool {
 	return strings.HasSuffix(p.Author, "/"+Name) && strings.Contains(p.Reason, " "+string(undone)+": ")
 }
 
-// Metric returns a gauge that is 1 if a trial was undone recently. Its value comes from the
-// stored policy, so it is the same on all nodes and survives restarts.
+// Metric returns a gauge that is 1 if a trial was undone recently. The value is derived from
+// the stored policy. So it is the same on all nodes and survives restarts.
 func (m *Monitor) Metric() prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_policy_trial_undone", Help: "1 for 24 hours after a policy trial was undone, or until the policy changes again.",
@@ -85,8 +84,8 @@ func (m *Monitor) Status(ctx context.Context) (adminapi.TrialStatus, error) {
 	return adminapi.TrialStatus{Trial: t}, err
 }
 
-// The current method returns the running trial, and the policy document to apply if the trial
-// succeeds. It returns nil if no trial is running.
+// The method "current" returns the running trial, or nil. Its second result is the policy
+// document to apply if the trial succeeds.
 func (m *Monitor) current(ctx context.Context) (*adminapi.Trial, []byte, error) {
 	p := m.Store.Policy()
 	if len(p.Trial) == 0 {
@@ -107,7 +106,9 @@ func (m *Monitor) current(ctx context.Context) (*adminapi.Trial, []byte, error) 
 }
 
 func (m *Monitor) check(ctx context.Context) error {
-	now := m.Now() // Read the clock first, so that the counts below cover all messages up to this time.
+	// Take the time before m.current counts the trial's messages. The counts then cover
+	// everything up to that time.
+	now := m.Now()
 	t, doc, err := m.current(ctx)
 	if t == nil || ctx.Err() != nil {
 		return err

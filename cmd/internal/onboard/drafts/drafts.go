@@ -20,20 +20,22 @@ import (
 	"smppbridge/bridge/template"
 )
 
-// These are the message classes of drafts. A policy has built-in classes with the same names.
+// These are the values of Draft.Class. The gateway's policy has built-in message classes with
+// the same names.
 const (
 	OTP       = "otp"
 	Notice    = "notice"
 	Promotion = "promotion"
 )
 
-// A State is the approval status of a draft or an SMS signature (sender name) at Alibaba Cloud.
+// A State is an approval status at Alibaba Cloud. Both drafts and SMS signatures (sender names)
+// have one.
 type State string
 
 // These are the states of a draft or a signature.
 const (
 	Unfiled   State = ""
-	Filing    State = "filing" // The submission to Alibaba Cloud has begun, but its result is not saved yet.
+	Filing    State = "filing" // submission started, result not saved yet
 	InAudit   State = "in_audit"
 	Approved  State = "approved"
 	Rejected  State = "rejected"
@@ -52,7 +54,7 @@ type Content struct {
 // stay within the API's rate limits.
 type Calls struct {
 	Last      time.Time `yaml:"last,omitempty"`      // time of the last call
-	Templates int       `yaml:"templates,omitempty"` // number of templates submitted on the day of the last call (UTC+8)
+	Templates int       `yaml:"templates,omitempty"` // number of templates submitted on the day of Calls.Last (UTC+8)
 	Simulator bool      `yaml:"simulator,omitempty"` // true if the template codes come from the simulator
 }
 
@@ -68,15 +70,16 @@ type Signature struct {
 
 // A Draft is a proposed template.
 type Draft struct {
-	ID          int        `yaml:"id"`                    // unique in the file; Save assigns it if it is 0
+	// ID is unique in the file. Save replaces an ID of 0 with a new one.
+	ID          int        `yaml:"id"`
 	Text        string     `yaml:"text"`                  // content with ${name} variables, without the signature
-	ClientText  string     `yaml:"client_text,omitempty"` // wording that the SMPP clients send; set only if it differs from Text
+	ClientText  string     `yaml:"client_text,omitempty"` // wording that the SMPP clients send, or "" when equal to Text
 	Class       string     `yaml:"class"`
 	Signature   string     `yaml:"signature,omitempty"`   // signature that is submitted with the template
 	Description string     `yaml:"description,omitempty"` // purpose of the template, for the auditor
-	Texts       int        `yaml:"texts,omitempty"`       // number of texts that match
+	Texts       int        `yaml:"texts,omitempty"`       // number of SMS texts that match the template
 	Variables   []Variable `yaml:"variables,omitempty"`
-	Samples     []string   `yaml:"samples,omitempty"` // real texts without the signature; never sent to Alibaba Cloud
+	Samples     []string   `yaml:"samples,omitempty"` // real texts without the signature (never sent to Alibaba Cloud)
 	Notes       []string   `yaml:"notes,omitempty"`   // warnings produced when the draft was created
 	Agreed      bool       `yaml:"agreed"`            // true if the user has agreed to submit the draft
 
@@ -94,20 +97,23 @@ type Draft struct {
 
 // A Variable describes the values of one variable.
 type Variable struct {
-	Name      string   `yaml:"name"`
-	Kind      string   `yaml:"kind,omitempty"` // Kind, Min and Max are copied to the policy, where they restrict the values
-	Min       int      `yaml:"min,omitempty"`
-	Max       int      `yaml:"max,omitempty"`
-	Attribute string   `yaml:"attribute,omitempty"` // Alibaba Cloud's variable type, sent in TemplateRule
-	Seen      int      `yaml:"seen,omitempty"`      // number of different values
-	Values    []string `yaml:"values,omitempty"`    // observed values, if there are at most three; never sent to Alibaba Cloud
-	TooLong   int      `yaml:"too_long,omitempty"`  // number of texts in which the value is longer than Attribute allows
+	Name string `yaml:"name"`
+	// Kind, Min and Max restrict the variable's values. They are copied to the policy.
+	Kind      string `yaml:"kind,omitempty"`
+	Min       int    `yaml:"min,omitempty"`
+	Max       int    `yaml:"max,omitempty"`
+	Attribute string `yaml:"attribute,omitempty"` // Alibaba Cloud's variable type, sent in TemplateRule
+	Seen      int    `yaml:"seen,omitempty"`      // number of different values
+	// Values lists the observed values if there are at most three. They are never sent to
+	// Alibaba Cloud.
+	Values  []string `yaml:"values,omitempty"`
+	TooLong int      `yaml:"too_long,omitempty"` // number of texts with a value too long for Attribute
 }
 
 // Placeholder matches a ${name} variable. The first submatch is the name.
 var Placeholder = regexp.MustCompile(`\$\{([^{}]*)\}`)
 
-// TemplateName returns the template name that is used to submit the text to Alibaba Cloud.
+// TemplateName derives a template's name at Alibaba Cloud from the template's text.
 func TemplateName(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return fmt.Sprintf("smpp-%x", sum[:4])
@@ -142,8 +148,8 @@ func (d *Draft) Type() string {
 }
 
 // Reject records that Alibaba Cloud rejected the draft. It clears d.Agreed, so the user must
-// review the draft before it is submitted again. Do not call it twice for one rejection,
-// because that could undo the user's new agreement.
+// review the draft again. Call Reject only once per rejection. A second call could clear
+// d.Agreed after the user has set it again.
 func (d *Draft) Reject(reason string) { d.State, d.Reason, d.Agreed = Rejected, reason, false }
 
 // UsedVariables returns the variables of d.Text in order of appearance. If a variable has no
@@ -175,7 +181,8 @@ func (d *Draft) Template(code string) (template.Template, error) {
 	return t, nil
 }
 
-// ForClients returns a copy of the draft whose Text is the wording that the clients send.
+// ForClients returns a copy of the draft. In the copy, Text is the wording that the clients
+// send.
 func (d *Draft) ForClients() *Draft {
 	c := *d
 	c.Text, c.ClientText = cmp.Or(d.ClientText, d.Text), ""

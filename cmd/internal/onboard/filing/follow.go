@@ -13,9 +13,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Refresh asks Alibaba Cloud for the review (audit) state of each draft template and SMS
-// signature (sender name), and saves the states in the drafts file. It returns all templates
-// and signatures of the Alibaba Cloud account.
+// Refresh fetches review (audit) states from Alibaba Cloud and saves them in the drafts file.
+// Each draft template and each SMS signature (sender name) has such a state. Refresh returns
+// all templates and signatures of the Alibaba Cloud account.
 func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalog, error) {
 	if err := f.checkEndpoint(&file.Content); err != nil {
 		return provider.Catalog{}, err
@@ -36,15 +36,17 @@ func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalo
 			return account, fmt.Errorf("draft %d: %w", d.ID, explain(err))
 		}
 		if d.Code != "" && file.Calls.Last.IsZero() {
-			f.recordCall(&file.Content, 0) // The drafts file must record whether its template codes come from the simulator. recordCall stores that.
+			// recordCall notes in the drafts file whether the template codes come from the
+			// simulator.
+			f.recordCall(&file.Content, 0)
 		}
 	}
 	return account, file.Save()
 }
 
-// findCode searches the account for a template with the draft's text, and copies its code and
-// state to the draft. Alibaba Cloud lists a new template only after a delay. The parameter
-// overdue is true if that delay has passed since the draft was submitted.
+// findCode searches the Alibaba Cloud account for a template with the draft's text. It copies
+// the template code and the state to the draft. Alibaba Cloud lists a new template only after a
+// delay. The parameter overdue is true if that delay has passed since the draft was submitted.
 func (f *Filer) findCode(c *drafts.Content, d *drafts.Draft, account provider.Catalog, overdue bool) {
 	text := d.Text
 	if unanswered(d) {
@@ -68,7 +70,8 @@ func (f *Filer) findCode(c *drafts.Content, d *drafts.Draft, account provider.Ca
 }
 
 // refreshFiled updates the state of a draft that has a template code. The account's template
-// list can be out of date, so it calls GetSmsTemplate unless the draft is already approved.
+// list can be out of date. So refreshFiled calls GetSmsTemplate for a draft that is not
+// approved yet.
 func (f *Filer) refreshFiled(ctx context.Context, d *drafts.Draft, account provider.Catalog, overdue bool) error {
 	if d.State == drafts.Approved && findTemplate(account, d.Code).State == provider.AuditPassed {
 		return nil
@@ -77,15 +80,17 @@ func (f *Filer) refreshFiled(ctx context.Context, d *drafts.Draft, account provi
 	if err != nil {
 		return err
 	}
-	// A corrected text was submitted with UpdateSmsTemplate, but the call got no response. Each
-	// submission gets a new OrderId. If the OrderId is unchanged, the rejection belongs to the
+	// A corrected text was submitted with UpdateSmsTemplate, but that API call got no response.
+	// Each submission gets a new OrderId. So a rejection with the old OrderId belongs to the
 	// previous submission.
 	if unanswered(d) && t.State == provider.AuditRejected && (t.Order == d.Order || d.Order == "") {
 		if !overdue {
 			return nil
 		}
 		if t.Text != d.FiledText {
-			d.State = drafts.Rejected // Alibaba Cloud never received the new text. Setting the state here keeps setState from clearing the user's confirmation, d.Agreed.
+			// Alibaba Cloud never received the new text. Set the state now. Otherwise setState
+			// would see a new rejection and clear the user's confirmation (d.Agreed).
+			d.State = drafts.Rejected
 		}
 	}
 	setState(d, t.CatalogTemplate)
@@ -111,8 +116,8 @@ func FollowCatalog(c *drafts.Content, account provider.Catalog, listedAt time.Ti
 	}
 }
 
-// outdated reports whether the state in Alibaba Cloud's list may be older than the known state
-// from the drafts file.
+// outdated reports whether the listed state may be older than the known state. The listed state
+// comes from Alibaba Cloud, and the known state from the drafts file.
 func outdated(known drafts.State, listed provider.AuditState, earlierApplication bool) bool {
 	if listed == provider.AuditPending {
 		return known != drafts.Unfiled && known != drafts.Filing

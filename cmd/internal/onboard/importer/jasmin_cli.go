@@ -12,9 +12,11 @@ import (
 type jcliReader struct {
 	*conversion
 	pending *section // the object that is being added, updated or shown
-	shown   bool     // true if pending comes from the output of --show, which does not end with "ok"
-	listing string   // object kind of the last --list command, such as "user"
-	table   string   // object kind of the table that is being read; "" outside a table
+	// shown is true if the pending object comes from the output of --show. That output has no
+	// closing "ok".
+	shown   bool
+	listing string // object kind of the last --list command, such as "user"
+	table   string // object kind of the current table, or "" outside a table
 }
 
 var (

@@ -12,8 +12,8 @@ import (
 
 var errUnknownAnswer = errors.New("unknown answer")
 
-// change runs the user's editing command on a draft (a proposed template). If it returns an
-// error, the draft is unchanged.
+// change runs the user's editing command on a draft (a proposed template). After an error, the
+// draft is unchanged.
 func (r *dialogue) change(d *drafts.Draft, answer, argument string) error {
 	switch answer {
 	case "e", "edit":
@@ -76,8 +76,8 @@ func (r *dialogue) edit(d *drafts.Draft, text string) error {
 	return nil
 }
 
-// renameVariables detects variables that the user has renamed, and moves their rules to the new
-// names.
+// renameVariables detects variables that the user has renamed in d.Text. It gives them the new
+// names in d.Variables and d.ClientText too.
 func renameVariables(d *drafts.Draft, before []drafts.Variable) {
 	after := d.UsedVariables()
 	if len(after) != len(before) {
@@ -127,8 +127,8 @@ func setAttribute(d *drafts.Draft, name, attribute string) error {
 	if _, ok := drafts.LookupAttribute(d.Class, attribute); !ok {
 		return fmt.Errorf("the class %s does not allow the attribute %q", d.Class, attribute)
 	}
-	// The attribute is the variable's type at Alibaba Cloud. Reset the variable's kind and
-	// length limits, because they could allow values that the API rejects for the new type.
+	// The attribute is the variable's type at Alibaba Cloud. The old Kind, Min and Max could
+	// allow values that are invalid for the new type. So these fields are reset.
 	next := drafts.Variable{Name: name, Attribute: attribute}
 	if i := slices.IndexFunc(d.Variables, func(v drafts.Variable) bool { return v.Name == name }); i >= 0 {
 		next.Seen, next.Values = d.Variables[i].Seen, d.Variables[i].Values

@@ -85,8 +85,8 @@ func fromUTF16(in *bufio.Reader, mark string) io.Reader {
 	}}
 }
 
-// A chunkReader is an io.Reader for the strings that the function next returns. It calls next
-// only after the previous string has been read completely.
+// A chunkReader is an io.Reader over a sequence of strings. It calls the function "next" for a
+// new string when the previous one is used up.
 type chunkReader struct {
 	next func() (string, error)
 	rest string

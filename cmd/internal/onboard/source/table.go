@@ -33,7 +33,7 @@ type table struct {
 	width     int      // expected number of cells in a row
 	column    int      // index of the text column
 	score     int      // result of scoreColumn for the text column
-	delimiter string   // CSV delimiter; empty for an .xlsx sheet
+	delimiter string   // CSV delimiter, or "" for an .xlsx sheet
 }
 
 func cleanCell(cell string) string   { return strings.TrimSpace(textfile.Fold(cell)) }
@@ -161,7 +161,8 @@ func (t table) scoreColumn(rows [][]string, column int) (score int) {
 }
 
 // readTable emits the text of every row. It starts with the rows in sample, which were already
-// read to detect the layout. It then calls next for more rows until next returns nil.
+// read to detect the layout. The function "next" supplies the remaining rows, and returns nil
+// at the end.
 func (r *reader) readTable(t table, sample [][]string, next func() []string) {
 	r.summary.Column = t.column + 1
 	if t.header != nil {
@@ -184,7 +185,9 @@ func (r *reader) readRow(t table, row []string) {
 			r.skip(skipWide)
 			return
 		}
-		row[t.column] = strings.Join(row[t.column:], t.delimiter) // Rejoin a text that contained the delimiter but was not quoted.
+		// The text contained the delimiter and had no quotes, so it was split into several
+		// cells. Join the cells again.
+		row[t.column] = strings.Join(row[t.column:], t.delimiter)
 	}
 	switch {
 	case t.column >= len(row) || row[t.column] == "NULL" || row[t.column] == `\N`:
