@@ -35,6 +35,6 @@ func DisableAccountKeys(ctx context.Context, b *Bridge, account string) error {
 // hasAccount reports whether the policy contains the account. It reloads the policy first,
 // because the account may have just been added.
 func hasAccount(b *Bridge, account string) bool {
-	_ = b.policy.Reload() // The error is ignored, because the previous policy then stays in force.
+	_ = b.policy.Reload() // After an error, the previous policy stays in force.
 	return b.policy.Load().Accounts[account] != nil
 }

@@ -7,9 +7,8 @@ import (
 	"smppbridge/cluster/raftlog"
 )
 
-// diskInterval is how often the free disk space is measured. This is frequent enough: even at
-// 40 MB/s, the Raft log uses only a small part of the reserve (DefaultMinFreeBytes) between two
-// measurements.
+// diskInterval is how often the free disk space is measured. Even at 40 MB/s, the Raft log
+// grows by much less than DefaultMinFreeBytes in this time.
 const diskInterval = time.Second
 
 // watchDisk keeps diskFree up to date until stop is closed.
@@ -45,8 +44,8 @@ func (n *Node) measureDisk() {
 // diskLow reports whether the free space is below Config.MinFreeBytes.
 func (n *Node) diskLow() bool { return n.diskFree.Load() < n.cfg.MinFreeBytes }
 
-// guardDisk runs periodically on the leader. If the disk is nearly full, it hands leadership
-// over to a node that has space. A leader with a full disk would make the whole cluster refuse
+// guardDisk runs periodically on the leader. If the leader's disk is nearly full, leadership
+// moves to a node that has space. A leader with a full disk would make the whole cluster refuse
 // messages.
 func (n *Node) guardDisk(_ context.Context, r *leaderTerm) error {
 	if !n.diskLow() || !n.roomElsewhere() {

@@ -13,8 +13,9 @@ import (
 // These errors concern membership changes. If Join, Remove, Transfer or Leave returns any other
 // error, the outcome is unknown and the call can be retried.
 var (
-	// ErrRefused means that nothing was changed and that a retry alone will not help. Join,
-	// Remove, Transfer and Leave wrap it in an error that tells the operator what to fix.
+	// ErrRefused means that nothing was changed, and that the operator must fix a problem
+	// before retrying. Join, Remove, Transfer and Leave wrap it in an error that describes the
+	// problem.
 	ErrRefused = errors.New("refused")
 
 	// ErrLeft is returned by Ready after Leave.
@@ -31,7 +32,7 @@ type Member struct {
 	Addr    string        `json:"addr"`
 	Voter   bool          `json:"voter"`
 	Leader  bool          `json:"leader"`
-	Heard   time.Duration `json:"heard"`   // time since the member last answered this node, or -1 if it never did
+	Heard   time.Duration `json:"heard"`   // time since the member's last answer (-1 for never)
 	Applied uint64        `json:"applied"` // applied index in the member's last answer
 	Version uint64        `json:"version"` // highest cluster version that the member supports
 	Clock   time.Duration `json:"clock"`   // how far the member's clock is ahead of this node's clock
@@ -43,19 +44,20 @@ type membership struct {
 	clock *steadyClock
 
 	checked     *checkedClock
-	dateDiffers atomic.Bool // true if a provider's Date header disagreed with this node's clock
+	dateDiffers atomic.Bool // whether a provider's Date header disagreed with this node's clock
 
 	dataGuard *dataGuard // nil until the Raft log is open
 
 	left    atomic.Bool // true after Leave has succeeded
-	removed atomic.Bool // true if the leader reports that this node is not a member
+	removed atomic.Bool // true after the leader has reported this node's removal
 
 	changing chan struct{} // capacity 1; serializes membership changes
 
-	clockOffset  atomic.Int64 // how far this node's clock is ahead of the other members' clocks, in ns
-	clockAlarmed time.Time    // when clock skew was last logged; only pollLoop uses it
+	// clockOffset is how far this node's clock is ahead of the other members' clocks, in ns.
+	clockOffset  atomic.Int64
+	clockAlarmed time.Time // when clock skew was last logged; only pollLoop uses it
 
-	reaped    atomic.Uint64 // how often the SMPP binds of a node were removed from the store
+	reaped    atomic.Uint64 // number of times that a node's SMPP binds were deleted
 	diverged  atomic.Int64  // number of members whose state hash differs from the majority's hash
 	undecided atomic.Uint64 // number of state hash comparisons that found no majority
 }
@@ -72,9 +74,9 @@ func newMembership(n *Node) *membership {
 	}
 }
 
-// gone returns an error if this node knows that it has left the cluster, was removed or has
-// outdated data. A node that was removed while it was down does not know this until the leader
-// tells it. In the meantime, Raft's pre-vote keeps the node from disturbing elections.
+// gone returns an error if this node has left the cluster, was removed or has outdated data. A
+// node can be removed while it is down, and learns this later from the leader. Until then,
+// Raft's pre-vote keeps the node from disturbing elections.
 func (n *Node) gone() error {
 	_, member := n.server(n.cfg.NodeID)
 	switch {

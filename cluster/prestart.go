@@ -16,10 +16,10 @@ import (
 // currentTermKey is where Raft keeps its term in the stable store.
 const currentTermKey = "CurrentTerm"
 
-// A state describes the data that a starting node finds on its disk: the Raft log, and the
-// state file, which holds the result of the applied log entries.
+// A state describes the Raft log and the state file of a starting node. The state file holds
+// the result of the applied log entries.
 type state struct {
-	first, last          uint64 // index range of the log; both are 0 if the log is empty
+	first, last          uint64 // index range of the log (0 for an empty log)
 	term                 uint64 // current term in the stable store
 	applied, appliedTerm uint64 // index and term of the last entry applied to the state file
 }
@@ -96,8 +96,8 @@ func readState(l *raftlog.Log, applied func() (index, term uint64)) (s state, er
 // data.
 //
 // Raft first writes term 1 and then the configuration entry. A crash between these writes
-// leaves term 1 and an empty log, and bootstrap then starts again. A real member is never in
-// that state, because the first election is for term 2.
+// leaves term 1 and an empty log. bootstrap treats such a node as new. This is safe, because
+// the first election is for term 2.
 func (n *Node) bootstrap(conf *raft.Config, s state) error {
 	cut := s.term == 1 && s.last == 0 && s.applied == 0
 	if !n.cfg.Bootstrap || !s.fresh() && !cut {
@@ -123,8 +123,8 @@ func (n *Node) bootstrap(conf *raft.Config, s state) error {
 	return nil
 }
 
-// errInUse means that another process has locked the cluster directory. The lock makes a second
-// process fail at once. Otherwise it would block forever while opening the Raft log.
+// errInUse means that another process has locked the cluster directory. Without this lock, a
+// second process would block forever while opening the Raft log.
 var errInUse = errors.New("another process uses this directory")
 
 // lockDir creates dir and locks it for this process until the returned file is closed.

@@ -34,40 +34,46 @@ type queue struct {
 
 	mu         sync.Mutex
 	pending    []*proposal // guarded by mu; proposals that were not passed to Raft yet
-	closed     bool        // guarded by mu; if true, new proposals are refused
-	forwarding int         // guarded by mu; commands forwarded to the leader and not yet answered
+	closed     bool        // true once new proposals are refused (guarded by mu)
+	forwarding int         // number of unanswered commands forwarded to the leader (guarded by mu)
 
 	handedMu sync.Mutex
 	handed   map[*byte]*proposal // guarded by handedMu; commands passed to Raft, keyed by &encoded[0]
 
 	wake      chan struct{}    // capacity 1: signals that pending is not empty
-	rounds    chan struct{}    // capacity roundsInFlight; one token per unfinished round
+	rounds    chan struct{}    // semaphore that enforces roundsInFlight
 	outcomes  chan []*proposal // unfinished rounds in log order; closed by queue.pump
 	stopping  chan struct{}    // closed by queue.stop
 	delivered chan struct{}    // closed when deliverOutcomes has ended
-	returned  chan struct{}    // closed when the queue is closed and no forwarded command is waiting
-	stamps    stamper          // used only by queue.pump
+	// The channel "returned" is closed during shutdown, after the last forwarded command has
+	// ended.
+	returned chan struct{}
+	stamps   stamper // used only by queue.pump
 
 	waiting      atomic.Int64 // number of proposals that are waiting for their result
 	waitingBytes atomic.Int64
-	oldest       atomic.Int64 // when the oldest unanswered proposal was passed to Raft, in Unix ns, or 0
-	taken        atomic.Uint64
-	refused      atomic.Uint64
-	unknown      atomic.Uint64
+	// oldest is when Raft got the oldest unanswered proposal, in Unix ns. It is 0 if there is
+	// none.
+	oldest  atomic.Int64
+	taken   atomic.Uint64
+	refused atomic.Uint64
+	unknown atomic.Uint64
 }
 
 // A proposal is a command for the log, or another Raft call that must run in order with the
 // commands.
 type proposal struct {
 	encoded []byte             // encoded command, without a timestamp yet
-	call    func() raft.Future // Raft call to make if encoded is nil
+	call    func() raft.Future // Raft call that runs instead of a command
 	term    *leaderTerm        // the Raft term in which the proposal was made
 
-	handed bool // guarded by queue.mu; if true, the proposal is in a round and cannot be withdrawn
+	// The field "handed" is true once the proposal is in a round and cannot be withdrawn. It is
+	// guarded by queue.mu.
+	handed bool
 
 	// queue.pump writes the next three fields, and deliverOutcomes then reads them.
 	refused error       // reason why the proposal was not passed to Raft
-	future  raft.Future // set if Raft got the proposal
+	future  raft.Future // nil until Raft gets the proposal
 	at      time.Time   // when the proposal was passed to Raft
 
 	told   atomic.Bool   // set by the first call to proposal.tell
@@ -147,8 +153,8 @@ func (q *queue) add(p *proposal, accept bool) error {
 	return nil
 }
 
-// beginForward counts a command that is forwarded to the leader as a waiting proposal.
-// endForward removes it from the count.
+// beginForward is called before a command is forwarded to the leader. The command counts as a
+// waiting proposal until endForward is called.
 func (q *queue) beginForward(size int64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -272,9 +278,9 @@ func (q *queue) gathered() []*proposal {
 	return batch
 }
 
-// handToRaft adds a timestamp to p and passes it to Raft. It refuses p if this node lost
-// leadership after p was queued. Timestamps in the log must not go back, and another leader may
-// have written later ones in the meantime.
+// handToRaft adds a timestamp to p and passes p to Raft. It refuses p if this node lost
+// leadership after p was queued. Another leader may have written later timestamps since then,
+// and timestamps in the log must not decrease.
 func (q *queue) handToRaft(p *proposal) {
 	p.at = time.Now()
 	select {
@@ -294,12 +300,12 @@ func (q *queue) handToRaft(p *proposal) {
 	p.future = q.raft.Apply(p.encoded, q.cfg.EnqueueTimeout)
 }
 
-// decided is called with the result of each log entry, before the store commits its
+// The method "decided" gets the result of each log entry before the store commits its
 // transaction. It ignores entries that other nodes proposed. The proposer of an Accept, Report
-// or Delivered command gets the result at once. For other commands, decided returns true: the
-// proposer waits for the store's commit.
+// or Delivered command gets the result at once. Other proposers must wait for the store's
+// commit, and the method then returns true.
 //
-// Raft does not copy a command's bytes, so their address identifies the proposal.
+// Raft does not copy a command's bytes, so their memory address identifies the proposal.
 func (q *queue) decided(l *raft.Log, r store.Result) (awaited bool) {
 	p := q.take(l.Data)
 	if p == nil {

@@ -14,7 +14,7 @@ import (
 
 // Followers send these types of request to the leader.
 const (
-	subjectIndex = "index" // requests the Raft log index that a store must reach to be up to date
+	subjectIndex = "index" // requests the log index of the last committed command
 	subjectLease = "lease" // requests the time since a majority last confirmed the leader
 )
 
@@ -49,13 +49,13 @@ type syncRound struct {
 	seen leaderView
 }
 
-// syncRounds collects Sync calls for the next round. A new call cannot join the running round,
-// because the leader may have answered that round's request before the call began.
+// syncRounds collects Sync calls for the next round. A new Sync call cannot join the running
+// round, because that round's log index may already be outdated.
 type syncRounds struct {
 	wake chan struct{} // capacity 1: signals that there is a next round
 
 	mu   sync.Mutex
-	next *syncRound // guarded by mu; the next round, or nil if no caller waits
+	next *syncRound // the next round, or nil (guarded by mu)
 }
 
 func newSyncRounds() *syncRounds { return &syncRounds{wake: make(chan struct{}, 1)} }
@@ -164,9 +164,9 @@ func (n *Node) readIndex(ctx context.Context, r *leaderTerm) (uint64, error) {
 // node's disk. Later entries must not take effect yet.
 func (n *Node) committed() uint64 { return min(n.raft.CommitIndex(), n.wal.Synced()) }
 
-// reachable returns the log index that a caller should wait for instead of l.Index. The store
-// never receives Raft's internal entries, such as the no-op at the start of a term, so waiting
-// for one could block forever. reachable therefore steps back from l over such entries.
+// reachable returns the highest log index up to l.Index that the store can reach. The store
+// never receives Raft's internal entries, such as the no-op at the start of a term. Waiting for
+// such an entry could block forever, so these entries are skipped.
 func (n *Node) reachable(l raft.Log) (uint64, error) {
 	for {
 		applied, _ := n.store.Applied()
@@ -237,10 +237,9 @@ func (p *progress) wait(ctx context.Context, reached func() bool) error {
 	}
 }
 
-// A lease records when this node last confirmed that it can reach a leader with a majority. A
-// confirmation is a request and its answer, and the lease uses the time of the request.
-// Otherwise a suspended process could resume, read an old answer, and treat it as a new
-// confirmation.
+// A lease records when this node last reached a leader that had a majority. It stores the time
+// of the request, because an answer can be read much later. For example, a suspended process
+// could resume and mistake an old answer for a recent contact.
 type lease struct{ at atomic.Pointer[time.Time] }
 
 func (l *lease) renew(at time.Time) { l.at.Store(&at) }
@@ -255,8 +254,8 @@ func (l *lease) age() time.Duration {
 
 // InTouch reports whether this node had contact with the leader within one third of
 // Config.ReapAfter. On the leader, it reports contact with a majority instead. The leader
-// removes the SMPP binds of an unreachable node from the store. A true result means that this
-// has not happened to this node.
+// removes the SMPP binds of an unreachable node from the store. While InTouch is true, this
+// node's binds have not been removed.
 func (n *Node) InTouch() bool { return n.lease.age() < n.cfg.ReapAfter/3 }
 
 // leaseLoop renews the lease every ReapAfter/12 and whenever the leader changes. It runs until

@@ -8,9 +8,9 @@ import (
 )
 
 // raise increases the cluster version when every member supports a higher version. It runs
-// periodically on the leader. A higher version permits commands that older programs cannot
-// apply. An unreachable member may still run an older program, so it blocks the increase until
-// it answers or is removed.
+// periodically on the leader. A higher version permits commands that older releases cannot
+// apply. An unreachable member may still run an older release. So the version stays unchanged
+// until that member answers or is removed.
 func (n *Node) raise(_ context.Context, r *leaderTerm) error {
 	lowest := n.cfg.Version
 	for _, s := range n.servers() {
@@ -37,7 +37,7 @@ func (n *Node) raise(_ context.Context, r *leaderTerm) error {
 // The Raft log of such a cluster may contain commands that this program cannot apply.
 func (n *Node) checkVersion() error {
 	if v := n.store.ClusterVersion(); v > n.cfg.Version {
-		return fmt.Errorf("%w: the cluster is at version %d, this program supports versions up to %d: install a later one",
+		return fmt.Errorf("%w: the cluster is at version %d, this program supports versions up to %d: install a later release",
 			store.ErrVersion, v, n.cfg.Version)
 	}
 	return nil

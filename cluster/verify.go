@@ -10,16 +10,15 @@ import (
 	"smppbridge/store"
 )
 
-// An auditor compares the states of all members every Config.MarkInterval. The leader proposes
-// a Mark command, which makes each node record a hash of its state. The leader polls these
-// hashes and proposes a Verify command with the majority's hash. A node with a different hash
-// stops when it applies the Verify command, even if it is the leader or applies the command
-// much later.
+// An auditor compares the states of all members every Config.MarkInterval:
+//  1. The leader proposes a Mark command, which makes each node record a hash of its state.
+//  2. The leader polls these hashes and proposes a Verify command with the majority's hash.
+//  3. A node with a different hash stops when it applies Verify. This includes the leader.
 type auditor struct {
 	node     *Node
-	mark     uint64    // index of the current Mark command; 0 if no comparison is running
+	mark     uint64    // index of the current Mark command, or 0 between comparisons
 	at       time.Time // when the last Mark was proposed
-	compared uint64    // log index up to which the states are known to have been compared
+	compared uint64    // last log index that needs no further comparison
 }
 
 // audit starts or continues a comparison. It runs periodically on the leader.
@@ -49,7 +48,9 @@ func (a *auditor) audit(_ context.Context, r *leaderTerm) error {
 func (a *auditor) countVotes(r *leaderTerm, others []raft.Server, quorum int) error {
 	n := a.node
 	mark, own := n.store.Marked()
-	if mark != a.mark { // a delayed Mark of an earlier leader has overwritten the hashes for a.mark
+	// A delayed Mark from an earlier leader can overwrite the hashes. The comparison is then
+	// abandoned.
+	if mark != a.mark {
 		a.mark = 0
 		return nil
 	}
@@ -75,7 +76,7 @@ func (a *auditor) countVotes(r *leaderTerm, others []raft.Server, quorum int) er
 		n.undecided.Add(1)
 		n.log.Error("the nodes' states differ, and no majority agrees: stop the cluster and compare them", "index", a.mark)
 		a.mark = 0
-	case time.Since(a.at) > n.cfg.MarkInterval: // give up, because too few nodes have answered
+	case time.Since(a.at) > n.cfg.MarkInterval: // Too few nodes have answered in time.
 		a.mark = 0
 	}
 	return nil
@@ -93,7 +94,9 @@ func (a *auditor) verify(r *leaderTerm, hash uint64, differ int) error {
 		return fmt.Errorf("verify: %w", err)
 	}
 	if applied, _ := n.store.Applied(); applied == mark+1 {
-		a.compared = applied // no command came between Mark and Verify, so an idle cluster needs no new Mark
+		// No command came between Mark and Verify. So no new comparison is needed until the
+		// next command.
+		a.compared = applied
 	}
 	return nil
 }

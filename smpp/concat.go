@@ -7,7 +7,8 @@ type Concat struct {
 	Ref   uint16 // reference number, shared by all parts of the message
 	Total uint8  // number of parts
 	Seq   uint8  // number of this part, starting at 1
-	Wide  bool   // true if Ref has 16 bits; 8-bit and 16-bit references never match each other
+	// Wide is true if Ref has 16 bits. An 8-bit reference never matches a 16-bit reference.
+	Wide bool
 }
 
 // These identifiers mark the concatenation elements in a user data header (3GPP TS 23.040,
@@ -56,8 +57,8 @@ func ParseUDH(esmClass byte, octets string) (c Concat, rest string, err error) {
 }
 
 // valid reports whether Seq is between 1 and Total. TS 23.040 allows a phone to ignore an
-// invalid concatenation element. This package returns an error instead, because a gateway would
-// otherwise forward one part as if it were the whole message.
+// invalid concatenation element. A gateway that ignored it would forward one part as a whole
+// message, so this package returns an error.
 func (c Concat) valid() bool { return c.Seq >= 1 && c.Seq <= c.Total }
 
 // AppendUDH encodes c as a user data header and appends it to b.

@@ -7,8 +7,9 @@ import (
 )
 
 const (
-	moveIdleWait = 2 * time.Second // during MoveClients, maximum wait for a session to become idle before it is unbound
-	maxHeldBytes = maxShare        // maximum total size of the requests in move.held; further requests are refused
+	// moveIdleWait is how long MoveClients waits for a busy session to become idle.
+	moveIdleWait = 2 * time.Second
+	maxHeldBytes = maxShare // maximum total size of the requests in move.held
 )
 
 // MoveClients starts or stops moving the ESMEs to other servers. During a move, the server
@@ -29,12 +30,14 @@ func (s *Server) MoveClients(on bool) { s.moving.Store(on) }
 // connection instead, the submit is discarded.
 type move struct {
 	waited    time.Duration // time spent waiting for an idle moment
-	started   bool          // true if this move has set Session.draining
-	holding   bool          // true if new requests are queued in move.held
-	accepting bool          // true if new requests go to the backend although the session is draining
-	revoked   bool          // true after Drain was called; all submits must then be refused
-	probing   bool          // true from sending the enquire_link until the held requests are handled
-	over      bool          // true after the unbind was answered or has timed out
+	started   bool          // whether this move has set Session.draining
+	holding   bool          // queues new requests in move.held
+	accepting bool          // passes new requests to the backend despite Session.draining
+	revoked   bool          // set by Drain to refuse all submits
+	// probing is set when the enquire_link is sent. It is cleared after the held requests are
+	// handled.
+	probing   bool
+	over      bool // true after the unbind was answered or has timed out
 	held      []heldRequest
 	heldBytes int
 }

@@ -92,10 +92,9 @@ func (s *Session) congestionLocked() byte {
 	return byte(min(max(load, 0), 100))
 }
 
-// Speaks33 reports whether the ESME bound with an interface_version below 0x34. Version 0
-// counts as 3.4, unless EnforceVersion was called. The server sends no optional parameters to
-// an SMPP 3.3 ESME, except sc_interface_version in the bind response. After EnforceVersion, it
-// omits that one too.
+// Speaks33 reports whether the ESME bound with an interface_version below 0x34. Such an ESME
+// gets only one optional parameter: sc_interface_version in the bind response. Version 0 counts
+// as 3.4. See [Session.EnforceVersion] for stricter rules.
 func (s *Session) Speaks33() bool {
 	return s.version < interfaceVersion && (s.version != 0 || s.strict)
 }
@@ -128,7 +127,7 @@ func (s *Session) deliverable(m *DeliverSM) (*DeliverSM, error) {
 		plain := *m
 		plain.TLVs = ""
 		if payload, ok := m.TLVs.Get(TagMessagePayload); ok && m.ShortMessage == "" {
-			plain.ShortMessage = payload // If the payload is too long for short_message, m.Check below fails.
+			plain.ShortMessage = payload // m.Check below refuses an overlong payload.
 		}
 		m = &plain
 	}

@@ -87,15 +87,16 @@ func (t *txn) newestSet(m *Message) (key []byte, set partSet) {
 		return nil, nil
 	}
 	var v []byte
-	k, _ := c.Seek(last) // this key never exists, so the cursor stops just after the newest set
+	// The key "last" never exists, so Seek stops just after the newest set.
+	k, _ := c.Seek(last)
 	if k == nil {
 		k, v = c.Last()
 	} else {
 		k, v = c.Prev()
 	}
-	// Prev returns nil when it reaches a bbolt page that this transaction has emptied. The page
-	// layout differs between nodes, so these pages must be skipped to get the same result
-	// everywhere.
+	// Prev returns nil when it reaches a bbolt page that this transaction has emptied. Skip
+	// such pages. Otherwise the result would depend on the page layout, which differs between
+	// nodes.
 	for k == nil && t.meta.clusterVersion >= PartsVersion {
 		k, v = c.Prev()
 	}

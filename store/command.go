@@ -1,8 +1,7 @@
 package store
 
 // A Kind identifies a type of command in the Raft log. Values are never reused. A node stops
-// when it reads an unknown Kind, because skipping the command would make its state differ from
-// the other nodes.
+// when it reads an unknown Kind. Skipping the command would make the node's state diverge.
 type Kind uint8
 
 // The kinds of commands.
@@ -55,37 +54,47 @@ type Command interface {
 type Token struct {
 	Node        string
 	Incarnation uint64
-	Seq         uint64 // counts the proposals, starting at 1 each time the node starts
-	Lowest      uint64 // Seq of the oldest proposal that the node still waits for; the store deletes older results
+	Seq         uint64 // proposal number, which restarts at 1 with the node
+	// Lowest is the Seq of the node's oldest unanswered proposal. The store deletes the results
+	// of older proposals.
+	Lowest uint64
 }
 
 // Accept stores submitted messages before their submit_sm_resp is sent. Result: AcceptResult.
 type Accept struct {
-	Token    Token
-	Charges  [][]Charge // each Charge counts usage against one sending limit; messages refer to these lists by index
+	Token Token
+	// A Charge counts usage against one sending limit. Each message selects one list of charges
+	// by its index.
+	Charges  [][]Charge
 	Messages []Submission
 }
 
-// A Submission is one message of an Accept. The message is accepted only if it stays within all
-// limits that its charges specify.
+// A Submission is one message of an Accept command. The message is refused if one of its
+// charges would exceed a limit.
 type Submission struct {
 	Message Message
-	Charges int // index into Accept.Charges, or -1 if no limits apply
+	Charges int // index into Accept.Charges, or -1 for no limits
 }
 
 // Begin records the API calls (attempts) that the leader is about to make. Result: BeginResult.
 type Begin struct {
-	Charges  [][]Charge // each Charge counts usage against one sending limit; messages refer to these lists by index
+	// A Charge counts usage against one sending limit. Each message selects one list of charges
+	// by its index.
+	Charges  [][]Charge
 	Attempts []BeginAttempt
-	Detailed bool // if true, Class and SignName of each BeginMember are encoded; requires cluster version StepsVersion
+	// Detailed adds each member's Class and SignName to the encoding. It requires cluster
+	// version StepsVersion.
+	Detailed bool
 }
 
 // A BeginAttempt describes one API call.
 type BeginAttempt struct {
 	Route    string
 	Template string // TemplateCode for the daily statistics (DayCount); may be empty
-	CallBy   int64  // deadline in Unix ms; after it, the outcome of the call counts as unknown
-	Members  []BeginMember
+	// CallBy is the deadline of the API call, in Unix ms. After the deadline, the outcome
+	// counts as unknown.
+	CallBy  int64
+	Members []BeginMember
 
 	// Charges selects the limits that apply to the whole call, such as the route's rate limit.
 	// It is an index into Begin.Charges, or -1 for none. These charges must have different keys
@@ -96,19 +105,18 @@ type BeginAttempt struct {
 	Charges int
 }
 
-// A BeginMember is one message of an API call. The message may be sent only if Begin grants it.
-// For that, it must be due and must still have the given revision, which shows that it has not
-// changed. A message that would exceed a limit is postponed instead.
+// A BeginMember is one message of an API call. The leader may send the message only if the
+// Begin command grants permission. The message must be due, and must still have the given
+// revision. A message that would exceed a limit is postponed.
 //
-// A message with Status.Alone is granted only if the call has no other members. Delivery
-// reports identify a member by its phone number. So if two members have the same phone number,
-// only the first is granted.
+// A message with Status.Alone must be the only member of its call. If two members have the same
+// phone number, only the first may be sent. Their delivery reports could not be told apart.
 type BeginMember struct {
 	Number   Number
 	Revision uint32
 	Phone    string
-	Segments uint8 // number of SMS segments that the provider bills, or 0 if unknown
-	Charges  int   // index into Begin.Charges, or -1 if no limits apply
+	Segments uint8 // number of billed SMS segments (0 for unknown)
+	Charges  int   // index into Begin.Charges, or -1 for no limits
 
 	// Class and SignName are set for a message that was joined from several parts. The stored
 	// record of such a message may lack these values.
@@ -118,7 +126,9 @@ type BeginMember struct {
 // Finish records the outcomes of API calls. Result: FinishResult.
 type Finish struct {
 	Outcomes []Outcome
-	Detailed bool // if true, Outcome.RequestID is encoded; requires cluster version StepsVersion
+	// Detailed adds Outcome.RequestID to the encoding. It requires cluster version
+	// StepsVersion.
+	Detailed bool
 }
 
 // An Outcome is the result of an API call. It applies to all messages of the call.
@@ -126,11 +136,15 @@ type Outcome struct {
 	Attempt AttemptID
 	Kind    OutcomeKind
 	BizID   string // the provider's id of the call; set for OutcomeAccepted
-	DueAt   int64  // time of the next action: the report deadline, the retry or the first query, depending on Kind
-	Ending  Ending // set for OutcomeRejected
-	Err     string // err field of the receipt; set for OutcomeRejected
-	Code    string // the provider's code, up to 64 bytes; stored with the message for OutcomeRejected
-	Alone   bool   // if true, each message is retried in a separate call (Status.Alone)
+	// DueAt is the time of the next action. Depending on Kind, that action is a retry or a
+	// status query.
+	DueAt  int64
+	Ending Ending // set for OutcomeRejected
+	Err    string // err field of the receipt; set for OutcomeRejected
+	// Code is the provider's result code, up to 64 bytes. With OutcomeRejected, it is stored in
+	// the message.
+	Code  string
+	Alone bool // retries each message in a separate call (see Status.Alone)
 
 	RequestID string // the provider's id of the request, up to 64 bytes
 }
@@ -140,35 +154,41 @@ type OutcomeKind uint8
 
 // The kinds of outcomes. The values are encoded in commands, so never reuse one.
 const (
-	OutcomeAccepted  OutcomeKind = 1 // the provider accepted the call
-	OutcomeRejected  OutcomeKind = 2 // the provider rejected the call; its messages become final
-	OutcomeRetry     OutcomeKind = 3 // nothing was sent, so the call does not count against the phone numbers' limits
+	OutcomeAccepted OutcomeKind = 1 // the provider accepted the call
+	OutcomeRejected OutcomeKind = 2 // the provider rejected the call; its messages become final
+	// OutcomeRetry means that nothing was sent. The call does not count against the limits per
+	// phone number.
+	OutcomeRetry     OutcomeKind = 3
 	OutcomeUncertain OutcomeKind = 4 // the provider may have executed the call
 )
 
 // Report records delivery reports. Result: ReportResult.
 type Report struct{ Reports []DeliveryReport }
 
-// A DeliveryReport gives one message its final state. The proposing node finds the message's
-// Number from the phone number and an id of the API call: either the bridge's OutId or the
-// provider's BizId. Apply then checks that the message was part of that call. If no message was
-// found, Number is 0. Such an unmatched report (an orphan) is stored for 72 h.
+// A DeliveryReport gives one message its final state. The proposing node looks up the message
+// by phone number and API call. The call is identified by the bridge's OutId or the provider's
+// BizId. Store.Apply then checks that the message was part of that call.
+//
+// If no message was found, Number is 0. Such an unmatched report is called an orphan, and is
+// stored for 72 h.
 type DeliveryReport struct {
 	Number  Number
 	Attempt AttemptID // 0 when Number is 0
-	OutID   string    // stored if the report is unmatched
-	BizID   string    // stored if the report is unmatched
-	Phone   string    // stored if the report is unmatched
+	OutID   string    // stored for an orphan
+	BizID   string    // stored for an orphan
+	Phone   string    // stored for an orphan
 	Ending  Ending
 	Err     string
-	Code    string // the provider's code, up to 64 bytes; kept as Message.Code and Receipt.Code
+	Code    string // the provider's status code, up to 64 bytes (see Message.Code)
 	DoneAt  int64  // time given in the report, in Unix ms
-	Orphan  uint64 // if the report was earlier stored as an orphan, the id of that copy, which Apply deletes; otherwise 0
+	// Orphan is the id of a stored orphan that has now been matched, or 0. Store.Apply deletes
+	// that orphan.
+	Orphan uint64
 }
 
-// Found records the results of querying the provider about calls with an unknown outcome. It
-// also schedules the next query for sent messages that have no delivery report. Result:
-// FoundResult.
+// Found records the provider's answers to status queries. Such queries follow an API call with
+// an unknown outcome. Found also schedules the next query for a message whose delivery report
+// is missing. Result: FoundResult.
 type Found struct{ Items []FoundItem }
 
 // A FoundItem is the query result for one message. If neither Sent nor Retry is set, the
@@ -177,8 +197,8 @@ type Found struct{ Items []FoundItem }
 type FoundItem struct {
 	Number   Number
 	Revision uint32
-	Sent     bool  // the provider has the message; it moves to StateSent
-	Retry    bool  // the message moves to StateRetry, unless Sent is set
+	Sent     bool  // moves the message to StateSent
+	Retry    bool  // moves the message to StateRetry (Sent takes precedence)
 	DueAt    int64 // time of the next action
 }
 
@@ -219,10 +239,12 @@ type Delivered struct {
 	Account string
 	Seqs    []uint64
 
-	Detailed bool     // if true, the following fields are encoded; requires cluster version StepsVersion
+	// Detailed adds the following fields to the encoding. It requires cluster version
+	// StepsVersion.
+	Detailed bool
 	Node     string   // the node that removes the entries
 	Expired  bool     // the entries expired before they could be delivered
-	Statuses []uint32 // the ESME's command_status for each entry; a missing value means ESME_ROK
+	Statuses []uint32 // the ESME's command_status for each entry (default ESME_ROK)
 }
 
 // NodeUp records that a node has started. An incarnation identifies one run of the node's
@@ -233,9 +255,9 @@ type NodeUp struct {
 	Incarnation uint64
 }
 
-// BindOpen records a bind if the account has fewer than Limit binds in the cluster. If the bind
-// is already recorded, BindOpen updates its field Receives, but only from cluster version
-// SubmitterVersion on. Result: BindResult.
+// BindOpen records a bind if the account has fewer than Limit binds in the cluster. From
+// cluster version SubmitterVersion, it also updates Bind.Receives for an existing bind. Result:
+// BindResult.
 type BindOpen struct {
 	Bind  Bind
 	Limit uint32 // 0 = no limit
@@ -249,8 +271,9 @@ type BindClose struct {
 }
 
 // Lead is the first command of a new leader. All unfinished API calls belong to an earlier
-// leader, which may be down. So their messages become uncertain, and the provider is queried at
-// DueAt. A late Finish command can still supply their outcome.
+// leader, which may be down. So the messages of these calls move to StateUncertain, and the
+// provider is queried at DueAt. A late Finish command can still record the outcome of such a
+// call.
 type Lead struct {
 	Node  string
 	DueAt int64
@@ -322,15 +345,15 @@ type PutItem struct {
 	Space  string
 	Key    string
 	Value  []byte // an empty value removes the record
-	Absent bool   // if true, an existing record is left unchanged
+	Absent bool   // leaves an existing record unchanged
 }
 
 // Incoming adds incoming messages to the outboxes of their accounts. Incoming messages and
 // receipts get their Seq from the same counter. Result: IncomingResult.
 type Incoming struct{ Items []IncomingItem }
 
-// An IncomingItem is a message from a phone. After it is stored, items with the same Digest are
-// ignored as duplicates for the next KeepFor ms.
+// An IncomingItem is a message from a phone. Later items with the same Digest are ignored as
+// duplicates for KeepFor ms.
 type IncomingItem struct {
 	Account      string
 	Digest       [16]byte // identifies duplicates; zero disables the check
@@ -338,7 +361,7 @@ type IncomingItem struct {
 	Source, Dest Address  // the addresses for the deliver_sm
 	ServiceType  string
 	Text         string // UTF-8
-	At           int64  // when the phone sent the message, in Unix ms; 0 if unknown
+	At           int64  // the phone's send time in Unix ms (0 for unknown)
 }
 
 func (*Accept) kind() Kind    { return KindAccept }

@@ -130,7 +130,9 @@ func decodeCommand(kind Kind, body []byte) (Command, error) {
 		return nil, fmt.Errorf("command of unknown kind %d: %w", kind, errCodec)
 	}
 	cmd, c := newCommand[kind](), codec{in: decoder{b: body}, emptyIsNil: true}
-	if kind != KindAccept { // decoded strings share one copy of body, but an Accept copies each message separately
+	// Let the decoded strings share one copy of the body. An Accept command does not need this
+	// copy, because its messages are copied separately.
+	if kind != KindAccept {
 		c.in.s = string(body)
 	}
 	cmd.walk(&c)
@@ -157,8 +159,8 @@ func (t *Token) walk(c *codec) {
 	c.uint64(&t.Lowest)
 }
 
-// setIndex encodes or decodes an index into sets. Each set lists the amounts that a message or
-// call counts against rate limits and quotas. The index is stored plus 1, so that -1 (no set)
+// setIndex encodes or decodes the index of a charge set. A Charge is an amount that counts
+// against a rate limit or quota. The stored value is the index plus 1, so that -1 (no set)
 // becomes 0.
 func (c *codec) setIndex(v *int, sets [][]Charge) {
 	if c.writes {
@@ -211,7 +213,7 @@ func (c *codec) offset(v *int64, limit int64) {
 	c.check(-limit <= *v && *v <= limit, "offset")
 }
 
-// An acceptReader iterates over the messages of an Accept without decoding them.
+// An acceptReader iterates over the messages of an Accept command without decoding them.
 type acceptReader struct {
 	codec
 	token   Token

@@ -56,9 +56,9 @@ type Segment struct {
 	Seq   uint8  // number of this part, from 1 to Total
 }
 
-// A Message is an accepted message. Until it reaches a final state, only the commands Replace
-// and Rewind change it. In the final state, the store sets Code and erases Text and Params
-// (unless KeepText is true).
+// A Message is an accepted message. Before its final state, only the store commands Replace and
+// Rewind change it. In the final state, the store sets the field Code. It also erases Text and
+// Params, unless KeepText is true.
 type Message struct {
 	Account string
 	Origin  Origin
@@ -71,24 +71,31 @@ type Message struct {
 	DataCoding         uint8
 	RegisteredDelivery uint8
 
-	Phone        string // normalised destination; used to match delivery reports and to apply limits
-	Class        string // message class in the policy, e.g. "otp"
-	SignName     string // sender name; empty for a long message, whose template is not chosen until it is sent
+	Phone string // normalised destination, for limits and for matching delivery reports
+	Class string // message class in the policy, e.g. "otp"
+	// SignName is the sender name. It is empty for a long message, whose template is chosen at
+	// sending time.
+	SignName     string
 	TemplateCode string
 	Params       string // the template's variables, sent as TemplateParam
-	Text         string // UTF-8; for a long message and its parts, the bytes as submitted
+	// Text is normally in UTF-8. A long message and its parts keep the submitted encoding.
+	Text string
 
-	Wants         Wants
-	Urgent        bool // sent before all other messages
-	Preferred     bool // sent after urgent messages, before all others
-	OneReceipt    bool // if true, a long message gets one receipt instead of one per part
-	Grouped       bool // true if the previous message in the Accept command is from the same submit_multi
+	Wants      Wants
+	Urgent     bool // sent before all other messages
+	Preferred  bool // sent after urgent messages, before all others
+	OneReceipt bool // requests one receipt for all parts of a long message
+	// Grouped links the messages of one submit_multi within an Accept command. It is true for
+	// all of them except the first.
+	Grouped       bool
 	Shape         Shape
-	KeepText      bool // if true, Text and Params are not erased in the final state
+	KeepText      bool // keeps Text and Params in the final state
 	PolicyVersion uint64
 	SendAt        int64 // earliest send time in Unix ms; 0 means immediately
 	Expires       int64 // deadline for sending in Unix ms; 0 means no deadline
-	AnswerBy      int64 // if not 0, the submit_sm_resp waits for the API call until this time (Unix ms)
+	// AnswerBy is set if the submit_sm_resp waits for the result of the API call. It is the
+	// deadline for that wait, in Unix ms.
+	AnswerBy int64
 
 	// Digest identifies duplicates within an account. Zero disables the check. A submit is a
 	// duplicate if a message with the same Digest was accepted within the last DedupeFor ms.
@@ -105,15 +112,14 @@ type Message struct {
 	// duplicates. The cluster version must be at least AgainVersion.
 	Resends Number
 
-	// AvoidCompany is set if this SMS repeats a message that got no delivery report (see
-	// SecondWay). It names the provider of the first SMS, so that this SMS is sent through a
-	// different provider.
+	// AvoidCompany names a provider that must not send this SMS. It is set when this SMS
+	// repeats a message that got no delivery report from that provider (see SecondWay).
 	AvoidCompany string
 
 	Echo string // encoded optional parameters (TLVs) to copy into the receipt
 
-	Segment Segment  // set if the message is a part of a long message
-	Parts   []Number // set if the message was joined from parts; lists them in order
+	Segment Segment  // position of a part within its long message
+	Parts   []Number // the parts of a joined long message, in order
 
 	// PartsTimeout is the maximum time to wait for the next part of a long message, in ms. The
 	// cluster version must be at least PartsVersion.
@@ -122,15 +128,14 @@ type Message struct {
 	// reference number. That message waits for its parts until Expires, or for 24 hours if
 	// Expires is 0.
 	PartsTimeout int64
-	// RefusedPart is nonzero if this is a part of a long message that the node has already
-	// refused. It holds the part's PartDigest, and PartsTimeout must be set too. Accept does
-	// not store such a part. It only reserves the part's position in the long message, so that
-	// a different part cannot fill it. The caller should ignore the result of Accept for this
-	// part.
+	// RefusedPart marks a part of a long message that the node has already refused. Its value
+	// is the PartDigest of that part, and PartsTimeout must be set too. The Accept command does
+	// not store such a part. It only reserves the part's position, so that no other part can
+	// take that position. The caller should ignore the result for this part.
 	RefusedPart uint64
 
-	// Code is the provider's code for the final state, such as DELIVERED or MK:0001. Accept and
-	// Replace ignore it.
+	// Code is the provider's status code for the final state, such as DELIVERED or MK:0001. The
+	// commands Accept and Replace ignore this field.
 	Code string
 }
 
@@ -140,13 +145,13 @@ type State uint8
 // The states. The values are stored, so never reuse one.
 const (
 	StateAccepted  State = 1 // waits for its first attempt
-	StateSending   State = 2 // an attempt was begun; its outcome is not recorded yet
+	StateSending   State = 2 // an API call has begun, but has no recorded outcome
 	StateSent      State = 3 // accepted by the provider; waits for its delivery report
 	StateRetry     State = 4 // certainly not sent; waits for the next attempt
 	StateUncertain State = 5 // it is unknown whether the last attempt sent the message
 	StateFinal     State = 6
 	StatePart      State = 7 // a part that waits for the other parts of its long message
-	StateJoined    State = 8 // a part whose long message is complete, but has no final state yet
+	StateJoined    State = 8 // a part of a joined message that is not final yet
 )
 
 // String returns the name of the state for metrics and operator output.
@@ -197,11 +202,16 @@ type Status struct {
 	Attempt  AttemptID // the latest API call, or 0 if there was none
 	Tries    uint8     // number of attempts so far
 	Ending   Ending
-	Err      string // the err field of the receipt, up to 8 bytes; set in StateFinal and StateRetry
-	Counted  bool   // true while the message counts against its account's limit on unfinished messages
-	Action   Action // what the leader must do at DueAt, or 0 for nothing
-	Whole    Number // for a part in StateJoined, the number of the complete long message
-	Receipt  uint64 // Receipt.Seq of the message's receipt, even after delivery; 0 if there is none
+	// Err is the receipt's err field, up to 8 bytes. It is set in StateFinal and StateRetry.
+	Err string
+	// Counted is true while the message counts against its account's limit on unfinished
+	// messages.
+	Counted bool
+	Action  Action // what the leader must do at DueAt, or 0 for nothing
+	Whole   Number // for a part in StateJoined, the number of the complete long message
+	// Receipt is the Seq of the message's receipt, or 0. It stays set after the receipt is
+	// delivered.
+	Receipt uint64
 	// Refused means that the failure is reported in the submit_sm_resp instead of a receipt. It
 	// is set if the message fails while that response is still delayed (see Message.AnswerBy).
 	// It is never set for a message that may have been sent, such as one in StateUncertain.
@@ -212,8 +222,8 @@ type Status struct {
 	// lost.
 	Held bool
 
-	// Alone is set if this message was in a batch call that failed, possibly because of another
-	// message in the batch. Retries send this message in a call of its own.
+	// Alone makes each retry use a separate API call for this message. It is set after a batch
+	// call has failed, because another message may have caused the failure.
 	Alone bool
 
 	// Booked is set if the last attempt is already counted in the daily statistics
@@ -236,7 +246,9 @@ type Status struct {
 	AcceptedAt int64 // all four times are in Unix ms
 	ChangedAt  int64
 	DueAt      int64
-	DoneAt     int64 // when the message became final; taken from the delivery report if there is one
+	// DoneAt is when the message became final. The time comes from the delivery report, if
+	// there is one.
+	DoneAt int64
 }
 
 // An Action is the task that the leader performs when a message is due.
@@ -244,16 +256,16 @@ type Action uint8
 
 // The actions. The values are stored, so never reuse one.
 const (
-	ActionSend    Action = 1 // send a waiting message, or end it if it has expired
-	ActionCall    Action = 2 // mark the message as uncertain, because its API call has timed out
-	ActionResolve Action = 3 // ask the provider about an uncertain message, then follow the policy's on_uncertain setting
-	ActionReport  Action = 4 // query the provider about a late delivery report, or end with EndUnknown
+	ActionSend    Action = 1 // send a waiting message, or let it expire
+	ActionCall    Action = 2 // mark the message as uncertain after an API call timeout
+	ActionResolve Action = 3 // query the provider about an uncertain message, then apply on_uncertain
+	ActionReport  Action = 4 // query the provider about a late delivery report, or give up
 	ActionParts   Action = 5 // expire all parts of an incomplete long message
 	ActionUrgent  Action = 6 // like ActionSend, for an urgent message
 	ActionPrefer  Action = 7 // like ActionSend, for a preferred message
 )
 
-// Sends reports whether the action begins an attempt.
+// Sends reports whether the action starts an API call to send the message.
 func (a Action) Sends() bool { return a == ActionSend || a == ActionUrgent || a == ActionPrefer }
 
 // An Attempt is one API call for one or more messages.
@@ -284,7 +296,9 @@ type Receipt struct {
 	Incoming bool
 	Text     string // text of an incoming message, in UTF-8
 
-	Number Number // determines the message_id; for a submit_multi, the number of its first message
+	// Number determines the message_id. All receipts of a submit_multi use the number of its
+	// first message.
+	Number Number
 	Shape  Shape  // format of the message_id
 	Echo   string // TLVs copied from the submit
 	Origin Origin
@@ -319,7 +333,9 @@ type Policy struct {
 	Author  string
 	At      int64
 	Reason  string
-	Trial   []byte // set if this version is being tested on one account; the store does not interpret it
+	// Trial is set while this version is being tested on one account. The store does not
+	// interpret the value.
+	Trial []byte
 }
 
 // FromMillis converts a time in Unix ms, as the store uses it, to a time.Time.

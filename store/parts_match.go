@@ -7,13 +7,15 @@ import (
 // This file decides which long message a part belongs to. The concatenation reference number is
 // not enough, because many clients use the same number for every message. If the match is
 // unclear, the part starts a new long message. That message may stay incomplete and expire with
-// a failure receipt, which is better than sending a mix of two messages.
+// a failure receipt. Such a failure is better than sending a mix of two messages.
 
 // These constants limit the time between two parts of a long message. The limit is
 // Message.PartsTimeout divided by the constant. The examples assume a timeout of 5 minutes.
 const (
-	inOrderFraction    = 5  // 1 minute, which gives a client time to reconnect
-	outOfOrderFraction = 30 // 10 s; parts overtake each other only if they are sent at nearly the same time
+	inOrderFraction = 5 // 1 minute, which gives a client time to reconnect
+	// This limit is only 10 s, because parts that overtake each other were sent at nearly the
+	// same time.
+	outOfOrderFraction = 30
 )
 
 // backToBack is a threshold in ms. If two parts arrive within this time, the client is assumed
@@ -67,7 +69,9 @@ func (h *partsHistory) match(p *arrival) int {
 		}
 		begun.parts = x.before(p.seq)
 		for j, s := range begun.parts {
-			if s.number != 0 { // this part belongs to the first message; a placeholder blocks its position in the second
+			// An accepted part belongs to the first message. The second message gets only a
+			// placeholder, so that no other part takes this position.
+			if s.number != 0 {
 				begun.parts[j] = seenPart{seq: s.seq}
 			}
 		}
@@ -120,9 +124,8 @@ func (p *arrival) repeatsRefused(x *longMessage) bool {
 	return s != nil && s.refused && s.digest == p.digest
 }
 
-// continues reports whether p belongs to x rather than to an older long message. It is called
-// when both are possible: p fits a free position in x, and also equals a refused part of the
-// older message.
+// continues chooses between two long messages for part p. The part fits a free position in x,
+// but also equals a refused part of the older message. The result is true if p belongs to x.
 func (h *partsHistory) continues(p *arrival, x, older *longMessage) bool {
 	differs := func(s seenPart) bool {
 		o := older.part(s.seq)
@@ -131,9 +134,9 @@ func (h *partsHistory) continues(p *arrival, x, older *longMessage) bool {
 	if !slices.ContainsFunc(x.parts, differs) { // the client is resubmitting the whole long message
 		return true
 	}
-	// Either the client is resubmitting the refused part, or all its messages have the same
-	// text in this part, such as a fixed footer. If a third message has the same text there,
-	// assume a fixed text, so p belongs to x.
+	// The client may be resubmitting the refused part. Alternatively, this part is a fixed
+	// text, such as a footer, and belongs to x. The text counts as fixed if a third message has
+	// it at the same position.
 	if i := h.newest(p, func(y *longMessage) bool { return y != x && y != older && y.part(p.seq) != nil }); i >= 0 {
 		return h.messages[i].part(p.seq).digest == p.digest
 	}
@@ -150,9 +153,9 @@ func (p *arrival) repeatsAccepted(x *longMessage) bool {
 	return !x.joined || p.followsRepeat(x) || p.reconnected(x)
 }
 
-// repeatsJoined reports whether p is a copy of part 2 or a later part of the completed message
-// x. It returns false unless all parts of x arrived in order on p's session. The caller uses it
-// to keep such a copy out of the session's next long message.
+// repeatsJoined reports whether p is a copy of a part of the completed message x. Such a copy
+// must not become part of the next long message. Part 1 never counts as a copy. All parts of x
+// must have arrived in order on p's session.
 func (p *arrival) repeatsJoined(x *longMessage) bool {
 	return x.joined && !x.spread && x.lastFrom == p.from && p.equalsAccepted(x)
 }
@@ -174,9 +177,9 @@ func (p *arrival) within(x *longMessage, fraction int64) bool {
 	return p.at-x.lastAt < p.timeout/fraction
 }
 
-// reconnected reports whether the client seems to have reconnected after it sent the most
-// recent part of x. Two conditions must hold: the session of that part has ended, and p's
-// session began after that part arrived.
+// reconnected reports whether the client seems to have reconnected since the latest part of x.
+// The session that sent that part must have ended. Also, p's session must have begun after that
+// part arrived.
 func (p *arrival) reconnected(x *longMessage) bool {
 	_, bound := findBind(p.binds, x.lastFrom)
 	i, found := findBind(p.binds, p.from)

@@ -73,7 +73,7 @@ func (c *codec) uint32(v *uint32) {
 	}
 }
 
-// int encodes or decodes a count in a result.
+// int encodes or decodes a non-negative int.
 func (c *codec) int(v *int) {
 	if c.writes {
 		c.appendUvarint(uint64(*v))
@@ -166,8 +166,8 @@ func (c *codec) octets(v *[]byte, limit int) {
 
 // length encodes or decodes the length of a list, and returns the length. The caller then
 // handles the elements. The argument size is the minimum encoded size of an element. Decoding
-// fails if the remaining input is too short for the list, so a corrupt length cannot cause a
-// huge allocation.
+// fails if the remaining input is too short for the list. This check keeps a corrupt length
+// from causing a huge allocation.
 func length[T any](c *codec, list *[]T, size int) int {
 	if c.writes {
 		c.appendUvarint(uint64(len(*list)))

@@ -11,10 +11,10 @@ import (
 // the caller must set the field "placed" to false.
 type walker struct {
 	cursor *bolt.Cursor
-	placed bool // true if the fields below are valid
+	placed bool // whether the fields below are valid
 
 	last       []byte // a copy of the key that was requested last
-	key, value []byte // the first entry with key >= last, or nil if there is none
+	key, value []byte // the first entry at or after w.last, or nil
 }
 
 // get returns the value of a key, or nil.

@@ -24,7 +24,7 @@ type multi struct {
 	pdu          *smpp.SubmitMulti
 	messages     []store.Message // one message for each destination that passed the policy check
 	destinations []int           // for each message, its index in pdu.Destinations
-	caps         []uint64        // for each message, a bit mask of the sending limits (caps) that apply
+	caps         []uint64        // bit mask of each message's sending limits
 	refusals     []error         // for each destination, the reason for its refusal, or nil
 }
 
@@ -115,7 +115,7 @@ func (a *Acceptor) decideDestination(sub *submission, msg *store.Message, i int,
 
 // answerMulti responds to a submit_multi, given the store's result for each of its messages.
 func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now time.Time) {
-	switch items[0].Code { // these two codes apply to the whole submission
+	switch items[0].Code { // These two results apply to the whole submission.
 	case store.AcceptStalePolicy:
 		a.decideAgain(sub)
 		return
@@ -138,7 +138,7 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 			if repeated == 0 {
 				repeated = item.Number
 			}
-		default: // the only remaining code is store.AcceptOverLimit
+		default: // store.AcceptOverLimit
 			sub.multi.refusals[sub.multi.destinations[i]] = a.policy.OverLimitError(sub.account, sub.multi.caps[i], item.Limit)
 		}
 	}
@@ -195,9 +195,9 @@ func (a *Acceptor) refuseMulti(sub *submission) {
 	sub.session.RespondPDU(sub.request, st, &smpp.SubmitMultiResp{Failed: failed}, 0)
 }
 
-// CommonStatus returns one status for all refused destinations. If any status is a temporary
-// error, it returns that status, so that the ESME retries. If all errors are permanent, it
-// returns their shared status, or ESME_RSUBMITFAIL if they differ.
+// CommonStatus returns one status for all refused destinations. A temporary error takes
+// precedence, so that the ESME retries. Otherwise, if all destinations have the same status,
+// that status is returned. Mixed permanent errors give ESME_RSUBMITFAIL.
 func CommonStatus(statuses []smpp.Status) smpp.Status {
 	same := true
 	for _, st := range statuses {

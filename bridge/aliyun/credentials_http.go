@@ -36,7 +36,8 @@ func newKeysClient(proxy *url.URL) *http.Client {
 // not kept, because it may quote the signed request.
 type refusal struct {
 	status int
-	code   string // empty if missing or unsafe to log
+	// code is the service's error code. It is left empty if the value is unsafe to log.
+	code string
 }
 
 // Error returns a text that is safe to log.
@@ -52,8 +53,8 @@ func (r *refusal) Error() string {
 var codeShape = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,63}$`)
 
 // exchange sends a request and returns the response body. For a status other than 200, the
-// error is a *refusal. Errors never contain the URL. From the response body, they contain only
-// the error code.
+// error is a *refusal with the service's error code. Errors never contain the URL or other
+// parts of the body.
 func exchange(client *http.Client, request *http.Request) ([]byte, error) {
 	status, body, err := roundTrip(client, request, maxKeysAnswer)
 	if err != nil {

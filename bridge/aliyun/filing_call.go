@@ -58,11 +58,15 @@ func (c *Client) callJSON(ctx context.Context, routeName, action string, params 
 	}
 	maps.DeleteFunc(params, func(_, value string) bool { return value == "" })
 	if strings.HasPrefix(action, "Create") || strings.HasPrefix(action, "Update") {
-		ctx = context.WithoutCancel(ctx) // Never interrupt a call that changes something: the caller would not know whether the change was made.
+		// An API call that changes data is never interrupted, because its outcome would be
+		// unknown.
+		ctx = context.WithoutCancel(ctx)
 	}
 	got := r.call(ctx, keys, request{action: action, query: params})
 	switch {
-	case got.Status != http.StatusOK: // Such errors come from Alibaba Cloud's API gateway. Omit their Message, because it can quote the credentials.
+	// HTTP errors come from Alibaba Cloud's API gateway. Their Message is omitted, because it
+	// can quote the credentials.
+	case got.Status != http.StatusOK:
 		return filingError(action, got.failure, "")
 	case got.code != codeOK:
 		return filingError(action, got.failure, got.text("Message"))

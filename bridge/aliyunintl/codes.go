@@ -3,13 +3,13 @@ package aliyunintl
 import "strings"
 
 // codeNotFound means that a status query found no message. A send request should never return
-// this code. If one does, the prefix "isp." makes it count as a server-side error, after which
-// the SMS may or may not have been sent.
+// this code. As a precaution, the code has the prefix "isp.", which marks a server error with
+// an unknown outcome.
 const codeNotFound = "isp.DATA_NOT_EXIST"
 
-// equivalent translates an error code of Alibaba Cloud's international site to the code of its
-// China site. It returns "" if there is no translation. The argument may have the prefix "isv."
-// or "isp.", as the codes in older documentation do.
+// equivalent translates an error code from Alibaba Cloud's international site to the China
+// site. It returns "" if there is no translation. It ignores the prefixes "isv." and "isp.",
+// which appear in older documentation.
 func equivalent(code string) string {
 	return equivalents[strings.TrimPrefix(strings.TrimPrefix(code, "isv."), "isp.")]
 }

@@ -16,8 +16,8 @@ import (
 
 const (
 	registrationInterval = time.Hour
-	// maxUnusedSignatures limits how many SMS signatures (sender names) of an account are
-	// queried in addition to those that the policy uses.
+	// A provider account can have SMS signatures (sender names) that the policy does not use.
+	// At most maxUnusedSignatures of them are queried.
 	maxUnusedSignatures = 100
 )
 
@@ -66,7 +66,7 @@ func (a *Accounts) SyncRegistrations(ctx context.Context, current *policy.Curren
 			return
 		}
 		for account, k := range a.known.Load().byAccount {
-			if k.Kind != "" { // Only Alibaba Cloud, whose Kind is empty, lists carrier registrations.
+			if k.Kind != "" { // Only Alibaba Cloud (Kind "") lists carrier registrations.
 				continue
 			}
 			names := k.signaturesToQuery(doc)
@@ -106,8 +106,8 @@ func (k *KnownCatalog) signaturesToQuery(doc *configs.Policy) []string {
 	return append(used, unused...)
 }
 
-// syncRegistrations queries and records the registrations of an account's signatures. A signature
-// keeps its previous result if its query fails.
+// syncRegistrations queries and stores the carrier registrations of a provider account's
+// signatures. If a query fails, that signature keeps its previous result.
 func (a *Accounts) syncRegistrations(ctx context.Context, source provider.RegistrationSource, doc *configs.Policy, account string, names []string) error {
 	querying, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()

@@ -16,8 +16,10 @@ import (
 
 // These limits apply to incoming messages.
 const (
-	dedupeWindow    = 72 * time.Hour // duplicates are detected for this long; providers stop retrying earlier
-	maxIncomingAddr = 20             // SMPP 3.4, 5.2.8
+	// dedupeWindow is how long duplicates are detected. It is longer than the providers' retry
+	// periods.
+	dedupeWindow    = 72 * time.Hour
+	maxIncomingAddr = 20 // SMPP 3.4, 5.2.8
 )
 
 var errPolicyBehind = errors.New("the policy is not in force on this node yet")
@@ -40,7 +42,9 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 			continue
 		}
 		reply := *m
-		if m.Part { // Hide the text of a partial message from the opt-out check. The last part of "please do not stop" could be "stop".
+		// One part of a long message must not count as an opt-out. The last part of "please do
+		// not stop" could be "stop".
+		if m.Part {
 			reply.Text = ""
 		}
 		to, err := c.policy.Assign(pol, &reply, sentTime(m, c.node.Now()))
@@ -53,18 +57,17 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 	if len(cmd.Items) == 0 {
 		return nil
 	}
-	// Commit the opt-outs first. If the commit of the messages then fails, the provider sends
-	// them again, and a repeated opt-out is harmless.
+	// Commit the opt-outs before the messages. If the second commit fails, the provider resends
+	// the messages. Repeating an opt-out is harmless.
 	if _, err := c.policy.CommitOptOuts(ctx, choices); err != nil {
 		return err
 	}
 	return c.commitIncoming(ctx, cmd)
 }
 
-// policyOf returns the policy that decides which account receives each message. If no account
-// matches a message, this node may be lagging. It could lack a newer policy, or the recent SMS
-// that the message replies to. In that case, policyOf first waits until the node has caught up
-// with the leader.
+// policyOf returns the policy that decides which account receives each message. If a message
+// matches no account, policyOf first catches up with the leader. This node may lack the newest
+// policy, or the SMS that the message replies to.
 func (c *Courier) policyOf(ctx context.Context, messages []provider.IncomingMessage) (*policy.Policy, error) {
 	pol, ok := c.policy.LoadLatest()
 	for i := range messages {

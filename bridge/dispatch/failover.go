@@ -29,9 +29,11 @@ func (s *routeStates) planRetry(o *store.Outcome, c *call, a *provider.Answer, n
 	o.DueAt = now.Add(s.retryAfter(c, a)).UnixMilli()
 }
 
-// retryAfter returns the delay before a failed call is retried. If the failure was a problem of
-// the route, and the messages have another healthy route to try, the delay is 0. Otherwise the
-// delay is Answer.After if that is set, or else an exponential backoff.
+// retryAfter returns the delay before a failed API call is retried. The first rule that applies
+// wins:
+//   - If the route has a problem and another route is healthy, there is no delay.
+//   - If Answer.After is set, it is the delay.
+//   - Otherwise the delay is an exponential backoff.
 func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -48,7 +50,7 @@ func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	return cmp.Or(a.After, backoff(tries))
 }
 
-// forgetFailures deletes the record of the routes on which a call's messages have failed.
+// forgetFailures clears the list of failed routes for each message in c.
 func (s *routeStates) forgetFailures(c *call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -68,7 +70,9 @@ func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
 	affectedRoutes := s.affectedRoutes(c, a)
 	for i := range c.members {
 		before := s.failed[c.members[i].Number]
-		if slices.Contains(before, c.route.Name) { // The message failed on this route before, and used it again because the other routes were full.
+		// The message may have failed on this route twice. That happens when the other routes
+		// are full.
+		if slices.Contains(before, c.route.Name) {
 			return false
 		}
 		failed := slices.Concat(before, affectedRoutes)
@@ -83,7 +87,9 @@ func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
 		}
 	}
 	if len(s.failed)+len(c.members) > maxFailed {
-		clear(s.failed) // bounds the memory; at worst, a message retries a route that just failed
+		// Clearing the map bounds its memory. At worst, a message is retried on a route that
+		// just failed.
+		clear(s.failed)
 	}
 	for i := range c.members {
 		n := c.members[i].Number

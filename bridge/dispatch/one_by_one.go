@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// batchDeniedFor is how long a route sends one message per API call, after the API has denied
-// it permission for batch calls.
+// The API can deny a route the permission for batch calls. The route then sends one message per
+// call for the duration batchDeniedFor.
 const batchDeniedFor = 10 * time.Minute
 
 // A batchDenial records that a route's access key lacks permission to send batches.
@@ -20,8 +20,9 @@ type batchDenial struct {
 	confirmed bool // whether a single message was accepted after the denial
 }
 
-// learnBatchDenial updates d from the API's answer to a call. A denied batch starts a denial,
-// and an accepted single message then confirms it. The caller must hold s.mu.
+// learnBatchDenial updates d from the result of an API call. It records a denial when the API
+// denies a batch. If a single message then succeeds, the denial is marked as confirmed. The
+// caller must hold s.mu.
 func (s *routeStates) learnBatchDenial(d *batchDenial, c *call, a *provider.Answer, now time.Time) {
 	switch denied := now.Before(d.until); {
 	case len(c.members) > 1:
@@ -33,7 +34,8 @@ func (s *routeStates) learnBatchDenial(d *batchDenial, c *call, a *provider.Answ
 		d.confirmed = true
 		s.node.Log.Warn("the keys may not call SendBatchSms, so messages are sent one by one; allow dysms:SendBatchSms in their RAM policy",
 			"route", c.route.Name, "code", d.code, "next_try_in", batchDeniedFor)
-	case a.Code == d.code: // a single message gets the same error, so avoiding batches does not help
+	// If a single message gets the same error, avoiding batches does not help.
+	case a.Code == d.code:
 		*d = batchDenial{}
 	}
 }

@@ -33,10 +33,10 @@ type planner struct {
 	unchecked int64 // result of Outcomes.UncheckedBefore in the previous round
 }
 
-// usePolicy checks whether the policy, the pauses or Outcomes.UncheckedBefore have changed
-// since the last round. Such a change affects which messages may be sent. So usePolicy then
-// discards the backlogs (each account's queue of due messages), and all due messages are read
-// from the store again.
+// usePolicy detects changes to the policy, the pauses and Outcomes.UncheckedBefore. Such a
+// change affects which messages may be sent, so usePolicy discards the backlogs. A backlog is
+// one account's in-memory queue of due messages. The due messages are then reread from the
+// store.
 func (pl *planner) usePolicy(pol *policy.Policy, now *policy.Pauses) {
 	unchecked := pl.results.UncheckedBefore()
 	if pl.inForce == pol && pl.pauses == now && pl.unchecked == unchecked {
@@ -47,9 +47,9 @@ func (pl *planner) usePolicy(pol *policy.Policy, now *policy.Pauses) {
 	pl.routes.dropRemoved(pol)
 }
 
-// rewind moves the read positions of the backlogs back after failed calls. A backlog reads
-// messages in the order of their due times, and may already have passed the time at which a
-// retry is due.
+// rewind moves the backlogs' read positions back, so that they find the retries of failed API
+// calls. A backlog reads messages in the order of their due times. It may already have read
+// past the due time of a retry.
 func (pl *planner) rewind(retries []endedCall) {
 	for _, e := range retries {
 		p := &e.call.members[0]
@@ -66,7 +66,7 @@ type plannedMessage struct {
 	routes    policy.RouteChoice
 	assigned  *policy.Route // the route chosen by the route option "percent", or nil
 	preferred *policy.Route // the result of planner.prefer, or nil
-	from      *backlog      // the message is put back here if this round does not send it
+	from      *backlog      // the backlog that an unsent message returns to
 	state     roundState
 	refused   bool // whether the provider refused the previous attempt
 	size      int  // number of segments; set when the call begins
@@ -85,7 +85,7 @@ const (
 )
 
 // examine checks whether the policy still allows a due message to be sent. If not, ok is false,
-// and closing holds the final state that the message must get.
+// and the CloseItem holds the message's final state.
 func examine(current *policy.Current, pol *policy.Policy, it *store.DueItem, now time.Time) (p plannedMessage, closing store.CloseItem, ok bool) {
 	p.DueItem = *it
 	t, routes, end := current.MaySend(pol, &p.Message, &p.Status, now)
@@ -106,20 +106,23 @@ func (p *plannedMessage) batchSize() int {
 	return max(1, p.template.ClassRules.Batch)
 }
 
-// A roundPlan lists the calls that one round makes, and the messages that can never be sent.
+// A roundPlan lists the API calls of one round, and the messages that can never be sent.
 type roundPlan struct {
 	policy  *policy.Policy
 	now     time.Time
 	free    int // maximum number of calls
 	calls   []*call
 	closing []store.CloseItem
-	seen    map[store.Number]bool // messages that were already read; prevents adding a message to two calls
-	members int                   // total number of messages in the calls
-	reads   int                   // number of messages read
-	more    bool                  // a read limit was reached, so the next round starts at once
-	wait    time.Duration         // time until a partly filled batch must be sent
-	served  [len(Lanes)]int       // number of calls per priority level
-	lanes   [len(Lanes)]laneQueue
+	// seen holds the messages that this round has read. It keeps a message from being added to
+	// two API calls.
+	seen    map[store.Number]bool
+	members int // total number of messages in the calls
+	reads   int // number of messages read
+	// The field "more" is true if a read limit was reached. The next round then starts at once.
+	more   bool
+	wait   time.Duration   // time until a partly filled batch must be sent
+	served [len(Lanes)]int // number of calls per priority level
+	lanes  [len(Lanes)]laneQueue
 }
 
 // full reports whether the round has reached its limit of calls or messages.

@@ -44,9 +44,9 @@ func (a *Account) budgetStops(t *Template) bool {
 	return a.Budget.Stops(t.ClassRules.Urgent) && slices.ContainsFunc(a.AllowedRoutes, func(r *Route) bool { return a.PriceOn(r, t) > 0 })
 }
 
-// checkBudget refuses a submit if the account's budget is used up. A budget can exempt one-time
-// codes. So checkBudget accepts a part of a long message whose template is not known yet,
-// because the whole message could be such a code.
+// checkBudget refuses a submit if the account's budget is used up. A part of a long message is
+// accepted if its template is still unknown. The whole message could be a one-time code, which
+// a budget may exempt.
 func (a *Account) checkBudget(m *store.Message, now time.Time) error {
 	if !a.Budget.Limited() {
 		return nil

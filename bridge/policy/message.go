@@ -109,7 +109,7 @@ func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled
 	if msg.Phone, mainland, err = a.readAddress(to); err != nil {
 		return err
 	}
-	if t := a.templateByCode[msg.TemplateCode]; t != nil { // t is nil for a part whose template is still unknown
+	if t := a.templateByCode[msg.TemplateCode]; t != nil { // A part of a long message may have no template yet.
 		if err := t.AllowedNumbers.check(msg.Phone, mainland); err != nil {
 			return err
 		}
@@ -248,22 +248,26 @@ func (a *Account) MatchJoined(m *store.Message) (*Template, error) {
 	return a.fillFromText(m, text, namedContent{code: m.TemplateCode, sign: m.SignName})
 }
 
-// A Draft is a request to send a message that does not come from an SMPP session. It always
-// holds the complete content, never a part.
+// A Draft is a send request from a source other than SMPP. It always holds a complete message.
 type Draft struct {
 	Source, Dest store.Address
 	ServiceType  string
 	DataCoding   uint8
-	Text         string // UTF-8; ignored if Params is set
+	// Text is in UTF-8. It is ignored if Params is set.
+	Text         string
 	TemplateCode string // "" = find the template by matching Text
 	SignName     string // "" = use the signature in Text, or the account's sign_name
-	Params       string // JSON object; requires TemplateCode; "" = extract the parameters from Text
-	Wants        store.Wants
-	Resends      store.Number   // store number of the failed message that is being resent, or 0
-	SendAt       time.Time      // zero = at once
-	TTL          time.Duration  // optional limit on the validity; counts from SendAt if set, otherwise from now
-	Ref          string         // the client's idempotency key; see package ref
-	Original     *store.Message // the failed message that is being resent, or nil
+	// Params is a JSON object, and requires TemplateCode. If Params is empty, the parameters
+	// are extracted from Text.
+	Params  string
+	Wants   store.Wants
+	Resends store.Number // number of the failed message to resend, or 0
+	SendAt  time.Time    // zero = at once
+	// TTL optionally shortens the validity period. It is measured from SendAt, or from now for
+	// an unscheduled message.
+	TTL      time.Duration
+	Ref      string         // the client's idempotency key; see package ref
+	Original *store.Message // the failed message that is being resent, or nil
 }
 
 // fillDraft overwrites msg with the content and the times of a draft. It sets no destination.

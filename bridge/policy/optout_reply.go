@@ -23,8 +23,8 @@ var (
 		"信息", "消息", "广告", "营销", "别发了", "别再发了", "不要发了", "不要再发了", "请勿再发",
 		"please", "pls", "plz", "thanks", "thank you", "thankyou", "thx", "very much", "all", "now", "it", "me",
 		"these", "sending", "texting", "messaging", "messages", "texts", "sms")
-	// synonyms maps a keyword to its synonyms. They apply only to accounts that use the
-	// keyword.
+	// synonyms maps a keyword to its synonyms. An account that uses the keyword also accepts
+	// its synonyms.
 	synonyms = map[string]phrases{
 		spaceWords("退订"):   phrasesOf("拒收", "退定", "取消订阅", "拒绝接收", "tuiding"),
 		spaceWords("stop"): phrasesOf("stopall", "unsubscribe", "opt out", "optout"),

@@ -45,9 +45,8 @@ func readPhone(addr string, ton uint8, countryCode string) (phone string, mainla
 	if rest, found := strings.CutPrefix(digits, "86"); found && provider.IsMainlandMobile(rest) {
 		return rest, true, nil
 	}
-	// The TON is ignored here, because old clients set TON 1 (international) even on mainland
-	// numbers without a country code. Account.readAddress handles the clients that use TON 1
-	// correctly.
+	// The TON is ignored here. Old clients set TON 1 (international) even on mainland numbers
+	// without a country code. Account.readAddress handles the clients that use TON 1 correctly.
 	if provider.IsMainlandMobile(digits) && !plus && countryCode == "86" {
 		return digits, true, nil
 	}
@@ -85,12 +84,13 @@ func stripSeparators(addr string) (digits string, plus, ok bool) {
 	return b.String(), plus, b.Len() > 0
 }
 
-// A numberPlan gives the length of a country's mobile numbers, without the country code and
-// without a leading 0. The length shows whether a submitted number includes the country code.
+// A numberPlan gives the length of a country's mobile numbers. The length excludes the country
+// code and a leading 0. It is used to detect whether a submitted number includes the country
+// code.
 type numberPlan struct {
 	code   string
 	length int
-	strict bool // numbers of another length are invalid
+	strict bool // makes all other lengths invalid
 }
 
 // numberPlans returns the known plans: Hong Kong, Macau, Taiwan and Singapore.

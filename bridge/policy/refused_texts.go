@@ -9,22 +9,24 @@ import (
 	"smppbridge/bridge/template"
 )
 
-// A text is refused if, for example, it matches no template. These constants limit the logging
-// of such refusals for each account. The metrics still count every refusal.
+// An SMS text can be refused, for example because it matches no template. These constants limit
+// how many such refusals are logged per account. The metrics still count every refusal.
 const (
-	refusalLogInterval   = time.Minute // minimum time between two identical log lines
-	maxRefusalLines      = 100         // maximum number of different lines per refusalLogInterval
-	maxSearchesPerSecond = 100         // a search for the most similar template is much slower than normal matching
+	refusalLogInterval = time.Minute // minimum time between two identical log lines
+	maxRefusalLines    = 100         // maximum number of different lines per refusalLogInterval
+	// A log line names the most similar template. That search is much slower than normal
+	// matching, so it has its own limit.
+	maxSearchesPerSecond = 100
 )
 
 // A TextRefusal says why a text was refused. It contains no part of the text, so it is safe to
 // log.
 type TextRefusal struct {
 	Reason   string `json:"reason"`                  // a template.Reason, no_text, too_long or withdrawn
-	Template string `json:"template_code,omitempty"` // the most similar template, if there is one
+	Template string `json:"template_code,omitempty"` // the most similar template, or ""
 	Variable string `json:"variable,omitempty"`      // name of the template variable that has an invalid value
-	// If Template names the account's catch-all (fallback) template, Nearest is the most
-	// similar of the other templates. Otherwise Nearest is empty.
+	// Nearest is set only if Template names the account's fallback template. It names the most
+	// similar regular template.
 	Nearest string `json:"nearest,omitempty"`
 }
 
@@ -32,8 +34,9 @@ type TextRefusal struct {
 // slow, so it runs only when addNearest is called.
 type textError struct {
 	error
-	text       string             // only for Hooks.Unmatched; it must not be logged
-	addNearest func(*TextRefusal) // nil if the error already names the most similar template
+	text string // the refused text, for Hooks.Unmatched (must not be logged)
+	// addNearest is nil if the error already names the most similar template.
+	addNearest func(*TextRefusal)
 }
 
 func (e *textError) Unwrap() error { return e.error }

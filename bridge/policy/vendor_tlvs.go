@@ -22,8 +22,8 @@ const (
 	tagSignName      smpp.Tag = 0x1402 // SignName in UTF-8, without 【】
 )
 
-// These errors explain why the template, signature or parameters that an ESME specified are
-// refused. They never quote the submitted values.
+// These errors explain why an explicit template, signature or parameter list is refused. They
+// never quote the submitted values.
 var (
 	errDefaultMsgID = errors.New("sm_default_msg_id is not in the account's table")
 	errTwoNames     = errors.New("template named by sm_default_msg_id and by a parameter")
@@ -38,9 +38,9 @@ var (
 // namedContent holds the template, signature and parameters that an ESME names explicitly. All
 // fields are optional.
 type namedContent struct {
-	code   string  // TemplateCode; "" = find the template by matching the text
-	sign   string  // SignName; "" = use the signature in the text, or the account's sign_name
-	params *string // unparsed parameters; nil = extract them from the text
+	code   string  // TemplateCode (default: found by matching the text)
+	sign   string  // SignName (default: from the text or the account's sign_name)
+	params *string // unparsed parameters (default: extracted from the text)
 }
 
 // readNamedContent reads the template, signature and parameters that m specifies. There are two

@@ -9,10 +9,9 @@ import (
 // sent.
 func (t *Template) SendingHours() configs.Hours { return t.hours }
 
-// Lacks checks whether a template and an SMS signature (sender name) can be used on this route.
-// The first two results are "" if the provider allows the item. Otherwise they give its
-// approval state at the provider. The result "offered" is true if the bridge's own policy
-// allows both items on this route.
+// Lacks checks whether this route can use a template and an SMS signature (sender name). The
+// first two results give their approval states at the provider, where "" means usable. The
+// result "offered" is true if the bridge's own policy allows both on this route.
 func (r *Route) Lacks(code, sign string) (template, signature provider.AuditState, offered bool) {
 	if r.missing != nil {
 		template, signature = r.missing.Templates[code], r.missing.Signatures[sign]

@@ -35,9 +35,10 @@ type Event struct {
 	Operation string
 	Reason    string // one of a fixed set of names
 	At        time.Time
-	Status    smpp.Status // ESME_ROK if there was no response
-	Detail    string
-	From      net.Addr // the client's address; nil for a webhook
+	// Status is the SMPP error status. It is left at zero (ESME_ROK) if there was no response.
+	Status smpp.Status
+	Detail string
+	From   net.Addr // the client's address; nil for a webhook
 }
 
 // A Tally counts the events of the last 24 hours by account, operation and reason. Its size does

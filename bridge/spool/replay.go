@@ -13,15 +13,16 @@ import (
 )
 
 const (
-	maxReplays    = 16                     // number of files committed concurrently, so that they can share one Raft log write
+	// maxReplays is the number of files that are committed concurrently. Concurrent commits can
+	// share one write to the Raft log.
+	maxReplays    = 16
 	replayTimeout = 10 * time.Second       // timeout of one attempt to commit a file
 	replayPause   = 200 * time.Millisecond // delay after a failure
 	// staleAfter is how long the store remembers an incoming message in order to detect
 	// duplicates.
 	staleAfter = 72 * time.Hour
-	// If the cluster has run for replayedWithin since a file was written, another node is
-	// assumed to have committed its copy of the file. The copies are on a majority of the
-	// nodes, so a running cluster always includes a node with a copy.
+	// Each file is copied to a majority of the nodes, so a running cluster always has a copy.
+	// After the cluster has run for replayedWithin, that copy is assumed to be committed.
 	replayedWithin = time.Hour
 )
 
@@ -95,10 +96,10 @@ func (s *Spool) replay(ctx context.Context, path string) error {
 	return s.files.remove(path)
 }
 
-// stale reports whether a file is too old to commit safely. Other nodes hold copies of the
-// file, and may have committed them long ago. The store detects only recent duplicates, so
-// another commit would deliver the messages twice. In a single-node cluster there are no other
-// copies, so no file is stale.
+// stale reports whether a file is too old to commit safely. Another node may have committed its
+// copy of the file long ago. The store detects only recent duplicates, so a second commit would
+// deliver the messages twice. In a single-node cluster there are no other copies, so no file is
+// stale.
 func (s *Spool) stale(ctx context.Context, path string) (bool, error) {
 	info, err := os.Stat(path)
 	if err != nil || time.Since(info.ModTime()) <= staleAfter || len(s.cfg.Voters()) <= 1 {

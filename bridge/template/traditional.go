@@ -17,14 +17,14 @@ func traditional(c rune) bool {
 	return traditionalBits[(c-first)/64]&(1<<((c-first)%64)) != 0
 }
 
-// hasTraditional reports whether v contains a traditional character. Only variables that hold
-// names or general text are checked. The kind Free is exempt: it allows every character.
+// hasTraditional reports whether v contains a traditional character. It checks only variables
+// of the kinds Any, Name and unitName.
 func (r VarRule) hasTraditional(v string) bool {
 	return (r.Kind == Any || r.Kind == Name || r.Kind == unitName) && strings.ContainsFunc(v, traditional)
 }
 
-// hasForbidden reports whether v contains a URL or a traditional character. Each of the two
-// checks depends on an option of the set.
+// hasForbidden reports whether v contains a forbidden URL or traditional character.
+// AnyCharacter disables the first check, and RefuseTraditional enables the second.
 func (s *Set) hasForbidden(r VarRule, v string) bool {
 	return !s.anyCharacter && r.hasURL(v) || s.simplifiedOnly && r.hasTraditional(v)
 }

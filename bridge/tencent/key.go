@@ -22,13 +22,14 @@ var (
 	keyPartShape = regexp.MustCompile(`^[\w+/.-]+=*$`)
 )
 
-// A key is an API key. Only temporary keys have a token.
+// A key is a Tencent Cloud API key. Only temporary keys have a security token.
 type key struct{ id, secret, token string }
 
 // A KeyFile reads the API key from a file with restricted permissions. Changes to the file take
 // effect within a second.
 type KeyFile struct {
-	load func() (key, error) // The key is kept in a closure so that fmt and slog cannot print it.
+	// The key is kept in a closure, so that fmt and slog cannot print it.
+	load func() (key, error)
 }
 
 // OpenKeyFile reads and validates the key file at path. The returned error never contains any

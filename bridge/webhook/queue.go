@@ -20,13 +20,13 @@ const (
 	maxRetries = 4096
 )
 
-// A queue chooses the next entry to post from an account's outbox, which stores undelivered
-// receipts and incoming messages. Each entry is read just before its POST, so entries that have
-// expired or were delivered over SMPP are skipped.
+// A queue chooses the next outbox entry to post to an account's webhook. The outbox stores
+// undelivered receipts and incoming messages. Each entry is read just before its POST. This
+// skips entries that have meanwhile expired or were delivered over SMPP.
 //
 // Failed entries wait in queue.retries and never block newer entries. If that list is full,
-// further failed entries are not kept in memory, and a rescan of the outbox finds them again.
-// The delay between rescans is at most maxBackoff.
+// further failed entries stay only in the outbox. A later rescan of the outbox finds them. The
+// delay between rescans is at most maxBackoff.
 type queue struct {
 	node    *state.Node
 	account string
@@ -34,9 +34,10 @@ type queue struct {
 	cursor  uint64          // highest Seq for which a POST was started
 	retries []retry         // failed entries, sorted by the time of their next attempt
 	taken   map[uint64]bool // Seqs that are being posted, retried or removed
-	nextDue time.Time       // when the next entry becomes due, according to the last call of queue.next; zero if none is waiting
+	// nextDue is when the next waiting entry becomes due, or zero. queue.next sets it.
+	nextDue time.Time
 
-	rescanAt     time.Time // start time of the next or current rescan; zero if no rescan is needed
+	rescanAt     time.Time // start time of the next or current rescan, or zero
 	rescanCursor uint64    // last Seq that the current rescan has read
 	rescanAgain  bool      // whether an entry before rescanCursor needs another rescan
 }
@@ -77,9 +78,9 @@ func (q *queue) nextNew() (*attempt, error) {
 		return nil, err
 	}
 	e := list[0]
-	// A result must wait until its message is minAge old. A wait of more than 2*minAge means
+	// A receipt must wait until its message is minAge old. A wait of more than 2*minAge means
 	// that the clock was set back. Skip such a wait, because it would block the queue.
-	wait := store.FromMillis(e.AcceptedAt + 1).Add(minAge).Sub(q.node.Now()) // add 1 ms, because AcceptedAt is rounded down
+	wait := store.FromMillis(e.AcceptedAt + 1).Add(minAge).Sub(q.node.Now()) // The extra 1 ms rounds AcceptedAt up.
 	if !e.Incoming && wait <= 2*minAge && !q.isDue(time.Now().Add(wait)) {
 		return nil, nil
 	}
@@ -163,7 +164,9 @@ func (q *queue) endBackoffs() {
 // release forgets entries whose removal from the outbox is committed.
 func (q *queue) release(ctx context.Context, seqs []uint64) {
 	if !q.rescanAt.IsZero() {
-		_ = q.node.CatchUp(ctx) // Wait until the local store has applied the removal. After an error, the rescan may post these events again.
+		// The rescan must not find the removed entries, so wait until the local store has
+		// applied the removal. An error is ignored. At worst, the entries are posted again.
+		_ = q.node.CatchUp(ctx)
 	}
 	for _, seq := range seqs {
 		delete(q.taken, seq)

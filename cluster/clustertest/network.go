@@ -66,8 +66,7 @@ func (f *fabric) notify() {
 	f.changed = make(chan struct{})
 }
 
-// set sets the failure mode of every link that starts at a node in "from" and ends at a node in
-// "to".
+// set sets the failure mode of all links from one group of nodes to another.
 func (f *fabric) set(how Loss, from, to []int) {
 	f.change(func() {
 		for _, a := range from {
@@ -238,7 +237,7 @@ func (l *listener) Accept() (net.Conn, error) {
 type conn struct {
 	net.Conn
 	net    *network
-	peer   atomic.Int32 // index of the node at the other end, or -1 if it is not known yet
+	peer   atomic.Int32 // index of the remote node, or -1 while unknown
 	closed chan struct{}
 	once   sync.Once
 	poked  chan struct{} // capacity 1; signals that the deadline has changed
@@ -248,7 +247,9 @@ type conn struct {
 
 	held    []byte // data that was read but not yet delivered
 	heldErr error  // error that Read returns after that data
-	holds   bool   // true if held and heldErr are valid; only Read uses these fields
+	// The field "holds" is true while held and heldErr are valid. Only Read uses these three
+	// fields.
+	holds bool
 }
 
 // other returns the node at the other end, or -1 if it is not known yet. For an incoming

@@ -55,10 +55,10 @@ func repairTail(dir string) (repaired bool, err error) {
 	return true, nil
 }
 
-// rewriteTail copies the entries of a sealed segment to a new segment with the given id. It
-// returns the segments that replace the old one, or nil if the old one is not sealed. If the
-// copy is full, the result includes a second, empty segment. raft-wal creates that segment's
-// file when it opens the log.
+// rewriteTail copies a sealed segment to a new segment with the given id, and returns the copy.
+// If the old segment is not sealed, the result is nil. If the copy is full, the result includes
+// a second, empty segment. raft-wal creates the file for the empty segment when it opens the
+// log.
 func rewriteTail(filer *walsegment.Filer, old types.SegmentInfo, id uint64) ([]types.SegmentInfo, error) {
 	w, err := filer.RecoverTail(old)
 	if errors.Is(err, os.ErrNotExist) {

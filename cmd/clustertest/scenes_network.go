@@ -15,8 +15,8 @@ func both() cut      { return cut{out: true, in: true} }
 func sending() cut   { return cut{out: true} }
 func receiving() cut { return cut{in: true} }
 
-// apply drops packets between n and the other nodes. The node can still reach the ESMEs and the
-// SMS API, so the test can detect an isolated node that sends duplicates.
+// apply drops packets between n and the other nodes. Node n can still reach the ESMEs and the
+// SMS API. So the test notices if the isolated node sends duplicates.
 func (c cut) apply(r *round, n *node) {
 	for _, o := range without(r.cluster.nodes, n) {
 		r.cluster.lab.fabric.set(n.ip, o.ip, condition{down: c.out})
@@ -35,9 +35,9 @@ func partition(d time.Duration, c cut) func(context.Context, *round, *node) erro
 	}
 }
 
-// The scenario "unplugged" disconnects a node completely. The outage must be shorter than the
-// policy's resend_after. Otherwise another node could resend a message while this node's kernel
-// still retransmits the original API request, and the SMS would be sent twice.
+// The scenario "unplugged" disconnects a node completely. During the outage, the node's kernel
+// keeps retransmitting API requests, so they can arrive late. The outage must therefore be
+// shorter than the policy's resend_after. Otherwise another node could resend the same SMS.
 func unplugged(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	set := func(down bool) {
@@ -50,8 +50,7 @@ func unplugged(ctx context.Context, r *round, n *node) error {
 	return err
 }
 
-// atEdge applies the network condition c between node n and the ESMEs, and between n and the
-// SMS API.
+// atEdge applies the network condition c to n's links with the ESMEs and the SMS API.
 func atEdge(r *round, n *node, c condition) {
 	for _, ip := range []net.IP{esmeIP(), apiIP()} {
 		r.cluster.lab.fabric.set(n.ip, ip, c)

@@ -32,7 +32,9 @@ type session struct {
 	conn  net.Conn
 	began time.Time
 
-	writing sync.Mutex // held while PDUs are built and written, so that no submit_sm follows unbind_resp
+	// The mutex "writing" is held while PDUs are built and written. It keeps a submit_sm from
+	// being sent after unbind_resp.
+	writing sync.Mutex
 
 	mu      sync.Mutex
 	seq     uint32           // guarded by mu
@@ -41,7 +43,7 @@ type session struct {
 	asked   time.Time        // guarded by mu; time of the last enquire_link
 	ended   time.Time        // guarded by mu
 	unbound bool             // guarded by mu; true after the node has sent unbind
-	wanted  bool             // guarded by mu; true if the ESME itself ended the session
+	wanted  bool             // whether the ESME itself ended the session (guarded by mu)
 }
 
 // connect dials and binds.

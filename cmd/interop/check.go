@@ -84,8 +84,8 @@ func (rec record) eventsOf(m message) (resps []event, receipts map[string][]even
 	return resps, receipts
 }
 
-// checkReceipt checks that there is exactly one receipt with this id. The receipt must be
-// addressed from the message's phone number to its source address.
+// checkReceipt checks that there is exactly one receipt with this id. The receipt must have the
+// message's addresses, with source and destination swapped.
 func checkReceipt(m message, id string, got []event) error {
 	if id == "" {
 		return errors.New("no message_id")

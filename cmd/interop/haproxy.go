@@ -15,9 +15,8 @@ import (
 
 const haproxyName = "HAProxy"
 
-// haproxyRun holds the values for the configuration files of HAProxy and of the node behind it.
-// The HAProxy test starts its own node. The other tests use `smppbridged dev`, which does not
-// accept PROXY headers.
+// haproxyRun holds the values for two configuration files: HAProxy's and the node's. The
+// HAProxy test starts its own node, because `smppbridged dev` does not accept PROXY headers.
 type haproxyRun struct {
 	Dir, Simulator, PasswordHash string
 	SMPP, HTTP, Cluster, Stats   int // ports
@@ -96,14 +95,15 @@ func configureHAProxy(d *daemon, dir string) (*haproxyRun, error) {
 	return h, nil
 }
 
-// health waits for HAProxy's health check of the node, and returns an error unless it passed.
-// It reads the column check_status, because the column "status" shows UP even before the first
-// check.
+// health waits for HAProxy to check the node, and returns an error if the check fails. It reads
+// the column check_status of HAProxy's statistics. The column "status" is unsuitable, because
+// it shows UP even before the first check.
 func (h *haproxyRun) health(ctx context.Context, f frontend) error {
 	const checkStatus = 36 // index of check_status in HAProxy's CSV statistics
 	var result string
 	err := poll(ctx, func() bool {
-		page, _ := get(ctx, fmt.Sprintf("http://127.0.0.1:%d/;csv", h.Stats)) // After an error, no row matches, so poll tries again.
+		// The error is ignored. After a failed request no row matches, so poll tries again.
+		page, _ := get(ctx, fmt.Sprintf("http://127.0.0.1:%d/;csv", h.Stats))
 		for line := range strings.Lines(page) {
 			if row := strings.Split(line, ","); len(row) > checkStatus && row[0] == f.Option && row[1] == "node" {
 				result = strings.TrimPrefix(row[checkStatus], "* ") // An asterisk means that a check is in progress.

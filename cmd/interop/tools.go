@@ -14,7 +14,7 @@ import (
 type tools struct {
 	bearerbox, smsbox string // Kannel
 	node, perl        string
-	python            string // empty if smpplib is not installed
+	python            string // a Python that has smpplib, or ""
 	haproxy           string
 	dumpcap, tshark   string
 	cache             string // directory in which the npm package "smpp" is installed
@@ -30,7 +30,7 @@ func findTools(ctx context.Context, cache string) (tools, error) {
 	for _, p := range []struct {
 		path         *string
 		name, pkg    string
-		version, out string // arguments that check the installation, and a text that the output must contain
+		version, out string // arguments for a test run, and its expected output
 	}{
 		{&t.bearerbox, "bearerbox", "kannel", "", ""},
 		{&t.smsbox, "smsbox", "kannel", "", ""},

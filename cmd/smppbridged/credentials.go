@@ -7,8 +7,8 @@ import (
 )
 
 // startCredentials refreshes temporary cloud credentials in the background. It does not wait
-// for the first refresh, so the node accepts messages even while the service that issues them
-// is down.
+// for the first refresh. The node can therefore accept messages while the credential service is
+// down.
 func (n *node) startCredentials(context.Context) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	var group errgroup.Group

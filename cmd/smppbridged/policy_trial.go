@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// newTrialMonitor returns the monitor for policy trials. A trial tests a policy change with one
-// account before it applies to all accounts. Set n.policies before running the monitor.
+// newTrialMonitor returns the monitor for policy trials. In a trial, one account tests a policy
+// change before the other accounts get it. Set n.policies before running the monitor.
 func newTrialMonitor(n *node) *trial.Monitor {
 	return &trial.Monitor{
 		Store: n.store, Journal: n.journal, Refused: n.refused, Now: n.cluster.Now, Log: n.log, Every: n.opts.TrialEvery,

@@ -11,11 +11,11 @@ import (
 	"syscall"
 )
 
-// A node with an unusable port or certificate must never join the cluster. So it reserves its
-// ports and loads its certificates before it opens the cluster port.
+// A node with an unusable port or certificate must never join the cluster. So the node reserves
+// its ports and loads its certificates before opening the cluster port.
 //
-// A reserved port is bound, but does not listen until the node is ready. Connections are
-// refused meanwhile, so clients and load balancers try another node.
+// The socket of a reserved port is bound, but does not listen until the node is ready.
+// Connections are refused meanwhile, so clients and load balancers try another node.
 
 func (n *node) reserveCallback(context.Context) error { return n.reserve(n.opts.Callback.Listen) }
 
@@ -31,7 +31,7 @@ func (n *node) reserveSMPP(context.Context) error {
 
 // reserve prevents other programs from using addr until n.listen or n.releasePorts is called.
 func (n *node) reserve(addr string) error {
-	if addr == "" || n.reserved[addr] != nil { // The same addr can occur twice if its port is 0.
+	if addr == "" || n.reserved[addr] != nil { // Several listeners can share an address with port 0.
 		return nil
 	}
 	if n.systemd.listeners.Inherited(addr) {

@@ -17,7 +17,7 @@ import (
 func (n *node) startSender(context.Context) error {
 	var list []kinds.Kind
 	for _, newKind := range []func(*node) (kinds.Kind, error){
-		newDysmsapiKind, // must be first, because kinds.NewTable makes the first kind the default
+		newDysmsapiKind, // The first kind is the default.
 		newTencentKind,
 		newAliyunIntlKind,
 		newSMPPKind,

@@ -33,7 +33,7 @@ func (n *node) startTracer(context.Context) error {
 	return nil
 }
 
-// handleTrace adds the routes that start, stop and download PDU traces.
+// handleTrace adds the HTTP endpoints that start, stop and download PDU traces.
 func (n *node) handleTrace(mux *http.ServeMux) {
 	mux.HandleFunc("POST /v1/trace", n.started(n.traceStart))
 	mux.HandleFunc("GET /v1/trace", n.started(n.traceStatus))
@@ -91,8 +91,8 @@ func (n *node) traceStatus(w http.ResponseWriter, _ *http.Request) {
 	writeJSON(w, http.StatusOK, s)
 }
 
-// traceStop stops the running trace, if any, and responds when its file is complete. If the
-// query parameter "file" is set, it stops the trace only if the trace writes to that file.
+// traceStop stops the running trace, if any, and responds when the trace file is complete. The
+// optional query parameter "file" identifies the trace to stop.
 func (n *node) traceStop(w http.ResponseWriter, r *http.Request) {
 	if name := r.URL.Query().Get("file"); name != "" {
 		n.tracer.StopFile(name)
@@ -116,8 +116,8 @@ func (n *node) traceFile(w http.ResponseWriter, r *http.Request) {
 	}
 	defer f.Close()
 	name := filepath.Base(f.Name())
-	// Only admins may download a trace with unmasked private data. The node knows only for the
-	// latest trace whether it is masked, so all older traces need the admin role too.
+	// Only admins may download an unmasked trace. The node does not remember whether older
+	// traces were masked, so they also need the admin role.
 	if s, _ := n.tracer.Status(); (s.File != name || s.Unmasked) && !access.Permit(w, r, access.Admin) {
 		return
 	}

@@ -21,9 +21,9 @@ import (
 	"smppbridge/configs"
 )
 
-// signatureState returns the result of the provider's review of an SMS signature (sender name).
-// It returns "absent" if the provider account has no such signature. Several signatures can
-// have the same name. The result is "passed" if at least one of them has passed.
+// signatureState returns the approval state of an SMS signature (sender name). It returns
+// "absent" if the provider account has no such signature. If several signatures have the name,
+// one approved signature is enough for "passed".
 func signatureState(c *bridge.CatalogStatus, name string) bridge.AuditState {
 	state := bridge.AuditAbsent
 	for _, s := range c.Signatures {
@@ -192,7 +192,7 @@ func quoted(s string) string {
 }
 
 // pull writes the approved templates and signatures of a provider account as YAML. It skips the
-// names in the map "known", and adds the written names to that map to avoid duplicates.
+// names in the map "known". Each written name is added to that map.
 func pull(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
 	var signs, templates []string
 	for _, s := range c.Signatures {

@@ -39,8 +39,8 @@ standard input, and needs --yes.`,
 }
 
 // runForget counts the messages to the phone number, asks for confirmation and sends the
-// request. It continues even if the count is 0, because the count omits refused submits and
-// messages that are already hidden. The node may still store those.
+// request. It continues even with a count of 0. The node may still store hidden messages and
+// refused submits, which are not counted.
 func runForget(cmd *cobra.Command, flags *actionFlags, req forget.Request) error {
 	var r forget.Result
 	req.DryRun = true

@@ -7,7 +7,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// oldFlagNames maps the flag names of earlier releases to the current names, for each command.
+// oldFlagNames lists the renamed flags of each command. The inner map translates an old flag
+// name to the current name.
 var oldFlagNames = map[string]map[string]string{
 	"smppctl audit":             {"by": "user"},
 	"smppctl dead-numbers list": {"full": "unmasked"},

@@ -121,7 +121,7 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 		return err
 	}
 	if done.Count == counted.Count {
-		done.Skipped = nil // The dry run above has already printed the skipped messages, so do not print them again.
+		done.Skipped = nil // already printed by the dry run above
 	}
 	return printRepeated(cmd.OutOrStdout(), c.done, done.Result)
 }

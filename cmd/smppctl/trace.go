@@ -133,7 +133,8 @@ func (f traceFlags) download(ctx context.Context, file string) (string, error) {
 	defer resp.Body.Close()
 	name := f.output
 	if name == "" {
-		name = filepath.Base(file) // Use only the base name, so that the node cannot choose the directory.
+		// Use only the base name, so that the node cannot choose the local directory.
+		name = filepath.Base(file)
 	}
 	to, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {

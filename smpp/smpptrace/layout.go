@@ -7,8 +7,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// A kind is the type of a PDU field. It determines how the field is parsed, and how private
-// data in it is masked in a trace.
+// A kind is the type of a PDU field. It determines how the field is parsed and masked in a
+// trace.
 type kind uint8
 
 const (
@@ -24,7 +24,7 @@ const (
 	failures                      // failed destinations of a submit_multi_resp, with their count
 	parameters                    // optional parameters, which fill the rest of the body
 	mayEnd                        // marks a position at which the body is allowed to end
-	rest                          // any extra bytes at the end, for a PDU type that has no optional parameters
+	rest                          // trailing bytes of a PDU type without optional parameters
 	lengthOctet                   // sm_length, which precedes short_message
 	statusOctets                  // error_status_code of a failed destination
 	strayOctets                   // extra NULs after short_message, not counted in sm_length

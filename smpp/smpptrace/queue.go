@@ -12,7 +12,7 @@ import (
 type record struct {
 	at      int64 // Unix nanoseconds
 	session uint64
-	addr    [16]byte // the ESME's address in IPv6 form; zero if the connection is not TCP
+	addr    [16]byte // the ESME's address in IPv6 form (TCP connections only)
 	port    uint16
 	sent    bool
 	octets  uint32 // length of the PDU
@@ -59,8 +59,8 @@ type queue struct {
 	closed  bool   // guarded by mu
 }
 
-// recordBytes is the approximate size of a record. It counts towards the queue's capacity, in
-// addition to the size of the PDU.
+// recordBytes is the approximate size of a record. Each queued PDU uses this much capacity,
+// plus its own size.
 const recordBytes = 48
 
 func newQueue(octets int) *queue {

@@ -18,8 +18,8 @@ import (
 	"smppbridge/store"
 )
 
-// ErrNoDay means that a day has no file. This can happen even for a day that Days has just
-// returned, because expired files are removed in the background.
+// ErrNoDay means that a day has no file. Expired files are removed in the background, so even a
+// day from the Days method can be missing.
 var ErrNoDay = errors.New("the journal has no such day")
 
 const (
@@ -32,12 +32,14 @@ const (
 type dayFiles struct {
 	dir     string
 	readers chan struct{} // semaphore that enforces maxReaders
-	damaged sync.Map      // maps a damaged Day to the error that revealed the damage
+	damaged sync.Map      // maps each damaged Day to its error
 
-	mu    sync.Mutex
-	locks map[Day]*sync.RWMutex // guarded by mu; users of a file take its read lock, and swapDay takes the write lock
-	exist map[Day]bool          // guarded by mu
-	idle  map[Day]idleConn      // guarded by mu; nil after Close
+	mu sync.Mutex
+	// locks holds one lock per file, and is guarded by mu. Readers of a file take the read
+	// lock, and swapDay takes the write lock.
+	locks map[Day]*sync.RWMutex
+	exist map[Day]bool     // guarded by mu
+	idle  map[Day]idleConn // guarded by mu; nil after Close
 }
 
 type idleConn struct {
@@ -219,14 +221,16 @@ func (f *dayFiles) installDay(d Day, path string) error {
 	return f.swapDay(d, true, func() error { return os.Rename(path, f.Path(d)) })
 }
 
-// swapDay calls swap to replace or remove a day's file while no connection uses it. It first
-// removes the write-ahead log. Otherwise SQLite would apply the old log to the new file.
+// swapDay runs a callback that replaces or removes a day's file. No connection uses the file
+// during the callback. The write-ahead log is removed first, because SQLite would apply the old
+// log to the new file.
 func (f *dayFiles) swapDay(d Day, existsAfter bool, swap func() error) error {
 	lock := f.lockOf(d)
 	lock.Lock()
 	defer lock.Unlock()
 	if conn := f.takeIdle(d); conn != nil {
-		_ = closeConn(conn) // ignore errors, because the old file is discarded
+		// The error is ignored, because the old file is discarded.
+		_ = closeConn(conn)
 	}
 	if err := errors.Join(os.RemoveAll(f.Path(d)+"-wal"), os.RemoveAll(f.Path(d)+"-shm")); err != nil {
 		return err
@@ -269,7 +273,8 @@ func openDayFile(path, setup string) (*sqlite3.Conn, error) {
 // closeConn closes conn and its statements. An open transaction is rolled back.
 func closeConn(conn *sqlite3.Conn) error {
 	for _, s := range slices.Collect(conn.Stmts()) {
-		_ = s.Close() // Stmt.Close only returns the error of the statement's last execution
+		// The error is ignored. It only repeats the result of the statement's last execution.
+		_ = s.Close()
 	}
 	return conn.Close()
 }

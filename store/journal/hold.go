@@ -6,12 +6,13 @@ import (
 	"os"
 )
 
-// A Hold is an exclusive lock for changing the journal's SQLite files. It blocks imports, which
-// copy appended records into these files. So it also blocks Sync, but not Append or Read.
+// A Hold is an exclusive lock for changing the journal's SQLite files. While it is held, no new
+// records are imported into these files. Journal.Sync therefore blocks, but Journal.Append and
+// Journal.Read still work.
 type Hold struct{ j *Journal }
 
-// Hold acquires the lock. A running import finishes its current file first. The caller must
-// call Release.
+// Hold acquires the lock. If records are being imported, Hold waits until the current file is
+// finished. The caller must call Release.
 func (j *Journal) Hold(ctx context.Context) (Hold, error) {
 	if err := ctx.Err(); err != nil {
 		return Hold{}, err
@@ -27,8 +28,8 @@ func (j *Journal) Hold(ctx context.Context) (Hold, error) {
 // Release releases the lock, so that imports can continue.
 func (h Hold) Release() { <-h.j.turn }
 
-// SetMissing records which parts of a period are missing from the journal. It replaces the
-// earlier record for that period.
+// SetMissing records which parts of a period are missing from the journal. The list replaces
+// all previously known gaps in that period.
 func (h Hold) SetMissing(period Gap, missing []Gap) error {
 	p := h.j.progress.get()
 	p.Gaps = mergeGaps(append(gapsOutside(p.Gaps, period), gapsWithin(missing, period)...))

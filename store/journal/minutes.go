@@ -128,9 +128,8 @@ func ensureMinutes(conn *sqlite3.Conn) error {
 }
 
 // numbersWithin returns an SQL condition that speeds up a search by time in the "messages"
-// table. That table is indexed by message number, but not by time. The condition selects a
-// range of numbers that includes all messages accepted from the minute "first" to the minute
-// "last".
+// table. That table is indexed by message number, but not by time. So the condition converts a
+// range of minutes to a range of message numbers.
 func numbersWithin(first, last int64) string {
 	rows := fmt.Sprintf("FROM minutes WHERE level = %d AND minute BETWEEN %d AND %d", levelTotal, first, last)
 	return "number BETWEEN (SELECT min(lowest) " + rows + ") AND (SELECT max(highest) " + rows + ")"

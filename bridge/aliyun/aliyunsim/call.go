@@ -21,13 +21,13 @@ type call struct {
 	r      *http.Request
 	id     string // RequestId for the response
 	action string
-	v1     bool    // true for an RPC v1 signature, which is in the parameters instead of the headers
+	v1     bool    // whether the request has an RPC v1 signature
 	query  []param // URL parameters, sorted by name
 	params []param // URL and form parameters, sorted by name
 	body   []byte
 
 	account *account
-	queue   *mnsQueue // nil unless the request is for a message queue
+	queue   *mnsQueue // the requested message queue, or nil
 }
 
 var errBadEncoding = errors.New("parameters are not well encoded")

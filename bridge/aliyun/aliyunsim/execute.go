@@ -62,9 +62,8 @@ func (s *Server) firstState(a *account, f reportFault) State {
 	return StatePending
 }
 
-// schedule queues a delivery report, and applies the injected faults in f. For example,
-// f.duplicate queues a second copy. With f.early, the original report is not queued, because
-// Server.execute sends it before the API response.
+// schedule queues a delivery report and applies the injected faults in f. An early report
+// (f.early) is not queued here, because Server.execute sends it before the API response.
 func (s *Server) schedule(r report, f reportFault, wait time.Duration) {
 	switch {
 	case f.early:

@@ -11,9 +11,9 @@ import (
 // A FaultKind is a type of injected fault for an API call or a delivery report.
 type FaultKind string
 
-// These faults affect calls that have passed the checks of the simulated API gateway, such as
-// authentication. Unless stated otherwise, Fault.Executed decides whether the call takes effect
-// despite the fault. The delay of a fault is Fault.DelayMS plus a random duration of less than
+// These faults affect API calls. They apply after the simulated API gateway has done its
+// checks, such as authentication. For most kinds, Fault.Executed decides whether the call takes
+// effect despite the fault. The delay of a fault is Fault.DelayMS plus a random duration below
 // Fault.JitterMS.
 const (
 	// FaultLatency delays the execution of the call.
@@ -89,8 +89,8 @@ type Fault struct {
 	Probability float64 `json:"probability,omitempty"`
 	// Count is the remaining number of occurrences; 0 means no limit.
 	Count int `json:"count,omitempty"`
-	// Suffix limits the fault to phone numbers with this suffix, and to calls that contain such
-	// a number.
+	// Suffix limits the fault to phone numbers with this suffix. One matching number is enough
+	// to affect a whole API call.
 	Suffix string `json:"suffix,omitempty"`
 	// Action limits the fault to one API. Empty means SendSms and SendBatchSms, and "*" means
 	// all APIs.
@@ -159,7 +159,7 @@ func (s *faultSet) get() Faults {
 // A callFault holds the faults chosen for one call.
 type callFault struct {
 	latency time.Duration
-	Fault   // Kind is empty if no fault other than latency applies
+	Fault   // the fault other than latency, or the zero value
 	delay   time.Duration
 }
 

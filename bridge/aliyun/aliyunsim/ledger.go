@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// A State tells whether a delivery report or an incoming message has been pushed (posted by
-// HTTP) to the callback URL.
+// A State is the progress of a push. A push posts a delivery report or an incoming message to
+// the callback URL.
 type State uint8
 
 // These are the values of State.
 const (
-	StateNone     State = iota // Nothing is pushed, because there is no callback URL or no report.
-	StatePending               // The report waits for its due time, for a batch or for a retry.
+	StateNone     State = iota // There is no callback URL, or nothing to push.
+	StatePending               // The report is waiting to be pushed or retried.
 	StateWithheld              // FaultReportWithhold delays the report until ReleaseReports is called.
 	StatePushed                // The receiver has acknowledged the report.
 	StateLost                  // The last retry failed, or FaultReportLose dropped the report.
@@ -39,13 +39,13 @@ type Entry struct {
 	Phone    string    `json:"phone"`  // phone number in the format of delivery reports
 	OutID    string    `json:"out_id"`
 	BizID    string    `json:"biz_id"`
-	ErrCode  string    `json:"err_code"` // the report's err_code; empty if there is no report
+	ErrCode  string    `json:"err_code"` // err_code of the delivery report, or "" without a report
 	State    State     `json:"state"`    // whether the delivery report has been pushed
 }
 
 // A record is the internal form of an Entry.
 type record struct {
-	at, due  int64 // times of the call and of its delivery result, in Unix ms
+	at, due  int64 // times of the API call and the delivery result (Unix ms)
 	listed   int64 // when the record appears in QuerySendDetails, in Unix ms
 	biz      int64
 	prev     int64 // sequence number of the previous record for this phone number
@@ -70,7 +70,9 @@ type ledger struct {
 	first   int64           // guarded by mu; sequence number of the oldest record
 	next    int64           // guarded by mu; sequence number of the next record
 	byPhone map[phone]int64 // guarded by mu; sequence number of each phone's newest record
-	byID    map[int64]int64 // guarded by mu; maps MessageId to sequence number; nil unless Config.International is set
+	// byID maps a MessageId to a sequence number. It exists only with Config.International, and
+	// is guarded by mu.
+	byID map[int64]int64
 }
 
 func newLedger(limit int) *ledger {
@@ -185,8 +187,8 @@ func (l *ledger) since(seq int64, limit int) ([]record, int64) {
 	return out, seq
 }
 
-// The method "each" calls f for every record. It holds the lock only while it copies one chunk
-// of records, so that API calls are not blocked for long.
+// The method "each" calls f for every record. It releases the lock after copying each chunk, so
+// that API calls are not blocked for long.
 func (l *ledger) each(f func(seq int64, r *record)) {
 	for seq := int64(1); ; {
 		list, first := l.since(seq, chunkSize)

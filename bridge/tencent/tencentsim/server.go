@@ -13,16 +13,16 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// Config describes the simulated account.
+// Config describes the simulated Tencent Cloud account.
 type Config struct {
 	SecretID, SecretKey, AppID string
 	Registry
 
-	CallbackURL  string        // URL for delivery reports and SMS replies; empty disables the callbacks
+	CallbackURL  string        // optional URL for delivery reports and SMS replies
 	ReportDelay  time.Duration // time between a send request and its delivery report
 	PushRetry    time.Duration // delay before a failed callback is retried
 	Queues       bool          // enables PullSmsSendStatus and PullSmsReplyStatus
-	QueryContext bool          // If true, query results include SessionContext.
+	QueryContext bool          // adds SessionContext to query results
 	NoLimits     bool          // disables the API rate limits and the limits per phone number
 	Seed         uint64        // seed for injected faults
 	Now          func() time.Time

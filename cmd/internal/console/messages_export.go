@@ -31,7 +31,9 @@ func exportMessages(r *request) error {
 	}
 	r.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 	r.w.Header().Set("Content-Disposition", `attachment; filename="messages.csv"`)
-	write := func(line string) { _, _ = io.WriteString(r.w, line) } // Write errors are ignored. If the client has disconnected, the next findMessages fails.
+	// Write errors are ignored. A disconnected client also makes the next findMessages fail,
+	// which ends the export.
+	write := func(line string) { _, _ = io.WriteString(r.w, line) }
 	write(spreadsheet.BOM + spreadsheet.Line(strings.Split(exportHeader, ",")))
 	var gaps []journal.Gap
 	for {

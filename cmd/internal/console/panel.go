@@ -11,18 +11,23 @@ import (
 // add input fields, use the templates "panel-begin" and "panel-end" instead, and put the fields
 // between them.
 type panel struct {
-	Label   string // text of the button that opens the panel, such as "Pause…"
-	Effect  string // explains what the change does and how many messages it affects
-	Button  string // text of the confirmation button, such as "Pause shop"
-	URL     string // URL to which the form is posted
-	Hidden  map[string]string
-	Reason  bool  // if true, the form has the field "reason"
-	Count   int64 // if positive, the user must type this number; see [request.confirmedCount]
-	Danger  bool  // if true, the confirmation button is red
-	Allowed bool  // usually [request.canOperate]; if false, the panel is a disabled button
+	Label  string // text of the button that opens the panel, such as "Pause…"
+	Effect string // explains what the change does and how many messages it affects
+	Button string // text of the confirmation button, such as "Pause shop"
+	URL    string // URL to which the form is posted
+	Hidden map[string]string
+	Reason bool // adds the input field "reason"
+	// If Count is positive, the user must type this number to confirm. See
+	// [request.confirmedCount].
+	Count  int64
+	Danger bool // makes the confirmation button red
+	// If Allowed is false, only a disabled button is shown. The value usually comes from
+	// [request.canOperate].
+	Allowed bool
 }
 
-// confirmedCount returns the Count of the submitted panel, or an error if the user did not type it.
+// confirmedCount returns the Count of the submitted panel. It fails unless the user has typed
+// that number.
 func (r *request) confirmedCount() (int64, error) {
 	typed := strings.ReplaceAll(strings.TrimSpace(r.PostFormValue("confirm")), ",", "")
 	count, err := strconv.ParseInt(typed, 10, 64)

@@ -59,16 +59,19 @@ type Drainer struct {
 	clients Clients
 
 	// The field "claimed" makes this node tell other members that it is not ready. Start sets
-	// it before asking whether another member is ready. So two nodes that start to drain
-	// together cannot each rely on the other.
+	// the field before it looks for another ready member. Otherwise two nodes could start to
+	// drain together, and each would see the other as ready.
 	claimed  atomic.Bool
 	draining atomic.Bool
 	moving   atomic.Bool            // true once the clients have been told to move
 	problem  atomic.Pointer[string] // why the last leadership transfer failed, or nil
-	mustLead atomic.Bool            // true during a forced drain if no other node can take over the leadership
+	// mustLead is true if a forced drain finds no other node to take over the leadership.
+	mustLead atomic.Bool
 
-	mu     sync.Mutex
-	cancel func() // guarded by mu; stops the drain's goroutines and waits for them; nil if there is no drain
+	mu sync.Mutex
+	// cancel stops the drain's goroutines and waits for them. It is nil outside a drain, and is
+	// guarded by mu.
+	cancel func()
 }
 
 // New returns a Drainer. It also registers the handler that tells other members whether this
@@ -130,8 +133,8 @@ func (d *Drainer) moveClients(ctx context.Context, grace time.Duration) {
 	if !sleep(ctx, grace) {
 		return
 	}
-	// Close the ports. If a connection is refused, the client knows that it has submitted
-	// nothing, and can safely try another node.
+	// Close the listening ports. After a refused connection, a client can safely try another
+	// node.
 	_ = d.clients.Ports.SetDrained(true) // closing the ports cannot fail
 	d.clients.SMPP.MoveClients(true)
 	if d.clients.HTTP != nil {

@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// A Watchdog sends WATCHDOG=1 to systemd regularly. It stops while a commit to disk hangs, so
-// that systemd restarts the node. It does not stop when the cluster has no leader, because a
-// restart would not help.
+// A Watchdog sends WATCHDOG=1 to systemd regularly. The notifications stop while a commit to
+// disk hangs, so systemd restarts the node. They continue when the cluster has no leader,
+// because a restart would not help.
 //
 // systemd cannot kill a process that is blocked on disk I/O. So the Watchdog also closes the
-// listening ports while a commit hangs, and clients connect to another node.
+// listening ports while a commit hangs. Clients then connect to another node.
 type Watchdog struct {
 	Timeout   time.Duration        // WatchdogSec of the unit
 	Stuck     func() time.Duration // returns how long the oldest commit has been waiting
@@ -39,7 +39,9 @@ func (w Watchdog) check() {
 			healthy = false
 		}
 	}
-	if healthy && !w.Stopping() { // systemd limits a shutdown with TimeoutStopSec, so no notification is needed then
+	// A stopping node sends no notifications. systemd supervises the shutdown with
+	// TimeoutStopSec instead.
+	if healthy && !w.Stopping() {
 		systemd.Notify("WATCHDOG=1")
 	}
 }

@@ -25,8 +25,8 @@ var (
 	value = regexp.MustCompile(`(?i)^\pZ*([\pN\p{Sc}.,(%#][^*]*|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-/., \d]+|true|false)\pZ*$`)
 )
 
-// Text escapes s so that a spreadsheet treats it as text. It puts an apostrophe before a
-// formula, and a tab after a value that looks like a number or a date.
+// Text escapes s so that a spreadsheet treats it as text. A formula gets a leading apostrophe.
+// A value that looks like a number or a date gets a trailing tab.
 func Text(s string) string {
 	if formula.MatchString(s) {
 		return formula.ReplaceAllString(s, "$1'$2")

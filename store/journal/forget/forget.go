@@ -42,7 +42,9 @@ func Hidden(s *store.Store) func(phone string, at time.Time) bool {
 
 // A Request names the phone number to forget.
 type Request struct {
-	Phone  string `json:"phone"`             // the whole number; outside mainland China, it needs "+" and the country code
+	// Phone is the complete number. A number outside mainland China must start with "+" and the
+	// country code.
+	Phone  string `json:"phone"`
 	Now    bool   `json:"now,omitempty"`     // erase the records instead of hiding them
 	DryRun bool   `json:"dry_run,omitempty"` // count the messages, but change nothing
 }
@@ -50,12 +52,13 @@ type Request struct {
 // A Result is the answer to a Request.
 type Result struct {
 	Phone    string        `json:"phone"`    // the masked phone number
-	Messages int64         `json:"messages"` // messages to the number in this node's journal, except those already hidden
+	Messages int64         `json:"messages"` // number of visible messages to the phone in this node's journal
 	Missing  []journal.Gap `json:"missing"`
 }
 
-// Forget counts the messages to a phone number and commits the request. If r.Now is true, it
-// waits until this node has erased the messages. It is safe to repeat after an error.
+// Forget counts the messages to a phone number and commits the request. If r.Now is true,
+// Forget waits until this node has erased the messages. After an error, the call can safely be
+// repeated.
 func (e *Eraser) Forget(ctx context.Context, r Request) (Result, error) {
 	typed := strings.TrimSpace(textfile.Fold(r.Phone))
 	phone, err := policy.NormalizePhone(typed, 0, "86")
@@ -86,7 +89,9 @@ func (e *Eraser) Forget(ctx context.Context, r Request) (Result, error) {
 func (e *Eraser) commit(ctx context.Context, phone string, erase bool) error {
 	ctx, cancel := context.WithTimeout(ctx, state.AcceptTimeout)
 	defer cancel()
-	value := []byte(rand.Text()) // A repeated request needs a new value, or the registry would keep the old time.
+	// The registry updates an entry's time only when the value changes. So each request uses a
+	// random value.
+	value := []byte(rand.Text())
 	removals, err := deadnumbers.Removals(e.Store, phone)
 	if err != nil {
 		return err

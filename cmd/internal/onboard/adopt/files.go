@@ -20,7 +20,7 @@ import (
 type policyFile struct {
 	path      string
 	raw       []byte
-	old, next string // content before and after the change, as UTF-8 with LF line ends
+	old, next string // content before and after the change (UTF-8, LF line ends)
 }
 
 func (c *Change) read(path string) error {
@@ -67,7 +67,7 @@ func (c *Change) validate() error {
 	return err
 }
 
-// Diff returns the changes as a unified diff without password hashes and webhook URLs.
+// Diff returns the changes as a unified diff. Password hashes and webhook URLs are hidden.
 func (c *Change) Diff() string {
 	var b strings.Builder
 	for _, f := range c.files {

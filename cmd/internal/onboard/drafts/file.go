@@ -88,9 +88,9 @@ func (f *File) Reload() error {
 	return f.write(doc)
 }
 
-// Save writes the fields of f.Content that the caller has changed since the last Save or
-// Reload. It merges them into the current file on disk. Comments, the order of entries and
-// manual edits to other fields are kept.
+// Save writes the changes to f.Content since the last Save or Reload. It merges these changes
+// into the current file on disk. The file keeps its comments, the order of its entries, and
+// manual edits to other fields.
 func (f *File) Save() error {
 	doc, err := f.read()
 	if err != nil {
@@ -142,8 +142,8 @@ func (f *File) write(doc *document) error {
 }
 
 // ReplaceFile replaces a file atomically and syncs it. After a crash, the file has either the
-// old or the new content. The new file is created with mode 0600. The function prepare runs on
-// it before the rename, and can change the mode.
+// old or the new content. The new file is created with mode 0600. The callback can change the
+// mode before the file is renamed into place.
 func ReplaceFile(path string, data []byte, prepare func(*os.File) error) error {
 	path = followLinks(path)
 	dir, err := os.Open(filepath.Dir(path))

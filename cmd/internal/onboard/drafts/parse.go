@@ -20,7 +20,7 @@ type document struct {
 	node     yaml.Node
 	content  Content
 	missing  bool // true if the file is missing or empty
-	addedIDs bool // true if parsing assigned draft IDs that are not on disk yet
+	addedIDs bool // whether parsing has assigned new, unsaved draft IDs
 }
 
 // parse decodes and validates a file. Each draft without an ID gets a new ID that is greater

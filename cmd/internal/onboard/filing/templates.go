@@ -14,8 +14,8 @@ import (
 	"smppbridge/configs"
 )
 
-// Filer.Templates gives up after maxFailures consecutive API calls were unanswered or
-// throttled.
+// maxFailures is the number of consecutive failed API calls that stops Filer.Templates. Only
+// unanswered and throttled calls count.
 const maxFailures = 3
 
 // Templates submits drafts (proposed templates) to Alibaba Cloud for approval. It takes only
@@ -129,7 +129,8 @@ func (f *Filer) fileOne(ctx context.Context, file *drafts.File, s step) error {
 		*d = before
 		file.Calls.Templates--
 	}
-	f.recordCall(&file.Content, 0) // Record the time again, so that f.Interval counts from the end of the call.
+	// Record the time again, so that f.Interval is measured from the end of the API call.
+	f.recordCall(&file.Content, 0)
 	if saveErr := file.Save(); saveErr != nil {
 		return saveErr
 	}

@@ -23,7 +23,7 @@ var alphabets = map[string]smpp.Alphabet{
 // A partKey identifies the long message that a part belongs to.
 type partKey struct {
 	addresses string
-	concat    smpp.Concat // Seq is always 0, so that all parts have the same key.
+	concat    smpp.Concat // with Seq set to 0
 }
 
 // message decodes m and emits its text. If m is a part of a long message, the text is emitted
@@ -59,7 +59,8 @@ func (r *reader) join(addresses string, concat smpp.Concat, octets string) (stri
 		if old == octets {
 			return "", false
 		}
-		r.removeParts(key) // A new message reuses the reference number, so drop the old, incomplete one.
+		// A new message reuses the reference number, so the incomplete old message is dropped.
+		r.removeParts(key)
 		r.skip(skipParts)
 	}
 	if r.partBytes > maxPartBytes {
@@ -107,7 +108,7 @@ func (r *reader) decodeMessage(dataCoding byte, octets string) (string, bool) {
 			dataCoding = smpp.DataCodingUCS2
 		case !isASCII(trimmed) || !strings.ContainsFunc(trimmed, isControl):
 			return r.decode(trimmed)
-		} // Here the text is ASCII with control characters. With data_coding 0, it is decoded as GSM 7-bit.
+		} // Other data_coding 0 texts are decoded as GSM 7-bit below.
 	}
 	text, err := smpp.DecodeText(dataCoding, zero, octets)
 	switch {
@@ -132,7 +133,9 @@ func looksLikeUTF16(octets string) bool {
 	unprintable := 0
 	for i, b := range []byte(octets) {
 		if i%2 == 0 && (0xa0 <= b && b < 0xd8 || 0xe0 <= b && b < 0xfe) {
-			return false // This byte is common in GBK and UTF-8, but rarely starts a Chinese character in UTF-16.
+			// This byte is common in GBK and UTF-8, but rarely starts a Chinese character in
+			// UTF-16.
+			return false
 		}
 		if b < ' ' || b > '~' {
 			unprintable++
@@ -148,9 +151,9 @@ func (r *reader) decode(raw string) (string, bool) {
 	if isASCII(raw) {
 		return raw, true
 	}
-	// A short GBK text can be valid UTF-8 by chance. Read as UTF-8, it then usually has no
-	// character longer than two bytes. So in a GBK file, a text counts as UTF-8 only if it has
-	// a character of three or more bytes.
+	// A short GBK text can be valid UTF-8 by chance. Such false UTF-8 usually consists of
+	// one-byte and two-byte characters. So in a GBK file, a text needs a longer character to
+	// count as UTF-8.
 	if utf8.ValidString(raw) && (!r.gbk || strings.ContainsFunc(raw, func(c rune) bool { return utf8.RuneLen(c) > 2 })) {
 		if !r.utf16 {
 			r.summary.addEncoding("UTF-8")
@@ -181,7 +184,8 @@ func isASCII(s string) bool {
 
 func isControl(c rune) bool { return c < ' ' && (c < '\t' || c > '\r') }
 
-// lostCharacters reports whether a log replaced much of a text with question marks or dots.
+// lostCharacters reports whether much of a logged text was replaced with question marks or
+// dots.
 func lostCharacters(text string) bool {
 	replaced := strings.Count(text, "?") + strings.Count(text, ".")
 	return isASCII(text) && replaced*5 >= len(text) && (strings.Contains(text, "????") || strings.Contains(text, "......"))
