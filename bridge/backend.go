@@ -23,8 +23,8 @@ func (b *Bridge) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	b.acceptor.SubmitSM(s, r, m)
 }
 
-// Congestion reports how busy the node is with accepting submits, in percent. It implements
-// smpp.Backend.
+// Congestion returns the node's load from submits, in percent. It is the callback for
+// smpp.Config.Congestion.
 func (b *Bridge) Congestion() int { return b.acceptor.Congestion() }
 
 // Closed implements smpp.Backend.
@@ -57,8 +57,8 @@ func (b *Bridge) Settle(ctx context.Context, outID string, a provider.Answer) er
 // is false on other nodes.
 func (b *Bridge) Routes() (list []dispatch.RouteStatus, ok bool) { return b.dispatcher.Routes() }
 
-// Catalogs returns the templates and SMS signatures (sender names) of each provider account, as
-// this node knows them. The list is sorted by account.
+// Catalogs returns this node's copy of each provider account's templates and SMS signatures
+// (sender names). The list is sorted by account.
 func (b *Bridge) Catalogs() []catalog.Status { return b.catalogs.List(b.policy.Load()) }
 
 // Explainer returns an Explainer, which shows how the current policy matches an account's texts

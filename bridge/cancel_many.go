@@ -15,16 +15,16 @@ import (
 type Selection struct {
 	Account  string    `json:"account"` // required
 	Template string    `json:"template,omitempty"`
-	Route    string    `json:"route,omitempty"` // selects a message if this is its only possible route
+	Route    string    `json:"route,omitempty"` // selects messages that can use only this route
 	Class    string    `json:"class,omitempty"`
-	Before   time.Time `json:"before,omitzero"` // selects messages accepted at or before this time; the default is the current time
+	Before   time.Time `json:"before,omitzero"` // latest time of acceptance (default: now)
 }
 
 // A Cancelled is the result of cancelling a Selection.
 type Cancelled struct {
 	Before    time.Time `json:"before"`    // the effective value of Selection.Before
-	Messages  int       `json:"messages"`  // number of selected messages; a long message counts as one
-	Cancelled int       `json:"cancelled"` // number of cancelled messages; the others were already being sent
+	Messages  int       `json:"messages"`  // number of selected messages (a long message counts once)
+	Cancelled int       `json:"cancelled"` // number of cancelled messages (the others were already being sent)
 }
 
 // ErrBadSelection means that a Selection has no account.
@@ -49,7 +49,8 @@ func (b *Bridge) CancelMany(ctx context.Context, s Selection, dry bool) (Cancell
 		return Cancelled{}, err
 	}
 	result := Cancelled{Before: s.Before}
-	for try := range cancelTries { // A message that was being sent returns to the queue if its API call fails, so scan again.
+	// Several scans are needed, because a message returns to the queue if its API call fails.
+	for try := range cancelTries {
 		selected, cancelled, err := b.cancelMatching(ctx, s.Account, match, dry)
 		if try == 0 {
 			result.Messages = selected
@@ -62,7 +63,9 @@ func (b *Bridge) CancelMany(ctx context.Context, s Selection, dry bool) (Cancell
 			break
 		}
 	}
-	if dry { // The loop above counts only queued messages, so add each planned second SMS.
+	// The loop above has counted only the queued messages. Add the planned second SMS of
+	// one-time codes.
+	if dry {
 		planned, err := b.operations.secondCanceller().Find(ctx, s.Account, func(it *store.DueItem) bool { return it.Status.Partner == 0 && match(it) })
 		result.Messages += len(planned)
 		return result, err
@@ -133,9 +136,9 @@ func (b *Bridge) selectionMatcher(s *Selection) (func(*store.DueItem) bool, erro
 	}, nil
 }
 
-// matches reports whether s selects a message. It ignores s.Before. The template, class and
-// routes of a long message are unknown until all parts have arrived. So parts never match if s
-// filters by one of these fields.
+// matches reports whether s selects a message. It ignores s.Before. A filter on template, class
+// or route never matches an incomplete long message. Those properties are unknown until all
+// parts have arrived.
 func (s *Selection) matches(p *policy.Policy, it *store.DueItem) bool {
 	if s.Template == "" && s.Class == "" && s.Route == "" {
 		return true

@@ -11,8 +11,8 @@ import (
 
 // announce runs periodically on the leader. If the leader's address has changed, announce
 // records the new address in Raft's configuration. A mistyped address must not replace a
-// working one. So a majority must be able to connect to the new address, and no voter may
-// report a failure.
+// working one. So the address is recorded only if a majority can connect to it and no voter
+// reports a failure.
 func (r *reachability) announce(_ context.Context, term *leaderTerm) error {
 	n := r.node
 	was, moved := r.moved()
@@ -67,7 +67,7 @@ func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 			break
 		}
 		err := n.yieldTo(term, l.node)
-		if errors.Is(err, ErrRefused) { // that voter cannot lead for another reason, such as a full disk
+		if errors.Is(err, ErrRefused) { // that voter cannot lead, for example with a full disk
 			continue
 		}
 		if err == nil {
@@ -78,9 +78,9 @@ func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 	return nil
 }
 
-// objection describes the network problem that makes the given node unsuitable as the next
-// leader. It returns "" if there is none, or if that node has at least as many working links as
-// this node.
+// objection returns a network problem that makes the given candidate unsuitable as the next
+// leader, or "". A problem counts only if the candidate has fewer working links than the local
+// node.
 func (r *reachability) objection(id string) string {
 	if l, ok := r.link(id); ok && l.links < r.workingLinks() {
 		return l.blocked

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// These values of the account key "ton_1" say how to read a phone number whose SMPP type of
-// number (TON) is 1.
+// These are the values of the account key "ton_1". The key says how to interpret a phone number
+// with TON 1.
 const (
 	TON1National      = "national"      // The number may lack a country code.
 	TON1International = "international" // The number always begins with its country code.
@@ -27,7 +27,7 @@ const (
 func (c *policyCheck) checkAccount(key string, a *Account) {
 	c.systemID(key+".system_id", a.SystemID)
 	switch err := checkHash(a.PasswordHash); {
-	case c.faulty[key+".password"]: // The account has a plain "password" key. That mistake was already reported, with the advice to set a hash.
+	case c.faulty[key+".password"]: // already reported, with the advice to use a hash
 	case a.PasswordHash == "":
 		c.addf(key+".password_hash", "is missing; `smppctl hash-password` makes one")
 	case err != nil:
@@ -113,8 +113,8 @@ func (c *policyCheck) checkSession(key string, s *Session) {
 	c.durationOrZero(key+".response_timeout", "the node's", s.ResponseTimeout, minTimer, hour)
 }
 
-// durationOrZero reports an error unless value is 0 or lo <= value <= hi. The parameter zero
-// gives the meaning of 0 for the error message, for example "off".
+// durationOrZero checks that value is 0 or lies between lo and hi. The parameter "zero" is the
+// meaning of 0 in the error message, for example "off".
 func (c *checker) durationOrZero(key, zero string, value, lo, hi Duration) {
 	if value != 0 && (value < lo || value > hi) {
 		c.addf(key, "%s is out of range; allowed: 0s (%s), or %s to %s", value, zero, lo, hi)
@@ -181,7 +181,7 @@ func (c *policyCheck) checkReferences(key string, a *Account) {
 	}
 }
 
-// list reports unknown and repeated items.
+// The list method reports an error for each unknown or repeated item.
 func (c *policyCheck) list(key string, items []string, what string, known func(string) bool) {
 	seen := map[string]bool{}
 	for i, item := range items {

@@ -13,8 +13,8 @@ const MaxCaps = 64
 // "dry_run".
 const RouteDryRun = "dry-run"
 
-// prefixShape matches the phone number prefix of a cap. The prefix must be shorter than a full
-// number, so that metrics do not reveal a number.
+// prefixShape matches the phone number prefix of a cap. The length is limited, so that metrics
+// do not reveal a whole phone number.
 var prefixShape = regexp.MustCompile(`^\+?[1-9][0-9]{0,10}$`)
 
 func (c *policyCheck) checkCaps() {

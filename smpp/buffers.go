@@ -62,9 +62,9 @@ func (v *serving) enforceBufferLimit(sessions []*Session) {
 	}
 }
 
-// closeLargest closes sessions until the total buffer size is within MaxBuffered. It considers
-// all listeners, and starts with the largest buffers. It returns the number of bytes freed in
-// the sessions of listener v.
+// closeLargest closes sessions until the total buffer size is within MaxBuffered. It starts
+// with the sessions that have the largest buffers, on any listener. The result counts only the
+// bytes freed on listener v.
 func (s *Server) closeLargest(v *serving) (ours int64) {
 	type holder struct {
 		*Session
@@ -74,7 +74,8 @@ func (s *Server) closeLargest(v *serving) (ours int64) {
 	sessions := s.snapshotLocked()
 	s.mu.Unlock()
 	holders := make([]holder, 0, len(sessions))
-	over := -int64(s.cfg.MaxBuffered) // The loop adds up the buffers again, because s.buffered may be out of date.
+	// The loop adds up the buffers again, because s.buffered may be out of date.
+	over := -int64(s.cfg.MaxBuffered)
 	for _, sess := range sessions {
 		h := holder{sess, sess.held()}
 		over += h.size

@@ -20,14 +20,14 @@ var (
 	errNotTCP   = errors.New("the PROXY header does not describe a TCP connection")
 )
 
-// A proxyConn is a connection from a trusted load balancer. Only the session's reader goroutine
-// uses proxyConn.local and proxyConn.rest.
+// A proxyConn is a connection from a trusted load balancer. The fields "local" and "rest" are
+// used only by the session's reader goroutine.
 type proxyConn struct {
 	net.Conn
 	required bool
-	local    bool                        // true if the header names no client (LOCAL or UNKNOWN)
-	rest     []byte                      // bytes after the header that readHeader has already read
-	client   atomic.Pointer[net.TCPAddr] // the ESME's address; nil until a header provides it
+	local    bool                        // the PROXY header names no client (LOCAL or UNKNOWN)
+	rest     []byte                      // bytes that were read past the end of the header
+	client   atomic.Pointer[net.TCPAddr] // the ESME's address from the header, or nil
 }
 
 // readHeader reads the header and keeps any following bytes for Read. It blocks until the
@@ -55,7 +55,7 @@ func (c *proxyConn) readHeader() error {
 	}
 	if n := r.Buffered(); n > 0 {
 		c.rest = make([]byte, n)
-		_, err = r.Read(c.rest) // This does not block, because the bytes are buffered.
+		_, err = r.Read(c.rest) // reads only buffered bytes, so it cannot block
 		return err
 	}
 	return nil

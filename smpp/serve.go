@@ -17,7 +17,7 @@ type serving struct {
 	mu       sync.Mutex
 	sessions map[*Session]struct{} // guarded by mu
 
-	held int64 // bytes buffered by this listener's sessions; only the ticker goroutine uses it
+	held int64 // bytes buffered by this listener's sessions (owned by the ticker goroutine)
 }
 
 // Serve accepts connections on l until ctx ends or Drain is called. Then it closes l and waits
@@ -66,8 +66,8 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	return err
 }
 
-// accept starts a session for each connection until the listener is closed. If Accept fails for
-// another reason, such as too many open files, it retries with backoff.
+// accept starts a session for each connection until the listener is closed. Other errors, such
+// as too many open files, are retried with backoff.
 func (v *serving) accept(ctx context.Context, l net.Listener) error {
 	const maxBackoff = time.Second
 	wait := 5 * time.Millisecond
@@ -112,7 +112,8 @@ func (v *serving) start(ctx context.Context, conn net.Conn) {
 	if why := v.srv.add(sess); why != admitted {
 		v.srv.metrics.refused[why].Inc()
 		v.srv.log.Debug("connection refused", "remote", conn.RemoteAddr().String(), "reason", why.String())
-		sess.raw.Close() // Close the socket directly, because closing the TLS layer could block.
+		// Close the socket directly, because closing the TLS layer could block.
+		sess.raw.Close()
 		return
 	}
 	tune(conn)
@@ -159,8 +160,8 @@ func (v *serving) tick(stop <-chan struct{}) {
 		case <-ticker.C:
 		}
 		now := time.Now()
-		// If this process was suspended, it could not read from its clients, so they all appear
-		// silent. Limit the elapsed time, so that their sessions do not time out.
+		// After this process has been suspended, all clients appear to have been silent. Cap
+		// the elapsed time, so that their sessions do not time out.
 		elapsed := min(now.Sub(last), 4*every)
 		last = now
 		sessions = v.snapshot(sessions[:0])
@@ -175,8 +176,9 @@ func (v *serving) tick(stop <-chan struct{}) {
 // tune enables TCP_NODELAY and keep-alive on the underlying TCP connection.
 func tune(conn net.Conn) {
 	if tcp, ok := rawConn(conn).(*net.TCPConn); ok {
-		// Without TCP_NODELAY, a response can wait 40 ms for an ACK. The errors are ignored:
-		// these calls fail only on a broken connection, and the next read reports that.
+		// Without TCP_NODELAY, a response can wait 40 ms for an ACK. Setting these options
+		// fails only on a broken connection. The errors are ignored, because the next read
+		// fails too.
 		_ = tcp.SetNoDelay(true)
 		_ = tcp.SetKeepAliveConfig(net.KeepAliveConfig{
 			Enable: true, Idle: 60 * time.Second, Interval: 15 * time.Second, Count: 4,

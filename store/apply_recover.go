@@ -8,9 +8,9 @@ import (
 )
 
 // recover starts a new epoch after the cluster has lost a majority of its nodes. An epoch is
-// the period between two recoveries. The method records the number of the old epoch's last
-// known attempt (API call). If a delivery report later names a higher attempt of that epoch,
-// one of the lost nodes made that call.
+// the period between two recoveries. API calls (attempts) are numbered, and recover records the
+// last known number of the old epoch. Any higher number in that epoch must belong to a call
+// that a lost node made.
 func (t *txn) recover(c *Recover) None {
 	m := &t.meta
 	t.put(bktMeta, epochKey(m.epoch), append(key8(m.nextAttempt), key8(uint64(t.at))...))
@@ -25,8 +25,8 @@ func (t *txn) recover(c *Recover) None {
 	return None{}
 }
 
-// epochKey returns the key under which the meta bucket stores an ended epoch's last attempt
-// number and end time.
+// epochKey returns the key of a past epoch in the meta bucket. The value holds the epoch's last
+// attempt number and its end time.
 func epochKey(epoch uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte(metaEpoch), epoch)
 }
@@ -74,8 +74,8 @@ func (s *Store) LostOutID(outID string) (lost bool, err error) {
 	return lost, err
 }
 
-// forgetNodes deletes the records of all nodes, their SMPP binds, and the tokens that detect
-// their repeated commands. The surviving nodes register again later.
+// forgetNodes deletes the records of all nodes, including their SMPP binds and idempotency
+// tokens. The surviving nodes register again later.
 func (t *txn) forgetNodes() {
 	for k, _ := t.bucket(bktNodes).Cursor().First(); k != nil; k, _ = t.bucket(bktNodes).Cursor().First() {
 		d := decode(k)
@@ -132,9 +132,10 @@ func (t *txn) sendable() []Number {
 	return numbers
 }
 
-// hold puts a message into StateUncertain, because the lost nodes may have sent it. That state
-// requires an attempt. If the message has none, hold creates a placeholder in the current
-// epoch. The placeholder has no route, and its start time is the message's AcceptedAt.
+// hold puts a message into StateUncertain, because the lost nodes may have sent it. Every
+// message in that state must refer to an attempt. If necessary, hold creates a placeholder
+// attempt in the current epoch. The placeholder has no route, and its start time is the
+// message's AcceptedAt.
 func (t *txn) hold(n Number, dueAt int64) {
 	was, ok := t.status(n)
 	_, v := t.message(n)

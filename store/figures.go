@@ -7,19 +7,19 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// Figures holds the statistics for monitoring. They are cheap to read, because Apply maintains
-// the counts.
+// Figures holds the store's statistics for monitoring. They are cheap to read, because
+// Store.Apply keeps running totals.
 type Figures struct {
 	Messages [stateCount]uint64  // number of messages in each State
-	Due      [actionCount]uint64 // number of messages by their next Action, whether or not it is due yet
+	Due      [actionCount]uint64 // number of messages by next Action, including future actions
 
-	OldestSend   int64 // earliest send time of any waiting message, in Unix ms; 0 if none waits
-	Outbox       int   // number of receipts in the outboxes, which are the accounts' queues of deliver_sm
+	OldestSend   int64 // earliest due time of an unsent message (Unix ms), or 0
+	Outbox       int   // number of receipts in the outboxes (the accounts' deliver_sm queues)
 	Incoming     int   // number of incoming messages in the outboxes
-	OldestOutbox int64 // when the oldest outbox entry was queued; 0 if all outboxes are empty
-	Unowned      int   // number of incoming messages without an account; the other fields exclude them
+	OldestOutbox int64 // when the oldest outbox entry was queued, or 0
+	Unowned      int   // number of incoming messages without an account (not counted above)
 	Orphans      int
-	OpenAttempts int // number of API calls that have a provider's ID (BizID) and at least one unfinished message
+	OpenAttempts int // number of unfinished API calls that have a provider's ID (BizID)
 	Binds        int
 
 	Index, Term uint64 // position of the last applied Raft log entry

@@ -34,9 +34,9 @@ func (s *Store) OrphansAfter(id uint64, limit int) ([]DeliveryReport, error) {
 }
 
 // OrphansAnswered returns the sorted BizIDs of the orphans that can now be matched. A BizID is
-// the provider's id for one send call. A delivery report can arrive before the call's response
-// has told the store this id. The report can be matched once the id is known, if the call still
-// has unfinished messages.
+// the provider's id for one API call. The store learns this id from the API's response, but a
+// delivery report can arrive before that response. Only API calls with unfinished messages are
+// considered.
 func (s *Store) OrphansAnswered() (bizIDs []string) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -8,9 +8,9 @@ import (
 const (
 	// KeptPolicies is the minimum number of policy versions that are kept.
 	KeptPolicies = 100
-	// policyGrace is the minimum time for which a replaced version is kept, in ms. A policy
-	// contains the SMS prices. The message journal computes costs some time after sending, so
-	// it may still need the old prices.
+	// policyGrace is how long a replaced policy version is kept at least, in ms. The message
+	// journal computes costs some time after sending, so it may still need the SMS prices of
+	// the old version.
 	policyGrace = 7 * 24 * 3600 * 1000
 )
 

@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 )
 
-// statusSize is the size of an encoded Status. The size is fixed, so that an update never
-// forces bbolt to split a page. As the only exception, the encoding grows by partnerSize bytes
-// if Status.Partner is set.
+// statusSize is the size of an encoded Status. The size is fixed, so that updates do not force
+// bbolt to split pages. Only setting Status.Partner makes the record longer, by partnerSize
+// bytes.
 const statusSize = 9 + 7*8 + 1 + maxErr
 
 // statusAttemptOffset is the position of Status.Attempt in the record.
@@ -117,10 +117,10 @@ func decodeStatus(b []byte) (Status, error) {
 	return s, d.end()
 }
 
-// An attemptRecord is the stored form of an Attempt (API call). Its messages are encoded last,
-// so that the other fields can be read without decoding them.
+// An attemptRecord is the stored form of an Attempt (API call). The list of messages is encoded
+// last, so that readers of the other fields can skip the list.
 type attemptRecord struct {
-	id       AttemptID // the record's key; only set by txn.attempt
+	id       AttemptID // the record's key (set only by txn.attempt)
 	epoch    uint64
 	begun    int64
 	route    string
@@ -129,18 +129,18 @@ type attemptRecord struct {
 	members  []memberRecord
 }
 
-// A memberRecord describes one message of an API call. The call counts against the limits of
-// the message's phone number, and the bucket "sends" has entries for that count. The fields
-// sends and firstSend locate these entries. For example, with firstSend 7 and sends 2, the keys
-// are the call's start time followed by 7 or 8.
+// A memberRecord describes one message of an API call. To enforce the limits per phone number,
+// the store also records the message in the bucket "sends". The field sends is the number of
+// those records. Their keys consist of the call's start time and a serial number, which starts
+// at firstSend.
 type memberRecord struct {
 	number    Number
 	phone     string
 	segments  uint8
 	sends     uint64
-	firstSend uint64 // valid if sends > 0
+	firstSend uint64 // valid only when sends > 0
 
-	class, signName string // the message's class and SMS signature (sender name); see BeginMember
+	class, signName string // the message's class and SMS signature (see BeginMember)
 }
 
 func (a *attemptRecord) walk(c *codec) {
@@ -184,7 +184,7 @@ func decodeAttempt(b []byte) (a attemptRecord, err error) {
 	return a, c.in.end()
 }
 
-// member returns the record of message n, or nil if the call did not include n.
+// member returns the record of message n, or nil if the API call did not include n.
 func (a *attemptRecord) member(n Number) *memberRecord {
 	for i := range a.members {
 		if a.members[i].number == n {
@@ -194,7 +194,7 @@ func (a *attemptRecord) member(n Number) *memberRecord {
 	return nil
 }
 
-// hasPhone reports whether any message of the call has the given phone number.
+// hasPhone reports whether the API call includes a message to the given phone number.
 func (a *attemptRecord) hasPhone(phone string) bool {
 	for i := range a.members {
 		if a.members[i].phone == phone {
@@ -204,7 +204,8 @@ func (a *attemptRecord) hasPhone(phone string) bool {
 	return false
 }
 
-// appendOrphan encodes a delivery report that matches no message yet, with its arrival time.
+// appendOrphan encodes an orphan and its arrival time. An orphan is a delivery report that
+// matches no message yet.
 func appendOrphan(b []byte, r *DeliveryReport, at int64) []byte {
 	c := codec{writes: true, out: appendTime(b, at)}
 	r.walk(&c)
@@ -222,7 +223,9 @@ func (p *Policy) walk(c *codec) {
 	c.time(&p.At)
 	c.string(&p.Author, maxString)
 	c.octets(&p.Doc, maxDocument)
-	if p.Reason != "" || len(p.Trial) > 0 || !c.writes && c.in.left() > 0 { // These fields are optional in the encoding, because only a ChangePolicy command sets them.
+	// Reason and Trial are optional in the encoding, because only the command ChangePolicy sets
+	// them.
+	if p.Reason != "" || len(p.Trial) > 0 || !c.writes && c.in.left() > 0 {
 		c.string(&p.Reason, maxString)
 		c.octets(&p.Trial, maxDocument)
 		c.check(p.Reason != "" || len(p.Trial) > 0, "reason")

@@ -2,10 +2,12 @@ package store
 
 import "fmt"
 
-// resultFormat is the first byte of an encoded result. The second byte is its kind.
+// resultFormat is the first byte of an encoded result. The second byte is the kind of the
+// result.
 const resultFormat = 1
 
-// The kinds of results. The values are sent between nodes, so never reuse one.
+// These are the kinds of results. They are sent between nodes, so never give a number a new
+// meaning.
 const (
 	resultNone      = 1
 	resultAccept    = 2
@@ -43,7 +45,7 @@ var newResult = [...]func() Result{
 	resultIncoming:  func() Result { return &IncomingResult{} },
 }
 
-// EncodeResult encodes the result of a command, so that the leader can send it to the node that
+// EncodeResult encodes the result of a command. The leader sends these bytes to the node that
 // proposed the command.
 func EncodeResult(r Result) []byte {
 	n := 32
@@ -102,7 +104,9 @@ func (r *AcceptResult) walk(c *codec) {
 			if !c.writes {
 				it.Number = last
 			}
-		case AcceptDuplicate: // a duplicate has the number of an earlier message, so the number is written in full
+		// A duplicate refers to an old message, so its number is stored in full, not as a
+		// difference.
+		case AcceptDuplicate:
 			c.number(&it.Number)
 		case AcceptOverLimit:
 			c.octet(&it.Limit)

@@ -12,9 +12,9 @@ import (
 // httpSpan is the span name for messages that arrive through SubmitList.
 const httpSpan = "POST /api/sms/send"
 
-// attachParents stores each client's trace context in the Echo field of its messages. Echo also
-// holds the TLVs that are copied into receipts, and older nodes would copy the trace context
-// too. So attachParents does nothing if the cluster version is below 4.
+// attachParents stores the client's trace context in the Echo field of each message. It does
+// nothing if the cluster version is below 4. Older nodes copy all of Echo into the receipt's
+// TLVs, so they would send the trace context to the ESME.
 func (a *Acceptor) attachParents(group []*submission, messages []store.Submission) {
 	if a.tracer == nil || !a.node.Detailed() {
 		return
@@ -35,7 +35,7 @@ func (a *Acceptor) attachParents(group []*submission, messages []store.Submissio
 func (a *Acceptor) traceGroup(group []*submission, messages []store.Submission, items []store.AcceptItem, took time.Duration) {
 	for _, s := range group {
 		n := s.messages()
-		var head store.Number // the request's first accepted message, whose message_id the others share
+		var head store.Number // first accepted message of the request, which provides the shared message_id
 		for i, item := range items[:n] {
 			m := &messages[i].Message
 			if !m.Grouped {

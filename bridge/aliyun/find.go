@@ -68,7 +68,8 @@ func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun
 	return foundFrom(detail), nil
 }
 
-// find searches the given days. It returns nil and no error if the call is not listed.
+// find searches the given days for an API call. It returns nil and no error if the call is not
+// listed.
 func (r *route) find(ctx context.Context, phone string, call wanted, days []sendDay) (*sendDetail, error) {
 	for _, day := range days {
 		detail, err := r.findOn(ctx, day, bareNumber(phone), call.matches)
@@ -79,10 +80,12 @@ func (r *route) find(ctx context.Context, phone string, call wanted, days []send
 	return nil, nil
 }
 
-// A wanted value identifies the call to find.
+// The type wanted identifies the API call to search for.
 type wanted struct {
 	outID string
-	after time.Time // Rows from before this time are ignored, because an earlier installation of the bridge may have used the same OutId.
+	// Rows from before this time are ignored, because an earlier installation of the bridge may
+	// have used the same OutId.
+	after time.Time
 }
 
 // matches reports whether row belongs to the wanted call.
@@ -118,8 +121,8 @@ func (r *route) findOn(ctx context.Context, day sendDay, phone string, matches f
 		case seen >= page.total:
 			return nil, nil
 		case len(page.rows) == 0:
-			// The list is incomplete. Reporting "not found" could make the bridge send the SMS
-			// again.
+			// The list is incomplete, so return an error. The result "not found" could make the
+			// bridge send the SMS again.
 			return nil, &callError{action: queryAction, code: codeBadAnswer, detail: "fewer rows than TotalCount"}
 		}
 	}

@@ -11,7 +11,7 @@ import (
 const (
 	maxDestCode   = 32
 	maxSequenceID = 64
-	maxContent    = 16 << 10 // in bytes; a long message has up to 2,000 characters
+	maxContent    = 16 << 10 // bytes, enough for a long message of 2,000 characters
 )
 
 // pushedMessage is an SMS sent by a phone, which Alibaba Cloud calls SmsUp. It arrives in an
@@ -25,8 +25,8 @@ type pushedMessage struct {
 	SequenceID looseString `json:"sequence_id"` // can be a JSON number or a string
 }
 
-// usable reports whether m is a valid incoming message. A delivery report also decodes into a
-// pushedMessage with a phone number. To rule that out, m must have a DestCode, a Content or a
+// usable reports whether m is a valid incoming message. A phone number alone is not enough,
+// because delivery reports have one too. So m must also have a DestCode, a Content or a
 // SequenceID.
 func (m *pushedMessage) usable() bool {
 	if m.DestCode == "" && m.Content == "" && m.SequenceID == "" {

@@ -39,9 +39,9 @@ func (e *pushedElement) isMessage() bool {
 	return !isReport && bool(e.Content || e.DestCode || e.SequenceID)
 }
 
-// isAudit reports whether e is an audit result (SignSmsReport, TemplateSmsReport). We have not
-// verified the exact format. isAudit therefore accepts any element that has a signature or
-// template but no phone number.
+// isAudit reports whether e is an audit result (SignSmsReport, TemplateSmsReport). The exact
+// format of these results is unverified, so the test is loose. The element must name an SMS
+// signature or a template, and must have no phone number.
 func (e *pushedElement) isAudit() bool { return e.Phone == "" && bool(e.SignName || e.TemplateCode) }
 
 // A decodedPush holds the elements of one push, grouped by kind.
@@ -54,9 +54,9 @@ type decodedPush struct {
 	bad      int // number of unrecognised elements
 }
 
-// decodePush groups the elements of a JSON array by kind. One pass decodes the reports for
-// mainland China. The body is parsed again if it has incoming messages or international
-// reports. decodePush returns false if the body is not an array.
+// decodePush groups the elements of a JSON array by kind. Delivery reports for mainland China
+// are decoded in the first pass. Incoming messages and international reports need another pass.
+// The result ok is false if the body is not an array.
 func decodePush(body []byte, now func() time.Time) (d decodedPush, ok bool) {
 	elements, ok := decodeElements[pushedElement](body)
 	d = decodedPush{elements: len(elements), reports: make([]provider.IncomingReport, 0, len(elements))}

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// maxInvalidReceives is how many times the queue delivers an invalid message before the
-	// reader deletes it. Until then, an operator can inspect the message in the queue.
+	// An invalid message is deleted only after it has been received maxInvalidReceives times.
+	// Until then, an operator can inspect the message in the queue.
 	maxInvalidReceives = 3
 	// The wait after a failed poll starts at minBackoff and doubles up to maxBackoff.
 	minBackoff = time.Second
@@ -25,10 +25,9 @@ const (
 	// minPollInterval is the minimum time between empty polls. It prevents a busy loop if the
 	// service answers immediately.
 	minPollInterval = time.Second
-	// commitGracePeriod is how long a reader may keep committing received messages to the
-	// cluster after it was told to stop. Without this time, the messages would be delayed until
-	// the queue redelivers them. Committing works even if the node has lost the Raft
-	// leadership.
+	// commitGracePeriod is the time that a stopping reader gets to commit the messages that it
+	// has already received. Uncommitted messages would be delayed until the queue redelivers
+	// them. Committing works even if the node has lost the Raft leadership.
 	commitGracePeriod = time.Second
 	// deleteTimeout is the timeout for deleting committed messages from the queue. Stopping the
 	// reader does not cancel the deletion.
@@ -45,7 +44,7 @@ type queueReader struct {
 	log        *slog.Logger
 	now        func() time.Time
 	metrics    *queueMetrics
-	failing    atomic.Bool // true if the last poll failed
+	failing    atomic.Bool // whether the last poll failed
 }
 
 // run polls the queue until ctx ends.
@@ -83,8 +82,8 @@ func pauseFor(ctx context.Context, d time.Duration) {
 	}
 }
 
-// withGracePeriod returns a context that stays active for the given duration after ctx ends.
-// The returned function cancels it immediately.
+// withGracePeriod returns a context that outlives ctx by the given duration, and a function
+// that cancels the new context.
 func withGracePeriod(ctx context.Context, by time.Duration) (longer context.Context, giveUp func()) {
 	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() { // This goroutine exits when the returned context ends.
@@ -142,8 +141,8 @@ func (r *queueReader) dropRejectedKeys(keys Keys, err error) {
 }
 
 // handOver passes the valid messages to sink, which commits them. It returns the handles of the
-// messages that the caller should delete from the queue. An invalid message is skipped. Its
-// handle is returned only after the queue has delivered that message maxInvalidReceives times.
+// messages that the caller should delete from the queue. These include invalid messages that
+// have been received maxInvalidReceives times.
 func (r *queueReader) handOver(ctx context.Context, list []queueMessage, sink provider.Sink) (done []string, err error) {
 	var batch queueBatch
 	for i := range list {
@@ -192,7 +191,7 @@ type queueBatch struct {
 	handles  []string
 }
 
-// add decodes a message body and adds it to the batch if it is usable. The body is a
+// add decodes a message body. Usable content is added to the batch. The body is a
 // base64-encoded JSON object, with the same fields that Alibaba Cloud sends in its HTTP
 // callbacks.
 func (g *queueBatch) add(r *queueReader, body string) bodyKind {
@@ -224,7 +223,7 @@ func (g *queueBatch) commit(ctx context.Context, sink provider.Sink) error {
 	return sink.Incoming(ctx, g.incoming)
 }
 
-// addIncoming decodes an incoming message and adds it to the batch if it is valid.
+// addIncoming decodes an incoming SMS. A valid SMS is added to the batch.
 func (g *queueBatch) addIncoming(text []byte) bodyKind {
 	var raw pushedMessage
 	if json.Unmarshal(text, &raw) != nil || !raw.usable() {

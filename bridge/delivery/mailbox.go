@@ -17,7 +17,7 @@ import (
 const (
 	readBatchSize    = 256             // maximum number of entries per read of the outbox
 	mailboxCapacity  = 4096            // maximum number of waiting and in-flight entries in memory
-	minRetryBackoff  = time.Second     // initial backoff; it doubles after each attempt
+	minRetryBackoff  = time.Second     // initial backoff, doubled after each attempt
 	maxRetryBackoff  = 5 * time.Minute // maximum backoff
 	receiptRetention = 72 * time.Hour  // maximum time that a receipt stays in the outbox
 )
@@ -31,31 +31,33 @@ type mailbox struct {
 	courier *Courier
 	account string
 
-	wake chan struct{} // capacity 1; signals a change of the outbox or of a field below
+	wake chan struct{} // signals changes of the outbox or the fields below (capacity 1)
 
-	mu              sync.Mutex
-	receivers       []*receiver      // guarded by mu
-	hadNoReceiver   bool             // guarded by mu; whether the receiver list became empty after the last round
-	responses       []deliverResult  // guarded by mu; results that wait for the next round
-	responseCount   uint64           // guarded by mu; total number of responses
-	settledCount    uint64           // guarded by mu; number of responses that are fully processed, including the removal from the outbox
-	progress        chan struct{}    // guarded by mu; closed and replaced when settledCount grows
-	handoverResults []handoverResult // guarded by mu; results that wait for the next round
-	inFlightQueries []inFlightQuery  // guarded by mu; requests from other nodes that wait for an answer
+	mu            sync.Mutex
+	receivers     []*receiver     // guarded by mu
+	hadNoReceiver bool            // all receivers left since the last round (guarded by mu)
+	responses     []deliverResult // results for the next round (guarded by mu)
+	responseCount uint64          // total number of responses (guarded by mu)
+	// settledCount counts the responses whose processing is complete, including any removal
+	// from the outbox. Guarded by mu.
+	settledCount    uint64
+	progress        chan struct{}    // closed and replaced when settledCount grows (guarded by mu)
+	handoverResults []handoverResult // results for the next round (guarded by mu)
+	inFlightQueries []inFlightQuery  // unanswered requests from other nodes (guarded by mu)
 
 	// Only the goroutine of mailbox.run uses the following fields.
 	ownership      ownership
-	ownsFromIndex  uint64              // Raft log index at which this node began to own entries of the outbox
+	ownsFromIndex  uint64              // Raft log index at which this node became an owner
 	known          map[uint64]*pending // entries by Seq, including answered entries that are still in the outbox
 	held           []*pending          // entries that wait to be delivered, in order
 	inFlight       int                 // number of deliver_sm without a response
 	nextReceiver   int                 // round-robin position in mailbox.offer
-	toSubmitter    bool                // whether a receipt should go to the bind that submitted the message
-	suspendedUntil time.Time           // end of a delivery pause caused by unresponsive receivers, or zero (see suspend.go)
-	round          uint64              // counts the calls of sendHeld
+	toSubmitter    bool                // whether receipts should go to the submitting bind
+	suspendedUntil time.Time           // end of a pause for unresponsive receivers (see suspend.go)
+	round          uint64              // number of times that sendHeld has run
 	reading        readPosition
 	rereadOutbox   bool // the outbox must be read from its beginning
-	tookOver       bool // true if the reread is for entries taken over from another node
+	tookOver       bool // the reread is for entries taken over from another node
 	removal        removal
 }
 
@@ -66,9 +68,9 @@ type pending struct {
 	tries           int
 	notBefore       time.Time // earliest time of the next attempt
 	epoch           uint64    // ownership.epoch when the entry was last seen in the outbox
-	responseWritten bool      // true once the receipt need not wait for its message's submit_sm_resp
+	responseWritten bool      // the receipt no longer waits for the submit_sm_resp
 	submitter       submitter
-	refusal         smpp.Status // the permanent error that ended the delivery, if any
+	refusal         smpp.Status // the ESME's permanent error, or 0
 
 	// The following fields track an incoming message with several parts.
 	part     int       // number of parts that the ESME has accepted
@@ -106,7 +108,8 @@ func newMailbox(c *Courier, account string) *mailbox {
 
 func (m *mailbox) addReceiver(s *session.Session) {
 	m.mu.Lock()
-	m.receivers = append(slices.Clip(m.receivers), &receiver{Session: s}) // copy the slice, because mailbox.offer may be using it
+	// Clip forces a copy of the slice, because mailbox.offer may be using the old one.
+	m.receivers = append(slices.Clip(m.receivers), &receiver{Session: s})
 	m.mu.Unlock()
 	state.Signal(m.wake)
 }
@@ -179,7 +182,7 @@ func (m *mailbox) takeResponses() {
 			m.noteAccepted(p, r.to, now)
 		case r.err == nil && !temporary(r.status):
 			m.discard(p, r.status)
-		case errors.Is(r.err, smpp.ErrClosed): // the session has ended, so retry on another session without a backoff
+		case errors.Is(r.err, smpp.ErrClosed): // retry at once on another session
 			m.courier.countFailure(p, "session_lost")
 			p.restart()
 			m.hold(p)
@@ -192,8 +195,8 @@ func (m *mailbox) takeResponses() {
 	}
 }
 
-// hold appends an entry to the waiting list. If that breaks the order, as it does for a retried
-// entry, hold marks the list for sorting.
+// hold appends an entry to m.held. A retried entry can be out of order, and the list is then
+// marked for sorting.
 func (m *mailbox) hold(p *pending) {
 	p.stage = waiting
 	if n := len(m.held); n > 0 && m.held[n-1].Seq > p.Seq {
@@ -229,8 +232,9 @@ func (m *mailbox) discard(p *pending, st smpp.Status) {
 	m.finish(p)
 }
 
-// temporary reports whether a deliver_sm should be retried after a response with status s. The
-// list contains ESME_RX_T_APPN and the codes that other message centres treat as temporary.
+// temporary reports whether a deliver_sm should be retried after a response with status s. This
+// is true for ESME_RX_T_APPN, and for the statuses that other message centres treat as
+// temporary.
 func temporary(s smpp.Status) bool {
 	switch s {
 	case 0x08, 0x14, 0x45, 0x58, 0x64, 0x67, 0xFE, 0xFF:
@@ -240,8 +244,8 @@ func temporary(s smpp.Status) bool {
 }
 
 // updateOwnership determines which entries this node owns. The second result is true if the
-// node has contact with the Raft leader. Without contact the node must not deliver: the leader
-// may have unregistered this node's binds, and other nodes would then own the entries.
+// node has contact with the Raft leader. Without contact, the node must not deliver, because
+// its entries may have been reassigned to other nodes.
 func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	m.mu.Lock()
 	receivers = m.receivers

@@ -2,13 +2,13 @@ package dispatch
 
 import "time"
 
-// A route's circuit breaker opens after several API calls in a row have failed. It does not
-// measure a failure rate, because no time window suits both 1 call a minute and 1,000 calls a
-// second. A route that fails only half of its calls also soon has enough failures in a row. The
-// threshold is low, because each failed call delays a message or leaves its outcome unknown.
+// A route's circuit breaker opens after several API calls in a row have failed. A failure rate
+// would need a time window, and no window suits both quiet and busy routes. Even if only half
+// of the calls fail, several failures in a row soon occur. The threshold is low, because each
+// failed call delays a message or leaves its outcome unknown.
 const (
 	circuitFailures  = 5               // number of failures in a row that open the circuit
-	circuitSuccesses = 2               // number of successful probes (trial calls) in a row that close the circuit
+	circuitSuccesses = 2               // consecutive successful probes (trial calls) needed to close the circuit
 	firstOpenPeriod  = 5 * time.Second // how long the circuit stays open the first time
 	maxOpenPeriod    = time.Minute     // maximum open period
 )
@@ -27,36 +27,40 @@ var circuitNames = [...]string{circuitClosed: "closed", circuitOpen: "open", cir
 
 func (s circuitState) String() string { return circuitNames[s] }
 
-// An exemption lets some messages use a route although its circuit is open or half-open. It
-// applies only to messages that have no other route and might still succeed on this one.
+// An exemption lets some messages use a route whose circuit is not closed. Such a message must
+// have no other route, and must still have a chance of success.
 type exemption uint8
 
 const (
-	exemptNone      exemption = iota
-	exemptMainland            // messages to mainland China are exempt, because only international calls failed
-	exemptUnrefused           // a message is exempt until the API refuses it; trying is safe, because a refused call sends nothing
+	exemptNone exemption = iota
+	// exemptMainland exempts messages to mainland China. It is used when only international
+	// messages have failed.
+	exemptMainland
+	// exemptUnrefused exempts each message until the API has refused that message. Trying is
+	// safe, because a refused API call sends nothing.
+	exemptUnrefused
 )
 
 func (e exemption) covers(g group) bool {
 	return !g.refused && (e == exemptUnrefused || e == exemptMainland && !g.abroad)
 }
 
-// circuit is the circuit breaker of one route. The library sony/gobreaker is not used, because
-// its callers cannot open the circuit, increase the open period, or choose the probe.
+// circuit is the circuit breaker of one route. The library sony/gobreaker lacks three features
+// that are needed here: opening on demand, a growing open period, and choosing the probe.
 type circuit struct {
 	state     circuitState
 	since     time.Time     // when the state began
 	until     time.Time     // time when an open circuit becomes half-open
-	openFor   time.Duration // last open period; reset to 0 when the circuit closes
+	openFor   time.Duration // length of the last open period (0 while closed)
 	failures  int           // number of consecutive failed calls while the circuit is closed
 	successes int           // number of consecutive successful probes while the circuit is half-open
 	probing   bool          // whether a probe is in flight
 	code      string        // API error code that opened the circuit
 	exempt    exemption     // exemptNone while the circuit is closed
 
-	// generation increases with each state change. The result of a call is ignored if the state
-	// has changed since the call began. Otherwise late failures would keep the circuit open for
-	// longer.
+	// generation increases with each state change. The result of an API call is ignored if the
+	// state has changed since the call began. Otherwise late failures would keep the circuit
+	// open for longer.
 	generation uint64
 }
 
@@ -65,7 +69,7 @@ func (c *circuit) closed() bool { return c.state == circuitClosed }
 // wantsProbe reports whether a message should be sent to find out whether the route works again.
 func (c *circuit) wantsProbe() bool { return c.state == circuitHalfOpen && !c.probing }
 
-// become changes the state and resets the counts.
+// become changes the state, and resets the counters of failures and successes.
 func (c *circuit) become(s circuitState, now time.Time) {
 	c.state, c.since = s, now
 	c.failures, c.successes, c.probing = 0, 0, false
@@ -82,8 +86,8 @@ func (c *circuit) tryHalfOpen(now time.Time) bool {
 	return true
 }
 
-// trip opens the circuit and reports whether the state changed. The open period doubles each
-// time until the circuit closes.
+// trip opens the circuit and reports whether the state changed. Each trip doubles the open
+// period. Closing the circuit resets the period.
 func (c *circuit) trip(now time.Time, why string) bool {
 	if c.state == circuitOpen {
 		return false
@@ -125,18 +129,18 @@ func (c *circuit) close(now time.Time) {
 	c.become(circuitClosed, now)
 }
 
-// skip handles a call that sent no SMS and counts as neither a success nor a failure of the
-// route. If the call was the probe, skip allows a new probe.
+// skip handles an API call that sent no SMS and says nothing about the route's health. If the
+// call was the probe, a new probe is allowed.
 func (c *circuit) skip(ended *call) {
 	if ended.probe && ended.generation == c.generation {
 		c.probing = false
 	}
 }
 
-// noResult handles a call that may have sent its SMS, and counts as neither a success nor a
-// failure of the route. A half-open circuit opens again for the same period, because an
-// immediate second probe could leave another message with an unknown outcome. noResult reports
-// whether the state changed.
+// noResult handles an API call that may have sent its SMS, but says nothing about the route's
+// health. A half-open circuit then opens again for the same period. Probing again immediately
+// could leave a second message with an unknown outcome. noResult reports whether the state
+// changed.
 func (c *circuit) noResult(turn uint64, now time.Time) bool {
 	if turn != c.generation || c.state != circuitHalfOpen {
 		return false

@@ -20,7 +20,7 @@ import (
 // A request is a decoded send request.
 type request struct {
 	phones []string
-	list   bool // true if the field "phone" is a JSON list or has several numbers
+	list   bool // the field "phone" is a JSON list or has several numbers
 	params map[string]string
 	draft  policy.Draft
 }
@@ -122,8 +122,8 @@ func (q *request) setContent(f fields) *Error {
 	case d.TemplateCode != "" && d.Text != "":
 		return badField("content", "cannot be combined with template")
 	case d.TemplateCode != "":
-		// Marshal sorts the parameters by name. A retried request is therefore recognized even
-		// if it lists them in another order.
+		// Marshal sorts the parameters by name. A retried request is therefore recognized as a
+		// duplicate even if its parameters are in another order.
 		sorted, _ := json.Marshal(q.params) // encoding a map of strings cannot fail
 		d.Params = string(sorted)
 	case len(q.params) > 0, params != "" && d.Text == "":

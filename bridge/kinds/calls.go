@@ -12,7 +12,9 @@ import (
 // Send implements provider.Sender.
 func (t *Table) Send(ctx context.Context, c provider.Call) provider.Answer {
 	k := t.of(c.Route)
-	if c.Kind != "" && c.Kind != k.Name { // After the call was prepared, a new policy moved the route to another kind of provider.
+	// The policy has changed since this API call was prepared, and the route now uses another
+	// kind of provider.
+	if c.Kind != "" && c.Kind != k.Name {
 		return provider.Answer{Kind: store.OutcomeRetry, Code: "RouteChanged", Whole: true}
 	}
 	return k.Client.Send(ctx, c)
@@ -24,9 +26,9 @@ func (t *Table) QuerierOf(route string) provider.Querier {
 	return q
 }
 
-// senderOf returns the route's client if Find and Sent may use it. The callers of Find and Sent
-// treat an empty result as proof that nothing was sent. A client that implements
-// provider.Querier cannot give that proof, so senderOf returns false for it.
+// senderOf returns the route's client for use by the methods Find and Sent. Their callers treat
+// an empty result as proof that no SMS was sent. The results of a provider.Querier can be
+// incomplete, so senderOf returns false for such a client.
 func (t *Table) senderOf(route string) (provider.Sender, bool) {
 	client := t.of(route).Client
 	_, isQuerier := client.(provider.Querier)

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	maxQueued          = 40_000 // maximum number of messages that wait for Run to write them
-	maxQueuedDelivered = 30_000 // queue limit for delivered messages; the remaining space is reserved for failures
-	keptQueue          = 8192   // a queue slice with a larger capacity is not reused
+	maxQueued          = 40_000 // maximum number of messages that wait to be logged
+	maxQueuedDelivered = 30_000 // smaller maximum for delivered messages, to leave room for failures
+	keptQueue          = 8192   // largest capacity at which the queue's slice is reused
 	flushAt            = 1024   // Run wakes early when this many messages are queued
 	flushEvery         = 500 * time.Millisecond
 	chunkSize          = 128 << 10 // approximate size of one write, in bytes
@@ -43,9 +43,9 @@ type Log struct {
 
 	written, sampledOut, overRate, queueFull, writeError prometheus.Counter
 
-	// Wants uses these fields to enforce MaxRate. No other method accesses them.
+	// Only the method Wants uses these fields, to enforce MaxRate.
 	second   int64 // the current second, as Unix time
-	inSecond int   // number of delivered messages that were selected for the log in that second
+	inSecond int   // delivered messages logged in that second
 
 	mu    sync.Mutex
 	queue []store.FinalMessage // guarded by mu
@@ -77,8 +77,8 @@ func New(o Options) *Log {
 	}
 }
 
-// Wants reports whether a message should be logged. The options Sample and MaxRate limit only
-// delivered messages.
+// Wants reports whether a message should be logged. Undelivered messages are always logged.
+// Delivered messages are subject to the options Sample and MaxRate.
 func (l *Log) Wants(n store.Number, e store.Ending, at int64) bool {
 	if e != store.EndDelivered {
 		return true
@@ -121,7 +121,8 @@ func (l *Log) Receive(messages []store.FinalMessage) {
 
 // Run writes lines until ctx ends, and then writes the remaining lines.
 func (l *Log) Run(ctx context.Context) {
-	l.write(0) // creates the file, so that a wrong path is reported at startup
+	// Create the file now, so that a wrong path is reported at startup.
+	l.write(0)
 	tick := time.NewTicker(flushEvery)
 	defer tick.Stop()
 	for {

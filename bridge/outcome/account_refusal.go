@@ -7,18 +7,18 @@ import (
 	"smppbridge/store"
 )
 
-// If the API refuses a batch, it may still have sent some of the messages. So the bridge
-// queries the API before it retries them. Query results can lag, and the bridge normally
-// detects the lag by looking up a message that the API accepted. That is impossible while the
-// API refuses all calls of the account. The bridge then waits at least accountMargin for
-// delivery reports before it treats the batch as unsent.
+// If the API refuses a batch, it may still have sent some of the messages. So before a retry,
+// the bridge queries which messages were sent. Query results can lag. The bridge normally
+// measures the lag by looking up another, successful message. But there is no such message
+// while the API refuses the whole provider account. The bridge then waits at least
+// accountMargin for delivery reports before it treats the batch as unsent.
 const accountMargin = 10 * time.Second
 
 // An AccountRefusal is an API error that concerns the provider account, such as missing credit.
 // The error may affect only some destinations.
 type AccountRefusal struct {
 	Route, Code string
-	Abroad      bool // whether the call was international; such calls have separate credit and permissions
+	Abroad      bool // international SMS, which have separate credit and permissions
 }
 
 // accountRefusals holds recent account errors. Losing this data is safe, because it only speeds
@@ -26,10 +26,10 @@ type AccountRefusal struct {
 type accountRefusals struct {
 	mu      sync.Mutex
 	batches map[store.AttemptID]AccountRefusal // guarded by mu
-	singles map[AccountRefusal]time.Time       // guarded by mu; last time that a single-message call got this refusal
+	singles map[AccountRefusal]time.Time       // when each error last hit a single-message call (guarded by mu)
 }
 
-// NoteAccountRefusal records that the API refused a call with an account error. Do not call it
+// NoteAccountRefusal records that an API call failed with an account error. It must not be used
 // for retries of messages that were already refused.
 func (o *Outcomes) NoteAccountRefusal(why AccountRefusal, id store.AttemptID, members int) {
 	r := &o.refusals
@@ -45,9 +45,8 @@ func (o *Outcomes) NoteAccountRefusal(why AccountRefusal, id store.AttemptID, me
 	}
 }
 
-// The confirmed method reports whether a call with a single message was refused with the same
-// error as the batch. That call must have been made at about the same time as the batch, or
-// later.
+// The method confirmed reports whether a single-message API call got the same error as the
+// batch. Calls from more than referenceLead before the batch do not count.
 func (r *accountRefusals) confirmed(batch *store.Attempt) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

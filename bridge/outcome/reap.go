@@ -15,8 +15,8 @@ const (
 	reapEvery  = time.Second
 	maxReaped  = 500
 	purgeEvery = 10 * time.Second
-	maxPurged  = 1000 // maximum number of messages that one Purge command deletes; more would delay submits
-	purgeRound = 100  // maximum number of Purge commands in one call of purgeAll
+	maxPurged  = 1000 // messages per Purge command (more would delay submits)
+	purgeRound = 100  // maximum number of Purge commands per run of purgeAll
 )
 
 // A reaper handles timeouts and deletes old messages.
@@ -26,12 +26,12 @@ type reaper struct {
 	expire    func(ctx context.Context) error // see Options
 }
 
-// reap runs while this node is the leader. If a call to the provider's API has no recorded
-// outcome in time, reap marks it as uncertain: its SMS may or may not have been sent. reap also
-// expires long messages with missing parts, and deletes finished messages after their retention
-// period.
+// reap runs while this node is the leader. It finds API calls whose outcome is overdue, and
+// marks them as uncertain (possibly sent). It expires long messages with missing parts. It also
+// deletes finished messages after their retention period.
 func (rp *reaper) reap(ctx context.Context) error {
-	rp.node.Uptime() // The result is not needed. The call starts measuring the uptime that purgeAll saves.
+	// Calling Uptime starts the measurement of the uptime, which purgeAll saves later.
+	rp.node.Uptime()
 	purged := rp.node.Steady()
 	return state.Every(ctx, reapEvery, nil, func() {
 		if err := rp.reapOnce(ctx); err != nil && ctx.Err() == nil {
@@ -70,8 +70,8 @@ func (rp *reaper) reapOnce(ctx context.Context) error {
 	return rp.closeDue(ctx, store.ActionParts, store.EndExpired, policy.ErrCodeExpired)
 }
 
-// markLostCalls finds calls whose outcome was not recorded in time. It marks them as uncertain,
-// so that the leader queries the API about them.
+// markLostCalls finds API calls whose outcome is overdue, and marks them as uncertain. The
+// leader then asks the provider whether the SMS were sent.
 func (rp *reaper) markLostCalls(ctx context.Context) error {
 	now := rp.node.Clock()
 	items, err := rp.node.Store.Due(store.ActionCall, now.UnixMilli(), maxReaped)
@@ -89,8 +89,8 @@ func (rp *reaper) markLostCalls(ctx context.Context) error {
 	return nil
 }
 
-// closeDue finds messages whose next scheduled action is the given one and is due. It gives up
-// to maxReaped of them the given final state.
+// closeDue sets a final state on up to maxReaped messages. It selects the messages for which
+// the given action is due.
 func (rp *reaper) closeDue(ctx context.Context, a store.Action, end store.Ending, errCode string) error {
 	items, err := rp.node.Store.Due(a, rp.node.Clock().UnixMilli(), maxReaped)
 	if err != nil || len(items) == 0 {
@@ -107,7 +107,7 @@ func (rp *reaper) closeDue(ctx context.Context, a store.Action, end store.Ending
 	return nil
 }
 
-// purge deletes messages that have been final for longer than the retention.
+// purge deletes finished messages whose retention period is over.
 func (rp *reaper) purge(ctx context.Context) (more bool, err error) {
 	before := rp.node.Now().Add(-rp.retention).UnixMilli()
 	res, err := rp.node.Cluster.Propose(ctx, &store.Purge{Before: before, Limit: maxPurged})

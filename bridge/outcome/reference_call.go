@@ -10,19 +10,19 @@ import (
 	"smppbridge/store"
 )
 
-// The provider's API may refuse a batch but still send some of its messages, so the bridge
-// queries which ones were sent. A sent message appears in the query results only after an
-// undocumented delay. To learn when that delay has passed, the bridge watches a reference call.
-// This is another API call that succeeded on the same route, shortly before the batch or after
-// it. When the reference call appears in the results, the sent messages of the batch should
-// appear too.
+// The provider's API may refuse a batch but still send some of its messages. The bridge
+// therefore queries which messages were sent. A sent message appears in the query results only
+// after an undocumented delay. To learn when that delay has passed, the bridge watches a
+// reference call. This is a successful API call on the same route, made at about the time of
+// the batch or later. When the reference call appears in the results, the sent messages of the
+// batch should appear too.
 const (
 	referenceFresh = 2 * time.Second    // minimum interval between two reference calls on a route
 	referenceLead  = 2 * referenceFresh // maximum time by which a reference call can precede its batch
 	referenceKept  = time.Hour          // an idle route is forgotten after this time
 )
 
-// referenceCalls has the last accepted call of each route.
+// referenceCalls holds the last successful API call of each route.
 type referenceCalls struct {
 	mu     sync.Mutex
 	routes map[string]referenceCall // guarded by mu
@@ -30,10 +30,10 @@ type referenceCalls struct {
 
 type referenceCall struct {
 	attempt store.AttemptID // 0 = none yet
-	at      time.Time       // Node.Steady time when the route last accepted a call, or RequestReference last returned true
+	at      time.Time       // when a reference call last succeeded or was requested (monotonic clock)
 }
 
-// NoteAccepted notes that a route has accepted a call.
+// NoteAccepted records a successful API call on a route.
 func (o *Outcomes) NoteAccepted(route string, id store.AttemptID) {
 	r := &o.references
 	r.mu.Lock()
@@ -42,8 +42,8 @@ func (o *Outcomes) NoteAccepted(route string, id store.AttemptID) {
 }
 
 // RequestReference reports whether a route needs a reference call. If so, the caller must send
-// a call with a single message. After a true result, RequestReference returns false for this
-// route until referenceFresh has passed.
+// one message outside a batch. For each route, the result is true at most once per
+// referenceFresh.
 func (o *Outcomes) RequestReference(route string) bool {
 	r, now := &o.references, o.node.Steady()
 	r.mu.Lock()
@@ -56,8 +56,8 @@ func (o *Outcomes) RequestReference(route string) bool {
 	return true
 }
 
-// put stores the call of a route. When it adds a new route, it removes idle routes. r.mu is
-// held.
+// put stores the reference call of a route. Adding a new route also removes the idle routes.
+// The caller must hold r.mu.
 func (r *referenceCalls) put(route string, c referenceCall) {
 	if _, known := r.routes[route]; !known {
 		maps.DeleteFunc(r.routes, func(_ string, old referenceCall) bool { return c.at.Sub(old.at) > referenceKept })
@@ -71,10 +71,10 @@ func (r *referenceCalls) last(route string) store.AttemptID {
 	return r.routes[route].attempt
 }
 
-// listedReference looks for a reference call for b in the API's query results, and returns the
-// start time of that call. It tries the route's latest accepted call, and b.reference, where it
-// remembers the first call that it tried. On a busy route only b.reference can be found,
-// because the latest call is always too new to appear in the results.
+// listedReference checks whether a reference call for batch b appears in the query results. If
+// so, it returns the start time of that call. It tries two candidates: the route's latest
+// successful call, and b.reference, which is the candidate from the first check. b.reference is
+// needed on a busy route, where the latest call is always too new to appear.
 func (o *Outcomes) listedReference(ctx context.Context, pol *policy.Policy, b *refusedBatch) (begun time.Time, ok bool) {
 	candidates := []store.AttemptID{b.reference}
 	if last := o.references.last(b.attempt.Route); last != b.reference {

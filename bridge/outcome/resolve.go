@@ -19,19 +19,21 @@ import (
 // An attempt is one API call. It is uncertain if the bridge does not know whether the provider
 // executed it. These constants control the queries about uncertain attempts.
 const (
-	maxResolved     = 64               // maximum number of messages that one call of resolveOnce handles
-	findParallel    = 8                // maximum number of concurrent queries
-	giveUp          = 72 * time.Hour   // age at which a message gets the final state "unknown"
-	queryRetry      = 30 * time.Second // backoff after a failed query
-	foundAgeDivisor = 4                // if the provider has a record of the call, queries are at least (age of the call)/foundAgeDivisor apart
+	maxResolved  = 64               // maximum number of messages per run of resolveOnce
+	findParallel = 8                // maximum number of concurrent queries
+	giveUp       = 72 * time.Hour   // age at which a message gets the final state "unknown"
+	queryRetry   = 30 * time.Second // backoff after a failed query
+	// Once the provider has confirmed an attempt, the delay between queries is at least
+	// age/foundAgeDivisor.
+	foundAgeDivisor = 4
 )
 
 // queryAfter lists the ages at which an uncertain attempt is queried. Further queries follow
 // every two minutes.
 var queryAfter = [...]time.Duration{5 * time.Second, 15 * time.Second, 45 * time.Second, 2 * time.Minute}
 
-// resolve queries the API about uncertain attempts while this node is the leader. A message is
-// sent again only after the API has confirmed that it has no record of the call.
+// resolve queries the provider about uncertain attempts while this node is the leader. A
+// message is resent only after a successful query has found no record of the attempt.
 func (o *Outcomes) resolve(ctx context.Context) error {
 	changed, stop := o.node.Store.Watch(store.WatchResolve)
 	defer stop()
@@ -58,7 +60,9 @@ func (o *Outcomes) resolve(ctx context.Context) error {
 
 // findings are the results of queries. They are committed together.
 type findings struct {
-	policy *policy.Policy // loaded after the messages were read, so it is at least as new as the policy that accepted them
+	// The policy must be loaded after the messages are read. Otherwise it could be older than
+	// the policy under which the messages were accepted.
+	policy *policy.Policy
 
 	mu      sync.Mutex
 	found   []store.FoundItem
@@ -117,7 +121,8 @@ func (o *Outcomes) resolveOne(ctx context.Context, it *store.DueItem, f *finding
 	return nil
 }
 
-// A query is an uncertain message with the API's answer about it.
+// A query holds a message with an uncertain outcome, and the provider's answer about that
+// message.
 type query struct {
 	*store.DueItem
 	found provider.Found
@@ -148,8 +153,9 @@ func (o *Outcomes) decide(ctx context.Context, q *query, a *store.Attempt, f *fi
 	}
 }
 
-// ask queries the provider about one call. It fails immediately if the call's route is
-// unresponsive, or now uses a different provider or provider account.
+// ask queries the provider about one attempt. It fails immediately if the attempt's route is
+// unresponsive. It also fails if the route has switched to another provider or provider
+// account.
 func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt, m *store.Message) (found provider.Found, err error) {
 	if err := o.routes.checkRoute(pol, a.Route, a.Begun); err != nil {
 		return provider.Found{}, err
@@ -173,15 +179,13 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 	return found, err
 }
 
-// A reply says whether the API has answered a query, and whether it has a record of the call.
+// A reply says whether a query succeeded, and whether the provider has a record of the attempt.
 type reply struct{ answered, known bool }
 
-// decideOpen handles a query that gave no final status: the query failed, the API has no record
-// of the call, or delivery is still pending.
-//
-// If the API has a record of the call, the message is not sent again, and queries continue
-// until the status is final. Waiting for a delivery report is not enough. Some reports identify
-// the call only by the provider's ID (BizId), and the response with that ID was lost. The
+// decideOpen handles a query that gave no final status. If the provider has a record of the
+// attempt, the message is not resent, and queries continue until the status is final. A
+// delivery report cannot replace these queries. Some reports name only the provider's ID
+// (BizId), and the bridge never received that ID. All other cases go to decideUnknown. The
 // caller must hold f.mu.
 func (o *Outcomes) decideOpen(it *store.DueItem, age time.Duration, api reply, f *findings) {
 	if api.known && age < giveUp {
@@ -194,8 +198,8 @@ func (o *Outcomes) decideOpen(it *store.DueItem, age time.Duration, api reply, f
 }
 
 // decideUnknown resends a message, gives it the final state "unknown", or schedules another
-// query. The parameter "asked" is true if the API has confirmed that it has no record of the
-// call. The caller must hold f.mu.
+// query. The parameter "asked" is true if a successful query found no record of the attempt.
+// The caller must hold f.mu.
 func (o *Outcomes) decideUnknown(it *store.DueItem, age time.Duration, asked bool, f *findings) {
 	class := f.policy.ClassOf(it.Message)
 	item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
@@ -216,9 +220,10 @@ func (o *Outcomes) decideUnknown(it *store.DueItem, age time.Duration, asked boo
 	}
 }
 
-// decideWithoutQuery handles calls on a route that cannot be queried. The message is not sent
-// again, because the call may have succeeded. If no late answer or delivery report arrives
-// within unknownAfter, the message gets the final state "unknown". The caller must hold f.mu.
+// decideWithoutQuery handles an uncertain attempt whose route does not support queries. The
+// message is not resent, because the attempt may have succeeded. The bridge waits for a late
+// response or a delivery report. At the age given by unknownAfter, the message gets the final
+// state "unknown". The caller must hold f.mu.
 func (o *Outcomes) decideWithoutQuery(it *store.DueItem, age time.Duration, f *findings) {
 	if left := unknownAfter(f.policy, it) - age; left > 0 {
 		f.found = append(f.found, store.FoundItem{
@@ -230,13 +235,13 @@ func (o *Outcomes) decideWithoutQuery(it *store.DueItem, age time.Duration, f *f
 }
 
 // secondWayMargin gives the leader time to resend a one-time code through another provider
-// (option second_way). The leader must first wait for the call's timeout, which is at most one
-// minute.
+// (option second_way). The margin must cover the timeout of the first API call, which is at
+// most one minute.
 const secondWayMargin = 2 * time.Minute
 
 // unknownAfter returns the age at which an uncertain message gets the final state "unknown".
-// This is normally the resend_after setting of its class. The age is higher for a one-time code
-// that second_way may still resend, because a final state would prevent the resend.
+// This is normally the resend_after setting of the message's class. A one-time code gets more
+// time if the option second_way may still resend it. A final state would prevent that resend.
 func unknownAfter(p *policy.Policy, it *store.DueItem) time.Duration {
 	class, a := p.ClassOf(it.Message), p.Accounts[it.Message.Account]
 	isCode := class.Urgent || it.Message.Class == configs.ClassOTP
@@ -269,7 +274,9 @@ func (o *Outcomes) commitFindings(ctx context.Context, f *findings) error {
 		if err := o.CommitReports(ctx, &store.Report{Reports: f.reports}); err != nil {
 			return err
 		}
-		if err := o.node.CatchUp(ctx); err != nil { // Wait until the store shows the reports. Otherwise resolveOnce would query the same messages again.
+		// Wait until the local store has applied the delivery reports. Otherwise resolveOnce
+		// would query the same messages again.
+		if err := o.node.CatchUp(ctx); err != nil {
 			return err
 		}
 	}

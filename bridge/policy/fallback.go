@@ -9,16 +9,16 @@ import (
 	"smppbridge/store"
 )
 
-// MatchText returns the template, the SMS signature (sender name) and the template parameters
-// for a text of this account. The error is a *template.NoMatch.
+// MatchText converts a text of this account to a template, its parameters and an SMS signature
+// (sender name). The error is a *template.NoMatch.
 func (a *Account) MatchText(text string) (template.Match, error) {
 	return a.matchOrFallBack(text, a.matchOptions)
 }
 
 // matchOrFallBack returns the template that matches the text. If none matches, it uses the
-// account's fallback template, such as "${content}". A text that resembles a promotion or a
-// one-time code may not use the fallback template; see bypassesRules. That rule applies even if
-// the ordinary search returns the fallback template.
+// account's fallback template, such as "${content}". But the fallback is refused for a text
+// that resembles a promotion or a one-time code (see bypassesRules). This check also applies if
+// the text matches the fallback template directly.
 func (a *Account) matchOrFallBack(text string, opts template.Options) (template.Match, error) {
 	match, err := a.TemplateSet.Match(text, opts)
 	if a.fallback == nil || err == nil && match.Code != a.fallback.Code {
@@ -30,17 +30,17 @@ func (a *Account) matchOrFallBack(text string, opts template.Options) (template.
 	if err != nil || a.FallbackAnyText {
 		return match, err
 	}
-	// Compare with all templates of the policy. A text can resemble a promotion that the
-	// account is not allowed to use.
+	// Compare the text with all templates of the policy, including those that the account is
+	// not allowed to use.
 	if like := a.TemplateSet.Nearest(text, template.Options{Fallback: a.fallback.Code}); a.bypassesRules(like) {
 		return template.Match{}, &template.NoMatch{Reason: template.FallbackRefused, Code: like.Code}
 	}
 	return match, nil
 }
 
-// bypassesRules reports whether the fallback template would let a text avoid the rules for
-// promotions or for one-time codes. For example, a promotion would be sent regardless of
-// opt-outs and sending hours, and a one-time code would not expire quickly.
+// bypassesRules reports whether sending a text with the fallback template would bypass the
+// rules of the text's real class. For example, a promotion would be sent regardless of opt-outs
+// and sending hours. A one-time code would not expire quickly.
 func (a *Account) bypassesRules(like template.Resemblance) bool {
 	promotion, code := like.OptOut, like.OneTimeCode
 	if nearest := a.templateByCode[like.Code]; like.Close {
@@ -55,9 +55,8 @@ func (a *Account) isPromotion(t *Template) bool {
 	return t.promotion || t.Class == configs.ClassPromotion || slices.Contains(a.OptOut.Classes, t.Class)
 }
 
-// ReportFreeText collects texts that have no template of their own. It passes the message's
-// text to Hooks.Unmatched if t is the account's fallback template or consists of a single
-// variable.
+// ReportFreeText passes a message's text to Hooks.Unmatched if t is a catch-all template. That
+// means the account's fallback template, or any template that consists of a single variable.
 func (c *Current) ReportFreeText(a *Account, t *Template, it *store.DueItem) {
 	if a.Learn == 0 || c.hooks.Unmatched == nil {
 		return

@@ -26,15 +26,15 @@ type RegistrationState string
 const (
 	RegistrationUnknown      RegistrationState = "unknown"
 	RegistrationDone         RegistrationState = "registered"
-	RegistrationUnverified   RegistrationState = "unverified" // registered, but no delivery has confirmed it
+	RegistrationUnverified   RegistrationState = "unverified" // registered, but not yet confirmed by a delivered SMS
 	RegistrationPending      RegistrationState = "pending"
 	RegistrationNotSubmitted RegistrationState = "not_submitted"
 	RegistrationRefused      RegistrationState = "refused"
 	RegistrationLapsed       RegistrationState = "lapsed" // for example, after six months without messages
 )
 
-// Failed reports whether the carrier blocks the signature until its owner submits a new
-// registration.
+// Failed reports whether the carrier blocks the SMS signature. Only a new registration lifts
+// the block.
 func (s RegistrationState) Failed() bool {
 	return s == RegistrationNotSubmitted || s == RegistrationRefused || s == RegistrationLapsed
 }

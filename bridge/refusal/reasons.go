@@ -9,13 +9,13 @@ import (
 
 // A Reason says why a submit is refused.
 type Reason struct {
-	Name     string      // must not change, because it is stored and scripts depend on it
-	Status   smpp.Status // the usual command_status; in a result of [Of], the status that the client receives
+	Name     string      // stable identifier, which is stored and used by scripts
+	Status   smpp.Status // default command_status ([Of] returns the actual one)
 	Sentence string
 }
 
-// These reasons cannot be told apart by their command_status. So code that refuses a submit for
-// one of them must build its error with [Reason.Because].
+// These reasons cannot be told apart by their command_status. To refuse a submit for one of
+// them, build the error with [Reason.Because].
 var (
 	Rate             = Reason{"rate", smpp.StatusThrottled, "The client submits faster than the account's rate allows."}
 	DailyQuota       = Reason{"daily_quota", smpp.StatusThrottled, "The account has used up its daily quota."}
@@ -62,7 +62,7 @@ func All() []Reason {
 	return slices.Concat(named, byStatus, []Reason{badField})
 }
 
-// A reasonError adds a reason to an error, and does not change its text.
+// A reasonError attaches a Reason to an error without changing the error's text.
 type reasonError struct {
 	error
 	reason Reason

@@ -14,15 +14,15 @@ import "sync"
 // is written. Each response then gets a second sequence number when it is queued, called its
 // wire number. In this mode smpp.Session.Written returns wire numbers.
 type answerMarks struct {
-	last   uint64 // last assigned mark; used only by the goroutine that calls NextMark
-	single bool   // copy of the field "keeping", which NextMark can read without mu
+	last   uint64 // last assigned mark (used only by NextMark)
+	single bool   // NextMark's lock-free copy of the field "keeping"
 
 	mu      sync.Mutex        // held while a response is queued, so that wire numbers ascend
-	keeping bool              // guarded by mu; true if marks are tracked individually in answerMarks.open
-	from    uint64            // guarded by mu; last mark before individual tracking began
-	wire    uint64            // guarded by mu; last assigned wire number
-	open    map[uint64]uint64 // guarded by mu; maps a mark to its wire number, or to 0 until the response is queued
-	queue   []uint64          // guarded by mu; marks of the queued responses, in sending order
+	keeping bool              // whether marks are tracked individually (guarded by mu)
+	from    uint64            // last mark before individual tracking began (guarded by mu)
+	wire    uint64            // last assigned wire number (guarded by mu)
+	open    map[uint64]uint64 // wire number by mark, 0 until queued (guarded by mu)
+	queue   []uint64          // marks of the queued responses, in sending order (guarded by mu)
 }
 
 // NextMark returns the mark (a sequence number) for a submission that is about to be proposed.
@@ -45,8 +45,8 @@ func (s *Session) NextMark(late bool) uint64 {
 	return m.last
 }
 
-// DropMark stops tracking the mark of a refused submission, because no receipt will wait for
-// it.
+// DropMark stops tracking the mark of a refused submission. Such a submission never gets a
+// receipt.
 func (s *Session) DropMark(mark uint64) {
 	m := &s.answered
 	m.mu.Lock()
@@ -62,8 +62,7 @@ func (s *Session) Answer(queue func(wire uint64), mark uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.keeping || mark <= m.from {
-		// Submissions up to m.from are answered in the order of their marks, and before all
-		// later submissions.
+		// This response is written in order, so its mark can serve as the wire number.
 		queue(mark)
 		return
 	}

@@ -20,15 +20,17 @@ type refusalLog struct {
 
 	mu       sync.Mutex
 	kinds    map[refusalKind]*refusalCount // guarded by mu
-	overflow int                           // guarded by mu; number of binds refused while the map was full
+	overflow int                           // refusals that found the map full (guarded by mu)
 }
 
 // A refusalKind is the key by which refusals are grouped in the log.
 type refusalKind struct {
 	operation string // refusal.OpBind or refusal.OpHTTP
-	account   string // empty for an unknown system_id, because the client may have put its password in that field
-	network   netip.Prefix
-	reason    string
+	// account is empty for an unknown system_id. Such a value is not logged, because it could
+	// be a misplaced password.
+	account string
+	network netip.Prefix
+	reason  string
 }
 
 type refusalCount struct {
@@ -45,7 +47,7 @@ func newRefusalLog(log *slog.Logger, now func() time.Time) *refusalLog {
 	return &refusalLog{log: log, now: now, kinds: make(map[refusalKind]*refusalCount)}
 }
 
-// add counts a refused bind, and logs it if it is the first of its kind.
+// add counts a refused bind. Only the first refusal of each kind is logged immediately.
 func (l *refusalLog) add(ctx context.Context, k refusalKind, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -61,7 +63,7 @@ func (l *refusalLog) add(ctx context.Context, k refusalKind, err error) {
 	l.line(ctx, k, slog.String("err", err.Error()))
 }
 
-// flush logs how many more binds of each kind were refused, and forgets the kinds that did not occur again.
+// flush logs the number of new refusals of each kind. Kinds without new refusals are forgotten.
 func (l *refusalLog) flush(ctx context.Context) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -25,7 +25,7 @@ var requestIDShape = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[
 type request struct {
 	action  string
 	params  map[string]any
-	writeBy time.Time // deadline for writing the request; zero means no deadline
+	writeBy time.Time // optional deadline for writing the request
 }
 
 // A response combines the response fields of all API actions. Error messages are not decoded,
@@ -41,10 +41,10 @@ type response struct {
 	DescribeSignListStatusSet []catalogEntry
 }
 
-// A callError describes a failed call. It is safe to log.
+// A callError describes a failed API call. It is safe to log.
 type callError struct {
-	code    string // error code; always a key of the map "rules"
-	apiCode string // Tencent's original error code; set only for a code that "rules" does not list
+	code    string // error code, always a key of the map "rules"
+	apiCode string // Tencent's own error code, set only when "rules" lacks that code
 	detail  string
 }
 
@@ -105,9 +105,9 @@ func (r *route) signedRequest(req request, k key, now time.Time) (*http.Request,
 	return out, nil
 }
 
-// decodeResponse parses an API response. The API uses HTTP status 200 even for errors. Any
-// other status may come from a proxy that has already forwarded the request. In that case it is
-// unknown whether Tencent executed the request.
+// decodeResponse parses an API response. The API uses HTTP status 200 even for errors, so any
+// other status probably comes from a proxy. The proxy may have forwarded the request, so
+// Tencent may still have executed it.
 func decodeResponse(got httpcall.Response) (response, *callError) {
 	if got.Status != http.StatusOK {
 		return response{}, &callError{code: httpcall.BadAnswer, detail: "HTTP status " + strconv.Itoa(got.Status)}

@@ -68,7 +68,9 @@ func (r *response) serialNumber() (string, *callError) {
 		return idShape.FindString(status.SerialNo), nil
 	}
 	failure := apiError(status.Code)
-	if status.SerialNo != "" { // The response has both an error and a serial number. A rejected SMS gets no serial number, so this SMS may have been sent.
+	// The response has both an error and a serial number. A rejected SMS gets no serial number,
+	// so this SMS may have been sent.
+	if status.SerialNo != "" {
 		failure = &callError{code: codeOther, detail: "the answer has a serial number and the error " + failure.Error()}
 	}
 	return "", failure
@@ -100,9 +102,10 @@ func retryDelay(code string, now time.Time) time.Duration {
 	case codeHourLimit:
 		return time.Hour + margin
 	case codeMarketingHours:
-		// Marketing messages are allowed from 08:00 in China, which is midnight in UTC, so wait
-		// until then. A rejection between 08:00 and 09:00 probably means that Tencent's clock
-		// lags behind ours. In that case, retry soon instead of waiting a day.
+		// Marketing messages are allowed from 08:00 in China, which is midnight in UTC.
+		// Normally, wait until then. But a rejection between 08:00 and 09:00 probably means
+		// that Tencent's clock is behind ours. Such a message is retried soon, not on the next
+		// day.
 		if sinceStart := now.Sub(now.Truncate(day)); sinceStart > time.Hour {
 			return day - sinceStart + margin
 		}

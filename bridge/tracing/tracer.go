@@ -18,8 +18,8 @@ import (
 // Options configures a Tracer.
 type Options struct {
 	Endpoint   string        // URL of the OTLP/HTTP receiver
-	Node       func() string // returns the node id, which is unknown until the cluster has started
-	Leads      func() bool   // reports whether this node is the leader; must not block
+	Node       func() string // returns the node id, once the cluster has started
+	Leads      func() bool   // reports, without blocking, whether this node is the leader
 	Log        *slog.Logger
 	Registerer prometheus.Registerer // nil disables the metrics
 }
@@ -32,7 +32,7 @@ type Tracer struct {
 	call    callCounter // used only by the store's goroutine
 
 	mu           sync.Mutex
-	newer, older map[store.Number]*message // records of traced messages; guarded by mu; see Tracer.remember
+	newer, older map[store.Number]*message // records of traced messages, guarded by mu (see Tracer.remember)
 
 	// The field "known" is a bit filter for the two maps. Message number n uses bit n modulo the
 	// filter size. A clear bit means that neither map has the message, so readers can skip the
@@ -43,7 +43,7 @@ type Tracer struct {
 // rules holds the settings from the policy.
 type rules struct {
 	cluster    string
-	threshold  uint64 // a message is sampled if its 32-bit hash is less than this value
+	threshold  uint64 // messages with a 32-bit hash below this value are sampled
 	clientRate int
 	hosts      map[string]string // endpoint host of each route
 }
@@ -70,7 +70,7 @@ func (t *Tracer) sampled(n store.Number) bool {
 	return uint64(n)*0x9e3779b97f4a7c15>>32 < t.rules.Load().threshold
 }
 
-// TraceID returns the trace id of a recently ended message in hexadecimal. It returns "" if the
+// TraceID returns the hexadecimal trace id of a recently finished message. It returns "" if the
 // message is not traced or t is nil.
 func (t *Tracer) TraceID(n store.Number) string {
 	if t == nil || !t.mayKnow(n) {
@@ -84,12 +84,12 @@ func (t *Tracer) TraceID(n store.Number) string {
 	return ""
 }
 
-// spanID derives the trace id and span id for one span of message n. The role, such as "submit"
-// or "call", and the serial number distinguish the spans of that message.
+// spanID derives the trace id and span id for one span of message n. The spans of a message
+// differ in their role, such as "submit" or "call", or in their serial number.
 func (t *Tracer) spanID(p Parent, n store.Number, role string, serial uint64) ids {
 	b := binary.BigEndian.AppendUint64(append(make([]byte, 0, 96), t.rules.Load().cluster...), uint64(n))
 	trace := sha256.Sum256(b)
-	copy(trace[:], p) // a client's trace id replaces the derived one
+	copy(trace[:], p) // use the client's trace id when there is one
 	span := sha256.Sum256(binary.BigEndian.AppendUint64(append(b, role...), serial))
 	return ids{hex.EncodeToString(trace[:traceIDSize]), hex.EncodeToString(span[:8])}
 }
@@ -97,9 +97,9 @@ func (t *Tracer) spanID(p Parent, n store.Number, role string, serial uint64) id
 // generation is the maximum number of entries in Tracer.newer, and also in Tracer.older.
 const generation = 1 << 15
 
-// remember returns the record of a message, and creates it if necessary. To limit memory, old
-// records are dropped: when t.newer is full, it replaces t.older, and a new map is started. The
-// caller must hold t.mu.
+// remember returns the record of a message, and creates the record if necessary. To limit
+// memory, the records are kept in two generations. When t.newer is full, t.older is discarded
+// and t.newer takes its place. The caller must hold t.mu.
 func (t *Tracer) remember(n store.Number) *message {
 	if m := t.find(n); m != nil {
 		return m

@@ -18,7 +18,7 @@ const saveInterval = time.Minute
 
 // Options configures a Recorder.
 type Options struct {
-	Dir   string // directory for the sample files; created when needed
+	Dir   string // directory for the sample files, created on demand
 	Nodes gather.Nodes
 	Log   *slog.Logger
 	Now   func() time.Time
@@ -29,9 +29,9 @@ type Options struct {
 type Recorder struct {
 	opts      Options
 	list      *gather.List[string, entry]
-	byAccount atomic.Pointer[map[string]*sample] // nil until UsePolicy is called; the map is never modified
+	byAccount atomic.Pointer[map[string]*sample] // immutable map, nil until UsePolicy is called
 	newPolicy chan struct{}
-	saved     map[*sample]uint64 // each sample's change counter when it was last saved; used only by Run
+	saved     map[*sample]uint64 // each sample's change counter at the last save (owned by Run)
 }
 
 // New returns a Recorder. It keeps no texts until UsePolicy is called.
@@ -101,9 +101,9 @@ func (r *Recorder) Run(ctx context.Context) error {
 	return state.Every(ctx, saveInterval, r.newPolicy, r.save)
 }
 
-// save writes each changed sample to its file, and deletes all files that are not up to date.
-// If a write fails, for example on a full disk, the old file is deleted too. Otherwise texts
-// could stay on disk after their retention period.
+// save writes each changed sample to its file, and deletes all outdated files. If a write
+// fails, the sample's old file is deleted too. Otherwise texts could stay on disk after their
+// retention period.
 func (r *Recorder) save() {
 	samples := r.samples()
 	if samples == nil {

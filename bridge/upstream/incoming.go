@@ -10,7 +10,9 @@ import (
 )
 
 const (
-	maxTail  = 3    // a part of a long message can begin or end with at most this many bytes of a split character
+	// A character can be split between two parts of a long message. maxTail is the maximum
+	// length of such a fragment, in bytes.
+	maxTail  = 3
 	maxTails = 4096 // maximum number of entries in route.tails
 )
 
@@ -35,7 +37,8 @@ func (r *route) readIncoming(m *smpp.DeliverSM) (provider.IncomingMessage, bool)
 	var ok bool
 	if isPart {
 		in.Text, ok = r.decodePart(partKey{m.SourceAddr, m.DestinationAddr, place}, m.DataCoding, octets)
-		in.Part, in.ID = true, fmt.Sprintf("%d/%d", place.Ref, place.Seq) // prevents two parts with the same text from being treated as duplicates
+		// The ID keeps two parts with the same text from being treated as duplicates.
+		in.Part, in.ID = true, fmt.Sprintf("%d/%d", place.Ref, place.Seq)
 		if !r.SMPP.UnmarkedParts {
 			in.Text = fmt.Sprintf("(%d/%d) %s", place.Seq, place.Total, in.Text)
 		}
@@ -58,7 +61,8 @@ func (r *route) decode(coding byte, octets string) (string, bool) {
 // decodePart saves the incomplete bytes and prepends them to the next part. If the saved bytes
 // are lost, for example in a restart, the character becomes U+FFFD.
 func (r *route) decodePart(key partKey, coding byte, octets string) (string, bool) {
-	octets = r.tails[key] + octets // The saved bytes stay in r.tails, because the SMSC may resend this part.
+	// The saved bytes stay in r.tails, because the SMSC may resend this part.
+	octets = r.tails[key] + octets
 	step, heads, tails := 1, maxTail, maxTail
 	if coding == smpp.DataCodingUCS2 {
 		step = 2

@@ -53,7 +53,8 @@ func (c *Credentials) login() (login, error) {
 // Authorities returns the path and the content of ca_file. The content is empty if the file is
 // not configured or cannot be read.
 func (c *Credentials) Authorities() (path string, content []byte) {
-	text, _ := credfile.Read(c.ca, maxFile) // the error is ignored, because the next bind reads the file and reports it
+	// A read error is ignored here, because the next bind reports the same error.
+	text, _ := credfile.Read(c.ca, maxFile)
 	return c.ca, credfile.PEM([]byte(text))
 }
 
@@ -79,8 +80,8 @@ func parseLogin(content string) (l login, err error) {
 	lines := credfile.Lines(credfile.Text([]byte(content)))
 	if len(lines) == 2 && !hasNames(lines[0], lines[1]) {
 		l = login{lines[0].Text, lines[1].Text}
-		// Quotes and "#" can be part of a password. So they are treated as quoting or as a
-		// comment only if the system_id line is quoted or has a comment too.
+		// Quotes and "#" can be part of a password, so they are normally kept. But if the
+		// system_id line uses quotes or a comment, the password line is parsed in the same way.
 		if id := credfile.Value(l.systemID); id != strings.TrimSpace(l.systemID) {
 			l = login{id, credfile.Value(l.password)}
 		}

@@ -14,7 +14,7 @@ type addressBook struct {
 	port  *port
 	peers map[raft.ServerID]raft.ServerAddress
 
-	servers func() []raft.Server // returns the members of Raft's configuration, or nil while Raft starts
+	servers func() []raft.Server // returns Raft's members, or nil while Raft starts
 }
 
 // ServerAddr implements raft.ServerAddressProvider.
@@ -33,21 +33,24 @@ func (b *addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	return "", fmt.Errorf("no address of node %s", id)
 }
 
-// AddrOf returns the address that this node dials to reach the given node, or "" if it is
-// unknown.
+// AddrOf returns the address at which the given node is dialled, or "" for an unknown node.
 func (m *Mesh) AddrOf(node string) string {
 	addr, _ := m.book.ServerAddr(raft.ServerID(node))
 	return string(addr)
 }
 
-// nodeAt returns the id of the node expected at addr, or "" if it is unknown.
+// nodeAt returns the id of the node expected at addr, or "" for an unknown address.
 func (b *addressBook) nodeAt(addr string) string {
-	for _, s := range b.servers() { // Raft's members come first, because Options.Peers may still list a removed node at addr.
+	// Raft's members are searched first, because Options.Peers may still list a removed node at
+	// addr.
+	for _, s := range b.servers() {
 		if at, err := b.ServerAddr(s.ID); err == nil && s.ID != b.self && string(at) == addr {
 			return string(s.ID)
 		}
 	}
-	if addr == b.port.Addr().String() { // If this node is misconfigured with another member's address, the loop above has returned that member.
+	// This node's own address is checked after the other members, because it may have been set
+	// to another member's address by mistake.
+	if addr == b.port.Addr().String() {
 		return string(b.self)
 	}
 	for id, at := range b.peers {

@@ -25,7 +25,7 @@ type condition struct {
 // kernels lack it.
 type fabric struct {
 	mu    sync.RWMutex
-	ports map[netip.Addr]*os.File // guarded by mu; the TUN device of each address
+	ports map[netip.Addr]*os.File // the TUN device of each address (guarded by mu)
 	links map[direction]*link     // guarded by mu
 
 	done <-chan struct{}
@@ -57,7 +57,8 @@ func newFabric(ctx context.Context) *fabric {
 	return &fabric{done: ctx.Done(), ports: map[netip.Addr]*os.File{}, links: map[direction]*link{}}
 }
 
-// attach connects a device with the given addresses, and forwards its packets until ctx ends.
+// attach adds a TUN device that owns the given addresses. The fabric forwards the device's
+// packets until ctx ends.
 func (f *fabric) attach(ctx context.Context, tun *os.File, ips ...net.IP) {
 	f.mu.Lock()
 	for _, ip := range ips {
@@ -78,7 +79,7 @@ func (f *fabric) attach(ctx context.Context, tun *os.File, ips ...net.IP) {
 	})
 }
 
-// set sets the condition of one direction.
+// set sets the faults of a link in one direction.
 func (f *fabric) set(from, to net.IP, c condition) {
 	f.link(direction{toAddr(from), toAddr(to)}).cond.Store(&c)
 }

@@ -78,8 +78,9 @@ func (w *row) enter(number int, r *round, t tally, err error) {
 	}
 }
 
-// close counts the duplicate or unexpected sends that the final check found after all rounds
-// had ended. It does nothing if a round has already reported such sends.
+// close records the result of the final check, which runs after all rounds. The argument is the
+// number of duplicate or unexpected SMS. That number is ignored if a round has already reported
+// such SMS.
 func (w *row) close(late int) {
 	if late > 0 && w.sum.doubled+w.sum.ghosts == 0 {
 		w.sum.doubled += late

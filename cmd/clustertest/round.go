@@ -17,7 +17,7 @@ const (
 	flowTimeout       = defaultTimeout         // timeout for traffic to start on every node
 	flowCount         = 15                     // messages that each node must accept before the fault
 	trafficAfterFault = 800 * time.Millisecond // duration of traffic after the fault has ended
-	answerSlack       = defaultTimeout         // timeout for the last responses; longer than answerTimeout
+	answerSlack       = defaultTimeout         // timeout for the last responses (longer than answerTimeout)
 	drainTimeout      = 2 * defaultTimeout     // timeout for the last receipts
 
 	responseTimeout = 2 * time.Second // the nodes' timeout for deliver_sm
@@ -35,7 +35,7 @@ type round struct {
 	disturbances []disturbance
 	faultStart   time.Time     // when the fault began
 	exitsAllowed bool          // whether nodes are allowed to exit during this round
-	outage       time.Duration // longest interruption of service; see measure
+	outage       time.Duration // longest interruption of service (see round.measure)
 	outageAt     time.Duration // start of the outage, relative to the fault
 	stall        time.Duration // longest time for which the test machine was unresponsive
 }
@@ -44,14 +44,16 @@ type round struct {
 type scene struct {
 	name    string
 	nodes   int  // The scene needs at least this many nodes.
-	core    bool // The scene runs even if --rounds is small.
+	core    bool // The scene runs even with a small --rounds.
 	long    bool // The scene runs only with --long.
 	quiet   bool // ESMEs that are bound to healthy nodes must see no errors.
-	mixed   bool // The scene runs only once, with the mixed traffic that mix.go defines.
-	upgrade bool // Each round starts with a new cluster that runs the previous release.
+	mixed   bool // The scene runs once, with the traffic from mix.go.
+	upgrade bool // Each round starts with a new cluster of the previous release.
 	drains  bool // The scene drains nodes, and every submit must be accepted.
-	moves   bool // Nodes change ids and hosts. The scene runs once, and its cluster is not reused.
-	play    func(ctx context.Context, r *round) error
+	// The scene changes the ids and hosts of nodes. It runs once, and its cluster is not
+	// reused.
+	moves bool
+	play  func(ctx context.Context, r *round) error
 }
 
 // beginFault records that a fault begins on the given nodes.
@@ -107,7 +109,8 @@ func (r *round) play(ctx context.Context, s scene, load float64) (tally, error) 
 		}
 	}
 	c.lab.fabric.clear()
-	if err != nil { // Skip the checks: messages are still in progress, so their counts would be wrong.
+	// Skip the checks below. Messages are still in progress, so the totals would be wrong.
+	if err != nil {
 		return tally{}, err
 	}
 	if err := c.awaitReady(ctx, c.nodes...); err != nil {
@@ -122,20 +125,24 @@ func (r *round) play(ctx context.Context, s scene, load float64) (tally, error) 
 	r.book.stalled(r.stall)
 	t := r.book.judge(r.number, byKey(entries), r.disturbances)
 	t.callsPerSecond = mostCalls(entries)
-	if !s.mixed { // Exceeding the API's limit per phone number is a failure, but the scene "mix" injects that error.
+	// The API must never report an exceeded limit per phone number. The scene "mix" is exempt,
+	// because it injects that error on purpose.
+	if !s.mixed {
 		t.overPhone = c.lab.api.limitControls() - limited
 	}
 	if s.mixed && t.share() < mixMinDelivered {
 		err = errors.Join(err, fmt.Errorf("only %.1f%% of the accepted messages were delivered", 100*t.share()))
 	}
 	r.measure()
-	if r.stall >= responseTimeout { // The test machine froze long enough for deliver_sm to time out, so duplicate receipts are allowed.
+	// The test machine froze long enough for deliver_sm to time out, so duplicate receipts are
+	// allowed.
+	if r.stall >= responseTimeout {
 		t.extra, t.extraAllowed = 0, t.extraAllowed+t.extra
 	}
 	return t, err
 }
 
-// quiet reports whether errors from healthy nodes must fail the round. Such errors are
+// quiet reports whether an error from a healthy node counts as a test failure. Such errors are
 // tolerated if the test machine was unresponsive for a while.
 func (r *round) quiet(s scene) bool { return s.quiet && r.stall < stalled }
 
@@ -216,7 +223,7 @@ func (r *round) endings() error {
 }
 
 // measure computes the length of the outage. This is the longest time that an ESME waited for a
-// response from a healthy node. If the fault affected all nodes, it is the longest time without
+// response from a healthy node. If no node was healthy, the outage is the longest time without
 // an accepted message.
 func (r *round) measure() {
 	if r.faultStart.IsZero() {

@@ -14,15 +14,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// insideEnv names the environment variable that tells the program that it already runs inside
-// the sandbox.
+// insideEnv names an environment variable that is set inside the sandbox.
 const insideEnv = "SMPPBRIDGE_CLUSTERTEST_INSIDE"
 
-// enter reruns the program in new network, mount and PID namespaces, and returns its exit code.
-// When the new process exits or crashes, the kernel removes its devices, mounts and child
-// processes.
+// enter reruns the program in new network, mount and PID namespaces, and returns the exit code.
+// When the new process ends, the kernel removes all devices, mounts and processes in those
+// namespaces.
 func enter() (int, error) {
-	runtime.LockOSThread() // Linux sends Pdeathsig when the thread that started the child ends, so keep this thread alive
+	// Linux sends Pdeathsig to the child when the parent thread exits. Locking the thread keeps
+	// it alive.
+	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	cmd := exec.Command("/proc/self/exe", os.Args[1:]...)
 	cmd.Env = append(os.Environ(), insideEnv+"=1")
@@ -30,7 +31,9 @@ func enter() (int, error) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID,
 		Pdeathsig:  syscall.SIGKILL,
-		Setpgid:    true, // the goroutine below forwards Ctrl-C, so the child must not also get it from the terminal
+		// A separate process group keeps the child from getting Ctrl-C twice: from the terminal
+		// and from the goroutine below.
+		Setpgid: true,
 	}
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -44,7 +47,7 @@ func enter() (int, error) {
 		for {
 			select {
 			case s := <-signals:
-				_ = cmd.Process.Signal(s) // the error is ignored, because the child may have exited already
+				_ = cmd.Process.Signal(s) // the child may have exited already
 			case <-done:
 				return
 			}

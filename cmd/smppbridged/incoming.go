@@ -17,9 +17,9 @@ const maxIncomingPage = 1000
 
 var errIncomingPage = errors.New("limit must be a number from 1 to 1000, and ?after must be the seq of a message")
 
-// incoming lists the SMS from phones that could not be assigned to any account. The query
-// parameter "limit" is the page size. The parameter "after" is the last sequence number of the
-// previous page. With full=true, the list includes the texts and unmasked phone numbers.
+// The handler incoming lists the incoming SMS that belong to no account. The query parameter
+// "limit" is the page size. The parameter "after" is the last sequence number of the previous
+// page. With full=true, the list includes the texts and unmasked phone numbers.
 func (n *node) incoming(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	if q.Get("full") == "true" && !access.Permit(w, r, access.Operate) {

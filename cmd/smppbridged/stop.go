@@ -18,16 +18,18 @@ const (
 	httpWithin     = 2 * time.Second  // finishing the requests of one HTTP listener
 	bridgeWithin   = 10 * time.Second // finishing the last API calls and committing their results
 	leaveWithin    = 8 * time.Second  // leaving the cluster, if requested
-	raftWithin     = 3 * time.Second  // finishing pending Raft proposals; teardownWithin then limits stopping Raft
+	raftWithin     = 3 * time.Second  // finishing pending Raft proposals
 	teardownWithin = 5 * time.Second
-	closeWithin    = time.Second // quick steps; closing the store may take an additional readersWithin
+	closeWithin    = time.Second // quick steps (closing the store also gets readersWithin)
 	readersWithin  = 4 * time.Second
 	stopBudget     = 45 * time.Second
-	faultWithin    = 5 * time.Second // the whole shutdown after a fatal error; short, so that ESMEs soon bind to another node
+	// faultWithin limits the whole shutdown after a fatal error. It is short, so that the ESMEs
+	// soon bind to another node.
+	faultWithin = 5 * time.Second
 )
 
-// wait blocks until ctx ends, a component fails, or the node leaves or is removed from its
-// cluster. Then it stops the node.
+// wait blocks until ctx ends, a component fails, or the node's cluster membership ends. Then it
+// stops the node.
 func (n *node) wait(ctx context.Context) error {
 	go releaseIdleMemory(ctx, n) // exits when ctx is cancelled
 	if err := n.awaitEnd(ctx); err != nil {
@@ -45,7 +47,7 @@ func (n *node) wait(ctx context.Context) error {
 // A node checks regularly whether it was removed from its cluster.
 const (
 	removedLook  = time.Second
-	removedLooks = 3 // the node stops after this many consecutive checks report its removal
+	removedLooks = 3 // consecutive checks that must confirm the removal
 )
 
 // awaitEnd returns nil when a stop is requested. It returns an error when the node cannot
@@ -106,8 +108,7 @@ func (n *node) abortStart(ctx context.Context) {
 }
 
 // unlessStopped returns the startup error err, or nil if a stop request caused the error. For
-// example, an operator may stop a node that is still waiting for its cluster, and that is not a
-// failure.
+// example, stopping a node that is still waiting for its cluster is not a failure.
 func unlessStopped(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		return nil

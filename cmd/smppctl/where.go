@@ -60,11 +60,11 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 		return nil, err
 	}
 	first := describe.Message(&m)
-	if m.Progress == "" { // A node that runs the first release of smppbridge does not send Progress.
+	if m.Progress == "" { // the first release of smppbridge does not send Progress
 		return []string{first}, nil
 	}
 	if lang == english {
-		m.Waits = nil // Avoid repetition: messageFacts already explains in English why the message waits.
+		m.Waits = nil // messageFacts already explains in English why the message waits
 	}
 	heading, details := wording.Summary(m, time.Now())
 	if lang != english {

@@ -13,9 +13,9 @@ import (
 // ids. Each message then needs about 4 bytes, or 20 bytes if the field "tracking" is set.
 // Random numeric ids need much more memory, because each of them allocates a new page.
 type receiptMatcher struct {
-	tracking bool // if true, remember which submit_sm each id belongs to; see the type origin
+	tracking bool // whether to record the origin of each id
 	pages    map[uint64]*page
-	last     *page // most recently used page; lastKey is its key in the map
+	last     *page // most recently used page, equal to pages[lastKey]
 	lastKey  uint64
 	other    map[string]*entry // entries for non-numeric message_ids
 
@@ -30,7 +30,7 @@ const pageSize = 1024 // ids per page
 
 type page struct {
 	marks   [pageSize]mark
-	origins []origin // origins[i] belongs to marks[i]; nil if tracking is off
+	origins []origin // parallel to marks (nil without tracking)
 }
 
 type entry struct {
@@ -39,8 +39,8 @@ type entry struct {
 }
 
 // A mark is the state of one message_id. The top bit is set when a receipt arrives. The other
-// 31 bits are 0 until the submit_sm_resp arrives. After that, they hold 1 plus the message's
-// scheduled send time, in units of the constant "tick".
+// 31 bits are 0 until the submit_sm_resp arrives. After that, they hold t/tick + 1, where t is
+// the message's intended send time.
 type mark uint32
 
 const (
@@ -120,9 +120,9 @@ const (
 	matchRepeat              // duplicate receipt
 )
 
-// receive records that a receipt for id arrived on connection conn. The second result is the
-// message's intended send time, and is set only for matchFirst. The third result is the id's
-// origin before this call, and is set only if tracking is on.
+// receive records that a receipt for id arrived on connection conn. For matchFirst, the second
+// result is the message's intended send time. If tracking is on, the third result is the id's
+// origin as it was before this receipt.
 func (m *receiptMatcher) receive(id messageID, conn uint32) (match, time.Duration, origin) {
 	k, from := m.find(id)
 	var before origin
@@ -149,8 +149,8 @@ func (m *receiptMatcher) missing() uint64 { return m.accepted - m.both }
 // unknown returns the number of ids with a receipt but no submit_sm_resp.
 func (m *receiptMatcher) unknown() uint64 { return m.receipted - m.both }
 
-// missingIDs returns the ids of up to "most" accepted messages that have no receipt, lowest
-// first. The user can look up these ids on the server.
+// missingIDs returns the ids of accepted messages that have no receipt, lowest first. The
+// argument limits their number.
 func (m *receiptMatcher) missingIDs(most int) []string {
 	var ids []string
 	open := func(k mark) bool { return k != 0 && k&receiptMark == 0 && len(ids) < most }

@@ -18,8 +18,8 @@ const (
 	codeDigits   = 6  // length of the number that replaces {code} in the text
 )
 
-// Destination addresses use a non-zero TON and NPI. This reveals a server that does not copy
-// these fields to the receipt.
+// Destination addresses use a non-zero TON and NPI, so that smppload can check that the server
+// copies them to the receipt.
 const (
 	destTON = 2 // national: the numbers have no country code (SMPP 3.4, 5.2.5)
 	destNPI = 1 // ISDN (SMPP 3.4, 5.2.6)
@@ -37,23 +37,26 @@ type part struct {
 	pdu    []byte
 	phone  placeholder
 	places []placeholder
-	ref    int // offset of the last octet of the concatenation reference; 0 for a single-part message
+	ref    int // offset of the concatenation reference's last octet, or 0
 	wide   bool
 }
 
 // A placeholder is the position of a decimal number that changes for each message. The number is in
 // an encoded PDU or in an HTTP request.
 type placeholder struct {
-	at, digits, stride int // at = offset of the number's last octet; stride = octets per digit
+	// These are the offset of the last octet, the number of digits, and the octets per digit.
+	at, digits, stride int
 	code               bool
-	divisor            int64 // normally 1; 10^k if a long message is split before the number's last k digits
+	// divisor is normally 1. A number can be split between two parts of a long message. If k
+	// digits are in the next part, divisor is 10^k.
+	divisor int64
 }
 
 // messageOptions holds the settings for all messages of a load test.
 type messageOptions struct {
 	text       string   // message text, which can contain the placeholders {n} and {code}
-	texts      []string // if not empty, used instead of the field "text"
-	random     bool     // if true, choose texts at random instead of in order
+	texts      []string // optional list that replaces the field "text"
+	random     bool     // choose texts at random instead of in order
 	seed       uint64
 	coding     coding
 	long       longForm
@@ -121,7 +124,8 @@ func newPart(o *messageOptions, dataCoding byte, s segment, c smpp.Concat) (part
 	case behind > 0:
 		p.ref, p.wide = len(p.pdu)-behind+5, true // second octet of the value of sar_msg_ref_num
 	case c.Total > 1:
-		p.ref, p.wide = text-3, c.Wide // Both UDH formats end with the reference, the part count and the part number.
+		// Both UDH formats end with the reference, the part count and the part number.
+		p.ref, p.wide = text-3, c.Wide
 	}
 	// Search backwards from the text to find destination_addr. The fields in between cannot
 	// contain a phone number, so there is no false match.
@@ -199,5 +203,5 @@ func (p *placeholder) put(b []byte, n int64) {
 	}
 }
 
-// codeOf returns a random-looking six-digit code for message n.
+// codeOf returns a random-looking one-time code with six digits for message n.
 func codeOf(n int64) int64 { return int64(uint32(n)*2654435761)%900_000 + 100_000 }

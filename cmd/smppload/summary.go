@@ -19,7 +19,7 @@ type summary struct {
 
 	Binds       int               `json:"binds"`
 	Window      int               `json:"window"`
-	Rate        int64             `json:"rate"`          // requested messages per second; 0 if --rate is not set
+	Rate        int64             `json:"rate"`          // requested messages per second (0 without --rate)
 	Seconds     float64           `json:"seconds"`       // time from the start to the last ESME_ROK
 	Messages    uint64            `json:"messages"`      // messages whose parts were all written
 	Submitted   uint64            `json:"submitted"`     // submit_sm PDUs written, including those sent again
@@ -38,14 +38,14 @@ type summary struct {
 	Max  float64 `json:"max_ms"`
 	// LateP99 is the 99th percentile of the delay between the intended and the actual send
 	// time. The latencies above include this delay. So if LateP99 is close to P99, most of the
-	// latency arose inside smppload, before the submit_sm was written.
+	// latency arose inside smppload.
 	LateP99 float64 `json:"late_p99_ms"`
 	Gap     float64 `json:"longest_gap_ms"` // longest time in which no session received an ESME_ROK
 
 	Receipts *receiptSummary `json:"receipts,omitempty"`
 
 	SessionsLost int     `json:"sessions_lost"`          // sessions that broke and did not reconnect
-	LostBecause  string  `json:"lost_because,omitempty"` // first error of any session, even if that session later reconnected
+	LostBecause  string  `json:"lost_because,omitempty"` // first error of any session, including sessions that reconnected
 	Broken       int     `json:"connections_broken"`
 	Remade       int     `json:"connections_remade"`
 	Stray        uint64  `json:"stray"`              // PDUs that are unsolicited, malformed or on the wrong bind
@@ -59,23 +59,23 @@ type summary struct {
 // A config holds the options that affect the measurement. It contains no message text and no
 // password.
 type config struct {
-	HTTP           bool           `json:"http,omitempty"` // true if the load test used the HTTP API
+	HTTP           bool           `json:"http,omitempty"` // whether the load test used the HTTP API
 	Addr           string         `json:"addr"`
 	TLS            bool           `json:"tls"`
 	SystemID       string         `json:"system_id"`
 	Version        string         `json:"interface_version"`
 	BindMode       string         `json:"bind_mode"`          // "trx" (transceiver) or "pair" (transmitter and receiver)
-	Idle           bool           `json:"idle"`               // true if the sessions only bind and submit nothing
+	Idle           bool           `json:"idle"`               // whether the sessions bind without submitting
 	Schedule       string         `json:"schedule,omitempty"` // value of --schedule
-	Duration       float64        `json:"duration_seconds"`   // planned duration; 0 means no limit
-	Limit          int64          `json:"message_limit"`      // maximum number of messages; 0 means no limit
+	Duration       float64        `json:"duration_seconds"`   // planned duration (0 means no limit)
+	Limit          int64          `json:"message_limit"`      // maximum number of messages (0 means no limit)
 	First          int64          `json:"first"`              // number of the first message
 	Texts          int            `json:"texts"`              // number of different texts
-	Seed           *uint64        `json:"seed,omitempty"`     // set if texts are chosen at random
+	Seed           *uint64        `json:"seed,omitempty"`     // seed for choosing texts at random, or nil
 	DataCodings    map[string]int `json:"data_codings"`       // number of texts per data_coding
-	Long           string         `json:"long"`               // how long texts are sent: payload, udh8, udh16 or sar
+	Long           string         `json:"long"`               // format for multipart texts: payload, udh8, udh16 or sar
 	MostParts      int            `json:"most_parts"`         // number of parts of the longest text
-	Registered     bool           `json:"registered"`         // true if receipts are requested
+	Registered     bool           `json:"registered"`         // whether receipts are requested
 	ReceiptsWithin float64        `json:"receipts_within_seconds"`
 	ExpectStates   string         `json:"expect_states"`
 	Strict         bool           `json:"strict"`
@@ -90,17 +90,17 @@ type receiptSummary struct {
 	Received       uint64            `json:"received"`              // submits that got a receipt
 	Missing        uint64            `json:"missing"`               // accepted submits without a receipt
 	MissingIDs     []string          `json:"missing_ids,omitempty"` // sample of the message_ids without a receipt
-	Awaited        bool              `json:"awaited"`               // true if smppload waited for receipts at the end
+	Awaited        bool              `json:"awaited"`               // whether smppload waited for receipts at the end
 	Duplicate      uint64            `json:"duplicate"`             // additional receipts for the same submit_sm
-	Redelivered    uint64            `json:"redelivered"`           // receipts repeated because a connection broke; not counted in Duplicate
+	Redelivered    uint64            `json:"redelivered"`           // receipts repeated after a broken connection (not counted in Duplicate)
 	Unknown        uint64            `json:"unknown_ids"`           // receipts whose message_id was not assigned in this run
-	OfUnanswered   uint64            `json:"of_unanswered"`         // receipts for a submit_sm whose response was lost; not counted in Unknown
+	OfUnanswered   uint64            `json:"of_unanswered"`         // receipts whose submit_sm_resp was lost (not counted in Unknown)
 	Early          uint64            `json:"early"`                 // receipts read before their submit_sm_resp on the same connection
 	Overtook       uint64            `json:"overtook"`              // receipts read before their submit_sm_resp on another connection (allowed)
 	Odd            uint64            `json:"odd"`                   // receipts whose text and TLVs have different message_ids
 	WrongAddresses uint64            `json:"wrong_addresses"`       // receipts whose addresses do not match the submit_sm
 	WrongState     uint64            `json:"wrong_state"`           // receipts whose state is unexpected, or differs between text and TLVs
-	Interim        uint64            `json:"interim"`               // receipts with a non-final state; smppload never requests them
+	Interim        uint64            `json:"interim"`               // receipts with a non-final state, which smppload never requests
 	Incoming       uint64            `json:"incoming"`              // deliver_sm PDUs that were not receipts
 	States         map[string]uint64 `json:"states"`                // number of receipts by message_state
 	P50            float64           `json:"receipt_p50_ms"`        // latency from the intended send time to the first receipt
@@ -109,7 +109,7 @@ type receiptSummary struct {
 	P999           float64           `json:"receipt_p999_ms"`
 	Max            float64           `json:"receipt_max_ms"`
 	EndToEnd       float64           `json:"completed_per_second"` // Received divided by AllSeconds
-	AllSeconds     float64           `json:"completed_seconds"`    // time from the start to the last receipt that was not a duplicate
+	AllSeconds     float64           `json:"completed_seconds"`    // time from the start to the last new receipt
 }
 
 // summary computes the results. Call it only after all goroutines of the load test have ended.
@@ -218,7 +218,8 @@ func (l *ledger) receiptSummaryLocked(awaited bool) *receiptSummary {
 		EndToEnd: perSecond(m.both, l.lastDone), AllSeconds: l.lastDone.Seconds(),
 	}
 	for st, n := range l.states {
-		r.States[st.String()] += n // Several values of st can share a key, because all non-standard states have the same name.
+		// The counts are added up, because all non-standard states have the same name.
+		r.States[st.String()] += n
 	}
 	c := l.checks
 	if c == nil {
@@ -233,9 +234,9 @@ func (l *ledger) receiptSummaryLocked(awaited bool) *receiptSummary {
 	return r
 }
 
-// failed returns an error if the load test failed. That is the case if a session was lost, a
-// submit_sm got no response, or receipts did not arrive in time. With --strict, any wrong
-// receipt is also a failure.
+// failed returns an error if the load test failed. Possible causes are a lost session, an
+// unanswered submit_sm or a missing receipt. With --strict, any wrong receipt is also a
+// failure.
 func (s *summary) failed() error {
 	switch {
 	case s.Config.HTTP && s.Unanswered > 0:

@@ -10,7 +10,9 @@ import (
 
 const (
 	warnBefore = 30 * 24 * time.Hour
-	maxNamed   = 5 // maximum number of warnings per file; a CA bundle may hold many expired certificates
+	// maxNamed limits the warnings per file, because a CA bundle may hold many expired
+	// certificates.
+	maxNamed = 5
 )
 
 // Expiring returns a warning for each loaded certificate that has expired or expires within 30
@@ -27,8 +29,8 @@ func (f *watcher) Expiring(now time.Time) []string {
 	return warnings
 }
 
-// Expiring returns a warning for each certificate in a PEM file that has expired or expires
-// within 30 days.
+// Expiring checks the certificates in a PEM file. It warns about those that have expired or
+// will expire within 30 days.
 func Expiring(path string, content []byte, now time.Time) []string {
 	var ending []*x509.Certificate
 	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {

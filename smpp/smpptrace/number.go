@@ -39,8 +39,7 @@ func isMainlandMobile(digits []byte) bool {
 	return len(digits) == 11 && digits[0] == '1' && digits[1] >= '3'
 }
 
-// These limits apply when a number without a country code is compared with a number that has
-// one.
+// These limits apply when only one of two compared numbers has a country code.
 const (
 	minNationalDigits = 7 // minimum digits of the national number
 	maxCountryDigits  = 3 // maximum digits of the country code

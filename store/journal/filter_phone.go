@@ -11,7 +11,8 @@ import (
 )
 
 var (
-	// phoneNoise matches separators, and the characters that links and spreadsheets add to a number.
+	// phoneNoise matches the extra characters in a pasted phone number, such as separators,
+	// quotes and "tel:".
 	phoneNoise  = regexp.MustCompile(`^tel:|\(0\)|[\s().,;'"=-]`)
 	phoneFloat  = regexp.MustCompile(`^(\d{7,})[.,]0{1,2}$`)
 	phoneMask   = regexp.MustCompile(`[*x×•●]+`)
@@ -29,7 +30,9 @@ func PhoneCondition(typed string) (string, error) {
 	s = phoneNoise.ReplaceAllString(phoneFloat.ReplaceAllString(s, "$1"), "")
 	masked := maskedPhone.FindStringSubmatch(phoneMask.ReplaceAllString(s, "*"))
 	switch {
-	case masked != nil && masked[1] == "*": // the input has no digits; only short numbers are displayed like that, so match all short numbers
+	// The input is a mask without any digits. Only short numbers are masked completely, so
+	// match all short numbers.
+	case masked != nil && masked[1] == "*":
 		return "length(phone) BETWEEN 1 AND 9", nil
 	case masked != nil:
 		return "phone GLOB '" + masked[1] + "'", nil
@@ -43,9 +46,10 @@ func PhoneCondition(typed string) (string, error) {
 	if s[0] == '+' || strings.HasPrefix(s, "00") || provider.IsMainlandMobile(digits) {
 		return "phone = '" + digits + "'", nil
 	}
-	// The user may have left out the country code, which has up to three digits. So match the
-	// end of the stored number. That needs a scan, and BETWEEN shortens the scan: it skips the
-	// numbers of mainland China, which are stored without 86 and all begin with 1.
+	// The user may have left out the country code, which has up to three digits. So the input
+	// is matched against the end of each stored number, which needs a scan. BETWEEN speeds up
+	// the scan by skipping the numbers of mainland China. Those are stored without 86 and begin
+	// with 1.
 	return fmt.Sprintf("(phone IN ('%[1]s', '1%[1]s') OR phone BETWEEN '2' AND ':' AND phone GLOB '*%[1]s' AND length(phone) <= %d)",
 		digits, len(digits)+3), nil
 }

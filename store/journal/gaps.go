@@ -89,10 +89,10 @@ func recordLostDays(saved *progress, f *dayFiles) error {
 	return saved.save(p)
 }
 
-// widenGap extends g backwards. A message that was accepted before g may have reached its final
-// state during g, so its record may be incomplete too. The new start is the acceptance time of
-// the oldest message without a final state. Messages from the gaps in known are ignored,
-// because the journal may never learn their final state.
+// widenGap moves the start of g back in time. A message that was accepted before g may have
+// finished during g, so its record may be incomplete too. The new start is the acceptance time
+// of the oldest unfinished message. Messages from already known gaps are ignored, because the
+// journal may never learn their final state.
 func widenGap(f *dayFiles, g Gap, known []Gap) Gap {
 	for _, d := range f.Days() {
 		day := gapsWithin([]Gap{{From: d.Start(), Until: d.End()}}, Gap{Until: g.From})
@@ -109,9 +109,9 @@ func widenGap(f *dayFiles, g Gap, known []Gap) Gap {
 	return g
 }
 
-// oldestOpen finds the period's first message without a final state, and returns its acceptance
-// time. It returns 0 if there is no such message, or if the file of day d is unreadable.
-// Reporting read errors is left to the other users of that file.
+// oldestOpen returns the acceptance time of the oldest unfinished message in the period. It
+// returns 0 if there is no such message, or if the file of day d is unreadable. Other code
+// reports unreadable files.
 func oldestOpen(f *dayFiles, d Day, period Gap) (at int64) {
 	_ = f.Read(context.Background(), d, func(conn *sqlite3.Conn) error {
 		open, err := selectInt(conn, "SELECT sum(accepted - ended) FROM counts")

@@ -11,12 +11,12 @@ import (
 // single Record. A submit_multi has one Record for each destination.
 type Record struct {
 	Number     store.Number   `json:"number"`          // unique internal number of the message
-	MessageID  string         `json:"message_id"`      // id that the ESME received; for a long message, the id of its first part
+	MessageID  string         `json:"message_id"`      // id that the ESME received (for the first part of a long message)
 	Parts      []string       `json:"parts,omitempty"` // the message_ids of all parts of a long message
 	AcceptedAt time.Time      `json:"accepted_at"`
 	EndedAt    time.Time      `json:"ended_at,omitzero"`
 	Account    string         `json:"account"`
-	Phone      string         `json:"phone"` // masked unless Query.Unmasked is set
+	Phone      string         `json:"phone"` // masked by default (see Query.Unmasked)
 	Template   string         `json:"template"`
 	Sign       string         `json:"sign"`
 	Class      string         `json:"class"`
@@ -24,15 +24,15 @@ type Record struct {
 	State      string         `json:"state"` // see Filter.State
 	Err        string         `json:"err"`
 	Code       string         `json:"code"`
-	Reason     string         `json:"reason,omitempty"` // cause of a failure: "expired", "cancelled", or the value of Code or Err
+	Reason     string         `json:"reason,omitempty"` // cause of a failure: "expired", "cancelled", Code or Err
 	Segments   int64          `json:"segments"`
 	Cost       billing.Amount `json:"cost"`
 	Seconds    float64        `json:"seconds,omitempty"` // the time from acceptance to delivery
-	Text       string         `json:"text,omitempty"`    // set only if journal.texts is enabled and Query.Unmasked is true
+	Text       string         `json:"text,omitempty"`    // requires both the setting journal.texts and Query.Unmasked
 	Steps      []Event        `json:"steps,omitempty"`
 }
 
-// An Event is one step of a message in a query result.
+// An Event is one step in the history of a message.
 type Event struct {
 	At   time.Time `json:"at"`
 	Step string    `json:"step"` // accepted, call, answer, change, ended or receipt
@@ -51,14 +51,16 @@ type Event struct {
 	Why       string    `json:"why,omitempty"`
 	Err       string    `json:"err,omitempty"`
 	DoneAt    time.Time `json:"done_at,omitzero"`         // the time in the delivery report
-	Status    string    `json:"command_status,omitempty"` // set if the ESME refused the receipt
-	OtherSMS  string    `json:"other_sms,omitempty"`      // id of the other SMS, if the option second_way sent a one-time code through two providers
+	Status    string    `json:"command_status,omitempty"` // status with which the ESME refused the receipt
+	// The option second_way can send a one-time code twice, through two providers. OtherSMS is
+	// then the id of the other SMS.
+	OtherSMS string `json:"other_sms,omitempty"`
 }
 
 // A Page is the answer to a Query.
 type Page struct {
 	Messages []Record  `json:"messages"`
-	Next     string    `json:"next,omitempty"` // value of Query.After for the next page; empty on the last page
+	Next     string    `json:"next,omitempty"` // Query.After for the next page (empty on the last page)
 	Since    time.Time `json:"since,omitzero"` // the start of the period that was searched
 	Missing  []Gap     `json:"missing"`        // periods for which the result may be incomplete
 
@@ -80,8 +82,8 @@ type Sums struct {
 	Seconds float64 `json:"seconds"`
 }
 
-// A Group is one row in the result of a CountQuery. It holds the totals of the messages that
-// have the same values in the columns listed in CountQuery.By, as in SQL's GROUP BY.
+// A Group is one row in the result of a CountQuery. Messages are grouped by the columns in
+// CountQuery.By, as with SQL's GROUP BY.
 type Group struct {
 	Key map[string]string `json:"key"` // the value of each column
 	Sums
@@ -105,12 +107,13 @@ type Gap struct {
 	Until time.Time `json:"until"`
 }
 
-// Rounded widens g to whole seconds for display, so that its end is always later than its start.
-// A zero time stays zero.
+// Rounded widens g to whole seconds for display. In the result, Until is later than From. A
+// zero time stays zero.
 func (g Gap) Rounded() Gap {
 	g.From = g.From.Truncate(time.Second)
 	g.Until = g.Until.Add(time.Second - 1).Truncate(time.Second)
-	if !g.Until.IsZero() && !g.Until.After(g.From) { // Until can even precede From, because they can come from different clocks.
+	// Until can even precede From, because the two times can come from different clocks.
+	if !g.Until.IsZero() && !g.Until.After(g.From) {
 		g.Until = g.From.Add(time.Second)
 	}
 	return g

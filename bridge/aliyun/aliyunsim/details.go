@@ -25,8 +25,8 @@ type detailQuery struct {
 
 // querySendDetails lists the messages that were sent to one phone number on one day, newest
 // first. For a number in mainland China, the query must omit the country code. A new message is
-// listed only after the delay Config.DetailLag. FaultReportUnlisted lengthens that delay. The
-// rows do not include the BizId, which identifies the send call.
+// listed only after the delay Config.DetailLag. The injected fault FaultReportUnlisted
+// lengthens that delay. The rows do not include the BizId, the API's id for the send request.
 func (s *Server) querySendDetails(c *call) (answer, *apiError) {
 	q, ok := s.detailQuery(c)
 	if !ok {

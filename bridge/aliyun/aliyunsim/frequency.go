@@ -9,7 +9,8 @@ import (
 // day is the period of the daily limits, which cover the last 24 hours.
 const day = 24 * time.Hour
 
-// sweepEvery is the minimum size of frequency.windows at which stale entries are removed.
+// Stale entries are removed from frequency.windows only when the map has at least sweepEvery
+// entries.
 const sweepEvery = 1 << 16
 
 // frequency enforces the limits on messages per phone number. All accepted messages count, even
@@ -19,7 +20,7 @@ type frequency struct {
 
 	mu      sync.Mutex
 	windows map[windowKey]*window // guarded by mu
-	sweep   int                   // guarded by mu; map size that triggers the next removal of stale windows
+	sweep   int                   // map size that triggers the next cleanup (guarded by mu)
 }
 
 // A windowKey identifies a counter for a phone number. The field sign is an SMS signature
@@ -56,13 +57,13 @@ func newFrequency(l Limits) *frequency {
 	return &frequency{limits: l, windows: map[windowKey]*window{}, sweep: sweepEvery}
 }
 
-// take counts the messages of a call. If any message exceeds a limit, nothing is counted, and
-// the returned error names the limit.
+// take counts the messages of an API call against the limits. If any message exceeds a limit,
+// nothing is counted, and the returned error names the limit.
 func (f *frequency) take(charges []charge, now time.Time) *apiError {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	// Remove stale windows before counting. takeOne creates empty windows and fills them later,
-	// so a removal in between would mistake them for stale ones.
+	// The cleanup must run here, not inside takeOne. A window that takeOne has just created is
+	// still empty, and would be removed as stale.
 	if len(f.windows) >= f.sweep {
 		f.forget(now.UnixMilli())
 	}
@@ -110,7 +111,7 @@ func (f *frequency) takeOne(c charge, ms int64) *apiError {
 	return nil
 }
 
-// undo reverts takeOne for c. The caller must have held mu since it called takeOne.
+// undo reverts takeOne for c. The caller must not release mu between takeOne and undo.
 func (f *frequency) undo(c charge) {
 	if f.exempt(c) {
 		return
@@ -134,7 +135,7 @@ func over(name string, have, limit int) *apiError {
 	return businessError("isv.BUSINESS_LIMIT_CONTROL", fmt.Sprintf("触发%s级流控Permits:%d", name, limit))
 }
 
-// window returns the window for k, without the counts that have expired at time ms.
+// window returns the window for k, after dropping the messages that are too old at time ms.
 func (f *frequency) window(k windowKey, ms int64) *window {
 	w := f.windows[k]
 	if w == nil {
@@ -145,8 +146,8 @@ func (f *frequency) window(k windowKey, ms int64) *window {
 	return w
 }
 
-// expire drops counts that are too old. Alibaba Cloud counts in UTC+8, but Unix time has the
-// same minute and hour boundaries.
+// expire removes old messages from the counters. Alibaba Cloud's limits use UTC+8, but Unix
+// time has the same minute and hour boundaries.
 func (w *window) expire(ms int64) {
 	if m := ms / time.Minute.Milliseconds(); m > w.minute {
 		w.minute, w.inMinute = m, 0

@@ -37,8 +37,8 @@ type pusher struct {
 	ledger *ledger
 	log    *slog.Logger
 	wake   chan struct{} // wakes pusher.run when the next due time changes
-	// enqueue puts a report into the message queue that its account polls. It returns false if
-	// the account has no such queue; the report is then posted instead.
+	// enqueue puts a delivery report into the account's message queue. It returns false if the
+	// account has no queue. The report is then posted instead.
 	enqueue func(report) bool
 	encode  func([]byte, []report) []byte // appends the encoded reports to a buffer
 	counts  pushCounts
@@ -90,7 +90,9 @@ func (p *pusher) release() int {
 	p.withheld = nil
 	p.mu.Unlock()
 	for i := range released {
-		p.ledger.setState(released[i].seq, StatePending) // Set the state first: after p.add, a worker may set StatePushed at any time.
+		// The state must be set before p.add. Afterwards, a worker may set StatePushed at any
+		// time.
+		p.ledger.setState(released[i].seq, StatePending)
 		p.add(released[i], 0)
 	}
 	return len(released)
@@ -143,7 +145,7 @@ func (p *pusher) gather(ctx context.Context, out chan<- batch) {
 		if len(open.reports) >= p.cfg.Batch || !flushAt.IsZero() && !flushAt.After(now) {
 			ready = append(ready, open)
 			open, flushAt = batch{}, time.Time{}
-			next = now // Check again immediately, because more reports may be due.
+			next = now // more reports may be due already
 		}
 		for _, b := range ready {
 			select {
@@ -173,8 +175,8 @@ func pause(now, a, b time.Time) time.Duration {
 	return a.Sub(now)
 }
 
-// collect adds the reports that are due to *open, the batch that is being filled. It returns
-// the batches to retry now, and the time when the next report or retry is due.
+// collect adds the due reports to the unfinished batch *open. It returns the failed batches
+// that must be retried now. It also returns the next time at which any work is due.
 func (p *pusher) collect(open *batch, now time.Time) (again []batch, next time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

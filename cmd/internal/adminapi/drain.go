@@ -3,14 +3,14 @@ package adminapi
 // DrainRequest is the body of POST /v1/drain.
 type DrainRequest struct {
 	GraceMS int64 `json:"grace_ms"` // delay between reporting "not ready" on /readyz and disconnecting the clients
-	Force   bool  `json:"force"`    // drain the node even if no other node is ready
+	Force   bool  `json:"force"`    // drain even the last ready node
 }
 
 // Drain is the response to GET /v1/drain, POST /v1/drain and POST /v1/undrain.
 type Drain struct {
 	Node     string `json:"node"`
 	Draining bool   `json:"draining"`
-	Empty    bool   `json:"empty"` // true if the drain is complete, so stopping the node affects no client
+	Empty    bool   `json:"empty"` // the drain is complete, so the node can be stopped safely
 	Leader   bool   `json:"leader"`
 	SMPP     int    `json:"smpp_connections"`
 	HTTP     int    `json:"http_connections"`

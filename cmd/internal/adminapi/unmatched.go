@@ -13,7 +13,7 @@ import (
 // that matched no template. Texts are collected only for accounts that have the option "learn".
 type UnmatchedTexts struct {
 	Texts      []string            `json:"texts"`      // at most 20,000, in random order
-	Unanswered []gather.Unanswered `json:"unanswered"` // nodes that did not answer; Texts lacks their texts
+	Unanswered []gather.Unanswered `json:"unanswered"` // nodes that did not answer, so their texts are missing
 }
 
 // UnmatchedTexts fetches the sample of one account, or of all accounts if the name is empty. It

@@ -23,7 +23,7 @@ func accountsPage(r *request) error {
 	return r.render(page{Template: "accounts.html", Title: r.t("nav.accounts"), Refresh: everyMinute, View: accountsView{table, problems}})
 }
 
-// An accountsTable is the data for the template block "accounts-table".
+// An accountsTable is the data for the HTML template "accounts-table".
 type accountsTable struct {
 	ranking
 	Unanswered []gather.Unanswered
@@ -43,8 +43,8 @@ type accountSummaries struct {
 }
 
 // newAccountsTable lists the accounts whose names contain the search text. Accounts with
-// problems come first. The argument "period" selects the time range of the message counts, and
-// only its fields Since and Before may be set.
+// problems come first. Messages are counted from period.Since to period.Before. The other
+// fields of period must be empty.
 func newAccountsTable(r *request, period journal.Filter, problems []adminapi.Problem, search string, limit int) (accountsTable, error) {
 	var report accountSummaries
 	if err := r.shared(everyMinute, "/v1/accounts", nil, &report); err != nil {

@@ -64,7 +64,7 @@ func messagePage(r *request) error {
 }
 
 // load reads the message from two sources: the journal (message history) and the replicated
-// state. The replicated state is needed to show why a message is waiting, and to show a message
+// state. Only the replicated state shows why a message is waiting. It may also have messages
 // that the journal lacks. If the message is not found, v.MessageID stays empty.
 func (v *messageView) load(r *request) (live adminapi.Message, missing []journal.Gap, err error) {
 	ref := r.PathValue("id")
@@ -80,14 +80,18 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 	err = r.query("/v1/messages/"+url.PathEscape(id)+"?explain=true", nil, &live)
 	switch status := statusOf(err); {
 	case err == nil && (v.Number == 0 && number == 0 || live.SystemID == v.Account && (v.Unmasked && number == 0 || live.Phone == v.Phone)):
-		if v.EndedAt.IsZero() || live.SecondSMS != "" { // If a second SMS was sent for this message, the journal's record shows only the outcome of the first.
+		// Prefer the replicated state in these cases. If a one-time code was sent a second
+		// time, the journal's record shows only the outcome of the first SMS.
+		if v.EndedAt.IsZero() || live.SecondSMS != "" {
 			v.copyState(live)
 		}
 		return live, live.Missing, nil
 	case v.Number == 0 && status >= http.StatusInternalServerError:
 		return live, nil, err
 	}
-	return adminapi.Message{}, found.Missing, nil // the replicated state has no such message, or its id belongs to a different message there
+	// The replicated state has no message with this id, or has a different message under the
+	// same id.
+	return adminapi.Message{}, found.Missing, nil
 }
 
 // maxSharingID is the maximum number of results of a search by message_id. It is large enough

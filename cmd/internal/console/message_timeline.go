@@ -25,10 +25,10 @@ type timeSpan struct {
 type timelineEntry struct {
 	journal.Event
 	Title, Clock string
-	Date         string // set if the previous step was on another day
-	Pause        string // time since the previous step; empty if it is less than a second
+	Date         string // set only when the date has changed since the previous step
+	Pause        string // time since the previous step (empty below one second)
 	Next         string // the time of the next attempt
-	Late         bool   // true if the pause is longer than lateDelivery
+	Late         bool   // the pause is longer than lateDelivery
 	Attempt      int
 }
 
@@ -38,15 +38,17 @@ type timelineEntry struct {
 func timeSpans(r *request, m journal.Record) (spans []timeSpan) {
 	total := cmp.Or(m.EndedAt, r.now).Sub(m.AcceptedAt)
 	if m.State == journal.StateDelivered && (total-deliveryTime(m)).Abs() > time.Second {
-		total = deliveryTime(m) // the report came late; its own delivery time is closer, despite being in whole seconds
+		// The delivery report arrived late. So use the delivery time that the report states,
+		// although that time has only whole seconds.
+		total = deliveryTime(m)
 	}
 	called, answered := lastStepAt(m, store.StepCall), lastStepAt(m, store.StepAnswer)
 	if total <= 0 || len(m.Steps) == 0 || called.IsZero() && m.State == journal.StateDelivered {
 		return nil
 	}
 	ends := [3]time.Duration{total, total, total}
-	// If the message is waiting for a retry, or expired while waiting, all its time counts as
-	// time in the bridge.
+	// Time at the provider and the carrier is not shown for a message that waits for a retry,
+	// or that expired while waiting.
 	if !called.IsZero() && m.State != journal.StateWaiting && (m.Reason != "expired" || m.Segments > 0) {
 		if ends[0] = called.Sub(m.AcceptedAt); !answered.Before(called) && !unconfirmed(m) {
 			ends[1] = answered.Sub(m.AcceptedAt)
@@ -63,8 +65,7 @@ func timeSpans(r *request, m journal.Record) (spans []timeSpan) {
 	return spans
 }
 
-// unconfirmed reports whether the last call got no clear answer, and nothing shows that the
-// message reached the carrier.
+// unconfirmed reports whether the outcome of the message's last API call is still uncertain.
 func unconfirmed(m journal.Record) bool {
 	for _, e := range slices.Backward(m.Steps) {
 		if e.Step == store.StepAnswer.String() || e.Why == store.ReasonFound.String() {

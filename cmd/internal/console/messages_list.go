@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	lateDelivery   = 30 * time.Second // a delivery that takes longer is marked as late
+	lateDelivery   = 30 * time.Second // slower deliveries are marked as late
 	maxRefusedRows = 20
 )
 
@@ -39,7 +39,8 @@ func newMessageList(r *request, found journal.Page) messageList {
 	if len(found.Messages) == 0 {
 		return list
 	}
-	approvals, _ := templateApprovals(r) // The error is ignored: the list then shows template codes instead of names.
+	// An error is ignored, because the list can show template codes instead of names.
+	approvals, _ := templateApprovals(r)
 	for _, m := range found.Messages {
 		row := messageRow{Record: m, URL: messageURL(m), Outcome: r.outcome(m), Took: "–"}
 		row.TemplateName = templateName(approvals[m.Template])
@@ -57,8 +58,8 @@ func newMessageList(r *request, found journal.Page) messageList {
 	return list
 }
 
-// addRefused adds the refused submits that match q to the list. If the query fails or is
-// incomplete, it adds a warning to l.Notes.
+// addRefused adds the refused submits that match q to the list. If some results may be missing,
+// a warning is added to l.Notes.
 func (l *messageList) addRefused(r *request, q refused.Query) {
 	q.Limit = maxRefusedRows
 	if err := r.query("/v1/messages/refused", q, &l.Refused); err != nil || len(l.Refused.Lost)+len(l.Refused.Unanswered) > 0 {

@@ -15,15 +15,14 @@ const (
 	usualEvery     = 10 * time.Minute // how often the averages of the previous days are recomputed
 )
 
-// The traffic type summarizes the messages of the last 60 minutes. Two HTML template blocks
-// display it: "traffic" shows the figures and the chart, and "reasons" shows the table of
-// failure reasons.
+// The traffic type summarizes the messages of the last 60 minutes. The HTML template "traffic"
+// shows its figures and chart. The template "reasons" shows its failure reasons.
 type traffic struct {
 	tally
-	Unavailable string // error text if the journal (the message history) could not be queried
+	Unavailable string // error text of a failed query, or empty
 	Missing     []journal.Gap
 	Usual       usualTraffic
-	Figures     []figure // in this order: delivered, failed, open, delivery time, accepted; a page can replace entries
+	Figures     []figure // in this order: delivered, failed, open, delivery time, accepted
 	Chart       barChart
 	Reasons     []failureReason // most frequent first
 }
@@ -42,9 +41,9 @@ type failureReason struct {
 }
 
 // lastHour limits f to the last 60 minutes, including the current minute. The period changes
-// only once a minute, so that viewers can share cached results. Each count links to a list of
-// its messages. The period never ends in the future, because the list could then show more
-// messages than were counted.
+// only once a minute, so that viewers can share cached results. On the page, each message count
+// links to a list of those messages. To keep the count and the list consistent, the period
+// never ends in the future.
 func (r *request) lastHour(f journal.Filter) journal.Filter {
 	end, err := r.console.cache.get(queryKey{path: "end of the last hour", maxAge: everyMinute}, r.now,
 		r.now.Truncate(time.Millisecond).MarshalText)
@@ -61,9 +60,8 @@ func (r *request) sharedCounts(maxAge time.Duration, f journal.Filter, by ...str
 	return counts, err
 }
 
-// traffic counts the messages of the last 60 minutes that match f. If the query fails, it sets
-// the field Unavailable instead of returning an error, so that the rest of the page is still
-// shown.
+// traffic counts the messages of the last 60 minutes that match f. A query error is reported in
+// the field Unavailable, so that the rest of the page can still be shown.
 func (r *request) traffic(f journal.Filter) traffic {
 	f = r.lastHour(f)
 	counts, err := r.sharedCounts(everyMinute, f, "minute", "err")
@@ -124,7 +122,7 @@ func (r *request) trafficFigures(t traffic, minutes []journal.Sums) []figure {
 	return []figure{delivered, failed, open, speed, accepted}
 }
 
-// usualTraffic holds the sums of the same hour on the previous days.
+// usualTraffic holds the message totals of the same hour on the previous days.
 type usualTraffic struct {
 	journal.Sums
 	Days        int64
@@ -160,14 +158,14 @@ func (u usualTraffic) mean(sum int64) string {
 	return formatNumber((sum + u.Days/2) / u.Days)
 }
 
-// A tally holds the sums of the messages that match a filter.
+// A tally holds a filter and the totals of the matching messages.
 type tally struct {
 	Filter journal.Filter
 	journal.Sums
 }
 
-// A linkedNumber is the data for the template block "linked". Its URL is empty if there are no
-// messages.
+// A linkedNumber is a number that links to a list of messages. The HTML template "linked"
+// displays it. URL is empty if there are no messages.
 type linkedNumber struct{ Text, URL string }
 
 // Count returns the number of messages in a state. The empty state means all messages.
@@ -187,8 +185,8 @@ func (t tally) Share() linkedNumber {
 		cmp.Or(t.Count(journal.StateFailed).URL, t.Count(journal.StateUnknown).URL, t.Count(journal.StateDelivered).URL)}
 }
 
-// deliveredShare formats the percentage of final messages that were delivered. It rounds down,
-// so 100.0% means that every message was delivered.
+// deliveredShare formats the percentage of finished messages that were delivered. It rounds
+// down, so 100.0% means that every message was delivered.
 func deliveredShare(s journal.Sums) string {
 	if s.Ended == 0 {
 		return "–"

@@ -12,15 +12,16 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A language holds the translated texts of one language, and the templates that use them.
+// A language holds the translated texts of one language, and the HTML templates that use them.
 type language struct {
 	code      string // "en" or "zh"
 	words     map[string]string
-	apiErrors map[string]string // maps a phrase in an error of the admin API to a translation
+	apiErrors map[string]string // translations of phrases in the admin API's errors
 	templates *template.Template
 }
 
-// loadLanguages returns the languages by code. They are read-only, so all consoles share them.
+// loadLanguages returns the languages, keyed by "en" and "zh". They are read-only, so all
+// consoles share them.
 var loadLanguages = sync.OnceValues(func() (map[string]*language, error) {
 	pairs, err := readWords()
 	if err != nil {
@@ -45,7 +46,7 @@ var loadLanguages = sync.OnceValues(func() (map[string]*language, error) {
 
 func readWords() (map[string][2]string, error) {
 	pairs := map[string][2]string{}
-	names, _ := fs.Glob(embedded, "words/*.yaml") // cannot fail, because the pattern is valid
+	names, _ := fs.Glob(embedded, "words/*.yaml") // a valid pattern gives no error
 	for _, name := range names {
 		if err := yaml.Unmarshal(joinFiles(name), &pairs); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
@@ -54,8 +55,8 @@ func readWords() (map[string][2]string, error) {
 	return pairs, nil
 }
 
-// languageOf returns the language that the user chose, which is stored in a cookie. Without
-// that cookie, it returns the first supported language in Accept-Language, or English.
+// languageOf returns the language for a request. The user's own choice, stored in a cookie,
+// comes first. Next comes the header Accept-Language. The default is English.
 func (c *Console) languageOf(r *http.Request) *language {
 	for tag := range strings.SplitSeq(preference(r, "lang")+","+r.Header.Get("Accept-Language"), ",") {
 		tag, _, _ = strings.Cut(strings.ToLower(strings.TrimSpace(tag)), ";")

@@ -14,8 +14,8 @@ import (
 
 const (
 	checkEvery = time.Second
-	idleBytes  = 1 << 20  // the process is idle if it allocates less than this between two checks
-	minBytes   = 32 << 20 // memory is released again only after the process has allocated this much more
+	idleBytes  = 1 << 20  // an idle process allocates less than this between two checks
+	minBytes   = 32 << 20 // minimum bytes allocated between two releases
 )
 
 // Run releases unused heap memory whenever the process becomes idle after a period of load.
@@ -41,13 +41,11 @@ func Run(ctx context.Context, releaseOther func()) {
 	}
 }
 
-// allocations holds the process's total of allocated bytes at the last check and at the last
-// release.
+// allocations holds two readings of the process's counter of allocated bytes.
 type allocations struct{ atCheck, atRelease uint64 }
 
-// shouldRelease reports whether to release memory now, and remembers the allocated total for
-// the next call. A garbage collection costs more with a large live heap, so releases are then
-// less frequent.
+// shouldRelease reports whether to release memory now, and updates the readings. A large live
+// heap makes garbage collection expensive, so memory is then released less often.
 func (a *allocations) shouldRelease(allocated, live uint64) bool {
 	idle := allocated-a.atCheck < idleBytes
 	a.atCheck = allocated

@@ -14,7 +14,7 @@ import (
 
 // Records holds the lines of a file that has one recipient per line.
 type Records struct {
-	Header  []string // column names; empty if the file has no header
+	Header  []string // column names (empty without a header)
 	Column  int      // column of the phone numbers, counted from 1
 	Lines   []Record
 	Skipped []int // lines with titles, totals, comments and repeated headers
@@ -23,21 +23,21 @@ type Records struct {
 // A Record is the line of one recipient.
 type Record struct {
 	Line   int
-	Phone  string   // digits, with a leading "+" if the number was written with one
+	Phone  string   // digits, with an optional leading "+"
 	Values []string // the cells as a spreadsheet displays them
 	Err    error    // the reason why the line is unusable
-	stored []string // the raw cell values, without display formatting; normalized by textfile.Fold
+	stored []string // cell values without display formatting, normalized by textfile.Fold
 }
 
 var (
-	textFormula = regexp.MustCompile(`^="([^"]*)"$`) // some programs export cells in this form to mark them as text
+	textFormula = regexp.MustCompile(`^="([^"]*)"$`) // matches ="0123", which some programs write for text cells
 	roundedID   = regexp.MustCompile(`^\d[.,]\d+[eE]\+\d\d$|^\dE\+\d\d$`)
 	longInteger = regexp.MustCompile(`^\d{16,}$`)
 )
 
 // ReadRecords reads a file of recipients. Unlike [Read], it does not stop at an invalid line,
-// but sets Record.Err. The first entry of opts.Columns selects the column with the phone
-// numbers. If that entry is missing or 0, the column is detected.
+// but sets Record.Err. opts.Columns[0] selects the column with the phone numbers. By default,
+// that column is detected automatically.
 func ReadRecords(data []byte, opts Options) (*Records, error) {
 	opts.CountryCode = cmp.Or(opts.CountryCode, "86")
 	split := textRecords
@@ -118,8 +118,8 @@ func textRecords(data []byte, opts Options) (lines []Record, err error) {
 	return lines, err
 }
 
-// numberRows builds the table in which the phone column is detected. The table has the header,
-// followed by each line that may hold a phone number.
+// numberRows prepares the input for detecting the phone column. The result holds the header,
+// followed by each line that may contain a phone number.
 func numberRows(header []string, lines []Record, country string) table {
 	rows := table{{fields: header, cells: make([]cell, len(header))}}
 	for _, r := range lines {
@@ -135,8 +135,8 @@ func numberRows(header []string, lines []Record, country string) table {
 }
 
 // cutHeader finds the header above the first phone number, and returns the lines below the
-// header. If there are several candidates, it prefers a line with a column name such as
-// "phone", and then the line with the most cells.
+// header. The best candidate is a line with a column name such as "phone". Otherwise the line
+// with the most cells wins.
 func (list *Records) cutHeader(lines []Record, country string) []Record {
 	header, best, width := -1, 0, 0
 	for i, r := range lines {
@@ -151,7 +151,7 @@ func (list *Records) cutHeader(lines []Record, country string) []Record {
 		score := r.filled()
 		named := slices.ContainsFunc(r.stored, phoneHeader.MatchString)
 		if !named && slices.ContainsFunc(r.stored, func(s string) bool { return readCell(s, country).certain }) {
-			continue // not a header: a cell has a phone number together with other text
+			continue // a line that mentions a phone number is not a header
 		}
 		if named && score > 1 {
 			score += 1 << 16
@@ -175,7 +175,7 @@ func (list *Records) add(r *Record, country string) {
 	var c cell
 	if i := list.Column - 1; i < len(r.stored) {
 		if c = readCell(r.stored[i], country); len(c.numbers) > 0 && r.stored[i] != textfile.Fold(r.Values[i]) {
-			r.Values[i] = r.stored[i] // use the raw value, because the display format may hide digits
+			r.Values[i] = r.stored[i] // the displayed value may lack digits
 		}
 	}
 	first := cmp.Or(r.stored...)
@@ -221,7 +221,9 @@ func workbookRecords(data []byte, opts Options) (lines []Record, err error) {
 		}
 		r := newRecord(y+1, append(cells, make([]string, width-len(cells))...), stored[y])
 		for x, s := range r.stored {
-			if longInteger.MatchString(s) && isNumeric(book, name, x+1, y+1) { // A numeric cell keeps only 15 digits, so this value was rounded. Write it with an exponent, so that Record.Value reports it as damaged.
+			// A numeric cell keeps only 15 digits, so the spreadsheet has rounded this value.
+			// Writing the value with an exponent makes Record.Value report an error.
+			if longInteger.MatchString(s) && isNumeric(book, name, x+1, y+1) {
 				value, _ := strconv.ParseFloat(s, 64)
 				r.Values[x] = strconv.FormatFloat(value, 'E', 5, 64)
 			} else if roundedID.MatchString(r.Values[x]) {

@@ -2,9 +2,9 @@ package service
 
 import "errors"
 
-// SetDrained(true) stops listening on all ports, even on sockets that systemd also holds open.
-// Accepted connections stay open. Only SetDrained(false) reopens the ports; the Watchdog leaves
-// them closed.
+// SetDrained(true) closes all listening ports, including systemd's copies of the sockets.
+// Accepted connections stay open. The ports stay closed until SetDrained(false), and even the
+// Watchdog does not reopen them.
 func (s *Listeners) SetDrained(drained bool) (err error) {
 	for _, l := range s.all() {
 		l.mu.Lock()

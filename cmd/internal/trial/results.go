@@ -9,8 +9,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// A trial tests a policy change on one account, and compares the account's failure rate with
-// its usual rate. The usual rate is measured over the usualPeriod before the trial.
+// A trial tests a policy change on one account. It compares the account's failure rate during
+// the trial with the rate before. usualPeriod is the length of that earlier period.
 const usualPeriod = 24 * time.Hour
 
 // ErrNoJournal means that the node keeps no message history (journal), so it cannot count the

@@ -20,15 +20,16 @@ import (
 
 // A Query selects one page of refused submits, newest first. An empty field matches all submits.
 type Query struct {
-	Account   string    `json:"account,omitempty"`
-	Phone     string    `json:"phone,omitempty"`      // in any common format, or masked like 138****8000
-	SamePhone string    `json:"same_phone,omitempty"` // a message_id; the admin API looks up that message and searches for its phone number
+	Account string `json:"account,omitempty"`
+	Phone   string `json:"phone,omitempty"` // in any common format, or masked like 138****8000
+	// SamePhone is a message_id. The admin API searches for the phone number of that message.
+	SamePhone string    `json:"same_phone,omitempty"`
 	Reason    string    `json:"reason,omitempty"`
 	Since     time.Time `json:"since,omitzero"`
 	Before    time.Time `json:"before,omitzero"`
 	After     string    `json:"after,omitempty"`    // Page.Next from the previous page
-	Limit     int       `json:"limit,omitempty"`    // maximum number of records on the page; 0 means journal.DefaultLimit
-	Unmasked  bool      `json:"unmasked,omitempty"` // if true, full phone numbers are returned, and the query is logged
+	Limit     int       `json:"limit,omitempty"`    // page size (default: journal.DefaultLimit)
+	Unmasked  bool      `json:"unmasked,omitempty"` // return full phone numbers, and log the query
 	Remote    string    `json:"-"`                  // identifies the caller in the log
 }
 
@@ -53,7 +54,7 @@ type Record struct {
 // file is damaged.
 type Loss struct {
 	Node    string    `json:"node"`
-	Account string    `json:"account,omitempty"` // empty if all accounts are affected
+	Account string    `json:"account,omitempty"` // empty means all accounts
 	Until   time.Time `json:"until"`
 }
 
@@ -112,7 +113,9 @@ func (l *Log) Find(ctx context.Context, q Query) (Page, error) {
 	sentences := refusal.Sentences()
 	for _, it := range records {
 		r := *it.Record
-		if l.opts.Hidden(r.Phone, r.At) { // the phone number was erased, but the record's node may not know that yet
+		// Hide erased phone numbers. The node that sent this record may not know about the
+		// erasure yet.
+		if l.opts.Hidden(r.Phone, r.At) {
 			continue
 		}
 		r.Sentence = sentences[r.Reason]
@@ -144,8 +147,8 @@ func newSearch(q Query, now time.Time) (search, error) {
 }
 
 // phoneCondition returns an SQL condition that selects a phone number. Unlike
-// journal.PhoneCondition, it accepts digit strings of any length, because submits are often
-// refused for a number that is too short or too long.
+// journal.PhoneCondition, it accepts digit strings of any length. Refused submits often have
+// numbers that are too short or too long.
 func phoneCondition(typed string) (string, error) {
 	if typed == "" {
 		return "", nil

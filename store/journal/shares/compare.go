@@ -7,9 +7,9 @@ import (
 )
 
 const (
-	minWeek       = 200  // a template is checked only if this many of its messages finished in the last seven days
-	minRecent     = 50   // a recent period is compared with that week only if it has this many messages
-	minExtraLost  = 10   // a drop of the delivery rate must amount to at least this many undelivered messages
+	minWeek       = 200  // minimum number of finished messages in the baseline week
+	minRecent     = 50   // minimum number of messages in a recent period
+	minExtraLost  = 10   // minimum drop of the delivery rate, in additional undelivered messages
 	minDeviations = 4    // minimum drop, in standard deviations
 	minDrop       = 0.05 // minimum drop, as a fraction of all messages
 	maxSeries     = 100

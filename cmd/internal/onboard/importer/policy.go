@@ -47,9 +47,9 @@ func (a *account) fault() string {
 	return ""
 }
 
-// document returns the imported policy as YAML. The policy may give clients more access than
-// the old gateway's configuration did. A comment at the top of the document lists each such
-// case.
+// document returns the imported policy as YAML. In some places, the new policy can be more
+// permissive than the old gateway's configuration. A comment at the top of the document lists
+// those places.
 func (c *conversion) document() ([]byte, error) {
 	body, err := policy{c.accounts, c.routes}.encode()
 	if err != nil {

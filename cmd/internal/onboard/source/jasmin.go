@@ -49,8 +49,8 @@ func (r *reader) jasminMessage(fields, content string) {
 	}
 }
 
-// jasminContent decodes the "content" field of a Jasmin log line. The value starts at s[0]. It
-// is a string literal of Python 2 or 3, or unquoted text.
+// jasminContent decodes the value of the "content" field in a Jasmin log line. s must begin
+// with that value, which is either a Python string literal or unquoted text.
 func jasminContent(s string) (string, bool) {
 	isUnicode := hasPrefix(s, `u'`, `u"`)
 	if isUnicode || hasPrefix(s, `b'`, `b"`) {

@@ -25,14 +25,14 @@ type Options struct {
 	Format   string // one of the names in formatNames
 	Column   string // name or number of the column that has the texts
 	Sheet    string // name of the sheet of an .xlsx file
-	Null     bool   // true if texts end with a NUL byte instead of a line break
-	Alphabet string // alphabet of data_coding 0 in a packet capture; see alphabetNames
+	Null     bool   // texts end with a NUL byte instead of a line break
+	Alphabet string // alphabet of data_coding 0 in a packet capture (see alphabetNames)
 
 	// Damaged is an optional callback for plain text files. It receives each line that cannot
-	// be decoded. If it is nil, such lines are skipped.
+	// be decoded. Without the callback, such lines are skipped.
 	Damaged func(line int, raw string)
 
-	namedCSV bool // true if the file name ends with .csv or .tsv
+	namedCSV bool // the file name ends with .csv or .tsv
 }
 
 // A FlagSet defines command-line flags. The result of cobra's Command.Flags implements it.
@@ -83,8 +83,8 @@ type reader struct {
 
 	lineEnd byte
 	line    int  // number of the last line that was read
-	utf16   bool // true if the input is converted from UTF-16
-	gbk     bool // true if the first bytes of the input are GB18030 text
+	utf16   bool // the input is converted from UTF-16
+	gbk     bool // the input begins with GB18030 text
 
 	parts     map[partKey]map[uint8]string // received parts of incomplete messages
 	partBytes int                          // estimated memory use of the stored parts
@@ -128,7 +128,9 @@ func (r *reader) setInput(in io.Reader) {
 	head, err := r.in.Peek(headSize)
 	r.head = string(head)
 	if err == io.EOF {
-		r.in.Reset(strings.NewReader(r.head)) // head holds the whole input. Reading a terminal again after EOF would block.
+		// The whole input is already in r.head, so read from there. Reading a terminal again
+		// after EOF would block.
+		r.in.Reset(strings.NewReader(r.head))
 	} else {
 		r.err = cmp.Or(r.err, err)
 	}

@@ -38,10 +38,10 @@ const (
 // A Summary says how a file was read. It contains no message text.
 type Summary struct {
 	Format     string
-	Encodings  []string // encodings of the texts, in order of appearance; empty if all texts are ASCII
+	Encodings  []string // non-ASCII encodings of the texts, in order of appearance
 	Sheet      string
-	Column     int    // column of the texts, counted from 1; 0 if the file is not a table
-	ColumnName string // empty if the table has no header
+	Column     int    // column of the texts, counted from 1 (0 without a table)
+	ColumnName string // header of that column, or empty
 	Texts      int
 	Skipped    map[string]int // number of skipped items for each reason
 }
