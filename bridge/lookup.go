@@ -33,9 +33,9 @@ type submitted struct {
 	messages  []storedMessage
 }
 
-// findOwn finds an account's messages by message_id and source address. In SMPP, the address
-// must match to prove that the ESME owns the message. Here the account already proves that, so
-// findOwn allows an empty address and ignores its TON. If there is no such message, the error
+// findOwn finds an ESME account's messages by message_id and source address. SMPP uses the
+// source address to check that the ESME owns the message. The bridge checks the account, so
+// findOwn allows an empty address and ignores the TON. If there is no such message, the error
 // is a *smpp.StatusError with ESME_RINVMSGID.
 func (o *operations) findOwn(account, messageID, source string) (submitted, error) {
 	for _, shape := range allShapes {
@@ -57,9 +57,9 @@ func (o *operations) findOwn(account, messageID, source string) (submitted, erro
 	return submitted{}, &smpp.StatusError{Status: smpp.StatusInvMsgID, Err: errNoSuchMessage}
 }
 
-// lookupGroup returns all messages of the submit_multi whose message_id has the number n. If n
-// does not belong to a submit_multi, it returns only message n. It omits messages that the
-// store has already deleted.
+// lookupGroup returns all messages that share the message_id with the number n. Only a
+// submit_multi has more than one such message. Messages that the store has already deleted are
+// omitted.
 func (o *operations) lookupGroup(n store.Number) ([]storedMessage, error) {
 	numbers, err := o.state.Store.Group(n)
 	if err != nil {
@@ -109,9 +109,8 @@ func (o *operations) findNewest(messageID string) (newest storedMessage, err err
 	return newest, nil
 }
 
-// lookupWhole returns message n, unless n is a part of a long message. For a part, it returns
-// the joined message. If some parts have not arrived yet, it returns the first part, which
-// represents the whole message.
+// lookupWhole returns message n. If n is a part of a long message, the result is the joined
+// message instead. While parts are still missing, the first part stands for the whole message.
 func (o *operations) lookupWhole(n store.Number) (storedMessage, error) {
 	m, err := o.lookup(n)
 	if err != nil {
@@ -125,8 +124,8 @@ func (o *operations) lookupWhole(n store.Number) (storedMessage, error) {
 		if err == nil {
 			return o.lookup(first)
 		}
-		// SetOf fails if the missing parts have arrived since the lookup above. Check for that
-		// case.
+		// SetOf fails if the last parts have just arrived and the message has been joined. So
+		// look up n again.
 		if m, err = o.lookup(n); err == nil && m.status.State == store.StateJoined {
 			return o.lookup(m.status.Whole)
 		}

@@ -17,10 +17,9 @@ const (
 	// overdueReads is the maximum number of messages that one Prometheus scrape reads. After
 	// this limit is reached, the scrape still reads the first message of each remaining queue.
 	overdueReads = 20_000
-	// overdueMinAge is how long a message must have been due before later scrapes may start
-	// reading behind it. A queue is ordered by due time, and retries can still be inserted
-	// among the recently due messages. A scrape that started behind those would miss the
-	// retries.
+	// Later scrapes may skip a message only after it has been due for overdueMinAge. A queue is
+	// ordered by due time, and retries can still be inserted among the recently due messages.
+	// Skipping that part of the queue would miss these retries.
 	overdueMinAge = 30 * time.Second
 )
 
@@ -35,9 +34,9 @@ type overdueGauge struct {
 	current *policy.Current
 
 	mu      sync.Mutex
-	policy  *policy.Policy         // guarded by mu; the policy that was used to compute g.skipped
+	policy  *policy.Policy         // policy used to compute g.skipped, guarded by mu
 	skipped map[sendQueue]offHours // guarded by mu
-	reads   int                    // guarded by mu; number of reads left in this scrape
+	reads   int                    // reads left in this scrape, guarded by mu
 }
 
 // A sendQueue identifies one account's queue for one priority level (see dispatch.Lanes).
@@ -46,7 +45,8 @@ type sendQueue struct {
 	account string
 }
 
-// offHours describes the messages at the front of a queue that are outside their sending hours.
+// offHours describes the front of a queue, where all messages are waiting for their sending
+// hours.
 type offHours struct {
 	last  store.DueCursor
 	until time.Time // earliest time at which one of these messages can be sent
@@ -88,7 +88,9 @@ func (g *overdueGauge) age(q sendQueue, now time.Time) time.Duration {
 	front := g.skipped[q]
 	for after, limit := front.last, 1; limit > 0; limit = min(256, g.reads) {
 		items, next, err := g.node.Store.DueOf(q.lane, q.account, after, now.UnixMilli(), limit)
-		if err != nil || len(items) == 0 { // the error is not logged here, because the dispatcher logs errors for the same queues
+		// An error is not logged here. The dispatcher reads the same queues and logs such
+		// errors.
+		if err != nil || len(items) == 0 {
 			return 0
 		}
 		for i := range items {
@@ -111,8 +113,8 @@ func (g *overdueGauge) age(q sendQueue, now time.Time) time.Duration {
 	return 0
 }
 
-// hoursOf returns the sending hours of a message. If the policy has no template or route for
-// the message, it returns the whole day. The caller must hold g.mu.
+// hoursOf returns the sending hours of a message. A message without a template or route in the
+// policy has unrestricted hours. The caller must hold g.mu.
 func (g *overdueGauge) hoursOf(m *store.Message) configs.Hours {
 	if g.policy == nil {
 		return configs.Hours{}

@@ -15,7 +15,7 @@ import (
 // This file contains aliases for backward compatibility. Each name is documented in the package
 // that defines it.
 
-// These types are used to call an SMS API and to query earlier calls.
+// These types are used to send SMS through a provider's API, and to query the results.
 type (
 	Sender    = provider.Sender
 	Call      = provider.Call
@@ -108,7 +108,7 @@ var (
 
 // CheckPolicy returns an error if a Bridge cannot use the policy document. The document must
 // already have passed the validation in package configs. CheckPolicy also compiles the
-// templates, which can reveal more errors. Call it before committing a policy.
+// templates, which can reveal more errors. Call CheckPolicy before committing a policy.
 func CheckPolicy(doc *configs.Policy) error { return policy.Check(doc) }
 
 // MaskNumber hides the middle digits of a phone number.

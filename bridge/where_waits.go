@@ -19,11 +19,13 @@ import (
 
 // A Wait is one reason why a message is not sent yet. The manual lists the reasons.
 type Wait struct {
-	Reason string    `json:"reason"`
-	Detail string    `json:"detail"` // a sentence for operators
-	Route  string    `json:"route,omitempty"`
-	Code   string    `json:"code,omitempty"` // the API's error code if the route is failing, or the approval state of an unusable template or sender name
-	Until  time.Time `json:"until,omitzero"`
+	Reason string `json:"reason"`
+	Detail string `json:"detail"` // a sentence for operators
+	Route  string `json:"route,omitempty"`
+	// For a failing route, Code is the API's error code. For an unusable template or sender
+	// name, Code is the provider's approval state.
+	Code  string    `json:"code,omitempty"`
+	Until time.Time `json:"until,omitzero"`
 }
 
 // waitExplainer finds the reasons why a message is not sent yet.
@@ -35,8 +37,8 @@ type waitExplainer struct {
 }
 
 // explain returns all reasons why a message is not sent yet. A waiting message has at least one
-// reason. A long message is not matched to a template until it is sent, so explain matches it
-// and sets the template and class in m.
+// reason. A multipart message is stored without a template. For such a message, explain finds
+// the template and writes the template and class to m.
 func (x *waitExplainer) explain(ctx context.Context, m *store.Message, st *store.Status) []Wait {
 	if st.State == store.StatePart {
 		return []Wait{{Reason: "parts", Detail: "Other parts of the long message have not arrived."}}
@@ -75,7 +77,7 @@ func notDue(m *store.Message, st *store.Status) Wait {
 		return Wait{Reason: "retry", Until: until, Detail: "The last attempt sent nothing and will be repeated."}
 	case st.DueAt <= m.SendAt:
 		return Wait{Reason: "schedule", Until: until, Detail: "The schedule_delivery_time has not come."}
-	default: // the message is neither retried nor scheduled, so a per-phone limit must have postponed it
+	default: // only a per-phone limit remains as the cause
 		return Wait{Reason: "phone_limit", Until: until, Detail: "The phone has reached its limit per minute, hour or day."}
 	}
 }
@@ -83,7 +85,9 @@ func notDue(m *store.Message, st *store.Status) Wait {
 // policyWaits returns the pauses, budgets, sending hours and route problems that delay a
 // message at the given time. The argument "leader" is nil if no leader has answered.
 func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *senderState) (list []Wait) {
-	pauses, _ := x.policy.LoadPauses() // The error is ignored: the last known pauses are still returned, and FollowPauses logs it.
+	// On an error, LoadPauses still returns the last known pauses. The error is ignored here,
+	// because FollowPauses logs such errors.
+	pauses, _ := x.policy.LoadPauses()
 	if pauses.Has(policy.PauseAccount, m.Account) {
 		list = append(list, Wait{Reason: "account_paused", Detail: "An operator has paused the account."})
 	}
@@ -113,7 +117,9 @@ func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *send
 			continue
 		}
 		reasons := routeWaits(r, m, pauses, leader)
-		if len(reasons) == 0 && choice.Includes(r.Name) { // this route works, so problems of other routes do not delay the message
+		// One working route is enough. Problems of the other routes then do not delay the
+		// message.
+		if len(reasons) == 0 && choice.Includes(r.Name) {
 			return list
 		}
 		blocked = append(blocked, reasons...)

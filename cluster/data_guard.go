@@ -29,8 +29,8 @@ import (
 var ErrOutdated = errors.New("this node's data are an old copy, or a second node runs under its node_id: it has no vote until " +
 	"it is joined again; stop it if it is a second node; if the others have no majority without it, start them or use recover")
 
-// ErrOtherNode means that the data directory belongs to a node with another id. Start returns
-// an error that wraps it.
+// ErrOtherNode means that the data directory belongs to a node with another id. Start then
+// returns an error that wraps ErrOtherNode.
 var ErrOtherNode = errors.New("the data directory belongs to another node")
 
 // A condition says whether a node's data can be trusted. Nodes send these values to each other,
@@ -39,7 +39,7 @@ type condition byte
 
 const (
 	dataIntact   condition = 0
-	dataEmpty    condition = 1 // the log is empty, and no leader has added the node to its cluster
+	dataEmpty    condition = 1 // empty log, and not yet added to a cluster
 	dataOutdated condition = 2
 )
 
@@ -70,12 +70,12 @@ type dataGuard struct {
 	node *Node
 	run  string // random value that distinguishes processes with the same node id
 
-	saving sync.Mutex // serializes updates, so that mu is not held during a disk write
+	saving sync.Mutex // serializes updates, including their disk writes
 
 	mu     sync.Mutex
-	record guardRecord          // guarded by mu; the Seen map is never modified in place
-	others map[string]condition // guarded by mu; each member's condition when this node last dialled it
-	logged map[string]time.Time // guarded by mu; when each recent warning was logged
+	record guardRecord          // guarded by mu (the Seen map is copy-on-write)
+	others map[string]condition // each member's condition at the last dial, guarded by mu
+	logged map[string]time.Time // time of each recent warning, guarded by mu
 }
 
 // loadDataGuard reads the node's guardRecord from the stable store.
@@ -103,7 +103,8 @@ func (s *dataGuard) get() guardRecord {
 	return s.record
 }
 
-// update modifies the record on disk and then in memory. A disk error also stops the node.
+// update modifies the guardRecord on disk and then in memory. A disk error is fatal for the
+// node.
 func (s *dataGuard) update(change func(*guardRecord)) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
@@ -126,11 +127,11 @@ func (s *dataGuard) update(change func(*guardRecord)) error {
 	return nil
 }
 
-// lastIndex returns the highest of three indexes: the last entry of the Raft log, the last
-// entry applied to the state file, and the floor. Even after a crash, the result is at least as
-// high as any applied index that the node has reported.
+// lastIndex returns the maximum of the Raft log's last index, the state file's applied index,
+// and the floor. The result is never below an applied index that this node has reported, even
+// after a crash.
 func (s *dataGuard) lastIndex() uint64 {
-	last, _ := s.node.wal.LastIndex() // the error is ignored, because it occurs only after the log is closed
+	last, _ := s.node.wal.LastIndex() // fails only after the log is closed
 	applied, _ := s.node.store.Applied()
 	return max(last, applied, s.get().Floor.Index)
 }
@@ -186,7 +187,8 @@ func (s *dataGuard) recordMembers() {
 			seen[id] = s.seen(id)
 		}
 	}
-	_ = s.update(func(r *guardRecord) { // the error can be ignored, because a failed write stops the node
+	// The error is ignored, because a failed write already stops the node.
+	_ = s.update(func(r *guardRecord) {
 		r.Seen = seen
 		if member {
 			r.Owner = s.node.cfg.NodeID

@@ -7,8 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// These errors mean that a proposed command never entered the Raft log. An error from Propose
-// that matches one of them also matches store.ErrNotProposed.
+// These errors mean that a proposed command never entered the Raft log. Propose wraps each of
+// them together with store.ErrNotProposed.
 var (
 	// ErrNotLeader means that another node leads, or that there is no leader.
 	ErrNotLeader = errors.New("this node does not lead")
@@ -24,7 +24,8 @@ var (
 	ErrShutdown = errors.New("the node is shut down")
 )
 
-// ErrNotEncrypted means that a non-loopback address is used without TLS. Start wraps it.
+// ErrNotEncrypted means that a non-loopback address is used without TLS. Start then returns an
+// error that wraps ErrNotEncrypted.
 var ErrNotEncrypted = errors.New("not a loopback address, and the transport is not encrypted: permit it explicitly (insecure) or use loopback")
 
 // ErrLogLost means that the Raft log does not match the store's state file: log entries or the

@@ -9,10 +9,11 @@ import (
 	"time"
 )
 
-// Hours is the daily period (in UTC+8) in which a class of messages, such as promotions, may be
-// sent. The zero value is the whole day.
+// Hours is the daily period in which messages of a class may be sent. Times are in UTC+8. The
+// zero value is the whole day.
 type Hours struct {
-	From, To time.Duration // times since midnight; if To < From, the period includes midnight
+	// From and To are times since midnight. If To < From, the period crosses midnight.
+	From, To time.Duration
 }
 
 // beijing is the UTC offset of China, which has no daylight saving time.
@@ -80,9 +81,9 @@ func (h Hours) OpenFor(now time.Time) time.Duration {
 // pause returns the length of the daily pause, in which sending is not allowed.
 func (h Hours) pause() time.Duration { return (h.From - h.To + day) % day }
 
-// FirstPause looks for the first pause between start and start+d, and returns its length, or 0
-// if there is none. A pause is the daily period outside the sending hours. If start is inside a
-// pause, only the rest of that pause counts.
+// FirstPause returns the length of the first pause between start and start+d. A pause is the
+// daily period outside the sending hours. If start is inside a pause, only the rest of that
+// pause counts. Without a pause, the result is 0.
 func (h Hours) FirstPause(start time.Time, d time.Duration) time.Duration {
 	if wait := h.Wait(start); wait > 0 {
 		return wait
@@ -103,9 +104,9 @@ func (h Hours) within(outer Hours) bool {
 // mainland.
 func PromotionHours() Hours { return Hours{From: 8 * time.Hour, To: 20 * time.Hour} }
 
-// IsPromotion reports whether [PromotionHours] apply to a template. They apply to templates of
-// the class "promotion". They also apply to a template of a user-defined class if its text ends
-// with the opt-out notice 拒收请回复R. They never apply to international templates.
+// IsPromotion reports whether [PromotionHours] apply to a template. These hours apply to the
+// class "promotion". In a user-defined class, they apply to templates that end with the opt-out
+// notice 拒收请回复R. International templates are always exempt.
 func (p *Policy) IsPromotion(t *Template) bool {
 	if t.Class == ClassOTP || t.Class == ClassNotice || cmp.Or(t.Numbers, p.Classes[t.Class].Numbers) == NumbersInternational {
 		return false
@@ -113,7 +114,7 @@ func (p *Policy) IsPromotion(t *Template) bool {
 	return t.Class == ClassPromotion || strings.HasSuffix(strings.TrimRight(t.Approved(), "。. "), "拒收请回复R")
 }
 
-// ExtendsValidity reports whether the time spent waiting for the sending hours is added to a
-// message's validity period. It is always false for urgent classes, because a one-time code is
-// useless after a long delay.
+// ExtendsValidity reports whether waiting for the sending hours extends a message's validity
+// period. The result is always false for urgent classes, because a one-time code is useless
+// after a long delay.
 func (c *Class) ExtendsValidity() bool { return !c.Urgent && c.OffHours != OffHoursCount }

@@ -16,7 +16,7 @@ import (
 type PolicySource struct {
 	Files    []string // paths of the files, sorted by name
 	contents [][]byte
-	dir      string // the directory, or "" if the source is a single file
+	dir      string // the directory, or "" for a single file
 }
 
 // ReadPolicy returns the document in a policy file or directory. See [PolicySource.Document].
@@ -35,9 +35,9 @@ func ReadPolicySource(path string) (PolicySource, error) {
 		b, err := readDocument(path)
 		return PolicySource{Files: []string{path}, contents: [][]byte{b}}, err
 	}
-	// In a mounted Kubernetes ConfigMap, each file is a link into the directory "..data". An
-	// update replaces "..data" atomically, but adds and removes the file links only later. So
-	// read "..data" itself, and start again if it was replaced during the read.
+	// In a mounted Kubernetes ConfigMap, each file is a symlink into the directory "..data".
+	// Kubernetes replaces "..data" atomically, but updates the set of symlinks only later. So
+	// read "..data" directly, and start again if that directory was replaced during the read.
 	link := filepath.Join(path, "..data")
 	for {
 		before, err := os.Readlink(link)
@@ -146,9 +146,9 @@ func (j *policyJoin) add(file string, content []byte) {
 	}
 }
 
-// prepareForJoin adds offset to all line numbers. It also avoids three forms that the YAML
-// encoder sometimes writes incorrectly: it removes comments, turns block scalars into quoted
-// strings, and replaces empty values with "null".
+// prepareForJoin adds offset to all line numbers. It also works around bugs in the YAML
+// encoder. Comments are removed, block scalars become quoted strings, and empty values become
+// "null".
 func prepareForJoin(n *yaml.Node, offset int) {
 	n.Line += offset
 	n.HeadComment, n.LineComment, n.FootComment = "", "", ""
@@ -180,7 +180,7 @@ func (j *policyJoin) check(dir string) error {
 	for _, f := range whole.faults {
 		if i, _ := slices.BinarySearch(j.offsets, f.Line); i > 0 {
 			j.files[i-1].addAt(f.Line-j.offsets[i-1], f.Key, f.Msg)
-		} else { // The error concerns a key that no file sets, so it is reported for the directory.
+		} else { // no file sets this key, so the error names the directory
 			faults = append(faults, f)
 		}
 	}

@@ -65,7 +65,8 @@ const MaxPriority = 1000
 // MaxRoutes is the maximum number of routes in a policy.
 const MaxRoutes = 64
 
-// checkAccountRoutes checks that every account has a route and names only existing routes.
+// checkAccountRoutes checks that every ESME account has a route. It also checks that the routes
+// named by an account exist.
 func (c *policyCheck) checkAccountRoutes() {
 	if len(c.Routes) > MaxRoutes {
 		c.addf("routes", "there are %d; allowed: %d", len(c.Routes), MaxRoutes)
@@ -110,7 +111,7 @@ func (c *policyCheck) checkPercentages(key string, a *Account) {
 	}
 }
 
-// Serves reports whether the account may use the route.
+// Serves reports whether the ESME account may use the route.
 func (r *Route) Serves(a *Account) bool {
 	return r.Name == a.Route || slices.Contains(a.Routes, r.Name) || a.Route == "" && len(a.Routes) == 0 && !r.OnlyNamed
 }

@@ -17,14 +17,14 @@ func (t NodeTraces) check(c *checker) {
 	if t.Endpoint == "" {
 		return
 	}
-	// The URL can contain a token, so the error does not repeat it.
+	// The error message omits the URL, which can contain a secret token.
 	if u, err := url.Parse(t.Endpoint); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.Path == "" {
 		c.addf("traces.endpoint", "is not a full URL; allowed: http or https with a path, such as http://127.0.0.1:4318/v1/traces")
 	}
 }
 
 func (t Traces) check(c *checker) {
-	if !(t.Percent >= 0 && t.Percent <= 100) { // The condition is negated so that it refuses NaN.
+	if !(t.Percent >= 0 && t.Percent <= 100) { // the negated form also rejects NaN
 		c.addf("traces.percent", "%v is out of range; allowed: 0 to 100", t.Percent)
 	}
 	c.between("traces.client_rate", t.ClientRate, 0, 10000)

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// AwaitBinds waits until each currently open connection is bound or closing, or until ctx ends.
-// Use it before Drain, which would refuse the binds that are in progress. First stop accepting
-// connections, then call AwaitBinds with a short timeout, and then call Drain.
+// AwaitBinds waits until every open connection has completed its bind or is closing. It also
+// returns when ctx ends. Drain refuses binds that are in progress, so call AwaitBinds first,
+// with a short timeout. Stop accepting connections before either call.
 func (s *Server) AwaitBinds(ctx context.Context) {
 	s.mu.Lock()
 	waiting := s.snapshotLocked()

@@ -40,7 +40,8 @@ func (s *Session) startBinding() bool {
 }
 
 // finishBind completes a bind that the backend has accepted. If the session has ended in the
-// meantime, no response is sent. If a drain has started, the bind is refused.
+// meantime, no response is sent. If the session has started to drain, the bind is refused after
+// all.
 func (s *Session) finishBind(seq uint32, resp *BindResp, opts Options) {
 	s.frames.SetMax(MaxPDU)
 	resp.SystemID = opts.SystemID

@@ -5,13 +5,13 @@ import (
 	"log/slog"
 )
 
-// The received method counts a PDU from the ESME in the metrics and logs its header.
+// The method "received" records an incoming PDU in the metrics, and logs the PDU's header.
 func (s *Session) received(h *Header) {
 	s.metrics.in(h)
 	s.logPDU("pdu received", h.ID, h.Status, h.Sequence)
 }
 
-// The sent method counts a PDU to the ESME in the metrics and logs its header.
+// The method "sent" records an outgoing PDU in the metrics, and logs the PDU's header.
 func (s *Session) sent(id CommandID, st Status, seq uint32) {
 	s.metrics.out(id, st)
 	s.logPDU("pdu sent", id, st, seq)
@@ -28,8 +28,8 @@ func (s *Session) logPDU(msg string, id CommandID, st Status, seq uint32) {
 		slog.Uint64("seq", uint64(seq)), slog.String("status", st.String()))
 }
 
-// logEnd counts and logs the end of the session. Connections that end without a bind are mostly
-// health checks and port scans, so they are logged at debug level.
+// logEnd records the end of the session in the metrics and the log. Connections that never
+// bound are logged at debug level, because most are health checks or port scans.
 func (s *Session) logEnd(bound bool) {
 	s.mu.Lock()
 	why, err := s.end, s.endErr

@@ -72,8 +72,8 @@ func checkLanguage(dataCoding byte, header, text string) error {
 }
 
 // trimTerminator removes trailing NULs from a text, because some clients include the terminator
-// of a C string. It does not change GSM 7-bit text, where 0x00 means "@". It does not change
-// ASCII text either, which might really be GSM 7-bit (see decodeASCII).
+// of a C string. GSM 7-bit text is not changed, because 0x00 means "@" there. Text that is
+// declared as ASCII might really be GSM 7-bit, so it is not changed either (see decodeASCII).
 func trimTerminator(dataCoding byte, defaultAlphabet Alphabet, octets string) string {
 	if !strings.HasSuffix(octets, "\x00") {
 		return octets
@@ -84,7 +84,8 @@ func trimTerminator(dataCoding byte, defaultAlphabet Alphabet, octets string) st
 	}
 	end := len(strings.TrimRight(octets, "\x00"))
 	if a == AlphabetUCS2 {
-		end += end % 2 // Keep a zero byte that is the second half of the last character.
+		// The last UCS-2 character may end in a zero byte. Keep that byte.
+		end += end % 2
 	}
 	return octets[:end]
 }

@@ -23,14 +23,16 @@ type beginKey struct{ node, body string }
 
 // beginWatches holds the watches of a store.
 type beginWatches struct {
-	mu      sync.Mutex
-	leader  string                   // guarded by mu; node that sent the last Lead command, or "" if unknown
+	mu sync.Mutex
+	// leader is the node that sent the last Lead command, or "" if that node is unknown. The
+	// field is guarded by mu.
+	leader  string
 	waiting map[beginKey]*BeginWatch // guarded by mu
 }
 
-// WatchBegin starts a watch, which the caller must stop. A node must call WatchBegin before
-// every Begin that it proposes. If an identical Begin is already watched, the new watch
-// replaces the old one. So the old watch cannot get the new command's result by mistake.
+// WatchBegin starts a watch, which the caller must stop. A node must call WatchBegin before it
+// proposes any Begin command. The new watch replaces any watch for an identical command. So the
+// old watch cannot get the new command's result by mistake.
 func WatchBegin(s *Store, node string, cmd *Begin) *BeginWatch {
 	all := &s.begins
 	w := &BeginWatch{all: all, key: beginKey{node, string(Encode(0, cmd)[envelopeSize:])}}
@@ -43,8 +45,8 @@ func WatchBegin(s *Store, node string, cmd *Begin) *BeginWatch {
 	return w
 }
 
-// Result returns the result of the Begin, or nil if this store has not applied it. It also
-// returns nil if the store received the Begin's changes through a snapshot.
+// Result returns the result of the Begin command, or nil if this store has not applied the
+// command. The result is also nil if the command's changes arrived in a snapshot.
 func (w *BeginWatch) Result() *BeginResult {
 	w.all.mu.Lock()
 	defer w.all.mu.Unlock()
@@ -60,8 +62,9 @@ func (w *BeginWatch) Stop() {
 	}
 }
 
-// The method "applied" gives the result of a Begin to its watch, and records the leader that a
-// Lead names. The store calls it for every entry, in log order.
+// The store calls the method "applied" for every Raft entry, in log order. For a Begin command,
+// the method passes the result to the matching watch. For a Lead command, it records the new
+// leader.
 func (all *beginWatches) applied(e *Entry, r Result) {
 	switch r := r.(type) {
 	case *BeginResult:
@@ -72,7 +75,9 @@ func (all *beginWatches) applied(e *Entry, r Result) {
 			delete(all.waiting, w.key)
 		}
 	case None:
-		_, cmd, _ := Decode(e.Command) // Decode fails only for an entry without a command, and cmd is then nil.
+		// The error is ignored. Decode fails only for an entry without a command, and cmd is
+		// then nil.
+		_, cmd, _ := Decode(e.Command)
 		if lead, ok := cmd.(*Lead); ok {
 			all.setLeader(lead.Node)
 		}

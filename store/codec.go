@@ -6,18 +6,17 @@ import (
 	"fmt"
 )
 
-// These are the limits of encoded values. Decode refuses larger values, and a Raft log entry
-// that cannot be decoded would stop every node, even after a restart. To prevent that, Encode
-// truncates values to these limits. Real values are much smaller, because SMPP and the policy
-// restrict them.
+// These are the limits of encoded values. Decode refuses larger values. An undecodable Raft log
+// entry would stop every node, even after a restart. So Encode truncates values to these
+// limits. Real values are much smaller, because SMPP and the policy restrict them.
 const (
 	maxErr       = 8                  // length of a receipt's err field
 	maxCode      = 64                 // length of the provider's result code
 	maxString    = 4096               // length of a name, address or key
-	maxSubmitted = 1 << 18            // length of a submitted text; 65,535 octets of GSM 7-bit fit after conversion to UTF-8
+	maxSubmitted = 1 << 18            // length of a submitted text in UTF-8 (fits 65,535 GSM octets)
 	maxText      = 255 * maxSubmitted // length of a long message after its parts are joined
 	maxDocument  = 1 << 26            // length of a policy document
-	maxLeap      = 1 << 40            // ids that one Recover command may skip; a counter has room for 2^23 such skips
+	maxLeap      = 1 << 40            // IDs that one Recover command may skip (allows 2^23 recoveries)
 	maxTime      = 1 << 47            // latest time in Unix ms, which is in the year 6429
 )
 
@@ -47,9 +46,9 @@ func appendTime(b []byte, ms int64) []byte {
 	return binary.AppendUvarint(b, uint64(min(max(ms, 0), maxTime)))
 }
 
-// A decoder reads the output of the append functions. It is strict: numbers must have their
-// shortest form, booleans must be 0 or 1, counts must fit the remaining input, and trailing
-// bytes are an error. After the first error, all reads return zero values.
+// A decoder reads the output of the append functions. It is strict. Numbers must have their
+// shortest form, and booleans must be 0 or 1. The length of a list must fit the remaining
+// input, and trailing bytes are an error. After the first error, all reads return zero values.
 type decoder struct {
 	b   []byte
 	off int
@@ -108,7 +107,7 @@ func (d *decoder) uvarint() uint64 {
 		d.fail("number")
 		return 0
 	}
-	if d.b[d.off+n-1] == 0 { // a final zero byte means that the number has a shorter encoding
+	if d.b[d.off+n-1] == 0 { // the shortest encoding never ends with a zero byte
 		d.fail("overlong number")
 		return 0
 	}
@@ -135,7 +134,8 @@ func (d *decoder) varint() int64 {
 	return int64(v>>1) ^ -int64(v&1)
 }
 
-// count reads the number of elements that follow. Each element takes at least size bytes.
+// count reads the length of a list. The argument is the minimum size of an element in bytes.
+// count fails if the remaining input is too short for the list.
 func (d *decoder) count(size int) int {
 	v := d.uvarint()
 	if v > uint64(d.left()/size) {

@@ -11,11 +11,13 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// A DayCount counts the messages of one day (UTC+8), route and template. A message counts on
-// the day of the API call that sent it, even if its outcome becomes known later.
+// A DayCount holds the message totals for one day (UTC+8), route and template. A message
+// belongs to the day on which it was sent to the API. This holds even if the delivery result
+// arrives on a later day.
 type DayCount struct {
-	Day      string // yyyymmdd
-	Route    string // empty if the record of the API call was lost in a cluster recovery
+	Day string // yyyymmdd
+	// Route is empty if a cluster recovery lost the record of the API call.
+	Route    string
 	Template string // TemplateCode of the API call
 
 	Sent      uint64 // messages that the provider accepted
@@ -29,7 +31,7 @@ type DayCount struct {
 	Uncertain uint64
 }
 
-// dayCountRetention is how long day counts are kept, in ms.
+// dayCountRetention is how long a DayCount is kept, in ms.
 const dayCountRetention = 40 * 24 * 3600 * 1000
 
 // zone is the offset of the time zone UTC+8, in ms.
@@ -48,7 +50,7 @@ type dayKey struct {
 type dayCount struct {
 	dayKey
 	DayCount
-	dirty bool // true if the counts have changed since they were written to the state file
+	dirty bool // changed since the last write to the state file
 }
 
 func (c *dayCount) fileKey() []byte {
@@ -77,12 +79,13 @@ func decodeDay(k, v []byte) (DayCount, error) {
 	return c, cmp.Or(key.end(), d.end())
 }
 
-// day returns the counts for the day, route and template of an API call. It marks them as
-// changed.
+// day returns the dayCount for the day, route and template of an API call. It also marks that
+// dayCount as changed.
 func (t *txn) day(a *attemptRecord) *dayCount {
 	k := dayKey{day: (a.begun + zone) / (24 * 3600 * 1000), route: a.route, template: a.template}
 	c := t.lastDay
-	if c == nil || c.dayKey != k { // consecutive API calls usually have the same key, so lastDay saves this lookup
+	// Consecutive API calls usually have the same key, so t.lastDay avoids most map lookups.
+	if c == nil || c.dayKey != k {
 		c = t.days[k]
 	}
 	if c == nil {
@@ -108,8 +111,8 @@ func (t *txn) book(a *attemptRecord, m *memberRecord, s *Status) {
 	c.Segments += uint64(m.segments)
 }
 
-// unbook reverses txn.book for a message that turns out to be unsent. If purgeDays has deleted
-// the day in the meantime, the counts are already 0 and stay 0.
+// unbook reverses txn.book when a message turns out not to have been sent. The totals never
+// drop below 0, even if purgeDays has deleted the day in the meantime.
 func (t *txn) unbook(a *attemptRecord, m *memberRecord, s *Status) {
 	if !s.Booked {
 		return
@@ -120,8 +123,8 @@ func (t *txn) unbook(a *attemptRecord, m *memberRecord, s *Status) {
 	c.Segments -= min(c.Segments, uint64(m.segments))
 }
 
-// bookEnd adds a message's final state to the day counts of the given attempt. It counts only
-// messages that were sent or are uncertain.
+// bookEnd adds a message's final state to the dayCount of the given API call. It ignores
+// messages that were certainly not sent.
 func (t *txn) bookEnd(a *attemptRecord, was *Status, e *end) {
 	switch {
 	case e.attempt == nil && !was.Booked:
@@ -137,7 +140,7 @@ func (t *txn) bookEnd(a *attemptRecord, was *Status, e *end) {
 	}
 }
 
-// flushDays writes the day counts that have changed.
+// flushDays writes each changed dayCount to the state file.
 func (t *txn) flushDays() {
 	for _, c := range t.dirtyDays {
 		c.dirty = false
@@ -146,9 +149,9 @@ func (t *txn) flushDays() {
 	t.dirtyDays = t.dirtyDays[:0]
 }
 
-// purgeDays deletes day counts older than dayCountRetention. It sees only counts that have been
-// written, so it calls flushDays first. Otherwise nodes that group Raft log entries into
-// different transactions could delete different counts.
+// purgeDays deletes the totals that are older than dayCountRetention. It scans only the state
+// file, so it calls flushDays first. Otherwise the result would depend on when each node last
+// flushed, and the nodes could diverge.
 func (t *txn) purgeDays(maxRecords int) (more bool) {
 	t.flushDays()
 	oldest := dayName(t.meta.clock - dayCountRetention)
@@ -166,7 +169,7 @@ func (t *txn) purgeDays(maxRecords int) (more bool) {
 	})
 }
 
-// key returns the key of the counts in machine.days.
+// key returns the key of c in the map machine.days.
 func (c *DayCount) key() (dayKey, error) {
 	at, err := time.Parse("20060102", c.Day)
 	if err != nil {
@@ -185,8 +188,8 @@ func (l *loadedState) loadDay(_ *bolt.Tx, k, v []byte) error {
 	return err
 }
 
-// Days returns the counts for an inclusive range of dates (yyyymmdd), sorted by day, route and
-// template. Counts are kept for 40 days.
+// Days returns the message totals for an inclusive range of dates (yyyymmdd). The result is
+// sorted by day, route and template. Totals are kept for 40 days.
 func (s *Store) Days(from, to string) ([]DayCount, error) {
 	var days []DayCount
 	err := s.read(func(tx *bolt.Tx) error {

@@ -3,8 +3,10 @@ package store
 // A FinalCount counts finished messages that have the same account, template and result. A long
 // message counts once, even if some of its parts never arrived.
 type FinalCount struct {
-	Account  string
-	Template string // TemplateCode; "" for a long message that ended before its first API call
+	Account string
+	// Template is the TemplateCode. It is empty for a long message that ended before its first
+	// API call.
+	Template string
 	Ending   Ending
 	Err      string
 	Count    int
@@ -39,10 +41,13 @@ func (t *txn) countFinal(raw []byte, last AttemptID, e *end) {
 	v := d.view()
 	d.skipToTemplate(v.flags)
 	template := d.octets(maxString)
-	if len(template) == 0 && last != 0 { // A long message is stored without a template, so take the template from its last API call.
+	// A long message is stored without a template, so use the template of the message's last
+	// API call.
+	if len(template) == 0 && last != 0 {
 		template = []byte(t.attemptHead(last).template)
 	}
-	if n := len(t.finals); n > 0 { // Consecutive messages usually have the same result, so try to add this one to the last entry.
+	// Consecutive messages usually have the same result, so try to reuse the last FinalCount.
+	if n := len(t.finals); n > 0 {
 		f := &t.finals[n-1]
 		if f.Account == string(v.account) && f.Template == string(template) && f.Ending == e.ending && f.Err == e.err {
 			f.Count++

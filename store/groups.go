@@ -9,8 +9,8 @@ import (
 )
 
 // A groupList is the stored record of a group. A group consists of the accepted messages of one
-// submit_multi. The record lists the Number (the internal id) of each message that still
-// exists, in the order of the destinations. Each Number takes 8 bytes.
+// submit_multi. The record lists their internal ids (Number) in the order of the destinations,
+// 8 bytes each. Deleted messages are removed from the list.
 type groupList []byte
 
 func (g groupList) at(i int) Number { return Number(binary.BigEndian.Uint64(g[8*i:])) }
@@ -34,13 +34,13 @@ func (g *run) add(it *AcceptItem) {
 	switch {
 	case it.Code == AcceptOK:
 		g.members = append(g.members, it.Number)
-	case it.Code == AcceptDuplicate && slices.Contains(g.members, it.Number): // it repeats a message of the same submit_multi
+	case it.Code == AcceptDuplicate && slices.Contains(g.members, it.Number): // a duplicate within the same submit_multi
 		it.Number = g.members[0]
 	}
 }
 
-// end stores the group if it has at least two members. It then resets g for the next
-// submit_multi.
+// The end method stores the group, unless there are fewer than two members. It then resets g
+// for the next submit_multi.
 func (g *run) end(t *txn) {
 	if len(g.members) > 1 {
 		head := binary.BigEndian.AppendUint64(t.arena.empty(8), uint64(g.members[0]))
@@ -54,8 +54,8 @@ func (g *run) end(t *txn) {
 	g.members = g.members[:0]
 }
 
-// head returns the first message of n's group, or n itself if n is not in a group. The
-// message_id that the ESME received for n is made from the returned number.
+// head returns the first message of n's group, or n itself if n is not in a group. All messages
+// of a group share the head's message_id.
 func (t *txn) head(n Number) Number {
 	v := t.get(bktGroups, memberKey(n))
 	switch len(v) {

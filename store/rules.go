@@ -11,8 +11,8 @@ const (
 	// days). It ensures that Burst * Period fits in 64 bits.
 	maxPeriod = 1 << 32
 
-	// The constant "never" is returned as the retry time if waiting cannot help, for example
-	// because an amount is larger than the whole limit.
+	// The constant "never" is the retry time when waiting cannot help. For example, the
+	// requested amount may exceed the whole limit.
 	never = int64(maxTime)
 
 	// levelRetryDelay is the retry delay, in ms, after a RuleLevel limit is reached. Such a
@@ -44,9 +44,9 @@ func checkCharges(set []Charge) error {
 	return nil
 }
 
-// The method "apart" reports whether an API call shares no meter with its messages. Sharing is
-// forbidden, because the store checks the call's charges and the messages' charges separately.
-// With a shared meter, each check could pass although the sum exceeds the limit.
+// An API call and its messages each have their own charges. The method "apart" reports whether
+// these two sets use different meters. That is required, because the store checks the two sets
+// separately. With a shared meter, both checks could pass although the sum exceeds the limit.
 func (c *Begin) apart(a *BeginAttempt) bool {
 	if a.Charges < 0 {
 		return true
@@ -69,8 +69,8 @@ func shareKey(a, b []Charge) bool {
 func (r *Rule) period() int64 { return max(r.Period, 1) }
 
 // guard returns r.Guard, capped at one period. A charge within this distance of a window
-// boundary also counts in the neighbouring window. With the cap, it counts in at most three
-// windows.
+// boundary also counts in the neighbouring window. The cap ensures that a charge counts in at
+// most three windows.
 func (r *Rule) guard() int64 { return min(r.Guard, r.period()) }
 
 // window returns the number of the calendar window that contains t.
@@ -90,8 +90,8 @@ func (r *Rule) start(w int64) int64 { return w*r.period() - r.Offset }
 func (r *Rule) span() int64 { return r.period() + r.Guard }
 
 // windowAllowsAt returns the earliest time >= now at which a RuleWindow allows the amount.
-// Within r.Guard of a window boundary, the windows on both sides must allow it. The function
-// count returns the amount already used in a window.
+// Within r.Guard of a window boundary, the amount must fit into both windows. The callback
+// returns the amount that is already used in a window.
 func windowAllowsAt(r *Rule, amount uint32, now int64, count func(w int64) uint64) int64 {
 	if amount > r.Limit {
 		return never
@@ -110,8 +110,8 @@ func windowAllowsAt(r *Rule, amount uint32, now int64, count func(w int64) uint6
 	}
 }
 
-// The struct "spent" records an amount that was counted against a limit. If the record is
-// stored in the database bucket "sends", seq identifies its entry there.
+// The struct "spent" records an amount that was counted against a limit. Some of these records
+// are stored in the bbolt bucket "sends". For those, seq is part of the database key.
 type spent struct {
 	at     int64
 	seq    uint64

@@ -12,15 +12,15 @@ import (
 	"smppbridge/store"
 )
 
-// This file tells the store when a part of a long message is refused. Without that information,
-// the store could complete the message with a part of another message. Refusals that the store
-// makes itself, such as for an account's limits, need no report.
+// This file tells the store when the bridge refuses a part of a long message. Otherwise the
+// store could fill the gap with a part of another message. Some refusals come from the store
+// itself, for example at an account's limit. The store already knows about those.
 
 // defaultPartsTimeout applies to accounts without parts_timeout.
 const defaultPartsTimeout = 5 * time.Minute
 
-// maxUnreported limits the number of refused parts that wait to be reported. Above the limit,
-// the oldest are dropped.
+// maxUnreported limits the queue of refused parts that the store does not know about yet. Above
+// the limit, the oldest parts are dropped.
 const maxUnreported = 1024
 
 // tracksParts reports whether all nodes support the store.Message fields PartsTimeout and
@@ -34,8 +34,8 @@ func (a *Acceptor) setPartsTimeout(m *store.Message, acct *policy.Account) {
 	}
 }
 
-// refusedParts returns placeholder messages that tell the store that s was refused, one for
-// each destination. It returns nil if s is not a part of a long message.
+// refusedParts returns one placeholder message for each destination of s. The placeholders tell
+// the store that s was refused. The result is nil if s is not a part of a long message.
 func (a *Acceptor) refusedParts(s *submission) []store.Message {
 	pdu := &s.pdu
 	if s.multi != nil {
@@ -44,11 +44,13 @@ func (a *Acceptor) refusedParts(s *submission) []store.Message {
 	if s.account == nil || !a.tracksParts() {
 		return nil
 	}
-	concat, payload, part, _ := pdu.SegmentIn(s.account.Alphabet) // ignore the error, because a malformed part must be reported too
+	// The error is ignored, because the store must also learn about malformed parts.
+	concat, payload, part, _ := pdu.SegmentIn(s.account.Alphabet)
 	if !part {
 		return nil
 	}
-	m := store.Message{ // the addresses are cloned, because the originals would keep the whole PDU in memory
+	// Clone the address strings, so that m does not keep the whole PDU in memory.
+	m := store.Message{
 		Account:     s.account.SystemID,
 		Origin:      store.Origin{Node: a.node.ID, Incarnation: a.node.Incarnation.Load(), Session: s.session.ID()},
 		Source:      store.Address{TON: pdu.SourceAddrTON, NPI: pdu.SourceAddrNPI, Addr: strings.Clone(pdu.SourceAddr)},
@@ -68,14 +70,16 @@ func (a *Acceptor) refusedParts(s *submission) []store.Message {
 	return list
 }
 
-// refuseUncommitted refuses a submission that could not be committed. For a part of a long
-// message, the next Accept command reports the refusal to the store.
+// refuseUncommitted refuses a submission that could not be committed. If the submission is a
+// part of a long message, the refusal is queued for the next store.Accept command.
 func (a *Acceptor) refuseUncommitted(s *submission, status smpp.Status, err error) {
 	if s.direct != nil {
 		s.abandon(&smpp.StatusError{Status: status, Err: err})
 		return
 	}
-	if s.refused != nil { // s only reports an earlier refusal, so the client already has its response
+	// If s only tells the store about an earlier refusal, the client already has its response.
+	// Just queue the refused parts again.
+	if s.refused != nil {
 		a.unreported.add(s, s.refused)
 		return
 	}
@@ -83,10 +87,11 @@ func (a *Acceptor) refuseUncommitted(s *submission, status smpp.Status, err erro
 	a.refuse(s, &smpp.StatusError{Status: status, Err: err})
 }
 
-// unreported holds refused parts until the next Accept command reports them to the store.
+// The type "unreported" holds refused parts until the next store.Accept command carries them to
+// the store.
 type unreported struct {
 	mu   sync.Mutex
-	list []*submission // guarded by mu; each submission holds one refused part
+	list []*submission // one submission per refused part, guarded by mu
 }
 
 func (u *unreported) add(s *submission, parts []store.Message) {

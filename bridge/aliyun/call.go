@@ -14,7 +14,7 @@ import (
 // apiVersion is the version of Dysmsapi, Alibaba Cloud's SMS API.
 const apiVersion = "2017-05-25"
 
-// call signs and sends one request. Every call of Dysmsapi uses this method.
+// The call method signs and sends one request. All Dysmsapi requests go through this method.
 func (r *route) call(ctx context.Context, keys Keys, q request) reply {
 	response, f := r.http.Do(ctx, r.sign(keys, q), q.writeBy)
 	if f != nil {
@@ -41,8 +41,8 @@ func (r *route) sign(keys Keys, q request) *http.Request {
 	return call.SignV3(keys.signingKey())
 }
 
-// signingTime returns the timestamp for a request. This is normally the local time. If the
-// local clock is known to be wrong, it is the API server's time.
+// signingTime returns the timestamp for a request. It normally uses the local clock. If that
+// clock is known to be wrong, signingTime uses the API server's time.
 func (r *route) signingTime() time.Time {
 	if r.corrected != nil {
 		if now := r.corrected(); !now.IsZero() {

@@ -54,8 +54,9 @@ func temporary(t *Temporary, err error) (Credentials, error) {
 	return t, nil
 }
 
-// isECS reports whether file contains the product name of an ECS instance. It does not query
-// the metadata service, because that request hangs on machines outside ECS.
+// isECS reports whether the given file identifies this machine as an Alibaba Cloud ECS
+// instance. It avoids the metadata service, because a request to that service hangs outside
+// ECS.
 func isECS(file string) bool {
 	text, err := os.ReadFile(file)
 	return err == nil && strings.TrimSpace(string(text)) == "Alibaba Cloud ECS"

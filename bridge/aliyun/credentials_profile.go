@@ -55,8 +55,8 @@ func FromProfile(path, name string, log *slog.Logger) (Credentials, error) {
 	return c, nil
 }
 
-// openProfile returns the credentials for the parsed profile p. It needs path and name to
-// reload the AccessKey.
+// openProfile returns the credentials for the parsed profile p. The file path and the profile
+// name are needed to reload the AccessKey later.
 func openProfile(path, name string, p map[string]string, log *slog.Logger) (Credentials, error) {
 	role := Role{ARN: p["role_arn"], SessionName: p["role_session_name"], ExternalID: p["external_id"], Endpoint: p["sts_endpoint"]}
 	if seconds := p["duration_seconds"]; seconds != "" {

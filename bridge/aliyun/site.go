@@ -9,19 +9,20 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// A Site describes how the SMS API of another Alibaba Cloud site, such as the international
-// one, differs from the API in China. A Client with a Site calls the API only through Send and
-// QueryAction.
+// A Site describes the SMS API of an Alibaba Cloud site other than China, such as the
+// international site. It holds only the differences from the API in China. A Client with a Site
+// calls the API only through Send and QueryAction.
 type Site struct {
 	Version   string // version of the SMS API
 	CodeField string // name of the response field that holds the result code
 	IDField   string // name of the response field that holds the message id
-	// Action returns the name of the action for a call.
+	// Action returns the name of the API action that sends the given messages.
 	Action func(provider.Call) string
-	// Params returns the parameters of a call. Its errors must be safe to log.
+	// Params returns the request parameters for that action. The returned error must be safe to
+	// log.
 	Params func(provider.Call) (acs.Params, error)
-	// Equivalent translates an error code of this site to the China site's code with the same
-	// meaning. It returns "" if there is none.
+	// Equivalent translates this site's error code to the corresponding code of the China site.
+	// It returns "" if there is no such code.
 	Equivalent func(code string) string
 }
 
@@ -33,8 +34,9 @@ func (c *Client) requestFor(call provider.Call) (request, error) {
 	return request{action: c.site.Action(call), query: params}, err
 }
 
-// siteAnswer converts a reply from c.site to an Answer. The bridge does not know all codes of
-// such a site. So an unknown code gives an uncertain outcome: the SMS may have been sent.
+// siteAnswer converts an API response from c.site to an Answer. The bridge does not know all
+// error codes of the other sites. So an unknown code gives an uncertain outcome: the SMS may
+// have been sent.
 func (c *Client) siteAnswer(call provider.Call, got reply) provider.Answer {
 	table, f, said := c.table.Load(), got.failure, ""
 	_, hasRow := table.byCode[f.code]
@@ -58,8 +60,8 @@ func (c *Client) siteAnswer(call provider.Call, got reply) provider.Answer {
 	return a
 }
 
-// QueryAction makes one read-only call and returns the JSON of a successful answer. The errors are
-// safe to log, and ErrorCode returns their codes.
+// QueryAction makes one read-only API call and returns the JSON response. A returned error is
+// safe to log. Use ErrorCode to get the API's error code from that error.
 func (c *Client) QueryAction(ctx context.Context, routeName, action string, params acs.Params) ([]byte, error) {
 	r := c.route(routeName)
 	if r == nil {

@@ -12,7 +12,7 @@ import "smppbridge/store"
 var rows = []row{
 	{codeOK, classOK, store.EndDelivered, "000", csOK},
 
-	// Codes that this package generates for calls that were certainly not executed.
+	// This package generates these result codes when an API call was certainly not executed.
 	{codeUnreachable, classRetry, store.EndRejected, "097", csSysErr},
 	{codeTLS, classRetry, store.EndRejected, "097", csSysErr},
 	{codeTooLate, classRetry, store.EndRejected, "098", csSysErr},
@@ -21,7 +21,7 @@ var rows = []row{
 	{codeNoCredentials, classAccount, store.EndRejected, "060", csSysErr},
 	{codeUnsupported, classPermanent, store.EndRejected, "034", csNumDests},
 
-	// Codes that this package generates for calls that may have been executed.
+	// This package generates these result codes when an API call may have been executed.
 	{codeTimeout, classUncertain, store.EndUnknown, "099", csSysErr},
 	{codeConnectionLost, classUncertain, store.EndUnknown, "099", csSysErr},
 	{codeRedirected, classUncertain, store.EndUnknown, "099", csSysErr},
@@ -29,14 +29,14 @@ var rows = []row{
 	{codePanic, classUncertain, store.EndUnknown, "099", csSysErr},
 	{codeServerError, classUncertain, store.EndUndeliverable, "021", csSysErr},
 
-	// Internal errors of Alibaba Cloud. Its documentation advises a retry, but a retry could
-	// send a duplicate, so these calls count as uncertain.
+	// These are internal errors of Alibaba Cloud. The API's documentation advises a retry, but
+	// a retry could send the SMS twice. So the outcome counts as uncertain.
 	{"isp.SYSTEM_ERROR", classUncertain, store.EndUndeliverable, "021", csSysErr},
 	{"isp.GATEWAY_ERROR", classUncertain, store.EndUndeliverable, "024", csSysErr},
 	{"isp.UNKNOWN", classUncertain, store.EndUndeliverable, "022", csSysErr},
 
-	// Rate limits. If a phone number has reached its limit per minute or per hour, the message
-	// is retried later. If it has reached its daily limit, the message fails.
+	// Rate limits. A message is retried later if it hits a phone number's limit per minute or
+	// per hour. The message fails if it hits the number's daily limit.
 	{codePhoneMinute, classPhone, store.EndRejected, "038", csThrottle},
 	{codePhoneHour, classPhone, store.EndRejected, "039", csThrottle},
 	{codePhoneLimit, classPermanent, store.EndRejected, "040", csFail},
@@ -114,8 +114,8 @@ var rows = []row{
 	{"Throttling.Api", classThrottle, store.EndRejected, "096", csThrottle},
 }
 
-// families classifies a code by its prefix, if the table above does not list the code. The
-// first matching prefix is used, and Answer.Code is set to that prefix.
+// families classifies the result codes that the table above does not list. Each row names a
+// prefix. The first matching row is used, and its prefix becomes Answer.Code.
 var families = []row{
 	{"isp.", classUncertain, store.EndUndeliverable, "021", csSysErr},
 	{"Throttling", classThrottle, store.EndRejected, "096", csThrottle},

@@ -81,7 +81,7 @@ func isShortNumber(r configs.VarRule) bool {
 
 // variableProblem compares the variables of t with the variables in a provider's text. It
 // describes the first difference, or returns "" if there is none. If the provider's text is
-// empty, it uses the variables that the policy lists for that provider.
+// empty, the provider's variables are taken from the policy.
 func variableProblem(kind string, t *configs.Template, text string) string {
 	ours, theirs := configs.VariableNames(t.Text), t.Counterpart(kind).Order(t)
 	if text != "" {
@@ -112,8 +112,8 @@ func withoutVariables(text string) string {
 }
 
 // LintCatalog compares the policy's counterparts with the templates that a provider account
-// really has. It returns at most one warning per TemplateCode. It checks only the templates
-// that the policy routes through that account.
+// really has. It skips templates that are never sent through that provider account. The result
+// has at most one warning per TemplateCode.
 func LintCatalog(doc *configs.Policy, catalog *provider.Catalog) map[string]string {
 	kind := catalog.Kind
 	routed := doc.RoutedTemplates(func(r *configs.Route) bool { return r.Account == catalog.Account && r.Kind == kind })

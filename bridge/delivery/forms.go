@@ -25,9 +25,8 @@ func (c *Courier) forms(account string) forms {
 	return forms{receipt: receiptForm{text: true, tlvs: true}}
 }
 
-// forSession adapts the formats to a session's SMPP version. SMPP 3.3 has no TLVs. So for a 3.3
-// client, a receipt must be in short_message, and a long message must be split into parts
-// instead of using message_payload.
+// forSession adapts the formats to a session's SMPP version. SMPP 3.3 has no TLVs. So a 3.3
+// client gets receipts in short_message, and long messages in several parts.
 func (f forms) forSession(speaks33 bool) forms {
 	if speaks33 {
 		f.receipt.text, f.incoming.payload = true, false
@@ -68,7 +67,7 @@ func (c *Courier) keepFor(r *store.Receipt) time.Duration {
 
 // pinned reports whether the long message p is tied to one receiver bind. A receiver that has
 // accepted the first part must also get the remaining parts. If that receiver is gone or
-// unresponsive, pinned resets p to its first part and returns false.
+// unresponsive, delivery restarts at the first part and the result is false.
 func (p *pending) pinned(receivers []*receiver) bool {
 	if p.part > 0 && (!slices.Contains(receivers, p.receiver) || p.receiver.unresponsive()) {
 		p.restart()
@@ -97,7 +96,7 @@ func (m *mailbox) noteAccepted(p *pending, to *receiver, now time.Time) {
 	m.finish(p)
 }
 
-// countFailure counts a deliver_sm that was not accepted.
+// countFailure updates the metrics for a deliver_sm that the ESME did not accept.
 func (c *Courier) countFailure(p *pending, result string) {
 	if p.Incoming {
 		c.metrics.deliveries.WithLabelValues(result).Inc()

@@ -26,10 +26,10 @@ const subjectInFlight = "inflight"
 // These constants limit a handover.
 const (
 	handoverTimeout    = 2 * time.Second        // timeout of one request
-	minHandoverBackoff = 20 * time.Millisecond  // initial backoff between requests; it doubles after each request
+	minHandoverBackoff = 20 * time.Millisecond  // initial backoff, doubled after each request
 	maxHandoverBackoff = 500 * time.Millisecond // maximum backoff
 	handoverMargin     = 2 * time.Second        // extra wait for an unreachable node, after the response timeout
-	maxHandoverEntries = 1 << 16                // maximum number of entries in an answer; real answers are far smaller
+	maxHandoverEntries = 1 << 16                // sanity limit for the number of entries in an answer
 )
 
 var errBadRequest = errors.New("cannot decode the request of another node")
@@ -43,15 +43,15 @@ var errBadRequest = errors.New("cannot decode the request of another node")
 type pendingHandover struct {
 	node         string
 	asking       bool
-	answered     bool      // the node has answered, so it delivers only the entries in inFlight
+	answered     bool      // whether the other node has reported its entries in flight
 	inFlight     []uint64  // sequence numbers of the entries, in ascending order
 	askAt        time.Time // time of the next request
 	pause        time.Duration
-	failingSince time.Time // when requests to the node began to fail; zero if the last request succeeded
+	failingSince time.Time // start of the current series of failed requests, or zero
 }
 
-// The blocks method reports whether r must wait because the other node may still be delivering
-// it. The parameter "since" is the time when this node became an owner.
+// The blocks method reports whether the other node may still be delivering r. If so, this node
+// must not deliver r yet. The parameter "since" is the time when this node became an owner.
 func (h *pendingHandover) blocks(r *store.Receipt, since int64) bool {
 	if !h.answered {
 		return r.QueuedAt <= since
@@ -60,17 +60,18 @@ func (h *pendingHandover) blocks(r *store.Receipt, since int64) bool {
 	return in
 }
 
-// A handoverResult is the result of a request to one node. If the field "node" is empty, it is
-// the result of catchUp.
+// A handoverResult is the result of a subjectInFlight request to one node. mailbox.catchUp also
+// uses this type for its result, and leaves the field "node" empty.
 type handoverResult struct {
 	generation uint64 // ownership.generation at the time of the request
 	node       string
-	ready      bool // true if the other node has applied the Raft log index in the request
+	ready      bool // whether the other node has applied the requested log index
 	seqs       []uint64
 	err        error
 }
 
-// An inFlightQuery is a subjectInFlight request that waits for the mailbox's answer.
+// An inFlightQuery is a received subjectInFlight request. It waits for an answer from the
+// mailbox, which is the account's delivery worker.
 type inFlightQuery struct{ answer chan []uint64 }
 
 // catchUp syncs this node's store with the leader before the node takes over receipts. Owners
@@ -85,7 +86,7 @@ func (m *mailbox) catchUp() {
 	})
 }
 
-// addHandoverResult passes a result to the mailbox. Any goroutine can call it.
+// addHandoverResult passes a result to the mailbox. The method is safe for concurrent use.
 func (m *mailbox) addHandoverResult(h handoverResult) {
 	m.mu.Lock()
 	m.handoverResults = append(m.handoverResults, h)
@@ -93,9 +94,9 @@ func (m *mailbox) addHandoverResult(h handoverResult) {
 	state.Signal(m.wake)
 }
 
-// takeHandoverResults handles the results that have arrived. It ignores a result if this node
-// gave up ownership after sending the request (the generation differs). The other node may have
-// started more deliveries in the meantime.
+// takeHandoverResults handles the results that have arrived. A result from an earlier
+// generation is ignored. This node gave up ownership after that request, so the other node may
+// have started more deliveries.
 func (m *mailbox) takeHandoverResults(list []handoverResult, now time.Time) {
 	for _, n := range list {
 		switch {
@@ -112,8 +113,8 @@ func (m *mailbox) takeHandoverResults(list []handoverResult, now time.Time) {
 	}
 }
 
-// startOwning starts delivering the receipts that this node owns. Receipts that another node
-// may have in flight wait for the handover.
+// startOwning starts delivering the receipts that this node owns. If another node may still be
+// delivering a receipt, that receipt waits until the handover is done.
 func (m *mailbox) startOwning() {
 	o := &m.ownership
 	o.update(m.courier.node.Store.Binds(m.account))
@@ -175,9 +176,10 @@ func (m *mailbox) askForHandovers(now time.Time) time.Duration {
 	return wait
 }
 
-// askInFlight queries one node and then catches up with the leader. In this order, every entry
-// that the other node has delivered is either listed in the result or already removed from this
-// node's outbox. So no entry is delivered twice.
+// askInFlight queries another node, and only then catches up with the leader. This order
+// prevents duplicate deliveries. The answer omits the entries that the other node has already
+// removed from the outbox. Catching up afterwards removes those entries from this node's copy
+// too.
 func (c *Courier) askInFlight(ctx context.Context, h handoverResult, request []byte) handoverResult {
 	ctx, cancel := context.WithTimeout(ctx, handoverTimeout)
 	defer cancel()
@@ -242,8 +244,8 @@ func (c *Courier) answerInFlight(ctx context.Context, _ string, request []byte) 
 }
 
 // inFlightOfOthers returns the entries that this mailbox is still delivering although other
-// nodes now own them. An entry that the ESME has answered still counts until it is removed from
-// the outbox.
+// nodes now own them. A delivery lasts until the entry is removed from the outbox, even if the
+// ESME has already responded.
 func (m *mailbox) inFlightOfOthers() []uint64 {
 	var seqs []uint64
 	for seq, p := range m.known {

@@ -9,17 +9,20 @@ import (
 	"smppbridge/store"
 )
 
-// An outbox is an account's replicated queue of receipts and incoming messages. A mailbox reads
-// the outbox on one node and delivers the entries. These constants limit that reading.
+// An outbox is an ESME account's replicated queue of receipts and incoming messages. A mailbox
+// is the worker that reads the outbox on one node and delivers the entries. These constants
+// limit the work of a mailbox.
 const (
-	maxReadPerRound  = 16 * readBatchSize    // maximum number of entries that one readOutbox call reads
-	rereadDelay      = 20 * time.Microsecond // minimum time between two passes over the outbox, per entry read (see rewind)
-	maxRemovalChecks = 64                    // maximum number of removals that one forgetRemoved call checks
+	maxReadPerRound = 16 * readBatchSize // maximum number of entries that one readOutbox call reads
+	// Each entry read postpones the next pass over the outbox by rereadDelay (see rewind).
+	rereadDelay      = 20 * time.Microsecond
+	maxRemovalChecks = 64 // maximum number of removals that one forgetRemoved call checks
 )
 
 // readPosition records how far a mailbox has read its account's outbox. Each entry is delivered
-// by one node, its owner, and the other nodes skip it. If a node loses its last receiver bind,
-// its entries get new owners. The mailbox must then read the outbox again from the beginning.
+// by one node, called its owner. The other nodes skip the entry. When a node loses its last
+// receiver bind, other nodes take over its entries. Those nodes must then read the outbox again
+// from the beginning.
 type readPosition struct {
 	cursor          uint64    // Seq of the last entry that readOutbox has read
 	ahead           uint64    // Seq of the last entry that readAhead has read
@@ -62,18 +65,17 @@ func (m *mailbox) readOutbox(ctx context.Context) (more bool) {
 	return false
 }
 
-// readAhead continues reading although the mailbox is full. Otherwise the entries for one slow
-// bind could fill the mailbox and delay all other binds.
-//
-// It skips the entries of sessions that already have many entries waiting, and readOutbox loads
-// them later. It returns true if there may be more to read.
+// readAhead reads further entries when the mailbox is already full. Otherwise the entries for
+// one slow bind could delay all other binds. If a session already has many entries waiting, its
+// further entries are left for readOutbox. readAhead returns true if there may be more to read.
 func (m *mailbox) readAhead() (more bool) {
 	if n := m.inFlight + len(m.held); n < mailboxCapacity || n >= 2*mailboxCapacity || m.ownership.phase != owning {
 		return false
 	}
 	r := &m.reading
 	list, err := m.courier.node.Store.Outbox(m.account, max(r.ahead, r.cursor), readBatchSize)
-	if err != nil || len(list) == 0 { // The error is ignored here, because readOutbox makes the same call and logs its errors.
+	// The error is not logged here, because readOutbox reads the same outbox and logs failures.
+	if err != nil || len(list) == 0 {
 		return false
 	}
 	held := make(map[uint64]int) // number of waiting entries per session
@@ -91,8 +93,8 @@ func (m *mailbox) readAhead() (more bool) {
 }
 
 // rewind restarts reading at the beginning of the outbox if m.rereadOutbox is set. A long
-// outbox is expensive to read, so the minimum time between restarts grows with the number of
-// entries read.
+// outbox is expensive to read. So the more entries the last pass has read, the longer the
+// restart is postponed.
 func (m *mailbox) rewind() {
 	r := &m.reading
 	if now := time.Now(); m.rereadOutbox && now.Sub(r.began) >= time.Duration(r.readCount)*rereadDelay {
@@ -117,7 +119,7 @@ func (m *mailbox) addEntry(e *store.Receipt) {
 	m.hold(p)
 }
 
-// inOutbox reports whether this node's store has an entry in the outbox.
+// inOutbox reports whether the given entry is in this node's copy of the outbox.
 func (c *Courier) inOutbox(account string, seq uint64) bool {
 	list, err := c.node.Store.Outbox(account, seq-1, 1)
 	return err == nil && len(list) == 1 && list[0].Seq == seq
@@ -147,7 +149,8 @@ type committedRemoval struct {
 	marker uint64
 }
 
-// startRemoval proposes to remove answered entries, unless a proposal is in flight.
+// startRemoval proposes the removal of the entries that the client has answered. It does
+// nothing while another proposal is in flight.
 func (m *mailbox) startRemoval(ctx context.Context) {
 	r := &m.removal
 	switch {
@@ -168,7 +171,7 @@ func (m *mailbox) startRemoval(ctx context.Context) {
 	go func() { r.ended <- m.courier.removeEntries(ctx, cmd) }() // mailbox.run receives the result
 }
 
-// removalOf builds the command that removes answered entries of a mailbox.
+// removalOf builds the store command that removes the given entries from the outbox.
 func (c *Courier) removalOf(m *mailbox, seqs []uint64) *store.Delivered {
 	cmd := &store.Delivered{Account: m.account, Seqs: seqs, Detailed: c.node.Detailed(), Node: c.node.ID, Statuses: make([]uint32, len(seqs))}
 	for i, seq := range seqs {
@@ -223,8 +226,8 @@ func (m *mailbox) progressTo(answers uint64) {
 	}
 }
 
-// awaitSettled waits until every entry that the client has answered so far is removed from the
-// outbox, or until ctx ends.
+// awaitSettled waits until the client's responses so far are fully processed, or until ctx
+// ends. Processing includes the removal of the delivered entries from the outbox.
 func (m *mailbox) awaitSettled(ctx context.Context) error {
 	m.mu.Lock()
 	until := m.responseCount
@@ -244,8 +247,9 @@ func (m *mailbox) awaitSettled(ctx context.Context) error {
 	}
 }
 
-// flush removes answered entries when the node stops. It times out after state.ShutdownGrace.
-// Entries that it could not remove will be delivered twice.
+// flush runs when the node stops. It removes the entries that the client has answered, and
+// gives up after state.ShutdownGrace. If the removal fails, these entries will be delivered
+// again.
 func (m *mailbox) flush(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, state.ShutdownGrace)
 	defer cancel()

@@ -15,11 +15,11 @@ import (
 
 const (
 	maxOutcomes = 256              // maximum number of outcomes per store.Finish command
-	callMargin  = 10 * time.Second // extra time, after a call's timeout, for committing its outcome
+	callMargin  = 10 * time.Second // time allowed for committing the outcome of an API call
 )
 
-// A recorder commits the outcomes of SMS API calls to the store. It also collects the calls
-// whose messages must be sent again, so that the planner can schedule new calls.
+// A recorder commits the outcomes of SMS API calls to the store. It also collects the API calls
+// that need a retry. The planner schedules their messages again.
 type recorder struct {
 	node     *state.Node
 	results  *outcome.Outcomes
@@ -29,7 +29,7 @@ type recorder struct {
 	finishRate commandRate // used only by recorder.run
 
 	mu      sync.Mutex
-	retries []endedCall // guarded by mu; calls whose messages must be sent again
+	retries []endedCall // API calls that need a retry, guarded by mu
 }
 
 // run commits outcomes in batches until r.outcomes is closed.
@@ -40,8 +40,9 @@ func (r *recorder) run(ctx context.Context) {
 }
 
 // record commits a batch of outcomes. It retries a failed commit, because an outcome may be the
-// only record of a sent SMS. After callMargin, the retries continue in the background. By then,
-// the leader treats the outcomes as unknown and queries the API to find out what was sent.
+// only evidence of a sent SMS. After callMargin, the retries continue in the background.
+// Meanwhile, the leader treats the outcomes as unknown and asks the provider which messages
+// were sent.
 func (r *recorder) record(ctx context.Context, batch []endedCall) {
 	ctx, cancel := context.WithTimeout(ctx, callMargin)
 	defer cancel()
@@ -52,7 +53,9 @@ func (r *recorder) record(ctx context.Context, batch []endedCall) {
 		switch o := &cmd.Outcomes[i]; {
 		case o.Kind == store.OutcomeAccepted:
 			r.results.NoteAccepted(batch[i].call.route.Name, o.Attempt)
-		case o.Kind == store.OutcomeUncertain && o.Alone: // The API answered a batch call with an error. The call is over, so its result can be queried early.
+		// In the next case, the API has answered a batch request with an error. The request is
+		// no longer running, so the provider can be asked for the outcome sooner.
+		case o.Kind == store.OutcomeUncertain && o.Alone:
 			o.DueAt = r.node.Now().Add(outcome.FirstBatchQuery).UnixMilli()
 		}
 		if id := batch[i].outcome.BizID; id != "" {
@@ -73,8 +76,8 @@ func (r *recorder) record(ctx context.Context, batch []endedCall) {
 	}
 }
 
-// noteRetries saves the calls whose messages must be sent again, and wakes leadership.loop to
-// plan new calls. See planner.rewind.
+// noteRetries saves the API calls that need a retry. It then wakes leadership.loop, which
+// schedules their messages again (see planner.rewind).
 func (r *recorder) noteRetries(batch []endedCall) {
 	r.mu.Lock()
 	for i := range batch {
@@ -113,9 +116,9 @@ func collect[T any](first T, ch <-chan T, n int) []T {
 	return list
 }
 
-// reportDry creates and commits delivery reports for dry-run calls, which send nothing and so
-// get no real reports. If the commit fails, the bridge later polls for the state of these
-// messages.
+// reportDry commits simulated delivery reports for dry-run messages. These messages are never
+// sent, so no real reports will arrive. If the commit fails, the bridge later polls for the
+// state of these messages.
 func (r *recorder) reportDry(ctx context.Context, batch []endedCall) error {
 	cmd := &store.Report{}
 	now := r.node.Now().UnixMilli()

@@ -10,42 +10,46 @@ import (
 )
 
 // routeState is the leader's in-memory state of one route. It is not replicated, so a new
-// leader starts with an empty state. A round is one pass of the dispatcher's loop, which plans
-// API calls.
+// leader starts with an empty state. In this file, a call is a request to the provider's API. A
+// round is one pass of the dispatcher's loop, which plans the calls.
 type routeState struct {
-	running int // calls in flight
+	running int // API calls in flight
 	circuit circuit
 	rate    rate
-	credit  int  // counter for the weighted round-robin; see withMostCredit
+	credit  int  // counter for the weighted round-robin (see withMostCredit)
 	paused  bool // whether an operator has paused the route
 
 	paceUntil time.Time // time when the rate limit allows the next call
-	pace      int       // maximum number of calls per round; 0 = limited only by the workers
+	pace      int       // maximum number of API calls per round, or 0 for no limit
 	planned   int       // number of calls planned in this round
-	searches  int       // how often the dispatcher has searched for a message to send in the circuit breaker's trial call
+	// A half-open circuit breaker needs a message for its trial call. This field counts the
+	// searches for such a message.
+	searches int
 
-	outages      failedPhones // phone numbers whose calls got no usable answer
-	refusals     failedPhones // phone numbers whose calls were refused with refusalCode
+	outages      failedPhones // recipients of API calls that got no usable answer
+	refusals     failedPhones // recipients of API calls that were refused with refusalCode
 	refusalCode  string
 	refusedUntil time.Time // earliest time for the next retry of a refused message
 	batchDenial  batchDenial
-	singly       map[string]bool // templates for which the provider refused a batch call; their messages are sent singly until a call succeeds
+	// The set "singly" holds the templates for which the provider has refused a batch call.
+	// Their messages are sent one by one until a call succeeds.
+	singly map[string]bool
 }
 
 // routeStates holds the state of all routes. It is shared by the dispatcher's loop and the
-// goroutines that make calls.
+// goroutines that call the API.
 type routeStates struct {
 	node    *state.Node
 	current *policy.Current
-	freed   chan struct{} // signals that a call has ended or needs a retry; capacity 1
+	freed   chan struct{} // signals a finished API call or a pending retry (capacity 1)
 
 	mu      sync.Mutex
-	states  map[string]*routeState    // guarded by mu; the key is the route name
-	running int                       // guarded by mu; number of calls in flight on all routes
-	batches map[batchKey]int          // guarded by mu; number of calls in flight per key
-	failed  map[store.Number][]string // guarded by mu; for each message, the routes on which it has just failed
+	states  map[string]*routeState    // by route name, guarded by mu
+	running int                       // API calls in flight on all routes, guarded by mu
+	batches map[batchKey]int          // API calls in flight per batchKey, guarded by mu
+	failed  map[store.Number][]string // routes on which each message has just failed, guarded by mu
 
-	refusalErrs map[string]bool // guarded by mu; set of the error codes with which the provider has refused calls
+	refusalErrs map[string]bool // error codes of refused API calls, guarded by mu
 }
 
 func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
@@ -73,7 +77,7 @@ func (s *routeStates) get(r *policy.Route) *routeState {
 // usable reports whether the route's circuit breaker is closed and the route is not paused.
 func (x *routeState) usable() bool { return x.circuit.closed() && !x.paused }
 
-// room returns how many more calls may begin on the route. It ignores the circuit breaker.
+// room returns how many more API calls may start on the route. It ignores the circuit breaker.
 func (x *routeState) room(r *policy.Route, now time.Time) int {
 	if now.Before(x.paceUntil) {
 		return 0
@@ -88,9 +92,9 @@ func (x *routeState) room(r *policy.Route, now time.Time) int {
 // capacity describes the free capacity of the routes at the start of a round.
 type capacity struct {
 	room    int // total number of calls that can start
-	probes  int // number of routes whose circuit breaker is half-open and needs a trial call
+	probes  int // number of half-open circuit breakers that need a trial call
 	workers int // total number of workers
-	running int // calls in flight
+	running int // API calls in flight
 }
 
 // startRound prepares the routes for a round, and returns their capacity. A circuit that has been open for long
@@ -117,7 +121,8 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 	return c
 }
 
-// dropRemoved forgets routes that the policy no longer has, unless they have calls in flight.
+// dropRemoved deletes the state of routes that were removed from the policy. A route's state is
+// kept while the route has API calls in flight.
 func (s *routeStates) dropRemoved(pol *policy.Policy) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -128,9 +133,9 @@ func (s *routeStates) dropRemoved(pol *policy.Policy) {
 	}
 }
 
-// untilRoom returns how long the dispatcher may sleep, at most state.IdleScanInterval. Three
-// events end the sleep earlier: a rate limit allows a call, a refused message is due for a
-// retry, or a circuit breaker becomes half-open.
+// untilRoom returns how long the dispatcher may sleep. A route can be waiting for its rate
+// limit, a retry delay or its circuit breaker. The sleep ends with the first of these waits, or
+// after state.IdleScanInterval at the latest.
 func (s *routeStates) untilRoom() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -166,7 +171,7 @@ func (s *routeStates) setPace(route string, granted, asked int, again time.Time)
 	}
 }
 
-// claim reserves a worker of the route for a call.
+// claim reserves one of the route's workers for an API call.
 func (s *routeStates) claim(c *call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -181,7 +186,7 @@ func (s *routeStates) claim(c *call) {
 	}
 }
 
-// release frees the worker of a call.
+// release frees the worker that was reserved for an API call.
 func (s *routeStates) release(c *call) {
 	s.mu.Lock()
 	s.states[c.route.Name].running--
@@ -193,8 +198,8 @@ func (s *routeStates) release(c *call) {
 	state.Signal(s.freed)
 }
 
-// abandon frees the worker of a call that was planned but not made. If it was the circuit
-// breaker's trial call, the next round plans another one.
+// abandon frees the worker of an API call that was planned but not made. If c was the circuit
+// breaker's trial call, the next round plans a new trial.
 func (s *routeStates) abandon(c *call) {
 	s.mu.Lock()
 	s.states[c.route.Name].circuit.skip(c)

@@ -10,21 +10,22 @@ import (
 	"smppbridge/store"
 )
 
-// firstQuery is how long to wait before asking the provider about a call whose outcome is
-// unknown.
+// If the outcome of an API call is unknown, the bridge waits for firstQuery and then asks the
+// provider.
 const firstQuery = 5 * time.Second
 
-// send calls the SMS API and passes the outcome to the recorder, which commits it. After a
-// crash during the call, the store has a record of the call but no outcome; see
+// send calls the SMS API and passes the outcome to the recorder, which commits it. If the node
+// crashes in between, the store has a record of the API call without an outcome. See
 // leadership.begin.
 func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, before time.Time) {
 	defer l.calls.Done()
 	answer := l.sender.Send(ctx, c.request(a.OutID, before))
 	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.opensImmediately(&answer)
 	if alone {
-		// A call with several recipients has failed. The error may concern only one of them,
-		// and the others may have received their SMS. So treat the outcome as unknown. Each
-		// message is then checked separately, and retried in its own call if it was not sent.
+		// An API call with several recipients has failed. The error may concern only one
+		// recipient, and the others may have received their SMS. So treat the outcome as
+		// unknown. The bridge then asks the provider about each message, and retries the unsent
+		// messages one by one.
 		answer.Kind = store.OutcomeUncertain
 	}
 	switch answer.Kind {
@@ -46,13 +47,15 @@ func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, be
 	l.routes.release(c)
 }
 
-// logAnswer logs a call that was not accepted, with the outcome that will be recorded.
+// logAnswer logs an API call that the provider did not accept. The log entry shows the outcome
+// that the store will record.
 func (l *leadership) logAnswer(ctx context.Context, c *call, id store.AttemptID, a *provider.Answer) {
 	if a.Kind == store.OutcomeAccepted {
 		return
 	}
 	level := slog.LevelInfo
-	if a.Kind == store.OutcomeRetry { // at level Info, the retries during an outage would flood the log
+	// Log retries at level Debug, so that an outage does not flood the log.
+	if a.Kind == store.OutcomeRetry {
 		level = slog.LevelDebug
 	}
 	recorded := *a
@@ -61,7 +64,8 @@ func (l *leadership) logAnswer(ctx context.Context, c *call, id store.AttemptID,
 		"attempt", uint64(id), "route", c.route.Name, "code", a.Code, "outcome", outcomeName(recorded.Kind), "err", a.Cause)
 }
 
-// outcome converts an answer to an Outcome, and sets the time of the next retry or query.
+// outcome converts the provider's answer to a store.Outcome. It also sets the time of the next
+// retry or status query.
 func (l *leadership) outcome(c *call, id store.AttemptID, a *provider.Answer) store.Outcome {
 	now := l.node.Now()
 	c.waitOrEnd(a, now)

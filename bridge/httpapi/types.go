@@ -18,9 +18,9 @@ const (
 // MaxBody is the maximum size of a request body, in bytes.
 const MaxBody = 64 << 10
 
-// A SendRequest is the JSON body of a POST to PathSend, for use by Go clients. The server is
-// more lenient than this type. It accepts form-encoded bodies, a single phone number in place
-// of the list, and JSON numbers in place of strings.
+// A SendRequest is the JSON body of a POST to PathSend, for use by Go clients. The server also
+// accepts other formats. The body can be form-encoded, "phone" can be a single value, and JSON
+// numbers can replace strings.
 type SendRequest struct {
 	Phone    []string          `json:"phone"`
 	Content  string            `json:"content,omitempty"`
@@ -53,7 +53,7 @@ type Refused struct {
 	Message string      `json:"message"`
 }
 
-// Conflict is the Answer.Data for a request whose ref (idempotency key) was already used with a
+// Conflict is the Answer.Data for a request that reuses a ref (idempotency key) with a
 // different text.
 type Conflict struct {
 	ID string `json:"id"` // id of the message that already uses the ref

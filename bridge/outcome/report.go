@@ -15,10 +15,12 @@ import (
 func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport) error {
 	cmd := &store.Report{Reports: make([]store.DeliveryReport, 0, len(reports))}
 	unmatched := 0
-	known := make(map[string]store.Attempt, 8) // calls by OutId (the bridge's call ID); cached, because one call can have 100 reports
+	// One API call can have 100 delivery reports, so cache the lookups. The key is the OutId,
+	// which is the bridge's ID for the API call.
+	known := make(map[string]store.Attempt, 8)
 	for i := range reports {
 		r := &reports[i]
-		if r.Ending == 0 { // this is an interim report; a later report has the final state
+		if r.Ending == 0 { // an interim report, without a final state
 			o.metrics.reports.WithLabelValues("interim").Inc()
 			continue
 		}
@@ -52,9 +54,9 @@ func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport
 // receipt_id.go handles ids that differ in letter case or leading zeros.
 type attemptFinder struct{ node *state.Node }
 
-// findAgain tries again to match the reports for which no call was found. This node may lag, so
-// it first catches up with the leader. If that fails, the reports stay unmatched, and the
-// leader matches them after they are committed.
+// findAgain retries the delivery reports that matched no API call. This node may lag, so
+// findAgain first catches up with the leader. If catching up fails, the reports are committed
+// unmatched, and the leader matches them later.
 func (af *attemptFinder) findAgain(ctx context.Context, cmd *store.Report) {
 	if err := af.node.CatchUp(ctx); err != nil {
 		return
@@ -66,10 +68,10 @@ func (af *attemptFinder) findAgain(ctx context.Context, cmd *store.Report) {
 	}
 }
 
-// CommitReports commits delivery reports. A report can arrive before the provider's ID for its
-// call is stored. It then matches no call, and the store keeps it for later. The ID may arrive
-// during the commit, so CommitReports afterwards tries once more to match such reports. The
-// leader handles any reports that remain (see early_report.go).
+// CommitReports commits delivery reports. A report can arrive before the bridge has stored the
+// provider's ID for the API call. Such an early report matches nothing, and the store keeps it
+// for later. The missing ID may be stored during the commit, so CommitReports then tries the
+// early reports once more. The leader handles any reports that remain (see early_report.go).
 func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 	res, err := o.node.Commit(ctx, cmd)
 	if err != nil {
@@ -100,9 +102,9 @@ func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 	return o.Adopt(ctx, again)
 }
 
-// find looks up the message of a report. It tries the bridge's call ID (OutId) first, then the
-// provider's (BizId). It returns zeros if there is no match yet. The store verifies the match
-// when it applies the report.
+// find looks up the message that a delivery report belongs to. It tries the bridge's ID for the
+// API call (OutId) first, then the provider's ID (BizId). It returns zeros if there is no match
+// yet. The store verifies the match when it applies the report.
 func (af *attemptFinder) find(d *store.DeliveryReport) (store.AttemptID, store.Number) {
 	a, _ := af.attemptOf(d.OutID, d.BizID)
 	if id, n := memberOf(&a, d.Phone); n != 0 {
@@ -124,14 +126,15 @@ func (af *attemptFinder) attemptOf(outID, bizID string) (store.Attempt, bool) {
 	return a, err == nil
 }
 
-// memberOf finds the message that a call has sent to the given phone number. It returns the ids
+// memberOf searches an API call for the message to the given phone number. It returns the IDs
 // of the call and the message, or zeros if there is no such message.
 func memberOf(a *store.Attempt, phone string) (store.AttemptID, store.Number) {
 	bare := provider.BareNumber(phone)
 	for i := range a.Members {
 		m := &a.Members[i]
 		same := strings.HasSuffix(m.Phone, bare) && provider.SameNumber(m.Phone, phone) // HasSuffix is only a cheap filter before SameNumber
-		// A report without a phone number matches only a call with a single message.
+		// A delivery report without a phone number can match only if the API call had a single
+		// message.
 		if same || phone == "" && len(a.Members) == 1 {
 			return a.ID, m.Number
 		}
@@ -139,8 +142,9 @@ func memberOf(a *store.Attempt, phone string) (store.AttemptID, store.Number) {
 	return 0, 0
 }
 
-// Adopt handles reports that arrived before the API's answer to their call. It looks up the
-// stored reports with the given BizIds, matches them with their messages, and commits them.
+// Adopt handles delivery reports that arrived before the API's response to the send request. It
+// looks up the stored reports with the given BizIds. Each report that now matches a message is
+// committed.
 func (o *Outcomes) Adopt(ctx context.Context, bizIDs []string) error {
 	cmd := &store.Report{}
 	for _, bizID := range bizIDs {

@@ -15,10 +15,10 @@ import (
 	"smppbridge/store"
 )
 
-// addCharges creates the charges for the account's rate limit, window and daily quota. A charge
-// tells the store to count a message against one limit. The window is the maximum number of
-// messages without a final state. Exceeding the window gives ESME_RMSGQFUL. Exceeding the rate
-// limit or the quota gives ESME_RTHROTTLED.
+// addCharges creates the charges for the ESME account's rate limit, window and daily quota. A
+// charge tells the store to count a message against one limit. The window here is not the SMPP
+// window: it limits the messages without a final state. Exceeding the window gives
+// ESME_RMSGQFUL. Exceeding the rate limit or the quota gives ESME_RTHROTTLED.
 func (a *Account) addCharges() {
 	if a.Rate > 0 {
 		burst := a.Burst
@@ -106,9 +106,10 @@ func (a *Account) capsOf(m *store.Message) (set uint64) {
 	return set
 }
 
-// hasPrefix reports whether a phone number starts with the given digits, which begin with a
-// country code. Mobile numbers of mainland China are stored without their country code 86, so
-// "13912340000" matches "86139". A number that begins with "+" already has its country code.
+// hasPrefix reports whether a phone number starts with the given digits. The digits must begin
+// with a country code. Mobile numbers of mainland China are stored without their country code
+// 86, so "13912340000" matches "86139". A number that begins with "+" already has its country
+// code.
 func hasPrefix(phone, digits string) bool {
 	if digits == "" || !provider.IsMainlandMobile(phone) {
 		return strings.HasPrefix(strings.TrimPrefix(phone, "+"), digits)
@@ -133,8 +134,7 @@ func (a *Account) ChargesWithCaps(caps uint64) []store.Charge {
 }
 
 // VolumeCharges returns the charges that count a message against the daily quota and the caps.
-// It omits the rate limit and the limit on unfinished messages, because those only control how
-// fast the client submits.
+// It omits the rate limit and the window, which only control how fast the client submits.
 func VolumeCharges(a *Account, m *store.Message) []store.Charge {
 	all := slices.Clone(a.ChargesWithCaps(a.capsOf(m)))
 	return slices.DeleteFunc(all, func(c store.Charge) bool { return c.Rules[0].Kind != store.RuleWindow })
@@ -166,7 +166,7 @@ func (c *Current) OverLimitError(a *Account, caps uint64, limit uint8) *smpp.Sta
 // A Limit is a rate, window, quota or cap that can refuse an account's messages.
 type Limit struct {
 	Reason refusal.Reason
-	Cap    string // the name, if the limit is a cap
+	Cap    string // the cap's name, or "" for other limits
 	Charge store.Charge
 }
 

@@ -16,8 +16,8 @@ import (
 // signature (sender name).
 var errWithdrawn = errors.New("no provider account has both the template and the signature")
 
-// Missing lists the templates and signatures that a provider account cannot send, with their
-// approval states. A nil *Missing lists nothing.
+// Missing lists the templates and SMS signatures that a provider account cannot send. The map
+// values are the provider's approval states. A nil *Missing lists nothing.
 type Missing struct {
 	Templates, Signatures map[string]provider.AuditState
 }
@@ -40,9 +40,10 @@ func (p *Policy) setMissing(missing map[string]*Missing) {
 	}
 }
 
-// withdrawn reports whether the providers have made a template or signature unusable for
-// account a. That is the case if the policy allows the two on at least one of the account's
-// routes, but the provider of every such route lacks one of them.
+// withdrawn reports whether the providers have made a pair of template and SMS signature
+// unusable for the ESME account. It considers the account's routes that the policy configures
+// for this pair. The result is true if each of these routes lacks the template or the signature
+// at its provider. Without any such route, the result is false.
 func (a *Account) withdrawn(code, sign string) bool {
 	if !a.hasMissing {
 		return false
@@ -57,8 +58,8 @@ func (a *Account) withdrawn(code, sign string) bool {
 	return offered
 }
 
-// checkWithdrawn refuses a message whose template or signature is withdrawn, if the template's
-// class has the option "on_withdrawn: refuse". Without that option, the message is accepted and
+// checkWithdrawn implements the class option "on_withdrawn: refuse". It refuses a message whose
+// template or SMS signature is withdrawn. Without that option, the message is accepted and
 // waits.
 func (a *Account) checkWithdrawn(t *Template, sign string) error {
 	if a.hasMissing && t.ClassRules.OnWithdrawn == configs.WithdrawnRefuse && a.withdrawn(t.Code, sign) {
@@ -67,8 +68,8 @@ func (a *Account) checkWithdrawn(t *Template, sign string) error {
 	return nil
 }
 
-// CountUnsendable counts the templates and signatures that are missing on every route that is
-// configured for them.
+// CountUnsendable counts the templates and SMS signatures that cannot be sent. An item counts
+// if the provider lacks it on all of its configured routes.
 func (p *Policy) CountUnsendable() (templates, signatures int) {
 	if p == nil || len(p.Missing) == 0 {
 		return 0, 0

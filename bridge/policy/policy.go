@@ -19,9 +19,13 @@ type Policy struct {
 	Templates      map[string]*Template // by TemplateCode
 	Classes        map[string]configs.Class
 	Routes         map[string]*Route
-	IncomingOwners IncomingOwners      // decides which account receives an incoming message
-	Missing        map[string]*Missing // templates and SMS signatures (sender names) that each Alibaba Cloud account lacks
-	ReconcileAt    time.Duration       // time of day for comparing the daily message counts with the provider's; negative = never
+	IncomingOwners IncomingOwners // decides which account receives an incoming message
+	// Missing lists the templates and SMS signatures (sender names) that each provider account
+	// lacks.
+	Missing map[string]*Missing
+	// ReconcileAt is the time of day at which the bridge compares its message totals with the
+	// provider's. A negative value disables the comparison.
+	ReconcileAt time.Duration
 
 	templateSet *template.Set
 	maxText     int // length in bytes of the longest text that templateSet can match
@@ -39,16 +43,17 @@ func Check(doc *configs.Policy) error {
 	return err
 }
 
-// EndsMessage returns a predicate for waiting messages. The predicate is true if the change
-// from policy "old" to policy "next" would make the message fail. This happens if the change
-// removes the message's account, its template, or all routes that can send it.
+// EndsMessage returns a function that tests a waiting message against a policy change. That
+// function reports whether the change would make the message fail. A message fails if it loses
+// its ESME account, its template or all of its routes.
 func EndsMessage(old, next *configs.Policy) (func(*store.Message) bool, error) {
 	before := sync.OnceValue(func() *Policy { // The old policy is rarely needed, so it is compiled on demand.
-		p, _ := compile(0, old) // p is nil if the old policy does not compile.
+		p, _ := compile(0, old) // a compile error leaves p nil
 		return p
 	})
 	after, err := compile(0, next)
-	sendable := func(p *Policy, m store.Message) bool { // m is passed by value, because TemplateAndRoutes modifies it.
+	// TemplateAndRoutes modifies the message, so this function takes a copy.
+	sendable := func(p *Policy, m store.Message) bool {
 		_, _, err := p.TemplateAndRoutes(&m)
 		return err == nil
 	}

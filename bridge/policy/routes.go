@@ -15,9 +15,9 @@ import (
 // restricted to certain templates and SMS signatures (sender names).
 type Route struct {
 	configs.Route
-	templates, signatures map[string]bool // those that the policy allows on this route; nil = all
-	missing               *Missing        // templates and signatures that the account at the provider lacks; nil = none
-	ownSignature          map[string]bool // codes of the templates that use a different signature with this provider
+	templates, signatures map[string]bool // allowed by the policy on this route (nil = all)
+	missing               *Missing        // templates and signatures that the provider account lacks, or nil
+	ownSignature          map[string]bool // templates with a provider-specific SMS signature
 }
 
 // newRoute compiles a route of the policy.
@@ -54,11 +54,11 @@ func setOf(names []string) map[string]bool {
 	return set
 }
 
-// TakesTexts reports whether the route sends every message as the submitted text, without
-// templates.
+// TakesTexts reports whether the route sends the submitted text directly, without a template.
 func (r *Route) TakesTexts() bool { return counterpart.SendsOnlyText(r.Kind) }
 
-// offers reports whether the policy lets messages of a template and signature use the route.
+// The method "offers" reports whether the policy allows the given template and SMS signature on
+// the route.
 func (r *Route) offers(code, sign string) bool {
 	return (r.templates == nil || r.templates[code]) && (r.signatures == nil || r.signatures[sign])
 }
@@ -72,15 +72,17 @@ func (r *Route) has(code, sign string) bool {
 
 // Reaches reports whether the route can send template t to the phone number of message m.
 func (r *Route) Reaches(a *Account, t *Template, m *store.Message) bool {
-	if r.Kind != configs.KindDysmsapi && countryInDoubt(a, t, m) { // Only Alibaba Cloud's Dysmsapi can send to a number whose country code is uncertain.
+	// If it is unclear which country the number belongs to, only Alibaba Cloud's Dysmsapi may
+	// be used.
+	if r.Kind != configs.KindDysmsapi && countryInDoubt(a, t, m) {
 		return false
 	}
 	return !counterpart.DependsOnNumber(&r.Route) || counterpart.Reaches(&r.Route, &t.Template, a.InternationalNumber(m))
 }
 
-// routesOf returns the routes that an account lists. If it lists none, routesOf returns all
-// routes except those with the option only_named. The routes are sorted by ascending priority
-// value, then by their position in the policy.
+// routesOf returns the routes that an ESME account may use. By default, these are all routes
+// without the option only_named. The account can list its own routes instead. The result is
+// sorted by ascending priority value, then by position in the policy.
 func (p *Policy) routesOf(c *configs.Account, doc *configs.Policy) []*Route {
 	if c.DryRun {
 		return []*Route{p.Routes[configs.RouteDryRun]}
@@ -99,22 +101,22 @@ func (p *Policy) routesOf(c *configs.Account, doc *configs.Policy) []*Route {
 // RouteChoices become sendable at the same time.
 type RouteChoice struct {
 	Account  *Account
-	routes   uint64 // bit i stands for the account's i-th route; there are at most configs.MaxRoutes
+	routes   uint64 // bit i stands for Account.AllowedRoutes[i]
 	hours    configs.Hours
 	paused   bool // whether the template or the phone number prefix is paused
-	budgeted bool // whether the message must wait once the account's budget is spent
+	budgeted bool // whether an exhausted budget stops the message
 }
 
-// MustWait reports whether the message must wait even though a route is available. There are
-// three reasons to wait: the template or phone number prefix is paused, the time is outside the
-// sending hours, or the account's budget is spent.
+// MustWait reports whether the message must wait even though a route is available. A message
+// waits while its template or phone number prefix is paused. It also waits outside the sending
+// hours, and while the ESME account's budget is spent.
 func (w RouteChoice) MustWait(now time.Time) bool {
 	return w.paused || w.hours.Wait(now) > 0 || w.OverBudget(now)
 }
 
-// routesFor returns the routes that the account can use for a message. A route is left out if
-// its provider lacks the template or signature. The result "offered" ignores this condition: it
-// is true if the policy allows at least one route.
+// routesFor returns the routes that the ESME account can use for a message. A route must be
+// allowed by the policy, and its provider must have the template and signature. The result
+// "offered" is true if at least one route meets the first condition.
 func (a *Account) routesFor(t *Template, m *store.Message) (w RouteChoice, offered bool) {
 	w = RouteChoice{Account: a, hours: t.hours, budgeted: a.budgetStops(t)}
 	for i, r := range a.AllowedRoutes {

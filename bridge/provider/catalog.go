@@ -20,12 +20,12 @@ type CatalogTemplate struct {
 	Code   string     `json:"code"`
 	Name   string     `json:"name,omitempty"`
 	Type   string     `json:"type,omitempty"` // otp, notice, promotion, international, other
-	Text   string     `json:"text,omitempty"` // omitted if the catalog is too large
+	Text   string     `json:"text,omitempty"` // may be omitted to shrink a large catalog
 	State  AuditState `json:"state"`
 	Reason string     `json:"reason,omitempty"` // Alibaba Cloud's reason for a rejection
 }
 
-// A CatalogSignature is a signature in an Alibaba Cloud account.
+// A CatalogSignature is an SMS signature in an Alibaba Cloud account.
 type CatalogSignature struct {
 	Name   string     `json:"name"`
 	State  AuditState `json:"state"`
@@ -35,8 +35,8 @@ type CatalogSignature struct {
 // An AuditState is the result of Alibaba Cloud's review of a template or signature.
 type AuditState string
 
-// These are the audit states. AuditAbsent means that the account does not have the template or
-// signature.
+// These are the audit states. AuditAbsent means that the provider account does not have the
+// template or signature.
 const (
 	AuditPassed    AuditState = "passed"
 	AuditPending   AuditState = "pending"
@@ -50,11 +50,12 @@ const (
 func (s AuditState) Passed() bool { return s == AuditPassed || s == AuditOther }
 
 // ErrCatalogDenied means that the credentials lack permission to list templates or signatures.
-// In that case, a CatalogSource returns an error that wraps ErrCatalogDenied.
+// A CatalogSource wraps this error.
 var ErrCatalogDenied = errors.New("not permitted to list templates and signatures")
 
-// A CatalogSource lists the templates and signatures of accounts. *aliyun.Client implements it.
+// A CatalogSource lists the templates and SMS signatures of provider accounts. *aliyun.Client
+// implements this interface.
 type CatalogSource interface {
-	// Catalog returns all templates and signatures of the account that a route belongs to.
+	// Catalog returns all templates and SMS signatures of the route's provider account.
 	Catalog(ctx context.Context, route string) (Catalog, error)
 }

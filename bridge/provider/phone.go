@@ -2,8 +2,8 @@ package provider
 
 import "strings"
 
-// IsMainlandMobile reports whether the digits in s are a mobile number of mainland China
-// without the country code. Such a number has 11 digits and begins with 13 to 19.
+// IsMainlandMobile reports whether s is a mobile number of mainland China, written without the
+// country code. Such a number has 11 digits, and its first two digits are between 13 and 19.
 func IsMainlandMobile(s string) bool {
 	return len(s) == 11 && s[0] == '1' && s[1] >= '3'
 }

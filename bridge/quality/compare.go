@@ -2,8 +2,8 @@ package quality
 
 import "smppbridge/store/journal"
 
-// One route counts as worse than another only if their difference is statistically significant.
-// The following minimums must also be reached.
+// A route counts as worse than another only if the difference is statistically significant. In
+// addition, the sample size and the difference must reach these minimums.
 const (
 	minResults      = 20   // number of delivered or failed messages that each route needs
 	minDeliveredGap = 0.01 // difference between the delivery rates
@@ -78,24 +78,26 @@ func isLower(a, b journal.Sums, gap float64) bool {
 	return ratio(a.Delivered, a.Ended)+gap <= ratio(b.Delivered, b.Ended) && journal.DeliversLess(a, b)
 }
 
-// worseWindow returns the shortest entry of windows over which route a is worse than route b,
-// or 0 if there is none. Both routes are measured over the same periods, so a carrier outage
-// does not count against only one of them.
+// worseWindow finds the shortest time window in which route a is worse than route b. It returns
+// the window's length in periods, or 0 if there is no such window. Both routes are measured
+// over the same periods, so a carrier outage affects them equally.
 func worseWindow(a, b *series, worse func(a, b tally) bool) int {
 	for _, n := range windows {
 		recent, other := sum(a[:n]), sum(b[:n])
 		switch {
 		case worse(recent, other):
 			return n
-		case worse(other, recent), worse(sum(a[n:]), recent): // Route a has recently done better than route b, or better than in its own earlier periods. Stop here, because longer windows would judge it by outdated results.
+		// Stop if route a has recently beaten route b or its own earlier results. Longer
+		// windows would then judge route a by outdated data.
+		case worse(other, recent), worse(sum(a[n:]), recent):
 			return 0
 		}
 	}
 	return 0
 }
 
-// compare returns the reason why route a is worse than route b, and the window in which the
-// difference was found. The window is 0 if route a is not worse. The delivery rate takes
+// compare checks whether route a is worse than route b. If so, it returns the reason and the
+// length of the time window. Otherwise the returned window is 0. The delivery rate takes
 // precedence over the delivery time.
 func compare(a, b *series) (verdict string, window int) {
 	if n := worseWindow(a, b, deliversLess); n > 0 {

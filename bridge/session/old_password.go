@@ -6,9 +6,9 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// notePassword is called after a password was verified. While a password is being changed, an
-// account accepts both the old and the new one. notePassword returns the hash of the one that
-// was used, and counts uses of the old one in a metric.
+// notePassword returns the hash that a verified password has matched. During a password change,
+// an ESME account accepts both its old and its new password. notePassword counts each use of
+// the old password in a metric.
 func (r *Registry) notePassword(acct *policy.Account, password string) (hash string) {
 	if acct.OldPasswordHash == "" || r.passwords.known(acct.PasswordHash, password) {
 		return acct.PasswordHash
@@ -17,9 +17,9 @@ func (r *Registry) notePassword(acct *policy.Account, password string) (hash str
 	return acct.OldPasswordHash
 }
 
-// oldPasswordSessions is a gauge of the open sessions that were bound with an old password. A
-// counter of binds alone would miss some clients that still use it, because a client can stay
-// bound for months.
+// oldPasswordSessions is a gauge of the open sessions that were bound with an old password.
+// Counting new binds is not enough to find these clients, because a client can stay bound for
+// months.
 type oldPasswordSessions struct{ registry *Registry }
 
 func (oldPasswordSessions) desc() *prometheus.Desc {

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	compareEvery  = 500 * time.Millisecond // how often the sessions are compared with their records in the replicated store
-	maxRebinds    = 64                     // maximum number of record corrections in progress; the cluster commits them together
-	rebindTimeout = 2 * time.Second        // timeout of one correction; the next comparison retries it
+	compareEvery  = 500 * time.Millisecond // interval for comparing sessions with their stored bind records
+	maxRebinds    = 64                     // maximum number of concurrent corrections of bind records
+	rebindTimeout = 2 * time.Second        // timeout of one correction
 )
 
 // ErrSucceeded means that this process has a successor: another process has started with the
-// same node id. This process can no longer accept binds or messages. Do not restart it while
-// the successor runs, because the restart would stop the successor.
+// same node id. This process can no longer accept binds or messages. Do not restart this
+// process while the successor runs, because the restart would stop the successor.
 var ErrSucceeded = errors.New("another process has started with this node's id")
 
 // keepBinds reconciles the sessions of this node with their bind records in the replicated
@@ -123,7 +123,9 @@ func (b *bindRecords) compare() (lost, outdated []*Session, orphans []store.Bind
 // rebind replaces the lost or outdated record of a session. If the account has reached its bind
 // limit, rebind unbinds the session instead.
 func (b *bindRecords) rebind(ctx context.Context, s *Session, lost bool) {
-	s.bindLock <- struct{}{} // If the session ends now, this lock delays the record's removal until the write below has finished.
+	// The session may end at any time. Holding this lock makes the removal of its record wait
+	// for the commit below.
+	s.bindLock <- struct{}{}
 	defer func() { <-s.bindLock }()
 	acct := b.registry.policy.Load().Accounts[s.Account]
 	if acct == nil || !b.isBound(s) {
@@ -135,7 +137,7 @@ func (b *bindRecords) rebind(ctx context.Context, s *Session, lost bool) {
 	r, ok := res.(*store.BindResult)
 	switch {
 	case err != nil || !ok:
-		return // the next comparison retries if necessary
+		return // retried at the next comparison
 	case r.OK && !lost:
 		return
 	case r.OK:
@@ -169,7 +171,7 @@ func (b *bindRecords) removeOrphan(ctx context.Context, v store.Bind) {
 	defer cancel()
 	cmd := &store.BindClose{Node: v.Node, Incarnation: v.Incarnation, Session: v.Session}
 	if _, err := b.node.Commit(ctx, cmd); err != nil {
-		return // the next comparison retries if necessary
+		return // retried at the next comparison
 	}
 	b.registry.metrics.rebinds.WithLabelValues(rebindSwept).Inc()
 	b.mu.Lock()

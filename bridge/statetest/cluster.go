@@ -26,34 +26,35 @@ type Fate int
 
 const (
 	Applied Fate = iota
-	Refused      // not applied; returns store.ErrNotProposed
+	Refused      // not applied, and returns store.ErrNotProposed
 	NoRoom       // like Refused, but also wraps store.ErrFull
-	Lost         // not applied; returns ErrOutcomeUnknown
+	Lost         // not applied, and returns ErrOutcomeUnknown
 	Hidden       // applied, but returns ErrOutcomeUnknown
 )
 
 // ErrOutcomeUnknown is the error of a proposal whose Fate is [Lost] or [Hidden].
 var ErrOutcomeUnknown = errors.New("outcome unknown")
 
-// A Cluster commits commands to a real store immediately, unless Decide injects a fault. Its
-// clocks add an offset to time.Now, so that a test can advance them.
+// A Cluster commits commands to a real store immediately. A test can inject faults with Decide.
+// It can also advance the clocks Now and Steady, which add an offset to time.Now.
 type Cluster struct {
 	Store *store.Store
 	Ahead atomic.Int64 // offset of Now, in ns
 	Spent atomic.Int64 // offset of Steady, in ns
 
 	mu    sync.Mutex
-	index uint64                   // guarded by mu
-	fate  func(store.Command) Fate // guarded by mu; may block to delay the proposal
-	late  time.Duration            // guarded by mu; the delay set by ShowLate
-	log   []store.Command          // guarded by mu; the proposals, in their order
-	other OtherNodes               // guarded by mu
+	index uint64 // guarded by mu
+	// fate is set by Decide and guarded by mu. The function may block to delay a proposal.
+	fate  func(store.Command) Fate
+	late  time.Duration   // delay set by ShowLate, guarded by mu
+	log   []store.Command // all proposals in order, guarded by mu
+	other OtherNodes      // guarded by mu
 }
 
 // OtherNodes handles this node's requests to other nodes.
 type OtherNodes func(node, subject string, request []byte) ([]byte, error)
 
-// OpenStore opens a new store, which must be closed.
+// OpenStore opens a new store. The caller must close the store.
 func OpenStore(t testing.TB) *store.Store {
 	t.Helper()
 	st, err := store.Open(filepath.Join(t.TempDir(), "state"), store.Options{ClusterID: "sms", NoSync: true, MmapSize: 1 << 24})
@@ -108,8 +109,8 @@ func (c *Cluster) Decide(f func(store.Command) Fate) {
 	c.fate = f
 }
 
-// ShowLate sets a delay for the commands Accept, Report and Delivered. They still return
-// immediately, but readers of the store see their effect only after the delay.
+// ShowLate delays the effect of the store commands Accept, Report and Delivered. Propose still
+// returns immediately, but readers of the store see the changes only after the delay.
 func (c *Cluster) ShowLate(late time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -123,8 +124,8 @@ func (c *Cluster) PlayOthers(f OtherNodes) {
 	c.other = f
 }
 
-// Proposals lists the commands that were proposed, in order. Do not read the messages of an
-// Accept command that has returned, because the proposer reuses their memory.
+// Proposals lists the proposed commands in order. Do not read the messages in a store.Accept
+// after Propose has returned, because the proposer reuses their memory.
 func (c *Cluster) Proposals() []store.Command {
 	c.mu.Lock()
 	defer c.mu.Unlock()

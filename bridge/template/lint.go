@@ -18,12 +18,14 @@ const (
 	ForNotice Purpose = iota
 	ForCode
 	ForPromotion
-	ForAbroad // international messages; the rules for mainland China do not apply
+	ForAbroad // international messages, exempt from the rules for mainland China
 )
 
 // A Finding is one possible problem with a template or an SMS signature (sender name).
 type Finding struct {
-	Warning bool   // true for a broken rule or a likely typo; false for a mere risk of rejection
+	// Warning is true for a broken rule or a likely typo. Other findings only point out a risk
+	// of rejection.
+	Warning bool
 	Text    string // completes the sentence "The template ...", for example "has a link"
 }
 
@@ -55,7 +57,7 @@ var (
 // An audit collects the findings for one template.
 type audit struct {
 	*compiled
-	fixed    string // the text with a line break in place of each variable
+	fixed    string // the template's text, with each variable replaced by "\n"
 	findings []Finding
 }
 
@@ -210,8 +212,8 @@ func (a *audit) checkSubjects(purpose Purpose) {
 }
 
 func (a *audit) checkCode() {
-	// A one-time code template must have exactly one variable. The exception is Alibaba Cloud's
-	// preset template, whose second variable is the code's validity in minutes.
+	// A template for one-time codes must have exactly one variable. The exception is Alibaba
+	// Cloud's preset template. Its second variable says for how many minutes the code is valid.
 	preset := len(a.names) == 2 && (a.pattern.rules[1] == attributes["verifyTime"] || strings.HasPrefix(a.pattern.suffix(), "分钟"))
 	switch {
 	case preset:
@@ -247,8 +249,8 @@ func LintSignature(name string) []Finding {
 	return a.findings
 }
 
-// Variants returns the template codes of pairs of templates whose fixed texts differ only in
-// punctuation and white space.
+// Variants finds pairs of templates that differ only in punctuation and white space. It
+// compares the fixed texts, and returns the two template codes of each pair.
 func (s *Set) Variants() (pairs [][2]string) {
 	first := map[string]*compiled{}
 	for i := range s.templates {

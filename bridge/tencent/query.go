@@ -12,8 +12,10 @@ const (
 	queryAction   = "PullSmsSendStatusByPhoneNumber"
 	maxClockSkew  = 5 * time.Minute
 	maxQueryAge   = 7*24*time.Hour - 2*maxClockSkew
-	maxQueryCalls = 16                    // maximum number of API requests per call of Query
-	pagePause     = 60 * time.Millisecond // Tencent allows 20 calls per second for queries and lists.
+	maxQueryCalls = 16 // maximum number of API requests per call of Query
+	// pagePause keeps queries and list requests below Tencent's limit of 20 API calls per
+	// second.
+	pagePause = 60 * time.Millisecond
 )
 
 // A timeRange holds two times in Unix seconds. If end is 0, the range extends to the current
@@ -77,15 +79,15 @@ func (c *Client) listReports(ctx context.Context, r *route, q *provider.Query, s
 	case failure == nil:
 		return resp.PullSmsSendStatusSet, nil
 	case q.BizID == "" && (failure.lacksPermission() || rules[failure.code].class == classRejected):
-		// The query would fail in the same way every time. ErrCannotAsk stops the retries,
-		// which would delay the message's receipt for days.
+		// This failure is permanent, so return ErrCannotAsk. Otherwise the bridge would keep
+		// retrying the query, and the message's receipt would be delayed for days.
 		return nil, fmt.Errorf("%w: %w", provider.ErrCannotAsk, failure)
 	}
 	return nil, fmt.Errorf("%s: %w", queryAction, failure)
 }
 
-// belongsTo reports whether r is the report for the queried message. It compares only IDs,
-// because matching by time could confuse two messages to the same phone.
+// belongsTo reports whether r is the delivery report for the queried message. It compares only
+// IDs. Matching by time could confuse two messages to the same phone.
 func (r *report) belongsTo(q *provider.Query) bool {
 	if q.BizID != "" {
 		return r.SerialNo == q.BizID

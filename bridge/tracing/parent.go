@@ -65,12 +65,12 @@ func Strip(echo string) string {
 type clientLimit struct {
 	mu     sync.Mutex
 	second int64          // guarded by mu
-	counts map[string]int // number of messages per account; guarded by mu
+	counts map[string]int // number of messages per ESME account, guarded by mu
 }
 
 // Admit returns the Parent for one message. The result is empty if the traceparent is invalid
-// or lacks the "sampled" flag. It is also empty if the account has reached traces.client_rate,
-// its limit of traced messages per second.
+// or lacks the "sampled" flag. Each ESME account may trace only traces.client_rate messages per
+// second. Above that limit, the result is also empty.
 func (t *Tracer) Admit(account, traceparent string, now time.Time) Parent {
 	p := parseParent(traceparent)
 	if p == "" {

@@ -36,7 +36,8 @@ func encodeRequest(subject string, request []byte) []byte {
 	return append(b, request...)
 }
 
-// readRequest reads a request. The limit function returns the maximum size for a subject.
+// readRequest reads a request. The limit function returns the maximum body size for the
+// request's subject.
 func readRequest(r io.Reader, limit func(subject string) int) (subject string, request []byte, err error) {
 	if subject, err = readName(r); err != nil {
 		return "", nil, err
@@ -109,8 +110,8 @@ func (m *Mesh) accept(ctx context.Context) {
 	}
 }
 
-// serve answers the requests on conn until the connection breaks or ctx ends. It handles up to
-// maxRequests concurrently. Further requests wait.
+// serve answers the requests on conn until the connection breaks or ctx ends. At most
+// maxRequests handlers run at a time. Further requests wait.
 func (m *Mesh) serve(ctx context.Context, conn *portConn) {
 	session, err := yamux.Server(conn, &m.mux)
 	if err != nil {
@@ -158,7 +159,7 @@ func (m *Mesh) answer(ctx context.Context, from string, stream *yamux.Stream) {
 	defer cancel()
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { // The peer sends nothing after its request. This read therefore blocks until the peer closes the stream, or until the deferred call below sets an expired deadline.
+	wg.Go(func() { // This read detects a cancelled request. The peer sends nothing after its request, so the read blocks until the peer closes the stream. Otherwise the deferred SetReadDeadline below ends the read.
 		_, _ = stream.Read(make([]byte, 1))
 		cancel()
 	})

@@ -17,7 +17,7 @@ import (
 
 // Options configure a Log.
 type Options struct {
-	Dir          string // directory of the log files; created with mode 0700
+	Dir          string // directory of the log files, created with mode 0700
 	SegmentBytes int64  // size of one file
 	MaxBytes     int64  // limit for the total size of the files
 	Fault        *Fault // receives the first write error
@@ -26,12 +26,12 @@ type Options struct {
 	// Applied, Replicates, Room and Held are required while Raft runs. They may be nil if the
 	// log is opened only to read or empty it.
 
-	Applied    func() uint64 // returns the index of the last entry that was applied to the state file
+	Applied    func() uint64 // returns the state file's last applied index
 	Replicates func() bool   // reports whether this node is the leader and has followers
 	Room       func() bool   // reports whether the disk has space for more than MaxBytes
 
-	// Held is called before the entries from first to cut are deleted. It returns the lowest
-	// index that other nodes still need.
+	// Held is called before the entries in the range [first, cut] are deleted. It returns the
+	// lowest index that other nodes still need.
 	Held func(first, cut uint64) (index uint64, ok bool)
 
 	// Step is a test hook for simulating crashes. It is called with BeforeAppend, BeforeCut or
@@ -55,11 +55,11 @@ type Log struct {
 	tail    *tail
 	files   *segmentFiles
 	keep    int64         // bytes of recent entries to keep when old entries are deleted
-	growth  chan struct{} // capacity 1; returned by Grown
+	growth  chan struct{} // returned by Grown (capacity 1)
 	grownBy int64         // number of appended bytes that triggers a Grown signal
 	kept    atomic.Bool   // set by KeepOnce
 
-	since      int64 // bytes appended since the last signal; only Log.write uses it
+	since      int64 // bytes appended since the last Grown signal (only for Log.write)
 	appends    atomic.Uint64
 	entries    atomic.Uint64
 	bytes      atomic.Uint64
@@ -130,7 +130,8 @@ func (l *Log) StoreLogs(es []*raft.Log) error {
 
 func isNoCommand(e *raft.Log) bool { return e.Type != raft.LogCommand }
 
-// Stuck returns how long the current write has been waiting for the disk, or 0 if there is none.
+// Stuck returns how long the current write has been waiting for the disk. It returns 0 if no
+// write is in progress.
 func (l *Log) Stuck() time.Duration {
 	if begin := l.writing.Load(); begin != nil {
 		return time.Since(*begin)
@@ -166,8 +167,8 @@ func (l *Log) write(es []*raft.Log) error {
 	return nil
 }
 
-// appendError adds the free disk space to err. On a full disk raft-wal cannot create the next
-// segment, but its error only says "segment is sealed".
+// appendError adds the amount of free disk space to the error message. This helps to diagnose a
+// full disk, which the raft-wal library reports only as "segment is sealed".
 func (l *Log) appendError(err error) error {
 	free, ferr := FreeBytes(l.opts.Dir)
 	if ferr != nil {
@@ -224,7 +225,7 @@ type Figures struct {
 	Cuts    uint64        // number of times that old entries were deleted
 }
 
-// Figures returns the current counts.
+// Figures returns the current values of the log's counters.
 func (l *Log) Figures() Figures {
 	return Figures{
 		Appends: l.appends.Load(), Entries: l.entries.Load(), Bytes: l.bytes.Load(),

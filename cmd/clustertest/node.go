@@ -164,5 +164,5 @@ func (n *node) recover(ctx context.Context, flags ...string) error {
 // close kills the node and unmounts its disk.
 func (n *node) close(ctx context.Context) {
 	n.proc.close()
-	_ = n.disk.unmount(ctx) // The error is ignored, because the kernel unmounts the disk when the test ends.
+	_ = n.disk.unmount(ctx) // best effort: the kernel unmounts the disk after the test anyway
 }

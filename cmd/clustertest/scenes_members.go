@@ -61,7 +61,7 @@ func transfer(ctx context.Context, r *round) error {
 	return nil
 }
 
-// joinAndLeave adds a node under load and lets it leave again.
+// joinAndLeave adds a node while the cluster is under load. The new node then leaves again.
 func joinAndLeave(ctx context.Context, r *round) error {
 	c := r.cluster
 	size := len(c.nodes)
@@ -91,12 +91,13 @@ func joinAndLeave(ctx context.Context, r *round) error {
 	}
 	s, err := left.clusterStatus(ctx)
 	if err == nil && len(s.Members) != size {
-		err = fmt.Errorf("members after one node has left = %d, want %d", len(s.Members), size)
+		err = fmt.Errorf("got %d members after the new node left, want %d", len(s.Members), size)
 	}
 	return err
 }
 
-// replace removes a dead follower and joins an empty node with the same id.
+// replace kills a follower and removes it from the cluster. It then adds an empty node with the
+// same id.
 func replace(ctx context.Context, r *round) error {
 	n, err := r.follower(ctx)
 	if err != nil {
@@ -159,9 +160,9 @@ func rejoin(ctx context.Context, r *round, member *node, empty []*node) error {
 }
 
 // recoverTwo is like loseMajority, but the operator also recovers a second node by mistake.
-// This creates two clusters of one node each, and neither node may join the other. The second
-// node can join after it is wiped. Until then, the test disconnects it from the ESMEs and the
-// provider's API, because it would send duplicates.
+// This creates two single-node clusters, which must refuse to merge. The second node can join
+// only after its data is wiped. Until then, that node could send duplicates, so the test
+// disconnects it from the ESMEs and the provider's API.
 func recoverTwo(ctx context.Context, r *round) error {
 	leader, err := r.cluster.leader(ctx)
 	if err != nil {
@@ -190,7 +191,8 @@ func recoverTwo(ctx context.Context, r *round) error {
 	return rejoin(ctx, r, leader, others)
 }
 
-// refuses checks that n cannot join the member's cluster, because n was recovered separately.
+// The function "refuses" checks that the given member rejects a join of node n. The error must
+// say that the two nodes were recovered separately.
 func refuses(ctx context.Context, member, n *node) error {
 	err := member.smppctl(ctx, "cluster", "join", n.id, n.clusterAddr())
 	if err == nil || !strings.Contains(err.Error(), "each was recovered by itself") {
@@ -214,7 +216,9 @@ func unsoundAPI(ctx context.Context, r *round) error {
 		{Kind: aliyunsim.FaultLatency, Probability: 0.2, DelayMS: 100, JitterMS: 300},
 		{Kind: aliyunsim.FaultReportEarly, Probability: 0.1},
 		{Kind: aliyunsim.FaultReportNoOutID, Probability: 0.05},
-		{Kind: aliyunsim.FaultReportLate, Probability: 0.3, DelayMS: 4500}, // longer than the policy's resend_after, so the node must query the message's status
+		// This delay exceeds the policy's resend_after, so the node must ask the API for the
+		// message's status.
+		{Kind: aliyunsim.FaultReportLate, Probability: 0.3, DelayMS: 4500},
 		{Kind: aliyunsim.FaultReportDuplicate, Probability: 0.1, DelayMS: 50},
 	}); err != nil {
 		return err

@@ -75,7 +75,7 @@ func (l *linx) settings() gosmpp.Settings {
 	}
 }
 
-// refused tries to bind with a wrong password.
+// The method "refused" binds with a wrong password, and records the response's status.
 func (l *linx) refused() error {
 	c, err := l.connector(l.job.binds()[0], "wrong").Connect()
 	var refused gosmpp.BindError
@@ -138,7 +138,7 @@ func (l *linx) pdus(m message) ([]*pdu.SubmitSM, error) {
 func (l *linx) receipt(p *pdu.DeliverSM) {
 	text, err := p.Message.GetMessage()
 	if err != nil {
-		text = "" // The error is not reported here, because checkReceipt later rejects the empty text.
+		text = "" // checkReceipt will report the empty text
 	}
 	id, state := p.OptionalParameters[pdu.TagReceiptedMessageID], p.OptionalParameters[pdu.TagMessageStateOption]
 	e := event{

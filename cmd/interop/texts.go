@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A message is one test SMS. Each message uses a different phone number, so it can be found in
-// the simulator's list of sent messages.
+// A message is one test SMS. Each message has its own phone number. The test uses that number
+// to find the message in the API simulator.
 type message struct {
 	Name   string `json:"name"`
 	To     string `json:"to"`
@@ -41,8 +41,8 @@ const (
 const source = "1069"
 
 // messages returns the test messages. Each multipart text has a character that needs two
-// septets or two UTF-16 units. This character is near the end of the first part (153 or 134
-// octets), where a client might split it.
+// septets or two UTF-16 units. This character is near the end of the first part, so a faulty
+// client may cut the character in half.
 func messages() []message {
 	long := "Long " + strings.Repeat("a", 146) + "€" + strings.Repeat("{b}", 50)
 	return []message{

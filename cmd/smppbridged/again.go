@@ -61,8 +61,9 @@ func (h messageRoutes) forget(w http.ResponseWriter, r *http.Request) {
 	h.answer(w, result, err)
 }
 
-// startEraser starts the goroutine that erases a phone number's records from the journal when
-// an operator asks for it ("smppctl forget"). It does nothing if the node has no journal.
+// startEraser starts the goroutine that serves "smppctl forget". That command erases a phone
+// number from the message history (the journal). startEraser does nothing if the node has no
+// journal.
 func startEraser(n *node) (stop func()) {
 	if n.journal == nil {
 		return func() {}

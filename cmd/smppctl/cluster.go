@@ -90,8 +90,8 @@ func runJoin(cmd *cobra.Command, f joinFlags, id, addr string) error {
 
 // awaitVote polls the cluster status until the new member is a voter. Every 10 seconds, it
 // prints how far the member lags. It retries failed requests, because the polled node may be
-// restarting. The --within timeout is checked only between requests, so the timeout error can
-// always include the result of the last request.
+// restarting. The --within timeout never interrupts a request. So the timeout error can always
+// show the last request's result.
 func awaitVote(ctx context.Context, f joinFlags, id string, out io.Writer) error {
 	over, tick := time.NewTimer(f.within), time.NewTicker(votePollInterval)
 	defer over.Stop()

@@ -27,7 +27,9 @@ func addCompletions(parent *cobra.Command) {
 		addCompletions(cmd)
 		for name, kind := range flagKinds {
 			if cmd.Flag(name) != nil {
-				_ = cmd.RegisterFlagCompletionFunc(name, completeName(kind)) // An error only means that a parent command has already registered this flag.
+				// The error is ignored. It only means that the flag is inherited and already
+				// has a completion function.
+				_ = cmd.RegisterFlagCompletionFunc(name, completeName(kind))
 			}
 		}
 		switch _, arguments, _ := strings.Cut(cmd.Use, " "); strings.Trim(arguments, "[]") {
@@ -71,9 +73,9 @@ func completions(names []string, prefix string) ([]string, cobra.ShellCompDirect
 	}), cobra.ShellCompDirectiveNoFileComp
 }
 
-// knownNames returns the names for shell completion. It reads them from the --policy file if
-// that flag is set, and from the node otherwise. It ignores errors, because an error message
-// would appear in the line that the user is typing.
+// knownNames returns the names for shell completion. The names come from the --policy file, or
+// from the running node if that flag is not set. Errors are ignored, because an error message
+// would garble the line that the user is typing.
 func knownNames(cmd *cobra.Command) (names adminapi.Names) {
 	if file := cmd.Flag("policy"); file != nil && file.Changed {
 		if p, err := configs.LoadPolicy(file.Value.String()); err == nil {

@@ -55,7 +55,8 @@ func must(err error) {
 
 var errNoMatch = errors.New("no template matches the text")
 
-// runExplain returns errNoMatch if the node would refuse the text.
+// runExplain prints which template a text matches. It returns errNoMatch if the node would
+// refuse the text.
 func runExplain(cmd *cobra.Command, f explainFlags, text string) error {
 	e, err := f.explain(cmd.Context(), text)
 	if err != nil {
@@ -70,8 +71,8 @@ func runExplain(cmd *cobra.Command, f explainFlags, text string) error {
 	return errNoMatch
 }
 
-// explain matches text against the --policy file. If that flag is not set, it sends the text to
-// the node for matching.
+// explain matches text against the templates in the --policy file. Without that flag, the
+// running node does the matching.
 func (f explainFlags) explain(ctx context.Context, text string) (e adminapi.Explanation, err error) {
 	if f.policy == "" {
 		req := adminapi.ExplainRequest{Text: text, Account: f.account, SignName: f.sign, Candidates: f.candidates}

@@ -14,8 +14,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// findPage is the maximum number of messages per request. It is small enough that the response
-// fits the size limit of adminapi.Client, even if the messages are long.
+// findPage is the maximum number of messages per request. Even with long messages, such a page
+// fits the response size limit of adminapi.Client.
 const findPage = 1000
 
 type findFlags struct {
@@ -105,7 +105,9 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		}
 		found += uint(len(page.Messages))
 		gaps = mergeGaps(append(gaps, page.Missing...))
-		query.After, query.Since = page.Next, page.Since // The node may have chosen a default start time. Reuse it, so that all pages cover the same period.
+		// The node may have chosen a default start time. Reuse that time, so that all pages
+		// cover the same period.
+		query.After, query.Since = page.Next, page.Since
 	}
 	if err := out.close(); err != nil {
 		return err
@@ -179,8 +181,8 @@ func (f *findFlags) columns() []column[messageRow] {
 	return columns
 }
 
-// codeCell returns the provider's result code. If there is no such code, it returns the reason
-// why the message ended, such as "cancelled" or "expired".
+// codeCell returns the provider's result code. A message without such a code shows its failure
+// reason instead, such as "cancelled" or "expired".
 func codeCell(r *messageRow) string {
 	if r.Code == "" && r.Reason != r.Err {
 		return r.Reason

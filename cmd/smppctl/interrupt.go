@@ -32,13 +32,16 @@ func finishAfterInterrupt(ctx context.Context) {
 }
 
 // execute runs the command line in args. A signal cancels the command's context. The command
-// might not notice, for example while it reads standard input. So execute waits only for
-// cleanupTime, unless the command is allowed to finish. A second signal always ends the wait.
+// might not notice, for example while it reads standard input. So execute returns after
+// cleanupTime, except for commands marked with finishesAfterInterrupt. A second signal always
+// ends the wait.
 func execute(root *cobra.Command, args []string, signals <-chan os.Signal) error {
 	var finishes atomic.Bool
 	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), finishesKey{}, &finishes))
 	defer cancel()
-	cmd, _, err := root.Find(args) // If Find fails, ExecuteContext reports the same error below.
+	// An error from Find is not returned here, because ExecuteContext below reports the same
+	// error.
+	cmd, _, err := root.Find(args)
 	finishes.Store(err == nil && cmd.Annotations[finishesAfterInterrupt] != "")
 	root.SetArgs(args)
 	done := make(chan error, 1)

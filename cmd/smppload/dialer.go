@@ -21,8 +21,8 @@ type dialer struct {
 // tlsOptions holds the TLS flags.
 type tlsOptions struct {
 	on       bool
-	ca       string // path of the CA file; if empty, the system's CAs are used
-	insecure bool   // if true, accept any certificate
+	ca       string // CA file, or "" for the system's CAs
+	insecure bool   // accept any server certificate
 }
 
 // newDialer checks the comma-separated addresses and reads the CA file.

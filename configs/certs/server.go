@@ -9,11 +9,13 @@ import (
 
 // ServerFiles holds the PEM file names and options of a TLS listener.
 type ServerFiles struct {
-	Cert     string // the certificate and its chain
-	Key      string // the certificate's private key
-	ClientCA string // CAs of client certificates; if empty, no certificate is requested
-	Required bool   // If true, clients must present a certificate. ClientCA must be set.
-	Minimum  uint16 // lowest TLS version; 0 means 1.2
+	Cert string // the certificate and its chain
+	Key  string // the certificate's private key
+	// ClientCA is the file with the CAs for client certificates. Without this file, the server
+	// requests no client certificate.
+	ClientCA string
+	Required bool   // makes client certificates mandatory (needs ClientCA)
+	Minimum  uint16 // lowest TLS version (default 1.2)
 }
 
 // A Server provides the configuration of a TLS listener.

@@ -58,9 +58,9 @@ func toUTF8(data []byte) (text string, complete bool) {
 	return text, err == nil && !invalid
 }
 
-// damagedUTF8 reports whether data is UTF-8 with a few invalid bytes, and returns the offset of
-// the first invalid byte. Without this check, such data would often pass as valid GB18030 and
-// decode to wrong characters.
+// damagedUTF8 reports whether data is UTF-8 with a few invalid bytes. It also returns the
+// offset of the first invalid byte. Without this check, such data would often be mistaken for
+// GB18030.
 func damagedUTF8(data []byte) (offset int, damaged bool) {
 	var wide, invalid int
 	for i := 0; i < len(data); {
@@ -78,9 +78,9 @@ func damagedUTF8(data []byte) (offset int, damaged bool) {
 	return offset, wide > invalid || bytes.HasPrefix(data, []byte(byteOrderMark))
 }
 
-// utf16Order returns the byte order of UTF-16 text, and nil for other data. Without a byte
-// order mark, it uses the zero byte that each ASCII character has in UTF-16. Zeros at odd
-// offsets mean little-endian, and zeros at even offsets mean big-endian.
+// utf16Order returns the byte order of UTF-16 text, and nil for other data. If there is no byte
+// order mark, it looks at the zero bytes. In UTF-16, each ASCII character has one zero byte.
+// Zeros at odd offsets mean little-endian, and zeros at even offsets mean big-endian.
 func utf16Order(data []byte) binary.ByteOrder {
 	switch {
 	case bytes.HasPrefix(data, []byte{0xFF, 0xFE}):

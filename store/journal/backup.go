@@ -20,7 +20,8 @@ import (
 const (
 	inventoryFile = "inventory.json" // file in the backup directory, next to the day files
 	exportFile    = "export.new"     // temporary file that Export creates in the journal's directory
-	restoreDir    = "restore"        // subdirectory of the journal; an operator restores a backup by putting it there
+	// To restore a backup, an operator puts it into this subdirectory of the journal.
+	restoreDir = "restore"
 )
 
 // Export returns a consistent copy of the journal file of day d. The copy is a temporary file
@@ -48,7 +49,9 @@ type Backup struct {
 
 	// Update sets these fields.
 	Copied, Unchanged int
-	Superseded        string // directory to which Update moved old backup files that may hold messages the journal lacks
+	// An old backup file may hold messages that the journal lacks. Update moves such files to
+	// the directory Superseded instead of overwriting them.
+	Superseded string
 }
 
 // Update copies the days that changed since the last backup. If copying a day fails, its old
@@ -77,9 +80,9 @@ func (b *Backup) Update(now Inventory) error {
 	return errors.Join(failures, saveInventory(b.Dir, &saved))
 }
 
-// inherit starts the backup's new inventory (its list of days). From the old inventory, it
-// copies the days that the journal no longer has, together with their gaps (periods with
-// missing data).
+// inherit creates the backup's new inventory, which lists its days and gaps (periods with
+// missing data). Some days exist in the backup but no longer in the journal. inherit copies
+// their entries from the old inventory.
 func (b *Backup) inherit(old, now *Inventory) Inventory {
 	saved := Inventory{Position: now.Position, Missing: now.lacks(Gap{Until: lastDay.End()})}
 	for _, s := range old.Days {
@@ -126,9 +129,9 @@ func (b *Backup) updateDay(s DaySummary, old, now *Inventory) error {
 	return err
 }
 
-// lacksLineage reports whether the old backup of a day has data from a Raft log (a lineage)
-// that is absent from s, the journal's current version of that day. If so, the old backup may
-// come from another cluster.
+// lacksLineage compares the journal's summary s of a day with the old backup's summary. A
+// lineage identifies the Raft log that the data came from. The result is true if the old backup
+// has a lineage that s lacks. That backup may then come from another cluster.
 func lacksLineage(s, old DaySummary) bool {
 	for lineage := range old.Imported {
 		if s.Imported[lineage] == 0 {
@@ -229,10 +232,10 @@ func (c *Copies) restore(ctx context.Context) error {
 // A backupSource reads the directory of a Backup.
 type backupSource struct{ files *dayFiles }
 
-// inventory returns the backup's inventory, with more periods marked as gaps. A day whose file
-// was deleted from the backup is a gap. So is all time since the backup was made. This last gap
-// extends back to the oldest message that was not final then, because that message may have
-// changed since.
+// inventory returns the backup's inventory, with two further kinds of gaps. First, a day is a
+// gap if its file was deleted from the backup. Second, the time since the backup is a gap.
+// Messages that were unfinished at backup time may have changed later, so the second gap also
+// covers these messages.
 func (b backupSource) inventory(ctx context.Context, _ copyRequest) (Inventory, error) {
 	inv, err := loadInventory(b.files.dir)
 	if err != nil {

@@ -20,11 +20,11 @@ var carrierPrefixes = [...]struct {
 	{"broadnet", 3, "192"},
 }
 
-// Carrier returns the carrier in mainland China that a phone number's prefix belongs to. The
-// names are Alibaba Cloud's operator codes, plus "broadnet" for China Broadnet. For a virtual
-// operator, it returns the carrier that owns the network. For a ported number, it returns the
-// original carrier. It returns "other" for a foreign number, an unknown prefix, or a number
-// that was erased from the journal.
+// Carrier identifies a phone number's carrier in mainland China by the number's prefix. The
+// names are Alibaba Cloud's operator codes, plus "broadnet" for China Broadnet. A virtual
+// operator's number gives the carrier that owns the network. A ported number gives its original
+// carrier. The result is "other" for a foreign number, an unknown prefix, or a number that was
+// erased for privacy.
 func Carrier(phone, class string) string {
 	if len(phone) != 11 || class == "international" {
 		return "other"

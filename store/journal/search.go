@@ -57,16 +57,16 @@ type search struct {
 	journal       *Journal
 	since, before time.Time // a zero time means no limit
 	state         string
-	keys          condition // condition on the columns that exist in both the table "messages" and the table "counts"
+	keys          condition // condition that works on both tables, "messages" and "counts"
 	details       condition // condition on the other columns of "messages", except "state" and "accepted"
 	personal      bool      // the filter has a phone number or an id
 	byID          bool      // the filter has an id
-	providerID    string    // if set, only messages with this OutId, BizId or RequestId match
-	gaps          []Gap     // periods whose data is unreadable or not imported yet
+	providerID    string    // optional OutId, BizId or RequestId to search for
+	gaps          []Gap     // periods whose events are unreadable or not yet in the database
 }
 
-// newSearch validates f and translates it to SQL. The journal imports events in the background.
-// If catchUp is true, newSearch waits up to searchWait for the newest ones.
+// newSearch validates f and translates it to SQL. New message events reach the journal's
+// database with a delay. If catchUp is true, newSearch waits up to searchWait for these events.
 func newSearch(ctx context.Context, j *Journal, f Filter, catchUp bool) (*search, error) {
 	s := &search{journal: j, since: f.Since, before: f.Before, state: strings.ToLower(f.State), personal: f.Phone+f.SamePhone+f.ID != ""}
 	switch {
@@ -111,7 +111,8 @@ func (s *search) addColumns(f Filter) error {
 		}
 	}
 	if f.Err != "" {
-		padded := fmt.Sprintf("%03s", f.Err) // a code copied from a spreadsheet may have lost its leading zeros
+		// An error code that was copied from a spreadsheet may have lost its leading zeros.
+		padded := fmt.Sprintf("%03s", f.Err)
 		s.keys = s.keys.and("err IN (?, ?)", f.Err, padded)
 		if padded > "000" && !s.personal {
 			s.keys = s.keys.and("err > '000'") // this redundant term lets SQLite use the index messages_err
@@ -143,8 +144,8 @@ func (s *search) days() (days []Day) {
 	return days
 }
 
-// period returns the condition that a message was accepted within the searched period. The
-// condition is empty if that period covers the whole day d.
+// period returns an SQL condition that selects the messages accepted within the searched
+// period. The condition is empty if that period covers the whole day d.
 func (s *search) period(d Day) (c condition) {
 	roundUp := func(t time.Time) int64 { return t.Add(time.Millisecond - 1).UnixMilli() }
 	if s.since.After(d.Start()) {
@@ -198,19 +199,19 @@ func (s *search) read(ctx context.Context, d Day, read func(*sqlite3.Conn) error
 	return ctx.Err()
 }
 
-// stepsWithin is the time after acceptance within which a message normally has its last event.
+// stepsWithin is the normal maximum time between a message's acceptance and its last event.
 const stepsWithin = 72 * time.Hour
 
-// addPending adds a gap for the newest events, which the journal has not imported yet. These
-// events can belong to messages that were accepted up to stepsWithin earlier. If the searched
-// period ends even before that, no gap is added.
+// addPending adds a gap for the newest events, which are not yet in the database. These events
+// normally concern only recent messages. So no gap is added if the searched period ends at
+// least stepsWithin before these events.
 func (s *search) addPending() {
 	if g := s.journal.Pending(); s.before.IsZero() || g.From.Sub(s.before) < stepsWithin {
 		s.gaps = append(s.gaps, g)
 	}
 }
 
-// missing returns the gaps that affect the answer. The result is never nil.
+// missing returns the gaps that affect the search result. The slice is never nil.
 func (s *search) missing() []Gap {
 	return append([]Gap{}, mergeGaps(append(s.journal.Missing(s.since, s.before), s.gaps...))...)
 }

@@ -15,13 +15,14 @@ const gatewayHost = "dysmsapi.aliyuncs.com"
 type answer struct {
 	status int
 	body   []byte
-	code   string     // "OK" or the error code; the simulator counts responses by code
-	rate   *rateState // set if the call was throttled
-	// contentType replaces the JSON content type if it is set.
+	code   string     // "OK" or the error code, for the simulator's statistics
+	rate   *rateState // set only for a throttled API call
+	// contentType overrides the default Content-Type, which is JSON.
 	contentType string
 }
 
-// An apiError is a rejection by the gateway or by the SMS service behind it.
+// An apiError is a rejection by Alibaba Cloud's API gateway or by the SMS service behind that
+// gateway.
 type apiError struct {
 	status  int
 	code    string

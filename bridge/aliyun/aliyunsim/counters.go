@@ -8,9 +8,9 @@ import (
 
 // Counters holds a Server's totals since its creation.
 type Counters struct {
-	// Calls[action][code] is the number of responses with that code. Unknown actions count as
-	// "other". The code is OK, an error code, or "fault_" followed by the kind of the injected
-	// fault.
+	// Calls[action][code] counts the responses by API action and result code. Unknown actions
+	// count as "other". The result code is "OK", an error code, or "fault_" followed by the
+	// kind of an injected fault.
 	Calls    map[string]map[string]int64 `json:"calls"`
 	Executed int64                       `json:"executed"` // number of sent messages
 	Faults   map[string]int              `json:"faults"`   // number of injected faults of each kind

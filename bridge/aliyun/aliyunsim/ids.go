@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// ids generates the ids in API responses: a RequestId for each request, and a BizId for each
-// call that sends SMS.
+// The type "ids" generates the IDs in API responses. Every request gets a RequestId. A request
+// that sends SMS also gets a BizId.
 type ids struct {
 	mu   sync.Mutex
 	rand *rand.ChaCha8 // guarded by mu
-	send int64         // guarded by mu; the last BizId, without "^0"
+	send int64         // last BizId without the suffix "^0", guarded by mu
 }
 
 func newIDs(seed uint64) *ids {

@@ -21,8 +21,8 @@ type nonces struct {
 	limit int // maximum number of nonces per generation
 
 	mu    sync.Mutex
-	sets  [nonceGenerations]map[uint64]struct{} // guarded by mu; newest first
-	since time.Time                             // guarded by mu; start of the newest generation
+	sets  [nonceGenerations]map[uint64]struct{} // newest first, guarded by mu
+	since time.Time                             // start of the newest generation, guarded by mu
 }
 
 func newNonces(limit int) *nonces {

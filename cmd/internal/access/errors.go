@@ -35,7 +35,7 @@ func StatusOf(err error) int {
 	return http.StatusServiceUnavailable
 }
 
-// WriteError responds with an error that this package has returned.
+// WriteError writes the HTTP response for an error from this package.
 func WriteError(w http.ResponseWriter, err error) {
 	if StatusOf(err) == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", `Bearer realm="smppbridge"`)

@@ -19,13 +19,15 @@ const (
 
 // A Client sends requests to the admin listener of one node.
 type Client struct {
-	Addr   string // host:port, a URL, or the path of a socket
-	Socket string // path of a socket; if it accepts connections, it is used instead of Addr
-	CAFile string // PEM file of the trusted CAs; empty means the system's CAs
+	Addr string // host:port, a URL, or the path of a socket
+	// Socket is the optional path of a Unix socket. If that socket accepts connections, the
+	// client uses it instead of Addr.
+	Socket string
+	CAFile string // PEM file of the trusted CAs (default: the system's CAs)
 	Tokens Tokens
-	HTTP   *http.Client // if nil, a client is built from Addr and CAFile
+	HTTP   *http.Client // default: a client built from Addr and CAFile
 
-	secret bool // true if the request or its response contains a secret
+	secret bool // whether the request or its response contains a secret
 }
 
 // Ask sends a request and decodes the response, with a timeout of 10 s. A non-nil body is sent
@@ -90,7 +92,7 @@ func (c Client) Do(ctx context.Context, method, path string, body any) (*http.Re
 	}
 	if resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusAccepted {
 		defer resp.Body.Close()
-		b, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // A read error is ignored, because the body only adds detail to the status.
+		b, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // best effort: the body only adds detail to the error
 		return nil, statusError{fmt.Errorf("the node answers %s%s", resp.Status, reason(b)+c.refusalAdvice(req, resp.StatusCode, string(b))), resp.StatusCode}
 	}
 	return resp, nil

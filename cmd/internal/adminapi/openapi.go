@@ -13,5 +13,5 @@ var openAPI []byte
 // ServeOpenAPI serves the OpenAPI document of the admin listener.
 func ServeOpenAPI(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
-	_, _ = w.Write(openAPI) // fails only if the client has disconnected
+	_, _ = w.Write(openAPI) // an error only means that the client has disconnected
 }

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// TokenEnv is the environment variable that holds a token.
+	// TokenEnv is the environment variable that holds the bearer token for the admin API.
 	TokenEnv = "SMPPCTL_TOKEN"
 	// TokenHeader precedes the token in a token file, so that `curl -H @FILE` can read the file.
 	TokenHeader = "Authorization: Bearer "
@@ -32,7 +32,7 @@ var tokenLine = regexp.MustCompile(`^\s*(?i:authorization:\s*)?(?i:bearer\s+)?(s
 type Tokens struct {
 	File  string // the value of --token-file
 	Value string // the value of TokenEnv
-	Saved string // path of the file that `smppctl login` writes; the file may be missing
+	Saved string // path where `smppctl login` saves its token
 }
 
 // UserTokens returns the token sources in the user's environment and configuration directory.
@@ -58,7 +58,7 @@ func (t Tokens) explicit() bool { return t.File != "" || t.Value != "" }
 
 // SavedAddr returns the URL at which the saved token was obtained, or "" if it is unknown.
 func (t Tokens) SavedAddr() string {
-	text, _ := credfile.Read(t.Saved, maxTokenFile) // The error is ignored, because an unreadable file gives the result "".
+	text, _ := credfile.Read(t.Saved, maxTokenFile) // an unreadable file gives ""
 	_, addr, _ := strings.Cut(text, originLine)
 	return strings.TrimSpace(addr)
 }
@@ -73,8 +73,8 @@ func sameListener(a, b string) bool {
 }
 
 // read returns the token for the node at addr, or "" if there is none. The token from `smppctl
-// login` is sent only to the address where the user logged in, because another address may
-// belong to another cluster.
+// login` is used only for the address where the user logged in. Any other address may belong to
+// another cluster.
 func (t Tokens) read(addr string) (token string, err error) {
 	source, text := TokenEnv, t.Value
 	if t.File != "" || t.Value == "" {
@@ -90,13 +90,15 @@ func (t Tokens) read(addr string) (token string, err error) {
 	if err != nil && t.explicit() {
 		return "", fmt.Errorf("%s: %w", source, err)
 	}
-	return token, nil // if the saved token is unreadable, the user is treated as logged out
+	return token, nil // an unreadable saved token counts as being logged out
 }
 
-// Save writes the token and the address of the node that issued it to the file t.Saved, with
-// mode 0600. It replaces an existing file.
+// Save writes the token and the issuing node's address to the file t.Saved, with mode 0600. An
+// existing file is replaced.
 func (t Tokens) Save(token, addr string) error {
-	if isSocket(addr) { // Requests on the Unix socket need no token, so save the token for the default TCP address.
+	// Requests on the Unix socket need no token. So after a login on the socket, save the token
+	// for the default TCP address.
+	if isSocket(addr) {
 		addr = DefaultAddr
 	}
 	if t.Saved == "" {

@@ -13,7 +13,8 @@ import (
 
 const (
 	recordSeconds = 60
-	largeBacklog  = 5000 // number of waiting messages at which countWaiting starts to use a cached count
+	// With largeBacklog or more waiting messages, countWaiting returns a cached result.
+	largeBacklog = 5000
 )
 
 // cancelPanel returns the confirmation panel for cancelling an account's waiting messages. If
@@ -64,8 +65,9 @@ func cancelWaiting(r *request) error {
 	return r.redirect(fmt.Sprint(accountURL(selection.Account), "?cancelled=", done.Cancelled))
 }
 
-// hiddenTime reads a required time from a hidden form field. It refuses the zero time, which
-// means "no limit" in a filter and would select more messages than the user confirmed.
+// hiddenTime reads a required time from a hidden form field. It refuses the zero time, because
+// a filter treats that value as "no limit". The action would then affect more messages than the
+// user confirmed.
 func hiddenTime(r *request, name string) (time.Time, error) {
 	t, err := time.Parse(time.RFC3339Nano, r.PostFormValue(name))
 	if err != nil || t.IsZero() {

@@ -22,7 +22,7 @@ const (
 type againPanel struct {
 	panel
 	Notes   []string
-	Nothing bool // true if the action applies to no message
+	Nothing bool // whether the action would affect no messages
 }
 
 type againView struct {
@@ -31,23 +31,25 @@ type againView struct {
 	Confirm       *againPanel
 }
 
-// offerAgain returns the confirmation panel of an action. If quick is true, it counts the
-// affected messages now. Otherwise the panel leads to a separate page that counts them, because
-// counting many messages is slow.
+// offerAgain returns the confirmation panel of an action. Counting the affected messages can be
+// slow, so offerAgain counts them only if quick is true. Otherwise the panel links to a
+// separate page that does the counting.
 func offerAgain(r *request, action string, f journal.Filter, quick bool) againPanel {
 	p := againPanel{panel: panel{
 		Label: r.t("again." + action), Effect: r.t("again.count_first"), Button: r.t("again.count"),
 		URL: "/messages/" + action + "?" + filterValues(f).Encode(), Allowed: r.canOperate(),
 	}}
 	if quick && p.Allowed {
-		_ = p.count(r, action, f) // on error, the panel leads to the counting page, which shows the error
+		// The error is ignored. After a failure, the panel still links to the counting page,
+		// which tries again and shows any error.
+		_ = p.count(r, action, f)
 	}
 	return p
 }
 
-// count finds the number of affected messages with a dry run, and shows it in the panel. The
-// hidden field "ended_by" ensures that the action skips messages that become final after the
-// count.
+// count does a dry run and shows the number of affected messages in the panel. It saves the
+// time of the dry run in the hidden form field "ended_by". The real action skips messages that
+// become final after that time.
 func (p *againPanel) count(r *request, action string, f journal.Filter) error {
 	var counted adminapi.Again
 	if err := r.query("/v1/messages/"+action, adminapi.AgainRequest{Filter: f, Options: again.Options{DryRun: true}}, &counted); err != nil {

@@ -10,7 +10,7 @@ import (
 	"smppbridge/cmd/internal/problems"
 )
 
-// A nodeTable is the data for the template block "node-table".
+// A nodeTable is the data for the HTML template block "node-table".
 type nodeTable struct {
 	Rows       []nodeRow // nodes with the most serious problems come first
 	Up, Total  int
@@ -102,8 +102,8 @@ func (r *request) nodeState(m adminapi.Member, own problemList) (state string, u
 	return state, true
 }
 
-// sessionsByNode counts the SMPP sessions of each node. It returns nil if they are unknown, for
-// example during startup.
+// sessionsByNode counts the SMPP sessions of each node. It returns nil if the session list is
+// unavailable, for example during startup.
 func (r *request) sessionsByNode() map[string]int {
 	var status adminapi.Status
 	if r.shared(statusInterval, "/v1/status", nil, &status) != nil {

@@ -8,12 +8,14 @@ import (
 	"time"
 )
 
-// idleWait is how long a draining node waits between closing its HTTP port and closing idle
-// connections. During the wait, each response has "Connection: close". That is safer than
-// closing an idle connection, on which the client may be just starting a request.
+// A draining node closes its HTTP port, waits for idleWait, and then closes the idle
+// connections. During the wait, each response has "Connection: close", so active clients
+// disconnect cleanly. Closing an idle connection is riskier, because the client may be just
+// starting a request.
 const idleWait = time.Second
 
-// HTTPClients counts and ends the connections of an HTTP server.
+// HTTPClients tracks the connections of an HTTP server, and closes them when the node is
+// drained.
 type HTTPClients struct {
 	server      *http.Server
 	moving      atomic.Bool
@@ -44,8 +46,8 @@ func WatchHTTP(server *http.Server) *HTTPClients {
 	return c
 }
 
-// move makes the clients reconnect to another node. It closes each connection after its next
-// response, and closes idle connections after idleWait.
+// move makes the clients reconnect to another node. An active connection is closed after its
+// next response. Idle connections are closed after idleWait.
 func (c *HTTPClients) move(ctx context.Context) {
 	c.moving.Store(true)
 	if c.connections.Load() == 0 || sleep(ctx, idleWait) {

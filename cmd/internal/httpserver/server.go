@@ -17,9 +17,11 @@ import (
 const (
 	headerTimeout = 5 * time.Second  // also limits the TLS handshake
 	readTimeout   = 15 * time.Second // time limit for reading the whole request
-	writeTimeout  = 30 * time.Second // time limit from the end of the request's headers to the end of the response
-	idleTimeout   = 2 * time.Minute  // longer than the usual 60 s of proxies, so that a proxy does not reuse a connection that the server is closing
-	maxHeader     = 16 << 10
+	writeTimeout  = 30 * time.Second // time limit for responding, counted from the request's headers
+	// idleTimeout exceeds the 60 s that proxies typically use. The proxy then closes an idle
+	// connection first, and never reuses one that the server is closing.
+	idleTimeout = 2 * time.Minute
+	maxHeader   = 16 << 10
 )
 
 // Options configures a server.
@@ -59,8 +61,8 @@ func New(h http.Handler, o Options) *http.Server {
 // ErrorLog returns a logger for http.Server.ErrorLog.
 func ErrorLog(to *slog.Logger) *log.Logger { return log.New(errorLog{to}, "", 0) }
 
-// errorLog passes the errors of package http to a logger. It logs failed TLS handshakes at
-// debug level, because every TCP health check causes one.
+// errorLog passes the errors of package http to a logger. Every TCP health check causes a
+// failed TLS handshake, so handshake errors are logged at debug level.
 type errorLog struct{ log *slog.Logger }
 
 func (e errorLog) Write(line []byte) (int, error) {

@@ -1,7 +1,7 @@
 package refused
 
-// Erase deletes this node's records of refused submits to the given phone numbers. The map
-// gives a time in Unix ms for each number. Only records up to that time are deleted.
+// Erase deletes this node's records of refused submits for the given phone numbers. The map
+// gives a cutoff time in Unix ms for each number. Records after the cutoff are kept.
 func (l *Log) Erase(until map[string]int64) error {
 	return l.withFile(func() error {
 		if err := l.write(); err != nil || l.file.conn == nil {

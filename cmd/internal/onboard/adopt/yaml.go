@@ -57,7 +57,9 @@ func insertText(text, key string, list *yaml.Node, entries []string) string {
 	switch {
 	case list == nil:
 		return text + "\n" + key + ":\n" + blockEntries(entries, 2)
-	case lastNode(list).Line > len(lines): // The YAML parser also counted line breaks other than \n, so its line numbers do not match. Leave the text unchanged.
+	// The YAML parser also counts line breaks other than \n. If that puts the list beyond the
+	// last line, leave the text unchanged.
+	case lastNode(list).Line > len(lines):
 	case len(list.Content) == 0:
 		lines[list.Line-1] = emptyList.ReplaceAllString(lines[list.Line-1], "$1") + blockEntries(entries, 2)
 	case list.Style&yaml.FlowStyle != 0:

@@ -14,16 +14,20 @@ import (
 
 // Options describes a comparison.
 type Options struct {
-	By            []string                  // columns to group by, such as "carrier"; routes are compared within each group
-	Prices        map[string]billing.Amount // price of one SMS segment, by route; a route without a price uses the cost recorded in the journal
-	SameTemplates bool                      // ignore templates that only one route has sent
+	// By lists the columns to group by, such as "carrier". Routes are compared within each
+	// group.
+	By []string
+	// Prices gives the price of one SMS segment for each route. For an unlisted route, the cost
+	// comes from the message history (the journal).
+	Prices        map[string]billing.Amount
+	SameTemplates bool // ignore templates that only one route has sent
 }
 
 // A Row holds the statistics of one route within one group. Options.By defines the groups.
 type Row struct {
 	journal.Group
 	Traffic float64 // the route's share of the compared messages, from 0 to 1
-	Worse   bool    // true if another route has a significantly higher delivery rate
+	Worse   bool    // whether another route has a significantly higher delivery rate
 }
 
 // Columns returns the key columns of the rows. The last one is "route".
@@ -69,8 +73,8 @@ func (o Options) Rows(groups []journal.Group) (rows []Row) {
 	return rows
 }
 
-// sumByRoute returns one sum for each route, by adding up the groups of its templates. The
-// input must be sorted by route.
+// sumByRoute merges the groups that have the same route, by adding up their totals. The input
+// must be sorted by route.
 func (o Options) sumByRoute(groups []journal.Group) (routes []journal.Group) {
 	routeCount := map[string]int{}
 	for _, g := range groups {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A pattern describes a group of similar SMS texts. It is a sequence of tokens that can contain
-// gaps. A gap is a wildcard that matches one or more tokens within a clause.
+// A pattern describes a group of similar SMS texts. It is a sequence of text tokens and gaps. A
+// gap is a wildcard that matches one or more tokens within a clause.
 type pattern []token
 
 func (p pattern) weight() (sum float32) {
@@ -48,9 +48,8 @@ func (p pattern) key() string {
 	return string(b)
 }
 
-// match reports whether the tokens fit the pattern. If the slice "starts" is not nil, match
-// records in it where each element matched: p[i] covers tokens[starts[i]:starts[i+1]]. The
-// slice must have len(p)+1 elements.
+// match reports whether the tokens fit the pattern. The optional slice "starts" must have
+// len(p)+1 elements. After a match, p[i] covers tokens[starts[i]:starts[i+1]].
 func (p pattern) match(tokens []token, starts []int) bool {
 	lastGap, gapEnd := -1, 0
 	for i, j := 0, 0; ; {
@@ -75,14 +74,16 @@ func (p pattern) match(tokens []token, starts []int) bool {
 }
 
 const (
-	gapCost    = 0.7 // penalty per gap; below 1, so that one common character is enough to split a gap in two
+	// gapCost is the score penalty for each gap. It is below 1, so one common character is
+	// enough to split a gap in two.
+	gapCost    = 0.7
 	impossible = -1e9
 	// maxAlignment is the maximum cost of aligning two clauses. The cost is the product of
 	// their lengths.
 	maxAlignment = 100 * 100
-	// An alignment is long if it costs more than shortAlignment. To limit CPU time, all long
-	// alignments together may cost about longBudget. After that, long clauses can still match
-	// known patterns, but they create no new patterns.
+	// An alignment is long if it costs more than shortAlignment. To save CPU time, longBudget
+	// limits the total cost of all long alignments. Once that budget is spent, long clauses can
+	// still match known patterns, but create no new patterns.
 	shortAlignment = 30 * 30
 	longBudget     = 150_000_000
 )
@@ -95,7 +96,7 @@ type aligner struct {
 	// gap.
 	equal, gapped []float32
 
-	spent int // total cost of the long alignments so far; see longBudget
+	spent int // total cost of the long alignments so far (see longBudget)
 }
 
 // common returns the most specific pattern that matches both a and b. It compares them clause
@@ -182,8 +183,8 @@ var nameEndings = func() (endings []pattern) {
 }()
 
 // widenGaps extends each gap over neighbouring tokens that are really part of the variable. For
-// example, if all observed company names end in 公司, that suffix looks like fixed text. The
-// same happens with unpaired closing brackets, and with the * in masked names.
+// example, if all observed company names end in 公司, that suffix looks like fixed text. Gaps
+// also absorb unpaired closing brackets, and the * in masked names.
 func (p pattern) widenGaps() pattern {
 	out := make(pattern, 0, len(p))
 	for i := 0; i < len(p); i++ {
@@ -202,8 +203,8 @@ func (p pattern) widenGaps() pattern {
 	return out
 }
 
-// endingSize is called with the tokens that follow a gap. It returns how many of the leading
-// tokens should become part of that gap.
+// endingSize returns how many leading tokens of p should join the preceding gap. p must be the
+// part of a pattern after that gap.
 func (p pattern) endingSize(inBrackets bool) int {
 	if len(p) > 0 && (p[0] == '*' || p[0] == ')' && !inBrackets) {
 		return 1

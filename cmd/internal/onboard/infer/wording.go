@@ -13,7 +13,7 @@ import (
 
 // A layout divides a group of similar texts into fixed parts and variable values.
 type layout struct {
-	fixed  []string   // fixed[i] precedes variable i; the last element ends the text
+	fixed  []string   // fixed text before each variable, and after the last variable
 	values [][]string // values[i][j] is the value of variable i in text j
 }
 
@@ -74,17 +74,18 @@ func (l layout) withFixed(i int, value string) layout {
 }
 
 var (
-	// neverFixed matches dates and mobile numbers. They must remain variables even if all texts
-	// have the same value. The sample texts often come from a single day, so the date will
-	// change later. Alibaba Cloud rejects mobile numbers in fixed text.
+	// neverFixed matches dates and mobile numbers. They must remain variables even if all
+	// sample texts have the same value. A date often looks constant because the samples come
+	// from a single day. A mobile number in the fixed text would make Alibaba Cloud reject the
+	// template.
 	neverFixed   = regexp.MustCompile(`^(` + dateForm + `|\d\d?日|(20\d\d[01]\d([0-3]\d)?|\d\d[-/]\d\d|(86)?1[3-9]\d{9})$)`)
 	dateUnit     = regexp.MustCompile(`^日($|[^内])`)
 	durationUnit = regexp.MustCompile(`^ ?(分钟|小时|个工作日|[天日]内|min|hour)`)
 )
 
-// fixConstants turns a variable into fixed text if all texts have the same value for it. For a
-// variable at the end of the text, 97% of the texts are enough, because some texts may be
-// truncated.
+// fixConstants turns a variable into fixed text if its value is the same in all texts. Some
+// texts may be truncated. So for a variable at the very end, only 97% of the values must be
+// equal.
 func (l layout) fixConstants() layout {
 	const minRepeats = 8
 	for i := len(l.values) - 1; i >= 0; i-- {
@@ -144,16 +145,18 @@ func (l layout) codeVariable() int {
 	return found
 }
 
-// versions splits a layout that has a one-time code and other variables, because a template of
-// the class "otp" may have only one variable. It returns one layout for each combination of the
-// other values, with those values as fixed text. For example, a code that is valid for either 5
-// or 10 minutes gives two layouts. If no split is needed or possible, it returns only l.
+// A template of the class "otp" may have only one variable, the one-time code. If l has further
+// variables, the versions method turns their values into fixed text. It returns one layout for
+// each combination of these values. For example, "valid for 5 minutes" and "valid for 10
+// minutes" give two layouts. If no split is needed or possible, the result contains only l.
 func (l layout) versions() (list []layout) {
 	code := l.codeVariable()
 	if code < 0 || len(l.values) == 1 {
 		return []layout{l}
 	}
-	codes := map[string][]string{} // Each key is the text before the code, a NUL, and the text after the code.
+	// Group the one-time codes by their surrounding text. In a key, a NUL marks the code's
+	// position.
+	codes := map[string][]string{}
 	for j, value := range l.values[code] {
 		version := l
 		for i := len(l.values) - 1; i >= 0; i-- {

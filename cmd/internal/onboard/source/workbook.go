@@ -69,8 +69,8 @@ func (r *reader) chooseSheet(book *excelize.File) (string, error) {
 }
 
 // sheetRows returns a function that reads the next non-empty row. That function stores errors
-// in r.err. The row iterator does not have to be closed, because OpenWorkbook uses no temporary
-// files.
+// in r.err. The excelize row iterator is never closed. This is safe, because OpenWorkbook
+// leaves no temporary files to clean up.
 func (r *reader) sheetRows(book *excelize.File, name string) func() []string {
 	rows, err := book.Rows(name)
 	return func() []string {
