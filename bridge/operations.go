@@ -11,18 +11,18 @@ import (
 	"smppbridge/smpp"
 )
 
-// These constants limit operations, which are query_sm, cancel_sm and replace_sm requests. When
-// an account reaches a limit, the node stops reading from that account's sessions until an
-// operation ends. Other accounts are not affected.
+// These constants limit operations. An operation is a query_sm, cancel_sm or replace_sm
+// request. When an account reaches a limit, the node stops reading from that account's sessions
+// until an operation ends. Other accounts are not affected.
 //
-// Each operation waits for a round trip to the cluster's leader, and many queued operations can
-// share one round trip. So when the leader is slow, a longer queue gives a higher throughput.
+// Each operation waits for a round trip to the cluster's leader. Many queued operations can
+// share one round trip. So with a slow leader, a longer queue gives a higher throughput.
 const (
 	operationWorkers  = 128
-	operationsRunning = operationWorkers / 2 // maximum running operations per account; leaves workers for other accounts
+	operationsRunning = operationWorkers / 2 // maximum running operations per account
 	operationsQueued  = 768                  // maximum unanswered operations per account
 	operationsLarge   = 16                   // maximum unanswered large operations per account
-	largeOperation    = 1 << 10              // an operation is large if its text exceeds this number of bytes
+	largeOperation    = 1 << 10              // text size in bytes above which an operation is large
 )
 
 // These errors give the reason for refusing an operation.
@@ -33,13 +33,16 @@ var (
 )
 
 // The operations type handles query_sm, cancel_sm and replace_sm. These requests read from disk
-// and wait for Raft commits, so they must not run on the goroutine that reads a session's PDUs.
+// and wait for Raft commits. They run on worker goroutines, so that the session can keep
+// reading PDUs.
 type operations struct {
 	state   *state.Node
 	policy  *policy.Current
 	workers *workers
-	scans   *workers      // a single worker for cancel_sm without message_id, which scans the account's waiting messages
-	ended   chan struct{} // closed when the node stops
+	// A cancel_sm without a message_id scans all waiting messages of the account. These
+	// requests share one separate worker.
+	scans *workers
+	ended chan struct{} // closed when the node stops
 }
 
 func newOperations(node *state.Node, current *policy.Current) *operations {
@@ -53,19 +56,20 @@ func newOperations(node *state.Node, current *policy.Current) *operations {
 	}
 }
 
-// run blocks until ctx ends, and then makes the workers refuse new operations. No operation is
-// pending at that point, because the caller drains the sessions before it cancels ctx.
+// run blocks until ctx ends, and then makes the workers refuse new operations. The caller
+// drains the sessions before it cancels ctx, so no operation is still pending.
 func (o *operations) run(ctx context.Context) error {
 	defer close(o.ended)
 	<-ctx.Done()
 	return ctx.Err()
 }
 
-// An operation is one request from an ESME. It runs after this node's store has caught up with
-// the leader, because another node may have accepted or changed the message.
+// An operation is one request from an ESME about an earlier message. Another node may have
+// accepted or changed that message. So the operation runs only after this node's store has
+// caught up with the leader.
 type operation struct {
 	request smpp.Request
-	changes string                                  // message_id of the message that the operation changes, if any
+	changes string                                  // message_id of the message to change, or ""
 	size    int                                     // length of the request's text, in bytes
 	run     func(context.Context) (smpp.PDU, error) // returns the response body, or nil for an empty body
 }
@@ -99,7 +103,9 @@ func (o *operations) do(w *workers, s *session.Session, op operation) {
 // Handle handles all requests except submit_sm and data_sm. It implements smpp.Backend.
 func (b *Bridge) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	sess, ok := b.sessions.Find(s.ID())
-	if !ok { // This should not happen, because a bound session stays registered until Closed is called.
+	// This should not happen. A bound session stays registered until the SMPP server calls
+	// Bridge.Closed.
+	if !ok {
 		s.Close(session.ErrStopping)
 		return
 	}
@@ -128,8 +134,8 @@ func (b *Bridge) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	}
 }
 
-// detach replaces each string with a copy. The strings of a decoded PDU share its memory, so
-// without the copies the whole PDU would stay allocated.
+// detach replaces each string with a copy. The strings of a decoded PDU point into one buffer.
+// Without the copies, that whole buffer would stay in memory.
 func detach(fields ...*string) {
 	for _, f := range fields {
 		*f = strings.Clone(*f)

@@ -10,17 +10,19 @@ import (
 type Figures struct {
 	State       string // "leader", "candidate", "follower" or "shutdown"
 	Term        uint64
-	LastIndex   uint64        // last index in the log
-	CommitIndex uint64        // highest index that this node knows to be committed
-	Applied     uint64        // last index in the state file
-	LastContact time.Duration // gauge: time since the last contact with the leader; 0 on the leader, -1 if never
-	Reigns      uint64        // number of elections that this node has won
+	LastIndex   uint64 // last index in the log
+	CommitIndex uint64 // highest index that this node knows to be committed
+	Applied     uint64 // last index in the state file
+	// LastContact is a gauge of the time since the last contact with the leader. It is 0 on the
+	// leader, and -1 before the first contact.
+	LastContact time.Duration
+	Reigns      uint64 // number of elections that this node has won
 
 	LogFirstIndex uint64
 	LogBytes      int64 // gauge: size of the log files
 	LogCuts       uint64
 	DiskFree      int64  // gauge
-	DiskYields    uint64 // number of times that this node gave up the leadership because of low disk space
+	DiskYields    uint64 // number of leadership handovers caused by low disk space
 
 	Waiting      int64 // gauge: number of proposals that are waiting for their result
 	WaitingBytes int64 // gauge
@@ -43,11 +45,13 @@ type Figures struct {
 	Members        int           // gauge: members in Raft's configuration
 	Voters         int           // gauge: members with a vote
 	Heard          int           // gauge: members that answered recently, including this node
-	ClockWrong     bool          // gauge: true if Node.ClockFault returns an error
-	ClockOffset    time.Duration // gauge: how far this node's clock is ahead of the other voters' clocks
-	Diverged       int64         // gauge: number of members whose state hash differed when the leader last compared the hashes
-	Undecided      uint64        // number of state comparisons in which no majority had the same hash
-	Reaped         uint64        // number of times that the binds of an unreachable or removed node were deleted
+	ClockWrong     bool          // gauge: whether Node.ClockFault returns an error
+	ClockOffset    time.Duration // gauge: this node's clock minus the other voters' clocks
+	Diverged       int64         // gauge: members with a different state hash at the last comparison
+	Undecided      uint64        // number of state comparisons without a majority for one hash
+	// The leader deletes the SMPP binds of a node that is unreachable or was removed. Reaped
+	// counts these cleanups.
+	Reaped uint64
 
 	SnapshotsSent     uint64 // number of snapshot transfers started
 	SnapshotsReceived uint64 // number of snapshots restored

@@ -19,10 +19,11 @@ const subjectPropose = "propose"
 // errLeaderChanged cancels a request whose target is no longer the leader.
 var errLeaderChanged = errors.New("another node leads now")
 
-// leaderOnly reports whether a command must never be forwarded. Otherwise a former leader could
-// still commit its outdated decisions through the new leader. For example, it could record an
-// API call that never happens, or remove the binds of a running node. Recover is listed for
-// another reason: it may only be applied while the node is stopped.
+// leaderOnly reports whether a command must never be forwarded to the leader. Most of these
+// commands are decisions of a leader. By forwarding them, a former leader could commit outdated
+// decisions. For example, it could record an API call that never happens, or remove the binds
+// of a running node. store.Recover is listed for another reason: it may only be applied while
+// the node is stopped.
 func leaderOnly(cmd store.Command) bool {
 	switch cmd.(type) {
 	case *store.Begin, *store.Lead, *store.Genesis, *store.NodeDown, *store.Raise, *store.Mark, *store.Verify, *store.Recover,
@@ -57,7 +58,7 @@ func (n *Node) forward(ctx context.Context, leader string, encoded []byte) (stor
 }
 
 // answerPropose proposes a forwarded command. If this node is not the leader, it refuses the
-// command, and the sender looks for the leader again.
+// command. The forwarding node then looks for the leader again.
 //
 // answerPropose first checks that the command can be decoded. An undecodable log entry would
 // stop every node, even after a restart.
@@ -84,7 +85,9 @@ const maxReason = 512
 const (
 	outcomeResult  byte = 0
 	outcomeUnknown byte = 1
-	outcomeRefused byte = 2 // the command never entered the log; the next byte is the reason code
+	// outcomeRefused means that the command never entered the Raft log. The next byte is a
+	// reason code.
+	outcomeRefused byte = 2
 )
 
 // refusals maps reason codes to the errors that callers check for. The codes are part of the
@@ -98,7 +101,8 @@ var refusals = []struct {
 	{3, ErrDiskFull},
 	{4, ErrTooLarge},
 	{5, ErrVersion},
-	{6, store.ErrFull}, // must be last, because errors.Is also finds ErrFull in ErrBacklog and ErrDiskFull
+	// This entry must be last, because ErrBacklog and ErrDiskFull also match store.ErrFull.
+	{6, store.ErrFull},
 }
 
 // encodeOutcome encodes the answer to a forwarded command. It sends ErrShutdown as
@@ -125,7 +129,8 @@ func encodeOutcome(res store.Result, err error) []byte {
 	return append(b, text...)
 }
 
-// decodeOutcome decodes the answer to a forwarded command. If it cannot be decoded, the outcome is unknown.
+// decodeOutcome decodes the answer to a forwarded command. A malformed answer means that the
+// command's outcome is unknown.
 func decodeOutcome(b []byte) (store.Result, error) {
 	switch {
 	case len(b) >= 1 && b[0] == outcomeResult:
@@ -147,9 +152,9 @@ func decodeOutcome(b []byte) (store.Result, error) {
 	return nil, errors.New("propose: outcome unknown: malformed answer of the leader")
 }
 
-// awaitLeader waits before a proposal is retried. It returns when the leader changes. If seen
-// already names a leader, it waits at most retryPause. It returns false if the deadline has
-// passed, ctx has ended or the node is stopping.
+// awaitLeader waits for a leader change before a proposal is retried. If a leader is already
+// known (seen.leader), the wait lasts at most retryPause. The result is false if the deadline
+// has passed, ctx has ended or the node is stopping.
 func (n *Node) awaitLeader(ctx context.Context, seen leaderView, until time.Time) bool {
 	left := time.Until(until)
 	if left <= 0 {
@@ -177,7 +182,7 @@ func (n *Node) awaitLeader(ctx context.Context, seen leaderView, until time.Time
 
 // A leaderView is this node's view of the leadership at one moment.
 type leaderView struct {
-	own           *leaderTerm     // this node's term as leader, or nil if it was not the leader
+	own           *leaderTerm     // this node's term as leader, or nil
 	ownChanged    <-chan struct{} // closed when this node gains or loses leadership
 	leader        string          // id of the leader, or "" if it is unknown
 	leaderChanged <-chan struct{} // closed when the leader changes
@@ -192,9 +197,11 @@ func (n *Node) viewLeader() (g leaderView) {
 // A knownLeader tracks the current leader and the requests that wait for its answer.
 type knownLeader struct {
 	mu      sync.Mutex
-	id      string                              // guarded by mu; empty if no leader is known
-	changed chan struct{}                       // guarded by mu; closed and replaced when id changes
-	calls   map[*string]context.CancelCauseFunc // guarded by mu; running requests; each key points to the id of the node that was asked
+	id      string        // id of the leader, or "" (guarded by mu)
+	changed chan struct{} // closed and replaced when id changes (guarded by mu)
+	// calls holds the cancel function of each running request, and is guarded by mu. Each key
+	// points to the id of the node that was asked.
+	calls map[*string]context.CancelCauseFunc
 }
 
 func newKnownLeader() *knownLeader {
@@ -217,7 +224,9 @@ func (l *knownLeader) set(id string) {
 	close(l.changed)
 	l.changed = make(chan struct{})
 	if id == "" {
-		return // keep the requests, because the same node may be elected again
+		// No leader is known. Keep the requests running, because the previous leader may be
+		// elected again.
+		return
 	}
 	for of, cancel := range l.calls {
 		if *of != id {

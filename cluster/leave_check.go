@@ -16,15 +16,17 @@ import (
 // answer means yes. Any other answer is the reason for the refusal.
 const subjectLeave = "leave"
 
-// CheckLeave returns nil if Leave would succeed now. It changes nothing, so a node can call it
-// before closing its sessions. The error wraps ErrRefused if the cluster cannot work without
-// this node.
+// CheckLeave returns nil if Leave would succeed now. The check changes nothing, so a node can
+// run it before closing the SMPP sessions. The error wraps ErrRefused if the cluster cannot
+// work without this node.
 func (n *Node) CheckLeave(ctx context.Context) error {
 	judge := n.LeaderID()
 	if judge == "" {
 		return fmt.Errorf("leave: %w", errNoLeader)
 	}
-	if n.peers.get(judge).status.version < reachVersion { // Decide locally if the leader is too old for subjectLeave. The version is 0 if this node leads.
+	// A leader with an older release does not know subjectLeave, so this node answers its own
+	// request. The same happens if this node is the leader, because the version is then 0.
+	if n.peers.get(judge).status.version < reachVersion {
 		judge = n.cfg.NodeID
 	}
 	reason, err := n.Ask(ctx, judge, subjectLeave, nil)
@@ -49,9 +51,9 @@ func (n *Node) answerLeave(ctx context.Context, from string, _ []byte) ([]byte, 
 	return nil, err
 }
 
-// checkRemainingVoters checks that a majority of the remaining voters would be reachable after
-// the removal of the given node. Raft needs that majority to commit the removal. The method
-// contacts the voters instead of using their cached status, because one may have just failed.
+// checkRemainingVoters checks that the given node can be removed. To commit the removal, Raft
+// needs a majority of the remaining voters. The method contacts these voters, because their
+// cached status could miss a recent failure.
 func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
 	probe, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -72,7 +74,7 @@ func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
 			if voter != n.cfg.NodeID && n.awaitStatus(probe, voter).heard.IsZero() {
 				silent[i] = voter
 			} else if int(answers.Add(1)) > len(voters)/2 {
-				cancel() // a majority has answered, so do not wait for the other voters
+				cancel() // a majority has answered, so stop waiting
 			}
 		})
 	}

@@ -38,8 +38,8 @@ type Node struct {
 	lead  *leadership
 	reach *reachability
 
-	// The field "running" is an atomic copy of the field "raft", for goroutines that may read
-	// it during startup. It is nil until Raft has started.
+	// The field "running" is an atomic copy of the field "raft". Goroutines that start before
+	// Raft must use this copy. It is nil until Raft has started.
 	running atomic.Pointer[raft.Raft]
 
 	known     *knownLeader
@@ -156,17 +156,17 @@ func (n *Node) transport() raft.Transport {
 	return gate
 }
 
-// replicates reports whether this node is the leader and has followers. If so, the log writes
-// entries to disk in the background. The result must never be true on a follower, because a
-// follower must have an entry on disk before it acknowledges it.
+// replicates reports whether this node is the leader and has followers. Such a leader writes
+// its Raft log to disk in the background. The result must never be true on a follower. A
+// follower may acknowledge only entries that are already on its disk.
 func (n *Node) replicates() bool {
 	r := n.running.Load()
 	return r != nil && r.State() == raft.Leader && len(r.GetConfiguration().Configuration().Servers) > 1
 }
 
-// identity returns this node's id and the identity of its cluster. The stored values change
-// when the node joins a cluster, which can happen during this call. The cluster id is read
-// first, because the epoch and the lineage are valid once that id is set.
+// identity returns this node's id and the identity of its cluster. The node may be joining a
+// cluster at this moment, so the order of the reads matters. The cluster id is read first. If
+// that id is set, the epoch and the lineage are valid too.
 func (n *Node) identity() mesh.Identity {
 	id := mesh.Identity{Node: n.cfg.NodeID, Cluster: n.store.ClusterID()}
 	id.Epoch, id.Lineage = n.store.Epoch(), n.store.Lineage()
@@ -187,13 +187,16 @@ func (n *Node) raftConfig() *raft.Config {
 	conf.NoSnapshotRestoreOnStart = true
 	conf.SnapshotThreshold = math.MaxUint64
 	conf.SnapshotInterval = time.Hour
-	conf.TrailingLogs = 1 // Raft may ask to delete almost all entries, because raftlog.Log.DeleteRange decides how many to keep.
+	// Let Raft request the deletion of almost all old entries. raftlog.Log.DeleteRange decides
+	// how many are really kept.
+	conf.TrailingLogs = 1
 	conf.NoLegacyTelemetry = true
 	return conf
 }
 
-// faultGrace is how long Raft keeps running after a fatal error, so that it can answer pending
-// commands. When Raft 1.7.3 stops, it never answers the commands that it was about to apply.
+// faultGrace is how long Raft keeps running after a fatal error. This gives Raft time to answer
+// pending commands. Once stopped, Raft 1.7.3 never answers the commands that it was about to
+// apply.
 const faultGrace = 250 * time.Millisecond
 
 // run starts the goroutines of the node. Shutdown ends them.
@@ -296,8 +299,8 @@ func (n *Node) Ready() error {
 // detect a hanging disk on a follower.
 func (n *Node) Stuck() time.Duration { return max(n.queue.stuck(), n.wal.Stuck(), n.fsm.stuck()) }
 
-// whyNotFollowing returns the reason why this node cannot forward messages to the leader, or
-// nil if it can.
+// whyNotFollowing returns nil if this node can forward messages to the leader. Otherwise the
+// error explains the obstacle.
 func (n *Node) whyNotFollowing() error {
 	servers := n.raft.GetConfiguration().Configuration().Servers
 	member := false
@@ -317,13 +320,13 @@ func (n *Node) whyNotFollowing() error {
 	return n.queue.room(true)
 }
 
-// teardownLimit is the minimum time that Shutdown gives Raft to stop, even if its context has
-// ended.
+// teardownLimit is the minimum time that Raft gets to stop. It applies even if the context
+// passed to Shutdown has ended.
 const teardownLimit = 5 * time.Second
 
-// Shutdown hands leadership over if this node leads, and refuses new proposals. It waits until
-// pending proposals have an outcome, or ctx ends. Then it stops Raft and all goroutines, and
-// closes the log. The store stays open.
+// Shutdown stops the node. A leader first hands its leadership to another node. Shutdown
+// refuses new proposals, and waits until the pending ones finish or ctx ends. Then it stops
+// Raft and all goroutines, and closes the Raft log. The store stays open.
 func (n *Node) Shutdown(ctx context.Context) error {
 	if !n.ending.CompareAndSwap(false, true) {
 		return ErrShutdown
@@ -331,7 +334,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	n.stepDownToStop(ctx)
 	drained := n.queue.stop(ctx)
 	closed := make(chan error, 1)
-	go func() { closed <- n.close() }() // may outlive Shutdown if n.close hangs
+	go func() { closed <- n.close() }() // a hanging n.close can outlive Shutdown
 	limit := time.NewTimer(teardownLimit)
 	defer limit.Stop()
 	select {
@@ -347,8 +350,8 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	}
 }
 
-// close releases the resources that Node.start has opened, even after a failed start. It closes
-// the port first, so that Raft does not wait for unreachable nodes.
+// close releases the resources that Node.start has opened. It also works after a failed start.
+// The cluster port is closed first, so that Raft does not wait for unreachable nodes.
 func (n *Node) close() error {
 	var errs []error
 	if n.raft != nil {

@@ -75,18 +75,21 @@ const (
 	NumbersAny           = "any"
 )
 
-// Values of the class setting "on_withdrawn". The setting applies when no provider account
-// offers both the template and the SMS signature (sender name) that a message needs.
+// Values of the class setting "on_withdrawn". A message needs a provider account that has both
+// its template and its SMS signature (sender name). The setting applies when there is no such
+// account.
 const (
 	WithdrawnPark   = "park"   // The message is accepted and waits, at most until it expires.
 	WithdrawnRefuse = "refuse" // New messages are refused. Messages that were already accepted wait.
 )
 
-// Values of the class setting "off_hours". The setting applies when a message must wait for the
-// hours in which sending is allowed.
+// Values of the class setting "off_hours". The setting applies to a message that arrives
+// outside the allowed sending hours.
 const (
 	OffHoursExtend = "extend" // The waiting time is added to the message's validity period.
-	OffHoursCount  = "count"  // The validity is not extended. If the provider rejects a promotion at night, there is no retry.
+	// With OffHoursCount, the validity period is not extended. Also, a promotion that the
+	// provider rejects at night is not retried.
+	OffHoursCount = "count"
 )
 
 // Values of the class setting "on_limit". The setting applies when a sending limit would delay

@@ -16,7 +16,7 @@ func (p *Policy) Warnings() []string {
 		promotions[t.Class] = promotions[t.Class] || p.IsPromotion(t)
 	}
 	w := secondWayWarnings(p)
-	for _, name := range slices.Sorted(maps.Keys(promotions)) { // The keys include classes without promotions, whose value is false.
+	for _, name := range slices.Sorted(maps.Keys(promotions)) { // every class that has a template
 		class := p.Classes[name]
 		hours, _ := ParseHours(class.Hours) // This cannot fail in a valid policy.
 		if promotions[name] && !hours.within(PromotionHours()) {

@@ -25,8 +25,8 @@ func (n *Node) checkSMPP(c *checker) {
 	s.Proxy.check(c)
 }
 
-// check validates the settings of the TLS listener. It allows certificate files without a
-// listen address, so that an operator can disable TLS by clearing only smpp.tls.listen.
+// check validates the settings of the TLS listener. Certificate files are allowed even without
+// a listen address. So an operator can disable TLS by clearing only smpp.tls.listen.
 func (t *SMPPTLS) check(c *checker) {
 	if t.Listen != "" {
 		for _, file := range []struct{ key, path string }{{"cert_file", t.CertFile}, {"key_file", t.KeyFile}} {

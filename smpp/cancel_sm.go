@@ -1,7 +1,7 @@
 package smpp
 
-// A CancelSM is a cancel_sm (SMPP 3.4, 4.9.1). If MessageID is empty, it cancels all messages
-// from SourceAddr to DestinationAddr.
+// A CancelSM is a cancel_sm (SMPP 3.4, 4.9.1). With an empty MessageID, the request cancels all
+// messages from SourceAddr to DestinationAddr.
 type CancelSM struct {
 	ServiceType     string
 	MessageID       string

@@ -58,9 +58,9 @@ func (m *DataSM) decode(body string) error {
 	return c.err
 }
 
-// Submit converts m to a submit_sm. The parameter qos_time_to_live becomes validity_period
-// (SMPP 3.4, 5.3.2.9). A data_sm allows longer addresses than a submit_sm. Submit refuses such
-// addresses, because they would not fit in a receipt. The error is a *StatusError.
+// Submit converts m to a submit_sm. The TLV qos_time_to_live becomes validity_period (SMPP 3.4,
+// 5.3.2.9). A data_sm allows longer addresses than a submit_sm. The conversion refuses such
+// long addresses, because they would not fit in a receipt. Any error is a *StatusError.
 func (m *DataSM) Submit() (SubmitSM, error) {
 	s := SubmitSM{
 		ServiceType:   m.ServiceType,

@@ -12,12 +12,14 @@ import (
 const MaxPDU = 72 << 10
 
 const (
-	minReadBuffer = 2 << 10  // buffer size of an idle session
-	maxReadBuffer = 64 << 10 // buffer size of a busy session; a longer PDU enlarges it temporarily
+	minReadBuffer = 2 << 10 // buffer size of an idle session
+	// maxReadBuffer is the buffer size of a busy session. A longer PDU enlarges the buffer
+	// temporarily.
+	maxReadBuffer = 64 << 10
 )
 
-// ErrFrame is returned by Reader.Next for a command_length that is shorter than
-// a header or longer than the limit. The stream cannot be read further.
+// ErrFrame means that a PDU's command_length is below the header size or above the Reader's
+// limit. After Reader.Next returns this error, the stream cannot be read further.
 var ErrFrame = errors.New("command_length out of range")
 
 // A command_length of notSMPP or more means that the peer uses another protocol. For example,
@@ -33,7 +35,7 @@ type Reader struct {
 	start     int
 	end       int
 	last      int // number of bytes that the last read returned
-	maxBuffer int // size limit of the buffer, unless a single PDU needs more
+	maxBuffer int // buffer size limit, which only a long PDU can exceed
 
 	size atomic.Int64 // copy of len(buf) that other goroutines can read
 }
@@ -69,7 +71,9 @@ func (r *Reader) Next() (Header, []byte, error) {
 			switch {
 			case n < HeaderLen || n >= notSMPP:
 				return Header{Length: n}, nil, ErrFrame
-			case len(have) < HeaderLen: // Read the whole header before checking r.max: an error response needs the sequence_number.
+			// Wait for the whole header, even if the PDU is too long. The error response needs
+			// the sequence_number.
+			case len(have) < HeaderLen:
 			case n > r.max:
 				return parseHeader(have), nil, ErrFrame
 			case uint32(len(have)) >= n:
@@ -93,7 +97,7 @@ func (r *Reader) fill() error {
 	r.last = n
 	r.end += n
 	if n > 0 {
-		return nil // If there was an error, the next read returns it again.
+		return nil // the next read repeats any error
 	}
 	if err == nil {
 		err = io.ErrNoProgress

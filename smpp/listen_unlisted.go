@@ -16,8 +16,8 @@ const maxUnlisted = 16
 // Proxies.From. It logs each address at most once a minute.
 type unlistedProxies struct {
 	mu     sync.Mutex
-	since  time.Time           // guarded by mu; the start of the current minute
-	logged map[netip.Addr]bool // guarded by mu; the addresses logged in that minute
+	since  time.Time           // start of the current minute (guarded by mu)
+	logged map[netip.Addr]bool // addresses logged in that minute (guarded by mu)
 }
 
 // warn logs a warning if an unlisted peer sent a PROXY header. The last argument holds the

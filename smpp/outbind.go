@@ -1,7 +1,7 @@
 package smpp
 
 // An Outbind asks an ESME to bind to the message centre (SMPP 3.4, 4.1.7). It has no response.
-// Only a message centre may send it, so the server answers an outbind from an ESME with
+// Only a message centre may send an outbind. If an ESME sends one, the server answers with
 // generic_nack (SMPP 3.4, 2.3 and 4.3).
 type Outbind struct {
 	SystemID string

@@ -24,8 +24,8 @@ const (
 	endProxy                  // the PROXY header was missing or wrong
 	endHealthCheck            // the connection was a load balancer's health check
 	endTLS                    // the TLS handshake failed
-	endUnboundLimit           // too many unbound connections from the address in the PROXY header
-	endBuffers                // all sessions together exceeded MaxBuffered, and this one buffered the most
+	endUnboundLimit           // the client address in the PROXY header had too many unbound connections
+	endBuffers                // MaxBuffered was exceeded, and this session had the largest buffers
 
 	endReasons // number of reasons
 )
@@ -101,16 +101,19 @@ func (s *Session) startDrain() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.draining, s.move.revoked = true, true
-	s.room.Signal() // The reader may hold a submit that waits for a window slot, and must now refuse it.
+	// The reader goroutine may be waiting for a window slot for a submit. Wake the reader, so
+	// that it refuses the submit.
+	s.room.Signal()
 	if s.state == stateOpen {
 		s.finishLocked(endServer, nil)
 		return
 	}
-	s.unbindIfIdleLocked() // This skips a session that is still binding; finishBind refuses that bind.
+	// This does nothing while a bind is in progress. finishBind refuses such a bind later.
+	s.unbindIfIdleLocked()
 }
 
-// unbindIfIdleLocked sends unbind if the session is draining and all its submits and deliver_sm
-// are answered.
+// unbindIfIdleLocked sends unbind if the session is draining and idle. Idle means that every
+// submit and every deliver_sm has been answered.
 func (s *Session) unbindIfIdleLocked() {
 	if s.move.started {
 		defer s.move.advanceLocked(s)
@@ -127,12 +130,12 @@ func (s *Session) unbindIfIdleLocked() {
 }
 
 // linger discards input until the ESME closes the connection or lingerTimeout passes. The
-// writer has already closed the sending side.
+// writer goroutine has already closed the connection for writing.
 func (s *Session) linger() {
 	s.mu.Lock()
 	closing := s.state == stateClosing
 	if closing {
-		_ = s.raw.SetReadDeadline(time.Time{}) // If this fails, io.Copy below fails immediately too.
+		_ = s.raw.SetReadDeadline(time.Time{}) // on error, io.Copy below returns immediately
 	}
 	s.mu.Unlock()
 	if closing {

@@ -32,10 +32,12 @@ func (t *txn) purge(c *Purge) *PurgeResult {
 	return r
 }
 
-// purgeMessages deletes messages that became final before the given time, unless their receipt
-// is still queued for the ESME. It scans the messages from oldest to newest. Once it reaches a
-// message accepted at or after the given time, the scan is complete, and the next Purge starts
-// again with the oldest message.
+// purgeMessages deletes messages that reached a final state before the given time. A message is
+// kept while its receipt is queued for the ESME.
+//
+// The scan goes from the oldest message to the newest. It is complete at the first message
+// accepted at or after the given time. The next Purge then starts again with the oldest
+// message.
 func (t *txn) purgeMessages(before int64, limit, maxRecords int) (deleted int, more bool) {
 	var gone []Number
 	c := t.bucket(bktStates).Cursor()
@@ -81,8 +83,8 @@ func (t *txn) receiptWaits(n Number, s *Status) bool {
 	return t.get(bktOutbox, outboxKey(string(v.account), s.Receipt)) != nil
 }
 
-// purgeAttempts deletes the records of old API calls. A call is old if it began before the
-// given time and all its messages became final before that time.
+// purgeAttempts deletes the records of API calls that began before the given time. All messages
+// of such a call must also have become final before that time.
 func (t *txn) purgeAttempts(before int64, maxRecords int) (more bool) {
 	var gone []AttemptID
 	c := t.bucket(bktAttempts).Cursor()
@@ -123,8 +125,8 @@ func (t *txn) purgeAttempts(before int64, maxRecords int) (more bool) {
 	return more
 }
 
-// allEnded reports whether every message of an API call became final before the given time. A
-// deleted message counts as such.
+// allEnded reports whether every message of an API call became final before the given time.
+// Messages that are already deleted are ignored.
 func (t *txn) allEnded(a *attemptRecord, before int64) bool {
 	for i := range a.members {
 		s, ok := t.status(a.members[i].number)
@@ -135,8 +137,8 @@ func (t *txn) allEnded(a *attemptRecord, before int64) bool {
 	return true
 }
 
-// purgeSends deletes the records of sends that are too old to count towards any limit per phone
-// number.
+// purgeSends deletes expired records from bktSends. Each record counts a sent message towards
+// the limits of its phone number.
 func (t *txn) purgeSends(maxRecords int) (more bool) {
 	old := t.meta.clock - chargeRetention
 	return t.purgeFront(bktSends, maxRecords, func(k, raw []byte) bool {

@@ -21,8 +21,8 @@ func scan(b *bolt.Bucket, id bucketID, visit func(k, v []byte) error) error {
 	return nil
 }
 
-// loadCharges builds the index of recent sends that enforces the limits per phone number. It
-// reads the bucket named "sends".
+// loadCharges builds the index of recently sent messages from the bucket "sends". The store
+// uses this index to enforce the limits per phone number.
 func loadCharges(sends *bolt.Bucket) (*multimap.Map[spent], error) {
 	return multimap.Build(sends.Stats().KeyN, func(add func([]byte, spent)) error {
 		return scan(sends, bktSends, func(k, v []byte) error {
@@ -55,8 +55,8 @@ func loadDigests(recent *bolt.Bucket) (*multimap.Map[recentMessage], error) {
 	})
 }
 
-// loadAttempts builds two indexes of attempts (API calls): by phone number, and by BizID, the
-// provider's id for a call.
+// loadAttempts builds two indexes of attempts (API calls). One is by phone number. The other is
+// by BizID, the provider's id for an API call.
 func (l *loadedState) loadAttempts(tx *bolt.Tx) error {
 	open, err := countOpen(tx)
 	if err != nil {
@@ -96,7 +96,7 @@ func scanAttempt(raw []byte, visit func(phone []byte)) (bizID []byte, err error)
 }
 
 // openCounts holds the number of unfinished messages of each attempt (API call). Attempt ids
-// are mostly consecutive, so the counts are stored in arrays of openBlock ids each.
+// are mostly consecutive, so the counts are stored in arrays. Each array covers openBlock ids.
 type openCounts struct {
 	blocks   map[AttemptID]*[openBlock]uint32 // the key is the attempt id divided by openBlock
 	attempts int                              // number of attempts with unfinished messages

@@ -27,7 +27,7 @@ const (
 	hasParts     = 1 << 7
 	flagUrgent   = 1 << 8
 	flagPrefer   = 1 << 9
-	shapeShift   = 10 // position of the two bits that hold the Shape (the message_id format)
+	shapeShift   = 10 // position of the two Shape bits (the message_id format)
 	flagShape    = 3 << shapeShift
 	hasAnswerBy  = 1 << 12
 	hasDigest    = 1 << 13 // Digest and DedupeFor are present
@@ -117,7 +117,8 @@ func messageFlags(m *Message) uint32 {
 	return flags
 }
 
-// appendFlags appends the flags. The third byte holds rare flags and is omitted if it is 0.
+// appendFlags appends the flags as two or three bytes. The third byte is written only if one of
+// its rarely used flags is set.
 func appendFlags(b []byte, flags uint32) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(flags))
 	if flags&hasMore != 0 {
@@ -188,8 +189,8 @@ func (d *decoder) address() Address {
 	return Address{TON: d.octet(), NPI: d.octet(), Addr: d.string(maxString)}
 }
 
-// decodeAccepted decodes a message from a command. It fails if the message has a Code, because
-// the provider's result code is added only when a message becomes final.
+// decodeAccepted decodes a message from a command. Such a message must not have a Code. That
+// field holds the provider's result code, which only final messages have.
 func decodeAccepted(b []byte) (Message, error) {
 	d := decoder{b: b}
 	if d.flags()&hasCode != 0 {
@@ -270,9 +271,10 @@ func (d *decoder) kept(m *Message, flags uint32) {
 	}
 }
 
-// The function "finished" re-encodes the message b when it reaches its final state, and appends
-// the result to dst. It adds the provider's result code, and fails if b already has one. If
-// erase is true, it also removes Params and Text.
+// The function "finished" re-encodes a message that has reached its final state. It reads the
+// message from b and appends the new encoding to dst. The new encoding includes the provider's
+// result code. It is an error if b already has a result code. If erase is true, Params and Text
+// are removed.
 func finished(dst, b []byte, v *messageView, erase bool, code string) ([]byte, error) {
 	d := decoder{b: b, off: v.texts}
 	flags := v.flags

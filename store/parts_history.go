@@ -5,33 +5,35 @@ import (
 	"slices"
 )
 
-// The bucket bktParts mainly holds partSet records, which list the waiting parts of a long
-// message. Their keys start with an encoded account name. The records of this file share that
-// bucket, with prefixes that no encoded account name has. The comments below have the form
-// "rest of the key → value".
+// These are the key prefixes of partsHistory records and of their expiry index. Both are stored
+// in the bucket bktParts. That bucket also holds partSet records, which list the waiting parts
+// of a long message. A partSet key starts with an encoded account name, so it never has one of
+// these prefixes. The comments below have the form "rest of the key → value".
 const (
 	historyPrefix = "\xff\xff\xffh" // account, addresses, reference number, total parts → partsHistory
 	expiryPrefix  = "\xff\xff\xffx" // partsHistory.until, partsHistory.key → empty value
 )
 
 const (
-	maxHistoryParts  = 512           // maximum number of parts in a partsHistory; the oldest long messages are dropped first
-	historyRetention = 5 * 60 * 1000 // lifetime in ms of a partsHistory in which no part is waiting
+	// maxHistoryParts limits the parts in one partsHistory. Above the limit, the oldest long
+	// messages are dropped.
+	maxHistoryParts  = 512
+	historyRetention = 5 * 60 * 1000 // lifetime in ms of a partsHistory without waiting parts
 )
 
 // A partsHistory lists the long messages that were recently submitted with the same
-// concatenation reference. Clients reuse references, so the store needs this list to decide
-// which long message a new part belongs to (parts_match.go). It holds digests of the accepted
-// and refused parts, but no texts.
+// concatenation reference. Clients reuse references, so a new part could belong to several long
+// messages. The store uses the history to choose one (parts_match.go). The history holds
+// digests of the accepted and refused parts, but no texts.
 type partsHistory struct {
 	key      []byte
-	until    int64         // expiry time; 0 if the history is not stored
+	until    int64         // expiry time, or 0 for a history that is not stored
 	messages []longMessage // sorted by the time of their last part
 }
 
 // A longMessage is one long message in a partsHistory.
 type longMessage struct {
-	set   Number // identifies the partSet with the waiting parts, or is 0 if no part waits
+	set   Number // id of the partSet with the waiting parts, or 0
 	parts []seenPart
 
 	// These fields describe the last submitted part, whether accepted or not.
@@ -46,18 +48,20 @@ type longMessage struct {
 	joined    bool
 }
 
-// A seenPart records a submitted part. A later part with the same part number can belong to the
-// same long message only if it has the same digest.
+// A seenPart records a submitted part. If a later part has the same part number but a different
+// digest, it belongs to another long message.
 type seenPart struct {
 	seq     uint8
-	digest  uint64 // hash of the content; 0 matches no part
+	digest  uint64 // hash of the content (0 matches no part)
 	number  Number // message number, or 0 if the part was not accepted
 	refused bool
 }
 
 // PartDigest returns the digest by which a repeated part is recognised. It is never 0.
 func PartDigest(octets string) uint64 {
-	sum := uint64(14695981039346656037) // FNV-1a; a weak hash is enough, because only a few parts of one account are compared
+	// The hash is FNV-1a. A weak hash is enough, because only a few parts of one account are
+	// compared.
+	sum := uint64(14695981039346656037)
 	for i := range len(octets) {
 		sum = (sum ^ uint64(octets[i])) * 1099511628211
 	}
@@ -124,9 +128,9 @@ func loadHistory(t *txn, m *Message) *partsHistory {
 	return h
 }
 
-// adoptSet lets a client complete a long message that it started before an upgrade. Before
-// cluster version 4, the store kept no partsHistory. If the newest partSet holds parts from
-// that time, adoptSet adds them to h.
+// adoptSet handles a long message that was still incomplete when the cluster was upgraded.
+// Before cluster version 4, the store kept no partsHistory. If the newest partSet holds parts
+// from that time, adoptSet adds them to h. The client can then complete the message.
 func (h *partsHistory) adoptSet(t *txn, m *Message) {
 	key, set := t.newestSet(m)
 	if set == nil {

@@ -16,9 +16,9 @@ const (
 	MaxRecordValue = 256 << 10
 )
 
-// A Record is an entry of the registry, a replicated key-value store for small data such as
-// pauses and opt-outs. Space is the namespace for one kind of record. The store does not
-// interpret records.
+// A Record is an entry of the registry. The registry is a replicated key-value store for small
+// data, such as pauses and opt-outs. Space is the namespace for one kind of record. Package
+// store does not interpret records.
 type Record struct {
 	Space string
 	Key   string
@@ -96,7 +96,7 @@ const (
 // A registry holds the records in memory.
 type registry struct {
 	spaces map[string]map[string]*sharedValue // keyed by space, then by key
-	recent map[int64]*sharedValue             // recent values by their time, so that equal records can share memory
+	recent map[int64]*sharedValue             // values that registry.keep can reuse, keyed by Record.At
 }
 
 // A sharedValue holds the value and time of one or more records. It is immutable.
@@ -160,9 +160,9 @@ func (s *Store) RecordCount(space string) int {
 	return len(s.view.registry.spaces[space])
 }
 
-// RegistryVersion returns a number that increases with each visible change of the registry. To
-// cache records, read the version first, and reload them when it changes. The number is local
-// to this process.
+// RegistryVersion returns a number that increases with each committed change of the registry. A
+// cache should read this version before it reads the records. When the version changes, the
+// cache must reload the records. The number is local to this process.
 func (s *Store) RegistryVersion() uint64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

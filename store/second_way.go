@@ -3,12 +3,17 @@ package store
 // SecondWayVersion is the minimum cluster version for the SecondWay command.
 const SecondWayVersion = 4
 
-// SecondWay is the command that sends messages again through another provider, because their
-// delivery reports are late. The original message is called the first SMS, and its copy the
-// second SMS. The two form a pair, and the client gets one result for the pair. The command's
-// result is an AcceptResult. An item gets AcceptDuplicate if its message already has a second
-// SMS, has expired, has Status.NoSecond set, or no longer waits for the report of the given
-// attempt.
+// SecondWay is the command that sends messages again through another provider. It is used when
+// their delivery reports are late. The original message is called the first SMS, and its copy
+// the second SMS. The two form a pair, and the client gets one result for the pair.
+//
+// The command's result is an AcceptResult. An item is refused with AcceptDuplicate in these
+// cases:
+//
+//   - The message already has a second SMS.
+//   - The message has expired.
+//   - The message has Status.NoSecond set.
+//   - The message no longer waits for the delivery report of the item's Attempt.
 type SecondWay struct {
 	PolicyVersion uint64
 	Items         []SecondWayItem
@@ -24,7 +29,9 @@ type SecondWayItem struct {
 	Attempt AttemptID
 	Company string // the provider that sent the first SMS
 	Expires int64
-	Charges []Charge // limits that the second SMS counts against; must not include the account's window (OpenKey)
+	// Charges lists the limits that apply to the second SMS. It must not include the account's
+	// limit on unfinished messages (OpenKey).
+	Charges []Charge
 
 	// These fields are the content of the second SMS. They cannot be copied from the first SMS,
 	// because a long message is stored without its template.
@@ -96,7 +103,9 @@ func createSecond(t *txn, it *SecondWayItem) AcceptItem {
 	t.create(n, raw, &v, second)
 	t.steps.paired(n, ReasonSecondOf, &second)
 	first.Partner = n
-	t.writeStatus(it.Number, &first) // Revision is not incremented, because that would invalidate the result of a running provider query.
+	// Keep the Revision unchanged. A query to the provider may be running for this message, and
+	// a new Revision would invalidate the query's result.
+	t.writeStatus(it.Number, &first)
 	t.steps.paired(it.Number, ReasonSecondWay, &first)
 	return AcceptItem{Code: AcceptOK, Number: n}
 }
@@ -115,10 +124,10 @@ type pairedSMS struct {
 	Status
 }
 
-// settlePair must run after message n has become final or has returned to the send queue. If
-// the result of the pair is now known, settlePair reports it to the client. It also cancels a
-// queued SMS of the pair that is no longer needed. It does nothing if partner, the other SMS of
-// the pair, is 0.
+// settlePair must run after message n has become final or has returned to the send queue. The
+// argument "partner" is the other SMS of the pair, or 0 if n is not in a pair. As soon as the
+// pair's result is known, settlePair reports that result to the client. If one SMS is still
+// queued but no longer needed, settlePair cancels that SMS.
 func settlePair(t *txn, n, partner Number) {
 	if partner == 0 {
 		return
@@ -137,13 +146,13 @@ func settlePair(t *txn, n, partner Number) {
 	}
 }
 
-// CodeNotNeeded is the Message.Code of an SMS that was cancelled because the other SMS of its
-// pair was delivered or cancelled.
+// CodeNotNeeded is the Message.Code of an SMS that was cancelled as unnecessary. This happens
+// when the other SMS of the pair is delivered or cancelled.
 const CodeNotNeeded = "NOT_NEEDED"
 
-// decisiveSMS returns the SMS whose final state is reported to the client, or nil if that is
-// not decided yet. An SMS with an unknown outcome takes precedence over a failed one, because
-// it may have arrived.
+// decisiveSMS returns the SMS whose final state is reported to the client. It returns nil while
+// the result is open. An unknown outcome takes precedence over a failure, because the phone may
+// have received an SMS.
 func decisiveSMS(first, second *pairedSMS) *pairedSMS {
 	switch {
 	case first.Ending == EndDelivered:
@@ -188,7 +197,8 @@ func publishResult(t *txn, first, decisive *pairedSMS) {
 	}
 }
 
-// finalResult returns the status and the provider's code for the receipt of message n.
+// finalResult returns the data for the receipt of message n: the status and the provider's
+// result code.
 func finalResult(t *txn, n Number, s Status) (result Status, code string) {
 	if second, _ := t.status(s.Partner); second.Decisive {
 		n, s = s.Partner, s.withResultOf(&second)
@@ -198,16 +208,17 @@ func finalResult(t *txn, n Number, s Status) (result Status, code string) {
 	return s, m.Code
 }
 
-// withResultOf returns s with the final state and the attempt of the second SMS.
+// withResultOf returns a copy of s. The copy takes its final state and its Attempt from the
+// second SMS.
 func (s Status) withResultOf(second *Status) Status {
 	s.State, s.Action, s.DueAt, s.Attempt = StateFinal, 0, 0, second.Attempt
 	s.Ending, s.Err, s.DoneAt, s.ChangedAt = second.Ending, second.Err, second.DoneAt, second.ChangedAt
 	return s
 }
 
-// neededByPartner reports whether Purge must keep the final message n because it belongs to a
-// pair. A first SMS is kept until its second SMS is final and old enough to purge. A second SMS
-// is kept until its first SMS is deleted.
+// neededByPartner reports whether the other SMS of a pair prevents the purge of message n. A
+// first SMS is kept until its second SMS is final and old enough to purge. A second SMS is kept
+// until its first SMS is deleted.
 func neededByPartner(t *txn, n Number, s *Status, before int64) bool {
 	if s.Partner == 0 {
 		return false

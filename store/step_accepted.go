@@ -2,9 +2,9 @@ package store
 
 import "encoding/binary"
 
-// The method "accepted" records the journal event (a Step) that says that a message was
-// accepted. For speed, it builds no Step value, but copies fields from raw, the encoded
-// message. It must produce the same bytes as the ordinary encoder, Step.walk.
+// The method "accepted" records the journal event StepAccepted for message n. For speed, it
+// copies the fields directly from the encoded message in raw. It must produce the same bytes as
+// the ordinary encoder, Step.walk.
 func (r *stepRecorder) accepted(n Number, raw []byte, v *messageView, status *Status) {
 	if r == nil {
 		return
@@ -31,7 +31,7 @@ func (r *stepRecorder) accepted(n Number, raw []byte, v *messageView, status *St
 	}
 }
 
-// encodedFields holds the message fields that a StepAccepted needs and that messageView lacks.
+// encodedFields holds the fields that a StepAccepted needs in addition to those in messageView.
 type encodedFields struct {
 	texts                   []byte // Text and Params, with their lengths
 	names                   []byte // Phone, Class, SignName and TemplateCode, with their lengths
@@ -57,7 +57,9 @@ func (f *encodedFields) find(raw []byte, v *messageView, texts bool) {
 	switch {
 	case v.concatenated():
 		f.part, f.parts = v.segment.Seq, v.segment.Total
-	case v.flags&hasParts != 0: // a message that was joined from parts is encoded without the Echo field, so the number of parts comes next
+	// This message was joined from parts. Such a message has no Echo field, so the next encoded
+	// field is the number of parts.
+	case v.flags&hasParts != 0:
 		f.parts = uint8(d.uvarint())
 	}
 }

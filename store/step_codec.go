@@ -17,7 +17,8 @@ func (b *StepBatch) AppendHeader(dst []byte) []byte {
 	return c.out
 }
 
-// DecodeStepBatch decodes a header and its steps. The field Steps points into raw.
+// DecodeStepBatch decodes the header of an encoded batch. The steps stay encoded, and the field
+// Steps points into raw.
 func DecodeStepBatch(raw []byte) (StepBatch, error) {
 	var b StepBatch
 	c := codec{in: decoder{b: raw}}
@@ -49,8 +50,8 @@ func (b *StepBatch) Add(s *Step) {
 }
 
 // All iterates over the steps and stops after the first error. It reuses one Step value, so the
-// caller must not keep the pointer. The caller may keep the Step's strings, which point into a
-// copy of b.Steps.
+// caller must not keep the pointer. The Step's strings are safe to keep, because they point
+// into a copy of b.Steps.
 func (b *StepBatch) All() iter.Seq2[*Step, error] {
 	return func(yield func(*Step, error) bool) {
 		var s Step
@@ -109,8 +110,8 @@ func (c *codec) relativeTime(v *int64, base int64) {
 	}
 }
 
-// walkAccepted encodes or decodes the fields of a StepAccepted. stepRecorder.accepted has its
-// own encoder for these fields, and the two must stay identical.
+// walkAccepted encodes or decodes the fields of a StepAccepted. stepRecorder.accepted is a
+// faster encoder for the same fields. Both encoders must produce the same bytes.
 func (s *Step) walkAccepted(c *codec) {
 	s.walkDescription(c)
 	s.walkTexts(c)

@@ -6,12 +6,12 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// ReadAccepted scans the stored messages in order, starting after the given number. The limit
-// is the maximum number of messages to scan. It returns the messages of the wanted accounts and
-// the last number scanned.
+// ReadAccepted scans at most limit stored messages, in order, starting after the given message
+// number. It returns the messages of the accounts that the function "wants" selects. It also
+// returns the last message number scanned.
 //
-// A long message is returned only after its parts are joined. If the bridge sent a backup copy
-// of a message through another provider, that copy is omitted.
+// A long message is returned only after its parts are joined. The bridge can send a copy of a
+// message through another provider (see SecondWay). Such copies are omitted.
 func ReadAccepted(s *Store, after Number, limit int, wants func(account []byte) bool) (items []DueItem, last Number, err error) {
 	last = after
 	err = s.read(func(tx *bolt.Tx) error {
@@ -65,7 +65,9 @@ func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 	if t.phoneObserver == nil || was.Attempt == 0 || !t.phoneObserver.Wants(account) {
 		return
 	}
-	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil { // attemptHead below would fail the transaction if the attempt's record is missing.
+	// The attempt's record is missing. Stop here, because t.attemptHead below would fail the
+	// whole transaction.
+	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil {
 		return
 	}
 	d := decoder{b: raw}

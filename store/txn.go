@@ -9,23 +9,25 @@ import (
 	"smppbridge/store/internal/multimap"
 )
 
-// A machine is the in-memory state that Raft log entries change. It is guarded by Store.turn.
-// Stage applies entries to it, Commit saves it to the state file, and Open rebuilds it. A
-// failed Stage can leave it different from the file, so the store then applies no further
-// entries.
+// A machine is the in-memory part of the replicated state. It is guarded by Store.turn.
+// Store.Stage applies Raft log entries to the machine. Store.Commit saves the changes to the
+// state file, and Open loads them again. After a failed Stage, memory and file can differ, so
+// the store applies no further entries.
 type machine struct {
 	cluster  string
 	meta     meta
 	meters   map[string]*meter
-	phones   *multimap.Map[spent] // rate limit usage of each phone number; the keys omit PhoneKeyPrefix
+	phones   *multimap.Map[spent] // rate limit usage, by phone key without PhoneKeyPrefix
 	nodes    map[string]uint64    // each node's incarnation, a number that changes when the node restarts
 	binds    map[string][]Bind    // each account's binds, sorted by sessionKey
 	sessions map[sessionKey]string
-	recent   *multimap.Map[recentMessage] // recent messages for duplicate detection; only the newest value of each digestKey is used
-	heard    map[digest]heardMessage
-	days     map[dayKey]*dayCount
-	charges  []spent // scratch buffer for phone.charges
-	encoded  []byte  // scratch buffer for hashing a result
+	// recent holds the recent messages, for duplicate detection. If a digestKey has several
+	// values, only the newest is used.
+	recent  *multimap.Map[recentMessage]
+	heard   map[digest]heardMessage
+	days    map[dayKey]*dayCount
+	charges []spent // scratch buffer for phone.charges
+	encoded []byte  // scratch buffer for hashing a result
 }
 
 // A sessionKey identifies an SMPP session within the cluster.
@@ -44,13 +46,13 @@ type txn struct {
 	buffers *writeBuffers
 	at      int64 // the time of the entry that is being applied
 	arena   *arena
-	members []memberRecord // scratch list for beginAttempt; its length stays 0
+	members []memberRecord // scratch buffer for beginAttempt
 	err     error
 
 	dirty     []*meter    // changed meters (counters for limits), to be written before the commit
-	dirtyDays []*dayCount // day counts to write before the commit
-	lastDay   *dayCount   // the most recently changed day count
-	noted     int         // number of message hashes that the current Accept has stored for duplicate detection
+	dirtyDays []*dayCount // changed daily statistics, to be written before the commit
+	lastDay   *dayCount   // the most recently changed dayCount
+	noted     int         // number of entries that the current Accept command added to machine.recent
 	answerBy  int64       // latest Message.AnswerBy in this transaction
 	multi     run         // the submit_multi that is being accepted
 	view      changes     // changes that become visible to readers after the commit
@@ -58,8 +60,8 @@ type txn struct {
 	finalReporter *finalReporter // nil if ReportFinals was not called
 	phoneObserver PhoneObserver  // nil if ObservePhones was not called
 
-	observed bool         // true if this node was the leader at the current entry; see ObserveFinals
-	finals   []FinalCount // counts to pass to the observer after the commit
+	observed bool         // whether this node was leader at the current entry (see ObserveFinals)
+	finals   []FinalCount // counts of finished messages, reported after the commit
 
 	steps *stepRecorder // nil if ReportSteps was not called
 }
@@ -78,9 +80,10 @@ func (t *txn) buffer(id bucketID) *writeBuffer {
 	return b
 }
 
-// bucket flushes the bucket's write buffer and returns the bucket for reading. Later calls of
-// put or del are buffered again, so call this method again before the next read. Otherwise
-// nodes could read different data, because they flush at different times.
+// bucket flushes a bucket's write buffer and returns the bbolt bucket for reading. Later writes
+// with t.put or t.del go to the buffer, so the returned bucket may not show them. After such a
+// write, call t.bucket again before reading. Otherwise nodes could read different data, because
+// they flush at different times.
 func (t *txn) bucket(id bucketID) *bolt.Bucket {
 	b := t.buffer(id)
 	t.fail(id.writeError(b.flush()))
@@ -94,16 +97,16 @@ func (t *txn) get(id bucketID, key []byte) []byte {
 	return value
 }
 
-// put stores a value. It adds the write to the rolling hash that nodes use to compare their
-// states. The caller must not modify the value before the commit. The key is copied, so the
-// caller can reuse it.
+// put stores a value. It also updates the rolling hash that nodes use to compare their states.
+// The caller must not modify the value before the commit. The key is copied, so the caller can
+// reuse it.
 func (t *txn) put(id bucketID, key, value []byte) {
 	t.hashChange(hashPut, id, key, value)
 	t.set(id, key, value)
 }
 
-// set is like put, but does not update the hash. It is for writes that do not belong to a
-// single command.
+// set is like put, but does not update the rolling hash. Use it for writes that do not belong
+// to one particular command.
 func (t *txn) set(id bucketID, key, value []byte) {
 	t.fail(id.writeError(t.buffer(id).write(key, value, false)))
 }
@@ -165,8 +168,7 @@ func (t *txn) move(n Number, was *Status, s Status) {
 	t.moveOf(n, account, was, s)
 }
 
-// moves reports whether a status change affects the message's entry in bktDue, the index of
-// scheduled actions.
+// moves reports whether a status change affects the index of scheduled actions (bktDue).
 func moves(was, s *Status) bool {
 	return was.Action != s.Action || was.DueAt != s.DueAt && s.Action != 0
 }
@@ -265,8 +267,8 @@ func (t *txn) resolve(sets [][]Charge) []chargeSet {
 	return r
 }
 
-// room checks whether all limits of the set allow the charges now. If so, it returns (-1, now).
-// Otherwise it returns the index of the first exceeded limit and the earliest time for a retry.
+// room returns (-1, now) if all limits in the set have enough capacity left. Otherwise it
+// returns the index of the first exceeded limit and the earliest time for a retry.
 func (s *chargeSet) room(now int64) (limit int, at int64) {
 	limit, at = -1, now
 	for i, c := range s.counters {
@@ -287,7 +289,8 @@ func (s *chargeSet) add(t *txn) {
 	}
 }
 
-// flush writes the meters, day counts, meta and all buffered changes, once per transaction.
+// flush writes the changed meters, the daily statistics, t.meta and the write buffers to bbolt.
+// It runs once per transaction.
 func (t *txn) flush() {
 	t.flushMeters()
 	t.flushDays()

@@ -20,8 +20,9 @@ var (
 	errStalled = errors.New("timed out waiting for a commit")
 )
 
-// queue holds the submissions of all sessions from the policy check until the response. Its
-// memory is bounded. Submissions are committed in batches, called groups.
+// queue holds the submissions of all sessions. A submission enters after its policy check and
+// leaves when it is answered. The queue's memory is bounded. Submissions are committed in
+// batches, called groups.
 //
 // If the queue is full, adding a submission blocks the session's reader goroutine. Blocked
 // readers continue in order of arrival, and each adds only one submission. So a very busy
@@ -29,20 +30,22 @@ var (
 // that time, its submission is refused.
 type queue struct {
 	limit    int64
-	memBytes atomic.Int64 // bytes in use; writers must hold mu
+	memBytes atomic.Int64 // bytes in use (changed only with mu held)
 	length   atomic.Int64 // copy of waiting.length that can be read without mu
-	gates    sync.Map     // one semaphore (chan struct{}) for each system_id; see queue.add
+	gates    sync.Map     // a semaphore (chan struct{}) per system_id, used by queue.add
 
 	mu      sync.Mutex
-	waiting fairQueue        // guarded by mu; submissions that are in no group yet
-	blocked []*blockedReader // guarded by mu; in order of arrival
+	waiting fairQueue        // submissions not yet assigned to a group (guarded by mu)
+	blocked []*blockedReader // in order of arrival (guarded by mu)
 	closed  bool             // guarded by mu
 }
 
 // A blockedReader is a session's reader goroutine that waits for space in the queue.
 type blockedReader struct {
 	memBytes int64
-	room     chan error // capacity 1: receives nil when there is room, or an error when the queue closes
+	// This buffered channel receives nil when space is available. It receives an error when the
+	// queue closes.
+	room chan error
 }
 
 func newQueue(limit int64) *queue {
@@ -55,10 +58,9 @@ func newQueue(limit int64) *queue {
 // add puts s into the queue. If the queue is full, add waits for space, up to the given
 // timeout.
 //
-// Requests without an SMPP session, such as HTTP requests, need an extra limit, because one
-// account can have a thousand of them in progress. Only one such request per account waits in
-// q.blocked, so other accounts are not starved. The account's other requests wait for its
-// semaphore in q.gates.
+// Some requests have no SMPP session, for example HTTP requests. One account can have a
+// thousand of them in progress, which could starve other accounts. So only one such request per
+// account waits in q.blocked. The others wait for the account's semaphore in q.gates.
 func (q *queue) add(s *submission, timeout time.Duration) error {
 	if s.direct == nil {
 		return q.addOrBlock(s, timeout)
@@ -69,12 +71,14 @@ func (q *queue) add(s *submission, timeout time.Duration) error {
 	deadline := time.Now().Add(timeout)
 	entry, _ := q.gates.LoadOrStore(s.account.SystemID, make(chan struct{}, 1))
 	gate := entry.(chan struct{})
-	gate <- struct{}{} // no timeout is needed, because the requests ahead of this one time out first
+	// This wait needs no timeout. The requests ahead have earlier deadlines, so they release
+	// the semaphore in time.
+	gate <- struct{}{}
 	defer func() { <-gate }()
 	return q.addOrBlock(s, time.Until(deadline))
 }
 
-// addOrBlock puts s into the queue. If the queue is full, it waits in q.blocked.
+// addOrBlock puts s into the queue. While the queue is full, the caller waits in q.blocked.
 func (q *queue) addOrBlock(s *submission, timeout time.Duration) error {
 	q.mu.Lock()
 	switch {
@@ -97,7 +101,9 @@ func (q *queue) addOrBlock(s *submission, timeout time.Duration) error {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.memBytes.Add(-s.memBytes) // admitBlocked reserved these bytes, and q.push counts them again
+	// Undo the reservation that admitBlocked made. Otherwise q.push would count these bytes a
+	// second time.
+	q.memBytes.Add(-s.memBytes)
 	if q.closed {
 		return session.ErrStopping
 	}
@@ -118,14 +124,14 @@ func (q *queue) awaitRoom(r *blockedReader, timeout time.Duration) error {
 	defer q.mu.Unlock()
 	if i := slices.Index(q.blocked, r); i >= 0 {
 		q.blocked = slices.Delete(q.blocked, i, i+1)
-		q.admitBlocked() // the readers that waited behind r may need less space
+		q.admitBlocked() // smaller submissions behind r may fit
 		return errNoRoom
 	}
 	return <-r.room // r was admitted or refused just as the timer fired
 }
 
-// fits reports whether there is room. A submission that is larger than the whole queue fits when the queue is
-// empty.
+// fits reports whether the queue has room for memBytes. An empty queue accepts a submission of
+// any size.
 func (q *queue) fits(memBytes int64) bool {
 	held := q.memBytes.Load()
 	return held == 0 || held+memBytes <= q.limit
@@ -150,9 +156,9 @@ func (q *queue) admitBlocked() {
 	q.blocked = slices.Delete(q.blocked, 0, n)
 }
 
-// addAgain puts a submission back into the queue, possibly with a new size. It ignores the size
-// limit. Its caller is the goroutine that frees space in the queue, so waiting for space would
-// deadlock.
+// addAgain puts a submission back into the queue, even if the queue is full. The submission's
+// size may have changed. Waiting for space would deadlock, because the calling goroutine is the
+// one that frees space.
 func (q *queue) addAgain(s *submission) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -184,8 +190,8 @@ func (q *queue) release(memBytes int64) {
 	q.admitBlocked()
 }
 
-// takeGroup removes the next group from the queue. Submissions that arrived before cutoff have
-// timed out, and are returned in late. The result "more" is true if another group can be
+// takeGroup removes the next group from the queue. The result "late" holds the timed-out
+// submissions, which arrived before cutoff. The result "more" is true if another group can be
 // formed.
 func (q *queue) takeGroup(cutoff time.Time) (group, late []*submission, more bool) {
 	q.mu.Lock()

@@ -34,7 +34,7 @@ var (
 type request struct {
 	action      string
 	query, form acs.Params // the parameters in the URL and in the body
-	writeBy     time.Time  // deadline for writing the request; zero means none
+	writeBy     time.Time  // optional deadline for writing the request
 }
 
 // newRequest validates call and converts it to a request.
@@ -54,9 +54,9 @@ func newRequest(call provider.Call) (request, error) {
 	})}, nil
 }
 
-// newBatch builds a SendBatchSms request, which has parallel JSON arrays with one entry per
-// recipient. Each recipient's parameters must be exactly one JSON object. A value such as "{},
-// {}" would shift all later entries, so later recipients would get the wrong messages.
+// newBatch builds a SendBatchSms request. The request has parallel JSON arrays with one entry
+// per recipient. Each recipient's parameters must be exactly one JSON object. A value such as
+// "{}, {}" would add an array entry. All later recipients would then get the wrong parameters.
 func newBatch(call provider.Call) (request, error) {
 	n := len(call.Recipients)
 	phones, signs := make([]string, n), make([]string, n)
@@ -80,7 +80,7 @@ func newBatch(call provider.Call) (request, error) {
 	batch := dysms.SendBatchSmsRequest{
 		OutId: &call.OutID, TemplateCode: &call.Template, PhoneNumberJson: new(array(phones)), SignNameJson: new(array(signs)),
 	}
-	if hasParams { // The field is omitted if the template has no variables.
+	if hasParams { // a template without variables needs no TemplateParamJson
 		batch.TemplateParamJson = new(array(params))
 	}
 	query, form := sdkcodec.SendBatchSms(&batch)

@@ -63,7 +63,7 @@ func NewGauges(a *Accounts, current *policy.Current) prometheus.Collector {
 		registrations: desc("registrations",
 			"Signatures of the policy by the state of their registration at a carrier.", "account", "carrier", "state"),
 		unsendable: desc("unsendable",
-			"Templates and signatures of the policy that no provider account of its routes can send.", "kind"),
+			"Templates and signatures in the policy that cannot be sent on any route.", "kind"),
 	}
 }
 

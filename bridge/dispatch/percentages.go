@@ -15,11 +15,11 @@ import (
 const goldenRatio = 0x9E3779B97F4A7C15
 
 // assignedRoute implements the route option "percent", which gives a route a fixed share of the
-// messages. It returns the route whose share includes message n, or nil if there is none. The
-// message must use that route while the route is healthy.
+// messages. It returns the route that message n is assigned to, or nil. The message must use
+// that route while the route is healthy.
 //
-// The choice depends only on the message number. So batches, full routes and a new leader do
-// not change the percentages.
+// The choice depends only on the message number. So the shares are not affected by batching,
+// busy routes or a leader change.
 func assignedRoute(routes policy.RouteChoice, n store.Number) *policy.Route {
 	percentile, _ := bits.Mul64(uint64(n)*goldenRatio, 100)
 	sum := 0
@@ -34,9 +34,9 @@ func assignedRoute(routes policy.RouteChoice, n store.Number) *policy.Route {
 	return nil
 }
 
-// priorityOf returns the priority of r for messages that assignedRoute has not assigned to r.
-// Lower values are tried first. A route with a percentage comes last, so it gets more than its
-// share only if the other routes fail.
+// priorityOf returns the priority of r. Lower values are tried first. A route with the option
+// "percent" comes last, because it gets its share through assignedRoute. It gets further
+// messages only if the other routes fail.
 func priorityOf(r *policy.Route) int {
 	if r.Percent != nil {
 		return configs.MaxPriority + 1 + r.Priority
@@ -49,8 +49,8 @@ func priorityOf(r *policy.Route) int {
 // message uses another route.
 type PreferFunc func(routes policy.RouteChoice, t *policy.Template, n store.Number, phone string) *policy.Route
 
-// canUsePreferred reports whether a message's preferred route is healthy and can take another
-// call now. The caller must hold s.mu.
+// canUsePreferred reports whether a message's preferred route is healthy and has capacity for
+// another API call. The caller must hold s.mu.
 func (s *routeStates) canUsePreferred(p *plannedMessage, failed []string, now time.Time) bool {
 	for r, x := range s.healthy(p.group(), failed) {
 		if r == p.preferred {

@@ -27,7 +27,8 @@ const (
 
 type value struct {
 	kind kind
-	text string // a decoded string; for other types, the JSON text
+	// For a string, text is the decoded value. For other types, text is the raw JSON.
+	text string
 }
 
 // fields holds the members of a JSON object or the fields of a form.
@@ -55,8 +56,9 @@ func decodeBody(body []byte) (fields, *Error) {
 	return decodeForm(string(body))
 }
 
-// add adds a field. It refuses repeated names and invalid Unicode. It also refuses U+FFFD,
-// because encoding/json and many clients replace invalid Unicode with that character.
+// add adds a field. It refuses repeated names and invalid Unicode. It also refuses the
+// replacement character U+FFFD, which encoding/json and many clients substitute for invalid
+// Unicode.
 func (f fields) add(name string, v value) *Error {
 	if strings.ContainsRune(name, utf8.RuneError) || strings.ContainsRune(v.text, utf8.RuneError) {
 		return badBody("is not UTF-8, or has a damaged character")
@@ -71,8 +73,8 @@ func (f fields) add(name string, v value) *Error {
 var plainName = regexp.MustCompile(`^[A-Za-z_][A-Za-z_.\[\]-]{0,31}[0-9]{0,2}\]?$`)
 
 // showName returns a field name for an error message. It hides names that do not look like
-// identifiers. Such a name can be part of the SMS text, if the client did not escape an "&" in
-// a form.
+// identifiers, because they can be private. In a form, an unescaped "&" turns a piece of the
+// SMS text into a field name.
 func showName(name string) string {
 	if plainName.MatchString(name) {
 		return name
@@ -105,8 +107,8 @@ func decodeObject(text []byte) (fields, *Error) {
 	return f, nil
 }
 
-// cutJSON returns the next name or value inside a valid JSON object, and the text after its
-// delimiter. It avoids the allocations of a json.Decoder.
+// cutJSON cuts the next name or value from the inside of a valid JSON object. The result "rest"
+// begins after the following delimiter. Unlike a json.Decoder, cutJSON does not allocate.
 func cutJSON(text []byte) (raw, rest []byte) {
 	depth, quoted := 0, false
 	for i := 0; i < len(text); i++ {
@@ -163,7 +165,9 @@ func decodeMultipart(body []byte) (fields, *Error) {
 	f, parts := fields{}, multipart.NewReader(bytes.NewReader(body), boundary)
 	for {
 		part, err := parts.NextPart()
-		if err == io.EOF { // Do not use errors.Is: a wrapped io.EOF means that the form is incomplete.
+		// Only a plain io.EOF marks the end of the form. A wrapped io.EOF means that the form
+		// is incomplete, so do not use errors.Is.
+		if err == io.EOF {
 			return f, nil
 		}
 		if err != nil || part.FormName() == "" {

@@ -31,7 +31,7 @@ func newOutcomeMetrics(reg prometheus.Registerer) *outcomeMetrics {
 			Name: "smppbridge_bridge_reports_total", Help: "Delivery reports, by result."}, []string{"result"}),
 		unresolved: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unresolved_total",
-			Help: "Messages that ended as unknown because their uncertain call could not be resolved."}),
+			Help: "Messages that got the state UNKNOWN because the result of their API call could not be determined."}),
 		polls: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_polls_total",
 			Help: "Messages polled because their delivery report was missing, by result."}, []string{"result"}),

@@ -13,7 +13,7 @@ import (
 )
 
 // reportWithin is the maximum time that a sent message waits for a delivery report. After that,
-// the message ends as unknown.
+// the message gets the final state UNKNOWN.
 const reportWithin = 72 * time.Hour
 
 // FirstRetry is the shortest backoff before a message is sent again.
@@ -29,11 +29,12 @@ type Options struct {
 	Policy *policy.Current
 	Sender provider.Sender
 	// QuerierOf is optional. It returns the Querier that looks up the status of a route's
-	// messages. If it returns nil, Sender is used for these queries.
+	// messages. For a route without a Querier, Sender does the lookups.
 	QuerierOf func(route string) provider.Querier
 	// Retention is how long messages are kept after they reach a final state.
 	Retention time.Duration
-	// Expire drops receipts that were not fetched in time. The leader calls it before each purge.
+	// Expire drops the receipts that have waited too long for their client. The leader calls
+	// Expire before it purges old messages.
 	Expire     func(ctx context.Context) error
 	Registerer prometheus.Registerer // nil = metrics are not registered
 }
@@ -55,8 +56,8 @@ type Outcomes struct {
 	refusals   accountRefusals
 }
 
-// NewOutcomes returns a new Outcomes. Every node uses it to handle delivery reports, and
-// provider responses that arrive after their timeout. The leader also runs Lead.
+// NewOutcomes returns a new Outcomes. On every node, it handles delivery reports and late
+// responses from providers. The leader also runs Outcomes.Lead.
 func NewOutcomes(o Options) *Outcomes {
 	if o.QuerierOf == nil {
 		o.QuerierOf = func(string) provider.Querier { return nil }
@@ -74,11 +75,12 @@ func NewOutcomes(o Options) *Outcomes {
 
 // Lead runs the leader's tasks until ctx ends:
 //
-//   - It queries calls whose outcome is unknown.
-//   - It polls for missing delivery reports, and matches reports that arrived early.
+//   - It asks the provider about API calls with an unknown outcome.
+//   - It polls for missing delivery reports.
+//   - It matches early delivery reports to their messages.
 //   - It expires and purges messages.
 //   - It records which provider account each route uses.
-//   - It finishes the check that PrepareLead began.
+//   - It finishes the check of the stored state that PrepareLead began.
 func (o *Outcomes) Lead(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	for _, work := range []func(context.Context) error{

@@ -20,7 +20,7 @@ type Account struct {
 	Alphabet   smpp.Alphabet // alphabet of data_coding 0
 	Shape      store.Shape   // message_id format
 	OptOutRule OptOutRule    // opt-out keywords, and the message classes that an opt-out blocks
-	evidence   *tonEvidence  // tracks whether the clients include a country code in numbers with TON 1
+	evidence   *tonEvidence  // whether the clients' TON 1 numbers include a country code
 
 	ReceiptZone *time.Location // time zone of the dates in receipts
 
@@ -28,18 +28,22 @@ type Account struct {
 	TemplateSet    *template.Set        // all templates of the policy
 	templateByCode map[string]*Template // the same templates, with the rules of their classes
 	matchOptions   template.Options     // limits matching to the account's templates and SMS signatures (sender names)
-	fallback       *Template            // used for texts that match no other template; if nil, such texts are refused
-	defaultMsgs    map[uint8]string     // TemplateCode by sm_default_msg_id
-	maxText        int                  // length in bytes of the longest text that any template can match
+	// fallback is the template for texts that match no other template. If fallback is nil, such
+	// texts are refused.
+	fallback    *Template
+	defaultMsgs map[uint8]string // TemplateCode by sm_default_msg_id
+	maxText     int              // maximum length of a text that can match, in bytes
 
 	// These fields are used for limits.
-	Charges      []store.Charge      // the account's limits, and the amount that one message uses; see addCharges
+	// Charges lists the account's limits. Each entry also says how much of the limit one
+	// message uses. See addCharges.
+	Charges      []store.Charge
 	chargeErrors []*smpp.StatusError // error for exceeding each limit in Charges
-	Meter        *billing.Meter      // the account's spending; set when the policy takes effect
-	caps         accountCaps         // message limits from the policy's "caps" section; they apply in addition to Charges
+	Meter        *billing.Meter      // the account's spending (set when the policy takes effect)
+	caps         accountCaps         // additional message limits, from the policy's "caps" section
 
 	AllowedRoutes []*Route // routes that the account may use, by ascending priority value
-	hasMissing    bool     // whether a template or signature is unavailable on one of these routes
+	hasMissing    bool     // whether any allowed route lacks a template or an SMS signature
 }
 
 // These constants are values of account options in the policy.
@@ -114,8 +118,8 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 }
 
 // ShapeFor returns the message_id format for a bind. The parameter "short" is true if the id
-// must fit into 8 characters, as in SMPP 3.3. The only short format is hexadecimal. An account
-// with decimal ids (dec10) keeps its format, because its clients cannot read hexadecimal ids.
+// must fit into 8 characters, as in SMPP 3.3. Only hexadecimal ids are shortened. Decimal ids
+// (dec10) have no short form, and their clients cannot read hexadecimal ids.
 func (a *Account) ShapeFor(short bool) store.Shape {
 	if short && a.Shape == store.ShapeHex10 {
 		return store.ShapeHex8

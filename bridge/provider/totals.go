@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// The provider's API groups its daily message counts by these kinds of templates. Except for
-// KindAll, the values equal the names of message classes in the policy.
+// The provider's API groups its daily message counts by these kinds of templates. Each value
+// other than KindAll is also the name of a message class in the policy.
 const (
 	KindAll           = "all"
 	KindCode          = "otp"
@@ -24,8 +24,8 @@ type DayTotal struct {
 
 // A Totaller queries how many messages the provider sent. *aliyun.Client implements it.
 type Totaller interface {
-	// Totals returns the counts for a route's account, by kind of template. They cover the
-	// calendar day in UTC+8 that contains the given time. Kinds without messages may be
-	// missing.
+	// Totals returns one day's message counts for a route's provider account, by kind of
+	// template. The argument "day" is any time within that day, in UTC+8. Kinds without
+	// messages may be missing.
 	Totals(ctx context.Context, route string, day time.Time) ([]DayTotal, error)
 }

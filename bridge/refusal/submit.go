@@ -15,7 +15,7 @@ const maxDetail = 200
 type Submit struct {
 	At      time.Time `json:"at"`
 	Account string    `json:"account"`
-	Phone   string    `json:"phone"`  // the normalized destination; if it is invalid, only its digits
+	Phone   string    `json:"phone"`  // the normalized destination, or the digits of an invalid one
 	Status  string    `json:"status"` // the name of the command_status
 	Reason  string    `json:"reason"` // a Reason's name
 	Detail  string    `json:"detail,omitempty"`

@@ -24,10 +24,12 @@ type lockout struct {
 	now func() time.Time
 
 	mu        sync.Mutex
-	pairs     tallies[source]                       // guarded by mu
-	addresses tallies[netip.Prefix]                 // guarded by mu
-	accounts  tallies[string]                       // guarded by mu; does not count repeats of a wrong password, or attempts from trusted addresses
-	trusted   map[string]map[netip.Prefix]time.Time // guarded by mu; time of the last bind, by account and address
+	pairs     tallies[source]       // guarded by mu
+	addresses tallies[netip.Prefix] // guarded by mu
+	// accounts is guarded by mu. Its counters ignore trusted addresses and repeats of the same
+	// wrong password.
+	accounts tallies[string]
+	trusted  map[string]map[netip.Prefix]time.Time // last bind time, by account and address (guarded by mu)
 }
 
 // A source is a pair of an account and a client address.
@@ -37,14 +39,18 @@ type source struct {
 }
 
 const (
-	turnEvery     = 4 * time.Second         // minimum interval between wrong passwords for a locked pair or address
-	maxTurnWait   = 4500 * time.Millisecond // maximum wait for a turn; some clients wait only 5 s for a bind_resp
-	turnPoll      = 50 * time.Millisecond   // interval between attempts to take a turn
-	refuseAfter   = 5 * time.Second         // delay before a locked source is refused; longer than maxTurnWait plus one verification
-	failureWindow = time.Minute             // how long a wrong password counts towards the first lock
-	trustedFor    = 30 * 24 * time.Hour     // how long an address stays trusted after its last bind
-	maxTrusted    = 64                      // maximum trusted addresses per account; the least recently used is evicted
-	maxTallies    = 10_000                  // maximum number of counters of each kind
+	turnEvery = 4 * time.Second // minimum interval between wrong passwords for a locked pair or address
+	// maxTurnWait limits the wait for a turn. It is below 5 s, because some clients wait only
+	// that long for a bind_resp.
+	maxTurnWait = 4500 * time.Millisecond
+	turnPoll    = 50 * time.Millisecond // interval between attempts to take a turn
+	// refuseAfter is the delay before a locked source is refused. It exceeds maxTurnWait plus
+	// the time of one password check.
+	refuseAfter   = 5 * time.Second
+	failureWindow = time.Minute         // how long a wrong password counts towards the first lock
+	trustedFor    = 30 * 24 * time.Hour // how long an address stays trusted after its last bind
+	maxTrusted    = 64                  // maximum trusted addresses per account
+	maxTallies    = 10_000              // maximum number of counters of each kind
 )
 
 func newLockout(now func() time.Time) *lockout {
@@ -65,16 +71,16 @@ func (l *lockout) trusts(s source) bool {
 	return ok && l.now().Sub(at) < trustedFor
 }
 
-// addressLocked reports whether an address is locked because it has sent too many wrong
-// passwords or unknown system_ids.
+// addressLocked reports whether an address is locked. Too many wrong passwords or unknown
+// system_ids cause such a lock.
 func (l *lockout) addressLocked(n netip.Prefix) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.addresses.locked(n, l.now())
 }
 
-// check returns nil if no lock applies to s. For a trusted address, only the lock of the pair
-// applies.
+// check returns nil if no lock applies to s. A trusted address is subject only to the lock on
+// its pair of account and address.
 func (l *lockout) check(s source, trusted bool) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -106,7 +112,8 @@ func (l *lockout) takeTurn(s source) *tally {
 	if e == nil { // the counter has expired or was evicted
 		e = new(tally)
 	}
-	if wait := e.turn.Sub(now); wait > 0 && wait <= turnEvery { // A wait longer than turnEvery is ignored, because it means that the clock was set back.
+	// A wait longer than turnEvery means that the clock was set back. Such a wait is ignored.
+	if wait := e.turn.Sub(now); wait > 0 && wait <= turnEvery {
 		return nil
 	}
 	e.turn = now.Add(turnEvery)
@@ -150,7 +157,8 @@ func earliest(known map[netip.Prefix]time.Time) (first netip.Prefix) {
 	return first
 }
 
-// failed counts a wrong password from s that has not been tried before.
+// failed counts a new wrong password from s. Do not call it for a repeat of the same wrong
+// password.
 func (l *lockout) failed(s source, trusted bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -162,7 +170,7 @@ func (l *lockout) failed(s source, trusted bool) {
 	}
 }
 
-// unknownAccount counts a bind from this address with a system_id that does not exist.
+// unknownAccount records that the address tried to bind with an unknown system_id.
 func (l *lockout) unknownAccount(n netip.Prefix) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -206,15 +214,17 @@ func (l *lockout) counts() map[string]func() float64 {
 // tallies holds a wrong-password counter and a lock for each key. The key is an address, an
 // account, or both.
 type tallies[K comparable] struct {
-	limit       int           // number of wrong passwords that causes the first lock; see failureWindow
-	first, last time.Duration // initial and maximum lock duration; each further guess doubles the duration
+	limit int // number of wrong passwords within failureWindow that causes a lock
+	// The fields first and last are the initial and the maximum lock duration. After a lock has
+	// ended, a new wrong password causes a lock of twice the duration.
+	first, last time.Duration
 	byKey       map[K]*tally
 }
 
 type tally struct {
 	since time.Time     // when the first wrong password was counted
-	wrong int           // number of wrong passwords; not used after the first lock
-	wait  time.Duration // duration of the last lock, or 0 if there was none
+	wrong int           // number of wrong passwords (unused after the first lock)
+	wait  time.Duration // duration of the last lock, or 0
 	until time.Time     // end of the last lock
 	turn  time.Time     // earliest time of the next turn
 }
@@ -252,8 +262,8 @@ func (t *tallies[K]) add(k K, now time.Time, fresh bool) {
 }
 
 // expired reports whether a counter can be removed. A counter that never caused a lock expires
-// after failureWindow. Any other counter expires when t.last has passed since the end of its
-// lock.
+// after failureWindow. After a lock ends, its counter is kept for the maximum lock duration
+// (t.last).
 func (t *tallies[K]) expired(e *tally, now time.Time) bool {
 	if e.wait == 0 {
 		return now.Sub(e.since) > failureWindow
@@ -261,9 +271,9 @@ func (t *tallies[K]) expired(e *tally, now time.Time) bool {
 	return now.Sub(e.until) > t.last
 }
 
-// makeRoom evicts one counter if the map is full. It examines up to 16 counters and evicts the
-// first unlocked one, or else the last. An attacker with many addresses can cause evictions,
-// but the per-account counter still stops the attack.
+// makeRoom evicts one counter if the map is full. It examines up to 16 counters and prefers an
+// unlocked one. An attacker with many addresses can cause evictions, but the per-account
+// counter still stops the attack.
 func (t *tallies[K]) makeRoom(now time.Time) {
 	if len(t.byKey) < maxTallies {
 		return

@@ -8,7 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// gauges is a Prometheus collector for the store's counts. It reads them at each scrape.
+// gauges is a Prometheus collector for the numbers of stored messages, receipts and binds. The
+// numbers are read at each scrape.
 type gauges struct {
 	st  *store.Store
 	now func() time.Time

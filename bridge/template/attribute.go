@@ -37,12 +37,11 @@ func AttributeRule(attribute string) (VarRule, bool) {
 	return r, ok
 }
 
-// ParseRule returns the rule for a variable in a policy file. The first argument is the name of
-// a [Kind] or of an attribute. The names "name" and "time" exist in both groups, and always
-// select the Kind.
+// ParseRule returns the rule for a variable in a policy file. The first argument names a [Kind]
+// or an attribute. The values "name" and "time" could mean either, and always select the Kind.
 //
-// For an attribute, the default lengths (1 and 35) are replaced with the attribute's limits.
-// Any other length must be within those limits.
+// The arguments least and most limit the length. For an attribute, their defaults (1 and 35)
+// are replaced with the attribute's own limits. Any other length must be within those limits.
 func ParseRule(kind string, least, most int) (VarRule, error) {
 	limits, ok := attributes[kind]
 	if !ok || slices.Contains(kindNames[:generalKinds], kind) {

@@ -7,16 +7,19 @@ import (
 	"unicode/utf8"
 )
 
-// A bucket is a node of the index that finds candidate templates for a text. A small bucket
-// lists patterns, which are tried one by one. A large bucket has a trie that leads to smaller
-// buckets. The trie's keys are literals, the fixed parts of the templates.
+// A bucket is a node of the template index. The index finds the templates that may match a
+// text. A small bucket lists patterns, which are tried one by one. A large bucket has a trie
+// that leads to smaller buckets. The trie's keys are literals, the fixed parts of the
+// templates.
 type bucket struct {
-	best     int32      // rank (index in Set.byRank) of the most specific template in the bucket
+	best     int32      // index in Set.byRank of the bucket's most specific template
 	patterns []*pattern // sorted from most to least specific
 	by       stage      // selects the literals that are the trie's keys
 	trie     *trie
 	buckets  []bucket // indexed by the trie's values
-	heads    bits     // quick filter for byMiddle: bit c%headBits is set if a key begins with character c
+	// In the stage byMiddle, heads is a quick filter before the trie lookup. If a key begins
+	// with character c, bit c%headBits is set.
+	heads bits
 }
 
 // headBits is the number of bits in bucket.heads. With fewer bits, more characters would share
@@ -33,7 +36,9 @@ type stage uint8
 const (
 	byPrefix stage = iota // the first literal
 	bySuffix              // the last literal
-	byMiddle              // the rarest literal between two variables; nested buckets repeat this stage
+	// byMiddle selects the rarest literal between two variables. This stage can repeat in
+	// nested buckets.
+	byMiddle
 )
 
 // A branch is a pattern that is being added to the index.
@@ -193,9 +198,10 @@ func (m *search) scan(b *bucket) {
 			continue
 		}
 		for at := b.trie.prefix(m.text[i:]); at > 0; at = b.trie.nodes[at].up {
-			seen := bits(s.seen[base:]) // Slice again each time, because m.visit can reallocate s.seen.
+			// m.visit can reallocate s.seen, so take a new slice in each iteration.
+			seen := bits(s.seen[base:])
 			if seen.has(at) {
-				break // If this trie node was visited, so were its ancestors.
+				break // the node's ancestors were visited too
 			}
 			seen.set(at)
 			m.visit(&b.buckets[b.trie.nodes[at].value])

@@ -11,19 +11,20 @@ import (
 type Overlap struct {
 	Winner, Loser string // template codes
 	Text          string // generated text that matches both templates
-	ByCode        bool   // true if the templates are equally specific and Winner has the lower code
+	ByCode        bool   // both are equally specific, so the lower template code wins
 	Hidden        bool   // true if Winner matches every text that Loser matches
 }
 
-// Thousands of equal templates would produce millions of overlaps, so Set.Overlaps limits its
-// result. Each template may be listed as Loser overlapBudget/len(templates) times, or
-// minOverlaps times if that is more. This limit applies separately to each severity.
+// These constants limit the result of Set.Overlaps. Without a limit, thousands of equal
+// templates would produce millions of overlaps. overlapBudget is divided equally among the
+// templates, but each template's share is at least minOverlaps. The share limits how often the
+// template is listed as Loser for each severity.
 const (
 	overlapBudget = 50_000
 	minOverlaps   = 2
 )
 
-// A severity is the reason why one of two overlapping templates is not chosen.
+// A severity says why the Loser of an Overlap is not chosen.
 type severity uint8
 
 const (
@@ -57,7 +58,7 @@ func (s *Set) Overlaps(both func(a, b string) bool) (list []Overlap, undecided i
 }
 
 // OverlapsWithin is like [Set.Overlaps], but takes lists of template codes, such as one list
-// per account. It reports a pair only if some list contains both codes. It is faster than
+// per account. It returns a pair only if both templates are in the same list. It is faster than
 // Overlaps if many accounts have equal templates.
 func (s *Set) OverlapsWithin(lists [][]string) (list []Overlap, undecided int) {
 	listsOf := make([][]bits, len(s.templates)) // for each template, the lists that contain it
@@ -83,8 +84,9 @@ func (s *Set) OverlapsWithin(lists [][]string) (list []Overlap, undecided int) {
 	})
 }
 
-// overlaps lists, for each template, the overlapping templates that take priority over it.
-// partners(t) must return a filter that selects the templates to compare with t.
+// overlaps examines each template t as a possible Loser. It lists the overlapping templates
+// that take priority over t. partners(t) must return a filter that selects the templates to
+// compare with t.
 func (s *Set) overlaps(partners func(loser *compiled) func(rank int32) bool) (list []Overlap, omitted int) {
 	conflicts := s.conflicts()
 	byWinner := make([][]Overlap, len(s.templates))
@@ -173,8 +175,8 @@ func (s *Set) Neighbours() (list []Neighbours) {
 	return list
 }
 
-// Lengths returns the minimum and maximum number of characters of a filled-in template, without
-// the SMS signature (sender name). ok is false if no template has this code.
+// Lengths returns the minimum and maximum length of a filled-in template, in characters. The
+// SMS signature (sender name) is not counted. ok is false for an unknown template code.
 func (s *Set) Lengths(code string) (least, most int, ok bool) {
 	i, ok := s.byCode[code]
 	if !ok {

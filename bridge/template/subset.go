@@ -11,8 +11,8 @@ import (
 // in the Set.
 type Subset struct {
 	set   *Set
-	ranks sortedSet // allowed templates, as indexes in Set.byRank; nil allows all
-	signs sortedSet // allowed signatures, as indexes in Set.signNames; nil allows all
+	ranks sortedSet // allowed indexes in Set.byRank, or nil for all templates
+	signs sortedSet // allowed indexes in Set.signNames, or nil for all signatures
 }
 
 // Subset compiles the templates and signatures that an account may use. A nil slice allows all,
@@ -50,8 +50,8 @@ func (s *Set) Subset(codes, signs []string) (*Subset, error) {
 	return sub, nil
 }
 
-// HasTemplate reports whether the account may use the template with this code. Use it when a
-// client names a template instead of sending a text to match.
+// HasTemplate reports whether the account may use the given template code. This check is for
+// clients that select a template by its code.
 func (sub *Subset) HasTemplate(code string) bool {
 	i, ok := sub.set.byCode[code]
 	if !ok || sub.ranks == nil {
@@ -73,8 +73,9 @@ func (sub *Subset) hasSign(n int32) bool {
 	return sub == nil || sub.signs == nil || sub.signs.has(n)
 }
 
-// first returns the lowest of the given ranks (indexes in Set.byRank) that the subset allows.
-// It returns -1 if there is no such rank below limit. The ranks must be in ascending order.
+// first returns the lowest of the given ranks that the subset allows. A rank is a template's
+// index in Set.byRank. The ranks must be in ascending order. The result is -1 if no allowed
+// rank is below limit.
 func (sub *Subset) first(ranks []int32, limit int32) int32 {
 	if sub == nil || sub.ranks == nil {
 		if ranks[0] < limit {

@@ -11,16 +11,18 @@ import (
 // A Submit describes a client's request.
 type Submit struct {
 	Name, Account           string    // Name is the span's name
-	Arrived, Proposed, Done time.Time // Proposed is when the node began to commit the message to the Raft log
+	Arrived, Proposed, Done time.Time // Proposed is the start of the Raft commit
 }
 
-// Traces reports whether the new message n is traced. That is the case if sampling selects n,
-// or if echo (the message's Echo field) contains a trace context from the client.
+// Traces reports whether the new message n is traced. A message is traced if sampling selects
+// it, or if the client sent a trace context. That context is stored in echo, the message's Echo
+// field.
 func (t *Tracer) Traces(n store.Number, echo string) bool {
 	return t.sampled(n) || echo != "" && fromEcho(echo) != ""
 }
 
-// Accepted exports the submit and commit spans of a traced message.
+// Accepted exports two spans for a traced message: one for the submit and one for the Raft
+// commit.
 func (t *Tracer) Accepted(s Submit, n store.Number, echo, messageID string) {
 	p := fromEcho(echo)
 	root := s.span(t.spanID(p, n, "submit", 0), p)

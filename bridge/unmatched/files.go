@@ -13,8 +13,9 @@ import (
 
 const fileSuffix = ".jsonl"
 
-// path returns the path of the file that holds the account's sample of unmatched texts. The
-// file name is the hex-encoded system_id, because a system_id can contain a slash.
+// path returns the path of an account's sample file. That file holds SMS texts that matched no
+// template. The file name is the hex-encoded system_id, because a system_id can contain a
+// slash.
 func (r *Recorder) path(account string) string {
 	return filepath.Join(r.opts.Dir, hex.EncodeToString([]byte(account))+fileSuffix)
 }

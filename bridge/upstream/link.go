@@ -13,8 +13,10 @@ import (
 
 // These are the timeouts and limits of a connection.
 const (
-	writeTimeout     = 5 * time.Second  // write timeout, after which the connection is closed
-	answerTimeout    = 10 * time.Second // how long to wait for an enquire_link_resp, or for outstanding responses after the SMSC sends unbind
+	writeTimeout = 5 * time.Second // write timeout, after which the connection is closed
+	// answerTimeout limits the wait for an enquire_link_resp. After the SMSC sends unbind, it
+	// also limits the wait for outstanding responses.
+	answerTimeout    = 10 * time.Second
 	unbindTimeout    = time.Second
 	tickEvery        = 500 * time.Millisecond
 	maxLateResponses = 4096 // maximum number of timed-out submits that wait for a late response
@@ -31,7 +33,7 @@ var (
 // another commits the receipts and incoming messages (deliver.go). Both exit when the
 // connection closes. In this file, a "call" is one attempt to send a message over the link.
 //
-// Any goroutine can write. Each PDU is sent with a single Write, so a short write proves that
+// Any goroutine can write. Each PDU is sent with a single Write. So a short write proves that
 // the centre did not get the whole PDU.
 type link struct {
 	r      *route
@@ -40,33 +42,39 @@ type link struct {
 	centre string       // system_id of the centre
 
 	ended      chan struct{} // closed when the reader has ended
-	idle       chan struct{} // capacity 1; signalled when a closing link has no more calls in flight
+	idle       chan struct{} // signalled when the last call on a closing link ends
 	deliveries chan delivery // closed by the reader
 	heard      atomic.Int64  // arrival time of the last PDU, in Unix ns
-	asked      time.Time     // time of the unanswered enquire_link, or zero; used only by l.serve
+	// asked is the send time of an unanswered enquire_link, or zero. Only the goroutine of
+	// link.serve uses this field.
+	asked time.Time
 
 	writing sync.Mutex // held while a PDU is written
-	broken  error      // guarded by l.writing; if set, all writes fail with this error
+	// Once broken is set, all writes fail with this error. The field is guarded by the mutex
+	// above.
+	broken error
 
 	mu      sync.Mutex
 	seq     uint32              // guarded by mu
-	pending map[uint32]*pending // guarded by mu; keyed by sequence_number
-	late    int                 // guarded by mu; number of timed-out requests in l.pending
-	users   int                 // guarded by mu; number of calls in flight
-	leaving time.Time           // guarded by mu; time at which the link stopped accepting new calls, or zero
+	pending map[uint32]*pending // by sequence_number (guarded by mu)
+	late    int                 // number of timed-out requests in link.pending (guarded by mu)
+	users   int                 // number of calls in flight (guarded by mu)
+	leaving time.Time           // when link.drain was first called, or zero (guarded by mu)
 }
 
 // pending is a sent request that has no response yet.
 type pending struct {
-	unbind   bool           // the request is an unbind, not a submit_sm
-	answered chan response  // capacity 1
-	late     func(response) // guarded by link.mu; handles a late response; nil until the request times out
+	unbind   bool          // the request is an unbind, not a submit_sm
+	answered chan response // capacity 1
+	// The function "late" handles a response that arrives after the timeout. The field is set
+	// when the request times out, and is guarded by link.mu.
+	late func(response)
 }
 
 // response is the answer to a submit_sm.
 type response struct {
 	status smpp.Status
-	id     string // the centre's message_id; empty if the response is unreadable
+	id     string // the centre's message_id, or "" for an unreadable response
 }
 
 func newLink(r *route, conn net.Conn) *link {
@@ -173,7 +181,7 @@ func (l *link) use() bool {
 	return true
 }
 
-// release unregisters a call. Call it after each successful l.use.
+// release records the end of a call. Each successful l.use must be followed by l.release.
 func (l *link) release() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -187,7 +195,8 @@ func (l *link) release() {
 
 // close closes the connection, which ends the reader and the link.
 func (l *link) close(why error) {
-	l.conn.Close() // close before locking, to interrupt a blocked write
+	// A blocked write holds l.writing. Close the connection first, to interrupt that write.
+	l.conn.Close()
 	l.writing.Lock()
 	defer l.writing.Unlock()
 	if l.broken == nil {
@@ -204,8 +213,8 @@ func (e errUnwritten) Unwrap() error { return e.error }
 // errTooLate means that the deadline passed before the write began.
 var errTooLate = errors.New("the deadline passed before the PDU was written")
 
-// write writes a PDU. The "before" argument is the deadline for starting the write; zero means
-// no deadline.
+// write writes a PDU. The argument "before" is the deadline for starting the write. The zero
+// time means no deadline.
 func (l *link) write(before time.Time, b []byte) error {
 	l.writing.Lock()
 	defer l.writing.Unlock()

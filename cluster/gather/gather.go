@@ -68,8 +68,8 @@ func NewList[Q any, T Item](nodes Nodes, subject string, local func(context.Cont
 	return l
 }
 
-// Collect queries all nodes in parallel. It returns their items sorted by key, and the nodes
-// that failed. Neither slice is nil.
+// Collect queries all nodes in parallel. The first result holds their items, sorted by key. The
+// second lists the nodes that did not return their items. Neither slice is nil.
 func (l *List[Q, T]) Collect(ctx context.Context, q Q) ([]T, []Unanswered) {
 	nodes := slices.Concat(l.nodes.Members(), []string{l.nodes.Self})
 	slices.Sort(nodes)

@@ -28,15 +28,15 @@
 //
 // # Rules and bounds
 //
-// Raft treats log entries with the same index and term as equal, so nodes with unrelated logs
-// must never exchange entries. Nodes of different clusters therefore refuse each other's
-// connections. Disaster recovery starts a new log, so a recovered node also refuses nodes from
-// before the recovery, and nodes that were recovered separately. A node without a cluster may
-// connect to any node, because it may be about to join.
+// Raft treats log entries with the same index and term as equal. So nodes with unrelated logs
+// must never exchange entries, and nodes of different clusters refuse each other's connections.
+// A disaster recovery also starts a new log. A recovered node therefore refuses nodes with the
+// old log, and nodes that were recovered separately. A node without a cluster may connect to
+// any node, so that joining is possible.
 //
-// A request fails with ErrNotSent only if no part of it can have reached the other node. After
-// any other error, the other node may have executed the request. For example, a node that
-// forwarded a submit_sm to the leader must then not tell the ESME that the message was refused.
+// ErrNotSent guarantees that no part of a request has reached the other node. After any other
+// error, the other node may have executed the request. For example, the leader may have
+// accepted a forwarded submit_sm. The ESME must then not be told that its message was refused.
 //
 // A connection is closed if it is silent for two heartbeat timeouts. TCP itself would wait for
 // minutes. A node handles at most 256 concurrent requests from each peer. The default size limit

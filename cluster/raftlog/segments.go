@@ -16,32 +16,35 @@ import (
 	"smppbridge/store"
 )
 
-// segmentFiles creates the files of raft-wal's segments. It prepares them so that a sync writes
-// no metadata.
+// segmentFiles creates the segment files for the library raft-wal. It prepares each file so
+// that syncing an append writes no metadata.
 //
-// If a file is allocated but unwritten, each sync must also record the newly used blocks. On ext4 that
-// needs a journal transaction, which doubles the time of a sync. So the next segment is filled
-// with zeros in the background, and appends are synced with fdatasync. If a segment is needed
-// before it is ready, raft-wal allocates it as usual.
+// If a file is allocated but unwritten, each sync must also record the newly used blocks. On
+// ext4 that needs a journal transaction, which doubles the time of a sync. So the next
+// segment's file is filled with zeros in the background, and appends are synced with fdatasync.
+// If that file is not ready in time, raft-wal allocates the segment as usual.
 type segmentFiles struct {
 	*fs.FS
 	dir  string
 	size int64
 	log  *slog.Logger
 
-	wanted   chan struct{} // capacity 1; requests the next segment's file when half a segment has been appended
+	// A signal on this channel requests the next segment's file. The signal is sent when half a
+	// segment has been appended.
+	wanted   chan struct{}
 	stopping chan struct{}
 	stopped  chan struct{}
 
 	mu    sync.Mutex
-	ready bool // guarded by mu; true if the file for the next segment (see spareName) is ready
+	ready bool // whether the next segment's file is prepared (guarded by mu)
 }
 
 // spareName is the name of the spare file, which is filled with zeros and will become the next
 // segment. raft-wal ignores a file with this name.
 const spareName = "next-segment"
 
-// The zeros are written and synced in pieces, at 16 MiB/s at most, so that they do not delay appends.
+// The spare file is written and synced in pieces, at no more than 16 MiB/s. Faster writing
+// would delay appends to the Raft log.
 const (
 	zeroPiece = 256 << 10
 	zeroPause = 15 * time.Millisecond
@@ -189,7 +192,7 @@ func (f *segmentFiles) OpenWriter(dir, name string) (types.WritableFile, error) 
 type segmentFile struct {
 	*os.File
 	dir   string
-	named bool // true after the directory entry has been synced; only Sync uses this field
+	named bool // whether Sync has synced the directory entry
 }
 
 func openSegmentFile(dir, path string) (types.WritableFile, error) {

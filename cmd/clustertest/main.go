@@ -17,12 +17,12 @@ import (
 // options holds the command-line flags.
 type options struct {
 	programs
-	released string // path of a released daemon; if empty, the upgrade test is skipped
+	released string // path of a released daemon, needed for the upgrade test
 	install  bool
-	maybe    bool // --optional: exit with 0 if the machine cannot run the test
+	maybe    bool // --optional: exit with 0 on an unsupported machine
 	nodes    int
 	rounds   int
-	only     string // regular expression for the fault scenarios (scenes) to run; if empty, all run
+	only     string // regular expression for the fault scenarios (scenes) to run
 	skip     string // regular expression for the scenes to skip
 	long     bool
 	mix      time.Duration

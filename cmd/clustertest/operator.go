@@ -13,13 +13,15 @@ import (
 	"time"
 )
 
-// An operator runs maintenance steps on a cluster in random order. In this file a *node
-// represents a host, because a step can move a node's id and data to another host. One extra
-// host is kept as a spare. After each step, all members are ready voters, and the spare is
+// An operator runs maintenance steps on a cluster in random order. In this file, a *node
+// represents a host. A step can move a node id and its data from one host to another. One extra
+// host is kept as a spare. After each step, all members are ready voters. The spare is then
 // stopped and has no data.
 type operator struct {
 	*round
-	choices *rand.Rand // a separate generator, so that a seed gives the same steps with or without --only
+	// choices is the operator's own random generator. So a seed gives the same steps, no matter
+	// which other scenarios run.
+	choices *rand.Rand
 	spare   *node
 	ids     int // number of node ids used so far
 }
@@ -145,7 +147,8 @@ func (o *operator) stop(n *node) action {
 // others returns the other members in random order.
 func (o *operator) others(n *node) []*node { return shuffled(o.choices, without(o.cluster.nodes, n)) }
 
-// join repeats "smppctl cluster join" on the given member until it succeeds.
+// join adds nodes to the cluster. It runs "smppctl cluster join" on the given member until the
+// command succeeds.
 func (o *operator) join(member *node, nodes ...*node) action {
 	return each(nodes, func(ctx context.Context, n *node) error { return o.cluster.joinAt(ctx, member, n) })
 }
@@ -181,7 +184,7 @@ func (o *operator) awaitVoters(ctx context.Context) error {
 		}
 		for _, want := range nodes {
 			if m := s.Member(want.id); m == nil || !m.Voter || m.Addr != want.clusterAddr() || len(s.Members) != len(nodes) {
-				return fmt.Errorf("members according to %s = %+v, want %d voters including %s at %s", n.id, s.Members, len(nodes), want.id, want.clusterAddr())
+				return fmt.Errorf("node %s lists the members %+v, want %d voters including %s at %s", n.id, s.Members, len(nodes), want.id, want.clusterAddr())
 			}
 		}
 		return n.ready(ctx)
@@ -205,9 +208,8 @@ func (o *operator) awaitTraffic(ctx context.Context) error {
 }
 
 // operatorFleet returns the ESMEs that send notices and one-time codes to one node. The other
-// test accounts would fail their checks after a step that restores a backup, even with a
-// correct daemon. A restore resets their rate counters, and takes so long that their messages
-// can expire.
+// test accounts are left out, because restoring a backup would fail their checks. A restore
+// resets their rate counters. It also takes so long that their messages can expire.
 func (t *traffic) operatorFleet(home int) []*esme {
 	return slices.DeleteFunc(t.fleet(home), func(e *esme) bool {
 		return !slices.Contains([]string{"notice", "pair", "otp"}, e.account)

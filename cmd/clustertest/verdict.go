@@ -16,12 +16,12 @@ import (
 // The checks use these timing tolerances.
 const (
 	// If a session or node fails within ackLossPeriod after a receipt, the ESME's
-	// deliver_sm_resp can be lost. The cluster may then send the receipt again. The value is
-	// long enough for a response timeout and an election.
+	// deliver_sm_resp can be lost. The cluster may then send the receipt again. The period
+	// covers a response timeout and a leader election.
 	ackLossPeriod = 6 * time.Second
-	// readSlack is the tolerance for checking the order of two PDUs that arrived on different
-	// connections. A busy machine can delay the read of either PDU. PDUs on the same connection
-	// need no tolerance.
+	// On a busy machine, the test can read PDUs from different connections in the wrong order.
+	// readSlack is the time difference that the order checks tolerate. PDUs on the same
+	// connection need no tolerance.
 	readSlack = 200 * time.Millisecond
 )
 
@@ -31,27 +31,30 @@ type disturbance struct {
 	from, to time.Time // the end time is zero while the fault lasts
 }
 
-// A tally holds the counts of one or more test rounds. The package comment explains the counts.
+// A tally counts messages, receipts and errors in one or more test rounds. The package comment
+// explains each counter.
 type tally struct {
 	accepted, sent         int // numbers of accepted submit_sm and of sent messages
 	refusals, unanswered   int // counted per submit_sm
-	lost, doubled, ghosts  int // numbers of messages; a ghost is a message that was sent although it was refused
+	lost, doubled, ghosts  int // counted per message (ghosts: refused, but sent anyway)
 	missing                int // submit_sm without a receipt
 	extraAllowed, extra    int
 	early, late, wrong     int // counted per receipt
 	errorsOthers, cutOther int // refused and unanswered submit_sm on nodes without a fault
 	overRate, overPhone    int
 	callsPerSecond         int           // peak rate of API calls
-	slack                  time.Duration // readSlack, or the longest freeze of the test machine if that was longer
+	slack                  time.Duration // the larger of readSlack and the test machine's longest freeze
 	delivered, unknown     int           // numbers of submit_sm whose first receipt says DELIVERED or UNKNOWN
 	examples               []string
 }
 
-// bad returns the number of violated delivery guarantees. If errors is true, it also counts
-// refused and unanswered submit_sm on nodes that had no fault.
+// bad returns the number of violated delivery guarantees. If the argument is true, the result
+// includes refused and unanswered submit_sm on healthy nodes.
 func (t *tally) bad(errors bool) int {
 	n := t.lost + t.doubled + t.ghosts + t.missing + t.extra + t.early + t.wrong + t.overRate + t.overPhone
-	if t.callsPerSecond > 2*apiQPS+apiQPS/10 { // a call may start a second late, so the calls of two seconds can arrive in one
+	// An API call may start up to a second late. So the API can see twice the allowed rate
+	// within one second.
+	if t.callsPerSecond > 2*apiQPS+apiQPS/10 {
 		n++
 	}
 	if errors {
@@ -74,8 +77,8 @@ func (t *tally) example(what string, p *part) {
 
 func clock(t time.Time) string { return t.Format("15:04:05.000") }
 
-// judge compares the responses and receipts of a round with the messages that the API has sent.
-// Round 0 means all rounds.
+// judge compares the responses and receipts of a round with the SMS that the simulated API has
+// sent. Round 0 means all rounds.
 func (b *book) judge(round int, sent map[string][]aliyunsim.Entry, disturbances []disturbance) tally {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -189,9 +192,9 @@ func (t *tally) checkState(p *part, sent []aliyunsim.Entry) {
 	}
 }
 
-// reportUncertain returns the accounts whose class has "on_uncertain: report". If the result of
-// an API call cannot be determined, they get an UNKNOWN receipt, and the message is not sent
-// again.
+// reportUncertain returns the accounts whose message class has "on_uncertain: report". This
+// setting applies when the result of an API call cannot be determined. The ESME then gets an
+// UNKNOWN receipt, and the message is not sent again.
 func reportUncertain() []string { return []string{"otp", "capped", "mix-code", "mix-capped"} }
 
 // share returns the fraction of accepted submit_sm that were delivered.
@@ -227,16 +230,16 @@ func (t *tally) receipts(p *part, disturbances []disturbance) {
 	}
 }
 
-// agree reports whether two receipts of a message are consistent. Their states must be equal,
-// except that UNKNOWN may follow EXPIRED after a restore from a backup. The restored cluster
+// agree reports whether two receipts of a message are consistent. Normally their states must be
+// equal. After a restore from a backup, UNKNOWN may also follow EXPIRED. The restored cluster
 // has no record of the expiry, and cannot prove that the message was never sent.
 func agree(first, later receipt) bool {
 	return later.state == first.state ||
 		later.restores > first.restores && first.state == smpp.StateExpired && later.state == smpp.StateUnknown
 }
 
-// excused reports whether a repeated receipt is allowed. It is allowed if the deliver_sm_resp
-// to one of the earlier receipts may have been lost.
+// excused reports whether the cluster was allowed to repeat a receipt. A repeat is allowed if
+// an earlier deliver_sm_resp may have been lost.
 func excused(before []receipt, disturbances []disturbance) bool {
 	return slices.ContainsFunc(before, func(r receipt) bool {
 		if end := r.session.end(); !end.IsZero() && end.Sub(r.at) < ackLossPeriod {
@@ -283,9 +286,9 @@ func (t *tally) strays(b *book, round int, sent map[string][]aliyunsim.Entry) {
 	}
 }
 
-// overRate returns how many accepted messages exceeded the rate limit of the account "rated".
-// It checks every interval from a submit_sm to a later response, and returns the largest
-// excess. A message belongs to an interval only if it was both submitted and answered in it.
+// overRate returns by how many messages the account "rated" exceeded its rate limit. It checks
+// every interval from a submit_sm to a later response, and returns the largest excess. Only
+// messages that were both submitted and accepted within an interval are counted.
 func overRate(messages []*message, round int) int {
 	var list []*part
 	for _, m := range messages {
@@ -314,7 +317,9 @@ func byKey(entries []aliyunsim.Entry) map[string][]aliyunsim.Entry {
 	sent := map[string][]aliyunsim.Entry{}
 	for _, e := range entries {
 		var params struct{ Content, Code string }
-		_ = json.Unmarshal([]byte(e.Params), &params) // an unreadable entry matches no message and is counted in tally.ghosts
+		// The error is ignored. An unreadable entry matches no submitted message, so it is
+		// later counted in tally.ghosts.
+		_ = json.Unmarshal([]byte(e.Params), &params)
 		phone := strings.TrimPrefix(e.Phone, "86")
 		key := phone + "/" + params.Content + params.Code
 		sent[key] = append(sent[key], e)
@@ -368,9 +373,9 @@ func (t *tally) add(o tally) {
 	t.examples = append(t.examples, o.examples...)
 }
 
-// longestWait returns the length and start of the longest wait for an ESME_ROK on a node
-// without a fault. It ignores accounts with "ack: submitted", because they get their
-// submit_sm_resp only after the API call.
+// longestWait finds the longest wait for an ESME_ROK on a healthy node. It returns the duration
+// and the start of that wait. Accounts with "ack: submitted" are ignored, because they get
+// their submit_sm_resp only after the API call.
 func (b *book) longestWait(round int, disturbances []disturbance) (longest time.Duration, from time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -21,8 +21,8 @@ func (n *node) newRefusedLog() *refused.Log {
 	return refused.New(o)
 }
 
-// runRefusedLog stores refused submits in the background. The returned function stops this work
-// and waits for the last write.
+// runRefusedLog starts a goroutine that stores refused submits. The returned function stops the
+// goroutine and waits for its last write.
 func (n *node) runRefusedLog() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
@@ -45,8 +45,8 @@ func (n *node) allNodes() gather.Nodes {
 	}}
 }
 
-// handleAccounts registers the HTTP handlers that list accounts, binds, refused submits, and
-// texts that matched no template.
+// handleAccounts registers the HTTP handlers for information about ESME accounts. This includes
+// their binds, their refused submits, and their texts without a matching template.
 func (n *node) handleAccounts(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/accounts", n.started(func(w http.ResponseWriter, r *http.Request) {
 		writeJSON(w, http.StatusOK, n.accounts.All(r.Context()))

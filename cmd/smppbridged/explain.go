@@ -27,7 +27,8 @@ func (n *node) explain(w http.ResponseWriter, r *http.Request) {
 	req := adminapi.ExplainRequest{Candidates: adminapi.DefaultCandidates}
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxExplainBody))
 	d.DisallowUnknownFields()
-	if d.Decode(&req) != nil { // The decoder's error is not returned, because it may quote private data.
+	// The response omits the decoder's error, which may quote private data.
+	if d.Decode(&req) != nil {
 		writeError(w, http.StatusBadRequest, errExplainBody)
 		return
 	}

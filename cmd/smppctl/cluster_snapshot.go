@@ -68,13 +68,15 @@ func writeNew(ctx context.Context, name string, r io.Reader) (size int64, err er
 	if err == nil {
 		err = store.CheckBackup(temp, size)
 	}
-	if errors.Is(err, store.ErrNoChecksum) { // A backup from smppbridge's first release has no checksum. Accept it unverified.
+	// A backup from smppbridge's first release has no checksum. Accept such a backup without
+	// verification.
+	if errors.Is(err, store.ErrNoChecksum) {
 		err = nil
 	}
 	if err := errors.Join(err, temp.Sync(), temp.Close()); err != nil {
 		return 0, err
 	}
-	// Another process may have created the target file in the meantime. os.Rename would
-	// overwrite that file, but os.Link fails.
+	// Use os.Link instead of os.Rename, because os.Link never overwrites a file. Another
+	// process may have created the target file in the meantime.
 	return size, os.Link(temp.Name(), name)
 }

@@ -108,7 +108,7 @@ func lastContactCell(c *adminapi.Cluster, m *adminapi.Member) string {
 	return (time.Duration(m.HeardMS) * time.Millisecond).Round(100 * time.Millisecond).String()
 }
 
-// lagCell returns the number of log entries by which m lags the most up-to-date member.
+// lagCell formats how many Raft log entries m is behind the most up-to-date member.
 func lagCell(c *adminapi.Cluster, m *adminapi.Member) string {
 	if m.HeardMS < 0 && m.ID != c.Node {
 		return "unknown"

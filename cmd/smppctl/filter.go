@@ -29,8 +29,8 @@ type filterFlags struct {
 	since, before string
 }
 
-// A nonEmpty is a string flag that refuses an empty value. Otherwise --account "$NAME" would
-// select the messages of all accounts if NAME were unset.
+// A nonEmpty is a string flag that refuses an empty value. This guards against unset shell
+// variables. For example, --account "" would otherwise select the messages of all accounts.
 type nonEmpty string
 
 func (v *nonEmpty) String() string { return string(*v) }
@@ -63,7 +63,7 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 	flag(&f.before, "before", "only messages accepted before this time")
 }
 
-// filter returns the filter that the flags describe. If --phone is "-", it reads the number
+// filter returns the filter that the flags describe. With --phone "-", the phone number is read
 // from standard input.
 func (f *filterFlags) filter(cmd *cobra.Command) (filter journal.Filter, err error) {
 	filter, now := f.fields, time.Now()

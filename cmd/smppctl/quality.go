@@ -7,8 +7,8 @@ import (
 	"smppbridge/cmd/internal/describe"
 )
 
-// printDecisions prints a table with the percentage of traffic that each route gets, and the
-// measured delivery quality of the route. It prints nothing if the list is empty.
+// printDecisions prints a table of routes. Each row shows the route's share of the traffic and
+// its measured delivery quality. Without decisions, nothing is printed.
 func printDecisions(out io.Writer, heading string, decisions ...quality.Decision) error {
 	if len(decisions) == 0 {
 		return nil

@@ -40,8 +40,8 @@ func printRegistrations(out io.Writer, accounts []catalog.Status) error {
 	return table.Flush()
 }
 
-// checkRegistrations reports the policy's signatures that are not fully registered with a carrier.
-// The carrier may block messages with such a signature.
+// checkRegistrations warns about each SMS signature in the policy that a carrier has not fully
+// registered. The carrier may block messages with such a signature.
 func (l *linter) checkRegistrations(c *catalog.Status) {
 	for _, name := range catalog.MainlandSignatures(l.policy, c.Account) {
 		for _, r := range c.RegistrationsOf(name) {

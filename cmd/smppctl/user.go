@@ -22,8 +22,8 @@ func newUser() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "user",
 		Short: "Manage the users of the admin listener",
-		Long: `Manage the users of the admin listener. Changes apply to all nodes. The roles are view, operate
-and admin. When the first user exists, requests need a login, except those of root on a node.`,
+		Long:  `Manage the users of the admin listener. Changes apply to all nodes. The roles are view, operate
+and admin. Once a user exists, requests need a login. Only root on a node's own machine is exempt.`,
 	}
 	var u userCommands
 	for _, sub := range []*cobra.Command{u.add(), u.list(), u.role(), u.token(), u.password(), u.remove()} {
@@ -153,7 +153,9 @@ func (u *userCommands) changeOwnPassword(cmd *cobra.Command) (err error) {
 			return errors.New("the new passwords differ; nothing was changed")
 		}
 	}
-	u.node.Socket = "" // Do not use the Unix socket, because it does not identify the user.
+	// The node must know whose password to change. A request over the Unix socket does not
+	// identify the user, so disable the socket.
+	u.node.Socket = ""
 	if err := u.node.AskSecret(cmd.Context(), http.MethodPost, "/v1/password", req, &struct{}{}); err != nil {
 		return err
 	}
@@ -197,6 +199,6 @@ func (v *validity) Set(s string) error {
 	if d, ok := humantime.Duration(s); ok {
 		s = d.String()
 	}
-	*v = validity(s) // An invalid value is passed on unchanged, and the node rejects it.
+	*v = validity(s) // the node rejects an invalid value
 	return nil
 }

@@ -39,8 +39,8 @@ func parseMessageID[T string | []byte](s T) messageID {
 	return messageID{numeric: true, number: n}
 }
 
-// A submitKey identifies one submit_sm. It packs three values: the message number, the index of the
-// part, and a bit that is set if the submit_sm is being sent again.
+// A submitKey identifies one submit_sm. It packs three values: the message number, the index of
+// the part, and a flag for a resubmit.
 type submitKey uint64
 
 func newSubmitKey(n int64, part int) submitKey { return submitKey(n)<<9 | submitKey(part)<<1 }
@@ -53,7 +53,7 @@ func (p submitKey) asResubmit() submitKey { return p | 1 }
 // An answer holds a received submit_sm_resp and the send time of its request.
 type answer struct {
 	status smpp.Status
-	id     messageID // set only if the status is ESME_ROK
+	id     messageID // set only with ESME_ROK
 	key    submitKey
 	at     time.Duration // time at which the submit_sm was scheduled to be sent
 	late   time.Duration // delay between the scheduled and the actual send time
@@ -63,12 +63,12 @@ type answer struct {
 type receipt struct {
 	id            messageID
 	state         smpp.MessageState
-	idMismatch    bool   // true if the text and the TLVs have different message_ids
-	stateMismatch bool   // true if the text and the TLVs have different states
-	validAddrs    bool   // true if the addresses have the format that this load test uses
-	phone         uint64 // phone number without --dest-prefix; set only if validAddrs is true
+	idMismatch    bool   // the text and the TLVs have different message_ids
+	stateMismatch bool   // the text and the TLVs have different states
+	validAddrs    bool   // the addresses have the format that this load test uses
+	phone         uint64 // phone number without --dest-prefix (set only with validAddrs)
 	conn          uint32 // ID of the connection on which the receipt arrived
-	after         int    // number of submit_sm_resp PDUs that the same Read call returned before this receipt
+	after         int    // number of responses that precede this receipt in its batch
 }
 
 // A batch holds the PDUs that one Read call returned. They are added to the results together.
@@ -102,16 +102,16 @@ type ledger struct {
 	delay        histogram                    // time from the scheduled send time to the receipt
 	lastOK       time.Duration
 	gap          time.Duration // longest time between two ESME_ROK responses
-	lastDone     time.Duration // last time at which a receipt was matched with its response
+	lastDone     time.Duration // when a receipt was last matched with a submit_sm_resp
 	idMismatches uint64
 	incoming     uint64
 	stray        uint64
-	unknown      uint64          // number of submits that had no response when their connection broke
+	unknown      uint64          // number of submits left unanswered by broken connections
 	checks       *receiptChecker // nil without --registered
 	series       *series         // nil without --series
 
 	awaiting bool          // true if no more submit_sm_resp PDUs will arrive
-	complete chan struct{} // closed when awaiting is true and no receipt is missing
+	complete chan struct{} // channel that ledger.await returns
 }
 
 // newLedger returns an empty ledger. Either argument may be nil.
@@ -125,7 +125,7 @@ func newLedger(c *receiptChecker, s *series) *ledger {
 	}
 }
 
-// record records a batch in the order in which its PDUs were read.
+// record adds a batch to the results. It processes the PDUs in their order of arrival.
 func (l *ledger) record(b *batch) {
 	if b.empty() {
 		return

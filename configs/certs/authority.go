@@ -76,13 +76,13 @@ func ReadAuthority(p Pair) (*Authority, error) {
 // Pair returns the authority's own certificate and key.
 func (a *Authority) Pair() (Pair, error) { return newPair(a.cert.Raw, a.key) }
 
-// NotAfter returns the time when the CA expires. The certificates that it issues expire at that
-// time or earlier.
+// NotAfter returns the time when the CA expires. No certificate from this CA is valid for
+// longer.
 func (a *Authority) NotAfter() time.Time { return a.cert.NotAfter }
 
-// Issue creates a node's certificate for use as both server and client. The certificate expires
-// after the given duration, but no later than the CA. It contains the node's id and the given
-// host names and addresses.
+// Issue creates a node's certificate, for use as both TLS server and TLS client. The
+// certificate contains the node's id and the given host names and addresses. It expires after
+// the given duration, but no later than the CA.
 func (a *Authority) Issue(node string, hosts []string, now time.Time, lasts time.Duration) (Pair, error) {
 	serial, key, err := newSerialAndKey()
 	if err != nil {

@@ -10,23 +10,24 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// A copyRun fills the gaps of this journal from another journal, the source. A gap is a period
-// whose records are missing. The run merges rows instead of replacing files, so the node keeps
-// its own rows and can import new events at the same time. Merging also lets two incomplete
-// journals complete each other. A gap is closed only after its rows are copied, so an
-// interrupted run is safe to repeat.
+// A copyRun fills the gaps of the local journal from another journal, the source. A gap is a
+// period whose records are missing.
+//
+// The run merges rows instead of replacing files. So the node keeps its own rows, and can store
+// new events during the run. Merging also lets two incomplete journals complete each other. A
+// gap is closed only after its rows are copied, so an interrupted run is safe to repeat.
 type copyRun struct {
 	j      *Journal
 	name   string
 	source copySource
 
-	// The map "tried" records the gaps that remained in each journal after a day was copied.
-	// The day is copied again only if these gaps change. Otherwise every run would try to fill
-	// a gap that the source has too.
+	// A gap cannot be filled if the source has the same gap. To avoid endless retries, this map
+	// records the remaining gaps of both journals for each copied day. The day is copied again
+	// only if these gaps change.
 	tried map[Day]string
 
 	own, theirs Inventory
-	gaps        []Gap // the journal's gaps when this run last read them
+	gaps        []Gap // the local journal's gaps, as last read by this run
 }
 
 func (r *copyRun) run(ctx context.Context) (err error) {
@@ -40,9 +41,9 @@ func (r *copyRun) run(ctx context.Context) (err error) {
 	if len(r.withoutMessages()) == 0 && !slices.ContainsFunc(r.theirs.Days, r.wanted) {
 		return nil
 	}
-	// The source may not have imported its latest events yet. Ask for its inventory again, and
-	// this time make it catch up with this journal's position. The first request did not do
-	// that, because a forced import slows a busy node.
+	// The source may not have imported its latest events into its database yet. So request the
+	// inventory again, with AtLeast set. This forces the source to catch up with the local
+	// journal. The first request omitted AtLeast, because a forced import slows a busy node.
 	if r.theirs, err = r.source.inventory(ctx, copyRequest{AtLeast: r.own.Position}); err != nil {
 		return err
 	}
@@ -55,8 +56,8 @@ func (r *copyRun) run(ctx context.Context) (err error) {
 	return err
 }
 
-// withoutMessages returns the gaps of this journal during which, according to the source, no
-// messages arrived. These gaps can be closed without copying.
+// withoutMessages returns the local gaps that can be closed without copying. The source shows
+// that no messages arrived in these periods.
 func (r *copyRun) withoutMessages() []Gap {
 	periods := subtractGaps(r.own.Missing, r.theirs.lacks(Gap{Until: lastDay.End()}))
 	for _, s := range r.theirs.Days {
@@ -82,10 +83,10 @@ func (r *copyRun) copyDay(ctx context.Context, s DaySummary) error {
 		began := time.Now()
 		page, outdated, err := r.copyPage(ctx, request)
 		if err == nil && outdated {
-			// This journal has imported events that are newer than the page. If one of them was
-			// a receipt for a message that had no row here yet, the receipt was dropped. Copy a
-			// newer version of the page to get that receipt. Once is enough, because the rows
-			// exist now.
+			// The local journal has imported events that are newer than the page. It drops a
+			// receipt event if the message has no local row yet. So copy a newer version of the
+			// page, which includes such receipts. One repeat is enough, because the rows exist
+			// now.
 			request.AtLeast = r.j.Position()
 			page, _, err = r.copyPage(ctx, request)
 		}
@@ -114,14 +115,15 @@ func (r *copyRun) copyDay(ctx context.Context, s DaySummary) error {
 	return nil
 }
 
-// copyPage fetches one page of rows and merges it. The result "outdated" is true if the local
-// file has newer data than the page.
+// copyPage fetches one page of rows and merges them into the local journal. The result
+// "outdated" is true if the local journal has newer data than the page.
 func (r *copyRun) copyPage(ctx context.Context, request copyRequest) (page rowPage, outdated bool, err error) {
 	if page, err = r.source.rows(ctx, request); err != nil {
 		return page, false, err
 	}
-	// First import this node's own events up to the last Raft log entry that the page covers.
-	// Otherwise a later import would duplicate events that the copied rows already contain.
+	// The page covers the Raft log up to some index. Import this node's own events up to that
+	// index before the merge. If they were imported afterwards, they would duplicate events in
+	// the copied rows.
 	lineage := r.own.Position.Lineage
 	if err := importUpTo(ctx, r.j, Position{Lineage: lineage, Index: page.Imported[lineage]}); err != nil {
 		return page, false, err
@@ -145,7 +147,7 @@ func (r *copyRun) write(ctx context.Context, d Day, change func(*sqlite3.Conn) e
 	defer hold.Release()
 	defer r.j.noteDamage(d, &err)
 	if err := r.j.Faults()[d]; err != nil {
-		return err // do not copy into a day whose local import is failing
+		return err // the local journal already has an error for this day
 	}
 	return r.j.writeDay(d, change)
 }

@@ -16,9 +16,9 @@ import (
 	"smppbridge/store"
 )
 
-// maxStepsFile is the size at which a stepsFile is closed and a new one begins. The import into
-// SQLite reads one whole file at a time, so this size bounds its memory use and how long it
-// holds its lock.
+// maxStepsFile is the size at which a stepsFile is closed and a new one begins. The journal
+// imports one whole file at a time into SQLite, while holding a lock. So this size limits both
+// the memory use and the time under the lock.
 const maxStepsFile = 8 << 20
 
 // frameHeader is the size of the header before each batch. The header holds the batch's length
@@ -42,12 +42,14 @@ type stepsFile struct {
 type stepsFiles struct {
 	dir string
 
-	mu          sync.Mutex // guards all fields below
-	complete    []*stepsFile
-	current     stepsFile
-	file        *os.File // the current file; nil before its first batch
-	needsImport bool     // true if the current file has steps, or reveals a gap in the Raft log indexes
-	next        uint64   // log index at which the next batch should start
+	mu       sync.Mutex // guards all fields below
+	complete []*stepsFile
+	current  stepsFile
+	file     *os.File // the current file, or nil before its first batch
+	// needsImport is true if the current file has steps. It is also true if the file's batches
+	// skip some Raft log indexes.
+	needsImport bool
+	next        uint64 // log index at which the next batch should start
 	header      []byte
 	failed      error
 }
@@ -98,8 +100,8 @@ func (q *stepsFiles) create() (err error) {
 }
 
 // write appends a batch and syncs the file. Even a batch without steps must be synced, because
-// it records which Raft log entries were seen. If a power failure lost it, the journal would
-// report those entries as missing.
+// it records which Raft log entries were seen. If that batch were lost in a power failure, the
+// journal would report those entries as missing.
 func (q *stepsFiles) write(b *store.StepBatch) error {
 	h := b.AppendHeader(append(q.header[:0], make([]byte, frameHeader)...))
 	binary.BigEndian.PutUint32(h, uint32(len(h)-frameHeader+len(b.Steps)))
@@ -126,7 +128,8 @@ func (q *stepsFiles) finish() {
 }
 
 // cut closes the current file and returns all closed files, oldest first. If "always" is false,
-// a file with nothing to import stays open, so that an idle node does no work.
+// the current file is closed only if it has something to import. This saves work on an idle
+// node.
 func (q *stepsFiles) cut(always bool) []*stepsFile {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -168,8 +171,8 @@ func (q *stepsFiles) close() error {
 	return err
 }
 
-// read returns the batches before the first damaged one, and the number of bytes left unread.
-// If the file does not exist, it returns no batches and no error.
+// read decodes the file's batches and stops at the first damaged one. The second result is the
+// number of bytes left unread. A missing file counts as empty.
 func (f *stepsFile) read() (batches []store.StepBatch, unread int, err error) {
 	raw, err := os.ReadFile(f.path)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -182,7 +185,9 @@ func (f *stepsFile) read() (batches []store.StepBatch, unread int, err error) {
 		}
 		b, err := store.DecodeStepBatch(body[:size])
 		if err != nil {
-			return nil, 0, err // the checksum is valid, so a newer release wrote this batch; keep the file
+			// The checksum is valid, so a newer release must have written this batch. Return an
+			// error, so that the file is kept.
+			return nil, 0, err
 		}
 		batches, raw = append(batches, b), body[size:]
 	}

@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// A Qualification identifies a company whose business documents Alibaba Cloud has approved.
-// Each application for an SMS signature (sender name) must refer to a Qualification.
+// A Qualification identifies a company whose business documents Alibaba Cloud has approved. A
+// request for a new SMS signature (sender name) must refer to a Qualification.
 type Qualification struct {
 	ID      int    `json:"id"`
 	Company string `json:"company"`

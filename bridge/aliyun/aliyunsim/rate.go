@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// rates counts an account's calls in the current second.
+// The type rates counts an account's API calls in the current second.
 type rates struct {
 	mu      sync.Mutex
-	seconds map[string]*second // guarded by mu; keyed by action
+	seconds map[string]*second // by API action (guarded by mu)
 }
 
 type second struct {
@@ -16,8 +16,8 @@ type second struct {
 	count int
 }
 
-// take counts a call. If the call exceeds the limit, it returns false and the time until the
-// next full second.
+// take counts an API call. If the limit is already reached, take returns false and the time
+// until the next second begins.
 func (r *rates) take(action string, limit int, now time.Time) (left time.Duration, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

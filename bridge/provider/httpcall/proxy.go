@@ -9,8 +9,9 @@ import (
 	"strings"
 )
 
-// ProxyFor returns the environment's proxy for target, or nil. It fails on an invalid proxy
-// URL, because ignoring the URL would make calls bypass the operator's proxy.
+// ProxyFor returns the proxy that the environment variables select for target, or nil. An
+// invalid proxy URL is an error. Ignoring such a URL would let requests bypass the operator's
+// proxy.
 func ProxyFor(target *url.URL) (*url.URL, error) {
 	for _, name := range []string{"HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"} {
 		value := os.Getenv(name)
@@ -22,7 +23,7 @@ func ProxyFor(target *url.URL) (*url.URL, error) {
 		}
 		u, err := url.Parse(value)
 		if err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https" && u.Scheme != "socks5") {
-			// Do not quote the value, because it may contain a password.
+			// The error omits the URL, which may contain a password.
 			return nil, fmt.Errorf("environment %s is not a proxy URL (http, https or socks5)", name)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 // CookieName is the name of the cookie that holds a browser's login token.
 const CookieName = "smppbridge_token"
 
-// These are the names of callers without a login. They cannot collide with a user's name, which
-// must not begin with a bracket.
+// These are the names of callers without a login. A user's name cannot begin with a bracket, so
+// no user has one of these names.
 const (
 	NameSocket    = "[root]"
 	NameAnonymous = "[anonymous]"
@@ -22,16 +22,18 @@ const (
 
 // A Caller is the sender of a request.
 type Caller struct {
-	Name      string
-	Role      Role   // always Admin for requests on the admin socket, or if no users exist
+	Name string
+	// Role is always Admin for a request on the admin socket. While no users are defined, Role
+	// is Admin for every request.
+	Role      Role
 	Address   string // the client's IP address, or adminapi.SocketName
-	LoggedIn  bool   // true if the request has a valid token
-	Encrypted bool   // true if the client used TLS to connect to this node or to a trusted proxy
+	LoggedIn  bool   // whether the request has a valid login token
+	Encrypted bool   // whether the client reached this node or a trusted proxy over TLS
 }
 
-// NameOr returns the caller's login name, or the claimed name if the caller is not logged in.
-// When an operator pauses sending, this name is stored as the author of the pause. That field
-// holds 64 bytes, so a longer login name is truncated.
+// NameOr returns the caller's login name. For a caller without a login, it returns the
+// argument. The result is stored as the author when an operator pauses sending. The author
+// field holds 64 bytes, so a longer login name is truncated.
 func (c Caller) NameOr(claimed string) string {
 	if c.LoggedIn {
 		return strings.ToValidUTF8(c.Name[:min(len(c.Name), 64)], "")
@@ -53,7 +55,8 @@ func CallerOf(ctx context.Context) Caller {
 	return c
 }
 
-// Permit reports whether the caller has at least the given role. If not, it responds with 403.
+// Permit reports whether the caller has at least the given role. If the role is too low, Permit
+// also writes a 403 response.
 func Permit(w http.ResponseWriter, r *http.Request, need Role) bool {
 	c := CallerOf(r.Context())
 	if c.Role < need {

@@ -7,12 +7,13 @@ import (
 	"encoding/base64"
 )
 
-// Cursors converts positions in a list to page cursors and back. The zero value does not
-// encrypt, so a client can read the position.
+// Cursors converts between positions in a list and pagination cursors. The zero value produces
+// unencrypted cursors, so a client can read the position.
 type Cursors struct{ aead cipher.AEAD }
 
-// EncryptedCursors returns Cursors for private positions, such as phone numbers. The key is
-// random and is not stored, so these cursors are invalid on other nodes and after a restart.
+// EncryptedCursors returns Cursors that hide the position from the client. Use them if a
+// position is private, such as a phone number. The encryption key is random and is not stored.
+// So the cursors are invalid on other nodes and after a restart.
 func EncryptedCursors() Cursors {
 	key := make([]byte, 32)
 	rand.Read(key)

@@ -24,15 +24,17 @@ type Problems struct {
 	Unanswered []string  `json:"unanswered,omitempty"` // nodes that did not answer, so their metrics were not evaluated
 }
 
-// A Problem is an alert of configs/alerts.yml whose condition is true for one object.
+// A Problem is an active alert about one object. The alerts are defined in configs/alerts.yml.
 type Problem struct {
 	Name     string    `json:"name"`             // the alert's name, such as SmppbridgeNodeDown
 	Severity string    `json:"severity"`         // "serious" or "warning"
 	Kind     string    `json:"kind"`             // "cluster", "node", "route", "account" or "template"
 	Object   string    `json:"object,omitempty"` // name of the node, route, account or template
 	Since    time.Time `json:"since"`
-	Value    float64   `json:"value"`   // the measured value: a ratio, a count, seconds or bytes, depending on the alert
-	Pending  bool      `json:"pending"` // true until the problem has lasted as long as the "for" clause of its alert requires
-	English  string    `json:"en"`      // description in one sentence, without a final period
-	Chinese  string    `json:"zh"`
+	Value    float64   `json:"value"` // measured value, in a unit that depends on the alert
+	// Pending is true while the problem is younger than the duration in the alert's "for"
+	// clause.
+	Pending bool   `json:"pending"`
+	English string `json:"en"` // description in one sentence, without a final period
+	Chinese string `json:"zh"`
 }

@@ -14,14 +14,18 @@ import (
 )
 
 const (
-	maxBody  = 32 << 20 // maximum size of a request body in the admin API, in bytes
-	maxField = 500      // maximum bytes per field, so that a whole entry fits in store.MaxAuditEntry
+	maxBody = 32 << 20 // maximum size of a request body in the admin API, in bytes
+	// maxField limits each field of an audit entry, in bytes. The whole entry then fits in
+	// store.MaxAuditEntry.
+	maxField = 500
 )
 
 // A requestBody lists the request fields that are allowed in an audit entry. Other fields are
-// never recorded. It is a struct and not a map, because the HTTP handlers also decode into
-// structs. So the audit log and the handler see the same values, even if a JSON key is repeated
-// or in upper case.
+// never recorded.
+//
+// The audit log must see the same values as the HTTP handlers, which decode into structs. So
+// this type is a struct too. A map could give different values for repeated or upper-case JSON
+// keys.
 type requestBody struct {
 	By, Reason string
 
@@ -50,7 +54,7 @@ func peek(r *http.Request) (b requestBody, err error) {
 	return b, err
 }
 
-// target describes the object of a request, for example "kind=account name=shop".
+// target describes what a request acts on, for example "kind=account name=shop".
 func target(pattern string, u *url.URL, b *requestBody) string {
 	var pairs []string
 	add := func(key string, value any) {
@@ -61,7 +65,7 @@ func target(pattern string, u *url.URL, b *requestBody) string {
 	path := strings.Split(u.EscapedPath(), "/")
 	for i, part := range strings.Split(pattern, "/") {
 		if strings.HasPrefix(part, "{") && i < len(path) {
-			value, _ := url.PathUnescape(path[i]) // cannot fail, because EscapedPath returns valid escapes
+			value, _ := url.PathUnescape(path[i]) // EscapedPath is always valid
 			add(strings.Trim(part, "{}."), value)
 		}
 	}
@@ -101,8 +105,8 @@ func maskField(key, value string) string {
 	return maskNumbers(value)
 }
 
-// phones formats a list of phone numbers. It returns the first number, masked, followed by the
-// count of the others, such as "(+2)".
+// phones summarizes a list of phone numbers. It shows only the first number, masked. A suffix
+// such as "(+2)" says how many more the list has.
 func phones(list ...string) string {
 	switch {
 	case len(list) > 1:
@@ -113,10 +117,10 @@ func phones(list ...string) string {
 	return provider.MaskNumber(list[0])
 }
 
-// digitRuns finds possible phone numbers. Its last alternative captures ten or more digits,
-// with optional separators. The other alternatives match template codes, dates and the
-// timestamps in trace file names. They capture nothing, so maskNumbers leaves their matches
-// unchanged.
+// digitRuns finds possible phone numbers. The last alternative of the regexp captures ten or
+// more digits, with optional separators. The other alternatives match digits that must stay
+// readable: template codes, dates and timestamps in trace file names. maskNumbers masks only
+// the captured matches.
 var digitRuns = regexp.MustCompile(`SMS_\d+|\b20\d\d-\d\d-\d\d|\b20\d{6}-\d{6}\b|(\p{Nd}(?:[ ()-]{0,2}\p{Nd}){9,})`)
 
 // maskNumbers masks the phone numbers in text that an operator typed.

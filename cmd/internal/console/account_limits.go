@@ -10,7 +10,7 @@ import (
 // A limitRow shows how much of an account's limit is used.
 type limitRow struct {
 	Name, Used, Limit string
-	URL               string // link to the messages that count towards the limit; empty if no page lists them
+	URL               string // optional link to the messages that count towards the limit
 	Percent           int    // used share of the limit, from 0 to 100
 }
 

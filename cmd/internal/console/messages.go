@@ -42,20 +42,24 @@ type filterForm struct {
 	Chips        []filterChip
 }
 
-// A filterChip is a label for an active search condition that has no input field in the form.
-// Its URL leads to the same search without that condition.
+// A filterChip is a small label that shows an active search condition. Chips are used for
+// conditions that have no input field in the form. A chip's URL leads to the same search
+// without that condition.
 type filterChip struct{ Name, Value, Text, URL string }
 
 func messagesPage(r *request) error {
 	f, err := readFilter(r)
 	if err == nil && (r.FormValue("since") != filterTime(f.Since) || r.FormValue("before") != filterTime(f.Before)) {
-		return r.redirect(messagesURL(f)) // replace relative times in the URL with absolute ones, so that a shared link shows the same period
+		// Replace relative times in the URL with absolute times. A shared link then always
+		// shows the same period.
+		return r.redirect(messagesURL(f))
 	}
 	var v messagesView
 	if err == nil {
 		err = v.load(r, f)
 	}
-	if statusOf(err) == http.StatusBadRequest { // the filter is invalid; show the form again, so that the user can correct it
+	// The filter is invalid. Show the form again, so that the user can correct the input.
+	if statusOf(err) == http.StatusBadRequest {
 		v = messagesView{Heading: r.t("messages.bad_filter"), Error: err.Error(), Form: newFilterForm(r, f, "")}
 		v.Form.From, v.Form.Until = r.FormValue("since"), r.FormValue("before")
 	} else if err != nil {
@@ -159,7 +163,9 @@ func stateLinks(f journal.Filter, sums journal.Sums) (links []stateLink) {
 func newFilterForm(r *request, f journal.Filter, phone string) filterForm {
 	typed := func(t time.Time) string { return strings.Replace(filterTime(t), "T", " ", 1) }
 	form := filterForm{Filter: f, From: typed(f.Since), Until: typed(f.Before), States: filterStates}
-	errs := map[string]bool{f.Err: true} // always offer the selected error code: a code defined in the policy is not in r.words
+	// The form offers the error codes that have a translation in r.words. Add the selected
+	// error code, because a custom code from the policy has no translation.
+	errs := map[string]bool{f.Err: true}
 	for key := range r.words {
 		if code, ok := strings.CutPrefix(key, "err."); ok && len(code) == 3 && code != "000" {
 			errs[code] = true

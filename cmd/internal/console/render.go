@@ -15,11 +15,13 @@ import (
 
 // A page is the content that [request.render] puts into the layout.
 type page struct {
-	Template string        // name of a file in templates/
-	Title    string        // translated title; must not contain a phone number, because titles stay in the browser history
-	Refresh  time.Duration // update interval; 0 means no updates
-	Status   int           // HTTP status; 0 means 200
-	View     any           // data for the template
+	Template string // name of a file in templates/
+	// Title is already translated. It must not contain a phone number, because titles stay in
+	// the browser history.
+	Title   string
+	Refresh time.Duration // update interval (0 = no updates)
+	Status  int           // HTTP status (0 = 200)
+	View    any           // data for the HTML template
 }
 
 // A navLink is an entry of the navigation.
@@ -100,8 +102,8 @@ func (r *request) returnPath() string {
 	return "/"
 }
 
-// localPath returns the path unchanged if it is safe for a redirect. It returns "/" if a
-// browser could read the path as a link to another site.
+// localPath makes a path safe for a redirect. If a browser could read the path as a link to
+// another site, the result is "/". Other paths are returned unchanged.
 func localPath(path string) string {
 	if !strings.HasPrefix(path, "/") || strings.HasPrefix(path, "//") || strings.Contains(path, `\`) || strings.ContainsFunc(path, unicode.IsControl) {
 		return "/"

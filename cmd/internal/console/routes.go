@@ -11,7 +11,7 @@ import (
 
 const maxShownRoutes = 100
 
-// A routeTable is the data for the template block "route-table".
+// A routeTable is the data for the HTML template block "route-table".
 type routeTable struct {
 	Rows           []routeRow // routes with the most serious problems come first
 	Working, Total int
@@ -24,7 +24,7 @@ type routeTable struct {
 type routeRow struct {
 	dispatch.RouteStatus
 	State, Class string
-	Limit        int64 // allowed calls per second
+	Limit        int64 // allowed API calls per second
 	rank         int
 }
 
@@ -57,7 +57,9 @@ func (r *request) routeTable(list problemList) routeTable {
 	table := routeTable{Total: len(answer.Routes), Decisions: answer.Quality[:shown], MoreDecisions: len(answer.Quality) - shown}
 	for _, route := range answer.Routes {
 		own := list.about(adminapi.KindRoute, route.Name)
-		if !own.Failed { // read the paused state from the problem list, which is updated sooner than RouteStatus
+		// Use the problem list to decide whether the route is paused. That list is updated
+		// sooner than RouteStatus.
+		if !own.Failed {
 			route.Stopped = slices.ContainsFunc(own.Rows, func(p problemRow) bool { return p.Name == "SmppbridgeBraked" })
 		}
 		row := routeRow{RouteStatus: route, State: r.t("routes.works"), Class: own.Class(), Limit: int64(route.Rate), rank: own.rank()}
@@ -86,6 +88,6 @@ func (r *request) routePanel(row routeRow) panel {
 		pause = &bridge.Brake{}
 	}
 	p := newPausePanel(r, adminapi.KindRoute, row.Name, pause).panel
-	p.Label = p.Button + "…" // p.Button includes the route's name, which tells the panels apart
+	p.Label = p.Button + "…" // the button text includes the route's name
 	return p
 }

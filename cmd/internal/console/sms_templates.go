@@ -12,7 +12,7 @@ import (
 	"smppbridge/store/journal"
 )
 
-const maxTemplateAccounts = 20 // maximum number of accounts that a template's page lists
+const maxTemplateAccounts = 20 // maximum number of ESME accounts on a template's page
 
 var templateVariable = regexp.MustCompile(`\$\{[^}]*\}`)
 
@@ -82,7 +82,7 @@ func templateName(approvals []templateApproval) (name string) {
 }
 
 // templateStatus returns "" if the template can be used. Otherwise it returns the translation
-// key of the reason: paused or not approved.
+// key for "paused" or for "not approved".
 func templateStatus(pause *policy.Pause, approvals []templateApproval) (status string) {
 	if pause != nil {
 		return "pause.state"
@@ -98,8 +98,9 @@ func templateStatus(pause *policy.Pause, approvals []templateApproval) (status s
 
 type templateView struct {
 	adminapi.Template
-	Heading             string
-	Literals, Variables []string // pieces of the template's text; Variables[i] follows Literals[i]
+	Heading string
+	// The template's text consists of Literals[0], Variables[0], Literals[1], and so on.
+	Literals, Variables []string
 	MoreAccounts        int
 	Approvals           []templateApproval
 	Problems            problemList
@@ -148,8 +149,8 @@ type explainView struct {
 	Result        adminapi.Explanation
 }
 
-// explainPage shows which template matches an SMS text. It renders the result directly in
-// response to the POST. A redirect would have to put the private text into a URL.
+// explainPage shows which template matches an SMS text. It answers the POST with the result
+// instead of a redirect. A redirect would have to put the private text into a URL.
 func explainPage(r *request) error {
 	// Browsers send each line break of a textarea as CR LF.
 	v := explainView{Text: strings.ReplaceAll(r.PostFormValue("text"), "\r\n", "\n"), Account: strings.TrimSpace(r.PostFormValue("account"))}

@@ -1,6 +1,6 @@
-// Package describe explains the history and the errors of messages to operators in plain
-// English. The wording may change, so programs must not parse it. They should use the fields of
-// the admin API.
+// Package describe explains a message's history and errors in plain English, for operators. The
+// wording may change. Programs should use the fields of the admin API instead of parsing these
+// texts.
 package describe
 
 import "smppbridge/store"

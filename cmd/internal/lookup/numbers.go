@@ -14,16 +14,16 @@ import (
 // time.
 const maxNumbers = 2_000_000
 
-// Numbers searches the journal (the node's message history) and returns the store.Number of
-// each match, oldest first. It also returns the periods for which the journal is incomplete.
-// Like Find, it first waits for recent events to reach the journal.
+// Numbers searches the journal (the node's message history). It returns the store.Number of
+// each matching message, oldest first. It also returns the periods for which the journal is
+// incomplete. Like Find, it first waits for recent events to reach the journal.
 //
-// Numbers returns 0 for a match that the store does not have. Either the message was purged, or
-// its number was reused after a recovery or in a new cluster.
+// A matching message that is no longer in the store is listed as 0. The message may have been
+// purged. Or another message may have its number, after a recovery or in a new cluster.
 //
-// With the setting second_way, one message can be sent as two SMS. Numbers then returns only the
-// number of the first SMS. A filter on the state or error is applied to the SMS whose result was
-// reported to the client.
+// With the setting second_way, one message can be sent as two SMS. Only the first SMS is then
+// listed. The client gets one result for both SMS. A filter on the state or the error applies
+// to that result.
 func (m Messages) Numbers(ctx context.Context, f journal.Filter) (numbers []store.Number, missing []journal.Gap, err error) {
 	missing, f.ExactID = []journal.Gap{}, true
 	var gone []store.Number

@@ -12,8 +12,8 @@ import (
 	"smppbridge/configs"
 )
 
-// Prefix is the URL path of the manual. A page's URL adds the file's path in the repository, as
-// in /manual/configs/RUNBOOK.md.
+// Prefix is the URL path of the manual. A page's URL is Prefix followed by the file's path in
+// the repository. An example is /manual/configs/RUNBOOK.md.
 const Prefix = "/manual/"
 
 const page = `<!doctype html>
@@ -33,8 +33,8 @@ const extensions = blackfriday.NoIntraEmphasis | blackfriday.Tables | blackfrida
 // fileLink matches a Markdown link to another file. Its groups are the text and the path.
 var fileLink = regexp.MustCompile(`\[([^\[\]]+)\]\(([^#:)]+)(?:#[^)]*)?\)`)
 
-// Serve responds with the runbook as HTML. The other pages of the manual are not served, so
-// each link to one is replaced with the path of the installed file.
+// Serve responds with the runbook as HTML. The runbook links to other pages of the manual,
+// which are not served. Each such link is replaced with the path of the installed file.
 func Serve(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path != Prefix && r.URL.Path != Prefix+"configs/RUNBOOK.md" {
 		http.NotFound(w, r)

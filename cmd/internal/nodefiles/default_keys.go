@@ -16,9 +16,9 @@ import (
 // keysWithin is the timeout for fetching a temporary AccessKey.
 const keysWithin = 15 * time.Second
 
-// UseDefaultKeys loads the Alibaba Cloud keys of the entry credentials.default in a node's
-// configuration file, and passes the keys to the callback. It renews temporary keys until the
-// callback returns. It is meant for command-line tools that run outside the systemd service.
+// UseDefaultKeys calls the function "use" with a node's Alibaba Cloud keys. The keys come from
+// credentials.default in the node's configuration file. Temporary keys are renewed until "use"
+// returns. UseDefaultKeys is meant for command-line tools that run outside the systemd service.
 func UseDefaultKeys(ctx context.Context, path string, use func(aliyun.Credentials) error) error {
 	chain, err := openDefault(path)
 	if err != nil {
@@ -36,7 +36,7 @@ func UseDefaultKeys(ctx context.Context, path string, use func(aliyun.Credential
 	for _, c := range chain {
 		if role, ok := c.(*aliyun.Temporary); ok {
 			deadline = time.Now().Add(keysWithin)
-			fetching.Go(func() { _ = role.Run(ctx) }) // If a fetch fails, keys.Keys below returns an error.
+			fetching.Go(func() { _ = role.Run(ctx) }) // keys.Keys below reports a failed fetch
 		}
 	}
 	for {
@@ -63,7 +63,10 @@ func openDefault(path string) (map[string]aliyun.Credentials, error) {
 	entries := map[string]configs.Credential{}
 	for name := configs.DefaultCredential; cfg.Credentials[name].Source != ""; name = entries[name].Base {
 		c := cfg.Credentials[name]
-		if configs.IsUnresolved(c.File) { // Outside the service, $CREDENTIALS_DIRECTORY is not set. Read the original file, which is next to the configuration file.
+		// The path contains $CREDENTIALS_DIRECTORY, which only systemd sets. That directory
+		// holds a copy of the key file. Read the original, which is next to the configuration
+		// file.
+		if configs.IsUnresolved(c.File) {
 			c.File = filepath.Join(filepath.Dir(path), filepath.Base(c.File))
 		}
 		entries[name] = c

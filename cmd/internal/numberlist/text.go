@@ -55,8 +55,8 @@ func eachRecord(text, country string, add func(line int, fields []string)) error
 		}
 		line, _ := r.FieldPos(0)
 		for _, field := range fields {
-			// An unclosed quote makes the following rows part of its field, so their numbers
-			// would be lost.
+			// Detect a missing closing quote. The CSV reader would treat the following rows as
+			// part of this field, and their phone numbers would be lost.
 			first, rest, found := strings.Cut(field, "\n")
 			if !found || len(fields) == 1 {
 				continue
@@ -71,9 +71,11 @@ func eachRecord(text, country string, add func(line int, fields []string)) error
 }
 
 // decode converts a file of phone numbers to UTF-8. It tolerates bytes in an unknown encoding,
-// such as in people's names. If the file is output of `smppctl optout list`, decode rewrites
-// each number in international form, with a "+". Without the "+", the number would later be
-// treated as national and get the account's country code.
+// such as in people's names.
+//
+// The file may be output of `smppctl optout list`. decode then rewrites each number in
+// international form, with a "+". Without the "+", the account's country code would later be
+// prepended.
 func decode(data []byte) (string, error) {
 	lines, err := textfile.DecodeLines(data)
 	if err != nil {
@@ -95,7 +97,7 @@ func decode(data []byte) (string, error) {
 }
 
 // findDelimiter examines the start of the text and returns the delimiter that occurs in the
-// most lines. In a tie it prefers other delimiters to the comma, because commas also occur in
+// most lines. The comma loses a tie against tab, ";" and "|", because commas also occur in
 // decimal numbers and names.
 func findDelimiter(text string) rune {
 	sample := noDelimiters.ReplaceAllString(text[:min(len(text), 64<<10)], "x$1")

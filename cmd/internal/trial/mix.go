@@ -12,10 +12,10 @@ import (
 	"smppbridge/configs"
 )
 
-// Mix builds the policy for a trial, which tests a policy change on one account first. The
-// arguments current and next are YAML documents. The result is a copy of current, with that
-// account's entry taken from next. The documents may differ only in their accounts, and next
-// must not remove an account.
+// Mix builds the policy for a trial. A trial tests a policy change on one ESME account. The
+// first two arguments are the current and the new policy, as YAML. The result is the current
+// policy with that account's entry from the new policy. The two policies may differ only in
+// their accounts. The new policy must not remove an account.
 func Mix(current, next []byte, account string) ([]byte, error) {
 	old, err := parseDocument("policy in force", current)
 	if err != nil {
@@ -71,7 +71,9 @@ func checkChange(old, file *document, account string) error {
 		}
 	}
 	to, ok := old.index[account]
-	if !ok { // A new account is refused, because undoing the trial would remove it, and its waiting messages would fail.
+	// A trial cannot use a new account. Undoing the trial would remove the account, and its
+	// waiting messages would fail.
+	if !ok {
 		return fmt.Errorf("account %s is new; a trial needs an existing account", account)
 	}
 	if reflect.DeepEqual(old.policy.Accounts[to], file.policy.Accounts[from]) {
@@ -124,8 +126,8 @@ func parseDocument(name string, text []byte) (_ *document, err error) {
 	return d, nil
 }
 
-// line returns the index of the first line of account i. If i is the number of accounts, it
-// returns d.end.
+// line returns the index in d.lines at which account i begins. For the position after the last
+// account, the result is d.end.
 func (d *document) line(i int) int {
 	if i == len(d.accounts.Content) {
 		return d.end

@@ -12,11 +12,11 @@ import (
 	"slices"
 )
 
-// With many shards, each shard is small. It then fits into the processor's cache and is resized
-// quickly.
+// shardCount is high to keep each shard small. A small shard fits into the processor's cache
+// and is resized quickly.
 const shardCount = 256
 
-// A Map maps keys of at most 65,535 bytes to values. Concurrent reads are safe.
+// A Map maps keys to values. A key has at most 65,535 bytes. Concurrent reads are safe.
 type Map[V any] struct {
 	seed   maphash.Seed
 	shards [shardCount]shard[V]
@@ -25,7 +25,8 @@ type Map[V any] struct {
 // A shard is a hash table with separate chaining. Each chain starts with its newest entry.
 // Links are integers: the value n refers to entries[n-1], and 0 ends a chain.
 type shard[V any] struct {
-	heads   []uint32   // the first link of each chain; the length is 0 or a power of two
+	// heads holds the first link of each chain. len(heads) is 0 or a power of two.
+	heads   []uint32
 	entries []entry[V] // oldest first
 	keys    []byte     // the keys of all entries, concatenated
 	deleted int        // number of entries that are marked as deleted
@@ -48,7 +49,7 @@ func New[V any]() *Map[V] { return &Map[V]{seed: maphash.MakeSeed()} }
 // the number of entries.
 func Build[V any](expected int, fill func(add func(key []byte, value V)) error) (*Map[V], error) {
 	m := New[V]()
-	capacity := (expected + expected/16) / shardCount // add a margin, because the shards differ slightly in size
+	capacity := (expected + expected/16) / shardCount // with a margin for uneven shards
 	err := fill(func(key []byte, value V) {
 		s, hash := m.locate(maphash.Bytes(m.seed, key))
 		if s.entries == nil {
@@ -112,7 +113,7 @@ func (m *Map[V]) AppendValues(dst []V, key string) []V {
 // Delete removes all values of a key.
 func (m *Map[V]) Delete(key string) { m.DeleteFunc(key, func(V) bool { return true }) }
 
-// DeleteFunc removes the values of a key for which drop returns true.
+// DeleteFunc calls drop for each value of a key. It removes the value if drop returns true.
 func (m *Map[V]) DeleteFunc(key string, drop func(V) bool) {
 	s, hash := m.locate(maphash.String(m.seed, key))
 	for link := s.find(s.head(hash), hash, key); link != nil; link = s.find(link, hash, key) {
@@ -129,7 +130,8 @@ func (m *Map[V]) DeleteFunc(key string, drop func(V) bool) {
 	}
 }
 
-// locate splits a key's hash into its shard and its hash within the shard.
+// locate splits a key's hash in two. One half selects the shard, and the other half is used
+// within that shard.
 func (m *Map[V]) locate(hash uint64) (*shard[V], uint32) {
 	return &m.shards[hash>>32%shardCount], uint32(hash)
 }
@@ -168,8 +170,8 @@ func (s *shard[V]) link(i int) {
 	s.entries[i].next, *head = *head, uint32(i+1)
 }
 
-// relink rebuilds the chains. It creates more chains than there are entries, to keep them
-// short.
+// relink rebuilds the chains. To keep the chains short, it creates more chains than there are
+// entries.
 func (s *shard[V]) relink() {
 	s.heads = make([]uint32, 1<<bits.Len(uint(len(s.entries))))
 	for i := range s.entries {

@@ -21,15 +21,15 @@ const called = `route NOT IN ('', '` + configs.RouteDryRun + `')`
 
 const weekQuery = `SELECT template_code, sum(ended), sum(ended - delivered) FROM counts WHERE ` + called + ` GROUP BY 1`
 
-// recentQuery lists messages, newest first. The caller stops at the first row that is too old,
-// and "OR accepted < %d" makes sure that it gets that row. If the query filtered old rows out,
-// SQLite would scan the whole table for further matches.
+// recentQuery lists messages, newest first. The caller stops reading at the first row that is
+// too old. The condition "OR accepted < %d" deliberately lets such rows through. If old rows
+// were filtered out, SQLite would scan the whole table for further matches.
 const recentQuery = `SELECT template_code, accepted, ended > 0 AND state != '` + journal.StateDelivered + `'
 	FROM messages WHERE ` + journal.CountedSQL + ` AND ` + called + ` OR accepted < %d ORDER BY number DESC LIMIT %d`
 
-// read returns the message counts of each template that was used in the seven days before
-// today. If a day is unreadable, it returns the counts of the other days together with the
-// error.
+// read counts the messages and the delivery failures of each template. It includes only
+// templates that were used in the seven days before today. If one day cannot be read, the
+// result has the other days' counts and an error.
 func read(ctx context.Context, j *journal.Journal, now time.Time) (map[string]*samples, error) {
 	var err error
 	templates, today := map[string]*samples{}, journal.DayOf(now)
@@ -77,8 +77,8 @@ func (s *sample) add(messages, lost int64) {
 	s.lost += lost
 }
 
-// eachRow calls visit for each row of a query, until visit returns false. A day without a file
-// has no rows.
+// eachRow runs a query on one day of the journal. It calls visit for each row until visit
+// returns false. A day without a database file has no rows.
 func eachRow(ctx context.Context, j *journal.Journal, day journal.Day, query string, visit func(*sqlite3.Stmt) bool) error {
 	err := j.Read(ctx, day, func(conn *sqlite3.Conn) error {
 		row, _, err := conn.Prepare(query)

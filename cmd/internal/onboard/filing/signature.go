@@ -13,14 +13,15 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-const maxSignRemark = 200 // maximum number of characters in the description of an SMS signature (sender name)
+// maxSignRemark limits the description of an SMS signature (sender name), in characters.
+const maxSignRemark = 200
 
-// Signature submits a new or rejected signature to Alibaba Cloud, after the user has confirmed.
-// An approved signature is submitted again only if a.Update is set. The file argument can be
-// nil.
+// Signature asks the user to confirm, and then submits a new or rejected signature to Alibaba
+// Cloud. An approved signature is submitted again only if a.Update is set. The file argument
+// can be nil.
 //
-// It is safe to repeat the call, because it first looks up the signature by name with
-// GetSmsSign.
+// The method is safe to repeat. It first checks with GetSmsSign whether the signature was
+// already submitted.
 func (f *Filer) Signature(ctx context.Context, file *drafts.File, a aliyun.SignApplication) error {
 	if file != nil {
 		if err := f.checkEndpoint(&file.Content); err != nil {
@@ -66,9 +67,9 @@ func (f *Filer) fileSignature(ctx context.Context, a aliyun.SignApplication, bef
 	return after, nil
 }
 
-// querySignature looks up a signature. If the account does not have it, the returned state is
-// AuditAbsent. Alibaba Cloud documents no error code for a missing signature. So if the API
-// rejects the lookup, querySignature searches the list of all the account's signatures.
+// querySignature looks up a signature in the Alibaba Cloud account. A missing signature gets
+// the state AuditAbsent. Alibaba Cloud documents no error code for a missing signature. So
+// after a rejected lookup, querySignature searches the list of all signatures.
 func (f *Filer) querySignature(ctx context.Context, name string) (aliyun.SignDetails, error) {
 	known, err := f.api.Sign(ctx, route, name)
 	if err != nil && !uncertain(err) && !errors.Is(err, provider.ErrCatalogDenied) {
@@ -79,9 +80,9 @@ func (f *Filer) querySignature(ctx context.Context, name string) (aliyun.SignDet
 	return known, explain(err)
 }
 
-// planSignature validates and prints the application for a signature. It also chooses the
-// qualification, which is Alibaba Cloud's verified record of the company that owns the
-// signature.
+// planSignature validates and prints the request for a signature. It also chooses the
+// qualification. A qualification is Alibaba Cloud's verified record of a company, here the
+// signature's owner.
 func (f *Filer) planSignature(ctx context.Context, a *aliyun.SignApplication) error {
 	for _, finding := range template.LintSignature(a.Name) {
 		if finding.Warning {

@@ -24,8 +24,8 @@ var (
 )
 
 // withinLimits reports whether data in Python's pickle format can be loaded with bounded
-// memory. The pickle library allocates as many bytes as a length field declares, before it
-// reads them. So one corrupt byte could cost gigabytes.
+// memory. The pickle library trusts each length field and allocates that many bytes in advance.
+// So one corrupt byte could cost gigabytes.
 func withinLimits(body []byte) bool {
 	for opcodes, marks := 0, 0; len(body) > 0 && opcodes < maxOpcodes && marks < maxMarks; opcodes++ {
 		switch body[0] {
@@ -50,7 +50,8 @@ func skipArgument(opcode byte, rest []byte) []byte {
 	switch {
 	case size > uint64(len(rest)):
 		return nil
-	case opcode == opFrame: // A frame's content is more opcodes, which must be checked too.
+	// Do not skip a frame's content. It consists of opcodes, which must be checked too.
+	case opcode == opFrame:
 		return rest
 	}
 	return rest[size:]

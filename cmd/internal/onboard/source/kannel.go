@@ -13,7 +13,7 @@ import (
 
 const smsboxMarker = "send-SMS request added - "
 
-// maxTextLines is the maximum number of lines of one text in a log or a CSV file.
+// maxTextLines limits how many lines one SMS text can span in a log or a CSV file.
 const maxTextLines = 100
 
 var (
@@ -87,8 +87,9 @@ func (r *reader) bearerboxMessage(fields, rest string) {
 	r.message(logField(fields, "SVC"), &m)
 }
 
-// cutMessage splits "LENGTH:BODY] more fields". It uses the length to find the end, because a
-// body can contain "]". The length is -1 if a custom access-log-format omits it.
+// cutMessage splits "LENGTH:BODY] more fields". A body can contain "]", so LENGTH is used to
+// find the end of the body. A custom access-log-format can omit LENGTH. The returned length is
+// then -1.
 func cutMessage(s string) (body string, length int, after string, ok bool) {
 	number, rest, _ := strings.Cut(s, ":")
 	length = -1
@@ -139,8 +140,8 @@ func (r *reader) readSmsbox() {
 	}
 }
 
-// smsboxRequest emits the message text of a logged request. The text can contain quotes, so the
-// function searches backwards for a line that ends with the closing quote.
+// smsboxRequest emits the SMS text of a logged request. The text is in quotes and can itself
+// contain quotes. So the search for the closing quote begins at the last line.
 func (r *reader) smsboxRequest(lines []string) {
 	for ; len(lines) > 1 && !requestEnd.MatchString(lines[len(lines)-1]); lines = lines[:len(lines)-1] {
 		if !isBlank(lines[len(lines)-1]) {
@@ -153,8 +154,8 @@ func (r *reader) smsboxRequest(lines []string) {
 		r.skip(skipMalformed)
 		return
 	}
-	// Smsbox stops logging a text at the first zero byte. UCS-2 texts often contain zero bytes,
-	// so they can be incomplete.
+	// Smsbox logs a text only up to its first zero byte. UCS-2 often contains zero bytes, so a
+	// logged UCS-2 text can be incomplete.
 	if raw := quoted[:end[0]]; raw == "<< UDH >>" || looksLikeUTF16(raw) || looksLikeUTF16(raw+"\x00") && !utf8.ValidString(raw) {
 		r.skip(skipNotLogged)
 	} else {
