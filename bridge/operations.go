@@ -103,9 +103,9 @@ func (o *operations) do(w *workers, s *session.Session, op operation) {
 // Handle handles all requests except submit_sm and data_sm. It implements smpp.Backend.
 func (b *Bridge) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	sess, ok := b.sessions.Find(s.ID())
-	// This should not happen. A bound session stays registered until the SMPP server calls
-	// Bridge.Closed.
 	if !ok {
+		// This should not happen. A bound session stays registered until the SMPP server calls
+		// Bridge.Closed.
 		s.Close(session.ErrStopping)
 		return
 	}

@@ -71,9 +71,9 @@ func (r *Reader) Next() (Header, []byte, error) {
 			switch {
 			case n < HeaderLen || n >= notSMPP:
 				return Header{Length: n}, nil, ErrFrame
-			// Wait for the whole header, even if the PDU is too long. The error response needs
-			// the sequence_number.
 			case len(have) < HeaderLen:
+				// Wait for the whole header, even if the PDU is too long. The error response needs
+				// the sequence_number.
 			case n > r.max:
 				return parseHeader(have), nil, ErrFrame
 			case uint32(len(have)) >= n:

@@ -88,9 +88,9 @@ func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 		m.OutID = outID(t.cluster, t.epochOf(m.Attempt), m.Attempt)
 	}
 	m.MessageID = t.clientID(&m.Step, raw)
-	// Message n is a copy for another provider (see SecondWay). The client knows only the id of
-	// the original.
 	if first := status.Partner; first != 0 && first < n {
+		// Message n is a copy for another provider (see SecondWay). The client knows only the id of
+		// the original.
 		s := Step{Number: first}
 		raw, _ = t.message(first)
 		r.steps.describe(&s, first, raw)

@@ -57,9 +57,9 @@ func (f *encodedFields) find(raw []byte, v *messageView, texts bool) {
 	switch {
 	case v.concatenated():
 		f.part, f.parts = v.segment.Seq, v.segment.Total
-	// This message was joined from parts. Such a message has no Echo field, so the next encoded
-	// field is the number of parts.
 	case v.flags&hasParts != 0:
+		// This message was joined from parts. Such a message has no Echo field, so the next encoded
+		// field is the number of parts.
 		f.parts = uint8(d.uvarint())
 	}
 }

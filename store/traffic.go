@@ -65,9 +65,9 @@ func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 	if t.phoneObserver == nil || was.Attempt == 0 || !t.phoneObserver.Wants(account) {
 		return
 	}
-	// The attempt's record is missing. Stop here, because t.attemptHead below would fail the
-	// whole transaction.
 	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil {
+		// The attempt's record is missing. Stop here, because t.attemptHead below would fail the
+		// whole transaction.
 		return
 	}
 	d := decoder{b: raw}

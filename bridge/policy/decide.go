@@ -230,9 +230,9 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 		return nil, RouteChoice{}, ErrUnknownAccount
 	}
 	t := p.Templates[m.TemplateCode]
-	// Empty parameters mean that this is a long message. Its parameters must still be extracted
-	// from the joined text, even if the ESME named the template.
 	if m.Params == "" {
+		// Empty parameters mean that this is a long message. Its parameters must still be extracted
+		// from the joined text, even if the ESME named the template.
 		var err error
 		if t, err = a.MatchJoined(m); err != nil {
 			return nil, RouteChoice{}, err
@@ -264,9 +264,9 @@ func (p *Policy) ClassOf(m store.Message) configs.Class {
 	}
 	if t := p.Templates[m.TemplateCode]; t != nil {
 		class := t.ClassRules
-		// This message is itself a copy that goes through a second provider. Such a copy is
-		// never resent.
 		if m.AvoidCompany != "" {
+			// This message is itself a copy that goes through a second provider. Such a copy is
+			// never resent.
 			class.OnUncertain = "report"
 		}
 		return class

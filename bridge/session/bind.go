@@ -63,8 +63,8 @@ func (r *Registry) authenticate(ctx context.Context, peer *policy.Peer, req *smp
 		r.lockout.unknownAccount(peer.Network())
 		err = policy.RefusedUnknown
 	}
-	// Neither the status nor the response time may reveal whether the system_id exists.
 	if err != nil && locked && !pol.Doc.StrictLockout {
+		// Neither the status nor the response time may reveal whether the system_id exists.
 		state.Sleep(ctx, refuseAfter-time.Since(began))
 		err = &smpp.StatusError{Status: smpp.StatusBindFail, Err: err}
 	}
@@ -148,9 +148,9 @@ func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, lock
 		}
 		turn = r.lockout.takeTurn(from)
 	}
-	// No turn became free. The cache is checked only now, after the wait. Otherwise an attacker
-	// could test passwords against the cache at full speed.
 	if turn == nil {
+		// No turn became free. The cache is checked only now, after the wait. Otherwise an attacker
+		// could test passwords against the cache at full speed.
 		err = r.checkCached(from, a, locked)
 	} else if err = r.checkPassword(ctx, from, a); err == nil {
 		r.lockout.returnTurn(turn)

@@ -105,8 +105,8 @@ func receiptFields(m *smpp.DeliverSM) map[string]string {
 	if payload, ok := m.TLVs.Get(smpp.TagMessagePayload); ok && text == "" {
 		text = payload
 	}
-	// The text is in UCS-2. Removing the zero bytes converts its fields to ASCII.
 	if strings.HasPrefix(text, "\x00") {
+		// The text is in UCS-2. Removing the zero bytes converts its fields to ASCII.
 		text = strings.ReplaceAll(text, "\x00", "")
 	}
 	text = spacedField.ReplaceAllString(strings.ReplaceAll(text, " date:", "_date:"), "$1$2")

@@ -52,9 +52,9 @@ type tally struct {
 // includes refused and unanswered submit_sm on healthy nodes.
 func (t *tally) bad(errors bool) int {
 	n := t.lost + t.doubled + t.ghosts + t.missing + t.extra + t.early + t.wrong + t.overRate + t.overPhone
-	// An API call may start up to a second late. So the API can see twice the allowed rate
-	// within one second.
 	if t.callsPerSecond > 2*apiQPS+apiQPS/10 {
+		// An API call may start up to a second late. So the API can see twice the allowed rate
+		// within one second.
 		n++
 	}
 	if errors {

@@ -27,8 +27,8 @@ func (n *node) explain(w http.ResponseWriter, r *http.Request) {
 	req := adminapi.ExplainRequest{Candidates: adminapi.DefaultCandidates}
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxExplainBody))
 	d.DisallowUnknownFields()
-	// The response omits the decoder's error, which may quote private data.
 	if d.Decode(&req) != nil {
+		// The response omits the decoder's error, which may quote private data.
 		writeError(w, http.StatusBadRequest, errExplainBody)
 		return
 	}

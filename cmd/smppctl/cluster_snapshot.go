@@ -68,9 +68,9 @@ func writeNew(ctx context.Context, name string, r io.Reader) (size int64, err er
 	if err == nil {
 		err = store.CheckBackup(temp, size)
 	}
-	// A backup from smppbridge's first release has no checksum. Accept such a backup without
-	// verification.
 	if errors.Is(err, store.ErrNoChecksum) {
+		// A backup from smppbridge's first release has no checksum. Accept such a backup without
+		// verification.
 		err = nil
 	}
 	if err := errors.Join(err, temp.Sync(), temp.Close()); err != nil {

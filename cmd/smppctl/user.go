@@ -22,7 +22,7 @@ func newUser() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "user",
 		Short: "Manage the users of the admin listener",
-		Long:  `Manage the users of the admin listener. Changes apply to all nodes. The roles are view, operate
+		Long: `Manage the users of the admin listener. Changes apply to all nodes. The roles are view, operate
 and admin. Once a user exists, requests need a login. Only root on a node's own machine is exempt.`,
 	}
 	var u userCommands

@@ -58,8 +58,8 @@ func messagesPage(r *request) error {
 	if err == nil {
 		err = v.load(r, f)
 	}
-	// The filter is invalid. Show the form again, so that the user can correct the input.
 	if statusOf(err) == http.StatusBadRequest {
+		// The filter is invalid. Show the form again, so that the user can correct the input.
 		v = messagesView{Heading: r.t("messages.bad_filter"), Error: err.Error(), Form: newFilterForm(r, f, "")}
 		v.Form.From, v.Form.Until = r.FormValue("since"), r.FormValue("before")
 	} else if err != nil {

@@ -57,9 +57,9 @@ func (r *request) routeTable(list problemList) routeTable {
 	table := routeTable{Total: len(answer.Routes), Decisions: answer.Quality[:shown], MoreDecisions: len(answer.Quality) - shown}
 	for _, route := range answer.Routes {
 		own := list.about(adminapi.KindRoute, route.Name)
-		// Use the problem list to decide whether the route is paused. That list is updated
-		// sooner than RouteStatus.
 		if !own.Failed {
+			// Use the problem list to decide whether the route is paused. That list is updated
+			// sooner than RouteStatus.
 			route.Stopped = slices.ContainsFunc(own.Rows, func(p problemRow) bool { return p.Name == "SmppbridgeBraked" })
 		}
 		row := routeRow{RouteStatus: route, State: r.t("routes.works"), Class: own.Class(), Limit: int64(route.Rate), rank: own.rank()}

@@ -63,10 +63,10 @@ func openDefault(path string) (map[string]aliyun.Credentials, error) {
 	entries := map[string]configs.Credential{}
 	for name := configs.DefaultCredential; cfg.Credentials[name].Source != ""; name = entries[name].Base {
 		c := cfg.Credentials[name]
-		// The path contains $CREDENTIALS_DIRECTORY, which only systemd sets. That directory
-		// holds a copy of the key file. Read the original, which is next to the configuration
-		// file.
 		if configs.IsUnresolved(c.File) {
+			// The path contains $CREDENTIALS_DIRECTORY, which only systemd sets. That directory
+			// holds a copy of the key file. Read the original, which is next to the configuration
+			// file.
 			c.File = filepath.Join(filepath.Dir(path), filepath.Base(c.File))
 		}
 		entries[name] = c

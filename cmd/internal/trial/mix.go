@@ -71,9 +71,9 @@ func checkChange(old, file *document, account string) error {
 		}
 	}
 	to, ok := old.index[account]
-	// A trial cannot use a new account. Undoing the trial would remove the account, and its
-	// waiting messages would fail.
 	if !ok {
+		// A trial cannot use a new account. Undoing the trial would remove the account, and its
+		// waiting messages would fail.
 		return fmt.Errorf("account %s is new; a trial needs an existing account", account)
 	}
 	if reflect.DeepEqual(old.policy.Accounts[to], file.policy.Accounts[from]) {

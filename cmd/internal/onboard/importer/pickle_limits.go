@@ -50,8 +50,8 @@ func skipArgument(opcode byte, rest []byte) []byte {
 	switch {
 	case size > uint64(len(rest)):
 		return nil
-	// Do not skip a frame's content. It consists of opcodes, which must be checked too.
 	case opcode == opFrame:
+		// Do not skip a frame's content. It consists of opcodes, which must be checked too.
 		return rest
 	}
 	return rest[size:]
