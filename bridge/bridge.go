@@ -39,20 +39,21 @@ type Config struct {
 	Cluster state.Cluster
 	Store   *store.Store
 	Sender  provider.Sender
-	// QuerierOf returns the client that queries the status of a route's sent messages. If
-	// QuerierOf is nil or returns nil, Sender makes these queries.
+	// QuerierOf returns the client for querying the status of messages on a route. If QuerierOf
+	// is nil or returns nil, Sender makes these queries.
 	QuerierOf func(route string) provider.Querier
 	// Catalog lists the templates and SMS signatures (sender names) of the Alibaba Cloud
 	// accounts. If it is nil, these lists are not fetched.
 	Catalog provider.CatalogSource
-	// Session holds the default session options. The policy (the cluster's accounts, routes and
-	// templates) can override them for each account.
+	// Session holds the default session options. An ESME account's settings can override these
+	// options.
 	Session smpp.Options
-	// StatusOf maps the "err" field of a receipt to a command_status. It is used for accounts
-	// with "ack: submitted", where the submit_sm_resp reports the provider's result. If
-	// StatusOf is nil or returns ESME_ROK, the status is ESME_RSUBMITFAIL.
+	// StatusOf maps the "err" field of a receipt to a command_status. It is needed for ESME
+	// accounts with "ack: submitted", whose submit_sm_resp reports the provider's result. If
+	// StatusOf is nil or returns ESME_ROK, a failed message gets ESME_RSUBMITFAIL.
 	StatusOf func(err string) smpp.Status
-	// OnPolicy is called before each policy takes effect, for example to set up routes.
+	// OnPolicy is called before a new policy takes effect. The policy defines the cluster's
+	// accounts, routes and templates.
 	OnPolicy func(*configs.Policy) error
 	// OnRefusal is an optional callback for each refused submit. It must not block.
 	OnRefusal func(refusal.Submit)
@@ -63,9 +64,9 @@ type Config struct {
 	// Quality configures how the delivery rate and speed of routes are measured. Accounts with
 	// "quality: prefer" use the results to choose a route.
 	Quality quality.Options
-	// HandOver transfers leadership to another node. It is called if this node is the leader
-	// and cannot use the policy, for example because it lacks a route's credentials. If
-	// HandOver is nil or fails, this node stays the leader.
+	// HandOver transfers leadership to another node. A leader calls it when it cannot use the
+	// policy, for example because credentials are missing. If HandOver is nil or fails, this
+	// node stays the leader.
 	HandOver func(ctx context.Context, node string) error
 	// Leading lists additional functions to run while this node is the leader. Each function
 	// must run until its context ends, and then return.
@@ -80,8 +81,8 @@ type Config struct {
 	Paused     bool
 	Log        *slog.Logger
 	Registerer prometheus.Registerer // nil = no metrics
-	Now        func() time.Time      // wall clock, from which the leader timestamps replicated commands; nil = time.Now
-	Steady     func() time.Time      // monotonic clock for measuring durations; nil = time.Now
+	Now        func() time.Time      // wall clock for the timestamps of Raft commands (default time.Now)
+	Steady     func() time.Time      // monotonic clock for measuring durations (default time.Now)
 }
 
 // setDefaults fills the optional fields.
@@ -123,8 +124,8 @@ type Bridge struct {
 	waits      *waitExplainer
 }
 
-// New returns a Bridge. Before serving sessions, the caller must start Run, call Announce and
-// wait for Announce to return.
+// New returns a Bridge. The caller must start Bridge.Run and then call Bridge.Announce.
+// Sessions may be served after Announce returns.
 func New(cfg Config) (*Bridge, error) {
 	cfg.setDefaults()
 	b := &Bridge{cfg: cfg, state: state.NewNode(state.Options{ID: cfg.NodeID, Log: cfg.Log, Now: cfg.Now, Steady: cfg.Steady, Store: cfg.Store,

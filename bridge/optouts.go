@@ -29,19 +29,19 @@ func (e *BadNumber) Error() string {
 type OptOut struct {
 	Phone string
 	Since time.Time
-	By    string // "message" if the phone's user opted out by SMS, or "operator"
+	By    string // "message" (the recipient's own SMS) or "operator"
 }
 
 // optOutReadSize is the number of records per read.
 const optOutReadSize = 1000
 
-// OptOuts returns one page of an account's opt-outs, sorted by phone number. An opt-out whose
-// account is unknown is stored under [policy.AllAccounts]. The list includes such an opt-out if
-// it applies to this account.
+// OptOuts returns one page of an ESME account's opt-outs, sorted by phone number. Some opt-outs
+// cannot be assigned to an account, and are stored under [policy.AllAccounts]. They are listed
+// too if they apply to this account.
 //
-// The parameter "limit" is the page size. The parameter "after" is a cursor: only greater
-// numbers are returned. The result "next" is the cursor for the next page, or "" after the last
-// page.
+// The parameter "limit" is the page size. The parameter "after" is a cursor: the page starts
+// with the next higher phone number. The result "next" is the cursor for the next page, or ""
+// after the last page.
 func (b *Bridge) OptOuts(account, after string, limit int) (list []OptOut, next string, err error) {
 	list, err = readOptOuts(b.state.Store, account, after, limit+1, func(string) bool { return true })
 	if err != nil {
@@ -66,8 +66,8 @@ func (b *Bridge) OptOuts(account, after string, limit int) (list []OptOut, next 
 	return list[:limit], list[limit-1].Phone, nil
 }
 
-// readOptOuts reads up to limit opt-outs of an account, starting after the given phone number.
-// It skips a phone number if counts(phone) is false.
+// readOptOuts reads one page of an account's opt-outs, starting after the given phone number.
+// The last argument is a filter that selects the phone numbers to include.
 func readOptOuts(st *store.Store, account, after string, limit int, counts func(phone string) bool) ([]OptOut, error) {
 	var list []OptOut
 	prefix := policy.OptOutKey(account, "")
@@ -81,7 +81,8 @@ func readOptOuts(st *store.Store, account, after string, limit int, counts func(
 		}
 		for i := range records {
 			phone, ok := strings.CutPrefix(records[i].Key, prefix)
-			if !ok || len(list) == limit { // ok is false if the record belongs to the next account
+			// Stop at the first record of the next account, or when the page is full.
+			if !ok || len(list) == limit {
 				return list, nil
 			}
 			if out, since, by := policy.ParseOptOutChoice(records[i].Value); out && counts(phone) {
@@ -106,8 +107,9 @@ func (b *Bridge) CountryCode(account string) (code string, known bool) {
 var decimalNumber = regexp.MustCompile(`\d{8}\.\d+ *$`)
 
 // SetOptOuts adds phone numbers to an account's opt-out list, at an operator's request. If the
-// parameter "out" is false, it removes them. It returns how many numbers changed their setting.
-// If an entry is not a phone number, the error is a *BadNumber, and nothing is changed.
+// parameter "out" is false, the numbers are removed instead. The result counts the phone
+// numbers whose setting changed. If an entry is not a phone number, the error is a *BadNumber,
+// and nothing is changed.
 func (b *Bridge) SetOptOuts(ctx context.Context, system string, numbers []string, out bool) (changed int, err error) {
 	a := b.policy.Load().Accounts[system]
 	if a == nil {
@@ -122,9 +124,9 @@ func (b *Bridge) SetOptOuts(ctx context.Context, system string, numbers []string
 	choices := make([]policy.OptOutChoice, len(numbers))
 	for i, n := range numbers {
 		phone, err := policy.NormalizePhone(n, 0, a.CountryCode)
-		// Mobile numbers of mainland China (without 86) and North American numbers (with their
-		// country code) start with 1 and have 11 digits. The length is not checked on removal,
-		// so that an invalid stored number can be removed.
+		// A normalized number that starts with 1 is from mainland China or North America, and
+		// must have 11 digits. The length is not checked on removal, so that an invalid stored
+		// number can be removed.
 		if err != nil || decimalNumber.MatchString(n) || out && phone[0] == '1' && len(phone) != 11 {
 			return 0, &BadNumber{i}
 		}

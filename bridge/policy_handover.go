@@ -13,10 +13,12 @@ import (
 	"smppbridge/bridge/state"
 )
 
-// subjectPolicy identifies a request that asks another node whether it can use the policy (the
-// cluster's accounts, routes and templates). A leader sends this request if it cannot use the
-// policy itself. The request contains the policy version (8 bytes, big endian). The response is
-// one byte: 1 if the node uses this version or a newer version, and 0 otherwise.
+// subjectPolicy identifies a request that asks whether a node can use the current policy. The
+// policy defines the cluster's accounts, routes and templates. A leader sends this request if
+// it cannot use the policy itself.
+//
+// The request contains the policy version (8 bytes, big endian). The response is one byte: 1 if
+// the node uses at least this version, and 0 otherwise.
 const subjectPolicy = "policy"
 
 var errPolicyRequest = errors.New("cannot decode the request from another node")
@@ -36,12 +38,13 @@ func (b *Bridge) yieldUnusable(ctx context.Context) error {
 	})
 }
 
-// yield transfers leadership to a node that can use the policy. If a transfer fails, it tries
-// the next such node. It logs the given reason.
+// yield logs the given reason, and transfers leadership to a node that can use the policy. If a
+// transfer fails, the next suitable node is tried.
 func (b *Bridge) yield(ctx context.Context, reason error) {
 	version := b.state.Store.Policy().Version
 	for _, node := range slices.Sorted(maps.Keys(b.state.Store.Nodes())) {
-		if uses, _ := b.UsesPolicy(ctx, node, version); !uses || node == b.state.ID { // The error is ignored, so that a node that does not respond is skipped.
+		// The error is ignored. A node that does not respond is simply skipped.
+		if uses, _ := b.UsesPolicy(ctx, node, version); !uses || node == b.state.ID {
 			continue
 		}
 		b.state.Log.WarnContext(ctx, "handing over leadership because this node cannot use the policy", "node", node, "err", reason)

@@ -32,14 +32,13 @@ const (
 // errClockOff means that a new leader must not accept commands because its clock is wrong.
 var errClockOff = errors.New("this node's clock is off: a majority of the voters agrees on another time")
 
-// A steadyClock provides the timestamps of commands. It usually follows the wall clock. But the
-// store keeps the highest timestamp as its current time, and only a store.Rewind command can
-// lower it. A wrong timestamp is therefore hard to undo, and the steadyClock ignores the wall
-// clock in two cases:
+// A steadyClock provides the timestamps of Raft commands. It usually follows the wall clock. A
+// wrong timestamp is hard to undo, because the store keeps the highest timestamp as its current
+// time. So the steadyClock ignores the wall clock in two cases:
 //
-//   - The wall clock jumps, and a majority of the voters disagrees with it. The steadyClock
-//     then follows the monotonic clock until the wall clock is right again or this node has
-//     handed leadership over.
+//   - The wall clock jumps, and a majority of the voters disagrees with the new time. The
+//     steadyClock then follows the monotonic clock. This lasts until the wall clock is right
+//     again or this node has handed over leadership.
 //   - The leader's wall clock is set back, and no majority disagrees with the new time. The
 //     steadyClock then waits for the wall clock to catch up. For a small difference, the
 //     steadyClock stands still. For a large difference, it runs at half speed, because a
@@ -50,7 +49,7 @@ type steadyClock struct {
 	leading  func() bool
 
 	mu     sync.Mutex
-	anchor time.Time // guarded by mu; the last reading, or zero before the first
+	anchor time.Time // guarded by mu; the last reading, initially zero
 	at     time.Time // guarded by mu; monotonic time of that reading
 }
 
@@ -94,9 +93,9 @@ func (n *Node) Now() time.Time { return withMonotonic(n.clock.now()) }
 // A clockView is the result of comparing this node's clock with the other voters' clocks.
 type clockView struct {
 	offset   time.Duration // this node's time minus the median time of the other voters
-	known    bool          // true if the time of at least one other voter is known
-	outvoted bool          // true if a majority of all voters agrees on a different time
-	agreed   bool          // true if this node belongs to a majority whose clocks agree
+	known    bool          // at least one other voter's time is known
+	outvoted bool          // a majority of all voters agrees on a different time
+	agreed   bool          // this node belongs to a majority whose clocks agree
 }
 
 // compareWithVoters compares this node's clock with the median of the other voters' clocks. If
@@ -175,9 +174,9 @@ func (n *Node) watchClock() {
 	n.log.Error("this node's clock is off", "node", n.cfg.NodeID, "ahead_ms", view.offset.Milliseconds())
 }
 
-// checkClock makes a new leader hand leadership over if a majority disagrees with its clock. It
-// first waits until this node has tried to read every other voter's clock. It does not wait for
-// those reads to succeed, because the previous leader is often down.
+// checkClock runs on a new leader. If a majority disagrees with the leader's clock, it hands
+// over leadership. Before deciding, it waits for one attempt to read each voter's clock. The
+// attempts need not succeed, because the previous leader is often down.
 func (n *Node) checkClock(r *leaderTerm) error {
 	ctx, cancel := n.termContext(context.Background(), r)
 	defer cancel()
@@ -218,8 +217,8 @@ func (n *Node) guardClock(_ context.Context, r *leaderTerm) error {
 	return nil
 }
 
-// yieldToRightClock hands leadership over if this node's clock differs from the time of the SMS
-// API. It does so only if another voter's clock matches the API.
+// yieldToRightClock hands over leadership to a voter whose clock matches the SMS API's clock.
+// It does so only if the API has shown that this node's clock is wrong.
 func (n *Node) yieldToRightClock(r *leaderTerm) error {
 	if n.checked.status().source != sourceAPI {
 		return nil

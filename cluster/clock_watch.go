@@ -28,8 +28,8 @@ func (n *Node) NoteAPIDate(date time.Time) {
 	}
 }
 
-// CorrectedTime returns the current time according to the API, if this node uses that time
-// because its wall clock is wrong. Otherwise it returns the zero time.
+// A node with a wrong wall clock can follow the SMS API's clock instead. While this node does
+// so, CorrectedTime returns the API's current time. Otherwise it returns the zero time.
 func (n *Node) CorrectedTime() time.Time {
 	if n.checked.status().source != sourceAPI {
 		return time.Time{}
@@ -37,8 +37,8 @@ func (n *Node) CorrectedTime() time.Time {
 	return n.checked.now()
 }
 
-// ClockFault returns an error if this node's clock is wrong, or if the timestamp of the last
-// applied Raft command is in the future.
+// ClockFault returns an error if this node's clock is wrong. It also returns an error if the
+// last applied Raft command has a timestamp in the future.
 func (n *Node) ClockFault() error {
 	if err := n.checked.status().fault(); err != nil {
 		return err
@@ -52,8 +52,9 @@ func (n *Node) ClockFault() error {
 	return nil
 }
 
-// AwaitClock returns at once unless the wall clock has jumped. After a jump, it waits until the
-// node has queried its other time sources, or until ctx ends. Node.Lead must be running.
+// AwaitClock waits until the node has queried its other time sources about a clock jump, or
+// until ctx ends. If the wall clock has not jumped, AwaitClock returns at once. Node.Lead must
+// be running.
 func (n *Node) AwaitClock(ctx context.Context) {
 	for n.checked.status().unasked {
 		if !pause(ctx, retryPause) {
@@ -73,7 +74,7 @@ func (n *Node) stateLead() time.Duration {
 type clockWatch struct {
 	node    *Node
 	asked   time.Time // time of the last API query
-	alarmed time.Time // when an error was last logged; zero while the clock is right
+	alarmed time.Time // last logged error, or zero while the clock is right
 	jumps   int       // number of clock jumps already logged
 }
 
@@ -120,8 +121,8 @@ func (w *clockWatch) gather(ctx context.Context) clockEvidence {
 	return e
 }
 
-// askAPI queries the API's time and subtracts this node's uptime. The result is the node's
-// start time according to the API, or zero if the query fails. The result "none" is true if no
+// askAPI queries the API's time and subtracts this node's uptime. This gives the node's start
+// time on the API's clock. A failed query gives the zero time. The second result is true if no
 // configured API provides the time.
 func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 	n := w.node
@@ -133,7 +134,8 @@ func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 	began := time.Now()
 	now, err := n.cfg.APITime(ctx)
 	origin = n.checked.originOf(now)
-	if err != nil || time.Since(began) > apiTimeout { // the answer is outdated if, for example, this process was suspended meanwhile
+	// Discard a late answer too. This process may have been suspended after the API answered.
+	if err != nil || time.Since(began) > apiTimeout {
 		n.log.DebugContext(ctx, "time of the SMS API not known", "err", err)
 		return time.Time{}, errors.Is(err, errors.ErrUnsupported)
 	}
@@ -156,20 +158,22 @@ func (w *clockWatch) log() {
 	}
 }
 
-// mustRewind reports whether the state's clock must be set back. That is the case if it is
-// certainly in the future, and the cluster version supports the command store.Rewind.
+// mustRewind reports whether the state's clock is certainly in the future and must be set back.
+// It returns false if the cluster version does not support the command store.Rewind.
 func (n *Node) mustRewind() bool {
 	return n.stateLead() > maxJump && n.store.ClusterVersion() >= store.Since(&store.Rewind{}) && n.checked.sure()
 }
 
 // awaitTime delays the leader's work (the function passed to Node.Lead) until the time is
-// reliable. If the state's clock is in the future, awaitTime first sets it back with a Rewind
-// command. So the leader's work never sees the wrong timestamps.
+// reliable. If the state's clock is in the future, a Rewind command first corrects that clock.
+// So the leader's work never sees the wrong timestamps.
 //
-// The stop function must cancel ctx. awaitTime returns false if ctx has ended.
+// The function "stop" must cancel ctx. awaitTime returns false if ctx has ended.
 func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.CancelFunc) bool {
 	if n.stateLead() > maxJump {
-		_ = n.raise(ctx, r) // Raise the cluster version, so that Rewind is available. After an error, the leader retries later.
+		// Raise the cluster version, so that Rewind is available. An error is ignored, because
+		// the leader retries later.
+		_ = n.raise(ctx, r)
 	}
 	for {
 		if n.mustRewind() {
@@ -196,7 +200,7 @@ func (n *Node) rewind(r *leaderTerm) {
 	}
 	n.clock.reset(time.Time{})
 	if _, err := n.commit(r, &store.Rewind{To: to.UnixMilli()}); err != nil {
-		n.log.Warn("cannot put the time of the state back", "err", err)
+		n.log.Warn("cannot set back the clock of the replicated state", "err", err)
 		return
 	}
 	n.log.Warn("time of the state put back", "node", n.cfg.NodeID, "ahead_ms", lead.Milliseconds())

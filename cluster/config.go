@@ -33,9 +33,9 @@ const (
 	DefaultMarkInterval       = 10 * time.Second
 )
 
-// maxAppendEntries is the maximum number of Raft entries per log append, per request to a
-// follower and per store transaction. A small number is enough, because one entry can hold many
-// messages.
+// maxAppendEntries is the maximum number of Raft entries in one batch. The limit applies to log
+// appends, requests to followers and store transactions. A small number is enough, because one
+// entry can hold many messages.
 const maxAppendEntries = 64
 
 // maxCommandBytes is the maximum size of a command. An Accept command, which stores new
@@ -61,24 +61,24 @@ type Config struct {
 	// 0700. The caller chooses the path of the state file separately.
 	Dir string
 
-	// Addr is the address that other nodes dial, so it cannot be a wildcard. A change takes
-	// effect at a restart. Listen is the address to listen on, and defaults to Addr.
+	// Addr is the address that other nodes dial, so it cannot be a wildcard. A new Addr takes
+	// effect when the node restarts. Listen is the address to listen on, and defaults to Addr.
 	Addr   string
 	Listen string
 
 	// Peers lists the voters of a new cluster, including this node. An empty list creates a
-	// single-node cluster. After the bootstrap, Raft's configuration defines the members. An
-	// address in Peers overrides the address in that configuration, so that a node's address
-	// can be changed.
+	// single-node cluster. After the bootstrap, Raft's configuration defines the members.
+	// However, an address in Peers still overrides the address in that configuration. This
+	// allows a node's address to be changed.
 	Peers []Peer
 
 	// Bootstrap lets a node without data create a cluster. It has no effect on a node with
 	// data. Nodes that bootstrap the same cluster must list the same Peers.
 	Bootstrap bool
 
-	// ClusterID is part of every OutId, the message reference that is sent to the SMS API. It
-	// has 1 to 8 characters from a-z and 0-9, and is random by default. A new cluster stores
-	// the id with its first command. After that, this field is ignored.
+	// ClusterID has 1 to 8 characters from a-z and 0-9, and is random by default. It is part of
+	// every OutId (the reference that is sent with an SMS API call). A new cluster stores the
+	// id with its first command. After that, this field is ignored.
 	ClusterID string
 
 	// Insecure permits non-loopback addresses without TLS.
@@ -86,7 +86,7 @@ type Config struct {
 
 	// ServerTLS and ClientTLS secure incoming and outgoing connections. If both are nil,
 	// connections are not encrypted. Both must verify the peer's certificate, because every
-	// accepted peer can write the state.
+	// accepted peer can change the replicated state.
 	ServerTLS *tls.Config
 	ClientTLS *tls.Config
 
@@ -103,9 +103,8 @@ type Config struct {
 	SnapshotRate int64
 
 	// MaxWaiting and MaxWaitingBytes limit the number and the total size of waiting proposals.
-	// Above these limits, Accept commands are refused with ErrBacklog. The limits for other
-	// commands are twice as high, because those commands are needed to finish messages that
-	// were already accepted.
+	// Above these limits, Accept commands (new messages) are refused with ErrBacklog. Other
+	// commands have twice these limits, so that work on existing messages can continue.
 	MaxWaiting      int64
 	MaxWaitingBytes int64
 
@@ -116,17 +115,17 @@ type Config struct {
 	// EnqueueTimeout is the maximum time to wait for Raft to accept a proposal.
 	EnqueueTimeout time.Duration
 
-	// ResolveDelay is how long a new leader waits before it examines the previous leader's
-	// unfinished send attempts. The delay gives the previous leader time to report their
-	// results.
+	// ResolveDelay is how long a new leader waits before examining the previous leader's
+	// unfinished API calls. The delay gives the previous leader time to report the results of
+	// these calls.
 	ResolveDelay time.Duration
 
 	// Restored tells Recover that the data comes from a backup. Recover then also works on a
 	// cluster of one node.
 	Restored bool
 
-	// ReapAfter is how long a node must be unreachable before the leader removes the records of
-	// its SMPP binds.
+	// The leader removes a node's SMPP bind records when the node has been unreachable for
+	// ReapAfter.
 	ReapAfter time.Duration
 
 	// PulseInterval is how often a node polls the other nodes, and how often the leader runs
@@ -247,8 +246,8 @@ func (c Config) validate(st *store.Store) error {
 func (c Config) anyHost() bool { return c.Insecure || c.ServerTLS != nil && c.ClientTLS != nil }
 
 // checkAddr refuses an address that other nodes cannot dial. If the argument "open" is false,
-// it also refuses non-loopback addresses. Callers use that to keep unencrypted SMS texts and
-// phone numbers off the network.
+// non-loopback addresses are refused too. This keeps unencrypted SMS texts and phone numbers
+// off the network.
 func checkAddr(addr string, open bool) error {
 	host, _, err := net.SplitHostPort(addr)
 	if err != nil {

@@ -13,32 +13,36 @@ import (
 	"smppbridge/store"
 )
 
-// ErrNothingToRecover means that the node has no data or can start without a recovery. Recover
-// and PlanRecovery wrap it.
+// ErrNothingToRecover means that the node has no data, or that the node can start without a
+// recovery. Recover and PlanRecovery wrap this error.
 var ErrNothingToRecover = errors.New("nothing to recover")
 
 // A RecoverReport says what Recover has found and done.
 type RecoverReport struct {
 	NodeID string // the only member of the recovered cluster
 
-	Backup    bool     // true if there is a state file but no log
-	ClusterID string   // "" if the cluster never got an id
+	Backup    bool     // there is a state file but no Raft log
+	ClusterID string   // empty for a cluster that never got an id
 	Members   []string // members of the old cluster
 	Applied   uint64   // last index in the state file
-	LogLast   uint64   // last index in the log; 0 if the log is empty
-	LastTerm  uint64   // term of the last entry; a node with a higher term has newer data, whatever its index
-	Replayed  int      // number of log entries that were missing from the state file
-	Clock     int64    // time of the last entry applied, Unix ms
+	LogLast   uint64   // last index in the log, or 0 for an empty log
+	// LastTerm is the term of the last entry. To find the node with the newest data, compare
+	// terms before indexes.
+	LastTerm uint64
+	Replayed int   // number of log entries that were missing from the state file
+	Clock    int64 // time of the last entry applied, Unix ms
 
 	Index, Term uint64        // log position at which the recovered cluster begins
 	Epoch       uint64        // counter that each recovery increments
-	Lineage     store.Lineage // random value that identifies this recovery; PlanRecovery leaves it zero
-	Leap        uint64        // how many message numbers are skipped, because the lost nodes may have used them
-	Uncertain   uint64        // number of messages that may or may not have been sent
+	Lineage     store.Lineage // random id of this recovery (not set by PlanRecovery)
+	// Leap says how many message numbers are skipped. The lost nodes may have used these
+	// numbers.
+	Leap      uint64
+	Uncertain uint64 // number of messages that may or may not have been sent
 }
 
-// PlanRecovery reports what Recover would do. It changes no data, except that it repairs the
-// log after a crash, as Start does.
+// PlanRecovery reports what Recover would do. It normally changes no data. However, like Start,
+// it repairs a Raft log that a crash has damaged.
 func PlanRecovery(cfg Config, st *store.Store) (RecoverReport, error) {
 	return newRecovery(cfg, st).run(func(*recovery) error { return nil })
 }
@@ -142,8 +146,8 @@ func decodeConfiguration(encoded []byte) (conf raft.Configuration, err error) {
 }
 
 // check returns an error if this node is not a member of the stored cluster. It also returns an
-// error if this node is the only member, because such a node can simply be started. The
-// exception is Config.Restored, which says that the data are an old copy.
+// error if this node is the only member, because such a node can simply be started. A sole
+// member may be recovered only if Config.Restored marks its data as an old copy.
 func (r *recovery) check() error {
 	if r.report.Backup {
 		return nil
@@ -164,8 +168,9 @@ func (r *recovery) check() error {
 }
 
 // carryOut performs the recovery. The switch to the new cluster is a single transaction in
-// beginEpoch. After a crash before that transaction, the node still belongs to the old cluster,
-// possibly with a higher term. After a later crash, the next start empties the old log.
+// beginEpoch. A crash before that transaction leaves the node in the old cluster, possibly with
+// a higher term. A crash after the transaction can leave the old log, which the next start
+// empties.
 func (r *recovery) carryOut() error {
 	if err := r.replay(); err != nil {
 		return err
@@ -174,7 +179,9 @@ func (r *recovery) carryOut() error {
 	if err := r.wal.SetUint64([]byte(currentTermKey), r.report.Term); err != nil {
 		return err
 	}
-	record, err := json.Marshal(guardRecord{Owner: r.cfg.NodeID}) // Set only Owner, because the other stored fields describe the old cluster.
+	// Set only Owner. The other fields of the stored guardRecord describe the old cluster and
+	// must be dropped.
+	record, err := json.Marshal(guardRecord{Owner: r.cfg.NodeID})
 	if err != nil {
 		return err
 	}
@@ -210,7 +217,9 @@ func (r *recovery) replay() error {
 		switch l.Type {
 		case raft.LogCommand:
 			e.Command = l.Data
-			if _, cmd, _ := store.Decode(l.Data); isVerify(cmd) { // Verify fails if the state has diverged. Commit the earlier entries first, so that they are kept.
+			// A Verify command fails if this node's state has diverged. Apply the earlier
+			// entries first, so that such a failure does not undo them.
+			if _, cmd, _ := store.Decode(l.Data); isVerify(cmd) {
 				if err := apply(); err != nil {
 					return err
 				}
@@ -238,15 +247,18 @@ func isVerify(cmd store.Command) bool {
 	return is
 }
 
-// beginEpoch applies the Recover command. The same transaction makes this node the only member.
-// The entry is not written to the log, so joining nodes receive it in a snapshot.
+// beginEpoch applies the store.Recover command. The same transaction makes this node the only
+// member. The command is not written to the Raft log, so joining nodes get its effects from a
+// snapshot.
 func (r *recovery) beginEpoch() error {
 	now := r.cfg.Now()
 	rep := &r.report
 	at := max(now.UnixMilli(), r.store.Clock())
 	cmd := &store.Recover{Leap: rep.Leap, DueAt: at + r.cfg.ResolveDelay.Milliseconds(), Lineage: newLineage()}
 	var entries []store.Entry
-	if need := store.Since(cmd); need > r.store.ClusterVersion() { // The Recover command needs a higher cluster version. Raising it is safe, because no other member remains.
+	// The command needs a higher cluster version. Raising the version is safe, because no other
+	// member remains.
+	if need := store.Since(cmd); need > r.store.ClusterVersion() {
 		raise := store.Encode(at, &store.Raise{Version: need})
 		entries = append(entries, store.Entry{Index: rep.Index, Term: rep.Term, Command: raise})
 		rep.Index++

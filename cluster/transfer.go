@@ -87,7 +87,7 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 	others, _ := n.otherVoters()
 	if id != "" {
 		if s, ok := n.server(id); !ok || s.Suffrage != raft.Voter {
-			return nil, refused("%s has no vote here", id)
+			return nil, refused("%s is not a voter in this cluster", id)
 		}
 		others = slices.DeleteFunc(others, func(s raft.Server) bool { return string(s.ID) != id })
 	}

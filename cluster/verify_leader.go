@@ -12,12 +12,12 @@ import (
 // subjectTerm is the request type that queries a node's current term.
 const subjectTerm = "term"
 
-// verifyLeader confirms that this node was the leader at the time of the call, and returns its
-// term. It queries the terms of the other voters. If a majority is in this node's term, no
-// other node can have won a later election.
+// verifyLeader confirms that this node was the leader at the time of the call, and returns the
+// Raft term. It asks the other voters for their current terms. If a majority still has this
+// node's term, no other node can have won a later election.
 //
-// Raft's own VerifyLeader is not suitable. It also counts non-voters, and it can hang when Raft
-// is stopped.
+// Raft's own VerifyLeader is not suitable. That method counts non-voters as well as voters, and
+// it can hang when Raft is stopped.
 func (n *Node) verifyLeader(ctx context.Context) (term uint64, err error) {
 	if term = n.leadingTerm(); term == 0 {
 		return 0, ErrNotLeader
@@ -38,7 +38,9 @@ func (n *Node) verifyLeader(ctx context.Context) (term uint64, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers := make(chan error, len(others))
-	asked := term // The goroutines read a copy, because reading the named result "term" would race with a return statement.
+	// The goroutines need a copy of the term. A return statement can overwrite the named result
+	// while they are running.
+	asked := term
 	for _, id := range others {
 		if !n.mesh.Go(func() { answers <- n.askTerm(ctx, id, asked) }) {
 			return 0, ErrShutdown
@@ -63,9 +65,9 @@ func (n *Node) verifyLeader(ctx context.Context) (term uint64, err error) {
 	return term, nil
 }
 
-// leadingTerm returns the term in which this node leads, or 0 if it does not lead. Raft cannot
-// return its term and its role atomically. So leadingTerm reads the term before and after the
-// role, and retries if the term has changed.
+// leadingTerm returns the current term if this node is the leader, and 0 otherwise. The term
+// and the role cannot be read atomically. So leadingTerm reads the term twice, and retries if
+// the two values differ.
 func (n *Node) leadingTerm() uint64 {
 	for {
 		term := n.raft.CurrentTerm()

@@ -175,7 +175,7 @@ type Credential struct {
 	CAFile      string `yaml:"ca_file"` // for smpp: PEM file with the CAs of the upstream message centres; empty = the system's CAs
 }
 
-// DefaultCallbackSecretFile is the file that the callback secret is read from if the
+// DefaultCallbackSecretFile is the default file for the callback secret. It is used if the
 // configuration sets neither "secret" nor "secret_file".
 const DefaultCallbackSecretFile = "callback_secret"
 

@@ -10,22 +10,22 @@ import (
 // A Transport configures the layers between TCP and SMPP.
 type Transport struct {
 	TLS   *tls.Config // nil disables TLS
-	Proxy Proxies     // trusted load balancers, which send a PROXY header before the TLS handshake
+	Proxy Proxies     // load balancers that may send a PROXY header
 }
 
 // Proxies lists the addresses of the load balancers that may send a PROXY protocol header, v1
 // or v2. A header from any other address is a protocol error.
 type Proxies struct {
 	From     []netip.Prefix
-	Required bool // if true, a connection from these addresses is closed unless it sends a header
+	Required bool // require a header on every connection from these addresses
 }
 
 // NewListener adds the PROXY and TLS layers of t to the connections of l. Accept never waits
 // for data from a peer. Instead, the session reads the PROXY header and performs the TLS
 // handshake, within the bind timeout.
 //
-// A connection's RemoteAddr is the load balancer's address at first. After the header is read,
-// it is the ESME's address.
+// A connection's RemoteAddr returns the load balancer's address at first. After the header is
+// read, RemoteAddr returns the ESME's address.
 func NewListener(l net.Listener, t Transport) net.Listener {
 	return &listener{Listener: l, transport: t}
 }

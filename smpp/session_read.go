@@ -67,8 +67,8 @@ func (s *Session) handle(ctx context.Context, h *Header, body []byte) {
 }
 
 // mayHandle waits for output buffer space, and then reports whether the session is still open.
-// It waits while the unwritten output exceeds half of the session's buffer limit. The other
-// half is reserved for DeliverSM, so that a flood of submits cannot block receipts.
+// It waits until at most half of the session's output buffer is in use. The other half is
+// reserved for DeliverSM, so that a flood of submits cannot block receipts.
 func (s *Session) mayHandle() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -107,9 +107,9 @@ func mayBeHalfClosed(conn net.Conn, err error) bool {
 	return can && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF))
 }
 
-// abortUnlessClosing closes the connection after a read error, unless the session is already
-// closing. In that case Session.finish has interrupted the read on purpose, and the writer
-// still needs the connection for the remaining output.
+// abortUnlessClosing closes the connection after a read error. It does nothing if the session
+// is already closing, because Session.finish then caused the error on purpose. The writer still
+// needs the connection for the remaining output.
 func (s *Session) abortUnlessClosing(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -141,7 +141,9 @@ func (s *Session) awaitAnswers() {
 	}
 	s.state = stateUnbinding
 	s.mu.Unlock()
-	s.failPending() // No deliver_sm_resp will be read now. Fail each pending deliver_sm, so that the backend can use another session.
+	// No deliver_sm_resp will be read from now on. Fail each pending deliver_sm, so that the
+	// backend can use another session.
+	s.failPending()
 	s.mu.Lock()
 	s.wakeAt = 0
 	for s.inflight > 0 && s.state == stateUnbinding && !s.timers.unbindOver {
@@ -151,8 +153,8 @@ func (s *Session) awaitAnswers() {
 
 // unsupported refuses a request that an ESME must not send. A deliver_sm gets a deliver_sm_resp
 // with an error. An outbind, an alert_notification or an unknown command gets a generic_nack
-// (SMPP 3.4, 2.3 and 4.3). The session stays open, because some clients send requests only to
-// test whether they are supported.
+// (SMPP 3.4, 2.3 and 4.3). The session stays open, because some clients probe which commands
+// the server supports.
 func (s *Session) unsupported(h *Header) {
 	id, known := h.ID.Response()
 	switch {

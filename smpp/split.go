@@ -11,14 +11,14 @@ const maxParts = 255
 
 var errTooManyParts = errors.New("the text has more than 255 parts")
 
-// SMSSize returns the maximum number of text octets in a single SMS, and in one part of a
-// multipart message. A part holds less text, because it also carries a concatenation header.
-// defaultAlphabet is the alphabet of data_coding 0. If wide is true, the header has a 16-bit
-// reference number.
+// SMSSize returns the maximum text size of a single SMS and of one part of a multipart message.
+// Both sizes are in octets. A part holds less text, because it also carries a concatenation
+// header. defaultAlphabet is the alphabet of data_coding 0. If wide is true, the header has a
+// 16-bit reference number.
 //
-// An SMS holds 140 octets, of which the header uses 6 or 7. In GSM 7-bit, it holds 160
-// characters, of which the header uses 7 or 8 (3GPP TS 23.040, 9.2.3.24.1 and 9.2.3.24.8). SMPP
-// sends each GSM character as one octet, so the result can exceed 140.
+// An SMS holds 140 octets or 160 GSM 7-bit characters. The header takes 6 or 7 octets, which
+// equals 7 or 8 GSM characters (3GPP TS 23.040, 9.2.3.24.1 and 9.2.3.24.8). SMPP sends each GSM
+// character as one octet, so the result can exceed 140.
 func SMSSize(dataCoding byte, defaultAlphabet Alphabet, wide bool) (single, part int) {
 	single, part = 140, 134
 	if a, err := alphabetOf(dataCoding, defaultAlphabet); err == nil && a == AlphabetGSM7 || dataCoding == DataCodingASCII {

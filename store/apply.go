@@ -10,8 +10,8 @@ import (
 // An Entry is an entry of Raft's log.
 type Entry struct {
 	Index, Term   uint64
-	Command       []byte // output of Encode; nil if the entry has no command
-	Configuration []byte // Raft configuration, opaque to the store; may be nil
+	Command       []byte // output of Encode, or nil for no command
+	Configuration []byte // optional Raft configuration, opaque to the store
 }
 
 // Apply calls Stage and Commit. When it returns, the changes are on disk and visible to
@@ -27,15 +27,15 @@ func (s *Store) Apply(entries []Entry) ([]Result, error) {
 	return results, nil
 }
 
-// Stage applies entries in ascending order of Index and returns one result for each. Commit
-// does not change these results. Before Commit, the changes are invisible to readers and would
-// be lost in a crash. So the Raft log must keep the entries until then. All staged entries
-// share one transaction. An entry that was already staged or applied has no effect, and its
-// result is None.
+// Stage applies entries in ascending order of Index and returns one result for each. All staged
+// entries share one transaction, which Store.Commit completes. The results are final even
+// before that commit. However, the changes are not yet visible to readers and would be lost in
+// a crash. So the Raft log must keep the entries until Commit returns. An entry that was
+// already staged or applied has no effect, and its result is None.
 //
-// Stage fails on a disk error, a malformed entry or an unknown command kind. The file then
-// keeps the state of the last Commit. Every later Stage and Commit fails, and the node must
-// stop.
+// Stage fails on a disk error, a malformed entry or an unknown command kind. The database file
+// then keeps the state of the last Commit. Every later Stage and Commit fails, and the node
+// must stop.
 //
 // Only one call of Stage, Commit or Restore runs at a time. Reads can run concurrently with
 // these calls.
@@ -123,7 +123,9 @@ func (s *Store) commit() error {
 }
 
 func (t *txn) commit() error {
-	defer t.buffers.detach() // The buffers outlive the transaction and must not keep it in memory.
+	// The buffers are reused later. Detach them, so that the transaction can be
+	// garbage-collected.
+	defer t.buffers.detach()
 	t.flush()
 	if t.err != nil {
 		return rollback(t.tx, t.err)

@@ -7,13 +7,12 @@ import (
 
 // Each node keeps a running hash of the commands that it has applied. Nodes compare their
 // hashes to detect disk errors, memory errors and bugs. The hash does not protect against
-// tampering. For each command, it covers the log index, the time, all writes and deletions, and
-// the result.
+// tampering. It covers each command's log index, time, writes, deletions and result.
 //
-// Meters (the usage of limits), daily counts and other counters are an exception. They are
-// written once per database transaction, and each node groups commands into transactions
-// differently. Hashing these writes would give each node a different hash. So their current
-// values are hashed instead, whenever the special command Mark is applied.
+// Writes to counters are not hashed. This includes meters (the usage of limits) and daily
+// message counts. Counters are written once per database transaction, and each node groups
+// commands into transactions differently. Hashing these writes would give each node a different
+// hash. Instead, the store command Mark hashes the current values of all counters.
 
 // These arbitrary odd constants come from the fractional parts of the square roots of 2, 3 and
 // 5.
@@ -47,8 +46,7 @@ func fold(h uint64, b []byte) uint64 {
 	return mix(rest^hashC, h^hashA)
 }
 
-// These constants distinguish a write from a deletion in the hash. hashChange combines them
-// with the bucket id.
+// These constants distinguish a write from a deletion in the hash.
 const (
 	hashPut = 0
 	hashDel = 1 << 8
@@ -87,6 +85,7 @@ func (t *txn) hashRest() {
 		}
 	}
 	m := t.meta
-	m.index, m.term, m.confIndex = 0, 0, 0 // Exclude these fields, because they can differ after a restore from a snapshot.
+	// Exclude these fields. They can differ between nodes after a restore from a snapshot.
+	m.index, m.term, m.confIndex = 0, 0, 0
 	t.meta.hash = fold(h, m.encode(nil))
 }

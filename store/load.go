@@ -14,7 +14,8 @@ import (
 	"smppbridge/store/internal/prefetch"
 )
 
-// A loadedState holds an open file and the in-memory state that was rebuilt from the file.
+// A loadedState holds an open database file and the in-memory state that was rebuilt from the
+// file.
 type loadedState struct {
 	file    *file
 	machine *machine
@@ -57,9 +58,9 @@ func (s *Store) load(path string) (*loadedState, error) {
 }
 
 // inspect reads the header of a file that may be damaged. It checks the file size first,
-// because reading a truncated file through its memory map would crash the process. If the
-// argument "walk" is true, inspect also reads every key in the file. This extra check is for
-// files received over the network.
+// because reading a truncated memory-mapped file would crash the process. If the argument
+// "walk" is true, inspect also reads every key in the file. This extra check is for files
+// received over the network.
 func (s *Store) inspect(path string, walk bool) (header, error) {
 	o := s.boltOptions()
 	o.ReadOnly, o.InitialMmapSize = true, 0
@@ -86,7 +87,7 @@ func (s *Store) inspect(path string, walk bool) (header, error) {
 	return h, errors.Join(err, db.Close())
 }
 
-// walkAll visits every key of every bucket and checks their order.
+// walkAll checks that the keys of every bucket are in ascending order.
 func walkAll(tx *bolt.Tx) error {
 	for id := range bucketCount {
 		c := id.find(tx).Cursor()

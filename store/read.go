@@ -70,7 +70,7 @@ func (s *Store) Attempt(id AttemptID) (Attempt, error) {
 }
 
 // AttemptByOutID looks up an API call by its OutId, the id that the bridge sent with the call.
-// The error wraps ErrNotFound if this cluster did not make the call or has purged it.
+// The error wraps ErrNotFound if this cluster has no record of the call.
 func (s *Store) AttemptByOutID(outID string) (Attempt, error) {
 	_, _, id, err := ParseOutID(outID)
 	if err != nil {
@@ -83,9 +83,9 @@ func (s *Store) AttemptByOutID(outID string) (Attempt, error) {
 	return a, err
 }
 
-// AttemptByBizID looks up an API call by its BizID, the id that the provider returned. A call
-// is no longer found once all its messages are final. The error wraps ErrNotFound if no call is
-// found.
+// AttemptByBizID looks up an API call by its BizID, the id that the provider returned. It finds
+// only calls that still have a message without a final state. The error wraps ErrNotFound if no
+// call is found.
 func (s *Store) AttemptByBizID(bizID string) (Attempt, error) {
 	s.mu.RLock()
 	var id AttemptID
@@ -137,10 +137,10 @@ func (s *Store) OutboxAccounts() []string {
 	return accounts
 }
 
-// Orphans returns the unmatched delivery reports with the given BizID. A report stays unmatched
-// if it arrives before the API response that contains its BizID. The caller should apply the
-// reports again when that response arrives. In each report, the field Orphan identifies the
-// stored copy.
+// Orphans returns the unmatched delivery reports with the given BizID. The store learns a BizID
+// from the API's response, so a report that arrives earlier cannot be matched. The caller
+// should apply the reports again when that response arrives. Each report's Orphan field holds
+// the id under which the report is stored.
 func (s *Store) Orphans(bizID string) ([]DeliveryReport, error) {
 	var ids []uint64
 	s.mu.RLock()

@@ -10,17 +10,20 @@ import (
 
 // A WaitCursor is the position at which Waiting continues. The zero WaitCursor is the start.
 type WaitCursor struct {
-	list int    // index into sendingActions; len(sendingActions) means the list of incomplete long messages
+	// list is an index into sendingActions. The value len(sendingActions) selects the
+	// incomplete long messages.
+	list int
 	last string // the last key read from that list
 }
 
-// Waiting returns an account's waiting messages for which match returns true. These messages
-// wait either to be sent or for missing parts. For an incomplete long message, it returns only
-// the part that arrived first. A Close command for that part ends the whole message.
+// Waiting returns an account's waiting messages, filtered by the function "match". These
+// messages wait either to be sent or for missing parts. An incomplete long message is
+// represented by the part that arrived first. Passing that part to the store command Close
+// gives the whole message a final state.
 //
-// Each call is one short read transaction that examines up to max(maxRecords, 1) messages. If the
-// result "more" is true, call Waiting again with the returned cursor. A message that changes
-// between two calls may be returned twice or missed.
+// Each call is one short read transaction that examines up to max(maxRecords, 1) messages. If
+// the result "more" is true, call Waiting again with the returned cursor. A message that
+// changes between two calls may be returned twice or missed.
 func (s *Store) Waiting(
 	account string, after WaitCursor, maxRecords int, match func(*Message) bool,
 ) (items []DueItem, next WaitCursor, more bool, err error) {
@@ -51,8 +54,8 @@ func (s *Store) Waiting(
 	return items, next, more, nil
 }
 
-// read returns up to limit message numbers from the current list, and advances c. The same loop
-// can read bktDue and bktParts, because the keys of both buckets end with a message number.
+// read returns the next message numbers from the current list, and advances c. The list is in
+// bktDue or bktParts. In both buckets, each key ends with a message number.
 func (c *WaitCursor) read(tx *bolt.Tx, account string, limit int) (numbers []Number) {
 	bucket, prefix := bktParts, namePrefix(account, 0)
 	if c.list < len(sendingActions) {

@@ -21,12 +21,14 @@ const maxBuffered = 1024
 // All transactions reuse the buffer's memory. The buffer has its own hash table, because a Go
 // map would allocate each key.
 type writeBuffer struct {
-	bucket *bolt.Bucket // nil if the current transaction has not used the bucket
+	bucket *bolt.Bucket // nil until the current transaction uses the bucket
 	stored walker       // reads the keys that are not in the buffer
 
 	writes []bufferedWrite
-	keys   []byte                  // memory for the keys of the writes
-	slots  [2 * maxBuffered]uint16 // hash table with linear probing; a slot holds an index into writes plus 1, or 0 if it is free
+	keys   []byte // memory for all bufferedWrite.key slices
+	// slots is a hash table with linear probing. A free slot is 0. The value i+1 refers to
+	// writes[i].
+	slots [2 * maxBuffered]uint16
 
 	deletions [][]byte // scratch list for flush
 }
@@ -91,7 +93,9 @@ func (b *writeBuffer) flush() error {
 	}
 	defer b.reset()
 	puts := b.writes[:0]
-	for _, w := range b.writes { // Deletions and puts are sorted separately. That is fast, because each list is usually in order already.
+	// Separate deletions from puts. Each list is usually in order already, so sorting two lists
+	// is fast.
+	for _, w := range b.writes {
 		if w.deleted {
 			b.deletions = append(b.deletions, w.key)
 		} else {
@@ -101,7 +105,8 @@ func (b *writeBuffer) flush() error {
 	slices.SortFunc(b.deletions, bytes.Compare)
 	slices.Reverse(b.deletions)
 	for _, key := range b.deletions {
-		// Reuse one cursor, because Bucket.Delete would allocate a new one for each key.
+		// Delete through the existing cursor. Bucket.Delete would allocate a new cursor for
+		// each key.
 		if k, _ := b.stored.cursor.Seek(key); bytes.Equal(k, key) {
 			if err := b.stored.cursor.Delete(); err != nil {
 				return err

@@ -16,8 +16,8 @@ const (
 	receiptInterval   = 2 * time.Millisecond
 )
 
-// Redeliver queues the receipts of the given messages for delivery again. After an error, the
-// result reports the progress so far.
+// Redeliver sends the receipts of the given messages again, by putting them back into the
+// outbox. After an error, the result reports the progress so far.
 func (r *Repeater) Redeliver(ctx context.Context, numbers []store.Number, o Options) (Result, error) {
 	req, err := r.begin(ctx, o)
 	if err != nil {

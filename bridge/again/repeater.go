@@ -27,18 +27,18 @@ type Options struct {
 	// messages that a dry run counted, pass the Result.EndedBy of that run. The zero value
 	// means the current time.
 	EndedBy time.Time `json:"ended_by,omitzero"`
-	Copies  bool      `json:"copies,omitempty"` // also resend messages that are themselves copies from an earlier Resend
+	Copies  bool      `json:"copies,omitempty"` // also resend the copies that an earlier Resend created
 }
 
 // A Result reports what Resend or Redeliver did. The counted items are messages for Resend, and
 // receipts for Redeliver.
 type Result struct {
 	EndedBy  time.Time      `json:"ended_by"`
-	Count    int            `json:"count"` // number of items that were sent again, or would be sent in a dry run
+	Count    int            `json:"count"` // items sent again, or only counted in a dry run
 	Segments int            `json:"segments"`
 	Cost     billing.Amount `json:"cost"`
-	Skipped  map[string]int `json:"skipped"` // number of skipped items for each reason; see SkipSentence
-	Left     map[string]int `json:"left"`    // messages not resent because of a limit; the key is the limit's name
+	Skipped  map[string]int `json:"skipped"` // number of skipped items by reason (see SkipSentence)
+	Left     map[string]int `json:"left"`    // number of messages blocked by a limit, by limit name
 }
 
 // These are the reasons to skip a message. Do not change the values, because scripts depend on
@@ -96,8 +96,8 @@ type request struct {
 	result  Result
 }
 
-// begin starts a request. It first makes this node catch up with the leader, and reloads the
-// policy and the pauses that operators have set.
+// begin starts a request. It waits until this node has caught up with the leader. It then
+// reloads the policy and the list of paused traffic.
 func (r *Repeater) begin(ctx context.Context, o Options) (*request, error) {
 	if err := r.Node.CatchUp(ctx); err != nil {
 		return nil, err
@@ -120,8 +120,8 @@ type finalMessage struct {
 	status  store.Status
 }
 
-// lookup returns message n if it is in a final state and its account exists. Otherwise it
-// counts the message as skipped and returns nil.
+// lookup returns message n. The message must have a final state, and its ESME account must
+// still exist. Otherwise lookup counts the message as skipped and returns nil.
 func (r *request) lookup(n store.Number, p *policy.Policy) (*finalMessage, error) {
 	m, s, err := store.LookupResult(r.Node.Store, n)
 	switch {

@@ -64,12 +64,13 @@ func (m *callMetrics) observe(route string, took time.Duration) {
 	m.seconds.WithLabelValues(route).Observe(took.Seconds())
 }
 
-// Values of the result label for the delivery reports that Alibaba Cloud pushes over HTTP.
+// These are the values of the "result" label for pushed delivery reports. Alibaba Cloud pushes
+// the reports over HTTP.
 const (
 	reportTaken     = "taken"     // committed to the store, or saved for a later commit
 	reportPending   = "pending"   // a report without a final state
-	reportBad       = "bad"       // an element of the pushed JSON array that is not a report
-	reportRefused   = "refused"   // not committed; Alibaba Cloud is told to retry
+	reportBad       = "bad"       // a JSON array element that is not a report
+	reportRefused   = "refused"   // not committed, so Alibaba Cloud is told to retry
 	reportForbidden = "forbidden" // the request URL lacks the correct secret
 	reportMalformed = "malformed" // a request with an unreadable body
 )
@@ -117,8 +118,8 @@ func countCommit(c *prometheus.CounterVec, n int, err error) {
 	c.WithLabelValues(result).Add(float64(n))
 }
 
-// register registers *c. If an equal collector is already registered, it stores that collector
-// in *c.
+// register registers *c. If an equal collector is already registered, *c is set to that
+// collector.
 func register[C prometheus.Collector](reg prometheus.Registerer, c *C) error {
 	if reg == nil {
 		return nil

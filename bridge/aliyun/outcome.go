@@ -15,11 +15,11 @@ type class uint8
 
 const (
 	classOK        class = iota // the API accepted the message
-	classRetry                  // not executed; retry after a backoff
-	classThrottle               // not executed, because the account made too many calls per second
-	classPermanent              // rejected permanently because of this message
-	classAccount                // rejected because of the account or the route
-	classPhone                  // the phone number reached its rate limit; retry in the next minute or hour
+	classRetry                  // not executed, and retried after a backoff
+	classThrottle               // not executed (too many API calls per second)
+	classPermanent              // the message itself is rejected permanently
+	classAccount                // rejected for a problem with the provider account or route
+	classPhone                  // over the phone number's limit for this minute or hour
 	classUncertain              // may or may not have been executed
 )
 
@@ -45,20 +45,22 @@ const (
 	codePanic          = "sdk_panic"
 
 	codePhoneLimit   = "isv.BUSINESS_LIMIT_CONTROL" // a phone number's daily limit, or an unrecognised limit
-	codePhoneMinute  = codePhoneLimit + ".minute"   // the API does not send this suffix; phoneLimitCode adds it
+	codePhoneMinute  = codePhoneLimit + ".minute"   // a suffix that phoneLimitCode adds to the API's code
 	codePhoneHour    = codePhoneLimit + ".hour"
 	codeCountOver    = "isv.MOBILE_COUNT_OVER_LIMIT"
 	codeTokenExpired = "InvalidSecurityToken.Expired"
 	codeTokenMissing = "MissingSecurityToken"
 )
 
-// A row describes how one code is handled.
+// A row describes how one result code is handled.
 type row struct {
 	code   string
 	class  class
-	ending store.Ending // final state in the receipt, if no retry is possible
+	ending store.Ending // receipt state for a message that is not retried
 	err    string       // err field of that receipt
-	status uint32       // command_status, if the submit_sm_resp is delayed until the API answers
+	// status is the command_status for an account whose submit_sm_resp waits for the API's
+	// answer.
+	status uint32
 }
 
 // These are the command_status values that the rows use (SMPP 3.4, 5.1.3).
@@ -73,7 +75,7 @@ const (
 	csThrottle = 0x58 // ESME_RTHROTTLED
 )
 
-// The type "ended" describes a finished call.
+// The type "ended" describes a finished API call.
 type ended struct {
 	action     string
 	recipients int
@@ -115,8 +117,8 @@ func lacksPermission(code string) bool {
 	return code == "isp.RAM_PERMISSION_DENY" || strings.HasPrefix(code, "Forbidden") || strings.HasPrefix(code, "NoPermission")
 }
 
-// outage reports whether a result suggests that the route is down. Every 5xx counts, regardless
-// of its code.
+// outage reports whether a result suggests that the route is down. Every HTTP 5xx response
+// counts as an outage, regardless of the result code.
 func outage(code string, status int) bool {
 	switch code {
 	case codeUnreachable, codeTLS, codeTimeout, codeConnectionLost, codeRedirected, codeBadAnswer, codeServerError:
@@ -125,9 +127,9 @@ func outage(code string, status int) bool {
 	return status >= 500 || status == 408 || status == 499
 }
 
-// phoneLimitCode returns the code for a phone number's minute, hour or daily limit. The API
-// uses one code for all three limits, so only its error message tells them apart. For example,
-// "触发分钟级流控Permits:1" means the minute limit.
+// phoneLimitCode finds out whether a phone number reached its minute, hour or daily limit, and
+// returns the matching result code. The API names the limit only in the error message. For
+// example, "触发分钟级流控Permits:1" means the minute limit.
 func phoneLimitCode(message string) string {
 	switch {
 	case strings.Contains(message, "分钟级"):
@@ -138,8 +140,8 @@ func phoneLimitCode(message string) string {
 	return codePhoneLimit
 }
 
-// windowGuard is an extra delay for a retry that waits for the next rate limit window. Without
-// it, the retry would arrive too early if the API's clock is slightly behind this node's clock.
+// windowGuard is an extra delay for a retry in the next rate limit window. The API's clock may
+// be slightly behind, so a punctual retry could still fall in the old window.
 const windowGuard = time.Second
 
 // untilWindow returns the delay until the next rate limit window. For codePhoneMinute, the

@@ -18,10 +18,9 @@ import (
 )
 
 const (
-	// maxCatalogAge is how long a catalog (see Accounts) stays in use if it cannot be fetched
-	// again. After that, the bridge assumes that the provider has approved all templates and
-	// SMS signatures (sender names). If one is not approved, the provider's API rejects the
-	// message.
+	// maxCatalogAge is how long a catalog (see Accounts) stays in use without being fetched
+	// again. After that time, the bridge treats all templates and SMS signatures (sender names)
+	// as approved. The provider's API still rejects any message that uses an unapproved one.
 	maxCatalogAge = 24 * time.Hour
 
 	// recheckInterval is how often a node checks whether a catalog has become older than maxCatalogAge.
@@ -56,9 +55,9 @@ func NewAccounts(node *state.Node, source provider.CatalogSource, reg prometheus
 	return a
 }
 
-// Missing reads the catalogs from this node's store. It returns, by provider account, the
-// templates and SMS signatures that are in the policy but that the account cannot use. Package
-// policy calls Missing before a policy takes effect. Calls must not be concurrent.
+// Missing compares a policy with the catalogs in this node's store. For each provider account,
+// it returns the templates and SMS signatures that the account cannot use. Package policy calls
+// Missing before a policy takes effect. Missing must not be called concurrently.
 func (a *Accounts) Missing(doc *configs.Policy) map[string]*policy.Missing {
 	a.metrics.init(doc)
 	known := a.read(doc, a.known.Load())
@@ -72,8 +71,8 @@ func (a *Accounts) Missing(doc *configs.Policy) map[string]*policy.Missing {
 	return all
 }
 
-// read loads the catalogs of a policy's accounts from this node's store. It reuses unchanged
-// catalogs from the previous result, because decoding is expensive.
+// read loads the catalogs of the policy's provider accounts from this node's store. Decoding is
+// expensive, so unchanged catalogs are reused from the previous result.
 func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs {
 	now := a.node.Clock()
 	next := &knownCatalogs{byAccount: map[string]*KnownCatalog{}, records: map[string][]byte{}, mismatches: map[string]map[string]mismatch{}}
@@ -91,10 +90,11 @@ func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs
 		} else if decoded, err := decodeCatalog(r.Value); err == nil {
 			k.Catalog = *decoded
 		} else {
-			a.node.Log.Error("catalog not read", "err", err)
+			a.node.Log.Error("cannot decode a stored catalog", "err", err)
 			continue
 		}
-		if k.Kind != kindOf(doc, account) { // The catalog is outdated: the account name now refers to a different provider.
+		// Skip the catalog if the account name now refers to a different provider.
+		if k.Kind != kindOf(doc, account) {
 			continue
 		}
 		k.Heeds = doc.Sync.Every > 0 && now.Sub(k.Seen) < maxCatalogAge
@@ -118,9 +118,11 @@ func (a *Accounts) Follow(ctx context.Context, current *policy.Current) error {
 		}
 		done, err := current.RecheckMissing()
 		if err != nil {
-			a.node.Log.ErrorContext(ctx, "policy not compared with the catalogs", "err", err)
+			a.node.Log.ErrorContext(ctx, "cannot compare the policy with the catalogs", "err", err)
 		}
-		if done || err != nil { // An error counts as a finished check, so that the retry waits for the next change or for recheckInterval.
+		// Record a failed check too. It is then retried only after the next change or after
+		// recheckInterval.
+		if done || err != nil {
 			checkedVersion, checkedAt = version, a.node.Steady()
 		}
 	})

@@ -17,16 +17,16 @@ type KnownCatalog struct {
 	provider.Catalog
 	Seen time.Time `json:"seen"` // when the catalog was last fetched from the provider
 	// Heeds reports whether the catalog affects routing. It is false if the policy disables
-	// fetching catalogs, or if Seen is older than maxCatalogAge.
+	// catalog updates, or if Seen is older than maxCatalogAge.
 	Heeds bool `json:"heeds"`
 }
 
-// A Status holds an Alibaba Cloud account's catalog and its differences from the current
-// policy.
+// A Status holds the catalog of a provider account, and says how the catalog differs from the
+// current policy.
 type Status struct {
 	KnownCatalog
 	Lacking Lacking  `json:"lacking"`           // templates and signatures of the policy that the account cannot send
-	Differs []string `json:"differs,omitempty"` // TemplateCodes whose text differs between account and policy
+	Differs []string `json:"differs,omitempty"` // TemplateCodes whose text differs between the catalog and the policy
 
 	// Registrations maps each signature to its known registrations at the mobile carriers. See
 	// [Status.RegistrationsOf].
@@ -58,10 +58,9 @@ func (a *Accounts) List(pol *policy.Policy) (list []Status) {
 	return list
 }
 
-// missing returns the policy's templates and signatures that the account cannot send. If the
-// catalog lists no templates at all, the check of templates is skipped, and likewise for
-// signatures. The API may have returned an empty list by mistake, and trusting that list would
-// block all messages.
+// missing returns the policy's templates and signatures that the provider account cannot send.
+// An empty template or signature list in the catalog is ignored. The API may have returned that
+// list by mistake, and trusting the list would block all messages.
 func (k *KnownCatalog) missing(doc *configs.Policy) *policy.Missing {
 	m := &policy.Missing{Templates: map[string]provider.AuditState{}, Signatures: map[string]provider.AuditState{}}
 	if !k.Heeds {
@@ -73,8 +72,8 @@ func (k *KnownCatalog) missing(doc *configs.Policy) *policy.Missing {
 	}
 	signatures := make(map[string]provider.AuditState, len(k.Signatures))
 	for _, s := range k.Signatures {
-		// A rejected signature can be submitted again and is then listed twice. Prefer the
-		// approved entry.
+		// A signature that was rejected and resubmitted is listed twice. Prefer the approved
+		// entry.
 		if old := signatures[s.Name]; old == "" || !old.Passed() {
 			signatures[s.Name] = s.State
 		}
@@ -110,8 +109,8 @@ func addMissing(missing, present map[string]provider.AuditState, name, id string
 	}
 }
 
-// differs returns the sorted codes of templates whose text at the provider differs from the
-// text in the policy. Recipients see the provider's version.
+// differs compares the template texts at the provider with the texts in the policy. It returns
+// the sorted TemplateCodes of those that differ. Recipients see the provider's text.
 func (k *KnownCatalog) differs(pol *policy.Policy) (codes []string) {
 	texts := make(map[string]string, len(k.Templates))
 	for i := range k.Templates {

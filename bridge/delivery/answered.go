@@ -36,7 +36,7 @@ const (
 	queryBytes     = 24              // request bytes per message
 	answerBytes    = 9               // answer bytes per message
 	writtenRetry   = 500 * time.Millisecond
-	forgetAfter    = 1024 // the cache must grow by at least this many sessions before forgetClosed runs again
+	forgetAfter    = 1024 // minimum number of new sessions between two runs of forgetClosed
 )
 
 // A sessionRef names a session of a node.
@@ -55,20 +55,23 @@ type remoteNodes struct {
 type remoteNode struct {
 	node         string
 	sessions     map[sessionRef]*answeredMarks
-	keptSessions int                       // number of sessions that remained after the last forgetClosed
-	wanted       map[store.Origin]*mailbox // messages to ask about, each with the mailbox that is waiting to deliver its receipt
-	asking       bool
-	failing      bool // whether the last request failed
+	keptSessions int // number of sessions that remained after the last forgetClosed
+	// wanted holds the messages to ask about. Each value is the mailbox that is waiting to
+	// deliver the message's receipt.
+	wanted  map[store.Origin]*mailbox
+	asking  bool
+	failing bool // whether the last request failed
 }
 
-// answeredMarks records which submits of a session on another node have been answered.
+// answeredMarks records which submits of one remote session have been answered.
 type answeredMarks struct {
 	upTo   uint64              // all responses up to this mark are written
 	single map[uint64]struct{} // marks of written responses after upTo
 }
 
-// responseWritten returns deliverNow if the submit_sm_resp of r's message is written or will
-// never be written. Otherwise it returns the reason to wait.
+// responseWritten decides whether receipt r must wait for its message's submit_sm_resp. It
+// returns deliverNow if that response is written or will never be written. Otherwise it returns
+// the reason to wait.
 func (c *Courier) responseWritten(m *mailbox, r *store.Receipt) decision {
 	if r.Origin.Node != c.node.ID {
 		return c.remoteNodes.responseWritten(m, r)
@@ -80,14 +83,14 @@ func (c *Courier) responseWritten(m *mailbox, r *store.Receipt) decision {
 }
 
 // responseWritten implements Courier.responseWritten for a session on another node, by querying
-// that node. If that node has restarted, it will never write the response, so the receipt does
-// not wait.
+// that node. A node that has restarted will never write the response, so the receipt need not
+// wait.
 //
-// An unreachable node could still be running and write the response later. So the receipt waits
-// until it is too late for that node to respond with ESME_ROK (see answeredWithin).
+// An unreachable node could still be running and write the response later. The receipt then
+// waits until that node's deadline for the response has passed (see answeredWithin).
 //
-// A bind that is gone from the store does not prove that its session has ended. The leader
-// removes the binds of an unreachable node, although the node's sessions may still be open.
+// The bind records in the store are not used for this decision. The leader removes the records
+// of an unreachable node, although the node's sessions may still be open.
 func (rn *remoteNodes) responseWritten(m *mailbox, r *store.Receipt) decision {
 	rn.mu.Lock()
 	defer rn.mu.Unlock()
@@ -100,7 +103,9 @@ func (rn *remoteNodes) responseWritten(m *mailbox, r *store.Receipt) decision {
 		return deliverNow
 	}
 	switch {
-	case rn.courier.node.Store.Clock() < r.QueuedAt: // the store has written the receipt to disk but not yet updated its memory, so Incarnation may be out of date
+	// The store updates its in-memory state shortly after each commit. If that state is older
+	// than the receipt, the next case could read an outdated incarnation.
+	case rn.courier.node.Store.Clock() < r.QueuedAt:
 		return awaitResponse
 	case rn.courier.node.Store.Incarnation(r.Origin.Node) != r.Origin.Incarnation:
 		return deliverNow
@@ -116,8 +121,8 @@ func (rn *remoteNodes) responseWritten(m *mailbox, r *store.Receipt) decision {
 	return awaitNode
 }
 
-// answeredWithin returns the maximum time between accepting a message of the account and
-// responding with ESME_ROK. Package accept enforces this limit.
+// answeredWithin returns an account's maximum time between accepting a message and responding
+// with ESME_ROK. Package accept enforces this limit.
 func (c *Courier) answeredWithin(system string) time.Duration {
 	most := state.AcceptTimeout + state.AnswerMargin
 	if a := c.policy.Load().Accounts[system]; a != nil && a.Ack == policy.AckSubmitted {
@@ -126,9 +131,8 @@ func (c *Courier) answeredWithin(system string) time.Duration {
 	return most
 }
 
-// hasWritten reports whether node n has confirmed that it wrote the response to the submit_sm
-// that o identifies. It also removes o.Mark from answeredMarks.single, because only one receipt
-// needs that mark.
+// hasWritten reports whether node n has confirmed writing the response to the given submit. It
+// also removes o.Mark from answeredMarks.single, because only one receipt needs that mark.
 func (n *remoteNode) hasWritten(o *store.Origin) bool {
 	marks := n.sessions[sessionRef{o.Incarnation, o.Session}]
 	switch {
@@ -210,8 +214,8 @@ func (rn *remoteNodes) noteAnswers(n *remoteNode, origins []store.Origin, answer
 		}
 		if upTo := binary.BigEndian.Uint64(said[1:]); upTo > marks.upTo {
 			marks.upTo = upTo
-			// Remove the single marks up to the new upTo. Normally hasWritten removes them, but
-			// it is not called for a receipt that another node delivers.
+			// Remove the marks that upTo now covers. Normally hasWritten removes a mark, but
+			// that does not happen when another node delivers the receipt.
 			maps.DeleteFunc(marks.single, func(mark uint64, _ struct{}) bool { return mark <= upTo })
 		}
 		if said[0] == 1 && o.Mark > marks.upTo {

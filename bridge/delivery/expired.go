@@ -12,9 +12,9 @@ import (
 // outbox. Removing more entries in one Raft command would delay submits.
 const expireBatchSize = 1000
 
-// DropExpired removes receipts and incoming messages that no ESME has fetched within the time
-// that keepFor allows. Cluster downtime does not count towards that time. Only the leader calls
-// DropExpired.
+// DropExpired removes the receipts and incoming messages that have waited too long for an ESME.
+// Courier.keepFor returns the time limit. Cluster downtime does not count towards that limit.
+// Only the leader calls DropExpired.
 func (c *Courier) DropExpired(ctx context.Context) error {
 	uptime := c.node.Uptime()
 	for _, account := range c.node.Store.OutboxAccounts() {
@@ -40,7 +40,9 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 			return fmt.Errorf("drop %d receipts: %w", len(old), err)
 		}
 		if account == store.NoOwner {
-			continue // Messages that belong to no account were already counted in the metrics when they arrived.
+			// Incoming messages without an account were already counted in the metrics when
+			// they arrived.
+			continue
 		}
 		c.node.Log.WarnContext(ctx, "dropped receipts or incoming messages that were not fetched in time",
 			"system_id", account, "count", len(old))
@@ -50,9 +52,9 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 	return nil
 }
 
-// The dropped method reports whether DropExpired has removed r from the outbox. Only the leader
-// decides when an entry expires, so an old entry may still be there. The method therefore looks
-// an old entry up in the store.
+// The method "dropped" reports whether DropExpired has removed r from the outbox. The age of r
+// is no proof, because only the leader decides when an entry expires. So if r is old enough to
+// expire, the method checks the store.
 func (c *Courier) dropped(r *store.Receipt, now time.Time) bool {
 	if now.Sub(store.FromMillis(r.QueuedAt)) <= c.keepFor(r) {
 		return false

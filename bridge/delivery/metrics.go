@@ -11,7 +11,7 @@ import (
 const (
 	incomingTaken    = "taken"    // queued for delivery to its account
 	incomingRepeated = "repeated" // duplicate of an earlier message
-	incomingNobody   = "nobody"   // belongs to no account; stored so that operators can inspect it
+	incomingNobody   = "nobody"   // belongs to no ESME account, and is stored for operators
 	incomingBad      = "bad"      // cannot be encoded as a deliver_sm
 )
 
@@ -50,7 +50,7 @@ func newDeliveryMetrics(reg prometheus.Registerer) *deliveryMetrics {
 			Help: "Receipts that this node took over from another node after receivers bound or unbound."}),
 		waiting: f.NewGauge(prometheus.GaugeOpts{
 			Name: "smppbridge_bridge_receipts_waiting_for_nodes",
-			Help: "Receipts that wait for another node to hand them over or to confirm their submit_sm_resp."}),
+			Help: "Receipts that are waiting for another node. That node must hand over the receipt, or confirm that it wrote the submit_sm_resp."}),
 		asks: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_node_questions_total",
 			Help: "Requests to other nodes about receipts, by subject and result."}, []string{"subject", "result"}),
@@ -77,7 +77,7 @@ func (m *deliveryMetrics) receipt(result string, lag time.Duration) {
 	}
 }
 
-// countIncoming counts n messages from phones that had the given result.
+// countIncoming adds n to the counter of incoming messages with the given result.
 func (m *deliveryMetrics) countIncoming(result string, n int) {
 	m.incoming.WithLabelValues(result).Add(float64(n))
 }
@@ -92,7 +92,7 @@ func (m *deliveryMetrics) countQuery(subject string, err error) {
 }
 
 // setWaiting updates the gauge of receipts that wait for another node. The gauge is a sum over
-// all accounts. *was is one account's previous count, and n is its new count.
+// all accounts. The arguments are one account's previous and new number of such receipts.
 func (m *deliveryMetrics) setWaiting(was *int, n int) {
 	m.waiting.Add(float64(n - *was))
 	*was = n

@@ -11,8 +11,7 @@ import (
 	"smppbridge/store"
 )
 
-// request converts c to a provider.Call. Which fields it fills depends on the provider of c's
-// route.
+// request converts c to a provider.Call. Some fields are set only for certain providers.
 func (c *call) request(outID string, before time.Time) provider.Call {
 	t := c.members[0].template
 	req := provider.Call{OutID: outID, Route: c.route.Name, Kind: c.route.Kind, Template: t.Code, Before: before,
@@ -31,8 +30,8 @@ func (c *call) request(outID string, before time.Time) provider.Call {
 	return req
 }
 
-// original returns the message in the form that the ESME submitted. It is used for routes that
-// send full texts instead of templates.
+// original returns the message in the form that the ESME submitted. Routes that send full texts
+// instead of templates need this form.
 func (p *plannedMessage) original() *provider.Original {
 	m := &p.Message
 	o := &provider.Original{Text: m.Text, DataCoding: m.DataCoding, International: p.routes.Account.InternationalNumber(m),
@@ -46,8 +45,8 @@ func (p *plannedMessage) original() *provider.Original {
 	return o
 }
 
-// filled replaces each ${name} in a template text with the message's value for that variable,
-// as Alibaba Cloud would.
+// filled replaces each ${name} in a template text with the message's value, as Alibaba Cloud
+// would.
 func filled(wording string, m *store.Message) string {
 	var params map[string]string
 	if json.Unmarshal([]byte(m.Params), &params) != nil { // the message has no parameters

@@ -11,14 +11,15 @@ import (
 // A provider can keep refusing some messages while it accepts others. Retries of the refused
 // messages are rate-limited, so that they do not use up the route's capacity.
 const (
-	refusedShare      = 10          // failing retries can use at most 1/refusedShare of the route's qps
-	openRetryInterval = time.Second // minimum interval between these retries while the route's circuit breaker is open or half-open
+	refusedShare = 10 // failing retries can use at most 1/refusedShare of the route's qps
+	// openRetryInterval is the minimum time between such retries while the route's circuit
+	// breaker is not closed.
+	openRetryInterval = time.Second
 )
 
-// isRefusal reports whether the provider refused a call because of a problem with the cloud
-// account or inside the provider. Such an answer does not show whether other messages would be
-// refused too. For example, isv.AMOUNT_NOT_ENOUGH (no credit) may apply only to international
-// numbers.
+// isRefusal reports whether an answer indicates a problem with the provider account or inside
+// the provider. Such an answer does not show whether other messages would be refused too. For
+// example, isv.AMOUNT_NOT_ENOUGH (no credit) may apply only to international numbers.
 func isRefusal(a *provider.Answer) bool { return a.Account || a.Declined }
 
 // wasRefused reports whether the provider refused the last attempt to send a message. It
@@ -33,8 +34,8 @@ func (s *routeStates) wasRefused(st *store.Status) bool {
 	return s.refusalErrs[st.Err]
 }
 
-// failedPhones lists distinct phone numbers whose calls have failed since the last success. It
-// holds at most circuitFailures numbers.
+// failedPhones lists the distinct destinations of the API calls that have failed since the last
+// success. It holds at most circuitFailures phone numbers.
 type failedPhones []string
 
 // add adds a phone number unless it is already present or the list is full. It reports whether
@@ -74,7 +75,9 @@ func (s *routeStates) learnRefusal(x *routeState, c *call, a *provider.Answer, n
 	}
 	switch {
 	case c.generation != x.circuit.generation:
-	case c.probe && x.circuit.exempt != exemptUnrefused: // The circuit opened because the provider was unreachable. Even a refusal shows that it is reachable again.
+	// The circuit opened because the provider was unreachable. Even a refusal shows that the
+	// provider is reachable again.
+	case c.probe && x.circuit.exempt != exemptUnrefused:
 		s.learnSuccess(x, c, a, now)
 	case p.refused || len(c.members) > 1 || p.abroad():
 		x.circuit.skip(c)
@@ -90,8 +93,9 @@ func (s *routeStates) learnRefusal(x *routeState, c *call, a *provider.Answer, n
 	}
 }
 
-// opensImmediately reports whether this one answer is enough to open the circuit. That is the
-// case for an account error on a route with the option rest_at_once.
+// opensImmediately reports whether this one answer is enough to open the circuit. The route
+// must have the option rest_at_once, and the answer must report an error of the provider
+// account.
 func (c *call) opensImmediately(a *provider.Answer) bool {
 	return c.route.RestAtOnce && a.Account && !a.BatchDenied
 }
@@ -117,7 +121,9 @@ func (s *routeStates) openCircuits(c *call, a *provider.Answer, now time.Time, e
 		if changed {
 			continue
 		}
-		if x.circuit.closed() { // An open circuit keeps its rule for which messages may bypass it.
+		// The exemption says which messages may bypass the open circuit. A circuit that is
+		// already open keeps its exemption.
+		if x.circuit.closed() {
 			x.circuit.exempt = exempt
 		}
 		if x.circuit.trip(now, a.Code) {
@@ -126,9 +132,9 @@ func (s *routeStates) openCircuits(c *call, a *provider.Answer, now time.Time, e
 	}
 }
 
-// affectedRoutes returns the routes that a failed call affects, and creates their states. An account
-// error affects all routes of the Alibaba Cloud account. Other errors affect only the call's
-// route. The caller must hold s.mu.
+// affectedRoutes returns the routes that a failed API call affects. It creates any missing
+// routeState for these routes. An error of the provider account affects all routes with that
+// account. Other errors affect only the call's route. The caller must hold s.mu.
 func (s *routeStates) affectedRoutes(c *call, a *provider.Answer) []string {
 	names := []string{c.route.Name}
 	for name, r := range s.current.Load().Routes {

@@ -13,10 +13,12 @@ import (
 // An Error is an error response of the HTTP API. Its Code is a nonzero SMPP command_status,
 // which also determines the HTTP status.
 type Error struct {
-	Code       smpp.Status
-	Message    string // may contain field names, but never field values
-	Data       any
-	RetryAfter time.Duration // value of the Retry-After header for HTTP 429 and 503; at least one second is sent
+	Code    smpp.Status
+	Message string // may contain field names, but never field values
+	Data    any
+	// RetryAfter is sent in the Retry-After header with HTTP 429 and 503. The header's value is
+	// at least one second.
+	RetryAfter time.Duration
 }
 
 func (e *Error) Error() string { return e.Message }
@@ -65,5 +67,5 @@ func WriteError(w http.ResponseWriter, err error) {
 func writeAnswer(w http.ResponseWriter, status int, a Answer[any]) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(a) // The error is ignored, because the write fails only if the client has disconnected.
+	_ = json.NewEncoder(w).Encode(a) // An error means that the client has disconnected.
 }

@@ -17,11 +17,10 @@ import (
 
 // Config configures the handler that [New] returns.
 type Config struct {
-	// Authenticate identifies the caller of a request whose body has been read. It refuses the
-	// request by returning an [*Error].
+	// Authenticate identifies the sender of a request. The handler has already read the body.
+	// To refuse the request, return an [*Error].
 	Authenticate func(r *http.Request, body []byte) (Caller, error)
-	// Ready returns nil if this node accepts messages. The handler calls it for requests to
-	// PathReady.
+	// Ready returns nil if this node accepts messages. Its result is served at PathReady.
 	Ready func() error
 	// OpenAPI is the document at PathOpenAPI.
 	OpenAPI []byte
@@ -30,9 +29,11 @@ type Config struct {
 // A Caller is the authenticated sender of a request.
 type Caller struct {
 	Account string
-	From    net.Addr // the caller's address, which is recorded if one of its messages is refused
-	Nonce   string   // unique id of a signed request; serves as the idempotency key if the body has no "ref" field
-	Done    func()   // optional; called after the answer is written
+	From    net.Addr // the caller's address, recorded with refused messages
+	// Nonce is the unique id of a signed request. It serves as the idempotency key if the body
+	// has no "ref" field.
+	Nonce string
+	Done  func() // optional function to call after the response is written
 }
 
 // A Backend holds the parts of the bridge that the handler uses.
@@ -73,7 +74,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case path == PathOpenAPI:
 		if allow(w, r, http.MethodGet, http.MethodHead) {
 			w.Header().Set("Content-Type", "application/json")
-			_, _ = w.Write(h.OpenAPI) // the write fails only if the caller has disconnected
+			_, _ = w.Write(h.OpenAPI) // An error means that the caller has disconnected.
 		}
 	case path == PathReady:
 		if allow(w, r, http.MethodGet, http.MethodHead) {
@@ -84,7 +85,8 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// allow reports whether the request has one of the methods. If not, it answers with HTTP 405.
+// allow reports whether the request uses one of the given HTTP methods. If not, allow responds
+// with status 405.
 func allow(w http.ResponseWriter, r *http.Request, methods ...string) bool {
 	if slices.Contains(methods, r.Method) {
 		return true
@@ -103,8 +105,9 @@ func (h *handler) serveReady(w http.ResponseWriter) {
 	writeAnswer(w, http.StatusOK, Answer[any]{Message: "ready"})
 }
 
-// serve authenticates a request and runs op. A disconnecting caller does not cancel op: its
-// messages may be accepted anyway, and op must then count them in the metrics.
+// serve authenticates a request and runs op. The operation continues even if the caller
+// disconnects. The request's messages may still be accepted, and op must then count them in the
+// metrics.
 func (h *handler) serve(w http.ResponseWriter, r *http.Request, op operation) {
 	body, err := readBody(w, r)
 	if err != nil {

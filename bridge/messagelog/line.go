@@ -22,7 +22,7 @@ const (
 // line this way is several times faster than using slog.
 type line []byte
 
-// appendLine appends the line of a message. README.md describes the fields.
+// appendLine appends the log line for a message. README.md describes the fields.
 func appendLine(b []byte, m *store.FinalMessage, traceID string) []byte {
 	status := uint8(statusGivenUp)
 	if m.Ending == store.EndDelivered {
@@ -64,8 +64,8 @@ func (l line) time(name string, unixMilli int64) line {
 	return append(l[:len(l)-1], '.', byte('0'+ms/100), byte('0'+ms/10%10), byte('0'+ms%10), 'Z', '"', ',')
 }
 
-// text appends a string, unless it is empty. Clients and providers supply some of the strings,
-// so characters that could control a terminal are escaped. Invalid UTF-8 becomes U+FFFD.
+// text appends a string field. Empty values are omitted. Values can come from clients or
+// providers, so control characters are escaped. Invalid UTF-8 becomes U+FFFD.
 func (l line) text(name, v string) line {
 	if v == "" {
 		return l

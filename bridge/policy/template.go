@@ -18,13 +18,14 @@ type Template struct {
 	configs.Template
 	ClassRules     configs.Class  // settings of the template's class
 	AllowedNumbers AllowedNumbers // allowed destinations
-	PhoneLimits    []store.Rule   // limits per phone number; empty = no limit
+	PhoneLimits    []store.Rule   // optional limits per phone number
 	hours          configs.Hours  // sending hours
 	promotion      bool           // true for marketing messages, which Alibaba Cloud rejects at night
 }
 
-// edgeGuard is the margin around the boundary between two rate limit windows, in ms. A call
-// within the margin counts in both windows, because Alibaba Cloud's clock may differ from ours.
+// edgeGuard is the margin around the boundary between two rate limit windows, in ms. An API
+// call within the margin counts in both windows, because Alibaba Cloud's clock may differ from
+// ours.
 const edgeGuard = int64(time.Second / time.Millisecond)
 
 // These errors explain why a phone number is refused. They never contain the number.
@@ -33,7 +34,7 @@ var (
 	errAmbiguous        = errors.New("the API would mistake this international destination for a mainland number")
 )
 
-// AllowedNumbers says to which numbers a template may be sent.
+// AllowedNumbers says which phone numbers may receive a template.
 type AllowedNumbers uint8
 
 // These values correspond to the policy key "numbers" of templates and classes.
@@ -59,15 +60,15 @@ func allowedNumbers(t *configs.Template, class *configs.Class) AllowedNumbers {
 	return NumbersMainland
 }
 
-// check refuses a phone number that the template does not allow. mainland is true for a number
-// in mainland China.
+// check refuses a phone number that the template does not allow. The second argument says
+// whether the number is in mainland China.
 //
-// The API would reject some of these numbers itself (isv.DOMESTIC_NUMBER_NOT_SUPPORTED), but
-// only after the bridge has accepted the message.
+// Alibaba Cloud's API rejects some of these numbers too (isv.DOMESTIC_NUMBER_NOT_SUPPORTED),
+// but the bridge has accepted the message by then.
 //
-// The API treats any 11 digits that start with 13 to 19 as a mainland number. A North American
-// number can have this form, so its message could reach a stranger in China. Such a number is
-// therefore allowed only with an international template, which never reaches the mainland.
+// A North American number can look like a mainland number: 11 digits that start with 13 to 19.
+// The API could then send the message to a stranger in China. Such a number is therefore
+// allowed only with an international template, which never reaches the mainland.
 func (n AllowedNumbers) check(phone string, mainland bool) error {
 	switch {
 	case n == NumbersMainland && !mainland, n == numbersInternational && mainland:
@@ -81,17 +82,17 @@ func (n AllowedNumbers) check(phone string, mainland bool) error {
 // checkNumber checks that template t allows the phone number of the long message m. The
 // template of a long message is known only after its parts are joined.
 //
-// If the stored number does not show whether it is in mainland China, checkNumber parses the
-// submitted address again. If that fails because the account's settings have changed, the check
-// is skipped.
+// The stored phone number does not always show the country. checkNumber then parses the
+// submitted address again. Parsing can fail after the account's settings have changed, and the
+// check is then skipped.
 func (a *Account) checkNumber(t *Template, m *store.Message) error {
 	if mainland, certain := storedAsMainland(m); certain {
 		return t.AllowedNumbers.check(m.Phone, mainland)
 	}
 	_, mainland, err := a.readAddress(m.Dest)
 	if a.TON1 == "" && a.formOf(m.Dest) == formAmbiguous && a.evidence.shown() == formsMixed {
-		// This account sends TON 1 numbers both with and without a country code, so the country
-		// is unknown.
+		// If the account sends TON 1 numbers both with and without a country code, an ambiguous
+		// number must be refused.
 		return &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errMixedTON}
 	}
 	if err != nil {

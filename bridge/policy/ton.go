@@ -12,11 +12,12 @@ import (
 
 // In SMPP, type of number (TON) 1 means that an address begins with its country code. The SMS
 // gateway Kannel follows this rule and removes the "+", so 13105550123 is a phone in
-// California. Other clients set TON 1 on every address. For them, the same digits are a phone
-// in mainland China. The account option ton_1 selects the interpretation. If the option is not
-// set, the bridge infers it from the account's other addresses; see ton_evidence.go.
+// California. Other clients set TON 1 on every address. For those clients, the same digits are
+// a phone in mainland China. The account option ton_1 selects the interpretation. Without that
+// option, the bridge infers the interpretation from the account's other addresses (see
+// ton_evidence.go).
 
-// errMixedTON is the error for an ambiguous address if the account has sent TON 1 addresses
+// errMixedTON refuses an ambiguous address. It is used for accounts that send TON 1 addresses
 // both with and without a country code.
 var errMixedTON = errors.New("destination with TON 1 may be in mainland China or North America, and the account has no ton_1")
 
@@ -24,9 +25,9 @@ var errMixedTON = errors.New("destination with TON 1 may be in mainland China or
 type tonForm uint32
 
 const (
-	formNational      tonForm = 1 << iota // a mainland number without 86 that cannot be read as North American
+	formNational      tonForm = 1 << iota // a mainland number without 86, invalid in North America
 	formInternational                     // a mainland number with 86
-	formAmbiguous                         // either a mainland number without 86, or a North American number with country code 1
+	formAmbiguous                         // valid as both a mainland and a North American number
 
 	formsMixed = formNational | formInternational
 )
@@ -52,8 +53,8 @@ func (a *Account) formOf(to store.Address) tonForm {
 }
 
 // fitsNorthAmerica reports whether a mainland mobile number is also valid in the North American
-// Numbering Plan. It checks the plan's rules instead of a list of area codes. With an outdated
-// list, a number with a new American area code would be mistaken for a Chinese one.
+// Numbering Plan. It checks the plan's rules, because a list of area codes would become
+// outdated. A new American number would then be mistaken for a Chinese one.
 func fitsNorthAmerica(digits string) bool {
 	area, exchange := digits[1:4], digits[4:7]
 	reserved := area[1] == '9' || area[1:] == "11" || area[:2] == "37" || area[:2] == "96"
@@ -61,10 +62,10 @@ func fitsNorthAmerica(digits string) bool {
 }
 
 // readAddress is like readPhone, but uses the account's interpretation of TON 1. The
-// interpretation comes from the option ton_1, or else from the addresses that the account
-// submitted earlier. Without either, an ambiguous address is read as international, as SMPP
-// specifies. It can then be used only with a template for international numbers; see
-// [AllowedNumbers.check].
+// interpretation comes from the option ton_1, or else from the account's earlier addresses. If
+// the interpretation is unknown, an ambiguous address is read as international, as SMPP
+// specifies. Such an address needs a template for international numbers (see
+// [AllowedNumbers.check]).
 func (a *Account) readAddress(to store.Address) (phone string, mainland bool, err error) {
 	abroad := false
 	switch form := a.formOf(to); {
@@ -98,8 +99,8 @@ func (a *Account) isMainland(m *store.Message) bool {
 	return mainland
 }
 
-// storedAsMainland reports whether a message is for mainland China, using only its stored
-// fields. The result is not certain if the client submitted 11 digits that look like a mainland
+// storedAsMainland reports whether a message is for mainland China, using only the fields of m.
+// The second result is false if the client submitted just 11 digits that look like a mainland
 // number.
 func storedAsMainland(m *store.Message) (mainland, certain bool) {
 	if !provider.IsMainlandMobile(m.Phone) {
@@ -139,8 +140,8 @@ func (a *Account) IsRecipient(to store.Address, m *store.Message) bool {
 	return to.Addr == m.Dest.Addr && !errors.Is(err, errMixedTON)
 }
 
-// DistinctNumber returns a form of the phone number that is unique across countries. If the
-// template is international and the number looks like a mainland number, it adds a "+".
+// DistinctNumber returns a form of the phone number that is unique across countries. With an
+// international template, a number that looks like a mainland number gets a leading "+".
 func (t *Template) DistinctNumber(phone string) string {
 	if t.AllowedNumbers == numbersInternational && provider.IsMainlandMobile(phone) {
 		return "+" + phone

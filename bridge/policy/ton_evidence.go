@@ -26,27 +26,27 @@ const (
 // accounts use TON 1.
 const recallMessages = 20_000
 
-// End users type their own numbers, so a client occasionally sends a number in the other form.
-// The score tonEvidence.lead tells such exceptions from a real change. Each number in the usual
-// form adds 1, and each exception subtracts strayWeight. Exceptions are ignored while the score
-// is at least strayWeight. The score is capped at maxScore, so four exceptions in a row always
-// reduce it to 0.
+// A client occasionally sends a phone number in an unusual form, because end users type their
+// own numbers. A score (tonEvidence.lead) distinguishes such exceptions from a real change.
+// Each number in the account's usual form adds 1, and each exception subtracts strayWeight.
+// Exceptions are ignored while the score is at least strayWeight. Four exceptions in a row
+// reduce even the highest score to 0.
 const (
 	strayWeight = 50
 	maxScore    = 4 * strayWeight
 )
 
-// A tonEvidence holds the address forms that an account has sent with TON 1. New evidence
-// applies on this node immediately. It is committed in the background, so that it reaches other
-// nodes and survives restarts. Account.evidence is nil until the account's policy comes into
-// force.
+// A tonEvidence holds the address forms that an ESME account has sent with TON 1. This node
+// uses a new observation immediately. The observation is also committed in the background, so
+// that it reaches other nodes and survives restarts. Account.evidence is nil until the
+// account's policy comes into force.
 type tonEvidence struct {
 	node    *state.Node
 	account string
 	seen    atomic.Uint32 // the set of tonForms that this process has seen
-	lead    atomic.Int32  // this node's score; positive for formNational, negative for formInternational
-	warned  atomic.Uint32 // warnings already logged, with one bit for each result of tonEvidence.shown
-	plusOne atomic.Bool   // whether this process has seen a destination with +1 from the account
+	lead    atomic.Int32  // score, positive for formNational and negative for formInternational
+	warned  atomic.Uint32 // warnings already logged, one bit per tonForm value
+	plusOne atomic.Bool   // this process has seen a destination with +1
 }
 
 // attachEvidence copies the evidence from the current policy to the accounts of p. The caller
@@ -66,8 +66,8 @@ func (c *Current) attachEvidence(p *Policy) {
 }
 
 // recallEvidence examines the newest stored messages to learn how each account uses TON 1. The
-// registry can lack this information after a crash, or after an upgrade from a version that did
-// not record it. Valid numbers could then be refused.
+// registry can lack this information after a crash or an upgrade. Without the information,
+// valid phone numbers could be refused.
 func (c *Current) recallEvidence(p *Policy) {
 	numbers, err := store.NewestNumbers(c.node.Store, recallMessages)
 	if err != nil {
@@ -95,13 +95,15 @@ func (a *Account) LearnTON(to store.Address, templateCode string) {
 		return
 	}
 	if t := a.templateByCode[templateCode]; form == formNational && t != nil && t.AllowedNumbers == numbersInternational {
-		return // the template is only for foreign numbers, so this must be a mistyped North American number
+		// The template is only for foreign numbers. So the address must be a mistyped North
+		// American number, and is not used as evidence.
+		return
 	}
 	a.evidence.add(form)
 }
 
-// add records the form of an address. It warns once if the account's form is still unknown, and
-// once if the account uses both forms.
+// add records the form of an address. It logs a warning if the account's form is still unknown,
+// or if the account uses both forms. Each warning is logged only once.
 func (e *tonEvidence) add(form tonForm) {
 	switch form {
 	case formNational:
@@ -115,7 +117,7 @@ func (e *tonEvidence) add(form tonForm) {
 		return
 	}
 	if shown := e.shown(); e.isAmbiguous(shown) && setOnce(&e.warned, 1<<shown) {
-		reason := "no number has shown yet how the account uses TON 1"
+		reason := "all phone numbers that the account has sent with TON 1 are ambiguous"
 		if shown == formsMixed {
 			reason = "the account sends mainland numbers without 86, and also numbers with 86 or +1"
 		}
@@ -152,7 +154,7 @@ func (e *tonEvidence) reading() tonForm {
 	return shown
 }
 
-// setOnce sets a bit, and reports whether this call changed it.
+// setOnce sets a bit, and reports whether the bit was clear before.
 func setOnce(set *atomic.Uint32, bit uint32) bool {
 	return set.Load()&bit == 0 && set.Or(bit)&bit == 0
 }
@@ -189,8 +191,8 @@ func (e *tonEvidence) recorded() (forms tonForm) {
 // both (formsMixed) or none.
 //
 // An account that has sent a number with +1 may also send North American numbers without the
-// "+", so assuming formNational is risky. For such an account, the result is formsMixed instead
-// of formNational until the score reaches strayWeight.
+// "+". Assuming formNational is then risky. So formNational is reported as formsMixed until the
+// account's score reaches strayWeight.
 func (e *tonEvidence) shown() tonForm {
 	if e == nil {
 		return 0

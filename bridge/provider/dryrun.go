@@ -8,16 +8,16 @@ import (
 	"smppbridge/store"
 )
 
-// CodeDryRun takes the place of the provider's result code if a message was only simulated.
-// This happens for accounts with the option dry_run.
+// CodeDryRun is the result code of a message whose sending was only simulated. Sending is
+// simulated for ESME accounts with the option dry_run.
 const CodeDryRun = "DRYRUN"
 
 // ErrCodeDelivered is the err field in the receipt of a delivered message.
 const ErrCodeDelivered = "000"
 
-// DryRun is a Sender that simulates the API calls of accounts with the option dry_run. It
-// passes all other calls to the embedded Sender. Its Find method reports every simulated
-// message as delivered.
+// DryRun is a Sender that simulates the API calls of ESME accounts with the option dry_run. It
+// passes all other calls to the embedded Sender. DryRun.Find reports every simulated message as
+// delivered.
 type DryRun struct{ Sender }
 
 // Send implements Sender.

@@ -8,24 +8,29 @@ import (
 	"strings"
 )
 
-// These constants define how much traffic to one prefix is suspected to be SMS pumping fraud. A
-// prefix is a country code or a block of 10,000 phone numbers. The baseline is an account's
-// usual traffic. An account is "learning" until it has a baseline. README.md explains the
-// values. After changing one, measure the error rates again with TestErrorRates.
+// These constants are the thresholds for suspecting SMS pumping fraud. They apply to an ESME
+// account's traffic to one prefix. A prefix is a country code or a block of 10,000 phone
+// numbers. The baseline is an account's usual traffic. An account is "learning" until it has a
+// baseline. README.md explains the values. After changing a value, measure the error rates
+// again with TestErrorRates.
 const (
-	shortMargin = 100 // number of messages per prefix that is always allowed in 15 minutes
-	longMargin  = 200 // number of messages per prefix that is always allowed in 6 hours
+	shortMargin = 100 // messages per prefix that are always allowed in 15 minutes
+	longMargin  = 200 // messages per prefix that are always allowed in 6 hours
 	peakFactor  = 3   // Traffic may reach this multiple of the baseline.
 
-	peerRank      = 12 // Each block is compared with the account's 12th busiest block.
-	peerFactor    = 5
-	activeMinutes = 3 // A block is checked only if it had traffic in this many recent minutes, because a mailing list sorted by number causes harmless short bursts.
+	peerRank   = 12 // Each block is compared with the account's 12th busiest block.
+	peerFactor = 5
+	// A block is checked only if it had traffic in at least activeMinutes recent minutes.
+	// Shorter bursts are harmless, and occur when a mailing list is sorted by phone number.
+	activeMinutes = 3
 
 	learningDays   = 3
-	learningFactor = 5    // The margins of a learning account are multiplied by this factor.
-	learningShare  = 0.25 // while an account is learning, each country's margin grows by this fraction of the busiest country's traffic
+	learningFactor = 5 // multiplies the margins of a learning account
+	// A learning account gets an extra margin for each country. The extra margin is this
+	// fraction of the busiest country's traffic.
+	learningShare = 0.25
 
-	trustMinutes = dayMinutes // how long a prefix is exempt from checks after its pause ends
+	trustMinutes = dayMinutes // how long a prefix stays unchecked after a pause
 )
 
 // A suspect is a prefix whose traffic exceeds its limit.
@@ -38,13 +43,12 @@ type suspect struct {
 type comparison struct {
 	main     *prefix // the country with the most traffic in the baseline
 	peer     level   // traffic level of the block whose rank is peerRank
-	learning bool    // true if the account has no baseline yet
+	learning bool    // the account has no baseline yet
 }
 
-// suspects returns the prefixes that exceed their limits. The account's home country and its
-// main (busiest) country are never suspected as a whole, but their blocks can be. Any other
-// country is suspected if it still exceeds its limit without the traffic of its suspected
-// blocks.
+// suspects returns the prefixes that exceed their limits. The traffic of a suspected block does
+// not count towards its country's limit. In the account's home country and main (busiest)
+// country, only blocks can be suspected.
 func (t *traffic) suspects(home string) (list []suspect) {
 	var busy []*prefix
 	for _, p := range t.Prefixes {
@@ -131,10 +135,10 @@ func (t *traffic) pause(p *prefix) {
 	p.Paused = true
 }
 
-// resume ends the pause of a prefix and exempts the prefix from checks for a day. The traffic
-// of a resumed block could push its whole country over the limit, so the country is exempted
-// too. The home country and the main (busiest) country need no exemption, because they are
-// never paused as a whole.
+// resume ends the pause of a prefix and exempts the prefix from checks for a day. A resumed
+// block could push its whole country over the limit, so the country is exempted too. The home
+// country and the main (busiest) country are not exempted. They are never paused as a whole
+// anyway.
 func (t *traffic) resume(p *prefix, home string) {
 	p.Paused, p.TrustedUntil = false, t.Minute+trustMinutes
 	if country := t.prefix(countryOf(p.Digits)); country.Digits != home && country != t.compare(home).main {

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	maxStep    = 10.0 // one update moves at most this percentage of the traffic between routes
-	minPercent = 2.0  // a route that performs worse than the others still keeps this percentage of the traffic
+	maxStep    = 10.0 // maximum percentage of the traffic that one update moves
+	minPercent = 2.0  // percentage of the traffic that a poor route keeps
 )
 
 // These are the values of Share.Verdict.
@@ -37,8 +37,7 @@ type Decision struct {
 	Shares  []Share   `json:"shares"`
 }
 
-// A Share is one route's percentage of the traffic, with the delivery statistics that justify
-// it.
+// A Share holds one route's percentage of the traffic and the route's delivery statistics.
 type Share struct {
 	Route      string  `json:"route"`
 	Percent    float64 `json:"percent"`
@@ -59,8 +58,8 @@ func (d *Decision) share(route string) *Share {
 	return nil
 }
 
-// decide computes the next decision from the old decision and the measured results. It returns
-// a Decision without shares if none is needed, for example if only one route is in use. The
+// decide computes the next decision from the old decision and the measured results. The result
+// has no shares if the traffic need not be divided, for example with a single route. The
 // allowed routes must be sorted by priority.
 func decide(old Decision, allowed []*policy.Route, results map[string]*series) Decision {
 	var routes []*policy.Route
@@ -83,8 +82,8 @@ func decide(old Decision, allowed []*policy.Route, results map[string]*series) D
 	return next
 }
 
-// judge compares each route with the others. It adds one Share per route to d, with the verdict
-// and the statistics but without a percentage.
+// judge compares each route with the others, and adds one Share per route to d. It sets all
+// fields of the Share except Percent.
 func (d *Decision) judge(routes []*policy.Route, results map[string]*series) {
 	all := make([]series, len(routes))
 	for i, r := range routes {
@@ -131,8 +130,8 @@ func weightPercents(routes []*policy.Route) (percents []float64) {
 }
 
 // continueFrom copies each route's percentage from the old decision, as a starting point. A new
-// route starts with the percentage that its weight in the policy gives it. The share of a
-// removed route goes to the remaining routes, in proportion to their weights.
+// route's percentage comes from its weight in the policy. The share of a removed route goes to
+// the remaining routes, in proportion to their weights.
 func (d *Decision) continueFrom(old Decision, weights []float64) {
 	keptWeight, removed := 0.0, 100.0
 	for i, s := range d.Shares {
@@ -163,7 +162,9 @@ func (d *Decision) targets(weights []float64) []float64 {
 			betterWeight += weights[i]
 		}
 	}
-	if betterWeight == 0 { // No route has the verdict Better. Either all are equal, or each is worse than some other route.
+	// It is possible that no route has the verdict Better. All routes can be equal, or each can
+	// be worse than some other route.
+	if betterWeight == 0 {
 		return weights
 	}
 	for i, s := range d.Shares {

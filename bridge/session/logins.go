@@ -23,8 +23,8 @@ func NewLogins(now func() time.Time) *Logins {
 }
 
 // Verify returns nil if the password matches the argon2id hash. It returns
-// policy.RefusedPassword for a wrong password. It returns policy.RefusedPairLocked for every
-// kind of lockout, whether of the user, the address or both.
+// policy.RefusedPassword for a wrong password. It returns policy.RefusedPairLocked if the user,
+// the address or their combination is locked out.
 func (l *Logins) Verify(ctx context.Context, name string, addr netip.Addr, hash, password string) error {
 	from := source{account: name, network: policy.NewHTTPPeer(addr, false).Network()}
 	trusted := l.lockout.trusts(from)

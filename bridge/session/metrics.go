@@ -16,10 +16,11 @@ type metrics struct {
 }
 
 // The cluster keeps a record of each bind. If these records differ from this node's sessions,
-// the node corrects the difference. The "result" label of rebinds_total says how.
+// the node corrects the difference. These values of the "result" label in rebinds_total name
+// the kind of correction.
 const (
 	rebindKept   = "kept"   // a session's missing record was restored
-	rebindClosed = "closed" // a session was unbound because its account was at the bind limit
+	rebindClosed = "closed" // a session over the account's bind limit was unbound
 	rebindSwept  = "swept"  // a bind record without a session was removed
 )
 

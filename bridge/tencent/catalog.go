@@ -58,7 +58,7 @@ func (c *Client) readList(ctx context.Context, r *route, action string, internat
 		switch {
 		case failure == nil:
 		case failure.apiCode == "FailedOperation.MissingTemplateList", failure.apiCode == "FailedOperation.MissingSignatureList":
-			return nil // The API reports an empty list with these error codes.
+			return nil // These error codes only mean that the list is empty.
 		case failure.lacksPermission():
 			return fmt.Errorf("%s: %w: %w", action, provider.ErrCatalogDenied, failure)
 		default:

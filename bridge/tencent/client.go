@@ -83,7 +83,7 @@ func New(cfg Config) *Client {
 // HasCredentials reports whether the Client has a key file with this name.
 func (c *Client) HasCredentials(name string) bool { return c.cfg.Keys[name] != nil }
 
-// SetRoutes replaces all routes without interrupting running calls. If it returns an error, the
+// SetRoutes replaces all routes. API calls in progress are not interrupted. After an error, the
 // old routes stay in use.
 func (c *Client) SetRoutes(list []configs.Route) error {
 	routes := make(map[string]*route, len(list))
@@ -120,7 +120,8 @@ func (c *Client) prepareRoute(cfg *configs.Route) (*route, error) {
 	if err != nil {
 		return nil, err
 	}
-	for code, rule := range rules { // Create each counter now, so that Prometheus sees the first error as an increase from 0.
+	// Create each counter now, so that Prometheus sees the first error as an increase from 0.
+	for code, rule := range rules {
 		c.calls.WithLabelValues(s.name, string(rule.class), code)
 	}
 	return &route{s, httpcall.New(httpcall.Config{Proxy: proxy, Timeout: s.timeout, ConnectTimeout: connectTimeout})}, nil

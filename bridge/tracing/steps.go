@@ -15,11 +15,15 @@ const maxLinks = 8
 
 // A message holds the data that is needed to build the later spans of a traced message.
 type message struct {
-	root    store.Number // message that owns the submit span (for a long message, one of its parts); 0 = not traced
+	// root is the message that has the submit span. For a long message, root is one of the
+	// parts. The value 0 means that the message is not traced.
+	root    store.Number
 	parent  Parent
 	account string
 	call    *call // the latest API call, or nil
-	since   int64 // start of the current wait, for the delivery report or for the deliver_sm_resp; Unix ms
+	// This is when the current wait began, in Unix ms. The message waits either for a delivery
+	// report or for a deliver_sm_resp.
+	since int64
 }
 
 // A call is an API call with at least one traced message.
@@ -28,7 +32,7 @@ type call struct {
 	route   string
 	begun   int64
 	size    int
-	spans   []ids // call spans of the traced messages; at most maxLinks entries
+	spans   []ids // one span per traced message, up to maxLinks
 }
 
 // A callCounter counts the messages of the latest API call. One counter is enough, because the
@@ -57,7 +61,8 @@ func (t *Tracer) Adopt(n store.Number, echo string) {
 	if p := fromEcho(echo); p != "" {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		t.remember(n).parent = Parent(strings.Clone(string(p))) // copy p, so that it does not keep the message's text in memory
+		// p shares memory with the message's text. Clone p, so that the text can be freed.
+		t.remember(n).parent = Parent(strings.Clone(string(p)))
 	}
 }
 
@@ -73,9 +78,13 @@ func (t *Tracer) Observe(s store.Step) {
 	switch {
 	case m.root == 0:
 	case s.Kind == store.StepAccepted && s.Parts > 0 && s.Part == 0:
-		m.root = 0 // A reassembled long message has no submit span. It takes over the trace of a part below.
+		// A reassembled long message has no submit span. The ReasonJoined case below gives it
+		// the trace of one part.
+		m.root = 0
 	case s.Reason == store.ReasonSecondOf:
-		m.root = 0 // The bridge created this SMS as a backup for a slow one, so there is no submit span.
+		// The bridge itself created this SMS to repeat a delayed one, so there is no submit
+		// span.
+		m.root = 0
 	case s.Reason == store.ReasonJoined:
 		if whole := t.remember(s.Whole); whole.root == 0 || whole.root == s.Whole {
 			*whole = *m
@@ -103,12 +112,13 @@ func (t *Tracer) beginCall(m *message, s *store.Step) {
 	}
 }
 
-// exportStep exports a span if s is an API answer, a final state or the result of a receipt.
+// exportStep exports a span for three kinds of steps: an API answer, a final state and a
+// receipt delivery.
 func (t *Tracer) exportStep(m *message, s *store.Step) {
 	switch {
 	case s.Kind == store.StepAnswer && m.call != nil && m.call.attempt == s.Attempt:
 		t.add(t.callSpan(m, s))
-		m.call = nil // prevents a second span for this call if a late answer arrives
+		m.call = nil // A late answer must not create a second span.
 	case s.Kind == store.StepEnded && s.Whole == 0:
 		t.add(t.endSpan(m, s))
 	case s.Kind == store.StepReceipt:

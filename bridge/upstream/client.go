@@ -16,7 +16,7 @@ import (
 )
 
 // A Sink receives delivery reports and incoming messages from upstream message centres. It also
-// receives each submit_sm_resp that arrives after its timeout. *bridge.Bridge implements Sink.
+// receives the late responses to submits that have timed out. *bridge.Bridge implements Sink.
 type Sink interface {
 	provider.Sink
 	provider.Settler
@@ -26,7 +26,7 @@ type Sink interface {
 type Config struct {
 	Log        *slog.Logger          // nil disables logging
 	Registerer prometheus.Registerer // nil disables metrics
-	Now        func() time.Time      // clock for receipts and incoming messages; defaults to time.Now
+	Now        func() time.Time      // clock for receipts and incoming messages (default time.Now)
 	// Dial connects to a message centre. The default uses TCP.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 }
@@ -37,7 +37,7 @@ type Client struct {
 	cfg     Config
 	log     *slog.Logger
 	metrics *metrics
-	changed chan struct{} // capacity 1; signals that the routes have changed
+	changed chan struct{} // signals that the routes have changed
 
 	mu     sync.Mutex // serializes SetRoutes
 	routes atomic.Pointer[map[string]*route]
@@ -107,7 +107,7 @@ func (c *Client) SetRoutes(routes []Route) error {
 // Has reports whether there is a route of that name.
 func (c *Client) Has(route string) bool { return (*c.routes.Load())[route] != nil }
 
-// Run keeps all routes bound until ctx ends. It then waits for calls in flight, unbinds, and
+// Run keeps all routes bound until ctx ends. It then waits for pending submits, unbinds, and
 // returns ctx's error.
 func (c *Client) Run(ctx context.Context) error {
 	if c.sink.Load() == nil {

@@ -28,14 +28,13 @@ func (l *Log) SetUint64(key []byte, value uint64) error {
 	return nil
 }
 
-// A runningStable is the stable store that Raft uses while it runs. If writing the term fails,
-// it hides the error from Raft. Otherwise Raft would panic, and the process would die before it
-// has answered its SMPP clients.
+// A runningStable is the stable store for a running Raft instance. It hides any error from
+// writing the term. Raft would panic on such an error, and the process would die before
+// answering its SMPP clients.
 //
-// The error is recorded in Options.Fault, and the node soon stops Raft. Until then Raft uses a
-// term that is not on disk. This is safe, because Set and StoreLogs fail from then on. The node
-// can neither vote nor acknowledge entries in that term, so losing the term at a restart does
-// no harm.
+// The error is recorded in Options.Fault, and the node soon stops Raft. In the meantime, Raft
+// uses a term that is not on disk. This is safe, because Set and StoreLogs always fail after
+// the error. The node can therefore neither vote nor acknowledge entries in that term.
 type runningStable struct{ *Log }
 
 // StableStore returns the stable store to pass to raft.NewRaft. While Raft is not running, use

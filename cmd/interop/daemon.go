@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-// Credentials of the `smppbridged dev` account that may send any text.
+// `smppbridged dev` has an account with these credentials. The account may send any text.
 const (
 	account  = "test"
 	password = "secret"
@@ -28,7 +28,7 @@ const (
 type daemon struct {
 	cmd    *exec.Cmd
 	log    string // path of the log file
-	smpp   string // its SMPP address
+	smpp   string // the daemon's SMPP address
 	ledger string // URL of the simulator's list of sent messages
 }
 

@@ -54,7 +54,7 @@ type tracker struct {
 	mu      sync.Mutex
 	waiting map[string]bool // whether each message_id still lacks its receipt; guarded by mu
 	resps   int             // number of submit_sm_resp events; guarded by mu
-	changed chan struct{}   // signals a new event; capacity 1
+	changed chan struct{}   // signals a new event
 }
 
 func newTracker(emit func(event)) *tracker {

@@ -48,7 +48,7 @@ func playGoSMPP(ctx context.Context, j job, emit func(event)) error {
 	return f.events.receipts(ctx)
 }
 
-// conns creates the connections that f.job needs. The second result is the one to use for
+// conns creates the connections that f.job needs. The second result is the connection for
 // submits.
 func (f *fiorix) conns() ([]smpp.ClientConn, submitter) {
 	addr := fmt.Sprintf("%s:%d", f.job.Host, f.job.Port)
@@ -109,7 +109,9 @@ func (f *fiorix) submit(tx submitter, m message) error {
 	switch m.Form {
 	case "parts":
 		return f.submitParts(tx, m.Name, sm)
-	case "payload": // The text goes in the TLV. The library takes data_coding from sm.Text, so that becomes an empty UCS-2 text.
+	// Move the text into the message_payload TLV. The library derives data_coding from sm.Text,
+	// so set that field to an empty UCS-2 text.
+	case "payload":
 		sm.TLVFields = pdutlv.Fields{pdutlv.TagMessagePayload: sm.Text.Encode()}
 		sm.Text = pdutext.UCS2("")
 	}

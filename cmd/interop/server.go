@@ -56,7 +56,8 @@ func startServer(ctx context.Context, cmd *exec.Cmd, port int) (*server, error) 
 
 // stop sends SIGTERM and waits for the program to exit.
 func (s *server) stop() error {
-	s.ending.Do(func() { _ = s.cmd.Process.Signal(syscall.SIGTERM) }) // The error is ignored, because the program may have exited already.
+	// The error is ignored, because the program may have exited already.
+	s.ending.Do(func() { _ = s.cmd.Process.Signal(syscall.SIGTERM) })
 	<-s.ended
 	return s.err
 }

@@ -33,7 +33,7 @@ func (w *wire) checkCounts(records []record) error {
 	names, got := commandNames(), w.counts()
 	for id, n := range want {
 		if got[id] < n {
-			return fmt.Errorf("%d %s (0x%08x), want at least %d", got[id], names[id&^response], id, n)
+			return fmt.Errorf("got %d %s (0x%08x), want at least %d", got[id], names[id&^response], id, n)
 		}
 	}
 	if got[submitSM] == 0 || got[deliverSM] == 0 {
@@ -42,8 +42,8 @@ func (w *wire) checkCounts(records []record) error {
 	return nil
 }
 
-// checkAnswers checks that each request has exactly one response with its sequence_number. A
-// missing response to enquire_link or unbind is allowed, because some clients disconnect
+// checkAnswers checks that each request has exactly one response with the same sequence_number.
+// A missing response to enquire_link or unbind is allowed, because some clients disconnect
 // without waiting.
 func (w *wire) checkAnswers() error {
 	type key struct {
@@ -84,7 +84,9 @@ func (w *wire) checkMessages(records []record) error {
 	}
 	for _, rec := range records {
 		for _, m := range rec.messages {
-			if m.status != statusOK { // PDUs are matched by destination, and all refused messages have the same one.
+			// Skip refused messages. They all have the same destination, so their PDUs cannot
+			// be told apart.
+			if m.status != statusOK {
 				continue
 			}
 			if err := checkForm(m, to[m.To]); err != nil {
@@ -101,7 +103,7 @@ const udhi = 0x1
 func checkForm(m message, got []*wirePDU) error {
 	if m.Form == "parts" {
 		if len(got) < 2 {
-			return fmt.Errorf("%d submit_sm, want one for each of several parts", len(got))
+			return fmt.Errorf("got %d submit_sm, want several parts", len(got))
 		}
 	} else if len(got) != 1 {
 		return fmt.Errorf("%d submit_sm, want 1", len(got))
@@ -128,7 +130,9 @@ func checkForm(m message, got []*wirePDU) error {
 // message_id. A receipt that was not requested is an error.
 func (w *wire) checkReceipts() error {
 	type request struct{ stream, seq int64 }
-	asked := map[request][]bool{} // whether each pending request wants a receipt; a list, because the client gosmpp reuses sequence numbers
+	// Record whether each pending request wants a receipt. One key can have several requests,
+	// because the client gosmpp reuses sequence numbers.
+	asked := map[request][]bool{}
 	waiting := map[string]bool{}
 	version := map[int64]int64{} // interface_version by connection
 	for i := range w.pdus {
@@ -164,7 +168,7 @@ func (w *wire) checkReceipts() error {
 	}
 	for id, waits := range waiting {
 		if waits {
-			return fmt.Errorf("no receipt of %s", id)
+			return fmt.Errorf("no receipt for message %s", id)
 		}
 	}
 	return nil
@@ -182,14 +186,14 @@ func (p *wirePDU) receipt(version int64) (id string, err error) {
 	tlv := p.text("smpp.receipted_message_id")
 	switch {
 	case version < 0x34 && any:
-		return "", fmt.Errorf("TLVs for a client of version %#x", version)
+		return "", fmt.Errorf("the receipt has TLVs, but the client's interface_version is %#x", version)
 	case version >= 0x34 && tlv != f[1]:
 		return "", fmt.Errorf("the id %s in the text differs from receipted_message_id", f[1])
 	}
 	return f[1], nil
 }
 
-// checkStandardTLVs checks that the daemon sends no vendor-specific parameters, which crash
+// checkStandardTLVs checks that the daemon sends no vendor-specific TLVs. Such TLVs crash
 // python-smpplib.
 func (w *wire) checkStandardTLVs() error {
 	for _, p := range w.pdus {

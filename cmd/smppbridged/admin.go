@@ -88,7 +88,7 @@ func (n *node) serveHTTP(name, listen string, srv *http.Server) (net.Addr, error
 	return l.Addr(), nil
 }
 
-// started wraps h so that it refuses requests until startup is complete.
+// started returns a handler that refuses requests until startup is complete, and then calls h.
 func (n *node) started(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if !n.up.Load() {
@@ -120,8 +120,8 @@ func (n *node) readyz(w http.ResponseWriter, _ *http.Request) {
 	writeJSON(w, http.StatusOK, answer)
 }
 
-// warning describes problems that leave the node ready, such as a wrong clock. It returns "" if
-// there are none.
+// warning describes problems that do not affect readiness, such as a wrong clock. It returns ""
+// if there are none.
 func (n *node) warning() string {
 	if err := errors.Join(n.cluster.AddressFault(), n.cluster.ClockFault(), n.expiry.fault()); err != nil {
 		return err.Error()
@@ -179,5 +179,5 @@ func writeJSON(w http.ResponseWriter, code int, v any) {
 	w.WriteHeader(code)
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
-	_ = enc.Encode(v) // This fails only if the client has disconnected.
+	_ = enc.Encode(v) // An error means that the client has disconnected.
 }

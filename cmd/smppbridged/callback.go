@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// subjectSpool identifies the request that asks another node to store a copy of a push. A
-	// push is a provider's HTTP request with delivery reports or incoming messages. The other
-	// node's response is empty.
+	// A provider sends delivery reports and incoming messages in HTTP requests, called pushes.
+	// A subjectSpool request asks another node to store a copy of a push. The other node's
+	// response is empty.
 	subjectSpool = "spool"
 	// callbackRead is the timeout for reading a push. It prevents a slow sender from keeping a
 	// connection open.
@@ -25,11 +25,10 @@ const (
 	spoolWithin = 500 * time.Millisecond
 )
 
-// startCallback starts the listener for pushes. A push is an HTTP request in which a provider
-// sends delivery reports or incoming messages.
+// startCallback starts the HTTP listener for pushes from providers.
 //
-// It also starts the spool, which stores pushes on disk. The spool runs even if the listener is
-// off, because it stores copies for other nodes.
+// It also starts the spool, which stores pushes on disk. The spool runs even without a
+// listener, because other nodes send it copies of their pushes.
 func (n *node) startCallback(context.Context) error {
 	pushes, err := n.startSpool()
 	if err != nil || n.opts.Callback.Listen == "" {

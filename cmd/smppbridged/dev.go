@@ -27,11 +27,13 @@ var devPolicy string
 
 type devFlags struct {
 	smpp, tls, http, callback, cluster, sim, data string
-	node                                          int // node number in a local cluster, starting at 1; 0 for a single node
+	node                                          int // number in a local cluster, or 0 for a single node
 	api, webhook                                  string
-	apiAnyPort                                    bool // true if --api was not given; a free port then replaces a busy default port
-	paused                                        bool
-	logLevel                                      string
+	// apiAnyPort lets the HTTP API use a free port when the default port is busy. It is true
+	// unless --api was given.
+	apiAnyPort bool
+	paused     bool
+	logLevel   string
 }
 
 func newDev() *cobra.Command {
@@ -136,9 +138,11 @@ func devOptions(f devFlags, sim string) (options, error) {
 	cfg.DataDir = f.data
 	cfg.SMPP.Listen, cfg.HTTP.Listen, cfg.Callback.Listen, cfg.Cluster.Listen = f.smpp, f.http, f.callback, f.cluster
 	cfg.SMPP.TLS.Listen = f.tls
-	cfg.API = configs.API{Listen: f.api, Insecure: true} // Allow plain HTTP on any address, so that the node can run in a container.
-	cfg.SMPP.MaxUnboundPerAddress = cfg.SMPP.MaxUnbound  // Lift the limit per IP address, because all local clients share one.
-	cfg.Policy = configs.NodePolicy{Follow: true}        // The policy is built in, so there is no policy file.
+	// Allow plain HTTP on any address, so that the node can run in a container.
+	cfg.API = configs.API{Listen: f.api, Insecure: true}
+	// All local clients have the same IP address, so lift the limit per address.
+	cfg.SMPP.MaxUnboundPerAddress = cfg.SMPP.MaxUnbound
+	cfg.Policy = configs.NodePolicy{Follow: true} // The policy is built in, so there is no policy file.
 	cfg.DrainTime = configs.Duration(5 * time.Second)
 	return options{
 		Node:           cfg,

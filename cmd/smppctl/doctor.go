@@ -25,7 +25,7 @@ const doctorHelp = `Check configuration, clock, ports, certificates, keys, DNS, 
 Each problem comes with advice. The node may be running or not. No SMS is sent.
 
 FILE defaults to ` + serviceConfig + `. If CREDENTIALS_DIRECTORY is not set,
-the command looks for the service's secrets beside FILE. Use sudo, so that it can read them.
+the command looks for the service's secrets beside FILE. Use sudo for access to the secrets.
 
 The command exits with 1 if a check fails. Warnings do not change the exit code.`
 
@@ -42,7 +42,8 @@ func newDoctor() *cobra.Command {
 				return errors.New("--timeout must be at least 1s")
 			}
 			if o.File = cmp.Or(append(args, serviceConfig)...); o.File == serviceConfig {
-				o.User, _ = user.Lookup("smppbridge") // User stays nil if this system user does not exist.
+				// The error is ignored. If the system user does not exist, o.User stays nil.
+				o.User, _ = user.Lookup("smppbridge")
 			}
 			findings := doctor.Run(cmd.Context(), o)
 			if err := cmp.Or(cmd.Context().Err(), printChecks(cmd.OutOrStdout(), findings, asJSON)); err != nil {

@@ -26,13 +26,13 @@ func newDrain() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "drain",
 		Short: "Move a node's clients and leadership to other nodes",
-		Long: `Prepare the node at --http for a stop, and wait until it is empty.
+		Long: `Prepare the node at --http for a stop, and wait until its clients have left.
 
 Its /readyz fails at once, and it hands over the leadership. After --grace, it closes the ports of
 SMPP and the HTTP API, and unbinds its sessions. Submits that are under way are still accepted.
 
-The node keeps its vote. It stays drained until "smppctl undrain" or a restart, also after Ctrl-C
-or a timeout of this command.`,
+The node keeps its vote. It stays drained until "smppctl undrain" or a restart, even if this
+command is interrupted or times out.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd.Context(), cmd.OutOrStdout()) },
 	}
@@ -48,7 +48,7 @@ func (f *drainFlags) run(ctx context.Context, out io.Writer) error {
 	err := f.node.Ask(ctx, http.MethodPost, "/v1/drain", adminapi.DrainRequest{GraceMS: f.grace.Milliseconds(), Force: f.force}, &d)
 	switch {
 	case adminapi.HasStatus(err, http.StatusNotFound):
-		return errors.New("the node's version does not support drain: restart the node without it")
+		return errors.New("the node's version does not support drain: restart the node without draining it")
 	case adminapi.HasStatus(err, http.StatusConflict):
 		return fmt.Errorf("%w; start or undrain another node first, or use --force", err)
 	case err != nil:

@@ -43,8 +43,8 @@ func (l *linter) audit() {
 }
 
 // smppFallbacks finds the fallback templates that work without Alibaba Cloud's approval. An
-// account uses its fallback template for texts that match no other template. No approval is
-// needed if every account that uses the template can send it through an SMPP route.
+// ESME account uses its fallback template for texts that match no other template. A fallback
+// template needs no approval if all its accounts can send it through an SMPP route.
 func smppFallbacks(p *configs.Policy) map[string]bool {
 	works := map[string]bool{}
 	for i := range p.Accounts {

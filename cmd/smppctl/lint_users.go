@@ -37,8 +37,8 @@ func newTemplateUsers(accounts []configs.Account) *templateUsers {
 	return u
 }
 
-// allShared reports whether every pair of templates is assumed to have a common user. That is
-// the case if one account may use all templates, or if the policy has no accounts.
+// allShared reports whether the method "share" is true for every pair of templates. That is the
+// case if some account may use all templates. It is also assumed for a policy without accounts.
 func (u *templateUsers) allShared() bool { return len(u.accounts) == 0 || len(u.unrestricted) > 0 }
 
 // share reports whether any account may use both templates.

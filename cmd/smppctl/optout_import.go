@@ -121,7 +121,7 @@ func (f *optOutFlags) addList(cmd *cobra.Command, numbers []numberlist.Number) e
 		}
 		n, err := f.change(cmd.Context(), req)
 		if err != nil {
-			return fmt.Errorf("lines %d to %d, with %d numbers: %w; the lines before are on the list, and it is safe to import the file again",
+			return fmt.Errorf("lines %d to %d, with %d numbers: %w; the earlier lines were imported, and it is safe to import the file again",
 				chunk[0].Line, chunk[len(chunk)-1].Line, len(chunk), err)
 		}
 		changed += n

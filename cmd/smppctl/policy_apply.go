@@ -21,8 +21,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// applyTimeout is the timeout of a request that applies a policy. It is long because the node
-// must check the policy, commit it, and wait until the members have loaded it.
+// applyTimeout is the timeout of a request that applies a policy. It is long because the
+// request waits until all members have loaded the policy.
 const applyTimeout = 2 * time.Minute
 
 // errPolicyConflict is returned if the cluster's policy changed after the diff was shown.
@@ -95,7 +95,9 @@ func (f *applyFlags) add(cmd *cobra.Command) {
 }
 
 func (f *applyFlags) run(cmd *cobra.Command, path string) error {
-	if cmd.Flags().Changed("first") && f.request.First == "" { // An unset shell variable can make --first empty. Refuse this, because the change would apply to all accounts instead of one.
+	// An unset shell variable can make --first empty. Refuse an empty value, because the change
+	// would then apply to all accounts.
+	if cmd.Flags().Changed("first") && f.request.First == "" {
 		return errors.New("--first needs a system_id")
 	}
 	doc, err := readPolicyText(path)
@@ -107,7 +109,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	version, err := f.change(cmd)
 	if version != 0 && base != nil && version != *base && !f.dryRun {
 		if err := updateVersionLine(path, *base, version); err != nil {
-			printWarnings(cmd, []string{fmt.Sprintf("set the version in the first line to %d: %v", version, err)})
+			printWarnings(cmd, []string{fmt.Sprintf("cannot update the first line of the policy file to version %d: %v", version, err)})
 		}
 	}
 	return err
@@ -150,9 +152,9 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 	return done.Version, printApplied(out, done)
 }
 
-// updateVersionLine updates the version number in the first line of a policy file. It
-// overwrites the file in place to preserve its owner, mode and links. It truncates the file
-// only after writing, so a full disk cannot leave the file empty.
+// updateVersionLine updates the version number in the first line of a policy file. The file is
+// overwritten in place, so it keeps its owner, mode and links. It is truncated only after the
+// write, so a full disk cannot leave it empty.
 func updateVersionLine(path string, from, to uint64) error {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return err
@@ -192,7 +194,9 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answe
 	defer cancel()
 	err = f.node.Post(ctx, "/v1/policy", req, &answer)
 	switch {
-	case adminapi.HasStatus(err, http.StatusConflict): // A concurrent policy change is only one cause of status 409. The history shows whether there was such a change.
+	// Status 409 has several causes. Read the policy history to see whether the cause was a
+	// concurrent change.
+	case adminapi.HasStatus(err, http.StatusConflict):
 		var h adminapi.PolicyHistory
 		if req.Base != nil && f.node.Ask(ctx, http.MethodGet, "/v1/policy/history", nil, &h) == nil &&
 			len(h.Versions) > 0 && h.Versions[0].Version != *req.Base {
@@ -207,7 +211,7 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answe
 // confirm asks a question and reports whether the answer is "yes".
 func confirm(cmd *cobra.Command, question string) bool {
 	fmt.Fprint(cmd.OutOrStdout(), question, " (yes) ")
-	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // The error is ignored, because a missing answer counts as "no".
+	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // After a read error, an empty answer counts as "no".
 	return strings.TrimSpace(line) == "yes"
 }
 

@@ -6,8 +6,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// write is the session's writer goroutine. It sends all submits and responses that are ready in
-// a single Write call.
+// write is the session's writer goroutine. It combines all ready submits and responses into a
+// single Write call.
 func (b *bind) write() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -118,9 +118,10 @@ func (b *bind) putLocked(out []byte, now time.Duration, r request) []byte {
 	return b.run.texts.appendTo(out, r.seq, r.key)
 }
 
-// hasRoomLocked reports whether the window has room for another submit. The argument begun is
-// true if the write buffer already holds a PDU. If the run has no fixed send rate, a new buffer
-// is started only when 1/8 of the window is free. Each Write call then carries several submits.
+// hasRoomLocked reports whether the window has room for another submit. The argument says
+// whether the write buffer already holds a PDU. In a load test without a fixed rate, a new
+// buffer starts only when 1/8 of the window is free. Each Write call then carries several
+// submits.
 func (b *bind) hasRoomLocked(begun bool) bool {
 	room := b.run.window - b.unanswered
 	if begun || b.run.schedule.timed() {
@@ -129,8 +130,8 @@ func (b *bind) hasRoomLocked(begun bool) bool {
 	return room >= max(1, b.run.window/8)
 }
 
-// replyLocked queues a response. The reader goroutine wakes the writer later, after it has
-// handled all received PDUs.
+// replyLocked queues a response. The reader goroutine wakes the writer after handling all
+// received PDUs.
 func (b *bind) replyLocked(id smpp.CommandID, st smpp.Status, seq uint32) {
 	if id == smpp.DeliverSMRespID {
 		b.replies = smpp.Append(b.replies, st, seq, &emptyDeliverResp)

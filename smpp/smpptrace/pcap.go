@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// serverPort is SMPP's registered port. Trace files always show it as the server's port,
-// whichever port the server really uses.
+// serverPort is SMPP's registered port. Trace files show this port even if the server listens
+// on another one.
 const serverPort = 2775
 
 // Trace files use these placeholder addresses for the server, and for an ESME that has no IP
@@ -27,7 +27,7 @@ const (
 	fileHeadLen   = 24
 	packetHeadLen = 16
 	tcpHeadLen    = 20
-	maxSegment    = 32 << 10 // maximum TCP payload; must fit in an IP packet of 64 KiB
+	maxSegment    = 32 << 10 // maximum TCP payload, well below the IP packet limit
 	maxFlows      = 4096
 )
 
@@ -72,7 +72,7 @@ func newPcap(w io.Writer, limit int64) (*pcap, error) {
 // noteRoom is the number of bytes reserved for the summary at the end of the file.
 const noteRoom = 1 << 10
 
-// write writes one PDU. If the file would exceed its size limit, it writes nothing and returns
+// write writes one PDU. If the PDU would make the file too large, nothing is written and ok is
 // false.
 func (p *pcap) write(r *record, pdu []byte) (ok bool, err error) {
 	f := p.flows[r.session]
@@ -106,9 +106,9 @@ func (p *pcap) flush() error {
 	return err
 }
 
-// open starts a flow with a TCP handshake. To limit memory use, it forgets all earlier flows
-// when their number reaches maxFlows. A session that is still active then gets a new flow with
-// its next PDU.
+// open starts a flow with a TCP handshake. To limit memory use, all flows are forgotten when
+// there are maxFlows of them. A session that is still active then gets a new flow with its next
+// PDU.
 func (p *pcap) open(r *record) *flow {
 	if len(p.flows) >= maxFlows {
 		clear(p.flows)
@@ -117,7 +117,9 @@ func (p *pcap) open(r *record) *flow {
 	if f.client.Addr().Is6() {
 		f.server = netip.AddrPortFrom(server6, serverPort)
 	}
-	p.isn += 0x00010001 // A new value lets Wireshark distinguish connections that use the same port.
+	// A new initial sequence number lets Wireshark distinguish connections that use the same
+	// port.
+	p.isn += 0x00010001
 	f.clientNext, f.sentNext = p.isn+1, p.isn+0x7F000001
 	p.segment(r.time(), f.client, f.server, tcp{f.clientNext - 1, 0, flagSYN, nil})
 	p.segment(r.time(), f.server, f.client, tcp{f.sentNext - 1, f.clientNext, flagSYN | flagACK, nil})

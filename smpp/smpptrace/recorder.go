@@ -14,8 +14,8 @@ import (
 
 // Errors of Recorder.
 var (
-	// ErrBusy is returned by Start while a trace runs, and by Open for the file of the running
-	// trace.
+	// ErrBusy is returned by Start while a trace is running. Open returns it for the file of
+	// the running trace.
 	ErrBusy = errors.New("a trace is running")
 	// ErrInvalid is returned by Start for an invalid filter, time or size.
 	ErrInvalid = errors.New("cannot be traced")
@@ -40,7 +40,7 @@ type Recorder struct {
 	closed   bool               // guarded by mu
 	last     *Trace             // guarded by mu; the running or most recent trace
 	cancel   context.CancelFunc // guarded by mu; stops the trace in Recorder.last
-	finished chan struct{}      // guarded by mu; closed when Recorder.last has ended and its file is complete
+	finished chan struct{}      // guarded by mu; closed when that trace's file is complete
 }
 
 // NewRecorder returns a Recorder for the sessions of a server. The trace files are stored in
@@ -74,8 +74,8 @@ func (r *Recorder) Run(ctx context.Context) error {
 	return nil
 }
 
-// Start starts a trace and returns its status. If another trace is running, it returns the
-// status of that trace and ErrBusy.
+// Start starts a trace and returns its status. If another trace is running, Start returns that
+// trace's status and ErrBusy.
 func (r *Recorder) Start(f Filter, o Options) (Status, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -152,8 +152,8 @@ func (r *Recorder) Stop() {
 	<-done
 }
 
-// StopFile stops the running trace only if it writes the named file. It reports whether it
-// stopped the trace.
+// StopFile stops the trace that is writing the named file. It reports whether there was such a
+// trace.
 func (r *Recorder) StopFile(name string) bool {
 	r.mu.Lock()
 	ours := r.runsLocked() && r.last.Status().File == name

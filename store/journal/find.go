@@ -14,7 +14,9 @@ import (
 type pagePosition struct {
 	day    Day
 	number int64 // number of the last returned message
-	since  int64 // start of the searched period in Unix ms; keeps a default start the same on all pages
+	// This is the start of the searched period, in Unix ms. The default start depends on the
+	// current time, so later pages reuse the first page's value.
+	since int64
 }
 
 const positionFormat = "%d.%d.%d"
@@ -42,9 +44,9 @@ func (q *Query) position() (p pagePosition, err error) {
 
 // Find returns one page of the matching messages, newest first.
 //
-// The journal imports changes in the background, so it can lag behind. For the first page, Find
-// waits up to two seconds for that import. If this is not enough, Page.Missing lists the period
-// that is not imported yet.
+// The journal imports message changes in the background, so it can lag behind. For the first
+// page, Find waits up to two seconds for the journal to catch up. Page.Missing lists any period
+// that is still not imported.
 func (j *Journal) Find(ctx context.Context, q Query) (Page, error) {
 	after, err := q.position()
 	if err != nil {

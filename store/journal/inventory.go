@@ -16,7 +16,7 @@ import (
 // An Inventory lists the content of one node's journal. The journal is the message history,
 // with one SQLite file per day.
 type Inventory struct {
-	Position Position     `json:"position"`  // the journal has imported the Raft log at least up to this entry
+	Position Position     `json:"position"`  // last Raft entry that is known to be imported
 	FirstDay Day          `json:"first_day"` // oldest day within the retention period
 	Days     []DaySummary `json:"days"`      // oldest first
 	Missing  []Gap        `json:"missing"`
@@ -24,13 +24,15 @@ type Inventory struct {
 
 // A DaySummary describes a day file.
 type DaySummary struct {
-	Day      Day               `json:"day"`
-	Bytes    int64             `json:"bytes"`
-	Messages int64             `json:"messages"`
-	Open     int64             `json:"open"`            // messages without a final state
-	Erased   int64             `json:"erased"`          // rows whose phone number was erased
-	Digest   string            `json:"digest"`          // hash of the counts table
-	Imported map[string]uint64 `json:"imported"`        // index of the last log entry that changed this day, keyed by the id of its Raft log (lineage)
+	Day      Day    `json:"day"`
+	Bytes    int64  `json:"bytes"`
+	Messages int64  `json:"messages"`
+	Open     int64  `json:"open"`   // messages without a final state
+	Erased   int64  `json:"erased"` // rows whose phone number was erased
+	Digest   string `json:"digest"` // hash of the day's message counts
+	// Imported holds the index of the last Raft entry that changed this day. The key is the id
+	// (lineage) of the Raft log.
+	Imported map[string]uint64 `json:"imported"`
 	Error    string            `json:"error,omitempty"` // why the file cannot be read or written
 }
 
@@ -132,9 +134,9 @@ func (inv *Inventory) lacks(period Gap) []Gap {
 	return gapsWithin(mergeGaps(append([]Gap{{Until: inv.FirstDay.Start()}}, inv.Missing...)), period)
 }
 
-// overlooked reports whether theirs, a day in another node's journal, contains a Raft log entry
-// that this journal has skipped. This happens if this node's file for that day was deleted, or
-// if this node missed a late receipt for a message of that day.
+// overlooked reports whether another node's day file contains a Raft entry that this journal
+// has skipped. For example, this node's file may have been deleted, or this node may have
+// missed a late receipt.
 func (inv *Inventory) overlooked(theirs DaySummary) bool {
 	own := inv.day(theirs.Day)
 	for lineage, index := range theirs.Imported {
@@ -145,8 +147,9 @@ func (inv *Inventory) overlooked(theirs DaySummary) bool {
 	return false
 }
 
-// compare returns the number of equal days, and the days that differ. It skips a day if either
-// journal has a gap in that day, or if the journals have imported different log entries for it.
+// compare returns the number of equal days and a list of the differing days. It skips days on
+// which either journal has a gap. It also skips days for which the journals have imported
+// different Raft entries.
 func (inv *Inventory) compare(other *Inventory) (same int, different []Day) {
 	for _, own := range inv.Days {
 		switch theirs, day := other.day(own.Day), own.Day.period(); {

@@ -20,37 +20,39 @@ const (
 	defaultRetention = 155 * 24 * time.Hour
 
 	// importEvery is the interval between imports. Steps (events of a message) are first
-	// appended to log files. An import copies them into SQLite, with one database file per day.
-	// Most messages reach their final state within one interval, so their rows are written only
-	// once.
+	// appended to log files. An import copies the steps into SQLite, with one database file per
+	// day. Most messages reach their final state within one interval, so their rows are written
+	// only once.
 	importEvery = time.Minute
 
-	// After each log file, the import pauses for pauseFactor times the time that the file took.
-	// So the import uses at most 5% of one CPU. It does not pause if at least maxBacklog bytes
-	// are waiting.
+	// The import pauses after each log file, so that it uses at most 5% of one CPU. The pause
+	// is the file's import time multiplied by pauseFactor. There is no pause if at least
+	// maxBacklog bytes are waiting.
 	pauseFactor = 19
 	maxBacklog  = 10 << 30
 )
 
 // Config configures a Journal. Only Dir is required.
 type Config struct {
-	Dir       string        // created with mode 0700; only one process may use it
-	Retention time.Duration // how long a day file is kept after the day ends; default 155 days
+	Dir       string        // created with mode 0700, for use by one process only
+	Retention time.Duration // how long past days are kept (default 155 days)
 
 	// Cost returns the cost of the SMS segments that a provider has accepted. If it returns an
 	// error, the day's import is retried later.
 	Cost func(policyVersion uint64, template, route string, segments int) (int64, error)
 	// Text returns the SMS text to store for a step. If the function is nil, no text is stored.
 	Text func(*store.Step) string
-	// Hidden reports whether searches must omit a message because its phone number was erased
-	// (see package forget). It is called for each message found, so it must be fast.
+	// Hidden reports whether searches must omit a message. This applies to messages whose phone
+	// number was erased (see package forget). The function is called for each message found, so
+	// it must be fast.
 	Hidden func(phone string, accepted time.Time) bool
-	// Outboxes gives access to the receipts that clients have not received yet. Searches with
-	// Filter.Receipt need it.
+	// Outboxes gives access to the receipts that clients have not received yet. The field is
+	// needed for searches with Filter.Receipt.
 	Outboxes Outboxes
 
-	Now        func() time.Time
-	ClockFault func() error // if it reports a wrong clock, old day files are not removed
+	Now func() time.Time
+	// While ClockFault reports a wrong clock, old day files are not removed.
+	ClockFault func() error
 	Log        *slog.Logger
 	Registerer prometheus.Registerer
 }
@@ -65,7 +67,7 @@ type Journal struct {
 	metrics  *importMetrics
 	catchUp  catchUp
 
-	turn   chan struct{} // a lock that guards changes to the day files and to the progress record
+	turn   chan struct{} // lock for changing the day files and the progress record
 	faults sync.Map      // maps a Day to the error of its last import
 }
 
@@ -98,7 +100,8 @@ func Open(cfg Config) (_ *Journal, err error) {
 	return j, nil
 }
 
-// Close closes the files. Run must have returned. Waiting steps are imported after the next Open.
+// Close closes the journal's files. Call it only after Journal.Run has returned. Waiting steps
+// are imported after the next Open.
 func (j *Journal) Close() error {
 	j.catchUp.close()
 	return errors.Join(j.steps.close(), j.closeIdle(true))
@@ -140,11 +143,12 @@ func (j *Journal) Run(ctx context.Context) error {
 	}
 }
 
-// Sync imports all steps that were appended before the call. Run does not have to be running.
-// If ctx ends, Sync first finishes the log file that it is importing. After an error, Pending
-// returns the period that is not imported yet.
+// Sync imports all steps that have been appended so far. It also works without Journal.Run. If
+// ctx ends, Sync finishes the current log file before returning. After an error,
+// Journal.Pending returns the period that is not imported yet.
 //
-// Sync does not fail if a day file cannot be written. Faults and Missing report such a day.
+// Sync returns no error for a day file that cannot be written. The methods Faults and Missing
+// report such a day.
 func (j *Journal) Sync(ctx context.Context) error {
 	return importFiles(ctx, j, j.steps.cut(true), func(time.Duration) {})
 }

@@ -16,8 +16,8 @@ type ledgerPageBody struct {
 	Next    int64   `json:"next"` // value of "since" for the next request
 }
 
-// controlHandler serves the control API under /sim/, which the package comment describes. It
-// has no authentication, because the simulator is a test tool.
+// controlHandler serves the control API under /sim/ (see the package comment). This API has no
+// authentication, because the simulator is a test tool.
 func (s *Server) controlHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /sim/faults", func(w http.ResponseWriter, _ *http.Request) {
@@ -145,5 +145,5 @@ func decodeStrictly(w http.ResponseWriter, r *http.Request, v any) bool {
 
 func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json;charset=utf-8")
-	_ = json.NewEncoder(w).Encode(v) // the error is ignored, because a disconnected client cannot be told
+	_ = json.NewEncoder(w).Encode(v)
 }

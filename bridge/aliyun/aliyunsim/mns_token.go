@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// These are the values of the parameter MessageType of QueryTokenForMnsQueue. MNS is Alibaba
+// The API action QueryTokenForMnsQueue accepts these values as its MessageType. MNS is Alibaba
 // Cloud's message queue service.
 const (
 	kindReports = "SmsReport"
@@ -21,7 +21,7 @@ type mnsToken struct {
 	expires       time.Time
 }
 
-// mnsTokens maps AccessKey IDs to issued tokens.
+// mnsTokens maps AccessKey IDs to the issued credentials.
 type mnsTokens struct {
 	mu    sync.Mutex
 	byID  map[string]mnsToken // guarded by mu
@@ -80,7 +80,7 @@ func (s *Server) queryTokenForMnsQueue(c *call) (answer, *apiError) {
 		MessageTokenDTO dto
 	}{codeOK, codeOK, c.id, dto{id, given.secret, given.token,
 		beijing(now).Format(timeFormat), beijing(given.expires).Format(timeFormat)}})
-	if err != nil { // cannot happen, because all fields are strings
+	if err != nil { // Encoding strings cannot fail.
 		return answer{}, businessError("isp.SYSTEM_ERROR", err.Error())
 	}
 	return answer{status: 200, body: body, code: codeOK}, nil

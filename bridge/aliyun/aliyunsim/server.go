@@ -41,7 +41,7 @@ type Server struct {
 	tokens    mnsTokens
 	// mnsActions maps HTTP methods to queue actions.
 	mnsActions map[string]*action
-	cert       *tls.Certificate // nil unless Config.TLS is set
+	cert       *tls.Certificate // set only with Config.TLS
 
 	calls   gate
 	outages outages
@@ -90,9 +90,9 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// Run serves the API on all given listeners and pushes delivery reports until ctx ends. It
-// waits for its goroutines before it returns. Reports that were not pushed by then remain
-// marked as pending in [Server.Ledger]. Call Run only once.
+// Run serves the API on all given listeners and pushes delivery reports. It returns when ctx
+// has ended and its goroutines have stopped. Reports that were not pushed remain marked as
+// pending in [Server.Ledger]. Call Run only once.
 func (s *Server) Run(ctx context.Context, ln net.Listener, more ...net.Listener) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -160,7 +160,7 @@ func (s *Server) secure(e *endpoint) net.Listener {
 }
 
 // Handler serves the API at /, the message queues at /queues/ and the control endpoints at
-// /sim/. The handler alone does not push scheduled reports; call Run for that.
+// /sim/. Delivery reports are pushed only if Run is called too.
 func (s *Server) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, controlPath) {
@@ -191,8 +191,8 @@ func (s *Server) Handler() http.Handler {
 	})
 }
 
-// serve answers one API call. It injects faults only into calls that pass Server.admit, which
-// includes authentication.
+// serve answers one API call. Faults are injected only after Server.admit has authenticated and
+// accepted the call.
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	c, err := s.readCall(r)
 	if err != nil {
@@ -240,7 +240,7 @@ func (s *Server) write(w http.ResponseWriter, c *call, a answer) {
 	s.counters.answer(name, a.code)
 	a.setHeader(w.Header(), c.id)
 	w.WriteHeader(a.status)
-	_, _ = w.Write(a.body) // The error is ignored, because the client may have disconnected.
+	_, _ = w.Write(a.body) // An error means that the client has disconnected.
 }
 
 // wait sleeps for d and returns true. It returns false early if the given channel is closed or
@@ -279,7 +279,8 @@ func (s *Server) SetFaults(f Faults) error {
 // times the fault will occur.
 func (s *Server) Faults() Faults { return s.faults.get() }
 
-// SetReportURL changes the URL for future and pending reports. An empty URL stops the pushes.
+// SetReportURL changes the URL for future and pending delivery reports. An empty URL stops the
+// pushes.
 func (s *Server) SetReportURL(url string) { s.pusher.setURL(url) }
 
 // ReleaseReports pushes the reports that FaultReportWithhold delayed, and returns their count.
@@ -293,8 +294,8 @@ func (s *Server) Ledger() []Entry {
 	return out
 }
 
-// LedgerSince returns up to limit entries, starting at sequence number seq. It also returns the
-// sequence number to pass to the next call.
+// LedgerSince returns one page of the ledger, starting at sequence number seq. It also returns
+// the sequence number of the next page.
 func (s *Server) LedgerSince(seq int64, limit int) ([]Entry, int64) {
 	list, first := s.ledger.since(seq, limit)
 	out := make([]Entry, len(list))

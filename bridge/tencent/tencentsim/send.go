@@ -34,7 +34,7 @@ type SMS struct {
 	Code           string    `json:"code"` // the carrier's status code in the delivery report
 	SentAt         time.Time `json:"sent_at"`
 
-	listedAt time.Time // from this time on, status queries return the delivery report
+	listedAt time.Time // when the delivery report becomes visible to queries
 }
 
 // Ledger returns the most recently sent messages, oldest first.
@@ -73,7 +73,7 @@ func (s *Server) send(c *call) object {
 }
 
 // status returns an entry of SendStatusSet. The Message field deliberately contains private
-// data, so that tests can detect a client that logs this field.
+// data. Tests can then detect a client that logs this field.
 func (c *call) status(phone, code string) object {
 	return object{"PhoneNumber": phone, "Code": code, "SerialNo": "", "SessionContext": c.SessionContext, "Message": fmt.Sprint(phone, c.TemplateParamSet)}
 }

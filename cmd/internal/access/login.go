@@ -20,8 +20,8 @@ const (
 	maxExternalName = 128 // maximum length of a name from an identity provider, in bytes
 )
 
-// noPassword is a dummy hash that matches no password. Logins with an unknown name are checked
-// against it, so that the response time does not reveal which names exist.
+// noPassword is a dummy hash that matches no password. A login with an unknown name is checked
+// against this hash. The response time then does not reveal which names exist.
 const noPassword = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 
 func hashPassword(password string) (string, error) {
@@ -41,7 +41,8 @@ func (g *Guard) login(w http.ResponseWriter, r *http.Request) (any, error) {
 		return nil, err
 	}
 	return g.issue(w, r, token{Name: req.Name}, func(t *table) error {
-		if t.Users[req.Name].Password != hash { // The user was removed or got a new password after g.verify ran.
+		// The user may have been removed, or the password changed, since g.verify ran.
+		if t.Users[req.Name].Password != hash {
 			return errPassword
 		}
 		return nil
@@ -77,8 +78,8 @@ func (g *Guard) verify(r *http.Request, name, password string) (string, error) {
 	return hash, err
 }
 
-// LogInExternal logs in a person who was authenticated by an identity provider. It issues a
-// token and sets the cookie. Pass any error to [WriteError].
+// LogInExternal logs in a user that an identity provider has authenticated. It issues a login
+// token and stores the token in a cookie. Pass any error to [WriteError].
 func (g *Guard) LogInExternal(w http.ResponseWriter, r *http.Request, name string, role Role) (adminapi.Login, error) {
 	if err := g.available(r); err != nil {
 		return adminapi.Login{}, err
@@ -112,8 +113,8 @@ func validExternalName(name string) bool {
 	return name != "" && name[0] != '[' && len(name) <= maxExternalName && !unprintable && !validName.MatchString(name)
 }
 
-// issue stores a new login token and sets the cookie. If the function "check" returns an error,
-// no token is issued.
+// issue stores a new login token and sends it in a cookie. If the function "check" returns an
+// error, no token is issued.
 func (g *Guard) issue(w http.ResponseWriter, r *http.Request, k token, check func(*table) error) (adminapi.Login, error) {
 	s, secret := g.state.Load(), newToken()
 	k.Hash, k.Expires = hashToken(secret), s.now().Add(loginValidity).Unix()
@@ -137,8 +138,7 @@ func setCookie(w http.ResponseWriter, r *http.Request, secret string, maxAge int
 		HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: CallerOf(r.Context()).Encrypted})
 }
 
-// logout revokes the token of an interactive login. If the request uses an API token that was
-// created for a script, that token stays valid.
+// logout revokes the token of an interactive login. It never revokes the API token of a script.
 func (g *Guard) logout(w http.ResponseWriter, r *http.Request) (any, error) {
 	setCookie(w, r, "", -1)
 	if tokenOf(r) == "" {
@@ -152,7 +152,7 @@ func (g *Guard) logout(w http.ResponseWriter, r *http.Request) (any, error) {
 	return struct{}{}, err
 }
 
-// changePassword sets the caller's own password, and ends the caller's other logins.
+// changePassword sets the password of the logged-in user, and ends that user's other logins.
 func (g *Guard) changePassword(w http.ResponseWriter, r *http.Request) (any, error) {
 	var req adminapi.PasswordRequest
 	if err := readRequest(w, r, "old, new", &req); err != nil {

@@ -18,14 +18,14 @@ import (
 // key-value store. The key is a generation number. The record with the highest generation is
 // the current table.
 //
-// A change writes the next generation only if that key does not exist yet, and removes the
-// older records. So if several changes start from the same generation, exactly one succeeds. A
-// delayed change can recreate a generation that was already removed. That record is ignored,
-// because a higher generation exists.
+// A change writes the next generation and removes the older records. The write has no effect if
+// that generation already exists. So if several changes start from the same generation, exactly
+// one succeeds. A delayed change can recreate a generation that was already removed. That
+// record is ignored, because a higher generation exists.
 const space = "users"
 
 const (
-	usersVersion = 4  // minimum cluster version; older nodes would ignore the users
+	usersVersion = 4  // first cluster version that supports users
 	keptChanges  = 32 // maximum length of table.Changes
 	changeWithin = 10 * time.Second
 	syncWithin   = time.Second // maximum time that a request waits for the latest table
@@ -85,11 +85,11 @@ func (s *state) local() (*table, error) {
 	return t, err
 }
 
-// catchUp waits up to syncWithin for this node to apply all committed changes, and reports
-// whether it did.
+// catchUp waits for this node to apply all committed changes. It gives up after syncWithin, and
+// returns false on failure.
 func (s *state) catchUp(ctx context.Context) bool {
-	// A client can cancel ctx by half-closing its connection. Ignore the cancellation, or the
-	// client could have its request checked against an outdated table.
+	// Ignore the cancellation of ctx. A client could otherwise half-close its connection to
+	// skip the wait, and be authorized by an outdated table.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncWithin)
 	defer cancel()
 	return s.cluster.LeaderID() != "" && s.cluster.Sync(ctx) == nil
@@ -107,7 +107,7 @@ func (s *state) change(ctx context.Context, edit func(*table) error) (*table, er
 		return nil, fmt.Errorf("wait for other changes of the users: %w", ctx.Err())
 	}
 	if err := s.cluster.Sync(ctx); err != nil {
-		return nil, fmt.Errorf("logins and changes of users need a majority: %w", err)
+		return nil, fmt.Errorf("logins and changes to users need a majority of the nodes: %w", err)
 	}
 	if s.store.ClusterVersion() < usersVersion {
 		return nil, errTooOld
@@ -118,8 +118,8 @@ func (s *state) change(ctx context.Context, edit func(*table) error) (*table, er
 			return nil, err
 		}
 		now := s.now().Unix()
-		// Remove expired tokens. The newest API token of a script user is always kept, because
-		// a wrong clock would otherwise delete it permanently.
+		// Remove expired tokens, except the newest API token of each script. With a wrong
+		// clock, that token could seem expired and be lost permanently.
 		t.revoke(func(k token) bool { return k.Expires <= now && k.Expires != t.Users[k.Name].Expires })
 		if err := edit(t); err != nil {
 			return nil, err

@@ -13,10 +13,12 @@ type Templates struct {
 
 // A Template is a template of the policy. It is also the response to GET /v1/templates/{code}.
 type Template struct {
-	Code     string   `json:"code"`
-	Text     string   `json:"text"`
-	Class    string   `json:"class"`
-	Accounts []string `json:"accounts,omitempty"` // accounts that may use the template; omitted in the list of all templates
+	Code  string `json:"code"`
+	Text  string `json:"text"`
+	Class string `json:"class"`
+	// Accounts lists the ESME accounts that may use the template. GET /v1/templates omits this
+	// field.
+	Accounts []string `json:"accounts,omitempty"`
 }
 
 // TemplatesOf lists the templates of a policy.

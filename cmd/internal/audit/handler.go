@@ -13,8 +13,8 @@ import (
 )
 
 // Wrap returns a handler that records a request in the replicated audit log and then calls mux.
-// The handler must run after the caller's role is checked, so that unauthorized callers cannot
-// fill the log.
+// Check the user's role before this handler runs, so that unauthorized users cannot fill the
+// log.
 func (l *Log) Wrap(mux *http.ServeMux) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, pattern := mux.Handler(r)
@@ -34,7 +34,9 @@ func (l *Log) Wrap(mux *http.ServeMux) http.Handler {
 		if urgent(pattern) || !l.cfg.Required(r) {
 			l.Record(r.Context(), e)
 		} else if err := l.commit(r.Context(), l.command(e), commitWithin); err != nil {
-			if !errors.Is(err, store.ErrNotProposed) { // The entry may still be committed, so add a second entry that says the request failed.
+			// The audit entry may be committed despite the error. Add a second entry to record
+			// that the request failed.
+			if !errors.Is(err, store.ErrNotProposed) {
 				e.Failed = statusText(http.StatusServiceUnavailable)
 				l.enqueue(l.command(e))
 			}
@@ -45,8 +47,8 @@ func (l *Log) Wrap(mux *http.ServeMux) http.Handler {
 	})
 }
 
-// inspect reports whether a request needs an audit entry. GET and HEAD requests need none, and
-// all other requests need one. The function lists the exceptions to both rules.
+// inspect reports whether a request needs an audit entry. With a few exceptions, all requests
+// other than GET and HEAD need one.
 func inspect(pattern string, r *http.Request) (b requestBody, audited bool) {
 	switch pattern {
 	case "", "POST /v1/explain", "POST /v1/messages/count", "/debug/pprof/symbol":
@@ -64,13 +66,14 @@ func inspect(pattern string, r *http.Request) (b requestBody, audited bool) {
 	case "POST /v1/messages/find", "POST /v1/messages/refused":
 		return b, b.Unmasked || err != nil
 	case "POST /v1/policy", "POST /v1/cancel", "POST /v1/messages/resend", "POST /v1/messages/redeliver", "POST /v1/messages/forget":
-		return b, !b.DryRun // A dry run changes nothing. Other endpoints may ignore DryRun, so it is trusted only here.
+		// A dry run changes nothing and needs no entry. This applies only to these endpoints,
+		// because others may ignore the DryRun field.
+		return b, !b.DryRun
 	}
 	return b, true
 }
 
-// urgent reports whether an endpoint must work even if the cluster has no majority to commit
-// the audit entry.
+// urgent reports whether an endpoint must work even when the audit entry cannot be committed.
 func urgent(pattern string) bool {
 	switch pattern {
 	case "POST /v1/pause", "POST /v1/resume", "POST /v1/trace", "DELETE /v1/trace", "GET /v1/trace/file":
@@ -79,14 +82,17 @@ func urgent(pattern string) bool {
 	return false
 }
 
-// serve calls h. If h fails, serve adds a second audit entry for the request. That entry gives
-// the HTTP status but no error text, because the text may quote private data from the request.
+// serve calls h. If h fails, serve adds a second audit entry with the HTTP status. The entry
+// omits the error text, which may quote private data from the request.
 func (l *Log) serve(h http.Handler, w *statusWriter, r *http.Request, e adminapi.AuditEntry) {
-	e.Failed = "aborted" // this value is recorded if h panics, for example to abort a download
+	// This value is recorded if h panics, for example to abort a download.
+	e.Failed = "aborted"
 	defer func() {
 		switch {
 		case e.Failed == "":
-		case len(l.queued()) > 0: // Earlier entries are still waiting for a majority, so queue this one instead of blocking.
+		// Earlier entries are still waiting to be committed. Queue this entry too, instead of
+		// blocking.
+		case len(l.queued()) > 0:
 			l.enqueue(l.command(e))
 		default:
 			l.Record(r.Context(), e)
@@ -122,5 +128,5 @@ func writeError(w http.ResponseWriter, status int, err error) {
 func writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(v) // fails only if the client has disconnected
+	_ = json.NewEncoder(w).Encode(v) // An error means that the client has disconnected.
 }

@@ -15,18 +15,18 @@ const maxRankedRows = 100
 // A ranking lists accounts or templates. Rows with the most serious problems come first.
 type ranking struct {
 	Rows       []*rankedRow
-	Search     string // text that the listed names must contain; empty selects all rows
-	Total      int    // number of all rows, including rows that do not match the search
-	Matches    int    // number of rows that match the search, including rows beyond the limit
-	Troubled   int    // number of rows with a Status, including rows that do not match the search
-	CountError error  // set if the message counts could not be read
+	Search     string // optional text that the listed names must contain
+	Total      int    // number of rows before filtering by Search
+	Matches    int    // number of rows after filtering, but before truncation
+	Troubled   int    // number of rows with a problem, before filtering
+	CountError error  // error from reading the message counts
 	Missing    []journal.Gap
 }
 
 // A rankedRow is an account or a template with its message counts for a period.
 type rankedRow struct {
 	Name    string
-	Status  string // translation key of the problem; empty if there is no problem
+	Status  string // translation key of the row's problem, or ""
 	Serious bool
 	tally
 
@@ -80,8 +80,8 @@ func (row *rankedRow) severity() int {
 	return 0
 }
 
-// worseRowFirst orders rows by severity, then by the number of undelivered messages. It does
-// not use percentages, because an account with a single failed message could then come first.
+// worseRowFirst orders rows by severity, then by the number of undelivered messages.
+// Percentages would mislead: an account whose only message failed would come first.
 func worseRowFirst(a, b *rankedRow) int {
 	return cmp.Or(
 		cmp.Compare(b.severity(), a.severity()),
@@ -92,7 +92,7 @@ func worseRowFirst(a, b *rankedRow) int {
 	)
 }
 
-// plain returns the problems in the form of the admin API.
+// plain returns the problems as adminapi.Problem values.
 func (l problemList) plain() (problems []adminapi.Problem) {
 	for _, row := range l.Rows {
 		problems = append(problems, row.Problem)

@@ -15,11 +15,13 @@ const shareInterval = 10 * time.Minute // one unit of the chart's x axis
 // percentage that was not delivered.
 type shareChart struct {
 	tally
-	Err                 error
-	Missing             []journal.Gap
-	Width               int
-	Curve               string  // SVG path; it omits intervals in which no message has a final state
-	BandTop, BandHeight float64 // band that shows the range of the previous days' rates; the height is 0 if those days have no data
+	Err     error
+	Missing []journal.Gap
+	Width   int
+	Curve   string // SVG path, with breaks at intervals without finished messages
+	// A horizontal band shows the range of the previous days' rates. BandHeight is 0 if those
+	// days have no data.
+	BandTop, BandHeight float64
 	X                   []string
 	Rows                []barRow // one row per hour, for the HTML template "bars-table"
 }
@@ -40,7 +42,8 @@ func newShareChart(r *request, code string) shareChart {
 	}
 	c.Curve = shareCurve(intervals)
 	f.Since, f.Before = f.Since.AddDate(0, 0, -usualDays), f.Since
-	days, _ := r.sharedCounts(usualEvery, f, "day") // After an error, the chart is drawn without the previous days' range.
+	// The error is ignored. The chart is then drawn without the band.
+	days, _ := r.sharedCounts(usualEvery, f, "day")
 	top, bottom := 100.0, 0.0
 	for _, day := range days.Groups {
 		if day.Ended > 0 {

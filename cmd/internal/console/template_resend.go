@@ -13,14 +13,13 @@ import (
 
 type templateResendView struct {
 	Code, Heading, Since, Err string
-	Omitted                   map[string]int // number of messages that are not resent, keyed by the reason in the user's language
+	Omitted                   map[string]int // number of skipped messages, by translated reason
 	Missing                   []journal.Gap
 	Panel                     *panel
 }
 
-// templateResendPage shows how many of an SMS template's failed messages can be sent again.
-// Counting them is slow, because it reads each failed message. That is why the count has its
-// own page.
+// templateResendPage shows how many failed messages of one SMS template can be sent again. This
+// number has its own page because it is slow to compute: every failed message must be read.
 func templateResendPage(r *request) error {
 	q, err := templateResendRequest(r)
 	if err != nil {

@@ -22,9 +22,9 @@ func Command() *cobra.Command {
 	}
 }
 
-// prepare hides the completion commands, and wraps each help text in a code block. Cobra's man
-// page generator parses help texts as Markdown. Without the block, it would join table rows and
-// drop the asterisks in a number like 138****8000.
+// prepare hides the completion commands, and wraps each help text in a code block. The block
+// stops Cobra from interpreting the text as Markdown. Cobra would otherwise join table rows and
+// drop the asterisks in 138****8000.
 func prepare(cmd *cobra.Command) {
 	cmd.DisableAutoGenTag = true
 	cmd.Hidden = cmd.Hidden || cmd.Name() == "completion"

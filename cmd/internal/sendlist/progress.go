@@ -20,13 +20,13 @@ import (
 const (
 	stateStarted   = "started" // a request was started, and its result is unknown
 	stateAccepted  = "accepted"
-	stateOtherText = "other_text" // the node has already accepted a different text with the same entry.Ref
+	stateOtherText = "other_text" // the node already accepted another text with this entry.Ref
 	stateNotSent   = "not_sent"
 )
 
 // An entry is one JSON line of the progress file, and records the state of one message. Ref is
 // the idempotency key that is sent with the message. An entry replaces earlier entries with the
-// same Ref. Round names one mailing to the list.
+// same Ref. Round distinguishes several mailings to the same list of recipients.
 type entry struct {
 	Round   string `json:"round"`
 	Number  string `json:"number"`  // digest of round and phone number
@@ -48,8 +48,10 @@ type progress struct {
 	round    string
 	byNumber map[string][]entry // messages that earlier runs sent or possibly sent
 
-	mu  sync.Mutex
-	err error // guarded by mu; the first write error, after which nothing is appended
+	mu sync.Mutex
+	// err is the first write error. Nothing is appended after an error. The field is guarded by
+	// mu.
+	err error
 }
 
 func openProgress(path, round string) (*progress, error) {
@@ -94,9 +96,9 @@ func (p *progress) load() error {
 	}
 }
 
-// record sets the state of e and appends e to the file. It syncs the file only for
-// stateStarted. If a power failure loses a later state, the next run finds stateStarted and
-// assumes that the message may have been sent.
+// record sets the state of e and appends e to the file. Only stateStarted is synced to disk, so
+// a power failure can lose a later state. The next run then finds stateStarted and assumes that
+// the message may have been sent.
 func (p *progress) record(e *entry, state string) error {
 	e.State = state
 	p.mu.Lock()

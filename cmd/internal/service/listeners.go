@@ -10,14 +10,16 @@ import (
 	"syscall"
 )
 
-// Listeners opens TCP listeners and gives systemd a copy of each. The copy keeps the port open
-// during a restart, so new connections wait in the kernel's queue for the next process.
+// Listeners opens TCP listeners and gives systemd a copy of each socket. The copy keeps the
+// port open during a restart. New connections then wait until the next process accepts them.
 type Listeners struct {
 	systemd Notifier
 
-	mu        sync.Mutex
-	inherited map[string]*net.TCPListener // guarded by mu; the previous process's sockets, until Listen takes them; keyed by storeName
-	open      []*listener                 // guarded by mu
+	mu sync.Mutex
+	// inherited holds the sockets of the previous process that Listen has not taken yet. The
+	// keys come from storeName. The field is guarded by mu.
+	inherited map[string]*net.TCPListener
+	open      []*listener // guarded by mu
 }
 
 // NewListeners takes ownership of the files that systemd passed to the process. It keeps the
@@ -26,7 +28,7 @@ func NewListeners(systemd Notifier, files []*os.File, addrs ...string) *Listener
 	s := &Listeners{systemd: systemd, inherited: make(map[string]*net.TCPListener)}
 	for _, file := range files {
 		name := file.Name()
-		l, _ := net.FileListener(file) // On error, l is nil and the else branch below runs.
+		l, _ := net.FileListener(file) // After an error, l is nil and the socket is discarded.
 		file.Close()
 		socket, _ := l.(*net.TCPListener)
 		if socket != nil && isListening(socket) && slices.ContainsFunc(addrs, func(a string) bool { return storeName(a) == name }) {
@@ -96,17 +98,17 @@ func (s *Listeners) Listen(addr string) (net.Listener, error) {
 	return l, nil
 }
 
-// StopAccepting stops accepting on all listeners, so Accept blocks until its listener is
-// closed. Under systemd, new connections wait for the next process. Without systemd, they are
-// refused.
+// StopAccepting makes all listeners stop accepting connections. Each Accept call then blocks
+// until the listener is closed. Under systemd, new connections wait for the next process.
+// Without systemd, new connections are refused.
 func (s *Listeners) StopAccepting() {
 	for _, l := range s.all() {
 		l.stop()
 	}
 }
 
-// AwaitIdle waits until the servers have registered all connections that were accepted before
-// StopAccepting, or until ctx ends.
+// AwaitIdle is called after StopAccepting. It waits until the servers have registered all
+// accepted connections, or until ctx ends.
 func (s *Listeners) AwaitIdle(ctx context.Context) {
 	for _, l := range s.all() {
 		select {
@@ -125,8 +127,9 @@ func (s *Listeners) all() []*listener {
 // discard closes a socket and systemd's copy of it. The socket may be nil.
 func (n Notifier) discard(name string, socket *net.TCPListener) {
 	if socket != nil {
-		// systemd closes its copy some time later. On Linux, shutdown makes all copies stop
-		// listening immediately, so the port can be opened again without waiting for systemd.
+		// systemd closes its copy only after a delay. On Linux, shutdown(2) makes all copies
+		// stop listening immediately. The port can then be reopened without waiting for
+		// systemd.
 		withFD(socket, func(fd int) { _ = syscall.Shutdown(fd, syscall.SHUT_RDWR) })
 		socket.Close()
 	}
@@ -135,9 +138,8 @@ func (n Notifier) discard(name string, socket *net.TCPListener) {
 	}
 }
 
-// isListening reports whether an inherited socket still accepts connections. The previous
-// process may have shut the socket down, and then crashed before it told systemd to drop the
-// socket.
+// isListening reports whether an inherited socket still accepts connections. systemd can pass
+// on a dead socket if the previous process crashed in the middle of Notifier.discard.
 func isListening(socket *net.TCPListener) bool {
 	var on int
 	withFD(socket, func(fd int) { on, _ = syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN) })

@@ -7,15 +7,15 @@ import (
 )
 
 // requestSize is the number of bytes per fadvise call. It equals Linux's default readahead
-// size, because the kernel may read only part of a larger range.
+// size. The kernel may read only part of a larger request.
 const requestSize = 128 << 10
 
 // minSize is the size below which a file is not prefetched. A small file can be mostly empty,
 // because bbolt grows files in steps of 16 MiB.
 const minSize = 32 << 20
 
-// File asks the kernel to read a file into the page cache. It fills at most half of the
-// machine's memory. It ignores errors, because they affect only the speed of later reads.
+// File asks the kernel to read a file into the page cache. The amount is limited to half of the
+// machine's memory. Errors are ignored, because they affect only the speed of later reads.
 func File(path string) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -10,15 +10,16 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// Report checks all drafts (proposed templates) in c and prints the errors and warnings. It
-// fails if there is an error in a draft that the operator has marked as agreed. The callback
+// Report checks all drafts (proposed templates) in c and prints the errors and warnings. An
+// error makes Report fail only if the operator has marked the draft as agreed. The callback
 // reports whether Alibaba Cloud has approved an SMS signature (sender name). If the callback is
 // nil, Report uses the approval states recorded in c.
 func Report(out io.Writer, path string, c *drafts.Content, approved func(signature string) bool) error {
 	if approved == nil {
 		approved = func(name string) bool {
 			s := c.Signature(name)
-			// A signature that smppctl never submitted may have been approved earlier, so it passes.
+			// Accept a signature that smppctl never submitted. It may have been approved
+			// without smppctl.
 			return s == nil || s.State == drafts.Unfiled || s.State == drafts.Approved
 		}
 	}
@@ -42,7 +43,7 @@ func Report(out io.Writer, path string, c *drafts.Content, approved func(signatu
 			}
 		}
 		if d.Agreed && fs.HasError() {
-			result = errors.New("agreed drafts have errors")
+			result = errors.New("some drafts that are marked as agreed have errors")
 		}
 	}
 	_, err := fmt.Fprintf(out, "%s%s: %d drafts, %d errors, %d warnings\n", &b, path, len(c.Drafts), errorCount, warnings)

@@ -15,7 +15,7 @@ const (
 )
 
 var (
-	// jasminIDs maps each kind of object to the key that identifies an object.
+	// jasminIDs maps each kind of Jasmin object to the name of its id setting.
 	jasminIDs = map[string]string{
 		"user": "uid", "group": "gid", "smppccm": "cid", "httpccm": "cid", "filter": "fid",
 		"mtrouter": "order", "morouter": "order", "mtinterceptor": "order", "mointerceptor": "order",
@@ -52,7 +52,8 @@ func (c *conversion) mergeObject(s *section) *section {
 		id = "0"
 	}
 	object := c.object(s.kind, id, s.at)
-	if s.kind == "mtrouter" { // in Jasmin, a new route replaces an earlier route with the same "order" value
+	// In Jasmin, a new route replaces an earlier route with the same "order" value.
+	if s.kind == "mtrouter" {
 		clear(object.settings)
 	}
 	maps.Copy(object.settings, s.settings)
@@ -98,7 +99,7 @@ func (c *conversion) convertConnector(s *section) {
 }
 
 // keyComplete is a pseudo setting that marks an object whose full definition was read. An
-// object lacks it if the input mentions the object only in one of jcli's summary tables.
+// object that appears only in a jcli summary table does not have this setting.
 const keyComplete = "complete definition"
 
 func (s *section) markComplete() { s.settings[keyComplete] = &setting{used: true} }
@@ -178,9 +179,10 @@ func restrictsNothing(key, value string) bool {
 	return isUnset(value)
 }
 
-// jasminRoutes returns the names of the bridge routes that a user may use. It finds the first
-// entry of Jasmin's MT (outgoing) routing table that matches all messages of the user. Each
-// connector of that entry corresponds to one bridge route.
+// jasminRoutes returns the names of the bridge routes that a user may use. The table is
+// Jasmin's routing table for outgoing (MT) messages. The function picks the first entry that
+// matches all messages of the user. Each connector of that entry corresponds to one bridge
+// route.
 func (c *conversion) jasminRoutes(user *section, table []*section) (names []string) {
 	if len(table) == 0 {
 		for _, r := range c.routes {
@@ -227,8 +229,8 @@ func (c *conversion) filtersMatch(entry, user *section) bool {
 	return matches
 }
 
-// addInlineFilter adds a filter without a name to an MT route. The argument owner is the uid or
-// gid that the filter selects.
+// addInlineFilter adds an unnamed filter to an MT route. The argument "owner" is the uid or gid
+// that the filter selects.
 func (c *conversion) addInlineFilter(entry *section, class, owner string) {
 	filter := c.object("filter", class+":"+owner, entry.at)
 	filter.skipped = true

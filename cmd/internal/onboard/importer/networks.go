@@ -9,9 +9,9 @@ import (
 )
 
 // kannelNetworks converts a Kannel user's allow and deny lists into the policy setting
-// bind.from, which lists the allowed networks. In Kannel, the allow list overrides the deny
-// list, and an address in neither list is allowed. The function returns false if no address is
-// allowed.
+// bind.from. That setting lists only allowed networks. In Kannel, the allow list overrides the
+// deny list, and an address in neither list is allowed. The function returns false if no
+// address is allowed.
 func (c *conversion) kannelNetworks(s *section) (from []string, ok bool) {
 	const allowKey, denyKey = "user-allow-ip", "user-deny-ip"
 	if s.use(denyKey) == "" {

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// An entry holds all texts that have the same tokens.
+// An entry holds all SMS texts that consist of the same tokens (see tokenize).
 type entry struct {
 	tokens pattern
 	texts  []string
@@ -37,19 +37,22 @@ func countTexts(entries []*entry) (n int) {
 	return n
 }
 
-// A cluster is a group of similar texts that probably come from one template. Its pattern
-// consists of the fixed text that they all share, with gaps where they differ.
+// A cluster is a group of similar texts that probably come from one template. The cluster's
+// pattern consists of the common text, with wildcards where the texts differ.
 type cluster struct {
 	pattern pattern
 	entries []*entry
-	damaged bool // true if the texts are incomplete versions of a larger cluster's texts
+	damaged bool // the texts are incomplete versions of a larger cluster's texts
 }
 
 const (
-	minTextShare    = 0.42 // A text can join a cluster only if the merged pattern keeps this fraction of the text.
-	minPatternShare = 0.55 // The merged pattern must also keep this fraction of the cluster's old pattern.
-	maxCandidates   = 5    // maximum number of clusters that one text is compared with
-	maxPerKey       = 24   // maximum number of clusters for one key of the index
+	// When a text joins a cluster, the merged pattern must keep at least minTextShare of the
+	// text.
+	minTextShare = 0.42
+	// The merged pattern must also keep at least minPatternShare of the cluster's old pattern.
+	minPatternShare = 0.55
+	maxCandidates   = 5  // maximum number of clusters that one text is compared with
+	maxPerKey       = 24 // maximum number of clusters for one key of the index
 	maxIndexKeys    = 1 << 19
 )
 
@@ -74,11 +77,11 @@ type clusterIndex struct {
 	*aligner
 	clusters []cluster
 	byKey    map[uint64][]int32
-	shared   []int // scratch space in which candidates() counts the matching keys of each cluster
+	shared   []int // matching keys per cluster, scratch space for clusterIndex.candidates
 }
 
-// add merges c into the most similar cluster. If no cluster is similar enough, it stores c as a
-// new cluster.
+// add merges c into the most similar cluster. If no cluster is similar enough, c becomes a new
+// cluster.
 func (x *clusterIndex) add(c cluster) {
 	keys := indexKeys(c.pattern)
 	var best *cluster

@@ -17,16 +17,21 @@ import (
 const DefaultMinPercent = 0.05
 
 const (
-	maxSamples    = 3
-	maxSignatures = 1000 // limit on distinct SMS signatures (sender names); further signatures are treated as absent
+	maxSamples = 3
+	// maxSignatures limits the number of distinct SMS signatures (sender names). Texts with
+	// further signatures are counted as having none.
+	maxSignatures = 1000
 )
 
 // Options holds the settings for [Corpus.Infer].
 type Options struct {
-	MinPercent float64           // minimum percentage of the texts that a new draft (proposed template) must match
-	NoSamples  bool              // omit real texts and values from new drafts
-	Existing   []*drafts.Draft   // drafts from an earlier run; texts that match them produce no new draft
-	Rest       func(text string) // optional callback for each text that matches no draft
+	// A new draft (proposed template) must match at least MinPercent percent of the texts.
+	MinPercent float64
+	NoSamples  bool // omit real texts and values from new drafts
+	// Existing lists the drafts from an earlier run. A text that matches one of these drafts
+	// produces no new draft.
+	Existing []*drafts.Draft
+	Rest     func(text string) // optional callback for each text that matches no draft
 }
 
 // A Result holds the drafts (proposed templates) and statistics for a corpus. Each list is
@@ -43,7 +48,7 @@ type Result struct {
 // Omitted describes a frequent text pattern that is not usable as a template.
 type Omitted struct {
 	Text, Reason string
-	Texts        int // number of texts with this pattern, estimated from a sample of the corpus
+	Texts        int // estimated number of texts with this pattern
 }
 
 // Infer proposes drafts for the texts in c.
@@ -74,8 +79,8 @@ func (c *Corpus) Infer(o Options) (*Result, error) {
 	return r, nil
 }
 
-// propose groups similar texts and returns a draft for each group that is large enough. If a
-// group's pattern cannot be a template, it goes to r.Omitted instead.
+// propose groups similar texts and returns a draft for each group that is large enough.
+// Patterns that cannot be templates go to r.Omitted instead.
 func (c *Corpus) propose(r *Result, needed int) (list []*drafts.Draft) {
 	known := map[string]bool{}
 	for _, d := range r.Drafts {
@@ -106,10 +111,11 @@ func (c *Corpus) propose(r *Result, needed int) (list []*drafts.Draft) {
 // formalWord matches words that are typical of a company's messages.
 var formalWord = regexp.MustCompile(`(?i)您|尊敬|成功|失败|通知|提醒|告警|码|\b(your|dear|code)\b`)
 
-// whyUnusable returns the reason why d cannot be a template, or "" if it can. A short phrase
-// can be frequent even in messages that people type. A short draft is therefore accepted only
-// if it looks machine-generated: it must contain a number, a time, a match of formalWord, or
-// punctuation.
+// whyUnusable explains why d cannot be a template. It returns "" for a usable draft.
+//
+// A short phrase can be frequent even in messages that people type. A short draft is therefore
+// accepted only if it looks machine-generated. Signs of that are numbers, times, formal words
+// and punctuation.
 func (c cluster) whyUnusable(d *drafts.Draft) string {
 	withNumbers := slices.DeleteFunc(slices.Clone(c.entries), func(e *entry) bool { return !slices.ContainsFunc(e.tokens, token.isPlaceholder) })
 	var needed float32 = 12
@@ -192,9 +198,9 @@ func (c *Corpus) count(r *Result, o Options, existing, proposed matcher) error {
 	return err
 }
 
-// countSignature increments the text count of the named signature and returns that signature.
-// If the name is empty or there are too many signatures, it increments r.Unsigned and returns
-// nil.
+// countSignature counts one more text for the named signature and returns that signature. If
+// the name is empty or there are too many signatures, the text is counted in r.Unsigned. The
+// result is then nil.
 func (r *Result) countSignature(known map[string]*drafts.Signature, name string) *drafts.Signature {
 	s := known[name]
 	if s == nil {
@@ -209,8 +215,8 @@ func (r *Result) countSignature(known map[string]*drafts.Signature, name string)
 	return s
 }
 
-// AddTo appends the new drafts and signatures to the content of a drafts file, and returns the
-// number of new drafts. Existing entries do not change.
+// AddTo appends the new drafts and signatures to the given content. It returns the number of
+// new drafts. Existing entries do not change.
 func (r *Result) AddTo(content *drafts.Content) (added int) {
 	content.Texts = cmp.Or(content.Texts, r.Texts)
 	for _, s := range r.Signatures {

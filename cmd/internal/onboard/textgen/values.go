@@ -16,7 +16,7 @@ var (
 	door     = compose("_0_", between(1, 28), between(1, 9))
 )
 
-// chatter generates texts that look handwritten and follow no template.
+// chatter generates casual texts that follow no template.
 var chatter = either(sentence, sentence, sentence, sentence, compose("_，_", sentence, sentence),
 	compose("_，_", fullName, sentence), compose("__", sentence, oneOf("。|！|？")), ranked("test|????|测试|123|hello|ok"))
 
