@@ -10,16 +10,18 @@ import (
 // A job handles one request from an ESME. It reads this node's store and may commit a command.
 type job struct {
 	account string
-	changes string // message_id of the message to change, or ""; jobs with the same value run in request order
-	large   bool   // true if the job needs more memory than usual
-	// run does the work and responds before ctx ends. Its error argument is non-nil if this
-	// node's store could not catch up with the leader.
+	// If the job modifies a message, this field holds the message_id. Jobs for the same message
+	// run in the order of their requests.
+	changes string
+	large   bool // true if the job needs more memory than usual
+	// run does the work and responds before ctx ends. A non-nil syncErr means that this node's
+	// store could not catch up with the leader.
 	run func(ctx context.Context, syncErr error)
 }
 
-// workers runs jobs. Each job first waits until this node's store has caught up with the
-// leader. The jobs wait in parallel, each in its own goroutine, so that they can share one
-// request to the leader. Only a limited number of jobs may then run at once, per account and in
+// The type "workers" runs each job in its own goroutine. A job first waits until this node's
+// store has caught up with the leader. Jobs that wait at the same time can share one request to
+// the leader. After the wait, the number of concurrent jobs is limited, both per account and in
 // total.
 type workers struct {
 	node       *state.Node
@@ -37,7 +39,9 @@ type accountJobs struct {
 	large   chan struct{} // large jobs
 	running chan struct{} // jobs that read or commit
 
-	changes map[string]chan struct{} // guarded by workers.mu; per message_id, closed when the newest job that changes the message ends
+	// This map holds one channel per message_id, and is guarded by workers.mu. The channel is
+	// closed when the last queued change to that message has finished.
+	changes map[string]chan struct{}
 }
 
 func newWorkers(node *state.Node, total, perAccount int, ended chan struct{}) *workers {
@@ -116,12 +120,12 @@ func (w *workers) queueChange(a *accountJobs, messageID string) (previous <-chan
 	}
 }
 
-// execute waits until this node's store has caught up and the previous change to the message
-// has finished. Then it runs the job.
+// execute runs a job. It first waits for this node's store to catch up with the leader. It also
+// waits for any earlier job that changes the same message.
 func (w *workers) execute(ctx context.Context, a *accountJobs, j *job, previous <-chan struct{}) {
 	syncErr := w.node.CatchUp(ctx)
 	if previous != nil {
-		<-previous // this wait is bounded, because each job has a timeout
+		<-previous // bounded by the earlier job's timeout
 	}
 	if syncErr != nil {
 		j.run(ctx, syncErr)

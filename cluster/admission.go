@@ -11,16 +11,20 @@ import (
 	"smppbridge/cluster/mesh"
 )
 
-// notesSince is the first cluster version in which nodes exchange notes; see the type note.
+// notesSince is the first cluster version in which nodes exchange a [note].
 const notesSince = 4
 
-// A note is a short message that helps a node detect that it has lost data. Two nodes exchange
-// notes on each new connection. The receiver checks only its own log against the note. It
-// cannot check the sender's log, which may have grown after the note was written.
+// A note is a short message that helps a node detect its own loss of data. Two nodes exchange
+// notes on each new connection. The receiver compares the note only with its own Raft log. The
+// receiver cannot judge the sender's log, which may have grown since the note was written.
 type note struct {
 	sender condition
-	seen   uint64   // the highest applied index that the receiver has reported earlier; if its log now ends before this index, it has lost data
-	floor  position // set by the leader; a receiver that lost data may vote again when its log reaches this position
+	// The field "seen" is the highest applied index that the receiver has reported to the
+	// sender. If the receiver's log now ends before this index, the receiver has lost data.
+	seen uint64
+	// Only the leader sets floor. A receiver that has lost data may vote again when its log
+	// reaches this position.
+	floor position
 }
 
 func (t note) encode() []byte {
@@ -49,15 +53,17 @@ func (s *dataGuard) UsesNotes() bool { return s.node.store.ClusterVersion() >= n
 // Note implements mesh.Admission.
 func (s *dataGuard) Note(l mesh.Link) []byte {
 	t := note{sender: s.own(), seen: s.seen(l.Node)}
-	if l.Dialled && !l.Probe { // Send the floor only on outgoing connections. An incoming one could come from a clone with the member's id.
+	// Send the floor only on outgoing connections. An incoming connection could come from a
+	// cloned machine with the same node id.
+	if l.Dialled && !l.Probe {
 		t.floor = s.floorFor(l.Node)
 	}
 	return t.encode()
 }
 
-// floorFor returns the log position that a member must reach before it may vote again after a
-// loss of data. It returns zero if this node is not the leader, or if the member is a voter in
-// the committed configuration.
+// floorFor returns the floor for a member that has lost data. The member may vote again once
+// its log reaches this position. The result is zero unless this node is the leader. It is also
+// zero while the committed configuration lists the member as a voter.
 func (s *dataGuard) floorFor(id string) (floor position) {
 	n := s.node
 	if m, ok := n.server(id); !ok || m.Suffrage == raft.Voter || n.readyTerm() == nil || !n.InTouch() {
@@ -72,15 +78,17 @@ func (s *dataGuard) floorFor(id string) (floor position) {
 	return floor
 }
 
-// Admit implements mesh.Admission. It refuses a connection if one of the two nodes has lost
-// data. Probe connections are an exception, because the leader uses them to check a node that
-// wants to join.
+// Admit implements mesh.Admission. It refuses a connection if either node has lost data. It
+// still allows temporary connections (Link.Probe), which the leader needs for checking a
+// joining node.
 func (s *dataGuard) Admit(l mesh.Link, encoded []byte) error {
 	if len(encoded) == 0 {
 		if s.own() == dataOutdated {
 			return ErrOutdated
 		}
-		return nil // The other node sent no note. If this node has no data, voteGate.refuses still keeps it from voting.
+		// The other node sent no note. The connection is safe even if this node has no data,
+		// because voteGate.refuses prevents this node from voting.
+		return nil
 	}
 	t, err := decodeNote(encoded)
 	if err != nil {
@@ -108,15 +116,16 @@ func (s *dataGuard) applyNote(l mesh.Link, t note) error {
 	}
 	n.log.Error("this node has lost entries that it had confirmed", "node", n.cfg.NodeID, "index", last,
 		"peer", l.Node, "peer_saw_index", t.seen, "err", ErrOutdated)
-	if n.running.Load() != nil { // if Raft has not started yet, Node.start calls cutOff later
+	// If Raft has not started yet, Node.start calls cutOff later.
+	if n.running.Load() != nil {
 		s.cutOff()
 	}
 	return nil
 }
 
-// cutOff closes all connections after this node has found that its data is outdated. The
-// outdated data may list this node as the only voter. The node could then keep committing
-// without any connection, so cutOff also stops it.
+// cutOff closes all connections after this node has found that its data is outdated. If that
+// data lists this node as the only voter, cutOff also stops the node. A single voter could
+// otherwise keep committing without any connection.
 func (s *dataGuard) cutOff() {
 	n := s.node
 	n.mesh.Hangup("", ErrOutdated)

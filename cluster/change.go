@@ -28,7 +28,7 @@ const (
 const (
 	changeDone    byte = 1
 	changeRefused byte = 2 // the answer also contains the reason
-	changeAgain   byte = 3 // the sender should retry with the current leader; the answer contains the reason
+	changeAgain   byte = 3 // the sender should retry with the current leader
 	changeAbsent  byte = 4 // the node is not a member
 )
 
@@ -36,7 +36,9 @@ const (
 type change struct {
 	op   byte
 	node string // the node to join, to remove or to make leader
-	addr string // opJoin: the address of the new node; opTransfer: the id of the old leader
+	// For opJoin, addr is the address of the new node. For opTransfer, the field holds the id
+	// of the old leader.
+	addr string
 }
 
 func (c change) encode() []byte {
@@ -56,14 +58,14 @@ const (
 	changeTimeout    = 10 * time.Second       // timeout of one request to the leader
 	changePause      = 100 * time.Millisecond // delay before a retry
 	probeTimeout     = 3 * time.Second        // maximum wait for a joining node to answer
-	successorTimeout = time.Second            // maximum wait for the candidates of a leadership transfer to answer
+	successorTimeout = time.Second            // maximum wait for answers from possible new leaders
 )
 
 var errNoLeader = errors.New("no leader is known")
 
 // requestChange asks the current leader to execute c. It retries until it has a final answer or
-// ctx ends. A request may succeed although its answer is lost. The retry then finds the change
-// already made, which counts as success.
+// ctx ends. If an answer was lost, a retry may find that the change is already made. This
+// counts as success.
 func (n *Node) requestChange(ctx context.Context, c change) error {
 	for try := 0; ; try++ {
 		status, err := n.requestChangeOnce(ctx, c)
@@ -144,7 +146,7 @@ func (n *Node) change(ctx context.Context, c change) error {
 		return n.remove(ctx, r, c.node)
 	default:
 		if c.addr != "" && c.addr != n.cfg.NodeID || c.node == n.cfg.NodeID {
-			return nil // the old leader no longer leads, or this node is the requested leader
+			return nil // the transfer has already happened
 		}
 		return n.handOver(ctx, c.node)
 	}
@@ -177,7 +179,9 @@ func (n *Node) join(ctx context.Context, id, addr string) error {
 	if err := n.probe(ctx, id, addr); err != nil {
 		return err
 	}
-	n.peers.done(id, &peerState{}) // Forget any cached status for this id. It could get the node promoted to voter before it has caught up.
+	// Clear any cached status for this node id. With an outdated status, the new node could
+	// become a voter before it has caught up.
+	n.peers.done(id, &peerState{})
 	if err := n.await(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}
@@ -214,8 +218,8 @@ func (n *Node) probe(ctx context.Context, id, addr string) error {
 		return refused("node %s at %s: %w", id, addr, stranger)
 	case p.cluster != "" && (p.leads || p.alone) && id != n.cfg.NodeID:
 		// The node runs a separate copy of this cluster and has written its own log entries.
-		// Those entries may have the same index and term as this cluster's entries, so Raft
-		// would not notice the difference.
+		// Raft compares entries only by index and term, so it might mistake these entries for
+		// this cluster's own.
 		return refused("node %s leads a copy of this cluster: stop it, empty its data directory, start it without bootstrap", id)
 	case p.cluster == "" && p.founded:
 		return refused("node %s is about to begin a cluster of its own: stop it, empty its data directory, start it without bootstrap", id)
@@ -248,8 +252,8 @@ func (n *Node) remove(ctx context.Context, r *leaderTerm, id string) error {
 	return n.dropBinds(r, id)
 }
 
-// await waits for Raft's answer, which comes at the latest when this node loses leadership or stops. If ctx ends first,
-// the outcome is unknown.
+// await waits for the result of a Raft operation. Raft fails the operation if this node loses
+// leadership or stops. If ctx ends first, the outcome is unknown.
 func (n *Node) await(ctx context.Context, f raft.Future) error {
 	done := make(chan error, 1)
 	go func() { done <- f.Error() }()

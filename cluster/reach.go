@@ -16,23 +16,25 @@ import (
 // to the sender. The request contains the sender's advertised address.
 const subjectReach = "reach"
 
-// reachVersion is the lowest Config.Version of a node that answers subjectReach and subjectLeave.
+// reachVersion is the first Config.Version that supports the requests subjectReach and
+// subjectLeave.
 const reachVersion = 4
 
-// unreachedRetention is how long a failed dial-back is remembered. The record must last until
-// the next check, even if every dial runs into its timeout.
+// unreachedRetention is how long a failed dial-back is remembered. This must cover the time
+// until the next check, even if every dial times out.
 const unreachedRetention = 5 * probeTimeout
 
-// A dialBack is the answer to a dial-back request. The answering node tests two addresses of
-// the sender: the one it already knows, and the advertised one. An empty error text means that
-// the address works.
+// A dialBack is the answer to a dial-back request. The answering node dials the sender at two
+// addresses. One comes from the answering node's own records, and the other is the advertised
+// address in the request. An empty error text means that the address works.
 type dialBack struct {
 	addr          string // the sender's address as known to the answering node
 	addrErr       string
 	advertisedErr string // error from dialling the advertised address
 
-	links   uint64 // number of voters that can reach the answering node and be reached by it
-	blocked string // an error text if some voter cannot reach the answering node; otherwise ""
+	links uint64 // number of voters with two-way connectivity to the answering node
+	// If some voter cannot reach the answering node, this field describes the problem.
+	blocked string
 }
 
 func (d dialBack) encode() []byte {
@@ -54,12 +56,15 @@ func decodeDialBack(b []byte) (dialBack, error) {
 
 // A link describes the connectivity between this node and another voter, in both directions.
 type link struct {
-	node     string
-	err      error // error of the request; if set, dialBack is empty
-	dialBack       // the voter's answer
+	node string
+	// err is the error of the dial-back request. After an error, dialBack is empty.
+	err      error
+	dialBack // the voter's answer
 
-	since  time.Time // time at which the connectivity last changed
-	steady bool      // true if the connectivity has been unchanged for longer than a quick restart takes
+	since time.Time // time at which the connectivity last changed
+	// steady is true once the connectivity has been stable for some time. This filters out the
+	// brief failures during a node's restart.
+	steady bool
 }
 
 func (l link) failures() [3]bool {
@@ -67,15 +72,15 @@ func (l link) failures() [3]bool {
 }
 
 // The reachability type checks whether the other voters can connect to this node. Raft does not
-// check this, because a leader only needs outgoing connections. Without the check, a node could
-// stay leader although no follower can forward commands to it.
+// check this, because a Raft leader needs only outgoing connections. But followers must connect
+// to the leader to forward their commands.
 type reachability struct {
 	node   *Node
-	logged map[string]time.Time // when each current problem was last logged; only run uses it
+	logged map[string]time.Time // last log time of each current problem (used only by run)
 
 	mu        sync.Mutex
-	last      []link               // guarded by mu; the slice is never modified in place
-	unreached map[string]time.Time // guarded by mu; time of the last failed dial-back to each member
+	last      []link               // never modified in place, guarded by mu
+	unreached map[string]time.Time // each member's last failed dial-back, guarded by mu
 }
 
 // run checks the links every Config.PulseInterval until ctx ends.
@@ -108,9 +113,9 @@ func (r *reachability) check(ctx context.Context, id string) link {
 	return l
 }
 
-// ask sends a dial-back request to a voter. If the voter's version is too old for this request,
-// this node dials its own advertised address instead. It skips that dial if Raft's
-// configuration already has this address.
+// ask sends a dial-back request to a voter. A voter with an old release cannot answer this
+// request. This node then tests its advertised address by dialling itself. That test is needed
+// only if the address differs from Raft's configuration.
 func (r *reachability) ask(ctx context.Context, id string) (dialBack, error) {
 	n := r.node
 	ctx, cancel := context.WithTimeout(ctx, 3*probeTimeout)
@@ -129,8 +134,8 @@ func (r *reachability) ask(ctx context.Context, id string) (dialBack, error) {
 	return decodeDialBack(answer)
 }
 
-// answer handles a dial-back request. If the sender has recently answered a status poll from
-// this node, its known address works and is not dialled again.
+// answer handles a dial-back request. It does not dial the sender's known address if a recent
+// status poll of the sender succeeded.
 func (r *reachability) answer(ctx context.Context, from string, request []byte) ([]byte, error) {
 	n := r.node
 	if _, member := n.server(from); !member {
@@ -191,13 +196,12 @@ func (r *reachability) link(id string) (link, bool) {
 	return r.find(func(l link) bool { return l.node == id })
 }
 
-// blockedLink returns a link to a voter that answers, but cannot reach this node.
+// blockedLink finds a link that works only from this node to the other voter.
 func (r *reachability) blockedLink() (link, bool) {
 	return r.find(func(l link) bool { return l.steady && l.addrErr != "" })
 }
 
-// unreachedLink returns a link to a voter that can reach this node, although this node cannot
-// reach the voter.
+// unreachedLink finds a link that works only from the other voter to this node.
 func (r *reachability) unreachedLink() (link, bool) {
 	return r.find(func(l link) bool {
 		r.mu.Lock()

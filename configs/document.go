@@ -13,9 +13,9 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// readText converts b to UTF-8 and stores it in c.text. On failure, it records an error and
-// returns false. UTF-8 without a byte order mark skips the conversion. The conversion also
-// normalizes line ends, which could change a YAML value.
+// readText converts b to UTF-8 and stores the result in c.text. On failure, it records an error
+// and returns false. Plain UTF-8 is stored unchanged, because the conversion normalizes line
+// ends and could alter a YAML value.
 func (c *checker) readText(b []byte) bool {
 	plain := utf8.Valid(b) && bytes.IndexByte(b, 0) < 0 && !bytes.HasPrefix(b, []byte("\uFEFF"))
 	if !plain && len(b) <= maxDocument {
@@ -45,8 +45,8 @@ var (
 	freeText = regexp.MustCompile(`"[^"]*"|'[^']*'|(?:^|\s)#.*|\btext: .*`)
 )
 
-// decimal removes the leading zeros of a number. The YAML package would otherwise read it as
-// octal.
+// decimal removes the leading zeros of a number. The YAML package would otherwise read the
+// number as octal.
 func (c *checker) decimal(n *yaml.Node) *yaml.Node {
 	if c.stored || n.Style != 0 || !leadingZeros.MatchString(n.Value) {
 		return n
@@ -76,10 +76,10 @@ func (c *checker) withoutLeadingZeros() []byte {
 	return append(out, c.text[done:]...)
 }
 
-// nameLookalikes adds an error for characters that look like YAML punctuation, such as a
-// full-width colon. It checks each line that already has an error. It also checks the next
-// line, because a key's value may begin there. After a syntax error it checks all lines,
-// because the parser often reports the wrong line.
+// nameLookalikes reports characters that only look like YAML punctuation, such as a full-width
+// colon. It checks each line that already has an error. It also checks the following line,
+// where the key's value may begin. After a syntax error it checks all lines, because the parser
+// often reports the wrong line.
 func (c *checker) nameLookalikes() {
 	errorLines := map[int]bool{}
 	for _, f := range c.faults {
@@ -99,9 +99,9 @@ func (c *checker) nameLookalikes() {
 	c.faults = slices.Concat(causes, c.faults)
 }
 
-// lookalike returns an error message if the first non-ASCII character of the line is invisible
-// or resembles an ASCII character. Later characters are not checked, because full-width
-// punctuation is normal in Chinese text.
+// lookalike checks the first non-ASCII character of a line. It returns an error message if that
+// character is invisible or resembles an ASCII character. Later characters are not checked,
+// because full-width punctuation is normal in Chinese text.
 func lookalike(line string) string {
 	const format = "%s is in this line; replace it with %s"
 	for _, c := range line {

@@ -24,7 +24,9 @@ func ParseNode(name string, b []byte) (*Node, error) {
 
 func parseNode(name string, b []byte) (*Node, *checker) {
 	n, c := DefaultNode(), newChecker(name)
-	n.Callback.SecretFile = "" // The default file applies only if no secret is configured, so n.complete sets it later.
+	// Clear the default secret file. If no secret is configured, n.complete restores that
+	// default.
+	n.Callback.SecretFile = ""
 	c.decode(b, &n)
 	n.HTTP.dropEmpty()
 	if !c.faulty[""] {
@@ -79,8 +81,8 @@ func ReadNode(path string, files bool) (n *Node, defaultID bool, err error) {
 func ParsePolicy(name string, b []byte) (*Policy, error) { return parsePolicy(newChecker(name), b) }
 
 // PolicyDocument is like [ParsePolicy], but also returns a normalised copy of b to store in the
-// cluster. The copy is UTF-8, without a byte order mark and without leading zeros in numbers,
-// so that all releases read it in the same way.
+// cluster. The copy is UTF-8 without a byte order mark, and its numbers have no leading zeros.
+// All releases read such a document in the same way.
 func PolicyDocument(name string, b []byte) (*Policy, []byte, error) {
 	c := newChecker(name)
 	p, err := parsePolicy(c, b)
@@ -91,9 +93,8 @@ func PolicyDocument(name string, b []byte) (*Policy, []byte, error) {
 }
 
 // ParseStoredPolicy parses a policy from the replicated state. Unlike [ParsePolicy], it reads
-// numbers with leading zeros as octal. The first release read them in that way, and a policy
-// that it stored must keep its meaning. Later releases remove leading zeros before they store a
-// policy.
+// numbers with leading zeros as octal. This keeps the meaning of policies that smppbridge's
+// first release stored. Later releases remove leading zeros before they store a policy.
 func ParseStoredPolicy(name string, b []byte) (*Policy, error) {
 	c := newChecker(name)
 	c.stored = true
@@ -152,9 +153,9 @@ func (n *Node) resolveID(c *checker) {
 	}
 }
 
-// ResolveFiles resolves the paths in a result of [ParseNode], like [LoadNode]. The argument is
-// the configuration file's directory. Paths that begin with $CREDENTIALS_DIRECTORY are not
-// changed if that variable is not set.
+// ResolveFiles resolves the file paths in n, as [LoadNode] does. Use it after [ParseNode]. The
+// argument is the configuration file's directory. If $CREDENTIALS_DIRECTORY is not set, paths
+// that use this variable stay unchanged.
 func (n *Node) ResolveFiles(dir string) { n.resolveFiles(newChecker(""), dir) }
 
 // IsUnresolved reports whether path still begins with $CREDENTIALS_DIRECTORY.
@@ -208,8 +209,8 @@ var errSecret = errors.New("the secret in it " + secretRule)
 const maxSecretFile = 1 << 10
 
 // ReadSecret returns the callback secret from the configuration, or else from the secret file.
-// That file must not be readable by other users, and is read only if callback.listen is set.
-// Errors contain the file name but never the secret.
+// The file is read only if callback.listen is set. Other users must not be able to read the
+// file. Errors contain the file name but never the secret.
 func (cb Callback) ReadSecret() (string, error) {
 	if cb.Listen == "" || cb.Secret != "" {
 		return cb.Secret, nil

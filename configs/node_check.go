@@ -107,14 +107,14 @@ func (n *Node) checkListeners(c *checker) {
 	}
 }
 
-// overlap reports whether two listen addresses conflict: the ports are equal, and the hosts are
-// equal or one is a wildcard.
+// overlap reports whether two listen addresses conflict. A conflict needs the same port and the
+// same host. A wildcard host also conflicts with every host that it covers.
 func overlap(a, b string) bool {
 	hostA, portA, _ := splitAddr(a)
 	hostB, portB, _ := splitAddr(b)
 	is6 := func(host string) bool { return strings.Contains(host, ":") }
 	covers := func(wild, host string) bool {
-		return isWildcard(wild) && (wild != "0.0.0.0" || !is6(host)) // "0.0.0.0" covers only IPv4, while "" and "::" cover both IPv4 and IPv6.
+		return isWildcard(wild) && (wild != "0.0.0.0" || !is6(host)) // "0.0.0.0" covers only IPv4. Other wildcards cover IPv6 too.
 	}
 	return portA == portB && (hostA == hostB || covers(hostA, hostB) || covers(hostB, hostA))
 }

@@ -1,7 +1,7 @@
 package configs
 
-// A Policy defines the accounts, templates, routes and limits. It is one YAML document. Its
-// versions are stored in the replicated state, so that all nodes use the same rules. See
+// A Policy defines the accounts, templates, routes and limits in one YAML document. Each
+// version of the policy is stored in the replicated state, so all nodes use the same rules. See
 // policy.yaml for an example.
 type Policy struct {
 	Accounts   []Account        `yaml:"accounts"`   // the ESME accounts that may bind
@@ -138,7 +138,7 @@ type Template struct {
 	AliyunIntl Counterpart `yaml:"aliyun_intl"` // the same template at Alibaba Cloud's international site; routes of kind aliyun-intl need it only for mainland numbers
 }
 
-// A Counterpart is the version of a template that another provider has approved.
+// A Counterpart is a template's equivalent at another provider.
 type Counterpart struct {
 	ID        string   `yaml:"id"`        // the provider's id of the template; empty = the provider does not have the template
 	Text      string   `yaml:"text"`      // content that this provider has approved, used by the lint checks; Tencent's variables are {1}, {2} and so on; empty = the template's text
@@ -161,8 +161,8 @@ type VarRule struct {
 	Max  int    `yaml:"max"`  // maximum length in characters; default 35, or 1000 with "kind: free"
 }
 
-// Sync controls how often the policy is compared with the templates and SMS signatures (sender
-// names) in the Alibaba Cloud accounts.
+// Sync controls how often the bridge compares the policy with Alibaba Cloud's lists of
+// templates and SMS signatures (sender names).
 type Sync struct {
 	Every Duration `yaml:"every"` // how often templates and signatures are fetched; 0 = never; default 10m
 }
@@ -187,9 +187,8 @@ type Class struct {
 	WaitAfterRefusal bool `yaml:"wait_after_refusal"` // always wait for resend_after before resending the messages of a rejected batch; default false
 }
 
-// ResendsRefusedBatch applies when the provider has rejected an API call with a batch of
-// messages. It reports whether the unsent messages of the batch may be retried without waiting
-// for resend_after.
+// ResendsRefusedBatch reports whether the unsent messages of a rejected batch may be retried
+// without waiting for resend_after. A batch is one API call with several messages.
 func (c Class) ResendsRefusedBatch() bool { return c.OnUncertain == "resend" && !c.WaitAfterRefusal }
 
 // A PhoneLimit is a frequency limit per phone number. It uses the same windows as Alibaba
@@ -230,8 +229,8 @@ type Route struct {
 	AliyunIntl RouteAliyunIntl `yaml:"aliyun_intl"` // settings for a route of kind aliyun-intl
 }
 
-// A Queue names the message queues with the delivery reports and incoming messages of one
-// Alibaba Cloud account. Queues are the alternative to HTTP pushes.
+// A Queue names the message queues of one Alibaba Cloud account. The bridge reads delivery
+// reports and incoming messages from them. Queues are the alternative to HTTP pushes.
 type Queue struct {
 	Name          string `yaml:"name"`           // unique name, used in metrics and logs
 	Credentials   string `yaml:"credentials"`    // name of an entry under "credentials" in the node configuration; default "default"

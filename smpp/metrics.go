@@ -9,12 +9,12 @@ type metrics struct {
 	sessions    [Transceiver + 1]prometheus.Gauge // indexed by BindType
 	received    [commandOther + 1]prometheus.Counter
 	sent        [commandOther + 1]prometheus.Counter
-	responses   [len(responseCommands)][]prometheus.Counter // first index: position in responseCommands; second index: result of status()
+	responses   [len(responseCommands)][]prometheus.Counter // indexed by position in responseCommands, then by metrics.status
 	ends        [endReasons]prometheus.Counter
 	buffered    prometheus.Gauge
 	windowWaits prometheus.Counter
 	unexpected  prometheus.Counter
-	refused     [refusals]prometheus.Counter // indexed by the reason for refusing a connection; the index "admitted" is unused
+	refused     [refusals]prometheus.Counter // refused connections, indexed by reason
 
 	statusSmall [int(StatusInvDCS) + 1]uint8 // maps a status to its index in responses[i]
 }

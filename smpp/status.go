@@ -114,7 +114,7 @@ func ParseStatus(name string) (Status, bool) {
 // A StatusError is an error with a command_status for the ESME.
 type StatusError struct {
 	Status Status // sent to the ESME
-	Err    error  // the cause, which is only logged; may be nil
+	Err    error  // optional cause, used only for logging
 }
 
 // Error returns the name of the status, followed by the cause.
@@ -128,8 +128,8 @@ func (e *StatusError) Error() string {
 // Unwrap returns the cause.
 func (e *StatusError) Unwrap() error { return e.Err }
 
-// StatusOf returns the status of the *StatusError in err's chain. If there is none, it returns
-// the fallback status. If err is nil, it returns StatusOK.
+// StatusOf returns the status of the *StatusError in err's chain. It returns fallback for any
+// other error, and StatusOK for nil.
 func StatusOf(err error, fallback Status) Status {
 	if err == nil {
 		return StatusOK
@@ -140,8 +140,8 @@ func StatusOf(err error, fallback Status) Status {
 	return fallback
 }
 
-// statusErrorf returns a *StatusError. The message is logged, so it must not contain text from
-// the ESME.
+// statusErrorf returns a *StatusError. The error text is logged, so it must not contain text
+// from the ESME.
 func statusErrorf(st Status, format string, args ...any) error {
 	return &StatusError{Status: st, Err: fmt.Errorf(format, args...)}
 }

@@ -40,12 +40,9 @@ func alphabetOf(dataCoding byte, defaultAlphabet Alphabet) (Alphabet, error) {
 
 // gsmAlphabet returns the alphabet for a GSM data_coding with a message class. These values are
 // 0x10 to 0x1F and 0xF0 to 0xFF (3GPP TS 23.038, 4). It returns false for 8-bit data and for
-// GSM's other coding groups: compressed text (0x20 to 0x3F), automatic deletion (0x40 to 0x7F)
-// and message waiting (0xC0 to 0xEF).
-//
-// In these values, "default alphabet" always means GSM 7-bit, even if the account uses another
-// alphabet for data_coding 0. The message class, such as 0 for a flash SMS, is ignored because
-// Alibaba Cloud's API does not support it.
+// GSM's other coding groups. Here the default alphabet is always GSM 7-bit, whatever the
+// account uses for data_coding 0. The message class (such as flash SMS) is ignored, because
+// Alibaba Cloud's API has no such feature.
 func gsmAlphabet(dataCoding byte) (a Alphabet, ok bool) {
 	switch dataCoding >> 4 {
 	case 0x1:

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// begin records new attempts (API calls). It decides separately for each message whether it may
-// be sent.
+// begin records new attempts (API calls). Each message in an attempt is allowed or refused
+// separately.
 func (t *txn) begin(c *Begin) *BeginResult {
 	r := &BeginResult{Attempts: make([]BegunAttempt, len(c.Attempts))}
 	sets := t.resolve(c.Charges)
@@ -23,7 +23,9 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 		begun.Members[i].Limit = -1
 	}
 	if t.cluster == "" {
-		return begun // An attempt's OutId contains the cluster id, which the Genesis command has not set yet.
+		// Each attempt's OutId must contain the cluster id. That id is unknown until the
+		// Genesis command has been applied.
+		return begun
 	}
 	if a.Charges >= 0 {
 		if limit, at := sets[a.Charges].room(t.at); limit >= 0 {
@@ -39,7 +41,9 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 	}
 	if len(record.members) > 0 {
 		if a.Charges >= 0 {
-			sets[a.Charges].add(t) // The limit check above still holds, because beginMember updates different counters.
+			// There is no need to check this limit again, because beginMember changes only
+			// other counters.
+			sets[a.Charges].add(t)
 		}
 		t.meta.nextAttempt = uint64(id)
 		t.put(bktAttempts, key8(uint64(id)), record.encodeIn(t.arena))
@@ -49,8 +53,8 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 	return begun
 }
 
-// beginMember adds one message to the record of an API call, or returns the reason why the
-// message cannot be sent now.
+// beginMember adds one message to the record of an API call. If the message cannot be sent now,
+// the result has Granted set to false.
 func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record *attemptRecord, sets []chargeSet) BegunMember {
 	refused := BegunMember{Limit: -1}
 	status, ok := t.status(m.Number)
@@ -58,12 +62,12 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 		return refused
 	}
 	if status.Alone && len(a.Members) > 1 || record.hasPhone(m.Phone) {
-		return refused // The message cannot share this API call, so a later call will send it.
+		return refused // The message needs a separate API call.
 	}
 	_, v := t.message(m.Number)
-	account := string(v.account) // copy the name, because a write to the bucket may invalidate v
+	account := string(v.account) // a copy, as later writes may invalidate v
 	if v.expires > 0 && v.expires <= t.at {
-		return refused // the message has expired, and a Close command will end it
+		return refused // The store command Close will end this expired message.
 	}
 	first := t.meta.nextSend
 	if m.Charges >= 0 {
@@ -78,7 +82,7 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 		class: m.Class, signName: m.SignName,
 	})
 	if status.Attempt != 0 {
-		t.bizDone(status.Attempt) // Update the previous attempt's count of unfinished messages, if it has one.
+		t.bizDone(status.Attempt) // The message no longer belongs to its previous attempt.
 	}
 	next := status
 	next.State, next.Attempt, next.Tries = StateSending, id, min(status.Tries, 254)+1
@@ -91,9 +95,9 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 // chargeIndex converts the index of an exceeded limit to the int8 used in results.
 func chargeIndex(i int) int8 { return int8(min(i, 127)) }
 
-// blockedRetryDelay is the retry delay, in ms, for a message that the current limits will never
-// allow. A retry is still useful, because the operator might raise the limits. The delay
-// applies only to messages without an expiry time.
+// blockedRetryDelay is a retry delay in ms. It applies to a message that has no expiry time and
+// can never pass the current limits. A retry is still useful, because the operator might raise
+// the limits.
 const blockedRetryDelay = 3600 * 1000
 
 // postpone reschedules a message that exceeds a limit. The message becomes due at the time
@@ -106,9 +110,9 @@ func (t *txn) postpone(n Number, was *Status, at, expires int64) int64 {
 	return next.DueAt
 }
 
-// The method "again" returns the retry time for a message that exceeds a limit. The argument
-// "at" is the time when the limit will allow the message, or the constant "never". The result
-// is capped at the message's expiry time.
+// The method "again" returns the retry time for a message that exceeds a limit. The first
+// argument is the time when the limit will allow the message, and can be the constant "never".
+// The result is no later than the message's expiry time.
 func (t *txn) again(at, expires int64) int64 {
 	if at >= never {
 		at = t.at + blockedRetryDelay
@@ -135,9 +139,9 @@ func (t *txn) finish(c *Finish) *FinishResult {
 	return r
 }
 
-// outcome applies the outcome of an API call to the call's messages in StateSending. If the
-// provider's response arrives late, the messages may already be in StateUncertain. A definite
-// outcome applies to those too. The method reports whether anything changed.
+// The method "outcome" applies the outcome of an API call, and reports whether anything
+// changed. Normally the call's messages are in StateSending. If the provider responds late,
+// they may already be in StateUncertain. A definite outcome also updates such messages.
 func (t *txn) outcome(o *Outcome) bool {
 	a, ok := t.attempt(o.Attempt)
 	if !ok {
@@ -150,7 +154,9 @@ func (t *txn) outcome(o *Outcome) bool {
 		status, ok := t.status(m.number)
 		awaited := status.State == StateSending || status.State == StateUncertain && o.Kind != OutcomeUncertain
 		if ok && recorded && (!awaited || status.Attempt != o.Attempt) {
-			t.steps.answer(m.number, o, &status) // The response is late, but the message's history needs its BizID.
+			// The response is too late to change the message. Still record the provider's id
+			// (BizID) in the message's history.
+			t.steps.answer(m.number, o, &status)
 		}
 		if !ok || status.Attempt != o.Attempt {
 			continue
@@ -208,8 +214,8 @@ func (t *txn) retry(n Number, at int64) (Action, int64) {
 	return v.send(), at
 }
 
-// refundMember makes a message stop counting against the rate limits of its phone number. It is
-// used when the provider certainly did not send the message.
+// refundMember subtracts a message from the rate limit counters of its phone number. It is used
+// when the provider certainly did not send the message.
 func (t *txn) refundMember(a *attemptRecord, m *memberRecord) {
 	for i := range m.sends {
 		t.refundCharge(a.begun, m.firstSend+i)
@@ -290,6 +296,5 @@ func (t *txn) statusAfterQuery(it *FoundItem, was *Status) Status {
 	return next
 }
 
-// polls reports whether the item leaves a sent message in StateSent, and only sets the time of
-// its next status query.
+// polls reports whether the item only schedules the next status query for a sent message.
 func (it *FoundItem) polls(s *Status) bool { return s.State == StateSent && !it.Sent && !it.Retry }

@@ -2,13 +2,15 @@ package store
 
 import "strings"
 
-// A Charge adds an amount to a meter, which is a usage counter for a rate limit or quota. Key
-// is a name for the meter, chosen by the caller. A message can have several charges. If any of
-// them would exceed a limit in its Rules, none is applied.
+// A Charge adds an amount to a meter, which is a usage counter for a rate limit or quota. The
+// caller names the meter in Key. A message can have several charges. If one charge would exceed
+// its limit, none of the charges is applied.
 type Charge struct {
 	Key    string
 	Amount uint32
-	Rules  []Rule // limits of the meter; all charges with this Key must use the same kinds of rules
+	// Rules are the meter's limits. All charges with the same Key must use the same kinds of
+	// rules.
+	Rules []Rule
 }
 
 // A RuleKind says how a meter counts.
@@ -19,17 +21,15 @@ const (
 	// RuleBucket is a token bucket. It gains Limit tokens every Period ms and holds at most
 	// Burst tokens.
 	RuleBucket RuleKind = 1
-	// RuleWindow counts in fixed windows of Period ms, such as the minutes, hours or days of
-	// UTC+8. A charge that is less than Guard ms from the boundary between two windows counts
-	// in both.
+	// RuleWindow counts in fixed windows of Period ms, such as calendar days in UTC+8. Within
+	// Guard ms of a window boundary, a charge counts in both windows.
 	RuleWindow RuleKind = 2
-	// RuleRolling counts the charges of the last Period + Guard ms. The count is exact for
-	// meters that count per phone number. Other meters can keep a charge slightly longer, by at
-	// most 1/1024 of the period.
+	// RuleRolling counts the charges of the last Period + Guard ms. Meters for a single phone
+	// number are exact. Other meters can count a charge for up to 1/1024 of the period too
+	// long.
 	RuleRolling RuleKind = 3
-	// RuleLevel counts unfinished messages. The store lowers the count by 1 when a message
-	// becomes final, so each charge must have the amount 1. This works only for a meter whose
-	// key comes from OpenKey.
+	// RuleLevel counts unfinished messages. The meter's key must come from OpenKey. Each charge
+	// must have the amount 1, because the store subtracts 1 when a message becomes final.
 	RuleLevel RuleKind = 4
 )
 
@@ -54,7 +54,7 @@ const openKeyPrefix = "open/"
 // openAccount is the inverse of OpenKey.
 func openAccount(key string) (account string, ok bool) { return strings.CutPrefix(key, openKeyPrefix) }
 
-// PhoneKeyPrefix is the key prefix of meters that count per phone number. There are many such
-// meters, and each is used only briefly. So the state file has no record for each meter. It
-// keeps the individual charges for 25 hours, and the counts are computed from them in memory.
+// PhoneKeyPrefix is the key prefix of the meters for single phone numbers. There are many such
+// meters, and each is used only briefly, so they are not stored. Instead, the state file keeps
+// the individual charges for 25 hours. The meters are computed from these charges in memory.
 const PhoneKeyPrefix = "phone/"

@@ -5,23 +5,23 @@ import (
 	"fmt"
 )
 
-// keptStepsBuffer is the maximum size of a step buffer that is reused for the next commit. A
-// larger buffer is freed. Buffers grow that large, for example, when a cluster with many
-// waiting messages is recovered.
+// keptStepsBuffer is the size of the largest buffer that is reused for the next commit. A
+// larger buffer is freed. Such a buffer can result from recovering a cluster with many waiting
+// messages.
 const keptStepsBuffer = 16 << 20
 
 // A stepRecorder collects the steps of one transaction. A step is an event in a message's
-// history. The recorder never changes the replicated state. If recording is off, the recorder
-// is nil, and Apply can still call its methods.
+// history. The recorder never changes the replicated state. A nil recorder is valid and records
+// nothing.
 type stepRecorder struct {
 	*stepsReporter
 	t       *txn
 	batch   StepBatch
-	earlier []StepBatch // completed batches of this transaction; see endEntry
+	earlier []StepBatch // completed batches of this transaction (see endEntry)
 	index   uint64      // index of the log entry that is being applied
 	start   int         // offset of that entry's steps in the batch
 	account string      // account name of the previous step, reused to save an allocation
-	member  int         // index in a submit_multi at which the method "owner" found its last match
+	member  int         // position of the last match in stepRecorder.owner
 
 	// Consecutive messages usually belong to the same attempt (API call), so the last attempt
 	// is cached. The cache is cleared at the start of each log entry. It is also cleared when
@@ -46,9 +46,9 @@ func (r *stepRecorder) beginEntry(index uint64) {
 	}
 }
 
-// endEntry adds the current log entry to the batch. All entries of a batch must have the same
-// Lineage, an id that changes when the cluster is created or recovered. So an entry that
-// changes the Lineage begins a new batch.
+// endEntry adds the current Raft log entry to the batch. An entry that changes the Lineage
+// begins a new batch. The Lineage is an id that changes when the cluster is created or
+// recovered.
 func (r *stepRecorder) endEntry() {
 	if r == nil {
 		return
@@ -63,8 +63,8 @@ func (r *stepRecorder) endEntry() {
 	r.batch.Last, r.batch.Until = m.index, m.clock
 }
 
-// report passes the steps to the callback of ReportSteps. If the node crashes between this call
-// and the commit, Raft replays the entries. The same steps are then reported again.
+// The method "report" passes the steps to the callback of ReportSteps. If the node then crashes
+// before the commit, Raft replays the log entries. The callback receives the same steps again.
 func (r *stepRecorder) report() error {
 	if r == nil {
 		return nil
@@ -140,8 +140,8 @@ func (r *stepRecorder) answer(n Number, o *Outcome, status *Status) {
 	r.add(&Step{Kind: StepAnswer, Attempt: o.Attempt, Outcome: o.Kind, RequestID: o.RequestID, BizID: o.BizID, Err: o.Err, Code: o.Code}, n, status)
 }
 
-// change records a StepChange. It may read the stored message, so the caller must write any
-// change to the message first.
+// The method "change" records a StepChange. It may read the message from the store, so the
+// caller must store the changed message first.
 func (r *stepRecorder) change(n Number, why Reason, was, status *Status) {
 	if r == nil {
 		return
@@ -198,9 +198,9 @@ func (r *stepRecorder) receipt(c *Delivered, i int, entry []byte) {
 	r.add(&s, r.owner(&e), &Status{State: StateFinal, AcceptedAt: e.AcceptedAt})
 }
 
-// owner returns the message that a receipt belongs to. This is usually e.Number. But a
-// submit_multi is stored as one message per destination, and all its receipts carry the number
-// of the first message. For such a receipt, owner searches all messages of the submit_multi.
+// owner returns the number of the message that a receipt belongs to. This is usually e.Number.
+// The exception is a submit_multi, which is stored as one message per destination. All its
+// receipts carry the first message's number, so owner has to search for the right message.
 func (r *stepRecorder) owner(e *Receipt) Number {
 	group := groupList(r.t.get(bktGroups, headKey(e.Number)))
 	for i := range group.len() {

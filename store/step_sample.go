@@ -3,21 +3,21 @@ package store
 import "bytes"
 
 // TraceTLV is the header (tag and length) of the TLV that holds a client's trace id and span
-// id. A message keeps this TLV among the encoded TLVs in Message.Echo.
+// id. This TLV is stored in Message.Echo, together with other TLVs.
 const TraceTLV = "\x14\x04\x00\x18"
 
-// A StepSampler observes the steps (events) of selected messages, for tracing. Its methods run
-// while commands are applied, so they must not block or call the store. After a crash, it can
-// receive the same steps again.
+// A StepSampler observes the steps (events) of selected messages, for tracing. Its methods must
+// not block or call the store, because they run while the store applies commands. After a
+// crash, the sampler can receive the same steps again.
 type StepSampler interface {
 	// Selects is called for every step. It reports whether Observe needs the step.
 	Selects(kind StepKind, n Number, attempt AttemptID) bool
-	// Observe receives a selected step. A StepAccepted is incomplete: the fields that are
-	// declared after Step.Whole are not set.
+	// Observe receives a selected step. In a StepAccepted, the fields that follow Whole in the
+	// Step struct are not set.
 	Observe(Step)
-	// Adopt receives the Echo field of a message whose encoding contains the bytes of TraceTLV.
-	// Those bytes can also occur by chance. Adopt is called before the message's StepAccepted,
-	// and again before its StepEnded.
+	// Adopt receives the Echo field of each message that seems to contain TraceTLV. False
+	// positives are possible, because the store only searches the encoded message for these
+	// bytes. Adopt is called before the message's StepAccepted, and again before its StepEnded.
 	Adopt(n Number, echo string)
 }
 

@@ -17,19 +17,23 @@ type view struct {
 	nodes         map[string]uint64 // each node's incarnation, an id that changes when the node restarts
 	binds         map[string][]Bind // each account's binds, sorted by sessionKey
 	bindCount     int
-	outbox        map[string]int          // size of each account's outbox (queue of receipts and incoming messages), if not empty
-	incoming      int                     // number of incoming messages in all outboxes
-	biz           *multimap.Map[bizEntry] // API calls with unfinished messages, keyed by BizID (the provider's id of the call)
-	orphans       map[string][]uint64     // for each BizID, the sorted ids of delivery reports that match no API call yet
-	due           dueCounts
-	registry      registry
-	phones        phoneIndex
+	outbox        map[string]int // size of each account's queue of receipts and incoming messages
+	incoming      int            // number of incoming messages in all outboxes
+	// biz indexes the API calls that have unfinished messages. The key is the BizID, the
+	// provider's id for the call.
+	biz      *multimap.Map[bizEntry]
+	orphans  map[string][]uint64 // sorted ids of unmatched delivery reports, by BizID
+	due      dueCounts
+	registry registry
+	phones   phoneIndex
 }
 
 // A bizEntry is one API call in the BizID index.
 type bizEntry struct {
 	attempt AttemptID
-	open    int // number of messages that are not final; the entry is removed at 0
+	// The field "open" counts the call's unfinished messages. The entry is removed when the
+	// count reaches 0.
+	open int
 }
 
 // The changes struct lists the updates that a transaction makes to the view, in order.
@@ -44,9 +48,9 @@ type changes struct {
 	biz           []bizChange
 	orphans       []orphanChange
 	due           dueCounts // amounts to add to view.due
-	records       []Record  // changed registry records; a record with an empty value is removed
+	records       []Record  // changed registry records (an empty value means removal)
 	phones        []phoneEntry
-	oldestAttempt AttemptID // lowest attempt id that still exists after a Purge, or 0
+	oldestAttempt AttemptID // lowest remaining attempt id after a Purge command, or 0
 	topics        uint16    // bit mask of the topics whose watchers must be notified
 }
 
@@ -59,7 +63,7 @@ type nodeChange struct {
 type outboxChange struct {
 	account  string
 	by       int
-	incoming int // how much of the field "by" is due to incoming messages
+	incoming int // change in the number of incoming messages, included in "by"
 }
 
 // A bizChange updates the BizID index. The field "open" selects the operation:

@@ -30,8 +30,8 @@ type Options struct {
 	Journal  *journal.Journal // nil if the journal is disabled
 }
 
-// A Reporter describes the accounts and binds of the cluster. It works even while the cluster
-// has no leader.
+// A Reporter describes the cluster's ESME accounts and their binds. It works even while the
+// cluster has no leader.
 type Reporter struct {
 	opts     Options
 	binds    *gather.List[string, Bind]
@@ -92,8 +92,8 @@ func (r *Reporter) One(ctx context.Context, systemID string) (Report, error) {
 	return r.details(ctx, systemID, true)
 }
 
-// OneWithoutMessages is like One, but leaves out the message counts, which come from the
-// journal (the message history). It is cheaper, so use it for frequent queries.
+// OneWithoutMessages is like [Reporter.One], but omits the message counts. This avoids a search
+// of the message history, so the method suits frequent queries.
 func (r *Reporter) OneWithoutMessages(ctx context.Context, systemID string) (Report, error) {
 	return r.details(ctx, systemID, false)
 }
@@ -135,9 +135,8 @@ func (r *Report) warn(effect string, err error) {
 	}
 }
 
-// summarize builds a report with the limits, pauses, bind counts and recent problems of the
-// given accounts. To report on a single account, pass its system_id as "only". To report on all
-// accounts, pass "".
+// summarize reports the limits, pauses, bind counts and recent problems of the given accounts.
+// The last argument is the system_id for a single-account report, or "" for all accounts.
 func (r *Reporter) summarize(ctx context.Context, accounts []*policy.Account, only string) Report {
 	report := Report{Accounts: make([]Account, len(accounts))}
 	var all []Problem
@@ -187,8 +186,8 @@ func (r *Reporter) accountPauses() (map[string]*policy.Pause, error) {
 	return byAccount, err
 }
 
-// usages returns how much of each account limit is used, indexed by Charge.Key. It locks the
-// store only once. A limit that several accounts share is read only once.
+// usages returns the current usage of the accounts' limits, keyed by Charge.Key. It reads all
+// limits together, so the store is locked only once.
 func (r *Reporter) usages(accounts []*policy.Account) map[string]store.Usage {
 	byKey := make(map[string]store.Charge)
 	for _, acct := range accounts {
@@ -214,9 +213,8 @@ func (a *Account) addLimit(l policy.Limit, u store.Usage) {
 	}
 }
 
-// setBudget records the account's spending. The parameter "stops" says whether an exhausted
-// budget stops the account's messages. If so, and if the budget is exhausted, the account is
-// marked as blocked.
+// setBudget records the account's spending. If the argument "stops" is true, an exhausted
+// budget marks the account as blocked.
 func (a *Account) setBudget(s billing.Spending, stops bool) {
 	a.Budget = &s
 	if stops && s.State == billing.StateSpent {

@@ -16,7 +16,7 @@ import (
 const (
 	maxRate      = 1000 // maximum number of resent messages per second for one account
 	limitPause   = time.Second
-	limitTimeout = 5 * time.Minute // Resend gives up on an account after this time without progress
+	limitTimeout = 5 * time.Minute // maximum wait for an account that makes no progress
 )
 
 // A backlog holds the messages of one account that wait to be resent.
@@ -27,10 +27,10 @@ type backlog struct {
 	progress time.Time // when a message last left the backlog
 }
 
-// Resend submits a copy of each given message that is known to have failed. If an account
-// reaches one of its sending limits, Resend waits. After limitTimeout without progress, it
-// gives up on that account and counts the remaining messages in Result.Left. After an error,
-// the result reports the progress so far.
+// Resend submits a copy of each given message that is known to have failed. If an ESME account
+// reaches a sending limit, Resend waits. After limitTimeout without progress, Resend gives up
+// on that account. Result.Left counts the account's remaining messages. The Result is valid
+// even after an error.
 func (r *Repeater) Resend(ctx context.Context, numbers []store.Number, o Options) (Result, error) {
 	req, err := r.begin(ctx, o)
 	if err != nil {
@@ -52,7 +52,8 @@ func (r *Repeater) Resend(ctx context.Context, numbers []store.Number, o Options
 	return req.result, err
 }
 
-// plan selects the messages to resend and groups them by account. A dry run only counts them.
+// plan selects the messages to resend and groups them by account. A dry run only counts the
+// messages.
 func (r *request) plan(ctx context.Context, numbers []store.Number) (backlogs []*backlog, err error) {
 	byAccount := map[string]*backlog{}
 	for _, n := range numbers {
@@ -116,9 +117,9 @@ func (r *request) submitNext(ctx context.Context, b *backlog) error {
 	return nil
 }
 
-// submit submits copies of the messages. It first checks that each message may still be resent,
-// because that can have changed since request.plan selected it. It returns the messages that
-// exceed a limit, and the name of that limit.
+// submit submits copies of the messages. Some time has passed since request.plan ran, so submit
+// checks again that each message may be resent. It returns the messages that exceed a limit,
+// and the name of that limit.
 func (r *request) submit(ctx context.Context, account string, numbers []store.Number) (over []store.Number, limit string, err error) {
 	var copies []*candidate
 	var drafts []policy.Draft

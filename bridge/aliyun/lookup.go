@@ -10,19 +10,21 @@ import (
 // A Table says how the bridge handles each result code of Alibaba Cloud's SMS API. It combines
 // the built-in rows with the operator's overrides from the policy. A Table is immutable.
 type Table struct {
-	rows         []row // rows that match a code exactly
+	rows         []row // rows that match a result code exactly
 	byCode       map[string]row
-	families     []row // rows that match a code by prefix; tried in order
+	families     []row // rows that match by prefix, in search order
 	statuses     map[string]uint32
 	perRecipient map[string]bool // error codes that may concern only one recipient of a batch
 
-	fromPolicy, familiesFromPolicy int // number of leading entries in rows and families that come from the policy
+	// Both rows and families begin with the policy's entries. These two fields count those
+	// entries.
+	fromPolicy, familiesFromPolicy int
 }
 
 // builtin is the default Table, without policy overrides.
 var builtin = mustCompile(rows, families)
 
-// These rows apply to codes that are not in the table.
+// These rows apply to result codes that are not in the table.
 var (
 	unknownBusiness = row{codeOther, classPermanent, store.EndRejected, "199", csFail}
 	unknownGateway  = row{codeOther, classRetry, store.EndRejected, "199", csSysErr}
@@ -31,7 +33,7 @@ var (
 	requestTimeout  = row{codeOther, classUncertain, store.EndUnknown, "099", csSysErr}
 )
 
-// compile builds a Table. It fails if a code has two rows.
+// compile builds a Table. It fails if a result code has two rows.
 func compile(rows, families []row) (*Table, error) {
 	t := &Table{
 		rows: rows, byCode: make(map[string]row, len(rows)), families: families,
@@ -62,8 +64,8 @@ func mustCompile(rows, families []row) *Table {
 	return t
 }
 
-// lookup returns the row for a result code and an HTTP status. The status is 0 if the response
-// had status 200, or if there was no response.
+// lookup returns the row for a result code and an HTTP status. Pass status 0 for an HTTP 200
+// response, or if there was no response.
 func (t *Table) lookup(code string, status int) row {
 	found, known := t.byCode[code]
 	if !known {
@@ -85,8 +87,8 @@ func (t *Table) lookup(code string, status int) row {
 	case status == 408 || status == 499: // a proxy timed out
 		return requestTimeout
 	case status >= 400:
-		// The API gateway rejected the call, so it was not executed. Retry it, because the
-		// unknown error may be temporary.
+		// Alibaba Cloud's API gateway rejected the call without executing it. The error may be
+		// temporary, so the call is retried.
 		return unknownGateway
 	}
 	return unknownBusiness
@@ -116,10 +118,10 @@ func (t *Table) StatusOfErr(err string) uint32 {
 	return csFail
 }
 
-// appliesToAll reports whether the outcome of a batch call applies to all recipients. It
-// returns false for an error that a single recipient can cause, because the other messages may
-// have been sent. A rejection by the API gateway applies to all recipients, because the call
-// never reached the SMS service.
+// appliesToAll reports whether the outcome of a batch API call applies to all recipients. It
+// returns false for an error that a single recipient can cause. After such an error, the other
+// messages may have been sent. A rejection by the API gateway applies to all recipients,
+// because the call never reached the SMS service.
 func (t *Table) appliesToAll(r row, status int) bool {
 	switch {
 	case r.class == classUncertain || !t.perRecipient[r.code]:
@@ -131,8 +133,8 @@ func (t *Table) appliesToAll(r row, status int) bool {
 }
 
 // isPerRecipient reports whether the error in r may affect only some recipients of a batch.
-// Even account errors with the prefix "isv." can do so. For example, the account's balance may
-// run out in the middle of the batch.
+// This includes "isv." errors about the Alibaba Cloud account. For example, the account's
+// balance may run out in the middle of the batch.
 func (r row) isPerRecipient() bool {
 	return (r.class == classPermanent || r.class == classPhone || strings.HasPrefix(r.code, "isv.")) && r.code != codeCountOver
 }

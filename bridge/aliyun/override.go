@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// classNames maps each class of result codes to the name that the policy and smppctl use.
+// classNames holds the name of each class of API result codes. These names appear in the policy
+// and in smppctl's output.
 var classNames = map[class]string{
 	classOK: "ok", classRetry: "retry", classThrottle: "throttle", classPermanent: "permanent",
 	classAccount: "account", classPhone: "phone", classUncertain: "uncertain",
@@ -28,10 +29,11 @@ var stats = map[store.Ending]string{
 // the built-in Outcome of a code. Fields that the policy leaves empty keep their built-in
 // values.
 type Outcome struct {
-	Class  string  // retry, throttle, permanent, account, phone or uncertain
-	Status *uint32 // command_status of the submit_sm_resp, if the bridge delays that PDU until the API has answered
-	Stat   string  // value of this field in the SMPP receipt
-	Err    string  // value of this field in the SMPP receipt
+	Class string // retry, throttle, permanent, account, phone or uncertain
+	// Status is the command_status of a submit_sm_resp that has waited for the API's answer.
+	Status *uint32
+	Stat   string // value of this field in the SMPP receipt
+	Err    string // value of this field in the SMPP receipt
 }
 
 // A Line is one entry of a Table. A Code that ends in "*" matches all unlisted codes with that
@@ -42,9 +44,9 @@ type Line struct {
 	Policy bool // whether the line comes from the policy
 }
 
-// NewTable returns the built-in table with a policy's overrides. A code that ends in a dot,
-// such as "isp.", matches all unlisted codes with that prefix. For the bridge's own codes, such
-// as "timeout", the Class cannot be overridden.
+// NewTable returns the built-in table with a policy's overrides. The map is keyed by result
+// code. A key that ends in a dot, such as "isp.", matches all unlisted result codes with that
+// prefix. The Class of the bridge's own result codes, such as "timeout", cannot be overridden.
 func NewTable(over map[string]Outcome) (*Table, error) {
 	if len(over) == 0 {
 		return builtin, nil
@@ -73,7 +75,7 @@ func NewTable(over map[string]Outcome) (*Table, error) {
 	return t, nil
 }
 
-// override returns the built-in row for code with o applied.
+// override applies o to a copy of the built-in row for a result code.
 func override(code string, o Outcome) (row, error) {
 	r := builtin.lookup(code, 0)
 	r.code = code
@@ -107,9 +109,9 @@ func override(code string, o Outcome) (row, error) {
 	return r, nil
 }
 
-// keepScopes fills t.perRecipient for the codes that the policy lists. That map says whether an
-// error code can be caused by a single recipient of a batch. A built-in code keeps its built-in
-// value, because the policy cannot change how the API behaves.
+// keepScopes fills t.perRecipient for the result codes that the policy lists. That map marks
+// the errors that a single recipient of a batch can cause. Known result codes keep their
+// built-in setting, because the policy cannot change how the API behaves.
 func (t *Table) keepScopes(lists ...[]row) {
 	for _, list := range lists {
 		for _, r := range list {

@@ -17,7 +17,7 @@ import (
 )
 
 // These constants describe Alibaba Cloud's message queue service (MNS). This package does not
-// use the official client, because that client accepts only the addresses of the real service.
+// use the official MNS client, which cannot connect to a simulator's address.
 const (
 	mnsVersion = "2015-06-06"
 	mnsType    = "text/xml;charset=utf-8"
@@ -88,9 +88,9 @@ func (c *queueClient) receive(ctx context.Context, keys Keys) ([]queueMessage, e
 	return list.Messages, nil
 }
 
-// remove deletes messages by their receipt handles. It is not an error if a message is already
-// deleted or its visibility timeout has expired. In the second case, the queue delivers the
-// message again.
+// remove deletes queue messages by their ReceiptHandle values. A message that is already
+// deleted causes no error. An expired visibility timeout causes no error either, but the queue
+// then delivers the message again.
 func (c *queueClient) remove(ctx context.Context, keys Keys, handles []string) error {
 	ctx, cancel := context.WithTimeout(ctx, mnsTimeout)
 	defer cancel()
@@ -109,7 +109,8 @@ func (c *queueClient) remove(ctx context.Context, keys Keys, handles []string) e
 }
 
 // do sends a request and returns the response body. For a status other than 2xx, the error is a
-// *refusal. Errors never contain credentials or the response body, only the error code.
+// *refusal with the service's error code. Errors never contain credentials or the response
+// body.
 func (c *queueClient) do(ctx context.Context, method string, target *url.URL, body []byte, keys Keys) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, method, target.String(), bytes.NewReader(body))
 	if err != nil {
@@ -126,8 +127,8 @@ func (c *queueClient) do(ctx context.Context, method string, target *url.URL, bo
 	return answer, nil
 }
 
-// mnsCode returns the code of an error response. A batch deletion can return one code per
-// message. The result is then the harmless mnsEmpty only if no message has another code.
+// mnsCode returns the error code of a response. A batch deletion can return one error code per
+// message. In such a list, any real error takes precedence over the harmless mnsEmpty.
 func mnsCode(answer []byte) string {
 	var response struct {
 		Code   string

@@ -25,7 +25,7 @@ const (
 const (
 	deliveredErr = "000"
 	pendingErr   = "118"
-	carrierErr   = "119" // used for all carrier-specific codes
+	carrierErr   = "119" // used for all carrier-specific error codes
 	unknownErr   = "199"
 )
 
@@ -68,13 +68,13 @@ var reportCodes = map[string]receiptFields{
 	"MC:0151": {store.EndUnknown, carrierErr},
 }
 
-// carrierPrefixes lists the prefixes of raw carrier codes. All such codes mean that delivery
-// failed.
+// carrierPrefixes lists the prefixes of the carriers' own error codes. Such an error code means
+// that delivery failed, unless reportCodes says otherwise.
 var carrierPrefixes = []string{"MK:", "MI:", "MN:", "MA:", "MB:", "MC:", "CA:", "CB:", "DB:", "IA:", "IB:", "ID:", "SGIP:", "LT:"}
 
-// meaning converts a delivery report to the final state and the "err" field of an SMPP receipt.
-// A known err_code takes priority over the report's "success" field. However, a message never
-// counts as delivered if "success" is false.
+// The function "meaning" converts a delivery report to the final state and the "err" field of
+// an SMPP receipt. A known err_code takes priority over the report's "success" field. However,
+// a message never counts as delivered if "success" is false.
 func meaning(code string, said reportOutcome) (store.Ending, string) {
 	switch code {
 	case "DELIVERED", "DELIVRD", "0":

@@ -20,15 +20,15 @@ const (
 // MaxWorkers is the upper limit for Route.Workers.
 const MaxWorkers = 4096
 
-// A Route is an API endpoint together with the credentials of an account.
+// A Route is an API endpoint together with the credentials of an Alibaba Cloud account.
 type Route struct {
 	Name        string
 	Endpoint    string // host[:port]
-	Plain       bool   // selects HTTP instead of HTTPS; meant for simulators
+	Plain       bool   // selects HTTP instead of HTTPS, for simulators
 	RPCV1       bool   // selects the older RPC v1 request signature (HMAC-SHA1) instead of ACS3
 	Credentials Credentials
-	Workers     int           // maximum number of concurrent calls; 0 = DefaultWorkers
-	Timeout     time.Duration // time limit for a whole call; 0 = DefaultTimeout
+	Workers     int           // maximum number of concurrent API calls (default DefaultWorkers)
+	Timeout     time.Duration // time limit for a whole API call (default DefaultTimeout)
 	// ConnectTimeout is the dial timeout, rounded up to whole seconds. It defaults to
 	// DefaultConnectTimeout. Keep it below Timeout. A hanging dial is then reported as a dial
 	// error, which proves that nothing was sent.
@@ -64,8 +64,8 @@ func newRoute(cfg Route, now func() time.Time) (*route, error) {
 }
 
 // reuseConnections passes the connections of each old route to the new route with the same
-// name. If the route was removed, or its endpoint or timeouts have changed, its idle
-// connections are closed instead.
+// name. This requires the same endpoint and timeouts. Without such a successor, the old route's
+// idle connections are closed.
 func reuseConnections(previous, next map[string]*route) {
 	for name, old := range previous {
 		if r := next[name]; r != nil && *r.url == *old.url && r.Timeout == old.Timeout && r.ConnectTimeout == old.ConnectTimeout {
@@ -110,8 +110,8 @@ func (cfg *Route) scheme() string {
 	return "https"
 }
 
-// acquire reserves one of the route's slots for concurrent calls, and waits if none is free. It
-// returns an error code if the deadline passes or ctx ends first.
+// acquire waits for a free slot for an API call, and reserves the slot. It returns an error
+// code if the deadline passes or ctx ends first.
 func (r *route) acquire(ctx context.Context, before time.Time, now func() time.Time) (code string) {
 	if ctx.Err() != nil {
 		return codeCanceled
@@ -140,7 +140,7 @@ func (r *route) acquire(ctx context.Context, before time.Time, now func() time.T
 // release frees the slot that r.acquire reserved.
 func (r *route) release() { <-r.busy }
 
-// keys returns the AccessKey for the next call. Its errors are safe to log.
+// keys returns the AccessKey for the next API call. A returned error is safe to log.
 func (r *route) keys() (Keys, error) {
 	keys, err := r.Credentials.Keys()
 	if err == nil && keys.reveal == nil {

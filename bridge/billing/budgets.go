@@ -22,8 +22,10 @@ import (
 const space = "spending"
 
 const (
-	saveInterval    = time.Second
-	saveAllInterval = time.Minute           // Accounts without a budget are saved only this often. They may get a budget later.
+	saveInterval = time.Second
+	// The spending of accounts without a budget is saved less often. It is still needed,
+	// because such an account may get a budget later.
+	saveAllInterval = time.Minute
 	minPause        = 20 * time.Millisecond // minimum time between two saves or two loads
 	saveTimeout     = time.Second
 )
@@ -31,13 +33,13 @@ const (
 // Budgets tracks the spending of all accounts, with one Meter for each account.
 type Budgets struct {
 	node    *state.Node
-	saveNow chan struct{} // requests an immediate save; capacity 1
+	saveNow chan struct{} // buffered signal that requests an immediate save
 
 	mu     sync.Mutex
-	meters map[string]*Meter // guarded by mu; the key is the system_id
+	meters map[string]*Meter // keyed by system_id, guarded by mu
 
 	loadMu sync.Mutex
-	loaded uint64 // guarded by loadMu; the registry version of the last load
+	loaded uint64 // the registry version at the last load, guarded by loadMu
 }
 
 // NewBudgets returns Budgets with empty meters. reg may be nil.
@@ -68,8 +70,8 @@ func (b *Budgets) all() []*Meter {
 	return slices.Collect(maps.Values(b.meters))
 }
 
-// UsePolicy sets each account's budget from the policy document. If an account was removed from
-// the policy, its budget is cleared, so that its alerts stop firing.
+// UsePolicy sets each account's budget from the policy document. It clears the budget of a
+// removed account, so that the account's budget alerts stop firing.
 func (b *Budgets) UsePolicy(doc *configs.Policy) {
 	budgets := make(map[*Meter]configs.Budget, len(doc.Accounts))
 	for i := range doc.Accounts {
@@ -97,8 +99,8 @@ func (b *Budgets) Run(ctx context.Context) error {
 	})
 }
 
-// save commits this node's changed spending totals. If the commit fails, the next call retries
-// them.
+// save commits this node's changed spending totals. If the commit fails, the next save includes
+// these totals again.
 func (b *Budgets) save(ctx context.Context, all bool) {
 	var put store.Put
 	var saving []*Meter
@@ -121,8 +123,8 @@ func (b *Budgets) save(ctx context.Context, all bool) {
 	}
 }
 
-// follow loads the spending totals of other nodes, and logs a warning when a budget is nearly
-// or fully spent. It runs until ctx ends.
+// follow keeps loading the spending totals of other nodes until ctx ends. It logs a warning
+// when a budget is nearly or fully spent.
 func (b *Budgets) follow(ctx context.Context) {
 	changed, stop := b.node.Store.Watch(store.WatchRegistry)
 	defer stop()
@@ -135,8 +137,8 @@ func (b *Budgets) follow(ctx context.Context) {
 	})
 }
 
-// PrepareLead loads the totals that earlier leaders have committed. A new leader must call it
-// before it calls Meter.Charge.
+// PrepareLead loads the spending totals that earlier leaders have committed. A new leader must
+// call PrepareLead before Meter.Charge.
 func (b *Budgets) PrepareLead(ctx context.Context) error {
 	for slices.ContainsFunc(b.all(), (*Meter).limited) && b.node.CatchUp(ctx) != nil {
 		if !state.Sleep(ctx, minPause) {

@@ -14,22 +14,22 @@ import (
 	"smppbridge/store"
 )
 
-// Values of the sync counter's result label.
+// These are the values of the "result" label in the metric that counts syncs.
 const (
 	syncOK     = "ok"
-	syncDenied = "denied" // the credentials lack permission to list templates and SMS signatures (sender names)
+	syncDenied = "denied" // no permission to list templates and SMS signatures (sender names)
 	syncFailed = "failed"
 )
 
-// syncTimeout is the timeout for syncing one account. It is long because the API serves only a
-// few pages per second.
+// syncTimeout is the timeout for syncing one provider account. The timeout is long because the
+// API serves only a few pages per second.
 const syncTimeout = 10 * time.Minute
 
 // Sync periodically fetches the catalog of each provider account in the policy. A catalog lists
 // the account's templates and SMS signatures. Sync stores the catalogs in the replicated state.
 // It runs on the leader until ctx ends.
 func (a *Accounts) Sync(ctx context.Context, current *policy.Current) error {
-	tried := map[string]time.Time{} // time of the last attempt for each account, on the monotonic clock
+	tried := map[string]time.Time{} // monotonic time of each account's last sync attempt
 	return state.Every(ctx, state.IdleScanInterval, nil, func() {
 		if pol, ok := current.LoadLatest(); ok && pol.Doc != nil && a.source != nil {
 			a.syncDue(ctx, pol.Doc, tried)
@@ -42,9 +42,8 @@ func (a *Accounts) Sync(ctx context.Context, current *policy.Current) error {
 // is retried after the same interval.
 func (a *Accounts) syncDue(ctx context.Context, doc *configs.Policy, tried map[string]time.Time) {
 	every := doc.Sync.Every.Std()
-	// Storing a catalog needs the store.Put command, so do nothing until the cluster version
-	// supports it. The version is too low while a member runs an old release, and briefly after
-	// a cluster is created.
+	// Storing a catalog needs the store.Put command. That command is unavailable while a member
+	// runs an old release, and briefly after a cluster is created.
 	if every <= 0 || a.node.Store.ClusterVersion() < store.Since(&store.Put{}) {
 		return
 	}
@@ -99,8 +98,8 @@ func (a *Accounts) fetch(ctx context.Context, doc *configs.Policy, account strin
 	return &found, err
 }
 
-// tryRoutes runs a query on one route of an account after another, until the query succeeds or
-// returns a permission error.
+// tryRoutes tries a query on each route of a provider account. It stops at the first success or
+// permission error.
 func tryRoutes(doc *configs.Policy, account string, query func(route string) error) error {
 	err := policy.ErrNoRoute
 	for i := range doc.Routes {

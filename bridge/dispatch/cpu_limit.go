@@ -11,23 +11,23 @@ import (
 // few hundred calls are runnable at once, other goroutines wait tens of milliseconds for a
 // processor. This also delays the goroutines that accept messages.
 const (
-	limitEvery    = 50 * time.Millisecond
-	minCallLimit  = 8                    // number of concurrent calls that is always allowed
-	limitSlow     = 500                  // calls per second; a lower rate cannot be the cause of high CPU load
-	limitQuiet    = time.Second          // after this time without new messages, sending is no longer slowed down
-	waitTooLong   = 3 * time.Millisecond // the limit is lowered if the scheduling latency (90th percentile) reaches this value
-	waitGoodAgain = 1 * time.Millisecond // the limit is raised if the scheduling latency falls to this value
+	limitEvery   = 50 * time.Millisecond
+	minCallLimit = 8 // lowest limit on concurrent API calls
+	// At up to limitSlow API calls per second, sending cannot be the cause of high CPU load.
+	limitSlow     = 500
+	limitQuiet    = time.Second          // time without new messages after which latency is ignored
+	waitTooLong   = 3 * time.Millisecond // scheduling latency (90th percentile) that lowers the limit
+	waitGoodAgain = 1 * time.Millisecond // scheduling latency that raises the limit again
 )
 
-// cpuLimit limits the number of concurrent API calls when goroutines have to wait long for a
-// processor. On a busy machine, accepting messages has priority over sending them, because a
-// late submit_sm_resp makes ESMEs resubmit. The limit is lowered only while the node makes more
-// than limitSlow calls a second. Otherwise the CPU load of another program could block sending
-// for hours.
+// A cpuLimit reduces the number of concurrent API calls while the CPU is overloaded. Accepting
+// messages has priority over sending, because a late submit_sm_resp makes ESMEs resubmit. The
+// limit is lowered only while the node makes more than limitSlow calls a second. Without this
+// condition, another program's CPU load could block sending for hours.
 type cpuLimit struct {
 	limit    float64
 	maxCount float64
-	started  int       // number of calls started after the last measurement
+	started  int       // number of API calls started since the last measurement
 	at       time.Time // time of the last measurement
 
 	accepted store.Number // sequence number of the most recently accepted message
@@ -35,7 +35,7 @@ type cpuLimit struct {
 
 	next  time.Time // time of the next measurement
 	waits []rtmetrics.Sample
-	last  []uint64 // counts of the histogram at the last measurement
+	last  []uint64 // the latency histogram's buckets at the last measurement
 }
 
 func newCPULimit() *cpuLimit {
@@ -45,7 +45,7 @@ func newCPULimit() *cpuLimit {
 	}
 }
 
-// allow returns the maximum number of concurrent calls. The parameter maxCount is the total
+// allow returns the maximum number of concurrent API calls. The parameter maxCount is the total
 // number of workers. The parameter "accepted" identifies the last accepted message.
 func (g *cpuLimit) allow(now time.Time, maxCount int, accepted store.Number) int {
 	g.maxCount = float64(maxCount)
@@ -74,9 +74,9 @@ func (g *cpuLimit) effectiveWait(now time.Time, wait time.Duration) time.Duratio
 	return wait
 }
 
-// adjust lowers the limit by a quarter if the scheduling latency is high, and raises it by an
-// eighth if the latency is low. The parameter "wait" is the 90th percentile of the latency.
-// perSecond is the rate of started calls.
+// adjust updates the limit. A high scheduling latency lowers the limit by a quarter, and a low
+// latency raises it by an eighth. The arguments are the 90th percentile of the latency and the
+// rate of API calls.
 func (g *cpuLimit) adjust(wait time.Duration, perSecond float64) {
 	switch {
 	case wait >= waitTooLong && perSecond > limitSlow:
@@ -86,8 +86,8 @@ func (g *cpuLimit) adjust(wait time.Duration, perSecond float64) {
 	}
 }
 
-// percentile90 returns the 90th percentile of the samples that were added to h since the last
-// call.
+// percentile90 returns the 90th percentile of the new samples in h. A sample is new if it was
+// added since this method last ran.
 func (g *cpuLimit) percentile90(h *rtmetrics.Float64Histogram) time.Duration {
 	if len(g.last) != len(h.Counts) {
 		g.last = make([]uint64, len(h.Counts))

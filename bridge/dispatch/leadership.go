@@ -15,12 +15,12 @@ import (
 	"smppbridge/store"
 )
 
-// errorDelay is the delay after a round that failed or made no progress.
+// errorDelay is the wait after a round of sending has failed or made no progress.
 const errorDelay = 100 * time.Millisecond
 
-// A leadership sends due messages while this node is the leader, for one Raft term. It works in
-// rounds. Each round plans API calls, records them in the store with a Begin command, and
-// starts them.
+// A leadership sends due messages during one of this node's terms as Raft leader. It works in
+// rounds. Each round plans API calls, records them with the store command Begin, and starts
+// them.
 type leadership struct {
 	node    *state.Node
 	current *policy.Current
@@ -30,13 +30,13 @@ type leadership struct {
 
 	routes   *routeStates
 	recorder *recorder
-	calls    sync.WaitGroup // calls in flight
+	calls    sync.WaitGroup // API calls in flight
 
 	// Only leadership.loop uses the following fields.
 	planner   *planner
 	cpuLimit  *cpuLimit
 	queues    phoneQueues
-	queued    <-chan struct{} // signals that the store has committed messages to send
+	queued    <-chan struct{} // signals new messages to send
 	beginRate commandRate
 }
 
@@ -52,8 +52,8 @@ func newLeadership(d *Dispatcher) *leadership {
 	}
 }
 
-// run sends messages until ctx ends. After that, no new call starts. Before it returns, run
-// waits until the calls in flight finish or time out, and commits their outcomes.
+// run sends messages until ctx ends. It then waits for the API calls in flight, and commits
+// their outcomes.
 func (l *leadership) run(ctx context.Context) error {
 	finished := make(chan struct{})
 	go func() { // ends when recorder.outcomes is closed below
@@ -67,8 +67,8 @@ func (l *leadership) run(ctx context.Context) error {
 	return err
 }
 
-// loop runs rounds until ctx ends. Between two rounds it waits for an event: a message becomes
-// due, a call ends, a route has free capacity again, or the policy or a pause changes.
+// loop runs rounds until ctx ends. Between rounds, it waits until there may be new work. For
+// example, a message may become due, or a route may get free capacity.
 func (l *leadership) loop(ctx context.Context) error {
 	var stop func()
 	l.queued, stop = l.node.Store.Watch(store.WatchSend)
@@ -86,7 +86,7 @@ func (l *leadership) loop(ctx context.Context) error {
 				level = slog.LevelInfo
 			}
 			l.node.Log.Log(ctx, level, "dispatch", "err", err)
-			state.Sleep(ctx, errorDelay) // ignore events during this delay, because an immediate retry would fail again
+			state.Sleep(ctx, errorDelay) // an immediate retry would fail again
 			continue
 		}
 		if wait == 0 {
@@ -104,8 +104,8 @@ func (l *leadership) loop(ctx context.Context) error {
 	}
 }
 
-// round plans and starts calls for due messages, at most one call per free worker. It returns
-// how long to wait before the next round if nothing changes.
+// round plans and starts API calls for due messages, at most one call per free worker. It
+// returns the maximum time to wait before the next round.
 func (l *leadership) round(ctx context.Context) (time.Duration, error) {
 	l.metrics.rounds.Inc()
 	if l.paused.Load() {
@@ -140,28 +140,30 @@ func (l *leadership) round(ctx context.Context) (time.Duration, error) {
 	return l.execute(ctx, dr)
 }
 
-// freeCalls returns how many more calls may start, given the free workers and cpuLimit. It also
-// returns how many routes need a probe, which is a call that tests whether a failed route works
-// again. Probes are exempt from cpuLimit, so that hanging calls cannot block them.
+// freeCalls returns how many more API calls the free workers and cpuLimit allow. It also
+// returns how many routes need a probe. A probe is an API call that tests whether a failed
+// route works again. Probes are exempt from cpuLimit, so that hanging calls cannot block a
+// probe.
 func (l *leadership) freeCalls() (free, tries int) {
 	c := l.routes.startRound(l.planner.inForce, l.planner.pauses)
 	allowed := l.cpuLimit.allow(l.node.Now(), c.workers, l.node.Store.LastNumber())
 	return max(0, min(c.room, allowed-c.running)), c.probes
 }
 
-// stillValid reports whether the policy and the pauses are unchanged since the round was
-// planned. If they changed, it returns how long to wait before planning again.
+// stillValid reports whether a round's plan is still valid. A change of the policy or of the
+// operator's pauses invalidates the plan. The returned duration is then the wait before
+// planning again.
 func (l *leadership) stillValid(dr *roundPlan) (time.Duration, bool) {
 	cur, ok := l.current.LoadLatest()
-	if !ok { // this node has not loaded the latest policy, so it may not know the messages' accounts
+	if !ok { // this node has not loaded the latest policy yet
 		return state.IdleScanInterval, false
 	}
 	now, err := l.current.LoadPauses()
 	return 0, cur == dr.policy && err == nil && now == l.planner.pauses
 }
 
-// abandon drops calls that were planned but not begun. It frees their workers and returns their
-// messages to the backlog.
+// abandon drops API calls that were planned but not started. It frees their workers and puts
+// their messages back into the backlog.
 func (l *leadership) abandon(calls []*call) {
 	for _, c := range calls {
 		for i := range c.members {
@@ -172,7 +174,8 @@ func (l *leadership) abandon(calls []*call) {
 	}
 }
 
-// execute sets the final state of the messages in dr.closing, and starts the calls in dr.calls.
+// execute sets the final state of the messages in dr.closing, and starts the API calls in
+// dr.calls.
 func (l *leadership) execute(ctx context.Context, dr *roundPlan) (time.Duration, error) {
 	if len(dr.closing) > 0 {
 		wait, err := l.close(ctx, dr.closing)
@@ -206,7 +209,9 @@ func (l *leadership) close(ctx context.Context, items []store.CloseItem) (time.D
 		return 0, fmt.Errorf("close %d messages: %w", len(items), err)
 	}
 	if r, ok := res.(*store.CloseResult); ok && r.Applied == 0 {
-		return errorDelay, nil // nothing changed, for example because the messages have not yet expired by the store's clock
+		// The store changed no message. For example, the messages may not have expired yet by
+		// the store's clock.
+		return errorDelay, nil
 	}
 	return 0, nil
 }

@@ -15,8 +15,9 @@ func (p *plannedMessage) validity() policy.Validity {
 	return p.template.ValidityOf(&p.Message, &p.Status)
 }
 
-// postponed returns the messages that the store postponed because their phone number has
-// reached its SMS limit. Their DueAt is set to the time of the next try.
+// postponed returns the messages that the store has postponed. The store does this when a
+// recipient has reached the SMS limit per phone number. Each message's DueAt is set to the time
+// of the next try.
 func postponed(calls []*call, begun []store.BegunAttempt) (list []plannedMessage) {
 	for i, c := range calls {
 		for j, b := range begun[i].Members {
@@ -35,10 +36,10 @@ const (
 	maxQueueLength = 100  // maximum number of messages per queue
 )
 
-// phoneQueues lists, per phone number, the messages that are waiting because of the number's
-// daily SMS limit. If the messages ahead in the list will use up the limit until a message
-// expires, that message is rejected at once. The lists are not replicated, so a new leader
-// starts with empty ones. Some messages then wait longer before they fail.
+// phoneQueues holds one queue for each phone number that has reached its daily SMS limit. A
+// message is rejected at once if it would expire before its turn in the queue. The queues are
+// not replicated, so a new leader starts with empty queues. Some messages then wait longer
+// before they fail.
 type phoneQueues map[string][]store.Number
 
 // admit reports whether a postponed message can be sent before it expires. It assumes that
@@ -49,7 +50,9 @@ func (all phoneQueues) admit(st *store.Store, p *plannedMessage, now time.Time) 
 		return !ends
 	}
 	charge := p.phoneCharges()[0]
-	key := charge.Key + "/" + p.template.Class // messages are sent in order only within a template class, so each class has its own queue
+	// Each template class has its own queue, because messages keep their order only within a
+	// class.
+	key := charge.Key + "/" + p.template.Class
 	if all[key] == nil && len(all) >= maxQueues {
 		clear(all)
 	}
@@ -67,9 +70,9 @@ func (all phoneQueues) admit(st *store.Store, p *plannedMessage, now time.Time) 
 	return true
 }
 
-// endOverLimit rejects the postponed messages that cannot be sent before they expire. Each
-// message gets the error code of the limit that blocks it. If the rejection is not committed,
-// for example because the node crashes, the messages stay postponed until they expire.
+// endOverLimit rejects the postponed messages that cannot be sent before they expire. The error
+// code identifies the limit that was reached. If the node crashes before the rejection is
+// committed, the messages stay postponed until they expire.
 func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage, now time.Time) error {
 	over := slices.DeleteFunc(waiting, func(p plannedMessage) bool { return l.queues.admit(l.node.Store, &p, now) })
 	if len(over) == 0 {
@@ -82,7 +85,7 @@ func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage,
 	items := make([]store.CloseItem, len(over))
 	for i, rule := range l.node.Store.BlockingRules(charges) {
 		items[i] = store.CloseItem{
-			Number: over[i].Number, Revision: over[i].Status.Revision + 1, // the store incremented the revision when it postponed the message
+			Number: over[i].Number, Revision: over[i].Status.Revision + 1, // postponing incremented the stored revision
 			Ending: store.EndRejected, Err: policy.PhoneLimitErr(rule),
 		}
 	}

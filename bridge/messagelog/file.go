@@ -9,7 +9,8 @@ import (
 	"strconv"
 )
 
-// fileMode lets a log collector read the files if it is in the daemon's Unix group.
+// fileMode makes the log files readable for the daemon's Unix group. A log collector can join
+// that group.
 const fileMode = 0o640
 
 // A rotatingFile is a log file together with its rotated files path.1, path.2 and so on. The
@@ -32,7 +33,9 @@ func (r *rotatingFile) append(lines []byte) error {
 	}
 	var last [1]byte
 	if size == 0 {
-		_ = f.Chmod(fileMode) // The umask may have removed permissions. The error is ignored, because another user may own the file.
+		// Restore any permissions that the umask removed. Chmod fails if another user owns the
+		// file, and that error is ignored.
+		_ = f.Chmod(fileMode)
 	} else if n, _ := f.ReadAt(last[:], size-1); n == 1 && last[0] != '\n' {
 		lines = append([]byte{'\n'}, lines...) // End the incomplete line that a crash left behind.
 	}
@@ -51,7 +54,7 @@ func (r *rotatingFile) prepare(n int64) (size int64, err error) {
 		return 0, os.MkdirAll(filepath.Dir(r.path), 0o700)
 	case err != nil:
 		return 0, err
-	case !info.Mode().IsRegular(): // Refuse a device or a symbolic link, because rotation would rename it.
+	case !info.Mode().IsRegular(): // Rotation must not rename a device or a symbolic link.
 		return 0, fmt.Errorf("%s is not a regular file", r.path)
 	case info.Size()+n > r.maxSize:
 		return 0, r.rotate()

@@ -21,10 +21,10 @@ import (
 // These constants limit the check that detects an old copy of the state file; see stateCheck.
 const (
 	checkWait    = 3 * time.Second // maximum time that messages wait for the check
-	checkSample  = 16              // number of messages to query; at least one per queue
+	checkSample  = 16              // number of messages to query (but at least one per queue)
 	checkQueues  = 64
 	checkDepth   = 1024 // maximum number of messages read to choose the sample
-	checkRounds  = 10   // maximum number of rounds if queries fail
+	checkRounds  = 10   // maximum number of tries of the whole check
 	checkRetryIn = 5 * time.Second
 )
 
@@ -40,16 +40,20 @@ const (
 // The check covers only messages accepted before the process started. So if a running node
 // becomes the leader, new messages are not delayed.
 type stateCheck struct {
-	started int64                     // start time of the process in Unix ms, or just after the latest time in the store if that is later
-	skipped atomic.Bool               // whether this process has committed store.Skip
-	done    atomic.Bool               // the check has ended
-	holding atomic.Bool               // whether store.Hold is being committed
-	until   atomic.Pointer[time.Time] // time on the Node.Steady clock at which messages stop waiting for the check; nil if they do not wait
+	// This is the start time of the process, in Unix ms. If the store has a later timestamp,
+	// the value is just after that timestamp.
+	started int64
+	skipped atomic.Bool // whether this process has committed store.Skip
+	done    atomic.Bool // the check has ended
+	holding atomic.Bool // whether store.Hold is being committed
+	// This is the deadline after which messages no longer wait for the check. It is measured by
+	// Node.Steady, and is nil while messages do not have to wait.
+	until atomic.Pointer[time.Time]
 }
 
-// UncheckedBefore returns a time in Unix ms. Messages accepted before that time must not be
-// sent or given a final state yet. They wait while the leader checks whether the state is an
-// old copy. The result is 0 if no message must wait.
+// UncheckedBefore tells the caller which messages must wait for the stateCheck. Messages
+// accepted before the returned time (in Unix ms) must not be sent or made final yet. The result
+// is 0 if no message must wait.
 func (o *Outcomes) UncheckedBefore() int64 {
 	if until := o.check.until.Load(); o.check.holding.Load() || until != nil && o.node.Steady().Before(*until) {
 		return o.check.started
@@ -57,8 +61,8 @@ func (o *Outcomes) UncheckedBefore() int64 {
 	return 0
 }
 
-// PrepareLead starts to check whether the state is an old copy. Lead completes the check. The
-// leader calls PrepareLead before it sends any message.
+// PrepareLead begins the stateCheck, and Outcomes.Lead completes it. A new leader calls
+// PrepareLead before sending any message.
 func (o *Outcomes) PrepareLead(ctx context.Context) error {
 	c, skip := &o.check, &store.Skip{}
 	if o.node.Store.LastNumber() == 0 || o.node.Store.ClusterVersion() < store.Since(skip) {
@@ -121,9 +125,9 @@ func (o *Outcomes) checkOnce(ctx context.Context) error {
 	return routes.Wait()
 }
 
-// askSample queries a route about the sample messages that may use the route. It calls the
-// function "found" for each message that was sent with a skipped OutId. A failed query does not
-// stop the other queries, because the failure may affect only one phone number.
+// askSample asks a route's provider whether it has already sent any of the sample messages. It
+// calls found() for each SMS with a skipped OutId. A failed query does not stop the other
+// queries, because the failure may affect only one phone number.
 func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route string, sample []store.DueItem, found func(store.AttemptID)) error {
 	var g errgroup.Group
 	g.SetLimit(checkSample)
@@ -134,7 +138,9 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 			continue
 		}
 		if m.TemplateCode == "" {
-			_, _ = acct.MatchJoined(&m) // This fills in the template. The error is ignored, because a message that matches no template cannot have been sent.
+			// Fill in the template. The error is ignored, because a message without a matching
+			// template cannot have been sent.
+			_, _ = acct.MatchJoined(&m)
 		}
 		g.Go(func() error {
 			o.queries.spend(route, queryQPS(pol, route))
@@ -156,9 +162,9 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 	return g.Wait()
 }
 
-// holdOld puts all waiting messages on hold, after an SMS with the skipped ID id has proved
-// that the state is an old copy. If this node loses leadership before the commit, the next
-// leader's check finds the same SMS.
+// holdOld puts all waiting messages on hold, because the state is an old copy. The argument is
+// the skipped attempt ID that the provider reported. If this node loses leadership before the
+// commit, the next leader's check finds the same ID.
 func (o *Outcomes) holdOld(ctx context.Context, id store.AttemptID) {
 	o.check.holding.Store(true)
 	defer o.check.holding.Store(false)
@@ -167,9 +173,9 @@ func (o *Outcomes) holdOld(ctx context.Context, id store.AttemptID) {
 	_, _ = o.node.Commit(ctx, &store.Hold{Attempt: id}) // fails only when ctx has ended
 }
 
-// sampleWaiting chooses due messages that were accepted before this process started. It takes
-// the same number from each queue. Each account has one queue per priority level. One more
-// queue holds the messages whose outcome is unknown.
+// sampleWaiting chooses a sample of the due messages that were accepted before this process
+// started. Each queue gets an equal share of the sample. There is one queue per ESME account
+// and priority level. One more queue holds the messages whose outcome is unknown.
 func (o *Outcomes) sampleWaiting() (sample []store.DueItem, err error) {
 	type queue struct {
 		action  store.Action
@@ -182,7 +188,9 @@ func (o *Outcomes) sampleWaiting() (sample []store.DueItem, err error) {
 		}
 	}
 	queues = spread(queues, checkQueues)
-	until := o.node.Clock().Add(time.Minute).UnixMilli() // Messages whose API call was interrupted by the leader change become due a little later. The extra minute includes them.
+	// Look one minute ahead. A leader change can interrupt API calls, and the messages of these
+	// calls become due a little later.
+	until := o.node.Clock().Add(time.Minute).UnixMilli()
 	for _, q := range queues {
 		items, _, err := o.node.Store.DueOf(q.action, q.account, store.DueCursor{}, until, checkDepth/len(queues))
 		if err != nil {
@@ -194,9 +202,9 @@ func (o *Outcomes) sampleWaiting() (sample []store.DueItem, err error) {
 	return sample, nil
 }
 
-// spread chooses a sample of n elements from a queue. Half of them come from the front, because
-// an earlier process would have sent those messages first. The others are evenly spaced over
-// the rest, because the front messages may have been held back, for example by a pause.
+// spread chooses a sample of n elements from a queue. Half of the sample comes from the front,
+// because an earlier process would have sent those messages first. But a pause may have blocked
+// the front messages. So the other half is evenly spaced over the rest of the queue.
 func spread[T any](list []T, n int) []T {
 	if len(list) <= n {
 		return list

@@ -58,8 +58,8 @@ var (
 	RefusedNonce     = refuse(RefusedSignature.reason, smpp.StatusInvPaswd, errors.New(`webhook-id: want 1 to 64 letters, digits, "-", "_" and ":"`))
 )
 
-// refusedOther is the reason for a bind that ended without a decision, because the ESME
-// disconnected or a commit failed.
+// refusedOther is the reason for a bind that was neither accepted nor refused. This happens if
+// the ESME disconnects or a commit fails.
 const refusedOther = "other"
 
 // RefusalReasons lists every value that RefusalReason can return for a bind. The values are
@@ -78,12 +78,13 @@ func RefusalReason(err error) string {
 	return refusedOther
 }
 
-// An Access is the compiled bind section of an account. It restricts which peers may bind.
+// An Access holds an account's "bind" settings in parsed form. They restrict which peers may
+// bind.
 type Access struct {
 	types        []smpp.BindType // empty = all
 	from         []netip.Prefix  // empty = any
 	tls          string          // any, required or certificate
-	certificates []string        // allowed names in the client certificate; empty = any
+	certificates []string        // allowed names in the client certificate (empty = any)
 }
 
 // bindTypes are the bind types by their names in the policy.
@@ -130,15 +131,15 @@ func (a *Access) Check(p *Peer) error {
 	return nil
 }
 
-// ListsAddress reports whether the account's bind.from lists addr as a single address, and not
-// just as part of a network. Such an address may still bind while the account is locked after
-// too many wrong passwords.
+// ListsAddress reports whether the account's bind.from setting lists exactly this address. A
+// network that contains the address does not count. A listed address may bind even during an
+// account lockout for wrong passwords.
 func (a *Access) ListsAddress(addr netip.Addr) bool {
 	return slices.ContainsFunc(a.from, func(n netip.Prefix) bool { return n.IsSingleIP() && n.Addr() == addr })
 }
 
-// hasCertificate reports whether the client's certificate was verified and has a name that the
-// account's bind.certificates allows.
+// hasCertificate reports whether the client has a verified certificate with an allowed name.
+// The account's bind.certificates setting lists these names.
 func (a *Access) hasCertificate(c *tls.ConnectionState) bool {
 	if len(c.VerifiedChains) == 0 || len(c.PeerCertificates) == 0 {
 		return false
@@ -192,7 +193,7 @@ func addrOf(a net.Addr) netip.Addr {
 // is a single IPv4 address or an IPv6 /64, because one attacker can control a whole /64.
 func (p *Peer) Network() netip.Prefix {
 	n, err := p.Addr.Prefix(min(p.Addr.BitLen(), 64))
-	if err != nil { // no IP address: all such peers share one network
+	if err != nil { // All peers without an IP address count as one network.
 		return netip.Prefix{}
 	}
 	return n

@@ -12,16 +12,16 @@ import (
 	"smppbridge/store"
 )
 
-// An Explainer shows operators how an account's texts would be handled. It runs the same code
-// as a submit_sm, but sends, counts and logs nothing.
+// An Explainer shows operators how an ESME account's texts would be handled. It applies the
+// same checks as for a submit_sm, but has no side effects.
 type Explainer struct{ account Account }
 
 // A Verdict is the result of checking a text. Either Match or Refusal is set.
 type Verdict struct {
 	Match   *TextMatch   `json:"match,omitempty"`
 	Refusal *TextRefusal `json:"refusal,omitempty"`
-	// Why says why the text was refused, or why it needs the fallback template. It contains no
-	// part of the text.
+	// The field Why explains a refusal or the use of the fallback template. The explanation
+	// contains no part of the SMS text.
 	Why string `json:"why,omitempty"`
 }
 
@@ -31,15 +31,15 @@ type TextMatch struct {
 	Template string `json:"template_code"`
 	SignName string `json:"sign_name"`
 	Params   string `json:"params"`             // TemplateParam, a JSON object
-	Fallback bool   `json:"fallback,omitempty"` // no template matches, so the whole text is sent with the fallback template
-	// SentParams is set if the parameters that the API receives differ from Params. They differ
-	// if a code, amount or phone number has full-width characters, which are sent as
-	// half-width.
+	Fallback bool   `json:"fallback,omitempty"` // the fallback template carries the whole text
+	// SentParams holds the parameters as the API receives them, if they differ from Params. The
+	// bridge converts full-width characters to half-width in one-time codes, amounts and phone
+	// numbers.
 	SentParams string `json:"sent_params,omitempty"`
 }
 
-// An Explanation is a Verdict with the most similar templates. It contains the text, so it must
-// not be logged.
+// An Explanation adds the most similar templates to a Verdict. Do not log an Explanation,
+// because it contains the SMS text.
 type Explanation struct {
 	Verdict
 	SignName         string      `json:"sign_name,omitempty"`
@@ -52,7 +52,7 @@ type Explanation struct {
 type Candidate struct {
 	Template   string `json:"template_code"`
 	Text       string `json:"text"`                 // template text
-	Difference string `json:"difference,omitempty"` // first difference; empty if the text matches
+	Difference string `json:"difference,omitempty"` // first difference, or empty for a match
 }
 
 // NewExplainer is like [Policy.Explainer], but takes a policy document, which need not be in
@@ -100,7 +100,8 @@ func (x *Explainer) Decide(text string) Verdict {
 	if found, err := a.MatchText(text); err == nil && found.Params != msg.Params {
 		v.Match.Params, v.Match.SentParams = found.Params, msg.Params
 	}
-	if t == a.fallback { // a text that really matches this template does not count as a fallback
+	// A text can also match the fallback template in the normal way. Fallback then stays false.
+	if t == a.fallback {
 		if _, err := a.TemplateSet.Match(text, a.matchOptions); err != nil {
 			v.Match.Fallback, v.Why = true, err.Error()
 		}
@@ -134,9 +135,8 @@ func (x *Explainer) Explain(text string, n int) Explanation {
 	return e
 }
 
-// fallbackRemark returns the value of Candidate.Difference for the fallback template. That
-// template is used for texts that match no template, so showing a difference would be
-// meaningless.
+// fallbackRemark returns the value of Candidate.Difference for the fallback template. A text
+// does not have to match that template, so the result is a remark instead of a difference.
 func fallbackRemark(r *TextRefusal) string {
 	switch {
 	case r == nil:
@@ -156,7 +156,7 @@ func (x *Explainer) Difference(code, text string) string {
 // Account returns the account whose texts x explains.
 func (x *Explainer) Account() *Account { return &x.account }
 
-// Preview returns the message that submitting d would create, and its template. It ignores
+// Preview returns the message and the template that a submission of d would produce. It ignores
 // pauses, opt-outs and limits.
 func (x *Explainer) Preview(d *Draft, now time.Time) (*store.Message, *Template, error) {
 	var msg store.Message

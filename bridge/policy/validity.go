@@ -10,8 +10,7 @@ import (
 )
 
 // These receipt error codes mean that a limit would delay a message beyond its expiry time. The
-// codes for the limits per phone number are the same as when Alibaba Cloud enforces those
-// limits.
+// first three are also used when Alibaba Cloud enforces its own limits per phone number.
 const (
 	errCodePhoneMinute = "038"
 	errCodePhoneHour   = "039"
@@ -19,10 +18,10 @@ const (
 	errCodeHours       = "095" // the message would expire before its allowed sending hours begin
 )
 
-// validUntil returns the expiry time of a message that is due at start, according to the
-// template's class (such as "otp" or "promotion"). The result is in Unix ms, and 0 means never.
-// A class can limit sending to certain hours of the day. By default, the first period outside
-// those hours does not count, so a message that waits overnight is still valid in the morning.
+// validUntil returns the expiry time of a message that is due at start. The result is in Unix
+// ms, and 0 means never. The template's class, such as "otp" or "promotion", sets the validity
+// and the daily sending hours. By default, the first wait for the sending hours is added to the
+// validity. So a message that waits overnight is still valid in the morning.
 func (t *Template) validUntil(start time.Time) int64 {
 	v := t.ClassRules.Validity.Std()
 	if v == 0 {
@@ -39,8 +38,8 @@ func (t *Template) validUntil(start time.Time) int64 {
 }
 
 // expires returns the expiry time of a message with the given due time. The result is in Unix
-// ms, and 0 means never. t is nil for a part of a long message, whose template is not known
-// yet.
+// ms, and 0 means never. Pass a nil template for a part of a long message, because the template
+// is not known yet.
 func (a *Account) expires(t *Template, start time.Time) (at int64) {
 	if a.Validity > 0 {
 		at = start.Add(a.Validity.Std()).UnixMilli()
@@ -54,17 +53,19 @@ func (a *Account) expires(t *Template, start time.Time) (at int64) {
 // earlier returns the earlier of two expiry times, where 0 is never.
 func earlier(a, b int64) int64 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 
-// A Validity is the validity period of an accepted message. If a rate limit blocks the message,
-// these methods decide whether it waits or fails immediately.
+// A Validity is the validity period of an accepted message. When a rate limit blocks the
+// message, the Validity decides between waiting and failing at once.
 type Validity struct {
 	template    *Template
-	from, until int64 // Unix ms; an end time of 0 means no expiry
+	from, until int64 // in Unix ms (until == 0 means no expiry)
 }
 
 // ValidityOf returns the validity of a message with this template.
 func (t *Template) ValidityOf(m *store.Message, s *store.Status) Validity {
 	v := Validity{template: t, from: max(s.AcceptedAt, m.SendAt), until: m.Expires}
-	if len(m.Parts) > 0 { // A long message gets its class only after reassembly, so m.Expires does not include the validity of the class.
+	// The template of a long message was unknown when m.Expires was set. So the validity of the
+	// template's class is applied here.
+	if len(m.Parts) > 0 {
 		v.until = earlier(v.until, t.validUntil(store.FromMillis(v.from)))
 	}
 	return v
@@ -76,12 +77,12 @@ func (v Validity) Until() int64 { return v.until }
 // over reports whether the message has expired at the given time.
 func (v Validity) over(at time.Time) bool { return v.until != 0 && at.UnixMilli() >= v.until }
 
-// misses reports whether the message expires before it can be sent, if it must wait until the
-// given time. It includes any further wait for the sending hours.
+// misses reports whether waiting until the given time would let the message expire. If that
+// time is outside the sending hours, the wait for those hours counts too.
 func (v Validity) misses(at time.Time) bool { return v.over(at.Add(v.template.hours.Wait(at))) }
 
-// EndsByLimit reports whether the message should fail now instead of waiting until a limit
-// resets. The argument is the time of that reset.
+// EndsByLimit reports whether a message that is blocked by a limit should fail now instead of
+// waiting. The argument is the time when the limit resets.
 func (v Validity) EndsByLimit(free time.Time) bool {
 	return v.template.ClassRules.OnLimit != configs.LimitWait && v.misses(free)
 }
@@ -110,13 +111,14 @@ func PhoneLimitErr(r store.Rule) string {
 	return errCodePhoneDay
 }
 
-// clockSkew is the tolerated difference between the API's clock and this node's clock. It
-// matters at the start and end of the daytime hours in which Alibaba Cloud accepts promotions.
+// clockSkew is the tolerated difference between the API's clock and this node's clock. Alibaba
+// Cloud accepts promotions only by day, and the two clocks may disagree on when the day begins
+// or ends.
 const clockSkew = 2 * time.Minute
 
-// UntilMorning returns how long to postpone a message after the API rejected it. It returns 0
-// if the rejection is final. A message is postponed only if it is a promotion, was rejected at
-// night, and is still valid in the morning.
+// UntilMorning handles a promotion that the API rejected at night. If the message will still be
+// valid in the morning, the method returns how long to wait. In all other cases it returns 0,
+// which means that the rejection is final.
 func (v Validity) UntilMorning(a *provider.Answer, now time.Time) time.Duration {
 	if !v.template.promotion || !v.template.ClassRules.ExtendsValidity() || !mayMeanNight(a) {
 		return 0
@@ -132,10 +134,9 @@ func (v Validity) UntilMorning(a *provider.Answer, now time.Time) time.Duration 
 	return wait
 }
 
-// mayMeanNight reports whether a promotion may have been rejected because it was sent at night.
-// Alibaba Cloud does not document the error code for this case. So the result is true for
-// unknown codes, and for the generic errors about parameters (036), frequency (040) and content
-// (051).
+// mayMeanNight reports whether an API error could mean "no promotions at night". Alibaba Cloud
+// does not document the error code for this refusal. So any unknown error code qualifies. So do
+// the generic errors about parameters (036), frequency (040) and content (051).
 func mayMeanNight(a *provider.Answer) bool {
 	return a.Code == "other" || a.Err == "036" || a.Err == errCodePhoneDay || a.Err == "051"
 }

@@ -10,50 +10,56 @@ import (
 
 // An IncomingReport is a delivery report as the API sent it.
 type IncomingReport struct {
-	OutID  string
-	BizID  string
-	Phone  string
-	Ending store.Ending // 0 if the state is not final; the report is then ignored
-	Err    string       // the err field of the receipt, 3 characters
-	Code   string       // the provider's code, such as DELIVERED or MK:0001; at most 64 printable ASCII characters
+	OutID string
+	BizID string
+	Phone string
+	// Ending is the final state. The bridge ignores a report with Ending 0, which means "not
+	// final".
+	Ending store.Ending
+	Err    string // the err field of the receipt, 3 characters
+	// Code is the provider's result code, such as DELIVERED or MK:0001. It has at most 64
+	// printable ASCII characters.
+	Code   string
 	DoneAt time.Time
 
-	OtherBizID string `json:",omitempty"` // set if an SMPP receipt contains a second, different message id
+	OtherBizID string `json:",omitempty"` // an SMPP receipt's second message id, where the two ids differ
 }
 
 // A ReportMatcher distinguishes delivery reports from incoming messages that look like reports.
 // *Bridge implements it.
 type ReportMatcher interface {
-	// Matches reports whether r has the id of a message that was sent to r.Phone. A report can
-	// arrive before the provider's answer that assigns the id. Matches therefore waits until
-	// the running send calls are answered, or until ctx ends.
+	// Matches reports whether r has the id of a message that was sent to r.Phone. The provider
+	// assigns that id in its response, but a delivery report can arrive before the response. So
+	// Matches waits for the outstanding responses, or until ctx ends.
 	Matches(ctx context.Context, r IncomingReport) bool
 }
 
 // A Reporter accepts delivery reports. *Bridge implements it.
 type Reporter interface {
-	// Report returns after the reports are committed. If it returns an error, the source must
-	// deliver the reports again.
+	// Report returns after the delivery reports are committed. After an error, the provider
+	// must send the reports again.
 	Report(ctx context.Context, reports []IncomingReport) error
 }
 
-// An IncomingMessage is an unmodified mobile-originated (MO) message. Alibaba Cloud calls it
-// SmsUp.
+// An IncomingMessage is a mobile-originated (MO) message as the provider delivered it. Alibaba
+// Cloud calls such a message SmsUp.
 type IncomingMessage struct {
-	Phone    string    // the sender's number, in the source's format
-	DestCode string    // the destination number with its extension; "" = unknown
-	SignName string    // SMS signature (sender name) of the message that this one replies to; "" = unknown
-	Text     string    // the whole text; must not be logged
-	SentAt   time.Time // send time according to the source; zero = unknown
-	ID       string    // the source's id for the message (sequence_id); "" = none
+	Phone    string    // the sender's number, in the provider's format
+	DestCode string    // the destination number with its extension (optional)
+	SignName string    // SMS signature (sender name) of the message being answered (optional)
+	Text     string    // the whole text, which must not be logged
+	SentAt   time.Time // send time according to the provider (optional)
+	ID       string    // the provider's id for the message, such as sequence_id (optional)
 
-	Part bool `json:",omitempty"` // whether Text is one part of a multipart message; parts are not checked for keywords such as STOP
+	// Part is true if Text is one part of a multipart message. Parts are not checked for
+	// keywords such as STOP.
+	Part bool `json:",omitempty"`
 }
 
 // These limits apply to incoming messages.
 const (
-	maxIncomingText  = 16 << 10 // in bytes; a text of this size fits into 255 SMS parts in any alphabet
-	maxIncomingPhone = 18       // digits; leaves space for a country code in an SMPP address
+	maxIncomingText  = 16 << 10 // bytes, small enough for 255 SMS parts in any alphabet
+	maxIncomingPhone = 18       // digits, leaving room for a country code in an SMPP address
 )
 
 // Deliverable reports whether an Inbox can accept m. The sender must be a phone number, and the
@@ -65,9 +71,9 @@ func (m *IncomingMessage) Deliverable() bool {
 
 // An Inbox accepts incoming messages. *Bridge implements it.
 type Inbox interface {
-	// Incoming returns after the messages are committed, including messages that belong to no
-	// account. If it returns an error, the source must deliver all messages again. That is
-	// safe, because Incoming detects duplicates.
+	// Incoming returns after all messages are committed, even those that belong to no ESME
+	// account. After an error, the provider must deliver all messages again. That is safe,
+	// because Incoming detects duplicates.
 	Incoming(ctx context.Context, messages []IncomingMessage) error
 }
 

@@ -13,9 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// A Canceller stops planned resends of one-time codes. If a code gets no delivery report in
-// time, it is normally sent again through another provider, as a "second SMS". A Canceller
-// works on any node.
+// A Canceller stops planned resends of one-time codes. Normally, a one-time code without a
+// timely delivery report is sent again through another provider. This copy is called the second
+// SMS. A Canceller works on any node.
 type Canceller struct {
 	Node   *state.Node
 	Policy *policy.Policy
@@ -27,11 +27,9 @@ func (c Canceller) Enabled(account string) bool {
 	return a != nil && a.SecondWay > 0 && !a.DryRun && c.Node.Store.ClusterVersion() >= store.SecondWayVersion
 }
 
-// Find returns the account's one-time codes whose second SMS may still be sent, filtered by
-// match.
-//
-// Before calling match, Find sets the message's AvoidCompany to the provider of the first SMS.
-// So if match filters by route, it sees the routes that the second SMS would use.
+// Find returns the account's messages that may still get a second SMS. It includes a message
+// only if match returns true. In the message that match receives, AvoidCompany is set to the
+// provider of the first SMS. So a filter by route applies to the routes of the second SMS.
 func (c Canceller) Find(ctx context.Context, account string, match func(*store.DueItem) bool) (numbers []store.Number, err error) {
 	scan := scanCodes(c.Policy, c.Node.Clock())
 	for more := c.Enabled(account); more; {
@@ -53,8 +51,8 @@ func (c Canceller) Find(ctx context.Context, account string, match func(*store.D
 	return numbers, nil
 }
 
-// pending returns the candidate's message if it belongs to the account and its second SMS may
-// still be sent. Otherwise it returns nil.
+// pending returns the candidate's message if a second SMS is still possible. It returns nil
+// otherwise, and also for a message of another account.
 func (c Canceller) pending(code *candidate, account string) (*store.DueItem, error) {
 	m, status, err := store.LookupResult(c.Node.Store, code.number)
 	if err != nil || m.Account != account || m.AvoidCompany != "" || !awaitsReport(&status) || status.Attempt != code.attempt || status.NoSecond {

@@ -15,8 +15,10 @@ import (
 )
 
 const (
-	maxBytes  = 64 << 20 // limit on the total size of all files
-	blockSize = 4 << 10  // each file counts as at least this many bytes, which limits the number of files
+	maxBytes = 64 << 20 // limit on the total size of all files
+	// Each file counts as at least blockSize bytes. So maxBytes also limits the number of
+	// files.
+	blockSize = 4 << 10
 	extension = ".json"
 )
 
@@ -31,8 +33,8 @@ type files struct {
 	writes sync.WaitGroup
 
 	mu     sync.Mutex
-	sizes  map[string]int64 // guarded by mu; size of each complete file, keyed by path
-	used   int64            // guarded by mu; total bytes, including writes in progress
+	sizes  map[string]int64 // size of each complete file by path, guarded by mu
+	used   int64            // total bytes including unfinished writes, guarded by mu
 	closed bool             // guarded by mu
 }
 
@@ -94,7 +96,7 @@ func (f *files) reserve(size int64) error {
 }
 
 // write creates a new file. A crash can leave the file incomplete. Spool.replay can safely
-// delete such a file, because its write was never acknowledged.
+// delete such a file, because the data was never acknowledged to its sender.
 func (f *files) write(content []byte) (path string, err error) {
 	file, err := os.CreateTemp(f.dir, strconv.FormatInt(time.Now().UnixNano(), 10)+"-*"+extension)
 	if err != nil {

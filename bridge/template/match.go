@@ -5,12 +5,12 @@ import (
 	"errors"
 )
 
-// Options are the account's settings for a match.
+// Options are an ESME account's settings for matching texts to templates.
 type Options struct {
-	Sign    string  // SMS signature (sender name) to use if the text contains none
-	Allowed *Subset // templates and signatures that the account may use; nil allows all
-	// Fallback is the code of the account's catch-all template. It is used only if no more
-	// specific template matches, not even with differences in spacing and punctuation ignored.
+	Sign    string  // default SMS signature (sender name)
+	Allowed *Subset // the permitted templates and signatures, or nil for all
+	// Fallback is the template code of the account's catch-all template. Any more specific
+	// template is preferred, even if its spacing or punctuation differs from the text.
 	Fallback string
 }
 
@@ -24,16 +24,17 @@ type Match struct {
 	Params string
 	Index  int // index of the template in the slice passed to New
 
-	narrowParams string // the result of APIParams, if it differs from Params
+	// narrowParams is the half-width form of Params. It is empty if no conversion is needed.
+	narrowParams string
 }
 
-// APIParams returns Params with verification codes, amounts and phone numbers converted to
-// half-width characters, for example "１２" to "12". The API rejects full-width characters in
-// these values.
+// APIParams returns Params in the form that the provider's API accepts. The API rejects
+// full-width characters in one-time codes, amounts and phone numbers. So these values are
+// converted, for example from "１２" to "12".
 func (m Match) APIParams() string { return cmp.Or(m.narrowParams, m.Params) }
 
-// ErrForeignSubset is returned by Match if Options.Allowed was compiled from another set, for
-// example the set of an older policy.
+// ErrForeignSubset means that Options.Allowed belongs to a different Set, such as the Set of an
+// older policy. Set.Match returns this error.
 var ErrForeignSubset = errors.New("template: subset of another set")
 
 // Match finds the signature and the most specific template for text. If nothing matches, the
@@ -75,12 +76,14 @@ type search struct {
 	text     string // original or normalized text, without the signature
 	allowed  *Subset
 	only     *compiled // the template that the client named, or nil
-	brackets sides     // only templates with a bracket at these ends of their text (front, back) are considered
+	brackets sides     // sides (front, back) at which a template must have a bracket
 
-	best       int32 // rank of the best match so far; len(set.byRank) if there is none
+	best       int32 // rank of the best match so far, initially len(set.byRank)
 	bestValues values
 
-	refused  int32 // rank of the most specific template that refused a variable's value; len(set.byRank) if there is none
+	// This is the rank of the most specific template that refused a variable's value. The
+	// initial value is len(set.byRank).
+	refused  int32
 	reason   Reason
 	variable int // index of the variable with the invalid value
 
@@ -172,11 +175,11 @@ func (m *search) miss(r strippedText) *NoMatch {
 
 // A scratch holds reusable buffers for normalization, backtracking and index lookups.
 type scratch struct {
-	seen    []uint64   // visited trie nodes; each nested lookup appends one bit set
-	offsets []int32    // offsets of the text's characters, except those in the template's fixed beginning and end
+	seen    []uint64   // visited trie nodes, with one bit set per nested lookup
+	offsets []int32    // character offsets between the template's fixed prefix and suffix
 	next    []int32    // first possible end of a value, for each variable and position
 	starts  []bool     // positions where a value of the current variable can begin
-	found   []bool     // positions where the current literal (a fixed part of the template) begins
+	found   []bool     // positions where the current literal (fixed template text) begins
 	borders []int32    // Knuth-Morris-Pratt table of the current literal
 	text    normalText // the normalized text
 	normal  []byte     // buffer for the normalized text

@@ -2,8 +2,8 @@ package template
 
 import "fmt"
 
-// A Reason says why an SMS text, or the values for a template's variables, were refused. The
-// set of reasons is fixed, so String can serve as a metric label.
+// A Reason says why an SMS text or a set of variable values was refused. There are only a few
+// reasons, so the result of String is suitable as a metric label.
 type Reason uint8
 
 // These are the possible values of Reason.
@@ -13,18 +13,18 @@ const (
 	// VariableRefused means that the fixed parts of a template match, but a value has the wrong
 	// kind or length.
 	VariableRefused
-	// BadCharacter means that the fixed parts of a template match, but the provider's API would
-	// reject a value. For example, the value contains the brackets 【】, an emoji, a URL or
-	// an IP address.
+	// BadCharacter means that the provider's API would reject a variable's value. For example,
+	// the value contains the brackets 【】, an emoji, a URL or an IP address. The fixed parts
+	// of the template do match.
 	BadCharacter
-	// NoSignature means that the text has no SMS signature (a sender name in 【】), and the
-	// caller gave no default signature.
+	// NoSignature means that neither the text nor the caller provides an SMS signature (a
+	// sender name in 【】).
 	NoSignature
-	// UnknownSignature means that the signature is not in the Set. The signature can come from
-	// the text or be the default.
+	// UnknownSignature means that the [Set] does not list the signature. This also applies to
+	// the caller's default signature.
 	UnknownSignature
-	// SignatureNotAllowed means that the signature is known, but the account is not allowed to
-	// use it.
+	// SignatureNotAllowed means that the signature is known, but the ESME account may not use
+	// it.
 	SignatureNotAllowed
 	// UnknownTemplate means that the caller gave a template code that is not in the Set.
 	UnknownTemplate
@@ -33,9 +33,9 @@ const (
 	// UnknownVariable means that the caller gave a value for a variable that the template does
 	// not have.
 	UnknownVariable
-	// FallbackRefused means that the text matches no template and looks like a promotion or a
-	// one-time code. An account can have a fallback template for unmatched texts, but must not
-	// use it for these two kinds.
+	// FallbackRefused means that an unmatched text looks like a promotion or a one-time code.
+	// Other unmatched texts can be sent with the account's fallback template, but these two
+	// kinds cannot.
 	FallbackRefused
 
 	reasons // number of reasons
@@ -71,8 +71,8 @@ type NoMatch struct {
 	// template whose fixed parts match. For MissingVariable and UnknownVariable, it is the
 	// template that the caller gave.
 	Code string
-	// Variable names the variable whose value was refused or is missing. It is empty for
-	// UnknownVariable, because a name from the client could contain private data.
+	// Variable names the variable whose value was refused or is missing. The field is empty for
+	// UnknownVariable. An unknown name comes from the client and could contain private data.
 	Variable string
 }
 

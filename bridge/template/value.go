@@ -10,14 +10,12 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// The values array holds one string for each variable of a template, in the order in which the
-// variables appear.
+// A values array holds one string for each variable of a template, from left to right.
 type values [maxVariables]string
 
-// tidy cleans up v, the value of variable i, after a text has matched the template exactly. It
-// removes white space around the value. If both the last value and the template end with a full
-// stop, it removes the one in the value. If the cleaned value would break the variable's rule,
-// tidy returns v unchanged.
+// tidy cleans up the value of variable i after an exact match. It removes surrounding white
+// space. It also avoids a double full stop at the end of the message. If the cleaned value
+// would break the variable's rule, tidy returns v unchanged.
 func (p *pattern) tidy(i int, v string) string {
 	clean := v
 	if i == len(p.rules)-1 && (p.suffix() == "。" || p.suffix() == ".") {
@@ -64,9 +62,9 @@ var abbreviation = regexp.MustCompile(`(?i)\b(ltd|inc|co|corp|jr|sr|st|rd|ave|de
 
 func isChinese(c rune) bool { return unicode.Is(unicode.Han, c) }
 
-// cutSecondStop removes a full stop from the end of v. Use it when the template has its own
-// full stop after the value. It does not change an ellipsis, an abbreviation, or a value that
-// is only a full stop.
+// cutSecondStop removes a final full stop from the value v. Call this function when the
+// template has its own full stop after the value. Ellipses and abbreviations are kept, and so
+// is a value that is only a full stop.
 func cutSecondStop(v, stop string) string {
 	if rest, ok := strings.CutSuffix(v, stop); ok && rest != "" && !strings.HasSuffix(rest, stop) && !abbreviation.MatchString(v) {
 		return strings.TrimRightFunc(rest, isBlank)
@@ -74,9 +72,9 @@ func cutSecondStop(v, stop string) string {
 	return v
 }
 
-// national converts a phone number to the format that the API accepts. It removes white space,
-// and removes the country code from a mobile number in mainland China. If the rule is not for
-// phone numbers, it returns v unchanged.
+// national converts a phone number to the format that the API accepts. It removes white space.
+// For a mainland Chinese mobile number, it also removes the country code. Values of other kinds
+// are returned unchanged.
 func (r VarRule) national(v string) string {
 	if !r.Kind.isPhone() {
 		return v
@@ -117,10 +115,9 @@ func (r VarRule) refusal(v string) Reason {
 	return VariableRefused
 }
 
-// checkContent returns the index of the first value that has a URL, a traditional Chinese
-// character or a wrong format. If all values are valid, the index is the constant fitsAll.
-// These checks run after the matcher has divided the text among the variables. If a check
-// fails, the matcher does not try to divide the text differently.
+// checkContent returns the index of the first invalid value, or the constant fitsAll. It looks
+// for URLs, traditional Chinese characters and wrong formats. These checks run after the text
+// has been split into values. A failed check does not make the matcher try another split.
 func (s *Set) checkContent(p *pattern, v *values) (reason Reason, variable int) {
 	for i, rule := range p.rules {
 		if s.hasForbidden(rule, v[i]) {

@@ -16,15 +16,15 @@ const (
 	classUnreachable class = "unreachable" // The SMS was not sent. The route may be down.
 	classThrottled   class = "throttled"   // The SMS was not sent. The bridge lowers the route's rate.
 	classDelayed     class = "delayed"     // The SMS was not sent. It is retried when Tencent's limit resets.
-	classAccount     class = "account"     // The SMS was not sent. Another provider account is tried if possible.
+	classAccount     class = "account"     // The SMS was not sent. Another provider account may be tried.
 	classRejected    class = "rejected"    // The SMS was not sent and is never retried.
 	classUncertain   class = "uncertain"   // The SMS may have been sent, so it is never retried.
 )
 
-// Codes that this client generates begin with a lower-case letter. Tencent's codes begin with
-// an upper-case letter.
+// This client's own result codes begin with a lower-case letter. Tencent's result codes begin
+// with an upper-case letter.
 const (
-	codeOther         = "other" // replaces any code that is missing from the map "rules"
+	codeOther         = "other" // stands for any unknown result code
 	codeNoRoute       = "no_route"
 	codeNoCredentials = "no_credentials"
 	codeCanceled      = "canceled"
@@ -38,9 +38,9 @@ const (
 // cannot contain a phone number or a one-time password.
 var apiCodeShape = regexp.MustCompile(`^[A-Z][A-Za-z.]{2,63}$`)
 
-// apiError converts a Tencent error code to a callError. If the code is unknown, the SMS counts
-// as possibly sent. But if its prefix shows an authentication or rate limit error, the SMS
-// counts as not sent.
+// apiError converts a Tencent error code to a callError. An unknown error code normally means
+// that the SMS may have been sent. The prefixes AuthFailure and RequestLimitExceeded are
+// exceptions, and mean that the SMS was not sent.
 func apiError(code string) *callError {
 	code = apiCodeShape.FindString(strings.TrimSuffix(code, "."))
 	if _, known := rules[code]; known {
@@ -57,9 +57,9 @@ func apiError(code string) *callError {
 // Tencent account.
 func (e *callError) lacksPermission() bool { return rules[e.code].err == "055" }
 
-// rules maps each result code to its class and to the value of the receipt's err field. The
-// same cause gets the same err value as on Alibaba Cloud routes. The spelling mistakes in some
-// codes come from Tencent's API.
+// rules maps each result code to its class and to the receipt's "err" field. The "err" values
+// have the same meanings as on Alibaba Cloud routes. The spelling mistakes in some result codes
+// come from Tencent's API.
 var rules = map[string]struct {
 	class class
 	err   string
@@ -140,7 +140,7 @@ var rules = map[string]struct {
 	"UnknownParameter":                                                {classRejected, "036"},
 	"RequestSizeLimitExceeded":                                        {classRejected, "036"},
 
-	// The operator must fix the account, the route or the clock.
+	// The operator must fix the Tencent account, the route or the node's clock.
 	"FailedOperation.InsufficientBalanceInSmsPackage":  {classAccount, "045"},
 	"UnauthorizedOperation.ServiceSuspendDueToArrears": {classAccount, "027"},
 	"UnauthorizedOperation.SerivceSuspendDueToArrears": {classAccount, "027"},

@@ -6,7 +6,7 @@ import (
 	"smppbridge/store"
 )
 
-// Answer.Code is either one of these codes or the standard name of a command_status.
+// Answer.Code holds one of these constants, or the standard name of a command_status.
 const (
 	codeOK          = "OK"
 	codeNoRoute     = "no_route"
@@ -60,8 +60,8 @@ var answers = map[string]provider.Answer{
 	codeLost:        uncertain(codeLost),
 }
 
-// retry returns the Answer for a call that certainly sent nothing. The last argument provides
-// the flags that describe the cause, such as Outage.
+// retry returns the Answer for an attempt that certainly sent no SMS. The last argument
+// provides the flags that describe the cause, such as Outage.
 func retry(code, err string, cause provider.Answer) provider.Answer {
 	cause.Kind, cause.Ending, cause.Code, cause.Err, cause.Whole = store.OutcomeRetry, store.EndRejected, code, err, true
 	return cause
@@ -76,8 +76,8 @@ func uncertain(code string) provider.Answer {
 	return provider.Answer{Kind: store.OutcomeUncertain, Code: code, Err: errUncertain, Outage: true, Whole: true}
 }
 
-// statuses maps the error statuses of a submit_sm_resp to Answers (SMPP 3.4, 5.1.3). Any other
-// status counts as a permanent rejection, because a vendor-specific status usually means that
+// statuses maps the error statuses of a submit_sm_resp to Answers (SMPP 3.4, 5.1.3). An
+// unlisted status counts as a permanent rejection. Vendor-specific statuses usually mean that
 // the message itself is invalid.
 var statuses = map[smpp.Status]provider.Answer{
 	smpp.StatusThrottled: retry("", errThrottled, provider.Answer{Throttled: true}),

@@ -3,8 +3,8 @@ package mesh
 import "fmt"
 
 // An Admission lets the node accept or refuse each connection after the initial handshake (the
-// "hello"). The decision is based on short messages, called notes, that the two nodes exchange.
-// The dialling node sends its note first.
+// "hello"). For this decision, each node sends the other a short message, called a note. The
+// dialling node sends its note first.
 type Admission interface {
 	// UsesNotes reports whether this node sends a note when it dials. Older versions of the
 	// program refuse a connection that uses notes.
@@ -14,8 +14,8 @@ type Admission interface {
 	Note(l Link) []byte
 
 	// Admit checks the other node's note, and returns an error to refuse the connection. The
-	// note is nil if the connection does not use notes. The listening node calls Admit before
-	// Note, and sends its own note even if Admit fails.
+	// note is nil if the connection does not use notes. On the listening node, Admit is called
+	// before Note. That node sends its own note even if Admit fails.
 	Admit(l Link, note []byte) error
 }
 
@@ -24,7 +24,7 @@ type Link struct {
 	Node    string // id of the other node
 	Remote  string // remote address of the connection
 	Dialled bool   // true for an outgoing connection
-	Probe   bool   // true for a temporary connection that carries a single request (see Mesh.AskAt)
+	Probe   bool   // a temporary connection for a single request (see Mesh.AskAt)
 }
 
 // These connection kinds indicate that the nodes exchange notes after the hello. Each note has
@@ -49,7 +49,8 @@ func (p *port) helloKind(kind byte) byte {
 	return streamMesh
 }
 
-// admit exchanges the notes of a connection, and returns an error if the connection must end.
+// admit exchanges notes with the other node and calls Admission.Admit. After an error, the
+// caller must close the connection.
 func (p *port) admit(conn *portConn, kind byte, l Link) error {
 	a := p.opts.Admission
 	if a == nil {

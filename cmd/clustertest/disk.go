@@ -109,8 +109,8 @@ func checkPower(ctx context.Context, dir string) error {
 	return errors.Join(err, d.unmount(ctx), os.Remove(d.image))
 }
 
-// unmount unmounts the disk. It retries while the disk is busy, because the kernel may still be
-// closing the files of an exited process.
+// unmount unmounts the disk, and retries while the disk is busy. The kernel may still be
+// closing the files of a process that has just exited.
 func (d *disk) unmount(ctx context.Context) error {
 	deadline := time.Now().Add(defaultTimeout)
 	for {
@@ -138,7 +138,7 @@ func (d *disk) fill() error {
 	}
 	defer func() { _ = f.Close() }()
 	at := int64(0)
-	for step := int64(1 << 30); step >= 1<<12; { // halve the step whenever it does not fit, down to one 4 KiB block
+	for step := int64(1 << 30); step >= 1<<12; { // the smallest step is one 4 KiB block
 		switch err := unix.Fallocate(int(f.Fd()), 0, at, step); {
 		case err == nil:
 			at += step

@@ -20,7 +20,9 @@ const mtu = 1500
 // packets.
 type namespace struct {
 	file *os.File // keeps the namespace alive
-	tun  *os.File // reads return outgoing packets; writes inject incoming ones
+	// Reading from tun returns the namespace's outgoing packets. Writing to tun injects
+	// incoming packets.
+	tun *os.File
 }
 
 // newNamespace creates a namespace with the address ip/24.
@@ -103,10 +105,11 @@ func newTUN(ips ...net.IP) (*os.File, error) {
 			return nil, err
 		}
 	}
-	return os.NewFile(uintptr(fd), name), nil // Not earlier: os.NewFile starts polling fd, which works only after TUNSETIFF.
+	// Call os.NewFile last. It starts polling fd, and polling works only after TUNSETIFF.
+	return os.NewFile(uintptr(fd), name), nil
 }
 
-// loopbackUp brings the loopback device of the calling thread's namespace up.
+// loopbackUp enables the loopback device in the calling thread's namespace.
 func loopbackUp() error { return setUp("lo", nil) }
 
 // setUp brings a device up. If ip is not nil, it also sets the device's address.

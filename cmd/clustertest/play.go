@@ -28,7 +28,7 @@ type player struct {
 	clusters int
 	cluster  *cluster
 	book     *book
-	mark     int64 // position of this cluster's first message in the API's list of sent messages
+	mark     int64 // position of this cluster's first SMS in the simulated API's log
 }
 
 // playAll runs all selected scenes and keeps their files in dir.
@@ -116,9 +116,8 @@ func (p *player) scene(ctx context.Context, s scene) error {
 	return nil
 }
 
-// late checks all messages of the cluster again, to find SMS that were sent after their round
-// had ended. It counts two violations: an SMS that was sent twice, and an SMS that was sent
-// although its submit was refused.
+// The method "late" rechecks all messages, because an SMS may be sent after its round has
+// ended. It returns the number of SMS that were sent twice or sent despite a refused submit.
 func (p *player) late() int {
 	if p.cluster == nil {
 		return 0

@@ -46,7 +46,9 @@ func run(ctx context.Context, o options, t tools) (err error) {
 	if strings.Contains(haproxyName, o.only) {
 		r.check(haproxyName, "ran", r.playHAProxy(ctx, t, d, dir))
 		if len(records) == 0 {
-			return r.verdict() // Only the HAProxy test ran. It uses its own node, so there are no captured packets to check.
+			// Only the HAProxy test ran. That test uses a separate node, so the capture has no
+			// packets to check.
+			return r.verdict()
 		}
 	}
 	if len(records) == 0 {
@@ -75,17 +77,17 @@ func runDirectory(keep string) (dir string, cleanup func(), err error) {
 type client struct {
 	name  string
 	binds []string          // transmitter and receiver, or transceivers
-	skips map[string]string // names of the messages that the client cannot send, with the reasons
+	skips map[string]string // the reason for each skipped test message, by message name
 	// coarse is true if the client reports no events for bind_resp or for the individual parts
 	// of a long message.
 	coarse   bool
-	operates bool   // true if the client also runs operations other than submit_sm
-	version  string // interface_version in hexadecimal, if the client makes it configurable
+	operates bool   // the client also tests operations other than submit_sm
+	version  string // optional interface_version in hexadecimal
 	play     func(ctx context.Context, j job, emit func(event)) error
 }
 
-// clients returns all clients. They must run one at a time, because they share an account and
-// its receipts.
+// clients returns all clients. They must run one at a time, because they share an ESME account
+// and could receive each other's receipts.
 func clients(t tools, dir string) []client {
 	trx, pair := []string{"transceiver"}, []string{"transmitter", "receiver"}
 	kannelSkips := map[string]string{

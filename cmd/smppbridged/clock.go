@@ -10,12 +10,12 @@ import (
 	"smppbridge/cmd/internal/ntp"
 )
 
-// clockOffsetVariable is an environment variable for tests, which cannot set the machine's
-// clock. Its value is a duration that is added to the node's time.
+// clockOffsetVariable names an environment variable that holds a duration. The duration is
+// added to the node's time. Tests use the variable because they cannot set the machine's clock.
 const clockOffsetVariable = "SMPPBRIDGE_TEST_CLOCK_OFFSET"
 
-// clockSources sets the node's clock in cfg. It also sets the two sources that are used to
-// check this clock: the NTP status and the time that the provider's API reports.
+// clockSources sets the node's clock in cfg. It also configures two ways to check this clock.
+// One is the NTP status, and the other is the time of the provider's API.
 func (n *node) clockSources(cfg *cluster.Config) error {
 	cfg.Now = n.opts.Now
 	if text := os.Getenv(clockOffsetVariable); text != "" {
@@ -25,11 +25,12 @@ func (n *node) clockSources(cfg *cluster.Config) error {
 		}
 		cfg.Now = func() time.Time { return time.Now().Add(offset) }
 	}
-	if cfg.Now == nil { // The NTP status describes the system clock, so use it only with that clock.
+	// The NTP status is relevant only if the node uses the system clock.
+	if cfg.Now == nil {
 		cfg.Synchronized = ntp.Synchronized
 	}
-	// The closure is needed because n.sender is still nil here. It is set before the cluster
-	// first calls APITime.
+	// The closure is needed because n.sender is still nil here. The node sets n.sender before
+	// the first call of APITime.
 	cfg.APITime = func(ctx context.Context) (time.Time, error) { return n.sender.Time(ctx) }
 	return nil
 }

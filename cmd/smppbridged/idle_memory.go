@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// releaseIdleMemory returns unused memory to the operating system whenever the node becomes
-// idle after a busy period. It runs until ctx ends.
+// releaseIdleMemory returns unused memory to the operating system after each busy period. It
+// runs until ctx ends.
 func releaseIdleMemory(ctx context.Context, n *node) {
 	idlememory.Run(ctx, func() {
 		if err := store.ReleasePages(n.store); err != nil && !errors.Is(err, store.ErrClosed) {

@@ -40,9 +40,9 @@ func attachJournal(node *configs.Node, st *store.Store, cfg journal.Config) (*jo
 	return j, err
 }
 
-// startJournal opens the journal and starts importing the recorded steps into its database. The
-// returned stop function imports the remaining steps until its context ends, and then closes
-// the journal. Call stop before closing the store.
+// startJournal opens the journal and starts copying the recorded steps into the journal's
+// database. The returned function copies the remaining steps and closes the journal. Its
+// context limits the time for this copying. Call the function before closing the store.
 func (n *node) startJournal() (stop func(context.Context) error, err error) {
 	if n.journal, err = attachJournal(&n.opts.Node, n.store, n.journalConfig()); n.journal == nil {
 		return func(context.Context) error { return nil }, err
@@ -56,7 +56,7 @@ func (n *node) startJournal() (stop func(context.Context) error, err error) {
 		cancel()
 		err := running.Wait()
 		n.copying.Wait()
-		_ = n.journal.Sync(last) // If this fails, the node imports the remaining steps at its next start.
+		_ = n.journal.Sync(last) // Any steps left over are copied at the next start.
 		return errors.Join(err, n.journal.Close())
 	}, nil
 }
@@ -91,16 +91,16 @@ func (n *node) journalConfig() journal.Config {
 	return cfg
 }
 
-// journalTexts converts message texts to UTF-8 for the journal. It needs no lock, because the
-// journal never uses it concurrently.
+// journalTexts converts message texts to UTF-8 for the journal. No lock is needed, because the
+// journal converts only one text at a time.
 type journalTexts struct {
 	store     *store.Store
 	version   uint64
 	alphabets map[string]smpp.Alphabet // default alphabet of each system_id, cached for one policy version
 }
 
-// text returns the message's text. If there is none, it returns the template parameters. Long
-// messages and their parts are stored in the ESME's encoding and must be decoded. If decoding
+// text returns a message's text, or its template parameters if it has no text. Long messages
+// and their parts are stored in the ESME's encoding, so they are decoded here. If decoding
 // fails, the result is the quoted raw bytes.
 func (t *journalTexts) text(s *store.Step) string {
 	if s.Parts == 0 {

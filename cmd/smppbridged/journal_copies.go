@@ -10,8 +10,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// startCopies starts a goroutine that copies missing messages from the journals of other nodes
-// into this node's journal. The goroutine runs until the node stops.
+// startCopies starts a goroutine that fills the gaps in this node's journal (message history).
+// The goroutine copies the missing messages from other nodes, and runs until this node stops.
 func (n *node) startCopies(context.Context) error {
 	if n.journal == nil {
 		return nil
@@ -73,9 +73,11 @@ func (n *node) journalDay(w http.ResponseWriter, r *http.Request) {
 	default:
 		defer file.Close()
 		w.Header().Set("Content-Type", "application/vnd.sqlite3")
-		r.Header.Del("Range") // Range requests cannot work, because each request exports a new file.
+		// Ignore the Range header. Each request exports a new file, so ranges from two requests
+		// would not fit together.
+		r.Header.Del("Range")
 		rc := http.NewResponseController(w)
 		http.ServeContent(deadlineWriter{w, rc, n.ending}, r, "", time.Time{}, file)
-		_ = rc.SetWriteDeadline(time.Time{}) // The error is ignored, because the connection may already be closed.
+		_ = rc.SetWriteDeadline(time.Time{}) // The connection may already be closed.
 	}
 }

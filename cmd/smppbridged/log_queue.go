@@ -21,7 +21,7 @@ const (
 type logQueue struct {
 	out   io.Writer
 	lines chan []byte
-	last  chan string   // passes the final line from q.close to q.run; capacity 1
+	last  chan string   // buffered channel that passes the final line to q.run
 	done  chan struct{} // closed when q.run has returned
 	bytes atomic.Int64  // total size of the queued lines
 	lost  atomic.Int64  // number of lines dropped since the last "log lines lost" warning
@@ -29,12 +29,14 @@ type logQueue struct {
 	lostTotal atomic.Int64 // number of lines dropped since the start
 	broken    atomic.Bool  // true if the last write failed
 
-	direct atomic.Pointer[slog.Logger] // logger that bypasses the queue to warn about lost lines; nil until the log format is known
+	// This logger bypasses the queue, and is used to warn about lost lines. It is nil until the
+	// log format is known.
+	direct atomic.Pointer[slog.Logger]
 }
 
 func newLogQueue(out io.Writer) *logQueue {
 	q := &logQueue{out: out, lines: make(chan []byte, logQueueLines), last: make(chan string, 1), done: make(chan struct{})}
-	go q.run() // This goroutine exits after q.close, unless the writer blocks forever.
+	go q.run() // runs until q.close is called
 	return q
 }
 
@@ -90,7 +92,7 @@ func (q *logQueue) run() {
 	}
 }
 
-// pass writes one line. If lines were lost, it logs their number as soon as the queue is empty.
+// pass writes one line. Once the queue is empty, it also logs how many lines were lost, if any.
 func (q *logQueue) pass(line []byte) {
 	_, err := q.out.Write(line)
 	q.broken.Store(err != nil)

@@ -45,8 +45,8 @@ func (n *node) commitPolicy(ctx context.Context, put *store.PutPolicy) error {
 }
 
 // auditPolicyFile writes an audit entry for a policy version that came from the policy file.
-// Several nodes can propose the same change, but only one succeeds. The entry is therefore
-// written after the commit, when the result is known.
+// Call it after the commit. Several nodes can propose the same change, and only the commit
+// shows which node succeeded.
 func auditPolicyFile(ctx context.Context, n *node, put *store.PutPolicy, failed string) {
 	if n.policyFile.Config.Policy.Follow {
 		n.audit.Record(ctx, adminapi.AuditEntry{

@@ -60,8 +60,7 @@ func (n *node) startSMPP(context.Context) error {
 	return nil
 }
 
-// bindsWithin is how long a stopping node waits, at most, for clients that have connected but
-// have not bound yet.
+// bindsWithin is the time that a stopping node gives newly connected clients to bind.
 const bindsWithin = 2 * time.Second
 
 // drainSMPP answers the binds in progress, and then drains all sessions.
@@ -134,8 +133,8 @@ func (n *node) certificateExpiry() float64 {
 	return float64(n.certificates.NotAfter().Unix())
 }
 
-// reloadCertificates reloads all TLS certificates now. Otherwise the node notices changed
-// certificate files only at its next periodic check.
+// reloadCertificates reloads all TLS certificates now, without waiting for the periodic check
+// of the certificate files.
 func (n *node) reloadCertificates(ctx context.Context) {
 	if n.certificates != nil {
 		n.reloadNow(ctx, n.certificates)

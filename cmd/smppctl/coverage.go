@@ -84,7 +84,7 @@ type coverage struct {
 // reveal the content of the texts.
 type missKey struct {
 	shape, why string
-	nearest    string // code of the most similar template, and where the text differs from it; may be empty
+	nearest    string // the most similar template and its first difference (may be empty)
 }
 
 type miss struct {
@@ -93,8 +93,8 @@ type miss struct {
 	example string
 }
 
-// read matches each text in a file against the templates. It prints a summary to standard error
-// if the file is not plain text or if entries were skipped.
+// read matches each text in a file against the templates. It also prints a summary of the file
+// to standard error. The summary is omitted for a plain text file with no skipped entries.
 func (c *coverage) read(cmd *cobra.Command, path string, opts source.Options) error {
 	var damaged []int
 	opts.Damaged = func(line int, raw string) {

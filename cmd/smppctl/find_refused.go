@@ -79,8 +79,8 @@ func (w refusedWarnings) print(cmd *cobra.Command) {
 	}
 }
 
-// noteRefused prints a note if any submit to the filter's phone number was refused. A refused
-// submit is a common reason for a missing SMS.
+// noteRefused prints a note if the bridge has refused a submit to the searched phone number. A
+// refused submit is a common reason for a missing SMS.
 func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter) {
 	if filter.Phone+filter.SamePhone == "" {
 		return

@@ -16,9 +16,9 @@ func langFlag(cmd *cobra.Command, lang *string) {
 	cmd.Flags().StringVar(lang, "lang", or(os.Getenv("SMPPCTL_LANG"), english), "language of the explanations: en or zh (中文); SMPPCTL_LANG sets the default")
 }
 
-// tableZone returns the time zone for a table that scripts may parse, and the suffix for its
-// column headings. Scripts expect UTC, so UTC+8 is used only if the output is a terminal.
-// SMPPCTL_UTC=1 selects UTC on a terminal too.
+// tableZone returns the time zone for a table, and a suffix for the column headings. Scripts
+// expect UTC, so UTC+8 is used only if the output is a terminal. SMPPCTL_UTC=1 selects UTC on a
+// terminal too.
 func tableZone(out io.Writer) (zone *time.Location, suffix string) {
 	if !isTerminal(out) || os.Getenv("SMPPCTL_UTC") == "1" {
 		return time.UTC, ""

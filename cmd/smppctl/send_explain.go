@@ -13,18 +13,16 @@ import (
 	"smppbridge/smpp"
 )
 
-// refusesText reports whether the node may have refused a submit_sm because of its text.
+// refusesText reports whether err suggests that the node refused the text of a submit_sm.
 func refusesText(err error) bool {
 	status, _ := errors.AsType[pdu.Status](err)
 	return smpp.Status(status) == smpp.StatusInvDftMsgID || smpp.Status(status) == smpp.StatusInvMsgLen
 }
 
 // refusesText reports whether the receipt suggests that the node refused the message's text.
-// This happens with multipart messages: the node accepts each part before it can check the
-// whole text, so it must report the refusal in a receipt.
-//
-// Such a receipt has err:031. A receipt that consists only of TLVs has no "err" field, so the
-// function checks for the state REJECTD instead.
+// The node accepts the parts of a long message before it can check the whole text. So a refusal
+// arrives later, as a receipt with err:031. A receipt with only TLVs has no "err" field, and is
+// recognized by the state REJECTD.
 func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.stat == "REJECTD" }
 
 // explainRefusal asks the node's admin API why the text was refused, and prints the reason. A
@@ -50,7 +48,7 @@ func explainRefusal(cmd *cobra.Command, f sendFlags) {
 
 // isLocal reports whether host:port is known to be on this machine.
 func isLocal(addr string) bool {
-	host, _, _ := net.SplitHostPort(addr) // This cannot fail, because the command has already connected to addr.
+	host, _, _ := net.SplitHostPort(addr) // The command has already connected, so addr is valid.
 	ip := net.ParseIP(host)
 	return host == "" || host == "localhost" || ip.IsLoopback() || ip.IsUnspecified()
 }

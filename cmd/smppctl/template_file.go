@@ -92,11 +92,11 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 	return f.Templates(cmd.Context(), file)
 }
 
-// confirmFiling asks the user to confirm the submission to Alibaba Cloud. If the user presses
-// Ctrl-C after answering, smppctl finishes the current API call before it exits.
+// confirmFiling asks the user to confirm the submission to Alibaba Cloud. It also changes the
+// handling of Ctrl-C. From then on, smppctl finishes the current API call before exiting.
 func confirmFiling(cmd *cobra.Command) bool {
 	fmt.Fprint(cmd.OutOrStdout(), "Go on? [y/N] ")
-	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // The error is ignored, because empty input counts as "no".
+	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // Missing input counts as "no".
 	fmt.Fprintln(cmd.OutOrStdout())
 	finishAfterInterrupt(cmd.Context())
 	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(line)))

@@ -64,7 +64,7 @@ func (v *topView) run(cmd *cobra.Command, _ []string) error {
 			return nil
 		case err != nil && (number == 1 || number == v.frames):
 			return err
-		case err != nil: // Show the error and continue, because the node may be restarting.
+		case err != nil: // The node may be restarting. Show the error and continue.
 			fmt.Fprintln(&frame, err)
 		}
 		clearScreen(out)
@@ -102,8 +102,8 @@ func (v *topView) draw(ctx context.Context, out io.Writer) error {
 	return table.Flush()
 }
 
-// addRates adds a row for the total, and rows for the accounts, templates or routes with the
-// most new messages. It saves the counts, so that the next frame can calculate rates.
+// addRates adds a total row and one row for each of the busiest accounts, templates or routes.
+// It saves the message counts, so that the next frame can calculate rates.
 func (v *topView) addRates(table *textTable, counts journal.Counts, now time.Time) {
 	before := map[string]journal.Sums{}
 	for _, g := range v.last.Groups {
@@ -114,7 +114,9 @@ func (v *topView) addRates(table *textTable, counts journal.Counts, now time.Tim
 		return cmp.Or(cmp.Compare(growth(b), growth(a)), cmp.Compare(b.Accepted, a.Accepted))
 	})
 	rate := func(messages int64) string {
-		if v.lastAt.IsZero() || !v.last.Since.Equal(counts.Since) { // The counts restart at midnight, so they cannot be compared across days.
+		// A rate needs an earlier frame from the same day, because the message counts restart
+		// at midnight.
+		if v.lastAt.IsZero() || !v.last.Since.Equal(counts.Since) {
 			return "-"
 		}
 		return fmt.Sprintf("%.1f", float64(max(messages, 0))/now.Sub(v.lastAt).Seconds())

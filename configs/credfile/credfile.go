@@ -13,7 +13,8 @@ import (
 	"path/filepath"
 )
 
-// ErrOpen is returned by ReadPrivate for a file that others can read.
+// ErrOpen means that a file's permissions let other users read it. ReadPrivate returns this
+// error.
 var ErrOpen = errors.New("readable by group or others; chmod 0600, or 0440 with owner root and the node's own group")
 
 var errNotRegular = errors.New("not a regular file")
@@ -31,8 +32,8 @@ func Read(path string, limit int64) (string, error) {
 	return read(path, limit, false)
 }
 
-// read implements Read and ReadPrivate. It checks the permissions of the open file, so that the
-// file cannot be replaced between the check and the read.
+// read implements Read and ReadPrivate. It opens the file first and then checks the
+// permissions. So the file cannot be replaced between the check and the read.
 func read(path string, limit int64, private bool) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -78,7 +79,8 @@ func WithoutPath(err error) error {
 	return err
 }
 
-// Unquote removes one pair of quotes, because users often quote values as in YAML.
+// Unquote removes one pair of surrounding quotes. Users often quote values, as they would in
+// YAML.
 func Unquote(s string) string {
 	if len(s) >= 2 && (s[0] == '"' || s[0] == '\'') && s[len(s)-1] == s[0] {
 		return s[1 : len(s)-1]

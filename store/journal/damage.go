@@ -28,8 +28,8 @@ func (f *dayFiles) noteDamage(d Day, err *error) {
 	}
 }
 
-// checkPages runs SQLite's integrity check on a file. The error omits the details, because they
-// may contain personal data from the rows.
+// checkPages runs SQLite's integrity check on a file. The returned error omits SQLite's
+// findings, which could contain personal data.
 func checkPages(conn *sqlite3.Conn) error {
 	sound, err := selectInt(conn, "SELECT quick_check = 'ok' FROM pragma_quick_check")
 	if err == nil && sound == 0 {
@@ -50,8 +50,8 @@ func knownDamage(j *Journal) map[Day]error {
 	return days
 }
 
-// setDamagedAside renames the damaged files and records that their days are missing from the
-// journal.
+// setDamagedAside renames each damaged file. It records that the journal now lacks that day's
+// messages.
 func setDamagedAside(ctx context.Context, j *Journal) error {
 	hold, err := j.Hold(ctx)
 	if err != nil {
@@ -68,10 +68,12 @@ func setDamagedAside(ctx context.Context, j *Journal) error {
 	return nil
 }
 
-// daysSetAside returns the days that still have a file that setDamagedAside renamed.
+// daysSetAside lists the files that setDamagedAside has renamed, and returns their days.
 func daysSetAside(j *Journal) []Day {
 	days := []Day{}
-	entries, _ := os.ReadDir(j.cfg.Dir) // The error is ignored, because housekeeping.go reads the same directory and reports it.
+	// The error is ignored here. The code in housekeeping.go reads the same directory and
+	// reports any error.
+	entries, _ := os.ReadDir(j.cfg.Dir)
 	for _, e := range entries {
 		name, isAside := strings.CutSuffix(e.Name(), ".db"+damagedSuffix)
 		if d, err := ParseDay(name); isAside && err == nil {
@@ -81,8 +83,7 @@ func daysSetAside(j *Journal) []Day {
 	return days
 }
 
-// removeRepaired deletes the renamed, damaged file of each day whose data has since been
-// restored.
+// removeRepaired deletes each damaged file once the data for that day has been restored.
 func removeRepaired(j *Journal) (err error) {
 	for _, d := range daysSetAside(j) {
 		if len(j.Missing(d.Start(), d.End())) == 0 {

@@ -45,9 +45,8 @@ func actions() map[string]*action {
 	return all
 }
 
-// admit simulates the checks of Alibaba Cloud's API gateway, in the order that the real gateway
-// appears to use: action, required parameters, AccessKey, timestamp, nonce, request signature
-// and rate limit.
+// admit simulates the checks of Alibaba Cloud's API gateway. The checks run in the order that
+// the real gateway appears to use.
 func (s *Server) admit(c *call) (*action, *apiError) {
 	a, bad := s.route(c)
 	if bad != nil {
@@ -77,9 +76,9 @@ func (s *Server) admit(c *call) (*action, *apiError) {
 		toSign, ok = verifyACS3(c, cred.authorization, known)
 	}
 	if !ok {
-		// The real gateway's error quotes the signed string, including the phone number and
-		// parameters. Do the same, so that tests can detect a client that logs this private
-		// data.
+		// The real gateway's error quotes the signed string, which contains the phone number
+		// and parameters. The simulator does the same, so that tests can detect a client that
+		// logs this private data.
 		return nil, &apiError{status: http.StatusBadRequest, code: "SignatureDoesNotMatch", gateway: true,
 			message: "Specified signature is not matched with our calculation. server string to sign is:" + toSign}
 	}
@@ -155,8 +154,8 @@ func (c *call) credentials() (cred credentials, bad *apiError) {
 	return cred, nil
 }
 
-// findKey looks up the AccessKey and checks the token of temporary credentials. The error codes
-// for tokens have not been verified against the real API.
+// findKey looks up the AccessKey. For temporary credentials, it also checks the security token.
+// The error codes for security tokens have not been verified against the real API.
 func (s *Server) findKey(c *call, cred credentials) (*credential, *apiError) {
 	known, ok := s.keys[cred.keyID]
 	if !ok {
@@ -196,7 +195,8 @@ func (s *Server) checkTime(date, nonce string) *apiError {
 	return nil
 }
 
-// throttle counts the call, and returns an error if the account has exceeded its rate limit.
+// throttle counts the API call, and returns an error if the account has exceeded its rate
+// limit.
 func (s *Server) throttle(c *call, a *action) *apiError {
 	limit := a.qps
 	for _, qps := range []map[string]int{s.cfg.QPS, c.account.QPS} {

@@ -23,8 +23,8 @@ type statisticsPage struct {
 	TargetList []statisticsRow
 }
 
-// A statisticsRow counts the messages of one day in UTC+8. A long message counts once. The real
-// API might count each SMS part instead; its documentation does not say.
+// A statisticsRow counts the messages of one day in UTC+8. A long message counts once. Alibaba
+// Cloud does not document whether the real API counts each part instead.
 type statisticsRow struct {
 	SendDate              string
 	TotalCount            int
@@ -87,7 +87,7 @@ func (q *statisticsQuery) matches(r *record) bool {
 		(q.sign == "" || r.sign == q.sign)
 }
 
-// count adds a message to the row, using the delivery status that it has at the given time.
+// count adds a message to the row. It uses the message's delivery status at the given time.
 func (row *statisticsRow) count(r *record, now int64) {
 	row.TotalCount++
 	switch {

@@ -13,8 +13,11 @@ import (
 
 // A Pause is a period in which an operator had paused sending.
 type Pause struct {
-	Kind, Name  string    // what was paused, such as an account and its name; both are empty if all sending was paused
-	From, Until time.Time // Until is zero if the audit log does not record the end of the pause
+	// Kind and Name identify the paused object, for example "account" and a system_id. Both are
+	// empty if all sending was paused.
+	Kind, Name string
+	// Until is zero if the audit log does not record the end of the pause.
+	From, Until time.Time
 }
 
 // Pauses returns the past and current pauses. It reads the whole audit log.
@@ -42,7 +45,7 @@ func mayChangePause(entry []byte) bool {
 }
 
 func pausesOf(entries []adminapi.AuditEntry) (pauses []Pause) {
-	open := map[string]int{} // maps a target to its index in pauses
+	open := map[string]int{} // index in pauses of each target's unfinished pause
 	for _, e := range withoutFailed(entries) {
 		target, _, _ := strings.Cut(e.Target, " mode=")
 		i, paused := open[target]
@@ -59,8 +62,8 @@ func pausesOf(entries []adminapi.AuditEntry) (pauses []Pause) {
 	return pauses
 }
 
-// withoutFailed removes the failed actions. A failed action has two entries: one written before
-// it ran, and a later one that has Failed set.
+// withoutFailed removes both audit entries of each failed action. The first entry was written
+// before the action ran. The second entry has the field Failed set.
 func withoutFailed(entries []adminapi.AuditEntry) (done []adminapi.AuditEntry) {
 	failures := map[string]int{}
 	for _, e := range slices.Backward(entries) {

@@ -17,10 +17,10 @@ import (
 type policyForm struct {
 	adminapi.PolicyRequest
 	Error    string
-	Conflict bool // true if another user has changed the policy in the meantime
+	Conflict bool // another user has changed the policy in the meantime
 	Diff     policyDiff
 	Warnings []string
-	Waiting  int // number of waiting messages that could no longer be sent after the change
+	Waiting  int // number of waiting messages that the change would make unsendable
 }
 
 func policyEditor(r *request) error {
@@ -52,14 +52,14 @@ func submitPolicy(r *request) error {
 	return f.review(r, nil)
 }
 
-// edit shows the editor and an optional error. The editor contains the submitted document, so
-// the user's edits survive a refused change.
+// edit shows the editor and an optional error. The editor is filled with the submitted
+// document, so an error does not lose the user's edits.
 func (f *policyForm) edit(r *request, err error) error {
 	if conflict := policyRefusalOf(err); conflict.Version != 0 {
 		f.Conflict, err = true, r.refuse(http.StatusConflict, "policy.conflict", conflict.By, conflict.Version)
 	}
 	if err != nil {
-		if f.Version != 0 { // The request is a rollback to f.Version, so there is no document to edit.
+		if f.Version != 0 { // A rollback has no document to edit.
 			return err
 		}
 		f.Error = err.Error()
@@ -87,13 +87,13 @@ func (f *policyForm) review(r *request, applyErr error) error {
 	return r.render(page{Template: "policy_review.html", Title: r.t("policy.review_title"), Status: statusOf(applyErr), View: f})
 }
 
-// apply commits the change. A change can make waiting messages unsendable, and the user
-// confirms their number on the review page. If the number has grown since then, apply shows the
-// review page again.
+// apply commits the policy change. A change can make waiting messages unsendable. On the review
+// page, the user has confirmed how many messages are affected. If more messages are affected by
+// now, apply shows the review page again.
 func (f *policyForm) apply(r *request) error {
 	var change adminapi.PolicyChange
 	err := r.change(http.MethodPost, "/v1/policy", f.PolicyRequest, &change)
-	confirmed, _ := r.confirmedCount() // 0 if the user has not confirmed a number
+	confirmed, _ := r.confirmedCount() // 0 without a confirmation
 	if waiting := int64(policyRefusalOf(err).Waiting); waiting > 0 && waiting <= confirmed {
 		f.EndWaiting = true
 		err = r.change(http.MethodPost, "/v1/policy", f.PolicyRequest, &change)
@@ -114,7 +114,7 @@ func (f *policyForm) apply(r *request) error {
 // policyRefusalOf returns the details of a refused change, or the zero value.
 func policyRefusalOf(err error) (refusal adminapi.PolicyRefusal) {
 	if e, ok := errors.AsType[*statusError](err); ok {
-		_ = json.Unmarshal(e.Body, &refusal) // If the body is not JSON, the result stays zero.
+		_ = json.Unmarshal(e.Body, &refusal) // Invalid JSON leaves the zero value.
 	}
 	return refusal
 }

@@ -36,17 +36,16 @@ type request struct {
 // canOperate reports whether the user is allowed to make changes.
 func (r *request) canOperate() bool { return r.caller.Role >= access.Operate }
 
-// query reads from the admin API. It sends a GET if the body is nil, and otherwise a POST with
-// the body as JSON. If the API responds with an error, [statusOf] extracts the HTTP status from
-// the returned error.
+// query reads from the admin API. With a nil body it sends a GET. Otherwise it posts the body
+// as JSON. Use [statusOf] to get the HTTP status from a returned error.
 func (r *request) query(path string, body, answer any) error {
 	return r.call(queryMethod(body), path, body, answer)
 }
 
-// shared is like query, but caches the result for up to maxAge. All users with the same role
-// share the cached result. Callers should round any timestamps in the query, so that later
-// queries hit the cache. Do not use this method for audited queries, because a cache hit would
-// be missing from the audit log.
+// The method "shared" is like query, but caches the result for up to maxAge. All users with the
+// same role share the cached result. Callers should round any timestamps in the query, so that
+// later queries hit the cache. Do not use this method for audited queries, because a cache hit
+// writes no audit entry.
 func (r *request) shared(maxAge time.Duration, path string, body, answer any) error {
 	encoded, err := encodeBody(body)
 	if err != nil {
@@ -60,7 +59,8 @@ func (r *request) shared(maxAge time.Duration, path string, body, answer any) er
 		return r.exchange(ctx, queryMethod(body), path, encoded)
 	})
 	if e, ok := errors.AsType[*statusError](err); ok && e.Body != nil {
-		return r.apiRefusal(e.Status, e.Body) // Translate the error again, because it may be in the language of another viewer.
+		// The error may be in another user's language, so translate it again.
+		return r.apiRefusal(e.Status, e.Body)
 	}
 	if err != nil {
 		return err
@@ -108,7 +108,9 @@ func (r *request) exchange(ctx context.Context, method, path string, body []byte
 
 func (r *request) apiRefusal(status int, body []byte) error {
 	var refusal adminapi.Error
-	_ = json.Unmarshal(body, &refusal) // Some error bodies are not JSON, such as the 404 of http.ServeMux. The status text is used then.
+	// Some error bodies are not JSON, such as the 404 of http.ServeMux. For those, the error
+	// text is the name of the HTTP status.
+	_ = json.Unmarshal(body, &refusal)
 	return &statusError{status, r.apiError(status, cmp.Or(refusal.Error, http.StatusText(status))), body}
 }
 

@@ -35,16 +35,16 @@ type Finding struct {
 	Check  string `json:"check"`
 	Result string `json:"result"`
 	Text   string `json:"text"`
-	Advice string `json:"advice,omitempty"` // next step for the operator; empty if the result is OK
+	Advice string `json:"advice,omitempty"` // what the operator should do about a warning or failure
 }
 
 // Options describes the node and its machine.
 type Options struct {
 	File    string          // the node's configuration file
-	Offline bool            // if true, the checks of DNS and endpoints are skipped
+	Offline bool            // skips the checks of DNS and endpoints
 	Timeout time.Duration   // time limit of each network request
-	User    *user.User      // the service's user; nil if unknown
-	Node    adminapi.Client // token and CA for the admin listener; its address is read from the configuration
+	User    *user.User      // the service's OS user, or nil for unknown
+	Node    adminapi.Client // access token and CA certificate for the admin API
 
 	LookupHost   func(ctx context.Context, host string) ([]string, error)
 	FreeBytes    func(dir string) (int64, error)
@@ -110,7 +110,8 @@ func (d *doctor) adminClient() adminapi.Client {
 	return node
 }
 
-// checkNode looks for a node at the configured admin listener, and sets d.running.
+// checkNode checks whether a node answers at the configured admin address. It stores the node's
+// settings in d.running.
 func (d *doctor) checkNode(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
@@ -125,8 +126,8 @@ func (d *doctor) checkNode(ctx context.Context) {
 		status.Ready = err.Error()
 	}
 	if err := node.Ask(ctx, http.MethodGet, "/v1/setup", nil, &d.running); err != nil && status.Node != "" {
-		// An older release has no /v1/setup. Assume that the node runs with the configuration
-		// that is being checked.
+		// Older releases have no /v1/setup. Assume that such a node uses the configuration in
+		// d.cfg.
 		d.running = adminapi.Setup{DataDir: d.cfg.DataDir, Listeners: adminapi.ListenersOf(d.cfg)}
 	}
 	const advice = "Run `smppctl cluster status`, and read the log: journalctl -u smppbridged"

@@ -19,7 +19,9 @@ import (
 )
 
 const (
-	probePhone  = "13800138000" // a China Mobile service number; the probe queries its history and sends no SMS
+	// probePhone is a China Mobile service number. The check only queries this number's message
+	// history, and sends no SMS.
+	probePhone  = "13800138000"
 	clockAdvice = "Start chrony, or run: timedatectl set-ntp true"
 	reachAdvice = "Check the endpoint in the policy, the firewall and the security group."
 
@@ -109,9 +111,9 @@ func (p *probe) run(ctx context.Context) {
 	}
 }
 
-// checkConnection checks that an SMPP server or a message queue accepts TCP connections. It
-// sends nothing, so that it does not disturb the running node. An SMPP bind could displace the
-// node's session, and a read from a queue would delay delivery reports.
+// checkConnection checks that an SMPP server or a message queue accepts TCP connections. No
+// request is sent, to avoid disturbing a running node. An SMPP bind could replace the node's
+// session, and reading a queue would delay delivery reports.
 func (p *probe) checkConnection(ctx context.Context, target *url.URL) {
 	addr := net.JoinHostPort(target.Hostname(), cmp.Or(target.Port(), p.defaultPort(target.Scheme)))
 	conn, err := (&net.Dialer{Timeout: p.Timeout}).DialContext(ctx, "tcp", addr)
@@ -139,9 +141,12 @@ func (p *probe) defaultPort(scheme string) string {
 func (p *probe) checkAPI(ctx context.Context) {
 	keys := p.keys
 	if keys == nil {
-		keys, _ = aliyun.Static("unused", "unused", "") // dummy keys are enough, because the query for the API's time is not signed
+		// Dummy keys are enough, because the request for the API's time is not signed.
+		keys, _ = aliyun.Static("unused", "unused", "")
 	}
-	var apiTime time.Time // The client signs with the API's time. Otherwise a wrong local clock would look like a wrong key.
+	// The client signs its requests with the API's time. Otherwise, a wrong local clock would
+	// be reported as a wrong AccessKey.
+	var apiTime time.Time
 	client, err := aliyun.New(aliyun.Config{
 		Corrected: func() time.Time { return apiTime },
 		Routes:    []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: keys, Workers: 1, Timeout: p.Timeout}},
@@ -184,7 +189,8 @@ func (p *probe) checkClock(offset, limit time.Duration) {
 }
 
 // awaitKey waits until the AccessKey is available, and returns false on a timeout. The wait is
-// needed for RAM roles, whose temporary keys are fetched in the background.
+// needed for a role in RAM (Alibaba Cloud's access management). A role's temporary keys are
+// fetched in the background.
 func (p *probe) awaitKey(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()

@@ -36,15 +36,15 @@ func (h *Handler) oauthClient(r *http.Request) (_ *oauth2.Config, err error) {
 	return client, err
 }
 
-// scopes returns the OAuth scopes to request. The argument "claim" names the claim that lists
+// scopes returns the OAuth scopes to request. The second argument names the ID token claim with
 // the user's groups. Some identity providers send that claim only if a scope of the same name
-// is requested. Others refuse unknown scopes. So a scope is requested only if the provider
-// lists it as supported.
+// is requested. Other providers refuse unknown scopes. So a scope is requested only if the
+// provider lists it as supported.
 func scopes(provider *oidc.Provider, claim string) []string {
 	metadata := struct {
 		Scopes []string `json:"scopes_supported"`
 	}{[]string{"profile", "email"}}
-	_ = provider.Claims(&metadata) // If the provider lists no scopes, the defaults above remain.
+	_ = provider.Claims(&metadata) // A list from the provider replaces the defaults above.
 	wanted := slices.DeleteFunc(metadata.Scopes, func(s string) bool { return s != "profile" && s != "email" && s != claim })
 	return append([]string{oidc.ScopeOpenID}, wanted...)
 }
@@ -78,8 +78,8 @@ func (h *Handler) redeem(r *http.Request, nonce, verifier string) (claims, error
 // claims is the content of a verified ID token.
 type claims map[string]any
 
-// name returns the user's name for the audit log. The prefix "oidc:" distinguishes it from the
-// names of local users.
+// name returns the user's name for the audit log. The prefix "oidc:" prevents confusion with a
+// local user.
 func (c claims) name() string {
 	username, _ := c["preferred_username"].(string)
 	email, _ := c["email"].(string)
@@ -90,8 +90,8 @@ func (c claims) name() string {
 	return "oidc:" + cmp.Or(username, email, subject)
 }
 
-// role returns the highest role that any of the user's groups grants. The token can give the
-// groups as a list or as a single string.
+// role returns the highest role among the user's groups. The ID token can give the groups as a
+// list or as a single string.
 func (c claims) role(cfg configs.OIDC) (highest access.Role) {
 	groups, ok := c[cfg.Claim].([]any)
 	if !ok {

@@ -14,14 +14,16 @@ import (
 	"smppbridge/store"
 )
 
-// errWaiting means that a changed policy file is refused, because it would make some queued
-// messages impossible to send.
+// errWaiting means that a changed policy file was refused. With the new policy, some queued
+// messages could not be sent.
 var errWaiting = errors.New("waiting messages need an account, template or route that the file removes")
 
 // watchState holds the result of the last read of the policy file.
 type watchState struct {
-	source  configs.PolicySource
-	doc     []byte // the checked document; nil until two reads in a row return the same content
+	source configs.PolicySource
+	// doc is the validated document. It is nil until two reads in a row return the same
+	// content.
+	doc     []byte
 	invalid error  // error from checking the document, or nil
 	logged  string // the last logged error
 }
@@ -43,9 +45,9 @@ func (f *Follower) Due() <-chan time.Time {
 	return time.After(f.Config.Policy.Watch.Std())
 }
 
-// Poll reads the policy file. It applies a change only after two calls in a row have read the
-// same content, because a single read can see a partly written file. After an error, the next
-// call tries again.
+// Poll reads the policy file and applies any change. A single read can see a partly written
+// file, so two polls in a row must return the same content. After an error, the next poll tries
+// again.
 func (f *Follower) Poll(ctx context.Context) {
 	version := f.Store.Policy().Version
 	source, err := configs.ReadPolicySource(f.Config.Policy.File)
@@ -61,7 +63,7 @@ func (f *Follower) Poll(ctx context.Context) {
 	switch {
 	case err == nil:
 		f.Blocked.Set(0)
-	case ctx.Err() != nil, f.Store.Policy().Version != version: // Not a failure: this node is stopping, or another node changed the policy first.
+	case ctx.Err() != nil, f.Store.Policy().Version != version: // The node is stopping, or another node changed the policy first.
 	case err.Error() != f.watch.logged:
 		f.watch.logged = err.Error()
 		f.Blocked.Set(1)
@@ -81,7 +83,9 @@ func (f *Follower) applyWatched(ctx context.Context) error {
 	}
 	if policychange.Same(f.handled, w.doc) {
 		if cur := f.Store.Policy(); cur.Version != f.version && !byOperator(cur) && policychange.Same(cur.Doc, w.doc) {
-			f.version = cur.Version // Other nodes changed the policy and changed it back, so it matches this node's file again.
+			// Other nodes changed the policy and then reverted the change. The policy matches
+			// this node's file again.
+			f.version = cur.Version
 		}
 		return nil
 	}
@@ -104,9 +108,9 @@ func (f *Follower) applyWatched(ctx context.Context) error {
 }
 
 // appliedMeanwhile checks whether another node has already stored doc as the policy. It returns
-// that policy version, or 0. Each node watches its own copy of the policy file, and an edit can
-// reach one copy late. If that node applied the edit again, it could undo a rollback or a newer
-// change.
+// that policy version, or 0. Each node watches its own copy of the policy file, and this node's
+// copy may be updated late. Applying the same edit a second time could undo a rollback or a
+// newer change.
 func (f *Follower) appliedMeanwhile(cur store.Policy, doc []byte) (uint64, error) {
 	if policychange.Same(cur.Doc, doc) {
 		return cur.Version, nil

@@ -9,30 +9,35 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// A rule is one condition of a Prometheus alert, in a form that a node can evaluate without
-// Prometheus.
+// A rule mirrors one condition of a Prometheus alert. A node can evaluate the rule without a
+// Prometheus server.
 type rule struct {
 	name    string // the alert's name without the prefix "Smppbridge"
 	variant string // distinguishes the conditions of one alert
-	kind    string // kind of the affected object; "route", "account" and "template" are also metric label names
+	// kind is the type of the affected object. The kinds "route", "account" and "template" also
+	// name the metric label that identifies the object.
+	kind    string
 	serious bool
 	wait    time.Duration // the alert's "for" duration
 	keep    time.Duration // the alert's "keep_firing_for" duration
-	cause   string        // name of another alert; if that alert fires for the same object, this one is hidden
+	// cause names the alert for the underlying problem. While that alert fires, it hides this
+	// rule's alert for the same object.
+	cause string
 
-	value, base measure // base is optional; the test shareAbove uses value/base
+	// The base is optional. For example, shareAbove compares value/base with the limit.
+	value, base measure
 	test        test
 	limit       float64
-	atLeast     float64 // the rule fires only if the value for the whole cluster reaches this number
+	atLeast     float64 // minimum cluster-wide value for the rule to fire
 
-	en, zh string // descriptions in English and Chinese; the function "sentence" fills in the placeholders
+	en, zh string // English and Chinese descriptions, with placeholders such as {object}
 }
 
-// A measure selects time series of a metric. Series that belong to the same object, such as a
-// route, are added up.
+// A measure selects time series of a metric. The series are summed per object, for example per
+// route.
 type measure struct {
 	metric  string        // metric name without the prefix "smppbridge_"
-	window  time.Duration // if not 0, the measure is the increase during this time
+	window  time.Duration // period for measuring an increase, or 0 for a gauge
 	filters []filter
 }
 

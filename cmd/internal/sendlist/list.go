@@ -16,17 +16,20 @@ import (
 // Options describe a file of recipients and the message to send to them.
 type Options struct {
 	File, Sheet          string
-	Column               int               // column of the phone numbers, counted from 1; detected automatically if 0
+	Column               int               // 1-based column of the phone numbers, or 0 for automatic detection
 	Text, Template, Sign string            // either Text or Template is set
-	Vars                 map[string]string // maps a variable to the header or number of its column
-	EachLine             bool              // if true, one phone number can get several different texts
-	Round                string            // name of this mailing; defaults to the last name recorded in the progress file
-	Progress             string            // path of the file that records which messages were sent; by default in the same directory as File
+	Vars                 map[string]string // each template variable's column, given by header or number
+	EachLine             bool              // allows several different texts for one phone number
+	// Round names this mailing. The default is the last name in the progress file.
+	Round string
+	// Progress is the path of the progress file, which records the messages already sent. By
+	// default, it is in the same directory as File.
+	Progress string
 
 	Account, Password string
 	API               string // host:port or URL of the HTTP API
 	Admin             adminapi.Client
-	Wait              time.Duration // Send stops if it makes no progress for this duration
+	Wait              time.Duration // how long Send keeps trying without progress
 	Now               func() time.Time
 }
 
@@ -49,7 +52,7 @@ const (
 	lineStates // the number of states
 )
 
-// A line is one recipient. Its Err is set if its state is "failed".
+// A line is one recipient. The field Err is set in the state "failed".
 type line struct {
 	numberlist.Record
 	message adminapi.PlannedMessage
@@ -109,10 +112,10 @@ func (l *List) pendingLines() []*line {
 	return slices.DeleteFunc(slices.Clone(l.lines), func(n *line) bool { return n.state != pending })
 }
 
-// applyProgress compares the lines with the progress file, and marks those that must not be
-// sent. It also gives each line a ref, the idempotency key by which the node detects a repeated
-// request. A line is identified by its phone number and text, so the file may be reordered
-// between runs.
+// applyProgress uses the progress file to mark the lines that must not be sent. Lines are
+// identified by phone number and text, so the recipient file may be reordered between runs.
+// Each line also gets a ref (an idempotency key), which lets the node detect a repeated
+// request.
 func (l *List) applyProgress() {
 	var unrecorded []*line
 	seen, taken := map[string]bool{}, map[string]bool{} // "seen" is keyed by entry.Message, and "taken" by entry.Number
@@ -137,7 +140,9 @@ func (l *List) applyProgress() {
 		case l.opts.EachLine:
 		case taken[n.entry.Number], len(earlier) > 1, len(earlier) == 1 && earlier[0].State != stateStarted:
 			n.fail(errOtherText)
-		case len(earlier) == 1: // An earlier run may have sent a different text to this number. Reuse its ref: if the node accepted that text, it refuses the new one.
+		// An earlier run may have sent a different text to this phone number. Reuse the earlier
+		// ref. If the node accepted the earlier text, it will then refuse the new text.
+		case len(earlier) == 1:
 			n.entry.Ref, n.entry.State, n.entry.At = earlier[0].Ref, stateStarted, earlier[0].At
 		}
 		taken[n.entry.Number] = true
@@ -154,8 +159,8 @@ func (l *List) applyProgress() {
 	}
 }
 
-// refExpired reports whether the node may have forgotten the ref of e, so that a retry could
-// send a duplicate. The node keeps refs for 24 hours. The limit here is 23 hours, in case a
-// clock has changed. The age is measured by the wall clock, because the monotonic clock can
-// stop while a laptop sleeps.
+// refExpired reports whether the node may have forgotten e's ref. A retry could then send a
+// duplicate SMS. The node keeps refs for 24 hours, and one hour is subtracted to allow for
+// clock changes. The age is measured by the wall clock, because the monotonic clock can stop
+// while a laptop sleeps.
 func (l *List) refExpired(e entry) bool { return l.opts.Now().Sub(time.Unix(e.At, 0)) > 23*time.Hour }

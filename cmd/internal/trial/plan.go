@@ -11,19 +11,21 @@ import (
 
 const (
 	defaultDuration = 10 * time.Minute
-	maxDuration     = 72 * time.Hour // a trial counts refused submits, and their records are deleted after seven days
+	// A trial needs the records of refused submits, which are kept for only seven days.
+	maxDuration = 72 * time.Hour
 )
 
-// A Plan describes a trial, which tests a new policy on one account before all accounts get it.
-// The plan is stored in store.Policy.Trial as one line of JSON, followed by Document.
+// A Plan describes a trial. A trial tests a new policy on one ESME account before the policy
+// applies to all accounts. The plan is stored in store.Policy.Trial as one line of JSON,
+// followed by Document.
 type Plan struct {
 	Account  string        `json:"account"`
 	For      time.Duration `json:"for"`
-	Document []byte        `json:"-"` // the complete new policy, which is applied if the trial passes
+	Document []byte        `json:"-"` // the complete policy to apply after a successful trial
 }
 
-// NewPlan validates its arguments and returns a Plan. In the admin API request, the account is
-// the field "first" and the duration is the field "for". An empty duration means 10 minutes.
+// NewPlan validates its arguments and returns a Plan. An empty duration means 10 minutes.
+// Errors use the admin API's field names: "first" for the account and "for" for the duration.
 func NewPlan(account, duration string, document []byte) (p Plan, err error) {
 	p = Plan{account, defaultDuration, document}
 	if account == "" {

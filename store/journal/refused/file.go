@@ -28,8 +28,8 @@ CREATE INDEX IF NOT EXISTS by_account ON refused (system_id, at);
 CREATE INDEX IF NOT EXISTS by_phone ON refused (phone, at);
 CREATE TABLE IF NOT EXISTS lost (system_id TEXT PRIMARY KEY, until INTEGER);`
 
-// allAccounts is used as the system_id in the table "lost" if records of all accounts were
-// lost.
+// allAccounts is a special system_id in the table "lost". It means that records of every
+// account were lost.
 const allAccounts = ""
 
 // A file is the SQLite database of a Log.
@@ -40,8 +40,8 @@ type file struct {
 	counts   map[string]int // number of records of each account
 }
 
-// open opens the file if needed. If the file does not exist and "create" is false, it returns
-// nil and leaves f.conn nil.
+// open opens the file, unless it is already open. A missing file is created only if "create" is
+// true. Otherwise f.conn stays nil, and there is no error.
 func (f *file) open(create bool) error {
 	if f.conn != nil {
 		return nil
@@ -90,8 +90,8 @@ func (f *file) remove() error {
 	return nil
 }
 
-// write adds a batch in one transaction. It also removes expired records, and records that
-// exceed the file's capacity.
+// write adds a batch of refused submits in one transaction. It also removes expired records and
+// trims the file to its capacity.
 func (f *file) write(b batch, now time.Time) error {
 	if err := f.open(len(b.submits)+len(b.lost) > 0); err != nil || f.conn == nil {
 		return err
@@ -102,8 +102,8 @@ func (f *file) write(b batch, now time.Time) error {
 	if err := f.insert(b); err != nil {
 		return err
 	}
-	// Delete only some of the expired records, to keep the transaction small. The others do no
-	// harm, because searches skip them.
+	// Delete only some of the expired records, to keep the transaction small. Searches skip any
+	// expired records that remain.
 	if _, err := f.delete("at < ? LIMIT ?", now.Add(-retention), maxQueued); err != nil {
 		return err
 	}
@@ -136,8 +136,8 @@ func (f *file) insert(b batch) error {
 	return nil
 }
 
-// trim keeps the file within its capacity. If an account has more records than fairShare
-// allows, its oldest records are removed. The removal is noted in b.lost.
+// trim keeps the file within its capacity. It removes the oldest records of each account that
+// exceeds its share (see fairShare). The removal is noted in b.lost.
 func (f *file) trim(b *batch) error {
 	share := fairShare(slices.Sorted(maps.Values(f.counts)), f.capacity)
 	for account, n := range f.counts {
@@ -154,8 +154,8 @@ func (f *file) trim(b *batch) error {
 }
 
 // fairShare returns how many records each account may keep, so that the total stays within
-// capacity. For example, the counts 10, 80 and 90 with a capacity of 100 give 45. The counts
-// must be in ascending order.
+// capacity. For example, if three accounts have 10, 80 and 90 records and the capacity is 100,
+// the result is 45. The argument "counts" must be in ascending order.
 func fairShare(counts []int, capacity int) int {
 	left := capacity
 	for i, n := range counts {
@@ -167,7 +167,8 @@ func fairShare(counts []int, capacity int) int {
 	return capacity
 }
 
-// delete removes the records that match a WHERE clause, and returns the time of the newest one.
+// delete removes the records that match a WHERE clause. It returns the time of the newest
+// removed record.
 func (f *file) delete(where string, args ...any) (newest int64, err error) {
 	sql := "DELETE FROM refused WHERE id IN (SELECT id FROM refused WHERE " + where + ") RETURNING system_id, at"
 	err = f.query(sql, args, func(s *sqlite3.Stmt) bool {

@@ -40,8 +40,8 @@ var errNotConfirmed = errors.New("not confirmed; nothing was filed")
 // Connect.
 type Filer struct {
 	Endpoint  string
-	KeyFile   string // path of the AccessKey file; optional for the simulator
-	Simulator bool   // true if the endpoint is the simulator, which uses plain HTTP
+	KeyFile   string // path of the AccessKey file (optional for the simulator)
+	Simulator bool   // the endpoint is the simulator, which uses plain HTTP
 
 	Quota    int           // maximum number of templates per day (UTC+8)
 	Interval time.Duration // minimum time between two template submissions
@@ -83,9 +83,9 @@ func (f *Filer) Connect() (err error) {
 	return err
 }
 
-// checkEndpoint prevents one drafts file from being used with both the simulator and Alibaba
-// Cloud. The file stores template codes, and these are valid only at the service that issued
-// them.
+// checkEndpoint ensures that a drafts file is used with only one service: the simulator or
+// Alibaba Cloud. The file stores template codes, which are valid only at the service that
+// issued them.
 func (f *Filer) checkEndpoint(c *drafts.Content) error {
 	switch {
 	case c.Calls.Last.IsZero() || c.Calls.Simulator == f.Simulator:
@@ -97,7 +97,7 @@ func (f *Filer) checkEndpoint(c *drafts.Content) error {
 }
 
 // EndRehearsal resets a drafts file after a trial run with the simulator. It removes the
-// template codes and audit results, and keeps the texts and the user's decisions.
+// template codes and approval results. The texts and the user's decisions are kept.
 func EndRehearsal(file *drafts.File) error {
 	if !file.Calls.Simulator {
 		return errors.New("this file was not filed at the simulator; nothing was changed")

@@ -23,13 +23,14 @@ type step struct {
 	application aliyun.TemplateApplication
 }
 
-// due reports whether a draft should be submitted to Alibaba Cloud. The user must have agreed
-// to it, and it must be new, rejected or cancelled.
+// due reports whether a draft should be submitted to Alibaba Cloud. The draft must have the
+// user's approval, and must be new, rejected or cancelled.
 func due(d *drafts.Draft) bool {
 	return d.Agreed && slices.Contains([]drafts.State{drafts.Unfiled, drafts.Rejected, drafts.Cancelled}, d.State)
 }
 
-// plan prints and returns the planned requests. Drafts that match the most texts come first.
+// plan prints and returns the planned API requests. It orders the drafts by their number of
+// matching texts, highest first.
 func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step) {
 	var anySignature string
 	if i := slices.IndexFunc(account.Signatures, func(s provider.CatalogSignature) bool { return s.State == provider.AuditPassed }); i >= 0 {
@@ -97,7 +98,9 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.TemplateApplication {
 	a := aliyun.TemplateApplication{Name: templateName(d.Text, d), Text: d.Text, Class: d.Class, International: d.International,
 		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: remark(d), Attributes: map[string]string{}}
-	if d.State != drafts.Cancelled { // With a Code, the request updates an existing template. A cancelled one must be created anew.
+	// A request with a template code updates the existing template. A cancelled template must
+	// be created again, so it gets no template code.
+	if d.State != drafts.Cancelled {
 		a.Code = d.Code
 	}
 	for _, v := range d.UsedVariables() {
@@ -121,8 +124,8 @@ func templateName(text string, d *drafts.Draft) string {
 	return drafts.TemplateName(text)
 }
 
-// remark returns the note for Alibaba Cloud's auditor: a generated example, followed by the
-// description. The note is truncated to maxRemark characters.
+// remark returns the note for the reviewer at Alibaba Cloud. The note has a generated example
+// and the draft's description. It is truncated to maxRemark characters.
 func remark(d *drafts.Draft) string {
 	purposes := map[string]string{
 		drafts.OTP: "用户本人操作时验证其身份。", drafts.Notice: "向本公司客户通知其业务的状态。", drafts.Promotion: "向已同意接收的会员介绍活动。",
@@ -136,8 +139,8 @@ var (
 	phoneNumber = regexp.MustCompile(`\b(400(-?\d){7}|95\d{3,6}|0\d{2,3}-?\d{7,8})\b`)
 )
 
-// contacts returns the hotline and landline numbers in a text. They must be declared with the
-// template, or carriers may block it.
+// contacts returns the hotline and landline numbers in a text. Carriers may block a template
+// whose phone numbers were not declared.
 func (f *Filer) contacts(text string) (list []aliyun.Contact) {
 	for _, number := range phoneNumber.FindAllString(text, -1) {
 		kind := map[byte]string{'4': "400_PHONE", '9': "95_PHONE", '0': "FIXED_PHONE"}[number[0]]

@@ -60,7 +60,9 @@ func (c *conversion) readStore(path string, content []byte) error {
 		}
 		return nil
 	}
-	for name, item := range fieldsOf(root) { // a top-level dictionary holds filters or HTTP connectors, which are not imported
+	// If the root is a dictionary, the file holds filters or HTTP connectors. The importer
+	// omits both.
+	for name, item := range fieldsOf(root) {
 		c.note(Omitted, at, "%s %q", classOf(item), name)
 	}
 	for _, item := range itemsOf(root) {
@@ -80,8 +82,8 @@ func (c *conversion) readStore(path string, content []byte) error {
 	return nil
 }
 
-// unpickle decodes a Python pickle. The errors of the pickle library can quote passwords from
-// the file, so unpickle returns errStore instead.
+// unpickle decodes a Python pickle. It replaces every error with errStore, because the pickle
+// library's errors can quote passwords from the file.
 func unpickle(body []byte) (root any, err error) {
 	defer func() {
 		if recover() != nil { // the library panics on some damaged files

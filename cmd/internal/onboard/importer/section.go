@@ -7,18 +7,20 @@ import (
 	"strings"
 )
 
-// A section is a block of settings from another SMS gateway: a Kannel configuration group, or a
-// Jasmin object such as a user.
+// A section is a block of settings from another SMS gateway. In Kannel, it is a configuration
+// group. In Jasmin, it is an object such as a user.
 type section struct {
 	kind     string // Kannel's group name, or the command name in jcli (Jasmin's console)
 	id       string // the uid, gid, cid, fid or order of a Jasmin object
-	name     string // identifies the section in the import report; may be empty
+	name     string // optional name for the import report
 	at       Position
 	settings map[string]*setting
-	parent   *section // for an entry in opensmppbox's logins file, the group that refers to that file
-	shown    bool     // true if the section was read from the output of a jcli "-s" (show) command
-	imported bool     // the section became an account or a route
-	skipped  bool     // true if the report should not list the section's unused settings
+	// parent is set for an entry of opensmppbox's logins file. It is the group that refers to
+	// that file.
+	parent   *section
+	shown    bool // read from the output of a jcli "-s" (show) command
+	imported bool // the section became an account or a route
+	skipped  bool // hides the section's unused settings in the import report
 }
 
 type setting struct {
@@ -55,7 +57,7 @@ func (s *section) set(key, value string, at Position) {
 	s.settings[key] = &setting{value: value, at: at}
 }
 
-// The use method returns the value of a key and marks the setting as used. A missing key has
+// The method "use" returns the value of a key and marks the setting as used. A missing key has
 // the value "".
 func (s *section) use(key string) string {
 	v := s.settings[key]
@@ -74,7 +76,7 @@ func (s *section) position(key string) Position {
 	return s.at
 }
 
-// The allows method reports whether a boolean setting is true. A missing setting counts as
+// The method "allows" reports whether a boolean setting is true. A missing setting counts as
 // true, and an invalid value counts as false.
 func (s *section) allows(key string) bool { return s.use(key) == "" || isTrue(s.use(key)) }
 

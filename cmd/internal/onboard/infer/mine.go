@@ -10,7 +10,7 @@ const (
 	minTexts    = 3    // minimum number of texts for a pattern
 	maxRounds   = 6    // maximum number of clustering rounds
 	maxSplits   = 48   // maximum number of splits of one cluster
-	maxClusters = 3000 // maximum number of clusters that are kept for the final, pairwise comparison
+	maxClusters = 3000 // maximum number of clusters in the final pairwise comparison
 	voteTries   = 12   // number of attempts that miner.vote makes to build a pattern
 	voteLength  = 64   // maximum number of random entries used in one attempt
 	maxVoters   = 1500 // maximum number of texts used to score a pattern
@@ -23,14 +23,16 @@ type miner struct {
 	aligner
 	random     *rand.Rand
 	found      []cluster
-	unmatched  []*entry // entries without a pattern so far; the next round clusters them again
+	unmatched  []*entry // entries that are left for the next round of clustering
 	splitsLeft int
 }
 
 // mine groups the texts by template. It returns one cluster for each template that it finds.
 func mine(texts []string) []cluster {
 	m := miner{random: rand.New(rand.NewPCG(1, 1)), unmatched: newEntries(texts)}
-	var clustering aligner // Each aligner has a CPU budget. Clustering must not use up the one that m.vote needs.
+	// Clustering gets its own aligner, and with it a separate CPU budget. Otherwise it could
+	// use up the budget of m.vote.
+	var clustering aligner
 	for range maxRounds {
 		clusters := clusterEntries(m.unmatched, &clustering)
 		m.unmatched = nil
@@ -49,8 +51,8 @@ func sortBySize(clusters []cluster) {
 	slices.SortStableFunc(clusters, func(a, b cluster) int { return cmp.Compare(countTexts(b.entries), countTexts(a.entries)) })
 }
 
-// refine finds the best pattern for a group of similar entries. It splits the group if its
-// texts come from several templates.
+// refine finds the best pattern for a group of similar entries. A group whose texts come from
+// several templates is split.
 func (m *miner) refine(entries []*entry) {
 	if countTexts(entries) < minTexts {
 		return
@@ -74,10 +76,10 @@ func (m *miner) refine(entries []*entry) {
 	m.found = append(m.found, c)
 }
 
-// setAside handles the entries that do not match the pattern of c. Most are saved for the next
-// round of clustering. But some texts would match if one of their variables were not empty. If
-// such texts are rare, they form a separate cluster that is marked as damaged. Clustering them
-// again would produce a pattern that is too general.
+// setAside handles the entries that do not match c's pattern. Most are saved for the next round
+// of clustering. The exception is a rare text with an empty variable, such as "Dear , your
+// parcel has arrived". Such texts get a separate cluster that is marked as damaged. Clustering
+// them again would produce a pattern that is too general.
 func (m *miner) setAside(c cluster, others []*entry) {
 	var damaged []cluster
 	for _, e := range others {
@@ -101,9 +103,9 @@ func (m *miner) setAside(c cluster, others []*entry) {
 	}
 }
 
-// vote builds candidate patterns from random entries and returns the best one. The score of a
-// pattern is its weight (amount of fixed text) times the number of matching texts. This score
-// prevents a few unusual texts from turning fixed text into a variable.
+// vote builds candidate patterns from random entries and returns the pattern with the best
+// score. The score is the amount of fixed text multiplied by the number of matching texts. So a
+// few unusual texts cannot turn fixed text into a variable.
 func (m *miner) vote(entries []*entry) (best pattern) {
 	voters := evenSample(entries)
 	var bestScore float32

@@ -11,13 +11,13 @@ import (
 )
 
 // A meaning is a possible purpose of a template variable, such as an amount or a phone number.
-// It determines the variable's attribute (its type at Alibaba Cloud). A meaning must fit both
-// the values and the text around the variable, because Alibaba Cloud checks the attribute
-// against that text when it reviews the template.
+// The meaning determines the variable's attribute (Alibaba Cloud's term for a type). A meaning
+// must fit both the values and the surrounding text. Alibaba Cloud's template review checks
+// that the attribute suits this text.
 type meaning struct {
 	name, attribute string
 	values          *regexp.Regexp // pattern that most values must match
-	context         *regexp.Regexp // pattern for the surrounding fixed text; § stands for the variable
+	context         *regexp.Regexp // pattern for the surrounding text, with § for the variable
 }
 
 func newMeaning(name, attribute, values, context string) meaning {
@@ -74,9 +74,9 @@ func most(values []string, form *regexp.Regexp) bool {
 	return 5*matches >= 4*tested
 }
 
-// describeVariable chooses a name and an attribute for a variable. It uses the first matching
-// entry of meanings whose attribute accepts all values. The length limits come from the
-// attribute instead of the observed values, so that future values fit too.
+// describeVariable chooses a name and an attribute for a variable. It uses the first suitable
+// entry of the list "meanings". The variable gets the attribute's own length limits, because
+// future values may be longer or shorter than the samples.
 func describeVariable(class, before, after string, values []string) drafts.Variable {
 	counts := frequencies(values)
 	distinct := slices.Collect(maps.Keys(counts))

@@ -30,8 +30,8 @@ func either(choices ...form) form {
 	return func(r *rand.Rand) string { return choices[r.IntN(len(choices))](r) }
 }
 
-// compose returns a form that fills in a layout. The nth "_" is replaced with a value from the
-// nth form.
+// compose returns a form that fills in a layout such as "_-_". Each "_" is replaced with a
+// value from the next form in the arguments.
 func compose(layout string, values ...form) form {
 	p := pattern{fixed: strings.Split(layout, "_"), variables: values}
 	return func(r *rand.Rand) string { return strings.Join(p.fill(make([]string, 0, 12), r), "") }
