@@ -13,7 +13,7 @@ import (
 )
 
 // Prefix is the URL path of the manual. A page's URL is Prefix followed by the file's path in
-// the repository. An example is /manual/configs/RUNBOOK.md.
+// the repository.
 const Prefix = "/manual/"
 
 const page = `<!doctype html>
