@@ -16,7 +16,7 @@ import (
 	"smppbridge/store"
 )
 
-// silence blocks all API calls until the returned function is called.
+// silence makes every call to the SMS API hang. The returned function lets the API answer.
 func (r *rig) silence() (answer func()) {
 	answered, open := r.gate()
 	r.api.send = func(provider.Call) provider.Answer {
@@ -64,8 +64,9 @@ func TestAckRefused(t *testing.T) {
 	}
 	retry := provider.Answer{Kind: store.OutcomeRetry, Err: "097", After: 100 * time.Millisecond}
 	tests := []struct {
-		name    string
-		answers []provider.Answer // answers to the calls, in order; further calls get the last answer
+		name string
+		// The API gives these answers in order, and then repeats the last one.
+		answers []provider.Answer
 		change  func(*smpp.SubmitSM)
 		want    smpp.Status
 	}{
@@ -92,7 +93,7 @@ func TestAckRefused(t *testing.T) {
 				}
 				pass(10 * time.Second)
 				if got := r.waiting(); got != 0 {
-					t.Errorf("receipts for a refused message = %d, want 0", got)
+					t.Errorf("got %d receipts for a refused message, want 0", got)
 				}
 				e.nothing()
 			}, statusOf033)
@@ -100,22 +101,22 @@ func TestAckRefused(t *testing.T) {
 	}
 }
 
-// statusOf033 configures the bridge to answer the error code 033 with ESME_RINVDSTADR. It
-// deliberately maps 000 to ESME_ROK: a rejected message must get an error status despite that
-// mapping.
+// statusOf033 configures the bridge to answer the error code 033 with ESME_RINVDSTADR. The code
+// 000 is deliberately mapped to ESME_ROK. A message that is rejected with 000 must still get an
+// error status.
 func statusOf033(c *Config) {
 	c.StatusOf = func(err string) smpp.Status {
 		return map[string]smpp.Status{"033": smpp.StatusInvDstAdr, "000": smpp.StatusOK, "199": smpp.StatusSubmitFail}[err]
 	}
 }
 
-// The setting ack_within limits how long a submit_sm_resp waits for the API. TestAckTimesOut
-// covers calls that have no definite result by then. The ESME must get ESME_ROK, and later a
-// receipt with the final state.
+// The setting ack_within limits how long a submit_sm_resp waits for the API. In
+// TestAckTimesOut, the API gives no definite answer within that time. The ESME must get
+// ESME_ROK, and later a receipt with the final state.
 func TestAckTimesOut(t *testing.T) {
 	rejected := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 	for name, answer := range map[string]provider.Answer{
-		"no answer": {Kind: store.OutcomeUncertain}, // a placeholder; in this case, the API rejects the message after ack_within
+		"no answer": {Kind: store.OutcomeUncertain}, // unused placeholder value
 		"uncertain": {Kind: store.OutcomeUncertain},
 		"retry":     {Kind: store.OutcomeRetry, After: 30 * time.Second},
 	} {
@@ -143,14 +144,15 @@ func TestAckTimesOut(t *testing.T) {
 	}
 }
 
-// TestAckGoesByTheState runs a node whose clock is ahead of the store's clock. The API rejects
-// the message at a time when ack_within has passed on the node's clock, but not on the store's
-// clock. Only the store's clock matters, so the ESME must get an error response.
+// TestAckGoesByTheState runs a node whose clock is ahead of the store's clock. When the API
+// rejects the message, the ack_within deadline has passed only on the node's clock. The store's
+// clock decides, so the ESME must still get an error response.
 func TestAckGoesByTheState(t *testing.T) {
 	const ahead = 1500 * time.Millisecond
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {
-			time.Sleep(5500 * time.Millisecond) // on the store's clock, the deadline is 6.5 s after the submit
+			// The store's clock reaches the deadline 6.5 s after the submit.
+			time.Sleep(5500 * time.Millisecond)
 			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 		}
 		e := r.bind("acked", smpp.Transceiver)
@@ -167,9 +169,9 @@ func TestAckGoesByTheState(t *testing.T) {
 	})
 }
 
-// TestAckOfARepetition repeats a submit that is still waiting for the API. Both submits must
-// get the same error response. If the duplicate got ESME_ROK at once, the ESME would wait
-// forever for a receipt. After the failure, a further repeat counts as a new message.
+// TestAckOfARepetition repeats a submit that is still waiting for the API. The API then rejects
+// the message. Both submits must get the same error response: after an ESME_ROK, the ESME would
+// wait forever for a receipt. A third submit, sent after the rejection, is a new message.
 func TestAckOfARepetition(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {
@@ -198,9 +200,8 @@ func TestAckOfARepetition(t *testing.T) {
 	}, statusOf033)
 }
 
-// TestAckUnsettled makes all commits fail while a submit waits for the API. The node then
-// cannot know whether the message will be refused, so it must close the session without a
-// response.
+// TestAckUnsettled makes all Raft commits fail while a submit waits for the API. The node then
+// cannot know which status is correct. It must close the session without a response.
 func TestAckUnsettled(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost} {
 		t.Run(name, func(t *testing.T) {
@@ -221,9 +222,9 @@ func TestAckUnsettled(t *testing.T) {
 	}
 }
 
-// When ack_within has passed, the node commits an empty Close command to advance the store's
-// clock. In TestAckFailsButHappened, that command is applied, but the node is told that it
-// failed. The submit_sm_resp must still be on time.
+// When ack_within has passed, the node commits an empty store.Close command to advance the
+// store's clock. In TestAckFailsButHappened, the store applies that command, but the commit
+// returns an error. The submit_sm_resp must still be on time.
 func TestAckFailsButHappened(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.silence()
@@ -307,9 +308,8 @@ func TestAckWhenStopped(t *testing.T) {
 	})
 }
 
-// TestReceiptAfterLateResponse checks that a receipt never arrives before its submit_sm_resp,
-// even if the responses are out of order. The API call of the first message hangs, so the
-// second message gets its response first.
+// TestReceiptAfterLateResponse checks that a receipt never arrives before the submit_sm_resp of
+// the same message. The API call for message 1 hangs, so message 2 gets the first response.
 func TestReceiptAfterLateResponse(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		held, answer := r.gate()
@@ -331,7 +331,8 @@ func TestReceiptAfterLateResponse(t *testing.T) {
 		if got := receiver.take(smpp.StatusOK).MessageID; got != second.String() {
 			t.Errorf("got the receipt for %s, want %s: the first message must not delay it", got, second)
 		}
-		r.report(1) // the sender does not read its response yet
+		// The sender has not read the response for message 1 yet.
+		r.report(1)
 		pass(3 * time.Second)
 		if got := r.waiting(); got != 1 {
 			t.Fatalf("receipts in the outbox = %d, want 1", got)
@@ -383,9 +384,9 @@ func TestAckMetrics(t *testing.T) {
 	}, func(c *Config) { c.Registerer = reg })
 }
 
-// TestAckHoldsNoTexts checks that the PDU of a submit is freed while the submit waits for the
-// API. Such a submit has left the queue of incoming submits, so that queue's memory limit would
-// not bound the PDUs.
+// TestAckHoldsNoTexts checks that the node frees a submit's PDU while waiting for the API.
+// Otherwise such PDUs could use unlimited memory, because the memory limit applies only to the
+// queue of incoming submits.
 func TestAckHoldsNoTexts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		answer := r.silence()
@@ -398,7 +399,8 @@ func TestAckHoldsNoTexts(t *testing.T) {
 			e.submit("hello", func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x3FFF, strings.Repeat("x", size)) })
 		}
 		pass(time.Second)
-		r.node.ForgetProposals() // the test node records all commands, which would count as heap growth
+		// The test node records all commands. Discard them before measuring the heap.
+		r.node.ForgetProposals()
 		// Keeping the PDUs would take n*size bytes. Without them, the heap grows by about
 		// n*size/4.
 		if grown := heap() - before; grown > n*size/2 {
@@ -412,10 +414,10 @@ func TestAckHoldsNoTexts(t *testing.T) {
 	})
 }
 
-// TestAckIsNotRepeatedAtOnce sends a submit_multi while a submit_sm with the same text and
-// recipient waits for the API. The API rejects both. The submit_multi must not count as a
-// duplicate: it gets ESME_ROK at once, so it needs a receipt to report the failure. The
-// submit_sm gets an error response and no receipt.
+// In TestAckIsNotRepeatedAtOnce, a submit_sm waits for the API. The ESME then sends a
+// submit_multi with the same text and recipient, and the API rejects both. The submit_sm gets
+// an error response and no receipt. The submit_multi has already got ESME_ROK and needs a
+// receipt, so it must not be treated as a duplicate.
 func TestAckIsNotRepeatedAtOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {

@@ -63,8 +63,8 @@ func BenchmarkHTTPSend(b *testing.B) {
 	})
 }
 
-// BenchmarkSubmit measures the path from submit_sm to its response. One session submits as fast
-// as its window allows, and the store does not fsync.
+// BenchmarkSubmit measures the path from submit_sm to submit_sm_resp. One session submits as
+// fast as its window allows. The store does not fsync.
 func BenchmarkSubmit(b *testing.B) {
 	r := benchRig(b)
 	e := r.bind("any", smpp.Transmitter)

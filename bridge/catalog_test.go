@@ -21,10 +21,11 @@ import (
 // fakeCatalogs serves the templates and SMS signatures (sender names) of the two Alibaba Cloud
 // accounts "a" and "b".
 type fakeCatalogs struct {
-	mu     sync.Mutex
-	states map[string]provider.AuditState // guarded by mu; the key is "account/name"; the default is AuditPassed
-	fails  map[string]error               // guarded by mu; the error to return for each route
-	asked  []string                       // guarded by mu; the routes that were queried
+	mu sync.Mutex
+	// The keys have the form "account/name". A missing key means AuditPassed. Guarded by mu.
+	states map[string]provider.AuditState
+	fails  map[string]error // error for each route (guarded by mu)
+	asked  []string         // queried routes (guarded by mu)
 }
 
 // Catalog implements CatalogSource.
@@ -58,7 +59,7 @@ func (s *fakeCatalogs) state(account, name string) provider.AuditState {
 	return provider.AuditPassed
 }
 
-// set changes the approval state of a template or signature, and waits until the bridge has
+// set changes the approval state of a template or signature. It then waits until the bridge has
 // fetched the change.
 func (s *fakeCatalogs) set(account, name string, state provider.AuditState) {
 	s.mu.Lock()
@@ -123,8 +124,8 @@ func (r *rig) lastRoute(n int) string {
 }
 
 // TestWithdrawnTemplate withdraws the approval of a template in one Alibaba Cloud account.
-// Messages with that template must use another account, or wait until the template is approved
-// again. Other templates are not affected.
+// Messages with that template must use another cloud account, or wait for a new approval. Other
+// templates are not affected.
 func TestWithdrawnTemplate(t *testing.T) {
 	for _, state := range []provider.AuditState{provider.AuditWithdrawn, provider.AuditRejected, provider.AuditPending, provider.AuditAbsent} {
 		t.Run(string(state), func(t *testing.T) {
@@ -139,7 +140,7 @@ func TestWithdrawnTemplate(t *testing.T) {
 				two.accepted("知乙")
 				pass(time.Second)
 				if got := r.lastRoute(1); got != "b1" {
-					t.Errorf("route after account \"a\" lost the template = %q, want b1", got)
+					t.Errorf("got route %q after account \"a\" lost the template, want b1", got)
 				}
 				waits := one.accepted("知丙")
 				pass(time.Second)
@@ -149,12 +150,12 @@ func TestWithdrawnTemplate(t *testing.T) {
 				one.accepted("码1234")
 				pass(time.Second)
 				if got := r.lastRoute(2); got != "a1" {
-					t.Errorf("route of a message with another template = %q, want a1", got)
+					t.Errorf("a message with another template used route %q, want a1", got)
 				}
 				rounds := r.metric("dispatch_rounds_total")
 				pass(time.Minute)
 				if got := r.metric("dispatch_rounds_total") - rounds; got > 75 {
-					t.Errorf("dispatch rounds in an idle minute = %d, want at most 75", int(got))
+					t.Errorf("got %d dispatch rounds in an idle minute, want at most 75", int(got))
 				}
 				s.set("a", "SMS_2", provider.AuditPassed)
 				if got := r.status(waits).State; got != store.StateSent || r.lastRoute(3) != "a1" {
@@ -165,8 +166,8 @@ func TestWithdrawnTemplate(t *testing.T) {
 	}
 }
 
-// TestWithdrawnSignature checks that a message with a rejected signature waits until it
-// expires. Other signatures are not affected.
+// In TestWithdrawnSignature, the provider has rejected an SMS signature. A message with that
+// signature must stay queued and finally expire. Other signatures are not affected.
 func TestWithdrawnSignature(t *testing.T) {
 	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
 		s.set("a", "测试", provider.AuditRejected)
@@ -184,8 +185,8 @@ func TestWithdrawnSignature(t *testing.T) {
 	})
 }
 
-// TestWithdrawnIsRefused checks the setting "on_withdrawn: refuse". A submit must be refused if
-// its template is not approved on any route that the client may use.
+// TestWithdrawnIsRefused checks the setting "on_withdrawn: refuse". The bridge must refuse a
+// submit if none of the client's routes can send the template.
 func TestWithdrawnIsRefused(t *testing.T) {
 	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
 		s.set("a", "SMS_3", provider.AuditWithdrawn)
@@ -200,7 +201,7 @@ func TestWithdrawnIsRefused(t *testing.T) {
 		two = r.bind("two", smpp.Transmitter)
 		two.submit("批乙")
 		if h, _ := two.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusInvDftMsgID {
-			t.Errorf("status for a template that no account has = %v, want ESME_RINVDFTMSGID", h.Status)
+			t.Errorf("got status %v for a template that no cloud account can send, want ESME_RINVDFTMSGID", h.Status)
 		}
 		if templates, signatures := r.policy.Load().CountUnsendable(); templates != 1 || signatures != 0 {
 			t.Errorf("%d templates and %d signatures are unsendable, want 1 and 0", templates, signatures)
@@ -245,7 +246,8 @@ func TestCatalogsThatDoNotCount(t *testing.T) {
 				t.Fatal("a message with a withdrawn template was sent")
 			}
 			s.fail("a1", errors.New("down"))
-			s.set("a", "SMS_2", provider.AuditPassed) // a1 is down, so the bridge must fetch this change through a2
+			// Route a1 is down, so the bridge must fetch this change through a2.
+			s.set("a", "SMS_2", provider.AuditPassed)
 			if !sends(t, r) {
 				t.Error("the sync did not use the account's other route")
 			}
@@ -309,8 +311,8 @@ func TestCatalogsThatDoNotCount(t *testing.T) {
 	})
 }
 
-// TestCatalogSyncs checks that each account is queried once per interval, even if it has
-// several routes. An unchanged catalog must not cause a policy reload.
+// TestCatalogSyncs checks that the bridge queries each cloud account once per interval,
+// regardless of the number of routes. An unchanged catalog must not cause a policy reload.
 func TestCatalogSyncs(t *testing.T) {
 	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
 		if got := s.since(); len(got) != 2 || got[0] != "a1" || got[1] != "b1" {

@@ -7,19 +7,19 @@ import (
 	"smppbridge/store"
 )
 
-// These constants are copied from package delivery. Most belong to the protocol between nodes,
-// which must not change between releases.
+// These constants are copied from the package "delivery". Most of them belong to the protocol
+// between nodes. That protocol must not change between releases.
 const (
 	askInFlight    = "inflight"
 	askWritten     = "written"
-	questionOctets = 24 // size of one item in a "written" request, in bytes
-	answerOctets   = 9  // size of one item in its response, in bytes
+	questionOctets = 24 // bytes per item of an askWritten request
+	answerOctets   = 9  // bytes per item of an askWritten response
 
 	mailboxLooks = 200 * time.Millisecond // maximum interval between two checks for receipts to deliver
 )
 
-// deliveredBy returns the node that delivers the receipt of message n. It uses rendezvous
-// hashing over the nodes that have a receiver or transceiver bind.
+// deliveredBy returns the node that delivers the receipt of message n. The node is chosen by
+// rendezvous hashing among the nodes with a receiver or transceiver bind.
 func deliveredBy(binds []store.Bind, n store.Number) (best string) {
 	var most uint64
 	for _, b := range binds {

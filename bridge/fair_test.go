@@ -22,7 +22,7 @@ func TestSlowRouteHoldsUpNobody(t *testing.T) {
 		n := e.accepted("知hello")
 		pass(100 * time.Millisecond)
 		if st := r.status(n); st.State != store.StateSent {
-			t.Errorf("message state while another route has a backlog = %v, want sent", st.State)
+			t.Errorf("message state = %v, want sent despite the backlog on another route", st.State)
 		}
 		if got := r.callsOn("slow"); got < 18 || got > 22 {
 			t.Errorf("%d calls on the slow route in 10 s, want about 20", got)
@@ -30,8 +30,8 @@ func TestSlowRouteHoldsUpNobody(t *testing.T) {
 	})
 }
 
-// TestFullRouteHoldsUpNobody checks that a route whose workers are all busy does not delay
-// other routes.
+// TestFullRouteHoldsUpNobody keeps all workers of one route busy. Messages on other routes must
+// not be delayed.
 func TestFullRouteHoldsUpNobody(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		answered, answer := r.gate()
@@ -47,18 +47,18 @@ func TestFullRouteHoldsUpNobody(t *testing.T) {
 		n := r.bind("any", smpp.Transmitter).accepted("知hello")
 		pass(100 * time.Millisecond)
 		if st := r.status(n); st.State != store.StateSent {
-			t.Errorf("message state while another route is full = %v, want sent", st.State)
+			t.Errorf("message state = %v, want sent although another route is full", st.State)
 		}
 		answer()
 		pass(10 * time.Second)
 		if got := r.callsOn("one"); got != 300 {
-			t.Errorf("calls after the route was unblocked = %d, want 300", got)
+			t.Errorf("got %d API calls after the route was unblocked, want 300", got)
 		}
 	})
 }
 
-// TestAccountsTakeTurns checks that one account's backlog does not delay another account on the
-// same route.
+// In TestAccountsTakeTurns, two ESME accounts share a route. The backlog of one account must
+// not delay the other account.
 func TestAccountsTakeTurns(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.api.send = func(c provider.Call) provider.Answer { time.Sleep(100 * time.Millisecond); return goesWell(c) }
@@ -67,7 +67,7 @@ func TestAccountsTakeTurns(t *testing.T) {
 		r.Resume()
 		pass(5 * time.Second)
 		numbers := e.submits("知hello", 5)
-		pass(1100 * time.Millisecond) // time for eleven calls, which alternate between the accounts
+		pass(1100 * time.Millisecond) // time for eleven API calls, alternating between the accounts
 		for _, n := range numbers {
 			if st := r.status(n); st.State == store.StateAccepted {
 				t.Errorf("message %s waits behind another account's backlog", n)
@@ -76,8 +76,9 @@ func TestAccountsTakeTurns(t *testing.T) {
 	})
 }
 
-// TestMixedWays gives an account 3,000 messages for a route that is down. They do not delay the
-// account's messages on other routes, and are sent when the route recovers.
+// In TestMixedWays, an ESME submits 3,000 messages for a route that is down. This backlog must
+// not delay the same ESME's messages on other routes. The backlog is sent when the route
+// recovers.
 func TestMixedWays(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -100,7 +101,7 @@ func TestMixedWays(t *testing.T) {
 			m := e.accepted("批hello")
 			pass(200 * time.Millisecond)
 			if st := r.status(m); st.State != store.StateSent {
-				t.Errorf("state of a message for another route = %v, want sent", st.State)
+				t.Errorf("a message for another route has the state %v, want sent", st.State)
 			}
 		}
 		down.Store(false)
@@ -112,7 +113,7 @@ func TestMixedWays(t *testing.T) {
 			}
 		}
 		if sent != n {
-			t.Errorf("messages sent after the route recovered = %d, want %d", sent, n)
+			t.Errorf("%d messages were sent after the route recovered, want %d", sent, n)
 		}
 	})
 }
@@ -127,7 +128,7 @@ func TestLanesTakeTurnsAcrossAccounts(t *testing.T) {
 		pass(10 * time.Second)
 		order := r.order(func(c provider.Call) string { return c.Template[4:] })
 		if got := strings.Count(order[:24], "1"); len(order) != 120 || got < 19 {
-			t.Errorf("urgent calls among the first 24 = %d, total calls = %d; want at least 19 and 120; order: %s", got, len(order), order)
+			t.Errorf("%d of the first 24 API calls were urgent, want at least 19; got %d calls in total, want 120; order: %s", got, len(order), order)
 		}
 	})
 }
@@ -143,15 +144,15 @@ func TestNoRoundWithoutAReason(t *testing.T) {
 			}
 			return unreachable
 		}
-		r.bind("one", smpp.Transmitter).submits("知hello", 50)  // These messages wait because all workers of their route are busy.
-		r.bind("main", smpp.Transmitter).submits("知hello", 50) // These wait because the circuit breaker is open.
-		r.bind("slow", smpp.Transmitter).submits("推hello", 50) // These wait for the rate limit or for the permitted sending hours.
+		r.bind("one", smpp.Transmitter).submits("知hello", 50)  // blocked by busy workers
+		r.bind("main", smpp.Transmitter).submits("知hello", 50) // blocked by an open circuit breaker
+		r.bind("slow", smpp.Transmitter).submits("推hello", 50) // blocked by the rate limit or the sending hours
 		r.Resume()
 		pass(20 * time.Second)
 		before := r.metric("dispatch_rounds_total")
 		pass(20 * time.Second)
-		// A round is one pass of the dispatcher's loop. The limit allows one round per second,
-		// plus the rounds that calls, probes and retries cause.
+		// A round is one pass of the dispatcher's loop. Expect one round per second, plus extra
+		// rounds for API calls, probes and retries.
 		if got := r.metric("dispatch_rounds_total") - before; got > 20*12 {
 			t.Errorf("dispatch rounds in 20 s = %v, want at most 240", got)
 		}

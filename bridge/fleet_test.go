@@ -47,7 +47,7 @@ func TestFleet(t *testing.T) {
 }
 
 // TestFleetCut disconnects a node of the simulated cluster. The node must stop applying
-// commands, and notice after a while that it has lost contact. It must catch up when it
+// commands. After a while, its InTouch method must return false. The node must catch up when it
 // reconnects.
 func TestFleetCut(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -55,16 +55,16 @@ func TestFleetCut(t *testing.T) {
 		before := proposals[*store.Accept](f)
 		f.at(3).cut(refused)
 		if !f.at(3).state.Cluster.InTouch() {
-			t.Errorf("InTouch right after the node was disconnected = false, want true")
+			t.Errorf("InTouch = false right after the disconnect, want true")
 		}
 		pass(reapAfter)
 		if f.at(3).state.Cluster.InTouch() {
-			t.Errorf("InTouch long after the node was disconnected = true, want false")
+			t.Errorf("InTouch = true long after the disconnect, want false")
 		}
 		f.reap(f.at(3))
 		n := f.at(2).bind("any", smpp.Transmitter).accepted("hello")
 		if got := len(f.at(3).state.Store.Binds("any")); got != 1 {
-			t.Errorf("bind records on the disconnected node = %d, want 1", got)
+			t.Errorf("the disconnected node has %d bind records, want 1", got)
 		}
 		f.at(3).heal()
 		f.at(3).status(n)

@@ -6,8 +6,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestReceiptsFlowBesideSubmits checks that a transceiver gets its receipts while it submits at
-// full speed.
+// TestReceiptsFlowBesideSubmits checks that a transceiver still gets receipts while submitting
+// at full speed.
 func TestReceiptsFlowBesideSubmits(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const receipts, most = 300, 6000 // all 300 receipts must arrive within the first 6000 responses
@@ -37,7 +37,9 @@ func TestReceiptsFlowBesideSubmits(t *testing.T) {
 			}()
 			<-written
 		}()
-		seq := uint32(48000) // Avoid the sequence number 4711: the test rig treats 4711 in the log as a leaked one-time code.
+		// Start above the sequence number 4711. If the log contains 4711, the test fixture
+		// reports a leaked one-time code.
+		seq := uint32(48000)
 		submit := func() {
 			seq++
 			next <- smpp.Append(nil, smpp.StatusOK, seq, submitSM("hello"))

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// In TestNewOwnerThatLags, n1 delivers an account's receipts and removes them from the
-// replicated store. Then n2 takes over the delivery. Its copy of the store lags and still
-// contains the receipts, but it must not deliver them again.
+// In TestNewOwnerThatLags, node n1 delivers an account's receipts and removes them from the
+// replicated store. Node n2 then becomes responsible for that account's receipts. The store on
+// n2 lags and still contains the delivered receipts. Node n2 must not deliver them again.
 func TestNewOwnerThatLags(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20

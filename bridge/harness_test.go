@@ -34,8 +34,8 @@ const (
 	hidden  = statetest.Hidden
 )
 
-// api is a fake SMS API. By default it accepts every call, and queries find nothing. Tests
-// override this by setting api.send and api.find.
+// api is a fake SMS API. By default, every send succeeds and every query finds nothing. Tests
+// can change these defaults by setting api.send and api.find.
 type api struct {
 	mu    sync.Mutex
 	send  func(provider.Call) provider.Answer        // guarded by mu
@@ -97,7 +97,7 @@ type rig struct {
 	gates    []func()
 }
 
-// inRig runs f with a new rig, in fake time. The optional change functions modify the bridge's
+// inRig runs f with a new rig, in fake time. The optional arguments modify the bridge's
 // configuration.
 func inRig(t *testing.T, f func(*testing.T, *rig), change ...func(*Config)) {
 	t.Helper()
@@ -145,9 +145,9 @@ func inRigAt(t *testing.T, version uint64, f func(*testing.T, *rig), change ...f
 			}
 			r.logs.check(t)
 		}()
-		// Let the leader's goroutines start before the test submits a message. A leader that
-		// finds stored messages at startup assumes a restart, and may leave a gap in the
-		// message numbers (see store.Skip). The tests expect consecutive numbers.
+		// Let the leader's goroutines start before the test submits a message. Otherwise the
+		// leader would find a stored message and assume a restart. It could then skip some
+		// message numbers (see store.Skip), but the tests expect consecutive numbers.
 		synctest.Wait()
 		f(t, r)
 	})
@@ -229,7 +229,7 @@ func (r *rig) bind(account string, typ smpp.BindType) *esme {
 	return e
 }
 
-// submit sends a text without waiting for its answer.
+// submit sends a submit_sm without waiting for the response.
 func (e *esme) submit(text string, change ...func(*smpp.SubmitSM)) uint32 {
 	e.r.t.Helper()
 	m := submitSM(text)
@@ -299,8 +299,9 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
-// jump advances the bridge's clock in steps. After each step it waits for the work that has
-// become due. For long periods it is faster than pass(), which runs every timer tick.
+// jump advances the bridge's clock in steps. After each step, the bridge gets time to do the
+// work that is now due. For long periods, jump is faster than pass, because pass runs every
+// timer tick.
 func (r *rig) jump(steps int, step time.Duration) {
 	for range steps {
 		r.node.Ahead.Add(int64(step))

@@ -56,9 +56,9 @@ func TestOperationsWaitForTheLeader(t *testing.T) {
 	}
 }
 
-// TestOutcomeIsReadWhenItIsThere commits a cancel_sm or replace_sm, but hides the result from
-// the node and makes the node's store lag. After one retry, the node must wait for its store to
-// catch up instead of proposing the command again.
+// In TestOutcomeIsReadWhenItIsThere, the cluster commits the command for a cancel_sm or
+// replace_sm. The proposing node does not get the result, and its store lags. The node retries
+// once. It must then stop proposing and wait for its store to catch up.
 func TestOutcomeIsReadWhenItIsThere(t *testing.T) {
 	for _, p := range []smpp.PDU{
 		&smpp.CancelSM{MessageID: store.Number(1).String()},
@@ -92,8 +92,8 @@ func TestOutcomeIsReadWhenItIsThere(t *testing.T) {
 	}
 }
 
-// TestQueryIsOfNow checks that query_sm on a lagging node returns a final state that another
-// node has committed.
+// In TestQueryIsOfNow, one node commits the final state of a message while another node lags. A
+// query_sm on the lagging node must return that final state.
 func TestQueryIsOfNow(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(3).bind("any", smpp.Transmitter)
@@ -110,9 +110,9 @@ func TestQueryIsOfNow(t *testing.T) {
 	})
 }
 
-// TestWhatBecameOfAnOperation covers a cancel_sm or replace_sm whose commit never returns a
-// result. The node then reads the stored message to choose the response. It responds with
-// ESME_RSYSERR only if the command can still be applied later.
+// TestWhatBecameOfAnOperation covers a cancel_sm or replace_sm whose Raft commit never returns
+// a result. The node then reads the stored message to choose the response. ESME_RSYSERR is
+// correct only if the operation could still take effect later.
 func TestWhatBecameOfAnOperation(t *testing.T) {
 	cancel := func(n store.Number) smpp.PDU { return &smpp.CancelSM{MessageID: n.String()} }
 	replace := func(n store.Number) smpp.PDU {
@@ -168,8 +168,9 @@ func TestWhatBecameOfAnOperation(t *testing.T) {
 }
 
 // TestWhereOnANodeThatIsCutOff looks up messages with Bridge.Where on a disconnected node. The
-// result must show the node's local state, and AsOf must give the time of that state. The node
-// must never claim that a message does not exist, because another node may have accepted it.
+// result must come from the local store, and AsOf must show when that store was last updated.
+// Where must never return ErrNotFound on this node, because another node may have accepted the
+// message.
 func TestWhereOnANodeThatIsCutOff(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("any", smpp.Transmitter)
@@ -190,7 +191,7 @@ func TestWhereOnANodeThatIsCutOff(t *testing.T) {
 		}
 		_, err := n3.Where(t.Context(), later.String())
 		if !errors.Is(err, errLeaderUnreachable) || errors.Is(err, store.ErrNotFound) {
-			t.Errorf("Where for a message accepted after the disconnect: error = %v, want errLeaderUnreachable", err)
+			t.Errorf("got error %v for a message accepted after the disconnect, want errLeaderUnreachable", err)
 		}
 		n3.heal()
 		if w, err := n3.Where(t.Context(), later.String()); err != nil || !w.AsOf.IsZero() {
@@ -199,9 +200,9 @@ func TestWhereOnANodeThatIsCutOff(t *testing.T) {
 	})
 }
 
-// TestAnswerOfTheAPIOnANodeThatLags uses the option "ack: submitted", which delays the
-// submit_sm_resp until the SMS API has answered. The node lags, so the new message is not in
-// its store yet. The node must wait as usual, and not conclude that the message was deleted.
+// The option "ack: submitted" delays the submit_sm_resp until the SMS API has answered. In
+// TestAnswerOfTheAPIOnANodeThatLags, the node lags, so its store does not have the new message
+// yet. The node must keep waiting instead of treating the message as deleted.
 func TestAnswerOfTheAPIOnANodeThatLags(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
@@ -220,14 +221,14 @@ func TestAnswerOfTheAPIOnANodeThatLags(t *testing.T) {
 		pass(time.Second)
 		n3.release()
 		if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusSubmitFail {
-			t.Errorf("status after the API rejected the message = %v, want ESME_RSUBMITFAIL", h.Status)
+			t.Errorf("got status %v after the API rejected the message, want ESME_RSUBMITFAIL", h.Status)
 		}
 	})
 }
 
-// TestPolicyThatOthersHave submits to a lagging node that has an old policy. The node must
-// check the message again when the new policy arrives. If the policy does not arrive in time,
-// the node must refuse the message.
+// TestPolicyThatOthersHave submits a message to a lagging node that still has the old policy.
+// When the new policy arrives, the node must validate the message again. If the new policy does
+// not arrive in time, the node must refuse the message.
 func TestPolicyThatOthersHave(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)

@@ -13,9 +13,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestWorkersComeBackAfterAFailedClose queues an expired message and a valid one on a route
-// with one worker. The Close command that should end the expired message fails. The dispatcher
-// must then release the worker that it reserved, or the valid message would never be sent.
+// TestWorkersComeBackAfterAFailedClose queues an expired message and a valid message on a route
+// with one worker. The dispatcher proposes a store.Close command for the expired message, and
+// the proposal fails. The dispatcher must then release the reserved worker. Otherwise the valid
+// message would never be sent.
 func TestWorkersComeBackAfterAFailedClose(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("single", smpp.Transmitter)
@@ -33,8 +34,8 @@ func TestWorkersComeBackAfterAFailedClose(t *testing.T) {
 }
 
 // TestBacklogAboveQPSIsAskedForOnce queues far more messages than a route's rate limit (qps)
-// allows. Each send attempt is first proposed to Raft in a Begin command. The dispatcher must
-// not keep proposing attempts that the limit would refuse.
+// allows. Before each send attempt, the dispatcher proposes a store.Begin command to Raft. It
+// must not keep proposing attempts that exceed the limit.
 func TestBacklogAboveQPSIsAskedForOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("slow", smpp.Transmitter)
@@ -58,15 +59,15 @@ func TestBacklogAboveQPSIsAskedForOnce(t *testing.T) {
 	})
 }
 
-// TestReceiptsNobodyComesForExpire checks that a receipt and its message are eventually removed
-// if no receiver binds.
+// In TestReceiptsNobodyComesForExpire, no receiver ever binds. The bridge must eventually
+// delete both the receipt and the message.
 func TestReceiptsNobodyComesForExpire(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
 		n := e.delivered("hello")
 		r.jump(40, 6*time.Hour)
 		if got := r.waiting(); got != 0 {
-			t.Errorf("receipts in the outbox after ten days = %d, want 0", got)
+			t.Errorf("the outbox has %d receipts after ten days, want 0", got)
 		}
 		if _, _, err := r.state.Store.Lookup(n); err == nil {
 			t.Errorf("the message is still in the store after ten days")
@@ -74,8 +75,8 @@ func TestReceiptsNobodyComesForExpire(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 10000 * time.Hour })
 }
 
-// TestLongMessageHasItsClassValidity submits a one-time code in two parts. The joined message
-// must expire after the validity period that the policy sets for one-time codes.
+// TestLongMessageHasItsClassValidity submits a one-time code as a concatenated message of two
+// parts. The policy's validity period for one-time codes must apply to the joined message.
 func TestLongMessageHasItsClassValidity(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("otp", smpp.Transmitter)
@@ -95,9 +96,9 @@ func TestLongMessageHasItsClassValidity(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 10000 * time.Hour })
 }
 
-// TestRestDoublesOncePerRest makes several concurrent calls fail because of a problem with the
-// provider account. The route's circuit breaker must count them as one failure, and must not
-// double its backoff for each call.
+// In TestRestDoublesOncePerRest, a problem with the provider account makes several concurrent
+// API calls fail. The route's circuit breaker must count them as one failure. The backoff must
+// not double for each failed call.
 func TestRestDoublesOncePerRest(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		var good atomic.Bool
@@ -150,7 +151,7 @@ func TestClockPutBack(t *testing.T) {
 		n := e.accepted("hello again")
 		pass(10 * time.Second)
 		if st := r.status(n); st.State != store.StateSent {
-			t.Errorf("message state after a backward clock jump = %v, want sent", st.State)
+			t.Errorf("the message has the state %v after the clock jumped backward, want sent", st.State)
 		}
 	})
 }
@@ -160,7 +161,7 @@ func TestIdleBridgeCommitsLittle(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Minute)
 		if n := statetest.Proposed[*store.Purge](r.node); n > 10 {
-			t.Errorf("Purge proposals in an idle minute = %d, want at most 10", n)
+			t.Errorf("got %d Purge proposals in an idle minute, want at most 10", n)
 		}
 	})
 }
@@ -182,7 +183,7 @@ func TestCodesOvertakeABacklog(t *testing.T) {
 		r.Resume()
 		pass(2 * time.Second)
 		if st := r.status(n); st.State != store.StateSent {
-			t.Errorf("state of the one-time code after 2 s = %v, want sent", st.State)
+			t.Errorf("the one-time code has the state %v after 2 s, want sent", st.State)
 		}
 	})
 }

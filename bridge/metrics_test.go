@@ -16,8 +16,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestMetrics makes API calls end in every kind of outcome. The metrics must be well formed and
-// correct, and must not reveal a message text or a phone number.
+// TestMetrics lets the SMS API give every kind of answer. The resulting metrics must be well
+// formed and correct. They must not reveal a message text or a phone number.
 func TestMetrics(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inRig(t, func(t *testing.T, r *rig) {

@@ -10,14 +10,14 @@ import (
 	"smppbridge/store"
 )
 
-// A client submits two long messages, a1+a2 and b1+b2, with the same concatenation reference.
-// It does not wait for responses. The commit of a1 is slow or fails. The other parts must not
-// overtake a1, because the store could then join parts of different messages.
+// A client submits two long messages without waiting for responses. The parts are a1, a2, b1
+// and b2, and all use the same concatenation reference. The commit of a1 is slow or fails. The
+// other parts must not overtake a1, or the store could join parts of different messages.
 func TestPartsOfASessionAreCommittedInOrder(t *testing.T) {
 	tests := []struct {
 		name      string
-		outcome   fate  // outcome of the failing attempts to commit the first part
-		attempts  int64 // number of failing attempts
+		outcome   fate  // how the commit of the first part fails
+		attempts  int64 // how often that commit fails
 		newPolicy bool
 		want      string
 	}{
@@ -69,9 +69,9 @@ func TestWaitingPartDoesNotDelayOtherSessions(t *testing.T) {
 	})
 }
 
-// delayNextGroup blocks the commit of the next group of submits (a store.Accept command) until
-// resume is called. The command then fails "attempts" times with the given outcome, and
-// succeeds after that. Other commands are applied at once.
+// The bridge commits each group of submits as one store.Accept command. delayNextGroup blocks
+// the next such command until resume is called. The command then fails with the given outcome
+// for the given number of attempts, and finally succeeds. Other commands are applied at once.
 func (r *rig) delayNextGroup(outcome fate, attempts int64) (resume func()) {
 	resumed, resume := r.gate()
 	var token atomic.Uint64

@@ -9,8 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// udh8 marks a submit as a part of a long message, using a user data header with an 8-bit
-// reference. udh16 uses a 16-bit reference, and sar uses the sar_* TLVs.
+// udh8 marks a submit as one part of a long message. It adds a user data header with an 8-bit
+// reference. The helpers udh16 and sar do the same with a 16-bit reference and with the sar_*
+// TLVs.
 func udh8(ref byte, total, seq uint8) func(*smpp.SubmitSM) {
 	return udh(smpp.Concat{Ref: uint16(ref), Total: total, Seq: seq})
 }
@@ -81,8 +82,8 @@ var partTests = []struct {
 	{"GBK cut within a character", []part{{raw(15, "\xD2"), udh8(7, 2, 1)}, {raw(15, "\xBB"), udh8(7, 2, 2)}}, []string{"一"}},
 }
 
-// TestPartsAreOneSMS checks that the parts of a long message are sent as one SMS. The parts can
-// use a UDH or sar_* TLVs, and can arrive on any bind and in any order.
+// TestPartsAreOneSMS checks that the bridge joins the parts of a long message into one SMS. The
+// parts may use a UDH or sar_* TLVs. They may arrive in any order, on any bind of the account.
 func TestPartsAreOneSMS(t *testing.T) {
 	for _, tt := range partTests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestBrakesOverNodes pauses the sending for an account and for a template. A pause that is set
-// on any node must apply on all nodes within a second, and must survive leader changes and
-// restarts. After the pause ends, each waiting message is sent once.
+// TestBrakesOverNodes pauses an ESME account and a template, each through a different node.
+// Both pauses must apply on all nodes within a second. They must also survive leader changes
+// and restarts. When the account is resumed, each waiting message is sent once.
 func TestBrakesOverNodes(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.at(2).halt(BrakeAccount, "any", BrakeHold)
@@ -29,7 +29,7 @@ func TestBrakesOverNodes(t *testing.T) {
 			}
 			pass(2 * time.Second)
 			if n := len(f.api.called()); n != 0 {
-				t.Fatalf("API calls during the pause = %d, want 0", n)
+				t.Fatalf("got %d API calls during the pause, want 0", n)
 			}
 		}
 		for i := range f.members {
@@ -81,7 +81,7 @@ func TestBrakeOfLeaderThatLags(t *testing.T) {
 		f.lead(f.at(2))
 		pass(10 * time.Second)
 		if n := len(f.api.called()); n != 0 {
-			t.Errorf("API calls during the pause = %d, want 0", n)
+			t.Errorf("got %d API calls during the pause, want 0", n)
 		}
 		f.at(1).letGo(BrakeAccount, "any")
 		pass(time.Minute)

@@ -18,11 +18,13 @@ import (
 // detailsAPI is a fake API that lists the messages sent to each phone.
 type detailsAPI struct {
 	*api
-	mu    sync.Mutex
-	ended map[string]bool // guarded by mu; send calls whose SMS has a final state, by OutID (the bridge's id of a call)
-	err   error           // guarded by mu; error that queries return
-	slow  time.Duration   // guarded by mu; delay before err is returned
-	asked []string        // guarded by mu; route and phone of each query
+	mu sync.Mutex
+	// ended is the set of send calls whose SMS has a final state. The key is the OutID, the id
+	// that the bridge gives a call. Guarded by mu.
+	ended map[string]bool
+	err   error         // error that queries return (guarded by mu)
+	slow  time.Duration // delay before err is returned (guarded by mu)
+	asked []string      // route and phone of each query (guarded by mu)
 }
 
 // ask records a query and returns the configured error.
@@ -37,7 +39,7 @@ func (a *detailsAPI) ask(route, phone string) error {
 	return err
 }
 
-// say returns the delivery status that the fake API reports for the send call with this OutID.
+// The method "say" returns the delivery status of the SMS with this OutID.
 func (a *detailsAPI) say(outID string) provider.Found {
 	if !a.ended[outID] {
 		return provider.Found{Known: true}
@@ -80,8 +82,8 @@ func (a *detailsAPI) queries() []string {
 	return asked
 }
 
-// end makes the API report some SMS as undeliverable. The arguments are indexes into the list
-// of send calls.
+// The method "end" marks the SMS of some send calls as undeliverable. The arguments are indexes
+// into the list of send calls.
 func (a *detailsAPI) end(which ...int) {
 	calls := a.called()
 	a.mu.Lock()
@@ -119,8 +121,8 @@ func phoneOf(n int) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.DestinationAddr = fmt.Sprintf("138%08d", n) }
 }
 
-// TestPollSchedule checks when the bridge polls the API for a message that has no delivery
-// report. After 72 hours, the message gets the final state "unknown".
+// If a message gets no delivery report, the bridge polls the API. TestPollSchedule checks the
+// times of these polls. After 72 hours, the message gets the final state "unknown".
 func TestPollSchedule(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
@@ -136,11 +138,11 @@ func TestPollSchedule(t *testing.T) {
 				break
 			}
 		}
-		// The schedule begins with polls after 2 and 10 minutes. The test advances the clock by
-		// 30 minutes at a time, so these two polls become one poll at 30 minutes.
+		// The first two polls are due after 2 and 10 minutes. The test advances the clock in
+		// steps of 30 minutes, so it sees only one poll for both.
 		want := []time.Duration{time.Hour / 2, time.Hour, 6 * time.Hour, 24 * time.Hour, 48 * time.Hour}
 		if !slices.Equal(ages, want) {
-			t.Errorf("message ages at the queries = %v, want %v", ages, want)
+			t.Errorf("the message was polled at the ages %v, want %v", ages, want)
 		}
 		st := r.status(n)
 		if age := r.node.Now().Sub(began); st.State != store.StateFinal || st.Ending != store.EndUnknown || age < 72*time.Hour || age > 73*time.Hour {
@@ -161,7 +163,7 @@ func TestPollIsNotEarly(t *testing.T) {
 		a.end(0)
 		pass(118 * time.Second)
 		if got := a.queries(); len(got) != 0 || r.status(n).State != store.StateSent {
-			t.Errorf("queries in the first two minutes = %d, want 0", len(got))
+			t.Errorf("got %d queries in the first two minutes, want 0", len(got))
 		}
 		pass(4 * time.Second)
 		if got := a.queries(); len(got) != 1 || got[0] != "main 13800138000" {
@@ -178,12 +180,13 @@ func TestPollIsNotEarly(t *testing.T) {
 		_, p := r.bind("any", smpp.Receiver).Expect(smpp.DeliverSMID)
 		m := p.(*smpp.DeliverSM)
 		if code, _ := m.TLVs.Get(0x1403); code != "" || !strings.HasSuffix(m.ShortMessage, " err:101 text:MOBILE_NOT_ON_SERVIC") {
-			t.Errorf("receipt text = %q, vendor TLV = %q; want the code only in the text", m.ShortMessage, code)
+			t.Errorf("receipt text = %q, vendor TLV = %q; want the provider's error code only in the text", m.ShortMessage, code)
 		}
 	})
 }
 
-// TestReportedIsNotPolled checks that only messages without a report are polled.
+// TestReportedIsNotPolled checks that the bridge polls only for messages that have no delivery
+// report.
 func TestReportedIsNotPolled(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		e := r.bind("any", smpp.Transmitter)
@@ -211,7 +214,7 @@ func TestReportedIsNotPolled(t *testing.T) {
 			t.Errorf("polled %v, want the two messages without a report", got)
 		}
 		if len(asked) > 8 {
-			t.Errorf("queries for two messages in ten hours = %d, want at most 8", len(asked))
+			t.Errorf("got %d queries for two messages in ten hours, want at most 8", len(asked))
 		}
 	})
 }
@@ -243,12 +246,13 @@ func TestPollTogether(t *testing.T) {
 	})
 }
 
-// TestPollBudget checks that a route stays within its query_qps, and does not delay the queries
-// of other routes.
+// TestPollBudget checks that polling obeys the route's query_qps limit. A route at its limit
+// must not delay the polling of other routes.
 func TestPollBudget(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		e := r.bind("any", smpp.Transmitter)
-		for i := range 562 { // more messages than the poller reads in two scans of the store
+		// The poller needs more than two scans of the store to read this many messages.
+		for i := range 562 {
 			e.accepted("hello", phoneOf(i))
 		}
 		pass(time.Second)
@@ -296,13 +300,13 @@ func TestPollFailure(t *testing.T) {
 		a.end(0)
 		r.jump(20, time.Minute)
 		if st := r.status(n); st.State != store.StateFinal {
-			t.Errorf("message state after queries work again = %v, want final", st.State)
+			t.Errorf("the message has the state %v after the API recovered, want final", st.State)
 		}
 	})
 }
 
-// TestPollOfADeafRoute checks that an unresponsive route gets few queries, because each query
-// can take a full timeout. All its messages are polled when the route responds again.
+// TestPollOfADeafRoute uses a route whose queries all time out. Such queries are slow, so the
+// bridge must send only a few. When the route recovers, the bridge must poll for every message.
 func TestPollOfADeafRoute(t *testing.T) {
 	const messages = 500
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
@@ -320,7 +324,7 @@ func TestPollOfADeafRoute(t *testing.T) {
 		a.fail(nil)
 		pass(2 * time.Minute)
 		if got := len(a.queries()); got != messages {
-			t.Errorf("queries after the route recovered = %d, want %d", got, messages)
+			t.Errorf("got %d queries after the route recovered, want %d", got, messages)
 		}
 	})
 }

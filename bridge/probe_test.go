@@ -8,10 +8,10 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestDeadSessionOfAnotherNodeIsReplaced binds to an account that has reached its limit of two
-// binds. Both sessions are on other nodes, and one is dead: it does not answer enquire_link.
-// The new bind must replace the dead session within two seconds. The live session must stay
-// open.
+// TestDeadSessionOfAnotherNodeIsReplaced sends a third bind for an account with a limit of two.
+// Both existing sessions are on other nodes. One session is dead: it does not answer
+// enquire_link. The new bind must replace the dead session within two seconds. The live session
+// must stay open.
 func TestDeadSessionOfAnotherNodeIsReplaced(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		asked := f.at(2).bind("single", smpp.Transceiver).answering()
@@ -33,9 +33,9 @@ func TestDeadSessionOfAnotherNodeIsReplaced(t *testing.T) {
 	})
 }
 
-// TestPlaceIsSeenThroughLag sends a bind to n2 while dead sessions on n3 use up the account's
-// bind limit. n3 closes a dead session, but n2 learns of this late, because its copy of the
-// cluster state lags. The bind must still succeed.
+// In TestPlaceIsSeenThroughLag, dead sessions on node n3 use up an account's bind limit. A new
+// bind arrives at n2, so n3 closes a dead session. The store on n2 lags and shows the closure
+// only later. The new bind must still succeed.
 func TestPlaceIsSeenThroughLag(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		for range 2 {
@@ -54,9 +54,9 @@ func TestPlaceIsSeenThroughLag(t *testing.T) {
 	})
 }
 
-// TestUnreachableNodeDoesNotHoldUpABind covers an account that is at its bind limit and has
-// binds on an unreachable node. A new bind must still get a response within two seconds. The
-// bind succeeds only if a reachable node has a dead session to close.
+// In TestUnreachableNodeDoesNotHoldUpABind, an account is at its bind limit. At least one of
+// its sessions is on an unreachable node. A new bind must still get a response within two
+// seconds. The bind succeeds only if a reachable node has a dead session to close.
 func TestUnreachableNodeDoesNotHoldUpABind(t *testing.T) {
 	tests := []struct {
 		name  string

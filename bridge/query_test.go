@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestQueryOfASubmitMulti checks that query_sm reports ENROUTE until all destinations have a
-// final state. If one destination has failed, query_sm then reports that failure. The order of
-// the delivery reports does not matter.
+// TestQueryOfASubmitMulti checks that query_sm returns ENROUTE until all destinations have a
+// final state. One destination fails, so query_sm must finally return that failure. The order
+// of the delivery reports does not matter.
 func TestQueryOfASubmitMulti(t *testing.T) {
 	for name, order := range map[string][]store.Number{"first to last": {1, 2, 3}, "last to first": {3, 2, 1}} {
 		t.Run(name, func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestQueryOfASubmitMulti(t *testing.T) {
 	}
 }
 
-// reportFailure reports message n as undeliverable.
+// reportFailure passes the bridge a delivery report that marks message n as undeliverable.
 func (r *rig) reportFailure(n store.Number, err string) {
 	r.t.Helper()
 	a, lookup := r.state.Store.Attempt(r.status(n).Attempt)

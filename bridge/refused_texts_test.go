@@ -37,9 +37,9 @@ func (e *esme) textRefused(text string) {
 	}
 }
 
-// A refusal is logged once a minute for each account, reason and template. The SMS text itself
-// must not be logged. To detect a leak, the texts contain 4711, and the test fixture searches
-// the log for that number.
+// A refusal is logged once a minute for each combination of account, reason and template. The
+// SMS text itself must not be logged. The texts contain the number 4711, and the test fixture
+// fails if the log contains that number.
 func TestRefusedTextIsLoggedOnceAMinute(t *testing.T) {
 	inCatalog(t, refusedTextsPolicy, func(t *testing.T, r *rig, _ *fakeCatalogs) {
 		for round, times := range []int{1, 1, 2} {

@@ -13,9 +13,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// The provider is unreachable, so the circuit breaker of route a1 opens. Routes and the metrics
-// must show this state. The metrics must also count the seven messages that now have no usable
-// route.
+// The provider is unreachable, so the circuit breaker of route a1 opens. Bridge.Routes and the
+// metrics must show the open breaker. The metrics must also count the seven messages that now
+// have no usable route.
 func TestRoutesAreShown(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inWays(t, func(t *testing.T, r *rig) {

@@ -11,8 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// waysPolicy is the policy for routing tests. Its routes belong to several Alibaba Cloud
-// accounts, and its ESME accounts can use different sets of routes.
+// waysPolicy is the policy for routing tests. The routes belong to several Alibaba Cloud
+// accounts. The ESME accounts differ in the routes that they may use.
 const waysPolicy = `
 signatures: [测试, 别的]
 classes:
@@ -64,7 +64,7 @@ func to(i int) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.DestinationAddr = fmt.Sprintf("139%08d", i) }
 }
 
-// The submits method sends n messages to different phones and expects ESME_ROK for each.
+// The method "submits" sends n messages to different phones and expects ESME_ROK for each.
 func (e *esme) submits(text string, n int) (numbers []store.Number) {
 	e.r.t.Helper()
 	for i := range n {
@@ -86,7 +86,7 @@ func (r *rig) callsOn(route string) (n int) {
 	return n
 }
 
-// goesWell returns the answer to a successful call.
+// goesWell returns the answer to a successful API call.
 func goesWell(c provider.Call) provider.Answer {
 	return provider.Answer{Kind: store.OutcomeAccepted, BizID: "biz^" + c.OutID, Whole: true}
 }
@@ -107,7 +107,7 @@ func (r *rig) circuitOf(route string) string {
 	return ""
 }
 
-// order concatenates name(c) for all calls, in the order in which they were made.
+// The method "order" concatenates name(c) for each API call c, oldest first.
 func (r *rig) order(name func(provider.Call) string) string {
 	var b strings.Builder
 	for _, c := range r.api.called() {

@@ -10,10 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestLeadershipGoesWithACallUnderWay transfers leadership while the leader waits for the API's
-// answer to a send. The new leader sees in the store that a send has begun, but its queries to
-// the API find no such message yet. It must not send the message again. When the old leader
-// gets the answer, that answer must still be recorded.
+// TestLeadershipGoesWithACallUnderWay transfers leadership while the old leader waits for the
+// SMS API to accept a message. The new leader sees the unfinished API call in the store. It
+// queries the API, which does not list the message yet. Even so, the new leader must not resend
+// the message. When the API finally answers the old leader, that answer must still be recorded.
 func TestLeadershipGoesWithACallUnderWay(t *testing.T) {
 	for name, stops := range map[string]bool{"the node goes on": false, "the node stops": true} {
 		t.Run(name, func(t *testing.T) {
@@ -44,7 +44,8 @@ func TestLeadershipGoesWithACallUnderWay(t *testing.T) {
 				if st := f.at(2).status(n); st.State != store.StateSent {
 					t.Errorf("message state after the answer = %v, want sent", st.State)
 				}
-				pass(10 * time.Minute) // longer than resend_after, so a wrong resend would have happened by now
+				// Wait longer than the resend_after setting, so that any resend would show up.
+				pass(10 * time.Minute)
 				if got := len(f.api.called()); got != 1 {
 					t.Errorf("API calls = %d, want 1", got)
 				}

@@ -8,9 +8,10 @@ import (
 	"smppbridge/cluster/clustertest"
 )
 
-// A restarted node receives a snapshot while writes continue. It will need all log entries
-// after the snapshot, so the leader must keep them, even far beyond MaxLogBytes. After the node
-// has caught up, the leader must delete them.
+// A restarted follower receives a snapshot while writes continue. The follower will then need
+// every log entry that is newer than the snapshot. The leader must keep these entries, even if
+// the log grows far beyond MaxLogBytes. After the follower has caught up, the log must shrink
+// again.
 func TestCatchUpUnderLoad(t *testing.T) {
 	t.Parallel()
 	const limit = 512 << 10

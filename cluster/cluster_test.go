@@ -76,7 +76,7 @@ func TestThreeNodesHoldTheSame(t *testing.T) {
 // unknown.
 type outcomes struct {
 	mu                   sync.Mutex
-	acked, sure, unknown map[string]*store.Accept // guarded by mu; keyed by message text
+	acked, sure, unknown map[string]*store.Accept // by message text (guarded by mu)
 }
 
 func (o *outcomes) note(text string, cmd *store.Accept, err error) {
@@ -92,9 +92,9 @@ func (o *outcomes) note(text string, cmd *store.Accept, err error) {
 	}
 }
 
-// lanes starts eight goroutines that propose commands until their first error. It returns two
-// functions. warm(n) blocks until n commands are acknowledged or all goroutines have ended.
-// wait() blocks until all goroutines have ended.
+// lanes starts eight goroutines. Each proposes commands until it gets an error. The result
+// "warm" blocks until the given number of commands is acknowledged, or until all goroutines
+// have ended. The result "wait" blocks until all goroutines have ended.
 func (o *outcomes) lanes(ctx context.Context, node *cluster.Node) (warm func(acks int), wait func()) {
 	var wg sync.WaitGroup
 	acks := make(chan struct{}, 1000)
@@ -121,16 +121,16 @@ func (o *outcomes) lanes(ctx context.Context, node *cluster.Node) (warm func(ack
 		for range n {
 			select {
 			case <-acks:
-			case <-ended: // all goroutines have ended early, so no more acknowledgements will come
+			case <-ended: // no more acknowledgements will come
 			}
 		}
 	}
 	return warm, func() { <-ended }
 }
 
-// The leader crashes under load. Every node must store each acknowledged message exactly once,
-// and no node may store a refused message. Commands with an unknown outcome are retried with
-// the same deduplication token.
+// The leader crashes under load. Every node must store each acknowledged message exactly once.
+// No node may store a message that failed with ErrNotProposed. If the outcome of a command is
+// unknown, the test retries with the same deduplication token.
 func TestLeaderLossClassifiesOutcomes(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -167,8 +167,8 @@ func TestLeaderLossClassifiesOutcomes(t *testing.T) {
 	}
 }
 
-// Node.Lead runs a function while its node is the leader. When the leader crashes, that
-// function must be cancelled and start on another node.
+// Node.Lead runs a function for as long as the node is the leader. When the leader crashes, the
+// function must be cancelled there. It must then start on another node.
 func TestLeaderWorkMovesWithLeadership(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -202,8 +202,9 @@ func TestLeaderWorkMovesWithLeadership(t *testing.T) {
 	}
 }
 
-// Old log entries are deleted while a follower is down, so the follower receives a snapshot.
-// After that it receives entries normally, and a restart needs no further snapshot.
+// The leader deletes old log entries while a follower is down, so the follower needs a
+// snapshot. Normal replication then resumes. A second, shorter downtime must not require
+// another snapshot.
 func TestFollowerThatWasAwayGetsTheFile(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.SegmentBytes, cfg.MaxLogBytes = 64<<10, 512<<10 })
@@ -230,7 +231,7 @@ func TestFollowerThatWasAwayGetsTheFile(t *testing.T) {
 	c.Start(away)
 	c.Agree()
 	if f := c.Node(away).Figures(); f.SnapshotsReceived != 0 {
-		t.Errorf("snapshots received after a short downtime = %d, want 0", f.SnapshotsReceived)
+		t.Errorf("got %d snapshots after a short downtime, want 0", f.SnapshotsReceived)
 	}
 	if got := len(texts(t, c.Store(away))); got != int(seq) {
 		t.Errorf("stored messages = %d, want %d", got, seq)

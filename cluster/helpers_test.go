@@ -31,8 +31,8 @@ func TestMain(m *testing.M) {
 	if dir := os.Getenv(installDir); dir != "" {
 		os.Exit(installChild(dir, os.Getenv(installAddr), os.Getenv(installAt), os.Stdout))
 	}
-	// These tests mostly wait, so run many at once even on a small machine. The -parallel flag
-	// overrides this.
+	// These tests mostly wait, so many can run at once even on a small machine. The -parallel
+	// flag overrides this default.
 	_ = flag.Set("test.parallel", "12")
 	goleak.VerifyTestMain(m)
 }
@@ -142,8 +142,8 @@ func (s *testNode) stop() {
 	}
 }
 
-// accept proposes one message, waits until it is stored, and returns the message number. The
-// store uses the sequence number seq to detect retries.
+// accept proposes one message and waits until it is stored. It returns the number that the
+// store gave the message. The store uses the sequence number seq to detect retries.
 func (s *testNode) accept(seq uint64, text string) store.Number {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)

@@ -29,8 +29,8 @@ const (
 	installAt   = "SMPPBRIDGE_CLUSTER_TEST_INSTALL_AT"
 )
 
-// placeRenamed is the crash point right after the store has renamed the received snapshot to
-// become its state file.
+// placeRenamed is a crash point. At this point, the store has just replaced its state file with
+// the received snapshot.
 const placeRenamed = "renamed"
 
 // secondConfig returns the configuration of the second node, n2, which receives the snapshots.
@@ -144,7 +144,8 @@ func (p *nodePair) add(n int) {
 	}
 }
 
-// proposeUntilAccepted proposes a message until it is accepted. It retries because the leader may change.
+// proposeUntilAccepted proposes a message until the cluster accepts it. A single attempt can
+// fail during a leader change.
 func (p *nodePair) proposeUntilAccepted(on *testNode, seq uint64) {
 	p.t.Helper()
 	eventually(p.t, "a message to be accepted", func() bool {
@@ -204,7 +205,8 @@ func TestKilledAtEachStepOfInstall(t *testing.T) {
 			p.votes()
 			p.remove()
 			p.other.stop()
-			p.add(150) // so many entries make the leader trim its log, and n2 will need a snapshot
+			// These entries make the leader trim its log, so n2 will need a snapshot.
+			p.add(150)
 			p.dieAt(at)
 			checkInstalled(t, p, at)
 
@@ -288,7 +290,7 @@ func (p *nodePair) agree() {
 		found := count(p.t, st)
 		for seq := uint64(1); seq <= p.seq; seq++ {
 			if n := found[p.text(seq)]; n != 1 {
-				p.t.Errorf("store %d: copies of message %d = %d, want 1", i+1, seq, n)
+				p.t.Errorf("store %d, message %d: got %d copies, want 1", i+1, seq, n)
 			}
 		}
 	}

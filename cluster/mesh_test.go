@@ -65,8 +65,8 @@ func TestNodesAskEachOther(t *testing.T) {
 	}
 }
 
-// Cancelling a request cancels the handler's context on the other node. At most 256 requests to
-// that node run at a time, and further requests wait.
+// When a node cancels a request, the answering node must cancel the handler's context. At most
+// 256 requests to one node run at a time. Further requests wait.
 func TestWhoAsksCanLeave(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -135,7 +135,8 @@ func TestDeadPeerIsNoticed(t *testing.T) {
 		t.Error("a request to an isolated node succeeded")
 	}
 	t.Logf("detecting the dead peer took %v", time.Since(at).Round(time.Millisecond))
-	if d := time.Since(at); d > waitTimeout { // without the node's own check, TCP would take 15 minutes
+	// TCP alone would take 15 minutes to detect the dead peer.
+	if d := time.Since(at); d > waitTimeout {
 		t.Errorf("detecting the dead peer took %v", d)
 	}
 	<-hold // wait until the isolated node cancels the handler's context
@@ -183,9 +184,9 @@ func TestTwoClustersStayTwo(t *testing.T) {
 	ours.Eventually("a warning in the log of the other cluster", func() bool { return theirLogs.has("of another cluster than") && theirLogs.has("of cluster ours") })
 	theirs.Agree()
 	if got := texts(t, theirs.Store(2)); len(got) != 2 || got["theirs"] != 1 || got["theirs too"] != 1 {
-		t.Errorf("messages on n3 of the other cluster = %v, want only that cluster's two messages", got)
+		t.Errorf("n3 of cluster \"theirs\" stores %v, want only that cluster's two messages", got)
 	}
 	if got := theirs.Node(2).Figures().Term; got != term {
-		t.Errorf("term on n3 of the other cluster = %d, want %d", got, term)
+		t.Errorf("n3 of cluster \"theirs\" has term %d, want %d", got, term)
 	}
 }

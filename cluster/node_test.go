@@ -31,7 +31,7 @@ func TestProposeReturnsAppliesResult(t *testing.T) {
 		t.Errorf("Lookup(%v) = %+v, state %v, error %v; want the accepted message", first, m, status.State, err)
 	}
 	if again := s.accept(1, "one"); again != first {
-		t.Errorf("message number after a retry = %v, want %v", again, first)
+		t.Errorf("a retry returned message number %v, want %v", again, first)
 	}
 }
 
@@ -74,7 +74,8 @@ func TestFirstAcceptIsQuick(t *testing.T) {
 
 func TestRestartKeepsStateAndAppliesNothingAgain(t *testing.T) {
 	t.Parallel()
-	addr := freeAddr(t) // fixed address: a restart with a new one would add a Raft log entry
+	// Use a fixed address. A restart with a new address would add a Raft log entry.
+	addr := freeAddr(t)
 	s := newTestNode(t, func(c *Config) { c.Addr = addr })
 	s.start()
 	s.accepts(1, 50)
@@ -92,7 +93,7 @@ func TestRestartKeepsStateAndAppliesNothingAgain(t *testing.T) {
 	s.check(1, 60)
 }
 
-// A power loss can leave a state file that is older than the log. The node must apply the
+// After a power loss, the state file can be older than the Raft log. The node must apply the
 // missing entries from the log.
 func TestOlderFileCatchesUpFromTheLog(t *testing.T) {
 	t.Parallel()
@@ -113,8 +114,8 @@ func TestOlderFileCatchesUpFromTheLog(t *testing.T) {
 	s.check(1, 30)
 }
 
-// A crash right after a snapshot is installed leaves a log that is older than the state file.
-// The node must empty this log at the next start.
+// A node can crash just after installing a snapshot. The Raft log is then older than the state
+// file. The node must empty this log at the next start.
 func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -123,7 +124,8 @@ func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 	index, _ := s.store.Applied()
 	s.stop()
 	editLog(t, s, func(w *wal.WAL) error { return w.DeleteRange(index-5, lastIndex(t, w)) })
-	for range 2 { // the node must also start a second time, after it has emptied the log
+	// The first start empties the log. A second start must work too.
+	for range 2 {
 		s.start()
 		s.check(1, 20)
 		s.accept(21, text(21))

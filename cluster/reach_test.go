@@ -23,9 +23,9 @@ type reachRig struct {
 	advertise map[string]string // address that each node advertises at its next start
 
 	mu     sync.Mutex
-	names  map[string]string        // guarded by mu; maps a name to its real address
-	broken map[[2]string]bool       // guarded by mu; keyed by dialling node and target address
-	conns  map[[2]string][]net.Conn // guarded by mu; keyed by dialling node and target address
+	names  map[string]string        // real address of each name (guarded by mu)
+	broken map[[2]string]bool       // by dialling node and target address (guarded by mu)
+	conns  map[[2]string][]net.Conn // by dialling node and target address (guarded by mu)
 	log    strings.Builder          // guarded by mu
 }
 
@@ -36,7 +36,9 @@ func newReachRig(t *testing.T, version uint64) *reachRig {
 	r.Cluster = clustertest.New(t, 1, func(cfg *cluster.Config) {
 		id, dial := cfg.NodeID, cfg.Dial
 		cfg.Peers, cfg.Insecure, cfg.Version = nil, true, version
-		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, 3*time.Second // ReapAfter is long, because Ready needs an answer from the leader within ReapAfter/3
+		// ReapAfter must be long: Node.Ready fails when the leader has not answered for a third
+		// of that time.
+		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, 3*time.Second
 		cfg.Log = slog.New(slog.NewTextHandler(r, nil))
 		if addr := r.advertise[id]; addr != "" {
 			cfg.Addr, cfg.Listen = addr, cfg.Addr

@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// PlanRecovery reports the term of the last log entry. The state file's term may be lower, and
-// the node's current term may be higher.
+// PlanRecovery must return the Raft term of the last log entry. In this test, the state file
+// has a lower term, and the node's current term is higher.
 func TestPlanNamesTheTermOfTheLastEntry(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -13,8 +13,9 @@ import (
 
 // A slowDisk lets a test block a node's writes to its Raft log.
 type slowDisk struct {
-	mu   sync.Mutex
-	held chan struct{} // guarded by mu; appends wait until it is closed
+	mu sync.Mutex
+	// Log writes block until this channel is closed. Guarded by mu.
+	held chan struct{}
 }
 
 func (d *slowDisk) append() {
@@ -48,7 +49,8 @@ func withSlowDisks(t *testing.T, tune func(*cluster.Config)) (c *clustertest.Clu
 		cfg.BeforeAppend(disks[cfg.NodeID[1]-'1'].append)
 	})
 	leader = c.Leader()
-	awaitVersion(t, c.Store(leader), store.Version) // A new leader adds a log entry to raise the cluster version. Wait for that entry.
+	// A new leader adds a log entry to raise the cluster version. Wait for that entry.
+	awaitVersion(t, c.Store(leader), store.Version)
 	c.Propose(acceptText(1))
 	c.Agree()
 	return c, disks, leader, (leader + 1) % 3, (leader + 2) % 3
@@ -59,7 +61,8 @@ func acceptText(seq uint64) store.Command {
 	return acceptCommand("x", seq, fmt.Sprint("message ", seq))
 }
 
-// proposed proposes message 2 in the background, and returns a channel for the error.
+// The helper "proposed" proposes message 2 in the background. The returned channel receives the
+// error from Propose.
 func proposed(t *testing.T, node *cluster.Node) <-chan error {
 	answer := make(chan error, 1)
 	go func() {
@@ -73,8 +76,8 @@ func proposed(t *testing.T, node *cluster.Node) <-chan error {
 // times.
 const commitNotices = 200 * time.Millisecond
 
-// Followers may have an entry on disk before the leader does. Until the leader's own write has
-// finished, Propose does not return and no node treats the entry as committed.
+// Followers may write an entry to disk before the leader does. Propose must still wait for the
+// leader's own write. Until that write ends, no node may treat the entry as committed.
 func TestLeadersDiskIsWaitedFor(t *testing.T) {
 	t.Parallel()
 	c, disks, leader, a, b := withSlowDisks(t, stableLeader)
@@ -96,7 +99,8 @@ func TestLeadersDiskIsWaitedFor(t *testing.T) {
 		t.Fatalf("Propose returned %v before the entry was on the leader's disk", err)
 	default:
 	}
-	if err := c.Node(leader).Sync(timeoutContext(t)); err != nil { // Sync does not wait for an uncommitted entry
+	// Sync must not wait for the uncommitted entry.
+	if err := c.Node(leader).Sync(timeoutContext(t)); err != nil {
 		t.Errorf("sync: %v", err)
 	}
 	release()
@@ -106,8 +110,8 @@ func TestLeadersDiskIsWaitedFor(t *testing.T) {
 	c.Agree()
 }
 
-// If one follower is unreachable, an entry is committed only when the other follower has
-// written it to disk.
+// One follower is unreachable. An entry can then be committed only after the other follower has
+// written the entry to disk.
 func TestFollowersDiskIsWaitedFor(t *testing.T) {
 	t.Parallel()
 	c, disks, leader, a, b := withSlowDisks(t, stableLeader)
@@ -134,16 +138,17 @@ func TestFollowersDiskIsWaitedFor(t *testing.T) {
 	c.Agree()
 }
 
-// A leader sends an entry to one follower, and crashes before writing the entry itself. It
-// restarts and forms a majority with the other follower. The first follower must discard the
-// entry without applying it.
+// The leader sends an entry to follower a, but crashes before the entry reaches the leader's
+// own disk. The crashed node restarts and forms a majority with follower b. Follower a must
+// discard the entry without applying it.
 func TestLeaderLosesItsTail(t *testing.T) {
 	t.Parallel()
 	c, disks, leader, a, b := withSlowDisks(t, stableLeader)
 	c.Isolate(b, clustertest.Reset)
 	release := disks[leader].hold()
 	defer release()
-	before := c.Node(leader).Figures() // Writes are blocked, so the log on the leader's disk ends at before.LastIndex.
+	// Writes are blocked, so before.LastIndex remains the last entry on the leader's disk.
+	before := c.Node(leader).Figures()
 	lost := proposed(t, c.Node(leader))
 	c.Eventually("a follower to store the entry", func() bool { return c.Node(a).Figures().LastIndex > before.LastIndex })
 	time.Sleep(commitNotices)

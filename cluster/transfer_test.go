@@ -13,9 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// Leadership is never transferred to a node whose status report shows a problem. This holds
-// even if that node is the requested target or has the newest data. If no healthy voter exists,
-// the leader does not change.
+// Leadership is never transferred to a node that reports a problem, such as a full disk. This
+// rule applies even if the node is the requested target or has the newest data. If no other
+// voter is healthy, the leader does not change.
 func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	tests := []struct {
 		name, says string
@@ -35,7 +35,8 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	for _, test := range tests {
 		c.Node(1).AnswerStatus(test.status)
 		var err error
-		c.Eventually("n2 to answer within a second", func() bool { // retry, because a busy machine may delay the answer
+		// A busy machine may delay n2's answer, so retry the transfer.
+		c.Eventually("n2 to answer within a second", func() bool {
 			err = first.Transfer(timeoutContext(t), "n2")
 			return err == nil || !strings.Contains(err.Error(), "does not answer")
 		})
@@ -63,8 +64,8 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	}
 }
 
-// A leader that steps down chooses the most up-to-date voter as its successor, because any
-// other voter would have to catch up first.
+// A leader that steps down chooses the most up-to-date voter as its successor. Any other voter
+// would have to catch up first.
 func TestTheMostUpToDateIsHandedTheLead(t *testing.T) {
 	t.Parallel()
 	for _, best := range []int{1, 2} {
@@ -80,7 +81,9 @@ func TestTheMostUpToDateIsHandedTheLead(t *testing.T) {
 					t.Fatal(err)
 				}
 				successor := c.Leader()
-				if successor != best { // the best node answered too slowly, so try again
+				// If the best node answered too slowly, another node now leads. Return the
+				// leadership to n1 and try again.
+				if successor != best {
 					c.Eventually("n1 to lead again", func() bool {
 						_ = c.Node(successor).Transfer(timeoutContext(t), c.Peer(0).ID)
 						return c.Leader() == 0

@@ -9,11 +9,11 @@ func TestSecondWayWarnings(t *testing.T) {
 		Classes:  map[string]Class{ClassOTP: {PhoneLimits: []PhoneLimit{{Per: "minute", Limit: 1}}}},
 	}
 	if w := p.Warnings(); len(w) != 1 {
-		t.Errorf("warnings with one provider = %q, want exactly one warning", w)
+		t.Errorf("got the warnings %q with one provider, want exactly one warning", w)
 	}
 	p.Routes[1].Kind = KindTencent
 	if w := p.Warnings(); len(w) != 0 {
-		t.Errorf("warnings with two providers = %q, want none", w)
+		t.Errorf("got the warnings %q with two providers, want none", w)
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// A client that closes its sending side must still get its responses. In this test, the backend
-// responds only after the session has read EOF.
+// A client that half-closes its connection must still get the pending responses. In this test,
+// the backend responds only after the session has read EOF.
 func TestHalfClosedClientIsAnswered(t *testing.T) {
 	for _, name := range []string{"plain", "plain, cut PDU", "TLS", "TLS, FIN only"} {
 		t.Run(name, func(t *testing.T) {
@@ -43,7 +43,9 @@ func TestHalfClosedClientIsAnswered(t *testing.T) {
 			if err := conn.(interface{ CloseWrite() error }).CloseWrite(); err != nil {
 				t.Fatal(err)
 			}
-			<-b.results // Wait for the unanswered deliver_sm to fail, which shows that the session has read EOF.
+			// Wait until the session has read EOF. At that point, the unanswered deliver_sm
+			// fails.
+			<-b.results
 			if err := b.answer(2); err != nil {
 				t.Fatal(err)
 			}

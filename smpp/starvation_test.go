@@ -39,9 +39,11 @@ type floodingESME struct {
 	net.Conn
 	each time.Duration // delay before each read of up to 8 KiB
 
-	mu     sync.Mutex
-	sentAt map[string]time.Time // guarded by mu; time of the first attempt to send each deliver_sm, keyed by its text
-	took   []time.Duration      // guarded by mu; latency of each deliver_sm
+	mu sync.Mutex
+	// sentAt holds the time at which the server first tried to send each deliver_sm. The key is
+	// the PDU's text. Guarded by mu.
+	sentAt map[string]time.Time
+	took   []time.Duration // latency of each deliver_sm (guarded by mu)
 
 	answers   chan []byte
 	responses int // number of submit_sm_resp
@@ -54,7 +56,8 @@ func (f *floodingESME) Read(p []byte) (int, error) {
 	return f.Conn.Read(p[:min(len(p), 8<<10)])
 }
 
-// submit sends submit_sm PDUs and queued responses until the connection is closed.
+// submit keeps sending submit_sm PDUs until the connection is closed. In between, it sends the
+// queued deliver_sm_resp PDUs.
 func (f *floodingESME) submit() {
 	octets := bytes.Repeat(smpp.Append(nil, 0, 2, hello), 50)
 	for {
@@ -69,8 +72,8 @@ func (f *floodingESME) submit() {
 	}
 }
 
-// deliver makes the server's session s send the given number of deliver_sm PDUs, one every 10
-// ms. It retries while the window is full.
+// deliver sends the given number of deliver_sm PDUs from the server, one every 10 ms. It
+// retries while the session's window is full.
 func (f *floodingESME) deliver(s *smpp.Session, many int) {
 	for i := range many {
 		m := &smpp.DeliverSM{SourceAddr: "86", ShortMessage: strconv.Itoa(i)}
@@ -115,8 +118,8 @@ func (f *floodingESME) read(many int) error {
 	return nil
 }
 
-// play binds and floods the server with submits. It returns the sorted latencies of the
-// deliver_sm.
+// play binds and then floods the server with submits. It returns the latencies of the
+// deliver_sm PDUs in ascending order.
 func (f *floodingESME) play(t *testing.T, b *acceptingBackend, many int) []time.Duration {
 	f.sentAt, f.answers = make(map[string]time.Time), make(chan []byte, many)
 	e := smpptest.New(t, f.Conn)
@@ -154,7 +157,7 @@ func TestReceiptsAreNotStarved(t *testing.T) {
 		}
 		took := (&floodingESME{Conn: conn, each: time.Millisecond}).play(t, b, 50)
 		if longest := took[len(took)-1]; longest > 100*time.Millisecond {
-			t.Errorf("maximum latency of %d deliver_sm = %v, want at most 100ms", len(took), longest)
+			t.Errorf("the slowest of %d deliver_sm took %v, want at most 100ms", len(took), longest)
 		}
 	})
 }
@@ -172,6 +175,6 @@ func TestReceiptsAreNotStarvedOverTCP(t *testing.T) {
 	took := (&floodingESME{Conn: conn}).play(t, b, 100)
 	t.Logf("median %v, slowest %v", took[len(took)/2], took[len(took)-1])
 	if median := took[len(took)/2]; median > 100*time.Millisecond {
-		t.Errorf("median latency of %d deliver_sm = %v, want at most 100ms", len(took), median)
+		t.Errorf("%d deliver_sm had a median latency of %v, want at most 100ms", len(took), median)
 	}
 }

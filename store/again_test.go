@@ -7,17 +7,17 @@ func TestOnlyOneCopyIsAccepted(t *testing.T) {
 	m := Message{Account: "shop", Text: "hello"}
 	m.Resends = h.accept(m)[0]
 	if it := h.item(m); it.Code != AcceptDuplicate {
-		t.Errorf("result of resending a message that is not final = %+v, want AcceptDuplicate", it)
+		t.Errorf("got %+v for resending an unfinished message, want AcceptDuplicate", it)
 	}
 	h.apply(&Close{Items: []CloseItem{{Number: m.Resends, Revision: 1, Ending: EndRejected}}})
 	items := h.items(m, m)
 	if items[0].Code != AcceptOK || items[1].Code != AcceptDuplicate {
-		t.Fatalf("results of resending a message twice in one Accept = %+v, want AcceptOK and AcceptDuplicate", items)
+		t.Fatalf("got %+v for two resends in one Accept command, want AcceptOK and AcceptDuplicate", items)
 	}
 	h.apply(&Close{Items: []CloseItem{{Number: items[0].Number, Revision: 1, Ending: EndRejected}}})
 	h.restart()
 	if it := h.item(m); it.Code != AcceptDuplicate {
-		t.Errorf("result of resending again after the first copy failed = %+v, want AcceptDuplicate", it)
+		t.Errorf("got %+v for another resend after the first copy failed, want AcceptDuplicate", it)
 	}
 }
 
@@ -26,7 +26,9 @@ func TestRedeliverIsSafeToRepeat(t *testing.T) {
 	n := h.accept(Message{Account: "shop", Wants: WantsFailure})[0]
 	h.apply(&Close{Items: []CloseItem{{Number: n, Revision: 1, Ending: EndRejected}}})
 	c := &Redeliver{Items: []RedeliverItem{{n, h.status(n).Receipt}, {n + 1, 1}}}
-	for i, want := range []int{1, 1, 0} { // round 0: the original receipt is still queued; 1: c queues it again; 2: repeating c has no effect
+	// In round 0, the original receipt is still queued. In round 1, the Redeliver command
+	// queues the receipt again. In round 2, the repeated command has no effect.
+	for i, want := range []int{1, 1, 0} {
 		if h.apply(c); len(h.outbox("shop")) != want {
 			t.Errorf("Redeliver %d: receipts in the outbox = %d, want %d", i, len(h.outbox("shop")), want)
 		}

@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-// BenchmarkLifecycle measures the five commands in the life of a message: Accept, Begin,
-// Finish, Report and Delivered. Each message is recorded as a separate call to the provider.
-// The result includes building and encoding the commands. It excludes fsync and writing the
-// journal's files.
+// BenchmarkLifecycle measures the five store commands that every message needs: Accept, Begin,
+// Finish, Report and Delivered. The commands record one API call per message. The measured time
+// includes building and encoding the commands. It excludes fsync and writing the journal's
+// files.
 func BenchmarkLifecycle(b *testing.B) {
 	b.Run("plain", lifeLoad{messages: 100}.run)
 	b.Run("steps", lifeLoad{messages: 100, steps: true}.run)

@@ -27,8 +27,8 @@ func allowedRanges() map[string]string {
 	}
 }
 
-// allowedImports lists the packages that the store may import. The time package could be used
-// to read the clock, so the function "forbidden" restricts its use.
+// allowedImports lists the packages that the store may import. The store must not read the
+// clock, so the function "forbidden" allows only parts of the time package.
 func allowedImports() []string {
 	return []string{
 		"bytes", "cmp", "encoding/binary", "errors", "fmt", "hash/crc32", "io", "iter", "log/slog", "math", "math/bits", "os", "path/filepath", "slices",
@@ -38,8 +38,8 @@ func allowedImports() []string {
 }
 
 // Apply must give the same result on every node. So this test searches the package's source for
-// clocks, randomness, floating point, goroutines and map iteration. allowedRanges lists the
-// exceptions.
+// clocks, randomness, floating point, goroutines and map iteration. Only the functions in
+// allowedRanges may iterate over a map.
 func TestApplyIsAFunctionOfStateAndCommand(t *testing.T) {
 	fset := token.NewFileSet()
 	entries, err := os.ReadDir(".")
@@ -143,9 +143,9 @@ func (emptyImporter) Import(path string) (*types.Package, error) {
 	return p, nil
 }
 
-// TestBatchingDecidesNothing applies the same random commands to three stores: one at a time,
-// in batches, and in batches with restarts. The results and the contents of the state files
-// must be equal.
+// TestBatchingDecidesNothing applies the same random commands to three stores. The first store
+// gets one command at a time, and the other two get batches. The third store also restarts
+// after each batch. All three must produce the same results and the same stored data.
 func TestBatchingDecidesNothing(t *testing.T) {
 	rounds := 30
 	if testing.Short() {
@@ -175,7 +175,8 @@ func TestBatchingDecidesNothing(t *testing.T) {
 			var got []Result
 			for at := 0; at < len(entries); {
 				n := min(1+rnd.IntN(40), len(entries)-at)
-				again := min(rnd.IntN(3), at) // number of entries to apply again, as Raft does after a crash
+				// Apply up to two entries a second time, as Raft may do after a crash.
+				again := min(rnd.IntN(3), at)
 				results, err := other.Apply(entries[at-again : at+n])
 				if err != nil {
 					t.Fatalf("seed %d: %v", seed, err)

@@ -11,15 +11,15 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// testMmap is the size of bbolt's memory map. It must be larger than any state file in the
-// tests. Otherwise bbolt would grow the map, which blocks forever if the test has an open
-// snapshot.
+// testMmap is the size of bbolt's memory map. It must exceed the size of every state file in
+// the tests. Otherwise bbolt would have to grow the map, and would deadlock in a test that
+// holds a snapshot open.
 const testMmap = 16 << 20
 
 // t0 is the time at which tests begin: 2026-03-01 12:00:00 at UTC+8.
 const t0 = int64(1772337600000)
 
-// A harness wraps a store and assigns log indexes in place of Raft.
+// A harness wraps a store for tests. There is no Raft, so the harness assigns the log indexes.
 type harness struct {
 	*Store
 	t     testing.TB
@@ -74,7 +74,8 @@ func (h *harness) apply(c Command) Result {
 	return results[0]
 }
 
-// accept accepts messages without applying any limits, and returns their numbers.
+// accept stores messages with an Accept command and returns their numbers. No limits are
+// applied.
 func (h *harness) accept(messages ...Message) []Number {
 	h.t.Helper()
 	c := &Accept{}
@@ -91,8 +92,8 @@ func (h *harness) accept(messages ...Message) []Number {
 	return numbers
 }
 
-// The begin helper records the start of one API call (an attempt) that sends the given
-// messages.
+// The helper "begin" records the start of an attempt. An attempt is one API call, which sends
+// all the given messages.
 func (h *harness) begin(numbers ...Number) BegunAttempt {
 	h.t.Helper()
 	a := BeginAttempt{Route: "main", CallBy: h.now + 30_000, Charges: -1}
@@ -103,13 +104,14 @@ func (h *harness) begin(numbers ...Number) BegunAttempt {
 	return h.apply(&Begin{Attempts: []BeginAttempt{a}}).(*BeginResult).Attempts[0]
 }
 
-// The due helper returns up to limit messages of an account that are due for action a.
+// The helper "due" returns the account's messages that are due for the given action. It returns
+// at most limit messages.
 func (h *harness) due(a Action, account string, until int64, limit int) ([]DueItem, error) {
 	items, _, err := h.DueOf(a, account, DueCursor{}, until, limit)
 	return items, err
 }
 
-// finish records the outcome of an attempt, and reports whether the store applied it.
+// finish records the outcome of an attempt. It returns false if the store ignored the outcome.
 func (h *harness) finish(o Outcome) bool {
 	h.t.Helper()
 	return h.apply(&Finish{Outcomes: []Outcome{o}}).(*FinishResult).Applied == 1
@@ -129,7 +131,7 @@ func (h *harness) status(n Number) Status {
 	return st
 }
 
-// The want helper checks the state of a message and the next action that is scheduled for it.
+// The helper "want" checks a message's state and next scheduled action.
 func (h *harness) want(n Number, state State, action Action) Status {
 	h.t.Helper()
 	st := h.status(n)
@@ -149,7 +151,7 @@ func (h *harness) outbox(account string) []Receipt {
 	return r
 }
 
-// The sum helper returns a hash of all bbolt buckets, including the metadata.
+// The helper "sum" returns a hash of all bbolt buckets, including the metadata.
 func (h *harness) sum() uint64 {
 	h.t.Helper()
 	sum := fnv.New64a()

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// A modelIncoming is a queued incoming message in the model, the simple reference
-// implementation that tests compare the store with.
+// A modelIncoming is a queued incoming message in the model. The model is a simple reference
+// implementation of the store.
 type modelIncoming struct {
 	IncomingItem
 	queued int64
@@ -53,7 +53,7 @@ func (m *model) addIncoming(c *Incoming) Result {
 	return r
 }
 
-// compareRegistry checks Records and Record against the model.
+// compareRegistry checks the results of Store.Records and Store.Record against the model.
 func (m *model) compareRegistry(h *harness) error {
 	for _, space := range []string{"brake", "optout"} {
 		var got, want []Record
@@ -88,7 +88,8 @@ func (m *model) compareRegistry(h *harness) error {
 	return nil
 }
 
-// compareHeard checks the unexpired digests of incoming messages against the model.
+// The store keeps digests of incoming messages to detect duplicates. compareHeard checks the
+// unexpired digests against the model.
 func (m *model) compareHeard(h *harness) error {
 	for dig, until := range m.heard {
 		if until > m.now && h.machine.heard[dig].until != until {
@@ -97,7 +98,7 @@ func (m *model) compareHeard(h *harness) error {
 	}
 	for dig, got := range h.machine.heard {
 		if got.until > m.now && m.heard[dig] != got.until {
-			return fmt.Errorf("expiry of the incoming message's digest %x = %d, want %d", dig, got.until, m.heard[dig])
+			return fmt.Errorf("digest %x of an incoming message expires at %d, want %d", dig, got.until, m.heard[dig])
 		}
 	}
 	return nil
@@ -121,13 +122,14 @@ func (m *model) compareDays(h *harness) error {
 	}
 	for _, c := range got {
 		if c.Delivered+c.Failed+c.Unknown > c.Sent || c.Segments > 9*c.Sent {
-			return fmt.Errorf("more messages ended than were sent: %+v", c)
+			return fmt.Errorf("more messages have a final state than were sent: %+v", c)
 		}
 	}
 	return nil
 }
 
-// day returns the daily counts that an API call (attempt) belongs to. Days are in UTC+8.
+// day returns the message counts for the day, route and template of an attempt (one API call).
+// Days are in UTC+8.
 func (m *model) day(id AttemptID) *DayCount {
 	a := m.attempts[id]
 	day := time.UnixMilli(a.begun).In(time.FixedZone("", 8*3600)).Format("20060102")
@@ -138,8 +140,8 @@ func (m *model) day(id AttemptID) *DayCount {
 	return m.days[key]
 }
 
-// The method "sent" adds message n to the day counts of an attempt, unless it is already
-// counted.
+// The method "sent" counts message n as sent on the day of the given attempt. It does nothing
+// if the message is already counted.
 func (m *model) sent(n Number, id AttemptID) {
 	x := m.messages[n]
 	if id == x.Attempt && x.Booked {
@@ -152,14 +154,16 @@ func (m *model) sent(n Number, id AttemptID) {
 	m.day(id).Segments += uint64(m.attempts[id].segments[n])
 }
 
-// unsent removes the message's last attempt from the day counts.
+// unsent undoes the method "sent" for the last attempt of message n.
 func (m *model) unsent(n Number) {
 	x := m.messages[n]
 	if !x.Booked {
 		return
 	}
 	x.Booked = false
-	if c := m.day(x.Attempt); c.Sent > 0 { // Sent can be 0, because m.day recreates purged counts as empty
+	// If the counts of that day were purged, m.day returns zeros and there is nothing to
+	// subtract.
+	if c := m.day(x.Attempt); c.Sent > 0 {
 		c.Sent--
 		c.Segments -= min(c.Segments, uint64(m.attempts[x.Attempt].segments[n]))
 	}
@@ -176,7 +180,7 @@ func (m *model) countFinal(c *DayCount, e Ending) {
 	}
 }
 
-// purgeKept deletes day counts older than 40 days.
+// purgeKept deletes daily message counts that are older than 40 days.
 func (m *model) purgeKept() {
 	oldest := time.UnixMilli(m.now).Add(-40 * 24 * time.Hour).In(time.FixedZone("", 8*3600)).Format("20060102")
 	maps.DeleteFunc(m.days, func(k [3]string, _ *DayCount) bool { return k[0] < oldest })

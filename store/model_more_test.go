@@ -18,8 +18,8 @@ func (m *model) group(members []Number) {
 	}
 }
 
-// head returns the first message of n's submit_multi. It returns n if the message is deleted or
-// belongs to no submit_multi.
+// head returns the first message of the submit_multi that contains message n. If n is deleted
+// or is not part of a submit_multi, head returns n.
 func (m *model) head(n Number) Number {
 	if head := m.heads[n]; head != 0 && m.messages[n] != nil {
 		return head
@@ -56,8 +56,8 @@ func (m *model) replace(c *Replace) ReplaceCode {
 	return ReplaceOK
 }
 
-// compareGroups checks that the record of each submit_multi lists exactly the messages that
-// still exist.
+// compareGroups checks Store.Group against the model. For each submit_multi, Group must list
+// exactly the messages that still exist.
 func (m *model) compareGroups(h *harness) error {
 	if last := h.LastNumber(); last != Number(m.numbers) {
 		return fmt.Errorf("LastNumber = %s, want %s", last, Number(m.numbers))
@@ -78,7 +78,7 @@ func (m *model) compareGroups(h *harness) error {
 	return nil
 }
 
-// compareWaiting checks Waiting and SetOf against the model.
+// compareWaiting checks Store.Waiting and Store.SetOf against the model.
 func (m *model) compareWaiting(h *harness) error {
 	for _, account := range []string{"bank", "shop"} {
 		var got, want []Number
@@ -123,8 +123,8 @@ func (m *model) compareWaiting(h *harness) error {
 	return nil
 }
 
-// compareRecent compares the content hashes for duplicate detection in the store and in the
-// model. It ignores expired hashes.
+// The store detects duplicate messages by their content hashes. compareRecent checks the
+// unexpired hashes against the model.
 func (m *model) compareRecent(h *harness) error {
 	got := map[modelContent]modelFirst{}
 	if err := h.read(func(tx *bolt.Tx) error {
@@ -152,8 +152,8 @@ func (m *model) compareRecent(h *harness) error {
 	return nil
 }
 
-// recover applies a Recover command to the model. It forgets all nodes and binds, and sets
-// Status.Held on every message that may have been sent.
+// recover applies a Recover command to the model. The model forgets all nodes and binds. Every
+// message that might already have been sent gets Status.Held.
 func (m *model) recover(c *Recover) {
 	m.epoch++
 	m.numbers += c.Leap
@@ -168,7 +168,7 @@ func (m *model) recover(c *Recover) {
 	m.hold(c.DueAt, func(Number, State) bool { return true })
 }
 
-// hold sets Status.Held on the selected messages if they may have been sent.
+// hold sets Status.Held on each chosen message that might already have been sent.
 func (m *model) hold(dueAt int64, chosen func(Number, State) bool) {
 	for _, n := range m.givenNumbers() {
 		x := m.messages[n]

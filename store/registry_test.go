@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// newest returns a harness whose store has the highest cluster version, so that all commands
-// are available.
+// newest returns a test store with the highest cluster version. That version enables all store
+// commands.
 func newest(t testing.TB) *harness {
 	t.Helper()
 	h := newNamed(t)
@@ -81,8 +81,8 @@ func TestRegistry(t *testing.T) {
 	}
 }
 
-// Store.Records returns pages that are sorted by key. They contain only records of the
-// requested Space, even if other spaces have similar names.
+// Store.Records returns pages that are sorted by key. The pages contain only records of the
+// requested namespace (Space), even if other namespaces have similar names.
 func TestRecordsInOrder(t *testing.T) {
 	h := newest(t)
 	var items []PutItem

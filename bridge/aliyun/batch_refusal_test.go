@@ -6,10 +6,9 @@ import (
 	"time"
 )
 
-// When a batch fails with an error code that starts with "isv.", the API may still have sent
-// some of its messages. Answer.Whole says that an error applies to every message of the batch,
-// so it must be false here. Otherwise the bridge could retry the whole batch and send
-// duplicates.
+// Answer.Whole means that an error applies to every message of a batch. After an "isv." error
+// code, the API may still have sent part of the batch. Whole must then be false, or the bridge
+// could retry the entire batch and send duplicates.
 func TestNoBusinessRefusalHoldsForAWholeBatch(t *testing.T) {
 	table, err := NewTable(map[string]Outcome{"isv.NEW_QUOTA": {Class: "account"}, "isv.NEW_RATE": {Class: "throttle"}})
 	if err != nil {

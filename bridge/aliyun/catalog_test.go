@@ -13,8 +13,8 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Client.Catalog reads all result pages and decodes the approval state of each template and SMS
-// signature (sender name).
+// Client.Catalog reads all result pages. It decodes the approval states of templates and of SMS
+// signatures (sender names).
 func TestCatalogOfAnAccount(t *testing.T) {
 	sim, client := startSim(t, func(c *aliyunsim.Config) {
 		a := &c.Accounts[0]
@@ -104,7 +104,7 @@ func TestCatalogFails(t *testing.T) {
 	}
 }
 
-// An incomplete list or a missing TotalCount is an error.
+// Client.Catalog must fail if the API returns an incomplete list or omits TotalCount.
 func TestCatalogOfAPart(t *testing.T) {
 	const one = `{"TemplateCode":"SMS_1","AuditStatus":"AUDIT_STATE_PASS"}`
 	for name, pages := range map[string][]string{

@@ -26,9 +26,9 @@ func (l *hookListener) Accept() (net.Conn, error) {
 	return conn, err
 }
 
-// A process can be paused while it connects. When it resumes after the call's deadline, it must
-// not send the request, because another node may have sent the message already. The test
-// simulates the pause by advancing the clock before the TLS handshake.
+// A process can be frozen while it connects to the API. If the deadline of the API call passes
+// meanwhile, another node may send the message. So the process must not send its request after
+// waking up. The test simulates the freeze by advancing the clock before the TLS handshake.
 func TestFrozenWhileDialling(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -79,11 +79,12 @@ func TestFrozenWhileDialling(t *testing.T) {
 	}
 }
 
-// A call's write deadline does not affect the next call on the same connection.
+// The write deadline of one API call must not affect the next call on the same connection.
 func TestKeptConnectionHasNoDeadline(t *testing.T) {
 	conns := make(map[string]bool)
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
-		conns[r.RemoteAddr] = true // no lock is needed, because the calls are sequential
+		// The API calls are sequential, so the map needs no lock.
+		conns[r.RemoteAddr] = true
 		respond(200, okBody)(w, r)
 	})
 	route := plainRoute(t, server.URL)

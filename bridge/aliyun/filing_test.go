@@ -39,7 +39,8 @@ func TestFiledTemplateIsSentWhereTheSignatureIsRegistered(t *testing.T) {
 		c.Send(t.Context(), provider.Call{Route: "r", Template: code, OutID: phone,
 			Recipients: []provider.Recipient{{Phone: phone, SignName: "青禾书店", Params: `{"time":"9点"}`}}})
 	}
-	send("13900000001") // refused, because the template is not approved yet
+	// The template is not approved yet, so the API refuses this message.
+	send("13900000001")
 	if err := errors.Join(signErr, auditErr, err,
 		sim.SetAudit(aliyunsim.Audit{Account: "dev", Template: "*", Status: aliyunsim.StatusPass}),
 		sim.SetRegistration(aliyunsim.Registration{Account: "dev", Sign: "青禾书店", Carrier: "mobile", Status: aliyunsim.RegisterDone})); err != nil {

@@ -39,8 +39,8 @@ const (
 
 var secrets = []string{testPhone, "482913", testSecret, testKeyID, "速通银行"}
 
-// trusted is a certificate for 127.0.0.1. TestMain installs it as a system root for this
-// process.
+// The certificate "trusted" is valid for 127.0.0.1. TestMain installs it as a system root for
+// this process.
 var trusted tls.Certificate
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
@@ -117,8 +117,8 @@ func respond(status int, body string) http.HandlerFunc {
 	}
 }
 
-// business returns an error body as the SMS service writes it. Errors from the API gateway in
-// front of that service have more fields.
+// business returns an error body in the format of the SMS service. Alibaba's API gateway uses a
+// format with more fields.
 func business(code, message string) string {
 	return fmt.Sprintf(`{"Message":%q,"RequestId":"C0A0BE93-B44F-4350-BCC8-B677F78C3802","Code":%q}`, message, code)
 }
@@ -165,7 +165,7 @@ func newClient(t testing.TB, reg prometheus.Registerer, routes ...Route) *Client
 	return c
 }
 
-// testCall returns a call that sends a one-time code on the route "main".
+// testCall returns an API call that sends a one-time code on the route "main".
 func testCall() provider.Call {
 	return provider.Call{
 		OutID: "sb-1-77", Route: "main", Template: "SMS_100000001",
@@ -173,7 +173,7 @@ func testCall() provider.Call {
 	}
 }
 
-// send makes a call and checks the invariants of its Answer.
+// send makes an API call and checks the invariants of the Answer.
 func send(t *testing.T, c *Client, call provider.Call) provider.Answer {
 	t.Helper()
 	a := c.Send(context.Background(), call)

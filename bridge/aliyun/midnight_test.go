@@ -12,15 +12,18 @@ import (
 	"smppbridge/store"
 )
 
-// Find must locate a message that was sent near midnight (UTC+8). The API may list it under the
-// day before or after the node's own date, and on any result page.
+// Client.Find must locate a message that was sent near midnight (UTC+8). The API lists messages
+// by day, and its date can differ from the node's date by one day. The message can also be on
+// any result page.
 func TestFindAroundMidnight(t *testing.T) {
 	midnight := time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC) // midnight at UTC+8
 	const lag = 30 * time.Second
 	tests := []struct {
-		name         string
-		begun, calls time.Duration // when the node began the call and when the API executed it, relative to midnight
-		others       int           // number of later messages to the phone on the same day
+		name string
+		// The node begins the API call at "begun", and the API executes the call at "calls".
+		// Both times are relative to midnight.
+		begun, calls time.Duration
+		others       int // number of later messages to the phone on the same day
 	}{
 		{"begun before midnight, executed after midnight", -2 * time.Second, time.Second, 0},
 		{"only the local clock is past midnight", time.Second, -2 * time.Second, 0},

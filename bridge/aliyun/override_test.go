@@ -18,8 +18,8 @@ func newTable(t *testing.T, over map[string]Outcome) *Table {
 	return table
 }
 
-// A policy can override how an error code is handled. The override takes effect immediately,
-// and omitted fields keep their built-in values.
+// A policy can override how an error code is handled. The override takes effect immediately.
+// Fields that the override omits keep their built-in values.
 func TestOutcomesOfThePolicy(t *testing.T) {
 	table := newTable(t, map[string]Outcome{
 		"isv.MOBILE_NUMBER_ILLEGAL": {Err: "0A1", Stat: "UNDELIV"},
@@ -45,7 +45,9 @@ func TestOutcomesOfThePolicy(t *testing.T) {
 		{200, "isv.AMOUNT_NOT_ENOUGH", rejected, "", "045", store.EndRejected, false},
 		{200, "isp.ANY", retry, "isp.", "021", 0, false},
 		{200, "isp.OTHER.ANY", rejected, "isp.OTHER.", "072", store.EndUndeliverable, false},
-		{200, "isp.SYSTEM_ERROR", uncertain, "", "021", 0, false}, // The built-in entry for this exact code takes priority over the override for the prefix "isp.".
+		// This error code has its own built-in entry, so the override for the prefix "isp."
+		// does not apply.
+		{200, "isp.SYSTEM_ERROR", uncertain, "", "021", 0, false},
 		{400, "SomethingNew", retry, "", "199", 0, false},
 		{500, "isp.ANY", uncertain, "isp.", "021", 0, false}, // HTTP 5xx always gives OutcomeUncertain, despite the override.
 	} {
@@ -80,8 +82,8 @@ func TestOutcomesOfThePolicy(t *testing.T) {
 }
 
 // Some errors concern only one recipient of a batch, so the other messages may have been sent.
-// An override must not apply such an error to the whole batch. Otherwise the retry could send
-// duplicates.
+// Retrying the whole batch could then send duplicates. An override must therefore never set
+// Answer.Whole for such an error.
 func TestPolicyKeepsTheScope(t *testing.T) {
 	table := newTable(t, map[string]Outcome{
 		"isv.MOBILE_NUMBER_ILLEGAL": {Class: "retry"}, "isv.NEW": {Class: "retry"}, "isv.PLACE": {Class: "account"},
@@ -115,8 +117,8 @@ func TestBadOutcomes(t *testing.T) {
 	}
 }
 
-// Table.Lines lists each code once, with the policy's codes first. Passing the result to
-// NewTable produces an equivalent table.
+// Table.Lines lists each error code once, starting with the overridden codes. Passing the lines
+// to NewTable produces an equivalent table.
 func TestLines(t *testing.T) {
 	table := newTable(t, map[string]Outcome{"isv.NEW": {Class: "retry"}, "isp.": {Class: "retry"}, "isv.CODE_ERROR": {Err: "0C0"}})
 	seen := map[string]Line{}

@@ -63,8 +63,8 @@ func TestPushIncoming(t *testing.T) {
 	}
 }
 
-// The handler must not respond with HTTP 200 until the messages are stored, because Alibaba
-// Cloud does not retry after a 200.
+// Alibaba Cloud does not repeat a push that got HTTP 200. So the handler must store the
+// messages before it responds with 200.
 func TestPushIncomingRefused(t *testing.T) {
 	const good = `[{"phone_number":"13800001111","dest_code":"1069","content":"x"}]`
 	tests := []struct {

@@ -65,7 +65,9 @@ func TestMeaning(t *testing.T) {
 		{"", no, store.EndUndeliverable, "199"},
 		{"", unsaid, store.EndUndeliverable, "199"},
 		{"OK", yes, store.EndDelivered, "000"},
-		{"timeout", no, store.EndUndeliverable, "199"}, // The bridge uses this code internally. In a report, it is an unknown code.
+		// "timeout" is one of the bridge's own error codes. It has no special meaning in a
+		// delivery report.
+		{"timeout", no, store.EndUndeliverable, "199"},
 	}
 	covered := map[string]bool{}
 	for _, tt := range tests {

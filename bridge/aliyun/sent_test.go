@@ -14,13 +14,15 @@ import (
 // Client.Sent reads every result page for the requested days. It skips days that the API no
 // longer stores.
 func TestSentLists(t *testing.T) {
-	now := time.Date(2026, 3, 6, 0, 3, 0, 0, beijing) // Just after midnight, a search for today's messages also reads the previous day.
+	// Just after midnight, a search for today's messages also reads the previous day.
+	now := time.Date(2026, 3, 6, 0, 3, 0, 0, beijing)
 	many := make([]string, 51)
 	for i := range many {
 		many[i] = detailRow(fmt.Sprintf("sb-1-%d", i), 1, "")
 	}
 	days := map[string][]string{
-		"20260304": {detailRow("sb-1-a", 3, "DELIVERED")}, // the row's SendDate is still 5 March, because detailRow uses a fixed date
+		// detailRow always sets SendDate to 5 March, even for this row of 4 March.
+		"20260304": {detailRow("sb-1-a", 3, "DELIVERED")},
 		"20260305": many,
 		"20260306": {strings.ReplaceAll(detailRow("sb-1-b", 2, "MOBILE_NOT_ON_SERVICE"), "2026-03-05 00:00:06", "")},
 	}
@@ -61,8 +63,8 @@ func TestSentLists(t *testing.T) {
 	}
 }
 
-// Client.Sent must fail if the list is incomplete. Otherwise the caller would consider the
-// missing messages unsent, and would send them again.
+// Client.Sent must fail if the API returns an incomplete list of sent messages. Otherwise the
+// caller would send the missing messages again.
 func TestSentFailures(t *testing.T) {
 	for name, body := range map[string]string{
 		"fewer rows than TotalCount": `{"TotalCount":2,"SmsSendDetailDTOs":{"SmsSendDetailDTO":[]},"Code":"OK"}`,

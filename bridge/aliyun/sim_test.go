@@ -16,7 +16,7 @@ import (
 	"smppbridge/store"
 )
 
-// startSim runs a simulator until the test ends, and returns it with a Client.
+// startSim runs a simulator until the test ends. It returns the simulator and a Client for it.
 func startSim(t *testing.T, change func(*aliyunsim.Config), rpcV1 bool) (*aliyunsim.Server, *aliyun.Client) {
 	t.Helper()
 	cfg := aliyunsim.DevConfig()
@@ -55,7 +55,7 @@ func startSim(t *testing.T, change func(*aliyunsim.Config), rpcV1 bool) (*aliyun
 	return sim, client
 }
 
-// simCall returns a call that the simulator accepts.
+// simCall returns an API call that the simulator accepts.
 func simCall(n int) provider.Call {
 	return provider.Call{
 		OutID: fmt.Sprintf("sb-1-%d", n), Route: "main", Template: "SMS_100000003",
@@ -63,8 +63,8 @@ func simCall(n int) provider.Call {
 	}
 }
 
-// After a call with an unknown outcome, Find tells whether the simulator executed the call. The
-// test covers both signature algorithms.
+// When the outcome of an API call is unknown, Client.Find tells whether the simulator executed
+// the call. The test covers both algorithms for signing requests.
 func TestUncertainIsResolved(t *testing.T) {
 	tests := []struct {
 		fault    aliyunsim.FaultKind
@@ -102,7 +102,7 @@ func TestUncertainIsResolved(t *testing.T) {
 }
 
 // The simulator records one message for each recipient of a batch, all with the same BizId.
-// Find locates each message, even if the response to the batch was lost.
+// Client.Find locates each message, even if the response to the batch was lost.
 func TestBatchIsResolved(t *testing.T) {
 	sim, client := startSim(t, nil, false)
 	call := simCall(1)
@@ -170,8 +170,8 @@ func TestRetriedIsNotExecuted(t *testing.T) {
 	}
 }
 
-// A message is retried later if its phone number has reached a rate limit. It is rejected if
-// its template is unknown. A wrong access key is reported as an account error.
+// A rate limit on the phone number leads to a later retry. An unknown template leads to a
+// rejection. A wrong access key is reported as a problem with the cloud account.
 func TestSimulatorRefusals(t *testing.T) {
 	_, client := startSim(t, nil, false)
 	otp := func(n int) provider.Call {
@@ -179,9 +179,8 @@ func TestSimulatorRefusals(t *testing.T) {
 		c.Template, c.Recipients[0].Params = "SMS_100000001", `{"code":"482913"}`
 		return c
 	}
-	// The simulator allows one one-time code per phone number and calendar minute. Even if the
-	// minute changes during the loop, two of the three calls share a minute. So at least one
-	// call is refused.
+	// The simulator allows a single one-time code per phone number in each calendar minute. The
+	// minute may change during the loop, so it takes three API calls to be sure of a refusal.
 	var refused provider.Answer
 	for i := range 3 {
 		if a := client.Send(context.Background(), otp(i)); a.Kind == store.OutcomeRetry {
@@ -202,7 +201,7 @@ func TestSimulatorRefusals(t *testing.T) {
 	}
 }
 
-// reports is a channel that receives the delivery reports from PushHandler.
+// The channel type "reports" receives delivery reports from PushHandler.
 type reports chan []provider.IncomingReport
 
 func (r reports) Report(ctx context.Context, batch []provider.IncomingReport) error {
@@ -237,7 +236,9 @@ func TestSimulatorReports(t *testing.T) {
 	t.Cleanup(hook.Close)
 	_, client := startSim(t, func(c *aliyunsim.Config) {
 		c.ReportURL = hook.URL + "/callback/" + secret + "/smsreport"
-		c.SkipURLCheck = true // Otherwise the simulator would probe ReportURL first, and the probe would use up the single 503 response.
+		// Skip the simulator's probe of ReportURL. The probe would use up the single 503
+		// response.
+		c.SkipURLCheck = true
 		c.Reports.Retries = []time.Duration{time.Millisecond}
 		c.Outcomes = map[string]aliyunsim.Outcome{"2222": {ErrCode: "MOBILE_NOT_ON_SERVICE"}}
 	}, false)

@@ -14,7 +14,9 @@ import (
 
 func TestFailuresByDay(t *testing.T) {
 	for _, tt := range []struct {
-		hours []int64 // failure times in hours since the Unix epoch; hour 16 is midnight in UTC+8
+		// Each failure time is given in hours since the Unix epoch. Hour 16 is midnight in
+		// UTC+8.
+		hours []int64
 		now   int64
 		want  bool
 	}{

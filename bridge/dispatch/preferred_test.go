@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// preferCentre is a PreferFunc that selects the route "api" for every fifth message, and the
-// route to the SMSC for the others.
+// preferCentre is a PreferFunc. It selects the route "api" for every fifth message. For all
+// other messages, it selects the SMSC route.
 func preferCentre(routes policy.RouteChoice, _ *policy.Template, n store.Number, _ string) *policy.Route {
 	for r := range routes.All() {
 		if (r.Name == "api") == (n%5 == 1) {

@@ -19,7 +19,7 @@ import (
 )
 
 // rigPolicy is the default policy of these tests. The routes a1 and a2 share one Alibaba Cloud
-// account, and b1 has another. Each ESME account uses different routes.
+// account. Route b1 uses a second cloud account. Each ESME account uses different routes.
 const rigPolicy = `
 signatures: [测试]
 classes:
@@ -46,13 +46,13 @@ accounts:
 const testHash = "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0"
 
 // A rig is a test fixture that dispatches messages from a real store. The dispatcher works in
-// rounds, and each round plans the API calls for the due messages. Here the test starts each
-// round itself. The fake SMS API accepts every call.
+// rounds. Each round plans the API calls for the messages that are due. With a rig, the test
+// must start each round explicitly. The fake SMS API accepts every call.
 type rig struct {
 	*leadership
 	t       testing.TB
 	cluster *statetest.Cluster
-	seq     uint64 // sequence number of the last Accept
+	seq     uint64 // sequence number of the last Accept command
 
 	mu   sync.Mutex
 	sent []provider.Call // guarded by mu
@@ -114,7 +114,8 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
-// accept accepts n messages in one command. Their phone numbers end in 0 to n-1.
+// accept stores n messages with one Accept command. Message i goes to a phone number that ends
+// in i.
 func (r *rig) accept(account, text string, n int) []store.Number {
 	r.t.Helper()
 	messages := make([]store.Submission, n)
@@ -124,14 +125,14 @@ func (r *rig) accept(account, text string, n int) []store.Number {
 	return r.commit(messages)
 }
 
-// acceptTo accepts one message.
+// acceptTo stores one message for the given phone.
 func (r *rig) acceptTo(account, text string, phone int) store.Number {
 	r.t.Helper()
 	return r.commit([]store.Submission{r.submission(account, text, phone)})[0]
 }
 
-// submission builds a message from a submit_sm. The message counts against no limits, because
-// the test accounts have none.
+// submission builds a message from a submit_sm. The test accounts have no limits, so the
+// message is not charged to any limit.
 func (r *rig) submission(account, text string, phone int) store.Submission {
 	r.t.Helper()
 	octets, err := smpp.EncodeText(smpp.DataCodingUCS2, smpp.AlphabetGSM7, text)
@@ -172,7 +173,7 @@ func (r *rig) status(n store.Number) store.Status {
 	return st
 }
 
-// setRunning sets the number of calls in flight on a route.
+// setRunning sets the number of API calls in flight on a route.
 func (r *rig) setRunning(route string, calls int) {
 	r.routes.mu.Lock()
 	defer r.routes.mu.Unlock()
@@ -188,7 +189,7 @@ func (r *rig) trip(route string) *circuit {
 	return c
 }
 
-// planRound plans a round but does not start its calls.
+// planRound plans a round but does not start the API calls.
 func (r *rig) planRound(free int) *roundPlan {
 	r.t.Helper()
 	dr := r.newPlan(free)

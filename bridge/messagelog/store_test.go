@@ -23,11 +23,12 @@ func newLog(t testing.TB) *Log {
 	return New(Options{MessageLog: cfg, Log: slog.New(slog.DiscardHandler)})
 }
 
-// wantField flushes the log, and checks one field of all lines.
+// wantField flushes the message log and checks the given JSON field in every line.
 func wantField(t *testing.T, l *Log, field string, want ...string) {
 	t.Helper()
 	l.flush()
-	b, _ := os.ReadFile(l.file.path) // The error is ignored, because the file is created only with its first line.
+	// The file does not exist until the first line is written, so a read error is ignored.
+	b, _ := os.ReadFile(l.file.path)
 	var got []string
 	for line := range bytes.Lines(b) {
 		var fields map[string]any
@@ -41,8 +42,8 @@ func wantField(t *testing.T, l *Log, field string, want ...string) {
 	}
 }
 
-// A rig holds the store and the message log of node n1, which is the Raft leader. The rig keeps
-// the Raft entries that it applies, so that tests can replay them on other nodes.
+// A rig holds the store and the message log of the Raft leader n1. The rig records the applied
+// Raft entries, so tests can replay them on other nodes.
 type rig struct {
 	t       testing.TB
 	store   *store.Store
@@ -59,8 +60,8 @@ func newRig(t testing.TB) *rig {
 	return r
 }
 
-// replay creates a store and a message log for a node with the given start time, and applies
-// all recorded Raft entries to the store.
+// replay simulates a node that started at the given time. It creates a store and a message log,
+// and then applies all recorded Raft entries.
 func (r *rig) replay(node string, started int64) (*store.Store, *Log) {
 	s, l := statetest.OpenStore(r.t), newLog(r.t)
 	r.t.Cleanup(func() { s.Close() })
@@ -104,8 +105,8 @@ func (r *rig) cancel(items []store.DueItem) {
 	}
 }
 
-// send records one message in the store as accepted and sent. It returns the command that
-// reports the delivery, but does not apply that command.
+// send records one message in the store as accepted and sent. It returns a command with the
+// message's delivery report, for the caller to apply.
 func (r *rig) send() *store.Report {
 	r.accept(store.Message{})
 	it := r.waiting()[0]
@@ -152,7 +153,7 @@ func TestLinesHaveTheClientsMessageID(t *testing.T) {
 	part := func(ref uint16, total, seq uint8) store.Message {
 		return store.Message{Segment: store.Segment{Ref: ref, Total: total, Seq: seq}, Expires: t0 + 60_000}
 	}
-	r.accept(part(1, 2, 1), part(1, 2, 2))                  // messages 1 and 2 are parts that are joined into message 3
+	r.accept(part(1, 2, 1), part(1, 2, 2))                  // parts 1 and 2, joined into message 3
 	r.accept(store.Message{}, store.Message{Grouped: true}) // messages 4 and 5 come from one submit_multi
 	r.accept(part(2, 3, 1), part(2, 3, 2))                  // messages 6 and 7 are parts of an incomplete long message
 	r.cancel(r.waiting())

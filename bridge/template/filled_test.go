@@ -9,8 +9,8 @@ import (
 	"golang.org/x/text/encoding/traditionalchinese"
 )
 
-// Text and Characters get the values of the variables as JSON. Escape sequences in that JSON
-// must not affect the resulting text or its length.
+// The methods Text and Characters take the template's variables as JSON. Both must treat a JSON
+// escape sequence as the character that it stands for.
 func TestFilledTemplate(t *testing.T) {
 	s := mustSet(t, []Template{{"A", "甲${a}乙${b}", map[string]VarRule{"a": {Kind: Free}, "b": {Kind: Free}}}, {"B", "无变量", nil}})
 	for _, value := range []string{"1", "中文", `"quoted" \ and	tab`, "é🙂𠀀", strings.Repeat("长", 500), "\x01\x1f", `\u0041`} {

@@ -22,9 +22,8 @@ func (r *recordingTransport) RoundTrip(req *http.Request) (*http.Response, error
 	return http.DefaultTransport.RoundTrip(req)
 }
 
-// This package and Tencent's official SDK must build identical signed requests. The SDK sends
-// its requests to the simulator, which shows that the simulator accepts correctly signed
-// requests.
+// This package and Tencent's official SDK must build identical signed requests. In addition,
+// the simulator must accept the SDK's requests.
 func TestRequestsEqualThoseOfTheSDK(t *testing.T) {
 	r := newRig(t, func(c *tencentsim.Config) { c.Now = time.Now })
 	route := r.Client.route("r")
@@ -41,7 +40,9 @@ func TestRequestsEqualThoseOfTheSDK(t *testing.T) {
 
 		unix, err := strconv.ParseInt(sdk.last.Header.Get("X-TC-Timestamp"), 10, 64)
 		check(t, err)
-		otherDate := time.FixedZone("", 24*3600) // In this zone the date is always a day ahead, but the signature must use the date in UTC.
+		// The request signature must use the date in UTC. To check that, use a zone that is a
+		// whole day ahead.
+		otherDate := time.FixedZone("", 24*3600)
 		ours, err := route.signedRequest(request{action: "SendSms", params: params}, key{"sim-key", "sim-secret", token}, time.Unix(unix, 0).In(otherDate))
 		check(t, err)
 		sdk.last.Header.Del("X-TC-RequestClient")

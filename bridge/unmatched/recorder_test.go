@@ -167,7 +167,7 @@ func TestSampleIsEvenOverTimeAndNodes(t *testing.T) {
 	}
 	for tenth := range 10 {
 		if got := strings.Count(strings.Join(texts, ""), fmt.Sprint(tenth)); got < 1800 || got > 2200 {
-			t.Errorf("number of sampled texts from message group %d = %d, want about 2000", tenth, got)
+			t.Errorf("message group %d has %d texts in the sample, want about 2000", tenth, got)
 		}
 	}
 }

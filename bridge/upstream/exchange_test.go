@@ -7,7 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// An unbind_resp with a submit's sequence_number is ignored. The submit still gets its real response.
+// The SMSC sends an unbind_resp with the sequence_number of a pending submit_sm. The client
+// must ignore that PDU and wait for the real response.
 func TestUnbindRespDoesNotAnswerASubmit(t *testing.T) {
 	for _, refusal := range []smpp.PDU{new(smpp.SubmitSMResp), new(smpp.GenericNack)} {
 		inRig(t, func(t *testing.T, r *rig) {

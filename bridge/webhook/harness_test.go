@@ -34,7 +34,8 @@ accounts:
 const (
 	rigHash = "$argon2id$v=19$m=8192,t=1,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 	webURL  = "http://127.0.0.1/web"
-	silent  = 0 // used in place of an HTTP status; the test server then sends no response
+	// silent is a pseudo HTTP status. It tells the test server not to respond.
+	silent = 0
 )
 
 // A post is a webhook request that the test's HTTP server has received.
@@ -50,7 +51,8 @@ func (p post) verifies(key accountkey.Key) bool {
 	return err == nil && w.Verify([]byte(p.body), p.header) == nil
 }
 
-// A rig runs a Poster in fake time, with a real store and an HTTP server on in-memory connections.
+// A rig is a test fixture that runs a Poster in fake time. The store is real, and the HTTP
+// server uses in-memory connections.
 type rig struct {
 	*Poster
 	t     *testing.T
@@ -114,8 +116,8 @@ func (r *rig) receiver(status func(post) int) http.HandlerFunc {
 	}
 }
 
-// The method "after" advances fake time by d. It returns the requests that have arrived since
-// it was last called.
+// The method "after" advances fake time by d. It returns the recorded requests and clears the
+// list.
 func (r *rig) after(d time.Duration) (posts []post) {
 	time.Sleep(d)
 	synctest.Wait()

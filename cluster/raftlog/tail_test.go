@@ -19,9 +19,9 @@ func commandsAt(from, to uint64) (es []*raft.Log) {
 	return es
 }
 
-// The tail holds Raft log entries until they are on disk. Added entries can be read at once,
-// but tail.await blocks until they are written. Entries that arrive during a write form the
-// next batch.
+// The tail keeps new Raft log entries in memory until they are on disk. A new entry can be read
+// at once, but tail.await blocks until the entry is on disk. Entries that arrive during one
+// disk write are batched into the next write.
 func TestTail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		writes, goOn := make(chan []*raft.Log, 1), make(chan error)
@@ -62,7 +62,7 @@ func TestTail(t *testing.T) {
 				all = append(all, <-ended)
 			}
 			if slices.Sort(all); !slices.Equal(all, indexes) {
-				t.Errorf("%s: indexes whose wait has ended = %d, want %d", what, all, indexes)
+				t.Errorf("%s: the waits for indexes %d have ended, want %d", what, all, indexes)
 			}
 		}
 		want("during the first write", 4)
@@ -75,7 +75,8 @@ func TestTail(t *testing.T) {
 		if rest := <-writes; len(rest) != 3 || rest[0].Index != 7 {
 			t.Errorf("entries in the second write = %d, want 3 starting at index 7", len(rest))
 		}
-		tl.add(commandsAt(10, 10)) // The running call of tl.settle began before entry 10 was added, so it must not wait for that entry.
+		// tl.settle is already running, so it must not wait for this new entry.
+		tl.add(commandsAt(10, 10))
 		goOn <- nil
 		want("during the third write", 4, 6, 7, 9)
 		<-writes
@@ -119,8 +120,8 @@ func TestTailThatCannotBeWritten(t *testing.T) {
 	})
 }
 
-// StoreLogs may return before the disk write only for command entries on the leader. In all
-// other cases, it must wait until the whole log is on disk.
+// StoreLogs normally waits until the whole log is on disk. It may return earlier only when the
+// leader stores command entries.
 func TestOnlyALeadersCommandsAreWrittenLate(t *testing.T) {
 	hold, held := make(chan struct{}), make(chan struct{}, 1)
 	sends := false
@@ -149,8 +150,8 @@ func TestOnlyALeadersCommandsAreWrittenLate(t *testing.T) {
 		}
 	}()
 	limit := time.After(waitTimeout)
-	// late runs a log operation while disk writes are blocked. If want is true, the operation
-	// must return anyway. Otherwise it must wait for the write.
+	// The helper "late" runs a log operation while disk writes are blocked. If want is true,
+	// the operation must return anyway. Otherwise the operation must wait for the write.
 	late := func(what string, want bool, do func() error) {
 		t.Helper()
 		done := make(chan error, 1)

@@ -17,7 +17,7 @@ func TestClientFaultsAreFound(t *testing.T) {
 	tests := []struct {
 		name   string
 		change func(*record, *[]string)
-		want   string // substring of the expected error; empty means no error
+		want   string // substring of the expected error, or "" for no error
 	}{
 		{"valid", func(*record, *[]string) {}, ""},
 		{"no answer", func(rec *record, _ *[]string) { rec.events = nil }, "no submit_sm_resp"},
@@ -62,11 +62,11 @@ func TestRefusedIsRefused(t *testing.T) {
 		t.Errorf("a correct refusal fails the check: %v", err)
 	}
 	if err := rec.checkMessage(refused, []string{"hello"}); err == nil {
-		t.Error("checkMessage = nil for a refused message that was sent, want an error")
+		t.Error("checkMessage returned no error although a refused message was sent")
 	}
 	rec.events[3].Status = statusOK
 	if err := rec.checkMessage(refused, nil); err == nil {
-		t.Error("checkMessage = nil for an invalid message that was accepted, want an error")
+		t.Error("checkMessage returned no error although an invalid message was accepted")
 	}
 }
 
@@ -79,8 +79,8 @@ func TestVerdict(t *testing.T) {
 	}
 }
 
-// Each test message needs its own name and phone number. A client's list of skipped messages
-// may name only messages that exist.
+// Each test message needs its own name and phone number. A client can skip messages by name,
+// and those names must exist.
 func TestMessagesAreTold(t *testing.T) {
 	names := map[string]bool{}
 	for _, m := range messages() {
@@ -105,8 +105,8 @@ func TestMessagesAreTold(t *testing.T) {
 	}
 }
 
-// checkOperation must report an operation, such as query_sm, whose response is missing, is an
-// error, or has wrong fields.
+// checkOperation checks the response to an operation such as query_sm. It must detect a missing
+// response, an error status and wrong fields.
 func TestOperationFaultsAreFound(t *testing.T) {
 	query, data := operations()[0], operations()[7]
 	good := event{Event: eventOperation, Name: query.name, ID: "000000000a", State: stateDelivered, Text: "final"}
@@ -114,7 +114,7 @@ func TestOperationFaultsAreFound(t *testing.T) {
 		name   string
 		op     operation
 		change func(*event)
-		want   string // substring of the expected error; empty means no error
+		want   string // substring of the expected error, or "" for no error
 	}{
 		{"valid", query, func(*event) {}, ""},
 		{"not answered", data, func(*event) {}, "not answered"},

@@ -25,7 +25,8 @@ func (c *settableClock) now() time.Time      { return time.Now().Add(time.Durati
 func (c *settableClock) option(o *options)   { o.Now = c.now }
 
 // A datedAPI wraps the SMS API simulator and sets the HTTP Date header from an adjustable
-// clock. Nodes check their own clocks against that header. A datedAPI can also delay a call.
+// clock. Nodes check their own clocks against that header. A datedAPI can also delay a SendSms
+// request.
 type datedAPI struct {
 	settableClock
 	sim  *aliyunsim.Server
@@ -88,9 +89,9 @@ func scheduledIn(d time.Duration) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(d)) }
 }
 
-// checkClockJump creates four messages: one final, one scheduled, one in flight and one
-// waiting. Then it makes the clock jump and checks that no message is affected. The node s must
-// be the leader at the start.
+// checkClockJump checks that a clock jump affects no message. Before the jump, it creates four
+// messages: one final, one scheduled, one in flight and one waiting. Node s must initially be
+// the leader.
 func checkClockJump(s *system, api *datedAPI, clock *settableClock, leap time.Duration) {
 	c := s.bind("test", smpp.Transmitter)
 	ids := map[string]string{}
@@ -132,8 +133,8 @@ func TestClockLeapOnOneNode(t *testing.T) {
 	}
 }
 
-// The clocks of one, two or all three nodes jump. If any node still has a correct clock, such a
-// node must become the leader.
+// The clocks of one, two or all three nodes jump. Unless all three clocks are wrong, a node
+// with a correct clock must become the leader.
 func TestClockLeapOnThreeNodes(t *testing.T) {
 	t.Parallel()
 	for wrong, leap := range map[int]time.Duration{1: -tenYears, 2: 8 * time.Hour, 3: tenYears} {
@@ -151,9 +152,9 @@ func TestClockLeapOnThreeNodes(t *testing.T) {
 	}
 }
 
-// A node with a clock far ahead writes a future time into its store. HoldVersion makes it write
-// the data as the first release did. After a restart with a correct clock and without
-// HoldVersion, the node must correct the stored time.
+// A node's clock is far ahead, so the node writes a future time into its store. The option
+// HoldVersion keeps the store in the format of the first release. The test then restarts the
+// node with a correct clock and without HoldVersion. The node must correct the stored time.
 func TestClockOfTheStateRecovers(t *testing.T) {
 	t.Parallel()
 	for _, lead := range []time.Duration{8 * time.Hour, tenYears} {
@@ -215,8 +216,8 @@ func TestClockIsPutBackWhileRunning(t *testing.T) {
 	}
 }
 
-// When a suspended machine wakes up, its clock jumps to the correct time. The node accepts this
-// jump, and does not send a message that has expired in the meantime.
+// When a suspended machine wakes up, its clock jumps to the correct time. The node must accept
+// this jump. It must not send a message that expired while the machine was suspended.
 func TestClockOfASuspendedMachine(t *testing.T) {
 	t.Parallel()
 	api := newDatedAPI(t)

@@ -82,8 +82,8 @@ func loadConsolePage(b *testing.B, handler http.Handler, path string) {
 	serveLocally(b, handler, httptest.NewRequest(http.MethodGet, path, nil), http.StatusOK)
 }
 
-// clearConsoleCache empties the console's query cache. The console clears its cache after every
-// action, so this function performs a harmless action: resuming an account that is not paused.
+// clearConsoleCache empties the console's query cache. Every operator action clears that cache.
+// This function uses a harmless action: it resumes an account that is not paused.
 func clearConsoleCache(b *testing.B, handler http.Handler) {
 	r := httptest.NewRequest(http.MethodPost, "/resume", strings.NewReader("kind=account&name=shop0"))
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
@@ -158,8 +158,8 @@ func consoleBenchPolicy(endpoint string, hash []byte) []byte {
 	return []byte(doc.String())
 }
 
-// generateJournal fills a journal with messages whose timestamps are evenly spaced up to the
-// current time. It returns the paths of the journal's files, one for each day.
+// generateJournal fills a journal with messages. Their timestamps are evenly spaced and end at
+// the current time. The result lists the journal's files, one for each day.
 func generateJournal(b *testing.B, dir string) (files []string) {
 	const week, batchSize = 7 * 24 * time.Hour, 10_000
 	j, err := journal.Open(journal.Config{Dir: dir})

@@ -22,8 +22,8 @@ import (
 // fakeSTS.
 var stsSession = aliyunsim.Key{ID: "STS.sms-role", Secret: simSecret, SecurityToken: "a-security-token"}
 
-// assumedRole is a node configuration that gets temporary credentials from the AssumeRole API.
-// It authenticates with an AccessKey from a file.
+// assumedRole configures a node to get temporary credentials from the AssumeRole API. The node
+// signs that request with an AccessKey from a file.
 const assumedRole = `
 callback: {listen: ""}
 credentials:
@@ -62,8 +62,8 @@ func loadCredentials(t *testing.T, config string) map[string]configs.Credential 
 	return cfg.Credentials
 }
 
-// A node must start and accept messages even while STS is down. It must send the messages once
-// STS issues credentials, and must not log those credentials.
+// A node must start and accept messages even while STS is down. Once STS issues credentials,
+// the node must send the messages. The credentials must not appear in the log.
 func TestStartsWithoutSTS(t *testing.T) {
 	t.Parallel()
 	cfg := aliyunsim.DevConfig()
@@ -89,7 +89,7 @@ func TestStartsWithoutSTS(t *testing.T) {
 	id := c.mustSubmit(phone, "without keys")
 	s.eventually("the node retries the STS request", func() bool { return sts.asked.Load() >= 2 })
 	if n := s.smsCount(phone); n != 0 {
-		t.Errorf("SMS sent without credentials = %d, want 0", n)
+		t.Errorf("%d SMS were sent without credentials, want 0", n)
 	}
 	sts.available.Store(true)
 	s.eventually("the message is sent", func() bool { return s.smsCount(phone) > 0 })
@@ -106,8 +106,8 @@ func TestStartsWithoutSTS(t *testing.T) {
 	}
 }
 
-// Every kind of credential source can be configured. If a source is invalid, the error names
-// its configuration key.
+// Every kind of credential source can be configured. The error for an invalid source names the
+// setting, such as "credentials.default".
 func TestCredentialSources(t *testing.T) {
 	for _, name := range []string{
 		"ALIBABA_CLOUD_ACCESS_KEY_ID", "ALIBABA_CLOUD_ACCESS_KEY_SECRET", "ALIBABA_CLOUD_ROLE_ARN", "ALIBABA_CLOUD_OIDC_PROVIDER_ARN",

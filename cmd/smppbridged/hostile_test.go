@@ -70,7 +70,8 @@ credentials: {default: {source: file, file: DIR/key}}
 log: {level: LEVEL, format: text}
 `
 
-// A hostileGroup holds similar cases and their memory limit.
+// A hostileGroup is a list of similar attacks, and the memory growth allowed during these
+// attacks.
 type hostileGroup struct {
 	name  string
 	cases []hostileCase
@@ -83,8 +84,8 @@ type hostileCase struct {
 	run  func(t *testing.T, h *attackTarget)
 }
 
-// together runs cases concurrently. This saves time for cases that only wait for a timeout in
-// the node.
+// The helper "together" runs cases concurrently. This saves time for cases that mostly wait for
+// one of the node's timeouts.
 func together(name string, cases ...hostileCase) hostileCase {
 	return hostileCase{name, func(t *testing.T, h *attackTarget) {
 		var running sync.WaitGroup
@@ -97,20 +98,22 @@ func together(name string, cases ...hostileCase) hostileCase {
 
 // These are the limits for the healthy session's latency and for the node's resources.
 const (
-	maxP99Latency  = 100 * time.Millisecond // maximum 99th percentile of the submit latency, if -judge is set
-	maxLatency     = 10 * time.Second       // maximum latency of any submit; extended on a busy machine
-	minSamples     = 150                    // minimum number of submits by the healthy session during each group of cases
-	idleGoroutines = 90                     // allowed growth of the goroutine count, which covers idle HTTP connections between the node and the simulator
-	maxHeapGrowth  = 48.0                   // maximum memory growth over the whole test, in MiB
+	maxP99Latency = 100 * time.Millisecond // 99th percentile of submit latency (checked only with -judge)
+	maxLatency    = 10 * time.Second       // latency of any submit (raised on a busy machine)
+	minSamples    = 150                    // submits by the healthy session per group of cases
+	// The goroutine count may grow by this much, because the node keeps idle HTTP connections
+	// to the simulator.
+	idleGoroutines = 90
+	maxHeapGrowth  = 48.0 // maximum memory growth over the whole test, in MiB
 )
 
-// The -judge flag enables the strict limits for latency and memory. The node meets them only on
-// an otherwise idle machine.
+// The -judge flag enables the strict limits for latency and memory. The node meets these limits
+// only on an otherwise idle machine.
 var judge = flag.Bool("judge", false, "TestHostile: enforce a 99th percentile of 100 ms and the strict memory limits; needs an idle machine")
 
-// TestHostile attacks the daemon over real TCP and TLS while a healthy ESME submits 100
-// messages a second. That ESME must get all responses and receipts. The node's memory must stay
-// bounded, and its log must contain no private data.
+// TestHostile attacks the daemon over real TCP and TLS connections. Meanwhile, a healthy ESME
+// submits 100 messages a second and must get all responses and receipts. The node's memory must
+// stay bounded, and the log must contain no private data.
 func TestHostile(t *testing.T) {
 	if !*judge {
 		t.Parallel()
@@ -175,7 +178,8 @@ func memoryLimit(mib float64) float64 {
 	return 2 * mib
 }
 
-// runGroup runs a group's cases and checks the healthy session's latency and the node's memory.
+// runGroup runs a group's cases. It then checks the healthy session's latency and the node's
+// memory.
 func (h *attackTarget) runGroup(t *testing.T, g *hostileGroup, base usage) {
 	from := h.healthy.count()
 	h.machine.take()
@@ -231,7 +235,7 @@ func (h *attackTarget) baselineLatency(t *testing.T) time.Duration {
 type attackTarget struct {
 	daemon               *exec.Cmd
 	addr, tls, http, dir string
-	config               string // node configuration; LEVEL is a placeholder for the log level
+	config               string // node configuration, with LEVEL in place of the log level
 	logs                 *logBuffer
 	healthy              *healthyESME
 	machine              *delayMonitor

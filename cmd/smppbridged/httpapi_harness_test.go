@@ -14,8 +14,9 @@ import (
 	"smppbridge/bridge/httpapi/openapitest"
 )
 
-// The tests in httpapi_*_test.go call the HTTP API of running nodes like a real application.
-// They declare their own response types, so that a change of the JSON format makes them fail.
+// The tests in httpapi_*_test.go act as an application that calls the HTTP API of running
+// nodes. The tests declare their own response types, so they detect any change of the JSON
+// format.
 
 const (
 	smsSend     = "/api/sms/send"
@@ -42,9 +43,10 @@ func devAccounts(t *testing.T, more ...string) func(*options) {
 
 // An application calls the HTTP API of one node.
 type application struct {
-	t                 *testing.T
-	node              *system
-	account, password string // If account is empty, requests have no Authorization header.
+	t    *testing.T
+	node *system
+	// If account is empty, requests have no Authorization header.
+	account, password string
 }
 
 func newApplication(s *system, account string) application {
@@ -72,8 +74,8 @@ type smsResponse struct {
 	}
 }
 
-// call sends a request and validates the request and the response against the OpenAPI document.
-// Each header has the form "Name: value". The method is safe for concurrent use.
+// The method "call" sends an HTTP request and validates the exchange against the OpenAPI
+// document. Each header has the form "Name: value". The method is safe for concurrent use.
 func (a application) call(method, path, body string, headers ...string) smsResponse {
 	a.t.Helper()
 	r := smsResponse{t: a.t}
@@ -101,7 +103,9 @@ func (a application) call(method, path, body string, headers ...string) smsRespo
 		len(members) != 3 || members["code"] == nil || members["data"] == nil || r.Message == "" {
 		a.t.Errorf("%s %s: body = %s, error = %v; want exactly the JSON fields code, message and data", method, path, data, err)
 	}
-	if r.Code != 3 { // Code 3 means an unknown path or method, which the OpenAPI document cannot describe.
+	// Skip the validation for error code 3 (unknown path or method). The OpenAPI document
+	// cannot describe such requests.
+	if r.Code != 3 {
 		want(a.t, "OpenAPI validation error", validateExchange(body, resp, data), nil)
 	}
 	return r
@@ -109,8 +113,8 @@ func (a application) call(method, path, body string, headers ...string) smsRespo
 
 var smsValidator = sync.OnceValues(func() (*openapitest.Validator, error) { return openapitest.NewValidator(httpapi.OpenAPI) })
 
-// validateExchange validates a response against the OpenAPI document. It also validates the
-// request, if that was JSON and got status 200.
+// validateExchange validates a response against the OpenAPI document. If a JSON request got
+// status 200, the request is validated too.
 func validateExchange(request string, resp *http.Response, response []byte) error {
 	v, err := smsValidator()
 	if err != nil {
@@ -147,7 +151,7 @@ func (a application) awaitFinal(id string) (r smsResponse) {
 	return r.is(200, 0)
 }
 
-// The method "is" fails the test unless the response has the given HTTP status and API code.
+// The method "is" checks the HTTP status and the JSON field "code" of the response.
 func (r smsResponse) is(status, code int) smsResponse {
 	r.t.Helper()
 	if r.status != status || r.Code != code {
@@ -168,8 +172,7 @@ func (r smsResponse) summary() string { return fmt.Sprint(r.Data.Accepted, r.Dat
 // states formats each recipient's phone number, state and failure reason.
 func (r smsResponse) states() string { return fmt.Sprint(r.Data.Phones) }
 
-// sendConcurrently sends n identical requests in parallel. It distributes them evenly over the
-// applications.
+// sendConcurrently sends n identical requests in parallel, spread evenly over the applications.
 func sendConcurrently(n int, body string, apps ...application) []smsResponse {
 	responses := make([]smsResponse, n)
 	var wg sync.WaitGroup

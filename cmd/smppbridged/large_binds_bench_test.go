@@ -131,7 +131,7 @@ func (n largeNode) applyDocument(doc []byte) {
 	}
 }
 
-// bindAll fills conns with bound connections, 500 at a time.
+// bindAll fills conns with bound connections. It runs up to 500 binds concurrently.
 func (n largeNode) bindAll(conns []net.Conn, accounts int) {
 	listener := smpptest.NewListener()
 	go n.server.Serve(n.b.Context(), listener)

@@ -34,7 +34,8 @@ func TestLogQueueCountsLostLinesAndKeepsTheLast(t *testing.T) {
 	})
 }
 
-// The program becomes ready and stops on SIGTERM, even if it cannot write its log.
+// The daemon must become ready even if it cannot write its log. It must also still stop on
+// SIGTERM.
 func TestServiceOutlivesTheLogsReader(t *testing.T) {
 	t.Parallel()
 	program := buildDaemon(t)
@@ -63,7 +64,9 @@ func TestServiceOutlivesTheLogsReader(t *testing.T) {
 				code, _ := request(t, http.MethodGet, "http://"+addr+"/readyz", "")
 				return code == http.StatusOK
 			})
-			_ = cmd.Process.Signal(syscall.SIGTERM) // The error is ignored, because Wait reports a process that has already died.
+			// Signal fails if the process has already died. Wait reports that below, so the
+			// error is ignored here.
+			_ = cmd.Process.Signal(syscall.SIGTERM)
 			if err := cmd.Wait(); err != nil {
 				t.Errorf("the process did not exit cleanly after SIGTERM: %v", err)
 			}

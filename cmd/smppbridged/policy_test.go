@@ -21,9 +21,9 @@ func (n *node) putPolicy(ctx context.Context, doc []byte) error {
 }
 
 // The response to an API call is lost, so the node does not know whether the SMS was sent. The
-// test then moves the route to another Alibaba Cloud account, so the node cannot query the old
-// account. To avoid a duplicate, the node must report the state UNKNOWN instead of resending.
-// The next message uses the new account.
+// test then moves the route to another Alibaba Cloud account. The node can now no longer ask
+// the old account about the SMS. Resending could create a duplicate, so the node must send a
+// receipt with the state UNKNOWN. The next message uses the new account.
 func TestRouteMovedToAnotherAccount(t *testing.T) {
 	t.Parallel()
 	sim, addr := newSimulator(t)

@@ -50,7 +50,7 @@ func TestReconcileAnswers(t *testing.T) {
 		{Kind: bridge.KindAll, Ours: bridge.Counts{Sent: 4}}, {Kind: bridge.KindNotice, Ours: bridge.Counts{Sent: 3}}, {Kind: bridge.KindCode, Ours: bridge.Counts{Sent: 1}},
 	} {
 		if got := a.Kinds[i]; got.Kind != k.Kind || got.Ours.Sent != k.Ours.Sent || got.Theirs.Sent != k.Ours.Sent || got.Difference() != 0 {
-			t.Errorf("counts = %+v, want %+v for both the node and the API", got, k)
+			t.Errorf("message counts = %+v, want %+v for both the node and the provider", got, k)
 		}
 	}
 

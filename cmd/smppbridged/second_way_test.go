@@ -18,8 +18,9 @@ import (
 )
 
 // prepareSecondWay starts a message centre (SMSC) and prepares three nodes with the setting
-// second_way. If a one-time code is not reported as delivered within 3 seconds, the nodes send
-// it again through the message centre. This copy is called the second SMS.
+// "second_way: 3s". The nodes wait 3 seconds for a one-time code to be reported as delivered.
+// Without such a report, they send a copy through the message centre. This copy is called the
+// second SMS.
 func prepareSecondWay(t *testing.T, change func(*options)) (centre *system, nodes *testCluster) {
 	centre = startSystem(t)
 	file := filepath.Join(t.TempDir(), "login")
@@ -70,9 +71,9 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 	want(t, "SMS through the message centre", centre.smsCount(phone), 1)
 }
 
-// The test submits two one-time codes, and a second SMS is queued for each. One of these SMS is
-// cancelled and the other is delivered. The webhook and the message log must report the
-// delivery under the ID of the original message.
+// The test submits two one-time codes, and the node queues a second SMS for each. The test
+// cancels one queued SMS and lets the other be delivered. The webhook and the message log must
+// report that delivery under the ID of the original message.
 func TestSecondWayInWebhooksLogAndJournal(t *testing.T) {
 	h, dir := newHookReceiver(t), t.TempDir()
 	_, f := prepareSecondWay(t, h.option)

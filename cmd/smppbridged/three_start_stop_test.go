@@ -43,7 +43,7 @@ func TestWaitingNodeSaysWhatFor(t *testing.T) {
 	s.eventually("the log gives the reason for the wait", func() bool { return strings.Contains(s.logs.String(), "msg=waiting for=\"the cluster\"") })
 	cancel()
 	if err := mustReceive(t, done, "end"); err != nil {
-		t.Errorf("error after stopping the waiting node = %v, want nil", err)
+		t.Errorf("stopping the waiting node returned the error %v, want nil", err)
 	}
 }
 
@@ -69,14 +69,16 @@ func TestStopOfOneIsNotSeen(t *testing.T) {
 		}
 	}
 	ids = append(ids, theirs.mustSubmit("13900000000", "private"))
-	// The simulator may be pushing delivery reports to the stopped node. Redirect them,
-	// including the retries, to a running node.
+	// The simulator may be pushing delivery reports to the stopped node. Redirect both new and
+	// retried reports to a running node.
 	f.sim.SetReportURL("http://" + other.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
 	for _, id := range ids {
 		want(t, "receipt state", theirs.receipt(id).State, smpp.StateDelivered)
 	}
 	want(t, "SMS sent", len(f.sim.Ledger()), len(ids)+1)
-	other.hangUp() // Disconnect the client "theirs", or it could get the receipt that c expects below.
+	// Disconnect the client "theirs". Otherwise it could take the receipt that the new client
+	// below expects.
+	other.hangUp()
 	leader.hangUp()
 	leader.start()
 	want(t, "members", len(leader.clusterDoc().Members), 3)
@@ -109,8 +111,8 @@ func TestAllStopAndStart(t *testing.T) {
 	want(t, "SMS sent", f.nodes[0].smsCount(phone), 1)
 }
 
-// When the leader is asked to leave, it drains its sessions, leaves the cluster and exits. A
-// node that an operator removes exits too. The last member cannot leave.
+// A leader that is asked to leave the cluster drains its sessions, leaves and exits. A node
+// also exits when an operator removes it. The last member cannot leave.
 func TestNodeLeaves(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
@@ -151,10 +153,12 @@ func (f *testCluster) testRemoved(t *testing.T, gone, stays *system) {
 	want(t, "remove: "+body, code, http.StatusOK)
 	mustReceive(t, third.done, "shutdown of the removed node")
 	want(t, "exit code of the removed node", exitCode(third.err), exitData)
-	third.end = func() {} // The default cleanup would report the exit error, which is expected here.
+	// The exit error is expected. Disable the default cleanup, which would report it as a test
+	// failure.
+	third.end = func() {}
 	code, body = stays.ask(http.MethodPost, "/v1/cluster/leave", "{}")
 	if code != http.StatusConflict || !strings.Contains(body, "stop it instead") {
-		t.Errorf("leave request to the last member = %d %s, want 409", code, body)
+		t.Errorf("the last member answered the leave request with %d %s, want 409", code, body)
 	}
 	c := stays.bind("test", smpp.Transceiver)
 	f.sim.SetReportURL("http://" + stays.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
@@ -162,8 +166,8 @@ func (f *testCluster) testRemoved(t *testing.T, gone, stays *system) {
 }
 
 // With policy.follow, a node applies its policy file to the cluster at startup. Here two nodes
-// have that option, but different files, and they must not overwrite each other's policy. So a
-// node applies its file only if it is the author of the current policy.
+// have that option, but their files differ. The nodes must not overwrite each other's policy.
+// So only the node that wrote the current policy applies its file.
 func TestFollowersOfDifferentFiles(t *testing.T) {
 	t.Parallel()
 	f := prepareThree(t, func(o *options) { o.Policy = nil })
@@ -190,8 +194,8 @@ func TestFollowersOfDifferentFiles(t *testing.T) {
 	if !strings.Contains(second.logs.String(), "the policy in force comes from another node") {
 		t.Error("the second node logged no warning about its ignored policy file")
 	}
-	// Changing the policy through the second node makes that node the author. So it applies its
-	// file at its next start.
+	// This change makes the second node the author of the current policy. That node will
+	// therefore apply its own file at the next start.
 	if err := second.putPolicy(t.Context(), policy(3)); err != nil {
 		t.Fatal(err)
 	}

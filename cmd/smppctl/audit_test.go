@@ -8,9 +8,8 @@ import (
 	"testing"
 )
 
-// `smppctl audit` must read all pages of the audit log. It must escape the "reason" field.
-// Otherwise a crafted reason could add a line to the table, or a spreadsheet formula to the CSV
-// output.
+// `smppctl audit` must read all pages of the audit log. The command must also escape the
+// "reason" field. Otherwise a crafted reason could inject a table row or a spreadsheet formula.
 func TestAuditLogFormats(t *testing.T) {
 	pages := map[string]string{
 		"by=duty1&since=today":         `{"entries":[{"at":"2026-01-05T01:00:00Z"}],"next":1}`,

@@ -19,8 +19,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// This test runs every code block of MIGRATION.md, and compares the real output with the
-// documented output. A second node acts as the user's old SMSC.
+// This test runs every code block of MIGRATION.md and compares the real output with the
+// documented output. A separate smppbridged process acts as the SMSC that the user migrates
+// from.
 func TestMigrationPage(t *testing.T) {
 	m := newMigration(t)
 	for _, s := range pageSteps(t, m.readWithAddresses("MIGRATION.md")) {
@@ -33,7 +34,9 @@ func TestMigrationPage(t *testing.T) {
 			m.run(s)
 		}
 	}
-	lint, _ := m.shell("smppctl template lint --policy policy.yaml --ask").CombinedOutput() // Only the output matters. It must report that the simulator lacks the template SMS_OTHER.
+	// The exit status is ignored. The output must say that the simulator lacks the template
+	// SMS_OTHER.
+	lint, _ := m.shell("smppctl template lint --policy policy.yaml --ask").CombinedOutput()
 	if !strings.Contains(string(lint), "is absent in account") || strings.Contains(string(lint), "has another text") {
 		t.Errorf("lint must report the missing template, and must not report a text difference for the reworded template:\n%s", lint)
 	}
@@ -77,7 +80,7 @@ type migration struct {
 	env       []string
 	sim       *aliyunsim.Server
 	reportURL string
-	addresses *strings.Replacer  // replaces the addresses in MIGRATION.md with those of the test servers
+	addresses *strings.Replacer  // maps addresses in MIGRATION.md to the test servers
 	reserved  []*httptest.Server // These servers reserve the node's ports until the node starts.
 }
 
@@ -110,9 +113,9 @@ func (m *migration) reservePort() string {
 	return server.Listener.Addr().String()
 }
 
-// startSimulator starts a simulated Alibaba Cloud API and returns its address. The simulator
-// starts without templates or SMS signatures (sender names). It drops its first response to
-// CreateSmsTemplate, and it rejects templates that contain the word 小二.
+// startSimulator starts a simulated Alibaba Cloud API and returns its address. At first, the
+// simulator has no templates or SMS signatures (sender names). The first response to
+// CreateSmsTemplate is dropped. Templates that contain the word 小二 are rejected.
 func (m *migration) startSimulator() string {
 	cfg := aliyunsim.DevConfig()
 	account := &cfg.Accounts[0]
@@ -164,8 +167,8 @@ func (m *migration) shell(command string) *exec.Cmd {
 	return cmd
 }
 
-// polledCommand matches the read-only commands that may show a change only after a delay. The
-// test repeats such a command until it prints the expected output.
+// polledCommand matches read-only commands whose output can lag behind a change. The test
+// repeats such a command until the expected output appears.
 var polledCommand = regexp.MustCompile(`^smppctl (status|compare|count|template list)`)
 
 func (m *migration) run(s pageStep) {

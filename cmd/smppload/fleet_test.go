@@ -98,7 +98,8 @@ func TestLostSessionFailsTheRun(t *testing.T) {
 	if s.SessionsLost != 1 || s.Unanswered == 0 || s.LostBecause == "" {
 		t.Errorf("lost sessions = %d (want 1), unanswered submits = %d (want at least 1), reason = %q (want non-empty)", s.SessionsLost, s.Unanswered, s.LostBecause)
 	}
-	if s.OK < 1500 { // The other three sessions continue and send 500 messages each.
+	// The three surviving sessions send 500 messages each.
+	if s.OK < 1500 {
 		t.Errorf("accepted = %d, want at least 1500", s.OK)
 	}
 	if s.failed() == nil {
@@ -160,9 +161,9 @@ func TestRateChargesTheStall(t *testing.T) {
 	}
 }
 
-// clockedBind returns a bind that reads the time from *now. It sends 100 messages in one
-// second, with a window of 50. No goroutines run, so the test must call the bind's methods
-// itself.
+// clockedBind returns a client session (type bind) that reads the time from *now. The session
+// has a window of 50 and is scheduled to send 100 messages in one second. No goroutines run, so
+// the test must call the session's methods directly.
 func clockedBind(t *testing.T, now *time.Duration) *bind {
 	t.Helper()
 	b := newBind(&run{
@@ -175,8 +176,8 @@ func clockedBind(t *testing.T, now *time.Duration) *bind {
 	return b
 }
 
-// A bind keeps its pending requests in a ring buffer, indexed by sequence_number. If an old
-// request is still unanswered, new requests must skip its slot.
+// A session keeps pending requests in a ring buffer, indexed by sequence_number. A new request
+// must skip any slot that still holds an unanswered request.
 func TestSequenceNumbersPassAnOverdueAnswer(t *testing.T) {
 	b := newBind(&run{window: 2, ledger: newLedger(nil, nil), schedule: schedule{binds: 1}}, smpp.Transceiver, 0)
 	b.seq = 0x7FFFFFFF - 100
@@ -204,7 +205,7 @@ func TestInterruptStopsSoon(t *testing.T) {
 		return reaction{receipts: -1}
 	}}
 	o := optionsFor(c.serve(t))
-	o.schedule = schedule{} // Send without a limit on messages or time.
+	o.schedule = schedule{} // no limit on messages or time
 	s := mustLoad(t, ctx, o)
 	if s.OK < 300 || s.Unanswered != 0 || s.SessionsLost != 0 {
 		t.Errorf("summary = %+v, want at least 300 accepted submits and no unanswered submits", s)
@@ -237,8 +238,9 @@ func TestSilentServerEndsTheRun(t *testing.T) {
 	t.Parallel()
 	c := &fakeSMSC{password: "secret", decide: func(n int) reaction { return reaction{silent: n > 100} }}
 	o := optionsFor(c.serve(t))
-	o.timeout = 3 * time.Second // A shorter timeout could expire on a busy machine while the server still answers.
-	o.schedule = schedule{}     // Send without a limit on messages or time.
+	// On a busy machine, a shorter timeout could expire before the server falls silent.
+	o.timeout = 3 * time.Second
+	o.schedule = schedule{} // no limit on messages or time
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 100 || s.Unanswered != 80 || s.SessionsLost != 0 {
 		t.Errorf("accepted = %d, unanswered = %d, lost sessions = %d; want 100, 80 and 0", s.OK, s.Unanswered, s.SessionsLost)
@@ -257,7 +259,7 @@ func TestDrainedServerAnswersEverything(t *testing.T) {
 		return reaction{}
 	}
 	o := optionsFor(c.serve(t))
-	o.schedule = schedule{} // Send without a limit on messages or time.
+	o.schedule = schedule{} // no limit on messages or time
 	o.message.registered = false
 	s := mustLoad(t, t.Context(), o)
 	if err := <-drained; err != nil {

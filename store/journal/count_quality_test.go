@@ -12,7 +12,8 @@ func TestCountFirstTries(t *testing.T) {
 		{Kind: store.StepAnswer, Outcome: store.OutcomeAccepted},
 		{Kind: store.StepAnswer, Outcome: store.OutcomeRetry},
 		{Kind: store.StepChange, Reason: store.ReasonRetry},
-		{Kind: store.StepChange, Reason: store.ReasonSecondWay, Partner: 5}, // Counted: this is the original message, not its resend.
+		// Message 4 is a first try. Message 5 is the resend of message 4.
+		{Kind: store.StepChange, Reason: store.ReasonSecondWay, Partner: 5},
 		{Kind: store.StepChange, Reason: store.ReasonSecondOf, Partner: 4},
 	} {
 		extra.Number, extra.AcceptedAt = store.Number(i+1), searchDay.Start().UnixMilli()

@@ -67,10 +67,10 @@ func TestFindByIDInEverySpelling(t *testing.T) {
 		}
 	}
 	if got := r.find(Query{Filter: Filter{ID: "0000000050"}}).Messages[0].MessageID; got != "0000000050" {
-		t.Errorf("message_id of the second destination = %s, want the same id as the first destination", got)
+		t.Errorf("the second destination has message_id %s, want the same id as the first destination", got)
 	}
 	if got := r.numbers(Filter{Phone: "13900000000", State: "waiting"}, 2); strings.HasSuffix(got, " 3]") {
-		t.Errorf("messages in the default period = %s; message 3 is 100 days old and must not be listed", got)
+		t.Errorf("a search of the default period found %s; message 3 is 100 days old and must not be listed", got)
 	}
 }
 
@@ -154,7 +154,7 @@ func TestAnswersNameTheirGaps(t *testing.T) {
 		t.Errorf("page = %+v, counts = %+v; want two messages and two gaps (damaged day, skipped entries)", page, counts)
 	}
 	if gaps := r.find(Query{Filter: Filter{Since: searchDay.Start()}}).Missing; len(gaps) != 0 {
-		t.Errorf("gaps of a complete day = %v, want none", gaps)
+		t.Errorf("got the gaps %v for a day with complete data, want none", gaps)
 	}
 }
 
@@ -172,7 +172,7 @@ func TestReadersWaitBrieflyForABusyImport(t *testing.T) {
 		began = time.Now()
 		for range 100 {
 			if line, _ := r.Steps(t.Context(), q); len(line.Missing) != 1 {
-				t.Fatalf("gaps = %v, want one for the steps that are not imported", line.Missing)
+				t.Fatalf("gaps = %v, want one for the steps that have not reached the database", line.Missing)
 			}
 		}
 		if took := time.Since(began); took > 2*pollWait {

@@ -27,7 +27,9 @@ func TestRetentionIgnoresAWrongClock(t *testing.T) {
 			c.Retention, c.ClockFault = 24*time.Hour, func() error { return fault }
 			c.Now = func() time.Time { return time.Now().AddDate(int(years.Load()), 0, 0) }
 		})
-		r.must(r.Append(r.batch(deliveredSteps(1, time.Now().UnixMilli())...))) // The journal keeps one file per day (UTC+8). This message's day ends in 16 hours, so its file expires in 40 hours.
+		// The journal keeps one file per day (UTC+8). The current day ends in 16 hours. With 24
+		// hours of retention, the file for this message expires in 40 hours.
+		r.must(r.Append(r.batch(deliveredSteps(1, time.Now().UnixMilli())...)))
 		for _, period := range []struct {
 			years, hours, days int
 			fault              error
@@ -59,10 +61,11 @@ func TestIdleJournalImportsNothing(t *testing.T) {
 func TestDiskShortfallIsMeasured(t *testing.T) {
 	r := newImportRig(t, func(c *Config) { c.Retention = 100 * 365 * 24 * time.Hour })
 	r.feed(deliveredSteps(1, importNoon)...)
-	for size, want := range map[int64]bool{1: false, 1 << 36: true} { // Truncate creates a sparse file, so even 64 GiB use no disk space.
+	// Truncate creates a sparse file, so even a size of 64 GiB needs no disk space.
+	for size, want := range map[int64]bool{1: false, 1 << 36: true} {
 		r.must(errors.Join(os.Truncate(r.Path(dayAt(importNoon)), size), (&housekeeping{j: r.Journal}).measure()))
 		if got := testutil.ToFloat64(r.metrics.shortfall); (got > 0) != want {
-			t.Errorf("predicted lack of disk space = %v bytes, with a journal of %d bytes per day; want above 0: %v", got, size, want)
+			t.Errorf("predicted disk shortfall = %v bytes at %d bytes per day; shortfall expected: %v", got, size, want)
 		}
 	}
 }

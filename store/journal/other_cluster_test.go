@@ -13,8 +13,10 @@ func TestNewClusterCannotOverwriteTheJournal(t *testing.T) {
 	r.batch.Lineage = own
 	r.add(store.Step{Number: 1})
 	r.commitAndImport()
-	r.check(r.Append(&store.StepBatch{Lineage: own, First: 1, Last: 1}))                             // the same cluster may replay its Raft log
-	r.check(r.Append(&store.StepBatch{Previous: own, Lineage: store.Lineage{3}, First: 2, Last: 2})) // it may also start a new log in a recovery
+	// The cluster that owns the journal may replay its Raft log.
+	r.check(r.Append(&store.StepBatch{Lineage: own, First: 1, Last: 1}))
+	// That cluster may also start a new Raft log during a recovery.
+	r.check(r.Append(&store.StepBatch{Previous: own, Lineage: store.Lineage{3}, First: 2, Last: 2}))
 	if err := r.Append(&store.StepBatch{Lineage: other, First: 1, Last: 1}); !errors.Is(err, errOtherCluster) {
 		t.Errorf("Append of another cluster's first batch: error = %v, want %v", err, errOtherCluster)
 	}

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// richConfig adds the SMS signatures (sender names) and templates that the tests need to
-// trigger the API's error codes, such as isv.SMS_TEMPLATE_ILLEGAL.
+// richConfig adds more SMS signatures (sender names) and templates. The tests need them to
+// trigger errors such as isv.SMS_TEMPLATE_ILLEGAL.
 func richConfig(c *Config) {
 	a := &c.Accounts[0]
 	a.Signs = append(a.Signs, Sign{Name: "待审", Status: StatusInit}, Sign{Name: "验证专用", CodeOnly: true})
@@ -166,11 +166,12 @@ func TestSendBatchSmsChecks(t *testing.T) {
 	}
 }
 
-// With Config.Partial, a call with an invalid phone number returns an error, but the valid
-// numbers still get their messages.
+// In this test, one phone number of a SendSms call is invalid, so the call returns an error.
+// With Config.Partial, the valid numbers still get their messages.
 func TestPartial(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Partial = true })
-	numbers := "13900000001,1,13900000001,13900000002" // The third number repeats the first. The per-phone rate limit blocks its message.
+	// The third number repeats the first, so the per-phone rate limit blocks the third message.
+	numbers := "13900000001,1,13900000001,13900000002"
 	a := do(t, s, sendSms(withParams(otp(""), "PhoneNumbers", numbers)).v3())
 	if a.Code != "isv.MOBILE_NUMBER_ILLEGAL" || a.BizId != "" {
 		t.Errorf("code = %s, BizId = %q; want isv.MOBILE_NUMBER_ILLEGAL and no BizId", a.Code, a.BizId)

@@ -52,7 +52,8 @@ func newGuard(t testing.TB, insecure bool) *Guard {
 	return NewGuard(node, session.NewRegistry(node, current, smpp.Options{}, nil), cfg, nil)
 }
 
-// request returns a GET request. login is "account:password", and headers has one header per line.
+// request returns a GET request. The argument "login" has the form "account:password". The
+// argument "headers" has one header per line.
 func request(scheme, from, login, headers string) *http.Request {
 	r := httptest.NewRequest(http.MethodGet, scheme+"://sms.example.com/path", nil)
 	r.RemoteAddr = from

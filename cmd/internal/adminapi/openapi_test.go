@@ -18,20 +18,24 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// An operation describes one route of the admin listener.
+// An operation describes one endpoint of the admin API.
 type operation struct {
-	pattern string // ServeMux pattern; a pattern without a method is documented as GET
+	pattern string // ServeMux pattern (default method: GET)
 	id      string // method name in generated clients
 	summary string
-	query   string // names of the query parameters, separated by spaces; a required one ends with "!"
-	request any    // a value of the request body's type, or nil
-	answer  any    // a value of the response body's type, or one of the three types below
+	// query lists the query parameters, separated by spaces. A trailing "!" marks a required
+	// parameter.
+	query   string
+	request any // a value of the request body's type, or nil
+	// answer is a value of the response body's type. It can instead be a mediaType, an anyOf or
+	// a byStatus.
+	answer any
 }
 
 type (
 	mediaType string      // a body that is not JSON
 	anyOf     []any       // a body that has one of several types
-	byStatus  map[int]any // bodies by HTTP status; nil means no body
+	byStatus  map[int]any // body for each HTTP status (nil for no body)
 )
 
 func TestOpenAPIIsCurrent(t *testing.T) {
@@ -49,7 +53,8 @@ func TestOpenAPIIsCurrent(t *testing.T) {
 		doc.AddOperation(op.describe(t, schemas))
 	}
 	for _, schema := range schemas.Map() {
-		schema.AdditionalProperties = nil // allow unknown fields, because later releases may add some
+		// Allow unknown fields, because later releases may add fields.
+		schema.AdditionalProperties = nil
 		for _, field := range schema.Properties {
 			field.Nullable = field.Nullable || field.Type == huma.TypeObject // a nil map is encoded as null
 		}
@@ -58,8 +63,8 @@ func TestOpenAPIIsCurrent(t *testing.T) {
 	openapitest.CompareFile(t, doc, "openapi.json")
 }
 
-// schemaName returns the OpenAPI name of a type. To keep names unique, types from outside
-// adminapi get their package's name as a prefix: journal.Status becomes JournalStatus.
+// schemaName returns the OpenAPI name of a type. Types from outside adminapi get a prefix,
+// which keeps the names unique. For example, journal.Status becomes JournalStatus.
 func schemaName(t reflect.Type, hint string) string {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()

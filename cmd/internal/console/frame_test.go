@@ -56,7 +56,7 @@ func TestViewersShareQueries(t *testing.T) {
 		}
 		check := func(when string, want int) {
 			if _, _ = cache.get(key, time.Now(), load); loads != want {
-				t.Errorf("total number of executed queries %s = %d, want %d", when, loads, want)
+				t.Errorf("%s: %d queries have run in total, want %d", when, loads, want)
 			}
 		}
 		check("for the first viewer", 1)
@@ -94,7 +94,7 @@ func TestAuditPaging(t *testing.T) {
 			view.add([]adminapi.AuditEntry{{Seq: seq + 1}}, below)
 		}
 		if got := [2]uint64{uint64(len(view.Entries)), view.Older}; got != want {
-			t.Errorf("page of entries below Seq %d: [number of rows, cursor of the next page] = %v, want %v", below, got, want)
+			t.Errorf("page below Seq %d: got %v, want %v (number of rows, cursor of the next page)", below, got, want)
 		}
 	}
 }

@@ -49,8 +49,8 @@ func startNodeWithPast(t *testing.T) *node {
 	must(t, j.Append(&p.batch))
 	must(t, j.Sync(t.Context()))
 	must(t, j.Close())
-	// progress.json ties the journal to the simulated cluster. Remove the file, so that the new
-	// node adopts the journal as its own.
+	// progress.json names the cluster that wrote the journal. The new node belongs to another
+	// cluster, and adopts the journal only without this file.
 	must(t, os.Remove(filepath.Join(data, "journal", "progress.json")))
 	return startNode(t, data)
 }

@@ -45,7 +45,7 @@ func TestShiftLeaderOpensTheErrorsBehindAFallingRate(t *testing.T) {
 		b.follow("#reasons tbody tr:first-child a", fmt.Sprint(signatureErrors))
 		b.see("h1", fmt.Sprint(signatureErrors))
 		if rows := eval[string](b, "document.querySelector('#messages').innerText"); strings.Count(rows, reason) != signatureErrors {
-			t.Errorf("rows with the reason %q = %d, want %d", reason, strings.Count(rows, reason), signatureErrors)
+			t.Errorf("the reason %q appears in %d rows, want %d", reason, strings.Count(rows, reason), signatureErrors)
 		}
 		b.inspect()
 	})
@@ -116,8 +116,8 @@ func TestOperatorChangesThePolicyAndRollsItBack(t *testing.T) {
 	})
 }
 
-// The test kills the leader while the browser shows the list of nodes. The page must report the
-// failure without a reload.
+// The test kills the leader while the browser shows the list of nodes. The page must update
+// itself and show the dead node.
 func TestOperatorRecognisesADeadNode(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {
 		nodes := startCluster(t)

@@ -45,16 +45,16 @@ func buildPrograms(t *testing.T) programs {
 func (p programs) help(words []string) string {
 	key := strings.Join(words, " ")
 	if p.helps[key] == "" {
-		// The error is ignored, because some programs exit with a non-zero code after --help.
-		// If a program prints no help text, unknownWord reports its flags as unknown.
+		// The error is ignored, because some programs exit with a non-zero status after --help.
+		// A missing help text is still noticed: unknownWord then treats every flag as unknown.
 		out, _ := exec.Command(filepath.Join(p.dir, words[0]), slices.Concat(words[1:], []string{"--help"})...).CombinedOutput()
 		p.helps[key] = string(out)
 	}
 	return p.helps[key]
 }
 
-// unknownWord returns the first subcommand or flag in the command line that is missing from the
-// program's help.
+// unknownWord checks a command line against the program's help text. It returns the first
+// subcommand or flag that the help does not list.
 func (p programs) unknownWord(line string) string {
 	words := strings.Fields(line)
 	help := p.help(words[:1])
