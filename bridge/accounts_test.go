@@ -26,8 +26,8 @@ func (r *rig) accountReporter() *accounts.Reporter {
 	return NewAccountReporter(r.Bridge, gather.Nodes{Transport: r.node, Self: "n1", Members: func() []string { return nil }}, nil)
 }
 
-// wantFindings checks the Blocked field of an account's report. It also checks that Findings
-// contains the phrases.
+// wantFindings checks the diagnostic report on an ESME account. The field Blocked must equal
+// the given value, and the field Findings must contain all the phrases.
 func (r *rig) wantFindings(account, blocked string, phrases ...string) {
 	r.t.Helper()
 	report, err := r.accountReporter().One(r.t.Context(), account)

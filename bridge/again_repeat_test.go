@@ -12,8 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// postFailed submits a message over HTTP and reports it as undeliverable. It must be the first
-// message of the test.
+// postFailed submits a message over HTTP, and then simulates a failed delivery. It works only
+// for the first message of a test.
 func (r *rig) postFailed(body string) {
 	r.post(body, 200, 0)
 	pass(time.Second)
@@ -63,12 +63,13 @@ func TestResendSkipsExpiredRef(t *testing.T) {
 
 func TestResendWithRefRequestsWebhook(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.setAny(`keep_texts: true, bind: {types: [http]}, webhook: "http://127.0.0.1:1/"`) // the webhook is never called, because no signing key is configured
+		// The account has no signing key, so the bridge never contacts this webhook.
+		r.setAny(`keep_texts: true, bind: {types: [http]}, webhook: "http://127.0.0.1:1/"`)
 		r.postFailed(helloRef)
 		r.wantResend(again.Options{}, "1 map[] map[]", 1)
 		m, _, _ := r.state.Store.Lookup(2)
-		wantValue(t, "ref of the copy", ref.FromEcho(m.Echo), "order-1")
-		wantValue(t, "receipts requested for the copy", m.Wants, store.WantsSuccess|store.WantsFailure)
+		wantValue(t, "ref of the resent message", ref.FromEcho(m.Echo), "order-1")
+		wantValue(t, "receipts requested for the resent message", m.Wants, store.WantsSuccess|store.WantsFailure)
 	})
 }
 
@@ -79,6 +80,6 @@ func TestResendKeepsHTTPSignature(t *testing.T) {
 		r.postFailed(helloForm + "&sign=商店")
 		r.wantResend(again.Options{}, "1 map[] map[]", 1)
 		m, _, _ := r.state.Store.Lookup(2)
-		wantValue(t, "signature of the copy", m.SignName, "商店")
+		wantValue(t, "SignName of the resent message", m.SignName, "商店")
 	})
 }

@@ -22,10 +22,10 @@ routes:`, 1)
 	return strings.Replace(doc, "templates: [SMS_1]", "templates: [SMS_1, SMS_3]", 1)
 }
 
-// isNewer reports whether a document is newerPolicy.
+// isNewer reports whether p is the policy that newerPolicy returns.
 func isNewer(p *configs.Policy) bool { return len(p.Templates) > 2 }
 
-// slowAt delays the loading of newerPolicy on the first node by d.
+// slowAt returns an option that makes node n1 slow: loading newerPolicy takes the duration d.
 func slowAt(d time.Duration) func(*Config) {
 	return func(c *Config) {
 		if c.NodeID != "n1" {
@@ -41,7 +41,7 @@ func slowAt(d time.Duration) func(*Config) {
 }
 
 // In this test, a follower accepts a message under a new policy that the leader has not loaded
-// yet. The leader must not reject the message. It must send it after loading that policy.
+// yet. The leader must keep the message, and send it once the new policy is loaded.
 func TestLeaderWithAnOlderPolicyEndsNothing(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("otp", smpp.Transceiver)
@@ -50,7 +50,7 @@ func TestLeaderWithAnOlderPolicyEndsNothing(t *testing.T) {
 		n := e.accepted("新 hello")
 		pass(time.Second)
 		if got := f.at(2).status(n).State; got != store.StateAccepted {
-			t.Errorf("message state while the leader has the old policy = %v, want accepted", got)
+			t.Errorf("while the leader has the old policy: State = %v, want accepted", got)
 		}
 		pass(time.Second + 50*time.Millisecond)
 		if got := f.at(2).status(n); got.State != store.StateSent {
@@ -59,9 +59,10 @@ func TestLeaderWithAnOlderPolicyEndsNothing(t *testing.T) {
 	}, slowAt(2*time.Second))
 }
 
-// In this test, a message uses a template that exists only in the new policy, and its API call
-// has an unknown outcome. Then a node that still has the old policy becomes the leader, and
-// cannot resend the message. It must wait for the new policy instead of failing the message.
+// In this test, a message uses a template that exists only in the new policy. The first attempt
+// to send the message has an unknown outcome. Then a node with the old policy becomes the
+// leader. That node cannot resend yet. It must wait for the new policy instead of failing the
+// message.
 func TestLeaderWithAnOlderPolicyGivesNothingUp(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
@@ -78,13 +79,13 @@ func TestLeaderWithAnOlderPolicyGivesNothingUp(t *testing.T) {
 		}
 		pass(4 * time.Minute)
 		if got := len(f.api.called()); got < 2 {
-			t.Errorf("API calls after the leader loaded the new policy = %d, want at least 2", got)
+			t.Errorf("got %d API calls in total after the leader loaded the new policy, want at least 2", got)
 		}
 	}, slowAt(10*time.Minute))
 }
 
-// missingCredentials configures a test cluster in which only node n3 can use newerPolicy. After
-// the field "fixed" is set, all nodes can use it.
+// missingCredentials configures a test cluster in which only node n3 can load newerPolicy.
+// Setting the field "fixed" lets all nodes load that policy.
 type missingCredentials struct {
 	f     atomic.Pointer[fleet]
 	fixed atomic.Bool
@@ -140,7 +141,7 @@ func TestNodeThatCannotUseThePolicy(t *testing.T) {
 			}
 		}
 		if got := s.tried.Load(); got > 4 {
-			t.Errorf("attempts to load the policy on two nodes in 3 s = %d, want at most 4", got)
+			t.Errorf("the two failing nodes tried to load the policy %d times in 3 s, want at most 4", got)
 		}
 		s.fixed.Store(true)
 		pass(2 * 5 * time.Second)
@@ -154,7 +155,7 @@ func TestNodeThatCannotUseThePolicy(t *testing.T) {
 }
 
 // In this test, the leader can neither load the policy nor transfer its leadership. Messages
-// must wait until it can load the policy.
+// must wait until the leader has loaded the policy.
 func TestLeaderThatCannotUseThePolicy(t *testing.T) {
 	var s missingCredentials
 	inFleet(t, 3, func(t *testing.T, f *fleet) {

@@ -7,9 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestDuplicates repeats a submit within the period of the account's "dedupe" setting. The
-// duplicate must get the original message_id, appear in the metrics, and cause no second SMS.
-// After that period, the same submit counts as a new message.
+// The account setting "dedupe" is the period in which a repeated submit counts as a duplicate.
+// A duplicate gets the original message_id and causes no second SMS. A metric counts the
+// duplicates. After the period, the same submit creates a new message.
 func TestDuplicates(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(fieldPolicy)
@@ -57,7 +57,7 @@ func TestDuplicateIsNotCharged(t *testing.T) {
 			t.Errorf("third message with a quota of two: got %v, want ESME_RTHROTTLED", h.Status)
 		}
 		if again := e.accepted("hello"); again != first {
-			t.Errorf("message_id of a duplicate after the quota was used up = %s, want %s", again, first)
+			t.Errorf("with the quota used up, the duplicate got message_id %s, want %s", again, first)
 		}
 	})
 }

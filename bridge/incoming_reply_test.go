@@ -12,8 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// replyPolicy assigns no incoming numbers or SMS signatures (sender names) to its accounts. So
-// the bridge must find a reply's account from the messages that were sent to the phone earlier.
+// replyPolicy has no rules that route incoming messages to an ESME account. So the bridge must
+// choose the account for a reply by looking up earlier messages to that phone.
 const replyPolicy = `
 signatures: [测试, 商店]
 templates:
@@ -40,13 +40,14 @@ func inReplyRig(t *testing.T, f func(*testing.T, *rig), change ...func(*Config))
 	}, append(change, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })...)
 }
 
-// reply returns an incoming message from upPhone. Its DestCode (the extension that the phone
-// replied to) was chosen by Alibaba Cloud and identifies no account.
+// reply returns an incoming message from upPhone. DestCode is the number extension that the
+// phone replied to. Here it imitates an extension chosen by Alibaba Cloud, which identifies no
+// ESME account.
 func (r *rig) reply(text string) provider.IncomingMessage {
 	return provider.IncomingMessage{Phone: upPhone, DestCode: "2493559", Text: text, SentAt: r.node.Now()}
 }
 
-// sendsToPhone sends a message of the given kind from an account to upPhone, without a receipt.
+// sendsToPhone submits a message of the given kind to upPhone. It does not request a receipt.
 func (r *rig) sendsToPhone(account, kind string) {
 	e := r.bind(account, smpp.Transmitter)
 	to := func(m *smpp.SubmitSM) {
@@ -72,9 +73,9 @@ func (r *rig) sendsToPhone(account, kind string) {
 	pass(time.Second)
 }
 
-// wantOptedOut checks the accounts "bank", "shop" and "old". Each account named in want must
-// have upPhone on its opt-out list, and must refuse a promotion to that number. The other
-// accounts must accept the promotion.
+// wantOptedOut checks the opt-out lists of "bank", "shop" and "old". The argument "want" names
+// the accounts whose list must contain upPhone. The bridge must refuse a promotion to upPhone
+// from exactly those accounts.
 func (r *rig) wantOptedOut(want string) {
 	r.t.Helper()
 	for _, account := range []string{"bank", "shop", "old"} {
@@ -127,7 +128,7 @@ func TestReplyFindsItsAccount(t *testing.T) {
 				m.SignName, m.SentAt = tt.sign, m.SentAt.Add(-tt.late)
 				r.comes(m)
 				if got := r.state.Store.OutboxAccounts(); len(got) != 1 || got[0] != tt.owner {
-					t.Errorf("accounts with the reply in their outbox = %q, want %q", got, tt.owner)
+					t.Errorf("the reply is in the outboxes of %q, want only %q", got, tt.owner)
 				}
 				r.wantOptedOut(tt.out)
 			})
@@ -135,8 +136,8 @@ func TestReplyFindsItsAccount(t *testing.T) {
 	}
 }
 
-// TestReplyWithoutDestCode checks that a reply without a dest_code is addressed to the
-// source_addr of the original message.
+// If a reply has no DestCode, the bridge addresses the deliver_sm to the source_addr of the
+// original submit_sm.
 func TestReplyWithoutDestCode(t *testing.T) {
 	inReplyRig(t, func(t *testing.T, r *rig) {
 		r.sendsToPhone("shop", "advert")
@@ -151,11 +152,12 @@ func TestReplyWithoutDestCode(t *testing.T) {
 }
 
 // TestOptOutWithoutOwner sends an opt-out reply that the bridge cannot attribute to an account.
-// It blocks the promotions of all accounts, but not their one-time codes. A later opt-in by the
-// phone or by an operator overrides it.
+// Such an opt-out blocks the promotions of all accounts, but not their one-time codes. The
+// phone or an operator can undo the opt-out later.
 func TestOptOutWithoutOwner(t *testing.T) {
 	inReplyRig(t, func(t *testing.T, r *rig) {
-		r.Pause() // no SMS is sent, so replies cannot be assigned to an account
+		// Pause sending, so that the bridge has no sent SMS to match the replies with.
+		r.Pause()
 		for range 2 {
 			m := r.reply("R")
 			r.comes(m)
@@ -165,7 +167,8 @@ func TestOptOutWithoutOwner(t *testing.T) {
 				t.Errorf("SetOptOuts = %d, %v; want 1, nil", n, err)
 			}
 			pass(time.Second)
-			r.comes(m) // a duplicate of the old opt-out must not undo the operator's opt-in
+			// A duplicate of the old opt-out must not undo the operator's opt-in.
+			r.comes(m)
 			r.wantOptedOut("bank old")
 		}
 		r.comes(r.reply("1")) // "1" is an opt-in word only for the account "shop"
@@ -175,9 +178,8 @@ func TestOptOutWithoutOwner(t *testing.T) {
 	})
 }
 
-// TestIncomingWithoutOwnerIsKept covers incoming messages that belong to no account. Each is
-// kept for 72 hours, and is counted once even if the provider repeats it. The metrics of
-// messages waiting for delivery do not include them.
+// An incoming message that belongs to no account is kept for 72 hours. The metrics count it
+// once, even if the provider repeats it. They do not report it as waiting for delivery.
 func TestIncomingWithoutOwnerIsKept(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inReplyRig(t, func(t *testing.T, r *rig) {

@@ -29,12 +29,12 @@ func TestSmallGroupWaitsForTheGroupInFlight(t *testing.T) {
 					pass(0)
 				}
 				if got := statetest.Proposed[*store.Accept](r.node); got != 2 {
-					t.Fatalf("Accept proposals during the wait = %d, want 2", got)
+					t.Fatalf("got %d Accept commands during the wait, want 2", got)
 				}
 				endWait(e, resume)
 				pass(0)
 				if got := statetest.Proposed[*store.Accept](r.node); got != 3 {
-					t.Errorf("Accept proposals after the wait = %d, want 3", got)
+					t.Errorf("got %d Accept commands after the wait, want 3", got)
 				}
 			})
 		})

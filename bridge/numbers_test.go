@@ -51,8 +51,8 @@ func TestNumbersOfJoinedMessages(t *testing.T) {
 	})
 }
 
-// TestSegmentsAreCounted checks that the segment and cost metrics count only messages that the
-// API accepted.
+// The metrics segments_total and cost_total include only the messages that the provider's API
+// accepted.
 func TestSegmentsAreCounted(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(numbersPolicy)

@@ -14,7 +14,7 @@ import (
 )
 
 // A listingAPI is a fake provider API. Its Sent method lists the SMS that were sent to a phone
-// number, and ignores the other arguments.
+// number, regardless of route and time.
 type listingAPI struct {
 	*api
 	list func(phone string) ([]provider.SentSMS, error)
@@ -25,8 +25,8 @@ func (a listingAPI) Sent(_ context.Context, _, phone string, _, _ time.Time) ([]
 	return a.list(phone)
 }
 
-// startedOn returns an option that stores the given number of messages before the bridge
-// starts. The bridge starts two minutes after they were accepted.
+// startedOn returns an option that fills the store with count messages. The bridge starts two
+// minutes later.
 func startedOn(t *testing.T, count int, list func(string) ([]provider.SentSMS, error)) func(*Config) {
 	var m store.Message
 	inRig(t, func(t *testing.T, r *rig) {
@@ -48,9 +48,9 @@ func startedOn(t *testing.T, count int, list func(string) ([]provider.SentSMS, e
 	}
 }
 
-// At startup, the bridge queries the provider's API to detect whether its store was restored
-// from an old copy. New messages never wait for this check. Messages that were stored before
-// the start wait for one query, or for a short timeout if the API does not respond.
+// At startup, the bridge checks whether its store was restored from an old copy. It does so by
+// querying the provider's API. New messages never wait for this check. Previously stored
+// messages wait until one query has returned or timed out.
 func TestRestartDelaysLittle(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
@@ -69,10 +69,10 @@ func TestRestartDelaysLittle(t *testing.T) {
 				notice := r.bind("any", smpp.Transmitter).accepted("hello")
 				pass(50 * time.Millisecond)
 				if c, n, old := r.status(code).State, r.status(notice).State, r.status(1).State; c != store.StateSent || n != store.StateSent || old != store.StateAccepted {
-					t.Errorf("states during the check: code = %v, notice = %v, backlog = %v; want sent, sent, accepted", c, n, old)
+					t.Errorf("states during the startup check: new one-time code = %v, new notice = %v, old message = %v; want sent, sent, accepted", c, n, old)
 				}
 				if code < 120_000 {
-					t.Errorf("message number of the first new message = %d, want at least 120000 so that no earlier message number is reused", code)
+					t.Errorf("the first new message got number %d, want at least 120000 to avoid reusing a number", code)
 				}
 				pass(tt.waits)
 				if got := r.status(1).State; got != store.StateSent {
@@ -86,9 +86,9 @@ func TestRestartDelaysLittle(t *testing.T) {
 	}
 }
 
-// At startup, a node scans the stored messages to learn whether each account sends national
-// numbers with TON 1 (international). The command store.Skip leaves a gap in the sequence of
-// message numbers. The scan must also read the messages before that gap.
+// Some ESMEs submit national phone numbers with TON 1 (international). At startup, a node scans
+// the stored messages to find such accounts. The command store.Skip leaves a gap in the
+// sequence of message numbers. The scan must also read the messages before that gap.
 func TestMessagesBeforeASkipAreRead(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(tonPolicy("national"))
@@ -107,15 +107,15 @@ func TestMessagesBeforeASkipAreRead(t *testing.T) {
 	})
 }
 
-// TestOldStateSendsTheRest starts a bridge on an old copy of its store. The bridge detects this
-// because the provider lists a message as sent that is still waiting in the store. Other
-// waiting messages could have been sent too, so the bridge marks them all as uncertain. Later
-// it sends those that the provider does not list. If the listed SMS comes from another cluster
-// or has another text, the bridge must send as usual.
+// TestOldStateSendsTheRest starts a bridge on an old copy of its store. Message 30 is still
+// waiting in that copy, but the provider lists it as sent. Other waiting messages could have
+// been sent too, so the bridge marks them all as uncertain. Later the bridge sends the messages
+// that the provider does not list. In the other two cases, the listed SMS is not message 30, so
+// the bridge must send as usual.
 func TestOldStateSendsTheRest(t *testing.T) {
 	for _, tt := range []struct {
 		name, outID, content string
-		soon, last           store.State // expected states of messages 1 and 30 after 4 minutes; the provider lists an SMS only for the phone of message 30
+		soon, last           store.State // expected states of messages 1 and 30 after 4 minutes
 	}{
 		{"old state", "sms-1-7", "hello", store.StateUncertain, store.StateFinal},
 		{"another cluster", "abc-1-7", "hello", store.StateSent, store.StateSent},
@@ -123,10 +123,12 @@ func TestOldStateSendsTheRest(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
-				pass(0) // let the startup check finish before the clock jumps past its timeout
+				// Let the startup check finish first. The clock jump below would make the check
+				// time out.
+				pass(0)
 				r.jump(24, 10*time.Second)
 				if first, last := r.status(1).State, r.status(30).State; first != tt.soon || last != tt.last {
-					t.Errorf("states of messages 1 and 30 after 4 minutes = %v and %v, want %v and %v", first, last, tt.soon, tt.last)
+					t.Errorf("after 4 minutes: message 1 is %v and message 30 is %v, want %v and %v", first, last, tt.soon, tt.last)
 				}
 				r.jump(12, 10*time.Second)
 				if st := r.status(1); st.State != store.StateSent || st.Tries != 1 {

@@ -91,8 +91,8 @@ func TestPartsOfDifferentTextsStayApart(t *testing.T) {
 	}
 }
 
-// submitStep executes one submit step from partScripts. It expects a refusal only if the step
-// has a suffix.
+// submitStep executes one submit step from partScripts. If the step ends in "!", "?" or "-",
+// the bridge must refuse the part. Otherwise the bridge must accept it.
 func (e *esme) submitStep(step string, place func(*smpp.SubmitSM)) {
 	changes := part{place}
 	switch step[2:] {
@@ -171,7 +171,7 @@ func TestStartedTextsPassTheWindow(t *testing.T) {
 				}
 				e.submit(fmt.Sprint("p", seq), udh8(7, 3, seq), to(i))
 				if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != want {
-					t.Fatalf("status of part %d of message %d = %v, want %v", seq, i, h.Status, want)
+					t.Fatalf("part %d of message %d: got status %v, want %v", seq, i, h.Status, want)
 				}
 			}
 		}

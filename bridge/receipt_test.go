@@ -8,8 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestReceiptSwitches checks that a receipt uses the current policy, even if the policy changed
-// after the submit. Only the message_id keeps its original format.
+// If the policy changes after a submit, the receipt follows the new policy. The exception is
+// the message_id, which keeps the format used in the submit_sm_resp.
 func TestReceiptSwitches(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		sender := r.bind("hex8", smpp.Transmitter)

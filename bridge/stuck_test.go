@@ -13,9 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestFailedHereAndFullThere uses two routes. Half of the calls fail on the first route, and
-// the second route has no free worker. Failed messages must be retried with a backoff. They
-// must not wait forever for the second route, or block later messages.
+// TestFailedHereAndFullThere uses two routes. On the first route, half of the API calls fail.
+// The second route has no free worker. Failed messages must be retried with a backoff. They
+// must neither wait forever for the second route nor block later messages.
 func TestFailedHereAndFullThere(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		hang, _ := r.gate()
@@ -31,10 +31,10 @@ func TestFailedHereAndFullThere(t *testing.T) {
 			phone := c.Recipients[0].Phone
 			list := append(tries[phone], time.Now())
 			tries[phone] = list
-			// A message's first retry may be immediate, because the second route was still an
-			// option. So the backoff is checked over three calls instead of two.
+			// The dispatcher may schedule a retry without backoff, expecting to use the second
+			// route. So the test measures the time across three attempts instead of two.
 			if n := len(list); n > 2 && list[n-1].Sub(list[n-3]) < outcome.FirstRetry/2 {
-				t.Errorf("three calls for one message within %v", list[n-1].Sub(list[n-3]))
+				t.Errorf("one message had three API calls within %v, want a longer backoff", list[n-1].Sub(list[n-3]))
 			}
 			if calls++; calls%2 == 0 {
 				return goesWell(c)
@@ -50,7 +50,9 @@ func TestFailedHereAndFullThere(t *testing.T) {
 				sent++
 			}
 		}
-		if sent < len(numbers)*49/50 { // one call hangs, and some messages are in backoff
+		// Allow 2% unsent messages: one API call hangs, and some messages are still waiting for
+		// a retry.
+		if sent < len(numbers)*49/50 {
 			t.Errorf("sent %d of %d messages, want at least 98 percent", sent, len(numbers))
 		}
 		if got := r.metric("dispatch_rounds_total"); got > 20_000 {
@@ -60,7 +62,7 @@ func TestFailedHereAndFullThere(t *testing.T) {
 }
 
 // crowd returns waysPolicy with n additional accounts that use the given routes. It also adds
-// an account named "lone". The last argument is that account's only route.
+// the account "lone", whose only route is given by the argument of the same name.
 func crowd(n int, routes, lone string) string {
 	var doc strings.Builder
 	doc.WriteString(waysPolicy)
@@ -71,11 +73,10 @@ func crowd(n int, routes, lone string) string {
 	return doc.String()
 }
 
-// In TestProbeIsFoundInACrowd, 50 accounts have messages waiting for a route that stays down.
-// The account "lone" waits for a second route, which recovers. The dispatcher detects a
-// recovery by sending a real message as a probe, so it must find the messages of "lone" among
-// all the others. In the case "shared route", the 50 accounts list the second route too, but it
-// cannot send their waiting messages.
+// The dispatcher tests a failed route by sending a waiting message as a probe. Here 50 accounts
+// wait for a route that stays down. The account "lone" waits for a second route, which
+// recovers. The dispatcher must find a message of "lone" to use as the probe. In the case
+// "shared route", the 50 accounts list the second route too, but their messages cannot use it.
 func TestProbeIsFoundInACrowd(t *testing.T) {
 	for _, tt := range []struct{ name, routes, lone string }{
 		{"separate routes", "rest", "b1"},
@@ -116,9 +117,9 @@ func probeInACrowd(t *testing.T, doc, route string) {
 	})
 }
 
-// In TestProbeIsFoundBehindOthers, two routes fail and only one recovers. The messages for the
-// recovered route are queued behind 100 messages for the other route. The dispatcher must still
-// find and send them.
+// In TestProbeIsFoundBehindOthers, two routes fail and only one recovers. Three messages for
+// the recovered route are queued behind 100 messages for the other route. The dispatcher must
+// still find and send those three.
 func TestProbeIsFoundBehindOthers(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -146,10 +147,10 @@ func TestProbeIsFoundBehindOthers(t *testing.T) {
 	})
 }
 
-// In this test, the routes a1 and a2 share an Alibaba Cloud account. A slow call on a1 fails
-// with "balance too low" after the circuit breaker of a1 has opened. The message must be
-// retried on another Alibaba Cloud account, not on a2. The circuit breaker of a2 must stay
-// closed.
+// In this test, the routes a1 and a2 share an Alibaba Cloud account. The circuit breaker of a1
+// opens during a slow API call on that route. The call then fails with "balance too low". The
+// message must be retried on another Alibaba Cloud account, not on a2. The circuit breaker of
+// a2 must stay closed.
 func TestLateAccountFaultMovesToAnotherAccount(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		late, answer := r.gate()
@@ -176,7 +177,7 @@ func TestLateAccountFaultMovesToAnotherAccount(t *testing.T) {
 		answer()
 		pass(time.Second)
 		if got := r.callsOn("a2") - before; got != 0 {
-			t.Errorf("calls on the same account's other route = %d, want 0", got)
+			t.Errorf("got %d new API calls on route a2, want 0", got)
 		}
 		if st := r.status(n); st.State != store.StateSent || r.circuitOf("a2") != "closed" {
 			t.Errorf("message state = %v, circuit of a2 = %s; want sent and closed", st.State, r.circuitOf("a2"))

@@ -37,9 +37,9 @@ func (e *esme) answering() (asked func() int) {
 	return func() int { mu.Lock(); defer mu.Unlock(); return n }
 }
 
-// TestChurn lets two ESMEs bind, submit and disconnect 200 times each. Their account allows
-// only two binds, and a closed session counts until it is removed from the store. A new bind
-// must wait for that removal instead of being refused.
+// TestChurn lets two ESMEs bind, submit and disconnect 200 times each. Their account is limited
+// to two binds. A closed session counts against that limit until the node removes its bind
+// record from the store. A new bind must wait for that removal instead of being refused.
 func TestChurn(t *testing.T) {
 	for name, unbinds := range map[string]bool{"unbind": true, "hang up": false} {
 		t.Run(name, func(t *testing.T) {
@@ -67,7 +67,7 @@ func TestChurn(t *testing.T) {
 					t.Errorf("400 sessions took %v, want at most 10 s", took)
 				}
 				if got := statetest.Proposed[*store.BindOpen](r.node) - before; got > 2*400 {
-					t.Errorf("BindOpen proposals for 400 binds = %d, want at most 800", got)
+					t.Errorf("400 binds needed %d BindOpen commands, want at most 800", got)
 				}
 				pass(time.Second)
 				if got := r.state.Store.Figures().Binds; got != 0 {

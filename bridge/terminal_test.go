@@ -19,8 +19,8 @@ type ledger struct {
 	f *fleet
 
 	mu       sync.Mutex
-	receipts map[string][]*seenReceipt // guarded by mu; the key is the message_id
-	answered map[string]time.Time      // guarded by mu; time at which each submit_sm_resp was read
+	receipts map[string][]*seenReceipt // keyed by message_id, guarded by mu
+	answered map[string]time.Time      // arrival time of each submit_sm_resp, guarded by mu
 	outages  []outage                  // guarded by mu
 	running  sync.WaitGroup
 }
@@ -45,9 +45,9 @@ func newLedger(f *fleet) *ledger {
 	return &ledger{f: f, receipts: make(map[string][]*seenReceipt), answered: make(map[string]time.Time)}
 }
 
-// The method "risked" reports whether the node that sent h had an outage at about that time.
-// The outage can lose the deliver_sm_resp, so the cluster is allowed to send the receipt again.
-// The caller must hold l.mu.
+// The method "risked" reports whether a node had an outage around the time it sent the receipt
+// h. The node may then have missed the deliver_sm_resp, so the cluster is allowed to repeat the
+// receipt. The caller must hold l.mu.
 func (l *ledger) risked(h *seenReceipt) bool {
 	for _, o := range l.outages {
 		if o.node == h.by.node && (o.to.IsZero() || o.to.After(h.at)) && o.from.Before(h.at.Add(smpp.DefaultResponseTimeout)) {
@@ -62,8 +62,8 @@ func (h *seenReceipt) inFlight() bool {
 	return !h.accepted && !h.refused && !h.lost && time.Since(h.at) < smpp.DefaultResponseTimeout
 }
 
-// A terminal is an ESME that is bound as a receiver. Its answer function chooses the response
-// to each receipt.
+// A terminal is an ESME that is bound as a receiver. The function in the field "answer" chooses
+// the response to each receipt.
 type terminal struct {
 	l    *ledger
 	node *member
@@ -125,11 +125,12 @@ func (term *terminal) read(frames *smpp.Reader) {
 func (term *terminal) write(pdu []byte) {
 	term.writing.Lock()
 	defer term.writing.Unlock()
-	_, _ = term.conn.Write(pdu) // The error is ignored, because term.read notices a broken connection.
+	// The error is ignored, because term.read notices a broken connection.
+	_, _ = term.conn.Write(pdu)
 }
 
-// hear records a deliver_sm and schedules the response. It fails the test if an earlier copy of
-// the same receipt still awaits its response.
+// hear records a deliver_sm and schedules the response. It fails the test if the cluster
+// repeats a receipt while the earlier deliver_sm is still in flight.
 func (term *terminal) hear(h smpp.Header, body []byte) {
 	var m smpp.DeliverSM
 	if err := m.Decode(body); err != nil {
@@ -229,8 +230,8 @@ func (l *ledger) at(m *member) (count int) {
 	return count
 }
 
-// The method "once" checks that the receipt of each of the first n messages has exactly one
-// acknowledgement.
+// The method "once" checks the receipts of messages 1 to n. Each receipt must have been
+// acknowledged exactly once.
 func (l *ledger) once(n int) {
 	l.f.t.Helper()
 	for i := range n {
@@ -265,7 +266,8 @@ func (l *ledger) reports(after func() time.Duration) {
 	}
 }
 
-// The helper "submitted" sends n texts to a node, and waits until their receipts are created.
+// The helper "submitted" submits n messages to a node, and waits until the node has created the
+// receipts.
 func (l *ledger) submitted(m *member, account string, n int) {
 	l.f.t.Helper()
 	if l.f.api.send == nil {

@@ -27,7 +27,7 @@ func TestRespAfterCommit(t *testing.T) {
 		e.submit("hello")
 		await(t, "the proposal", proposing)
 		e.Send(&smpp.EnquireLink{})
-		e.Expect(smpp.EnquireLinkRespID) // This fails if the submit_sm_resp arrives first.
+		e.Expect(smpp.EnquireLinkRespID) // A premature submit_sm_resp would fail this check.
 		commit()
 		if n := e.number(); r.status(n).State == 0 {
 			t.Errorf("message %s got ESME_ROK but is not in the store", n)
@@ -36,11 +36,12 @@ func TestRespAfterCommit(t *testing.T) {
 }
 
 // TestUnknownAcceptIsSettled makes the first Raft proposals for a submit fail in various ways.
-// The node retries them. The message must be stored once and get one message_id.
+// The node retries until a proposal succeeds. The message must be stored once and get one
+// message_id.
 func TestUnknownAcceptIsSettled(t *testing.T) {
 	tests := []struct {
 		name  string
-		fates []fate // outcomes of the first proposals; the next proposal is applied
+		fates []fate // outcomes of the proposals before the successful one
 	}{
 		{"refused", []fate{refused, refused}},
 		{"fails", []fate{lost, lost, lost}},
@@ -77,7 +78,7 @@ func TestUnknownAcceptIsSettled(t *testing.T) {
 
 // In TestUnknownAcceptBesideOthers, a submit is committed, but the node does not learn the
 // result. A second submit is committed before the node retries the first. The retry must return
-// the original result, and must not store the first message again.
+// the message_id that was already assigned, instead of storing the message again.
 func TestUnknownAcceptBesideOthers(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		first := make(chan struct{})
@@ -174,9 +175,9 @@ func expectClosedUnanswered(t *testing.T, e *esme) {
 	}
 }
 
-// In TestAnsweredOnceGoneIsNotAnError, a newer process has taken over the node id, and an ESME
-// submits to the old process. The old process cannot tell whether the message was stored, and
-// SMPP has no status for that. So it must close the session without a response.
+// In this test, a newer process has taken over the node id. An ESME then submits to the old
+// process, which cannot tell whether the message was stored. SMPP has no status for an unknown
+// outcome. So the old process must close the session without a response.
 func TestAnsweredOnceGoneIsNotAnError(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
@@ -186,7 +187,9 @@ func TestAnsweredOnceGoneIsNotAnError(t *testing.T) {
 		}
 		e.submit("hello")
 		expectClosedUnanswered(t, e)
-		pass(0) // Let Bridge.Run return ErrSucceeded before the cleanup cancels its context.
+		// Give Bridge.Run time to return ErrSucceeded (replaced by a newer process) before the
+		// test's cleanup stops the bridge.
+		pass(0)
 	})
 }
 

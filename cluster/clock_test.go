@@ -10,9 +10,9 @@ func TestClocksAreCompared(t *testing.T) {
 	const s = time.Second
 	tests := []struct {
 		name     string
-		ahead    []time.Duration // how far each other node's clock is ahead of this node's
+		ahead    []time.Duration // for each peer: its clock minus this node's clock
 		voters   int
-		offset   time.Duration // expected result: how far this node's clock is ahead of the others
+		offset   time.Duration // expected value of this node's clock minus the peers' clocks
 		outvoted bool
 	}{
 		{"no other clock known", nil, 3, 0, false},
@@ -37,8 +37,8 @@ func TestClocksAreCompared(t *testing.T) {
 	}
 }
 
-// If only this node's wall clock jumps, a steadyClock ignores the jump. If the clocks of all
-// nodes jump, it follows them.
+// If only this node's wall clock jumps, a steadyClock ignores the jump. If the wall clocks of
+// all nodes jump, the steadyClock jumps too.
 func TestSteadyClockDoesNotFollowALeap(t *testing.T) {
 	for _, jump := range []time.Duration{time.Hour, -time.Hour} {
 		var off time.Duration
@@ -70,9 +70,9 @@ func TestSteadyClockDoesNotFollowALeap(t *testing.T) {
 	}
 }
 
-// The leader's steadyClock must not go back when the wall clock is set back, because log
-// timestamps must not decrease. It must not stop either, because rate limits need time to
-// advance. So it runs at half speed.
+// When the leader's wall clock is set back, its steadyClock runs at half speed. Going back
+// would make the timestamps in the Raft log decrease. Standing still would keep the rate limits
+// from refilling.
 func TestSteadyClockOfALeaderNeverGoesBack(t *testing.T) {
 	var off time.Duration
 	leading := true
@@ -105,8 +105,8 @@ func TestSteadyClockOfALeaderNeverGoesBack(t *testing.T) {
 	}
 }
 
-// setBy shifts the wall clock reading of t by d and keeps its monotonic reading. Package time
-// has no function for this.
+// setBy shifts the wall clock reading of t by d. The monotonic reading stays unchanged. Package
+// time has no function for this.
 func setBy(t time.Time, d time.Duration) time.Time {
 	type layout struct {
 		wall uint64 // 1 flag bit, 33 bits of seconds, 30 bits of nanoseconds

@@ -10,14 +10,15 @@ import (
 	"smppbridge/store"
 )
 
-// stamped returns a log entry for cmd. The index is also its timestamp.
+// stamped returns a Raft log entry for cmd. It uses the index as the command's timestamp too.
 func stamped(index uint64, cmd store.Command) *raft.Log {
 	return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: store.Encode(int64(index), cmd)}
 }
 
-// The store first stages a command in memory, and later commits it to its state file. An Accept
-// command returns its result before that commit. The proposer of any other command waits for
-// the commit, so the store then commits all staged commands immediately.
+// The store first stages a command in memory, and later commits the changes to the state file.
+// An Accept command (new messages) returns its result before that commit. Other commands return
+// only after the commit. When a proposer is waiting for the commit, the store commits
+// immediately.
 func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -72,7 +73,8 @@ func TestProposalsAreSeenWhenAnswered(t *testing.T) {
 	defer cancel()
 	stop := make(chan struct{})
 	ended := make(chan struct{})
-	go func() { // add background load, so that Accept and NodeUp commands share transactions
+	// Add background load, so that Accept and NodeUp commands share transactions.
+	go func() {
 		defer close(ended)
 		for seq := uint64(1); ; seq++ {
 			select {
@@ -98,7 +100,8 @@ func TestProposalsAreSeenWhenAnswered(t *testing.T) {
 	<-ended
 }
 
-// An Accept is committed even if no other command follows and no caller waits.
+// An Accept command reaches the state file even if no other command follows and no caller
+// waits.
 func TestAcceptIsSeenSoon(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -136,9 +139,9 @@ func TestShutdownCommits(t *testing.T) {
 	s.node, s.store = nil, nil
 }
 
-// An Accept command gets its result as soon as it is applied, and a later Raft error does not
-// change the result. Other commands wait until the store commits them. A log entry from another
-// node must not complete a local proposal that has the same bytes.
+// An Accept command returns its result as soon as it is applied. A later Raft error does not
+// change that result. Other commands return only after the commit to the state file. Another
+// node may propose an identical command, whose result must not go to the local proposer.
 func TestDecidedIsTold(t *testing.T) {
 	q := newQueue(Config{}, nil)
 	hand := func() *proposal {

@@ -25,9 +25,9 @@ func (f fakeFuture) Error() error  { return f.err }
 func (f fakeFuture) Index() uint64 { return f.index }
 func (f fakeFuture) Response() any { return f.response }
 
-// ErrNotProposed promises that a command will never be applied. So the outcome function may
-// return it only if the command never entered the Raft log. After any other error, the command
-// may or may not be applied.
+// ErrNotProposed promises that a command will never be applied. So this error is allowed only
+// if the command never entered the Raft log. After any other error, the command may or may not
+// be applied.
 func TestOutcomesAreSureOrUnknown(t *testing.T) {
 	tests := []struct {
 		name string
@@ -107,9 +107,9 @@ func TestBacklogRefusesAcceptsFirst(t *testing.T) {
 	}
 }
 
-// withFullDisk calls a function while the node has a fake, low value for its free disk space.
-// Once a second, the node overwrites this value with a real measurement. If that happens during
-// the call, the call is repeated.
+// withFullDisk sets the node's free disk space to a fake, low value, and calls the given
+// function. Once a second, the node overwrites the fake value with a real measurement. If that
+// happens while the function runs, withFullDisk starts over.
 func (s *testNode) withFullDisk(what func() error) (err error) {
 	s.t.Helper()
 	eventually(s.t, "a call while the disk appears full", func() bool {
@@ -133,7 +133,7 @@ func TestFullDiskRefusesAccepts(t *testing.T) {
 	}
 	s.node.diskFree.Store(s.node.cfg.MinFreeBytes - 1)
 	if _, err := s.node.Propose(context.Background(), &store.Finish{}); err != nil {
-		t.Errorf("Finish error on a full disk = %v, want nil", err)
+		t.Errorf("a Finish command failed on a full disk: %v", err)
 	}
 	s.node.measureDisk()
 	s.accept(1, "one")
@@ -164,9 +164,9 @@ func TestEndedContextIsNotProposed(t *testing.T) {
 	}
 }
 
-// A proposal that is cancelled while it is still queued fails with ErrNotProposed. If it is
-// cancelled after leaving the queue, its outcome is unknown. Retrying it must then not store
-// the message twice.
+// If a proposal is cancelled while it is still queued, Propose returns ErrNotProposed. If the
+// proposal has already left the queue, its outcome is unknown. A retry of such a proposal must
+// not store the message twice.
 func TestAbandonedProposalIsUnknown(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -177,7 +177,8 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 	hold := make(chan struct{})
 	blocked := func() raft.Future { return slowFuture{hold} }
 	r := s.node.lead.current()
-	for range roundsInFlight { // reach the limit of unfinished batches, so that new proposals stay queued
+	// Start as many blocked batches as the node allows, so that new proposals stay queued.
+	for range roundsInFlight {
 		p := &proposal{call: blocked, term: r, done: make(chan struct{})}
 		if err := s.node.queue.add(p, false); err != nil {
 			t.Fatal(err)
@@ -192,7 +193,7 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 	defer cancel()
 	_, err := propose(ctx, s.node, 1, "one")
 	if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("error of a proposal cancelled in the queue = %v, want ErrNotProposed", err)
+		t.Errorf("proposal cancelled in the queue: got %v, want ErrNotProposed", err)
 	}
 	<-s.node.queue.rounds        // allow one more batch
 	s.node.queue.handedMu.Lock() // block that batch before it reaches Raft
@@ -210,7 +211,7 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 	})
 	cancel()
 	if err = <-gaveUp; err == nil || errors.Is(err, store.ErrNotProposed) || !errors.Is(err, context.Canceled) {
-		t.Errorf("error of a proposal cancelled after leaving the queue = %v, want an unknown outcome", err)
+		t.Errorf("proposal cancelled after leaving the queue: got %v, want an unknown outcome", err)
 	}
 	s.node.queue.handedMu.Unlock()
 	close(hold)
@@ -269,7 +270,9 @@ func TestConcurrentProposals(t *testing.T) {
 			t.Errorf("proposal %d: the returned message number belongs to the text %q (error: %v)", seq, m.Text, err)
 		}
 	}
-	eventually(t, "no proposals to be pending", func() bool { return s.node.Figures().Waiting == 0 }) // Waiting can lag behind the return of Propose
+	// The node may still count a proposal as waiting just after Propose has returned, so the
+	// test polls.
+	eventually(t, "no proposals to be pending", func() bool { return s.node.Figures().Waiting == 0 })
 	f := s.node.Figures()
 	t.Logf("%d entries in %d appends and %d transactions", f.AppendedEntries, f.Appends, f.Batches)
 	if f.Batches > lanes*each/2 || f.Waiting != 0 || f.WaitingBytes != 0 {
@@ -300,8 +303,8 @@ func TestAppendErrorIsFatal(t *testing.T) {
 	checkFault(t, s)
 }
 
-// If Raft's term cannot be written, the node stops with a fatal error. Raft must not panic,
-// because the process still has to send responses to its SMPP clients.
+// If the node cannot write the Raft term to disk, it stops with a fatal error. The Raft library
+// must not panic, because the process still has to respond to its SMPP clients.
 func TestTermThatCannotBeWritten(t *testing.T) {
 	s := startWithBrokenLog(t)
 	stable := s.node.wal.StableStore()
@@ -312,8 +315,8 @@ func TestTermThatCannotBeWritten(t *testing.T) {
 	}
 }
 
-// A log entry that cannot be decoded must stop the node, and no later entry may be applied.
-// Skipping the entry could make this node's state differ from that of the other nodes.
+// If the node cannot decode a log entry, it must stop without applying any later entry.
+// Skipping the entry could leave the nodes with different states.
 func TestApplyErrorIsFatal(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

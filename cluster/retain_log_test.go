@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// TestHolds checks how long log entries are kept for a member that receives a snapshot.
+// A member that receives a snapshot also needs the Raft log entries that follow the snapshot.
+// TestHolds checks how long the leader keeps those entries.
 func TestHolds(t *testing.T) {
 	begin := time.Now()
 	long := begin.Add(10 * snapshotGrace)
@@ -22,7 +23,7 @@ func TestHolds(t *testing.T) {
 		before  func(*logRetention)
 		members []memberProgress
 		at      time.Time
-		want    uint64 // lowest retained index; 0 if nothing is retained
+		want    uint64 // lowest retained index (0 for none)
 	}{
 		{"no members", func(*logRetention) {}, nil, begin, 0},
 		{"the transfer has just begun", streaming, nil, begin, 50},

@@ -37,7 +37,8 @@ func newAuthority(t testing.TB) *certs.Authority {
 	return a
 }
 
-// newCredentials issues certificates for three nodes from one CA. They are valid for an hour.
+// newCredentials uses the given CA to issue certificates for three nodes. The certificates are
+// valid for an hour.
 func newCredentials(t testing.TB, a *certs.Authority) *credentials {
 	c := &credentials{t: t, dir: t.TempDir(), peers: map[string]*certs.Peers{}, logs: map[string]*nodeLog{}}
 	for i := range 3 {
@@ -95,7 +96,7 @@ func (c *credentials) load(node string, names ...string) {
 	c.peers[node] = p
 }
 
-// reload makes a node read its changed files.
+// reload makes a node reread its certificate files, and checks that they have changed.
 func (c *credentials) reload(node string) {
 	c.t.Helper()
 	if changed, err := c.peers[node].Reload(); err != nil || !changed {
@@ -130,15 +131,15 @@ func (l *nodeLog) has(s string) bool {
 	return strings.Contains(l.buf.String(), s)
 }
 
-// The TLS setup of n3 does not match the other two nodes. They continue without it, n3 receives
-// no entries, and both sides log the reason.
+// Node n3 has a TLS setup that is incompatible with n1 and n2. Those two nodes must keep
+// working, and n3 must receive no Raft entries. Both sides must log why the connection fails.
 func TestStrangersAreKeptOut(t *testing.T) {
 	t.Parallel()
 	ours, foreign := newAuthority(t), newAuthority(t)
 	for _, tt := range []struct {
 		name         string
 		spoil        func(c *credentials)
-		others, says string // texts expected in the logs of the other nodes and of n3
+		others, says string // expected log texts: "others" on n1 or n2, "says" on n3
 	}{
 		{"another CA", func(c *credentials) {
 			c.trust("n3", foreign)
@@ -176,9 +177,9 @@ func TestStrangersAreKeptOut(t *testing.T) {
 	}
 }
 
-// This test rotates the CA under load in three stages: trust both CAs, issue new certificates,
-// and remove the old CA. The followers are restarted after each step. They must always be able
-// to reconnect, and the leader must not change.
+// This test replaces the CA while the cluster is under load. The nodes first trust both CAs,
+// then get new certificates, and finally drop the old CA. After each step, the test restarts
+// the followers. They must reconnect every time, and the leader must not change.
 func TestCARotation(t *testing.T) {
 	t.Parallel()
 	old, next := newAuthority(t), newAuthority(t)
@@ -268,7 +269,9 @@ func TestTLSIsBothOrNone(t *testing.T) {
 		{"none", "192.0.2.1:7775", nil, nil, open},
 	} {
 		_, err := cluster.Start(cluster.Config{NodeID: "n1", Dir: t.TempDir(), Addr: tt.addr, ServerTLS: tt.server, ClientTLS: tt.client}, nil)
-		if err == nil { // the nil store makes every case fail, so only the error texts differ
+		// Start always fails here, because the store is nil. The cases differ only in the error
+		// text.
+		if err == nil {
 			t.Fatalf("%s: Start succeeded, want an error", tt.name)
 		}
 		for _, fault := range []string{half, open} {

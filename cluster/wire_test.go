@@ -27,8 +27,8 @@ func TestRefusalsKeepTheirNumbers(t *testing.T) {
 	}
 }
 
-// TestWhoseCommands checks which commands only the leader may propose. The leader must refuse
-// such a command if another node forwards it.
+// Some commands may be proposed only by the leader. The leader must refuse such a command if
+// another node forwards it.
 func TestWhoseCommands(t *testing.T) {
 	t.Parallel()
 	everyones := []store.Command{
@@ -64,9 +64,9 @@ func TestWhoseCommands(t *testing.T) {
 	}
 }
 
-// Remove retries if it does not learn whether the member was removed. On a retry, the answer
-// "no such member" counts as success, because the first attempt may have worked. The same
-// answer to the first attempt is an error.
+// Node.Remove repeats its request if the outcome is unknown. On a retry, the answer "no such
+// member" counts as success, because the first attempt may have worked. On the first attempt,
+// that answer is an error.
 func TestRepeatedOrderIsDone(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -98,8 +98,9 @@ func TestRepeatedOrderIsDone(t *testing.T) {
 	}
 }
 
-// A leader with a full disk refuses new messages (Accept) that a follower forwards. It still
-// records the results of API calls (Finish).
+// A follower forwards commands to a leader whose disk is full. The leader refuses an Accept
+// command, which adds new messages. It still applies a Finish command, which records the
+// results of API calls.
 func TestFullDiskOfTheLeader(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -9,7 +9,7 @@ import (
 func TestAPISettings(t *testing.T) {
 	for _, c := range []struct {
 		api  API
-		want string // substring of the expected error or warning, if any
+		want string // part of the expected error or warning ("" for none)
 	}{
 		{API{Listen: "127.0.0.1:8775"}, ""},
 		{API{Listen: ":8775", TLS: HTTPTLS{"cert", "key"}}, ""},

@@ -69,9 +69,9 @@ func TestAlerts(t *testing.T) {
 
 const runbookLink = `{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#`
 
-// checkCauses checks the alert's labels "cause" and "follows". An alert with cause=X is meant
-// to silence the alerts that have X in "follows". So alertmanager.yml needs an inhibit rule for
-// each X.
+// checkCauses checks the alert's labels "cause" and "follows". While an alert with cause=X
+// fires, Alertmanager should suppress the alerts that list X in their "follows" label. So
+// alertmanager.yml needs an inhibit rule for each X.
 func checkCauses(t *testing.T, alert string, labels map[string]string) {
 	t.Helper()
 	for cause := range strings.FieldsSeq(labels["cause"] + " " + labels["follows"]) {
@@ -139,9 +139,8 @@ var (
 	histogram  = regexp.MustCompile(`_(bucket|sum|count)$`)
 )
 
-// metricLists names two files. The first lists the metrics that a node always exports. The
-// second lists the metrics that exist only with certain settings, such as queues, caps or
-// api.tls.
+// metricLists names two files. One file contains the metrics that a node always exports. The
+// other contains the metrics that depend on settings such as api.tls.
 var metricLists = [...]string{"testdata/metrics.txt", "testdata/metrics_of_policies.txt"}
 
 // checkExpr fails the test if a PromQL expression has unknown metrics or unbalanced brackets.

@@ -11,8 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// backend is the Backend of most tests. Special system_ids such as "slow" and destinations such
-// as "throttled" change its behaviour.
+// backend is the fake smpp.Backend that most tests use. A test selects its behaviour with a
+// special system_id, such as "slow", or a special destination, such as "throttled".
 type backend struct {
 	mu       sync.Mutex
 	session  *smpp.Session   // the most recently bound session
@@ -22,7 +22,7 @@ type backend struct {
 	answered int
 	hold     bool
 	closed   int
-	results  chan error // results of DeliverSM; nil means ESME_ROK
+	results  chan error // results of DeliverSM (nil for ESME_ROK)
 }
 
 // longPassword has 64 octets, the most that the server accepts. SMPP 3.4 allows 8.

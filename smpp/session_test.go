@@ -33,8 +33,8 @@ func TestOurSequenceNumbersWrap(t *testing.T) {
 	}
 }
 
-// Each deliver_sm has its own deadline. A tick must time out only the overdue ones, and free
-// their window slots.
+// Each deliver_sm has its own response deadline. Session.tick must expire only the overdue
+// requests, and free their window slots.
 func TestExpiredRequestsAreForgotten(t *testing.T) {
 	s := boundSession(t)
 	var ended int
@@ -63,8 +63,8 @@ func TestExpiredRequestsAreForgotten(t *testing.T) {
 }
 
 // The test session has no writer goroutine, so its output buffer never drains. DeliverSM must
-// fail once the buffer holds maxShare bytes. Responses are still queued beyond that size, until
-// the buffer reaches its hard limit and the session closes.
+// fail once the buffer holds maxShare bytes. Responses may fill the buffer further. When the
+// buffer reaches its hard limit, the session must close.
 func TestOutputIsBounded(t *testing.T) {
 	s := boundSession(t)
 	s.opts.DeliverWindow = 1 << 30

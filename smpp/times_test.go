@@ -9,7 +9,7 @@ func TestParseTime(t *testing.T) {
 	now := time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
 	for _, tt := range []struct {
 		in   string
-		want string // time in RFC 3339 format; empty if an error is expected
+		want string // RFC 3339 time, or "" for an error
 	}{
 		{"261231235959000+", "2026-12-31T23:59:59Z"},
 		{"261231235959932+", "2026-12-31T15:59:59.9Z"}, // UTC+8 is 32 quarter hours ahead

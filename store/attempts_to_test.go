@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// callEach begins one API call for each phone number.
+// callEach accepts one message for each phone number, and begins a separate send attempt for
+// each message.
 func (h *harness) callEach(phones ...int) (ids []AttemptID) {
 	c := &Begin{Charges: [][]Charge{nil}}
 	for i, n := range h.acceptFor(phones...) {
@@ -30,9 +31,9 @@ func TestAttemptsTo(t *testing.T) {
 	}
 }
 
-// BenchmarkAttemptsTo measures the lookup of API calls by phone number. The bridge uses this
-// lookup when the id in a delivery report has an unexpected format. The index of phone numbers
-// is stored in blocks, and the benchmark runs with one block and with four.
+// BenchmarkAttemptsTo measures the lookup of send attempts by phone number. The bridge uses
+// this lookup when the id in a delivery report has an unexpected format. The index of phone
+// numbers is stored in blocks. The benchmark runs with one block and with four blocks.
 func BenchmarkAttemptsTo(b *testing.B) {
 	h, phones := newHarness(b), make([]int, blockPhones)
 	for i := range phones {

@@ -22,8 +22,8 @@ func (h *harness) acceptFor(phones ...int) []Number {
 
 func batchPhone(i int) string { return fmt.Sprintf("138%08d", i) }
 
-// phoneCharge returns a Charge that counts one message against a per-minute limit of the phone
-// number.
+// phoneCharge returns a Charge that counts one message against the phone number's per-minute
+// limit.
 func phoneCharge(phone string, limit uint32) []Charge {
 	return []Charge{{Key: PhoneKeyPrefix + phone, Amount: 1, Rules: []Rule{{Kind: RuleWindow, Limit: limit, Period: 60_000, Offset: utc8}}}}
 }
@@ -65,7 +65,7 @@ func granted(a BegunAttempt) (which []int) {
 }
 
 // An API call counts once against the route's limit, even if it carries several messages. If
-// the store refuses all of its messages, the call does not count at all.
+// the store refuses every message in the call, the call does not count at all.
 func TestCallIsChargedOnce(t *testing.T) {
 	h := newHarness(t)
 	n := h.acceptFor(1, 2, 1, 2, 3)
@@ -74,26 +74,28 @@ func TestCallIsChargedOnce(t *testing.T) {
 		t.Fatalf("first call = %+v, want both messages granted", first)
 	}
 	if got := h.beginCall(n[0]); got.ID != 0 || got.Limit != -1 {
-		t.Fatalf("call for a message that is already being sent = %+v, want ID 0 and Limit -1", got)
+		t.Fatalf("message is already being sent: beginCall = %+v, want ID 0 and Limit -1", got)
 	}
 	// Both phone numbers have reached their limit. The messages wait for the next minute, and
 	// the call does not count against the route's limit.
 	late := h.beginCall(n[2], n[3])
 	if late.ID != 0 || late.Limit != -1 || late.Members[0].Limit != 0 || late.Members[0].DueAt != t0+60_000 {
-		t.Fatalf("call to phone numbers that reached their limit = %+v, want the messages postponed by one minute", late)
+		t.Fatalf("phone numbers at their limit: beginCall = %+v, want the messages postponed by one minute", late)
 	}
 	h.apply(&Finish{Outcomes: []Outcome{{Attempt: first.ID, Kind: OutcomeRetry, DueAt: h.now}}})
-	if second := h.beginCall(n[0], n[1]); len(granted(second)) != 2 { // The first call failed, so it no longer counts against the limits of its phone numbers.
+	// The first API call failed, so its messages no longer count against the per-phone limits.
+	if second := h.beginCall(n[0], n[1]); len(granted(second)) != 2 {
 		t.Fatalf("second call = %+v, want both messages granted", second)
 	}
 
 	was := h.status(n[4])
 	sum := h.machine.meta.nextSend
 	refused := h.beginCall(n[4])
-	// The route's burst of two is used up, because a route counts failed calls too.
+	// Failed API calls still count against the route's limit. So the two earlier calls have
+	// used up the burst.
 	want := BegunAttempt{Limit: 1, Again: t0 + 1000, Members: []BegunMember{{Limit: -1}}}
 	if !reflect.DeepEqual(refused, want) {
-		t.Errorf("call above the route's rate limit = %+v, want %+v", refused, want)
+		t.Errorf("route at its rate limit: beginCall = %+v, want %+v", refused, want)
 	}
 	if st := h.status(n[4]); st != was || h.machine.meta.nextSend != sum {
 		t.Errorf("status after a refused call = %+v, want the unchanged status %+v", st, was)
@@ -101,7 +103,7 @@ func TestCallIsChargedOnce(t *testing.T) {
 	h.restart()
 	h.now = refused.Again - 1
 	if got := h.beginCall(n[4]); got.Limit != 1 || got.Again != refused.Again {
-		t.Errorf("call 1 ms before the retry time = %+v, want the same refusal", got)
+		t.Errorf("1 ms before the retry time: beginCall = %+v, want the same refusal", got)
 	}
 	h.now = refused.Again
 	if got := h.beginCall(n[4]); len(granted(got)) != 1 {
@@ -109,8 +111,8 @@ func TestCallIsChargedOnce(t *testing.T) {
 	}
 }
 
-// A rate limit of 0 never allows a call. The store must still give a retry time, because the
-// operator might raise the limit.
+// A rate limit of 0 never allows an API call. The store must still return a retry time, because
+// the operator might raise the limit.
 func TestCallThatNeverFits(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("shop"))[0]
@@ -123,8 +125,9 @@ func TestCallThatNeverFits(t *testing.T) {
 	}
 }
 
-// The messages of a batch call (its members) share one BizId, the provider's id for the call.
-// But each message has its own delivery report, status query and receipt.
+// A batch is one API call that carries several messages, its members. The members share one
+// BizId, the provider's id for the call. But each member has its own delivery report, status
+// query and receipt.
 func TestBatchIsResolvedOneByOne(t *testing.T) {
 	h := newHarness(t)
 	n := h.acceptFor(0, 1, 2, 3, 4)
@@ -164,22 +167,22 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 	}
 	h.want(n[4], StateUncertain, ActionResolve)
 
-	// The API's response to the call arrives late. It marks the members that are still
-	// uncertain as sent, and records the BizId.
+	// The API's response to the batch arrives late. The store records the BizId, and moves the
+	// remaining uncertain members to StateSent.
 	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeAccepted, BizID: "b^0", DueAt: h.now + 500})
 	h.want(n[3], StateSent, ActionReport)
 	h.want(n[4], StateSent, ActionReport)
 	h.want(n[1], StateRetry, ActionSend)
 	other := h.begin(h.acceptFor(9)...)
 	if code := h.report(DeliveryReport{Number: n[4], Attempt: other.ID, Ending: EndDelivered}); code != ReportMismatch {
-		t.Errorf("result of a report for another call = %d, want ReportMismatch", code)
+		t.Errorf("delivery report with the wrong attempt: got result %d, want ReportMismatch", code)
 	}
 	for _, i := range []int{0, 3, 4} {
 		if call, err := h.AttemptByBizID("b^0"); err != nil || call.ID != a.ID {
-			t.Errorf("AttemptByBizID before the report of member %d = %+v, %v; want the batch call", i, call, err)
+			t.Errorf("before the delivery report for member %d: AttemptByBizID = %+v, %v; want the batch call", i, call, err)
 		}
 		if code := h.report(DeliveryReport{Number: byPhone(batchPhone(i)), Attempt: a.ID, Ending: EndUndeliverable, Err: "001"}); code != ReportApplied {
-			t.Errorf("result of the report for member %d = %d, want ReportApplied", i, code)
+			t.Errorf("delivery report for member %d: got result %d, want ReportApplied", i, code)
 		}
 	}
 	var receipts []Number
@@ -190,7 +193,8 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 		t.Errorf("messages with receipts = %v, want %v", receipts, want)
 	}
 
-	again := h.beginCall(n[1]) // The first call did not send n[1], so the limit of its phone number allows this call.
+	// The batch did not send n[1], so the per-phone limit allows a retry.
+	again := h.beginCall(n[1])
 	if len(granted(again)) != 1 {
 		t.Fatalf("retry of a single member = %+v, want it granted", again)
 	}
@@ -199,7 +203,7 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 	}
 }
 
-// A message with Status.Alone is never sent in a batch call again.
+// Once Status.Alone is set, the message never again shares an API call with other messages.
 func TestAlone(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("shop"), message("shop"), message("shop"))
@@ -211,14 +215,14 @@ func TestAlone(t *testing.T) {
 	}
 	revision := h.status(n[0]).Revision
 	if got := h.begin(n[0], n[2]); !slices.Equal(granted(got), []int{1}) || got.Members[0].Limit != -1 {
-		t.Errorf("call for two messages, the first with Status.Alone = %+v, want only the second granted", got)
+		t.Errorf("two messages, only the first has Status.Alone: got %+v, want only the second granted", got)
 	}
 	if got := h.begin(n[0], n[1]); got.ID != 0 || h.status(n[0]).Revision != revision {
-		t.Errorf("call for two messages with Status.Alone = %+v, want none granted", got)
+		t.Errorf("two messages, both have Status.Alone: got %+v, want none granted", got)
 	}
 	a = h.begin(n[0])
 	if len(granted(a)) != 1 {
-		t.Fatalf("call for one message with Status.Alone = %+v, want it granted", a)
+		t.Fatalf("one message that has Status.Alone: got %+v, want the message granted", a)
 	}
 	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeRetry, DueAt: h.now})
 	if !h.status(n[0]).Alone {
@@ -238,8 +242,8 @@ func TestAlone(t *testing.T) {
 	if st := h.want(single, StateRetry, ActionSend); st.Alone {
 		t.Error("Status.Alone = true after an uncertain call for one message, want false")
 	}
-	// One bad message can make a whole batch call fail. So if a query shows that a message of
-	// the batch was not sent, the message is retried in a separate call.
+	// One bad message can make a whole batch fail. Here a status query shows that a message of
+	// a failed batch was not sent. That message must be retried in a separate API call.
 	several := h.acceptFor(5, 6)
 	a = h.beginCall(several...)
 	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, Alone: true, DueAt: h.now})

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// BenchmarkCodec encodes and decodes random values of every type. The values are small, to show
-// the overhead per call.
+// BenchmarkCodec encodes and decodes random values of every type. The values are small, so the
+// results show the fixed cost of each operation.
 func BenchmarkCodec(b *testing.B) {
 	for _, f := range formats() {
 		const n = 64

@@ -10,8 +10,8 @@ import (
 )
 
 // TestInvariants applies random commands to a store and to the model, a simple reference
-// implementation. After each command, both must have the same result and state. Each status
-// change must also pass checkProgress.
+// implementation. After each command, both must have the same result and state. Every change of
+// a message's status must also pass checkProgress.
 func TestInvariants(t *testing.T) {
 	seeds, steps := 10, 300
 	if testing.Short() {
@@ -51,7 +51,7 @@ func TestInvariants(t *testing.T) {
 	}
 }
 
-// compare checks all readable state against the model.
+// compare checks that the store's read methods agree with the model.
 func (m *model) compare(h *harness) error {
 	for _, n := range m.givenNumbers() {
 		msg, st, err := h.Lookup(n)
@@ -83,8 +83,9 @@ func (m *model) compare(h *harness) error {
 	return nil
 }
 
-// compareDue checks Store.Due for each action that does not send. Due must list every message
-// that waits for the action exactly once, in order of due time.
+// compareDue checks Store.Due, which lists the messages that are waiting for a given Action.
+// Each message must appear once, in order of due time. The actions that send a message are
+// skipped here.
 func (m *model) compareDue(h *harness) error {
 	for a := ActionSend; a <= ActionPrefer; a++ {
 		if a.Sends() {
@@ -146,13 +147,14 @@ func (m *model) compareOutbox(h *harness) error {
 		}
 	}
 	if total != len(m.outbox)+len(m.incoming) || !slices.Equal(h.OutboxAccounts(), append([]string{}, accounts...)) {
-		return fmt.Errorf("outbox entries = %d in the accounts %v, want %d entries", total, h.OutboxAccounts(), len(m.outbox)+len(m.incoming))
+		return fmt.Errorf("got %d outbox entries for the accounts %v, want %d entries", total, h.OutboxAccounts(), len(m.outbox)+len(m.incoming))
 	}
 	return nil
 }
 
-// compareAttempts checks the stored send attempts. A BizID is the provider's ID for an attempt.
-// If an attempt has a BizID and unfinished messages, AttemptByBizID must find the attempt.
+// compareAttempts checks the stored send attempts. It also looks up attempts by BizID, the
+// provider's ID for an attempt. That lookup must succeed as long as the attempt has unfinished
+// messages.
 func (m *model) compareAttempts(h *harness) error {
 	open := 0
 	for _, id := range unskipped[AttemptID](m.skippedAttempts, m.attemptIDs) {
@@ -170,7 +172,7 @@ func (m *model) compareAttempts(h *harness) error {
 		current := false
 		for i, n := range x.members {
 			if a.Members[i].Number != n {
-				return fmt.Errorf("the members of attempt %d differ from the model: %+v", id, a)
+				return fmt.Errorf("the messages of attempt %d differ from the model: %+v", id, a)
 			}
 			msg := m.messages[n]
 			current = current || msg != nil && msg.Attempt == id && msg.State != StateFinal
@@ -211,7 +213,7 @@ func (m *model) compareFigures(h *harness) error {
 			level = x.rules[0].level
 		}
 		if n < 0 || level != uint64(n) {
-			return fmt.Errorf("open messages of %s = %d, want %d", account, level, n)
+			return fmt.Errorf("account %s has %d unfinished messages, want %d", account, level, n)
 		}
 	}
 	return nil
@@ -234,7 +236,7 @@ func checkProgress(t *testing.T, n Number, was, is *Status, c Command) {
 		bad("Attempt or Tries decreased")
 	}
 	if _, begin := c.(*Begin); is.State == StateSending && was.State != StateSending && !begin {
-		bad("entered StateSending without a Begin")
+		bad("entered StateSending without a Begin command")
 	}
 	if is.State == StateSending && was.State != StateAccepted && was.State != StateRetry {
 		bad("an attempt began before the previous attempt was finished")
@@ -248,7 +250,7 @@ func checkProgress(t *testing.T, n Number, was, is *Status, c Command) {
 	}
 	if is.State == StateFinal && (is.Ending == EndExpired || is.Ending == EndRejected || is.Ending == EndDeleted) && (was.State == StateSent || was.State == StateUncertain || was.State == StateSending) {
 		if _, closed := c.(*Close); closed {
-			bad("Close marked a message as unsent, although it may have been sent")
+			bad("a Close command marked the message as unsent, although the message may have been sent")
 		}
 	}
 	if is.Refused && (is.State != StateFinal || was.State == StateSent || is.Receipt != 0 || is.Ending == EndDelivered) {
@@ -258,15 +260,15 @@ func checkProgress(t *testing.T, n Number, was, is *Status, c Command) {
 		bad("a delivery report set Status.Refused")
 	}
 	if _, replaced := c.(*Replace); replaced && (is.State != was.State || is.Attempt != was.Attempt) {
-		bad("a Replace changed the state or attempt")
+		bad("a Replace command changed the state or the attempt")
 	}
 	if holds := c.kind() == KindRecover || c.kind() == KindHold; is.Held != was.Held && is.Held != holds || is.Held && is.State != StateUncertain {
 		bad("Status.Held was changed by the wrong command, or is set outside StateUncertain")
 	}
 	if was.Alone && !is.Alone || is.Alone && !was.Alone && is.State != StateRetry && is.State != StateUncertain {
-		bad("Status.Alone was cleared, or was set without a failed call")
+		bad("Status.Alone was cleared, or was set without a failed API call")
 	}
 	if is.Counted && is.State == StateFinal {
-		bad("a final message counts as open")
+		bad("Status.Counted is still set on a final message")
 	}
 }

@@ -26,7 +26,7 @@ func TestLifeOfAMessage(t *testing.T) {
 
 	h.now += 50
 	if !h.finish(Outcome{Attempt: a.ID, Kind: OutcomeAccepted, BizID: "biz^0", DueAt: h.now + 1000}) {
-		t.Fatal("Finish had no effect")
+		t.Fatal("the Finish command had no effect")
 	}
 	h.want(n, StateSent, ActionReport)
 	for name, find := range map[string]func() (Attempt, error){
@@ -141,11 +141,11 @@ func TestRetriedAttemptLeavesNewOneAlone(t *testing.T) {
 	h.want(n, StateSending, ActionCall)
 	// A late delivery report shows that the first attempt succeeded.
 	if code := h.report(DeliveryReport{Number: n, Attempt: first.ID, Ending: EndDelivered}); code != ReportApplied {
-		t.Errorf("result of the first attempt's report = %d, want ReportApplied", code)
+		t.Errorf("delivery report for the first attempt: got result %d, want ReportApplied", code)
 	}
 	h.want(n, StateFinal, 0)
-	// The message is already final. So the outcome of the second attempt changes only that
-	// attempt's BizID (the provider's id of the call).
+	// The message is already final, so the outcome of the second attempt does not change the
+	// message. The store still records the BizID, the provider's id for that attempt.
 	h.finish(Outcome{Attempt: second.ID, Kind: OutcomeAccepted, BizID: "b2", DueAt: t0})
 	h.want(n, StateFinal, 0)
 	if a, err := h.Attempt(second.ID); err != nil || a.BizID != "b2" {
@@ -184,10 +184,10 @@ func TestBeginGrantsOnlyWhatItNames(t *testing.T) {
 	h.want(n[1], StateAccepted, ActionSend)
 }
 
-// A leader whose clock has jumped forward might try to expire a message early. The store
-// therefore ignores such a Close command before the message's expiry time. The exception is a
-// message that was joined from parts. Its traffic class may set an earlier expiry time, which
-// the store does not know.
+// A leader whose clock has jumped forward might try to expire a message early, with a Close
+// command. The store ignores that command until the message's expiry time. A message that was
+// joined from parts is exempt from this check. The policy may give such a message an earlier
+// expiry time, which the store does not know.
 func TestExpiredIsNotBeforeItsTime(t *testing.T) {
 	h := newHarness(t)
 	m := message("shop")
@@ -226,8 +226,8 @@ func TestExpiredIsNotBeforeItsTime(t *testing.T) {
 	}
 }
 
-// TestClose checks which final states a Close command can set, depending on the message's
-// current state.
+// A Close command makes a message final. TestClose checks which endings the command may set in
+// each message state.
 func TestClose(t *testing.T) {
 	states := map[string]func(h *harness, n Number){
 		"accepted": func(*harness, Number) {},
@@ -254,7 +254,7 @@ func TestClose(t *testing.T) {
 			reach(h, n)
 			rev := h.status(n).Revision
 			if h.apply(&Close{Items: []CloseItem{{Number: n, Revision: rev + 1, Ending: e}}}).(*CloseResult).Applied != 0 {
-				t.Errorf("%s: a Close with the wrong revision was applied", name)
+				t.Errorf("%s: a Close command with the wrong revision was applied", name)
 			}
 			want := 0
 			for _, ok := range allowed[name] {
@@ -267,7 +267,7 @@ func TestClose(t *testing.T) {
 				t.Errorf("state %s, ending %d: CloseResult.Applied = %d, want %d", name, e, got, want)
 			}
 			if box := h.outbox("shop"); len(box) != want || want == 1 && (box[0].Ending != e || box[0].Err != "too long") {
-				t.Errorf("state %s, ending %d: outbox = %+v, want a matching receipt only if the Close applied", name, e, box)
+				t.Errorf("state %s, ending %d: outbox = %+v, want a matching receipt only if the Close command took effect", name, e, box)
 			}
 		}
 	}
@@ -328,7 +328,8 @@ func TestFound(t *testing.T) {
 }
 
 // A receipt's done date must lie between the time of acceptance and the current time. The
-// provider can report a time outside this range, because it has its own clock.
+// provider has its own clock and can report a time outside this range. The store then clamps
+// the time.
 func TestDoneDateIsPlausible(t *testing.T) {
 	for _, tt := range []struct {
 		name           string
@@ -382,14 +383,14 @@ func TestOrphans(t *testing.T) {
 	}
 	r := got[0]
 	if code := h.report(r); code != ReportOrphaned {
-		t.Errorf("result of a stored report without a message number = %d, want ReportOrphaned", code)
+		t.Errorf("stored report without a message number: got result %d, want ReportOrphaned", code)
 	}
 	if f := h.Figures(); f.Orphans != 1 {
-		t.Errorf("unmatched reports after the same report was applied twice = %d, want 1", f.Orphans)
+		t.Errorf("got %d unmatched reports after applying the same report twice, want 1", f.Orphans)
 	}
 	r.Number, r.Attempt = n, a.ID
 	if code := h.report(r); code != ReportApplied {
-		t.Errorf("result of a stored report with a message number = %d, want ReportApplied", code)
+		t.Errorf("stored report with a message number: got result %d, want ReportApplied", code)
 	}
 	if got, _ := h.Orphans("b1"); len(got) != 0 {
 		t.Errorf("the stored report was not deleted after it was applied")

@@ -74,8 +74,8 @@ func (x *modelMessage) wanted(e Ending) bool {
 	return e == EndDelivered && x.Wants&WantsSuccess != 0 || e != EndDelivered && x.Wants&WantsFailure != 0
 }
 
-// endParts makes the parts of a long message final. The parts with the flag OneReceipt share a
-// single receipt, which is issued for the last of these parts.
+// endParts makes the parts of a long message final. If several parts have the flag OneReceipt,
+// only the last of them can get a receipt.
 func (m *model) endParts(parts []Number, e modelEnd) {
 	receipts, last, one := map[Number]bool{}, Number(0), false
 	for _, n := range parts {

@@ -2,10 +2,10 @@ package store
 
 import "testing"
 
-// Two copies of the same state are started at different times, as when a node is restarted from
-// an old copy of its data. The later copy must skip the attempt ids (ids of API calls) that the
-// earlier copy uses. SkippedAttempt must recognize such an id until a Hold command for it is
-// applied. A second Hold for the same id has no effect.
+// This test starts two copies of the same state at different times, like a restart from an old
+// backup. Each API call has an attempt id. The later copy must skip the ids that the earlier
+// copy may have used. SkippedAttempt reports such an id, but only until a Hold command has
+// handled that id. Repeating the Hold command has no effect.
 func TestCopiesSkipApart(t *testing.T) {
 	startedAfter := func(ms int64) *harness {
 		h := newHarness(t)
@@ -44,8 +44,8 @@ func TestCopiesSkipApart(t *testing.T) {
 }
 
 // A short message_id is the message number modulo a fixed size. A Skip command makes the
-// numbers jump ahead, so these ids can wrap around. Messages from before and after the Skip
-// must still be found by their message_id.
+// message numbers jump ahead, so short ids can wrap around. ByMessageID must still find the
+// messages on both sides of the jump.
 func TestShortIDsSurviveASkip(t *testing.T) {
 	for _, shape := range []Shape{ShapeHex8, ShapeDec10} {
 		h := newHarness(t)

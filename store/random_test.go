@@ -27,7 +27,7 @@ func randomCommand(rnd *rand.Rand, c Command) Command {
 	case *Accept:
 		for i := range c.Messages {
 			c.Messages[i].Charges = rnd.IntN(len(c.Charges)+1) - 1
-			c.Messages[i].Message.Code = "" // only final messages have a code
+			c.Messages[i].Message.Code = "" // A new message has no result code from the provider.
 		}
 	case *Replace:
 		c.Message.Code = ""
@@ -54,8 +54,8 @@ func randomCommand(rnd *rand.Rand, c Command) Command {
 	return c
 }
 
-// laterFields lists the fields that were added after the first release. The function fill skips
-// them, so that the golden files do not change.
+// laterFields lists the fields that were added after the first release. fill() skips these
+// fields, so that the golden files do not change.
 var laterFields = map[string][]string{
 	"Message":     {"PartsTimeout", "RefusedPart", "Resends", "AvoidCompany"},
 	"Policy":      {"Reason", "Trial"},

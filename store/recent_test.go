@@ -21,15 +21,15 @@ func (h *harness) first(id bucketID) (k, v []byte) {
 	return k, v
 }
 
-// withDigest returns a message with a digest (content hash). For one second after the store
-// accepts it, the account's messages with the same digest count as duplicates.
+// withDigest returns a message with a digest (content hash) and a DedupeFor period of one
+// second. During that period, a message with the same account and digest is a duplicate.
 func withDigest(account string, content byte) Message {
 	m := message(account)
 	m.Digest, m.DedupeFor = [16]byte{content, 15: 1}, 1000
 	return m
 }
 
-// item applies an Accept with one message and returns its result.
+// item applies an Accept command with one message, and returns the result for that message.
 func (h *harness) item(m Message) AcceptItem {
 	h.t.Helper()
 	return h.items(m)[0]
@@ -86,7 +86,8 @@ func TestDuplicateIsNotCharged(t *testing.T) {
 		{Code: AcceptOK, Number: 1}, {Code: AcceptDuplicate, Number: 1}, {Code: AcceptDuplicate, Number: 1},
 		{Code: AcceptOK, Number: 2}, {Code: AcceptDuplicate, Number: 2}, {Code: AcceptOverLimit},
 	}}
-	for range 2 { // the second round repeats the command and must get the same result
+	// Repeating the command must give the same result.
+	for range 2 {
 		if got := h.apply(c); !reflect.DeepEqual(got, want) {
 			t.Fatalf("result of Accept:\n got %+v\nwant %+v", got, want)
 		}
@@ -97,8 +98,8 @@ func TestDuplicateIsNotCharged(t *testing.T) {
 	}
 }
 
-// A client can resubmit a failed message. The new submit must not count as a duplicate, or the
-// message would never be sent.
+// A client can resubmit a failed message. The new submit must not count as a duplicate.
+// Otherwise the message would never be sent.
 func TestFailedMessageMayComeAgain(t *testing.T) {
 	tests := []struct {
 		name string
@@ -140,9 +141,9 @@ func TestFailedMessageMayComeAgain(t *testing.T) {
 	}
 }
 
-// Two messages have the same digest. Both are accepted, because the second arrives after the
-// DedupeFor period of the first. If the first message then fails, duplicates of the second must
-// still be detected.
+// Two messages have the same digest. The second arrives after DedupeFor has passed, so both are
+// accepted. Then the first message fails. The store must still detect duplicates of the second
+// message.
 func TestLateEndLeavesTheSecondAlone(t *testing.T) {
 	h := newHarness(t)
 	first := h.accept(withDigest("shop", 1))[0]
@@ -154,9 +155,9 @@ func TestLateEndLeavesTheSecondAlone(t *testing.T) {
 	}
 }
 
-// A submit_multi is stored as one message per destination, but the ESME gets only the
-// message_id of the first. So a duplicate of any of these messages must get the number of the
-// first.
+// A submit_multi is stored as one message per destination. The ESME learns only the first
+// message's number, as the message_id. So the store must return that number for a duplicate of
+// any of these messages.
 func TestDuplicateOfAGroupGoesByItsHead(t *testing.T) {
 	h := newHarness(t)
 	group := func() []Message {
@@ -182,7 +183,8 @@ func TestDuplicateOfAGroupGoesByItsHead(t *testing.T) {
 	h.wantGroup(1, 1, 2, 3)
 }
 
-// Both Accept and Purge remove expired digests from memory and from the file.
+// The Accept and Purge commands both remove expired digests from memory and from the database
+// file.
 func TestRecentIsForgotten(t *testing.T) {
 	h := newHarness(t)
 	for i := range 100 {
@@ -238,7 +240,8 @@ func TestForgottenDigestIsTheSameAfterRestart(t *testing.T) {
 		n := h.accept(burst...)
 		h.apply(&Raise{Version: 2})
 		first := n[7]
-		h.now = t0 + 2000 // all eight digests have expired, but the next Accept cleans up only two
+		// Let all eight digests expire. The next Accept command removes only two of them.
+		h.now = t0 + 2000
 		second := h.accept(withDigest("shop", 8))[0]
 		end := func(n Number) {
 			h.apply(&Close{Items: []CloseItem{{Number: n, Revision: h.status(n).Revision, Ending: EndDeleted}}})

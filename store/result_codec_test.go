@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// allResults returns an empty value of each Result type, ordered by the "kind" byte that
-// identifies the type in the encoding.
+// allResults returns an empty value of each Result type. The values are ordered by their
+// "kind", the byte that identifies the type in the encoding.
 func allResults() []Result {
 	return []Result{
 		None{}, &AcceptResult{}, &BeginResult{}, &FinishResult{}, &ReportResult{}, &FoundResult{}, &CloseResult{},
@@ -145,7 +145,7 @@ func TestGoldenResults(t *testing.T) {
 	}
 }
 
-// Encoding and decoding does not change any result of Apply.
+// Every result of Apply survives a round trip through EncodeResult and DecodeResult.
 func TestResultsOfApplyTravel(t *testing.T) {
 	h := newHarness(t)
 	d := &driver{h: h, rnd: rand.New(rand.NewPCG(9, 9)), inc: 1}
@@ -157,8 +157,8 @@ func TestResultsOfApplyTravel(t *testing.T) {
 	}
 }
 
-// FuzzDecodeResult checks that DecodeResult never panics, and that accepted input encodes back
-// to the same bytes.
+// FuzzDecodeResult checks that DecodeResult never panics. If the input is valid, encoding the
+// result must reproduce the input.
 func FuzzDecodeResult(f *testing.F) {
 	rnd := rand.New(rand.NewPCG(4, 5))
 	for _, r := range allResults() {

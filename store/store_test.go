@@ -65,7 +65,8 @@ func TestOpenRefuses(t *testing.T) {
 }
 
 func TestFileIsPrivateAndLocked(t *testing.T) {
-	t.Parallel() // this test is slow, because the second Open blocks for lockTimeout
+	// This test is slow, because the second Open blocks for lockTimeout.
+	t.Parallel()
 	h := newHarness(t)
 	info, err := os.Stat(h.path)
 	if err != nil || info.Mode().Perm() != 0o600 {
@@ -76,14 +77,16 @@ func TestFileIsPrivateAndLocked(t *testing.T) {
 	}
 }
 
-// A bad entry rolls back its whole transaction, and no further entry is applied.
+// If a log entry is invalid, Apply rolls back the whole transaction. The store then refuses all
+// entries until it is reopened.
 func TestFailedApplyChangesNothing(t *testing.T) {
 	good := Encode(t0, &Accept{Messages: []Submission{{Message: message("shop"), Charges: -1}}})
 	unknown := bytes.Clone(good)
 	unknown[1] = 200
 	longer := append(bytes.Clone(good), 0)
 	broken := bytes.Clone(good)
-	broken[envelopeSize+11] |= hasParts // corrupt the message: it claims to have parts, but has none
+	// Corrupt the message: set the hasParts flag without adding any parts.
+	broken[envelopeSize+11] |= hasParts
 	for name, bad := range map[string][]byte{"unknown kind": unknown, "trailing byte": longer, "message": broken, "empty": {}} {
 		h := newHarness(t)
 		h.applyRandom(1, 20)
@@ -159,7 +162,8 @@ func TestPurge(t *testing.T) {
 		h.report(DeliveryReport{Number: n, Attempt: a.ID, Ending: e})
 	}
 	end(numbers[0], EndDelivered)
-	end(numbers[1], EndUndeliverable) // only this message gets a receipt, because m asks only for failure receipts
+	// The messages request receipts only for failures, so only this one gets a receipt.
+	end(numbers[1], EndUndeliverable)
 	h.now += 1000
 	end(numbers[3], EndDelivered)
 	purge := func(before int64, limit uint32) PurgeResult {
@@ -174,12 +178,14 @@ func TestPurge(t *testing.T) {
 		}
 	}
 	if r := purge(t0, 10); r.Messages != 0 {
-		t.Errorf("Purge with a cutoff before all messages = %+v, want none deleted", r)
+		t.Errorf("cutoff before all messages: Purge = %+v, want none deleted", r)
 	}
 	if r := purge(t0+1000, 10); r.Messages != 1 || r.More {
-		t.Errorf("Purge with a cutoff before the last message = %+v, want Messages = 1 and More = false", r)
+		t.Errorf("cutoff before the last message: Purge = %+v, want Messages = 1 and More = false", r)
 	}
-	there(false, true, true, true) // message 2 has an undelivered receipt, 3 is not final, and 4 ended too recently
+	// Only message 1 is deleted. Message 2 has an undelivered receipt, message 3 is not final,
+	// and message 4 became final too recently.
+	there(false, true, true, true)
 	if _, err := h.Attempt(1); !errors.Is(err, ErrNotFound) {
 		t.Errorf("Attempt of a purged message = %v, want ErrNotFound", err)
 	}
@@ -197,8 +203,9 @@ func TestPurge(t *testing.T) {
 	}
 }
 
-// Each Purge examines a limited number of messages. Repeated Purges must still reach a final
-// message that is stored after many unfinished messages.
+// Each Purge command examines a limited number of messages. In this test, many unfinished
+// messages precede a finished one. Repeated Purge commands must still reach the finished
+// message.
 func TestPurgeIsBounded(t *testing.T) {
 	h := newHarness(t)
 	m := message("shop")
@@ -255,7 +262,8 @@ func TestWatch(t *testing.T) {
 	}
 	expect("before anything")
 	n := h.accept(message("shop"))[0]
-	h.accept(message("shop")) // two Accept commands must leave only one signal in the channel
+	// A second Accept command must not queue a second signal in the channel.
+	h.accept(message("shop"))
 	expect("accepted", WatchSend)
 	a := h.begin(n)
 	expect("begun")

@@ -7,9 +7,9 @@ import (
 	"smppbridge/bridge/session"
 )
 
-// Three sessions have long queues, and a fourth session submits one message. That message must
-// be in the next group (batch) that is taken from the queue. Each session's submissions must
-// stay in order, without losses or duplicates.
+// Three sessions have many submissions waiting. Then a fourth session adds a single one, which
+// must be in the next batch that takeGroup returns. Each session's submissions must stay in
+// order, without losses or duplicates.
 func TestGroupsTakeTurns(t *testing.T) {
 	var l fairQueue
 	floods := []*session.Session{new(session.Session), new(session.Session), new(session.Session)}
@@ -47,7 +47,7 @@ func TestGroupsTakeTurns(t *testing.T) {
 			continue
 		}
 		if order[sub] != next[sub.session] {
-			t.Fatalf("index of the session's next submission = %d, want %d", order[sub], next[sub.session])
+			t.Fatalf("got submission %d of a session, want submission %d", order[sub], next[sub.session])
 		}
 		next[sub.session]++
 	}

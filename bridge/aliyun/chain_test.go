@@ -23,12 +23,12 @@ func clearEnv(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 }
 
-// noMachine replaces machineFile, the file with the machine's product name. A missing file
-// means that the machine is not an Alibaba Cloud ECS instance.
+// noMachine is a path that does not exist. When chain cannot read the machine's product name
+// from a file, it assumes that the machine is not an ECS instance.
 const noMachine = "/nonexistent"
 
-// Each step configures another source of credentials. The new source must take priority over
-// the earlier sources.
+// The steps configure the sources of credentials one by one. Each new source must take priority
+// over the earlier sources.
 func TestChainOrder(t *testing.T) {
 	clearEnv(t)
 	dir := t.TempDir()

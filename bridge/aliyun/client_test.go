@@ -116,12 +116,12 @@ func TestSendNotCalled(t *testing.T) {
 	}
 }
 
-// shiftWallClock adds d to the wall clock reading of t, but not to its monotonic reading. This
-// simulates a clock jump or a suspend. It needs package unsafe, because package time cannot
-// create such a value.
+// shiftWallClock adds d to the wall clock reading of t, but not to the monotonic reading. This
+// simulates a clock jump or a suspended machine. Package time cannot create such a value, so
+// the function uses package unsafe.
 func shiftWallClock(t time.Time, d time.Duration) time.Time {
 	type layout struct {
-		wall uint64 // 1 bit for the monotonic flag, 33 bits of seconds, 30 bits of nanoseconds
+		wall uint64 // 1 flag bit, 33 bits of seconds, 30 bits of nanoseconds
 		ext  int64
 		loc  *time.Location
 	}
@@ -134,8 +134,8 @@ type noKeys struct{}
 
 func (noKeys) Keys() (Keys, error) { return Keys{}, errKeys }
 
-// If all workers of a route are busy, Send waits. When the deadline passes or the context ends,
-// Send returns without calling the API.
+// If all workers of a route are busy, Send waits for a free worker. If the deadline passes or
+// the context ends first, Send returns without calling the API.
 func TestSendWaitsForAWorker(t *testing.T) {
 	arrived, release := make(chan struct{}), make(chan struct{})
 	var calls atomic.Int32
@@ -191,7 +191,8 @@ func TestSendOutlivesContext(t *testing.T) {
 	}
 }
 
-// 64 goroutines share a client while its routes are replaced. Run with -race.
+// 64 goroutines send through one Client while the test keeps replacing the routes. Run with
+// -race.
 func TestSendConcurrently(t *testing.T) {
 	srv := serve(t, respond(200, okBody))
 	route := plainRoute(t, srv.URL)
@@ -220,8 +221,8 @@ func TestSendConcurrently(t *testing.T) {
 	}
 }
 
-// The server delays its first responses until all calls have arrived, so each call opens a
-// connection. Later calls must reuse these connections.
+// The server holds back its responses until 32 requests have arrived, so each request needs its
+// own connection. Later requests must reuse these connections.
 func TestConnectionsAreKept(t *testing.T) {
 	var opened atomic.Int32
 	const workers = 32
@@ -264,9 +265,9 @@ func TestConnectionsAreKept(t *testing.T) {
 	if first := opened.Load(); first != workers {
 		t.Errorf("%d concurrent calls opened %d connections, want one per call", workers, first)
 	}
-	// net/http does not reuse a connection if its writer goroutine is delayed by 50 ms, which
-	// can happen on a busy machine. So the test passes if any of ten rounds opens no new
-	// connection.
+	// net/http discards a connection whose writer goroutine is 50 ms late. That can happen on a
+	// busy machine. So the test tries up to ten rounds, and one round without a new connection
+	// is enough.
 	for range 10 {
 		before := opened.Load()
 		if sendMany(400); opened.Load() == before {
@@ -331,8 +332,8 @@ func TestRouteDefaults(t *testing.T) {
 	}
 }
 
-// New must fail if a proxy variable holds an invalid URL. Ignoring the variable would make
-// calls bypass the proxy.
+// New must fail if an environment variable such as HTTPS_PROXY holds an invalid URL. Ignoring
+// the variable would make API calls bypass the proxy.
 func TestNewRefusesEnvironment(t *testing.T) {
 	for name, value := range map[string]string{
 		"HTTPS_PROXY": "http://user:" + testSecret + "@[::1", "http_proxy": "ftp://proxy.invalid", "HTTP_PROXY": "%zz",

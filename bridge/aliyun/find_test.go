@@ -20,9 +20,11 @@ import (
 
 // detailServer simulates QuerySendDetails for one phone number.
 type detailServer struct {
-	mu    sync.Mutex
-	days  map[string][]string // maps a SendDate to its JSON rows
-	asked []string            // "SendDate/CurrentPage" of each request, followed by an error text if the request is invalid
+	mu   sync.Mutex
+	days map[string][]string // maps a SendDate to its JSON rows
+	// The "SendDate/CurrentPage" of each request. An invalid request adds an error text as
+	// well.
+	asked []string
 }
 
 func (d *detailServer) handle(w http.ResponseWriter, r *http.Request) {
@@ -87,9 +89,9 @@ func TestFindMeaning(t *testing.T) {
 	}
 }
 
-// QuerySendDetails lists messages by day, in pages. Find reads the pages of the day on which
-// the message was sent, and stops at the first match. Near midnight, it also searches the
-// adjacent day.
+// QuerySendDetails lists one day's messages, page by page. Find queries the day on which the
+// message was sent, and stops at the first match. For a message sent near midnight, Find also
+// queries the adjacent day.
 func TestFindSearches(t *testing.T) {
 	many := func(n int, last string) []string {
 		rows := make([]string, n)
@@ -178,8 +180,8 @@ func TestFindFailures(t *testing.T) {
 	}
 }
 
-// Find returns an error if it cannot send the query. Every call of Find is counted in a metric,
-// by route and result.
+// Find returns an error if it cannot send the query. A metric counts all uses of Find, by route
+// and result.
 func TestFindWithoutAnswer(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	dead := plainRoute(t, "http://"+closedAddress(t))

@@ -44,12 +44,12 @@ func TestQueueSignature(t *testing.T) {
 	}
 	const want = "MNS STS.id:F6ny0hPSsXQFK6b5dD75764cIvo="
 	if got.Get("Authorization") != want || got.Get("Security-Token") != "token" || got.Get("Date") != "Wed, 07 Mar 2012 18:49:58 GMT" {
-		t.Errorf("Authorization = %q, want %q, with the expected token and date", got.Get("Authorization"), want)
+		t.Errorf("the Authorization, Security-Token or Date header is wrong; Authorization = %q, want %q", got.Get("Authorization"), want)
 	}
 }
 
-// A response from the queue service can contain private data. An error may therefore quote only
-// the HTTP status and the error code of the response.
+// A response from the queue service can contain private data. So the client's error text may
+// include only the HTTP status and the service's error code.
 func TestQueueAnswers(t *testing.T) {
 	keys, err := newKeys(testKeyID, testSecret, "")
 	if err != nil {
@@ -96,7 +96,8 @@ func TestQueueAnswers(t *testing.T) {
 	}
 }
 
-// Deleting an already deleted message succeeds. Other failures are errors.
+// The client ignores the error MessageNotExist when it deletes messages. It returns all other
+// errors.
 func TestQueueDeletes(t *testing.T) {
 	keys, err := newKeys("id", "secret", "")
 	if err != nil {
@@ -174,8 +175,8 @@ func TestQueueTokenIsRenewed(t *testing.T) {
 	}
 }
 
-// readQueueToken rejects an invalid response to a request for credentials. Its error may quote
-// the API's error code, but no other part of the response.
+// readQueueToken parses the response that carries the credentials for a queue. If the response
+// is invalid, the error text may include only the HTTP status and the API's error code.
 func TestQueueTokenAnswers(t *testing.T) {
 	const good = `"AccessKeyId":"a","AccessKeySecret":"b","SecurityToken":"c"`
 	for body, want := range map[string]string{
@@ -225,7 +226,7 @@ func TestQueueBodies(t *testing.T) {
 	}
 }
 
-// readerOf returns a reader for c. Its credentials are valid for an hour.
+// readerOf returns a queueReader that uses c. The reader's credentials are valid for an hour.
 func readerOf(t *testing.T, c *queueClient) *queueReader {
 	t.Helper()
 	q, err := NewQueues(nil, nil)
@@ -253,7 +254,7 @@ func TestQueueIsNotAskedInALoop(t *testing.T) {
 		r := readerOf(t, c)
 		r.run(ctx, nil)
 		if got := asked.Load(); got < 1 || got > 4 {
-			t.Errorf("%s: requests in 1.5 s = %d, want 1 to 4", name, got)
+			t.Errorf("%s: got %d requests in 1.5 s, want 1 to 4", name, got)
 		}
 		if ctx.Err() == nil {
 			t.Errorf("%s: run returned before the context ended", name)
@@ -263,10 +264,11 @@ func TestQueueIsNotAskedInALoop(t *testing.T) {
 }
 
 // stoppingSink is a fake consumer of delivery reports. Its Report method stops the queueReader,
-// to simulate a shutdown during a commit. Report fails only if its own context has ended.
+// to simulate a shutdown during a commit. The method fails only if the context passed to it has
+// ended.
 type stoppingSink struct {
 	stop  func()
-	hangs bool // if true, Report blocks until its context ends
+	hangs bool // makes Report block until the context ends
 	given context.Context
 }
 
@@ -281,8 +283,8 @@ func (s *stoppingSink) Report(ctx context.Context, _ []provider.IncomingReport) 
 
 func (s *stoppingSink) Incoming(context.Context, []provider.IncomingMessage) error { return nil }
 
-// During shutdown, a queueReader still commits the messages that it has already received, and
-// then deletes them from the queue. If the commit times out, the messages stay in the queue.
+// During shutdown, a queueReader still commits the messages that it has already received. It
+// then deletes them from the provider's queue. If the commit times out, it deletes nothing.
 func TestQueueEndsWithWhatItHas(t *testing.T) {
 	body := base64.StdEncoding.EncodeToString([]byte(`{"phone_number":"1","out_id":"x","success":true}`))
 	for _, hangs := range []bool{false, true} {

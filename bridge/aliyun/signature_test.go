@@ -20,8 +20,9 @@ import (
 	"smppbridge/store"
 )
 
-// These helpers sign the raw bytes of a request as Alibaba Cloud documents it ("Request
-// structure and signature", V3 and RPC). They share no code with the SDK or the simulator.
+// These helpers compute a signature from the raw bytes of a request. They follow Alibaba
+// Cloud's documentation ("Request structure and signature", V3 and RPC). They share no code
+// with the SDK or the simulator.
 
 // percentEncode escapes all bytes except letters, digits and -_.~ (RFC 3986).
 func percentEncode(s string) string {
@@ -72,14 +73,15 @@ func canonical(t *testing.T, raw string) string {
 	return strings.Join(list, "&")
 }
 
-// captured is a request as it arrived on the wire.
+// A captured value holds an HTTP request exactly as it arrived on the wire.
 type captured struct {
 	method, target string
 	header         map[string]string // names in lower case
 	body           string
 }
 
-// signV3 returns the ACS3-HMAC-SHA256 signature for the listed headers.
+// signV3 returns the ACS3-HMAC-SHA256 signature of the request. The argument "signed" lists the
+// headers to include.
 func (c captured) signV3(t *testing.T, secret, signed string) string {
 	t.Helper()
 	path, query, _ := strings.Cut(c.target, "?")
@@ -140,8 +142,8 @@ func TestHandComputedSignature(t *testing.T) {
 	}
 }
 
-// capture starts a TCP server that reads HTTP requests without net/http. It answers each
-// request with OK and sends the request to the returned channel.
+// capture starts a TCP server that reads HTTP requests without net/http. The server passes each
+// request to the returned channel and responds with 200 OK.
 func capture(t *testing.T) (addr string, requests <-chan captured) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -256,7 +258,7 @@ func checkV3(t *testing.T, c captured, token string) {
 		t.Errorf("%s: x-acs-content-sha256 does not match the body", action)
 	}
 	if c.header["x-acs-security-token"] != token {
-		t.Errorf("%s: the token is not sent", action)
+		t.Errorf("%s: the x-acs-security-token header differs from the configured token", action)
 	}
 	at, err := time.Parse("2006-01-02T15:04:05Z", c.header["x-acs-date"])
 	if err != nil || time.Since(at).Abs() > time.Minute || c.header["x-acs-signature-nonce"] == "" || c.header["x-acs-version"] != "2017-05-25" {

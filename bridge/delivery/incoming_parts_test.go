@@ -9,8 +9,8 @@ import (
 )
 
 // A long message from a phone is delivered to the ESME in parts. Each part must fit into one
-// SMS and have the right UDH, with the same reference number. The joined parts must equal the
-// original text, and no character may be split between two parts.
+// SMS and contain only whole characters. All UDHs must have the same reference number. The
+// joined parts must equal the original text.
 func TestIncomingParts(t *testing.T) {
 	euro, emoji := strings.Repeat("€", 100), strings.Repeat("好😀", 60)
 	for _, tt := range []struct {
@@ -43,7 +43,7 @@ func TestIncomingParts(t *testing.T) {
 					t.Fatalf("part %d: err = %v, total parts = %d, data_coding = %d; want nil, %d, %d", i, err, of, m.DataCoding, tt.parts, tt.coding)
 				}
 				if m.ESMClass&smpp.ESMClassUDHI == 0 != (tt.parts == 1) || len(m.ShortMessage) > 160 || tt.coding == 8 && len(m.ShortMessage) > 140 {
-					t.Errorf("part %d: esm_class = %#x, length = %d octets; want at most one SMS, and UDHI only for several parts", i, m.ESMClass, len(m.ShortMessage))
+					t.Errorf("part %d has esm_class %#x and %d octets; it must fit into one SMS, and UDHI must be set exactly for multipart messages", i, m.ESMClass, len(m.ShortMessage))
 				}
 				place, octets, _, err := (*smpp.SubmitSM)(m).Segment()
 				if want := (smpp.Concat{Ref: 0x34, Total: uint8(tt.parts), Seq: uint8(i + 1)}); err != nil || tt.parts > 1 && place != want {
@@ -56,7 +56,7 @@ func TestIncomingParts(t *testing.T) {
 				joined.WriteString(text)
 			}
 			if joined.String() != tt.text {
-				t.Error("the joined parts differ from the text")
+				t.Error("the joined parts differ from the original text")
 			}
 		})
 	}

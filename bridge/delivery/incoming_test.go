@@ -7,8 +7,8 @@ import (
 	"smppbridge/configs"
 )
 
-// An ESME can use the source_addr of an incoming message as the destination of its reply. This
-// must work regardless of the account's default country code (country_code).
+// An ESME replies to an incoming message by submitting to that message's source_addr. The reply
+// must reach the same phone, regardless of the account's country_code setting.
 func TestIncomingSourceCanBeAnswered(t *testing.T) {
 	for _, country := range []string{"86", "852"} {
 		for _, phone := range []string{upPhone, "85261234567", "4915112345678"} {

@@ -19,9 +19,9 @@ func (r *rig) queueOnFullRoute() {
 	r.planRound(64)
 }
 
-// A long backlog waits for a route that has one free worker. Once the planner has a call for
-// that worker, it must stop reading the backlog. The same account has a newer message for
-// another route, and the planner must find it in the same round.
+// A long backlog waits for a route that has one free worker. The planner must stop reading the
+// backlog once it has planned an API call for that worker. The same account also has a newer
+// message for another route. The planner must find that message in the same round.
 func TestFullRouteIsNotSearched(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for range 5 {
@@ -41,8 +41,8 @@ func TestFullRouteIsNotSearched(t *testing.T) {
 }
 
 // While a route's circuit breaker is open, the planner reads the route's messages only once,
-// not in every round. If an account has no usable route, the planner does not read its messages
-// at all.
+// not in every round. If an account has no usable route, the planner does not read the
+// account's messages at all.
 func TestWaitingIsNotReadAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", 200)
@@ -66,8 +66,8 @@ func TestWaitingIsNotReadAgain(t *testing.T) {
 	})
 }
 
-// While it fills a batch, the planner also reads messages with another template. It must keep
-// them for the next call.
+// While the planner fills a batch for one template, it also reads messages that use another
+// template. It must remember those messages for the next API call.
 func TestReadWhileGatheringIsKept(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.queueOnFullRoute()
@@ -84,19 +84,21 @@ func TestReadWhileGatheringIsKept(t *testing.T) {
 	})
 }
 
-// Each round continues where the last round stopped, and takes messages until the route is
-// full. No message is in two calls.
+// Each planning round continues in the backlog where the previous round stopped. It takes
+// messages until all workers of the route are busy. No message may appear in two API calls.
 func TestRestOfBacklogIsReadOn(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.queueOnFullRoute()
 		r.accept("mixed", "批hello", 1)
-		r.setRunning("rest", 4) // now both routes of the account are full
+		r.setRunning("rest", 4) // both routes of the account now have no free worker
 		r.planRound(64)
 		seen := make(map[store.Number]bool)
 		for i, n := range []int{1, 1, 3} {
 			if i == 2 {
 				pass(state.IdleScanInterval) // after this time, the planner reads recent messages again
-				clear(seen)                  // the earlier calls were never committed, so their messages may appear again
+				// The test never committed the earlier API calls, so their messages may be
+				// planned again.
+				clear(seen)
 			}
 			r.setRunning("part", 4-n)
 			dr := r.planRound(n)
@@ -114,8 +116,9 @@ func TestRestOfBacklogIsReadOn(t *testing.T) {
 	})
 }
 
-// A planned call may never start: it is abandoned, the store refuses it, or the whole plan is
-// discarded. In each case, the next round must plan the same messages again.
+// This test covers three ways in which a planned API call fails to start. The dispatcher
+// abandons the call, the store refuses the call, or the whole plan is discarded. In each case,
+// the next round must plan the same messages again.
 func TestNotBegunIsDraftedAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.queueOnFullRoute()
@@ -137,9 +140,9 @@ func TestNotBegunIsDraftedAgain(t *testing.T) {
 	})
 }
 
-// The planner reads messages in the order of their due times. A retry can give a message a due
-// time that the planner has already passed. If that time is recent, the planner must find the
-// message within about a second, and otherwise within 30 seconds.
+// The planner reads messages in the order of their due times. A retry can put a message back at
+// a position that the planner has already read. The planner must still find the message within
+// 30 seconds. If the due time is recent, the limit is about one second.
 func TestDueBeforeOthersThatWereRead(t *testing.T) {
 	t.Run("recent", func(t *testing.T) { dueBefore(t, 300*time.Millisecond, state.IdleScanInterval) })
 	t.Run("long", func(t *testing.T) { dueBefore(t, 10*time.Second, 30*time.Second) })

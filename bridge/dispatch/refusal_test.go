@@ -76,9 +76,10 @@ func TestRefusedPhoneLeavesItsBatch(t *testing.T) {
 	}
 }
 
-// While the provider account has no credit, the circuit breakers of its routes are open and the
-// dispatcher makes few calls. When the credit is restored, the route must recover by retrying
-// the waiting messages. This must work even if the API still refuses the oldest messages.
+// While the provider account has no credit, the circuit breakers of its routes are open. The
+// dispatcher then makes only a few API calls. Once the credit is restored, the retries of
+// waiting messages must close the route's breaker. This must work even if the API still refuses
+// the oldest messages.
 func TestRefusedAccountRestsAndRecovers(t *testing.T) {
 	inRefusingRig(t, "no credit", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(noCredit, allCalls)
@@ -89,15 +90,15 @@ func TestRefusedAccountRestsAndRecovers(t *testing.T) {
 		r.wantOpen("a1", true)
 		r.wantOpen("a2", true)
 		r.wantOpen("b1", false)
-		r.wantFailedAtMost(110 + 120) // one call per message, plus one retry per second
+		r.wantFailedAtMost(110 + 120) // one API call per message, plus one retry per second
 		r.fail(noCredit, callsTo("137"))
 		r.wantSent(20*time.Second, waiting...)
 		r.wantOpen("a1", false)
 	})
 }
 
-// A single waiting message fails over to another route. If it has no other route, it is sent
-// when its route works again.
+// Failover to another route works even for a single message. A message without an alternative
+// route waits until its own route works again.
 func TestSingleMessageOutlastsAFault(t *testing.T) {
 	for a, next := range map[provider.Answer]string{noCredit: "b1", centreError: "a2", noConnection: "a2"} {
 		inRefusingRig(t, a.Code, refusalPolicy, func(t *testing.T, r *refusingRig) {
@@ -115,8 +116,8 @@ func TestSingleMessageOutlastsAFault(t *testing.T) {
 	}
 }
 
-// If international calls alone have opened a route's circuit breaker, messages to mainland
-// China may still use the route. This exemption ends when a mainland message fails too.
+// A route's circuit breaker can open after failures of international messages only. Messages to
+// mainland China may then still use the route, until one of them fails too.
 func TestOutageAbroadAndOnTheMainland(t *testing.T) {
 	inRefusingRig(t, "5xx", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(serverError, allCalls)
@@ -129,8 +130,8 @@ func TestOutageAbroadAndOnTheMainland(t *testing.T) {
 	})
 }
 
-// After an outage, the dispatcher tests the route with one message, the probe. It must choose a
-// new message rather than an older one that the API has already refused.
+// After an outage, the dispatcher tests the route with one message, the probe. The probe must
+// be a new message, not one that the API has already refused.
 func TestRefusedMessageIsNotTheProbe(t *testing.T) {
 	inRefusingRig(t, "after an outage", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(noCredit, callsTo("137"))
@@ -143,8 +144,9 @@ func TestRefusedMessageIsNotTheProbe(t *testing.T) {
 	})
 }
 
-// The probe fails with an error that says nothing about the route's health. The circuit breaker
-// must not open again, and another message becomes the probe.
+// After an outage, the dispatcher tests the route with one message, the probe. Here the probe
+// fails for a reason unrelated to the route's health. The dispatcher must try another probe
+// instead of reopening the circuit breaker.
 func TestPostponedProbeIsReplaced(t *testing.T) {
 	inRefusingRig(t, "retry", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.trip("a1")
@@ -153,9 +155,9 @@ func TestPostponedProbeIsReplaced(t *testing.T) {
 	})
 }
 
-// Retries of refused messages must leave enough of a route's qps for other messages. When the
-// API throttles a message, the dispatcher lowers the route's rate. Throttled retries of that
-// message must not lower it again.
+// Retries of refused messages must not use up a route's rate limit (qps). When the API
+// throttles a message, the dispatcher lowers the route's rate. If retries of that message are
+// throttled too, the rate must not drop again.
 func TestRetriesLeaveTheRateToOthers(t *testing.T) {
 	inRefusingRig(t, "refused", strings.ReplaceAll(refusalPolicy, "qps: 1000", "qps: 20"), func(_ *testing.T, r *refusingRig) {
 		r.fail(noCredit, callsTo("852"))
@@ -173,7 +175,8 @@ func TestRetriesLeaveTheRateToOthers(t *testing.T) {
 	})
 }
 
-// With the option rest_at_once, one refusal blocks all routes of the Alibaba Cloud account.
+// With the route option rest_at_once, a single "no credit" error blocks all routes of the
+// Alibaba Cloud account.
 func TestRestAtOnce(t *testing.T) {
 	doc := strings.Replace(refusalPolicy, "name: a1,", "name: a1, rest_at_once: true,", 1)
 	inRefusingRig(t, "no credit", doc, func(_ *testing.T, r *refusingRig) {
@@ -189,8 +192,8 @@ func TestRestAtOnce(t *testing.T) {
 	})
 }
 
-// If the AccessKey may not call SendBatchSms, messages are sent one by one, and one warning is
-// logged. Batches resume after the permission is granted.
+// If the AccessKey lacks the permission for SendBatchSms, the dispatcher logs one warning and
+// sends the messages one by one. Batching resumes after the permission is granted.
 func TestKeysWithoutBatches(t *testing.T) {
 	const line = "may not call SendBatchSms"
 	batches := func(c provider.Call) bool { return len(c.Recipients) > 1 }
@@ -203,7 +206,7 @@ func TestKeysWithoutBatches(t *testing.T) {
 			for range 3 {
 				r.wantSent(atOnce, r.accept("main", "批hello", 50)...)
 			}
-			r.wantFailedAtMost(4) // one call per worker
+			r.wantFailedAtMost(4) // one API call per worker
 			if got := strings.Count(r.log.String(), line); got != 1 || len(r.sent) != 150 {
 				t.Errorf("accepted calls = %d, warnings = %d; want 150 and 1", len(r.sent), got)
 			}
@@ -222,21 +225,23 @@ func TestKeysWithoutBatches(t *testing.T) {
 			r.fail(denied, noCalls)
 			r.wantSent(firstOpenPeriod, waiting...)
 			if strings.Contains(r.log.String(), line) {
-				t.Error("the log warns about SendBatchSms, want no such warning because SendSms was also denied")
+				t.Error("the log blames a missing SendBatchSms permission, although SendSms was denied too")
 			}
 		})
 	}
 }
 
-// If the API refuses a batch, it may still have sent some of the messages. So the outcome of
-// each message is unknown. The dispatcher must then stop batching. Otherwise an account without
-// credit would leave its whole backlog with unknown outcomes.
+// When the API refuses a batch, some of the messages may still have been sent. So the outcome
+// of each message is unknown. The dispatcher must then stop batching. Otherwise, a lack of
+// credit at the provider would give every waiting message an unknown outcome.
 func TestRefusedBatchStopsBatches(t *testing.T) {
 	inRefusingRig(t, "no credit", refusalPolicy, func(t *testing.T, r *refusingRig) {
 		partly := noCredit
 		partly.Whole = false
 		r.fail(partly, allCalls)
-		waiting := r.accept("main", "批hello", 100)[40:] // the first 40 messages go into refused batches, one for each of the 4 workers
+		// Ignore the first 40 messages. The 4 workers send them in batches of 10, which the API
+		// refuses.
+		waiting := r.accept("main", "批hello", 100)[40:]
 		pass(time.Second)
 		r.wantOpen("a1", true)
 		r.fail(partly, noCalls)

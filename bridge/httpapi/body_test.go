@@ -60,7 +60,7 @@ func TestPlusInForm(t *testing.T) {
 }
 
 // randomFields returns the fields of a valid request in random order. It also returns the
-// policy.Draft that they must decode to.
+// expected result of decoding those fields.
 func randomFields(rng *rand.Rand) (pairs [][2]string, d policy.Draft) {
 	pieces := []string{"a", "7", " ", "+", "&", "=", "%41", ";", `"`, `\`, "\r\n", "--", "{", "验", "😀", "\x00", "null"}
 	for range 1 + rng.IntN(12) {

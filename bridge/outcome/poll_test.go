@@ -8,9 +8,9 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Each route has a budget of status queries per second. The method take respects the budget,
-// but spend can overdraw it. However large the overdraft, it must block take for at most one
-// second.
+// Each route has a budget of status queries per second. q.take fails when the budget is used
+// up, but q.spend can overdraw the budget. Even a large overdraft must not make q.take fail for
+// more than one second.
 func TestQueries(t *testing.T) {
 	now := time.Unix(0, 0)
 	q := newQueries(func() time.Time { return now })
@@ -21,31 +21,31 @@ func TestQueries(t *testing.T) {
 		return n
 	}
 	if got := taken(); got != 10 {
-		t.Errorf("allowed queries at the start = %d, want 10", got)
+		t.Errorf("at the start: %d queries were allowed, want 10", got)
 	}
 	now = now.Add(500 * time.Millisecond)
 	if got := taken(); got != 5 {
-		t.Errorf("allowed queries after 500 ms = %d, want 5", got)
+		t.Errorf("after 500 ms: %d queries were allowed, want 5", got)
 	}
 	for range 1000 {
 		q.spend("r", 10)
 	}
 	now = now.Add(900 * time.Millisecond)
 	if got := taken(); got != 0 {
-		t.Errorf("allowed queries after the budget was used up = %d, want 0", got)
+		t.Errorf("0.9 s after the overdraft: %d queries were allowed, want 0", got)
 	}
 	now = now.Add(600 * time.Millisecond)
 	if got := taken(); got != 5 {
-		t.Errorf("allowed queries 1.5 s after the budget was used up = %d, want 5", got)
+		t.Errorf("1.5 s after the overdraft: %d queries were allowed, want 5", got)
 	}
 	now = now.Add(time.Hour)
 	if got := taken(); got != 10 {
-		t.Errorf("allowed queries after an hour = %d, want 10", got)
+		t.Errorf("after an hour: %d queries were allowed, want 10", got)
 	}
 }
 
-// After maxUnanswered unanswered queries in a row, a route is skipped for skipPeriod. Each
-// further unanswered query restarts that period.
+// When maxUnanswered status queries in a row get no answer, the route counts as unresponsive
+// for skipPeriod. Each further unanswered query restarts that period.
 func TestSilentRoute(t *testing.T) {
 	now := time.Unix(0, 0)
 	q := newQueries(func() time.Time { return now })

@@ -7,8 +7,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// cutPart returns a function that turns a message into one part of a long message. The part has
-// the given header and the first octets of the text.
+// cutPart returns a function that turns a message into one part of a long message. That
+// function truncates the text to the given length and prepends the header.
 func cutPart(header string, cut int) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.ESMClass, m.ShortMessage = smpp.ESMClassUDHI, header+m.ShortMessage[:cut] }
 }
@@ -29,8 +29,8 @@ var otherMessages = map[string]func(*smpp.SubmitSM){
 	"part content":   cutPart("\x05\x00\x03\x01\x02\x01", 6),
 }
 
-// Duplicate submits are detected by their digest. A repeated submit_sm must have the same
-// digest, and a different SMS must have a different one.
+// The bridge detects duplicate submits by comparing digests (content hashes). A repeated
+// submit_sm must have the same digest. A different SMS must have a different digest.
 func TestDigest(t *testing.T) {
 	acct := compile1(t, fieldPolicy, "once")
 	of := func(change func(*smpp.SubmitSM), later time.Duration) [16]byte {
@@ -71,9 +71,9 @@ func TestDigest(t *testing.T) {
 	}
 }
 
-// Instead of a text, a submit_sm can carry a template code, parameters and an SMS signature
-// (sender name) in vendor TLVs. Two such messages are not duplicates if any of the three
-// differs.
+// Instead of a text, a submit_sm can carry three vendor TLVs: a template code, template
+// parameters and an SMS signature (sender name). Changing any of the three must change the
+// digest.
 func TestNamedMessagesAreNotDuplicates(t *testing.T) {
 	acct := compile1(t, replaceOne(t, fieldPolicy, "dedupe: 60s", "dedupe: 60s, vendor_tlvs: true"), "once")
 	of := func(code, params, sign string) [16]byte {

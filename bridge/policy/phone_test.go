@@ -12,7 +12,7 @@ func TestNormalizePhone(t *testing.T) {
 		name, addr string
 		ton        uint8
 		cc         string
-		want       string // empty if the number must be refused
+		want       string // "" for an invalid number
 	}{
 		{"mainland number without country code", "13800138000", 0, "86", "13800138000"},
 		{"plus 86", "+8613800138000", 0, "86", "13800138000"},
@@ -49,8 +49,8 @@ func TestNormalizePhone(t *testing.T) {
 	}
 }
 
-// Numbers outside mainland China are accepted in common notations and converted to the API's
-// format.
+// NormalizePhone accepts common notations for numbers outside mainland China. It converts the
+// numbers to the format of the provider's API.
 func TestNumbersAbroad(t *testing.T) {
 	for _, tt := range []struct{ addr, code, want string }{
 		{"+852 9123 4567", "86", "85291234567"}, {"+8529123456", "86", ""}, {"+852912345678", "86", ""},

@@ -8,8 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// The number of messages to one phone number is limited. By default, messages with the same SMS
-// signature (sender name) count against one limit, whatever their template.
+// The policy limits the number of messages per phone number. By default, there is one counter
+// per SMS signature (sender name), shared by all templates.
 func TestCodesOfASignatureCountTogether(t *testing.T) {
 	p := compiled(t)
 	a, b := *p.Templates["SMS_1"], *p.Templates["SMS_1"]
@@ -27,13 +27,13 @@ func TestCodesOfASignatureCountTogether(t *testing.T) {
 }
 
 // A template can be restricted to numbers inside or outside mainland China. A submit_sm to any
-// other number is refused. The digits of a North American number such as +13105551234 also form
-// a mainland number, so only a template for international numbers accepts it.
+// other number is refused. Without its plus sign, the North American number +13105551234 looks
+// like a mainland number. So only a template for international numbers accepts such a number.
 func TestNumbersOfTemplates(t *testing.T) {
 	const ambiguous = "+13105551234"
 	tests := []struct {
 		text, to string
-		want     string // empty if the number must be refused
+		want     string // "" for a refused number
 	}{
 		{"家x", "13800138000", "13800138000"}, {"家x", "+85291234567", ""}, {"家x", ambiguous, ""},
 		{"to x", "13800138000", ""}, {"to x", "+85291234567", "85291234567"}, {"to x", "+447700900123", "447700900123"},

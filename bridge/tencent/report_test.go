@@ -18,7 +18,7 @@ func TestCallbackAcknowledgesOnlyCommittedEntries(t *testing.T) {
 		body   string
 		status int
 	}{
-		{"[" + report + "]", 503}, // newSink(1) fails to store the first report.
+		{"[" + report + "]", 503}, // The sink is set up to fail once.
 		{`[7,{"sid":[]},` + report + "]", 200},
 		{`{"nationcode":852,"mobile":"51234567","text":" TD","sign":"银行","extend":"12","time":1570526317}`, 200},
 		{"[]", 200}, {"", 400}, {"[{", 400}, {`{"nationcode":"86","text":"x"}`, 400},
@@ -70,7 +70,9 @@ func TestPullKeepsAPageUntilItIsCommitted(t *testing.T) {
 func TestOnlyNonexistentNumbersGetErr102(t *testing.T) {
 	for code, wantErr := range map[string]string{
 		"MK:0000": "102", "MK:0001": "102", "MK00001": "102", "MK:0012": "102",
-		"MN:0001": "119", "MK:0013": "119", "UNDELIV": "120", // These three codes can also mean that a number exists but is suspended.
+		// A carrier can also report these three error codes for a number that exists but is
+		// suspended.
+		"MN:0001": "119", "MK:0013": "119", "UNDELIV": "120",
 	} {
 		_, got := failedDelivery(code)
 		want(t, "receipt error code for "+code, got, wantErr)

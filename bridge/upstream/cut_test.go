@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// The helper "joined" checks that the parts form one message, and returns its text.
+// The helper "joined" checks that the parts form one message, and returns the text of that
+// message.
 func joined(t *testing.T, list []*smpp.SubmitSM, most int) string {
 	t.Helper()
 	var b strings.Builder
@@ -123,7 +124,7 @@ func TestPayload(t *testing.T) {
 }
 
 // The cluster's rate limiter counts a long message only once, but each part is a separate
-// submit_sm. To keep within its QPS limit, the route must delay the additional parts itself.
+// submit_sm. So the route itself must delay the additional parts to stay within its QPS limit.
 func TestPartsArePaced(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -135,7 +136,7 @@ func TestPartsArePaced(t *testing.T) {
 	}, func(r *Route) { r.QPS = 2 })
 }
 
-// The submitted data_coding is kept if it can encode the text.
+// The route keeps the ESME's data_coding if that encoding can represent the text.
 func TestEncoding(t *testing.T) {
 	for _, tt := range []struct {
 		name   string

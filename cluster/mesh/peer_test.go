@@ -26,7 +26,7 @@ type failingConn struct {
 	net.Conn
 	begins string
 	after  int
-	torn   func() // called after the partial write; may be nil
+	torn   func() // optional callback, run after the partial write
 }
 
 func (c *failingConn) Write(p []byte) (int, error) {
@@ -50,7 +50,7 @@ type testLink struct {
 	whole chan struct{} // closed when the other end has read a whole request
 
 	mu   sync.Mutex
-	read string // guarded by mu; data received on all streams
+	read string // data received on all streams, guarded by mu
 }
 
 func newTestLink(t *testing.T) *testLink {
@@ -100,8 +100,8 @@ func (l *testLink) arrived() string {
 	return l.read
 }
 
-// A failed request may return ErrNotSent only if it is certain that the other node received no
-// part of it. Callers rely on this when they tell a client that its message was refused.
+// ErrNotSent guarantees that the other node received no part of the request. Callers rely on
+// this guarantee when they tell a client that its message was refused.
 func TestNotSentIsSure(t *testing.T) {
 	const request = "the octets"
 	whole := string(encodeRequest("x", []byte(request)))
@@ -176,7 +176,7 @@ func TestNotSentIsSure(t *testing.T) {
 			if err == nil || errors.Is(err, ErrNotSent) != test.sure {
 				t.Errorf("error = %v, want a non-nil error with errors.Is(err, ErrNotSent) = %t", err, test.sure)
 			}
-			<-c.done // wait until the call has stopped writing
+			<-c.done // wait until the sending goroutine has finished
 			l.peer.drop()
 			<-l.session.CloseChan()
 			if got := l.arrived(); got == whole != test.arrives {
@@ -185,15 +185,15 @@ func TestNotSentIsSure(t *testing.T) {
 				t.Errorf("%q arrived despite ErrNotSent", got)
 			}
 			if len(l.peer.slots) != 0 {
-				t.Error("the finished call still counts as in progress in peer.slots")
+				t.Error("the finished request did not release its slot in peer.slots")
 			}
 		})
 	}
 }
 
-// A request waits because too many requests are in progress, and is then cancelled. The error
-// must wrap ErrNotSent and the cause of the cancellation, so that the caller can retry with a
-// new leader.
+// Only a limited number of requests to a peer can be in progress. This test cancels a request
+// that is waiting for a free slot. The error must wrap both ErrNotSent and the cause of the
+// cancellation. The caller needs both to decide whether to retry with a new leader.
 func TestPlacesAreWaitedFor(t *testing.T) {
 	l := newTestLink(t)
 	for range cap(l.peer.slots) {

@@ -59,7 +59,7 @@ func TestFabricCutsOneDirection(t *testing.T) {
 	f.clear()
 	f.carry(packet(nodeIP(0), nodeIP(1), 3))
 	if got := next(t, r, 10*time.Second); got != 3 {
-		t.Errorf("received packet after the link was restored = %d, want 3", got)
+		t.Errorf("after the link was restored: got packet %d, want packet 3", got)
 	}
 }
 
@@ -83,7 +83,8 @@ func TestFabricDelaysInOrder(t *testing.T) {
 	for i := range byte(20) {
 		f.carry(packet(nodeIP(0), nodeIP(1), i+1))
 	}
-	f.clear() // removes the delay; packet 21 must still arrive after the delayed packets
+	// Remove the delay. Packet 21 must not overtake the delayed packets.
+	f.clear()
 	f.carry(packet(nodeIP(0), nodeIP(1), 21))
 	for i := range byte(21) {
 		if got := next(t, r, 10*time.Second); got != i+1 {
@@ -91,6 +92,6 @@ func TestFabricDelaysInOrder(t *testing.T) {
 		}
 	}
 	if d := time.Since(began); d < 10*time.Millisecond {
-		t.Errorf("time until all packets arrived = %v, want at least 10ms", d)
+		t.Errorf("all packets arrived within %v, want a delay of at least 10ms", d)
 	}
 }

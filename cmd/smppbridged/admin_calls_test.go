@@ -7,9 +7,9 @@ type adminCall struct {
 	request string // "METHOD TARGET [BODY]"
 }
 
-// refusalsOnly marks a request that is sent only by unauthorized users, to check that they are
-// refused. It is used for the pprof routes that allow only one running profile per process.
-// TestPprof checks that these routes work.
+// refusalsOnly marks a request that the tests send only without sufficient rights, expecting a
+// refusal. Two pprof routes need this, because a process can run only one such profile at a
+// time. TestPprof checks that these routes work.
 const refusalsOnly = 0
 
 // adminCalls has at least one request for each route of the admin API. The requests are sent in

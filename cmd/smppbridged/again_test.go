@@ -47,7 +47,8 @@ func TestResendOnAllNodesAtOnce(t *testing.T) {
 	}
 }
 
-// importAll waits until the journal has recorded all committed changes.
+// importAll waits until the node's journal (its message history) has recorded all committed
+// changes.
 func (s *system) importAll() {
 	s.sync()
 	want(s.t, "journal.Sync error", s.journal.Sync(s.t.Context()), nil)
@@ -57,16 +58,17 @@ func (s *system) importAll() {
 func (s *system) journalContains(text string) bool {
 	names, _ := filepath.Glob(filepath.Join(s.opts.DataDir, journalName, "*"))
 	for _, name := range names {
-		if b, _ := os.ReadFile(name); bytes.Contains(b, []byte(text)) { // Read errors are ignored, because the journal may have deleted the file.
+		// Read errors are ignored, because the journal may have just deleted the file.
+		if b, _ := os.ReadFile(name); bytes.Contains(b, []byte(text)) {
 			return true
 		}
 	}
 	return false
 }
 
-// wantVisible checks three totals: the messages in /v1/messages/find, the messages in
-// /v1/messages/count, and the billed segments. The argument lists the expected totals, such as
-// "1 2 2".
+// wantVisible compares three totals with a string such as "1 2 2". The first is the number of
+// messages that /v1/messages/find lists. The other two are the messages and the billed segments
+// that /v1/messages/count reports.
 func (s *system) wantVisible(numbers string) {
 	s.t.Helper()
 	s.importAll()
@@ -102,7 +104,7 @@ func TestForgetReachesAllNodes(t *testing.T) {
 	down.mustRequest("GET", "/v1/messages/"+id, "", 404, nil)
 	down.hangUp()
 	down.stop()
-	want(t, "the phone number is on disk after a forget request that only hides it", down.journalContains(phone), true)
+	want(t, "the phone number is still on disk after a forget request without the option \"now\"", down.journalContains(phone), true)
 
 	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`","now":true}`, 200, nil)
 	want(t, "the phone number is on disk after it was erased", s.journalContains(phone), false)

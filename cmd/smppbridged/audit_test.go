@@ -26,9 +26,9 @@ func auditLines(t *testing.T, body string) (lines []string) {
 	return lines
 }
 
-// Admin requests that normally write an audit entry must also succeed while the cluster version
-// is too old to store such entries. After the upgrade to the latest cluster version, the
-// entries are stored and survive a restart.
+// The first cluster version cannot store audit entries. Admin requests must still succeed on
+// that version. After the upgrade to the latest version, their audit entries are stored and
+// survive a restart.
 func TestAuditLogAcrossUpgrade(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
@@ -54,7 +54,7 @@ func TestAuditLogNamesUsers(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == store.Version })
-	var secrets struct{ Secret, Token any } // ask saves the generated password and the login token here, for later requests.
+	var secrets struct{ Secret, Token any } // generated password and login token, saved from the responses
 	ask := func(method, path, body string) string {
 		req, _ := http.NewRequest(method, "http://"+s.httpAddr.String()+path, strings.NewReader(body))
 		req.Header.Set("Authorization", fmt.Sprint("Bearer ", secrets.Token))
@@ -68,7 +68,8 @@ func TestAuditLogNamesUsers(t *testing.T) {
 		return string(answer)
 	}
 	ask("POST", "/v1/users", `{"name":"duty1","role":"admin"}`)
-	ask("POST", "/v1/pause", "") // This request has no valid token yet. It is refused and creates no audit entry.
+	// The user has not logged in yet. The node refuses this request and writes no audit entry.
+	ask("POST", "/v1/pause", "")
 	ask("POST", "/v1/login", fmt.Sprintf(`{"name":"duty1","password":%q}`, secrets.Secret))
 	ask("POST", "/v1/resume", `{"by":"duty2"}`)
 	ask("POST", "/v1/login", `{"name":"duty1","password":"wrong"}`)

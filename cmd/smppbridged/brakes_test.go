@@ -29,8 +29,9 @@ func (s *system) mustRequest(method, path, body string, want int, into any) {
 	}
 }
 
-// A pause of an account (a "brake" in the admin API) survives a restart. The waiting messages
-// can be counted and cancelled. Sending continues when the pause is removed.
+// An operator can pause an ESME account. The admin API calls such a pause a "brake". The pause
+// must survive a restart. The operator can count and cancel the waiting messages. Sending
+// resumes when the pause is removed.
 func TestBrakesAnswer(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -81,8 +82,8 @@ func TestBrakesAnswer(t *testing.T) {
 	}
 }
 
-// If the provider's response to a send is lost, /v1/uncertain lists the message. The list must
-// not contain the text or the full phone number.
+// If the node sends a message but gets no response from the provider, /v1/uncertain lists the
+// message. The list must not contain the message text or the full phone number.
 func TestUncertainAnswer(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -111,7 +112,7 @@ func TestBrakeOnThreeNodes(t *testing.T) {
 		t.Skip("starts three nodes")
 	}
 	f := startThree(t)
-	for _, s := range f.nodes { // A new cluster starts with an old cluster version that does not support pauses. Wait until it has upgraded itself.
+	for _, s := range f.nodes { // A new cluster begins in an old compatibility mode (cluster version), which does not support pauses. Wait until the leader has raised the version.
 		s.eventually("the cluster version is raised", func() bool { return s.store.ClusterVersion() >= store.Version })
 	}
 	refuses := func(c *client) bool {

@@ -21,7 +21,8 @@ import (
 // a scripted SMPP exchange.
 const nodeDialogues = "../../smpp/testdata/node"
 
-// moreAccounts adds accounts for unusual clients to the dev policy.
+// moreAccounts is appended to the policy of `smppbridged dev`. It defines accounts for unusual
+// SMPP clients.
 const moreAccounts = `
   - {system_id: ascii, password_hash: "HASH", sign_name: 阿里云测试, templates: [SMS_100000003], default_alphabet: ascii}
   - {system_id: utf8, password_hash: "HASH", sign_name: 阿里云测试, templates: [SMS_100000003], default_alphabet: utf8}
@@ -32,8 +33,9 @@ const moreAccounts = `
   - {system_id: narrow, password_hash: "HASH", sign_name: 阿里云测试, templates: [SMS_100000003], window: 1}
 `
 
-// startConforming starts a node with the accounts of `smppbridged dev`, plus moreAccounts. So a
-// developer can replay most dialogues by hand against a dev node.
+// startConforming starts a node with the accounts of `smppbridged dev`, plus moreAccounts.
+// Using the same accounts lets a developer replay most dialogues by hand against `smppbridged
+// dev`.
 func startConforming(t *testing.T) *system {
 	t.Helper()
 	endpoint := regexp.MustCompile(`endpoint: "([^"]+)"`)
@@ -58,7 +60,9 @@ func TestConformance(t *testing.T) {
 	for _, file := range files {
 		passed := t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) { s.playConformance(t, file) })
 		if !passed {
-			s = startConforming(t) // Use a new node, because leftover receipts would make the next dialogue fail too.
+			// A failed dialogue can leave receipts behind, which would break the next dialogue.
+			// So continue with a new node.
+			s = startConforming(t)
 		}
 	}
 }
@@ -100,8 +104,8 @@ func times(now time.Time) map[string]string {
 	}
 }
 
-// conformanceActions returns the actions that a dialogue can run with a line that begins with
-// "!".
+// conformanceActions returns the actions that are available to dialogues. In a dialogue, the
+// line "! NAME ARGS" runs an action.
 func (s *system) conformanceActions(t *testing.T) smpptest.Actions {
 	actions := s.sentActions()
 	maps.Copy(actions, smpptest.Actions{
@@ -149,8 +153,8 @@ func (s *system) sentActions() smpptest.Actions {
 				return p.Content, err
 			})
 		},
-		// "template PHONE CODE", "params PHONE JSON" and "sign PHONE NAME" check the other
-		// fields of that SMS.
+		// These actions check other fields of the last SMS to PHONE: "template PHONE CODE",
+		// "params PHONE JSON" and "sign PHONE NAME".
 		"template": func(args []string) error {
 			return s.lastSent(args, func(e aliyunsim.Entry) (string, error) { return e.Template, nil })
 		},
@@ -170,8 +174,8 @@ func (s *system) sentActions() smpptest.Actions {
 	}
 }
 
-// lastSent waits until the last SMS to the phone number args[0] has the value args[1]. The
-// function "tell" extracts the value to compare from the SMS.
+// lastSent passes the last SMS for the phone number args[0] to the function "tell". It retries
+// until that function returns args[1].
 func (s *system) lastSent(args []string, tell func(aliyunsim.Entry) (string, error)) error {
 	return retryUntilOK(func() error {
 		err := errors.New("nothing was sent")

@@ -43,8 +43,8 @@ func (c userClient) browse(status int, path string, pairs ...string) browsedPage
 	return browsedPage{resp, c.t, string(body)}
 }
 
-// shows checks that the page contains each text. If a text has the prefix "!", the page must
-// not contain it.
+// shows checks that the page contains each text. The prefix "!" marks a text that must be
+// absent.
 func (p browsedPage) shows(texts ...string) {
 	p.t.Helper()
 	for _, text := range texts {

@@ -15,7 +15,9 @@ func TestConsoleShowsRefusedRegistration(t *testing.T) {
 		Sign: "阿里云测试", Carrier: "telecom", Status: aliyunsim.RegisterRefused, Reason: "资质不符<u>"}); err != nil {
 		t.Fatal(err)
 	}
-	s.restart() // After a restart, the node queries the registrations immediately.
+	// At startup, the node asks the provider whether the carriers have registered each SMS
+	// signature (sender name).
+	s.restart()
 	s.eventually("the problem is listed", func() bool {
 		_, body := s.admin(http.MethodGet, "/v1/problems")
 		return strings.Contains(body, "SmppbridgeSignatureUnregistered")

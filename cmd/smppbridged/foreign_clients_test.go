@@ -20,7 +20,7 @@ import (
 
 // goSMPP wraps a client of the go-smpp library.
 type goSMPP struct {
-	tx       *gosmpp.Transmitter // sends the submits; may be part of a Transceiver
+	tx       *gosmpp.Transmitter // standalone, or embedded in a Transceiver
 	receipts chan pdu.Body
 }
 

@@ -85,8 +85,8 @@ type foreignReceipt struct {
 	tlvState     string // message_state
 }
 
-// A thirdPartySuite runs the tests with third-party clients. Every message gets its own phone
-// number, so that the test can find its SMS in the simulator.
+// A thirdPartySuite runs the tests with third-party clients. Each message goes to a different
+// phone number. The tests use that number to find the SMS in the simulator.
 type thirdPartySuite struct {
 	d      *devProcess
 	phones int
@@ -107,8 +107,7 @@ func (f *thirdPartySuite) testTexts(t *testing.T, e foreignESME) {
 		{"private [a] {b} ~^|\\ 5€ @£$¥ Ñüà", smpp.StateDelivered},
 		{"您的验证码在哪里？", smpp.StateDelivered},
 		{"private 𠮷野家 𝄞 ÿ", smpp.StateDelivered}, // This text needs surrogate pairs.
-		// The simulator accepts emoji in this template, although Alibaba Cloud's real API
-		// rejects them.
+		// The simulator accepts emoji here, although Alibaba Cloud's real API rejects emoji.
 		{"private 😀👍🏽", smpp.StateDelivered},
 	} {
 		to := f.phone()
@@ -175,8 +174,8 @@ func (f *thirdPartySuite) testNotice(t *testing.T, e foreignESME) {
 	want(t, "the SMS", f.sentOnce(t, to), sms{to, "速通银行", "SMS_100000002", `{"name":"王女士","order":"A1042"}`})
 }
 
-// testSpeed checks that the median receipt latency is at most one second, plus an allowance for
-// a slow disk. A submit needs one disk write, and a receipt needs about four. The allowance is
+// testSpeed checks the median receipt latency. The limit is one second, plus an allowance for a
+// slow disk. A submit needs one disk write, and a receipt needs about four. The allowance is
 // therefore a multiple of the submit latency.
 func (f *thirdPartySuite) testSpeed(t *testing.T) {
 	e := f.d.bindLinx(t, "test")
@@ -197,8 +196,8 @@ func (f *thirdPartySuite) testSpeed(t *testing.T) {
 	}
 }
 
-// checkForeignReceipt checks a receipt's fields. The id in the text and in the TLV must equal
-// the id in the submit_sm_resp.
+// checkForeignReceipt checks the fields of a receipt. Both the text and the
+// receipted_message_id TLV must contain the message_id from the submit_sm_resp.
 func checkForeignReceipt(t *testing.T, got foreignReceipt, id, to string, stat smpp.MessageState) {
 	t.Helper()
 	r, err := smpp.ParseReceipt(got.text, time.UTC)
@@ -267,12 +266,12 @@ func mustReceive[T any](t *testing.T, ch <-chan T, what string) T {
 	panic("not reached")
 }
 
-// testSlow checks the account "slow", which may submit five messages per second with a burst of
-// five. It does not check which submits are throttled, because the node may commit concurrent
-// submits in any order.
+// testSlow checks the rate limit of the account "slow": five messages per second, with a burst
+// of five. The node may commit concurrent submits in any order, so the test only counts the
+// accepted submits.
 func (d *devProcess) testSlow(t *testing.T) {
 	l := d.bindLinx(t, "slow").(*linxESME)
-	const n = 100 // This many submits exceed the rate limit even on a slow machine.
+	const n = 100 // enough to exceed the rate limit on a slow machine
 	began := time.Now()
 	for i := range n {
 		want(t, "parts", l.send(t, fmt.Sprintf("138%08d", i), "private"), 1)
@@ -311,7 +310,8 @@ func answerLinks(c *linx.Connection) {
 	}
 }
 
-// testHundredBinds checks the limit of 100 binds, and that a closed bind frees its slot.
+// testHundredBinds checks that an account is limited to 100 binds. After one session closes, a
+// new bind must succeed.
 func (d *devProcess) testHundredBinds(t *testing.T) {
 	var bound []*linx.Connection
 	connect := func() error {
@@ -327,7 +327,9 @@ func (d *devProcess) testHundredBinds(t *testing.T) {
 			t.Fatalf("bind %d: %v", len(bound)+1, err)
 		}
 		c := bound[len(bound)-1]
-		go answerLinks(c) // At the bind limit, the node closes sessions that ignore enquire_link. Bind 101 would then succeed.
+		// At the bind limit, the node closes sessions that ignore enquire_link. Keep this
+		// session alive, so that there is no room for bind 101.
+		go answerLinks(c)
 	}
 	refused, ok := errors.AsType[linx.BindError](connect())
 	if !ok || refused.CommandStatus != linxdata.ESME_RBINDFAIL {

@@ -97,8 +97,9 @@ func badIDRequest(i uint32) []byte {
 	}[i%3])
 }
 
-// strangersIDs checks that an account cannot detect the messages of other accounts. Their
-// message_ids must get exactly the same response as unknown ids.
+// strangersIDs checks that an ESME account cannot detect the messages of other accounts. A
+// request for another account's message_id must get the same response as a request for an
+// unknown id.
 func strangersIDs(t *testing.T, h *attackTarget) {
 	owner, stranger := h.attackAs(t, "mark", smpp.Transceiver), h.attackAs(t, "mallory", smpp.Transceiver)
 	if err := owner.send(1, validSubmit(func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" })); err != nil {
@@ -136,7 +137,7 @@ func strangersIDs(t *testing.T, h *attackTarget) {
 	}
 	all := &smpp.CancelSM{SourceAddr: "1069", DestinationAddr: "13700000000"}
 	if of := ask(stranger, all); !strings.Contains(of, smpp.StatusCancelFail.String()) {
-		t.Errorf("response to another account's cancel by address = %s, want ESME_RCANCELFAIL", of)
+		t.Errorf("another account's cancel_sm by address got %s, want ESME_RCANCELFAIL", of)
 	}
 	if got := ask(owner, &smpp.CancelSM{MessageID: id, SourceAddr: "1069"}); !strings.Contains(got, "ESME_ROK") {
 		t.Errorf("response to the owner's cancel_sm = %s, want ESME_ROK", got)

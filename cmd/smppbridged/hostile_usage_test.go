@@ -65,8 +65,8 @@ func (h *attackTarget) get(path string) ([]byte, error) {
 	return io.ReadAll(resp.Body)
 }
 
-// stacks returns the node's goroutine stacks that contain the given function name, for use in a
-// test failure message.
+// stacks returns the stack traces of the node's goroutines that are in the given function.
+// Tests print them on failure.
 func (h *attackTarget) stacks(function string) string {
 	body, err := h.get("/debug/pprof/goroutine?debug=1")
 	if err != nil {
@@ -86,14 +86,14 @@ func (h *attackTarget) usage() (usage, error) {
 	return usage{v[0] / mib, v[1] / mib, v[2] / mib, v[3], v[4]}, nil
 }
 
-// watcher samples the node's usage regularly.
+// A watcher samples the node's resource usage every 200 ms.
 type watcher struct {
 	h     *attackTarget
 	halt  chan struct{}
 	ended chan struct{}
 
 	mu     sync.Mutex
-	peak   usage // guarded by mu; highest usage since take() was last called
+	peak   usage // highest usage since the last take(), guarded by mu
 	failed error // guarded by mu
 }
 
@@ -143,8 +143,8 @@ func (w *watcher) end(t *testing.T) {
 	}
 }
 
-// settle waits until the test's hostile clients have disconnected, and returns the node's usage
-// after a garbage collection.
+// settle waits until the test's hostile clients have disconnected. It then triggers a garbage
+// collection and returns the node's resource usage.
 func (h *attackTarget) settle(t *testing.T) usage {
 	t.Helper()
 	var u usage

@@ -52,12 +52,14 @@ func TestHTTPBindRestrictions(t *testing.T) {
 	proxied := startSystem(t, accounts, trustLoopbackProxy)
 	for _, tt := range []struct {
 		account, header string
-		status, code    int // expected HTTP status and error code from the node that trusts the proxy
+		status, code    int // expected HTTP status and error code of the node "proxied"
 	}{
 		{"esme", "", 403, 13},
 		{"office", "", 403, 13},
 		{"office", "X-Forwarded-For: 192.0.2.7", 200, 0},
-		{"office", "X-Forwarded-For: 192.0.2.7, 192.0.2.8", 403, 13}, // Only the last address counts, because a client can forge the others.
+		// The node uses only the last address in the header. A client can forge the earlier
+		// addresses.
+		{"office", "X-Forwarded-For: 192.0.2.7, 192.0.2.8", 403, 13},
 		{"secure", "", 403, 13},
 		{"secure", "X-Forwarded-Proto: https", 200, 0},
 	} {

@@ -18,9 +18,9 @@ import (
 
 func quickTrials(o *options) { o.TrialEvery = 50 * time.Millisecond }
 
-// trialRequest returns a policy change for two accounts, as a trial. During the trial, the
-// change applies only to the account "test". That account's results decide whether the change
-// is completed or undone.
+// trialRequest returns a request to change the settings of two accounts, starting with a trial.
+// During the trial, only the account "test" has its new settings. The failure rate of that
+// account's messages decides whether the change is completed or undone.
 func trialRequest(s *system) adminapi.PolicyRequest {
 	doc := strings.NewReplacer("binds: 5", "binds: 6", "daily_quota: 4", "daily_quota: 7").Replace(string(s.opts.Policy))
 	return adminapi.PolicyRequest{Document: doc, First: "test"}
@@ -44,8 +44,8 @@ func awaitTrialResults(s *system, results, failures int64) {
 	})
 }
 
-// awaitTrialEnd waits until the trial ends, which creates policy version 3. It checks that
-// version's document, and the reason in the policy history and the audit log.
+// awaitTrialEnd waits for policy version 3, which the end of the trial creates. That version
+// must equal doc. The policy history and the audit log must both contain the given reason.
 func awaitTrialEnd(s *system, doc, reason string) {
 	s.t.Helper()
 	s.eventually("the end of the trial", func() bool { return s.store.Policy().Version == 3 })

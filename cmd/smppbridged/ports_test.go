@@ -44,11 +44,11 @@ func TestWaitingNodeHoldsItsPortAndRefusesConnections(t *testing.T) {
 	s.eventually("the node has opened its cluster port", func() bool { code, _ := s.ask(http.MethodGet, "/v1/cluster", ""); return code == http.StatusOK })
 	if l, err := net.Listen("tcp", s.opts.SMPP.Listen); err == nil {
 		l.Close()
-		t.Error("another listener could open the reserved port")
+		t.Error("the test was able to listen on the SMPP port, which the node should have reserved")
 	}
 	if c, err := net.Dial("tcp", s.opts.SMPP.Listen); err == nil {
 		c.Close()
-		t.Error("the waiting node accepted a connection")
+		t.Error("the node accepted an SMPP connection before it joined the cluster")
 	}
 	f.nodes[0].start()
 	f.nodes[0].join(s)

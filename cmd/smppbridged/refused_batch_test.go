@@ -11,9 +11,9 @@ import (
 )
 
 // TestOneRefusedNumberInEveryHundred sends a backlog of 1,000 messages in batches. The
-// simulator rejects 10 of the phone numbers. The other messages in the affected batches must be
-// sent without waiting for the delay resend_after. That delay is an hour here, so any such wait
-// makes the test time out. With -v, the test prints the elapsed time.
+// simulator rejects 10 of the phone numbers. The node must send the rest of each affected batch
+// without waiting for resend_after. That setting is one hour here, so such a wait would make
+// the test time out. With -v, the test prints the elapsed time.
 func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ sendsRest, pushes bool }{{false, true}, {false, false}, {true, true}, {true, false}} {
@@ -51,8 +51,8 @@ func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 }
 
 // startWithBlacklist starts a node and a simulator. The simulator returns an error for a batch
-// that contains a phone number ending in 57. If sendsRest is true, it still sends the other
-// messages of that batch.
+// that contains a phone number ending in 57. If sendsRest is true, the simulator still sends
+// the other messages of that batch.
 func startWithBlacklist(t *testing.T, sendsRest bool) *system {
 	t.Helper()
 	cfg := aliyunsim.DevConfig()

@@ -55,15 +55,15 @@ func newHookReceiver(t *testing.T) *hookReceiver {
 	return h
 }
 
-// addTo returns the policy with a webhook for the account "test".
+// addTo returns a copy of the policy in which the account "test" uses h as its webhook.
 func (h *hookReceiver) addTo(policy []byte) string {
 	return strings.Replace(string(policy), "system_id: test,", fmt.Sprintf("system_id: test, bind: {types: [http, transmitter]}, webhook: %q,", h.url), 1)
 }
 
 func (h *hookReceiver) option(o *options) { o.Policy = []byte(h.addTo(o.Policy)) }
 
-// await waits for at least n requests whose body contains the text. If received is true, it
-// counts the requests that got a response. Otherwise it counts the aborted requests.
+// await waits for at least n requests whose body contains the text. The argument "received"
+// selects either the answered requests (true) or the aborted requests (false).
 func (h *hookReceiver) await(s *system, n int, text string, received bool) (posts []hookPost) {
 	s.t.Helper()
 	s.eventually(fmt.Sprint(n, " webhook requests that contain ", text), func() bool {
@@ -170,9 +170,9 @@ credentials: {default: {source: file, file: %[1]s/key}}
 log: {level: warn, format: text}
 `
 
-// The leader is killed while webhook events are undelivered. The remaining nodes must deliver
-// them with the same webhook-id. The leader, n1, runs as a separate process so that the test
-// can kill it.
+// This test kills the leader while webhook events are still undelivered. The remaining nodes
+// must deliver each event with its original webhook-id. The leader, n1, runs as a separate
+// process so that the test can kill it.
 func TestWebhookSurvivesKilledLeader(t *testing.T) {
 	t.Parallel()
 	h, dir := newHookReceiver(t), t.TempDir()

@@ -22,8 +22,8 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// These tests check that each configuration key reaches its component. The component's own
-// package tests the behaviour in detail.
+// These tests check that the node passes each configuration setting to the right component. The
+// detailed behaviour is tested in each component's package.
 
 // smppCounter returns the value of an SMPP counter metric with the given "reason" label.
 func (s *system) smppCounter(name, reason string) (n float64) {
@@ -89,13 +89,16 @@ func TestNodeLimitsConnections(t *testing.T) {
 func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.MaxBuffered = 1 })
-	begun := make([]byte, smpp.MaxPDU-1) // This PDU lacks its last octet, so the node must keep it in a buffer.
+	// This PDU lacks its last octet, so the node must keep the PDU in a buffer.
+	begun := make([]byte, smpp.MaxPDU-1)
 	copy(begun, smpp.AppendHeader(nil, smpp.EnquireLinkID, smpp.StatusOK, 5))
 	begun[1], begun[2], begun[3] = byte(smpp.MaxPDU>>16), byte(smpp.MaxPDU>>8&0xFF), byte(smpp.MaxPDU&0xFF)
 	for range 5 {
 		s.bind("test", smpp.Transmitter).SendRaw(begun)
 	}
-	wait(t, t.Context(), time.Second) // Let the node check the limit several times. Five buffers of 128 KiB stay below 1 MiB.
+	// Give the node time to check the limit. It must close no session, because five buffers of
+	// 128 KiB total less than 1 MiB.
+	wait(t, t.Context(), time.Second)
 	if got := s.smppCounter("session_ends_total", "buffer_limit"); got != 0 {
 		t.Fatalf("closed sessions = %v of 5, want 0", got)
 	}
@@ -109,7 +112,9 @@ func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 func TestNodeSetsTimers(t *testing.T) {
 	t.Parallel()
 	const short = configs.Duration(200 * time.Millisecond)
-	const most = 9 * time.Second // All default timeouts are longer, so the test fails if the node ignores the setting.
+	// The default timeouts are all longer than this limit. So the test fails if the node
+	// ignores a setting.
+	const most = 9 * time.Second
 	for _, tt := range []struct {
 		name, reason string
 		set          func(*configs.SMPP)
@@ -136,14 +141,13 @@ func TestNodeSetsTimers(t *testing.T) {
 	}
 }
 
-// neverRead sends requests and reads no responses, until the node closes the connection. It
-// returns the time when the last write began. The caller measures write_timeout from that
-// moment, because the earlier writes only fill the TCP buffers, which can take long on a slow
-// machine.
+// neverRead sends requests without reading the responses, until the node closes the connection.
+// It returns the start time of the last write. The caller measures write_timeout from that
+// time. The earlier writes are excluded because filling the TCP buffers can be slow.
 func (s *system) neverRead() (silent time.Time) {
 	conn := s.connectFrom("127.0.0.1")
-	// A small receive buffer fills quickly. It must not be much smaller than this, or the
-	// kernel drops incoming TCP acknowledgements.
+	// Use a small receive buffer, which fills quickly. A much smaller buffer would make the
+	// kernel drop incoming TCP acknowledgements.
 	if err := conn.(*net.TCPConn).SetReadBuffer(64 << 10); err != nil {
 		s.t.Fatal(err)
 	}
@@ -174,8 +178,8 @@ func TestNodeTellsOfItself(t *testing.T) {
 	e.Send(&smpp.SubmitSM{DestinationAddr: phone, ShortMessage: "private"})
 	_, p := e.Expect(smpp.SubmitSMRespID)
 	state, ok := p.(*smpp.SubmitSMResp).TLVs.Get(smpp.TagCongestionState)
-	// congestion_state depends on the session's window and on the node's load. The window is
-	// almost empty, so a value above 0 shows that the load is included.
+	// congestion_state reflects both the session's window and the node's load. The window is
+	// almost empty here, so a value above 0 must come from the node's load.
 	if !ok || len(state) != 1 || state[0] == 0 {
 		t.Errorf("congestion_state = %q, want a value above 0", state)
 	}
@@ -217,19 +221,19 @@ func writeClient(t *testing.T, file, name string) tls.Certificate {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
-// certifiedAccount requires a client certificate.
+// certifiedAccount defines an ESME account that can bind only with a client certificate.
 const certifiedAccount = `
   - {system_id: certified, password_hash: "HASH", sign_name: 阿里云测试, templates: [SMS_100000003], bind: {tls: certificate, certificates: [core.bank.example]}}
 `
 
-// This test covers smpp.tls.client_ca, clients and minimum, and an account that requires a
-// certificate.
+// This test covers the settings client_ca, clients and minimum in smpp.tls. It includes an
+// account that requires a client certificate.
 func TestNodeAsksForCertificates(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	own := writeClient(t, filepath.Join(dir, "ca"), "core.bank.example")
 	foreign := writeClient(t, filepath.Join(dir, "other"), "core.bank.example")
-	const none = -1 // This status means that the connection fails before the bind response.
+	const none = -1 // placeholder status for a connection that fails before the bind response
 	for _, tt := range []struct {
 		name, clients, minimum string
 		certificate            *tls.Certificate
@@ -290,7 +294,8 @@ func (s *system) bindOver(config *tls.Config, account string) int {
 	return -1
 }
 
-// The node reloads changed certificates without SIGHUP. It checks every ten seconds.
+// The node checks its certificate files every ten seconds, and reloads changed files without
+// SIGHUP.
 func TestNodeFollowsCertificates(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

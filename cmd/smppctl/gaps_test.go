@@ -22,7 +22,7 @@ func TestShortGapEndsAfterItsStart(t *testing.T) {
 		warnOfGaps(&cmd, gaps)
 		for _, got := range []string{warning.String(), gapPeriod(gaps[0]), adminapi.NoMessage(errors.New("not found"), gaps).Error} {
 			if !strings.Contains(got, ":30:07") || !strings.Contains(got, ":30:08") {
-				t.Errorf("description of a journal gap of length %v = %q, want a period from :30:07 to :30:08", length, got)
+				t.Errorf("a journal gap of length %v is described as %q, want a period from :30:07 to :30:08", length, got)
 			}
 		}
 	}

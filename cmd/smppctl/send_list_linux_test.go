@@ -29,8 +29,8 @@ type listRig struct {
 	ids      map[string]bool // the message_ids that the node has returned
 	requests int
 	process  *os.Process
-	loseAt   int       // The proxy drops the response to this request, counted from 1.
-	signal   os.Signal // optional signal to send to smppctl when the response is dropped
+	loseAt   int       // number of the request that loses its response, starting at 1
+	signal   os.Signal // optional signal for smppctl, sent when the response is dropped
 }
 
 func TestSendList(t *testing.T) {
@@ -109,9 +109,11 @@ func (r *listRig) daysLater() {
 	r.loseAnswer(2, nil)
 	r.run("--text late --wait 0s", 1, "1 accepted", "1 remaining")
 	r.write("password", "wrong")
-	r.run("--text late --password-file password", 1, "code 14") // The response for line 2 was lost. After this failed login, its result must still be unknown.
-	// Simulate a run many days later: make the entries in the progress file old. Also change
-	// their deduplication keys, as if the node had forgotten them.
+	// The response for line 2 was lost. A run with a wrong password must leave the result of
+	// that line unknown.
+	r.run("--text late --password-file password", 1, "code 14")
+	// Simulate a run many days later: backdate the entries in the progress file. Also change
+	// their deduplication keys, so that the node does not recognize the messages.
 	old := regexp.MustCompile(`"at":\d+`).ReplaceAllString(r.read("a.progress"), `"at":1000`)
 	r.write("a.progress", strings.ReplaceAll(old, "list-", "old-"))
 	r.write("a.csv", "13800138002\n13800138001\n13800138000")
@@ -126,7 +128,9 @@ func (r *listRig) refusals() {
 	r.run("--template SMS_100000002", 1, "no such template")
 	r.run("--text hi --system-id otp", 1, "7 failed")
 	r.run("--text hi --progress a.csv", 1, "line 1 is damaged")
-	r.run("--text hi --system-id slow", 0, "7 accepted") // This account allows only 5 messages per second, but all 7 must be accepted in the end.
+	// The account "slow" allows only 5 messages per second. All 7 messages must still be
+	// accepted eventually.
+	r.run("--text hi --system-id slow", 0, "7 accepted")
 	r.wantMessages(7)
 	r.write("b.csv", strings.Join(listOfNumbers(1000), "\n"))
 	r.run("--list b.csv --dry-run --text "+strings.Repeat("长", 70), 0, "segments: 2000, cost: 80.00")

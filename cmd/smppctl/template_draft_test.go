@@ -20,8 +20,8 @@ func numberedTexts(format string) (lines string) {
 	return lines
 }
 
-// startDraftNode starts a fake node and makes an empty directory the working directory. The
-// returned function runs "template draft" and checks its output.
+// startDraftNode starts a fake node and changes into an empty directory. The returned function
+// runs "template draft" and checks the output.
 func startDraftNode(t *testing.T) (*httptest.Server, func(stdin, args string, want ...string)) {
 	t.Chdir(t.TempDir())
 	mux := http.NewServeMux()

@@ -10,7 +10,7 @@ import (
 // ucs2 is the parsed value of "--data-coding 8".
 var ucs2 = coding{forced: true, value: smpp.DataCodingUCS2}
 
-// mustTexts encodes the texts of o. Message numbers start at 0.
+// mustTexts calls newTexts with 0 as the first message number. It fails the test on an error.
 func mustTexts(t *testing.T, o messageOptions) *textSet {
 	t.Helper()
 	all, err := newTexts(o, 0)
@@ -67,7 +67,9 @@ func TestMessage(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			tt.o.text = strings.ReplaceAll(tt.o.text, "\x00", "@") // GSM 7-bit encodes @ as a zero byte.
 			m := mustTexts(t, tt.o)
-			for _, n := range []int64{tt.n + 1, tt.n} { // Message n+1 is built first. Its digits must not appear in message n.
+			// Build the following message first, to check that its digits do not leak into
+			// message tt.n.
+			for _, n := range []int64{tt.n + 1, tt.n} {
 				sm, text := submitOf(t, m, 0x01020304, n)
 				if n == tt.n && (sm.DestinationAddr != tt.phone || text != tt.text) {
 					t.Errorf("destination = %q, text = %q; want %q and %q", sm.DestinationAddr, text, tt.phone, tt.text)
@@ -117,6 +119,6 @@ func TestCodesAreCodes(t *testing.T) {
 		seen[c] = true
 	}
 	if len(seen) < 990 {
-		t.Errorf("distinct codes of 1000 messages = %d, want at least 990", len(seen))
+		t.Errorf("1000 messages got %d distinct one-time codes, want at least 990", len(seen))
 	}
 }

@@ -93,8 +93,8 @@ func answer(conn net.Conn) {
 	}
 }
 
-// multiResp returns a response that refuses every destination. Its message_id is the last
-// destination.
+// multiResp returns a response that refuses every destination. The response carries the last
+// destination in its message_id field.
 func multiResp(m *smpp.SubmitMulti) *smpp.SubmitMultiResp {
 	resp := &smpp.SubmitMultiResp{}
 	for _, d := range m.Destinations {

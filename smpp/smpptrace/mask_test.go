@@ -117,7 +117,7 @@ func maskCases() []struct {
 	}
 }
 
-// Masking overwrites the private data and preserves all other bytes and all lengths.
+// Masking overwrites only the private data in a PDU. Every field keeps its length.
 func TestMaskedPDUsKeepTheirForm(t *testing.T) {
 	for _, tt := range maskCases() {
 		t.Run(tt.name, func(t *testing.T) {
@@ -141,8 +141,8 @@ func TestUnmaskedHidesPasswords(t *testing.T) {
 	}
 }
 
-// Masking must also work for binds that omit fields or have trailing bytes, because some
-// clients send such binds.
+// Some clients send binds that omit fields or have trailing bytes. Masking must work for these
+// binds too.
 func TestOddBinds(t *testing.T) {
 	for name, tt := range map[string]struct{ body, want string }{
 		"no fields after the password": {"bank\x00" + secretPassword + "\x00", "bank\x00********\x00"},
@@ -167,13 +167,14 @@ func withBody(id smpp.CommandID, body string) []byte {
 	return pdu
 }
 
-// The body of a malformed PDU is dropped, because its private fields cannot be located.
+// The trace keeps only the header of a malformed PDU, because mask cannot locate the private
+// fields in the body.
 func TestUndecodableIsAHeader(t *testing.T) {
 	sm := string((&smpp.SubmitSM{DestinationAddr: secretPhone, ShortMessage: secretText}).AppendBody(nil))
 	for name, tt := range map[string]struct {
 		id    smpp.CommandID
 		body  string
-		whole bool // true if the body is dropped even from an unmasked trace
+		whole bool // Even an unmasked trace must drop the body.
 	}{
 		"unterminated password":        {smpp.BindTransmitterID, "bank\x00" + secretPassword, true},
 		"unterminated outbind":         {smpp.OutbindID, "bank\x00" + secretPassword, true},
@@ -198,8 +199,8 @@ func TestUndecodableIsAHeader(t *testing.T) {
 	}
 }
 
-// FuzzMask checks that a masked PDU is either a bare header or a valid PDU of the original
-// length. Masking it again must change nothing.
+// FuzzMask checks the result of masking: either a bare header, or a valid PDU of the original
+// length. Masking that result again must change nothing.
 func FuzzMask(f *testing.F) {
 	for _, tt := range maskCases() {
 		f.Add(uint32(tt.pdu.CommandID()), tt.sent, tt.pdu.AppendBody(nil))

@@ -62,8 +62,8 @@ func TestURLCheck(t *testing.T) {
 }
 
 // The simulator posts an incoming SMS to the callback URL. If no response arrives within 700
-// ms, it retries a minute later. The SMS in this test has no dest_code, so the simulator must
-// assign one.
+// ms, the simulator retries a minute later. The SMS in this test has no dest_code, so the
+// simulator must assign one.
 func TestIncomingTimeout(t *testing.T) {
 	withIncomingReceiver(t, nil, func(t *testing.T, s *Server, r *receiver) {
 		r.set(nil, true)

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// A clientResult is the result of a call from the client's point of view.
+// A clientResult is the result of an API call, as the HTTP client sees it.
 type clientResult struct {
 	err    error // error from the round trip or from reading the body
 	status int
@@ -113,7 +113,7 @@ func TestCallFaults(t *testing.T) {
 				t.Errorf("unexpected client result %+v", v)
 			}
 			if executed := len(s.Ledger()) - before; (executed == 1) != test.executed || executed > 1 {
-				t.Errorf("sent messages = %d; want 1 if the test case's \"executed\" field (%v) is true, and 0 otherwise", executed, test.executed)
+				t.Errorf("the simulator sent %d SMS, but the test case has executed=%v (true means exactly one SMS)", executed, test.executed)
 			}
 		})
 	}
@@ -124,8 +124,8 @@ func TestCallFaults(t *testing.T) {
 	}
 }
 
-// A fault can delay the sending of the SMS, the HTTP response, or both. TestFaultTimes checks
-// both times.
+// A fault can delay the SMS, the HTTP response, or both. TestFaultTimes measures the two
+// delays.
 func TestFaultTimes(t *testing.T) {
 	tests := []struct {
 		name      string
@@ -159,8 +159,7 @@ func TestFaultTimes(t *testing.T) {
 	}
 }
 
-// TestFaultChoice checks that a Fault's fields Count, Suffix and Action select the calls that
-// fail.
+// The fields Count, Suffix and Action of a Fault select which API calls fail.
 func TestFaultChoice(t *testing.T) {
 	s := newServer(t, nil)
 	send := func(number string) string { return do(t, s, sendSms(freeText(number, "a")).v3()).Code }
@@ -232,8 +231,8 @@ func TestFaultsRepeat(t *testing.T) {
 	}
 }
 
-// Fault.Count is the number of calls that a fault still affects. A call that fails
-// authentication does not use up one of them.
+// Fault.Count is the number of API calls that the fault will still affect. A call that fails
+// authentication does not decrease Count.
 func TestFaultsBehindTheGateway(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Faults = Faults{{Kind: FaultBusiness, Count: 1}} })
 	q := sendSms(freeText("13900000001", "a"))
@@ -291,8 +290,8 @@ func TestIdleClose(t *testing.T) {
 	}
 }
 
-// Server.Run returns on cancellation even while a fault delays a call. If that call's SMS was
-// not sent yet, it is never sent.
+// Server.Run returns on cancellation, even while a fault is delaying an API call. If the
+// simulator has not yet sent the SMS of that call, it must not send the SMS later.
 func TestRunStopsWhileHanging(t *testing.T) {
 	for name, executed := range map[FaultKind]int{FaultHang: 1, FaultLatency: 0, FaultIdleClose: 1} {
 		t.Run(string(name), func(t *testing.T) {
@@ -304,7 +303,9 @@ func TestRunStopsWhileHanging(t *testing.T) {
 				c := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 				go func() { answered <- sendOverTCP(c, host, "13900000001") }()
 				for s.Counters().Faults[string(name)] == 0 { // wait until the fault is injected
-					_ = sendOverTCP(c, host, "1") // This call only passes time. Its phone number is invalid, so no SMS is sent.
+					// This request serves as a short pause. Its phone number is invalid, so no
+					// SMS is sent.
+					_ = sendOverTCP(c, host, "1")
 				}
 			}) // The end of the subtest stops the simulator.
 			if v := <-answered; name != FaultIdleClose && v.err == nil {

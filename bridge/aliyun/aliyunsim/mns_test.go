@@ -44,7 +44,7 @@ func withQueues(t *testing.T, f func(t *testing.T, s *Server), change ...func(*C
 }
 
 // An mnsKey holds temporary credentials for a queue of Alibaba Cloud's Message Service (MNS).
-// QueryTokenForMnsQueue issues them.
+// The API action QueryTokenForMnsQueue issues such credentials.
 type mnsKey struct {
 	AccessKeyID     string `json:"AccessKeyId"`
 	AccessKeySecret string
@@ -53,7 +53,8 @@ type mnsKey struct {
 	ExpireTime      string
 }
 
-// tokenFor requests a queue's credentials. It also returns the response code.
+// tokenFor requests the credentials for a queue. It returns them together with the Code field
+// of the response.
 func tokenFor(t *testing.T, s *Server, kind, queue string) (mnsKey, string) {
 	t.Helper()
 	req := testRequest{action: "QueryTokenForMnsQueue", query: url.Values{"MessageType": {kind}, "QueueName": {queue}}}
@@ -78,8 +79,8 @@ type mnsAnswer struct {
 	Errors   []mnsUndeleted `xml:"Error"`
 }
 
-// The request helper sends a signed request to a queue. It computes the signature without the
-// simulator's code, so it can reveal mistakes in that code.
+// This method sends a signed request to a queue. It has its own implementation of the
+// signature, so that it can reveal mistakes in the simulator's implementation.
 func (k mnsKey) request(t *testing.T, s *Server, method, target, body string, change ...func(*http.Request)) mnsAnswer {
 	t.Helper()
 	r := httptest.NewRequest(method, target, strings.NewReader(body))
@@ -130,8 +131,8 @@ func (k mnsKey) remove(t *testing.T, s *Server, queue string, handles ...string)
 	return k.request(t, s, http.MethodDelete, "/queues/"+queue+"/messages", body+"</ReceiptHandles>")
 }
 
-// A long poll returns a delivery report as soon as the report is due. The report's state
-// becomes StatePushed only when the client deletes it from the queue.
+// A long poll returns a delivery report as soon as the report is due. The simulator records
+// StatePushed only after the client has deleted the report from the queue.
 func TestQueueReport(t *testing.T) {
 	withQueues(t, func(t *testing.T, s *Server) {
 		k, code := tokenFor(t, s, "SmsReport", testQueue)
@@ -194,7 +195,7 @@ func TestQueueAgain(t *testing.T) {
 		if a := k.remove(t, s, testUpQueue, again.Messages[0].ReceiptHandle); a.status != 204 {
 			t.Errorf("delete with the latest handle = %+v, want 204", a)
 		}
-	}, func(c *Config) { c.Queues.Visibility = 20 * time.Second }) // The message becomes visible again while the third receive request waits.
+	}, func(c *Config) { c.Queues.Visibility = 20 * time.Second }) // shorter than the 30 s long poll above
 }
 
 func TestQueueRefusals(t *testing.T) {

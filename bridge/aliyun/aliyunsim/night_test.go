@@ -10,7 +10,7 @@ func TestPromotionsAtNight(t *testing.T) {
 	const night = "isv.INVALID_PARAMETERS"
 	for _, tt := range []struct {
 		kind  TemplateType
-		after time.Duration // time to sleep first; the fake clock starts at 8:00 in UTC+8
+		after time.Duration // time since the fake clock's start, 8:00 in UTC+8
 		want  string
 	}{
 		{TypePromotion, 0, "OK"}, {TypePromotion, 12*time.Hour - time.Second, "OK"}, {TypePromotion, 12 * time.Hour, night},

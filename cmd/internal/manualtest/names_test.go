@@ -62,8 +62,8 @@ func referenceKeys(t *testing.T) map[string]bool {
 	return keys
 }
 
-// Code blocks tagged "yaml" hold node configuration or policy. The manual tags all other YAML
-// as "yml".
+// In the manual, a code block tagged "yaml" holds a node configuration or a policy. Other YAML
+// examples are tagged "yml", and this test skips them.
 func TestYAMLExamplesUseKnownKeys(t *testing.T) {
 	keys := referenceKeys(t)
 	for name, page := range readFiles(t, ".md") {
@@ -80,7 +80,8 @@ func TestYAMLExamplesUseKnownKeys(t *testing.T) {
 	}
 }
 
-// productNames returns the names of files and tests, and all words in the product's code.
+// productNames returns a set of file names, test names, and all words in the non-test source
+// files.
 func productNames(t *testing.T) map[string]bool {
 	t.Helper()
 	names := make(map[string]bool)

@@ -12,8 +12,8 @@ import (
 
 const both = "13512340000 18612345678"
 
-// result parses a file's content and returns its phone numbers, or the error text. In the
-// content, <A> and <B> stand for the two numbers in the constant above.
+// result parses the content of a file. It returns the phone numbers or the error text. In the
+// content, <A> and <B> are placeholders for the two numbers above.
 func result(file string, opts Options) string {
 	if !strings.HasPrefix(file, "PK") {
 		file = strings.NewReplacer("<A>", both[:11], "<B>", both[12:]).Replace(file)

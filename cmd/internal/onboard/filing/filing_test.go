@@ -68,7 +68,8 @@ func TestQuotaAndIntervalHoldAcrossRuns(t *testing.T) {
 		r.must(r.run())
 	}
 	r.want(2, "in_audit,in_audit,")
-	r.advance(4 * time.Hour) // This passes midnight in UTC+8, when the daily quota resets.
+	// Advance past midnight in UTC+8, when the daily quota resets.
+	r.advance(4 * time.Hour)
 	r.must(r.run())
 	r.want(3, "in_audit,in_audit,in_audit")
 	if calls := r.sim.Counters().Calls[create]; len(calls) != 1 {
@@ -117,8 +118,12 @@ func TestCrashDuringACallFilesNothingTwice(t *testing.T) {
 	r.wantError(r.withFile(func(f *drafts.File) error { return r.Templates(ctx, f) }), "interrupted")
 	r.want(1, "in_audit,")
 	r.onCall.Store(nil)
-	r.must(os.WriteFile(r.path, <-duringCall, 0o600)) // Simulate a crash: restore the drafts file as it was during the call.
-	_ = r.run()                                       // An error is expected, because the API does not list draft 1 yet.
+	// Simulate a crash during the API call: restore the drafts file to its content at that
+	// moment.
+	r.must(os.WriteFile(r.path, <-duringCall, 0o600))
+	// This run is expected to fail, because the provider's template list does not show draft 1
+	// yet.
+	_ = r.run()
 	r.want(2, "filing,in_audit")
 	r.advance(time.Minute)
 	r.must(r.run())
@@ -164,7 +169,7 @@ func TestRejectedDraftIsUpdatedOnceAfterANewAgreement(t *testing.T) {
 			r.edit(func(c *drafts.Content) { FollowCatalog(c, old, r.now()) })
 			r.want(2, "in_audit")
 			if list := r.sim.Applications(); list[1].Template != list[0].Template {
-				t.Errorf("code = %s, want the rejected template's code %s", list[1].Template, list[0].Template)
+				t.Errorf("template code = %s, want %s, the code of the rejected template", list[1].Template, list[0].Template)
 			}
 		})
 	}

@@ -78,7 +78,7 @@ func inferDay(t testing.TB, g *textgen.Generator, day textgen.Options) *Result {
 func TestQuality(t *testing.T) {
 	clean := measure(t, 0)
 	if clean < 95 {
-		t.Errorf("matching texts on the next day = %.2f%%, want at least 95%%", clean)
+		t.Errorf("the drafts match %.2f%% of the next day's texts, want at least 95%%", clean)
 	}
 	if *dirtFlag > 0 {
 		if loss := clean - measure(t, *dirtFlag); loss > 100**dirtFlag {
@@ -87,8 +87,9 @@ func TestQuality(t *testing.T) {
 	}
 }
 
-// measure infers draft templates from one day's texts, and returns the percentage of the next
-// day's texts that they match. The argument "dirt" is the fraction of damaged texts.
+// measure infers draft templates from one day's texts. It returns the drafts' match rate on the
+// next day's texts, in percent. The argument "dirt" is the fraction of texts that the generator
+// damages.
 func measure(t *testing.T, dirt float64) float64 {
 	g, templates := newGenerator(t)
 	day := textgen.Options{Count: *textsFlag, Chatter: textgen.UsualChatter, Dirt: dirt}
@@ -108,12 +109,14 @@ func measure(t *testing.T, dirt float64) float64 {
 	}
 	percent, ratio := 100*float64(matched)/float64(day.Count), float64(len(r.Drafts))/float64(len(templates))
 	exact := countExact(t, r, templates)
-	status, _ := os.ReadFile("/proc/self/status") // Peak memory use is logged only on Linux.
+	// The error is ignored: this file exists only on Linux, and is needed only to log the peak
+	// memory use.
+	status, _ := os.ReadFile("/proc/self/status")
 	t.Logf("dirt %g: %d drafts for %d templates (%.2f), %d exact; same day %.2f%%, next day %.2f%%; lint errors %d; %v; %s",
 		dirt, len(r.Drafts), len(templates), ratio, exact, 100*float64(r.Matched)/float64(r.Texts), percent,
 		lint(t, r), elapsed, regexp.MustCompile(`VmHWM.*`).Find(status))
 	if ratio > 1.3 || 2*exact < len(templates) {
-		t.Errorf("drafts per template = %.2f (want at most 1.3); templates inferred exactly = %d (want at least half)", ratio, exact)
+		t.Errorf("got %.2f drafts per template, want at most 1.3; %d templates were inferred exactly, want at least half", ratio, exact)
 	}
 	return percent
 }

@@ -25,8 +25,8 @@ func write(t *testing.T, path, text string) {
 	}
 }
 
-// run reviews the test drafts with the given input. It returns one string with the output, the
-// saved drafts and the IDs of the drafts that the user agreed to.
+// run starts an interactive review of the draft templates above, with the given user input. The
+// returned string contains the output, the saved drafts and the IDs of the agreed drafts.
 func run(t *testing.T, path string, in io.Reader, o Options) string {
 	write(t, path, file)
 	var out strings.Builder
@@ -77,7 +77,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// An onRead is an empty io.Reader that runs a function when it is read.
+// An onRead is an io.Reader without data. Each Read calls the function and returns io.EOF.
 type onRead func()
 
 func (f onRead) Read([]byte) (int, error) { f(); return 0, io.EOF }
