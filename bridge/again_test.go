@@ -17,19 +17,19 @@ import (
 	"smppbridge/store"
 )
 
-// The helper "failed" submits a text and reports it as undeliverable.
+// The helper "failed" submits a text and simulates the provider's report that delivery failed.
 func (e *esme) failed(text string, change ...func(*smpp.SubmitSM)) store.Number {
 	e.r.t.Helper()
 	e.accepted(text, change...)
 	pass(time.Second)
-	n := e.r.state.Store.LastNumber() // for a long message, this is the number of the reassembled message
+	// For a long message, LastNumber identifies the reassembled message rather than a part.
+	n := e.r.state.Store.LastNumber()
 	e.r.reportFailure(n, "101")
 	return n
 }
 
-// wantResend calls Resend and checks the result. The string "want" holds the expected fields
-// Count, Skipped and Left. For example, "1 map[purged:2] map[]" means that one message was
-// resent, and two were skipped because they had been purged.
+// wantResend calls Resend and compares the result fields Count, Skipped and Left with want. For
+// example, "1 map[purged:2] map[]" means one message resent and two purged messages skipped.
 func (r *rig) wantResend(o again.Options, want string, numbers ...store.Number) again.Result {
 	r.t.Helper()
 	res, err := r.Again.Resend(r.t.Context(), numbers, o)
@@ -40,8 +40,8 @@ func (r *rig) wantResend(o again.Options, want string, numbers ...store.Number) 
 	return res
 }
 
-// loseFirstResult makes the next command of type C take effect, while its caller is told that
-// the outcome is unknown.
+// loseFirstResult loses the result of the next store command of type C. The command takes
+// effect, but its caller is told that the outcome is unknown.
 func loseFirstResult[C store.Command](r *rig) {
 	var done atomic.Bool
 	r.node.Decide(func(c store.Command) fate {
@@ -57,7 +57,9 @@ func TestResendSendsOnce(t *testing.T) {
 		n := r.bind("keep", smpp.Transmitter).failed("hello")
 		r.wantResend(again.Options{DryRun: true}, "1 map[] map[]", n)
 		loseFirstResult[*store.Accept](r)
-		r.node.ShowLate(time.Second) // Commits become visible late, so no Resend call sees that another has already resent the message.
+		// Make commits visible late, so that the concurrent Resend calls cannot see each
+		// other's copies.
+		r.node.ShowLate(time.Second)
 		var requests sync.WaitGroup
 		for range 3 {
 			requests.Go(func() {

@@ -9,15 +9,16 @@ import (
 	"smppbridge/store"
 )
 
-// TestBatch checks that messages with the same account, template and route share an API call,
-// up to the configured batch size. A call never has the same phone number twice. The first
-// character of each text selects its template. Only 批 (SMS_3) and 众 (SMS_4) are batched.
+// TestBatch checks how messages are grouped into API calls. The messages of a batch must have
+// the same ESME account, template and route. A batch must not exceed the configured size or
+// repeat a phone number. The first character of each test text selects a template. Only the
+// templates 批 (SMS_3) and 众 (SMS_4) allow batching.
 func TestBatch(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		e := r.bind("main", smpp.Transmitter)
 		e.submits("批hello", 25)
 		e.submits("众hello", 5)
-		e.submits("批again", 5) // these go to the same phone numbers as the first five messages
+		e.submits("批again", 5) // same phone numbers as the first five messages
 		e.submits("码4711", 3)
 		e.submits("知hello", 3)
 		r.bind("any", smpp.Transmitter).submits("批hello", 5)
@@ -41,17 +42,17 @@ func TestBatch(t *testing.T) {
 		if count["SMS_1"] != 3 || count["SMS_2"] != 3 || count["SMS_3"] != 35 || count["SMS_4"] != 5 {
 			t.Errorf("unexpected message counts by template: %v", count)
 		}
-		// The 30 SMS_3 messages of the account "main" need three calls, plus at most two for
-		// repeated phone numbers. The SMS_4 messages need one call, and so does the account
-		// "any". The six unbatched messages need one call each.
+		// The account "main" needs three API calls for its 30 SMS_3 messages. Repeated phone
+		// numbers can add two more. The SMS_4 messages need one call, and the account "any"
+		// needs another. The six unbatched messages need one call each.
 		if got := len(r.api.called()); got > 3+2+1+1+6 {
 			t.Errorf("API calls = %d, want at most 13", got)
 		}
 	})
 }
 
-// TestBatchGathers checks that the first message is sent at once. Messages that arrive during
-// its call wait up to batch_within, and are then sent as one batch.
+// TestBatchGathers checks that the first message is sent at once. While that API call runs, new
+// messages are collected for up to batch_within. They are then sent as one batch.
 func TestBatchGathers(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.api.send = func(c provider.Call) provider.Answer { time.Sleep(time.Second); return goesWell(c) }
@@ -61,23 +62,23 @@ func TestBatchGathers(t *testing.T) {
 		e.accepted("批hello", to(100))
 		pass(time.Millisecond)
 		if got := len(r.api.called()); got != 1 {
-			t.Fatalf("API calls right after a single message = %d, want 1", got)
+			t.Fatalf("got %d API calls right after a single message, want 1", got)
 		}
 		e.accepted("众hello", to(100))
 		pass(time.Millisecond)
 		if got := len(r.api.called()); got != 2 {
-			t.Errorf("API calls after a message with another template = %d, want 2", got)
+			t.Errorf("got %d API calls after a message with another template, want 2", got)
 		}
 		for i := range 6 {
 			e.accepted("批hello", to(i))
 			pass(5 * time.Millisecond)
 		}
 		if got := len(r.api.called()); got != 2 {
-			t.Errorf("API calls during batch_within = %d, want 2", got)
+			t.Errorf("got %d API calls before batch_within had passed, want 2", got)
 		}
 		pass(30 * time.Millisecond)
 		if calls := r.api.called(); len(calls) != 3 || len(calls[2].Recipients) != 6 {
-			t.Errorf("API calls after batch_within = %d, want 3, the last with 6 messages", len(calls))
+			t.Errorf("got %d API calls after batch_within had passed, want 3 with 6 messages in the last", len(calls))
 		}
 		e.submits("批hello", 10)
 		pass(time.Millisecond)
@@ -87,9 +88,9 @@ func TestBatchGathers(t *testing.T) {
 	})
 }
 
-// TestBatchInDoubt rejects a batch with an error that might apply to only one recipient. The
-// bridge cannot know which messages were sent, so it queries the API for each message. It then
-// sends each unsent message in a separate call.
+// In TestBatchInDoubt, the API rejects a batch with an error that might apply to only one
+// recipient. The bridge cannot know which messages were sent, so it queries the API about each.
+// Each unsent message then gets its own API call.
 func TestBatchInDoubt(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.api.send = func(c provider.Call) provider.Answer {
@@ -119,9 +120,9 @@ func TestBatchInDoubt(t *testing.T) {
 	})
 }
 
-// In TestBatchLost, a batch call gets no answer, and none of its SMS are sent. The messages
-// must be retried together. Otherwise an outage would turn each batch into up to a hundred
-// calls.
+// In TestBatchLost, the API call for a batch gets no answer, and no SMS is sent. The bridge
+// must retry the messages as one batch. Otherwise an outage would turn each batch into up to a
+// hundred API calls.
 func TestBatchLost(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		lost := true

@@ -21,8 +21,8 @@ func pricedPolicy(settings string) string {
 		"accounts:\n", "accounts:\n  - {system_id: shop, password_hash: \"HASH\", sign_name: 测试, "+settings+"}\n").Replace(promisePolicy)
 }
 
-// withBudget runs f with an ESME that is bound as a transmitter of the account "shop". The fake
-// time starts on 1 January, 08:00 (UTC+8).
+// withBudget binds a transmitter to the account "shop" and passes it to f. The fake clock
+// starts on 1 January at 08:00 (UTC+8).
 func withBudget(t *testing.T, settings string, f func(*testing.T, *rig, *esme)) {
 	t.Helper()
 	inRig(t, func(t *testing.T, r *rig) {
@@ -131,7 +131,8 @@ func TestBudgetRefundsUnsentMessages(t *testing.T) {
 	}
 	withBudget(t, "budget: {day: 1}", func(t *testing.T, r *rig, e *esme) {
 		e.accepted("您的验证码是4711。")
-		e.accepted("您的验证码是4712。") // The rate limit per phone number holds back this second SMS, so it costs nothing yet.
+		// The rate limit per phone number delays this second SMS. An unsent SMS costs nothing.
+		e.accepted("您的验证码是4712。")
 		pass(time.Second)
 		wantSpent(t, r.Bridge, "0.10")
 	})
@@ -197,7 +198,8 @@ func TestCostByPolicyVersion(t *testing.T) {
 		}{
 			{old, "SMS_2", "main", "0.30"},
 			{old + 1, "SMS_2", "main", "0.135"},
-			{old, "SMS_9", "main", "0.135"}, // SMS_9 is missing in the old policy, so the newer price applies
+			// The old policy has no template SMS_9, so the newer price applies.
+			{old, "SMS_9", "main", "0.135"},
 			{old, "SMS_2", configs.RouteDryRun, "0.00"},
 			{old + 2, "SMS_2", "main", "0.00"}, // this policy version is not stored
 		} {

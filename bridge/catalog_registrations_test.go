@@ -11,8 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// fakeCarriers is a provider catalog in which the carrier "telecom" has refused every SMS
-// signature (sender name).
+// fakeCarriers simulates a provider's catalog of SMS signatures (sender names). It reports that
+// the carrier "telecom" has refused every signature.
 type fakeCarriers struct {
 	fakeCatalogs
 	queries int // guarded by mu
@@ -39,9 +39,11 @@ func TestCarrierRegistrations(t *testing.T) {
 			s.queries = 0
 		}
 		pass(55 * time.Minute)
-		check("first hour", 2, 1) // The provider lists two signatures, and both are queried. The metric counts only the one that the policy contains.
+		// The node queries both signatures that the provider lists. Only one of them is in the
+		// policy, so the metric is 1.
+		check("first hour", 2, 1)
 		if got := r.metric("catalog_registrations", "carrier=mobile", "state=unknown"); got != 1 {
-			t.Errorf("signatures with an unknown state at the carrier \"mobile\" = %v, want 1", got)
+			t.Errorf("the carrier \"mobile\" has %v signatures in an unknown state, want 1", got)
 		}
 		r.bind("any", smpp.Transmitter).accepted("知甲")
 		s.fail("GetSmsSign", errors.New("timeout"))

@@ -10,8 +10,9 @@ import (
 func TestDeadNumbers(t *testing.T) {
 	const day = 24 * time.Hour
 	inRig(t, func(t *testing.T, r *rig) {
-		// daily sends one message per day to the same number, and expects each to be accepted.
-		// Each argument is the error code in one delivery report; "000" means delivered.
+		// daily sends one message per day to the same phone, and expects the node to accept
+		// each. Each argument is the error code for that day's delivery report. "000" means
+		// delivered.
 		daily := func(errs ...string) {
 			t.Helper()
 			for _, err := range errs {
@@ -37,7 +38,7 @@ func TestDeadNumbers(t *testing.T) {
 		r.setAny("dead_numbers: refuse")
 		daily("101")
 		if n := r.state.Store.RecordCount("dead"); n != 0 {
-			t.Errorf("records after 30 days = %d, want 0", n)
+			t.Errorf("the store has %d records of dead numbers after 30 days, want 0", n)
 		}
 	})
 }

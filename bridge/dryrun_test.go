@@ -40,8 +40,9 @@ func (e *esme) receiptOf(n store.Number) smpp.Receipt {
 	return got
 }
 
-// TestDryRun checks that the API is never called for an account with dry_run. The store still
-// records a send attempt, and the message gets the final state "delivered" and a receipt.
+// TestDryRun checks that an ESME account with dry_run never causes a call to the provider's
+// API. The store still records a send attempt. The message ends as "delivered", and the ESME
+// gets a receipt.
 func TestDryRun(t *testing.T) {
 	inDry(t, func(t *testing.T, r *rig) {
 		for _, account := range []string{"dry", "dryack"} {
@@ -74,14 +75,15 @@ func TestDryRunTakesNothing(t *testing.T) {
 	inDry(t, func(t *testing.T, r *rig) {
 		dry, wet := r.bind("dry", smpp.Transceiver), r.bind("otp", smpp.Transceiver)
 		dry.receiptOf(dry.accepted(code))
-		second := dry.accepted(code) // must wait: the limit applies to dry runs too, but they have their own counter
+		// Dry runs have a separate per-number rate limit, so this second message must wait.
+		second := dry.accepted(code)
 		sent := wet.accepted(code)
 		pass(time.Second)
 		if calls := r.api.called(); len(calls) != 1 || r.status(sent).State != store.StateSent {
 			t.Errorf("API calls = %d, want 1 for the account without dry_run", len(calls))
 		}
 		if got := r.status(second).State; got != store.StateAccepted {
-			t.Errorf("state of a second one-time code within a minute = %v, want accepted", got)
+			t.Errorf("the second one-time code within a minute has state %v, want accepted", got)
 		}
 		r.api.mu.Lock()
 		r.api.send = func(provider.Call) provider.Answer { return unreachable }
@@ -92,7 +94,7 @@ func TestDryRunTakesNothing(t *testing.T) {
 			pass(time.Second)
 		}
 		if got := r.circuitOf("main"); got != "open" {
-			t.Fatalf("circuit = %s, want open", got)
+			t.Fatalf("the route's circuit breaker is %s, want open", got)
 		}
 		third := dry.accepted("hello")
 		pass(time.Second)
@@ -119,7 +121,8 @@ func TestDryRunOutcomeLost(t *testing.T) {
 					return applied
 				})
 				n := e.accepted("hello")
-				pass(15 * time.Second) // longer than the 10 s during which the node retries the command
+				// The node retries the lost command for 10 s. Wait until it has given up.
+				pass(15 * time.Second)
 				r.node.Decide(nil)
 				r.jump(20, time.Minute)
 				if r.status(n).State != store.StateFinal {

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// biz returns a delivery report that identifies its API call only by the provider's id (BizID).
-// The bridge's own id for the call (OutID) is missing.
+// biz returns a delivery report with a BizID but no OutID. Both ids identify the API call that
+// sent the SMS. The provider assigns the BizID, and the bridge assigns the OutID.
 func (f *fleet) biz(bizID string) []provider.IncomingReport {
 	return []provider.IncomingReport{{BizID: bizID, Phone: "13800138000", Ending: store.EndDelivered, Err: "000", DoneAt: time.Now()}}
 }
@@ -29,8 +29,8 @@ func (f *fleet) ended(n store.Number) {
 	}
 }
 
-// TestReportToANodeThatLags sends a delivery report to a lagging node that does not know about
-// the API call yet. The report must still be matched to its message.
+// TestReportToANodeThatLags sends a delivery report to a lagging node. That node does not know
+// yet that the SMS was sent. The report must still be matched to its message.
 func TestReportToANodeThatLags(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.at(3).hold()
@@ -45,14 +45,14 @@ func TestReportToANodeThatLags(t *testing.T) {
 		}
 		f.ended(n)
 		if got := f.at(3).metric("reports_total", "result=orphaned"); got != 0 {
-			t.Errorf("reports counted as unmatched = %v, want 0", got)
+			t.Errorf("%v reports were counted as unmatched, want 0", got)
 		}
 	})
 }
 
-// TestEarlyReportsAreFound checks that the leader matches a delivery report to the API call
-// that sent the message. The match needs the BizID from the API's answer. It must work whether
-// the report or the answer is committed first, and also if a lagging node commits them.
+// TestEarlyReportsAreFound checks that the leader matches a delivery report to its message. The
+// leader needs the BizID from the API's answer for this. The subtests commit the report and the
+// answer in either order, some through a lagging node.
 func TestEarlyReportsAreFound(t *testing.T) {
 	t.Run("a lagging node commits the report after the answer", func(t *testing.T) {
 		inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -81,7 +81,8 @@ func TestEarlyReportsAreFound(t *testing.T) {
 			if err := f.at(3).Report(t.Context(), f.biz("biz^1")); err != nil {
 				t.Fatal(err)
 			}
-			pass(2 * time.Second) // lets the leader try to match the report before the answer arrives
+			// Give the leader time to try matching the report before the API answers.
+			pass(2 * time.Second)
 			answer()
 			pass(12 * time.Second)
 			f.ended(n)
@@ -92,7 +93,8 @@ func TestEarlyReportsAreFound(t *testing.T) {
 			n := f.at(2).bind("any", smpp.Transmitter).accepted("hello")
 			pass(time.Second)
 			f.lead(nil)
-			for range 1000 { // Store so many unrelated reports that the leader needs more than one read.
+			// Store more unrelated reports than the leader reads at one time.
+			for range 1000 {
 				f.keep("", "biz^0")
 			}
 			f.keep("", "biz^1")
@@ -130,8 +132,8 @@ func TestKeptReportNamesItsCall(t *testing.T) {
 	})
 }
 
-// TestForeignReportsCostNothing stores a report for a message that another system sent. The
-// report can never be matched, so the leader must not propose Raft commands for it.
+// TestForeignReportsCostNothing stores a delivery report for another system's SMS. The report
+// can never be matched, so the leader must not propose Raft commands for it.
 func TestForeignReportsCostNothing(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.keep("", "biz^of others")

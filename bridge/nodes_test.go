@@ -21,25 +21,31 @@ import (
 	"smppbridge/store"
 )
 
-// A fleet is a test cluster of several bridges, in fake time. Each bridge has its own store and
-// SMPP server. Raft is simulated with one shared log. A proposal is committed and applied
-// immediately, unless the test injects a fault or makes a node lag.
+// A fleet is a test cluster of several bridges that runs on a fake clock. Each bridge has its
+// own store and SMPP server. One shared log simulates Raft. By default, a proposed command is
+// committed and applied immediately. Tests can inject faults or make a node lag.
 type fleet struct {
 	t       *testing.T
 	members []*member
 	logs    *logs
 	api     *api
 
-	mu      sync.Mutex
-	book    *store.Store                                                  // guarded by mu; an extra store that never lags, and supplies the result of each command
-	entries []store.Entry                                                 // guarded by mu; committed entries
-	log     []proposal                                                    // guarded by mu; all proposals, in order
-	stamp   int64                                                         // guarded by mu; timestamp of the last entry
-	term    uint64                                                        // guarded by mu
-	leader  *member                                                       // guarded by mu; nil if there is no leader
-	fate    func(*member, store.Command) fate                             // guarded by mu; chooses the outcome of each proposal, and may block to delay it
-	link    func(from, to *member, subject string) (time.Duration, error) // guarded by mu
-	changed chan struct{}                                                 // guarded by mu; closed and replaced when the fleet or a member changes
+	mu sync.Mutex
+	// book is an extra store that never lags. It supplies each command's result and is guarded
+	// by mu.
+	book    *store.Store
+	entries []store.Entry // committed entries, guarded by mu
+	log     []proposal    // all proposals in order, guarded by mu
+	stamp   int64         // timestamp of the last entry, guarded by mu
+	term    uint64        // guarded by mu
+	leader  *member       // current leader or nil, guarded by mu
+	// fate chooses each proposal's outcome, and may block to simulate a delay. The field is
+	// guarded by mu.
+	fate func(*member, store.Command) fate
+	link func(from, to *member, subject string) (time.Duration, error) // guarded by mu
+	// Each change of the fleet or a member closes and replaces this channel. It is guarded by
+	// mu.
+	changed chan struct{}
 }
 
 // A proposal is a command and the member that proposed it.
@@ -58,7 +64,7 @@ type member struct {
 	// The following fields are guarded by fleet.mu.
 	applied     int       // number of applied entries
 	upTo        int       // the node applies entries only up to this index
-	cutOff      bool      // true if the node is disconnected from all other nodes
+	cutOff      bool      // disconnected from all other nodes
 	cutFate     fate      // outcome of the node's proposals while it is disconnected
 	touched     time.Time // time of the last contact with a leader
 	down        bool      // true after a crash
@@ -67,16 +73,15 @@ type member struct {
 	stop        func() // stops the node's bridge and SMPP server
 }
 
-// reapAfter is how long a node must be unreachable before the leader deletes the records of
-// that node's binds. The unreachable node notices its isolation earlier, after a third of this
-// time.
+// Once a node has been unreachable for reapAfter, the leader deletes the records of that node's
+// binds. The node itself notices its isolation after a third of this time.
 const reapAfter = 3 * time.Second
 
 // askWithin is the timeout of a request to an unreachable node.
 const askWithin = 2 * time.Second
 
-// inFleet runs the test function with n nodes named n1, n2 and so on. n1 is the leader. The
-// optional change functions modify each node's configuration.
+// inFleet runs the test function with n nodes, named "n1", "n2" and so on. The first node is
+// the leader. The optional change functions modify each node's configuration.
 func inFleet(t *testing.T, n int, test func(*testing.T, *fleet), change ...func(*Config)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -99,8 +104,8 @@ func inFleet(t *testing.T, n int, test func(*testing.T, *fleet), change ...func(
 	})
 }
 
-// end stops all nodes gracefully and closes their stores. It also handles nodes that are
-// disconnected, lagging or down.
+// The end method stops all nodes gracefully and closes their stores. It first reconnects all
+// nodes and lets them catch up.
 func (f *fleet) end() {
 	f.decide(nil)
 	f.links(nil)
@@ -245,7 +250,7 @@ func proposals[C store.Command](f *fleet) (count int) {
 	return count
 }
 
-// start simulates a new process for the node, with the existing store.
+// start simulates starting the node's process. The node keeps its existing store.
 func (m *member) start() {
 	f := m.f
 	f.mu.Lock()

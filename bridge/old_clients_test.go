@@ -23,9 +23,8 @@ func submitForID(e *esme) string {
 	return p.(*smpp.SubmitSMResp).MessageID
 }
 
-// TestOldBinds checks that the bind's SMPP version determines the message_id format and whether
-// the node sends optional parameters. A query_sm must find the message even if it comes from a
-// bind with another version.
+// TestOldBinds binds with several SMPP versions. The version determines the message_id format
+// and the use of TLVs. A bind with another version must still find the message with query_sm.
 func TestOldBinds(t *testing.T) {
 	for _, tt := range []struct {
 		keys                  string
@@ -101,8 +100,8 @@ func expectReceiptOf(t *testing.T, e *esme, id string) *smpp.DeliverSM {
 	return m
 }
 
-// Binds older than SMPP 3.4 get short message_ids of 8 characters. Such an id must stay valid
-// after a replace_sm, even if the replace_sm comes from an SMPP 3.4 bind.
+// Binds with a version below SMPP 3.4 get message_ids of only 8 characters. Such an id must
+// stay valid even after an SMPP 3.4 bind replaces the message.
 func TestOldBindsReplaceAndCancel(t *testing.T) {
 	for _, version := range []byte{0, 0x33} {
 		inRig(t, func(t *testing.T, r *rig) {
@@ -156,9 +155,9 @@ func TestReceiptOnAnotherVersion(t *testing.T) {
 	}
 }
 
-// TestDuplicateOnLaggingFollower submits a message to one node, and a duplicate to a lagging
-// node that has not stored the original yet. The lagging node must wait for the original and
-// then respond with the original's message_id. It must answer other messages in the meantime.
+// TestDuplicateOnLaggingFollower submits a message to one node and a duplicate to another. The
+// second node lags and has not stored the original yet. It must wait for the original and then
+// respond with the original's message_id. Meanwhile, the node must still answer other submits.
 func TestDuplicateOnLaggingFollower(t *testing.T) {
 	for first, second := range map[byte]byte{0x33: 0x34, 0x34: 0} {
 		inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -200,9 +199,9 @@ func TestDuplicateOnLaggingFollower(t *testing.T) {
 	}
 }
 
-// The first release has other defaults for the message_id length, vendor TLVs and the time zone
-// of receipts. A cluster must keep these old defaults until all nodes are upgraded. After the
-// upgrade, an account can get the old behaviour through its settings.
+// Three defaults differ between the first release and this one: the message_id length, vendor
+// TLVs and the time zone of receipts. A cluster must keep the old defaults until all nodes are
+// upgraded. After the upgrade, account settings can restore the old behaviour.
 func TestDefaultsDuringUpgrade(t *testing.T) {
 	for _, tt := range []struct {
 		version      uint64

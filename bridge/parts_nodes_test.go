@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestPartsOverNodes checks that parts submitted on different nodes become one SMS. Each part
-// gets its own response and receipt.
+// TestPartsOverNodes submits the parts of a long message on different nodes. They must become
+// one SMS. Each part gets its own response and receipt.
 func TestPartsOverNodes(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		receiver := f.at(3).bind("any", smpp.Receiver)
@@ -36,7 +36,8 @@ func TestPartsOverNodes(t *testing.T) {
 	})
 }
 
-// sentOnce checks that the API got exactly one call for each of params, in order.
+// sentOnce checks that the provider's API got exactly one request for each element of params,
+// in order.
 func (f *fleet) sentOnce(t *testing.T, params ...string) {
 	t.Helper()
 	calls := f.api.called()
@@ -50,9 +51,9 @@ func (f *fleet) sentOnce(t *testing.T, params ...string) {
 	}
 }
 
-// TestOneReceiptForPartsOverNodes uses the policy setting "parts: last", which gives a long
-// message only one receipt. That receipt must have the message_id of the last part, even if the
-// parts were submitted on different nodes.
+// TestOneReceiptForPartsOverNodes submits the parts of a long message on different nodes. With
+// the policy setting "parts: last", the ESME gets only one receipt. That receipt must have the
+// message_id of the last part.
 func TestOneReceiptForPartsOverNodes(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		receiver := f.at(1).bind("last", smpp.Receiver)

@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// down commits a NodeDown command, which removes the records of m's SMPP binds from the store.
-// The leader does this after it has lost contact with a node.
+// The helper "down" commits a NodeDown command, which removes the bind records of node m from
+// the store. A real leader does this after losing contact with a node.
 func (f *fleet) down(m *member) {
 	f.t.Helper()
 	for _, c := range []store.Command{
@@ -23,8 +23,9 @@ func (f *fleet) down(m *member) {
 	}
 }
 
-// TestReapedSessionsAreBoundAgain checks that a reconnected node restores the bind records that
-// the leader has removed. Its ESMEs notice nothing.
+// TestReapedSessionsAreBoundAgain cuts a node off from the cluster, and the leader removes that
+// node's bind records. After reconnecting, the node must restore the records. The ESMEs notice
+// nothing.
 func TestReapedSessionsAreBoundAgain(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
@@ -53,9 +54,9 @@ func TestReapedSessionsAreBoundAgain(t *testing.T) {
 	})
 }
 
-// TestReapedSessionsGiveWay disconnects a node, and lets the account bind on another node. When
-// the first node reconnects, the account has too many sessions. That node must unbind only the
-// excess sessions.
+// TestReapedSessionsGiveWay cuts off node n3, which has two sessions of one ESME account. The
+// same account then binds on n1. When n3 reconnects, the account has one session too many. Node
+// n3 must unbind exactly one session.
 func TestReapedSessionsGiveWay(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
@@ -84,9 +85,9 @@ func TestReapedSessionsGiveWay(t *testing.T) {
 	})
 }
 
-// TestCutOffSessionsStay checks that a node keeps its sessions while it is disconnected from
-// the cluster. If a submitted message was certainly not stored, the node refuses the submit. If
-// the message may have been stored, the node closes the submitting session without a response.
+// TestCutOffSessionsStay checks that a node keeps its SMPP sessions while cut off from the
+// cluster. The node refuses a submit if it knows that the message was not stored. If the
+// outcome is unknown, the node closes only the submitting session, without a response.
 func TestCutOffSessionsStay(t *testing.T) {
 	for name, what := range map[string]fate{"surely not accepted": refused, "unknown": lost} {
 		t.Run(name, func(t *testing.T) {
@@ -133,7 +134,7 @@ func TestLateBindOpenIsSwept(t *testing.T) {
 		}
 		pass(3 * time.Second)
 		if got := len(f.book.Binds("single")); got != 1 {
-			t.Fatalf("bind records while the bind is in progress = %d, want 1", got)
+			t.Fatalf("got %d bind records while the bind is in progress, want 1", got)
 		}
 		e.Close()
 		pass(15 * time.Second)
@@ -153,8 +154,9 @@ func TestLateBindOpenIsSwept(t *testing.T) {
 	})
 }
 
-// TestSessionThatEndsWhileItIsBoundAgain closes a session while the node is restoring its bind
-// record. The BindClose command must follow the BindOpen command, so that no record is left.
+// TestSessionThatEndsWhileItIsBoundAgain closes a session while the node is restoring that
+// session's bind record. The node must commit BindOpen before BindClose, or the record would
+// stay in the store.
 func TestSessionThatEndsWhileItIsBoundAgain(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
@@ -186,8 +188,8 @@ func TestSessionThatEndsWhileItIsBoundAgain(t *testing.T) {
 	})
 }
 
-// TestLaggingNodeKeepsQuiet binds to a lagging node. The bind is not in that node's store yet,
-// but the node must not record it a second time.
+// TestLaggingNodeKeepsQuiet binds to a lagging node. The bind record is committed, but the node
+// cannot see it yet. The node must not propose the record a second time.
 func TestLaggingNodeKeepsQuiet(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n2 := f.at(2)
@@ -202,10 +204,10 @@ func TestLaggingNodeKeepsQuiet(t *testing.T) {
 	})
 }
 
-// TestAnnouncePassesOtherIncarnations checks the incarnation number, which identifies one
-// process of a node. Announce derives the number from the clock, and the number must exceed
-// those of all earlier processes. The test includes an earlier process whose clock was ahead,
-// and processes that start at the same time.
+// TestAnnouncePassesOtherIncarnations checks the incarnation number, which identifies one run
+// of a node's process. Announce derives the number from the clock, but must choose a higher
+// number than any earlier run. The test simulates an earlier run whose clock was ahead. It also
+// simulates three processes that start during Announce.
 func TestAnnouncePassesOtherIncarnations(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		up := func(incarnation uint64) {

@@ -15,17 +15,18 @@ import (
 	"smppbridge/store"
 )
 
-// A batchRefusal is a test scenario in which the API rejects every batch that contains a
-// blacklisted phone number. The phone numbers are identified by their index, starting at 0.
+// A batchRefusal is a test scenario. The provider's API rejects every batch that contains a
+// blacklisted phone number. Each phone is identified by an index, starting at 0.
 type batchRefusal struct {
-	messages  int
-	class     string                        // extra policy settings for the messages' class
-	route     string                        // extra policy settings for the routes
-	arrears   bool                          // if true, the API rejects with "balance too low" instead, and only on routes other than b1
-	sendsRest bool                          // the API still sends the other messages of a rejected batch
-	refuses   func(phone int) bool          // reports whether a number is blacklisted; nil blacklists one number in a hundred
-	lag       func(phone int) time.Duration // optional; delay until a sent message is listed in the API's query results
-	noAnswer  func(phone int) bool          // optional; reports whether queries about a number fail
+	messages int
+	class    string // extra policy settings for the messages' class
+	route    string // extra policy settings for the routes
+	// With arrears, the API's error is "balance too low", and route b1 accepts every batch.
+	arrears   bool
+	sendsRest bool                          // the API still sends to the batch's other phones
+	refuses   func(phone int) bool          // the blacklist (default: one phone in a hundred)
+	lag       func(phone int) time.Duration // optional delay before queries find a sent message
+	noAnswer  func(phone int) bool          // optional, selects the phones whose queries fail
 }
 
 // refusingAPI is the fake API for a batchRefusal. Each request takes 30 ms, and no delivery
@@ -36,7 +37,7 @@ type refusingAPI struct {
 	now func() time.Time
 
 	mu   sync.Mutex
-	sent map[int]map[string]time.Time // guarded by mu; time of sending, by phone and OutID
+	sent map[int]map[string]time.Time // send times by phone and OutID, guarded by mu
 }
 
 func phoneIndex(phone string) int {
@@ -84,9 +85,8 @@ func (a *refusingAPI) Find(_ context.Context, _, outID, phone string, _ time.Tim
 	return provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000", DoneAt: at}, nil
 }
 
-// play queues all messages, starts sending, and runs f. The function check, which is passed to
-// f, verifies how many messages were sent and rejected so far. It also fails the test if a
-// phone got two SMS.
+// play queues all messages, starts sending, and runs f. Inside f, call check to verify how many
+// messages were sent and rejected so far. Each check also fails if a phone got two SMS.
 func (c batchRefusal) play(t *testing.T, f func(r *rig, check func(sent, rejected int))) {
 	t.Helper()
 	if c.refuses == nil {
@@ -168,10 +168,10 @@ func TestRefusedBatchWithFailingQueries(t *testing.T) {
 	})
 }
 
-// The API rejects a small batch, and queries do not find its messages. This does not prove that
-// they were not sent, because query results can lag. So the bridge waits for a later successful
-// call on the same route (the reference call). When queries find that call, their results are
-// up to date, and the bridge can resend the messages.
+// The API rejects a small batch, and queries do not find the batch's messages. They may still
+// have been sent, because query results can lag. So the bridge waits until the same route has
+// sent a later SMS, the reference. Once queries find the reference, the results are up to date
+// and the bridge can resend the batch.
 func TestRefusedBatchWaitsForAReference(t *testing.T) {
 	batchRefusal{messages: 8}.play(t, func(r *rig, check func(int, int)) {
 		pass(12 * time.Second)
@@ -186,7 +186,9 @@ func TestRefusedBatchFollowsItsClass(t *testing.T) {
 	for class, want := range map[string][2]int{", wait_after_refusal: true": {19, 1}, ", on_uncertain: report": {0, 0}} {
 		batchRefusal{messages: 20, class: class}.play(t, func(r *rig, check func(int, int)) {
 			pass(time.Second)
-			r.bind("any", smpp.Transmitter).accepted("知hello", to(50)) // When queries find this message, the bridge knows that the query results are up to date.
+			// Once queries find this later message, the bridge knows that the query results are
+			// up to date.
+			r.bind("any", smpp.Transmitter).accepted("知hello", to(50))
 			r.jump(8, 30*time.Second)
 			check(1, 0)
 			r.jump(4, 30*time.Second)
@@ -195,9 +197,10 @@ func TestRefusedBatchFollowsItsClass(t *testing.T) {
 	}
 }
 
-// TestBatchesLeaveAnAccountInArrears covers an Alibaba Cloud account without credit. The bridge
-// normally resends a rejected batch only after another call on the same route has succeeded.
-// Without credit, no call can succeed. The bridge must still resend the batches, on route b1.
+// TestBatchesLeaveAnAccountInArrears covers an Alibaba Cloud account without credit. Before
+// resending a rejected batch, the bridge normally waits for a successful API call on the same
+// route. Without credit, that never happens. The bridge must still resend the batches through
+// route b1, which has credit.
 func TestBatchesLeaveAnAccountInArrears(t *testing.T) {
 	for route, within := range map[string]time.Duration{"": 15 * time.Second, " rest_at_once: true,": 3 * time.Second} {
 		batchRefusal{messages: 150, arrears: true, route: route, refuses: func(int) bool { return true }}.play(t, func(_ *rig, check func(int, int)) {
@@ -207,9 +210,9 @@ func TestBatchesLeaveAnAccountInArrears(t *testing.T) {
 	}
 }
 
-// The API rejects a batch with "balance too low", which normally applies to all its messages.
-// Here the error applies to only a few phones, so the API may have sent the other messages.
-// Every phone must get exactly one SMS.
+// The API rejects a batch with "balance too low". Normally this error means that nothing was
+// sent. Here it affects only a few phones, so the API may have sent the other messages. Every
+// phone must get exactly one SMS.
 func TestAccountRefusalOfSomeMembers(t *testing.T) {
 	for name, c := range map[string]batchRefusal{
 		"small batch, listed late": {messages: 8, lag: lagOf(4 * time.Minute)},
@@ -231,9 +234,9 @@ func TestAccountRefusalOfSomeMembers(t *testing.T) {
 	})
 }
 
-// The API rejects a batch, but sends all its messages except two. Queries do not find those
-// two. The rejection proves that at least one of them was not sent, but either one could still
-// appear in a later query. So the bridge must wait before it retries them.
+// The API rejects a batch, but sends all except two of the messages. Queries do not find those
+// two. The bridge knows that at least one of the two was not sent, but not which one. So it
+// must wait before retrying either message.
 func TestTwoRefusedNumbersInOneBatch(t *testing.T) {
 	batchRefusal{messages: 20, sendsRest: true, refuses: func(i int) bool { return i%10 == 7 }}.play(t, func(r *rig, check func(int, int)) {
 		pass(15 * time.Second)

@@ -19,15 +19,15 @@ import (
 var movedPolicy = strings.Replace(promisePolicy, "{name: main,", "{name: main, account: another,", 1)
 
 // TestNameGivenAway moves a route to another Alibaba Cloud account while the outcome of an API
-// call is unknown. The new account has no record of that call. A query there would suggest that
-// the SMS was not sent, and the node would send it again. So the node must query the new
-// account only about calls made after the move.
+// call is unknown. The new account has no record of that call. A query there would find
+// nothing, and the node would send the SMS again. So the node may ask the new account only
+// about API calls made after the move.
 func TestNameGivenAway(t *testing.T) {
 	without := strings.Replace(promisePolicy, "{name: main,", "{name: other,", 1)
 	tests := []struct {
 		name    string
 		steps   []string
-		calls   int // expected total number of calls
+		calls   int // expected number of API calls that send the SMS
 		ending  store.Ending
 		recover bool
 	}{
@@ -69,20 +69,22 @@ func TestNameGivenAway(t *testing.T) {
 		r.onCall(nil)
 		r.jump(20, 30*time.Second)
 		if got := len(r.api.called()); got != 2 {
-			t.Errorf("%d calls for a message sent after the move, want 2", got)
+			t.Errorf("got %d API calls for a message sent after the move, want 2", got)
 		}
 	})
 }
 
-// The node queries the API about a call with an unknown outcome. During the query, the route
-// moves to another Alibaba Cloud account. The node must ignore the result.
+// The node asks Alibaba Cloud whether an SMS was sent. During that query, the route moves to
+// another Alibaba Cloud account. The node must ignore the query's result.
 func TestNameGivenAwayMeanwhile(t *testing.T) {
 	for _, held := range []bool{false, true} {
 		t.Run(fmt.Sprintf("held %v", held), func(t *testing.T) {
 			asked := &lostAPI{}
 			inRig(t, func(t *testing.T, r *rig) {
 				r.onCall(func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} })
-				var last atomic.Bool // if true, the next query moves the route; that query is the last before the node would resend
+				// The test sets last just before the node's final query. That query then moves
+				// the route.
+				var last atomic.Bool
 				give := sync.OnceFunc(func() { r.putPolicy(movedPolicy) })
 				ask := func() {
 					if last.Load() {
@@ -112,9 +114,9 @@ func TestNameGivenAwayMeanwhile(t *testing.T) {
 	}
 }
 
-// TestSenderIsFirst checks that the API client (Sender) gets a new policy through OnPolicy
-// before the bridge uses that policy. Otherwise a call could go to a route's old Alibaba Cloud
-// account after the bridge has recorded the new account.
+// TestSenderIsFirst checks that the bridge calls OnPolicy before using a new policy. OnPolicy
+// reconfigures the API client (Sender). In the opposite order, an SMS could go to the old
+// Alibaba Cloud account but be recorded under the new one.
 func TestSenderIsFirst(t *testing.T) {
 	var node *Bridge
 	told := 0

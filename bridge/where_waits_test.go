@@ -13,7 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// wantWaits checks the reasons why a message is waiting, each with its route and code.
+// wantWaits checks why message n is waiting. The string "want" lists the expected reasons, for
+// example "hours, route_paused two". A reason can be followed by a route name and an error
+// code.
 func (r *rig) wantWaits(n store.Number, want string) {
 	r.t.Helper()
 	w, err := r.Where(r.t.Context(), n.String())
@@ -48,7 +50,9 @@ func TestWhereExplainsOnEachNode(t *testing.T) {
 		is(long, "parts")
 		e.accepted("b", sar(1, 2, 2))
 		is(long, "hours")
-		leader.halt(policy.PauseRoute, "part", policy.PauseHold) // Where must not report this pause, because the message's template does not use this route
+		// The message's template does not use the route "part", so the Where method must not
+		// report this pause.
+		leader.halt(policy.PauseRoute, "part", policy.PauseHold)
 		leader.halt(policy.PauseRoute, "rest", policy.PauseHold)
 		is(ad, "hours, route_paused rest")
 		leader.halt(policy.PauseTemplate, "SMS_5", policy.PauseHold)
@@ -66,7 +70,8 @@ func TestWhereExplainsOnEachNode(t *testing.T) {
 		is(stuck, "circuit_open one unreachable")
 		leader.Pause()
 		shared := f.at(3).bind("shared", smpp.Transmitter).accepted("知a")
-		is(shared, "sending_paused") // Where omits the failed route "one" as long as the message can use route "two"
+		// The message can still use route "two", so the failed route "one" is not reported.
+		is(shared, "sending_paused")
 		leader.halt(policy.PauseRoute, "two", policy.PauseHold)
 		is(shared, "circuit_open one unreachable, route_paused two, sending_paused")
 

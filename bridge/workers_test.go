@@ -15,8 +15,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestJobsAreBounded fills one account's job queue, and checks the limits for queued, large and
-// running jobs. The full queue must not delay another account's job.
+// TestJobsAreBounded fills one account's job queue, in one subtest with large jobs. It checks
+// how many jobs are queued and how many run. The full queue must not delay another account's
+// job.
 func TestJobsAreBounded(t *testing.T) {
 	for large, want := range map[bool]int32{false: operationsQueued, true: operationsLarge} {
 		t.Run(fmt.Sprintf("large %v", large), func(t *testing.T) {
@@ -45,7 +46,7 @@ func TestJobsAreBounded(t *testing.T) {
 				gate <- struct{}{}
 				synctest.Wait()
 				if got := added.Load(); got != want+1 {
-					t.Errorf("%d jobs were admitted after one finished, want %d", got, want+1)
+					t.Errorf("after one job finished, the queue had admitted %d jobs in total, want %d", got, want+1)
 				}
 				close(ended)
 				<-refused
@@ -111,8 +112,8 @@ func (e *esme) flood(n int, request func(i int) smpp.PDU) []smpp.Status {
 	return got
 }
 
-// TestOperationsShareSyncs sends many requests to a node whose Sync is slow. Each request needs
-// a Sync, so the requests finish in time only if many of them share one.
+// TestOperationsShareSyncs sends many requests to a node whose Sync is slow. Each request must
+// wait for a Sync. The requests finish in time only if many of them wait for the same Sync.
 func TestOperationsShareSyncs(t *testing.T) {
 	tests := map[string]func(store.Number) smpp.PDU{
 		"query_sm":  func(n store.Number) smpp.PDU { return &smpp.QuerySM{MessageID: n.String()} },
@@ -144,9 +145,9 @@ func TestOperationsShareSyncs(t *testing.T) {
 	}
 }
 
-// TestQueryIsNoOlderThanItself sends a query_sm while the node is already catching up with the
-// leader for an earlier query. The new query must start its own Sync. The earlier Sync would
-// miss a message that was accepted after it began.
+// TestQueryIsNoOlderThanItself sends a second query_sm while the Sync for the first is still
+// running. That Sync does not cover messages accepted in the meantime. The second query must
+// therefore start its own Sync.
 func TestQueryIsNoOlderThanItself(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
@@ -155,7 +156,8 @@ func TestQueryIsNoOlderThanItself(t *testing.T) {
 		n3.hold()
 		first := other.accepted("hello", inAnHour)
 		behind := func() int { f.mu.Lock(); defer f.mu.Unlock(); return len(f.entries) - n3.applied }()
-		early.Send(&smpp.QuerySM{MessageID: first.String()}) // this query's Sync waits only for the log entries committed so far
+		// The Sync for this query waits only for the log entries committed so far.
+		early.Send(&smpp.QuerySM{MessageID: first.String()})
 		pass(time.Second)
 		second := other.accepted("hello", inAnHour)
 		e.Send(&smpp.QuerySM{MessageID: second.String()})
@@ -172,8 +174,8 @@ func TestQueryIsNoOlderThanItself(t *testing.T) {
 	})
 }
 
-// TestChangesAreMadeInOrder checks that pipelined changes of one message all succeed, in
-// request order.
+// TestChangesAreMadeInOrder pipelines replace_sm and cancel_sm requests for one message. All
+// must succeed, in request order.
 func TestChangesAreMadeInOrder(t *testing.T) {
 	inSlowRig(t, 10*time.Millisecond, func(t *testing.T, r *rig, _ *slowSync) {
 		r.node.Decide(func(store.Command) fate { state.Sleep(t.Context(), 10*time.Millisecond); return applied })
@@ -237,8 +239,9 @@ func TestStuckOperationsHoldUpTheirAccount(t *testing.T) {
 	})
 }
 
-// TestOperationsWithoutALeader checks that all waiting operations fail together with
-// ESME_RSYSERR if there is no leader. Operations succeed again when there is a leader.
+// TestOperationsWithoutALeader sends many query_sm requests while the cluster has no leader.
+// They must all fail together with ESME_RSYSERR. Once a leader is back, queries must succeed
+// again.
 func TestOperationsWithoutALeader(t *testing.T) {
 	inSlowRig(t, 0, func(t *testing.T, r *rig, node *slowSync) {
 		e := r.bind("any", smpp.Transmitter)

@@ -38,7 +38,7 @@ func TestClockVerdicts(t *testing.T) {
 		c.admit(func() { stopped = true })
 		off = test.jump
 		if c.now(); stopped != (off.Abs() > maxJump) {
-			t.Errorf("%s: the jump called the function passed to admit = %t, want the opposite", name, stopped)
+			t.Errorf("%s: the clock jump ran admit's callback: got %t, want the opposite", name, stopped)
 		}
 		if test.restart {
 			c = newCheckedClock(wall, uptime, start.UnixMilli())

@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// The store knows a command's result before it commits its transaction. Callers of Accept,
-// Report and Delivered get the result at once. Callers of other commands must wait for that
-// commit, because they read the store afterwards.
+// The store computes a command's result before committing the database transaction. For the
+// store commands Accept, Report and Delivered, the caller gets the result at once. Callers of
+// other commands read the store afterwards, so they must wait for the commit.
 func TestWhoWaitsForTheCommit(t *testing.T) {
 	tests := []struct {
 		result store.Result

@@ -21,7 +21,7 @@ func (n *Node) StartElection() error {
 	return n.trans.TimeoutNow(id, addr, req, &raft.TimeoutNowResponse{})
 }
 
-// WhileReceiving makes the node call f after it receives each piece of a snapshot.
+// WhileReceiving makes the node call f after receiving each piece of a snapshot.
 func (c *Config) WhileReceiving(f func()) {
 	c.step = func(place string) {
 		if place == stepPartReceived {
@@ -43,7 +43,7 @@ func (c *Config) BeforeAppend(f func()) {
 func (n *Node) BreakLog() error { return n.wal.WAL.Close() }
 
 // Heartbeat sends a Raft heartbeat to another node, and reports whether that node accepted it.
-// The heartbeat's term is the current term of n plus the last argument.
+// The argument "later" is added to the Raft term in the heartbeat.
 func (n *Node) Heartbeat(id, addr string, later uint64) (accepted bool, err error) {
 	req := raft.AppendEntriesRequest{Term: n.raft.CurrentTerm() + later, RPCHeader: raft.RPCHeader{
 		ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.cfg.NodeID), Addr: n.trans.EncodePeer(raft.ServerID(n.cfg.NodeID), n.trans.LocalAddr()),

@@ -13,8 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// The connBreaker type breaks a node's connection right after a write. A forwarded command reaches
-// the leader completely, but the write reports an error. All later dials fail.
+// A connBreaker breaks a follower's connection right after the follower has forwarded a
+// command. The leader receives the whole command, but the follower's Write returns an error.
+// All later dials fail.
 type connBreaker struct {
 	armed   atomic.Bool
 	torn    atomic.Bool
@@ -53,9 +54,9 @@ func (c breakingConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// A follower forwards commands to the leader. A command may arrive even if the write to the
-// connection returns an error, so Propose must report that the outcome is unknown. Otherwise
-// the ESME would get a refusal for an accepted message.
+// A follower forwards commands to the leader. A command may arrive even if Write returns an
+// error. Propose must then report that the outcome is unknown. Otherwise the ESME could get a
+// refusal for an accepted message.
 func TestForwardThatFailedMayHaveHappened(t *testing.T) {
 	t.Parallel()
 	var ways [3]connBreaker

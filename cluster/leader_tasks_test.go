@@ -23,7 +23,8 @@ func awaitVersion(t *testing.T, st *store.Store, v uint64) {
 	clustertest.Eventually(t, fmt.Sprintf("cluster version %d", v), func() bool { return st.ClusterVersion() == v })
 }
 
-// Commands of a new cluster version enter the log only after the last node is upgraded.
+// Some commands need cluster version 2. The cluster must refuse them until every node is
+// upgraded.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	var versions [4]atomic.Uint64
@@ -40,7 +41,7 @@ func TestRollingUpgrade(t *testing.T) {
 			t.Fatalf("cluster version = %d with %d upgraded nodes, want 1", v, i)
 		}
 		if _, err := c.Node(c.Leader()).Propose(timeoutContext(t), down); !errors.Is(err, store.ErrVersion) || !errors.Is(err, store.ErrNotProposed) {
-			t.Fatalf("Propose of a command that needs cluster version 2 = %v, want ErrVersion and ErrNotProposed", err)
+			t.Fatalf("proposing a version 2 command returned %v, want ErrVersion and ErrNotProposed", err)
 		}
 		c.Stop(i)
 		versions[i].Store(2)
@@ -64,8 +65,8 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 }
 
-// awaitPolls waits until the leader has polled all members several times, so that it has had
-// time to act on their answers.
+// awaitPolls waits until the leader has polled all members several times. By then, the leader
+// has had time to act on their answers.
 func awaitPolls(t *testing.T, c *clustertest.Cluster) {
 	t.Helper()
 	for range 5 {
@@ -92,16 +93,18 @@ func inSync(t *testing.T, node *cluster.Node) {
 	}
 }
 
-// A new leader with a wrong clock must hand over the leadership before it puts a timestamp on
-// any command. The store's clock never goes back, so a single timestamp that is an hour ahead
-// would leave it wrong for an hour.
+// A new leader with a wrong clock must hand over the leadership before timestamping any
+// command. The store's clock follows these timestamps and never goes back. One timestamp from
+// an hour ahead would make the store's clock wrong for an hour.
 func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 	t.Parallel()
 	for _, off := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(off.String(), func(t *testing.T) {
 			c := clustertest.New(t, 3, func(cfg *cluster.Config) {
 				fastPolling(cfg)
-				cfg.HeartbeatTimeout, cfg.ElectionTimeout = waitTimeout, waitTimeout // n2 and n3 never start an election, so n1 is the first leader
+				// With these long timeouts, n2 and n3 never start an election. So n1 becomes
+				// the first leader.
+				cfg.HeartbeatTimeout, cfg.ElectionTimeout = waitTimeout, waitTimeout
 				if cfg.NodeID == "n1" {
 					cfg.HeartbeatTimeout, cfg.ElectionTimeout = 500*time.Millisecond, 500*time.Millisecond
 					cfg.Now = func() time.Time { return time.Now().Add(off) }
@@ -130,8 +133,8 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 	}
 }
 
-// The leader's clock jumps an hour ahead, so the leader must hand over to another node. Until
-// it has done so, its commands must still get correct timestamps.
+// The leader's clock jumps an hour ahead, so the leader must hand over to another node.
+// Commands proposed before the handover must still get correct timestamps.
 func TestLeaderWhoseClockLeapsHandsOver(t *testing.T) {
 	t.Parallel()
 	var off [3]atomic.Int64
@@ -175,7 +178,8 @@ func openBind(c *clustertest.Cluster, node string) {
 
 func TestBindsOfTheDeadAreRemoved(t *testing.T) {
 	t.Parallel()
-	c := startWithLeader(t, stableLeader) // the last check reads a counter on the leader, so the leader must not change
+	// The leader must not change, because the last check reads one of its counters.
+	c := startWithLeader(t, stableLeader)
 	leader := c.Leader()
 	dead, alive := (leader+1)%3, (leader+2)%3
 	for _, id := range []string{"n1", "n2", "n3", "ghost"} {
@@ -197,7 +201,8 @@ func TestBindsOfTheRemovedGoAtOnce(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, func(cfg *cluster.Config) {
 		stableLeader(cfg)
-		cfg.ReapAfter = waitTimeout // the automatic cleanup must not delete the binds before Remove does
+		// Delay the automatic cleanup, so that only Remove can delete the bind records.
+		cfg.ReapAfter = waitTimeout
 	})
 	leader := c.Leader()
 	awaitVersion(t, c.Store(leader), store.Version)
@@ -211,8 +216,8 @@ func TestBindsOfTheRemovedGoAtOnce(t *testing.T) {
 	}
 }
 
-// forgetTokens deletes the duplicate-detection tokens from a state file. The node then treats a
-// repeated proposal as new.
+// forgetTokens damages a node's state file by deleting the tokens that identify earlier
+// proposals. The node then treats a repeated proposal as new.
 func forgetTokens(t *testing.T, path string) {
 	t.Helper()
 	db, err := bolt.Open(path, 0o600, nil)
@@ -231,8 +236,9 @@ func forgetTokens(t *testing.T, path string) {
 	}
 }
 
-// One node's state file is damaged, so a command has a different result there than on the other
-// nodes. That node must stop, whether it is the leader or a follower. The other nodes continue.
+// The test damages one node's state file. That node then computes a different result for a
+// command than the others do. The damaged node must stop, even if it is the leader. The other
+// nodes must continue.
 func TestDivergedNodeStops(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []bool{false, true} {

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// A new leader does not know the outcome of its predecessor's unfinished API calls. The command
-// store.Lead marks these calls as uncertain. The method Node.Lead must commit that command
-// before it runs its callback.
+// A new leader does not know the outcome of the old leader's unfinished API calls. The command
+// store.Lead marks these API calls as uncertain. The method Node.Lead must first commit that
+// command, and only then run the callback.
 func TestLeadCommitsLeadBeforeWork(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -26,7 +26,7 @@ func TestLeadCommitsLeadBeforeWork(t *testing.T) {
 		})
 	}()
 	if index := <-worked; index <= before {
-		t.Errorf("applied index when the work began = %d, want above %d because of the Lead command", index, before)
+		t.Errorf("the callback started at applied index %d, want more than %d (after the command store.Lead)", index, before)
 	}
 	cancel()
 	if err := <-ended; err != nil {

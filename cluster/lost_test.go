@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// Two of three nodes crash under load. Recover turns the third node into a new cluster that has
-// all acknowledged messages. This cluster refuses nodes with data from before the recovery, but
-// empty nodes can join it.
+// Two of three nodes crash under load. Recover turns the third node into a new cluster, which
+// must have all acknowledged messages. Empty nodes can join the new cluster. Nodes with data
+// from before the recovery cannot.
 func TestLostMajority(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)
@@ -22,7 +22,8 @@ func TestLostMajority(t *testing.T) {
 	l.more(t, 50)
 	first, last := (leader+1)%3, (leader+2)%3
 	c.Crash(first)
-	l.more(t, 50) // The two running nodes must both store these messages, so node "last" is now up to date.
+	// Each commit now needs both running nodes, so this brings node "last" up to date.
+	l.more(t, 50)
 	c.Crash(leader)
 	c.Stop(last)
 	rep := recoverNode(t, c, last)
@@ -73,8 +74,8 @@ func TestLostMajority(t *testing.T) {
 
 // An operator runs Recover on two of three nodes, which creates two clusters with the same id.
 // Neither node may join the other, and the error must name the cause and the remedy. Both
-// clusters refuse the third node, which was not recovered. A refused node can join after its
-// data is deleted.
+// clusters also refuse the third node, which was not recovered. After the operator deletes a
+// refused node's data, that node can join.
 func TestSurvivorsRecoveredApart(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)

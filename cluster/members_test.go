@@ -55,8 +55,8 @@ func awaitHeard(t *testing.T, node *cluster.Node) {
 	})
 }
 
-// A load proposes messages on the current leader from several goroutines. It retries each
-// message until it is acknowledged.
+// A load proposes messages on the current leader from several goroutines. Each message is
+// retried until the leader acknowledges it.
 type load struct {
 	ctx  context.Context
 	end  context.CancelFunc
@@ -65,7 +65,7 @@ type load struct {
 
 	mu    sync.Mutex
 	nodes []*cluster.Node // guarded by mu
-	acked []string        // guarded by mu; texts of the acknowledged messages
+	acked []string        // texts of the acknowledged messages, guarded by mu
 }
 
 func startLoad(t *testing.T, lanes, size int, nodes ...*cluster.Node) *load {
@@ -125,7 +125,7 @@ func (l *load) count() int {
 	return len(l.acked)
 }
 
-// more waits for n further acknowledgements.
+// The method "more" waits until the leader has acknowledged n further messages.
 func (l *load) more(t *testing.T, n int) {
 	t.Helper()
 	want := l.count() + n
@@ -349,9 +349,9 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 	clustertest.Eventually(t, "the node to know that it was removed", func() bool {
 		return errors.Is(c.Node(away).Ready(), cluster.ErrRemoved)
 	})
-	// The removed node is a candidate too briefly for polling to notice, so check its log
-	// output. It starts no election if it has already received the Raft entry about its
-	// removal.
+	// The removed node is a Raft candidate only briefly, and polling could miss that state. So
+	// check the node's log output instead. If the node already has the Raft entry about its
+	// removal, it skips the election.
 	clustertest.Eventually(t, "the node to start or skip an election", func() bool {
 		return log.has("entering candidate state") || log.has("not part of stable configuration")
 	})
@@ -384,7 +384,9 @@ func TestTransferBackAndForth(t *testing.T) {
 	l.more(t, 50)
 	for range 20 {
 		next := (leader + 1) % 3
-		via := c.Node((leader + 2) % 3) // request the transfer through the third node, which must forward it
+		// Ask the third node for the transfer. That node must forward the request to the
+		// leader.
+		via := c.Node((leader + 2) % 3)
 		handTo(t, via, c.Peer(next).ID)
 		clustertest.Eventually(t, "the next node to lead", func() bool { return c.Node(next).IsLeader() })
 		l.more(t, 20)
@@ -398,7 +400,7 @@ func TestTransferBackAndForth(t *testing.T) {
 		elections += c.Node(i).Figures().Reigns
 	}
 	if elections > 25 {
-		t.Errorf("elections won in 20 transfers = %d, want at most 25", elections)
+		t.Errorf("20 transfers caused %d successful elections, want at most 25", elections)
 	}
 	l.stop(t, c.Store(0), c.Store(1), c.Store(2))
 }
@@ -448,7 +450,8 @@ func TestShutdownHandsOver(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, firstLeads)
 	awaitHeard(t, c.Node(0))
-	c.Stop(0) // the election timeout is very long, so only a handover can produce a new leader
+	// The election timeout is very long, so only a handover can produce a new leader.
+	c.Stop(0)
 	number(t, c.Propose(acceptCommand("x", 1, "under the next leader")))
 }
 

@@ -55,7 +55,7 @@ func TestFaultsNameFullWidthCharacters(t *testing.T) {
 	}
 	doc := "templates:\n  - text: PIN：${v}\n    code: \"a：\" # b：\n    class: [\n"
 	if _, err := ParsePolicy("p", []byte(doc)); err == nil || strings.Contains(err.Error(), "full-width") {
-		t.Errorf("error = %v, want a syntax error that ignores full-width characters in texts and comments", err)
+		t.Errorf("error = %v, want a syntax error that does not mention full-width characters", err)
 	}
 }
 

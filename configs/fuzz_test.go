@@ -22,8 +22,8 @@ func FuzzParseNode(f *testing.F) {
 	})
 }
 
-// PolicyDocument must not panic. Every policy that it accepts must pass Validate, and parsing
-// the returned document must give the same policy.
+// PolicyDocument must not panic, and every policy that it accepts must pass Validate. Parsing
+// the returned document must give the same policy again.
 func FuzzParsePolicy(f *testing.F) {
 	seed(f, "policy.yaml", "testdata/bad/policy-*.yaml")
 	f.Fuzz(func(t *testing.T, b []byte) {

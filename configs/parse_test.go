@@ -30,14 +30,14 @@ routes:
   - name: r
 `
 
-// marker is part of every secret in testdata/bad, so that tests can detect a secret that leaks
-// into an error.
+// Every secret in testdata/bad contains marker. Tests search error messages for it to detect
+// leaks.
 const marker = "SEKRET"
 
 func TestBadFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/bad/*.yaml")
 	if err != nil || len(files) < 40 {
-		t.Fatalf("files in testdata/bad = %d (error = %v), want at least 40", len(files), err)
+		t.Fatalf("found %d files in testdata/bad (error = %v), want at least 40", len(files), err)
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
@@ -76,8 +76,7 @@ func TestBadFiles(t *testing.T) {
 	}
 }
 
-// wantedErrors returns the expected errors of a test file. They are listed at its top, in lines
-// that begin with "# want:".
+// wantedErrors reads the expected errors from the "# want:" lines at the top of a test file.
 func wantedErrors(b []byte) []string {
 	var wants []string
 	for line := range bytes.Lines(bytes.TrimPrefix(b, []byte("\xef\xbb\xbf"))) {

@@ -57,8 +57,8 @@ func exchange[T linxpdu.PDU](t *testing.T, client *linx.Session, answers <-chan 
 	return resp
 }
 
-// TestLinxClientOperations checks the operations other than submit_sm against an independent
-// implementation.
+// TestLinxClientOperations sends submit_multi, data_sm, query_sm, cancel_sm and replace_sm from
+// a third-party SMPP client.
 func TestLinxClientOperations(t *testing.T) {
 	c, addr := startCentre(t)
 	client, answers := linxSession(t, addr)

@@ -72,8 +72,8 @@ func TestSlowReaderIsCutOverTCP(t *testing.T) {
 	}
 }
 
-// If an ESME does not read its responses, the server stops reading its requests. This keeps the
-// output buffer bounded.
+// If an ESME does not read responses, the server stops reading that ESME's requests. This keeps
+// the server's output buffer bounded.
 func TestSlowReaderStopsBeingRead(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, _ *smpp.Server, b *backend, dial func() *smpptest.ESME) {
 		e := dial()
@@ -174,12 +174,12 @@ func TestDrainUnderLoad(t *testing.T) {
 	}
 	wg.Wait()
 	if got := b.accepted.Load(); got != ok.Load() || got == 0 {
-		t.Errorf("the backend received %d submits, but the clients got %d successful and %d throttled responses; want one success per received submit, and at least one", got, ok.Load(), throttled.Load())
+		t.Errorf("the backend received %d submits; the clients got %d successful and %d throttled responses; want equal, non-zero numbers of submits and successes", got, ok.Load(), throttled.Load())
 	}
 }
 
-// floodUntilUnbind submits continuously until the server sends unbind. It then sends
-// unbind_resp and returns the numbers of accepted and throttled submits.
+// floodUntilUnbind submits continuously until the server sends unbind, and then answers with
+// unbind_resp. The results count the accepted and throttled submits.
 func floodUntilUnbind(addr string, started func()) (ok, throttled int, err error) {
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -201,7 +201,9 @@ func floodUntilUnbind(addr string, started func()) (ok, throttled int, err error
 			return ok, throttled, fmt.Errorf("read failed before the server sent unbind: %w", err)
 		case h.ID == smpp.UnbindID:
 			close(stop)
-			wg.Wait() // Wait until flood has stopped writing, or it could delay the unbind_resp indefinitely.
+			// Wait for flood to return. Its writes could otherwise delay the unbind_resp
+			// indefinitely.
+			wg.Wait()
 			_, err = conn.Write(smpp.Append(nil, 0, h.Sequence, &smpp.UnbindResp{}))
 			return ok, throttled, err
 		case h.ID == smpp.SubmitSMRespID && h.Status == smpp.StatusOK:
@@ -228,8 +230,8 @@ func flood(conn net.Conn, stop <-chan struct{}) {
 	}
 }
 
-// A session ends while deliver_sm PDUs are pending. The callback of each one must run exactly
-// once, and before Backend.Closed.
+// A session ends while deliver_sm PDUs are still unanswered. Each PDU's callback must run
+// exactly once, before the server calls Backend.Closed.
 func TestCloseWhileDelivering(t *testing.T) {
 	for round := range 20 {
 		b := &deliveringBackend{ended: make(chan struct{})}
@@ -317,8 +319,8 @@ func (b *deliveringBackend) Closed(*smpp.Session) {
 	close(b.ended)
 }
 
-// While the submit window is full, the server stops reading, so it cannot see a
-// deliver_sm_resp. The deliver_sm must not time out in that time.
+// While the submit window is full, the server stops reading and cannot see a deliver_sm_resp. A
+// pending deliver_sm must therefore not time out during this pause.
 func TestStalledReaderIsNotHeldAgainstTheESME(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, _ *smpp.Server, b *backend, dial func() *smpptest.ESME) {
 		b.hold = true

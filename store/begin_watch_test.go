@@ -6,14 +6,13 @@ import (
 	"testing"
 )
 
-// A Begin command records an API call before the call is made. A BeginWatch must receive only
-// the result of the Begin that it watches. If it received the result of another Begin, the node
-// could wrongly report that the other call was never made. That call's SMS would then be sent
-// twice.
+// The store command Begin records an API call before the node makes that call. A BeginWatch
+// waits for the result of one particular Begin, and must ignore all others. Otherwise the node
+// could mark a different API call as never made, and its SMS would be sent twice.
 func TestBeginWatchGetsOnlyItsOwnResult(t *testing.T) {
 	tests := []struct {
 		name   string
-		before func(*harness, *Begin) // runs between the start of the watch and the Begin
+		before func(*harness, *Begin) // runs after WatchBegin, before the command is applied
 		own    bool
 	}{
 		{"the watched Begin", func(*harness, *Begin) {}, true},

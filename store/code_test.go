@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// codes returns the provider's result codes, first from an account's receipts and then from the
-// given messages.
+// The helper "codes" lists the provider result codes in the account's receipts, followed by
+// those in the given messages.
 func (h *harness) codes(account string, numbers ...Number) (codes []string) {
 	h.t.Helper()
 	for _, r := range h.outbox(account) {
@@ -23,14 +23,15 @@ func (h *harness) codes(account string, numbers ...Number) (codes []string) {
 	return codes
 }
 
-// A finished message and its receipt keep the provider's result code, such as MK:0001. This
-// holds whether the message's text is erased or kept (KeepText).
+// A finished message and its receipt keep the provider's result code, such as MK:0001. Erasing
+// the message's text must not erase the result code.
 func TestCodeIsKept(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		for _, texts := range []bool{false, true} {
 			h := newNamed(t)
 			m := message("shop")
-			m.KeepText, m.OneReceipt = keep, keep // OneReceipt lengthens the encoded flags to three bytes, so that case is covered too
+			// Setting OneReceipt makes the test cover flags that encode to three bytes.
+			m.KeepText, m.OneReceipt = keep, keep
 			if m.Code = "of nobody"; !texts {
 				m.Text, m.Params = "", ""
 			}
@@ -65,8 +66,8 @@ func TestCodeIsKept(t *testing.T) {
 	}
 }
 
-// The receipt for each part of a long message carries the provider's code for the whole
-// message.
+// The provider gives one result code for a whole long message. Each part's receipt must carry
+// that code.
 func TestCodeOfALongText(t *testing.T) {
 	h := newNamed(t)
 	var parts []Message
@@ -86,7 +87,8 @@ func TestCodeOfALongText(t *testing.T) {
 	}
 }
 
-// A delivery report that matches no API call is stored with the provider's code.
+// A delivery report that matches no API call is still stored, including the provider's result
+// code.
 func TestCodeOfAnOrphan(t *testing.T) {
 	h := newNamed(t)
 	h.report(DeliveryReport{BizID: "b", Phone: "138", Ending: EndDelivered, Code: "DELIVERED"})
@@ -95,9 +97,9 @@ func TestCodeOfAnOrphan(t *testing.T) {
 	}
 }
 
-// A sent message without a delivery report is polled at the provider, and the Found command
-// records the poll. If the poll finds no result, the message keeps its state and gets a new
-// time for the next poll.
+// If a delivery report does not arrive, the bridge polls the provider. The store command Found
+// records each poll. A poll without a result only schedules the next poll, and leaves the
+// message's state unchanged.
 func TestFoundPollsWhatWasSent(t *testing.T) {
 	h := newNamed(t)
 	n := h.accept(message("shop"))[0]

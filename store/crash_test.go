@@ -13,13 +13,13 @@ import (
 	"testing"
 )
 
-// TestCrashAtAnyWrite simulates a crash during a commit, by mixing pages of the bbolt file from
-// before and after the commit. Only some of the new data pages are written. The meta page,
-// which bbolt writes last, is either unchanged or partly written. Each such file must open with
-// the state from before the commit.
+// TestCrashAtAnyWrite simulates a crash during a commit. It builds bbolt files that have only
+// some of the commit's data pages. The meta page, which bbolt writes last, is either unchanged
+// or partly written. Opening such a file must give the state from before the commit.
 func TestCrashAtAnyWrite(t *testing.T) {
 	h, victim := newHarness(t), newHarness(t)
-	for _, h := range []*harness{h, victim} { // keep the files small, because the test copies them often
+	// Keep the files small, because the test copies them often.
+	for _, h := range []*harness{h, victim} {
 		h.Store.Close()
 		os.Remove(h.path)
 		h.mmap = 1 << 20
@@ -43,7 +43,8 @@ func TestCrashAtAnyWrite(t *testing.T) {
 		after := read()
 		for _, torn := range []bool{false, true} {
 			crashed := bytes.Clone(after)
-			copy(crashed, before[:2*page]) // undo the commit's last write, which goes to one of the two meta pages
+			// Restore bbolt's two meta pages. This undoes the commit's last write.
+			copy(crashed, before[:2*page])
 			for i := 2; i < len(before)/page; i++ {
 				if d.chance(50) { // simulate that this page was not written
 					copy(crashed[i*page:], before[i*page:(i+1)*page])
@@ -56,7 +57,9 @@ func TestCrashAtAnyWrite(t *testing.T) {
 					}
 				}
 				if bytes.Equal(crashed[:2*page], after[:2*page]) {
-					continue // by chance the whole meta page was written, so the commit succeeded
+					// By chance the whole meta page was written. The commit is complete, so
+					// skip this file.
+					continue
 				}
 			}
 			victim.Store.Close()
@@ -75,8 +78,9 @@ func TestCrashAtAnyWrite(t *testing.T) {
 // process. Its value is the path of the store file.
 const childEnv = "SMPPBRIDGE_STORE_CRASH_CHILD"
 
-// TestKilled kills a process at random moments while it applies entries with fsync. The file
-// must contain all acknowledged entries and match a reference store.
+// TestKilled runs a child process that applies log entries with fsync, and kills it at random
+// moments. The child's store file must contain all acknowledged entries and match a reference
+// store.
 func TestKilled(t *testing.T) {
 	if path := os.Getenv(childEnv); path != "" {
 		applyUntilKilled(t, path)
@@ -120,8 +124,8 @@ func numberedEntry(index uint64) Entry {
 	return Entry{Index: index, Term: 1, Command: Encode(t0+int64(index), c)}
 }
 
-// killChild kills the child after it has acknowledged the given number of entries. It returns
-// the last acknowledged index.
+// killChild starts a child process and kills it after the given number of acknowledged entries.
+// The result is the last acknowledged index.
 func killChild(t *testing.T, path string, entries int) (acknowledged uint64) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "-test.run=^TestKilled$")
@@ -146,7 +150,7 @@ func killChild(t *testing.T, path string, entries int) (acknowledged uint64) {
 			}
 		}
 	}
-	_ = cmd.Wait() // an error is expected, because the child was killed
+	_ = cmd.Wait() // always fails after SIGKILL
 	return acknowledged
 }
 

@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// modelSkips is the part of the store's reference model for the commands Skip and Hold. Skip
-// jumps over IDs that may have been used before the store was restored from a backup. Hold is
-// applied if a provider reports a skipped ID, and marks the waiting messages as possibly sent.
+// modelSkips models the store commands Skip and Hold. A store restored from a backup may have
+// forgotten IDs that it already used, so Skip jumps over a range of IDs. If a provider later
+// reports an ID in that range, Hold marks the waiting messages as possibly sent.
 type modelSkips struct {
 	skippedNumbers, skippedAttempts []modelRange
 
-	gaps        []*modelGap // the ranges of skippedAttempts (IDs of API calls) that the store still remembers
+	gaps        []*modelGap // skipped ranges of API call IDs that the store still remembers
 	recoveredAt int64
 }
 
@@ -20,7 +20,7 @@ type modelRange struct{ first, last uint64 }
 
 func (r modelRange) has(n uint64) bool { return r.first <= n && n <= r.last }
 
-// edges returns the first and last number of the range, and their neighbours outside the range.
+// edges returns both ends of the range and the two numbers just outside it.
 func (r modelRange) edges() []uint64 { return []uint64{r.first - 1, r.first, r.last, r.last + 1} }
 
 type modelGap struct {
@@ -79,8 +79,8 @@ func (m *model) holdOld(c *Hold) Result {
 	return None{}
 }
 
-// compareGaps compares the store with the model. SkippedAttempt must recognize each ID in a
-// skipped range, until a Hold command is applied for that range.
+// compareGaps compares the skipped ID ranges of the store and the model. SkippedAttempt must
+// recognize the IDs of a range only until Hold is applied to that range.
 func (m *model) compareGaps(h *harness) error {
 	for _, r := range m.skippedAttempts {
 		for _, id := range r.edges() {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// samples is how many random values of each type TestOctets encodes.
+// TestOctets encodes this many random values of each type.
 const samples = 400
 
 // A format describes how to generate, encode and decode values of one type.
@@ -16,7 +16,9 @@ type format struct {
 	name   string
 	random func(*rand.Rand) any // returns a pointer
 	encode func(any) []byte
-	decode func([]byte, any) (any, error) // The second argument is the original value. It supplies fields that are not encoded.
+	// The second argument of decode is the value that was encoded. It supplies the fields that
+	// the encoding omits.
+	decode func([]byte, any) (any, error)
 }
 
 // recordOf builds a format from a record's encode and decode functions.
@@ -77,7 +79,7 @@ func messageFormats() []format {
 			func(b []byte, _ *DeliveryReport) (DeliveryReport, error) {
 				r, at, err := decodeOrphan(b)
 				if at != t0 {
-					return r, fmt.Errorf("arrival time of the unmatched report = %d, want %d", at, t0)
+					return r, fmt.Errorf("the unmatched report has arrival time %d, want %d", at, t0)
 				}
 				return r, err
 			}),

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// A stepLog collects the steps that a store has reported, and the batches that contained them.
-// A step records one event in the history of a message.
+// A step records one event in the history of a message. The store reports steps in batches, and
+// a stepLog collects both the steps and the batches.
 type stepLog struct {
 	batches []StepBatch
 	steps   []Step
@@ -44,8 +44,8 @@ func (l *stepLog) take() (steps []Step) {
 	return steps
 }
 
-// nextWithSteps returns a random command, like driver.next. It also uses the commands and
-// fields that require the cluster version StepsVersion.
+// nextWithSteps returns a random store command, like driver.next. Its choices include the
+// commands and fields that need cluster version StepsVersion.
 func (d *driver) nextWithSteps() Command {
 	switch {
 	case d.h.index == 0:
@@ -72,8 +72,8 @@ func (d *driver) nextWithSteps() Command {
 	return c
 }
 
-// allStatuses returns the status of each message. It also returns a map from the Seq of each
-// undelivered receipt to the number of its message.
+// allStatuses returns the status of each message. The owners result maps each undelivered
+// receipt's Seq to a message number.
 func (h *harness) allStatuses() (statuses map[Number]Status, owners map[uint64]Number) {
 	statuses, owners = map[Number]Status{}, map[uint64]Number{}
 	waiting := append(h.outbox("shop"), h.outbox("bank")...)
@@ -146,8 +146,9 @@ func checkSteps(c Command, steps []Step, was, is Status, receiptLeft bool) error
 	return nil
 }
 
-// A replica must report the same steps as the original store, even if it commits in different
-// batches, restarts and replays entries. Reporting steps must not change a store's state.
+// The replica here commits in different batches, restarts and replays entries. It must still
+// report the same steps as the original store. A third store reports no steps, and must reach
+// the same state as the original.
 func TestStepsAreTheSameOnAllNodes(t *testing.T) {
 	for seed := range uint64(4) {
 		h, replica, silent := newHarness(t), newHarness(t), newHarness(t)
@@ -204,7 +205,7 @@ func TestBatchesShowLineagesAndGaps(t *testing.T) {
 	for i, c := range []Command{
 		&Genesis{ClusterID: "test", Lineage: Lineage{1}}, &Raise{Version: Version}, benchAccept(1),
 		&Recover{Lineage: Lineage{2}}, &Mark{}, &Mark{},
-	} { // Raft does not pass its internal entries to the store, so the indexes have gaps
+	} { // The indexes have gaps, as in production, where Raft's internal entries never reach the store.
 		log = append(log, Entry{Index: uint64(2*i + 2), Term: 1, Command: Encode(int64(100+i), c)})
 	}
 	h, other := newHarness(t), newHarness(t)
@@ -225,7 +226,8 @@ func TestBatchesShowLineagesAndGaps(t *testing.T) {
 	}
 }
 
-// A StepEnded contains the message's details, even if its earlier steps were never reported.
+// A StepEnded must contain all details of the message, even if step reporting began after the
+// message was sent.
 func TestEndedStepIsComplete(t *testing.T) {
 	h, m := newNamed(t), message("shop")
 	m.SignName, m.Shape, m.Grouped = "sign", ShapeDec10, true
@@ -266,8 +268,8 @@ func TestAcceptedStepHasTextsOnlyOnRequest(t *testing.T) {
 	}
 }
 
-// A delivery report may arrive before the API's response is recorded. The late response must
-// produce exactly one step, even if it is applied twice.
+// A delivery report may arrive before the API's response is recorded. The test then records the
+// response twice, and expects exactly one step.
 func TestLateAnswerHasOneStep(t *testing.T) {
 	h := newNamed(t)
 	n := h.accept(message("shop"))[0]

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// remoteSources returns the credential sources that query a server. The map key is the prefix
-// of the source's errors.
+// remoteSources returns the credential sources that query a server. Each source's error
+// messages begin with its map key.
 func remoteSources(t *testing.T) map[string]func(url string) (*Temporary, error) {
 	t.Helper()
 	clearEnv(t)
@@ -32,8 +32,8 @@ func remoteSources(t *testing.T) map[string]func(url string) (*Temporary, error)
 	}
 }
 
-// unusedURL returns a URL on which no server listens. Its port is the local port of an outgoing
-// connection that stays open during the test, so no other program can start to listen there.
+// unusedURL returns a URL on which no server listens. An outgoing connection occupies the URL's
+// port throughout the test, so no other program can listen there.
 func unusedURL(t *testing.T) string {
 	t.Helper()
 	conn, err := net.Dial("tcp", serve(t, respond(200, "")).Listener.Addr().String())
@@ -58,7 +58,7 @@ func TestSourcesFail(t *testing.T) {
 	tests := []struct {
 		name   string
 		answer http.HandlerFunc // nil means no listener
-		want   string           // expected error; empty for success
+		want   string           // expected error, or empty for success
 	}{
 		{"good", respond(200, good), ""},
 		{"refused", respond(403, `{"Code":"NoPermission","Message":"`+quoting+`"}`), "refused with HTTP 403 NoPermission"},
@@ -74,7 +74,9 @@ func TestSourcesFail(t *testing.T) {
 		{"keys with a line break", respond(200, strings.ReplaceAll(good, "STS.i", `i\nX: y`)), errNoSession.Error()},
 		{"oversized answer", respond(200, `{"X":"`+strings.Repeat("x", maxKeysAnswer)+`"}`), "too long"},
 		{"hangs", func(_ http.ResponseWriter, r *http.Request) {
-			_, _ = io.Copy(io.Discard, r.Body) // net/http cancels r.Context on a disconnect only if the body has been read
+			// Read the body first. Until then, net/http does not cancel r.Context when the
+			// client disconnects.
+			_, _ = io.Copy(io.Discard, r.Body)
 			<-r.Context().Done()
 		}, "the request timed out"},
 		{"cut", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, "EOF"},

@@ -23,8 +23,8 @@ const (
 	testToken    = "sTsTokensTsToken+/="
 )
 
-// stsResponse returns a response of Alibaba Cloud's Security Token Service (STS), with
-// temporary keys that expire at the given time.
+// stsResponse builds a response of Alibaba Cloud's Security Token Service (STS). The temporary
+// keys in the response expire at the given time.
 func stsResponse(id string, expires time.Time) string {
 	b, _ := json.Marshal(map[string]any{
 		"RequestId": "964E0EC5-575B-4FF5-8FD0-D4BD8025602A",
@@ -39,10 +39,10 @@ func stsResponse(id string, expires time.Time) string {
 // inAnHour returns the time one hour from now, truncated to whole seconds.
 func inAnHour() time.Time { return time.Now().Add(time.Hour).Truncate(time.Second) }
 
-// testTimeout is a test timeout that is long enough for a busy machine.
+// testTimeout is long enough for a busy machine.
 const testTimeout = 20 * time.Second
 
-// fetchOnce fetches keys once and checks that any error contains no secrets.
+// fetchOnce fetches temporary keys once. If the fetch fails, the error must contain no secrets.
 func fetchOnce(t *testing.T, c *Temporary) (session, error) {
 	t.Helper()
 	return fetchIn(t, c, testTimeout)
@@ -91,7 +91,7 @@ func checkSignature(t *testing.T, r *http.Request, secret string) {
 		}
 		headers.WriteString(name + ":" + value + "\n")
 	}
-	// The query of this request is already in canonical form.
+	// RawQuery is already in canonical form, so it needs no sorting or escaping.
 	canonical := r.Method + "\n/\n" + r.URL.RawQuery + "\n" + headers.String() + "\n" + parts["SignedHeaders"] + "\n" + r.Header.Get("X-Acs-Content-Sha256")
 	sum := sha256.Sum256([]byte(canonical))
 	mac := hmac.New(sha256.New, []byte(secret))
@@ -141,7 +141,7 @@ func TestAssumeRole(t *testing.T) {
 		}
 		signed := strings.Contains(h.Get("Authorization"), "x-acs-security-token")
 		if signed != (token != "") {
-			t.Errorf("security token signed = %v, want true only for temporary credentials", signed)
+			t.Errorf("the signature covers the security token: %v; want true only for temporary credentials", signed)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func wantKeys(t *testing.T, c Credentials, id, secret, token string) {
 	}
 }
 
-// Credentials stay hidden when a struct that contains them is printed or logged.
+// Printing or logging a struct must not reveal the credentials inside it.
 func TestKeysAreHidden(t *testing.T) {
 	keys, err := newKeys(testKeyID, testSecret, "tok-482913")
 	if err != nil {
@@ -122,7 +122,7 @@ func TestFromFileForms(t *testing.T) {
 	clearEnv(t)
 	tests := []struct {
 		text              string
-		id, secret, token string // expected key; all empty if FromFile must fail
+		id, secret, token string // expected key, or all empty for an invalid file
 	}{
 		{"LTAI1\nsecret1\n", "LTAI1", "secret1", ""},
 		{"LTAI1\r\nsecret1", "LTAI1", "secret1", ""},
@@ -154,8 +154,8 @@ func TestFromFileForms(t *testing.T) {
 	}
 }
 
-// A file that other users can read is refused, unless it is a systemd credential. Package
-// credfile tests the details.
+// FromFile refuses a key file that other users can read. Files in systemd's
+// $CREDENTIALS_DIRECTORY are an exception. Package credfile tests the details.
 func TestFromFilePermissions(t *testing.T) {
 	clearEnv(t)
 	dir := t.TempDir()
@@ -187,7 +187,8 @@ func TestFromFileChanges(t *testing.T) {
 	wantKeys(t, f, "i1", "s1", "")
 	now = now.Add(recheckKeyFile)
 	wantKeys(t, f, "i2-longer", "s2", "")
-	later := time.Now().Add(time.Minute) // The new file has the same size, so only its modification time shows the change.
+	// The next key file has the same size, so only the modification time reveals the change.
+	later := time.Now().Add(time.Minute)
 	if err := os.Chtimes(writeKeyFile(t, dir, "i3-longer\ns3\n", 0o600), later, later); err != nil {
 		t.Fatal(err)
 	}

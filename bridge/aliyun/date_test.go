@@ -46,9 +46,9 @@ func TestDateIsReadWithAWrongClock(t *testing.T) {
 	}
 }
 
-// Client.Time must return errors.ErrUnsupported if the endpoint accepts the connection but
-// never responds, and another error if the connection fails. A node retries only in the second
-// case, because the machine's network may still be starting.
+// If the endpoint accepts the connection but never responds, Client.Time must return
+// errors.ErrUnsupported. A failed connection must give a different error. The node retries only
+// after a failed connection, because the machine's network may still be starting.
 func TestDateOfASilentEndpoint(t *testing.T) {
 	ctx, giveUp := context.WithCancel(t.Context())
 	defer giveUp()

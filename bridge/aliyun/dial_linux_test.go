@@ -11,7 +11,7 @@ import (
 )
 
 // If connecting times out, the request was not sent and can be retried. The test takes one
-// second, because the client raises a shorter ConnectTimeout to that minimum.
+// second, which is the client's minimum ConnectTimeout.
 func TestDialHangs(t *testing.T) {
 	route := plainRoute(t, "http://"+fullListener(t))
 	route.ConnectTimeout = time.Millisecond
@@ -42,7 +42,8 @@ func fullListener(t *testing.T) string {
 	}
 	address := fmt.Sprintf("127.0.0.1:%d", name.(*syscall.SockaddrInet4).Port)
 	for range 8 {
-		conn, err := net.DialTimeout("tcp", address, 2*time.Second) // a timeout must mean a full queue, not a busy machine
+		// The timeout is long, so that a busy machine is not mistaken for a full accept queue.
+		conn, err := net.DialTimeout("tcp", address, 2*time.Second)
 		if err != nil {
 			return address
 		}

@@ -17,8 +17,8 @@ import (
 	"smppbridge/store"
 )
 
-// The test server copies the request, including its phone number and key id, into the fields of
-// its response. This private data must not appear in the Answer, the metrics or the log. An
+// The test server echoes each request in its response, including the phone number and access
+// key id. This private data must not appear in the Answer, the metrics or the log. An
 // unreadable response must give OutcomeUncertain.
 func TestHostileAnswers(t *testing.T) {
 	echo := func(format string, status int, contentType string) http.HandlerFunc {
@@ -112,8 +112,8 @@ func exposition(t *testing.T, reg *prometheus.Registry) string {
 	return w.Body.String()
 }
 
-// If a successful response has an invalid BizId (Alibaba Cloud's id for the call), the Client
-// drops the id. The message still counts as accepted.
+// BizId is Alibaba Cloud's id for a send request. The Client drops an invalid BizId from a
+// successful response, but still treats the message as accepted.
 func TestOddBizID(t *testing.T) {
 	for id, want := range map[string]string{
 		"1^0": "1^0", strings.Repeat("9", 65): "", "a b": "", "a\nb": "", "号": "",

@@ -17,16 +17,16 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// specialText contains characters that are often encoded incorrectly, and invalid UTF-8.
+// specialText contains invalid UTF-8 and characters that are often encoded incorrectly.
 const specialText = "a b+c*~%7E/é&=\"<张>😀\n\x00\xff\xfe"
 
 // A requestPair makes the same request twice: with this package's Client and with Alibaba
 // Cloud's SDK. Responses are ignored.
 type requestPair struct{ client, sdk func() }
 
-// Each request is made first with the Client and then with the SDK, which is given the same
-// timestamp and nonce. The two requests must have the same URL, body, signature and headers,
-// except for User-Agent.
+// The test makes each request first with the Client and then with the SDK. Both use the same
+// timestamp and nonce. The URL, body, signature and all headers except User-Agent must be
+// equal.
 func TestRequestsEqualTheSDKs(t *testing.T) {
 	for _, v1 := range []bool{false, true} {
 		for _, token := range []string{"", "a-token+/="} {

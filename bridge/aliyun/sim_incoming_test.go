@@ -13,11 +13,11 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// incomingSink receives the incoming messages that the simulator pushes by HTTP. It fails the
-// first push, and sends the messages of later pushes to a channel.
+// incomingSink receives the incoming messages that the simulator pushes by HTTP. It returns an
+// error for the first push, and passes later pushes to a channel.
 type incomingSink struct {
 	got    chan []provider.IncomingMessage
-	missed chan struct{} // starts with one value; the push that takes the value fails
+	missed chan struct{} // holds one value, which makes the first push fail
 }
 
 func (u incomingSink) Report(context.Context, []provider.IncomingReport) error {

@@ -52,7 +52,8 @@ func dayOf(t time.Time) string {
 	return t.In(time.FixedZone("", 8*60*60)).Format(time.DateOnly)
 }
 
-// Totals counts only rows of the requested day. An answer without Data is an error.
+// Totals ignores response rows for other days than the requested one. A response without the
+// field Data is an error.
 func TestTotalsAnswers(t *testing.T) {
 	day := time.Date(2026, 3, 4, 12, 0, 0, 0, time.UTC)
 	row := func(date string, n int) string {

@@ -55,14 +55,15 @@ func readRequest(conn net.Conn) {
 	}
 }
 
-// closedAddress returns an address that refuses connections. It uses port 1 instead of opening
-// and closing a random port, because another process could take the freed port.
+// closedAddress returns an address that refuses connections. It uses port 1, because another
+// process could take a freshly closed random port.
 func closedAddress(t *testing.T) string {
 	t.Helper()
 	return "127.0.0.1:1"
 }
 
-// After a network error, a call is retried only if no part of the request was sent.
+// After a network error, an API call may be retried only if nothing was sent. Otherwise the
+// outcome is uncertain.
 func TestTransportFailures(t *testing.T) {
 	reset := func(conn net.Conn) {
 		_ = conn.(*net.TCPConn).SetLinger(0)
@@ -122,7 +123,7 @@ func TestTransportFailures(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			c := newClient(t, nil, tt.route(t))
-			// Call twice, because the second call may reuse the first call's connection.
+			// Send twice, because the second request may reuse the first request's connection.
 			for range 2 {
 				a := send(t, c, testCall())
 				if a.Kind != tt.kind || a.Code != tt.code || a.Account {
@@ -206,8 +207,8 @@ func serveWithoutDrain(t *testing.T, h http.HandlerFunc) (url string) {
 	return "http://" + l.Addr().String()
 }
 
-// The client does not follow redirects. The outcome is uncertain, because the server that
-// received the request may have executed it.
+// The client does not follow redirects. The outcome is uncertain, because the redirecting
+// server may have sent the SMS.
 func TestRedirects(t *testing.T) {
 	var second atomic.Int32
 	other := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -249,8 +250,8 @@ func TestRedirects(t *testing.T) {
 	}
 }
 
-// Calls must use the configured proxy. If the proxy is unreachable or rejects CONNECT, the
-// request cannot have reached the API, so the outcome must be a retry.
+// API calls must use the configured proxy. If the proxy is unreachable or rejects CONNECT, the
+// request cannot have reached the API. The result must then be OutcomeRetry.
 func TestProxy(t *testing.T) {
 	forwarding := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodConnect {

@@ -8,9 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// Each receipt is delivered by one node, its owner. The expected owners are hard-coded, because
-// old and new releases must agree on them during an upgrade. Each node must also own about the
-// same share of the receipts.
+// The owner of a receipt is the node that delivers it. Old and new releases must choose the
+// same owner during an upgrade, so the expected owners are hard-coded. The receipts must also
+// be spread evenly over the nodes.
 func TestOwnersAreFixed(t *testing.T) {
 	three := candidates([]store.Bind{
 		{Node: "n1", Receives: true}, {Node: "n1", Session: 2, Receives: true}, {Node: "n2", Receives: true},
@@ -31,33 +31,34 @@ func TestOwnersAreFixed(t *testing.T) {
 	}
 	for node, n := range parts {
 		if n < 9700 || n > 10300 {
-			t.Errorf("messages owned by %s = %d, want about 10000", node, n)
+			t.Errorf("%s owns %d messages, want about 10000", node, n)
 		}
 	}
 	if len(parts) != 3 || moved > 0 {
-		t.Errorf("owners = %d, messages moved between the remaining nodes = %d; want 3 and 0", len(parts), moved)
+		t.Errorf("got %d owners, want 3; removing n3 moved %d messages between n1 and n2, want 0", len(parts), moved)
 	}
 	if got := owner(nil, 1); got != "" {
 		t.Errorf("owner without candidates = %q, want empty", got)
 	}
 }
 
-// A node reads the outbox (the queue of undelivered receipts) once, and keeps no entries in
-// memory that another node has to deliver. It reads the outbox again only after the other node
-// has lost its last receiver bind.
+// This node reads the outbox (the queue of undelivered receipts) once. It must not keep the
+// receipts of node n2 in memory. It rereads the outbox only after n2 has lost its last receiver
+// bind.
 func TestBacklogOfOthersCostsNothing(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 300
 		there := r.bindElsewhere("n2", "any", 1)
-		r.queueFrom(store.Origin{Node: "n3", Incarnation: 1}, "any", n) // n3 has no receiver, so this node and n2 share its receipts
-		var inFlight atomic.Pointer[[]uint64]                           // entries that n2 reports as in flight
+		// Node n3 has no receiver bind, so n3's receipts are divided between this node and n2.
+		r.queueFrom(store.Origin{Node: "n3", Incarnation: 1}, "any", n)
+		var inFlight atomic.Pointer[[]uint64] // entries that n2 reports as in flight
 		all := r.outbox("any")
 		inFlight.Store(&all)
 		r.cluster.PlayOthers(func(string, string, []byte) ([]byte, error) { return inFlightAnswer(*inFlight.Load()), nil })
 		e := r.receive("any", 0)
 		pass(5 * time.Second)
 		if got := e.receipts(); got != 0 {
-			t.Errorf("receipts delivered while n2 has them in flight = %d, want 0", got)
+			t.Errorf("this node delivered %d receipts that n2 has in flight, want 0", got)
 		}
 		inFlight.Store(new([]uint64))
 		pass(10 * time.Second)
@@ -85,9 +86,9 @@ func TestBacklogOfOthersCostsNothing(t *testing.T) {
 	})
 }
 
-// The cluster has removed some delivered receipts from the outbox, but this node's copy of the
-// store lags and still has them. The node must not deliver them again when it rereads the
-// outbox.
+// The cluster has removed some delivered receipts from the outbox. This node's copy of the
+// store lags and still has them. When the node rereads the outbox, it must not deliver those
+// receipts again.
 func TestRemovedEntriesAreNotReadAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 10
@@ -102,7 +103,7 @@ func TestRemovedEntriesAreNotReadAgain(t *testing.T) {
 			}
 		}
 		if got := len(r.outbox("any")); removed != n || got != n {
-			t.Fatalf("removed entries = %d, outbox entries on the lagging node = %d; want %d and %d", removed, got, n, n)
+			t.Fatalf("the cluster removed %d outbox entries and the lagging node still has %d; want %d and %d", removed, got, n, n)
 		}
 		var began time.Time
 		r.withMailbox("any", func(m *mailbox) { began, m.rereadOutbox = m.reading.began, true })

@@ -7,8 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// A slow bind does not delay the receipts of other binds, even if its backlog does not fit in
-// the account's in-memory queue (mailboxCapacity).
+// One bind is slow, and its backlog of receipts exceeds the account's in-memory queue
+// (mailboxCapacity). The account's other bind must still get receipts without delay.
 func TestBacklogOfOneBindDelaysNoOther(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.receive("any", 5*time.Second)
@@ -24,8 +24,8 @@ func TestBacklogOfOneBindDelaysNoOther(t *testing.T) {
 	})
 }
 
-// Below cluster version SubmitterVersion, a hash decides which node delivers a receipt. From
-// that version on, the node that accepted the message delivers its receipt.
+// While the cluster version is below SubmitterVersion, a hash decides which node delivers a
+// receipt. After the upgrade, the receipt comes from the node that accepted the message.
 func TestOwnersDuringAnUpgrade(t *testing.T) {
 	inRigAt(t, store.SubmitterVersion-1, func(t *testing.T, r *rig) {
 		const n = 60
@@ -42,7 +42,7 @@ func TestOwnersDuringAnUpgrade(t *testing.T) {
 		r.apply(&store.Raise{Version: store.SubmitterVersion})
 		pass(time.Second)
 		if got := e.receipts(); got != n-1 {
-			t.Errorf("delivered receipts after the upgrade = %d, want %d-1, because n2 has one receipt in flight", got, n)
+			t.Errorf("got %d receipts after the upgrade, want %d minus the one that n2 has in flight", got, n)
 		}
 	})
 }

@@ -9,10 +9,10 @@ import (
 	"smppbridge/store"
 )
 
-// BenchmarkRound measures one iteration of the dispatcher's loop. There are 100,000 waiting
-// messages from 100 accounts, and none can be sent because their route's circuit breaker is
-// open. The second sub-benchmark adds one message for a working route. The third measures the
-// scan for expired messages.
+// BenchmarkRound measures one iteration of the dispatcher's loop, with 100,000 waiting messages
+// from 100 accounts. Their route's circuit breaker is open, so the first sub-benchmark sends
+// nothing. The second adds one message for a working route. The third measures the scan for
+// expired messages.
 func BenchmarkRound(b *testing.B) {
 	const accounts, messages, group = 100, 100_000, 250
 	var doc strings.Builder
@@ -52,7 +52,8 @@ func BenchmarkRound(b *testing.B) {
 			<-r.recorder.outcomes
 		}
 	})
-	r.cluster.Ahead.Add(int64(2 * expireAge)) // advance the clock, because the scan skips messages younger than expireAge
+	// Advance the clock, because the expiry scan skips messages younger than expireAge.
+	r.cluster.Ahead.Add(int64(2 * expireAge))
 	b.Run("expire", func(b *testing.B) {
 		for b.Loop() {
 			s := &expirer{node: r.node, current: r.current}

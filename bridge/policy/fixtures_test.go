@@ -51,7 +51,7 @@ accounts:
   - {system_id: unsigned, password_hash: "HASH", vendor_tlvs: true}
 `
 
-// incomingPolicy has an account for each rule that assigns an incoming SMS to an account.
+// incomingPolicy covers the rules that decide which ESME account receives an incoming SMS.
 const incomingPolicy = `
 signatures: [测试, 商店]
 templates:

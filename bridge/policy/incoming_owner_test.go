@@ -7,9 +7,9 @@ import (
 	"smppbridge/configs"
 )
 
-// An incoming SMS belongs to the account that lists its exact destination number, or else the
-// longest prefix of that number. If no number matches, the SMS signature (sender name) decides,
-// provided that only one account may use it.
+// An incoming SMS goes to the ESME account that lists the exact destination number. Without an
+// exact match, the longest listed prefix wins. The last resort is the SMS signature (sender
+// name), which must belong to exactly one account.
 func TestIncomingOwner(t *testing.T) {
 	doc, err := configs.ParsePolicy("test", []byte(strings.ReplaceAll(incomingPolicy, "HASH", testHash)))
 	if err != nil {
@@ -21,7 +21,8 @@ func TestIncomingOwner(t *testing.T) {
 	}
 	for _, tt := range []struct{ dest, sign, want string }{
 		{"10690001", "", "bank"},
-		{"106900011", "", "deep"}, // "bank" lists 10690001 only as an exact number, not as a prefix
+		// The account "bank" lists 10690001 as an exact number, not as a prefix.
+		{"106900011", "", "deep"},
 		{"10690002", "", "bank"},
 		{"1069000276", "", "bank"},
 		{"1069000277", "", "deep"},
@@ -30,7 +31,7 @@ func TestIncomingOwner(t *testing.T) {
 		{"106", "", ""},
 		{"30690000", "商店", "shop"},
 		{"10690001", "商店", "bank"}, // the number takes precedence over the signature
-		{"30690000", "测试", ""},     // no owner, because three accounts may use this signature
+		{"30690000", "测试", ""},     // three accounts share this signature
 		{"30690000", "别人", ""},
 	} {
 		got := ""

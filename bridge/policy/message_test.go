@@ -85,13 +85,14 @@ func TestNewMessageRefused(t *testing.T) {
 	}
 }
 
-// The policy sets a validity period for each account and each class of templates. The ESME's
-// validity_period can shorten that period, but cannot extend it.
+// The policy can set a validity period for an ESME account and for a class of templates. The
+// shorter period applies. The PDU's validity_period can shorten it further, but cannot extend
+// it.
 func TestNewMessageValidity(t *testing.T) {
 	now := time.Date(2026, 11, 21, 8, 0, 0, 0, time.UTC)
 	tests := []struct {
 		name, account, text, validity, schedule string
-		expires, sendAt                         time.Duration // offsets from the submit time; 0 = unset
+		expires, sendAt                         time.Duration // offsets from the submit time, or 0 for unset
 	}{
 		{"class", "otp", "您的验证码是4711。", "", "", 5 * time.Minute, 0},
 		{"shorter", "otp", "您的验证码是4711。", "000000000100000R", "", time.Minute, 0},
@@ -132,8 +133,9 @@ func TestWants(t *testing.T) {
 	}
 }
 
-// A priority_flag makes a message "preferred": it is sent before normal messages, but after
-// urgent ones such as one-time codes. The account "flat" is configured to ignore the flag.
+// A non-zero priority_flag makes a message "preferred". Preferred messages go before normal
+// ones, but after urgent ones such as one-time codes. The account "flat" is configured to
+// ignore the flag.
 func TestPreferred(t *testing.T) {
 	tests := []struct {
 		account, text     string
@@ -158,8 +160,9 @@ func TestPreferred(t *testing.T) {
 	}
 }
 
-// With the account setting "ack: submitted", the submit_sm_resp waits for the provider's API
-// call. It does not wait if the message is scheduled or is a part of a long message.
+// With the account setting "ack: submitted", the node delays the submit_sm_resp until the
+// provider has answered. Scheduled messages and parts of long messages get their response
+// without this delay.
 func TestAnswerBy(t *testing.T) {
 	part := func(m *smpp.SubmitSM) {
 		m.ESMClass, m.ShortMessage = smpp.ESMClassUDHI, "\x05\x00\x03\x01\x02\x01"+m.ShortMessage
@@ -188,8 +191,8 @@ func TestAnswerBy(t *testing.T) {
 	}
 }
 
-// Two account settings are copied into each message: the message_id format, and whether a long
-// message gets only one receipt.
+// NewMessage copies two account settings into each message. Shape is the message_id format.
+// OneReceipt limits a long message to a single receipt.
 func TestQuirks(t *testing.T) {
 	m := submitSM("hello")
 	m.ESMClass, m.ShortMessage = smpp.ESMClassUDHI, "\x06\x08\x04\x12\x34\x02\x01"+m.ShortMessage

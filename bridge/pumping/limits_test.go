@@ -27,8 +27,8 @@ func newSimulation(seed uint64, days int) *simulation {
 	return s
 }
 
-// restarted simulates a restart. It returns a copy of s whose counts have been saved and loaded
-// again.
+// The method "restarted" returns a copy of s, as it would be after a node restart. The traffic
+// statistics are encoded and decoded again.
 func (s *simulation) restarted(t *testing.T) *simulation {
 	next := *s
 	next.traffic = new(traffic)
@@ -39,9 +39,9 @@ func (s *simulation) restarted(t *testing.T) *simulation {
 	return &next
 }
 
-// play runs a scenario. It returns the number of minutes until all attacked prefixes were
-// paused, or 0 if the detector missed one. It also reports whether the detector paused a prefix
-// that was not attacked.
+// play runs a traffic scenario, and returns how many minutes the detector needed to pause all
+// attacked phone prefixes. The result is 0 if the detector missed a prefix. A false alarm means
+// that the detector paused a prefix that was not attacked.
 func (s *simulation) play(sc scene) (minutes int, falseAlarm bool) {
 	for minute := range sc.minutes {
 		sc.step(minute)

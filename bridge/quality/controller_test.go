@@ -53,17 +53,17 @@ func TestStepsAreTenMinutesApartAcrossLeaders(t *testing.T) {
 		}
 		for minute, want := range map[time.Duration]float64{-1: 0, 0: 2, 9: 2, 11: 12, 22: 12, 24: 22, 32: 22, 34: 32, 54: 50, 64: 0} {
 			d, err := decisionAt(c.node.Store, testScope, start.Add(minute*time.Minute))
-			var got float64 // This stays 0 if there is no decision.
+			var got float64 // 0 without a stored decision
 			if s := d.share("a"); s != nil {
 				got = s.Percent
 			}
 			if err != nil || got != want {
-				t.Errorf("minute %d: traffic share of the first route = %v, error = %v; want %v", minute, got, err, want)
+				t.Errorf("minute %d: route a has %v percent of the traffic (error = %v), want %v", minute, got, err, want)
 			}
 		}
 		lead(keepReplaced)
 		if n := c.node.Store.RecordCount(spaceReplaced); n != 0 {
-			t.Errorf("number of archived decisions after 30 days = %d, want 0", n)
+			t.Errorf("got %d archived decisions after 30 days, want 0", n)
 		}
 	})
 }

@@ -153,8 +153,8 @@ func (r *rig) refusals(reason string) int {
 	return int(testutil.ToFloat64(r.metrics.refused.WithLabelValues(reason)))
 }
 
-// gate returns a channel and a function that closes it. The channel is also closed at the end
-// of the test, so that a failed test does not hang.
+// gate returns a channel and a function that closes the channel. The test's cleanup calls that
+// function too, so that a failed test does not hang.
 func (r *rig) gate() (passed <-chan struct{}, open func()) {
 	c := make(chan struct{})
 	open = sync.OnceFunc(func() { close(c) })
@@ -174,8 +174,8 @@ type backend struct {
 	*Registry
 
 	mu      sync.Mutex
-	holding bool     // guarded by mu; true while responses are delayed
-	held    []func() // guarded by mu; the delayed responses
+	holding bool     // true while responses are delayed, guarded by mu
+	held    []func() // delayed responses, guarded by mu
 }
 
 // SubmitSM implements smpp.Backend.
@@ -239,7 +239,7 @@ func (l *listener) Close() error { l.once.Do(func() { close(l.closed) }); return
 // Addr implements net.Listener.
 func (l *listener) Addr() net.Addr { return &net.TCPAddr{} }
 
-// An addrConn is a connection from an IP address.
+// An addrConn is a connection with a fake remote address.
 type addrConn struct {
 	net.Conn
 	remote net.Addr
@@ -266,7 +266,7 @@ type esme struct {
 // The helper "from" connects an ESME from the given IP address.
 func (r *rig) from(addr string) *esme { return r.fromTLS(addr, nil) }
 
-// fromTLS connects an ESME over TLS, or without it if state is nil.
+// fromTLS connects an ESME with the given fake TLS state. A nil state gives a plain connection.
 func (r *rig) fromTLS(addr string, state *tls.ConnectionState) *esme {
 	r.t.Helper()
 	ours, theirs := net.Pipe()
@@ -319,7 +319,7 @@ func (e *esme) expectAccepted() {
 }
 
 // The helper "answering" starts a goroutine that responds to enquire_link until the connection
-// ends. The returned function counts these requests.
+// ends. Call the returned function to get the number of enquire_link requests so far.
 func (e *esme) answering() (asked func() int) {
 	var mu sync.Mutex
 	n := 0
@@ -350,7 +350,7 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
-// logs keeps the log of a rig.
+// The type "logs" collects a rig's log output.
 type logs struct {
 	mu  sync.Mutex
 	buf bytes.Buffer // guarded by mu

@@ -48,7 +48,8 @@ func Example() {
 		m, err := set.Match(text, opts)
 		var miss *template.NoMatch
 		if errors.As(err, &miss) {
-			fmt.Println(miss) // The error contains no part of the text, so it is safe to log.
+			// The error never quotes the SMS text and is therefore safe to log.
+			fmt.Println(miss)
 			continue
 		}
 		fmt.Println(m.SignName, m.Code, m.Params)

@@ -21,14 +21,15 @@ func TestMostSpecificWins(t *testing.T) {
 		{Code: "F", Text: "订单1已发货"},
 	})
 	for text, want := range map[string]string{
-		"订单2已发货":   "B", // B and E both have 5 fixed characters. B wins because its code sorts first.
+		// B and E both have 5 fixed characters. B wins because its template code sorts first.
+		"订单2已发货":   "B",
 		"订单1已发货":   "F", // F has the most fixed characters.
 		"订单1已收货":   "C",
 		"订单1已收货了。": "D",
 		"下单1已发货":   "A",
 		"什么都可以":    "ALL",
 		"【速通银行】什么": "ALL",
-		"订单已发货":    "ALL", // B does not match, because ${a} would be empty.
+		"订单已发货":    "ALL", // In B, ${a} would be empty.
 	} {
 		m, err := set.Match(text, Options{Sign: "阿里云"})
 		if err != nil || m.Code != want || set.templates[m.Index].Code != want {
@@ -46,9 +47,8 @@ func TestFewerVariables(t *testing.T) {
 	}
 }
 
-// The fixed text between two variables can occur several times in a message, like "-" in
-// "x-y-12". If a split at the first occurrence gives an invalid value, Match tries the later
-// occurrences.
+// The separator between two variables can occur several times, like "-" in "x-y-12". If
+// splitting at the first occurrence gives an invalid value, Match tries the later occurrences.
 func TestBacktrack(t *testing.T) {
 	set := mustNew(t, []Template{
 		{Code: "KIND", Text: "甲${a}-${b}", Vars: map[string]VarRule{"b": {Kind: Digits}}},
@@ -58,16 +58,17 @@ func TestBacktrack(t *testing.T) {
 		{Code: "URL", Text: "戊${a}，${b}", Vars: map[string]VarRule{"a": {Kind: Free}}},
 	})
 	for text, want := range map[string]string{
-		"甲x-y-12":      `阿里云 KIND {"a":"x-y","b":"12"}`,
-		"甲x-y-z":       `variable_refused: template KIND, variable b`,
-		"乙1-2-3-4-5。":  `阿里云 LENGTH {"a":"1-2","b":"3","c":"4-5"}`,
-		"丙一一一一一一一1":    `阿里云 REPEAT {"a":"一","b":"一一一","c":"1"}`,
-		"丙xx一一一y一1":    `阿里云 REPEAT {"a":"xx","b":"一y","c":"1"}`,
-		"丙一一":          `no_template`,
-		"乙1-2。":        `no_template`,
-		"丁一，★，二":       `阿里云 EMOJI {"a":"一，★","b":"二"}`,
-		"丁一，二，★":       `bad_character: template EMOJI, variable b`,
-		"戊一，a.com，二":   `bad_character: template URL, variable b`, // Exception: Match finds a forbidden URL in ${b} and tries no other split.
+		"甲x-y-12":     `阿里云 KIND {"a":"x-y","b":"12"}`,
+		"甲x-y-z":      `variable_refused: template KIND, variable b`,
+		"乙1-2-3-4-5。": `阿里云 LENGTH {"a":"1-2","b":"3","c":"4-5"}`,
+		"丙一一一一一一一1":   `阿里云 REPEAT {"a":"一","b":"一一一","c":"1"}`,
+		"丙xx一一一y一1":   `阿里云 REPEAT {"a":"xx","b":"一y","c":"1"}`,
+		"丙一一":         `no_template`,
+		"乙1-2。":       `no_template`,
+		"丁一，★，二":      `阿里云 EMOJI {"a":"一，★","b":"二"}`,
+		"丁一，二，★":      `bad_character: template EMOJI, variable b`,
+		// After finding a forbidden URL in ${b}, Match does not try another split.
+		"戊一，a.com，二":   `bad_character: template URL, variable b`,
 		"戊a.com，二":     `阿里云 URL {"a":"a.com","b":"二"}`,
 		"戊一，10:30 1.5": `阿里云 URL {"a":"一","b":"10:30 1.5"}`,
 	} {
@@ -77,8 +78,8 @@ func TestBacktrack(t *testing.T) {
 	}
 }
 
-// The text repeats the separator between the variables thousands of times, so there are very
-// many ways to split it. The test would never finish if Match tried them all.
+// The text contains thousands of separators, so it can be split into values in very many ways.
+// The test would never finish if Match tried every split.
 func TestManySeparators(t *testing.T) {
 	for _, k := range []int{2, 8, maxVariables} {
 		template, text := separators(k, 6000)
@@ -235,13 +236,13 @@ func TestSubsetNames(t *testing.T) {
 		t.Error("HasTemplate or HasSignature is wrong for the full subset")
 	}
 	if _, err := mustNew(t, nil).Match("x", Options{Allowed: sub}); !errors.Is(err, ErrForeignSubset) {
-		t.Errorf("Match with a subset of another Set: error = %v, want ErrForeignSubset", err)
+		t.Errorf("Match returned %v for a subset of another Set, want ErrForeignSubset", err)
 	}
 	if miss := describe(set.Match("您好1", Options{})); miss != "no_signature" {
 		t.Errorf("Match without a signature = %s, want no_signature", miss)
 	}
 	if miss := describe(set.Match("您好1", Options{Sign: "别家"})); miss != "unknown_signature" {
-		t.Errorf("Match with an unknown default signature = %s, want unknown_signature", miss)
+		t.Errorf("Match returned %s for an unknown default signature, want unknown_signature", miss)
 	}
 }
 
@@ -260,7 +261,8 @@ func TestErrorsHoldNothingOfTheText(t *testing.T) {
 	}
 }
 
-// In large sets of similar templates, concurrent lookups find each template by its text.
+// Match must find the right template in a large set of similar ones, even when called
+// concurrently.
 func TestLargeSets(t *testing.T) {
 	sets := map[string][]Template{"various": variedTemplates(3000), "permuted": permutations(5)}
 	for name, format := range map[string]string{
@@ -324,10 +326,10 @@ func TestMatchAllocates(t *testing.T) {
 	set := mustNew(t, templates)
 	hits, misses := texts(templates)
 	if n := testing.AllocsPerRun(100, func() { _, _ = set.Match(hits[1], Options{}) }); n > 1 {
-		t.Errorf("allocations per successful match = %v, want at most 1 (the parameters)", n)
+		t.Errorf("a successful match makes %v allocations, want at most 1 (the parameters)", n)
 	}
 	if n := testing.AllocsPerRun(100, func() { _, _ = set.Match(misses[1], Options{}) }); n > 2 && poolKeeps() {
-		t.Errorf("allocations per failed match = %v, want at most 2 (the normalized text and the error)", n)
+		t.Errorf("a failed match makes %v allocations, want at most 2 (the normalized text and the error)", n)
 	}
 }
 
@@ -343,11 +345,12 @@ func FuzzTrim(f *testing.F) {
 	})
 }
 
-// All three templates match the text, and their priority order is A, B, C. The subset excludes
-// A, so Match must choose B. C has the same text as A, but must not inherit A's priority.
+// Templates A, B and C all match, in that order of priority. The subset excludes A, so Match
+// must choose B. Although C is a copy of A, it must not inherit A's priority.
 func TestSubsetOfTwins(t *testing.T) {
 	templates := []Template{{Code: "A", Text: "您${x}好"}, {Code: "B", Text: "您好${x}"}, {Code: "C", Text: "您${x}好"}}
-	for i := range maxLeafPatterns { // With this many templates, the Set searches a trie, which finds B before A and C.
+	// Add enough templates to make the Set use a trie. The trie search finds B before A and C.
+	for i := range maxLeafPatterns {
 		templates = append(templates, Template{Code: fmt.Sprintf("Z%d", i), Text: fmt.Sprintf("%d${x}", i)})
 	}
 	set := mustNew(t, templates)

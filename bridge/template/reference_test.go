@@ -37,8 +37,8 @@ func literalChars(t Template) int {
 
 func variables(t Template) int { return strings.Count(t.Text, "${") }
 
-// match returns the expected code and values for text, or the reason why nothing matches. If
-// the list of allowed codes is nil, all templates are allowed.
+// match returns the template code and variable values for text, or the reason why no template
+// matches. If allowed is nil, match tries all templates.
 func (r *reference) match(text string, allowed []string) (code string, values []string, reason Reason) {
 	reason = NoTemplate
 	for _, t := range r.templates {
@@ -86,8 +86,9 @@ func reasonFor(rules []VarRule, values []string) Reason {
 	return NoTemplate
 }
 
-// splitUnchecked splits text at the first occurrence of each literal, and returns the values
-// without checking them. It returns nil if a literal is missing.
+// splitUnchecked splits text at the first occurrence of each literal (fixed part of the
+// template). It returns the unchecked values between the literals, or nil if a literal is
+// missing.
 func splitUnchecked(text string, literals []string) []string {
 	rest, ok := strings.CutPrefix(text, literals[0])
 	last := len(literals) - 1
@@ -224,7 +225,9 @@ func TestMatchAsReference(t *testing.T) {
 // the given text and one generated text for each template.
 func checkSet(t *testing.T, data []byte, text string) {
 	if len(text) > 40 || strings.ContainsAny(text, "【】[［(（8.") || strings.ContainsFunc(text, isBlank) {
-		return // Skip texts that Match cleans up: it removes sender names, spaces, full stops and the country code 86.
+		// Skip texts that Match would alter before matching. Match removes sender names,
+		// spaces, full stops and the country code 86.
+		return
 	}
 	c := choices(data)
 	var templates []Template
@@ -241,9 +244,10 @@ func checkSet(t *testing.T, data []byte, text string) {
 	}
 	set, err := New(templates, []string{"s"})
 	if err != nil {
-		t.Fatalf("New accepts each template separately, but fails for all together: %v", err)
+		t.Fatalf("New accepts each template alone, but rejects the whole set: %v", err)
 	}
-	set.normalIndex = bucket{} // Turn off matching of normalized texts, because the reference supports only exact matches.
+	// The reference supports only exact matches, so turn off the matching of normalized texts.
+	set.normalIndex = bucket{}
 	ref := newReference(templates)
 	compare(t, set, ref, strings.TrimSpace(text), allowed)
 	for _, one := range templates {
@@ -263,8 +267,8 @@ func checkSet(t *testing.T, data []byte, text string) {
 	}
 }
 
-// The compare helper checks that Match and the reference agree on text. It also checks that
-// filling the template with the matched values gives text again.
+// The compare helper checks that Match and the reference agree. It then fills the template with
+// the matched values and expects the original text.
 func compare(t *testing.T, set *Set, ref *reference, text string, allowed []string) {
 	t.Helper()
 	sub, err := set.Subset(allowed, nil)

@@ -8,8 +8,8 @@ import (
 )
 
 // TestSpellings checks that a text matches its template despite different punctuation, spacing
-// or character width. It tests both Set.Match and Set.Named. In this file, a variable that is
-// named after a kind gets that kind: ${digits} accepts only digits.
+// or character width. It tests both Set.Match and Set.Named. In this file, a variable's name
+// can select its Kind. For example, ${digits} accepts only digits.
 func TestSpellings(t *testing.T) {
 	for _, tt := range []struct{ template, text, want string }{
 		{"在ATM取款${a}元，5分钟到账。", "在ＡＴＭ取款 ８元,\r\n５分钟到账", `{"a":"８"}`},
@@ -51,8 +51,8 @@ func TestSpellings(t *testing.T) {
 		{"告警：${a}，${free}，${b}。", "告警:甲、乙、" + strings.Repeat("磁盘、", 100) + "完",
 			`{"a":"甲","free":"乙` + strings.Repeat("、磁盘", 89) + `","b":"` + strings.Repeat("磁盘、", 11) + `完"}`},
 
-		// The opt-out notice at the end (such as "reply R to unsubscribe") may be worded
-		// differently.
+		// The text and the template may end with different opt-out notices, such as "reply R to
+		// unsubscribe".
 		{"会员${a}。拒收请回复R", "会员买1送1！。退订回T", `{"a":"买1送1！"}`},
 		{"送${a}。拒收请回复R", "送大米。T退订", `{"a":"大米"}`},
 		{"送${a}。拒收请回复R", "送大米/退订回复0000", `{"a":"大米"}`},
@@ -155,8 +155,8 @@ func (s speller) respell(literal string) string {
 	return text
 }
 
-// A filled-in template must match only that template, even if its punctuation and spacing
-// change.
+// A text generated from a template must match that template and no other. Changes to the text's
+// punctuation and spacing must make no difference.
 func TestEverySpellingFindsItsTemplate(t *testing.T) {
 	s := speller{rand.New(rand.NewPCG(5, 6))}
 	var templates []Template

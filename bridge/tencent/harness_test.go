@@ -68,7 +68,7 @@ func (r *rig) applyRoute() { check(r.t, r.SetRoutes([]configs.Route{r.route})) }
 
 func (r *rig) inject(faults ...aliyunsim.Fault) { check(r.t, r.sim.SetFaults(faults)) }
 
-// send sends a one-time code. The optional change functions modify the call.
+// send sends an SMS with a one-time code. The optional change functions modify the request.
 func (r *rig) send(changes ...func(*provider.Call)) provider.Answer {
 	call := provider.Call{Route: "r", OutID: "out-1", Template: "1000001",
 		Recipients: []provider.Recipient{{International: testPhone, SignName: "速通银行", Values: []string{"471153"}}}}
@@ -78,11 +78,11 @@ func (r *rig) send(changes ...func(*provider.Call)) provider.Answer {
 	return r.Send(r.t.Context(), call)
 }
 
-// A channelSink passes the received reports and replies to the test through channels.
+// A channelSink passes delivery reports and SMS replies to the test through channels.
 type channelSink struct {
 	reports  chan provider.IncomingReport
 	replies  chan provider.IncomingMessage
-	failures atomic.Int32 // Report fails this many more times before it succeeds.
+	failures atomic.Int32 // number of Report calls that will still fail
 }
 
 func newSink(failures int32) *channelSink {

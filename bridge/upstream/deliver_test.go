@@ -77,8 +77,8 @@ func TestReceipts(t *testing.T) {
 	}
 }
 
-// A message centre can write a message's ID in decimal in one PDU and in hexadecimal in
-// another. The response and the receipt must still give the same normalized ID (BizID).
+// Some message centres write a message's ID in hexadecimal in the submit_sm_resp and in decimal
+// in the receipt, or vice versa. Both forms must give the same normalized ID (BizID).
 func TestMessageIDs(t *testing.T) {
 	for _, tt := range []struct{ ids, answer, receipt string }{
 		{configs.ReceiptSame, "00Ab", "00Ab"},
@@ -112,8 +112,8 @@ func TestIsReceipt(t *testing.T) {
 	}
 }
 
-// A deliver_sm from the SMSC is answered only after the cluster has stored (committed) it. If
-// the commit fails, the response has a temporary error status.
+// The Client answers a deliver_sm only after the cluster has committed its content. If the
+// commit fails, the response has a temporary error status.
 func TestAnsweredAfterCommit(t *testing.T) {
 	for _, tt := range []struct {
 		name string
@@ -146,15 +146,15 @@ func TestAnsweredAfterCommit(t *testing.T) {
 					t.Fatalf("responses = %+v, want one with status %s and sequence_number 41", got, tt.want)
 				}
 				if n := len(r.sink.reports) + len(r.sink.incoming); (n == 1) != (tt.err == nil) {
-					t.Errorf("committed deliver_sm = %d, want 1 if the commit succeeds and 0 if it fails", n)
+					t.Errorf("committed %d deliver_sm PDUs, want 1 after a successful commit and 0 after a failed one", n)
 				}
 			})
 		})
 	}
 }
 
-// A message from a phone must be passed on with its decoded text and its addresses. Each
-// message must get its own SentAt time, so that a repeated text is not discarded as a
+// The Client must pass on the decoded text and the addresses of each message from a phone. Each
+// message needs its own SentAt time. Otherwise the bridge would discard a repeated text as a
 // duplicate.
 func TestIncoming(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {

@@ -14,8 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// Matches reports whether r belongs to a sent message. The sink pretends that exactly one
-// message was sent, with the ID 0A1b and to testPhone.
+// Matches reports whether receipt r belongs to a sent message. The sink knows only one message:
+// ID 0A1b, sent to testPhone.
 func (s *sink) Matches(_ context.Context, r provider.IncomingReport) bool {
 	return r.BizID == "acct/0A1b" && r.Phone == testPhone
 }
@@ -92,9 +92,9 @@ func TestIncomingDialects(t *testing.T) {
 	}
 }
 
-// Each part of a long incoming message normally gets a prefix such as "(1/2)". UnmarkedParts
-// omits the prefix, but the Part field is still set. Two parts with the same text must still
-// get different IDs.
+// Each part of a long incoming message normally gets a prefix such as "(1/2)". The setting
+// UnmarkedParts turns off the prefix, but not the Part flag. Two parts with the same text must
+// still get different IDs.
 func TestUnmarkedParts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -109,7 +109,7 @@ func TestUnmarkedParts(t *testing.T) {
 	}, func(r *Route) { r.SMPP.UnmarkedParts = true })
 }
 
-// The recipient's phone number may be in either address of a receipt.
+// A receipt may have the phone number in either source_addr or destination_addr.
 func TestReceiptAddresses(t *testing.T) {
 	for _, pair := range [][2]string{{testPhone, "10690000"}, {"10690000", testPhone}, {"+8610690000123", testPhone}, {"4930123456", testPhone}} {
 		inRig(t, func(t *testing.T, r *rig) {
@@ -124,8 +124,8 @@ func TestReceiptAddresses(t *testing.T) {
 	}
 }
 
-// Every unreadable deliver_sm is logged and counted. The last PDU looks like a receipt, but its
-// esm_class does not say so, and its ID matches no message.
+// Every unreadable deliver_sm is logged and counted. The last PDU only looks like a receipt: it
+// has esm_class 0 and an unknown message ID.
 func TestUnreadableIsLoggedAndCounted(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)

@@ -32,17 +32,19 @@ const (
 
 // centre is a simulated message centre. By default it accepts every request.
 type centre struct {
-	t    *testing.T
-	on   func(c *wire, h smpp.Header, p smpp.PDU) bool // guarded by mu; optional PDU handler; if it returns true, no default response is sent
-	wrap func(net.Conn) net.Conn                       // guarded by mu; wraps the client's end of new connections
+	t *testing.T
+	// The field "on" is an optional PDU handler, guarded by mu. The handler returns true to
+	// suppress the default response.
+	on   func(c *wire, h smpp.Header, p smpp.PDU) bool
+	wrap func(net.Conn) net.Conn // wrapper for the client side of new connections, guarded by mu
 
 	mu      sync.Mutex
-	refuse  error                  // guarded by mu; error that dial returns
-	wires   []*wire                // guarded by mu; connections, oldest first
+	refuse  error                  // error for dial to return, guarded by mu
+	wires   []*wire                // connections (oldest first), guarded by mu
 	submits []*smpp.SubmitSM       // guarded by mu
-	answers []smpp.Header          // guarded by mu; received deliver_sm_resp headers
+	answers []smpp.Header          // received deliver_sm_resp headers, guarded by mu
 	binds   []*smpp.Bind           // guarded by mu
-	seen    map[smpp.CommandID]int // guarded by mu; number of received PDUs per command
+	seen    map[smpp.CommandID]int // number of received PDUs per command, guarded by mu
 	dials   []time.Time            // guarded by mu
 }
 
@@ -140,7 +142,7 @@ func (c *centre) handle(w *wire, h smpp.Header, p smpp.PDU) bool {
 	return true
 }
 
-// set calls the change function while it holds c.mu.
+// set calls the change function with c.mu held.
 func (c *centre) set(change func(c *centre)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -205,12 +207,14 @@ func (c *centre) count(id smpp.CommandID) int {
 	return c.seen[id]
 }
 
-// sink records the delivery reports, incoming messages and late answers that the Client passes
-// to it.
+// A sink records the Client's output: delivery reports, incoming messages and late responses to
+// submit_sm.
 type sink struct {
-	mu       sync.Mutex
-	err      error         // guarded by mu
-	gate     chan struct{} // guarded by mu; if set, Report and Incoming wait until it is closed
+	mu  sync.Mutex
+	err error // guarded by mu
+	// A non-nil gate blocks Report and Incoming until the gate is closed. The field is guarded
+	// by mu.
+	gate     chan struct{}
 	reports  []provider.IncomingReport
 	incoming []provider.IncomingMessage
 	settled  map[string]provider.Answer
@@ -277,7 +281,7 @@ type rig struct {
 	logs   *bytes.Buffer
 	reg    *prometheus.Registry
 	route  Route
-	stop   func() // ends Run and waits for it
+	stop   func() // cancels Run and waits for it to return
 }
 
 func inRig(t *testing.T, f func(*testing.T, *rig), change ...func(*Route)) {
@@ -314,7 +318,8 @@ func inRigAfter(t *testing.T, prepare func(*centre), f func(*testing.T, *rig), c
 				t.Errorf("Run = %v, want context.Canceled", err)
 			}
 		})
-		defer r.stop() // needed if f calls t.Fatal
+		// Stop the Client even if f calls t.Fatal.
+		defer r.stop()
 		f(t, r)
 		r.stop()
 		for _, secret := range []string{testPassword, testText, testPhone} {

@@ -64,8 +64,8 @@ func TestLoginFile(t *testing.T) {
 	}
 }
 
-// The login file holds the system_id and password for an upstream message centre. It is read
-// again at each bind. The file is refused if other users can read it.
+// The login file holds the system_id and password for an upstream message centre. Each bind
+// rereads the file, and fails if other users have permission to read it.
 func TestLoginFilePrivate(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "login")
 	if err := os.WriteFile(file, []byte("a\nb\n"), 0o600); err != nil {

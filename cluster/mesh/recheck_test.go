@@ -12,7 +12,7 @@ import (
 	"smppbridge/store"
 )
 
-// ended waits until the other end of a connection has closed it.
+// The helper "ended" reports whether the peer closes the connection within waitTimeout.
 func ended(t *testing.T, c net.Conn) bool {
 	t.Helper()
 	_ = c.SetReadDeadline(time.Now().Add(waitTimeout))
@@ -20,9 +20,9 @@ func ended(t *testing.T, c net.Conn) bool {
 	return err != nil && !isTimeout(err)
 }
 
-// Node n2 connects to n1 before n1 belongs to a cluster. When a node later joins a cluster, n1
-// checks the connection again. It closes the connection only if n1 and n2 are now in different
-// clusters.
+// Node n2 connects to n1 before n1 belongs to a cluster. Later, one of the nodes joins a
+// cluster, and n1 rechecks the connection. The connection must be closed only if n1 and n2 are
+// now in different clusters.
 func TestConnectionsAreLookedAtAgain(t *testing.T) {
 	ours := Identity{"n1", "abc", 2, store.Lineage{1}}
 	theirs := Identity{"n2", "abc", 2, store.Lineage{2}}
@@ -69,9 +69,8 @@ func TestConnectionsAreLookedAtAgain(t *testing.T) {
 	}
 }
 
-// A peer that runs another version of the program may not understand our handshake, and then
-// answers in its own format. The error from sendHello must name the version difference as the
-// cause.
+// A peer with another program version may not understand our handshake. Such a peer answers in
+// its own format. The error from sendHello must then say that the versions differ.
 func TestAnotherVersionsAnswer(t *testing.T) {
 	short := appendName(appendName([]byte{helloUnknown}, "n1"), "abc")
 	_, err := sendHello(&duplex{Reader: bytes.NewReader(short)}, streamMesh, Identity{Node: "n2"}, "n1")

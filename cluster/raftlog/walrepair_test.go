@@ -15,8 +15,8 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// errNoRotation simulates a crash before raft-wal records a rotation, which is the switch to a
-// new segment file.
+// errNoRotation simulates a crash just before raft-wal records a rotation (the switch to a new
+// segment file).
 var errNoRotation = errors.New("the process died here")
 
 // A dyingMeta is a meta store whose writes fail while the field "dead" is true.
@@ -48,8 +48,8 @@ func walEntry(i uint64) *raft.Log {
 	return &raft.Log{Index: i, Term: 3, Type: raft.LogCommand, Data: fmt.Appendf(nil, "entry %d %s", i, bytes.Repeat([]byte{'x'}, 900))}
 }
 
-// sealedTail creates a log and fills its last segment. It simulates a crash before the rotation
-// is recorded. It returns the last index and the path of that segment.
+// sealedTail creates a log, fills the last segment, and simulates a crash before the rotation
+// is recorded. The results are the last log index and the full segment's path.
 func sealedTail(t *testing.T, dir string, cut bool) (last uint64, file string) {
 	t.Helper()
 	meta := &dyingMeta{}
@@ -70,9 +70,11 @@ func sealedTail(t *testing.T, dir string, cut bool) (last uint64, file string) {
 	for segments() < 3 {
 		add()
 	}
-	add() // rotation runs in the background, and the next append waits for it to finish
+	// Rotation runs in the background. One more append waits until the rotation has finished.
+	add()
 	if cut {
-		if err := w.DeleteRange(1, last-1); err != nil { // the log now begins inside the last segment
+		// Delete old entries, so that the log begins inside the last segment.
+		if err := w.DeleteRange(1, last-1); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -145,7 +147,7 @@ func TestCrashBetweenSegments(t *testing.T) {
 	}
 }
 
-// checkWAL checks that the log has the given index range, and appends ten entries.
+// checkWAL checks that the log has the given index range. It then appends ten entries.
 func checkWAL(t *testing.T, dir string, first, last uint64) {
 	t.Helper()
 	w := openWAL(t, dir, &metadb.BoltMetaDB{})

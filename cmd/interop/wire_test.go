@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// conversation returns an SMPP session as tshark would decode it: a bind, a message with its
-// receipt, a refused message, and an unbind.
+// conversation returns an SMPP session as tshark would decode it. The session has a bind, a
+// message with its receipt, a refused message and an unbind.
 func conversation() *wire {
 	w := &wire{octets: map[way]octets{{1, false}: {100, 100}, {1, true}: {100, 100}}}
 	say := func(ours bool, command, seq int64, fields ...string) {
@@ -42,7 +42,7 @@ func receiptOf(id string) string {
 	return "id:" + id + " sub:001 dlvrd:001 submit date:2611210530 done date:2611210530 stat:DELIVRD err:000 text:"
 }
 
-// conversationRecord returns the client's events for the session that conversation() builds.
+// conversationRecord returns the client's own record of the session from conversation().
 func conversationRecord() record {
 	return record{
 		client: client{name: "a client", binds: []string{"transceiver"}},
@@ -78,7 +78,7 @@ func faultsOn(w *wire, rec record) (failed []string) {
 // TestWireFaultsAreFound corrupts a conversation to make each check fail.
 func TestWireFaultsAreFound(t *testing.T) {
 	if failed := faultsOn(conversation(), conversationRecord()); len(failed) > 0 {
-		t.Fatalf("failed checks for the valid conversation = %q, want none", failed)
+		t.Fatalf("the valid conversation fails the checks %q", failed)
 	}
 	const submit, resp, deliver, delivered = 4, 5, 8, 9 // indexes of PDUs in the conversation
 	set := func(i int, field, show string) func(*wire) {

@@ -23,8 +23,8 @@ import (
 	"smppbridge/configs"
 )
 
-// readyOverTLS reports whether /readyz of the HTTP API succeeds for a client that trusts only
-// cert.
+// readyOverTLS requests /readyz from the HTTP API, trusting only cert. It reports whether the
+// request succeeds.
 func readyOverTLS(s *system, cert *x509.Certificate) bool {
 	roots := x509.NewCertPool()
 	roots.AddCert(cert)

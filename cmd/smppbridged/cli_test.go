@@ -69,13 +69,15 @@ func scriptExits(ts *testscript.TestScript, neg bool, args []string) {
 
 // scriptAddr implements `addr VARIABLE...`. It sets each variable to a free loopback address.
 func scriptAddr(ts *testscript.TestScript, _ bool, args []string) {
-	syscall.ForkLock.RLock() // The lock keeps the child processes of other tests from inheriting the sockets.
+	// The lock keeps the child processes of other tests from inheriting the sockets.
+	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	for _, name := range args {
 		l, err := listenLow()
 		ts.Check(err)
 		ts.Setenv(name, l.Addr().String())
-		defer l.Close() // Keep the port open until the function returns, so that it is not chosen twice.
+		// Keep each port open until scriptAddr returns, so that no port is chosen twice.
+		defer l.Close()
 	}
 }
 
@@ -162,8 +164,8 @@ func scriptPost(ts *testscript.TestScript, _ bool, args []string) {
 // pause sleeps between two polls.
 func pause() { <-time.After(5 * time.Millisecond) }
 
-// The program refuses each invalid configuration with exitUsage and an error that names the
-// file, line and key.
+// For each invalid configuration, the program must exit with exitUsage. The error message must
+// name the file, the line and the YAML key.
 func TestFaultyFiles(t *testing.T) {
 	t.Parallel()
 	binary := buildDaemon(t)
@@ -200,8 +202,8 @@ func TestFaultyFiles(t *testing.T) {
 	}
 }
 
-// checkFaults checks the program's output for an invalid configuration file. The file lists the
-// expected errors at its top, in lines that start with "# want:".
+// checkFaults compares the program's output with the expected errors. Each invalid
+// configuration file lists these errors at the top, in "# want:" lines.
 func checkFaults(t *testing.T, file, said, name string) {
 	t.Helper()
 	located := regexp.MustCompile(regexp.QuoteMeta(name) + `(:\d+)?: \S`)
@@ -232,7 +234,7 @@ type devProcess struct {
 	stop             func() // sends SIGTERM and expects exit code 0
 	printed          []string
 	announced, ended chan struct{}
-	err              error // exit error of the process; set before the channel "ended" is closed
+	err              error // result of cmd.Wait, valid once the channel "ended" is closed
 }
 
 // whereLine matches the addresses that `smppbridged dev` prints.
@@ -242,8 +244,8 @@ var whereLine = map[string]*regexp.Regexp{
 	"sim":  regexp.MustCompile(`^simulator\s+(http://127\.0\.0\.1:\d+)/sim/ledger\s`),
 }
 
-// startDev starts `smppbridged dev` on free ports and waits until it prints "ready". When the
-// process stops, the test checks that its log contains no private data.
+// startDev starts `smppbridged dev` on free ports and waits for the output "ready". Stopping
+// the process also checks the process's log for private data.
 func startDev(t *testing.T, binary string, args ...string) *devProcess {
 	t.Helper()
 	d := &devProcess{t: t, announced: make(chan struct{}), ended: make(chan struct{})}

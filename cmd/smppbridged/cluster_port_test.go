@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// The port for traffic between nodes must present the configured certificate, and require a
-// client certificate.
+// Nodes talk to each other on the cluster port. This port must present the configured
+// certificate and require a client certificate.
 func TestClusterPortSpeaksTLS(t *testing.T) {
 	t.Parallel()
 	dir, ca := t.TempDir(), newClusterCA(t)

@@ -22,9 +22,9 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// crashPolicy is the policy of the crash test. A crash leaves API calls with an unknown
-// outcome. Their messages can be sent again after the delay resend_after, so the policy keeps
-// that delay short.
+// crashPolicy is the policy of the crash test. After a crash, the outcome of some API calls is
+// unknown. The node waits for resend_after before resending those messages, so this policy
+// keeps the delay short.
 const crashPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -107,8 +107,8 @@ func newCrashRig(t *testing.T) *crashRig {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// In addition to the crashes, the simulator drops or throttles some calls, and sends some
-	// reports early or twice.
+	// The simulator adds faults of its own. It drops or throttles some API calls, and sends
+	// some delivery reports early or twice.
 	if err := sim.SetFaults(aliyunsim.Faults{
 		{Kind: aliyunsim.FaultDrop, Executed: true, Probability: 0.01},
 		{Kind: aliyunsim.FaultDrop, Probability: 0.01},
@@ -200,7 +200,8 @@ func (c *crashRig) awaitLoad(t *testing.T, ctx context.Context) {
 }
 
 // awaitReceipts waits until every accepted message has its receipt. A slow disk can cause a
-// large backlog, so it times out only if receipts stop arriving.
+// large backlog, so there is no overall deadline. The test fails only if receipts stop
+// arriving.
 func (c *crashRig) awaitReceipts(t *testing.T, ctx context.Context) {
 	t.Helper()
 	left, moved := 0, time.Now()
@@ -219,7 +220,7 @@ func (c *crashRig) awaitReceipts(t *testing.T, ctx context.Context) {
 	}
 }
 
-// where queries the node for the state of a message.
+// The helper "where" asks the node for the state of a message.
 func (c *crashRig) where(id string) string {
 	resp, err := http.Get("http://" + c.http + "/v1/messages/" + id)
 	if err != nil {
@@ -233,8 +234,8 @@ func (c *crashRig) where(id string) string {
 	return string(v)
 }
 
-// check compares the responses and receipts that the ESMEs got with the SMS that the simulator
-// sent. It identifies each message by its unique text.
+// check compares the ESMEs' responses and receipts with the simulator's list of sent SMS. Each
+// message is identified by its unique text.
 func (c *crashRig) check(t *testing.T) {
 	t.Helper()
 	executed := make(map[string]int)
@@ -265,7 +266,8 @@ func (c *crashRig) check(t *testing.T) {
 			doubled++
 		}
 	}
-	for id, e := range f.early { // A receipt before its submit_sm_resp is an error only if both came on the same bind.
+	// A receipt may overtake its submit_sm_resp, but not on the same bind.
+	for id, e := range f.early {
 		if f.byID[id] == e {
 			early++
 		}
@@ -299,7 +301,8 @@ func write(t *testing.T, path, text string) {
 // freeAddr returns a loopback address that was free a moment ago.
 func freeAddr(t *testing.T) string {
 	t.Helper()
-	syscall.ForkLock.RLock() // The lock prevents a child process of another test from inheriting the socket.
+	// The lock keeps the child processes of other tests from inheriting the socket.
+	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	l, err := listenLow()
 	if err != nil {
@@ -311,8 +314,8 @@ func freeAddr(t *testing.T) string {
 
 var ports sync.Map // ports that listenLow has already tried
 
-// listenLow listens on a port below the ephemeral range. After the listener is closed, the
-// kernel will not give that port to an outgoing connection, so a node can still use it.
+// listenLow listens on a port below the ephemeral range. The kernel never gives such a port to
+// an outgoing connection. So the port stays free for a node after the listener is closed.
 func listenLow() (l net.Listener, err error) {
 	for range 1000 {
 		port := 12_000 + rand.IntN(16_000)

@@ -11,7 +11,8 @@ import (
 
 // slowCases returns cases with slow ESMEs.
 func slowCases() []hostileCase {
-	bind := withBody(smpp.BindTransceiverID, 1, string(repeat(900, []byte("x")))) // At ten bytes per second, this PDU cannot arrive before the timeout.
+	// At ten bytes per second, this PDU is still incomplete when bind_timeout expires.
+	bind := withBody(smpp.BindTransceiverID, 1, string(repeat(900, []byte("x"))))
 	return []hostileCase{
 		together("cases that wait for a timeout",
 			hostileCase{"incomplete binds", trickle("plain", bind)},
@@ -25,14 +26,14 @@ func slowCases() []hostileCase {
 	}
 }
 
-// bufferLimitCases returns test cases that exceed max_buffered. They must run last, because
-// they leave garbage in the node's heap that would distort later memory checks.
+// bufferLimitCases returns test cases that exceed max_buffered. These cases must run last. They
+// leave garbage in the node's heap, which would distort later memory checks.
 func bufferLimitCases() []hostileCase {
 	return []hostileCase{{"unfinished PDUs above max_buffered", exceedBufferLimit}}
 }
 
-// trickle sends one byte every 100 ms on 50 connections. The node must close them at
-// bind_timeout. The arriving bytes must not extend that timeout.
+// trickle opens 50 connections and sends one byte on each every 100 ms. The node must close the
+// connections at bind_timeout, although bytes keep arriving.
 func trickle(to string, b []byte) func(*testing.T, *attackTarget) {
 	return func(t *testing.T, h *attackTarget) {
 		addr := map[string]string{"plain": h.addr, "TLS": h.tls}[to]
@@ -52,7 +53,8 @@ func trickle(to string, b []byte) func(*testing.T, *attackTarget) {
 				case err := <-ended:
 					return err
 				case <-ticker.C:
-					_, _ = a.Write(b[i : i+1]) // Errors are ignored, because a.drain detects the closed connection.
+					// Write errors are ignored, because a.drain detects the closed connection.
+					_, _ = a.Write(b[i : i+1])
 				}
 			}
 		})
@@ -62,8 +64,8 @@ func trickle(to string, b []byte) func(*testing.T, *attackTarget) {
 	}
 }
 
-// The case "unfinished" makes 50 sessions stop in the middle of a long PDU. Each session must
-// get its response when it completes the PDU.
+// In the case "unfinished", 50 ESMEs stop sending in the middle of a long PDU. They later send
+// the rest, and each must get a response.
 func unfinished(t *testing.T, h *attackTarget) {
 	b := withBody(smpp.EnquireLinkID, 5, string(repeat(60<<10, []byte("x"))))
 	var sessions []*attacker
@@ -121,8 +123,8 @@ func exceedBufferLimit(t *testing.T, h *attackTarget) {
 	}
 }
 
-// unreadReceipts lets an ESME request receipts and never read them. Other sessions must not be
-// blocked, and the account's next session must get the receipts.
+// In unreadReceipts, an ESME requests receipts but never reads them. This must not block other
+// sessions. The account's next session must get the receipts.
 func unreadReceipts(t *testing.T, h *attackTarget) {
 	const n = 300
 	a := h.attackAs(t, "lazy", smpp.Transceiver)

@@ -12,8 +12,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// transportCases returns test cases that send the wrong protocol, broken TLS or bad PROXY
-// headers to the node's SMPP ports.
+// transportCases returns test cases for the node's SMPP ports. They send the wrong protocol,
+// broken TLS or bad PROXY headers.
 func transportCases() []hostileCase {
 	rows := []row{
 		{name: "HTTP", send: []byte("GET /private HTTP/1.1\r\nHost: x\r\n\r\n"), ends: true},
@@ -183,7 +183,8 @@ func idleTLS(t *testing.T, h *attackTarget) {
 	}
 }
 
-// breakHandshakes aborts 100 TLS handshakes after the node has done the expensive signing step.
+// breakHandshakes aborts 100 TLS handshakes late, when the node has already spent CPU time on
+// its handshake signature.
 func breakHandshakes(t *testing.T, h *attackTarget) {
 	err := inParallel(100, func(i int) error {
 		a, err := dialFrom(h.source(), h.tls)

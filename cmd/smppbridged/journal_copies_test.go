@@ -12,8 +12,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// The journal is a node's on-disk history of all messages. If a cluster member loses its
-// journal, it copies the journal from the other members. An operator can then download the
+// The journal is a node's on-disk history of all messages. The test deletes one member's
+// journal, and that member must fetch a copy from the others. An operator can then download the
 // restored journal.
 func TestMemberCopiesTheJournal(t *testing.T) {
 	t.Parallel()

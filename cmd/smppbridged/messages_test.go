@@ -13,9 +13,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// searchMessages posts a query to /v1/messages/{verb}. On a busy machine, the journal (the
-// message history) can lag, and the response then lists a missing period. So the query is
-// repeated until nothing is missing.
+// searchMessages posts a query to /v1/messages/{verb}. On a busy machine, the journal (message
+// history) can lag, and the response then reports a gap. The helper repeats the query until the
+// gap is gone.
 func searchMessages[T any](s *system, verb, body string) (v T) {
 	s.t.Helper()
 	s.eventually("a response that reports no gap in the journal", func() bool {
@@ -28,8 +28,8 @@ func searchMessages[T any](s *system, verb, body string) (v T) {
 	return v
 }
 
-// awaitSteps waits until the message's history contains all the given steps, and returns the
-// message. The step names are separated by spaces.
+// awaitSteps waits until the message's history contains all the given steps (space-separated
+// event names). It returns the message.
 func awaitSteps(s *system, id, steps string) (m adminapi.Message) {
 	s.t.Helper()
 	s.eventually("the message's history contains the steps "+steps, func() bool {
@@ -59,7 +59,8 @@ func TestMessageIsFoundAfterItsPurge(t *testing.T) {
 	purged := awaitSteps(s, id, "accepted call answer ended receipt")
 	want(t, "purged", purged.Purged, true)
 	kept.AcceptedAt, kept.DoneAt, kept.ChangedAt = kept.AcceptedAt.UTC(), kept.DoneAt.UTC(), purged.ChangedAt
-	kept.ExpiresAt = time.Time{} // The journal does not store the expiry time.
+	// A purged message is read from the journal, which does not store the expiry time.
+	kept.ExpiresAt = time.Time{}
 	want(t, "fields of the purged message", purged.Where, kept.Where)
 
 	for _, body := range []string{`{}`, `{"phone":"+86 ` + phone + `"}`, `{"id":"` + s.sim.Ledger()[0].BizID + `"}`} {

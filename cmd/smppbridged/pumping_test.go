@@ -9,9 +9,10 @@ import (
 	"smppbridge/smpp"
 )
 
-// SMS pumping is fraud that sends many messages to one phone number prefix. The leader detects
-// it and pauses the prefix. In this test, the leader changes after 400 of 800 messages. Neither
-// half alone exceeds the limit, so the new leader must continue the old leader's count.
+// In SMS pumping fraud, many messages go to one phone number prefix. The leader detects this
+// and blocks (pauses) the prefix. In this test, the leader changes after 400 of 800 messages.
+// Neither half alone exceeds the limit, so the new leader must continue the old leader's
+// message count.
 func TestPumpingAcrossLeaders(t *testing.T) {
 	t.Parallel()
 	f := startThree(t, func(o *options) {
@@ -41,7 +42,7 @@ func TestPumpingAcrossLeaders(t *testing.T) {
 	want(t, "status of a submit to the paused prefix", status, smpp.StatusSubmitFail)
 	c.mustSubmit("+85251234567", "hello")
 	s.mustRequest("DELETE", "/v1/brakes/prefix/test:+234", "", 200, nil)
-	s.eventually("the new leader has recorded the resume", func() bool {
+	s.eventually("the new leader has recorded that the prefix was resumed", func() bool {
 		r, _ := s.store.Record("pumping", "test")
 		return bytes.Contains(r.Value, []byte("trusted_until"))
 	})

@@ -42,8 +42,8 @@ func writePair(t *testing.T, certFile, keyFile string) *x509.Certificate {
 	return cert
 }
 
-// withTLS writes a certificate and key to dir, and returns an option that adds a TLS listener
-// with them.
+// withTLS writes a certificate and key to dir. The returned option adds a TLS listener that
+// uses these files.
 func withTLS(t *testing.T, dir string) (change func(*options), cert *x509.Certificate) {
 	t.Helper()
 	files := configs.SMPPTLS{
@@ -128,8 +128,8 @@ func TestTLSListenerAlone(t *testing.T) {
 	}
 }
 
-// If the TLS listener cannot be opened, the error must name the cause, and the plain listener
-// must be closed again.
+// If listenSMPP cannot open the TLS listener, its error must name the cause. It must not leave
+// the plain listener open.
 func TestListenersThatCannotBe(t *testing.T) {
 	t.Parallel()
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
@@ -170,7 +170,8 @@ func TestListenersThatCannotBe(t *testing.T) {
 	}
 }
 
-// The log shows the ESME's address from the PROXY header.
+// Behind a load balancer, the node must log the ESME address given in the PROXY protocol
+// header.
 func TestPROXYHeadersOfALoadBalancer(t *testing.T) {
 	t.Parallel()
 	change, _ := withTLS(t, t.TempDir())

@@ -12,8 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// upstreamPolicy sends messages through another SMPP message centre. Its fallback route is the
-// Alibaba Cloud simulator.
+// upstreamPolicy sends messages through an upstream SMPP message centre. The Alibaba Cloud
+// simulator is the fallback route.
 const upstreamPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -60,8 +60,8 @@ func startChain(t *testing.T, account string, secure bool, long string) *chain {
 	return &chain{node, centre}
 }
 
-// The node sends messages through an upstream message centre. Each receipt for the ESME must
-// have the message_id that the node assigned, not the centre's id.
+// The node sends messages through an upstream message centre, which assigns its own ids. The
+// ESME's receipts must still have the message_id that the node assigned.
 func TestByAnotherCentre(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -136,7 +136,8 @@ func TestCentreRefuses(t *testing.T) {
 	t.Parallel()
 	c := startChain(t, "otp", false, configs.LongParts)
 	e := c.node.bind("test", smpp.Transceiver)
-	id := e.mustSubmit("13912345678", "private hello") // At the message centre, the account "otp" may send only one-time codes.
+	// The node binds to the centre as "otp". That account may send only one-time codes.
+	id := e.mustSubmit("13912345678", "private hello")
 	r := e.receipt(id)
 	want(t, "receipt state", r.State, smpp.StateRejected)
 	want(t, "err field of the receipt", r.Err, "031")

@@ -91,7 +91,7 @@ func TestTemplatePull(t *testing.T) {
 	}
 	if _, err := runCommand(t, "", "template", "pull", "--policy", policy, "--http", url, "--account", "c"); err == nil ||
 		!strings.Contains(err.Error(), `no account "c"`) {
-		t.Errorf("error for an unknown account = %v, want it to name the account", err)
+		t.Errorf("got error %v, want an error that names the unknown account", err)
 	}
 	if out, err := runCommand(t, "", "template", "pull", "--policy", policy, "--http", url, "--account", "b"); err != nil ||
 		!strings.Contains(out, "has all of them") {

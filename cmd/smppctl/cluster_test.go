@@ -18,7 +18,7 @@ import (
 // A clusterNode is a fake admin API that sends prepared responses.
 type clusterNode struct {
 	mu       sync.Mutex
-	requests []string // method, path and body of each received request; guarded by mu
+	requests []string // received requests as "METHOD PATH BODY", guarded by mu
 	answers  map[string][]string
 }
 
@@ -201,13 +201,14 @@ func TestClusterCommands(t *testing.T) {
 	}
 }
 
-// The backup file appears only when it is complete. It has mode 0600 and never replaces another
-// file.
+// "cluster snapshot" must not leave an incomplete backup file or overwrite an existing file.
+// The backup must have mode 0600.
 func TestClusterSnapshotIsWhole(t *testing.T) {
 	broken := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Length", "100")
 		fmt.Fprint(w, "half")
-		_ = http.NewResponseController(w).Flush() // Flush first, because the abort discards buffered data.
+		// Flush first, because the panic discards buffered data.
+		_ = http.NewResponseController(w).Flush()
 		panic(http.ErrAbortHandler)
 	}))
 	defer broken.Close()

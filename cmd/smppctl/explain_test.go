@@ -27,8 +27,8 @@ accounts:
   - {system_id: shop, password_hash: "HASH", sign_name: 测试, templates: [SMS_1, SMS_3], fallback_template: SMS_2}
 `
 
-// serveExplain writes explainPolicy to a file. It also starts a fake node that uses this policy
-// to serve /v1/explain.
+// serveExplain writes explainPolicy to a file and starts a fake node. The node answers
+// /v1/explain according to that policy.
 func serveExplain(t *testing.T) (path, url string) {
 	t.Helper()
 	const hash = "$argon2id$v=19$m=19456,t=2,p=1$TUmwdKYoly25RRHpGqe0wA$cXHxpbfW2HEob3kXQPqQs3XahwkVpoKcE9uC4GHkM3A"

@@ -17,7 +17,7 @@ func TestHashFitsAPolicy(t *testing.T) {
 	}
 	hash := strings.TrimSpace(out)
 	if ok, err := argon2id.ComparePasswordAndHash("secret", hash); err != nil || !ok {
-		t.Errorf("ComparePasswordAndHash with the right password = %v, %v; want true", ok, err)
+		t.Errorf("checking the correct password returned %v, %v; want true", ok, err)
 	}
 	if ok, _ := argon2id.ComparePasswordAndHash("secret\n", hash); ok {
 		t.Error("the hash includes the line break after the password, want the line break removed")

@@ -14,10 +14,12 @@ import (
 func TestPolicyApply(t *testing.T) {
 	for _, tt := range []struct {
 		flags, answer, diff string
-		status              int    // HTTP status of the response to the apply request; 0 if no such request is expected
-		nodeB               string // state of the new policy on node b
-		exit                int
-		want                string
+		// status is the HTTP status for the apply request. Zero means that smppctl must not
+		// send that request.
+		status int
+		nodeB  string // state of the new policy on node b
+		exit   int
+		want   string
 	}{
 		{"", "yes\r\n", "+x\n", 200, "in force", 0, "+x\nsmppctl: warning: w\nApply to all nodes? (yes) version 15 is in force on a, b\n"},
 		{"", "no\n", "+x\n", 0, "", 1, "nothing was applied"},

@@ -22,7 +22,7 @@ func sendTimes(t *testing.T, s schedule) []time.Duration {
 				t.Fatalf("message %d is sent twice", n)
 			}
 			if at < last {
-				t.Fatalf("bind %d: send time of message %d = %v, want at least %v (the previous message)", bindIndex, n, at, last)
+				t.Fatalf("bind %d sends message %d at %v, earlier than its previous message at %v", bindIndex, n, at, last)
 			}
 			times[n], last = at, at
 		}
@@ -50,14 +50,14 @@ func TestScheduleIsEven(t *testing.T) {
 				for n, at := range times {
 					exact := time.Duration(float64(n) / float64(rate) * 1e9)
 					if at%timeSlice != 0 || at > exact+1 || exact-at > timeSlice {
-						t.Fatalf("send time of message %d = %v, want %v rounded down to a millisecond", n, at, exact)
+						t.Fatalf("message %d is sent at %v, want %v rounded down to a millisecond", n, at, exact)
 					}
 					perSlice[at/timeSlice]++
 				}
 				least := rate / int64(time.Second/timeSlice)
 				for k, n := range perSlice {
 					if n < least || n > least+1 {
-						t.Fatalf("messages in millisecond %d = %d, want %d or %d", k, n, least, least+1)
+						t.Fatalf("millisecond %d has %d messages, want %d or %d", k, n, least, least+1)
 					}
 				}
 			})
@@ -70,12 +70,12 @@ func TestScheduleSharesSlicesOut(t *testing.T) {
 	for bindIndex := range s.binds {
 		at, _ := s.at(s.first(bindIndex), 0)
 		if want := time.Duration(bindIndex) * timeSlice; at != want {
-			t.Errorf("first send time of bind %d = %v, want %v", bindIndex, at, want)
+			t.Errorf("bind %d starts sending at %v, want %v", bindIndex, at, want)
 		}
 	}
 	slow := schedule{rate: 100, duration: time.Second, binds: 3}
 	if got := slow.next(slow.first(2)); got != 5 {
-		t.Errorf("at a low rate: second message of bind 2 = %d, want 5", got)
+		t.Errorf("at a low rate, the second message of bind 2 has number %d, want 5", got)
 	}
 }
 
@@ -91,8 +91,7 @@ func TestScheduleEnds(t *testing.T) {
 		{"above the message limit", schedule{messages: 10}, 10, 0, false},
 		{"before the end", schedule{duration: time.Second}, 1 << 40, time.Second - 1, true},
 		{"at the end", schedule{duration: time.Second}, 0, time.Second, false},
-		// If a message is scheduled before the end of the load test, it is sent even when
-		// smppload is running very late.
+		// Even when smppload runs very late, it sends every scheduled message.
 		{"last scheduled message, sent late", schedule{rate: 10, duration: time.Second}, 9, time.Hour, true},
 		{"after the last scheduled message", schedule{rate: 10, duration: time.Second}, 10, 0, false},
 		{"message limit reached before the end", schedule{rate: 10, duration: time.Second, messages: 5}, 5, 0, false},

@@ -21,7 +21,8 @@ func serverFiles(t testing.TB, a *certs.Authority, name string) certs.ServerFile
 	return certs.ServerFiles{Cert: f.Cert, Key: f.Key, ClientCA: f.CA}
 }
 
-// client returns a configuration that trusts the CA and has a certificate from it.
+// client returns a TLS client configuration. The given CA is both its trusted root and the
+// issuer of its certificate.
 func client(t testing.TB, a *certs.Authority) *tls.Config {
 	t.Helper()
 	p := issue(t, a, "bank", 0, hour)
@@ -43,7 +44,8 @@ func wantReload(t testing.TB, c interface{ Reload() (bool, error) }, wantChanged
 	}
 }
 
-// New handshakes use the latest valid files. Open connections are not affected.
+// After Reload, new handshakes use the latest valid certificate files. Existing connections are
+// not affected.
 func TestCertificatesFollowTheirFiles(t *testing.T) {
 	ours, next := newAuthority(t), newAuthority(t)
 	files := serverFiles(t, ours, "centre")
@@ -92,8 +94,8 @@ func TestCertificatesFollowTheirFiles(t *testing.T) {
 	wantReload(t, s, false, "no such file")
 }
 
-// Run polls the files and reloads them after a change. While they stay invalid, it logs the
-// error only once.
+// Run polls the certificate files and reloads them after a change. If the new files are
+// invalid, Run logs the error once rather than at every poll.
 func TestFilesAreLookedAt(t *testing.T) {
 	ours := newAuthority(t)
 	files := serverFiles(t, ours, "centre")

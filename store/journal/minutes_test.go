@@ -12,9 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// A journal file has a table "minutes" with precomputed counts, unless the file has the older
-// format 1. Counts by minute must be exact in both formats. The test uses random acceptance
-// times, so a higher message number does not imply a later time.
+// Current journal files have a table "minutes" with precomputed message counts. Files in the
+// older format 1 lack this table. The counts per minute must be exact in both formats. The
+// test's messages have random times, so their numbers are not in time order.
 func TestMinutesAreExactInBothFileFormats(t *testing.T) {
 	r, random := newSearchRig(t, t.TempDir()), rand.New(rand.NewPCG(3, 4))
 	randomTime := func() time.Time { return searchDay.Start().Add(time.Duration(random.IntN(60)-30) * 10 * time.Second) }
@@ -60,6 +60,6 @@ func TestMinutesAreExactInBothFileFormats(t *testing.T) {
 	compare("converted files")
 	execute("DELETE FROM messages")
 	if got := r.count(Filter{}, "minute").Total.Accepted; got != 200 {
-		t.Errorf("count after emptying the messages table = %d, want 200 from the minutes table", got)
+		t.Errorf("counted %d messages after emptying the messages table, want 200 from the minutes table", got)
 	}
 }

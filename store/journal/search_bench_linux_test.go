@@ -26,8 +26,8 @@ func searchPhone(n int) string {
 	return fmt.Sprint(13_000_000_000 + int64(n%(*searchMessages/5))*2_654_435_761%7_000_000_000)
 }
 
-// fillForSearch imports the benchmark's messages. There are 200 templates, and each account
-// uses four. Four percent of the messages fail.
+// fillForSearch writes the benchmark's messages to the journal. Each account uses four of the
+// 200 templates. Four percent of the messages fail.
 func fillForSearch(r *searchRig, since time.Time) {
 	random, span := rand.New(rand.NewPCG(1, 2)), int64(*searchDays)*dayMillis
 	for n := range *searchMessages {
@@ -86,8 +86,8 @@ func (r *searchRig) measure(b *testing.B, name string, query func() (int, error)
 	}
 }
 
-// BenchmarkSearch measures queries. The cases named "all_days" cover all days, and the other
-// cases cover at most one day.
+// BenchmarkSearch measures journal queries. Cases with "all_days" in the name search the whole
+// journal. The others search at most one day.
 func BenchmarkSearch(b *testing.B) {
 	r := newSearchRig(b, cmp.Or(*searchDir, b.TempDir()))
 	first, today := (searchDay - Day(*searchDays)).End(), searchDay.Start()

@@ -42,7 +42,7 @@ type browser struct {
 	chinese bool
 }
 
-// inBothLanguages runs task once in English with the light theme, and once in Chinese with the
+// inBothLanguages runs task twice: in English with the light theme, and in Chinese with the
 // dark theme.
 func inBothLanguages(t *testing.T, task func(*testing.T, *browser)) {
 	t.Parallel()
@@ -65,8 +65,8 @@ func startBrowser(t *testing.T, language string) *browser {
 	messages := chromedp.Console(tab)
 	watching.Go(func() {
 		for m, err := range messages {
-			// Ignore errors after the end of the test. The nodes stop then, so the page's
-			// requests fail.
+			// Ignore errors once the test has ended. The smppbridge nodes are then stopping, so
+			// the page's requests fail.
 			if err == nil && t.Context().Err() == nil && (m.Type == chromedp.ConsoleError || m.IsException()) {
 				t.Errorf("browser %v (%s)", m, m.URL)
 			}
@@ -135,9 +135,8 @@ func (b *browser) find(selector, text string) error {
 	return fmt.Errorf("no element %q contains %q on %s", selector, text, strings.Join(strings.Fields(page), " "))
 }
 
-// focus moves the keyboard focus to an element. The console refreshes parts of a page
-// automatically, but never replaces the focused element. So the next key press always reaches
-// it.
+// focus moves the keyboard focus to an element. The console's automatic refresh never replaces
+// the focused element, so the next key press cannot get lost.
 func (b *browser) focus(selector, text string) {
 	b.t.Helper()
 	b.see(selector, text)

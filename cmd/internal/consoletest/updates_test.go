@@ -6,9 +6,9 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// In a trial, a policy change first applies to only one account. During a trial, the policy
-// page refreshes itself on a timer. To avoid waiting, the test calls the page's JavaScript
-// function update directly.
+// The test starts a trial, which applies a policy change to only one ESME account at first.
+// During a trial, the policy page refreshes itself on a timer. The test skips the wait by
+// calling update() in the page's JavaScript.
 func TestUpdatesKeepAnOpenPanelAndShowTheirAge(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {
 		n := startNode(t, t.TempDir())

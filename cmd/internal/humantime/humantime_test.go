@@ -6,7 +6,8 @@ import (
 )
 
 func TestParse(t *testing.T) {
-	now := time.Date(2026, 1, 4, 18, 0, 0, 0, time.UTC) // Parse uses China time, in which this is 02:00 on 5 January.
+	// Parse works in China time (UTC+8). There, "now" is 02:00 on 5 January.
+	now := time.Date(2026, 1, 4, 18, 0, 0, 0, time.UTC)
 	for text, want := range map[string]string{
 		"":                          "0001-01-01 00:00:00",
 		"now":                       "2026-01-04 18:00:00",

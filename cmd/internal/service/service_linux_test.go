@@ -23,9 +23,9 @@ func TestPortsAreClosedWhileACommitHangs(t *testing.T) {
 	free := must(net.Listen("tcp", "127.0.0.1:0"))
 	addr := free.Addr().String()
 	free.Close()
-	// systemd keeps a copy of each listening socket that is passed to it. The test imitates
-	// this by reading the notifications only at the end, because the kernel keeps a socket open
-	// while it is attached to an unread message.
+	// The notifications pass listening sockets to systemd, which keeps them open. To imitate
+	// this, the test leaves the notifications unread until the end. The kernel keeps the
+	// sockets in an unread notification open.
 	systemd := must(net.ListenPacket("unixgram", "@smppbridge-test-"+addr))
 	defer systemd.Close()
 	notifier := Notifier{Socket: systemd.LocalAddr().String(), Log: slog.New(slog.DiscardHandler)}

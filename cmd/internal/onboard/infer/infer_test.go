@@ -112,7 +112,7 @@ func TestSampleIsBoundedAndEven(t *testing.T) {
 		}
 		n, late := len(c.sample), frequencies(c.sample)["1"+strings.Repeat("x", tt.size)]
 		if n > maxSampleTexts || n*tt.size > maxSampleBytes || late < n*45/100 || late > n*55/100 {
-			t.Errorf("%+v: sample size = %d, with %d texts from the second half of the input; want a size within the limits and about 50%% from each half", tt, n, late)
+			t.Errorf("%+v: the sample has %d texts, and %d come from the second half of the input; want a size within the limits and about 50%% from each half", tt, n, late)
 		}
 	}
 }

@@ -97,7 +97,8 @@ func TestCaptureRoundTrip(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 0))
 			texts := randomTexts(uint64(seed), 300, "\n")
-			data, seq := submissions(r, texts), -r.Uint32N(20000) // seq starts just below 2^32, so that it wraps around.
+			// The TCP sequence number starts just below 2^32, so that it wraps around.
+			data, seq := submissions(r, texts), -r.Uint32N(20000)
 			segments := []segment{{seq: seq - 1}}
 			if seed >= 16 { // The capture starts inside a PDU.
 				segments, data = nil, append(submit(8, ucs2(code))[1+r.IntN(50):], data...)
