@@ -12,10 +12,11 @@ import (
 	"smppbridge/store"
 )
 
-// randomAPI is a fake API with random latency, answers and report times.
+// randomAPI is a fake SMS API. Its latency, its answers and the timing of its delivery reports
+// are random.
 type randomAPI struct {
 	r       *rig
-	retries bool // whether calls can end in OutcomeRetry
+	retries bool // allows API calls to return OutcomeRetry
 	mu      sync.Mutex
 	*rand.Rand
 }
@@ -27,8 +28,11 @@ func (f *randomAPI) roll(n int) int {
 }
 
 func (f *randomAPI) send(c provider.Call) provider.Answer {
-	time.Sleep(time.Duration(f.roll(7000)) * time.Millisecond) // can exceed the 5 s for which a submit_sm_resp waits (ack_within)
-	if f.roll(3) == 0 {                                        // send the delivery report before the call returns
+	// A submit_sm_resp waits at most 5 s for the API (setting ack_within). This delay is
+	// sometimes longer.
+	time.Sleep(time.Duration(f.roll(7000)) * time.Millisecond)
+	// In one third of the API calls, a delivery report arrives before the call returns.
+	if f.roll(3) == 0 {
 		f.report(c.OutID)
 	}
 	switch f.roll(4) {
@@ -58,19 +62,19 @@ func (f *randomAPI) report(outID string) {
 	}
 }
 
-// TestAckOrReceipt uses an account whose submit_sm_resp waits for the SMS API, and an API that
-// behaves randomly. Each submit must get exactly one response. A receipt must follow each
-// ESME_ROK, but never an error. The test runs with and without skew between the node's clock
-// and the store's clock.
+// In TestAckOrReceipt, each submit_sm_resp waits for an SMS API that behaves randomly. Each
+// submit must get exactly one response. A receipt must follow each ESME_ROK. No receipt may
+// follow an error response. The test runs with and without skew between the node's clock and
+// the store's clock.
 func TestAckOrReceipt(t *testing.T) {
 	for _, ahead := range []time.Duration{-1200 * time.Millisecond, 0, 1200 * time.Millisecond} {
 		t.Run(fmt.Sprint("ahead ", ahead), func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
 				seed := rand.Uint64()
 				t.Logf("seed %d", seed)
-				// If the node's clock is ahead, the node would start retries before the store
-				// considers them due. So that case runs without retries. Production does not
-				// have this problem, because the store takes its time from the leader's clock.
+				// Retries are disabled when the node's clock is ahead. The node would otherwise
+				// start a retry before the store considers it due. In production this cannot
+				// happen, because the store uses the leader's clock.
 				r.api.send = (&randomAPI{r: r, retries: ahead <= 0, Rand: rand.New(rand.NewPCG(seed, 0))}).send
 				r.api.find = func(string) (provider.Found, error) {
 					return provider.Found{Known: true, Final: true, Ending: store.EndUnknown, Err: "099"}, nil
@@ -128,7 +132,7 @@ func ackOrReceipt(t *testing.T, e *esme, n int) {
 		}
 	}
 	if len(answered)+refused != n || refused == 0 || refused == n {
-		t.Errorf("ESME_ROK responses = %d, error responses = %d; want a total of %d and at least 1 of each", len(answered), refused, n)
+		t.Errorf("got %d ESME_ROK responses and %d error responses, want a total of %d and at least 1 of each", len(answered), refused, n)
 	}
 	for id := range answered {
 		if receipts[id] != 1 {
@@ -136,6 +140,6 @@ func ackOrReceipt(t *testing.T, e *esme, n int) {
 		}
 	}
 	if len(receipts) != len(answered) {
-		t.Errorf("messages with a receipt = %d, want %d", len(receipts), len(answered))
+		t.Errorf("%d messages got a receipt, want %d", len(receipts), len(answered))
 	}
 }

@@ -12,9 +12,9 @@ import (
 )
 
 // TestLeapDoublesNothing moves the clock forward by ten minutes during an API call. The call
-// then seems to have timed out long ago, so the bridge asks the API whether the message was
-// sent. The API does not list it yet. The bridge must neither resend the message nor give it
-// the final state UNKNOWN.
+// then seems to have timed out, so the bridge asks the provider whether the message was sent.
+// The provider does not list the message yet. The bridge must neither resend the message nor
+// mark it as UNKNOWN.
 func TestLeapDoublesNothing(t *testing.T) {
 	for name, account := range map[string]string{"resent": "any", "given up": "otp"} {
 		t.Run(name, func(t *testing.T) {
@@ -44,9 +44,9 @@ func TestLeapDoublesNothing(t *testing.T) {
 	}
 }
 
-// TestLeapOfTheLeaderBefore moves the leader's clock forward, so that a recent API call with an
-// unknown outcome seems old enough for a resend. Then another node becomes the leader. It must
-// not resend the message.
+// In TestLeapOfTheLeaderBefore, an API call has an unknown outcome. The leader's clock then
+// jumps forward, so the waiting time before a resend seems to be over. Next, another node
+// becomes the leader. The new leader must not resend the message.
 func TestLeapOfTheLeaderBefore(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var sent []provider.Call
@@ -57,7 +57,8 @@ func TestLeapOfTheLeaderBefore(t *testing.T) {
 		f.at(2).bind("any", smpp.Transmitter).accepted("hello")
 		pass(time.Second)
 		f.at(1).node.Ahead.Add(int64(10 * time.Minute))
-		f.at(3).bind("any", smpp.Transmitter).accepted("hello") // this commit carries the wrong time into the store's clock
+		// Committing a second message advances the store's clock to the leader's wrong time.
+		f.at(3).bind("any", smpp.Transmitter).accepted("hello")
 		pass(time.Second)
 		f.at(1).node.Ahead.Store(0)
 		f.lead(f.at(2))
@@ -69,8 +70,8 @@ func TestLeapOfTheLeaderBefore(t *testing.T) {
 }
 
 // TestLeapEndsNothing moves the leader's clock forward while the store's clock stays correct.
-// The leader then considers a waiting message expired and proposes a Close command. The store
-// must keep the message, and the leader must not repeat the command in a busy loop.
+// The leader then tries to expire a waiting message with the command store.Close. The store
+// must not expire the message. The leader must not repeat the command in a busy loop.
 func TestLeapEndsNothing(t *testing.T) {
 	var leap atomic.Int64
 	inRig(t, func(t *testing.T, r *rig) {

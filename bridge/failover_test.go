@@ -12,9 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestAcceptOverALeaderChange kills the leader while a submit is being committed. The commit is
-// retried as soon as there is a new leader, and the message is stored exactly once. An ESME on
-// another node sees only a delay.
+// TestAcceptOverALeaderChange kills the leader while a follower is committing a submit. The
+// follower must retry as soon as there is a new leader. The message must be stored exactly
+// once. The ESME notices only a delay.
 func TestAcceptOverALeaderChange(t *testing.T) {
 	for name, what := range map[string]fate{"leader dies before the commit": lost, "leader dies after the commit": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -43,8 +43,8 @@ func TestAcceptOverALeaderChange(t *testing.T) {
 	}
 }
 
-// TestUnknownIsRepeatedAtOnce checks that a Raft proposal whose result was lost is retried
-// without a backoff.
+// In TestUnknownIsRepeatedAtOnce, the result of a Raft proposal is lost. The node must retry
+// the proposal without a backoff.
 func TestUnknownIsRepeatedAtOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.node.Decide(first[*store.Accept](hidden, 1))
@@ -57,10 +57,10 @@ func TestUnknownIsRepeatedAtOnce(t *testing.T) {
 	})
 }
 
-// In TestUnknownThenFull, the node never learns whether its first attempt to commit a submit
-// succeeded. The retries fail with ErrFull (the cluster is overloaded). The message could
-// already be stored, so it must not be refused. Either a later retry succeeds, or the session
-// is closed without a response.
+// In TestUnknownThenFull, the first attempt to commit a submit has an unknown outcome. The
+// retries fail with ErrFull (the cluster is overloaded). The message could already be stored,
+// so the node must not refuse the submit. If no retry succeeds, the node must close the session
+// without a response.
 func TestUnknownThenFull(t *testing.T) {
 	then := func(first fate, full int32) func(store.Command) fate {
 		var tries atomic.Int32
@@ -78,7 +78,9 @@ func TestUnknownThenFull(t *testing.T) {
 		}
 	}
 	inRig(t, func(t *testing.T, r *rig) {
-		r.node.Decide(then(hidden, 60)) // 60 failures last longer than the node would normally wait before refusing a submit.
+		// Let 60 retries fail. Normally, the node would refuse a submit before that many
+		// retries.
+		r.node.Decide(then(hidden, 60))
 		e := r.bind("any", smpp.Transmitter)
 		if n := e.accepted("hello"); n != 1 || r.stored() != 1 {
 			t.Errorf("message number = %d, stored messages = %d; want 1 and 1", n, r.stored())
@@ -92,9 +94,9 @@ func TestUnknownThenFull(t *testing.T) {
 	})
 }
 
-// A freezer wraps a node's cluster to simulate a process that freezes just before an API call.
-// It commits the node's first Begin command, which announces that call, and then blocks instead
-// of returning the result.
+// A freezer simulates a process that freezes just before an API call. A node announces each API
+// call with the command store.Begin. The freezer commits the first such command, and then
+// blocks before returning the result.
 type freezer struct {
 	state.Cluster
 	frozen atomic.Bool
@@ -116,7 +118,7 @@ func TestFrozenLeaderDoesNotCall(t *testing.T) {
 	z := &freezer{}
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var calls, late atomic.Int32
-		f.api.send = func(c provider.Call) provider.Answer { // Like a real Sender, this fake does not start a call after its deadline, c.Before.
+		f.api.send = func(c provider.Call) provider.Answer { // Like a real Sender, this fake starts no API call after the deadline c.Before.
 			if !time.Now().Before(c.Before) {
 				late.Add(1)
 				return provider.Answer{Kind: store.OutcomeRetry}
@@ -149,9 +151,8 @@ func TestFrozenLeaderDoesNotCall(t *testing.T) {
 	})
 }
 
-// TestCallsOutliveTheReign checks that a running API call is not cancelled when its node loses
-// leadership. That node still commits the outcome, so the next leader does not resend the
-// message.
+// In TestCallsOutliveTheReign, a node loses leadership during an API call. The node must finish
+// the call and commit the outcome. The next leader then does not resend the message.
 func TestCallsOutliveTheReign(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		answered, answer := f.at(1).gate()
@@ -166,7 +167,9 @@ func TestCallsOutliveTheReign(t *testing.T) {
 		answer() // the API answers while there is no leader
 		pass(500 * time.Millisecond)
 		f.lead(f.at(2))
-		pass(3 * time.Second) // the new leader does not query the API this early, so the outcome must come from node 1
+		// After 3 s, the new leader has not yet queried the API. So only node 1 can have stored
+		// the outcome.
+		pass(3 * time.Second)
 		if st := f.at(3).status(n); st.State != store.StateSent {
 			t.Errorf("message state = %v, want sent", st.State)
 		}
@@ -174,7 +177,7 @@ func TestCallsOutliveTheReign(t *testing.T) {
 		m := f.at(2).bind("any", smpp.Transmitter).accepted("hello")
 		pass(3 * time.Second)
 		if st := f.at(1).status(m); st.State != store.StateSent {
-			t.Errorf("state of a message from the next term = %v, want sent", st.State)
+			t.Errorf("after node 1 became the leader again: message state = %v, want sent", st.State)
 		}
 		if got := len(f.api.called()); got != 2 {
 			t.Errorf("API calls = %d, want 2", got)
@@ -183,8 +186,8 @@ func TestCallsOutliveTheReign(t *testing.T) {
 }
 
 // TestFrozenNodeDoesNotAnswer freezes a node while it commits a submit. After a long freeze,
-// another node could already have delivered the receipt. A response must never follow its
-// receipt, so the node must close the session without responding.
+// another node could already have delivered the receipt. The submit_sm_resp must never arrive
+// after the receipt. So the frozen node must close the session without responding.
 func TestFrozenNodeDoesNotAnswer(t *testing.T) {
 	inFleet(t, 2, func(t *testing.T, f *fleet) {
 		frozen := state.AcceptTimeout / 2

@@ -39,12 +39,11 @@ func (a *lostAPI) Sent(_ context.Context, route, _ string, _, _ time.Time) ([]pr
 	return a.sent(a.asked.Add(1))
 }
 
-// TestHeldIsSentOnce recovers a cluster that has lost most of its nodes. A message that is
-// still waiting in the recovered state could already have been sent by a lost node.
-//
-// The bridge therefore queries the API. If the API lists a matching OutID, template and text,
-// the message is not sent again. Otherwise the bridge waits, because the list can lag, and then
-// sends the message at most once. It never sends the message while the queries fail.
+// TestHeldIsSentOnce recovers a cluster that has lost most of its nodes. The recovered store
+// shows a message as waiting, but a lost node may already have sent it. So the bridge asks the
+// API for its list of sent SMS. If an entry matches in OutID, template and text, the bridge
+// does not send the message. Otherwise the bridge waits, because the list can lag. It then
+// sends the message at most once. While the queries fail, it sends nothing.
 func TestHeldIsSentOnce(t *testing.T) {
 	delivered := provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000", DoneAt: time.Unix(946684900, 0)}
 	row := func(outID, template, content string, f provider.Found) func(int32) ([]provider.SentSMS, error) {
@@ -58,8 +57,8 @@ func TestHeldIsSentOnce(t *testing.T) {
 		account string
 		text    string
 		sent    func(asked int32) ([]provider.SentSMS, error)
-		soon    int // expected number of calls 4 minutes after the recovery
-		calls   int // expected number of calls 20 minutes after the recovery
+		soon    int // expected API calls within 4 minutes of the recovery
+		calls   int // expected API calls within 20 minutes of the recovery
 		want    store.State
 		ending  store.Ending
 	}{
@@ -118,14 +117,15 @@ func (r *rig) recover() {
 	}
 }
 
-// TestHeldWithAnAttempt covers messages whose API call was recorded before the recovery. If the
-// API accepted the message, it is never resent. If the call's outcome is unknown, the message
-// is resent only if the API does not list the call.
+// In TestHeldWithAnAttempt, the store has recorded a message's API call before the recovery. If
+// the API accepted the message, the bridge never resends it. If the outcome is unknown, the
+// bridge looks for the call in the API's list. It resends the message only if the call is
+// missing there.
 func TestHeldWithAnAttempt(t *testing.T) {
 	tests := []struct {
 		name   string
 		answer provider.Answer
-		shown  bool // true if the API lists the call of the stored attempt
+		shown  bool // whether the API lists the recorded call
 		calls  int
 		want   store.State
 	}{
@@ -154,7 +154,9 @@ func TestHeldWithAnAttempt(t *testing.T) {
 					t.Errorf("API calls = %d, want %d", got, tt.calls)
 				}
 				st := r.status(n)
-				if asks := tt.name == "uncertain, shown"; st.State != tt.want || st.Held != asks { // only this case stays Held, because the node still polls for the final state
+				// Status.Held must stay set only in the test case "uncertain, shown". There,
+				// the node still polls the API for the final state.
+				if asks := tt.name == "uncertain, shown"; st.State != tt.want || st.Held != asks {
 					t.Errorf("unexpected status %+v, want state %v", st, tt.want)
 				}
 				a, err := r.state.Store.AttemptByOutID(r.api.called()[0].OutID)
@@ -173,9 +175,9 @@ func TestHeldWithAnAttempt(t *testing.T) {
 	}
 }
 
-// TestHeldOnUnaskedRoute recovers a cluster in which one route does not support queries. If a
-// waiting message can use that route, the bridge cannot find out whether a lost node has
-// already sent it. So the message gets the final state "unknown" and is not sent. Other
+// TestHeldOnUnaskedRoute recovers a cluster in which one route does not support queries. The
+// bridge cannot find out whether a lost node has sent anything through that route. So if a
+// waiting message may use that route, the message is not sent and ends as "unknown". Other
 // messages are not affected.
 func TestHeldOnUnaskedRoute(t *testing.T) {
 	for _, tt := range []struct {
@@ -192,7 +194,7 @@ func TestHeldOnUnaskedRoute(t *testing.T) {
 				r.node.Decide(nil)
 				r.jump(24, 10*time.Second)
 				if st := r.status(n); st.State != store.StateUncertain {
-					t.Errorf("message state four minutes after the recovery = %v, want uncertain", st.State)
+					t.Errorf("four minutes after the recovery: state = %v, want uncertain", st.State)
 				}
 				r.jump(32, 30*time.Second)
 				if st, calls := r.status(n), len(r.api.called()); st.State != tt.want || calls != tt.calls ||

@@ -10,7 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestQPSHolds checks that a route with a backlog stays within its qps.
+// TestQPSHolds checks that a route keeps to its limit of API calls per second (qps), despite a
+// backlog.
 func TestQPSHolds(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("slow", smpp.Transmitter) // qps = 2, burst = 1
@@ -27,17 +28,17 @@ func TestQPSHolds(t *testing.T) {
 }
 
 // TestPhoneWindowEdges checks the rate limits per phone number. Alibaba Cloud counts one-time
-// codes per calendar minute, per calendar hour, and in any 24 hours. Its clock can differ from
-// the bridge's clock. So a call within one second of the boundary between two periods must
-// count in both periods.
+// codes per calendar minute, per calendar hour, and in any 24 hours. Alibaba Cloud's clock can
+// differ from the bridge's clock. So if an API call is within one second of a period boundary,
+// the bridge counts it in both periods.
 func TestPhoneWindowEdges(t *testing.T) {
 	const text = "您的验证码是4711。"
 	tests := []struct {
 		name   string
-		at     time.Duration   // time of the first code, measured from the start of an hour
-		limits string          // the class's phone_limits
-		gaps   []time.Duration // intervals between the codes
-		sent   int             // expected total of sent codes, checked right after the last submit
+		at     time.Duration   // time of the first submit, as an offset within the hour
+		limits string          // value of the policy setting phone_limits
+		gaps   []time.Duration // intervals between the submits
+		sent   int             // expected API calls right after the last submit
 	}{
 		{"one minute", 10 * time.Second, "{per: minute, limit: 1}", []time.Duration{40 * time.Second}, 1},
 		{"next minute", 10 * time.Second, "{per: minute, limit: 1}", []time.Duration{55 * time.Second}, 2},
@@ -72,8 +73,8 @@ func TestPhoneWindowEdges(t *testing.T) {
 	}
 }
 
-// TestBindLimit checks that a bind over the account's limit is refused, and that an ended
-// session frees its slot.
+// TestBindLimit checks that the node refuses a bind beyond the account's limit. After a session
+// ends, the account can bind again.
 func TestBindLimit(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		a, b := r.bind("single", smpp.Transceiver), r.bind("single", smpp.Transmitter)
@@ -125,7 +126,9 @@ func TestBindIsRefused(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
-				r.bind("any", smpp.Transmitter) // Cache the correct password first. The cache must not let a wrong one pass.
+				// This bind puts the correct password into the node's cache. Wrong passwords
+				// must still be refused afterwards.
+				r.bind("any", smpp.Transmitter)
 				if st := r.dial().Bind(smpp.Transceiver, tt.account, tt.password); st != tt.want {
 					t.Errorf("response status = %v, want %v", st, tt.want)
 				}
@@ -153,10 +156,13 @@ func TestSessionWindow(t *testing.T) {
 			e.submit(fmt.Sprintf("hello %d", i))
 		}
 		e.Send(&smpp.EnquireLink{})
-		e.Expect(smpp.EnquireLinkRespID) // the window is not exceeded, so the session is still read
+		// The window is full but not exceeded, so the node still reads and responds.
+		e.Expect(smpp.EnquireLinkRespID)
 		e.submit("hello 4")
 		sent := make(chan struct{})
-		go func() { // the pipe has no buffer, so Send blocks until the server reads
+		// Send needs a goroutine, because it blocks until the node reads from the unbuffered
+		// connection.
+		go func() {
 			defer close(sent)
 			e.Send(&smpp.EnquireLink{})
 		}()

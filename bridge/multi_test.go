@@ -69,8 +69,8 @@ func failures(resp *smpp.SubmitMultiResp) string {
 	return strings.Join(list, ", ")
 }
 
-// TestSubmitMulti checks that each destination becomes a separate message. Each receipt has the
-// shared message_id and its own phone number.
+// TestSubmitMulti checks that each destination becomes a separate message with its own receipt.
+// All receipts have the same message_id, but different phone numbers.
 func TestSubmitMulti(t *testing.T) {
 	inMultiRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transceiver)
@@ -156,8 +156,8 @@ func TestSubmitMultiFails(t *testing.T) {
 	}
 }
 
-// TestSubmitMultiAllOverLimit checks that the status is ESME_RTHROTTLED if all valid
-// destinations exceed the account's limit.
+// In TestSubmitMultiAllOverLimit, the account has used up its daily quota. A further
+// submit_multi must get ESME_RTHROTTLED, even if one destination is invalid.
 func TestSubmitMultiAllOverLimit(t *testing.T) {
 	inMultiRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("few", smpp.Transmitter)
@@ -210,8 +210,8 @@ func TestSubmitMultiIsOneAccept(t *testing.T) {
 	}, func(c *Config) { c.Paused = true })
 }
 
-// TestSubmitMultiUnderAChangedPolicy checks that all destinations are checked again if the
-// policy changes before the commit.
+// TestSubmitMultiUnderAChangedPolicy changes the policy just before a submit_multi is
+// committed. The bridge must check all destinations again, against the new policy.
 func TestSubmitMultiUnderAChangedPolicy(t *testing.T) {
 	inMultiRig(t, func(t *testing.T, r *rig) {
 		r.node.Decide(firstly(func() { r.putPolicy(strings.Replace(multiPolicy, "daily_quota: 3", "daily_quota: 1", 1)) }))
@@ -235,9 +235,9 @@ func firstly(f func()) func(store.Command) fate {
 	}
 }
 
-// TestSubmitMultiUnsettled makes the commit of a submit_multi return an error. If the messages
-// may have been stored anyway, the session is closed without a response. If they were certainly
-// not stored, the ESME gets an error response.
+// TestSubmitMultiUnsettled makes the commit of a submit_multi return an error. If the outcome
+// of the commit is unknown, the bridge closes the session without a response. If the messages
+// were certainly not stored, the ESME gets an error response.
 func TestSubmitMultiUnsettled(t *testing.T) {
 	for name, what := range map[string]fate{"unknown": hidden, "never proposed": refused, "no room": noRoom} {
 		t.Run(name, func(t *testing.T) {
@@ -272,7 +272,7 @@ func TestSubmitMultiRepeated(t *testing.T) {
 			t.Errorf("request with one new destination: status = %v, message_id = %s, refused destinations = %s; want ESME_ROK, 0000000003 and none", st, more.MessageID, failures(more))
 		}
 		if n := e.accepted("hello", func(m *smpp.SubmitSM) { m.DestinationAddr = "13800138002" }); n.String() != first.MessageID {
-			t.Errorf("message_id of a duplicate submit_sm = %s, want %s", n, first.MessageID)
+			t.Errorf("a duplicate submit_sm got message_id %s, want %s", n, first.MessageID)
 		}
 		if got := r.stored(); got != 3 {
 			t.Errorf("%d messages in the store, want 3", got)
@@ -281,8 +281,8 @@ func TestSubmitMultiRepeated(t *testing.T) {
 }
 
 // With the account setting "ack: submitted", the response to a submit_sm waits for the
-// provider's answer. A submit_multi must ignore this setting and get its response as soon as it
-// is stored.
+// provider's answer. This setting must not apply to submit_multi. The bridge must respond as
+// soon as the messages are stored.
 func TestSubmitMultiIsNotAnsweredLate(t *testing.T) {
 	inMultiRig(t, func(t *testing.T, r *rig) {
 		answer, give := r.gate()

@@ -31,8 +31,8 @@ func (e *esme) query(n store.Number) smpp.MessageState {
 	return resp.(*smpp.QuerySMResp).MessageState
 }
 
-// The helper "refuses" sends a request and checks that the response has the status want.
-// Despite its name, it is also used to expect ESME_ROK.
+// The helper "refuses" sends a request and checks the status of the response. Despite the name,
+// the expected status can also be ESME_ROK.
 func (e *esme) refuses(what string, p smpp.PDU, want smpp.Status) {
 	e.r.t.Helper()
 	if st, _ := e.ask(p); st != want {
@@ -40,7 +40,7 @@ func (e *esme) refuses(what string, p smpp.PDU, want smpp.Status) {
 	}
 }
 
-// inAnHour schedules a message for an hour from now, so that it waits.
+// inAnHour schedules a message for an hour from now.
 func inAnHour(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" }
 
 func TestQuerySM(t *testing.T) {
@@ -53,7 +53,7 @@ func TestQuerySM(t *testing.T) {
 		sent := e.accepted("two", func(m *smpp.SubmitSM) { m.SourceAddr = "1069" })
 		pass(time.Second)
 		if got := e.query(sent); got != smpp.StateEnroute {
-			t.Errorf("state of a message without a delivery report = %v, want ENROUTE", got)
+			t.Errorf("before the delivery report: state = %v, want ENROUTE", got)
 		}
 		outID := r.api.called()[0].OutID
 		done := r.node.Now()
@@ -92,19 +92,20 @@ func TestCancelSM(t *testing.T) {
 		e.refuses("again", &smpp.CancelSM{MessageID: n.String()}, smpp.StatusOK)
 		r.jump(3, time.Hour)
 		if got := len(r.api.called()); got != 0 {
-			t.Errorf("API calls for a cancelled message = %d, want 0", got)
+			t.Errorf("got %d API calls for a cancelled message, want 0", got)
 		}
 		sent := e.accepted("two")
 		pass(time.Second)
 		e.refuses("sent", &smpp.CancelSM{MessageID: sent.String()}, smpp.StatusCancelFail)
 		if got := r.status(sent).State; got != store.StateSent {
-			t.Errorf("state of a sent message after cancel_sm = %v, want sent", got)
+			t.Errorf("after the failed cancel_sm: state = %v, want sent", got)
 		}
 	})
 }
 
-// TestMessageIDsOutliveTheirShape changes an account's message_id format. Old ids must stay
-// valid, and each message must be found only by the id that its ESME received.
+// TestMessageIDsOutliveTheirShape changes an account's message_id format. The ids of earlier
+// messages must stay valid. An earlier message must not be found under its id in the new
+// format.
 func TestMessageIDsOutliveTheirShape(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
@@ -136,8 +137,8 @@ func TestMessageIDsOutliveTheirShape(t *testing.T) {
 	})
 }
 
-// TestCancelLosesAgainstBegin checks that a cancel_sm fails if sending starts before the
-// cancellation is committed.
+// In TestCancelLosesAgainstBegin, the bridge starts to send a message before the cancellation
+// is committed. The cancel_sm must fail.
 func TestCancelLosesAgainstBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		closed, let := r.gate()
@@ -217,7 +218,7 @@ func TestReplaceSM(t *testing.T) {
 		e.refuses("own message", replace, smpp.StatusOK)
 		r.jump(1, 30*time.Minute)
 		if got := len(r.api.called()); got != 0 {
-			t.Fatalf("API calls before the scheduled time of the replaced message = %d, want 0", got)
+			t.Fatalf("got %d API calls before the scheduled time, want 0", got)
 		}
 		r.jump(1, 31*time.Minute)
 		calls := r.api.called()
@@ -277,8 +278,8 @@ func TestPartIsCancelledWithItsWhole(t *testing.T) {
 	}
 }
 
-// TestOperationsTakeTurns lets one account fill its queue with cancel_sm requests. The node
-// must keep reading from another account's session, and must execute that account's cancel_sm.
+// In TestOperationsTakeTurns, one account sends more cancel_sm requests than the node can
+// queue. The node must still read and execute the cancel_sm of a second account.
 func TestOperationsTakeTurns(t *testing.T) {
 	address := func(i int) string { return fmt.Sprintf("138001%05d", i) }
 	flood := map[string]func(int, store.Number) smpp.PDU{
@@ -326,7 +327,7 @@ func TestOperationsTakeTurns(t *testing.T) {
 				b.Expect(smpp.CancelSMRespID)
 				flooding.Wait()
 				if got := r.status(others); got.Ending != store.EndDeleted {
-					t.Errorf("state of the other account's message = %v, want cancelled", got.State)
+					t.Errorf("the second account's message has state %v, want cancelled", got.State)
 				}
 			})
 		})
@@ -334,8 +335,8 @@ func TestOperationsTakeTurns(t *testing.T) {
 }
 
 // In TestReplaceHappenedBeforeBegin, the cluster commits a replace_sm, but the node gets an
-// error and tries again. Before the second try completes, the message is sent with the new
-// text. So the replace_sm must succeed.
+// error and tries again. Meanwhile, the message is sent with the new text. The replacement has
+// thus taken effect, so the ESME must get ESME_ROK.
 func TestReplaceHappenedBeforeBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		closed, let := r.gate()

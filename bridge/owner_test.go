@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestReceiptsGoOverAllNodes checks that two nodes with receivers share an account's receipts,
-// and deliver each receipt once.
+// In TestReceiptsGoOverAllNodes, an account has receivers on two nodes. Both nodes must deliver
+// some of the account's receipts, and each receipt must arrive once.
 func TestReceiptsGoOverAllNodes(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		for _, n := range []int{2, 3, 3} {
@@ -27,14 +27,15 @@ func TestReceiptsGoOverAllNodes(t *testing.T) {
 	})
 }
 
-// answersAfter returns a receiver behaviour that acknowledges each receipt after a delay.
+// answersAfter returns a callback for a test ESME. The ESME then acknowledges each receipt
+// after the given delay.
 func answersAfter(after time.Duration) func(string) (time.Duration, smpp.Status, bool) {
 	return func(string) (time.Duration, smpp.Status, bool) { return after, smpp.StatusOK, true }
 }
 
-// Each receipt has one owner, the node that must deliver it. When a receiver binds to a second
-// node, that node becomes the owner of some receipts. It must not deliver such a receipt while
-// the first node still waits for the deliver_sm_resp.
+// Each receipt has one owner, the node that must deliver it. Here n1 owns all receipts at
+// first. When a receiver binds to n2, some receipts move to n2. Node n2 must not deliver such a
+// receipt while n1 still waits for the deliver_sm_resp.
 func TestNewBindMovesNothingInFlight(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40
@@ -75,12 +76,13 @@ func TestNewBindMovesNothingInFlight(t *testing.T) {
 	})
 }
 
-// TestNewOwnerWaitsForOneThatLags binds a receiver to node n2 while node n1 is behind in
-// applying the log. So n1 does not see the new bind and keeps delivering all receipts. To avoid
+// TestNewOwnerWaitsForOneThatLags binds a receiver to node n2 while node n1 lags behind the
+// Raft log. So n1 does not see the new bind and keeps delivering all receipts. To avoid
 // duplicates, n2 must wait until n1 has caught up.
 func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
-		slow := l.terminal(f.at(1), "one", answersAfter(300*time.Millisecond)) // The account "one" has a deliver_window of 1, so its receipts arrive one at a time.
+		// The account "one" has a deliver_window of 1, so its receipts arrive one at a time.
+		slow := l.terminal(f.at(1), "one", answersAfter(300*time.Millisecond))
 		_ = slow
 		l.submitted(f.at(3), "one", 20)
 		f.lead(f.at(2))
@@ -103,8 +105,9 @@ func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
 	})
 }
 
-// TestBindGoesBehindItsAnswers lets an ESME unbind before its acknowledgements are committed.
-// The receipts must not be delivered again, on any node.
+// In TestBindGoesBehindItsAnswers, an ESME acknowledges its receipts and unbinds. The
+// acknowledgements are not yet committed at that point. Even so, no node may deliver these
+// receipts again.
 func TestBindGoesBehindItsAnswers(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
@@ -131,9 +134,8 @@ func TestBindGoesBehindItsAnswers(t *testing.T) {
 	})
 }
 
-// TestReceiptsMoveWhenABindGoes checks that receipts move to another node as soon as their
-// owner's bind is removed from the store. This must work even if the previous owner has
-// crashed.
+// In TestReceiptsMoveWhenABindGoes, either the receiver on n2 unbinds or n2 crashes. Node n3
+// must take over n2's receipts as soon as that bind is removed from the store.
 func TestReceiptsMoveWhenABindGoes(t *testing.T) {
 	for name, crash := range map[string]bool{"unbind": false, "crash": true} {
 		t.Run(name, func(t *testing.T) {
@@ -167,12 +169,13 @@ func TestReceiptsMoveWhenABindGoes(t *testing.T) {
 	}
 }
 
-// TestNoDeliveryOutOfTouch checks that a node stops delivering when it has lost contact with
-// the leader. Acknowledged receipts are not repeated after it reconnects.
+// TestNoDeliveryOutOfTouch checks that a node stops delivering receipts when it loses contact
+// with the leader. After reconnecting, the node must not repeat acknowledged receipts.
 func TestNoDeliveryOutOfTouch(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
-		l.terminal(f.at(3), "one", answersAfter(200*time.Millisecond)) // The account "one" has a deliver_window of 1, so its receipts arrive one at a time.
+		// The account "one" has a deliver_window of 1, so its receipts arrive one at a time.
+		l.terminal(f.at(3), "one", answersAfter(200*time.Millisecond))
 		l.submitted(f.at(1), "one", n)
 		f.at(3).cut(refused)
 		pass(reapAfter / 3)
@@ -187,8 +190,8 @@ func TestNoDeliveryOutOfTouch(t *testing.T) {
 	})
 }
 
-// TestNodeThatComesBackCatchesUp disconnects a node and lets another node take over its
-// receipts. After reconnecting, the first node must deliver nothing until it has caught up.
+// TestNodeThatComesBackCatchesUp disconnects n3, and n2 takes over n3's receipts. After
+// reconnecting, n3 must deliver nothing until it has caught up with the Raft log.
 func TestNodeThatComesBackCatchesUp(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40
@@ -201,7 +204,8 @@ func TestNodeThatComesBackCatchesUp(t *testing.T) {
 		l.terminal(f.at(2), "one", takesAll)
 		pass(5 * time.Second)
 		f.mu.Lock()
-		f.at(3).cutOff = false // Reconnect n3. It applies no log entries until the call to release below.
+		// Reconnect n3. It applies no Raft log entries until the test calls release().
+		f.at(3).cutOff = false
 		f.tellLocked()
 		f.mu.Unlock()
 		pass(5 * time.Second)
@@ -229,13 +233,14 @@ func TestNodeThatComesBackCatchesUp(t *testing.T) {
 	})
 }
 
-// reapAfterAnswers is the maximum number of receipts that a node delivers between losing
-// contact with the leader and noticing the loss. The value assumes 200 ms per acknowledgement.
+// A node needs some time to notice that it has lost contact with the leader. reapAfterAnswers
+// is the maximum number of receipts that the node delivers in that time. The value assumes 200
+// ms per acknowledgement.
 const reapAfterAnswers = 7
 
 // In TestUnreachableNodeIsWaitedFor, n2 and n3 can reach the leader but not each other. Node n3
-// takes over some receipts from n2, but cannot ask whether they are in flight. So n3 must hold
-// them back for as long as they could be in flight. It must deliver newer receipts at once.
+// takes over some receipts, but cannot ask whether n2 has already sent them. So n3 must delay
+// these receipts for as long as they could be in flight. Newer receipts must not be delayed.
 func TestUnreachableNodeIsWaitedFor(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
@@ -251,7 +256,7 @@ func TestUnreachableNodeIsWaitedFor(t *testing.T) {
 		pass(time.Second)
 		l.submitted(f.at(1), "any", n)
 		if got := l.at(f.at(3)); got == 0 {
-			t.Errorf("receipts queued after the new bind are delayed")
+			t.Errorf("n3 has delivered no receipts, want it to deliver newer receipts at once")
 		}
 		pass(30 * time.Second)
 		l.once(2 * n)

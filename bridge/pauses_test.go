@@ -16,7 +16,8 @@ import (
 	"smppbridge/store"
 )
 
-// halt sets a pause (a Brake) and waits until it takes effect.
+// halt pauses the sending for an account, template or route, and waits until the pause takes
+// effect. The type Brake represents a pause.
 func (r *rig) halt(kind, name, mode string) {
 	r.t.Helper()
 	if err := r.SetBrake(r.t.Context(), Brake{Kind: kind, Name: name, Mode: mode, By: "ops", Reason: "test"}); err != nil {
@@ -44,8 +45,9 @@ func (r *rig) callsOf(template string) (n int) {
 	return n
 }
 
-// TestBrakeOfAccount checks that a paused account's messages are accepted, and are sent after
-// the pause. Other accounts are not affected, and the dispatcher does not enter a busy loop.
+// TestBrakeOfAccount pauses an ESME account. The bridge must accept the account's messages, but
+// send them only after the pause. Other accounts must not be affected, and the dispatcher must
+// not enter a busy loop.
 func TestBrakeOfAccount(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.halt(BrakeAccount, "any", BrakeHold)
@@ -60,7 +62,7 @@ func TestBrakeOfAccount(t *testing.T) {
 		rounds := r.metric("dispatch_rounds_total")
 		pass(time.Minute)
 		if got := r.metric("dispatch_rounds_total") - rounds; got > 75 {
-			t.Errorf("dispatch rounds in an idle minute = %d, want at most 75", int(got))
+			t.Errorf("got %d dispatch rounds in an idle minute, want at most 75", int(got))
 		}
 		if list, err := r.Brakes(); err != nil || len(list) != 1 || list[0].Waiting != len(numbers) || list[0].Name != "any" || list[0].By != "ops" ||
 			list[0].Reason != "test" || list[0].At.IsZero() {
@@ -75,8 +77,8 @@ func TestBrakeOfAccount(t *testing.T) {
 	})
 }
 
-// TestBrakeOfTemplate checks that messages with a paused template wait, including long
-// messages. The account's messages with other templates are still sent.
+// TestBrakeOfTemplate pauses a template. Both short and concatenated messages with that
+// template must wait. Messages with other templates must still be sent.
 func TestBrakeOfTemplate(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.Resume()
@@ -93,7 +95,7 @@ func TestBrakeOfTemplate(t *testing.T) {
 		}
 		r.letGo(BrakeTemplate, "SMS_2")
 		if got := r.callsOf("SMS_2"); got != len(waits)+1 {
-			t.Errorf("messages sent after the pause = %d, want %d", got, len(waits)+1)
+			t.Errorf("sent %d messages after the pause, want %d", got, len(waits)+1)
 		}
 	})
 }
@@ -121,13 +123,13 @@ func TestBrakeOfRoute(t *testing.T) {
 		}
 		r.letGo(BrakeRoute, "a1")
 		if got := r.callsOn("a1"); got != 1+len(waits) {
-			t.Errorf("calls on the route after the pause = %d, want %d", got, 1+len(waits))
+			t.Errorf("after the pause: got %d API calls on the route, want %d", got, 1+len(waits))
 		}
 	})
 }
 
 // TestBrakeOfRouteThatRests pauses a route whose circuit breaker is open. The dispatcher
-// normally probes such a route with trial calls, but must not do so during the pause.
+// normally probes such a route with trial API calls. It must make none during the pause.
 func TestBrakeOfRouteThatRests(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.Resume()
@@ -139,7 +141,7 @@ func TestBrakeOfRouteThatRests(t *testing.T) {
 		calls := r.callsOn("a1")
 		pass(30 * time.Second)
 		if got := r.callsOn("a1") - calls; got != 0 {
-			t.Errorf("calls on a paused route = %d, want 0", got)
+			t.Errorf("got %d API calls on a paused route, want 0", got)
 		}
 	})
 }
@@ -200,7 +202,8 @@ func TestBrakeAndValidity(t *testing.T) {
 	})
 }
 
-// TestBrakeBetweenTries checks that a pause lets a running call finish, but delays its retry.
+// TestBrakeBetweenTries starts a pause during an API call. The call may finish, but the retry
+// must wait until the pause ends.
 func TestBrakeBetweenTries(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		passed, open := r.gate()
@@ -264,8 +267,8 @@ func TestBrakeThatCannotBe(t *testing.T) {
 	}
 }
 
-// TestBrakeNotUnderstood stores a pause record in an unknown format, which a newer version
-// could write. The account must still be paused.
+// TestBrakeNotUnderstood stores an account's pause record in an unknown format, as a newer
+// release might. The bridge must still treat the account as paused.
 func TestBrakeNotUnderstood(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for _, value := range []string{"not JSON", `{"mode":"slower"}`} {

@@ -8,8 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// With "ack: submitted", the submit_sm_resp is delayed until the SMS API has answered. This
-// delayed response must use the account's message_id format.
+// With the account setting "ack: submitted", the submit_sm_resp waits until the SMS API has
+// answered. This delayed response must use the account's message_id format.
 func TestAckHasTheAccountsShape(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(strings.Replace(promisePolicy, "system_id: acked,", "system_id: acked, message_id: hex8,", 1))
@@ -29,7 +29,8 @@ func TestAckHasTheAccountsShape(t *testing.T) {
 // the account's default_alphabet. This must work even if a character is split between two
 // parts.
 func TestPartsInTheAccountsAlphabet(t *testing.T) {
-	const cut = 2 // bytes in the first part; in UTF-8 and GBK, the cut falls inside the character "ù"
+	// The first part has two bytes. In UTF-8 and GBK, this splits the character "ù".
+	const cut = 2
 	for name, alphabet := range map[string]smpp.Alphabet{"latin1": smpp.AlphabetLatin1, "utf8": smpp.AlphabetUTF8, "gbk": smpp.AlphabetGBK} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {

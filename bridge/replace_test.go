@@ -8,8 +8,8 @@ import (
 )
 
 // TestReplaceByDefaultMsgID checks that a replace_sm can select a template with
-// sm_default_msg_id. The account has a table that maps these ids to templates. An id that is
-// not in the table is refused.
+// sm_default_msg_id. The ESME account has a table that maps these ids to templates. The bridge
+// refuses all other ids.
 func TestReplaceByDefaultMsgID(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(fieldPolicy)

@@ -9,7 +9,9 @@ import (
 func TestResumeSendsAtOnce(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.bind("any", smpp.Transmitter).accepted("知hello")
-		pass(0) // inWays has paused sending; let the dispatcher block before Resume
+		// The helper inWays starts with sending paused. Wait until the dispatcher is idle, so
+		// that Resume has to wake it.
+		pass(0)
 		r.Resume()
 		pass(0)
 		if got := len(r.api.called()); got != 1 {

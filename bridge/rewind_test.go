@@ -19,7 +19,7 @@ func (r *rig) leapAhead() {
 }
 
 // rewindAfterOutage stops the bridge and sets the store's clock back with a Rewind command. It
-// then runs f with a new bridge, four days later.
+// then simulates an outage of four days, starts a new bridge and runs f.
 func (r *rig) rewindAfterOutage(f func()) {
 	r.stopRun()
 	r.node.Ahead.Store(0)
@@ -29,9 +29,9 @@ func (r *rig) rewindAfterOutage(f func()) {
 	r.afterOutage(false, f)
 }
 
-// A datedList is a fake API whose list of sent messages holds one SMS. The store has no record
-// of the call that sent this SMS. A query finds the SMS only if the query's time range includes
-// the sending time.
+// A datedList is a fake SMS API that lists one SMS as sent. The store has no record of the API
+// call that sent this SMS. A query finds the SMS only if the query's time range includes the
+// sending time.
 type datedList struct {
 	*api
 	at time.Time
@@ -45,9 +45,10 @@ func (a *datedList) Sent(_ context.Context, _, _ string, from, _ time.Time) ([]p
 	return []provider.SentSMS{{OutID: "sms-1-7", Template: "SMS_2", Content: "hello", Found: found}}, err
 }
 
-// A Rewind command sets the store's clock back. A message's stored time can then be later than
-// the time at which its SMS was sent. Here the store has lost the record of the API call. The
-// node must find the SMS in the provider's list instead of sending it again.
+// A Rewind command sets the store's clock back. An SMS can then seem to have been sent before
+// its message was accepted. In this test, the store has also lost its record of the API call.
+// The node must find the SMS in the provider's list of sent messages, and must not resend the
+// SMS.
 func TestRewindHidesNoLostCall(t *testing.T) {
 	for name, recovered := range map[string]bool{"recovered": true, "old copy": false} {
 		t.Run(name, func(t *testing.T) {
@@ -70,10 +71,10 @@ func TestRewindHidesNoLostCall(t *testing.T) {
 	}
 }
 
-// An API call is recorded while the clock is a year ahead, so its stored date is wrong. After a
-// Rewind command, the node must still find the call at the provider. The cluster's stored
-// uptime could reveal the clock jump, so the test blocks updates of the uptime while the clock
-// is wrong.
+// The store records an API call while the clock is a year ahead, so the stored date is wrong.
+// After a Rewind command, the node must still find the API call at the provider. The test
+// blocks updates of the cluster's stored uptime while the clock is wrong. These updates could
+// reveal the clock jump to the node.
 func TestRewindHidesNoUncertainCall(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.Pause()

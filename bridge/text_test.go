@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestTextsAreKeptOnlyWhereAsked checks that a message's text is erased when the message
-// reaches a final state, unless its account has keep_texts.
+// TestTextsAreKeptOnlyWhereAsked checks that the store erases the text when a message reaches a
+// final state. The account setting keep_texts turns this off.
 func TestTextsAreKeptOnlyWhereAsked(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for account, want := range map[string]string{"any": "", "keep": "hello"} {
@@ -27,7 +27,7 @@ func TestTextsAreKeptOnlyWhereAsked(t *testing.T) {
 	})
 }
 
-// TestWhereShowsNoNumber checks that the result of Bridge.Where contains neither the text nor
+// Bridge.Where describes a message's progress. Its result must contain neither the SMS text nor
 // the full phone number.
 func TestWhereShowsNoNumber(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {

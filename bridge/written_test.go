@@ -11,8 +11,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// The helper "unread" submits n texts without reading the responses, so the node cannot finish
-// writing them. It then waits until the receipts are queued for delivery (in the outbox).
+// The helper "unread" submits n texts, but does not read the responses. The node therefore
+// cannot finish writing the responses. The helper returns when all n receipts are in the
+// delivery queue (outbox).
 func (l *ledger) unread(m *member, account string, n int) *esme {
 	l.f.t.Helper()
 	l.reports(func() time.Duration { return 0 })
@@ -27,9 +28,9 @@ func (l *ledger) unread(m *member, account string, n int) *esme {
 	return e
 }
 
-// TestReceiptWaitsForTheResponseOfAnotherNode submits on one node and receives receipts on
-// another. A receipt must wait until the first node has written the submit_sm_resp, and must
-// then follow promptly.
+// TestReceiptWaitsForTheResponseOfAnotherNode submits on node 2 and receives receipts on node
+// 3. A receipt must wait until node 2 has written the submit_sm_resp, and must then follow
+// promptly.
 func TestReceiptWaitsForTheResponseOfAnotherNode(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
@@ -63,22 +64,23 @@ func TestReceiptWaitsForALateResponseOfAnotherNode(t *testing.T) {
 			number := e.number()
 			pass(2 * mailboxLooks)
 			if times, _ := l.heard(number); times != 1 {
-				t.Errorf("deliveries of the receipt for %s after its submit_sm_resp = %d, want 1", number, times)
+				t.Errorf("the receipt for %s was delivered %d times after the submit_sm_resp, want 1", number, times)
 			}
 		}
 		l.once(n)
 	})
 }
 
-// TestReceiptOfASessionThatIsGone covers a submit_sm_resp that will never be written. If the
-// session was closed or its node has restarted, the receipt is delivered at once. An
-// unreachable node could still be running, so in that case the receipt waits until the response
-// deadline has passed.
+// A receipt normally waits until the submit_sm_resp is written. In
+// TestReceiptOfASessionThatIsGone, that never happens. If the submitting session has closed or
+// its node has restarted, the receipt is delivered at once. If that node is unreachable, it
+// might still write the response. The receipt then waits until the deadline for the response
+// has passed.
 func TestReceiptOfASessionThatIsGone(t *testing.T) {
 	tests := []struct {
 		name string
 		goes func(f *fleet, e *esme)
-		here int // number of receipts delivered at once; the others follow after the deadline
+		here int // number of receipts that are delivered at once
 	}{
 		{"ESME disconnected", func(_ *fleet, e *esme) { e.Close() }, 10},
 		{"node died", func(f *fleet, _ *esme) { f.at(2).crash() }, 0},
@@ -102,10 +104,10 @@ func TestReceiptOfASessionThatIsGone(t *testing.T) {
 	}
 }
 
-// TestNodeThatCannotBeAsked cuts the connection between node 2, which accepts the messages, and
-// node 3, which delivers their receipts. Node 3 cannot find out whether the submit_sm_resp PDUs
-// were written. It must hold the receipts until the connection is restored or the response
-// deadline has passed.
+// In TestNodeThatCannotBeAsked, node 2 accepts messages and node 3 delivers the receipts. The
+// connection between these nodes is cut, so node 3 cannot ask whether the submit_sm_resp PDUs
+// were written. Node 3 must hold the receipts until the connection is restored or the deadline
+// for the responses has passed.
 func TestNodeThatCannotBeAsked(t *testing.T) {
 	for name, heals := range map[string]bool{"heals": true, "does not heal": false} {
 		t.Run(name, func(t *testing.T) {
@@ -125,7 +127,7 @@ func TestNodeThatCannotBeAsked(t *testing.T) {
 				e.answering()
 				pass((state.AcceptTimeout + state.AnswerMargin) / 2)
 				if got := l.at(f.at(3)); got != 0 {
-					t.Errorf("%d receipts delivered before their responses were known to be written", got)
+					t.Errorf("node 3 delivered %d receipts while it could not reach node 2, want 0", got)
 				}
 				if heals {
 					f.links(nil)
@@ -139,9 +141,9 @@ func TestNodeThatCannotBeAsked(t *testing.T) {
 	}
 }
 
-// Before delivering a receipt, a node asks the accepting node whether the submit_sm_resp was
-// written. TestNodesAreAskedInGroups checks that these questions are batched into a few
-// requests.
+// One node can accept a message, and another can deliver the receipt. The second node must
+// first ask whether the submit_sm_resp was written. TestNodesAreAskedInGroups checks that these
+// questions are batched into a few requests.
 func TestNodesAreAskedInGroups(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		questions := 0

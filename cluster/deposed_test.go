@@ -24,7 +24,7 @@ func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 		defer cancel()
 		if err := c.Node(i).Sync(ctx); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("Sync on n%d while the leader's term is outdated = %v, want a timeout", i+1, err)
+			t.Errorf("the leader's term is outdated: Sync on n%d = %v, want a timeout", i+1, err)
 		}
 	}
 	c.Eventually("the leader to report lost contact", func() bool { return !c.Node(leader).InTouch() })
@@ -34,9 +34,10 @@ func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 	}
 }
 
-// Raft handles heartbeats concurrently with its main loop. If a heartbeat changed a leader's
-// term, that leader could append entries in another leader's term. So nodes must reject
-// heartbeats from a later term. Followers still accept heartbeats of their own term.
+// Nodes must reject heartbeats from a later term, because Raft handles heartbeats concurrently
+// with its main loop. If a heartbeat changed a leader's term, the main loop could append
+// entries in another leader's term. Followers must still accept heartbeats from the current
+// term.
 func TestHeartbeatDeposesNobody(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, firstLeads)

@@ -8,9 +8,9 @@ import (
 )
 
 // hashicorp/raft has a race when a heartbeat changes a node's term or role (see
-// SetHeartbeatHandler). The transport must therefore pass a heartbeat to Raft only if the node
-// is a follower and the heartbeat's term is not newer than its own. The transport answers all
-// other heartbeats itself.
+// SetHeartbeatHandler). So the transport passes a heartbeat to Raft only under two conditions.
+// The receiving node must be a follower, and its term must be at least the heartbeat's term.
+// The transport answers all other heartbeats itself.
 func TestHeartbeatsChangeNothing(t *testing.T) {
 	tests := []struct {
 		name    string

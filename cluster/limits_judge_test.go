@@ -9,9 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// judge runs at the end of the test. It compares the results that the test's clients received
-// with the stored messages. It also checks that the results are linearizable against a model of
-// each rate limit.
+// judge runs at the end of the test. It compares the clients' results with the stored messages.
+// It also checks that the results are linearizable against a model of each rate limit.
 func (s *limitsRun) judge() {
 	s.t.Helper()
 	s.cluster.LeaderOf(0, 1, 2)
@@ -49,7 +48,7 @@ func (s *limitsRun) judge() {
 	}
 }
 
-// found maps each stored text to the message numbers (IDs) under which it is stored.
+// found returns the numbers (IDs) of the stored messages, grouped by text.
 func (s *limitsRun) found(st *store.Store) map[string][]store.Number {
 	s.t.Helper()
 	found := make(map[string][]store.Number)
@@ -132,9 +131,9 @@ func (s *limitsRun) settleBegin(r *request, st *store.Store) bool {
 	return true
 }
 
-// operation converts a request to an input of the linearizability checker porcupine. If the
-// client got no result, the request may take effect at any later time, so the operation never
-// ends.
+// operation converts a request for porcupine, the linearizability checker. If the client got no
+// result, the request may take effect at any later time. Such an operation gets an infinite
+// return time.
 func (r *request) operation() porcupine.Operation {
 	op := porcupine.Operation{ClientId: r.lane, Input: r.budgetRequest, Output: r.answer, Call: int64(r.call), Return: int64(r.back)}
 	if r.outcome != told {

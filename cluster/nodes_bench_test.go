@@ -67,7 +67,9 @@ func propose(b *testing.B, node *cluster.Node, lanes int) {
 			for n := seq.Add(1); n <= uint64(b.N); n = seq.Add(1) {
 				cmd := *batch
 				cmd.Token.Seq, cmd.Token.Lowest = n, n-min(n-1, 128)
-				for { // retry, because the leader may change on a busy machine
+				// Retry until Propose succeeds. On a busy machine, a leader change can make it
+				// fail.
+				for {
 					if _, err := node.Propose(context.Background(), &cmd); err == nil {
 						break
 					}
@@ -82,8 +84,8 @@ func propose(b *testing.B, node *cluster.Node, lanes int) {
 	b.ReportMetric(float64((cpuTime(b)-cpu).Microseconds())/float64(b.N), "cpu-µs/op")
 }
 
-// BenchmarkFollowersHear measures the time from the return of Propose until the followers have
-// stored the command. It also measures the CPU use of an idle cluster.
+// BenchmarkFollowersHear measures how long the followers take to apply a command after Propose
+// has returned. It also measures the CPU use of an idle cluster.
 func BenchmarkFollowersHear(b *testing.B) {
 	c := clustertest.New(b, 3, asInProduction)
 	leader := c.LeaderOf(0, 1, 2)

@@ -34,7 +34,7 @@ func TestStoredID(t *testing.T) {
 			s.tune = func(c *Config) { c.NodeID, c.PreferStoredID, c.Addr, c.Listen = "host", prefer, addr, "127.0.0.1:0" }
 			if tt.want == "n1" {
 				if err := s.try(); !errors.Is(err, ErrOtherNode) || !strings.Contains(err.Error(), "node_id to n1") {
-					t.Fatalf("Start with a different id = %v, want ErrOtherNode that names the stored id", err)
+					t.Fatalf("Start with a different node id: error = %v, want ErrOtherNode with the stored id in its text", err)
 				}
 			}
 			prefer = true

@@ -11,8 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// Stuck must report a hanging commit of the state file even on an idle follower, where no
-// proposal or log write is pending.
+// Node.Stuck must detect that a commit to the store's file hangs. This must work even on an
+// idle follower, where no proposal or Raft log write is pending.
 func TestHangingCommitOfAFollowerIsReported(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

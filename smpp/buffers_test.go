@@ -57,8 +57,8 @@ func (b *fillingBackend) fill(t *testing.T) {
 	}
 }
 
-// inMemoryRealClock starts an in-memory server that uses the real clock. There are no kernel
-// buffers, so unread output stays in the server.
+// inMemoryRealClock starts an in-memory server that uses the real clock. In-memory connections
+// have no kernel buffers, so unread output stays in the server.
 func inMemoryRealClock(t *testing.T, cfg smpp.Config, b smpp.Backend) (dial func() *smpptest.ESME) {
 	l := smpptest.NewListener()
 	t.Cleanup(serve(t, smpp.NewServer(cfg, b), l))
@@ -71,8 +71,9 @@ func inMemoryRealClock(t *testing.T, cfg smpp.Config, b smpp.Backend) (dial func
 	}
 }
 
-// 500 ESMEs never read, so the server's output buffers for them fill up. The total must stay
-// within MaxBuffered, and an ESME that does read must still get fast responses.
+// The test binds 500 ESMEs that never read, so the server's output buffers fill up. The total
+// of all buffers must stay within MaxBuffered. One other ESME does read, and must still get
+// fast responses.
 func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	const readers, bound = 500, 16 << 20
 	reg := prometheus.NewRegistry()
@@ -98,7 +99,8 @@ func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	if median := took[len(took)/2]; median > 100*time.Millisecond && !raceEnabled {
 		t.Errorf("median response time = %v, want at most 100ms", median)
 	}
-	// The server updates the metric periodically. Wait until it includes all sessions.
+	// The server updates the metric buffered_bytes only periodically. Wait until the value
+	// covers all sessions.
 	const least = readers * bound / 2 / (readers + 1)
 	held := 0.0
 	if err := eventually(func() (err error) {
@@ -117,8 +119,8 @@ func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	}
 	grown := int64(memory()) - int64(before)
 	t.Logf("buffered bytes = %.0f, memory growth = %d bytes, slowest response = %v", held, grown, took[len(took)-1])
-	// The buffered data should be about half of MaxBuffered, but a buffer's capacity can be
-	// twice its length. Each session and its ESME need another 24 KiB.
+	// The buffers should hold about half of MaxBuffered. Allow twice that, because buffers have
+	// spare capacity. Add 24 KiB for each session and its ESME.
 	if limit := int64(bound + readers*24<<10); grown > limit {
 		t.Errorf("memory growth = %d bytes, want at most %d", grown, limit)
 	}
@@ -169,7 +171,8 @@ func TestThoseThatHoldMostAreCut(t *testing.T) {
 			t.Errorf("closed sessions = %v (error %v), want 1 to 6", cut, err)
 		}
 		slow[0].ExpectClosed()
-		for _, e := range []*smpptest.ESME{good, slow[len(slow)-1]} { // These sessions buffer little and must stay open.
+		// These two sessions have small buffers and must stay open.
+		for _, e := range []*smpptest.ESME{good, slow[len(slow)-1]} {
 			go func() { _, _ = io.Copy(io.Discard, e.Conn()) }()
 			e.Send(&smpp.EnquireLink{})
 		}
@@ -190,7 +193,8 @@ func TestLongPDUsThatDoNotEnd(t *testing.T) {
 		for range 20 {
 			e := dial()
 			e.MustBind(smpp.Transmitter, "test", "secret")
-			_, _ = e.Conn().Write(whole[:len(whole)-1]) // The server closes some connections during the write.
+			// Ignore write errors, because the server closes some of these connections.
+			_, _ = e.Conn().Write(whole[:len(whole)-1])
 		}
 		time.Sleep(time.Second)
 		synctest.Wait()
@@ -205,8 +209,9 @@ func TestLongPDUsThatDoNotEnd(t *testing.T) {
 	})
 }
 
-// A session on one listener pushes the total above MaxBuffered. The server must close the
-// sessions with the largest buffers, which are on another listener.
+// MaxBuffered limits the buffers of all listeners together. Here the largest buffers are on one
+// listener, and sessions on a second listener push the total over the limit. The server must
+// close sessions on the first listener.
 func TestThoseThatHoldMostAreCutOnAllListeners(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	whole := smpp.Append(nil, 0, 2, &smpp.SubmitSM{TLVs: smpp.TLVs("").With(smpp.TagMessagePayload, strings.Repeat("x", 65000))})
@@ -303,7 +308,8 @@ func TestIdleBindsAreCheap(t *testing.T) {
 				idleBind(t, addr, tt.tr.TLS != nil)
 			}
 			var each uint64
-			err := eventually(func() error { // Poll, because the server frees idle buffers only after a delay.
+			// The server frees idle buffers only after a delay, so the test must poll.
+			err := eventually(func() error {
 				if each = (memory() - before) / binds; each > tt.limit {
 					return fmt.Errorf("bytes per bind = %d, want at most %d", each, tt.limit)
 				}

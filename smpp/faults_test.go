@@ -86,8 +86,8 @@ func TestFaultsHaveTheirOwnStatus(t *testing.T) {
 	}
 }
 
-// A PDU that passes Check must be unchanged after encoding and decoding. For an invalid PDU,
-// Check must return the status with which a server would refuse that PDU.
+// If Check accepts a PDU, then encoding and decoding must not change the PDU. For an invalid
+// PDU, Check must return the status that a server would send.
 func TestChecksAgreeWithDecoding(t *testing.T) {
 	long := strings.Repeat("1", 100)
 	addr20, addr64 := long[:20], long[:64]

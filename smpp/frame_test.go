@@ -67,7 +67,7 @@ func TestReaderRefusesLengths(t *testing.T) {
 	}
 }
 
-// The buffer must shrink after a burst.
+// The Reader's buffer grows during a burst of PDUs, and must shrink afterwards.
 func TestReaderGivesBufferBack(t *testing.T) {
 	link := Append(nil, StatusOK, 1, &EnquireLink{})
 	burst := bytes.Repeat(link, 100000)

@@ -22,11 +22,17 @@ func TestAuditIsBoundedAndSafeToRepeat(t *testing.T) {
 		}
 	}
 	add("abca", 0, "abc")
-	add("12345", 2, "abc45") // Of the entries added with Cap 2, only the newest two remain. The uncapped a, b and c are not affected.
+	// Cap 2 keeps only the newest two of these five entries. Entries a, b and c have no Cap, so
+	// they remain.
+	add("12345", 2, "abc45")
 	h.restart()
 	h.now += 2000
-	add("d", 0, "5d") // All five old entries have expired. Adding "d" deletes only the oldest four (auditPurge).
-	add("a", 0, "da") // The first "a" was deleted, so this "a" is not a duplicate. Adding it also deletes the expired "5".
+	// All five remaining entries have now expired. Adding an entry also deletes up to four
+	// (auditPurge) expired entries.
+	add("d", 0, "5d")
+	// The first "a" was deleted, so the new "a" is not a duplicate. This command also deletes
+	// the expired "5".
+	add("a", 0, "da")
 }
 
 func TestSnapshotCarriesAuditLog(t *testing.T) {

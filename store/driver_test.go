@@ -14,7 +14,7 @@ type driver struct {
 	rnd  *rand.Rand
 	seq  uint64 // the last Token.Seq
 	inc  uint64
-	last *Accept // the last Accept, which is sometimes repeated
+	last *Accept // the last Accept command, kept for repeating
 
 	skips *modelSkips // nil disables the commands Skip and Hold
 }
@@ -121,7 +121,8 @@ func (d *driver) node() Command {
 		d.seq = 0
 		return &NodeUp{Node: "n1", Incarnation: d.inc}
 	case 6:
-		return &NodeUp{Node: "n1", Incarnation: max(1, d.inc-uint64(d.pick(2)))} // announces the current or the previous start of the node again
+		// Repeat the NodeUp command of the node's current or previous run.
+		return &NodeUp{Node: "n1", Incarnation: max(1, d.inc-uint64(d.pick(2)))}
 	case 7, 8, 9, 10, 11:
 		return d.cluster()
 	case 1:
@@ -133,7 +134,8 @@ func (d *driver) node() Command {
 	return &BindOpen{Bind: b, Limit: 2}
 }
 
-// cluster returns a random cluster command that the current cluster version supports.
+// cluster returns a random cluster management command. It picks only commands that the current
+// cluster version supports.
 func (d *driver) cluster() Command {
 	k := d.pick(7)
 	if d.h.ClusterVersion() < 2 {
@@ -149,7 +151,9 @@ func (d *driver) cluster() Command {
 	case 3:
 		index, hash := d.h.Marked()
 		if d.chance(30) {
-			index, hash = index+1, hash+1 // The store must ignore this wrong hash, because the index is not that of the last Mark command.
+			// Make both values wrong. The store must ignore a Verify command whose index does
+			// not match the last Mark command.
+			index, hash = index+1, hash+1
 		}
 		return &Verify{Mark: index, Hash: hash}
 	case 4:

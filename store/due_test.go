@@ -17,7 +17,8 @@ func TestDueIsByAccount(t *testing.T) {
 	for i := range 4 * len(names) {
 		m := message(names[i%len(names)])
 		m.SendAt = t0 + int64(100-i)
-		want[m.Account] = append([]Number{h.accept(m)[0]}, want[m.Account]...) // prepend, because each new message has an earlier SendAt
+		// Prepend the number, because each new message is due earlier than the previous one.
+		want[m.Account] = append([]Number{h.accept(m)[0]}, want[m.Account]...)
 	}
 	check := func() {
 		t.Helper()
@@ -104,7 +105,9 @@ func TestDueOfGoesOn(t *testing.T) {
 	if c != (DueCursor{t0, n[1]}) {
 		t.Errorf("cursor = %+v, want the position of the second message", c)
 	}
-	h.begin(n[1]) // the message at the cursor stops being due; the cursor must still work
+	// Start sending the message at the cursor, so that it is no longer due. The cursor must
+	// still work.
+	h.begin(n[1])
 	c = read(c, t0, 2, n[2])
 	if next := read(c, t0, 2); next != c {
 		t.Errorf("an empty read moved the cursor from %+v to %+v", c, next)
@@ -132,8 +135,8 @@ func TestDueOfGoesOn(t *testing.T) {
 	}
 }
 
-// Unresolved lists the messages whose API call has an unknown outcome. The pages are sorted by
-// message number.
+// Unresolved lists the messages whose API call has an unknown outcome. It returns them page by
+// page, sorted by message number.
 func TestUnresolved(t *testing.T) {
 	h := newHarness(t)
 	var want []Number
@@ -142,7 +145,9 @@ func TestUnresolved(t *testing.T) {
 		h.now++
 		a := h.begin(n...)
 		if i%3 == 0 {
-			h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, DueAt: h.now + int64(1000-7*i)}) // due times descend, so sorting by due time would fail the test
+			// Give later messages earlier due times. The test then notices if Unresolved sorts
+			// by due time.
+			h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, DueAt: h.now + int64(1000-7*i)})
 			want = append(want, n...)
 		}
 	}

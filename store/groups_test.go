@@ -17,7 +17,7 @@ func multi(destinations ...string) []Message {
 	return messages
 }
 
-// items applies an Accept and returns all results, including refusals.
+// items applies an Accept command and returns the result for each message, including refusals.
 func (h *harness) items(messages ...Message) []AcceptItem {
 	h.t.Helper()
 	c := &Accept{}
@@ -48,7 +48,8 @@ func (h *harness) reject(n Number) {
 func TestGroupGoesByTheFirstAccepted(t *testing.T) {
 	h := newHarness(t)
 	messages := multi("1", "2", "3", "4")
-	messages[0].PolicyVersion, messages[2].PolicyVersion = 99, 99 // the unknown policy version makes the store refuse these two
+	// Give two messages an unknown policy version, so that the store refuses them.
+	messages[0].PolicyVersion, messages[2].PolicyVersion = 99, 99
 	messages = append(messages, multi("5")...)
 	messages = append(messages, multi("6", "7")...)
 	messages[6].Shape, messages[6].Echo = ShapeHex8, "e"
@@ -78,8 +79,8 @@ func TestGroupGoesByTheFirstAccepted(t *testing.T) {
 	}
 }
 
-// Message.Grouped adds a message to the group of the previous message. On the first message of
-// an Accept command it has no effect, because a group cannot span two commands.
+// The flag Message.Grouped adds a message to the previous message's group. A group cannot span
+// two Accept commands. So the store ignores the flag on the first message of a command.
 func TestGroupBeginsWithItsAccept(t *testing.T) {
 	h := newHarness(t)
 	first := h.accept(multi("1", "2")...)
@@ -88,8 +89,8 @@ func TestGroupBeginsWithItsAccept(t *testing.T) {
 	h.wantGroup(second[0], second...)
 }
 
-// A group uses the message_id of its first message. The other messages keep that id after the
-// first is deleted.
+// All messages of a group share the first message's message_id. They keep that id after the
+// first message is deleted.
 func TestGroupOutlivesItsHead(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(multi("1", "2", "3", "4")...)
@@ -121,8 +122,8 @@ func TestGroupOutlivesItsHead(t *testing.T) {
 	}
 }
 
-// A long message to several destinations arrives as one submit_multi per part, so each part
-// forms a group. The receipt for a part has the message_id of that part's submit_multi.
+// Here a long message goes to two destinations. Each part arrives as a separate submit_multi
+// and forms its own group. A part's receipt must have the message_id of that group.
 func TestPartsOfGroups(t *testing.T) {
 	h := newHarness(t)
 	var heads, second []Number

@@ -2,8 +2,8 @@ package store
 
 import "testing"
 
-// The store hashes every database write, Raft log entry and command result. Any difference in
-// one of them must give a different hash.
+// The store keeps a running hash of all database writes, Raft log entries and command results.
+// Any difference in these inputs must change the hash.
 func TestHashSeesWhatIsChanged(t *testing.T) {
 	change := func(how int, id bucketID, key, value string) func(*txn) {
 		return func(x *txn) { x.hashChange(how, id, []byte(key), []byte(value)) }

@@ -6,9 +6,10 @@ import (
 	"testing"
 )
 
-// SentTo returns the messages that were sent to a phone number, newest first, and omits failed
-// messages. The test sends enough messages to use two blocks of the phone index, and repeats
-// its lookups after a restart. Purging the old messages must free the older block.
+// SentTo lists the messages that were sent to a phone number, newest first. It omits failed
+// messages. The test sends enough messages to occupy two blocks of the index that SentTo reads.
+// The lookups must also work after a restart. Purging the old messages must free the older
+// block.
 func TestSentTo(t *testing.T) {
 	h := newest(t)
 	var calls []AttemptID

@@ -43,9 +43,9 @@ func TestStagedIsDecidedAndNotSeen(t *testing.T) {
 	h.want(first+3, StateAccepted, ActionSend)
 }
 
-// This test stages random commands in batches. It commits some batches and loses others, as in
-// a crash. The results and the final file must match a store that applied the entries one by
-// one.
+// This test stages random commands in batches. It commits some batches. It loses the others in
+// a restart and stages them again. A second store applies the same commands one by one. Both
+// stores must produce the same results and the same final state.
 func TestStagedAndLostIsDecidedAlikeAgain(t *testing.T) {
 	rounds := 20
 	if testing.Short() {
@@ -95,7 +95,7 @@ func TestStagedAndLostIsDecidedAlikeAgain(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		if other.sum() != single.sum() {
-			t.Errorf("seed %d: the files differ", seed)
+			t.Errorf("seed %d: the checksums of the two stores differ", seed)
 		}
 		if got, want := other.Figures(), single.Figures(); !sameFigures(got, want) {
 			t.Errorf("seed %d: figures\n got %+v\nwant %+v", seed, got, want)
@@ -106,8 +106,8 @@ func TestStagedAndLostIsDecidedAlikeAgain(t *testing.T) {
 	}
 }
 
-// A failed Stage also discards earlier staged entries, and the store accepts no further
-// changes.
+// When Stage fails, it discards all staged entries, including those of earlier calls. The store
+// then accepts no further changes.
 func TestStageThatFailsTakesAllBack(t *testing.T) {
 	h := newHarness(t)
 	h.accept(message("shop"))
@@ -134,9 +134,9 @@ func TestStageThatFailsTakesAllBack(t *testing.T) {
 	}
 }
 
-// RestoreFile ignores a snapshot that is older than the store's state, and staged entries count
-// as part of that state. Here the committed index is 1, the snapshot's index is 3, and the
-// staged index is 6.
+// RestoreFile ignores a snapshot that is older than the store's state, including staged
+// entries. Here the store has committed entry 1 and staged entries 2 to 6. So it must ignore a
+// snapshot that ends at entry 3.
 func TestRestoreCountsWhatIsStaged(t *testing.T) {
 	h, other := newHarness(t), newHarness(t)
 	var entries []Entry
@@ -159,6 +159,6 @@ func TestRestoreCountsWhatIsStaged(t *testing.T) {
 		t.Fatal(err)
 	}
 	if index, _ := h.Applied(); index != 6 {
-		t.Errorf("applied index after restoring a snapshot of index 3 = %d, want 6", index)
+		t.Errorf("after RestoreFile: applied index = %d, want 6", index)
 	}
 }

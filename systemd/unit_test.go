@@ -106,7 +106,9 @@ func TestUnitLeavesTimeToDrain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const rest = 45 * time.Second // time that a shutdown needs besides drain_time; see stopBudget in cmd/smppbridged
+	// A shutdown can take this long in addition to drain_time. See stopBudget in
+	// cmd/smppbridged.
+	const rest = 45 * time.Second
 	if stop := seconds(t, s, "TimeoutStopSec"); stop < drain+rest {
 		t.Errorf("TimeoutStopSec is %v, want at least drain_time %v plus %v", stop, drain, rest)
 	}
@@ -127,8 +129,8 @@ func analyze(t *testing.T) string {
 	return tool
 }
 
-// installed writes a copy of the unit that runs /bin/true, because systemd-analyze verify
-// requires an existing program.
+// installed writes a copy of the unit file and returns its path. The copy runs /bin/true,
+// because `systemd-analyze verify` requires an existing program.
 func installed(t *testing.T) string {
 	t.Helper()
 	b, err := os.ReadFile(unitFile)

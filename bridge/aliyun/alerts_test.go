@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// The alert SmppbridgeRouteStopped must match exactly those error codes that indicate a problem
-// with the Alibaba Cloud account.
+// Some error codes indicate a problem with the Alibaba Cloud account. The Prometheus alert
+// SmppbridgeRouteStopped must match all of these error codes, and no others.
 func TestRouteStoppedHasAllAccountFaults(t *testing.T) {
 	rules, err := os.ReadFile("../../configs/alerts.yml")
 	if err != nil {
@@ -17,12 +17,12 @@ func TestRouteStoppedHasAllAccountFaults(t *testing.T) {
 	}
 	found := regexp.MustCompile(`(?s)SmppbridgeRouteStopped.*?code=~"(.*?)"`).FindStringSubmatch(string(rules))
 	if found == nil {
-		t.Fatal("alerts.yml has no alert SmppbridgeRouteStopped with a pattern for the label code")
+		t.Fatal("cannot find the code=~ pattern of the alert SmppbridgeRouteStopped in alerts.yml")
 	}
 	alert := regexp.MustCompile("^(" + strings.ReplaceAll(found[1], `\\`, `\`) + ")$")
 	for _, r := range slices.Concat(rows, families) {
 		if got, want := alert.MatchString(r.code), r.class == classAccount; got != want {
-			t.Errorf("alert matches code %s = %v, want %v", r.code, got, want)
+			t.Errorf("error code %s: alert matches = %v, want %v", r.code, got, want)
 		}
 	}
 }

@@ -12,8 +12,9 @@ import (
 	"time"
 )
 
-// The credentials that sign AssumeRole can themselves be temporary. They are refreshed when the
-// Security Token Service (STS) reports that they have expired.
+// An AssumeRole request is signed with base credentials, which can themselves be temporary. If
+// the Security Token Service (STS) rejects the base credentials as expired, they must be
+// refreshed.
 func TestAssumeRoleWithTemporaryKeys(t *testing.T) {
 	expires := inAnHour()
 	srv := serve(t, respond(400, `{"Code":"InvalidSecurityToken.Expired"}`))
@@ -56,7 +57,7 @@ func TestAssumeRoleWithTemporaryKeys(t *testing.T) {
 	}
 }
 
-// runAll calls Run on each Temporary in the background, until the test ends.
+// runAll refreshes the given credentials in the background until the test ends.
 func runAll(t *testing.T, all ...*Temporary) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -124,7 +125,7 @@ func TestKeysOverTheWire(t *testing.T) {
 	t.Cleanup(func() {
 		checkNoSecret(t, logged.String())
 		if strings.Contains(logged.String(), testToken) || !strings.Contains(logged.String(), "HTTP 503") {
-			t.Errorf("the log contains the token or lacks the HTTP status: %s", &logged)
+			t.Errorf("the log must contain the HTTP status, but not the security token: %s", &logged)
 		}
 	})
 	runAll(t, c)

@@ -70,8 +70,8 @@ func TestPushInternationalReport(t *testing.T) {
 	}
 }
 
-// The histogram of callback response times records every URL check and push, including
-// failures. It omits requests whose URL lacks the callback secret.
+// A histogram records the response time of every GET and POST to the callback URL, including
+// failed requests. Requests with a wrong callback secret are not recorded.
 func TestPushResponseTime(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	for _, req := range []*http.Request{

@@ -23,8 +23,8 @@ import (
 
 const pushSecret = "correct-horse-battery-staple"
 
-// reporter is a fake provider.Sink. It records the delivery reports and incoming messages that
-// the handler passes to it.
+// reporter is a fake provider.Sink. It records the delivery reports and incoming messages from
+// a PushHandler.
 type reporter struct {
 	calls    [][]provider.IncomingReport
 	messages [][]provider.IncomingMessage
@@ -51,7 +51,7 @@ func pushTo(t *testing.T, r provider.Sink, reg prometheus.Registerer, req *http.
 	PushHandler(r, pushSecret, log, reg).ServeHTTP(w, req)
 	checkNoSecret(t, logged.String()+w.Body.String())
 	if strings.Contains(logged.String()+w.Body.String(), pushSecret) {
-		t.Error("the secret is in the log or the answer")
+		t.Error("the log or the HTTP response contains the callback secret")
 	}
 	return w
 }
@@ -127,7 +127,7 @@ func TestPushReports(t *testing.T) {
 	}
 }
 
-// All reports of a request reach the sink in one call.
+// The handler passes all delivery reports of one HTTP request to a single call of Sink.Report.
 func TestPushIsOneReport(t *testing.T) {
 	var body strings.Builder
 	for i := range 5000 {
@@ -150,8 +150,8 @@ func TestPushWithoutTime(t *testing.T) {
 	}
 }
 
-// The handler responds with an error if the request is invalid or its reports cannot be
-// committed.
+// The handler responds with an error if the request is invalid or the sink cannot store the
+// delivery reports.
 func TestPushRefused(t *testing.T) {
 	const good = `[{"phone_number":"13800001111","success":true,"err_code":"DELIVERED","out_id":"sb-1-77"}]`
 	tests := []struct {

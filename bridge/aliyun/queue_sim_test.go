@@ -32,9 +32,9 @@ const (
 type sink struct {
 	mu       sync.Mutex
 	refuse   int                                  // guarded by mu
-	reports  map[string][]provider.IncomingReport // guarded by mu; keyed by OutId
+	reports  map[string][]provider.IncomingReport // keyed by OutId, guarded by mu
 	messages []provider.IncomingMessage           // guarded by mu
-	came     chan struct{}                        // receives a value after each call
+	came     chan struct{}                        // signalled after each call of Report or Incoming
 }
 
 func newSink() *sink {
@@ -63,7 +63,8 @@ func (s *sink) Incoming(_ context.Context, list []provider.IncomingMessage) erro
 	return nil
 }
 
-// queueRig holds a simulator, a client and running queue readers.
+// queueRig holds an Alibaba Cloud simulator, an API client, and readers for the simulator's
+// message queues.
 type queueRig struct {
 	sim    *aliyunsim.Server
 	client *aliyun.Client
@@ -180,7 +181,8 @@ func (r *queueRig) send(t *testing.T, n int) {
 	}
 }
 
-// Every report reaches the sink and is then deleted from the queue, even when requests fail.
+// Every delivery report reaches the sink and is then deleted from the queue. This holds even
+// when some HTTP requests fail.
 func TestQueueHandsOver(t *testing.T) {
 	const n = 60
 	r := readQueues(t, func(c *aliyunsim.Config) {
@@ -216,8 +218,8 @@ func TestQueueHandsOver(t *testing.T) {
 	}
 }
 
-// An invalid message does not block other messages. It is deleted after it has been received
-// three times.
+// An invalid queue message does not block the queue. The reader deletes such a message after
+// receiving it three times.
 func TestQueueBadMessages(t *testing.T) {
 	r := readQueues(t, func(c *aliyunsim.Config) { c.Queues.Visibility = 200 * time.Millisecond })
 	for range 40 {
@@ -233,8 +235,8 @@ func TestQueueBadMessages(t *testing.T) {
 	r.waitFor(t, "the valid reports", func() bool { return len(r.sink.reports) == 5 })
 	r.waitFor(t, "an empty queue", func() bool { return r.sim.Queues()[reportQueue].Left == 0 })
 	r.stop()
-	// The queue redelivers a message if its deletion is slow. The counters can therefore exceed
-	// the number of messages, so 40, 5 and 1 are only lower bounds.
+	// If the reader is slow to delete a message, the queue delivers that message again. The
+	// metrics then count it again, so 40, 5 and 1 are only lower bounds.
 	count := func(result string) int {
 		return int(queueMessages(t, r.reg, "SmsReport", result))
 	}
@@ -265,7 +267,7 @@ smppbridge_aliyun_queue_messages_total{kind="SmsUp",queue="q",result="taken"} 0
 	}
 }
 
-// queueMessages returns the message counter for a kind and result.
+// queueMessages returns the value of the metric queue_messages_total with the given labels.
 func queueMessages(t *testing.T, reg *prometheus.Registry, kind, result string) float64 {
 	t.Helper()
 	families, err := reg.Gather()
@@ -287,7 +289,8 @@ func queueMessages(t *testing.T, reg *prometheus.Registry, kind, result string) 
 	return 0
 }
 
-// Incoming messages are read from their own queue. Their content is unchanged.
+// Incoming SMS have a separate queue. Their text reaches the sink unchanged, including
+// surrounding spaces.
 func TestQueueIncoming(t *testing.T) {
 	r := readQueues(t, nil)
 	body, err := json.Marshal(map[string]any{"phone_number": "13900000001", "content": " 你好 ", "send_time": "2026-03-05 00:00:37",
@@ -340,10 +343,11 @@ func TestQueueKeysAreRenewed(t *testing.T) {
 	}
 }
 
-// Set stops the receivers of removed queues and starts receivers for new queues.
+// Queues.Set stops the readers of removed queues and starts readers for new queues.
 func TestQueuesAreReplaced(t *testing.T) {
-	// A stopped receiver can leave a long poll open, and the queue may hand a message to it.
-	// The short visibility timeout makes the queue redeliver such a message soon.
+	// A stopped reader can leave a long-poll request open. A message that goes to this request
+	// is not processed. The short visibility timeout makes the queue redeliver such a message
+	// soon.
 	r := readQueues(t, func(c *aliyunsim.Config) { c.Queues.Visibility = time.Second })
 	both := r.set
 	if err := r.queues.Set([]aliyun.Queue{{Name: "a"}}); err == nil {
@@ -367,7 +371,9 @@ func TestQueuesAreReplaced(t *testing.T) {
 	up(1)
 	r.send(t, 3)
 	r.waitFor(t, "reports in the queue", func() bool { return r.sim.Queues()[reportQueue].Put == 3 })
-	up(2) // This wait gives a report receiver that failed to stop the time to read the reports.
+	// Let some time pass. If the report queue still had a reader, the reports would now reach
+	// the sink.
+	up(2)
 	r.sink.mu.Lock()
 	if got := len(r.sink.reports); got != 0 {
 		t.Errorf("received %d reports from a removed queue", got)

@@ -33,9 +33,9 @@ func TestSendingGivesWayToAccepting(t *testing.T) {
 	}
 }
 
-// When the CPUs are busy, cpuLimit normally reduces the number of concurrent API calls. It must
-// not do so at a low call rate. The load then has another cause, so a limit would only delay
-// messages until they expire.
+// When the CPUs are busy, cpuLimit normally reduces the number of concurrent API calls. But if
+// there are few API calls, they are not the cause of the load. cpuLimit must not reduce them
+// then, because messages would wait and expire for no benefit.
 func TestFewCallsAreNotLimited(t *testing.T) {
 	g := newCPULimit()
 	now := time.Unix(1, 0)
@@ -55,7 +55,7 @@ func TestFewCallsAreNotLimited(t *testing.T) {
 		now = now.Add(limitEvery)
 	}
 	if g.limit > 2*minCallLimit {
-		t.Errorf("limit with many calls and busy processors = %v, want at most 2*minCallLimit", g.limit)
+		t.Errorf("with many calls and busy processors the limit is %v, want at most 2*minCallLimit", g.limit)
 	}
 }
 
@@ -84,9 +84,9 @@ func TestGovernorNinthDecile(t *testing.T) {
 	}
 }
 
-// cpuLimit restricts API calls in order to leave CPU time for accepting messages. So after one
-// second without a new message, it ignores the Go scheduler's latency. It uses the latency
-// again once the next message is accepted.
+// cpuLimit restricts API calls when the Go scheduler's latency is high. This leaves CPU time
+// for accepting messages, so it is pointless while no messages arrive. After one second without
+// a new message, cpuLimit must ignore the latency until the next message is accepted.
 func TestNoLimitWithoutNewMessages(t *testing.T) {
 	g, now := newCPULimit(), time.Unix(1, 0)
 	for i, step := range []struct {

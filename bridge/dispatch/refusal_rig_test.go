@@ -15,19 +15,19 @@ import (
 	"smppbridge/store"
 )
 
-// A refusingRig is a test fixture that runs the dispatcher in the background. Its fake API
-// fails selected calls.
+// A refusingRig is a test fixture that runs the dispatcher in the background. The fixture also
+// acts as the SMS API, and can make selected API calls fail.
 type refusingRig struct {
 	*rig
 	log bytes.Buffer
 
 	answer provider.Answer          // guarded by mu
 	fails  func(provider.Call) bool // guarded by mu
-	failed int                      // guarded by mu; number of failed calls
+	failed int                      // number of failed API calls (guarded by mu)
 }
 
-// refusalPolicy is rigPolicy with two changes. Messages stay valid for an hour, and the new
-// account "any" may use the routes a1, a2 and b1.
+// refusalPolicy is rigPolicy with two changes. Messages stay valid for an hour. An additional
+// account, "any", may use the routes a1, a2 and b1.
 var refusalPolicy = strings.Replace(rigPolicy, "validity: 1m", "validity: 1h", 1) +
 	`  - {system_id: any, password_hash: "HASH", sign_name: 测试}`
 
@@ -70,16 +70,16 @@ func allCalls(provider.Call) bool { return true }
 
 func noCalls(provider.Call) bool { return false }
 
-// callsTo returns a filter for API calls. It selects a call if any recipient's number starts
-// with prefix.
+// callsTo returns a filter for API calls. The filter selects a call if any recipient's phone
+// number starts with prefix.
 func callsTo(prefix string) func(provider.Call) bool {
 	return func(c provider.Call) bool {
 		return slices.ContainsFunc(c.Recipients, func(to provider.Recipient) bool { return strings.HasPrefix(to.Phone, prefix) })
 	}
 }
 
-// acceptWithPrefix accepts n messages of the account "main". Each has a different phone number
-// with the prefix.
+// acceptWithPrefix stores n new messages for the account "main". Their phone numbers differ,
+// but all start with prefix.
 func (r *refusingRig) acceptWithPrefix(prefix, text string, n int) []store.Number {
 	messages := make([]store.Submission, n)
 	for i := range messages {

@@ -13,9 +13,10 @@ import (
 
 func TestPromotionPostponedAtNightIsLoggedAsRetry(t *testing.T) {
 	doc := strings.Replace(refusalPolicy, "SMS_2, class: single", "SMS_2, class: promotion", 1)
-	// Promotions are forbidden from 22:00 China time, and the fake clock starts at 08:00. The
-	// API rejects the promotion in both cases. At noon, the rejection is final. At 21:59:55,
-	// the API's clock may already show 22:00, so the message is retried later.
+	// Promotions are forbidden from 22:00 China time. The fake clock starts at 08:00. The API
+	// rejects one promotion at noon and one at 21:59:55. The rejection at noon is final. At
+	// 21:59:55, the API's clock may already show 22:00, so the dispatcher retries the message
+	// later.
 	for want, after := range map[string]time.Duration{"rejected": 4 * time.Hour, "retry": 14*time.Hour - 5*time.Second} {
 		inRefusingRig(t, want, doc, func(t *testing.T, r *refusingRig) {
 			r.fail(provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Code: "other", Err: "199", Whole: true}, allCalls)

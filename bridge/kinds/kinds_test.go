@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// namedClient accepts every call. It returns its own name as the provider's message id (BizID),
-// so that a test can see which client got the call.
+// namedClient is a fake provider client that accepts every SMS. It returns its own name as the
+// provider's message id (BizID). A test can thus see which client was used.
 type namedClient string
 
 func (c namedClient) Send(context.Context, provider.Call) provider.Answer {
@@ -46,7 +46,7 @@ func TestCallsReachOnlyTheirKind(t *testing.T) {
 		t.Errorf("the call reached client %q, want \"b\"", a.BizID)
 	}
 	if a := table.Send(t.Context(), provider.Call{Route: "r", Kind: "a"}); a.Kind != store.OutcomeRetry {
-		t.Errorf("outcome of a call whose kind differs from the route's kind = %v, want a retry", a.Kind)
+		t.Errorf("Call.Kind differs from Route.Kind: outcome = %v, want a retry", a.Kind)
 	}
 	_, findErr := table.Find(t.Context(), "r", "", "", time.Time{})
 	_, sentErr := table.Sent(t.Context(), "r", "", time.Time{}, time.Time{})

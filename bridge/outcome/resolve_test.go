@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// If the outcome of an API call is unknown, the bridge asks the provider about it after 5, 15,
-// 45 and 120 s, then every two minutes. An extra query is made at resend_after (maxAge in the
-// table), the age at which the message may be sent again.
+// If the outcome of an API call is unknown, the bridge queries the provider. It does so after
+// 5, 15, 45 and 120 s, and then every two minutes. The setting resend_after (maxAge below) says
+// when the message may be sent again. The bridge makes an extra query at that time.
 func TestNextQuery(t *testing.T) {
 	tests := []struct {
 		name        string

@@ -35,7 +35,7 @@ accounts: [{system_id: a, password_hash: "HASH", sign_name: 测试, country_code
 		{"44", "SMS_1", "13105550123", 0, "4413105550123"},
 		{"852", "SMS_2", "13105550123", 0, "13105550123"},
 		{"852", "SMS_1", "91234567", 0, "85291234567"},
-		// These cases represent parts of a long message, which are stored without a template.
+		// The next two cases are parts of a long message. Parts are stored without a template.
 		{"86", "", "8613105550123", 0, "8613105550123"},
 		{"44", "", "13105550123", 0, "4413105550123"},
 	} {

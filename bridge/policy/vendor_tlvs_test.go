@@ -7,9 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// An account can map values of sm_default_msg_id to templates. If a submit selects a template
-// in this way, short_message holds the full text, the value of the template's only variable, or
-// nothing.
+// An account can map values of sm_default_msg_id to templates. A submit_sm with such an id may
+// carry the full text in short_message. If the template has one variable, the variable's value
+// alone is enough. If the template has no variables, short_message may be empty.
 func TestDefaultMsgID(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -50,8 +50,8 @@ func TestDefaultMsgID(t *testing.T) {
 // The constant "none" marks a TLV that the test omits.
 const none = "\x01"
 
-// vendorTests lists combinations of the three vendor TLVs, which hold the template code, the
-// template parameters and the SMS signature (sender name).
+// vendorTests lists combinations of the three vendor TLVs. These TLVs hold the template code,
+// the template parameters and the SMS signature (sender name).
 var vendorTests = []struct {
 	name, code, params, sign, text string
 	status                         smpp.Status

@@ -17,8 +17,8 @@ var (
 	errConnect   = errors.New("cannot connect")
 )
 
-// acmeSend simulates the provider's client library. The first phone number selects the
-// response.
+// acmeSend simulates the provider's client library. The response depends on the first
+// recipient's phone number.
 func acmeSend(_ context.Context, c provider.Call) (id string, err error) {
 	switch c.Recipients[0].Phone {
 	case "13800000001":
@@ -39,8 +39,8 @@ type acmeSender struct{}
 // Send makes at most one request. It never retries, because the bridge does that.
 func (acmeSender) Send(ctx context.Context, c provider.Call) provider.Answer {
 	if ctx.Err() != nil || !time.Now().Before(c.Before) {
-		// It is too late to start the call. The bridge may already have begun another attempt
-		// to send these messages.
+		// The deadline for starting the request has passed, or ctx is done. The bridge may
+		// already have begun another attempt to send these messages.
 		return provider.Answer{Kind: store.OutcomeRetry, Code: "late", Whole: true}
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -48,14 +48,14 @@ func (acmeSender) Send(ctx context.Context, c provider.Call) provider.Answer {
 
 	switch id, err := acmeSend(ctx, c); {
 	case err == nil:
-		// Accepted: the provider has the message, and BizID is the provider's id for it. When
-		// the delivery report arrives, pass it to a provider.Reporter, with this BizID and the
-		// phone number.
+		// Accepted: the provider has the message. BizID is the provider's id for the message.
+		// Later, pass the delivery report to a provider.Reporter, together with this BizID and
+		// the phone number.
 		return provider.Answer{Kind: store.OutcomeAccepted, Code: "ok", BizID: id, Whole: true}
 	case errors.Is(err, errBadNumber):
-		// Rejected: a retry cannot help. Ending and Err become the fields stat and err of the
-		// SMPP receipt. Whole would mean that the answer applies to all recipients. It is false
-		// here, because perhaps only one number is invalid.
+		// Rejected: a retry cannot help. The fields Ending and Err become "stat" and "err" in
+		// the SMPP receipt. The field Whole says that an answer applies to all recipients.
+		// Whole is false here, because the other phone numbers may be valid.
 		return provider.Answer{Kind: store.OutcomeRejected, Code: "bad_number", Ending: store.EndRejected, Err: "001"}
 	case errors.Is(err, errRateLimit):
 		// Retry: the provider says that it has not sent the message.
@@ -70,8 +70,9 @@ func (acmeSender) Send(ctx context.Context, c provider.Call) provider.Answer {
 	}
 }
 
-// Find queries the outcome of an earlier call. This provider does not support queries. So after
-// a lost response, the message gets the final state "unknown" and is not resent.
+// Find asks the provider for the outcome of an earlier Send. This provider does not support
+// such queries. So after a lost response, the message gets the final state "unknown" and is not
+// resent.
 func (acmeSender) Find(ctx context.Context, route, outID, phone string, begun time.Time) (provider.Found, error) {
 	return provider.Found{}, provider.ErrCannotAsk
 }

@@ -10,7 +10,8 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// TestLockoutIsBounded checks that memory use stays limited when many addresses bind.
+// TestLockoutIsBounded checks that memory use stays limited when binds arrive from many IP
+// addresses.
 func TestLockoutIsBounded(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	l := newLockout(func() time.Time { return now })
@@ -31,12 +32,12 @@ func TestLockoutIsBounded(t *testing.T) {
 	now = now.Add(trustedFor)
 	l.prune()
 	if n := len(l.pairs.byKey) + len(l.addresses.byKey) + len(l.accounts.byKey) + len(l.trusted); n != 0 {
-		t.Errorf("entries left after the expiry time = %d, want 0", n)
+		t.Errorf("%d entries remain after the expiry time, want 0", n)
 	}
 }
 
-// TestLockedTalliesAreKept overflows the table of wrong-password counters. A counter that is
-// currently locking a client out must not be evicted.
+// TestLockedTalliesAreKept overflows the table of wrong-password counters. The table must keep
+// the counter of a locked-out client.
 func TestLockedTalliesAreKept(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	ts := newTallies[int](5, time.Minute, time.Hour)
@@ -79,8 +80,8 @@ func TestGuessesDoNotPushRightPasswordsOut(t *testing.T) {
 	}
 }
 
-// TestGuessThatWaitedIsAskedAgain simulates a client that is locked out while its password
-// waits for verification. The password must be refused without being hashed.
+// In TestGuessThatWaitedIsAskedAgain, a client's lockout begins while its password is waiting
+// for verification. The password must be refused without being hashed.
 func TestGuessThatWaitedIsAskedAgain(t *testing.T) {
 	p := newPasswords(1)
 	p.compare = func(string, string) (bool, error) {
@@ -94,8 +95,8 @@ func TestGuessThatWaitedIsAskedAgain(t *testing.T) {
 }
 
 // TestGuessesUnderWayDoNotLengthenALock checks that wrong passwords during a lockout do not
-// extend the lockout. After it has ended, the next wrong password starts a lockout that is
-// twice as long.
+// extend the lockout. The first wrong password afterwards starts a new lockout that is twice as
+// long.
 func TestGuessesUnderWayDoNotLengthenALock(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	ts := newTallies[int](5, time.Second, time.Hour)
@@ -103,10 +104,10 @@ func TestGuessesUnderWayDoNotLengthenALock(t *testing.T) {
 		ts.add(1, now, true)
 	}
 	if now = now.Add(time.Second); ts.locked(1, now) {
-		t.Error("the first lock lasted longer than one second")
+		t.Error("the first lockout lasted longer than one second")
 	}
 	ts.add(1, now, true)
 	if now = now.Add(2*time.Second - 1); !ts.locked(1, now) {
-		t.Error("a guess after the first lock did not double the lock duration")
+		t.Error("the second lockout was not twice as long as the first")
 	}
 }

@@ -14,9 +14,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestDeadSessionIsReplaced covers an account at its bind limit, with one half-open connection.
-// A new bind makes the node probe the existing sessions with enquire_link. The new bind must
-// replace the dead session within two seconds, and the healthy session must stay open.
+// In TestDeadSessionIsReplaced, an account is at its bind limit, and one of its sessions is
+// dead (half-open). A new bind makes the node probe the existing sessions with enquire_link.
+// The new bind must replace the dead session within two seconds. The healthy session must stay
+// open.
 func TestDeadSessionIsReplaced(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		lives := r.from("192.0.2.7")
@@ -24,7 +25,8 @@ func TestDeadSessionIsReplaced(t *testing.T) {
 		asked := lives.answering()
 		dead := r.from("192.0.2.7")
 		dead.MustBind(smpp.Transceiver, "two", rigPassword)
-		pass(5 * time.Second) // The ESME "dead" never reads, so it will not answer the probe.
+		// The second ESME never reads, so it will not answer the probe.
+		pass(5 * time.Second)
 		began := time.Now()
 		r.from("192.0.2.7").MustBind(smpp.Transceiver, "two", rigPassword)
 		if took := time.Since(began); took > 2*time.Second {
@@ -44,14 +46,15 @@ func TestDeadSessionIsReplaced(t *testing.T) {
 	})
 }
 
-// TestPlaceOfTheDeadIsAwaited lets a new bind replace a dead session. The bind must wait until
-// the dead session is removed from the store, even if that commit is slow.
+// In TestPlaceOfTheDeadIsAwaited, a new bind replaces a dead session. Removing the dead session
+// from the store takes a second. The new bind must wait for the removal.
 func TestPlaceOfTheDeadIsAwaited(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for range 2 {
 			r.from("192.0.2.7").MustBind(smpp.Transceiver, "two", rigPassword)
 		}
-		pass(5 * time.Second) // Both ESMEs never read, so they will not answer the probe.
+		// Neither ESME reads, so neither will answer the probe.
+		pass(5 * time.Second)
 		r.cluster.Decide(func(c store.Command) statetest.Fate {
 			if _, ok := c.(*store.BindClose); ok {
 				time.Sleep(time.Second) // a slow commit, in fake time
@@ -64,8 +67,8 @@ func TestPlaceOfTheDeadIsAwaited(t *testing.T) {
 	})
 }
 
-// TestLiveSessionIsNeverReplaced checks that a probed session stays open if it sends an
-// enquire_link_resp or a submit_sm within a second.
+// In TestLiveSessionIsNeverReplaced, the node probes two sessions. Within a second, one sends
+// an enquire_link_resp and the other sends a submit_sm. Both must stay open.
 func TestLiveSessionIsNeverReplaced(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		slow, busy := r.from("192.0.2.7"), r.from("192.0.2.8")
@@ -87,8 +90,9 @@ func TestLiveSessionIsNeverReplaced(t *testing.T) {
 	})
 }
 
-// TestPauseIsNotDeath simulates repeated freezes of the node's machine during a probe. The node
-// reads the enquire_link_resp late through no fault of the ESME, so the session must stay open.
+// In TestPauseIsNotDeath, the node's machine freezes repeatedly during a probe, so the node
+// reads the enquire_link_resp late. The ESME has not caused the delay, so its session must stay
+// open.
 func TestPauseIsNotDeath(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		slow := r.from("192.0.2.7")
@@ -113,14 +117,16 @@ func TestPauseIsNotDeath(t *testing.T) {
 	})
 }
 
-// TestFullWindowIsNotDeath fills a session's window, so that the node stops reading from it.
-// The node then cannot see an answer to its probe, so it must not close the session as dead.
+// TestFullWindowIsNotDeath fills a session's window, so that the node stops reading from the
+// connection. The node then cannot see the answer to a probe. It must not conclude that the
+// session is dead.
 func TestFullWindowIsNotDeath(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.backend.hold()
 		e := r.from("192.0.2.7")
 		e.MustBind(smpp.Transceiver, "window", rigPassword)
-		for range 4 { // three submits fill the window, and the fourth blocks the reader
+		// Three submits fill the window. At the fourth, the node stops reading.
+		for range 4 {
 			e.submit("hello")
 		}
 		other := r.from("192.0.2.7")
@@ -138,7 +144,7 @@ func TestFullWindowIsNotDeath(t *testing.T) {
 }
 
 // TestFloodOfBindsOverTheLimit sends many binds while the account is at its bind limit. The
-// node must probe the existing sessions at most once per second, and must refuse the binds
+// node must probe the existing sessions at most once per second. It must refuse the binds
 // without writing to the Raft log.
 func TestFloodOfBindsOverTheLimit(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
@@ -171,13 +177,13 @@ func TestFloodOfBindsOverTheLimit(t *testing.T) {
 			}
 		}
 		if got := statetest.Proposed[*store.BindOpen](r.cluster) - before; got > 0 {
-			t.Errorf("BindOpen proposals while the account is at its limit = %d, want 0", got)
+			t.Errorf("got %d BindOpen proposals for the refused binds, want 0", got)
 		}
 	})
 }
 
-// TestOthersHaveTheBinds checks that binds on other nodes count towards the limit. A new bind
-// waits briefly for one of them to end.
+// TestOthersHaveTheBinds checks that sessions on other nodes count towards an account's bind
+// limit. A new bind waits briefly for one of these sessions to close.
 func TestOthersHaveTheBinds(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for i := range uint64(2) {
@@ -196,17 +202,19 @@ func TestOthersHaveTheBinds(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := <-gone; got != smpp.StatusOK {
-			t.Errorf("bind status after another node released a bind = %v, want ESME_ROK", got)
+			t.Errorf("after a session on another node closed: bind status = %v, want ESME_ROK", got)
 		}
 	})
 }
 
-// TestRefusedProposals lets the cluster refuse a bind although the local store shows a free
-// slot. The node must retry once, after a delay.
+// In TestRefusedProposals, the local store shows that the account is below its bind limit. The
+// cluster still refuses the bind. The node must retry once, after a delay.
 func TestRefusedProposals(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.ends = ErrSucceeded
-		up := &store.NodeUp{Node: "n1", Incarnation: r.node.Incarnation.Load() + 1} // This announces a newer process of the same node, so the store refuses binds from the current process.
+		// Announce a newer process of the same node. The store then refuses binds from the
+		// current process.
+		up := &store.NodeUp{Node: "n1", Incarnation: r.node.Incarnation.Load() + 1}
 		if _, err := r.cluster.Apply(up); err != nil {
 			t.Fatal(err)
 		}
@@ -224,8 +232,8 @@ func TestRefusedProposals(t *testing.T) {
 	})
 }
 
-// TestBindThatFailsIsReleased lets the cluster store a bind, but hides that result from the
-// node. The stored bind must still be removed after the ESME disconnects.
+// In TestBindThatFailsIsReleased, the cluster stores a bind record, but the node gets no
+// confirmation. The node must still remove the record after the ESME disconnects.
 func TestBindThatFailsIsReleased(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.cluster.Decide(func(c store.Command) statetest.Fate {
@@ -250,9 +258,9 @@ func TestBindThatFailsIsReleased(t *testing.T) {
 	})
 }
 
-// TestBindsThatFailLeaveNothing checks that failed binds leak no memory while there is no
-// leader. The node must not propose a BindClose for them, because keepBinds removes any
-// leftover records later.
+// TestBindsThatFailLeaveNothing makes binds fail as if the cluster had no leader. The failed
+// binds must leak no memory. The node must not propose BindClose commands for them, because
+// keepBinds later removes any leftover bind records.
 func TestBindsThatFailLeaveNothing(t *testing.T) {
 	for name, what := range map[string]statetest.Fate{"proposal refused": statetest.Refused, "outcome unknown": statetest.Lost} {
 		t.Run(name, func(t *testing.T) {
@@ -284,9 +292,9 @@ func TestBindsThatFailLeaveNothing(t *testing.T) {
 	}
 }
 
-// A node can ask another node to probe an account's sessions. The request is the format byte 1,
-// followed by the account's name. A request in any other format must be refused. A request for
-// an unknown account must succeed without creating an entry for that account.
+// A node can ask another node to probe an account's sessions. The request consists of a format
+// byte with the value 1 and the account's name. A request in any other format must be refused.
+// A request for an unknown account must succeed, but must add nothing to records.accounts.
 func TestProbeOfAnotherForm(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for _, request := range []string{"", "\x01", "\x02any", "any"} {

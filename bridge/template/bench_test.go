@@ -13,8 +13,8 @@ var words = strings.Fields(`您的 账户 订单 验证码 快递 包裹 已发�
 	支付 成功 失败 预约 时间 地点 医院 门诊 挂号 提醒 登录 密码 修改 申请 审核 通过 拒绝 退款 到账 银行 尾号 信用卡 账单 还款
 	日期 活动 优惠 积分 兑换 航班 车次 座位 出发 到达 课程 老师 学生 家长 通知 会议 系统 维护 服务 电话 联系 感谢 使用`)
 
-// variedTemplates returns n different templates with 2 or 3 variables each, to simulate a large
-// account.
+// variedTemplates simulates a large provider account. It returns n different templates with 2
+// or 3 variables each.
 func variedTemplates(n int) []Template {
 	r := rand.New(rand.NewPCG(1, 2))
 	phrase := func(n int) string {
@@ -95,8 +95,8 @@ func BenchmarkMatch(b *testing.B) {
 	}
 }
 
-// BenchmarkMatchAlike measures Match for templates that differ only in a few words at the
-// start, in the middle or at the end.
+// BenchmarkMatchAlike measures Match with nearly identical templates. They differ in a few
+// words at the start, in the middle or at the end.
 func BenchmarkMatchAlike(b *testing.B) {
 	for _, set := range []struct{ differ, format string }{
 		{"suffix", "尊敬的客户${a}您好，您的订单${b}，请您%s。"},
@@ -112,9 +112,8 @@ func BenchmarkMatchAlike(b *testing.B) {
 	}
 }
 
-// permutations returns templates that contain the same n words, in every possible order. A Set
-// uses an index to select candidate templates for a text, and this index cannot distinguish
-// them.
+// permutations returns one template for each possible order of n words. A Set uses an index to
+// select candidate templates for a text. The index cannot tell these permutations apart.
 func permutations(n int) []Template {
 	marks := words[:n]
 	var templates []Template
@@ -147,7 +146,7 @@ func BenchmarkMatchPermuted(b *testing.B) {
 }
 
 // separators returns a template with k comma-separated variables, and a text of n characters.
-// There are many ways to divide the text among the variables. All of them fail, because the
+// There are many ways to split the text among the variables. Every split fails, because the
 // last variable accepts only digits.
 func separators(k, n int) (Template, string) {
 	t := Template{Code: "SMS_1", Vars: map[string]VarRule{}}
@@ -174,8 +173,8 @@ func BenchmarkBacktrack(b *testing.B) {
 	}
 }
 
-// BenchmarkRegexp measures a naive matcher, for comparison with BenchmarkMatch. It tries one
-// regular expression per template.
+// BenchmarkRegexp measures a naive matcher that tries one regular expression per template.
+// Compare the result with BenchmarkMatch.
 func BenchmarkRegexp(b *testing.B) {
 	for _, n := range []int{1000, 10000} {
 		templates := variedTemplates(n)

@@ -8,8 +8,9 @@ import (
 func TestLintFindsEachBrokenRule(t *testing.T) {
 	const notice, code = "您的订单${no}已经发货", "登录验证码${code}，5分钟内有效"
 	for _, tt := range []struct {
-		purpose    Purpose
-		text, want string // want is part of the expected finding, or "" if none is expected
+		purpose Purpose
+		// The expected finding contains the string want. An empty want means no finding.
+		text, want string
 		warning    bool
 	}{
 		{ForNotice, notice + "，已用微信支付[全额]，单号2013800138000123。", "", false},

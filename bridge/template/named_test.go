@@ -58,7 +58,7 @@ func TestNamed(t *testing.T) {
 	}
 }
 
-// LongestText must be at least the size of the longest matching text, but not much more.
+// LongestText must return a close upper bound for the size of any text that matches a template.
 func TestLongestText(t *testing.T) {
 	set := mustNew(t, []Template{
 		{Code: "SHORT", Text: "您的验证码是${code}。"},

@@ -80,7 +80,7 @@ func TestNewAcceptsNeighboursThatRulesKeepApart(t *testing.T) {
 	}
 }
 
-// The caller may modify the arguments after New returns.
+// New copies its arguments, so modifying them afterwards must not change the Set.
 func TestNewKeepsNothing(t *testing.T) {
 	vars := map[string]VarRule{"a": {Kind: Digits}}
 	templates := []Template{{Code: "A", Text: "x${a}", Vars: vars}}
@@ -153,7 +153,8 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-// TestDisjoint checks Kind.disjoint against a search through all characters.
+// Kind.disjoint reports whether two kinds of variables have no allowed character in common.
+// TestDisjoint verifies the result by brute force.
 func TestDisjoint(t *testing.T) {
 	for a := range kinds {
 		for b := range kinds {

@@ -21,9 +21,11 @@ func TestOverlaps(t *testing.T) {
 	digits := func(lo, hi int) map[string]VarRule { return map[string]VarRule{"v": {Kind: Digits, Min: lo, Max: hi}} }
 	free := map[string]VarRule{"v": {Kind: Free}}
 	tests := []struct {
-		name           string
-		a, b           Template
-		winner         string // the template chosen for a text that matches both; empty if there is no such text
+		name string
+		a, b Template
+		// If a text matches both templates, Match chooses the winner. The field is empty if no
+		// text matches both.
+		winner         string
 		hidden, byCode bool
 	}{
 		{"nothing in common", Template{"A", "甲${v}", nil}, Template{"B", "乙${v}", nil}, "", false, false},
@@ -133,8 +135,7 @@ func randomTexts(rng *rand.Rand, n int) []string {
 	return list
 }
 
-// Overlaps reports only the pairs that its filter function accepts. The filter stands for the
-// question whether one account may use both templates.
+// Overlaps reports only the pairs of templates that pass the caller's filter function.
 func TestOverlapsOfSomebody(t *testing.T) {
 	s := mustSet(t, []Template{{"A", "${v}", nil}, {"B", "码${v}", nil}, {"C", "码${w}", nil}})
 	list, _ := s.Overlaps(func(a, b string) bool { return a == "A" || b == "A" })
@@ -144,7 +145,7 @@ func TestOverlapsOfSomebody(t *testing.T) {
 }
 
 // Overlaps must not compare every pair in a large set. Here 2,001 templates have the same
-// prefix and suffix, and it may compare only the one pair that overlaps.
+// prefix and suffix, but only two of them overlap. No other pair may be compared.
 func TestOverlapsOfMany(t *testing.T) {
 	list := []Template{{Code: "X", Text: "尊敬的${name}先生，您的第0042号订单${order}已发货，请查收。"}}
 	for i := range 2000 {
@@ -179,9 +180,9 @@ func TestOverlapsOfEqualTemplates(t *testing.T) {
 	}
 }
 
-// Template A has a Free variable, and template B has one of Alibaba Cloud's variable types
-// (attributes). A accepts every value of B and wins ties. So B can never be chosen, and
-// Overlaps must report it as Hidden.
+// Templates A and B differ only in the type of their variable. A uses Free, and B uses one of
+// Alibaba Cloud's types (attributes). Every text that matches B also matches A, and A wins the
+// tie. So Overlaps must report B as Hidden.
 func TestOverlapsOfAttributes(t *testing.T) {
 	for name, rule := range attributes {
 		s := mustSet(t, []Template{{"A", "码${v}", map[string]VarRule{"v": {Kind: Free}}}, {"B", "码${v}", map[string]VarRule{"v": rule}}})

@@ -27,8 +27,8 @@ func TestSenderIDIsUsedOnlyAbroad(t *testing.T) {
 }
 
 // A table in FACTS.md says for each error code whether the SMS may have been sent. The client
-// must agree with that table. The test injects each code twice: as an error of the whole call,
-// and as an error for one recipient.
+// must agree with that table. The test injects each error code twice: once for the whole API
+// call, and once for a single recipient.
 func TestCodesFollowTheFacts(t *testing.T) {
 	facts, err := os.ReadFile("FACTS.md")
 	check(t, err)
@@ -51,7 +51,7 @@ func TestCodesFollowTheFacts(t *testing.T) {
 		}
 	}
 	if count < 80 {
-		t.Errorf("number of error codes in FACTS.md = %d, want at least 80", count)
+		t.Errorf("found %d error codes in FACTS.md, want at least 80", count)
 	}
 }
 

@@ -17,7 +17,7 @@ func TestCutAt(t *testing.T) {
 		to, applied, held uint64
 		limit             int64
 		want              uint64
-		full              bool // the disk is too full for the log to grow beyond MaxBytes
+		full              bool // no disk space to grow beyond MaxBytes
 	}{
 		{"keeps the minimum size", 50, 50, 0, limit, 30, false},
 		{"only whole segments", 27, 50, 0, limit, 20, false},
@@ -51,8 +51,8 @@ func TestCutAt(t *testing.T) {
 	}
 }
 
-// KeepOnce makes the log ignore the next request to delete all entries. An append cancels
-// KeepOnce.
+// KeepOnce makes the log ignore the next request to delete all entries. Appending an entry
+// cancels this protection.
 func TestKeptOnce(t *testing.T) {
 	l, err := Open(Options{
 		Dir: t.TempDir(), SegmentBytes: 64 << 10, MaxBytes: 256 << 10, Fault: NewFault(nil), Log: slog.New(slog.DiscardHandler),
@@ -97,7 +97,8 @@ func TestKeptOnce(t *testing.T) {
 	}
 }
 
-// A segment file with an unknown name format is an error, because its index range is unknown.
+// A segment file's name contains the segment's first Raft index. listSegments must fail if it
+// cannot parse a name.
 func TestUnknownSegmentIsAnError(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "other.wal"), nil, 0o600); err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// Raft's Info lines are logged at level Debug. Keys are converted, for example "leader-id" to
-// "leader_id".
+// The logger lowers Raft's Info lines to level Debug. It also renames attribute keys, for
+// example "leader-id" to "leader_id".
 func TestRaftLogsThroughSlog(t *testing.T) {
 	var out bytes.Buffer
 	h := slog.NewTextHandler(&out, &slog.HandlerOptions{

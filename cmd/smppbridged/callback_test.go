@@ -16,10 +16,11 @@ func (s *system) spooled() int {
 	return len(files)
 }
 
-// Alibaba Cloud checks the callback URL with GET, and pushes incoming SMS to it with POST.
-// While the cluster has no majority, a node still answers the GET. It saves a pushed SMS in its
-// spool directory, but responds with 503. It commits the SMS when the majority is back. The SMS
-// is committed only once, even if the push is repeated or another node's spool has a copy.
+// Alibaba Cloud checks the callback URL with GET, and pushes incoming SMS with POST. While the
+// cluster has no majority, a node still answers the GET with 200. It answers the POST with 503,
+// but saves the SMS in a spool directory. The node commits the SMS when the majority is back. A
+// repeated push must not create a duplicate. Neither must a copy in another node's spool
+// directory.
 func TestCallbackWithoutLeader(t *testing.T) {
 	t.Parallel()
 	const (

@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// A node reads the template catalog from the provider and serves it at /v1/catalog. If the
-// provider has withdrawn its approval of a template, the node sends no messages with that
-// template.
+// A node reads the template catalog from the provider and serves the catalog at /v1/catalog.
+// Here the provider has withdrawn its approval of one template. The node must send no messages
+// with that template.
 func TestCatalogOfANode(t *testing.T) {
 	t.Parallel()
 	sim, addr := newSimulator(t)
@@ -41,7 +41,7 @@ func TestCatalogOfANode(t *testing.T) {
 	s.eventually("the message with the approved template is sent", func() bool { return s.state(sent) != store.StateAccepted })
 	other.receipt(sent)
 	if got := s.state(waits); got != store.StateAccepted || s.smsCount("13900000001") != 0 {
-		t.Errorf("state of the message with the withdrawn template = %v, want accepted and unsent", got)
+		t.Errorf("the message with the withdrawn template has state %v, want accepted and unsent", got)
 	}
 	if code, _ := s.admin(http.MethodPost, "/v1/catalog"); code != http.StatusMethodNotAllowed {
 		t.Errorf("POST status = %d, want 405", code)

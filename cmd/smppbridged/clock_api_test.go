@@ -75,8 +75,8 @@ func TestClockOfTheMachineDoesNotSign(t *testing.T) {
 	s.eventually("the SMS is sent", func() bool { return s.smsCount(phone) == 1 })
 }
 
-// A message class can limit sending to certain hours of the day. If the node's clock jumps to a
-// wrong time within these hours, the messages must keep waiting.
+// The policy can limit the sending of a message class to certain hours of the day. Here the
+// node's clock wrongly jumps into these hours. The messages must keep waiting.
 func TestClockLeapsIntoTheHours(t *testing.T) {
 	t.Parallel()
 	for _, leap := range []time.Duration{8 * time.Hour, -16 * time.Hour, tenYears + 8*time.Hour} {
@@ -95,7 +95,9 @@ func TestClockLeapsIntoTheHours(t *testing.T) {
 			awaitRightTime(s)
 			ids["13900139002"] = c.mustSubmit("13900139002", "after the leap")
 			otp := s.bind("otp", smpp.Transceiver)
-			otp.receipt(otp.mustSubmit(phone, "您的验证码是471147，5分钟内有效，请勿泄露。")) // One-time codes may be sent at any hour, so this shows that sending works after the jump.
+			// One-time codes may be sent at any hour. This one shows that the node can still
+			// send after the clock jump.
+			otp.receipt(otp.mustSubmit(phone, "您的验证码是471147，5分钟内有效，请勿泄露。"))
 			for to, id := range ids {
 				if got := s.state(id); got != store.StateAccepted {
 					t.Fatalf("state of the message to %s = %v, want accepted", to, got)

@@ -14,7 +14,7 @@ func TestConsoleFindsMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	c, user := s.bind("test", smpp.Transmitter), userAt(t, s.httpAddr.String())
-	id, other := c.mustSubmit(phone, "hello"), c.mustSubmit("13900005678", "hello") // Both numbers are masked as 139****5678.
+	id, other := c.mustSubmit(phone, "hello"), c.mustSubmit("13900005678", "hello") // Both phone numbers are masked as 139****5678.
 	otp := s.bind("otp", smpp.Transmitter)
 	otp.submit(phone, "hello")
 	otp.submit("13700000001", "hello")

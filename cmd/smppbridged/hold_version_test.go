@@ -6,9 +6,9 @@ import (
 	"smppbridge/store"
 )
 
-// A cluster normally raises its version once all nodes support a newer one. With the option
-// cluster.hold_version, it stays at the version of the first release. Setting the option later
-// does not lower the version again.
+// The cluster version normally rises once all nodes support a newer version. The option
+// cluster.hold_version keeps a new cluster at the version of the first release. If the version
+// has already risen, the option does not lower it.
 func TestHoldVersion(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })

@@ -184,8 +184,8 @@ func textCases() []hostileCase {
 				return encodePDU(i, validSubmit(func(m *smpp.SubmitSM) { m.ESMClass = byte(i) }))
 			},
 			func(i uint32, h smpp.Header) bool {
-				// The node refuses a message type other than the default, and the transaction mode.
-				// It also refuses UDHI, because this message has no user data header.
+				// The node refuses the transaction mode and all non-default message types. It
+				// also refuses the UDHI bit, because this message has no user data header.
 				bad := i&0x3C != 0 || i&3 == 2 || i&0x40 != 0
 				return bad && h.Status == smpp.StatusInvEsmClass || !bad && h.Status == 0
 			})},

@@ -19,8 +19,8 @@ type delayMonitor struct {
 	done sync.WaitGroup
 
 	mu     sync.Mutex
-	worst  time.Duration // guarded by mu; longest delay since take() was last called
-	all    time.Duration // guarded by mu; longest delay overall
+	worst  time.Duration // longest delay since the last take() (guarded by mu)
+	all    time.Duration // longest delay overall (guarded by mu)
 	failed error         // guarded by mu
 }
 
@@ -68,7 +68,7 @@ func (m *delayMonitor) run() {
 	}
 }
 
-// take returns the longest delay since its last call.
+// take returns the longest delay since take was last called.
 func (m *delayMonitor) take() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -88,9 +88,9 @@ func (m *delayMonitor) maxDelay() time.Duration {
 // waits for the test process, the node process, an earlier disk write and its own disk write.
 const delaysPerSubmit = 4
 
-// extendLimit relaxes a test's time limit on a busy machine. The parameter "delay" is the
-// limit, and "late" is the delay that a delayMonitor measured. With the -judge flag, the limit
-// stays unchanged.
+// extendLimit relaxes a test's time limit on a busy machine. The first argument is the limit.
+// The second is the delay that a delayMonitor measured. The test flag -judge disables the
+// extension.
 func extendLimit(delay, late time.Duration) time.Duration {
 	if *judge {
 		return delay

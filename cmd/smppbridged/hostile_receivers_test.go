@@ -92,7 +92,8 @@ func (a *attacker) receipts(n, submits int, do func(seq uint32, k int) error) er
 	return nil
 }
 
-// neverAnswers checks that unacknowledged receipts are kept and go to the account's next bind.
+// neverAnswers disconnects without acknowledging any receipt. The node must send the receipts
+// again when the account binds next.
 func neverAnswers(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "lazy", smpp.Transceiver)
 	const n = 30
@@ -111,8 +112,8 @@ func neverAnswers(t *testing.T, h *attackTarget) {
 	}
 }
 
-// goneUnanswered opens 20 sessions, and resets each TCP connection while a receipt is
-// unacknowledged.
+// goneUnanswered opens 20 sessions. Each session reads one receipt, and resets its TCP
+// connection instead of responding.
 func goneUnanswered(t *testing.T, h *attackTarget) {
 	err := inParallel(20, func(int) error {
 		a, err := dialFrom(h.source(), h.addr)

@@ -44,12 +44,10 @@ func TestHTTPAndSMPPGetTheSameIDsAndJournal(t *testing.T) {
 	want(t, "recorded refusals", recordedRefusals(byHTTP, 2), recordedRefusals(bySMPP, 2))
 }
 
-// stepNames returns the names of the processing steps that the message journal has recorded for
-// all messages.
-//
-// The step "answer" records the provider's API response, and "ended" records its delivery
-// report. These can arrive in either order. To get a stable result, stepNames waits for all
-// responses and always puts "answer" first.
+// stepNames lists the processing steps of all messages, as recorded in the message journal. The
+// step "answer" is the provider's API response, and "ended" is the delivery report. These two
+// steps can occur in either order. For a stable result, stepNames waits for all API responses
+// and always puts "answer" first.
 func stepNames(s *system) (names string) {
 	s.eventually("the journal has a response for each API call", func() bool {
 		names = regexp.MustCompile(`(?m)^,?-?\d+\s(\w+).*$`).ReplaceAllString(s.journalColumn("steps || char(10)"), "$1")

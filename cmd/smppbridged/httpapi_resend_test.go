@@ -8,16 +8,16 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// startFailing starts a node and makes the given number of API calls fail. The account has
-// keep_texts, because a message can be resent only if its text is still stored.
+// startFailing starts a node and makes the given number of calls to the provider fail. It
+// enables the account setting keep_texts, because a resend needs the stored text.
 func startFailing(t *testing.T, failures int) (*system, application) {
 	s := startSystem(t, devAccounts(t, "shop, keep_texts: true"))
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: failures})
 	return s, newApplication(s, "shop")
 }
 
-// resendFailed resends all failed messages. A resend creates a copy of the message, and failed
-// copies are resent too. resendFailed returns the number of resent messages.
+// resendFailed resends all failed messages, including earlier resends that have failed. It
+// returns the number of resent messages.
 func resendFailed(s *system) int {
 	var result adminapi.Again
 	s.importAll()
@@ -39,7 +39,8 @@ func TestHTTPResendKeepsRefAndSignature(t *testing.T) {
 	s, app := startFailing(t, 2)
 	body := plainSMSWith(`"ref":"private-1","sign":"速通银行","ttl":600`)
 	app.send(body).is(200, 0)
-	for range 2 { // Two calls fail: the original and the first resend.
+	// The provider rejects the original message and the first resend.
+	for range 2 {
 		wantSMS(s, 0)
 		want(t, "resent messages", resendFailed(s), 1)
 	}

@@ -21,16 +21,16 @@ func (s *system) pushIncoming(elements string) {
 }
 
 // A recipient opts out by replying "R". The reply arrives in the JSON format from Alibaba
-// Cloud's documentation. No account owns its destination number, so it must reach the account
-// that sent the original message. This must work after a restart, and after another account has
-// sent a one-time code to the same phone.
+// Cloud's documentation. No ESME account owns the reply's destination number. So the node must
+// deliver the reply to the account that sent the original message. Two events before the reply
+// must not change this: another account sends the phone a one-time code, and the node restarts.
 func TestDocumentedReplyOptsOut(t *testing.T) {
 	t.Parallel()
 	const payload = `{"phone_number":%q,"send_time":"2017-09-01 00:00:00","content":"R","dest_code":"1234","sequence_id":%s}`
 	for _, source := range []string{"push", "queue"} {
 		t.Run(source, func(t *testing.T) {
 			sim, addr := newQueueSimulator(t)
-			s := newSystem(t, sim, addr, readsQueues(addr), func(o *options) { // Apply opt-outs to notices. Unlike promotions, the test can send notices at any hour.
+			s := newSystem(t, sim, addr, readsQueues(addr), func(o *options) { // Apply opt-outs to the message class "notice". The test avoids promotions, because they may be sent only at certain hours.
 				o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
 			})
 			s.start()
@@ -54,8 +54,9 @@ func TestDocumentedReplyOptsOut(t *testing.T) {
 	}
 }
 
-// Incoming messages that belong to no account survive a restart. GET /v1/incoming masks their
-// phone numbers and omits their texts, unless the request has full=true.
+// The node keeps incoming messages that belong to no ESME account, even across a restart. GET
+// /v1/incoming lists these messages. Without full=true, it masks the phone numbers and omits
+// the texts.
 func TestIncomingList(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

@@ -39,8 +39,9 @@ func (s *system) requestJSON(method, path, body string, answer any) int {
 	return status
 }
 
-// ownsNumbers makes the account "test" receive the incoming messages for numbers that begin
-// with 1069. It also makes opt-outs block the account's messages of the class "notice".
+// ownsNumbers changes the policy of the ESME account "test". The account receives all incoming
+// messages whose destination begins with 1069. Opt-outs apply to the account's message class
+// "notice".
 func ownsNumbers(o *options) {
 	o.Policy = []byte(strings.Replace(string(o.Policy), "system_id: test,",
 		`system_id: test, incoming: {dest_codes: ["1069*"]}, opt_out: {classes: [notice]},`, 1))
@@ -59,7 +60,8 @@ func TestIncomingMessages(t *testing.T) {
 	if from, dest, text := s.bind("test", smpp.Receiver).nextIncoming(); from != phone || dest != up.DestCode || text != incomingText {
 		t.Errorf("unexpected incoming message: source length = %d, destination = %s, text length = %d", len(from), dest, len(text))
 	}
-	s.eventually("the first message is acknowledged", func() bool { return s.store.Figures().Incoming == 0 }) // Disconnecting earlier would cause a second delivery.
+	// Wait before disconnecting. The node would deliver an unacknowledged message again.
+	s.eventually("the first message is acknowledged", func() bool { return s.store.Figures().Incoming == 0 })
 	s.hangUp()
 	s.eventually("no ESME is bound", func() bool { return len(s.store.Binds("test")) == 0 })
 	up.Content, up.SequenceID = "second", 8
@@ -75,7 +77,7 @@ func TestIncomingMessages(t *testing.T) {
 }
 
 // After a recipient opts out by replying "R", the node refuses submits to that phone number. An
-// operator can list and remove the opt-out. The list masks the number by default.
+// operator can list and remove opt-outs. By default, the list masks the phone numbers.
 func TestOptOuts(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, ownsNumbers)

@@ -7,7 +7,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// Submits above the account's burst limit are throttled. A restart does not grant a new burst.
+// The node throttles submits beyond the account's burst limit. A restart does not reset the
+// rate limiter.
 func TestRateHolds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -69,8 +70,8 @@ func TestDailyQuotaHolds(t *testing.T) {
 }
 
 // A phone number gets at most one verification code per calendar minute, even across a restart.
-// A second code must wait for the next minute. If it would expire before then, it fails
-// immediately.
+// A second verification code normally waits for the next minute. Here it would expire before
+// then, so it fails immediately.
 func TestPhoneWindowHolds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -88,8 +89,8 @@ func TestPhoneWindowHolds(t *testing.T) {
 }
 
 // awayFromMinuteEdge waits for the next minute if less than 25 s of the current minute remain.
-// A test of a per-minute limit can then finish within one minute, even if it restarts the node
-// on a slow disk.
+// A test of a per-minute limit must finish within one calendar minute. 25 s is enough even for
+// a node restart on a slow disk.
 func awayFromMinuteEdge(t *testing.T) {
 	t.Helper()
 	awayFromEdge(t, time.Now(), time.Minute, 25*time.Second)

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// TestMain runs the tests. Tests that start a node should call t.Parallel. The exceptions are
-// tests that affect the whole process through a signal, the umask or an environment variable.
+// TestMain runs the tests. Tests that start a node should call t.Parallel. They must not do so
+// if they send a signal, or change the umask or the environment.
 func TestMain(m *testing.M) {
 	// These tests spend most of their time waiting, so run many in parallel even on a small
 	// machine. The -parallel flag overrides this.
@@ -20,7 +20,7 @@ func TestMain(m *testing.M) {
 	_ = os.RemoveAll(daemonBuild.dir)
 }
 
-// daemonBuild caches the built program for all tests.
+// daemonBuild holds the result of buildDaemon, so that all tests share one build.
 var daemonBuild struct {
 	once   sync.Once
 	dir    string
@@ -44,8 +44,8 @@ func buildDaemon(t *testing.T) string {
 }
 
 // awaitForks waits until other tests have finished starting their child processes. Between fork
-// and exec, a child shares our open files. It could therefore hold the lock and the ports of a
-// node that has already stopped.
+// and exec, a child shares the open files of the test process. The child could therefore still
+// hold a stopped node's file lock and ports.
 func awaitForks() {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()

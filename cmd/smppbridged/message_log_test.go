@@ -32,7 +32,7 @@ func TestMessageLogWithoutAJournal(t *testing.T) {
 		"\n": 2, `"` + first + `"`: 1, `"` + second + `"`: 1, `"status":4`: 2, "139****0001": 1, "13900000001": 0, "private": 0,
 	} {
 		if got := strings.Count(string(b), text); got != count {
-			t.Errorf("occurrences of %q = %d, want %d in:\n%s", text, got, count, b)
+			t.Errorf("%q occurs %d times, want %d; log:\n%s", text, got, count, b)
 		}
 	}
 }

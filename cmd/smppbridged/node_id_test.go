@@ -8,8 +8,8 @@ import (
 )
 
 // TestFromOneNodeToThree adds two nodes to a single-node cluster, as the manual describes. The
-// node_id defaults to the host name. The first node must keep its original node_id even when
-// its host name and address change.
+// first node also gets a new host name and address. It must keep its original node_id, although
+// node_id defaults to the host name.
 func TestFromOneNodeToThree(t *testing.T) {
 	t.Parallel()
 	f := prepareThree(t)

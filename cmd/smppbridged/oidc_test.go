@@ -22,8 +22,8 @@ import (
 	"smppbridge/configs"
 )
 
-// startIssuer starts a fake OpenID Connect provider. It treats an authorization code as a JSON
-// object of claims, and returns an ID token with these claims.
+// startIssuer starts a fake OpenID Connect provider. The test passes a JSON object of claims as
+// the authorization code. The provider then returns an ID token with these claims.
 func startIssuer(t *testing.T, up *atomic.Bool) configs.OIDC {
 	secretFile := t.TempDir() + "/secret"
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
@@ -49,8 +49,8 @@ func startIssuer(t *testing.T, up *atomic.Bool) configs.OIDC {
 	return configs.OIDC{Issuer: srv.URL, ClientID: "sms", ClientSecretFile: secretFile, Claim: "groups", Roles: &map[string]string{"ops": "operate", "all": "view"}}
 }
 
-// beginOIDC starts a login. It returns the node's cookie and the query parameters of the
-// redirect to the provider.
+// beginOIDC starts a login. The node sets a cookie and redirects to the identity provider.
+// beginOIDC returns the cookie and the redirect's query parameters.
 func beginOIDC(c userClient) (string, url.Values) {
 	req, _ := http.NewRequest(http.MethodGet, c.url+"/login/oidc", nil)
 	resp, err := c.transport.RoundTrip(req)
@@ -101,7 +101,9 @@ func TestOpenIDConnect(t *testing.T) {
 	for _, bad := range []claims{{"groups": nil, "sub": "wu"}, {"sub": "a\nb"}, {"groups": "other"}, {"nonce": "x"}, {"aud": "x"}, {"iss": "x"}, {"exp": 1}} {
 		browser.expect(403, callback(bad))
 	}
-	second.with("Cookie", cookie+"%2Fmessages").expect(303, callback(claims{"sub": "ma"})) // A login from the console ends with a redirect.
+	// For a login from the web console, the cookie also names a page. The node redirects there
+	// after the login.
+	second.with("Cookie", cookie+"%2Fmessages").expect(303, callback(claims{"sub": "ma"}))
 	page := strings.Fields(browser.with("Sec-Fetch-Site", "cross-site").expect(200, callback(claims{"groups": "all"}), callback(nil)).body)
 	user := second.as(page[len(page)-1])
 	user.expect(200, "POST /v1/resume")

@@ -9,9 +9,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Before a node stores a policy file, it removes the byte order mark and the leading zeros of
-// numbers. Older nodes in the same cluster would refuse a byte order mark, and would read 020
-// as an octal number. See configs.PolicyDocument.
+// A node normalizes a policy file before storing it, for the sake of older releases in the same
+// cluster. Those releases refuse a byte order mark and read 020 as an octal number. So the node
+// removes the byte order mark and leading zeros. See configs.PolicyDocument.
 func TestPolicyFileIsStoredInPlainForm(t *testing.T) {
 	cfg := configs.DefaultNode()
 	cfg.Callback.Listen, cfg.Credentials = "", nil

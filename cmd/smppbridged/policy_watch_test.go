@@ -22,8 +22,9 @@ func watching(path string) func(*options) {
 	}
 }
 
-// mountConfigMap writes the policy doc to dir in the way that Kubernetes updates a mounted
-// ConfigMap. It fills a new subdirectory and then points the symlink "..data" at it.
+// mountConfigMap writes a policy document to dir, imitating how Kubernetes updates a mounted
+// ConfigMap. The files go into a new subdirectory, which then becomes the target of the symlink
+// "..data".
 func mountConfigMap(t *testing.T, dir, doc string) {
 	t.Helper()
 	data, err := os.MkdirTemp(dir, "..version")
@@ -73,7 +74,7 @@ func TestThreeWatchingNodesMakeOneVersion(t *testing.T) {
 	want(t, "policy version after two polls", versionAfterPolls(a, 1), 3)
 	postPolicy(a, adminapi.PolicyRequest{Document: before}, http.StatusOK)
 	want(t, "policy version after a rollback", versionAfterPolls(a, 2), 4)
-	want(t, "policy version after another node has noticed the same file change", versionAfterPolls(b, 2), 4)
+	want(t, "policy version after the second node has polled", versionAfterPolls(b, 2), 4)
 	mountConfigMap(t, dir, withBurst("many"))
 	want(t, "policy version with an invalid file", versionAfterPolls(b, 4), 4)
 	want(t, "logged errors", strings.Count(b.logs.String(), "accounts.yaml:4: "), 1)
@@ -97,6 +98,6 @@ func TestWatchedChangeWaitsForMessages(t *testing.T) {
 	want(t, "metric for a blocked policy change", testutil.ToFloat64(s.policyFile.Blocked), 1.0)
 	code, body := request(t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/cancel", `{"account":"test"}`)
 	want(t, "status of cancel: "+body, code, http.StatusOK)
-	want(t, "policy version without waiting messages", versionAfterPolls(s, 1), 2)
+	want(t, "policy version after the waiting message was cancelled", versionAfterPolls(s, 1), 2)
 	want(t, "metric for a blocked policy change", testutil.ToFloat64(s.policyFile.Blocked), 0.0)
 }

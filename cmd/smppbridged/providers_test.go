@@ -10,8 +10,8 @@ import (
 	"smppbridge/configs"
 )
 
-// Each of three providers is tested in turn. The policy prefers the other two, but they refuse
-// all calls. The tested provider must then deliver every one-time code.
+// The test runs once for each of three providers. The policy prefers the other two providers,
+// but they refuse all API calls. The provider under test must then deliver every one-time code.
 func TestEachProviderAloneWhileOthersRefuse(t *testing.T) {
 	t.Parallel()
 	forEachProvider(t, "priority: 0", func(t *testing.T, r *providersRig) {
@@ -26,9 +26,9 @@ func TestEachProviderAloneWhileOthersRefuse(t *testing.T) {
 	})
 }
 
-// The policy prefers two providers that never answer. They get one-time codes until their
-// circuit breakers open, and those codes can end as UNKNOWN. The third provider must deliver
-// all other codes.
+// The policy prefers two providers that never answer. The node sends one-time codes to these
+// providers until their circuit breakers open. Those messages can get the final state UNKNOWN.
+// The third provider must deliver all other messages.
 func TestEachProviderAloneWhileOthersAreSilent(t *testing.T) {
 	t.Parallel()
 	forEachProvider(t, "priority: 0, timeout: 500ms", func(t *testing.T, r *providersRig) {
@@ -50,8 +50,8 @@ func TestEachProviderAloneWhileOthersAreSilent(t *testing.T) {
 	})
 }
 
-// sendCodes submits one-time codes and waits for their API calls. It uses the account "once".
-// Unlike the account "twice", that account never sends a code through a second provider.
+// sendCodes submits one-time codes and waits for the API calls. It uses the ESME account "once".
+// Only the other account, "twice", allows a duplicate SMS through a second provider.
 func (r *providersRig) sendCodes(firstIndex, count int) (codes []*testCode) {
 	for i := range count {
 		codes = append(codes, newTestCode("once", firstIndex+i))
@@ -72,8 +72,9 @@ func (r *providersRig) wantResult(c *testCode, allowed ...string) {
 	}
 }
 
-// wantResultOfUncertainCall checks the result of a code whose API call got no usable answer.
-// The expected results come from the table "Calls without an answer" in bridge/PROMISES.md.
+// wantResultOfUncertainCall checks the result for a one-time code whose API call got no usable
+// answer. The expected results come from the table "Calls without an answer" in
+// bridge/PROMISES.md.
 func (r *providersRig) wantResultOfUncertainCall(c *testCode) {
 	r.t.Helper()
 	switch {
@@ -81,9 +82,13 @@ func (r *providersRig) wantResultOfUncertainCall(c *testCode) {
 		r.wantDelivered(c)
 	case !c.fault.Executed:
 		r.wantResult(c, "UNKNOWN with 0 SMS")
-	case r.tested.kind == configs.KindAliyunIntl: // Reports for mainland numbers lack OutId, so the node cannot match them.
+	// The international API omits OutId from delivery reports for mainland China. The node then
+	// cannot match a report to its message.
+	case r.tested.kind == configs.KindAliyunIntl:
 		r.wantResult(c, "UNKNOWN with 1 SMS")
-	default: // On a busy machine, the node may give up before the delivery report arrives.
+	// With the remaining provider, the delivery report decides. On a busy machine, the node may
+	// stop waiting before the report arrives.
+	default:
 		r.wantResult(c, "DELIVRD with 1 SMS", "UNKNOWN with 1 SMS")
 	}
 }
@@ -97,9 +102,9 @@ func (r *providersRig) wantDelivered(c *testCode) {
 	}
 }
 
-// codesWithFaults returns a one-time code for each combination of account and fault. It also
-// returns the faults to set in the simulator. Each fault affects only the first call to its
-// code's phone number.
+// codesWithFaults returns a one-time code for each combination of ESME account and fault. It
+// also returns the faults to set in the simulator. Each fault is limited to the first API call
+// for one phone number.
 func codesWithFaults(faults ...aliyunsim.Fault) (codes []*testCode, limited aliyunsim.Faults) {
 	for _, f := range faults {
 		for _, account := range []string{"once", "twice"} {
@@ -132,7 +137,9 @@ func TestEachProviderUnderFaults(t *testing.T) {
 				r.submit(c)
 				r.awaitCall(c)
 			}
-			codes = append(codes, r.sendCodes(len(codes), 1)...) // A success between the faults keeps the circuit breaker closed.
+			// Make a successful API call between the faults, so that the circuit breaker stays
+			// closed.
+			codes = append(codes, r.sendCodes(len(codes), 1)...)
 		}
 		want(t, "all faults have occurred", r.tested.faultsUsed(len(limited)), true)
 		for _, c := range codes {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestTypedInput checks how the admin API handles typos and unusual formats in accounts, phone
-// numbers and dates.
+// TestTypedInput sends account names, phone numbers and dates to the admin API. Some have typos
+// or unusual formats.
 func TestTypedInput(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

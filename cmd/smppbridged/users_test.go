@@ -21,7 +21,7 @@ import (
 	"smppbridge/configs"
 )
 
-// A userClient sends requests to an admin listener.
+// A userClient sends requests to a node's admin API.
 type userClient struct {
 	t         *testing.T
 	url       string
@@ -178,9 +178,9 @@ func TestUsersNeedTLS(t *testing.T) {
 	}
 }
 
-// removeUser removes a user and returns the HTTP status. It retries after status 503, which
-// means a timeout. The request that timed out may have removed the user, so a 404 on a retry is
-// returned as 200.
+// removeUser removes a user and returns the HTTP status. It retries after a timeout (status
+// 503). A request can remove the user and still time out. So if a retry gets 404, removeUser
+// returns 200.
 func removeUser(c userClient, name string) int {
 	code := c.try("DELETE /v1/users/" + name).code
 	for deadline := time.Now().Add(waitTimeout); code == 503 && time.Now().Before(deadline); {
@@ -255,7 +255,8 @@ func TestUsersInOutage(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
 	a, b, c := f.nodes[0], f.nodes[1], f.nodes[2]
-	c.stop() // This node does not learn about the user that is added next.
+	// Stop c first, so that it misses the creation of the user.
+	c.stop()
 	token := rootOf(a).add("a", "admin", true)
 	b.stop()
 	guest := userAt(t, a.httpAddr.String())

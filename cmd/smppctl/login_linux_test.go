@@ -9,9 +9,9 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// loginShell starts a node and returns a function that runs smppctl. That function appends
-// smppctl's error to its output, and checks that the result contains want. A nil error prints
-// as "<nil>", so that value of want checks only for success.
+// loginShell starts a node and returns a function that runs smppctl. The function checks that
+// smppctl's output or error contains the string want. Pass "<nil>" to check only that the
+// command succeeds.
 func loginShell(t *testing.T) (*devNode, func(stdin, args, want string) string) {
 	n := startDevNode(t)
 	t.Setenv(httpEnv, n.addrs["HTTP"])
@@ -53,7 +53,8 @@ func TestUsersAndLogins(t *testing.T) {
 	run("a long new password", "login duty1", "logged in;")
 	saved, err := os.ReadFile(adminapi.UserTokens().Saved)
 	n.check(err)
-	run("", "logout --http missing.sock", "logged out") // "logout" ignores --http and contacts the node that issued the token.
+	// "logout" ignores --http and contacts the node that issued the login token.
+	run("", "logout --http missing.sock", "logged out")
 	run("", "logout", "not logged in")
 	run(string(saved), "login --token", "401")
 	run("", "optout list --account shop --token-file script", "<nil>")

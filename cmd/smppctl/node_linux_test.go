@@ -40,7 +40,9 @@ func TestOperatorFindsMessages(t *testing.T) {
 	wantParts(t, n.run("find --limit 1"), "shop", "138****0002")
 	wantParts(t, n.run("find --state failed --format csv --unmasked"), "\ufeff", "\"0000000002\t\"", "13800130001\t\"", "速通银行")
 	wantParts(t, n.run("find --id 0000000003 --format jsonl"), "\n", `"segments":2`, `"cost":0.09`)
-	if n.run("bill --month last --format jsonl") == "" { // Last month's bill is empty unless the test ran across the end of a month.
+	// If the month changed during the test, the messages can be split over two bills. Check the
+	// totals only if last month's bill is empty.
+	if n.run("bill --month last --format jsonl") == "" {
 		wantParts(t, n.run("bill")+n.run("bill --month last"), "shop 3 2 1 0 3 0.135\n")
 	}
 	for _, args := range []string{"bill --month 2020-01", "find --since 2020-01"} {
@@ -143,8 +145,8 @@ func (n *devNode) run(args string) string {
 	return string(out)
 }
 
-// eventually repeats a command until its output contains the wanted text. This is needed
-// because searches find a new message only after a short delay.
+// eventually repeats an smppctl command until its output contains the wanted text. A new
+// message appears in search results only after a short delay.
 func (n *devNode) eventually(args, want string) (out string) {
 	n.t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {

@@ -20,9 +20,9 @@ const traceName = "trace-bank-20260102T030405.pcap"
 // A tracingNode is a fake admin API that serves /v1/trace.
 type tracingNode struct {
 	mu        sync.Mutex
-	requests  []string // method, path and body of each received request; guarded by mu
-	pollsLeft int      // number of status requests until the trace ends; guarded by mu
-	other     bool     // if true, a second trace starts after the first; guarded by mu
+	requests  []string // one "METHOD PATH BODY" string per request (guarded by mu)
+	pollsLeft int      // status requests until the trace ends (guarded by mu)
+	other     bool     // makes a second trace follow the first (guarded by mu)
 	dropped   int
 	polled    chan struct{} // closed at the first status request
 }
@@ -58,7 +58,8 @@ func (n *tracingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// "smppctl trace" starts a trace, waits for its end and downloads the pcap file.
+// "smppctl trace" starts a PDU trace, waits until the trace finishes, and downloads the pcap
+// file.
 func TestTrace(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
@@ -127,8 +128,8 @@ func TestTraceInterrupted(t *testing.T) {
 	wantFile(t, traceName)
 }
 
-// If another trace is running, the error describes that trace. Invalid flags and an unreachable
-// node also cause errors.
+// The command fails if a trace is already running, and the error describes the running trace.
+// The command also fails if a flag is invalid or the node is unreachable.
 func TestTraceRefused(t *testing.T) {
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusConflict)

@@ -48,8 +48,9 @@ func anyID(i int) messageID {
 	return messageID{numeric: true, number: 1<<32 + uint64(i)}
 }
 
-// TestMatchesEveryOrder compares the receipt matching with a simple model. Responses and
-// receipts arrive in random order. Some receipts are missing, duplicated or unknown.
+// TestMatchesEveryOrder uses a simple model to check how receipts are matched to submit_sm_resp
+// PDUs. Both arrive in random order. Some receipts are missing, some are duplicates, and some
+// have an unknown id.
 func TestMatchesEveryOrder(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(3, 4))
 	for round := range 20 {

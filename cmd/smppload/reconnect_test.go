@@ -43,7 +43,7 @@ func TestBrokenConnectionIsMadeAgain(t *testing.T) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.marked != 0 {
-		t.Errorf("submit_sm marked as resubmits = %d, want 0", c.marked)
+		t.Errorf("%d submit_sm PDUs are marked as resubmits, want 0", c.marked)
 	}
 	for phone, n := range c.phones {
 		if n != 1 {
@@ -68,7 +68,7 @@ func TestResubmittingIsWantedAndMarked(t *testing.T) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if uint64(c.marked) != s.Resubmitted || len(c.phones) != 2000 {
-		t.Errorf("submit_sm marked as resubmits = %d, phone numbers = %d; want %d and 2000", c.marked, len(c.phones), s.Resubmitted)
+		t.Errorf("the server got %d marked resubmits and %d phone numbers, want %d and 2000", c.marked, len(c.phones), s.Resubmitted)
 	}
 }
 
@@ -189,9 +189,9 @@ func bindOnceThen(l net.Listener, interrupt func()) error {
 	}
 }
 
-// The connection breaks while the last three submits have no response. After the reconnect,
-// they must be sent again in the order of their message numbers. The test puts them into the
-// window in reverse order, so the client has to sort them.
+// The connection breaks while the last three submits have no response. After reconnecting, the
+// client must resend these submits in the order of their message numbers. The test puts them
+// into the SMPP window in reverse order, so the client has to sort them.
 func TestBreakKeepsTheOrder(t *testing.T) {
 	var now time.Duration
 	b := clockedBind(t, &now)
@@ -205,7 +205,8 @@ func TestBreakKeepsTheOrder(t *testing.T) {
 		*b.slotLocked(uint32(10 + i)) = request{seq: uint32(10 + i), key: newSubmitKey(int64(9-i), 0)}
 	}
 	b.breakLocked(here, io.EOF)
-	b.breakLocked(here, io.ErrUnexpectedEOF) // Both the reader and the writer report the broken connection.
+	// A real break is reported twice, by the reading and the writing goroutine.
+	b.breakLocked(here, io.ErrUnexpectedEOF)
 	closed := func() bool {
 		select {
 		case <-b.idle:

@@ -24,18 +24,18 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// A fakeSMSC is an SMPP server for tests. It responds to each submit_sm immediately. It sends
-// the receipt on the same session. If that session is a transmitter, it uses any receiver
-// session instead.
+// A fakeSMSC is an SMPP server for tests. It responds to each submit_sm immediately, and sends
+// the receipt on the same session. Receipts for a transmitter go to any session that can
+// receive.
 type fakeSMSC struct {
 	password string
 	// decide returns how to handle the nth message, counting from 1. The zero reaction means
 	// that the message is accepted and delivered.
 	decide func(n int) reaction
 
-	forced    bool // if true, send receipts even if they were not requested
-	redeliver bool // if true, resend unacknowledged receipts on another session
-	version   byte // required interface_version; 0 accepts any version
+	forced    bool // also send receipts that were not requested
+	redeliver bool // resend unacknowledged receipts on another session
+	version   byte // required interface_version (0 = any)
 	tls       *tls.Config
 	server    *smpp.Server
 
@@ -53,7 +53,7 @@ type fakeSMSC struct {
 // A reaction tells a fakeSMSC how to handle one message.
 type reaction struct {
 	status      smpp.Status
-	receipts    int // number of extra receipts; -1 means that no receipt is sent
+	receipts    int // number of extra receipts (-1 = no receipt at all)
 	unknown     bool
 	textOnly    bool
 	wrongTextID bool
@@ -61,8 +61,8 @@ type reaction struct {
 	silent      bool
 	early       bool // send the receipt before the response
 	from        string
-	state       smpp.MessageState // state in the receipt; 0 means delivered
-	textState   smpp.MessageState // state in the receipt's text; 0 means the same state as in the TLV
+	state       smpp.MessageState // state in the receipt (0 = delivered)
+	textState   smpp.MessageState // state in the receipt's text (0 = same as the TLV)
 	lost        bool              // accept the message, but close the connection before the response
 	cut         bool              // close the connection after the receipt
 }
@@ -246,7 +246,7 @@ func (c *fakeSMSC) flushLocked(s *smpp.Session) {
 	}
 }
 
-// removeLocked removes the session and its queue.
+// removeLocked forgets a session and its queued receipts.
 func (c *fakeSMSC) removeLocked(s *smpp.Session) {
 	delete(c.queues, s)
 	c.bound = slices.DeleteFunc(slices.Clone(c.bound), func(other *smpp.Session) bool { return s == other })
@@ -258,7 +258,7 @@ func (c *fakeSMSC) Closed(s *smpp.Session) {
 	c.removeLocked(s)
 }
 
-// optionsFor returns the options for a small run with receipts.
+// optionsFor returns the options for a small load test with receipts.
 func optionsFor(addr string) fleetOptions {
 	return fleetOptions{
 		addr: addr, systemID: "test", password: "secret", binds: 4, window: 20,

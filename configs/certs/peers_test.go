@@ -19,8 +19,8 @@ import (
 	"smppbridge/configs/certs"
 )
 
-// sign creates a certificate whose issuer is the pair "by". The callback can modify the
-// certificate before it is signed.
+// sign creates a certificate. The argument "by" holds the issuer's certificate and key. The
+// callback can modify the new certificate before signing.
 func sign(t testing.TB, by certs.Pair, change func(*x509.Certificate)) certs.Pair {
 	t.Helper()
 	signer, err := tls.X509KeyPair(by.Cert, by.Key)
@@ -88,10 +88,12 @@ func TestNodesRefuseStrangers(t *testing.T) {
 	onlyClient := sign(t, ownPair(t, ours), func(c *x509.Certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] })
 	byNode := sign(t, issue(t, ours, "n3", 0, hour), func(*x509.Certificate) {})
 	for _, tt := range []struct {
-		name                    string
-		shows                   *certs.Pair
-		atServer, peerErr       string // errors of the node and of the peer when the peer dials
-		atClient, peerServerErr string // errors of the node and of the peer when the node dials
+		name  string
+		shows *certs.Pair
+		// The expected errors on each side when the peer dials the node.
+		atServer, peerErr string
+		// The expected errors on each side when the node dials the peer.
+		atClient, peerServerErr string
 	}{
 		{"another CA", &strange, "signed by unknown authority", "unknown certificate authority", "signed by unknown authority", "bad certificate"},
 		{"expired", &expired, "has expired", "expired certificate", "has expired", "bad certificate"},
@@ -153,7 +155,8 @@ func TestNodesShakeHands(t *testing.T) {
 }
 
 // A company's CA may also sign certificates for other services. To keep those services out of
-// the cluster, a node can require that a peer's certificate has one of a list of names.
+// the cluster, a node can have a list of allowed names. A peer's certificate must then contain
+// one of these names.
 func TestNamesAreAllowed(t *testing.T) {
 	ours := newAuthority(t)
 	restricted, n2 := loadNode(t, ours, "n1", "n1", "Node Two"), loadNode(t, ours, "n2")
@@ -203,7 +206,7 @@ func TestPlainAndTLS(t *testing.T) {
 	}()
 	err := tls.Client(dial(t, l), node.Client()).Handshake()
 	if err == nil {
-		t.Error("the TLS handshake with a node without TLS succeeded, want an error")
+		t.Error("the handshake succeeded although the peer does not use TLS")
 	}
 	if err := <-done; err != nil {
 		t.Fatal(err)
@@ -216,7 +219,9 @@ func TestRotation(t *testing.T) {
 	old, next := newAuthority(t), newAuthority(t)
 	ids := []string{"n1", "n2", "n3"}
 	files, nodes := make([]certs.PeerFiles, 3), make([]*certs.Peers, 3)
-	servers, clients := make([]*tls.Config, 3), make([]*tls.Config, 3) // Created only once, as in a real node, so they must pick up reloaded files.
+	// A real node creates its TLS configurations only once. They must therefore pick up
+	// reloaded files.
+	servers, clients := make([]*tls.Config, 3), make([]*tls.Config, 3)
 	for i, id := range ids {
 		files[i] = peerFiles(t, old, issue(t, old, id, 0, hour))
 		nodes[i] = loadPeers(t, files[i])

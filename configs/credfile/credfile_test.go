@@ -21,13 +21,14 @@ func writeFile(t *testing.T, dir, text string, mode os.FileMode) string {
 	if err := os.WriteFile(path, []byte(text), mode); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Chmod(path, mode); err != nil { // The umask may have cleared some bits.
+	// WriteFile applies the umask, so set the exact mode.
+	if err := os.Chmod(path, mode); err != nil {
 		t.Fatal(err)
 	}
 	return path
 }
 
-// ReadPrivate refuses a file that others can read.
+// ReadPrivate refuses a file that the group or other users can read.
 func TestPrivate(t *testing.T) {
 	t.Setenv(credentialsDirectory, "")
 	for mode, want := range map[os.FileMode]error{

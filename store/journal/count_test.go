@@ -20,7 +20,7 @@ type modelMessage struct {
 }
 
 // addModelMessages adds messages for three days. Each day has more kinds of outcomes than the
-// previous one, so that the days exercise different code paths in Count.
+// day before. The days therefore exercise different code paths in Count.
 func addModelMessages(r *searchRig, random *rand.Rand) (list []modelMessage) {
 	kinds := []struct {
 		ending                          store.Ending

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Changing the approval state of a template or an SMS signature (sender name) affects SendSms
-// and the list queries. Deleted entries are not listed.
+// Each template and each SMS signature (sender name) has an approval state. A change of this
+// state must affect both SendSms and the list queries. A deleted template must not be listed.
 func TestAudit(t *testing.T) {
 	s := newServer(t, nil)
 	account := s.cfg.Accounts[0].Name
@@ -25,7 +25,7 @@ func TestAudit(t *testing.T) {
 		return out
 	}
 	if got := send(); got != codeOK {
-		t.Fatalf("code before any change = %s, want OK", got)
+		t.Fatalf("before any change: SendSms returned %s, want OK", got)
 	}
 	for _, tt := range []struct{ body, code string }{
 		{`{"account":"` + account + `","template":"` + code + `","status":"AUDIT_STATE_CANCEL"}`, "isv.SMS_TEMPLATE_ILLEGAL"},
@@ -61,7 +61,7 @@ func TestAudit(t *testing.T) {
 		}
 	}
 	if got := send(); got != codeOK {
-		t.Errorf("code after approval = %s, want OK", got)
+		t.Errorf("after approval: SendSms returned %s, want OK", got)
 	}
 	for _, bad := range []Audit{{Account: account, Template: code, Status: "OK"}, {Account: "x", Template: code, Status: StatusPass},
 		{Account: account, Template: "x", Status: StatusPass}, {Account: account, Sign: sign, Template: code, Status: StatusPass}} {

@@ -25,8 +25,8 @@ func upStates(s *Server) string {
 	return strings.Join(out, ",")
 }
 
-// The callback for an incoming SMS has the fields that Alibaba Cloud documents. Its sequence_id
-// is a JSON string.
+// The simulator pushes an incoming SMS with the fields that Alibaba Cloud documents. The field
+// sequence_id is a JSON string.
 func TestIncomingFields(t *testing.T) {
 	withIncomingReceiver(t, func(c *Config) { c.Now = newClock().now }, func(t *testing.T, s *Server, r *receiver) {
 		got, err := s.Receive(SmsUp{Phone: "13900000001", Content: "退订 \"R\"", DestCode: "10690000", SignName: "速通银行"},
@@ -65,7 +65,9 @@ func TestIncomingRetries(t *testing.T) {
 	withIncomingReceiver(t, nil, func(t *testing.T, s *Server, r *receiver) {
 		r.set(func(try int) (*http.Response, error) {
 			if try == 2 {
-				return respond(200, `{"code":"0"}`) // Despite status 200, this counts as a failure: "code" must be a JSON number.
+				// This response is a failure despite status 200. The field "code" must be a
+				// JSON number.
+				return respond(200, `{"code":"0"}`)
 			}
 			return respond(503, "come again")
 		}, false)
@@ -91,8 +93,8 @@ func TestIncomingRetries(t *testing.T) {
 	})
 }
 
-// The control API under /sim/incoming can inject messages, reuse a sequence_id and change the
-// callback URL.
+// Through the simulator's /sim/incoming endpoints, a test can inject incoming SMS, reuse a
+// sequence_id and change the callback URL.
 func TestIncomingControl(t *testing.T) {
 	withIncomingReceiver(t, func(c *Config) { c.IncomingURL = "" }, func(t *testing.T, s *Server, r *receiver) {
 		const body = `[{"phone_number":"13900000001","content":"a","dest_code":"1069","sequence_id":7}]`

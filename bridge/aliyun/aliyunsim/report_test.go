@@ -17,7 +17,8 @@ import (
 	"time"
 )
 
-// An idleListener accepts no connections. It is for tests that call the handler directly.
+// An idleListener accepts no connections. It is for tests that call the Server's HTTP handler
+// directly.
 type idleListener struct {
 	once sync.Once
 	done chan struct{}
@@ -38,7 +39,7 @@ type receiver struct {
 	t     *testing.T
 	begin time.Time
 
-	waiting atomic.Int32 // number of pushes that are blocked because the field "silent" is true
+	waiting atomic.Int32 // number of pushes that are blocked in RoundTrip
 
 	mu     sync.Mutex
 	pushes []push                                // guarded by mu
@@ -93,7 +94,7 @@ func (r *receiver) received() []push {
 	return slices.Clone(r.pushes)
 }
 
-// timeline lists the time of each push and the last digits of its phone numbers, for example
+// timeline lists each push with its time and the last digit of each phone number. Example:
 // "350ms 1,2; 430ms 3".
 func (r *receiver) timeline() string {
 	var out []string
@@ -107,7 +108,8 @@ func (r *receiver) timeline() string {
 	return strings.Join(out, "; ")
 }
 
-// withReceiver runs f under synctest, with a Server that pushes its reports to a receiver.
+// withReceiver runs f under synctest, with a Server that pushes its delivery reports to a
+// receiver.
 func withReceiver(t *testing.T, change func(*Config), f func(t *testing.T, s *Server, r *receiver)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &receiver{t: t, begin: time.Now()}
@@ -336,7 +338,7 @@ func TestReportEarly(t *testing.T) {
 		synctest.Wait()
 		select {
 		case <-answered:
-			t.Fatal("the call was answered before the report was acknowledged")
+			t.Fatal("SendSms returned before the delivery report was acknowledged")
 		default:
 		}
 		close(gate)
@@ -362,8 +364,8 @@ func TestReportWithoutOutID(t *testing.T) {
 		})
 }
 
-// No reports are pushed while the report URL is empty. SetReportURL can change it while the
-// Server runs.
+// No reports are pushed while the report URL is empty. SetReportURL can change the URL while
+// the Server runs.
 func TestReportURL(t *testing.T) {
 	withReceiver(t, func(c *Config) { c.ReportURL = "" }, func(t *testing.T, s *Server, r *receiver) {
 		sendTo(t, s, 1)
@@ -389,7 +391,8 @@ func TestRunStopsWhilePushing(t *testing.T) {
 		s = srv
 		r.set(nil, true)
 		sendTo(t, s, 1)
-		advanceTime(time.Second) // The push is still in progress, because it times out at 1.05 s.
+		// Stop just before the push times out at 1.05 s.
+		advanceTime(time.Second)
 		if n := r.waiting.Load(); n != 1 {
 			t.Errorf("pushes in progress = %d, want 1", n)
 		}

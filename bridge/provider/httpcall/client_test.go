@@ -28,9 +28,9 @@ func newRequest(t *testing.T, method, url, body string) *http.Request {
 	return req
 }
 
-// The server closes a reused connection after it has read the request. In this situation,
-// net/http resends requests that it considers idempotent, which could send an SMS twice. The
-// client must therefore refuse to send such requests at all.
+// The server reads a request on a reused connection and then closes the connection. In this
+// situation, net/http resends any request that looks idempotent. That could send an SMS twice.
+// Client.Do must therefore reject such requests before sending them.
 func TestRequestIsNeverResent(t *testing.T) {
 	for _, tt := range []struct {
 		method, header, body, code string

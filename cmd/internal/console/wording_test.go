@@ -22,7 +22,7 @@ func TestTranslatedErrorPhrasesExistInTheSource(t *testing.T) {
 	}
 	for phrase := range w.language.apiErrors {
 		if !bytes.Contains(source, []byte(phrase)) {
-			t.Errorf("no error contains %q; update words/api_errors.yaml", phrase)
+			t.Errorf("the Go sources do not contain the error phrase %q; update words/api_errors.yaml", phrase)
 		}
 	}
 }

@@ -68,8 +68,8 @@ func startCluster(t *testing.T) (nodes []*node) {
 // ports.
 var portsTried atomic.Int32
 
-// freeAddress returns an unused port below the ephemeral range, so that no outgoing connection
-// can take it before the node listens.
+// freeAddress returns a local address with an unused port. The port is below the ephemeral
+// range, so no outgoing connection can take the port before the node listens.
 func freeAddress(t *testing.T) (addr string) {
 	await(t, func() error {
 		addr = fmt.Sprint("127.0.0.1:", 20000+(16*os.Getpid()+int(portsTried.Add(1)))%10000)
@@ -97,7 +97,7 @@ func (n *node) printed(pattern string) string {
 	return string(match[1])
 }
 
-// console returns the console's URL as the node prints it, without a final slash.
+// console reads the web console's URL from the node's output. The result has no final slash.
 func (n *node) console() string { return n.printed(`(?i)console +(http://[\d.:]+)[/\s]`) }
 
 // ctl runs smppctl against the node and returns its output.

@@ -148,7 +148,9 @@ func TestProblemBeginsAndEnds(t *testing.T) {
 		if !first.Pending || first.English != "Route r: 75.0% of the calls fail" {
 			t.Errorf("new problem = %+v, want a pending problem with 75%%", first)
 		}
-		w.run(12) // the alert's condition has ended by now, but keep_firing_for keeps the problem listed
+		// After 12 minutes, the alert's condition no longer holds. The problem stays listed
+		// because of the alert's keep_firing_for period.
+		w.run(12)
 		if p := w.expect("RouteFails:r").Problems[0]; p.Pending || !p.Since.Equal(first.Since) {
 			t.Errorf("after 12 minutes: Pending = %v, Since = %v; want false and %v", p.Pending, p.Since, first.Since)
 		}
@@ -184,7 +186,7 @@ func TestMembersThatDoNotAnswer(t *testing.T) {
 		}
 		w.members[1] = cluster.Member{ID: "b", Heard: time.Hour}
 		w.nodes["b"].answer = func(context.Context, string, []byte) ([]byte, error) {
-			t.Error("a member that is down was queried")
+			t.Error("the monitor queried a node that is down")
 			return nil, nil
 		}
 		if p := w.expect("NoLeader: NodeDown:b LogBroken:a").Problems[1]; time.Since(p.Since) != time.Hour {

@@ -15,8 +15,8 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// A rig is a test fixture that connects a Filer to the simulator. Both use one fake clock,
-// which advances when the Filer waits.
+// A rig is a test fixture that connects a Filer to the Alibaba Cloud simulator. They share a
+// fake clock, which advances when the Filer waits.
 type rig struct {
 	Filer
 	t       *testing.T
@@ -27,8 +27,8 @@ type rig struct {
 	onCall  atomic.Pointer[func(action string)]
 }
 
-// newRig returns a rig whose drafts.yaml has n drafts (proposed templates) that are ready to be
-// submitted for approval.
+// newRig returns a rig with n drafts (proposed SMS templates) in drafts.yaml. All drafts are
+// ready to be submitted for approval.
 func newRig(t *testing.T, n int, filing aliyunsim.FilingConfig) *rig {
 	t.Parallel()
 	r := &rig{t: t, path: filepath.Join(t.TempDir(), "drafts.yaml")}
@@ -109,6 +109,6 @@ func (r *rig) want(applications int, states string) {
 		got = append(got, string(d.State))
 	}
 	if n := len(r.sim.Applications()); n != applications || strings.Join(got, ",") != states {
-		r.t.Fatalf("applications = %d, states = %q; want %d and %q\n%s", n, got, applications, states, &r.out)
+		r.t.Fatalf("approval requests = %d, draft states = %q; want %d and %q\n%s", n, got, applications, states, &r.out)
 	}
 }

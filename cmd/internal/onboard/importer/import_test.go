@@ -33,8 +33,8 @@ func want(t *testing.T, what, expected string, got ...any) {
 	}
 }
 
-// importFiles writes files and imports the first one. The arguments alternate between file name
-// and content. In the content, "|" stands for a line break.
+// importFiles writes configuration files and calls Import on the first one. The arguments
+// alternate between file name and content. In the content, "|" stands for a line break.
 func importFiles(t *testing.T, files ...string) imported {
 	t.Helper()
 	dir := t.TempDir()
@@ -46,8 +46,8 @@ func importFiles(t *testing.T, files ...string) imported {
 	return importPath(t, filepath.Join(dir, files[0]), nil)
 }
 
-// importPath imports a path and checks that the result reveals no password. All test passwords
-// contain "secret".
+// importPath calls Import on a file or directory, and checks that the result reveals no
+// password. All test passwords contain "secret".
 func importPath(t *testing.T, path string, passwords map[string]string) (r imported) {
 	t.Helper()
 	var err error
