@@ -10,10 +10,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestMovedAtOnceBesideWhatWaits checks that a message moves to another route right after its
-// API call fails. The account's other messages must not delay the move. Three of them are older
-// promotions, which may not be sent at night. Another one arrives just before the failure is
-// committed.
+// After a failed API call, a message must move to another route immediately. Four other
+// messages of the same ESME account must not delay the move. Three are older marketing messages
+// that must wait until morning. The fourth arrives just before the bridge commits the failure.
 func TestMovedAtOnceBesideWhatWaits(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		night := r.node.Now().Truncate(24 * time.Hour).Add(24*time.Hour + 20*time.Hour) // 4:00 in UTC+8
@@ -47,9 +46,9 @@ func TestMovedAtOnceBesideWhatWaits(t *testing.T) {
 	})
 }
 
-// The dispatcher plans calls for three messages, and also tries to end an expired message with
-// a store.Close command. That command fails. The dispatcher must release the workers that it
-// reserved for the calls, so that the three messages can be sent later.
+// The dispatcher reserves workers to send three messages. It also tries to mark a fourth
+// message as expired, but that command (store.Close) fails. The dispatcher must then release
+// the workers, so that the three messages can be sent later.
 func TestCloseThatFailsKeepsNoWorkers(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		e := r.bind("main", smpp.Transmitter)
@@ -77,8 +76,8 @@ func TestCloseThatFailsKeepsNoWorkers(t *testing.T) {
 	})
 }
 
-// Each of two routes allows only one SMS signature (sender name). Batching must not put a
-// message into a call on the route for the other signature.
+// Two routes each allow a different SMS signature (sender name). A batch must contain only
+// messages whose signature is allowed on the batch's route.
 func TestBatchKeepsToTheRoutesSignatures(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		head, tail, _ := strings.Cut(waysPolicy, "accounts:")
@@ -97,7 +96,7 @@ accounts:` + tail + "  - {system_id: signs, password_hash: \"HASH\", routes: [ou
 		for _, c := range r.api.called() {
 			for _, to := range c.Recipients {
 				if want := map[string]string{"ours": "测试", "theirs": "别的"}[c.Route]; to.SignName != want {
-					t.Errorf("a message was sent through route %s, which does not have its signature", c.Route)
+					t.Errorf("route %s sent a message with a signature that the route does not allow", c.Route)
 				}
 				messages++
 			}

@@ -7,9 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// Before each API call, the bridge commits a Begin command. The call must then start before a
-// deadline, Call.Before. If the commit was fast, the deadline must be at most one second after
-// it.
+// Before each API call, the bridge commits a Begin command to the store. The API call must then
+// start by a deadline, Call.Before. With a fast commit, this deadline must be at most one
+// second after the commit.
 func TestCallStartsSoonAfterItsBegin(t *testing.T) {
 	inFleet(t, 1, func(t *testing.T, f *fleet) {
 		f.at(1).bind("any", smpp.Transmitter).accepted("hello")
@@ -19,7 +19,7 @@ func TestCallStartsSoonAfterItsBegin(t *testing.T) {
 			t.Fatalf("API calls = %d, want 1", len(calls))
 		}
 		if left := time.Until(calls[0].Before) + time.Second; left <= 0 || left > time.Second {
-			t.Errorf("time from the Begin command to the call's start deadline = %v, want at most %v", left, time.Second)
+			t.Errorf("Call.Before is %v after the Begin command, want at most %v", left, time.Second)
 		}
 	})
 }

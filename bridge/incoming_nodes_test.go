@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestIncomingOnAnyNode binds a receiver to each of two nodes. The nodes must split the
-// incoming messages between them and deliver each message once. When one receiver disconnects,
-// the other node must deliver that receiver's unacknowledged messages.
+// An account has one receiver on n1 and one on n2. The nodes must split the incoming messages
+// and deliver each message once. When the receiver on n1 disconnects, n2 must deliver the
+// messages that were left unacknowledged.
 func TestIncomingOnAnyNode(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(incomingPolicy)
@@ -36,7 +36,7 @@ func TestIncomingOnAnyNode(t *testing.T) {
 			share[by] = append(share[by], list[i].Text)
 		}
 		if len(share["n1"]) < n/4 || len(share["n2"]) < n/4 {
-			t.Errorf("n1 is assigned %d and n2 is assigned %d of %d messages, want at least a quarter each", len(share["n1"]), len(share["n2"]), n)
+			t.Errorf("n1 got %d and n2 got %d of the %d messages, want at least a quarter each", len(share["n1"]), len(share["n2"]), n)
 		}
 		for node, texts := range share {
 			for _, want := range texts[:len(texts)-2] {
@@ -64,9 +64,9 @@ func TestIncomingOnAnyNode(t *testing.T) {
 	})
 }
 
-// TestIncomingNeedsThePolicy passes an incoming message to a node that has not yet applied the
-// newest policy. Only that policy assigns the message to an account. The node must catch up or
-// return an error. It must not store the message without an account.
+// An incoming message arrives at a node that has not yet applied the newest policy. The older
+// policy has no ESME account for this message. The node must catch up or return an error, and
+// must not store the message as unassigned.
 func TestIncomingNeedsThePolicy(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.at(3).hold()
@@ -84,8 +84,8 @@ func TestIncomingNeedsThePolicy(t *testing.T) {
 	})
 }
 
-// TestOptOutOnAnyNode checks that an opt-out applies on all nodes after one node has received
-// it. The leader must also reject a message that was accepted before the opt-out.
+// One node receives an opt-out reply, and all nodes must then enforce the opt-out. The leader
+// must even reject a message that is already queued for that phone.
 func TestOptOutOnAnyNode(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(incomingPolicy)

@@ -9,8 +9,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestIncomingPayload checks that an account can receive long messages in message_payload. SMPP
-// 3.3 has no TLVs, so a 3.3 session receives them in parts instead.
+// TestIncomingPayload checks that an account can receive a long message in message_payload.
+// SMPP 3.3 has no TLVs, so a 3.3 session receives the message in parts instead.
 func TestIncomingPayload(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		long := strings.Repeat("长", 500)
@@ -39,7 +39,7 @@ func TestIncomingPayload(t *testing.T) {
 	})
 }
 
-// part reads a part of a long incoming message, without answering it.
+// The method "part" reads one part of a long incoming message. It sends no deliver_sm_resp.
 func (e *esme) part() (seq uint32, place smpp.Concat) {
 	e.r.t.Helper()
 	seq, m := e.incoming()
@@ -52,9 +52,9 @@ func (e *esme) part() (seq uint32, place smpp.Concat) {
 
 var threeParts = strings.Repeat("长", 180)
 
-// TestIncomingPartsAreOne checks that the parts of a long incoming message arrive in order,
-// even with a window of 1. After a temporary error only the refused part is repeated. The
-// message stays in the account's delivery queue (outbox) until its last part is acknowledged.
+// The parts of a long incoming message must arrive in order, even with a window of 1. After a
+// temporary error, the bridge repeats only the refused part. The message stays in the account's
+// delivery queue (outbox) until the ESME acknowledges the last part.
 func TestIncomingPartsAreOne(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("shop", smpp.Receiver)
@@ -73,19 +73,19 @@ func TestIncomingPartsAreOne(t *testing.T) {
 				t.Fatalf("deliver_sm %d: header = %+v, want part %d of 3 with reference %d", i, place, w.seq, ref)
 			}
 			if got := r.state.Store.Figures().Incoming; got != 1 {
-				t.Errorf("messages in the outbox = %d before part %d is acknowledged, want 1", got, w.seq)
+				t.Errorf("the outbox has %d messages before part %d is acknowledged, want 1", got, w.seq)
 			}
 			e.Respond(seq, w.status, &smpp.DeliverSMResp{})
 		}
 		pass(time.Second)
 		if got := r.state.Store.Figures().Incoming; got != 0 {
-			t.Errorf("messages in the outbox after all parts were acknowledged = %d, want 0", got)
+			t.Errorf("the outbox has %d messages after the last acknowledgement, want 0", got)
 		}
 		e.nothing()
 	})
 }
 
-// TestIncomingPartsRefused checks that a permanent error for one part drops the whole message.
+// If the ESME refuses one part with a permanent error, the bridge drops the whole message.
 func TestIncomingPartsRefused(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("bank", smpp.Receiver)
@@ -160,7 +160,7 @@ func TestIncomingDoesNotHoldUpReceipts(t *testing.T) {
 		r.comes(up(threeParts, shop))
 		seq, _ := a.part()
 		a.Respond(seq, smpp.StatusOK, &smpp.DeliverSMResp{})
-		a.part() // not acknowledged, so the window is full and the next part waits
+		a.part() // This part stays unanswered and fills the window.
 		b := r.bind("shop", smpp.Transceiver)
 		n := b.delivered("通知hello。")
 		if got := b.take(smpp.StatusOK).MessageID; got != n.String() {

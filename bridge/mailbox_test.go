@@ -17,7 +17,7 @@ type listener struct {
 	conn net.Conn
 
 	mu     sync.Mutex
-	answer func(id string) (smpp.Status, bool) // guarded by mu; if it returns false, no response is sent
+	answer func(id string) (smpp.Status, bool) // returns false to send no response (guarded by mu)
 	got    []heard                             // guarded by mu
 }
 
@@ -26,8 +26,8 @@ type heard struct {
 	at time.Time
 }
 
-// listen binds a receiver that responds to every enquire_link until its connection ends. The
-// given function chooses the response to each deliver_sm.
+// listen binds a receiver that responds to every enquire_link. The function "answer" chooses
+// the response to each deliver_sm.
 func (r *rig) listen(account string, answer func(id string) (smpp.Status, bool)) *listener {
 	r.t.Helper()
 	conn, err := r.listener.Dial()
@@ -106,7 +106,8 @@ func (l *listener) all() []string { return l.since(time.Time{}) }
 func takes(string) (smpp.Status, bool)  { return smpp.StatusOK, true }
 func silent(string) (smpp.Status, bool) { return 0, false }
 
-// The helper "reported" submits n texts for the account and reports them as delivered.
+// The helper "reported" submits n texts for the account and simulates a successful delivery
+// report for each.
 func (r *rig) reported(account string, n int) {
 	r.t.Helper()
 	e := r.bind(account, smpp.Transmitter)
@@ -117,9 +118,9 @@ func (r *rig) reported(account string, n int) {
 	pass(100 * time.Millisecond)
 }
 
-// An account has two receivers, and one never answers deliver_sm. After several timeouts, that
-// receiver must get no more receipts while the other has room in its window. The working
-// receiver gets every receipt exactly once.
+// An account has two receivers, and one never answers deliver_sm. After several timeouts, the
+// bridge must prefer the working receiver for all new receipts. The working receiver must get
+// every receipt exactly once.
 func TestSilentReceiverIsServedLast(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		stuck := r.listen("any", silent)
@@ -159,9 +160,8 @@ func once(t *testing.T, ids []string, n int) {
 	}
 }
 
-// TestSilentReceiverIsProbed covers an account whose only receiver does not answer deliver_sm.
-// The bridge then sends one receipt at a time and waits for its response timeout. When the
-// receiver answers again, it gets all receipts.
+// An account's only receiver does not answer deliver_sm. The bridge must slow down to one
+// receipt per response timeout. When the receiver answers again, it must get all receipts.
 func TestSilentReceiverIsProbed(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 50
@@ -188,8 +188,8 @@ func TestSilentReceiverIsProbed(t *testing.T) {
 	})
 }
 
-// TestTemporaryRefusalsBackOff checks the growing backoff for an ESME that returns temporary
-// errors. The ESME gets all receipts after the errors stop.
+// If an ESME answers deliver_sm with temporary errors, the bridge retries at growing intervals.
+// The ESME gets all receipts after the errors stop.
 func TestTemporaryRefusalsBackOff(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 20
@@ -214,8 +214,8 @@ func TestTemporaryRefusalsBackOff(t *testing.T) {
 	})
 }
 
-// TestLostReceiptsKeepTheirOrder checks that the unacknowledged receipts of a closed session go
-// to the next session at once, and in order.
+// A session closes without acknowledging its receipts. The next session must get these receipts
+// immediately and in order.
 func TestLostReceiptsKeepTheirOrder(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 30

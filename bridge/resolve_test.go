@@ -13,11 +13,11 @@ import (
 	"smppbridge/store"
 )
 
-// If an API call has an unknown outcome, the leader queries the API about its message.
-// TestResolvedIsNotAskedAgain checks that the queries stop once one has found the final state,
-// even if the local store shows that state late.
+// If a send has an unknown outcome, the leader asks the provider for the message's status. Once
+// a query has found the final state, the leader must not ask again. This must hold even though
+// the result takes 20 ms to appear in the store.
 func TestResolvedIsNotAskedAgain(t *testing.T) {
-	const messages = 100 // the leader queries in rounds, and this many messages need several
+	const messages = 100 // enough for several rounds of status queries
 	inRig(t, func(t *testing.T, r *rig) {
 		var asked atomic.Int64
 		r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} }
@@ -40,9 +40,9 @@ func TestResolvedIsNotAskedAgain(t *testing.T) {
 	})
 }
 
-// TestDeafRouteHoldsUpNobody creates many calls with an unknown outcome on a route that does
-// not answer queries. This backlog must not delay the queries on another route. When the first
-// route responds again, its messages must get their final states.
+// One route has many sends with an unknown outcome, and does not answer status queries. This
+// backlog must not delay the status queries on another route. When the first route responds
+// again, its messages must get their final states.
 func TestDeafRouteHoldsUpNobody(t *testing.T) {
 	const deaf = 1280 // enough messages for 20 query rounds
 	inRig(t, func(t *testing.T, r *rig) {
@@ -75,7 +75,7 @@ func TestDeafRouteHoldsUpNobody(t *testing.T) {
 		}
 		pass(time.Minute)
 		if n := asked.Load(); n > 10*8 {
-			t.Errorf("queries on the unresponsive route in 90 s = %d, want at most 80", n)
+			t.Errorf("the unresponsive route got %d queries in 90 s, want at most 80", n)
 		}
 		dead.Store(false)
 		pass(time.Minute)

@@ -73,14 +73,14 @@ func TestCounterpartsAreNotBatched(t *testing.T) {
 		}
 		pass(15 * time.Second)
 		if got := len(r.api.called()); got != 6 {
-			t.Errorf("calls = %d, want 6", got)
+			t.Errorf("got %d API calls, want 6", got)
 		}
 	})
 }
 
-// bizIDQuerier is a fake provider that answers status queries. It reports a delivery only if
-// the query has a BizID (the provider's id of the API call) and a phone number with country
-// code.
+// bizIDQuerier is a fake provider that answers status queries. To get the result "delivered", a
+// query needs a BizID and a phone number with country code. A BizID is the id that the provider
+// gave to the send request.
 type bizIDQuerier struct{}
 
 func (bizIDQuerier) Query(_ context.Context, q provider.Query) (provider.Found, error) {

@@ -27,9 +27,9 @@ accounts:
   - {system_id: quick, password_hash: "HASH", sign_name: 测试, second_way: 1s}
 `
 
-// inSecondWay runs f under secondWayPolicy. With the setting second_way, a one-time code that
-// is not delivered in time is sent again through another provider. The edits are pairs of old
-// and new text to replace in the policy.
+// inSecondWay runs f under secondWayPolicy. The setting second_way is a delivery timeout for
+// one-time codes. After the timeout, the bridge sends a second SMS through another provider.
+// The edits are (old, new) pairs of replacements in the policy text.
 func inSecondWay(t *testing.T, f func(*testing.T, *rig, *esme), edits ...string) {
 	t.Helper()
 	inRig(t, func(t *testing.T, r *rig) {
@@ -146,13 +146,13 @@ func TestSecondWayIsCancelledWithItsMessage(t *testing.T) {
 		n := e.accepted("码1234")
 		pass(22 * time.Second)
 		e.refuses("cancel_sm of a sent message", &smpp.CancelSM{MessageID: n.String()}, smpp.StatusCancelFail)
-		wantValue(t, "ending of the second SMS", r.status(n+1).Ending, store.EndDeleted)
+		wantValue(t, "final state of the second SMS", r.status(n+1).Ending, store.EndDeleted)
 	})
 }
 
-// The second SMS must be sent exactly once despite two problems. No API call has a known
-// outcome. In addition, the command that creates the second SMS fails once, either before or
-// after it is applied.
+// The second SMS must be sent exactly once despite two faults. First, every API call ends with
+// an unknown outcome. Second, the store command SecondWay returns an error once. The test runs
+// twice: with the failed command applied, and not applied.
 func TestSecondWayIsSentOnceDespiteFailures(t *testing.T) {
 	for _, failure := range []fate{lost, hidden} {
 		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
@@ -167,7 +167,7 @@ func TestSecondWayIsSentOnceDespiteFailures(t *testing.T) {
 			n := e.accepted("码1234")
 			pass(3 * time.Minute)
 			wantValue(t, "calls to the other provider", r.callsOn("other"), 1)
-			wantValue(t, "ending of the second SMS", r.status(n+1).Ending, store.EndUnknown)
+			wantValue(t, "final state of the second SMS", r.status(n+1).Ending, store.EndUnknown)
 		}, "validity: 5m", "validity: 5m, on_uncertain: resend, resend_after: 2m")
 	}
 }
@@ -180,15 +180,17 @@ func TestSecondWayIsPreventedByCancelSM(t *testing.T) {
 			pass(time.Second)
 			e.refuses("cancel_sm of a sent message", cancel, smpp.StatusCancelFail)
 			pass(time.Minute)
-			wantValue(t, "the cancelled code has a second SMS", r.status(n).Partner != 0, false)
-			wantValue(t, "the other code has a second SMS", r.status(other).Partner != 0, true)
+			wantValue(t, "the cancelled message has a second SMS", r.status(n).Partner != 0, false)
+			wantValue(t, "the other message has a second SMS", r.status(other).Partner != 0, true)
 		})
 	}
 }
 
 func TestSecondWayDoesNotUseUpPhoneLimits(t *testing.T) {
 	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-		for i := range 5 { // By default, a phone may get one code per minute and five per hour. A second SMS must not count.
+		// By default, a phone may get one verification code per minute and five per hour. The
+		// second SMS must not count toward these limits.
+		for i := range 5 {
 			e.accepted("码1234", to(1))
 			pass(22 * time.Second)
 			wantRecipients(t, r.api, 2*(i+1))
@@ -197,8 +199,8 @@ func TestSecondWayDoesNotUseUpPhoneLimits(t *testing.T) {
 	})
 }
 
-// One of a code's two SMS fails, while the other is pending and later delivered. Neither a
-// repeated HTTP request nor Resend may then create a third SMS.
+// A one-time code is sent twice. One SMS fails, and the other is delivered later. Repeating the
+// HTTP request must not create a third SMS, and neither must Resend.
 func TestSecondWayGetsNoThirdCopy(t *testing.T) {
 	for _, pair := range [][2]store.Number{{1, 2}, {2, 1}} {
 		inSecondWay(t, func(t *testing.T, r *rig, _ *esme) {
@@ -243,7 +245,8 @@ func TestSecondWayWithAShorterResendAfter(t *testing.T) {
 func TestSecondSMSDoesNotProbeAFailedRoute(t *testing.T) {
 	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
 		r.loseAnswers("other")
-		for i := range 5 { // Each code's second SMS fails on the route "other", which opens its circuit breaker.
+		// Five API calls fail on the route "other", so the route's circuit breaker opens.
+		for i := range 5 {
 			e.accepted("码1234", to(i))
 		}
 		pass(23 * time.Second)
@@ -260,12 +263,12 @@ func TestDeliveredSecondSMSClearsTheFailuresOfANumber(t *testing.T) {
 		pass(time.Second)
 		r.reportFailure(r.state.Store.LastNumber(), "102")
 		pass(2 * time.Minute)
-		wantValue(t, "tracked numbers after the failure", r.state.Store.RecordCount("dead"), 1)
+		wantValue(t, "phone numbers with recorded failures, before the delivery", r.state.Store.RecordCount("dead"), 1)
 		n := e.accepted("码5678")
 		pass(22 * time.Second)
 		r.report(n + 1)
 		r.reportFailure(n, "102")
 		pass(2 * time.Second)
-		wantValue(t, "tracked numbers after the delivery", r.state.Store.RecordCount("dead"), 0)
+		wantValue(t, "phone numbers with recorded failures, after the delivery", r.state.Store.RecordCount("dead"), 0)
 	}, "20s", "20s, dead_numbers: refuse")
 }

@@ -13,8 +13,8 @@ import (
 )
 
 // stepDetails starts recording steps, which are the events in a message's history. The returned
-// function lists the recorded API answers, final states and receipts. Each line includes the
-// details that only newer cluster versions record.
+// function gives one line for each API answer, final state and receipt. Some fields of a line
+// stay empty on older cluster versions.
 func (r *rig) stepDetails() func() []string {
 	var mu sync.Mutex
 	var lines []string // guarded by mu
@@ -42,9 +42,10 @@ func (r *rig) stepDetails() func() []string {
 	}
 }
 
-// Steps include details, such as the RequestId, only from cluster version store.StepsVersion
-// on. To produce a variety of steps, the test submits a message in three parts and fails the
-// first API call. The ESME accepts one receipt, refuses the second, and lets the third expire.
+// Details such as the RequestId are recorded only if the cluster version is at least
+// store.StepsVersion. To produce varied steps, the test submits a three-part message and makes
+// the first API call fail. The ESME accepts one receipt, refuses the second, and lets the third
+// expire.
 func TestStepsHaveDetailsAfterTheUpgrade(t *testing.T) {
 	for version, want := range map[uint64][]string{
 		store.FirstReleaseVersion: {"answer busy/", "answer OK/", "ended SMS_2//", "receipt /0x0/", "receipt /0x0/", "receipt /0x0/"},

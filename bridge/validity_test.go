@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// classPolicy is a format string for a policy. Its argument holds the settings for both
-// template classes, which are named "promotion" and "own".
+// classPolicy is a format string for a policy with two template classes, "promotion" and "own".
+// The format argument is the YAML settings of both classes.
 const classPolicy = `
 signatures: [测试]
 classes: {promotion: {%[1]s}, own: {%[1]s}}
@@ -22,9 +22,10 @@ routes: [{name: main, endpoint: "127.0.0.1:1"}]
 accounts: [{system_id: any, password_hash: "HASH", sign_name: 测试}]
 `
 
-// inClass runs f twice, with classPolicy and the class settings in keys. The clock starts at
-// the given time of day in UTC+8. In the first run, submit sends each text in one submit_sm. In
-// the second run, it sends two parts and returns the number of the joined message.
+// inClass runs f twice under classPolicy. The argument "keys" holds the class settings, and
+// "at" is the starting time of day in UTC+8. In the first run, submit sends each text in one
+// submit_sm. In the second run, submit sends two parts and returns the store.Number of the
+// joined message.
 func inClass(t *testing.T, name, keys string, at time.Duration, f func(t *testing.T, r *rig, submit submitText)) {
 	for _, parts := range []bool{false, true} {
 		t.Run(fmt.Sprintf("%s/parts=%v", name, parts), func(t *testing.T) {
@@ -55,8 +56,8 @@ func inClass(t *testing.T, name, keys string, at time.Duration, f func(t *testin
 
 type submitText func(text string, change ...func(*smpp.SubmitSM)) store.Number
 
-// wantAfter checks that a message keeps waiting for the given time, and then has the expected
-// state.
+// wantAfter advances the clock by "wait". Message n must stay queued until shortly before the
+// end, and then have the state "want".
 func (r *rig) wantAfter(n store.Number, wait time.Duration, want string) {
 	r.t.Helper()
 	stands := func() string {
@@ -74,12 +75,12 @@ func (r *rig) wantAfter(n store.Number, wait time.Duration, want string) {
 	if wait > 0 {
 		r.jump(1, wait-30*time.Second)
 		if got := stands(); got != "waits" {
-			r.t.Fatalf("message state shortly before %v = %q, want \"waits\"", wait, got)
+			r.t.Fatalf("shortly before %v: message state = %q, want \"waits\"", wait, got)
 		}
 		r.jump(2, 15*time.Second)
 	}
 	if got := stands(); got != want {
-		r.t.Errorf("message state after %v = %q, want %q", wait, got, want)
+		r.t.Errorf("after %v: message state = %q, want %q", wait, got, want)
 	}
 }
 
@@ -175,16 +176,17 @@ func TestValidityReachesTheNextHours(t *testing.T) {
 	})
 }
 
-// TestWaitingMessagesUseUpTheNextDay exceeds the daily limit of a phone number. Messages wait
-// for the next day, but only as many as that day's limit allows. Further messages are rejected
-// immediately.
+// The test exceeds the daily limit of a phone number. Excess messages wait for the next day, up
+// to that day's limit. The bridge rejects further messages immediately.
 func TestWaitingMessagesUseUpTheNextDay(t *testing.T) {
 	inClass(t, "storm", "phone_limits: [{per: day, limit: 2}]", 12*time.Hour, func(t *testing.T, r *rig, submit submitText) {
 		r.wantAfter(submit("知"), 0, "sent")
 		r.jump(1, 3*time.Hour)
 		r.wantAfter(submit("知"), 0, "sent")
 		first := submit("知")
-		r.wantAfter(submit("知"), 0, "rejected 040") // the next free slot is taken by "first", and the slot after that is too late
+		// The message "first" has reserved the next allowed send. This message would expire
+		// before the limit allows another send.
+		r.wantAfter(submit("知"), 0, "rejected 040")
 		r.jump(1, time.Hour)
 		second := submit("知")
 		r.wantAfter(submit("知"), 0, "rejected 040")

@@ -7,8 +7,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestNamedLongMessage checks that the parts of a long message can select a template with
-// sm_default_msg_id, and an SMS signature (sender name) with a vendor TLV.
+// A submit_sm can select a template with sm_default_msg_id. It can also select an SMS signature
+// (sender name) with a vendor TLV. Both must work for the parts of a long message.
 func TestNamedLongMessage(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(fieldPolicy)

@@ -11,10 +11,10 @@ import (
 	"smppbridge/store"
 )
 
-// A receipt must not overtake its submit_sm_resp, so a node asks the submitting session's node
-// whether that response was written. TestQuestionAboutAnEarlierLife asks about a session from
-// before a restart. Session ids are reused after a restart, so the node must not confuse that
-// session with a current one.
+// A receipt must not overtake its submit_sm_resp. So the node with the receipt asks the node
+// with the SMPP session whether the response was written. This test asks about a session that
+// existed before a restart. A new session has the same id, and the two sessions must not be
+// confused.
 func TestQuestionAboutAnEarlierLife(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		l.unread(f.at(2), "any", 3)
@@ -43,8 +43,8 @@ func TestQuestionAboutAnEarlierLife(t *testing.T) {
 	})
 }
 
-// TestStrangeAnswers gives a malformed answer to a node that asks whether a submit_sm_resp was
-// written. The node must keep the receipts back and ask again.
+// Node n2 asks n1 whether a submit_sm_resp was written, and gets a malformed answer. Node n2
+// must delay the receipts and ask again.
 func TestStrangeAnswers(t *testing.T) {
 	for name, answer := range map[string][]byte{
 		"empty": nil, "cut short": make([]byte, answerOctets-1), "too long": append([]byte{1}, make([]byte, 4*answerOctets)...),
@@ -75,9 +75,9 @@ func TestStrangeAnswers(t *testing.T) {
 	}
 }
 
-// TestNewsOfAnswersComesSoon submits on n1 and receives the receipts on n2. As soon as n1 has
-// written a submit_sm_resp, n2 must deliver the receipt, without waiting for its next periodic
-// check.
+// An ESME submits on n1 and receives its receipts on n2. Node n2 must deliver each receipt as
+// soon as n1 has written the submit_sm_resp. Waiting for the next periodic check would be too
+// slow.
 func TestNewsOfAnswersComesSoon(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 10
@@ -88,16 +88,15 @@ func TestNewsOfAnswersComesSoon(t *testing.T) {
 			number := e.number()
 			pass(mailboxLooks / 4)
 			if times, _ := l.heard(number); times != 1 {
-				t.Errorf("deliveries of the receipt for %s = %d, want 1", number, times)
+				t.Errorf("the receipt for %s was delivered %d times, want 1", number, times)
 			}
 		}
 	})
 }
 
-// In TestNodeThatCannotHandOver, a new bind makes n3 responsible for some receipts that
-// belonged to n2. The two nodes cannot reach each other, so n3 cannot ask which receipts n2 is
-// still delivering. Node n3 must wait for the deliver_sm response timeout, and then deliver
-// without further delay.
+// A new bind makes n3 responsible for some receipts that belonged to n2. The two nodes cannot
+// reach each other, so n3 cannot ask which receipts n2 is still delivering. Node n3 must wait
+// until any deliver_sm from n2 has timed out, but no longer.
 func TestNodeThatCannotHandOver(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 12
@@ -123,7 +122,7 @@ func TestNodeThatCannotHandOver(t *testing.T) {
 		}
 		pass(4 * time.Second)
 		if got := l.at(f.at(3)); got < owned-1 || got > owned {
-			t.Errorf("receipts delivered by n3 = %d, want %d or one fewer", got, owned)
+			t.Errorf("n3 delivered %d receipts, want %d or one fewer", got, owned)
 		}
 	})
 }

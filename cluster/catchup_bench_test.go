@@ -16,13 +16,13 @@ import (
 	"smppbridge/store"
 )
 
-// catchUpMiB is the size of the state file in BenchmarkCatchUp. SMPPBRIDGE_CATCHUP_MIB
-// overrides it.
+// catchUpMiB is the default size of the state file in BenchmarkCatchUp. The environment
+// variable SMPPBRIDGE_CATCHUP_MIB sets another size.
 const catchUpMiB = 64
 
-// BenchmarkCatchUp measures the latency of proposals while a restarted node catches up. The
-// load is 10,000 messages a second in groups of 50. It reports three phases: before the
-// restart, while the node receives a snapshot, and while it receives the remaining log entries.
+// BenchmarkCatchUp measures the latency of Raft proposals while a restarted node catches up.
+// The load is 10,000 messages a second in groups of 50. The results cover three phases: before
+// the restart, the snapshot transfer, and the transfer of the remaining log.
 func BenchmarkCatchUp(b *testing.B) {
 	mib := catchUpMiB
 	if s := os.Getenv("SMPPBRIDGE_CATCHUP_MIB"); s != "" {
@@ -104,8 +104,8 @@ func fill(b *testing.B, node *cluster.Node, st *store.Store, size int64) (seq ui
 	return seq
 }
 
-// A gauge is a load generator that proposes groups of 50 messages at a steady rate. Latency is
-// measured from the time at which a group was scheduled.
+// A gauge is a load generator that proposes groups of 50 messages at a steady rate. It measures
+// latency from each group's planned start time.
 type gauge struct {
 	node *cluster.Node
 	end  context.CancelFunc

@@ -2,8 +2,8 @@ package cluster
 
 import "github.com/hashicorp/raft"
 
-// AskVote sends a Raft RequestVote to p, for a term far above the current one. The arguments
-// index and term are sent as LastLogIndex and LastLogTerm.
+// AskVote sends a Raft RequestVote to p. The request's Term is the current term plus 100. The
+// arguments "index" and "term" become LastLogIndex and LastLogTerm.
 func (n *Node) AskVote(p Peer, index, term uint64) (granted bool) {
 	req := &raft.RequestVoteRequest{
 		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.cfg.NodeID), Addr: []byte("candidate")},

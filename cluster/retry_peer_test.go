@@ -10,9 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Raft backs off longer after each failed AppendEntries request. To avoid repeated failures,
-// the transport holds the next request until the peer answers a heartbeat. The wait ends early
-// if the request is no longer needed.
+// Raft backs off longer after each failed AppendEntries request. So after one failure, the
+// transport delays the next request until the peer answers a heartbeat. The transport stops
+// waiting if the request is no longer needed.
 func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 	from, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, waitTimeout, nil)
 	if err != nil {
@@ -36,7 +36,7 @@ func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 	wait()
 	over.Store(true)
 	if err := <-waited; !errors.Is(err, errPeerUnreachable) {
-		t.Errorf("error of an abandoned request = %v, want errPeerUnreachable", err)
+		t.Errorf("the abandoned request returned %v, want errPeerUnreachable", err)
 	}
 	over.Store(false)
 	wait()
@@ -81,9 +81,9 @@ func answering(t *testing.T, addr raft.ServerAddress) {
 	}()
 }
 
-// The leader caps the commit index that it sends to a follower. The index must not exceed the
-// last entry of the request, because the follower's later entries may differ from the leader's.
-// It must not exceed the last entry on the leader's disk either.
+// The leader caps the commit index that it sends to a follower. One cap is the last entry of
+// the request, because the follower's later entries may differ from the leader's. The other cap
+// is the last entry on the leader's disk.
 func TestCommitIndexIsProven(t *testing.T) {
 	entries := []*raft.Log{{Index: 8}, {Index: 9}}
 	tests := []struct {
@@ -130,8 +130,8 @@ func TestCommitIndexIsProven(t *testing.T) {
 	}
 }
 
-// recordingPeer returns a transport and the address of a peer. The peer passes each received commit
-// index to the channel.
+// recordingPeer returns a transport and the address of a peer. The peer sends each received
+// commit index to the channel "got".
 func recordingPeer(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport, to raft.ServerAddress) {
 	t.Helper()
 	pair := make([]*raft.NetworkTransport, 2)
@@ -159,6 +159,5 @@ func recordingPeer(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport
 	return pair[0], pair[1].LocalAddr()
 }
 
-// allSynced stands in for the function that returns the last log index on disk. Its result
-// means that the whole log is on disk.
+// allSynced is a stub that reports that the whole Raft log is on disk.
 func allSynced() uint64 { return math.MaxUint64 }

@@ -19,9 +19,9 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// Each dialogue file in testdata describes an exchange of PDUs. The test runs it on an
+// Each dialogue file in testdata describes an exchange of PDUs. Every dialogue runs on an
 // in-memory connection with a fake clock. Dialogues that do not wait for timers also run over
-// TCP. That run catches data that is lost when the server closes a socket too early.
+// TCP. The TCP run detects whether the server loses data by closing a socket too early.
 func TestDialogues(t *testing.T) {
 	paths, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(paths) < 12 {
@@ -89,7 +89,7 @@ func serve(t testing.TB, srv *smpp.Server, l net.Listener) (stop func()) {
 			t.Error("Serve did not return")
 		}
 		if n := srv.Sessions(); n != 0 {
-			t.Errorf("open sessions after Serve returned = %d, want 0", n)
+			t.Errorf("%d sessions are still open after Serve returned", n)
 		}
 	}
 }
@@ -100,7 +100,8 @@ var errNames = map[string]error{
 	"ErrWindowFull": smpp.ErrWindowFull, "ErrNotReceiver": smpp.ErrNotReceiver,
 }
 
-// actions returns the commands that a dialogue file can run in lines that begin with "!".
+// actions returns the commands for dialogue files. A line that begins with "!" runs such a
+// command.
 func actions(srv *smpp.Server, b *backend, reg *prometheus.Registry) smpptest.Actions {
 	drained := make(chan error, 1)
 	probed := make(chan error, 1)
@@ -143,8 +144,8 @@ func withInt(args []string, do func(int) error) error {
 	return do(n)
 }
 
-// waitForCount waits until a counter has the wanted value. It checks the number of submits if
-// the second argument is true, and the number of closed sessions otherwise.
+// waitForCount waits until the number of submits equals want. If the argument "submits" is
+// false, it counts closed sessions instead.
 func (b *backend) waitForCount(want int, submits bool) error {
 	return eventually(func() error {
 		taken, closed := b.counts()
@@ -194,8 +195,9 @@ func (b *backend) checkDeliver(args []string) error {
 	})
 }
 
-// checkPayload sends a deliver_sm with n octets in message_payload. SMPP 3.3 has no
-// message_payload, so ESME_RINVMSGLEN is tolerated if the text is too long for short_message.
+// checkPayload sends a deliver_sm with n octets in message_payload. An SMPP 3.3 session has to
+// use short_message instead. So checkPayload tolerates ESME_RINVMSGLEN if n octets do not fit
+// into short_message.
 func (b *backend) checkPayload(n int) error {
 	err := b.deliverPayload(n)
 	if n > smpp.MaxShortMessage && smpp.StatusOf(err, smpp.StatusOK) == smpp.StatusInvMsgLen {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// FuzzDecode checks that decoders never panic and that every error has an SMPP status. Encoding
-// a decoded PDU and decoding it again must give the same PDU.
+// FuzzDecode checks that decoders never panic and that every error has an SMPP status. A
+// decoded PDU must also survive an encode/decode round trip unchanged.
 func FuzzDecode(f *testing.F) {
 	for _, s := range samples {
 		f.Add(uint32(s.pdu.CommandID()), fromHex(f, s.body))
@@ -74,8 +74,8 @@ func readAll(t *testing.T, m *SubmitSM) {
 	}
 }
 
-// fuzzBackend is a backend that answers every request and sends a deliver_sm for each submit_sm.
-// For the destination "1", it closes the session. For "2", it responds twice.
+// fuzzBackend answers every request and sends a deliver_sm for each submit_sm. Two values of
+// destination_addr are special: "1" closes the session, and "2" gets two responses.
 type fuzzBackend struct{ instantBackend }
 
 func (fuzzBackend) Handle(s *Session, r Request, p PDU) {
@@ -130,7 +130,9 @@ func FuzzSession(f *testing.F) {
 		if err := ours.SetWriteDeadline(time.Now().Add(5 * time.Second)); err != nil {
 			t.Fatal(err)
 		}
-		_, _ = ours.Write(octets) // The session can end before it has read all input.
+		// Ignore write errors, because the server may close the session before reading all
+		// input.
+		_, _ = ours.Write(octets)
 		ours.Close()
 		<-read
 		for start := time.Now(); srv.Sessions() > 0; {

@@ -185,7 +185,7 @@ func TestBindWithFieldsLeftOut(t *testing.T) {
 	}
 }
 
-// The encoder truncates a field that is too long or contains a NUL. The fields after it must
+// The encoder truncates a field that is too long or contains a NUL. The following fields must
 // still decode correctly.
 func TestABadFieldNeverShiftsOthers(t *testing.T) {
 	m := &SubmitSM{SourceAddr: "a\x00b", DestinationAddr: "86", ShortMessage: strings.Repeat("x", 300)}
@@ -244,7 +244,7 @@ func TestTLVs(t *testing.T) {
 		break // The iterator must stop without a panic.
 	}
 	if long := TLVs("").With(1, strings.Repeat("x", 70000)); !long.valid() || len(long) != 4+0xFFFF {
-		t.Errorf("length after adding a value of 70,000 octets = %d, want 65539", len(long))
+		t.Errorf("got length %d after adding a 70,000-octet value, want 65539", len(long))
 	}
 	if v, _ := TLVs("\x00\x01\x00\x09ab").Get(1); v != "ab" {
 		t.Errorf("Get of a truncated parameter = %q, want \"ab\"", v)
@@ -271,7 +271,7 @@ func TestNamesOfCommandsAndStatuses(t *testing.T) {
 			t.Errorf("%s: index %d, want %d", commandNames[i], id.index(), i)
 		}
 		if back, ok := ParseCommandID(id.String()); !ok || back != id {
-			t.Errorf("the name %s does not parse to its original value", id)
+			t.Errorf("the name %s does not parse back to the same constant", id)
 		}
 	}
 	if _, ok := AlertNotificationID.Response(); ok || OutbindID.IsResponse() {
@@ -285,7 +285,7 @@ func TestNamesOfCommandsAndStatuses(t *testing.T) {
 	}
 	for st, name := range statusNames {
 		if back, ok := ParseStatus(name); !ok || back != st || st.String() != name {
-			t.Errorf("the name %s does not parse to its original value", name)
+			t.Errorf("the name %s does not parse back to the same constant", name)
 		}
 	}
 	if got := Status(0x400).String(); got != "0x00000400" {

@@ -86,22 +86,22 @@ func TestDrainCutsAtItsDeadline(t *testing.T) {
 	})
 }
 
-// Session.Written must advance only after the response is written to the socket. The backend
-// waits for this before it sends a receipt, so that the receipt never arrives before the
+// Session.Written must advance only after the response is written to the socket. A backend
+// checks Written before sending a receipt, so that the receipt cannot overtake the
 // submit_sm_resp.
 func TestWrittenOnlyAfterTheSocketTookIt(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, _ *smpp.Server, b *backend, dial func() *smpptest.ESME) {
 		e := dial()
 		e.MustBind(smpp.Transmitter, "test", "secret")
 		e.Send(hello)
-		synctest.Wait() // The response is now queued, but the ESME has not read it.
+		synctest.Wait() // The response is now queued, but still unread.
 		if got := b.session.Written(); got != 0 {
-			t.Errorf("Written before the ESME read the response = %d, want 0", got)
+			t.Errorf("Written = %d before the ESME read the response, want 0", got)
 		}
 		e.Expect(smpp.SubmitSMRespID)
 		synctest.Wait()
 		if got := b.session.Written(); got != 1 {
-			t.Errorf("Written after the ESME read the response = %d, want 1", got)
+			t.Errorf("Written = %d after the ESME read the response, want 1", got)
 		}
 	})
 }
@@ -125,9 +125,10 @@ func TestServeStopsWithItsContextAndCutsSessions(t *testing.T) {
 		}
 		e.ExpectClosed()
 		if taken, closed := b.counts(); closed != 1 {
-			t.Errorf("calls of Backend.Closed = %d, want 1 (submits: %d)", closed, taken)
+			t.Errorf("Backend.Closed was called %d times, want 1 (submits: %d)", closed, taken)
 		}
-		other.Send(&smpp.EnquireLink{}) // This session came from the other listener, so it must still be open.
+		// This session uses the first listener, so the session must still be open.
+		other.Send(&smpp.EnquireLink{})
 		other.Expect(smpp.EnquireLinkRespID)
 	})
 }

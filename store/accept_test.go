@@ -12,9 +12,9 @@ func tokenAccept(incarnation, seq, lowest uint64) *Accept {
 	}
 }
 
-// A node may propose the same Accept command twice. The store must recognize the repeat by its
-// Token, store nothing, and return the first result. Token.Incarnation identifies one run of
-// the node's process.
+// A node may propose the same Accept command twice. The field Token identifies the command. For
+// a repeated Token, the store must add no messages and return the first result.
+// Token.Incarnation changes whenever the node restarts.
 func TestRepeatedTokenHasFirstResult(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&NodeUp{Node: "n1", Incarnation: 7})
@@ -30,7 +30,7 @@ func TestRepeatedTokenHasFirstResult(t *testing.T) {
 	// The store keeps the result for Token.Seq 1 until a later token has Lowest > 1.
 	h.apply(tokenAccept(7, 2, 1))
 	if again := h.apply(tokenAccept(7, 1, 1)); !reflect.DeepEqual(again, first) {
-		t.Errorf("result of repeating token 1 after token 2 = %+v, want %+v", again, first)
+		t.Errorf("repeating Seq 1 after Seq 2 returned %+v, want %+v", again, first)
 	}
 	h.apply(tokenAccept(7, 3, 2))
 	wantGone(t, "below Token.Lowest", h.apply(tokenAccept(7, 1, 1)))
@@ -39,7 +39,7 @@ func TestRepeatedTokenHasFirstResult(t *testing.T) {
 	h.apply(&NodeUp{Node: "n1", Incarnation: 8})
 	wantGone(t, "of the previous incarnation", h.apply(tokenAccept(7, 2, 2)))
 	if r := h.apply(tokenAccept(8, 1, 1)).(*AcceptResult); r.Items[0].Code != AcceptOK {
-		t.Errorf("result for the first token of the new incarnation = %+v, want AcceptOK", r)
+		t.Errorf("the first Accept of the new incarnation returned %+v, want AcceptOK", r)
 	}
 	if next := h.Figures().NextNumber; next != 9 {
 		t.Errorf("next message number = %s, want 9 after four Accepts with two messages each", next)
@@ -50,7 +50,7 @@ func wantGone(t *testing.T, what string, r Result) {
 	t.Helper()
 	for _, it := range r.(*AcceptResult).Items {
 		if it.Code != AcceptTokenGone {
-			t.Errorf("result for a token %s = %+v, want AcceptTokenGone", what, it)
+			t.Errorf("Accept with a Token %s: got %+v, want AcceptTokenGone", what, it)
 		}
 	}
 }
@@ -76,9 +76,9 @@ func TestAllChargesOrNone(t *testing.T) {
 	check(AcceptItem{Code: AcceptOK, Number: 1}, AcceptItem{Code: AcceptOK, Number: 2}, AcceptItem{Code: AcceptOK, Number: 3}, over, over)
 	h.restart()
 	check(over, over, over, over, over)
-	// The account may have 3 unfinished messages, so closing one makes room for another.
-	// Refused messages take nothing from the token bucket, so 6 of its 10 tokens remain after
-	// the next Accept.
+	// The account may have 3 unfinished messages. The Close command ends one, which makes room
+	// for a fourth. Only accepted messages use up the token bucket, so 6 of the 10 tokens then
+	// remain.
 	h.apply(&Close{Items: []CloseItem{{Number: 2, Revision: 1, Ending: EndRejected}}})
 	check(AcceptItem{Code: AcceptOK, Number: 4}, over, over, over, over)
 	c.Charges[0][1].Rules[0].Limit = 100
@@ -86,7 +86,7 @@ func TestAllChargesOrNone(t *testing.T) {
 	check(AcceptItem{Code: AcceptOK, Number: 5}, AcceptItem{Code: AcceptOK, Number: 6}, AcceptItem{Code: AcceptOK, Number: 7},
 		AcceptItem{Code: AcceptOK, Number: 8}, AcceptItem{Code: AcceptOK, Number: 9})
 	check(AcceptItem{Code: AcceptOK, Number: 10}, none, none, none, none)
-	h.now += 100 // 100 ms add one token to the bucket
+	h.now += 100 // enough time to refill one token
 	check(AcceptItem{Code: AcceptOK, Number: 11}, none, none, none, none)
 }
 
@@ -173,8 +173,8 @@ func TestBinds(t *testing.T) {
 	}
 }
 
-// A node commits NodeUp when it starts, which removes its old binds and the saved results of
-// its Accept commands. Other nodes must keep theirs.
+// A node commits NodeUp when it starts. This command removes the node's old binds and saved
+// Accept results. It must not remove the data of other nodes.
 func TestNodeUpLeavesOthersAlone(t *testing.T) {
 	h := newHarness(t)
 	for _, node := range []string{"n1", "n10", "n2"} {

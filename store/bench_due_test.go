@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// manyAccounts accepts n messages for each of 1,000 accounts. Each command holds 400 messages
-// of different accounts.
+// manyAccounts fills a new store with n messages for each of 1,000 accounts. Each Accept
+// command holds 400 messages, all from different accounts.
 func manyAccounts(b *testing.B, n int) *lifecycleDriver {
 	b.Helper()
 	s, err := Open(filepath.Join(b.TempDir(), "state"), Options{ClusterID: "bench", NoSync: true})
@@ -27,8 +27,8 @@ func manyAccounts(b *testing.B, n int) *lifecycleDriver {
 	return l
 }
 
-// BenchmarkDue measures reads of the index of waiting messages. The index holds 100,000
-// messages of 1,000 accounts.
+// BenchmarkDue measures lookups in the index of waiting messages. The index holds 100,000
+// messages from 1,000 accounts.
 func BenchmarkDue(b *testing.B) {
 	l := manyAccounts(b, 100)
 	last := l.s.DueAccounts(ActionSend)[999].Account
@@ -104,7 +104,8 @@ func BenchmarkLifecycleOfMany(b *testing.B) {
 	b.ReportMetric(float64(cpuTime(b)-start)/float64(b.N)/n, "cpu-ns/message")
 }
 
-// BenchmarkUnresolved lists the last 100 of 100,000 messages whose send outcome is unknown.
+// BenchmarkUnresolved creates 100,000 messages with an unknown send outcome. It measures
+// listing the last 100.
 func BenchmarkUnresolved(b *testing.B) {
 	l := manyAccounts(b, 100)
 	l.apply(&Raise{Version: 2})

@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden files; if an existing line changes, the format has changed")
+var update = flag.Bool("update", false, "rewrite the golden files (a changed line means a changed storage format)")
 
 func TestKindsAreListed(t *testing.T) {
 	var got, want []Kind
@@ -45,8 +45,7 @@ func TestDecodeReversesEncode(t *testing.T) {
 	}
 }
 
-// Decode refuses truncated input, trailing bytes and numbers that are encoded with more bytes
-// than necessary.
+// Decode refuses truncated input, trailing bytes and overlong encodings of numbers.
 func TestDecodeIsStrict(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(2, 2))
 	for _, empty := range allCommands() {
@@ -85,8 +84,8 @@ func TestDecodeIsStrict(t *testing.T) {
 	}
 }
 
-// A Raft log entry that cannot be decoded would stop every node. So Encode clamps values that
-// are out of range, and panics if the structure of a command is invalid.
+// An undecodable Raft log entry would stop every node, so Encode must never produce one. Encode
+// clamps values that are out of range. It panics if the structure of a command is invalid.
 func TestEncodeKeepsPoisonOut(t *testing.T) {
 	long := strings.Repeat("x", maxString+1)
 	for _, c := range []Command{
@@ -128,8 +127,8 @@ func TestEncodeKeepsPoisonOut(t *testing.T) {
 	}
 }
 
-// viewMessage must read the same values as decodeMessage. When the function finished erases a
-// message's Text and Params, it must preserve the other fields.
+// viewMessage must read the same values as decodeMessage. The test also covers finished(),
+// which can erase a message's Text and Params. The other fields must survive the erasure.
 func TestViewAgreesWithMessage(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(3, 3))
 	for range 2000 {
@@ -239,7 +238,9 @@ func TestGoldenRecords(t *testing.T) {
 	var p Policy
 	var b Bind
 	for i, v := range []any{&m, &r, &d, &p, &b} {
-		fill(rand.New(rand.NewPCG(uint64(i), 2)), reflect.ValueOf(v).Elem()) // each type has its own seed, so a new field changes only one golden line
+		// Each type has its own seed, so adding a struct field changes only one line of the
+		// golden file.
+		fill(rand.New(rand.NewPCG(uint64(i), 2)), reflect.ValueOf(v).Elem())
 	}
 	r.Incoming, r.Text = false, ""
 	heard := Receipt{
@@ -284,43 +285,43 @@ func TestGoldenRecords(t *testing.T) {
 	golden(t, "records.golden", lines)
 
 	if got, err := decodeMessage(appendMessage(nil, &full)); err != nil || !reflect.DeepEqual(got, full) {
-		t.Errorf("decoded message = %+v, %v; want the original value", got, err)
+		t.Errorf("the message changed in the round trip: got %+v, %v", got, err)
 	}
 	back, err := decodeStatus(records[1].b)
 	if err != nil || back != st {
-		t.Errorf("decoded status = %+v, %v; want the original value", back, err)
+		t.Errorf("the status changed in the round trip: got %+v, %v", back, err)
 	}
 	if got, err := decodeAttempt(records[2].b); err != nil || !reflect.DeepEqual(got, a) {
-		t.Errorf("decoded attempt = %+v, %v; want the original value", got, err)
+		t.Errorf("the attempt changed in the round trip: got %+v, %v", got, err)
 	}
 	if got, err := decodeReceipt(r.Account, r.Seq, records[3].b); err != nil || got != r {
-		t.Errorf("decoded receipt = %+v, %v; want the original value", got, err)
+		t.Errorf("the receipt changed in the round trip: got %+v, %v", got, err)
 	}
 	if got, err := decodeReceipt("shop", 7, appendReceipt(nil, &heard)); err != nil || got != heard {
-		t.Errorf("decoded incoming message = %+v, %v; want the original value", got, err)
+		t.Errorf("the incoming message changed in the round trip: got %+v, %v", got, err)
 	}
 	if got, err := decodeRecord(recordKey("optout", "shop\x00138"), appendRecord(nil, t0, []byte("{}"))); err != nil || !reflect.DeepEqual(got, Record{"optout", "shop\x00138", []byte("{}"), t0}) {
-		t.Errorf("decoded record = %+v, %v; want the original value", got, err)
+		t.Errorf("the record changed in the round trip: got %+v, %v", got, err)
 	}
 	if got, at, err := decodeOrphan(records[4].b); err != nil || got != d || at != t0 {
-		t.Errorf("decoded unmatched report = %+v, %v; want the original value", got, err)
+		t.Errorf("the delivery report changed in the round trip: got %+v, %v", got, err)
 	}
 	if got, err := decodePolicy(p.Version, records[5].b); err != nil || got.At != p.At || string(got.Doc) != string(p.Doc) {
-		t.Errorf("decoded policy = %+v, %v; want the original value", got, err)
+		t.Errorf("the policy changed in the round trip: got %+v, %v", got, err)
 	}
 	if got, err := decodeBind(records[6].b); err != nil || got != b {
-		t.Errorf("decoded bind = %+v, %v; want the original value", got, err)
+		t.Errorf("the bind changed in the round trip: got %+v, %v", got, err)
 	}
 	if got, err := decodeAcceptResult(records[8].b); err != nil || !reflect.DeepEqual(got, result) {
-		t.Errorf("decoded result = %+v, %v; want the original value", got, err)
+		t.Errorf("the AcceptResult changed in the round trip: got %+v, %v", got, err)
 	}
 	if got, err := decodeMeta(records[9].b); err != nil || got != mt {
-		t.Errorf("decoded meta = %+v, %v; want the original value", got, err)
+		t.Errorf("the meta record changed in the round trip: got %+v, %v", got, err)
 	}
 }
 
-// FuzzDecode checks that Decode never panics, and that accepted input encodes back to the same
-// bytes.
+// FuzzDecode checks that Decode never panics. If Decode succeeds, Encode must reproduce the
+// input.
 func FuzzDecode(f *testing.F) {
 	rnd := rand.New(rand.NewPCG(4, 4))
 	for _, c := range allCommands() {

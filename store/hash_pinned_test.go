@@ -2,9 +2,9 @@ package store
 
 import "testing"
 
-// Nodes compare hashes of their state to detect divergence, even if they run different
-// releases. So the expected hash must never change. The commands are large, to cover the case
-// in which the store's write buffers fill up.
+// Nodes compare hashes of their state to detect divergence. The nodes may run different
+// releases, so the hash in this test must never change. The commands are large enough to fill
+// the store's write buffers.
 func TestHashOfLargeCommandsIsStable(t *testing.T) {
 	const want uint64 = 0xade7cb7bc9b93646
 	for _, staging := range []bool{false, true} {
@@ -23,7 +23,7 @@ func TestHashOfLargeCommandsIsStable(t *testing.T) {
 		l.apply(&Recover{Leap: 100, DueAt: l.now})
 		l.apply(&Mark{})
 		if got := h.machine.meta.hash; got != want {
-			t.Errorf("with one transaction for all commands (%t): hash = %#x, want %#x", staging, got, want)
+			t.Errorf("staging = %t: hash = %#x, want %#x", staging, got, want)
 		}
 	}
 }

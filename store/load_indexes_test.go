@@ -34,6 +34,6 @@ func TestOpenDoesNotAllocatePerMessage(t *testing.T) {
 	allocations := testing.AllocsPerRun(1, func() { l.s.Close(); l.s = open() })
 	defer l.s.Close()
 	if calls := l.s.Figures().OpenAttempts; calls != messages || allocations > messages {
-		t.Errorf("Open indexed %d calls with %.0f allocations; want %d calls and at most one allocation per call", calls, allocations, messages)
+		t.Errorf("Open indexed %d API calls with %.0f allocations; want %d API calls and at most one allocation each", calls, allocations, messages)
 	}
 }

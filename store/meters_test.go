@@ -8,10 +8,10 @@ import (
 // utc8 is the UTC offset of China Standard Time, in ms.
 const utc8 = 8 * 3600 * 1000
 
-// TestPhoneWindows checks the limits per phone number at the boundaries of their time windows.
-// A charge counts a message against a limit. The provider enforces the same limits, but sees
-// each message slightly later than the store. Rule.Guard adds a safety margin of one second for
-// this delay. The time t0 is the start of an hour in UTC+8.
+// TestPhoneWindows checks per-phone rate limits at the boundaries of their time windows. A
+// "charge" is one use of a limit. The provider enforces the same limits, but sees each message
+// slightly later than the store does. Rule.Guard adds a safety margin of one second for this
+// delay. The time t0 is the start of an hour in UTC+8.
 func TestPhoneWindows(t *testing.T) {
 	minute := Rule{Kind: RuleWindow, Limit: 1, Period: 60_000, Offset: utc8, Guard: 1000}
 	hour := Rule{Kind: RuleWindow, Limit: 5, Period: 3_600_000, Offset: utc8, Guard: 1000}
@@ -57,8 +57,8 @@ func TestPhoneWindows(t *testing.T) {
 	}
 }
 
-// RuleWindow has two implementations: phoneAllowsAt for limits per phone number, and the type
-// meter for all other limits. Both must give the same results.
+// RuleWindow has two implementations, which must give the same results. The function
+// phoneAllowsAt handles per-phone limits, and meter.room handles all other limits.
 func TestMeterAgreesWithPhone(t *testing.T) {
 	for seed := range uint64(200) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
@@ -72,7 +72,7 @@ func TestMeterAgreesWithPhone(t *testing.T) {
 			c := Charge{Amount: rnd.Uint32N(3), Rules: []Rule{r}}
 			got, want := m.room(&c, now), phoneAllowsAt(charges, &c, now)
 			if got != want {
-				t.Fatalf("seed %d: delay of the meter = %d, of the phone counter = %d; want them equal for rule %+v", seed, got-now, want-now, r)
+				t.Fatalf("seed %d: meter.room gives a delay of %d ms, but phoneAllowsAt gives %d ms; rule %+v", seed, got-now, want-now, r)
 			}
 			if got == now {
 				tx.at = now
@@ -95,7 +95,8 @@ func TestBucketIsExact(t *testing.T) {
 		now := t0
 		for range 5000 {
 			at := m.room(&c, now)
-			if at > now && rnd.IntN(3) > 0 && at-now > 1 { // checking again while waiting must give the same time
+			// Sometimes call room again during the wait. The result must not change.
+			if at > now && rnd.IntN(3) > 0 && at-now > 1 {
 				if mid := now + 1 + rnd.Int64N(at-now-1); m.room(&c, mid) != at {
 					t.Fatalf("seed %d: the earliest allowed time was %d, but changed when checked again at %d", seed, at, mid)
 				}
@@ -105,10 +106,10 @@ func TestBucketIsExact(t *testing.T) {
 			m.add(tx, &c)
 			passed++
 		}
-		// The loop takes each token as soon as it appears, so the bucket normally never
-		// overflows. The count must then be Burst plus the tokens that were added in the
-		// elapsed time. But time advances in whole milliseconds, so a bucket that fills up
-		// within 1 ms can overflow. For such a bucket, only the upper bound is checked.
+		// The loop takes each token as soon as it appears. So "passed" should equal Burst plus
+		// the tokens added since t0. But time advances in whole milliseconds, and a bucket that
+		// fills within 1 ms can lose tokens. For such a bucket, the test checks only the upper
+		// bound.
 		want := uint64(r.Burst) + uint64(now-t0)*uint64(r.Limit)/uint64(r.Period)
 		perMs := uint64(r.Limit)/uint64(r.Period) + 1
 		roomy := uint64(r.Burst) > perMs
@@ -146,8 +147,8 @@ func TestBucketAtItsBounds(t *testing.T) {
 	}
 }
 
-// For a RuleRolling, a meter groups the charges into time slots instead of keeping their exact
-// times. This rounding may delay a charge, but must never allow it too early.
+// For a RuleRolling, a meter rounds the times of charges to time slots. The rounding may delay
+// a charge, but must never allow a charge too early.
 func TestRollingNeverLetsMorePass(t *testing.T) {
 	for seed := range uint64(100) {
 		rnd := rand.New(rand.NewPCG(seed, 3))
@@ -220,7 +221,7 @@ func TestPhoneLimitPostpones(t *testing.T) {
 	if got := h.phoneBegin(n[0], minute); !got.Granted {
 		t.Fatalf("Begin of the first message = %+v, want it granted", got)
 	}
-	h.restart() // the counts must survive a restart
+	h.restart() // the charge must survive a restart
 	if got, want := h.phoneBegin(n[1], minute), (BegunMember{Limit: 0, DueAt: t0 + 61_000}); got != want {
 		t.Fatalf("Begin of the second message = %+v, want %+v", got, want)
 	}
@@ -228,21 +229,21 @@ func TestPhoneLimitPostpones(t *testing.T) {
 		t.Errorf("DueAt of the second message = t0%+d, want t0+61000", st.DueAt-t0)
 	}
 	if got := h.phoneBegin(n[2], minute); got.DueAt != t0+30_000 {
-		t.Errorf("Begin of a message that expires before the next window = %+v, want it due at its expiry", got)
+		t.Errorf("Begin = %+v, want DueAt at the message's expiry, which is before the next window", got)
 	}
 	if at, ok, err := h.NextDue(ActionSend, 0); at != t0+30_000 || !ok || err != nil {
 		t.Errorf("NextDue = %d, %t, %v; want t0+30000", at, ok, err)
 	}
-	// A call that the provider certainly did not execute does not count against the limit.
+	// If an API call certainly sent nothing, it does not count against the limit.
 	h.finish(Outcome{Attempt: 1, Kind: OutcomeRetry, DueAt: h.now})
 	if got := h.phoneBegin(n[0], minute); !got.Granted {
-		t.Errorf("Begin after a call that was not executed = %+v, want it granted", got)
+		t.Errorf("the first API call sent nothing, but the next Begin was not granted: %+v", got)
 	}
-	// A call does not count either if a later status query shows that the message was not sent.
+	// The same is true if a later status query shows that the API call sent nothing.
 	h.finish(Outcome{Attempt: 2, Kind: OutcomeUncertain, DueAt: h.now})
 	h.apply(&Found{Items: []FoundItem{{Number: n[0], Revision: h.status(n[0]).Revision, Retry: true, DueAt: h.now}}})
 	if got := h.phoneBegin(n[0], minute); !got.Granted {
-		t.Errorf("Begin after a query = %+v, want it granted", got)
+		t.Errorf("the status query found no SMS, but the next Begin was not granted: %+v", got)
 	}
 	h.now = t0 + 61_000
 	if got := h.phoneBegin(n[1], minute); !got.Granted {
@@ -251,11 +252,11 @@ func TestPhoneLimitPostpones(t *testing.T) {
 	// After 25 hours the charges expire, and Purge deletes them.
 	h.now += chargeRetention
 	if h.machine.phones.Len() != 2 {
-		t.Errorf("charges in memory before the purge = %d, want 2", h.machine.phones.Len())
+		t.Errorf("got %d charges in memory before the purge, want 2", h.machine.phones.Len())
 	}
 	h.apply(&Purge{Limit: 1})
 	if h.machine.phones.Len() != 0 {
-		t.Errorf("charges in memory after the purge = %d, want 0", h.machine.phones.Len())
+		t.Errorf("got %d charges in memory after the purge, want 0", h.machine.phones.Len())
 	}
 	if got := h.phoneBegin(h.accept(m)[0], minute); !got.Granted {
 		t.Errorf("Begin after 25 h = %+v, want it granted", got)
@@ -270,10 +271,10 @@ func TestChargeThatNeverFits(t *testing.T) {
 	n := h.accept(m, soon)
 	none := Rule{Kind: RuleWindow, Limit: 0, Period: 60_000}
 	if got := h.phoneBegin(n[0], none); got.DueAt != t0+blockedRetryDelay {
-		t.Errorf("DueAt of a message without an expiry = t0%+d, want t0+blockedRetryDelay", got.DueAt-t0)
+		t.Errorf("message without an expiry: DueAt = t0%+d, want t0+blockedRetryDelay", got.DueAt-t0)
 	}
 	if got := h.phoneBegin(n[1], none); got.DueAt != t0+30_000 {
-		t.Errorf("DueAt of a message with an expiry = t0%+d, want t0+30000", got.DueAt-t0)
+		t.Errorf("message with an expiry: DueAt = t0%+d, want t0+30000", got.DueAt-t0)
 	}
 	if h.machine.phones.Len() != 0 {
 		t.Error("a refused charge left a phone counter in memory")

@@ -6,8 +6,8 @@ import (
 )
 
 // The model is a simple reference implementation of the store's commands. It keeps everything
-// in maps and uses brute force to check limits. It shares the command and result types with
-// Apply, but no logic.
+// in maps and uses brute force to check limits. It uses the same command and result types as
+// Store.Apply, but none of the logic.
 type model struct {
 	now         int64
 	messages    map[Number]*modelMessage
@@ -18,29 +18,29 @@ type model struct {
 	seqs        uint64
 	sets        []*modelSet // incomplete long messages, oldest first
 	results     map[Token]*AcceptResult
-	lowest      map[uint64]uint64 // Token.Lowest for each run (incarnation) of node n1
-	incarnation uint64            // current run of node n1, or 0 before it starts
+	lowest      map[uint64]uint64 // incarnation -> Token.Lowest
+	incarnation uint64            // identifies the current process of node n1 (0: not started)
 	binds       map[sessionKey]string
 	policy      uint64
 	phones      map[string][]modelCharge
 	tokens      map[string]*big.Rat // token buckets
 	filled      map[string]int64    // time of each bucket's last refill
-	open        map[string]int      // number of unfinished messages that count against each account's limit
+	open        map[string]int      // unfinished messages per account, for the account's limit
 	orphans     map[uint64]int64
 	orphanIDs   uint64
 	epoch       uint64
-	heads       map[Number]Number // maps each message of a submit_multi to the first message
+	heads       map[Number]Number // message of a submit_multi -> first message of that PDU
 	recent      map[modelContent]modelFirst
-	records     map[[2]string]Record // keyed by space and key
+	records     map[[2]string]Record // keyed by Record.Space and Record.Key
 	incoming    map[uint64]modelIncoming
-	heard       map[[16]byte]int64 // by digest of an incoming message: until when a repeat counts as a duplicate
+	heard       map[[16]byte]int64 // digest of an incoming message -> end of duplicate detection
 	days        map[[3]string]*DayCount
 
 	modelSkips
 }
 
-// A modelContent is the key by which duplicates are detected. It maps to a modelFirst, which
-// records the original message.
+// A modelContent is the key for duplicate detection. In model.recent, it maps to the first
+// message with this content.
 type modelContent struct {
 	account string
 	digest  [16]byte
@@ -63,7 +63,7 @@ type modelAttempt struct {
 	members  []Number
 	phones   []string
 	segments map[Number]uint8
-	charges  map[Number]modelCharge // each message's entry in the send history of its phone number
+	charges  map[Number]modelCharge // each message's entry in model.phones
 	bizID    string
 }
 
@@ -280,8 +280,8 @@ func (m *model) beginOne(c *Begin, a BeginAttempt, att *modelAttempt, member Beg
 	return BegunMember{Granted: true, Limit: -1}
 }
 
-// phoneFits returns the earliest time at which the limits in c allow one more message to a
-// phone number. It tries every time at which an earlier message could stop counting.
+// phoneFits returns the earliest time when the per-phone limits in c allow another message. The
+// candidates are all moments when an earlier message could stop counting toward a limit.
 func (m *model) phoneFits(c Charge) int64 {
 	window, rolling := c.Rules[0], c.Rules[1]
 	times := []int64{m.now}

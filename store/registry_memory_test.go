@@ -5,9 +5,10 @@ import (
 	"testing"
 )
 
-// Records with the same value and time, such as the entries of one imported opt-out list, share
-// one copy of the value in memory. Sharing must also work if the records of several imports are
-// interleaved. That happens at startup, when the records are loaded in key order.
+// Records with the same value and timestamp share one copy of the value in memory. For example,
+// this applies to all entries of an imported opt-out list. Sharing must also work when the
+// records of several lists are interleaved. Startup interleaves them, because it loads records
+// in key order.
 func TestRecordsShareValues(t *testing.T) {
 	h := newest(t)
 	item := func(key, value string) PutItem { return PutItem{Space: "optout", Key: key, Value: []byte(value)} }
@@ -32,6 +33,6 @@ func TestRecordsShareValues(t *testing.T) {
 		copies[g.spaces[r.Space][r.Key]] = true
 	}
 	if len(copies) != 100 {
-		t.Errorf("copies of the values = %d, want 100 (one per import)", len(copies))
+		t.Errorf("got %d copies of the value, want 100 (one per timestamp)", len(copies))
 	}
 }

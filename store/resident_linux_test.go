@@ -27,7 +27,7 @@ func TestReleasedPagesAreNotResidentAndStayReadable(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after := residentKiB(t, h.Store.path); before == "0" || after != "0" {
-		t.Errorf("resident size = %s KiB before ReleasePages and %s KiB after it; want it to drop to 0", before, after)
+		t.Errorf("ReleasePages changed the resident size from %s KiB to %s KiB, want a drop to 0", before, after)
 	}
 	h.want(n, StateAccepted, ActionSend)
 }

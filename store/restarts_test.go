@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// A notedMark is the log index and the state hash that a node recorded at a Mark command.
+// A Mark command makes each node hash its state. A notedMark is the log index of such a command
+// and the resulting hash.
 type notedMark struct{ index, hash uint64 }
 
 // A history is a list of Raft log entries, together with their results on a reference node.
@@ -17,14 +18,14 @@ type history struct {
 	entries []Entry
 	results []Result
 	marks   []notedMark
-	files   map[int][]byte // snapshots, keyed by the number of entries applied before them
+	files   map[int][]byte // number of applied entries -> snapshot at that point
 	sum     uint64
 	figures Figures
 	seen    string // result of harness.seen after the last entry
 }
 
-// newHistory applies random commands on a node that never restarts. It adds Mark commands and
-// takes snapshots at random points.
+// newHistory applies random commands on the reference node, which never restarts. At random
+// points, newHistory adds a Mark command or takes a snapshot.
 func newHistory(t *testing.T, seed uint64, n int) *history {
 	t.Helper()
 	h := newHarness(t)
@@ -70,11 +71,11 @@ func (h *harness) seen(t *testing.T) string {
 		h.Clock(), h.LastNumber(), h.Policy(), answered, orphans)
 }
 
-// nextWithDigests returns a random command, like driver.next, but concentrates on duplicate
-// detection. The store detects duplicates by a digest of each message, and deletes expired
-// digests a few at a time. Each cycle of commands first accepts many messages and lets all
-// their digests expire at once. While the store is still deleting them, the remaining commands
-// resubmit and close messages in random order.
+// nextWithDigests returns random commands that exercise duplicate detection. The store keeps a
+// digest of each message, and deletes expired digests a few at a time. The commands come in
+// cycles. The first part of a cycle accepts many messages and lets all their digests expire
+// together. The second part resubmits and ends random messages while the store is still
+// deleting digests.
 func (d *driver) nextWithDigests(step int) Command {
 	const cycle, full = 60, 15
 	digest := func() [16]byte { return [16]byte{9: byte(1 + d.pick(30))} }
@@ -109,14 +110,16 @@ func (d *driver) nextWithDigests(step int) Command {
 	return d.next()
 }
 
-// follow applies the log on another node and returns the hashes that this node recorded. After
-// each batch, it passes the number of applied entries to the callback. The callback returns the
-// position at which to continue.
+// follow applies the history's entries to h in batches, and returns the hashes that h recorded.
+// After each batch, follow calls "between" with the number of applied entries. That callback
+// returns the position at which to continue.
 func (x *history) follow(t *testing.T, h *harness, rnd *rand.Rand, between func(at int) int) (marks []notedMark) {
 	t.Helper()
 	for at := 0; at < len(x.entries); {
 		n := min(1+rnd.IntN(12), len(x.entries)-at)
-		for i := at; i < at+n; i++ { // end the batch after a Mark command, because the store remembers only the hash of the latest Mark
+		// End the batch at the first Mark command. The store remembers only the latest hash, so
+		// a second Mark would overwrite it.
+		for i := at; i < at+n; i++ {
 			if _, cmd, err := Decode(x.entries[i].Command); err != nil {
 				t.Fatal(err)
 			} else if _, ok := cmd.(*Mark); ok {
@@ -139,9 +142,8 @@ func (x *history) follow(t *testing.T, h *harness, rnd *rand.Rand, between func(
 	return marks
 }
 
-// recovers reports whether entries[from:to] contains a Recover command. A node cannot skip such
-// entries by restoring a snapshot: until it has applied the Recover, it refuses snapshots that
-// were taken afterwards.
+// recovers reports whether entries[from:to] contains a Recover command. A node cannot skip this
+// command by restoring a later snapshot. Restore would refuse that snapshot.
 func (x *history) recovers(t *testing.T, from, to int) bool {
 	t.Helper()
 	return slices.ContainsFunc(x.entries[from:to], func(e Entry) bool {
@@ -153,8 +155,9 @@ func (x *history) recovers(t *testing.T, from, to int) bool {
 	})
 }
 
-// One node restarts at random entries, and another catches up by snapshots. Both must have the
-// same hashes and the same final state as the reference node.
+// One node restarts at random points in the log. Another node skips parts of the log by
+// restoring snapshots. Both must have the same hashes and the same final state as the reference
+// node.
 func TestNothingButEntriesDecides(t *testing.T) {
 	seeds := uint64(20)
 	if testing.Short() {
@@ -187,7 +190,7 @@ func TestNothingButEntriesDecides(t *testing.T) {
 			marks := x.follow(t, h, rnd, func(at int) int { return nodes[name](h, at) })
 			checkMarks(t, name, marks, x.marks)
 			if h.sum() != x.sum {
-				t.Errorf("seed %d, %s: the files differ", seed, name)
+				t.Errorf("seed %d, node %s: the state file differs from the reference node's", seed, name)
 			}
 			if got := h.Figures(); !sameFigures(got, x.figures) {
 				t.Errorf("figures\n got %+v\nwant %+v", got, x.figures)

@@ -45,14 +45,15 @@ func TestRewindMovesDeadlines(t *testing.T) {
 		}
 		for _, h.now = range []int64{t0, t0 + 2*hour} {
 			if ok := h.apply(limited).(*AcceptResult).Items[0].Code == AcceptOK; ok != (h.now > t0) {
-				t.Errorf("clock jump of %d ms, submit %d ms after the Rewind: accepted = %t; only the later submit must be accepted", clockError, h.now-t0, ok)
+				t.Errorf("clock jump of %d ms, submit at t0+%d ms: accepted = %t; want false at t0 and true two hours later", clockError, h.now-t0, ok)
 			}
 		}
 	}
 }
 
-// A Rewind sets the store's clock back. The resulting state must be the same on a node that
-// restarts at random, and on a node that applies the whole log in one batch.
+// A Rewind command sets the store's clock back. Three nodes must reach the same state. The
+// first runs normally, the second restarts at random, and the third applies the whole log in
+// one batch.
 func TestRewindIsTheSameOnAllNodes(t *testing.T) {
 	for seed := range uint64(8) {
 		h, restarted, batched := newHarness(t), newHarness(t), newHarness(t)
@@ -61,7 +62,7 @@ func TestRewindIsTheSameOnAllNodes(t *testing.T) {
 		apply := func(c Command) {
 			restarted.now = h.now
 			if got, want := restarted.apply(c), h.apply(c); !reflect.DeepEqual(got, want) {
-				t.Fatalf("seed %d: result of %T on the restarted node = %+v, want %+v", seed, c, got, want)
+				t.Fatalf("seed %d: on the restarted node, %T returned %+v, want %+v", seed, c, got, want)
 			}
 			log = append(log, Entry{Index: h.index, Term: 1, Command: Encode(h.now, c)})
 		}

@@ -12,9 +12,9 @@ func (h *harness) secondWay(n Number) AcceptItem {
 	return h.apply(&SecondWay{Items: []SecondWayItem{item}}).(*AcceptResult).Items[0]
 }
 
-// A pairTest tests the SecondWay command. If a message has no delivery report yet, this command
-// queues a second SMS for another provider. The test applies random events to both SMS, and the
-// client must see a single result.
+// A pairTest tests the SecondWay command. For a message without a delivery report, this command
+// queues a second SMS, to be sent through another provider. The test applies random events to
+// the first and the second SMS. The client must see a single result.
 type pairTest struct {
 	*harness
 	rnd  *rand.Rand
@@ -71,8 +71,8 @@ func (p *pairTest) randomEvent() {
 	}
 }
 
-// expectedResult returns the final state that the client must see, or 0 if it is not decided
-// yet.
+// expectedResult returns the final state that the client must see. It returns 0 while the
+// result is still undecided.
 func (p *pairTest) expectedResult() Ending {
 	endings := []Ending{p.status(p.pair[0]).Ending, p.status(p.pair[1]).Ending}
 	for _, e := range []Ending{EndDelivered, 0, EndUnknown} {
@@ -101,7 +101,7 @@ func (p *pairTest) check() {
 		}
 	}
 	if p.status(p.pair[0]).NoSecond && p.status(p.pair[1]).Action.Sends() {
-		p.t.Fatal("a cancelled second SMS waits to be sent")
+		p.t.Fatal("the second SMS was cancelled, but is still queued")
 	}
 	mayArrive := want == 0 || want == EndDelivered || want == EndUnknown
 	if deduplicates := p.machine.recent.Len() > 0; deduplicates != mayArrive {
@@ -136,7 +136,7 @@ func TestSecondWayInAnyOrder(t *testing.T) {
 				p.apply(&Purge{Before: p.now + 1})
 			}
 			if left := p.Figures().Messages[StateFinal]; left != 0 {
-				t.Errorf("messages after two purges = %d, want 0", left)
+				t.Errorf("%d messages remain after two purges, want 0", left)
 			}
 		})
 	}

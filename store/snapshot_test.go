@@ -67,7 +67,7 @@ func TestSnapshotIsTheStateAtItsIndex(t *testing.T) {
 	}
 	other.open()
 	if other.sum() != want {
-		t.Error("the snapshot differs from the state at the time when it was taken")
+		t.Error("the snapshot does not hold the state from the time of the Snapshot call")
 	}
 	if i, term := other.Applied(); i != index || term != 3 {
 		t.Errorf("applied index = %d, term = %d; want %d and 3", i, term, index)
@@ -84,7 +84,9 @@ func TestRestore(t *testing.T) {
 
 	follower := newHarness(t)
 	follower.applyRandom(3, 20)
-	old, err := follower.Snapshot() // an open snapshot reads the old file, so Restore cannot return until it is closed
+	// An open snapshot keeps the old state file in use. Restore below cannot return until this
+	// snapshot is closed.
+	old, err := follower.Snapshot()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +96,7 @@ func TestRestore(t *testing.T) {
 	defer cancel2()
 	done := make(chan error)
 	go func() { done <- follower.Restore(bytes.NewReader(raw)) }()
-	<-wake // Restore wakes the watchers once it has installed the new file
+	<-wake // wait until Restore has installed the new file
 	if i, _ := follower.Applied(); i != h.index {
 		t.Errorf("applied index = %d, want %d", i, h.index)
 	}
@@ -111,7 +113,7 @@ func TestRestore(t *testing.T) {
 		t.Error("Restore did not trigger WatchOutcome")
 	}
 	if follower.sum() != want || !sameFigures(follower.Figures(), figures) {
-		t.Errorf("figures after Restore = %+v, want %+v and identical state", follower.Figures(), figures)
+		t.Errorf("the restored state differs from the source: Figures = %+v, want %+v", follower.Figures(), figures)
 	}
 	// Restore has rebuilt the in-memory state, so further commands have the same effect on both
 	// nodes.
@@ -155,7 +157,7 @@ func TestRestoreThatFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	foreign.Store = s
-	for range 50 { // avoid random commands, because they could change the cluster id
+	for range 50 { // not applyRandom, which could change the cluster id
 		foreign.accept(message("shop"))
 	}
 	damaged := bytes.Clone(raw)
@@ -202,7 +204,7 @@ func TestRestoreThatFails(t *testing.T) {
 	}
 }
 
-// Restore checks every used bbolt page of a snapshot before it installs the file. The test
+// Before Restore installs a snapshot, it checks every bbolt page that is in use. The test
 // damages each page in turn.
 func TestRestoreLooksAtEveryPage(t *testing.T) {
 	source := newHarness(t)
@@ -267,7 +269,7 @@ func (h *harness) writeReceived(octets []byte) (path string) {
 	return path
 }
 
-// RestoreFile renames the snapshot file instead of copying it, and sets its mode to 0600.
+// RestoreFile moves the snapshot file instead of copying it. The moved file gets mode 0600.
 func TestRestoreFileMoves(t *testing.T) {
 	source := newHarness(t)
 	source.applyRandom(1, 300)
@@ -300,7 +302,7 @@ func TestRestoreFileMoves(t *testing.T) {
 		h.restart()
 	}
 	want := h.sum()
-	path = h.writeReceived(source.snapshot()) // this snapshot is not newer than the state
+	path = h.writeReceived(source.snapshot()) // no newer than the state of h
 	if err := h.RestoreFile(path); err != nil || h.sum() != want {
 		t.Errorf("RestoreFile of an outdated snapshot = %v, want nil and no change", err)
 	}
@@ -362,7 +364,9 @@ func TestCrashWhileMoving(t *testing.T) {
 		h := newHarness(t)
 		h.applyRandom(5, 20)
 		want := h.sum()
-		h.Store.Close() // simulates the crash; RestoreFile changes nothing before its rename
+		// Simulate the crash. RestoreFile changes nothing before the rename, so the test does
+		// not need to call it here.
+		h.Store.Close()
 		path := h.writeReceived(raw)
 		if moved {
 			if err := os.Rename(path, h.path); err != nil {

@@ -8,7 +8,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// withTxn runs f in a transaction on the harness's file, and commits the transaction.
+// withTxn runs f in a bbolt transaction on the store's file, and then commits.
 func withTxn(h *harness, f func(*txn)) {
 	h.t.Helper()
 	defer h.buffers.detach()
@@ -23,9 +23,9 @@ func withTxn(h *harness, f func(*txn)) {
 	}
 }
 
-// The test applies the same random changes to a bucket and to a map, and compares the two. It
-// changes long ranges of keys, so that the write buffer fills up and whole bbolt pages become
-// empty.
+// The test applies the same random changes to a bbolt bucket and to a map, and compares the
+// two. The changes cover long ranges of keys. This fills the store's write buffer and empties
+// whole bbolt pages.
 func TestBufferedBucketBehavesLikeAMap(t *testing.T) {
 	h, rnd, want := newHarness(t), rand.New(rand.NewPCG(1, 2)), map[string][]byte{}
 	for range 20 {
@@ -47,8 +47,8 @@ func TestBufferedBucketBehavesLikeAMap(t *testing.T) {
 	}
 }
 
-// changeRandomRange picks a random range of keys and checks that x and want have the same
-// values for them. At random, it also puts or deletes these keys in both x and want.
+// changeRandomRange compares the transaction x with the map "want" over a random range of keys.
+// It may also overwrite or delete these keys on both sides.
 func changeRandomRange(t *testing.T, x *txn, rnd *rand.Rand, want map[string][]byte) {
 	const keys = 4 * maxBuffered
 	n, step, action := rnd.IntN(keys), rnd.IntN(5)-1, rnd.IntN(3)
@@ -69,8 +69,8 @@ func changeRandomRange(t *testing.T, x *txn, rnd *rand.Rand, want map[string][]b
 	}
 }
 
-// Repeated changes of a key must stay in the write buffer and not reach bbolt. bbolt's Put
-// always allocates, so zero allocations prove that Put was not called.
+// Repeated changes of a key must stay in the write buffer and not reach bbolt. A bbolt Put
+// always allocates, so zero allocations prove that there was no Put.
 func TestRepeatedChangesOfAKeyDoNotAllocate(t *testing.T) {
 	withTxn(newHarness(t), func(x *txn) {
 		key := key8(1)
@@ -79,7 +79,7 @@ func TestRepeatedChangesOfAKeyDoNotAllocate(t *testing.T) {
 			x.del(bktDue, key)
 		})
 		if allocations != 0 {
-			t.Errorf("allocations for a put and a deletion = %v, want 0", allocations)
+			t.Errorf("put and del made %v allocations, want 0", allocations)
 		}
 	})
 }

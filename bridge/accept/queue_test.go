@@ -13,7 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// addAsync adds a submission of n bytes in a goroutine, which blocks if there is no room.
+// addAsync starts a goroutine that adds a submission of n bytes to q. The goroutine blocks
+// while q is full.
 func addAsync(q *queue, n int64, timeout time.Duration) <-chan error {
 	result := make(chan error, 1)
 	go func() { result <- q.add(&submission{session: new(session.Session), memBytes: n}, timeout) }()
@@ -34,9 +35,8 @@ func got(c <-chan error) error {
 
 var errPending = errors.New("still waiting")
 
-// TestRoomComesInTurn checks that blocked submissions enter the queue in order of arrival,
-// regardless of their size. A submission that exceeds the queue's limit can enter only when the
-// queue is empty.
+// Blocked submissions must enter the queue in order of arrival, regardless of their size. A
+// submission larger than the queue's limit can enter only an empty queue.
 func TestRoomComesInTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
@@ -56,7 +56,7 @@ func TestRoomComesInTurn(t *testing.T) {
 		q.release(500)
 		q.release(100)
 		if got(large) != nil || got(last) != errPending {
-			t.Error("after the queue became empty, the large submission must enter it and the last one must still wait")
+			t.Error("the empty queue must admit the large submission, but not the submission after it")
 		}
 		time.Sleep(2 * time.Second)
 		q.release(5000)
@@ -66,8 +66,8 @@ func TestRoomComesInTurn(t *testing.T) {
 	})
 }
 
-// TestRoomIsWaitedForInPatience checks that a submission times out if the queue has no room for
-// it. A smaller submission that waited behind it must then enter the queue.
+// A large submission must time out if the queue stays too full. The next waiting submission is
+// small enough, and must then enter the queue.
 func TestRoomIsWaitedForInPatience(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
@@ -89,8 +89,8 @@ func TestRoomIsWaitedForInPatience(t *testing.T) {
 	})
 }
 
-// TestQueueCloses checks that close refuses blocked and later submissions, and returns the
-// queued submissions.
+// queue.close must return the queued submissions. Blocked calls of add must fail, and so must
+// later calls.
 func TestQueueCloses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
@@ -110,8 +110,8 @@ func TestQueueCloses(t *testing.T) {
 	})
 }
 
-// TestGroupsAreBounded checks that takeGroup limits the number of messages and bytes that it
-// returns at once. The messages of a submit_multi must stay in the same group.
+// takeGroup must limit the messages and the bytes in each group. The messages of a submit_multi
+// must stay in the same group.
 func TestGroupsAreBounded(t *testing.T) {
 	plain := func(text int) *submission {
 		return &submission{session: new(session.Session), message: store.Message{Text: strings.Repeat("x", text)}}

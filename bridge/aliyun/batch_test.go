@@ -13,7 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// batchOf returns a call for n recipients with different phone numbers and parameters.
+// batchOf returns an API call for n recipients. Each has a different phone number and different
+// template parameters.
 func batchOf(n int) provider.Call {
 	call := testCall()
 	call.Recipients = nil
@@ -24,8 +25,8 @@ func batchOf(n int) provider.Call {
 	return call
 }
 
-// recordRequest returns a handler that responds with OK. It stores the last request's form and
-// query.
+// recordRequest returns a handler that responds with OK. The handler saves each request's
+// parameters in *form and *query.
 func recordRequest(form, query *url.Values) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -37,8 +38,8 @@ func recordRequest(form, query *url.Values) http.HandlerFunc {
 	}
 }
 
-// A call with several recipients uses SendBatchSms. The request body holds JSON arrays with one
-// entry per recipient. TemplateCode and OutId are in the URL.
+// For several recipients, the client uses SendBatchSms. The request body holds JSON arrays with
+// one entry per recipient. TemplateCode and OutId are in the URL.
 func TestBatchOnTheWire(t *testing.T) {
 	var form, query url.Values
 	c := newClient(t, nil, plainRoute(t, serve(t, recordRequest(&form, &query)).URL))
@@ -98,9 +99,9 @@ func TestBatchWithoutParameters(t *testing.T) {
 	}
 }
 
-// An invalid batch is not sent. Some of its messages may still be valid when they are sent
-// separately. So Answer.Whole, which means that the result applies to every recipient, is
-// false.
+// The client refuses an invalid batch without calling the API. Some messages of the batch may
+// be valid on their own. So Answer.Whole must be false: the refusal does not apply to every
+// recipient.
 func TestBatchNotCalled(t *testing.T) {
 	c := newClient(t, nil, plainRoute(t, serve(t, func(http.ResponseWriter, *http.Request) { t.Error("an invalid batch reached the server") }).URL))
 	for name, change := range map[string]func(*provider.Call){
@@ -163,7 +164,8 @@ func TestBatchScope(t *testing.T) {
 	}
 }
 
-// The fields Throttled and Outage of an Answer report whether the API is rate-limiting or down.
+// Answer.Throttled means that the API is limiting the request rate. Answer.Outage means that
+// the API is down.
 func TestAnswerOfTheRoute(t *testing.T) {
 	for _, tt := range []struct {
 		status            int

@@ -19,7 +19,7 @@ type keyService struct {
 	fetches int           // guarded by mu, like the fields below
 	life    time.Duration // lifetime of the keys
 	down    bool
-	hangs   bool // if true, fetch blocks until its context ends
+	hangs   bool // makes fetch block until its context is done
 	last    time.Time
 }
 
@@ -53,8 +53,8 @@ func (s *keyService) count() int {
 	return s.fetches
 }
 
-// runKeys returns Temporary credentials that fetch keys from s until the test ends. The buffer
-// receives their log output.
+// runKeys starts a Temporary that fetches keys from s until the test ends. The returned buffer
+// receives the log output.
 func runKeys(t *testing.T, s *keyService) (*Temporary, *bytes.Buffer) {
 	t.Helper()
 	logged := new(bytes.Buffer)
@@ -107,8 +107,9 @@ func TestKeysAreRenewed(t *testing.T) {
 	})
 }
 
-// While the key service is down, the current key is used until it expires. Fetches are retried
-// with a backoff. A new key arrives within a minute after the service recovers.
+// While the key service is down, the current key stays in use until its expiry. Temporary
+// retries the fetch with a backoff. A new key must arrive within a minute after the service
+// recovers.
 func TestKeysOutliveTheirService(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &keyService{life: time.Hour}
@@ -118,7 +119,7 @@ func TestKeysOutliveTheirService(t *testing.T) {
 		time.Sleep(time.Hour - time.Second)
 		wantKeyID(t, c, "i1")
 		if n := s.count(); n < 30 || n > 75 {
-			t.Errorf("fetches during 30 minutes of retries = %d, want 30 to 75", n)
+			t.Errorf("got %d fetches in 30 minutes of retries, want 30 to 75", n)
 		}
 		time.Sleep(2 * lastRetry)
 		began := time.Now()
@@ -136,8 +137,8 @@ func TestKeysOutliveTheirService(t *testing.T) {
 	})
 }
 
-// The Keys method waits briefly for the first fetch. After that fetch has failed, Keys returns
-// an error without waiting, until a later fetch succeeds.
+// The Keys method waits briefly for the first fetch. Once that fetch has failed, Keys returns
+// an error immediately. Keys works again after a successful fetch.
 func TestNoKeysYet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &keyService{life: time.Hour, hangs: true}
@@ -159,19 +160,22 @@ func TestNoKeysYet(t *testing.T) {
 	})
 }
 
-// Several calls of Refresh cause only one fetch. Keys waits for that fetch.
+// Several calls of Refresh cause only one fetch. The Keys method waits for that fetch.
 func TestRefreshBringsNewKeys(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &keyService{life: time.Hour}
 		c, _ := runKeys(t, s)
 		wantKeyID(t, c, "i1")
-		c.Refresh() // has no effect, because the key was fetched less than refreshEvery ago
+		// Refresh does nothing here, because the key is younger than refreshEvery.
+		c.Refresh()
 		wantKeyID(t, c, "i1")
 		time.Sleep(refreshEvery)
 		c.Refresh()
 		c.Refresh()
 		wantKeyID(t, c, "i2")
-		c.Refresh() // a call that used key i1 fails late; this must not replace key i2
+		// Simulate a late failure of an API call that used key i1. This Refresh must not
+		// replace key i2.
+		c.Refresh()
 		wantKeyID(t, c, "i2")
 		s.set(func(s *keyService) { s.down = true })
 		time.Sleep(refreshEvery)
@@ -185,7 +189,8 @@ func TestRefreshBringsNewKeys(t *testing.T) {
 	})
 }
 
-// If a key expires while the machine is suspended, it is replaced at its next use.
+// A key may expire while the machine is suspended. The next call of Keys must then get a new
+// key.
 func TestKeysAfterSuspend(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &keyService{life: time.Hour}
@@ -216,7 +221,7 @@ func TestKeysWithoutLife(t *testing.T) {
 	}
 }
 
-// Keys returns an error if Run stopped during the first fetch.
+// The Keys method returns an error if Run stopped during the first fetch.
 func TestKeysAfterRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &keyService{life: time.Hour, hangs: true}
@@ -234,7 +239,7 @@ func TestKeysAfterRun(t *testing.T) {
 			t.Error("Keys succeeded, want an error")
 		}
 		if logged.Len() > 0 {
-			t.Errorf("a normal shutdown was logged: %s", logged)
+			t.Errorf("a normal shutdown must log nothing, got: %s", logged)
 		}
 	})
 }

@@ -103,7 +103,7 @@ func TestWrongSecretIsAnAccountError(t *testing.T) {
 	c, _ := simulate(t, "wrong")
 	a := c.Send(t.Context(), textCall("6591234567"))
 	if !a.Account || fmt.Sprint(a.Cause) != "SendMessageToGlobe: SignatureDoesNotMatch (HTTP 400)" {
-		t.Errorf("answer = %+v, want an account error that names only the action and the code", a)
+		t.Errorf("answer = %+v, want Account true and a Cause with only the API action, error code and HTTP status", a)
 	}
 }
 
@@ -111,7 +111,7 @@ func TestEveryDocumentedCodeHasItsOutcome(t *testing.T) {
 	facts, err := os.ReadFile("FACTS.md")
 	rows := regexp.MustCompile(`(?m)^\| ([^|]+) \| (no|\*\*possibly\*\*) \|(.*)`).FindAllStringSubmatch(string(facts), -1)
 	if len(rows) == 0 {
-		t.Fatalf("FACTS.md has no table of codes; read error = %v", err)
+		t.Fatalf("FACTS.md has no table of error codes; read error = %v", err)
 	}
 	for _, row := range rows {
 		cause, maybeSent := row[1], row[2] != "no"

@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// compareCounts compares the bridge's SMS counts with the provider's counts, for each kind of
-// template (one-time code, notice, promotion). If the kind of any template is unknown, it
-// compares only the totals.
+// compareCounts compares the bridge's SMS counts with the provider's. There is one comparison
+// for each kind of template: one-time code, notice and promotion. If any template has an
+// unknown kind, only the totals are compared.
 func TestReconcileKinds(t *testing.T) {
 	p := &policy.Policy{
 		Templates: map[string]*policy.Template{
@@ -45,7 +45,9 @@ func TestReconcileKinds(t *testing.T) {
 	for i := range got {
 		differences = append(differences, got[i].Difference())
 	}
-	if want := []int64{20, 0, 2, 3}; !slices.Equal(differences, want) { // The notices do not differ: the provider counts 36, and the bridge sent 36 segments in 21 messages.
+	// For notices, the expected difference is 0. The provider counts 36 SMS, and the bridge's
+	// 21 messages have 36 segments.
+	if want := []int64{20, 0, 2, 3}; !slices.Equal(differences, want) {
 		t.Errorf("differences %v, want %v", differences, want)
 	}
 	days = append(days, store.DayCount{Route: "r1", Template: "SMS_4", Sent: 1})

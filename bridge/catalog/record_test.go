@@ -9,8 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// The provider's list of templates (the catalog) is stored as one record. If the record would
-// exceed store.MaxRecordValue, encodeCatalog must omit the texts of unused templates.
+// A catalog is the provider's list of templates. The bridge stores it as one record. If the
+// record would exceed store.MaxRecordValue, encodeCatalog must omit the texts of unused
+// templates.
 func TestLargeCatalog(t *testing.T) {
 	var c provider.Catalog
 	for i := range 20_000 {

@@ -11,9 +11,9 @@ import (
 )
 
 // A receipt must not overtake its submit_sm_resp, so a node asks other nodes which responses
-// they have written. Each submit is identified by its mark, which is its position in the
-// session. The node caches the answers as "all marks up to N", plus individual marks above N.
-// When N grows, the individual marks that it covers must be removed.
+// they have written. A "mark" is the serial number of a submit within its session. The asking
+// node caches the answers as "all marks up to N", plus individual marks above N. When N grows,
+// the cache must drop the individual marks up to the new N.
 func TestSingleMarksAreForgotten(t *testing.T) {
 	rn := new(remoteNodes)
 	n := &remoteNode{node: "n2", sessions: make(map[sessionRef]*answeredMarks)}
@@ -36,8 +36,8 @@ func TestSingleMarksAreForgotten(t *testing.T) {
 	}
 }
 
-// answeredWithin returns the longest time that a submit_sm_resp can take. That time is longer
-// for an account whose responses wait for the provider's API.
+// answeredWithin returns the longest time that a submit_sm_resp can take. Some accounts get the
+// response only after the provider's API has answered, so their time is longer.
 func TestAnsweredWithin(t *testing.T) {
 	c, _ := newCourier(t)
 	soon := state.AcceptTimeout + state.AnswerMargin
@@ -48,11 +48,11 @@ func TestAnsweredWithin(t *testing.T) {
 		}
 	}
 	if late <= soon+state.AcceptTimeout {
-		t.Errorf("the test account does not wait for the API")
+		t.Errorf("test setup: the account \"acked\" must have a positive AckWithin")
 	}
 }
 
-// After a session on another node has closed, its cached marks are eventually removed.
+// The cache must eventually drop the marks of another node's closed sessions.
 func TestClosedSessionsAreForgotten(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		there := r.bindElsewhere("n2", "any", 1)
@@ -71,8 +71,8 @@ func TestClosedSessionsAreForgotten(t *testing.T) {
 	})
 }
 
-// If a node must ask another node about many submits, it sends several requests with at most
-// maxQueries submits each.
+// One request to another node may ask about at most maxQueries submits. A longer list is split
+// into several requests.
 func TestQuestionsAreBounded(t *testing.T) {
 	const all = 2*maxQueries + 1
 	n := &remoteNode{wanted: make(map[store.Origin]*mailbox)}
@@ -87,7 +87,7 @@ func TestQuestionsAreBounded(t *testing.T) {
 			break
 		}
 		if len(origins) > maxQueries || len(boxes) != 1 || !n.asking {
-			t.Fatalf("messages in the request = %d, mailboxes = %d; want at most maxQueries and 1, with n.asking set", len(origins), len(boxes))
+			t.Fatalf("the request covers %d submits and %d mailboxes; want at most maxQueries submits, 1 mailbox and n.asking true", len(origins), len(boxes))
 		}
 		asked += len(origins)
 	}
@@ -96,8 +96,8 @@ func TestQuestionsAreBounded(t *testing.T) {
 	}
 }
 
-// hasWritten removes an individual mark from the cache when it finds the mark. A failed request
-// to the other node must not clear the rest of the cache.
+// When hasWritten finds an individual mark, it removes that mark from the cache. A failed
+// request to another node must not clear the remaining marks.
 func TestUsedMarkIsForgotten(t *testing.T) {
 	o := store.Origin{Node: "n2", Incarnation: 1, Session: 1, Mark: 7}
 	rn, n := &remoteNodes{}, &remoteNode{sessions: make(map[sessionRef]*answeredMarks)}

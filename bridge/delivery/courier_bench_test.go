@@ -6,8 +6,8 @@ import (
 	"smppbridge/store"
 )
 
-// BenchmarkMailbox measures the work for one receipt or incoming message. The account's mailbox
-// queues the entry, decides that it can be delivered, and builds the deliver_sm.
+// BenchmarkMailbox measures an account's delivery queue (mailbox). Each iteration queues one
+// receipt or incoming message, checks that it may be delivered, and builds the deliver_sm.
 func BenchmarkMailbox(b *testing.B) {
 	for _, kind := range []string{"receipt", "incoming"} {
 		b.Run(kind, func(b *testing.B) {
@@ -32,7 +32,7 @@ func BenchmarkMailbox(b *testing.B) {
 					b.Fatalf("decision is %d, want deliverNow", t)
 				}
 				if p.pinned(nil) || form.deliverSM(p) == nil {
-					b.Fatal("the entry is tied to one receiver, or it has no deliver_sm")
+					b.Fatal("pinned returned true, or deliverSM returned nil")
 				}
 				delete(m.known, e.Seq)
 			}

@@ -10,7 +10,7 @@ import (
 	"smppbridge/store"
 )
 
-// failed returns the stored receipt of an undeliverable message.
+// The helper "failed" returns the stored receipt of an undeliverable message.
 func failed() store.Receipt {
 	return store.Receipt{
 		Account: "any", Number: 0x1_2345_6789,
@@ -59,7 +59,7 @@ func TestReceiptForm(t *testing.T) {
 				"\x14\x03\x00\x15MOBILE_NOT_ON_SERVICE" + "\x02\x04\x00\x02\x12\x34"},
 		{"provider's success code", both, func(r *store.Receipt) { r.Ending, r.Err, r.Code = store.EndDelivered, "000", "DELIVERED" },
 			spell("0123456789", "001", "DELIVRD", "000"), "\x00\x1E\x00\x0B0123456789\x00" + "\x04\x27\x00\x01\x02" + "\x14\x03\x00\x09DELIVERED"},
-		{"a code that looks like another state", receiptForm{text: true}, func(r *store.Receipt) { r.Code = "DELIVRD" }, spell("0123456789", "000", "UNDELIV", "101"), ""},
+		{"provider's error code looks like a message state", receiptForm{text: true}, func(r *store.Receipt) { r.Code = "DELIVRD" }, spell("0123456789", "000", "UNDELIV", "101"), ""},
 		{"text only", receiptForm{text: true}, func(r *store.Receipt) { r.Echo = "\x02\x04\x00\x02\x12\x34" },
 			spell("0123456789", "000", "UNDELIV", "101"), ""},
 		{"TLVs only", receiptForm{tlvs: true}, func(*store.Receipt) {}, "",
@@ -82,7 +82,7 @@ func TestReceiptForm(t *testing.T) {
 			from := store.Address{TON: m.SourceAddrTON, NPI: m.SourceAddrNPI, Addr: m.SourceAddr}
 			to := store.Address{TON: m.DestAddrTON, NPI: m.DestAddrNPI, Addr: m.DestinationAddr}
 			if from != r.Dest || to != r.Source {
-				t.Error("the receipt's source and destination are not the submit_sm's destination and source")
+				t.Error("the receipt must swap the source and destination addresses of the submit_sm")
 			}
 			if err := m.Check(); err != nil {
 				t.Error(err)

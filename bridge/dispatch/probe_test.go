@@ -5,9 +5,8 @@ import (
 	"time"
 )
 
-// A probe is a single API call that tests whether a failed route works again. If the dispatcher
-// plans a probe and then abandons it, the dispatcher must plan a new one. A route never has two
-// probes at a time.
+// A probe is a single API call that tests whether a failed route works again. After abandoning
+// a planned probe, the dispatcher must plan a new one. A route never has two probes at a time.
 func TestAbandonedProbeIsRepeated(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", 3)
@@ -16,18 +15,18 @@ func TestAbandonedProbeIsRepeated(t *testing.T) {
 		for range 2 {
 			dr := r.planRound(64)
 			if len(dr.calls) != 1 || !dr.calls[0].probe {
-				t.Fatalf("calls = %d, want 1 call that is a probe", len(dr.calls))
+				t.Fatalf("planned %d API calls, want exactly one probe", len(dr.calls))
 			}
 			if again := r.planRound(64); len(again.calls) != 0 {
-				t.Fatalf("%d calls while the probe is in flight, want 0", len(again.calls))
+				t.Fatalf("planned %d more API calls during the probe, want 0", len(again.calls))
 			}
 			r.abandon(dr.calls)
 		}
 	})
 }
 
-// The dispatcher limits the number of concurrent calls to protect the CPU. A failed route must
-// get its probe even if other routes have used up that limit.
+// The dispatcher limits concurrent API calls to protect the CPU. It must probe a failed route
+// even if other routes have used up that limit.
 func TestProbeGoesWhenAllCallsAreTaken(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", 3)

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// A probe is a real message that is sent to test whether a failed route works again. If the
-// state file was restored from an old copy, its waiting messages may have been sent already.
-// Such a message must not become a probe until the provider has been asked about it.
+// A probe is a real message that tests whether a failed route works again. After a restore from
+// an old backup, a waiting message may have been sent already. The dispatcher must not use such
+// a message as a probe before checking with the provider.
 func TestProbeSkipsUncheckedMessages(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", probeReads+1)

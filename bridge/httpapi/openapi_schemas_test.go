@@ -10,7 +10,7 @@ import (
 	"smppbridge/bridge/webhook"
 )
 
-// fields maps the JSON names of a type's fields to their descriptions.
+// The type "fields" maps JSON field names to descriptions.
 type fields = map[string]string
 
 const (
@@ -38,8 +38,8 @@ func sendRequestSchema(t *testing.T, doc *huma.OpenAPI) *huma.Schema {
 	})
 	s.AdditionalProperties = false
 	s.Examples = []any{fields{"phone": "13800138000", "content": "hello", "ref": "order-1017"}}
-	// The schema is derived from the Go type SendRequest. The server also accepts other JSON
-	// types, such as a number for "phone", so add those.
+	// So far, the schema allows only the field types of SendRequest. Add the other JSON types
+	// that the server accepts, such as a number for "phone".
 	p := s.Properties
 	for _, name := range []string{"template", "sign", "send_at"} {
 		p[name].Nullable = true
@@ -55,8 +55,8 @@ func sendRequestSchema(t *testing.T, doc *huma.OpenAPI) *huma.Schema {
 	return ref
 }
 
-// answerSchema adds the schema of Answer[T] to the OpenAPI document. The schema forbids other
-// top-level fields, because the API will never add any.
+// answerSchema adds the schema of Answer[T] to the OpenAPI document. The schema allows only
+// "code", "message" and "data", because the API will never add top-level fields.
 func answerSchema[T any](t *testing.T, doc *huma.OpenAPI) (ref, schema *huma.Schema) {
 	ref, schema = openapitest.Schema[httpapi.Answer[T]](t, doc, fields{
 		"code":    "0 for success, otherwise the reason for the error.",
@@ -71,8 +71,8 @@ func answerSchema[T any](t *testing.T, doc *huma.OpenAPI) (ref, schema *huma.Sch
 // have several types.
 type details any
 
-// answerSchemas returns three schemas: for answers to send requests, for answers to queries,
-// and for all other answers.
+// answerSchemas returns the response schemas for send requests, for status queries, and for
+// everything else.
 func answerSchemas(t *testing.T, doc *huma.OpenAPI) (sent, progress, other *huma.Schema) {
 	openapitest.Schema[httpapi.Refused](t, doc, fields{
 		"phone": aboutPhone, "code": "The reason, with the same values as the code of an answer.", "message": "The reason in words.",

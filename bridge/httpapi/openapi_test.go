@@ -51,8 +51,8 @@ func responses(ok, other *huma.Schema, descriptions statuses) map[string]*huma.R
 	return all
 }
 
-// addForAccounts adds an operation that requires authentication. It includes the headers and
-// error responses that all such operations share.
+// addForAccounts adds an operation that requires authentication. The operation gets the common
+// signature headers and error responses.
 func addForAccounts(doc *huma.OpenAPI, other *huma.Schema, op *huma.Operation) {
 	op.Security = []map[string][]string{{"account": {}}}
 	op.Parameters = append(op.Parameters,

@@ -26,7 +26,8 @@ accounts:
   - {system_id: lax, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_4, fallback_any_text: true}
 `
 
-// checkVerdicts checks that each text gives the expected template code or refusal reason.
+// checkVerdicts matches each text against the account's templates. The argument "want" is the
+// expected TemplateCode or refusal reason.
 func checkVerdicts(t *testing.T, account, want string, texts ...string) {
 	t.Helper()
 	a := compile1(t, fallbackPolicy, account)
@@ -65,8 +66,8 @@ func TestFallbackIsNoWayAroundRules(t *testing.T) {
 	checkVerdicts(t, "lax", "SMS_4", append(codes, promotions...)...)
 }
 
-// The API rejects full-width digits in a one-time code, so they must be converted to ASCII. In
-// ordinary text the API accepts them, and they must stay unchanged.
+// The provider rejects full-width digits in a one-time code, so the bridge must convert these
+// digits to ASCII. In ordinary text, full-width digits are allowed and must stay unchanged.
 func TestFullWidthCodeIsSentInHalfWidth(t *testing.T) {
 	a := compile1(t, fallbackPolicy, "all")
 	for text, want := range map[string]string{

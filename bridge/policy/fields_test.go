@@ -8,7 +8,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// Each entry of fieldTests gives one field of a submit_sm an unusual value.
+// Each entry of fieldTests sets one submit_sm field to an unusual value.
 var fieldTests = []struct {
 	name, account string
 	change        func(*smpp.SubmitSM)
@@ -52,8 +52,8 @@ func tlv(tag smpp.Tag, value string) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(tag, value) }
 }
 
-// Each unsupported feature is refused with its own status. Fields that have no meaning for the
-// provider's API are ignored.
+// NewMessage refuses each unsupported SMPP feature with a specific command_status. It ignores
+// fields that have no meaning for the provider's API.
 func TestFields(t *testing.T) {
 	for _, tt := range fieldTests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -67,13 +67,13 @@ func TestFields(t *testing.T) {
 	}
 }
 
-// schedule_delivery_time can be up to a week in the future. If it is in the recent past, the
-// message is sent immediately.
+// schedule_delivery_time can be up to a week in the future. A time within the last day means
+// "send immediately".
 func TestScheduleBounds(t *testing.T) {
 	tests := []struct {
 		name, at string
 		want     smpp.Status
-		sendAt   time.Duration // offset from fieldNow; 0 = immediately
+		sendAt   time.Duration // offset from fieldNow (0 means immediately)
 	}{
 		{"none", "", smpp.StatusOK, 0},
 		{"relative", "000000003000000R", smpp.StatusOK, 30 * time.Minute},
@@ -111,8 +111,8 @@ func TestScheduleBounds(t *testing.T) {
 	}
 }
 
-// A message stores the TLVs that its receipt will repeat: user_message_reference and the two
-// ports. The source and destination ports are swapped.
+// Message.Echo holds the TLVs that the receipt will repeat: user_message_reference, source_port
+// and destination_port. The two ports are swapped.
 func TestEcho(t *testing.T) {
 	m := submitSM("hello")
 	m.TLVs = m.TLVs.With(smpp.TagDestinationPort, "\x00\x02").With(0x0381, "x").

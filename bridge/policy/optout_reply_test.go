@@ -2,8 +2,9 @@ package policy
 
 import "testing"
 
-// checkReplies checks how an account with the given opt_out section classifies each reply. want
-// is "out" for an opt-out, "in" for an opt-in, or "none".
+// checkReplies checks how SMS replies are classified. The argument section is the YAML value of
+// the account's opt_out setting. The expected result is "out" (opt-out), "in" (opt-in) or
+// "none".
 func checkReplies(t *testing.T, section, want string, replies ...string) {
 	t.Helper()
 	a := compile1(t, replaceOne(t, fieldPolicy, "system_id: any,", "system_id: any, opt_out: "+section+","), "any")

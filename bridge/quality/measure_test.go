@@ -8,9 +8,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// A busyJournal is a fake message journal that reports 30,000 messages per minute. A query that
-// groups by several columns counts as detailed. The field read adds up the time ranges that
-// detailed queries cover.
+// A busyJournal is a fake message journal with 30,000 messages per minute. Its field "read" is
+// the total time range of all detailed queries. A detailed query is one that groups by several
+// columns.
 type busyJournal struct{ read time.Duration }
 
 func (j *busyJournal) Count(_ context.Context, q journal.CountQuery) (c journal.Counts, _ error) {
@@ -35,7 +35,7 @@ func TestEachPeriodIsSampledOnce(t *testing.T) {
 	}{{nil, 0}, {[]string{"bank"}, periodCount * 3 * time.Minute}, {[]string{"bank"}, 3 * time.Minute}} {
 		j.read, now = 0, now.Add(period)
 		if err := m.advance(t.Context(), tt.accounts, now); err != nil || j.read != tt.want {
-			t.Errorf("accounts %v: total time range of the detailed queries = %v, error = %v; want %v", tt.accounts, j.read, err, tt.want)
+			t.Errorf("accounts %v: the detailed queries covered %v (error %v), want %v", tt.accounts, j.read, err, tt.want)
 		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestMarksOfLateAnswers answers a session's submits out of order. The session numbers the
-// submits, and calls these numbers marks. Wrote(mark) must become true only when the response
-// to that submit has been written. Afterwards, the session must not keep the mark in memory.
+// TestMarksOfLateAnswers answers a session's submits out of order. Each submit gets a serial
+// number, called a mark. Wrote(mark) must be false until the response to that submit has been
+// written. Afterwards, the session must not keep the mark in memory.
 func TestMarksOfLateAnswers(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("192.0.2.7", "any", smpp.Transmitter)
@@ -58,9 +58,9 @@ func TestMarksOfLateAnswers(t *testing.T) {
 	})
 }
 
-// TestMarksInFlightWhenLateOnesBegin calls NextMark(true), which announces an out-of-order
-// response, while two earlier submits are unanswered. Session.Wrote must return false for each
-// submit until its own response is written.
+// NextMark(true) announces that a response may come out of order. The test makes this call
+// while two earlier submits are unanswered. For each submit, Session.Wrote must return false
+// until that submit's response is written.
 func TestMarksInFlightWhenLateOnesBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("192.0.2.7", "any", smpp.Transmitter)
@@ -70,7 +70,7 @@ func TestMarksInFlightWhenLateOnesBegin(t *testing.T) {
 		first, second, late := s.NextMark(false), s.NextMark(false), s.NextMark(true)
 		for i, mark := range []uint64{first, second, late} {
 			if s.Wrote(mark) {
-				t.Errorf("response %d counts as written before it is queued", i+1)
+				t.Errorf("Wrote = true for response %d, which is not even queued", i+1)
 			}
 			s.Answer(func(wire uint64) {
 				s.Respond(smpp.Request{Command: smpp.SubmitSMID, Sequence: uint32(i)}, smpp.StatusOK, "id", wire)
@@ -78,7 +78,7 @@ func TestMarksInFlightWhenLateOnesBegin(t *testing.T) {
 			e.Expect(smpp.SubmitSMRespID)
 			pass(time.Millisecond)
 			if !s.Wrote(mark) {
-				t.Errorf("response %d does not count as written after the ESME read it", i+1)
+				t.Errorf("Wrote = false for response %d, which the ESME has already read", i+1)
 			}
 		}
 	})

@@ -13,9 +13,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestGuessingIsSlowedDown checks that an attacker can try only about one password every four
-// seconds (turnEvery). A client at the attacker's address must still be able to bind with the
-// correct password, even if it has never bound before.
+// An attacker can try only about one password every four seconds (turnEvery). A correct
+// password from the attacker's IP address must still work, even for a first bind.
 func TestGuessingIsSlowedDown(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		began := time.Now()
@@ -44,7 +43,7 @@ func TestParallelGuessesShareTheTurns(t *testing.T) {
 			synctest.Wait()
 		}
 		if got := r.bindFrom("192.0.2.7", "any", rigPassword); got != smpp.StatusOK {
-			t.Errorf("bind status of the legitimate client = %v, want ESME_ROK", got)
+			t.Errorf("the legitimate client got the bind status %v, want ESME_ROK", got)
 		}
 		pass(time.Minute)
 		if got := hashed(); got > 8 {
@@ -53,9 +52,9 @@ func TestParallelGuessesShareTheTurns(t *testing.T) {
 	})
 }
 
-// TestSameWrongPasswordIsNotLongerEachTime lets a client retry an outdated password 600 times.
-// Repeating the same password must not count as further guesses. The server must hash it only
-// once, and must still accept the correct password from the same address.
+// A client retries an outdated password 600 times. The repeats must not count as new guesses,
+// and the server must hash that password only once. The correct password must still work from
+// the same IP address.
 func TestSameWrongPasswordIsNotLongerEachTime(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		hashed := r.countHashes()
@@ -86,10 +85,10 @@ func (r *rig) countHashes() func() int {
 	return func() int { mu.Lock(); defer mu.Unlock(); return n }
 }
 
-// TestAccountUnderAttack lets 200 addresses try different passwords for one account. After 50
-// wrong guesses, the server refuses binds from untrusted addresses without checking the
-// password. The legitimate client's address is trusted because the policy lists it, so even its
-// first bind must not be delayed.
+// Attackers at 200 IP addresses try different passwords for one account. After 50 wrong
+// guesses, the server refuses binds from untrusted addresses without checking the password. The
+// legitimate client has a trusted address, which is listed in the policy. This client must bind
+// without delay, even the first time.
 func TestAccountUnderAttack(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		passed, open := r.gate()
@@ -112,7 +111,7 @@ func TestAccountUnderAttack(t *testing.T) {
 		synctest.Wait()
 		before := time.Now()
 		if got := r.bindFrom("192.0.2.7", "listed", rigPassword); got != smpp.StatusOK {
-			t.Errorf("bind status of the legitimate client = %v, want ESME_ROK", got)
+			t.Errorf("the legitimate client got the bind status %v, want ESME_ROK", got)
 		}
 		mu.Lock()
 		if took := time.Since(before); took > 0 || len(begun) > cap(r.passwords.common)+1 || begun[len(begun)-1] != rigPassword {
@@ -126,10 +125,10 @@ func TestAccountUnderAttack(t *testing.T) {
 			statuses[h.Status]++
 		}
 		if n := statuses[smpp.StatusInvPaswd]; n < 50 || n > 50+cap(r.passwords.common) || n+statuses[smpp.StatusBindFail] != 200 {
-			t.Errorf("statuses of 200 guesses = %v, want about 50 ESME_RINVPASWD and otherwise ESME_RBINDFAIL", statuses)
+			t.Errorf("200 guesses got the statuses %v, want about 50 ESME_RINVPASWD and the rest ESME_RBINDFAIL", statuses)
 		}
 		if got := r.bindFrom("203.0.113.1", "listed", rigPassword); got != smpp.StatusBindFail {
-			t.Errorf("bind status for the correct password from a new address = %v, want ESME_RBINDFAIL", got)
+			t.Errorf("correct password from a new address: got %v, want ESME_RBINDFAIL", got)
 		}
 		pass(time.Minute)
 		if got := r.bindFrom("203.0.113.1", "listed", rigPassword); got != smpp.StatusOK {
@@ -159,17 +158,17 @@ func TestOwnerBehindTheAttackersAddress(t *testing.T) {
 			t.Fatal("test setup failed: the address was never locked")
 		}
 		if got := r.bindFrom(nat, "two", rigPassword); got != smpp.StatusOK {
-			t.Errorf("first bind of another account from this address = %v, want ESME_ROK", got)
+			t.Errorf("first bind as \"two\" from the attacker's address: got %v, want ESME_ROK", got)
 		}
 		if got := r.bindFrom(nat, "any", rigPassword); got != smpp.StatusOK {
-			t.Errorf("bind status of the legitimate client = %v, want ESME_ROK", got)
+			t.Errorf("the legitimate client got the bind status %v, want ESME_ROK", got)
 		}
 	})
 }
 
-// TestAddressIsLockedOut checks that 20 failed binds lock an address, even with different
-// system_ids. Further bad binds from that address get ESME_RBINDFAIL, but correct credentials
-// still work. An IPv6 /64 counts as one address.
+// The server locks an IP address after 20 failed binds, even if their system_ids differ.
+// Further bad binds from that address get ESME_RBINDFAIL, but correct credentials still work.
+// An IPv6 /64 counts as one address.
 func TestAddressIsLockedOut(t *testing.T) {
 	for name, addrs := range map[string]struct{ from, other string }{
 		"IPv4": {"192.0.2.7", "192.0.2.8"}, "IPv6": {"2001:db8:1:2::%d", "2001:db8:1:3::1"},

@@ -22,7 +22,7 @@ var (
 	reports  = []provider.IncomingReport{{OutID: "o", BizID: "1^0", Phone: "13800001111", Ending: store.EndExpired, Err: "117", DoneAt: sentAt}}
 )
 
-// A link simulates a call to another node.
+// A link simulates a request to another node.
 type link func(context.Context) error
 
 func works(context.Context) error     { return nil }
@@ -30,8 +30,8 @@ func refuses(context.Context) error   { return errors.New("refused") }
 func hangs(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
 func slow(context.Context) error      { time.Sleep(400 * time.Millisecond); return nil }
 
-// A recorder is a provider.Sink that records the reports and messages pushed to it. It first
-// calls its link to simulate the commit, and records nothing if that call fails.
+// A recorder is a provider.Sink that records delivery reports and incoming messages. The link
+// function simulates the commit. If that function fails, nothing is recorded.
 type recorder struct {
 	link link
 	mu   sync.Mutex
@@ -81,9 +81,9 @@ func runFor(t *testing.T, s *Spool, d time.Duration) {
 	s.Run(ctx)
 }
 
-// Alibaba Cloud pushes reports and messages by HTTP, and needs an answer within 700 ms. The
-// node may acknowledge a push only if the data is committed, or if a majority of the nodes has
-// saved it in a file.
+// Alibaba Cloud pushes delivery reports and incoming messages by HTTP, and needs an answer
+// within 700 ms. The node may acknowledge a push only when the data is safe. Safe means
+// committed, or saved in spool files on a majority of the nodes.
 func TestAnswerWithin700ms(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
@@ -125,8 +125,8 @@ func TestAnswerWithin700ms(t *testing.T) {
 	}
 }
 
-// Acknowledged pushes must be committed eventually, even after failed commits and a restart. A
-// truncated file in the spool directory must not prevent that.
+// After acknowledging a push, the node must eventually commit the data. The test adds three
+// obstacles: failed commits, a restart and a truncated spool file.
 func TestReplayAfterRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
@@ -153,9 +153,9 @@ func TestReplayAfterRestart(t *testing.T) {
 	})
 }
 
-// A cluster member must drop spool files that are over 72 hours old. Another node has probably
-// committed the same data, and the duplicate would no longer be detected. A single node must
-// commit its old files, because no other copies exist.
+// In a cluster, a node must drop spool files that are over 72 hours old. Another node has
+// probably committed the same data, and duplicate detection does not reach back that far. A
+// node without peers must commit its old files, because no other copies exist.
 func TestOldFiles(t *testing.T) {
 	for _, tt := range []struct {
 		age   time.Duration
@@ -179,8 +179,8 @@ func TestOldFiles(t *testing.T) {
 	}
 }
 
-// If the whole cluster was down, no other node can have committed the data of an old spool
-// file. So the file must be kept, and committed when there is a leader again.
+// If the whole cluster was down, no other node can have committed an old spool file. So the
+// node must keep the file and commit its data once a leader is elected.
 func TestFilesOutlastOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sink := &recorder{link: works}

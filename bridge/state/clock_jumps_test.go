@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// The state clock is the cluster's wall clock, and it can jump. The age of an event must not
-// include forward jumps that happened after the event.
+// The cluster's wall clock can jump forward. A jump after an event must not add to the event's
+// age.
 func TestClockJumps(t *testing.T) {
 	const s, m = time.Second, time.Minute
 	begin := time.Unix(1_900_000_000, 0)
@@ -14,10 +14,10 @@ func TestClockJumps(t *testing.T) {
 	a := newClockJumps(func() time.Time { return clock }, func() time.Time { return steady })
 	steps := []struct {
 		name        string
-		clock, pass time.Duration // advance of the state clock and of real time in this step
-		begun       time.Duration // time of the event, relative to the start of the test
+		clock, pass time.Duration // how far the cluster's clock and real time advance
+		begun       time.Duration // time of the event, as an offset from begin
 		want        time.Duration
-		wantOfStart time.Duration // expected age of an event at the start of the test
+		wantOfStart time.Duration // expected result of since(begin)
 	}{
 		{"at once", 0, 0, 0, 0, 0},
 		{"a second later", s, s, 0, s, s},
@@ -53,8 +53,8 @@ func TestMergedClockJumps(t *testing.T) {
 	}
 }
 
-// The clock jumps forward by hours and is then set back to the right time. From then on, the
-// jump must not be subtracted from an event's age. Otherwise the age would stay 0 for hours.
+// The clock jumps forward by hours and is then corrected. After the correction, clockJumps must
+// stop subtracting the jump from an event's age. Otherwise the age would stay 0 for hours.
 func TestAgeAfterAJumpIsTakenBack(t *testing.T) {
 	begun := time.Unix(1_800_000_000, 0)
 	now, lead := begun, time.Duration(0)

@@ -24,7 +24,7 @@ func TestExplain(t *testing.T) {
 	tests := []struct {
 		name, text string
 		allowed    *Subset
-		code       string // code of the most similar template
+		code       string // Template.Code of the closest template
 		why        string
 	}{
 		{"kind", "您的验证码是12ab，5分钟内有效。", nil, "OTP", `code = "12ab": "a" is not of kind digits`},
@@ -53,8 +53,8 @@ func TestExplain(t *testing.T) {
 	}
 }
 
-// Explain lists candidate templates, and gives a reason for each one that does not match the
-// text. Match must reach the same verdict when that candidate is the only allowed template.
+// Explain lists candidate templates and says whether each one matches the text. The test calls
+// Match with each candidate alone, and expects the same verdict.
 func TestExplainAgrees(t *testing.T) {
 	set := explained(t)
 	for _, text := range []string{"", "x", "系统维护中。", "通知：一；二；三", "通知：；", "您的验证码是1234，5分钟内有效。", "\xff\xe5", "您的\xe9"} {

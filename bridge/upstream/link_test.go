@@ -39,7 +39,7 @@ func TestNotBound(t *testing.T) {
 		{"bound already", refuse(smpp.StatusAlyBnd), codeNotBound, false},
 		{"nothing is answered", func(c *centre) {
 			c.does(func(*wire, smpp.Header, smpp.PDU) bool { return true })
-		}, codeNotBound, false}, // Send gives up while the bind still waits for its response
+		}, codeNotBound, false}, // Send gives up before the bind times out
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inRigAfter(t, tt.centre, func(t *testing.T, r *rig) {
@@ -59,14 +59,14 @@ func TestNotBound(t *testing.T) {
 	}
 }
 
-// The client backs off while a message centre is down, and binds again after it has recovered.
+// The client backs off while a message centre is down, and binds again when the centre is back.
 func TestRebindBacksOff(t *testing.T) {
 	away := func(c *centre) { c.refuse = errors.New("connection refused") }
 	inRigAfter(t, away, func(t *testing.T, r *rig) {
 		pass(10 * time.Minute)
 		dials := r.centre.connections()
 		if dials < 10 || dials > 25 {
-			t.Errorf("connection attempts in ten minutes = %d, want 10 to 25", dials)
+			t.Errorf("got %d connection attempts in ten minutes, want 10 to 25", dials)
 		}
 		r.centre.set(func(c *centre) { c.refuse = nil })
 		pass(time.Minute + time.Second)
@@ -89,7 +89,7 @@ func TestSilentCentre(t *testing.T) {
 		})
 		pass(45 * time.Second)
 		if dials := r.centre.connections(); dials != 2 {
-			t.Errorf("%d connections after enquire_link was not answered, want 2", dials)
+			t.Errorf("got %d connections after an unanswered enquire_link, want 2", dials)
 		}
 	})
 }
@@ -98,7 +98,7 @@ func TestEnquireLinkAnswered(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
 		r.centre.last().send(smpp.StatusOK, 77, new(smpp.EnquireLink))
-		r.centre.last().send(smpp.StatusOK, 78, new(smpp.QuerySM)) // a centre must not send query_sm, so this gets a generic_nack
+		r.centre.last().send(smpp.StatusOK, 78, new(smpp.QuerySM)) // not allowed from a message centre
 		pass(time.Second)
 		if n := r.centre.count(smpp.EnquireLinkRespID); n != 1 {
 			t.Errorf("%d enquire_link_resp, want 1", n)
@@ -109,8 +109,8 @@ func TestEnquireLinkAnswered(t *testing.T) {
 	})
 }
 
-// During shutdown, the client sends no new submit_sm. It unbinds only after the pending
-// submit_sm have been answered.
+// During shutdown, the client sends no new submit_sm. It waits for all outstanding
+// submit_sm_resp PDUs and then unbinds.
 func TestEndsInOrder(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -128,16 +128,16 @@ func TestEndsInOrder(t *testing.T) {
 		go r.stop()
 		pass(time.Second)
 		if n := r.centre.count(smpp.UnbindID); n != 0 {
-			t.Fatal("the client unbound while a call was in flight")
+			t.Fatal("the client sent unbind while a submit_sm was unanswered")
 		}
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
 		if a := r.Send(ctx, call("o2", testText)); a.Kind != store.OutcomeRetry || a.Outage {
-			t.Errorf("call after shutdown: got %+v, want a retry without Outage", a)
+			t.Errorf("Send after shutdown = %+v, want a retry with Outage false", a)
 		}
 		answer()
 		if a := <-answers; a.BizID != "acct/9" {
-			t.Errorf("call in flight: answer = %+v, want accepted", a)
+			t.Errorf("the Send that began before shutdown returned %+v, want accepted", a)
 		}
 		pass(2 * time.Second)
 		if n := r.centre.count(smpp.UnbindID); n != 1 {
@@ -205,7 +205,7 @@ func TestRoutesChange(t *testing.T) {
 	})
 }
 
-// Concurrent calls share a connection, and each call gets its own response.
+// Concurrent Send calls share a connection, and each gets its own response.
 func TestManyAtOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -240,8 +240,8 @@ func TestManyAtOnce(t *testing.T) {
 	})
 }
 
-// After a timeout, the link keeps the request in case a late response arrives. It keeps at most
-// maxLateResponses such requests, so memory use stays bounded if a centre never responds.
+// The link remembers timed-out requests, because a late response may still arrive. The limit
+// maxLateResponses bounds the memory use if a message centre never responds.
 func TestLateAnswersAreBounded(t *testing.T) {
 	l := &link{pending: make(map[uint32]*pending), late: maxLateResponses}
 	wait := &pending{answered: make(chan response, 1)}

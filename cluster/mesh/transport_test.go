@@ -21,8 +21,8 @@ func openPortLogging(t *testing.T, self Identity, log io.Writer) *port {
 	return openPortOf(t, func() Identity { return self }, log)
 }
 
-// openPortOf starts a cluster listener. It takes a function, so that a test can change the
-// node's identity later.
+// openPortOf starts a cluster listener. The argument self is a function, so that a test can
+// change the node's identity later.
 func openPortOf(t *testing.T, self func() Identity, log io.Writer) *port {
 	t.Helper()
 	p, err := listenPort(Options{Self: self, Addr: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(log, nil))})
@@ -34,8 +34,8 @@ func openPortOf(t *testing.T, self func() Identity, log io.Writer) *port {
 	return p
 }
 
-// A connection with an invalid handshake is closed. A connection that sends nothing does not
-// delay other connections.
+// The cluster listener must close a connection that sends an invalid handshake. A silent
+// connection must not delay other connections.
 func TestPortDropsStrangers(t *testing.T) {
 	p := openPort(t, Identity{Node: "n1"})
 	connect := func() net.Conn {
@@ -57,8 +57,8 @@ func TestPortDropsStrangers(t *testing.T) {
 	}
 }
 
-// The port consumes the handshake before it passes a connection to Raft. Close ends all open
-// connections.
+// The cluster listener reads the handshake and then passes the connection to Raft. Closing the
+// listener closes all open connections.
 func TestPortCarriesRaft(t *testing.T) {
 	p := openPort(t, Identity{Node: "n1"})
 	self := raft.ServerAddress(p.Addr().String())

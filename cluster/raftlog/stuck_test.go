@@ -22,7 +22,7 @@ func TestHangingWriteOfAFollowerIsReported(t *testing.T) {
 		time.Sleep(time.Minute)
 		during := l.Stuck()
 		if err := <-done; err != nil || during != time.Minute || l.Stuck() != 0 {
-			t.Errorf("error = %v, Stuck = %v during the write and %v after it; want nil, 1m and 0", err, during, l.Stuck())
+			t.Errorf("StoreLogs = %v, want nil; Stuck = %v during the write, want 1m; Stuck = %v afterwards, want 0", err, during, l.Stuck())
 		}
 	})
 }

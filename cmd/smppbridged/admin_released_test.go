@@ -46,8 +46,8 @@ func TestReleasedAdminRequestsWorkWithoutUsers(t *testing.T) {
 	}
 }
 
-// wantReleasedFields compares a response with the one recorded from the earlier release. Every
-// recorded field must still exist and have the same JSON type.
+// wantReleasedFields compares a current response with a recorded response. Every recorded field
+// must still exist and have the same JSON type.
 func wantReleasedFields(t *testing.T, path string, got, released any) {
 	if reflect.TypeOf(got) != reflect.TypeOf(released) {
 		t.Errorf("%s has the type %T, want %T", path, got, released)

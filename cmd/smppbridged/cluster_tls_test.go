@@ -17,7 +17,8 @@ import (
 	"smppbridge/configs/certs"
 )
 
-// clusterFiles writes the cluster TLS files of node n1, with the given CA and lifetime.
+// clusterFiles writes the cluster TLS files of node n1. The CA a issues the certificate, which
+// is valid for the given duration.
 func clusterFiles(t *testing.T, dir string, a *certs.Authority, lasts time.Duration) configs.ClusterTLS {
 	t.Helper()
 	ca, err := a.Pair()
@@ -46,8 +47,8 @@ func newClusterCA(t *testing.T) *certs.Authority {
 
 const peerExpiryMetric = "smppbridge_cluster_certificate_expiry_timestamp_seconds"
 
-// The node loads the configured certificates, exports their expiry as a metric and reloads them
-// on SIGHUP.
+// The node exports the expiry time of its cluster certificate as a metric. On SIGHUP, the node
+// reloads the certificate files.
 func TestClusterCertificates(t *testing.T) {
 	t.Parallel()
 	dir, ca := t.TempDir(), newClusterCA(t)
@@ -83,9 +84,9 @@ func TestNoClusterCertificates(t *testing.T) {
 	}
 }
 
-// clusterTLS sets up TLS for both incoming and outgoing cluster connections. It fails if the
-// list of allowed certificate names omits the node's own name. Its errors mention the key
-// "cluster.tls".
+// clusterTLS sets up TLS for both incoming and outgoing cluster connections. If Names restricts
+// the allowed certificates, the list must include the node's own name. Error messages must
+// mention the configuration key "cluster.tls".
 func TestClusterTLSReachesTheCluster(t *testing.T) {
 	t.Parallel()
 	files := clusterFiles(t, t.TempDir(), newClusterCA(t), time.Hour)

@@ -13,8 +13,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// submatch searches the page for the pattern. It returns the text of the first group, with HTML
-// entities decoded.
+// submatch matches a regular expression against the page. It returns the first capture group,
+// with HTML entities decoded.
 func (p browsedPage) submatch(pattern string) string {
 	p.t.Helper()
 	match := regexp.MustCompile(pattern).FindStringSubmatch(p.html)
@@ -45,7 +45,8 @@ func TestConsoleAccountActions(t *testing.T) {
 
 	c.browse(303, "/accounts/test/record", "submit", "")
 	c.browse(409, "/accounts/otp/record", "submit", "").shows("already recording")
-	for range 2 { // A repeated resume must succeed, because two users may resume the same account.
+	// Two console users may resume the same account, so the second request must succeed too.
+	for range 2 {
 		c.browse(303, "/resume", "kind", "account", "name", "test")
 	}
 	esme.receipt(later)

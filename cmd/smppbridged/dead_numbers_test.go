@@ -13,9 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// failThirdTime makes a phone number count as dead, which takes three failed deliveries. It
-// writes two earlier failures directly to the store. It then sends a message and posts a
-// delivery report that says that the number does not exist.
+// failThirdTime makes the node treat a phone number as dead (unreachable). This takes three
+// failed deliveries. The first two are written directly to the store. For the third,
+// failThirdTime submits a message and posts the delivery report INVALID_NUMBER.
 func (s *system) failThirdTime(c *client, to string) {
 	s.t.Helper()
 	record := deadnumbers.Removal("test", to)

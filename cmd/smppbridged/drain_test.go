@@ -23,8 +23,8 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	app, e := newApplication(s, "test"), smpptest.Dial(t, s.node.smppAddr.String())
 	e.MustBind(smpp.Transmitter, "test", password)
 
-	// A drain begins with a grace period (grace_ms). During it, /readyz fails, but the node
-	// still accepts messages.
+	// A drain begins with a grace period (grace_ms). In this period, /readyz fails, but the
+	// node still accepts messages.
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":-1}`, 400, "grace")
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600000}`, 200, `"empty": false`)
 	wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")

@@ -10,8 +10,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// Only the owner can read the files in the data directory, regardless of the umask. Each file
-// must be private or be in a private subdirectory. The test ignores the mode of the data
+// The node's data files must be readable only by their owner, regardless of the umask. Each
+// file must be private or be in a private subdirectory. The test ignores the mode of the data
 // directory itself, because the operator may have created that directory.
 func TestFilesAreTheOwners(t *testing.T) {
 	old := syscall.Umask(0)
@@ -48,6 +48,6 @@ func TestFilesAreTheOwners(t *testing.T) {
 		t.Fatal(err)
 	}
 	if seen < 2 {
-		t.Errorf("checked files and directories = %d, want at least 2 (the state file and the Raft log)", seen)
+		t.Errorf("checked %d files and directories, want at least 2 (the state file and the Raft log)", seen)
 	}
 }

@@ -15,9 +15,9 @@ import (
 // healthySubmitEvery is the interval between the healthy ESME's submits.
 const healthySubmitEvery = 10 * time.Millisecond
 
-// A healthyESME behaves correctly while other connections attack the node. It submits at a
-// steady rate without waiting for responses, and it acknowledges its receipts. It measures
-// latency from the planned time of each submit.
+// A healthyESME is a well-behaved client that runs while other connections attack the node. It
+// submits at a steady rate without waiting for responses, and acknowledges every receipt.
+// Latency is measured from the planned time of each submit.
 type healthyESME struct {
 	conn    net.Conn
 	halt    chan struct{}  // closing this channel stops the submits
@@ -25,12 +25,12 @@ type healthyESME struct {
 	writing sync.Mutex     // serializes writes to conn
 
 	mu       sync.Mutex
-	due      map[uint32]time.Time // guarded by mu; planned time of each unanswered submit
-	took     []time.Duration      // guarded by mu; latencies in the order of the responses
-	accepted map[string]bool      // guarded by mu; message_id -> true if the receipt has arrived
-	owed     int                  // guarded by mu; number of missing receipts
+	due      map[uint32]time.Time // planned time of each unanswered submit (guarded by mu)
+	took     []time.Duration      // latencies in response order (guarded by mu)
+	accepted map[string]bool      // message_id -> receipt has arrived (guarded by mu)
+	owed     int                  // number of missing receipts (guarded by mu)
 	faults   []string             // guarded by mu
-	closing  bool                 // guarded by mu; true while the test closes the connection
+	closing  bool                 // true while the test closes the connection (guarded by mu)
 }
 
 func startHealthyESME(t *testing.T, addr string) *healthyESME {
@@ -77,8 +77,8 @@ func (p *healthyESME) submit() {
 		case <-p.halt:
 			return
 		}
-		// After a stall, send all submits that became due. Skipping them would hide the stall
-		// from the latencies.
+		// If this loop was delayed, send all overdue submits now. Otherwise the measured
+		// latencies would not show the delay.
 		for ; !due.After(time.Now()); due = due.Add(healthySubmitEvery) {
 			seq++
 			p.mu.Lock()
@@ -149,9 +149,9 @@ func (p *healthyESME) receipt(body []byte) {
 	}
 }
 
-// stop stops submitting and waits for all responses and receipts. The flood tests leave a
-// backlog, so this can take long. stop gives up after 20 seconds without progress, or after
-// five minutes in total.
+// stop stops submitting and waits for all responses and receipts. It gives up after 20 seconds
+// without progress, or after five minutes in total. The limits are long because some tests
+// flood the node and leave a backlog.
 func (p *healthyESME) stop(t *testing.T) {
 	t.Helper()
 	close(p.halt)
@@ -219,8 +219,8 @@ func (p *healthyESME) await(t *testing.T, n int) {
 	}
 }
 
-// latencies returns the sorted latencies, starting at the given response index. For an unanswered
-// submit, it uses the time elapsed so far.
+// latencies returns the sorted latencies, skipping the first "from" responses. The latency of
+// an unanswered submit is its waiting time so far.
 func (p *healthyESME) latencies(from int) []time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// A pausableClock replaces a node's wall clock, so that a test can stop time. While it is
-// paused, the token buckets of the rate limiters do not refill.
+// A pausableClock replaces a node's wall clock, so that a test can stop time. During a pause,
+// the rate limiters do not refill their token buckets.
 type pausableClock struct {
 	settableClock
 	node   *system
@@ -38,8 +38,8 @@ func (c *pausableClock) resume() {
 	c.paused.Store(nil)
 }
 
-// moved reports whether the node's time has advanced despite the pause. If a pause lasts long,
-// the node assumes that its wall clock was set back, and corrects its time. This can happen on
+// moved reports whether the node's time has advanced despite the pause. To the node, a long
+// pause looks like a clock that was set back, so the node corrects its time. This can happen on
 // a slow machine, and the test must then try again.
 func (c *pausableClock) moved() bool { return c.node.cluster.Now().Sub(c.now()) > time.Millisecond }
 
@@ -73,6 +73,6 @@ func TestHTTPRepeatCompletesAThrottledList(t *testing.T) {
 	want(t, "second response", second.summary(), "8 []")
 	want(t, "delivered SMS of the first request", app.awaitFinal(first.id()).Data.Delivered, 5)
 	want(t, "delivered SMS of the second request", app.awaitFinal(second.id()).Data.Delivered, 3)
-	want(t, "id of a third request", app.send(body).id(), first.id())
+	want(t, "message id in the third response", app.send(body).id(), first.id())
 	wantSMS(s, 8)
 }

@@ -38,7 +38,7 @@ func TestHTTPRefOnThreeNodes(t *testing.T) {
 	r := apps[1].send(otherText+",13900139000").is(200, 0)
 	want(t, "accepted and refused recipients", r.summary(), "1 [{+8613800138000 19}]")
 	want(t, "states on another node", apps[2].awaitFinal(r.id()).states(), "[{13900139000 delivered }]")
-	want(t, "the same request from another account returns the same id", newApplication(f.nodes[2], "slow").send(smsWithRef).id() == id, false)
+	want(t, "another account got the same message id", newApplication(f.nodes[2], "slow").send(smsWithRef).id() == id, false)
 	wantSMS(f.nodes[0], 3)
 }
 

@@ -147,8 +147,8 @@ func TestHTTPMethodsPathsAndBrowsers(t *testing.T) {
 	wantSMS(s, 0)
 }
 
-// The Java and PHP example programs send the same request as this test, so the development
-// account must accept it.
+// The development account must accept this request, because the Java and PHP example programs
+// send the same one.
 func TestHTTPDevWebAccountSendsCodes(t *testing.T) {
 	t.Parallel()
 	app := newApplication(startSystem(t, devAccounts(t)), devWebAccount)

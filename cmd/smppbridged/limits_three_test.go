@@ -17,11 +17,11 @@ import (
 	"smppbridge/store"
 )
 
-// calmQPS is the rate limit of the route that the account "calm" uses.
+// calmQPS is the rate limit of the route "calm", in API calls per second.
 const calmQPS = 20
 
-// Each limit applies to the cluster as a whole and survives leader changes. The packages
-// cluster and bridge have more detailed tests.
+// Each limit applies to the cluster as a whole and survives leader changes. More detailed tests
+// are in the packages "cluster" and "bridge".
 func TestLimitsOverThreeNodes(t *testing.T) {
 	t.Parallel()
 	f := startThree(t, withoutBatching, func(o *options) {
@@ -44,8 +44,8 @@ func (f *testCluster) handOver() {
 	f.handOverTo(f.nodes[(slices.Index(f.nodes, f.awaitLeader())+1)%len(f.nodes)])
 }
 
-// handOverTo retries the transfer until the given node is the leader. On a busy machine, a
-// transfer can fail or an election can undo it.
+// handOverTo makes the given node the leader. It retries, because on a busy machine a transfer
+// can fail or be undone by an election.
 func (f *testCluster) handOverTo(other *system) {
 	f.t.Helper()
 	other.eventually("the chosen node is the leader", func() bool {
@@ -61,8 +61,8 @@ func (f *testCluster) handOverTo(other *system) {
 	})
 }
 
-// postToAllMembers sends a POST request that the node forwards to all cluster members. It
-// retries until all members were reached.
+// postToAllMembers sends a POST request that the node forwards to all cluster members. The
+// request is repeated until the node reaches every member.
 func (s *system) postToAllMembers(path string) {
 	s.t.Helper()
 	s.eventually(path, func() bool {
@@ -133,8 +133,8 @@ func (f *testCluster) hangUp() {
 	}
 }
 
-// testSharedWindow checks that the account "narrow" cannot exceed its limit of three unfinished
-// messages by submitting to different nodes.
+// testSharedWindow uses the account "narrow", which may have three unfinished messages.
+// Submitting to different nodes must not get around this limit.
 func (f *testCluster) testSharedWindow(t *testing.T) {
 	clients := f.bindAll("narrow")
 	f.nodes[0].postToAllMembers("/v1/pause")
@@ -170,8 +170,8 @@ func (f *testCluster) testSharedWindow(t *testing.T) {
 	f.hangUp()
 }
 
-// testBindStorm lets twelve ESMEs bind and disconnect on three nodes during leader changes.
-// Their account allows five binds, so at most five may be bound at a time. Afterwards, no bind
+// In testBindStorm, twelve ESMEs repeatedly bind to three nodes and disconnect, while the
+// leader changes. Their shared account allows only five binds at a time. Afterwards, no bind
 // may remain in the store.
 func (f *testCluster) testBindStorm(t *testing.T) {
 	var storm bindStorm
@@ -246,9 +246,9 @@ func (b *bindStorm) bindBriefly(addr string, unbind bool) {
 	}
 }
 
-// testSharedQPS checks that the rate of API calls stays within the route's qps during leader
-// changes. Calls can be delayed after the rate limiter, and then reach the API in a burst. The
-// check allows for a delay of one second, or more on a busy machine.
+// testSharedQPS checks that API calls stay within the route's qps while the leader changes.
+// Calls that have passed the rate limiter can still be delayed, and then reach the API in a
+// burst. The check allows for a delay of one second, or more on a busy machine.
 func (f *testCluster) testSharedQPS(t *testing.T) {
 	const messages = 60
 	before, machine := len(f.sim.Ledger()), watchMachine(t, t.TempDir())
@@ -281,7 +281,7 @@ func (f *testCluster) testSharedQPS(t *testing.T) {
 
 // testSharedPhone checks that a phone number gets at most one verification code per minute.
 // This must hold for submits to different nodes and after leader changes. The provider has the
-// same limit, but the nodes must enforce it first, so that the provider rejects no call.
+// same limit, and must never need to reject an API call.
 func (f *testCluster) testSharedPhone(t *testing.T) {
 	awayFromMinuteEdge(t)
 	const to = "13912349999"
@@ -310,7 +310,7 @@ func (f *testCluster) testSharedPhone(t *testing.T) {
 	for api, codes := range f.sim.Counters().Calls {
 		for code, n := range codes {
 			if strings.Contains(code, "LIMIT") || strings.Contains(code, "Throttling") {
-				t.Errorf("the API %s returned the error %s %d times, want never", api, code, n)
+				t.Errorf("the API %s returned the unexpected error %s (%d times)", api, code, n)
 			}
 		}
 	}

@@ -32,7 +32,7 @@ func TestLongMessage(t *testing.T) {
 	}
 }
 
-// If one part of a long message never arrives, each other part gets an EXPIRED receipt.
+// If one part of a long message never arrives, the other parts get EXPIRED receipts.
 func TestIncompleteLongMessage(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

@@ -22,7 +22,7 @@ func TestCursorOfMaskedOptOutsHidesTheNumber(t *testing.T) {
 	if second := answerTo[adminapi.OptOuts](s, "view", list+first.Next); len(second.OptOuts) != 1 || second.OptOuts[0].Phone != "158****0002" || second.Next != "" {
 		t.Errorf("second page = %+v, want only 158****0002 and no cursor", second)
 	}
-	// A forged cursor must be refused. Otherwise a caller could start a page at any phone
-	// number, and find the masked digits by binary search.
+	// The node must refuse a forged paging cursor. Otherwise a caller could start a page at any
+	// phone number. A binary search would then reveal the masked digits.
 	s.expect(http.StatusBadRequest, "view", list+base64.RawURLEncoding.EncodeToString([]byte("13950000000")))
 }

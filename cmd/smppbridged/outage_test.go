@@ -16,9 +16,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// A route's circuit breaker opens after failuresToOpen failed calls. The node then makes only
-// an occasional call (a probe) to test the route. These tests measure failover in calls, not in
-// time, because timing depends on the machine.
+// A route's circuit breaker opens after failuresToOpen failed API calls. The node then tests
+// the route only with an occasional call, named a probe. To judge the speed of a failover,
+// these tests count API calls. Elapsed time would depend on the machine.
 const (
 	failuresToOpen = 5
 	openFor        = 5 * time.Second // minimum time for which the circuit stays open
@@ -32,7 +32,8 @@ type failover struct {
 	endpoints [3]net.Listener
 }
 
-// startFailover starts the node. If inactive is true, the API rejects the first account's key.
+// startFailover starts the node. If inactive is true, the API rejects the AccessKey of the
+// first Alibaba Cloud account.
 func startFailover(t *testing.T, inactive bool) *failover {
 	t.Helper()
 	cfg := aliyunsim.DevConfig()
@@ -107,7 +108,7 @@ func (r *failover) circuits() (list []string) {
 	return list
 }
 
-// running returns the number of calls in progress.
+// The method "running" returns the number of API calls in progress.
 func (r *failover) running() (n int) {
 	for _, route := range r.routes() {
 		n += route.Running
@@ -115,7 +116,8 @@ func (r *failover) running() (n int) {
 	return n
 }
 
-// owners maps each phone number to the Alibaba Cloud accounts that sent an SMS to it.
+// owners returns, for each phone number, the Alibaba Cloud accounts that sent an SMS to that
+// number.
 func (r *failover) owners() map[string][]string {
 	list := map[string][]string{}
 	for _, e := range r.sim.Ledger() {
@@ -182,31 +184,34 @@ func TestOutageOfARoute(t *testing.T) {
 			owners := r.owners()
 			for _, to := range s.phones {
 				if len(owners[to]) != 1 {
-					t.Errorf("accounts that sent the message = %v, want exactly one", owners[to])
+					t.Errorf("the message was sent by the provider accounts %v, want exactly one", owners[to])
 				}
 			}
 		})
 	}
 }
 
-// awaitFailover waits until messages use the next route. It checks that only a few calls failed
-// before the switch.
+// awaitFailover waits until messages use the next route. It checks that only a few API calls
+// failed before the switch.
 func (r *failover) awaitFailover(s *stream) {
 	r.t.Helper()
 	began, before, calls := time.Now(), r.sim.Counters().Executed, r.calls("road0")
 	r.eventually("messages use the next route", func() bool {
 		s.send()
-		return r.sim.Counters().Executed > before // The first route is down, so any new SMS used another route.
+		// The first route is down, so a new SMS must have used another route.
+		return r.sim.Counters().Executed > before
 	})
 	calls = r.calls("road0") - calls
-	most := failuresToOpen + routeWorkers - 1 + int(time.Since(began)/openFor) // Add the calls that were in flight when the circuit opened, and the probes.
+	// Besides failuresToOpen, allow for the other workers' concurrent API calls and for the
+	// probes.
+	most := failuresToOpen + routeWorkers - 1 + int(time.Since(began)/openFor)
 	if calls > most {
-		r.t.Errorf("failed calls before the failover = %d, want at most %d", calls, most)
+		r.t.Errorf("%d API calls failed before the failover, want at most %d", calls, most)
 	}
 }
 
-// awaitFailback waits until the first route's circuit is closed and all calls have ended. It
-// then checks that new messages use that route.
+// awaitFailback waits until the first route's circuit breaker is closed and no API call is
+// running. It then checks that new messages use the first route.
 func (r *failover) awaitFailback(s *stream) {
 	r.t.Helper()
 	r.eventually("the circuit is closed", func() bool {
@@ -225,8 +230,8 @@ func (r *failover) awaitFailback(s *stream) {
 	want(r.t, "calls on the second route after the recovery", r.calls("road1")-before, 0)
 }
 
-// If an error affects a whole Alibaba Cloud account, the node skips all routes of that account
-// and uses another account.
+// Some errors affect a whole Alibaba Cloud account. The node must then skip all routes of that
+// account and use a different Alibaba Cloud account.
 func TestAccountErrorOnARoute(t *testing.T) {
 	t.Parallel()
 	r := startFailover(t, true)
@@ -235,9 +240,10 @@ func TestAccountErrorOnARoute(t *testing.T) {
 		to := s.send()
 		want(t, "receipt", s.receipt(s.ids[len(s.ids)-1]).State, smpp.StateDelivered)
 		if got := r.owners()[to]; !slices.Equal(got, []string{"second"}) {
-			t.Errorf("accounts that sent the message = %v, want [second]", got)
+			t.Errorf("the message was sent by the provider accounts %v, want [second]", got)
 		}
-		if i == 0 { // Later the node may probe road1, so the count is 0 only at the start.
+		// Check only after the first message, because the node may probe road1 later.
+		if i == 0 {
 			want(t, "calls on the second route, which has the same inactive key", r.calls("road1"), 0)
 		}
 	}

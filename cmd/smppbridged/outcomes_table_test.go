@@ -10,14 +10,16 @@ import (
 type treatment uint8
 
 const (
-	treatRejected   treatment = iota // The message is rejected permanently.
-	treatRetry                       // The message was not sent. It is retried after a backoff.
-	treatPhoneLimit                  // The message was not sent. It is retried when the per-phone limit resets.
-	treatUncertain                   // The message may have been sent. It is retried if the provider has no record of it.
-	treatSent                        // The message was sent, although the response was lost or damaged.
+	treatRejected   treatment = iota // rejected permanently
+	treatRetry                       // not sent, retried after a backoff
+	treatPhoneLimit                  // not sent, retried when the per-phone limit resets
+	// The message may have been sent. The bridge retries if the provider has no record of the
+	// message.
+	treatUncertain
+	treatSent // sent, but the API response was lost or damaged
 )
 
-// An apiCase is an API response or failure, with the expected result.
+// An apiCase describes one way in which an API call fails, and the expected handling.
 type apiCase struct {
 	name      string
 	treatment treatment
@@ -27,28 +29,28 @@ type apiCase struct {
 	route     string // YAML that overrides a setting of the route
 }
 
-// business returns a case for an error of the SMS service itself. The API reports such errors
+// business returns a test case for an error of the SMS service. The API reports such errors
 // with HTTP status 200.
 func business(code string, f treatment, st smpp.Status, err string) apiCase {
 	return apiCase{code, f, st, err, aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: code, Message: "about " + phone}, ""}
 }
 
-// gateway returns a case for an error of the API gateway.
+// gateway returns a test case for an error of Alibaba Cloud's API gateway.
 func gateway(status int, code string, f treatment, st smpp.Status, err string) apiCase {
 	return apiCase{code, f, st, err, aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Status: status, Code: code,
 		Message: "server string to sign is:POST&%2F&PhoneNumbers%3D" + phone}, ""}
 }
 
-// phoneLimitCase returns a case for a per-phone limit. All such limits have the same error code
-// and differ only in the error message.
+// phoneLimitCase returns a test case for a rate limit per phone number. All such limits share
+// one error code, but each has its own error message.
 func phoneLimitCase(name, message string, f treatment, st smpp.Status, err string) apiCase {
 	c := business("isv.BUSINESS_LIMIT_CONTROL", f, st, err)
 	c.name, c.fault.Message = name, message
 	return c
 }
 
-// noResponseCase returns a case for a missing or unreadable response. If the argument "executed" is
-// true, the API has sent the message.
+// noResponseCase returns a test case for a missing or unreadable response. If "executed" is
+// true, the simulated API sends the SMS anyway.
 func noResponseCase(kind aliyunsim.FaultKind, executed bool, err string) apiCase {
 	c := apiCase{string(kind), treatUncertain, smpp.StatusOK, err, aliyunsim.Fault{Kind: kind, DelayMS: 3000}, ""}
 	if executed {
@@ -97,7 +99,7 @@ func serviceCases() []apiCase {
 		business("SIGNATURE_BLACKLIST", treatRejected, badSrc, "032"),
 		business("isv.SIGN_SOURCE_ILLEGAL", treatRejected, badSrc, "032"),
 		business("isv.SMS_SIGN_EMOJI_ILLEGAL", treatRejected, badSrc, "032"),
-		business("isv.SMS_SIGNATURE_SCENE_ILLEGAL", treatRejected, badSrc, "032"), // The command_status is derived from the receipt's err value, so codes that share an err share a status.
+		business("isv.SMS_SIGNATURE_SCENE_ILLEGAL", treatRejected, badSrc, "032"), // The bridge derives command_status from the receipt's err field. Cases with the same err therefore expect the same status.
 		business("isv.TEMPLATE_MISSING_PARAMETERS", treatRejected, fail, "035"),
 		business("isv.TEMPLATE_PARAMS_ILLEGAL", treatRejected, fail, "037"),
 		business("isv.INVALID_PARAMETERS", treatRejected, fail, "036"),
@@ -153,7 +155,7 @@ func gatewayCases() []apiCase {
 		gateway(400, "InvalidSecurityToken.Expired", treatRetry, sysErr, "060"),
 		gateway(400, "InvalidSecurityToken.MismatchWithAccessKey", treatRetry, sysErr, "060"),
 		gateway(400, "MissingSignName", treatRejected, fail, "036"),
-		gateway(400, "InvalidVersion", treatRetry, fail, "036"), // The command_status is derived from the receipt's err value, so codes that share an err share a status.
+		gateway(400, "InvalidVersion", treatRetry, fail, "036"), // The bridge derives command_status from the receipt's err field. Cases with the same err therefore expect the same status.
 		gateway(404, "InvalidAction.NotFound", treatRetry, fail, "036"),
 		gateway(400, "SomethingNew", treatRetry, fail, "199"),
 		gateway(500, "InternalError", treatUncertain, ok, "021"),
@@ -164,8 +166,8 @@ func gatewayCases() []apiCase {
 	}
 }
 
-// silentCases returns cases in which the call gets no usable response. The argument is an
-// address that refuses connections.
+// silentCases returns test cases in which the API call gets no usable response. The address
+// "closed" must refuse connections.
 func silentCases(closed string) []apiCase {
 	return []apiCase{
 		{"refused", treatRetry, sysErr, "097", aliyunsim.Fault{}, "endpoint: " + `"` + closed + `"`},
@@ -189,7 +191,7 @@ func silentCases(closed string) []apiCase {
 		noResponseCase(aliyunsim.FaultHTML502, true, "099"),
 		noResponseCase(aliyunsim.FaultEmpty503, false, "099"),
 		noResponseCase(aliyunsim.FaultEmpty503, true, "099"),
-		// The API executes this call after the node's timeout.
+		// The API sends the SMS after the node's request has timed out.
 		{"late", treatSent, ok, "099", aliyunsim.Fault{Kind: aliyunsim.FaultLatency, DelayMS: 2000}, ""},
 	}
 }

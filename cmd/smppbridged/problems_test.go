@@ -50,9 +50,9 @@ func TestProblemsOfOtherNodesAndWithoutMajority(t *testing.T) {
 	expectOnPage(viewer, "/routes", "no leader answers")
 }
 
-// sevenHoursLater wraps a cluster node and adds seven hours to its clock. The test builds a
-// second problem monitor on it. A monitor registers its request handlers with Answer. Here
-// Answer does nothing, so the handlers of the node's real monitor stay in place.
+// sevenHoursLater wraps a cluster node and adds seven hours to the node's clock. A test uses
+// the wrapper to create a second problem monitor. The Answer method does nothing, so the second
+// monitor cannot replace the real monitor's request handlers.
 type sevenHoursLater struct{ *cluster.Node }
 
 func (c sevenHoursLater) Now() time.Time { return c.Node.Now().Add(7 * time.Hour) }

@@ -18,8 +18,8 @@ import (
 func (s *system) recover(args ...string) (out string, err error) {
 	s.t.Helper()
 	config := filepath.Join(s.t.TempDir(), "node.yaml")
-	// The configuration names credential files that do not exist. The command must work without
-	// them, because systemd provides them only to the running service.
+	// The configuration names credential files that do not exist. systemd provides such files
+	// only to the running service, so the recover command must not need them.
 	write(s.t, config, fmt.Sprintf("node_id: %s\ndata_dir: %s\ncluster: {listen: %q}\n"+
 		"callback: {secret_file: $CREDENTIALS_DIRECTORY/callback}\ncredentials: {default: {source: file, file: $CREDENTIALS_DIRECTORY/key}}\n",
 		s.opts.NodeID, s.opts.DataDir, s.opts.Cluster.Listen))
@@ -53,9 +53,9 @@ func (s *system) wantRecoverError(code int, says string, args ...string) {
 }
 
 // While one node is down, the other two send some messages and then fail permanently. The
-// surviving node does not know which messages were sent. After its recovery, it queries the
-// provider and sends only the unsent messages. All receipts arrive, and the other nodes rejoin
-// with empty data directories.
+// surviving node does not know which messages were sent. After "smppbridged recover", that node
+// must ask the provider and send only the unsent messages. All receipts must arrive. Finally,
+// the other nodes rejoin with empty data directories.
 func TestLostMajorityIsNotSentTwice(t *testing.T) {
 	t.Parallel()
 	f := startThree(t, withoutBatching)
@@ -76,7 +76,8 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.sim.SetReportURL("http://" + freeAddr(t) + "/nowhere")
-	leader.ask(http.MethodPost, "/v1/resume", "") // The response is ignored: it reports an error for the stopped node.
+	// Ignore the response. It is an error, because the stopped node cannot be reached.
+	leader.ask(http.MethodPost, "/v1/resume", "")
 	leader.eventually("half of the messages are sent", func() bool { return len(f.sim.Ledger()) == len(sent) })
 	for _, s := range f.nodes {
 		if s != left {
@@ -132,9 +133,9 @@ func (s *system) backUp() string {
 	return file
 }
 
-// A node that is restored from a backup has all messages that were accepted before the backup.
-// It sends no message twice. With --replace, the recover command moves the node's old data
-// aside instead of deleting it.
+// After a restore, the node must have all messages that were accepted before the backup. No
+// message may be sent twice. With --replace, the recover command moves the old data to a
+// subdirectory and does not delete it.
 func TestBackupAndBack(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
@@ -166,7 +167,7 @@ func TestBackupAndBack(t *testing.T) {
 	s.wantRecoverError(exitData, damaged, "--backup", damaged, "--replace", "--yes")
 	s.mustRecover("--backup", backup, "--replace")
 	names, err := filepath.Glob(filepath.Join(s.opts.DataDir, "*"))
-	if err != nil || len(names) != 6 || !strings.Contains(names[3], replacedName) { // The six entries are journal, log, raft, the old data, spool and state.db.
+	if err != nil || len(names) != 6 || !strings.Contains(names[3], replacedName) { // journal, log, raft, the old data, spool and state.db
 		t.Errorf("data directory = %q, %v; want six entries, including the replaced data", names, err)
 	}
 	s.start()
@@ -176,7 +177,7 @@ func TestBackupAndBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, _, err := s.store.Lookup(n); !errors.Is(err, store.ErrNotFound) {
-		t.Errorf("lookup of the message that was accepted after the backup: error = %v, want ErrNotFound", err)
+		t.Errorf("Lookup returned %v for a message that is newer than the backup, want ErrNotFound", err)
 	}
 	c = s.bind("test", smpp.Transceiver)
 	want(t, "receipt state", c.receipt(open).State, smpp.StateDelivered)
@@ -186,8 +187,8 @@ func TestBackupAndBack(t *testing.T) {
 	}
 }
 
-// After a crash during a restore, the node refuses to start instead of bootstrapping a new
-// cluster. The restore can be repeated.
+// After a crash during a restore, the node must refuse to start. It must not bootstrap a new
+// cluster. Repeating the restore must succeed.
 func TestBackupCutShort(t *testing.T) {
 	t.Parallel()
 	from := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })

@@ -30,7 +30,7 @@ type fakeSystemd struct {
 	cmd    *exec.Cmd
 	stderr io.Writer
 
-	// d.start writes these fields to the node's configuration file.
+	// The start method writes these fields to the node's configuration file.
 	plain, secure, api, admin, cluster, data, callback string
 	bootstrap                                          bool
 }
@@ -42,7 +42,9 @@ func newFakeSystemd(t *testing.T) *fakeSystemd {
 		plain: freeAddr(t), secure: freeAddr(t), api: freeAddr(t), admin: freeAddr(t), cluster: freeAddr(t),
 	}
 	writePair(t, d.dir+"/tls.crt", d.dir+"/tls.key")
-	write(t, d.dir+"/callback_secret", "missing") // "missing" stands for an absent secret; it matters only if callback.listen is set.
+	// The daemon treats the content "missing" as an absent secret. It needs this secret only if
+	// callback.listen is set.
+	write(t, d.dir+"/callback_secret", "missing")
 	var err error
 	if d.socket, err = net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "@smppbridge-test-" + d.admin}); err != nil {
 		t.Fatal(err)
@@ -142,7 +144,9 @@ func TestSystemdRestartRefusesNoConnection(t *testing.T) {
 	d.await("READY=1")
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 		early := d.dial(d.plain)
-		d.bind(d.dial(d.plain)) // Connections are accepted in order, so the node has now accepted "early" too.
+		// The node accepts connections in order. This bind therefore proves that "early" has
+		// been accepted too.
+		d.bind(d.dial(d.plain))
 		if _ = d.cmd.Process.Signal(sig); sig == syscall.SIGTERM {
 			d.await("STOPPING=1")
 			d.bind(early)
@@ -184,14 +188,14 @@ func TestSystemdLeavesNoClientWaiting(t *testing.T) {
 			tt.change(d)
 			d.start()
 			d.await(tt.until)
-			for len(d.stored) < tt.stored { // After a slow start, the node may send READY=1 before it listens.
+			for len(d.stored) < tt.stored { // A slow node may send READY=1 before opening its sockets.
 				d.await("FDSTORE=1")
 			}
 			if len(d.stored) != tt.stored {
 				t.Fatalf("stored sockets = %d, want %d", len(d.stored), tt.stored)
 			}
 			if _, err := waiting.Read(make([]byte, 1)); !errors.Is(err, syscall.ECONNRESET) {
-				t.Errorf("read error of the waiting client = %v, want a reset", err)
+				t.Errorf("the waiting client got the error %v, want a connection reset", err)
 			}
 		})
 	}

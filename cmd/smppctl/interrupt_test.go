@@ -14,7 +14,7 @@ import (
 
 // TestInterrupt replaces each command with a function that sleeps for a minute and ignores
 // cancellation. For most commands, smppctl must exit at the first interrupt signal. For
-// "trace", it must wait for the command, unless a second signal arrives.
+// "trace", smppctl must wait until the command returns or a second signal arrives.
 func TestInterrupt(t *testing.T) {
 	for _, tt := range []struct {
 		command string

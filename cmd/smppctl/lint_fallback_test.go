@@ -16,7 +16,7 @@ func TestFallbackNeedsAnSMPPRouteOfItsAccount(t *testing.T) {
 			Routes:   []configs.Route{{Name: "api", Kind: configs.KindDysmsapi}, {Name: "old", Kind: configs.KindSMPP, OnlyNamed: c.onlyNamed}},
 		}
 		if got := smppFallbacks(p)["SMS_1"]; got != c.want {
-			t.Errorf("route %q, only_named %t: fallback needs no approval = %t, want %t", c.route, c.onlyNamed, got, c.want)
+			t.Errorf("route %q, only_named %t: smppFallbacks includes SMS_1 = %t, want %t", c.route, c.onlyNamed, got, c.want)
 		}
 	}
 }

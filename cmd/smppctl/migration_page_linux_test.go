@@ -66,8 +66,8 @@ func diffStep(hunk string) pageStep {
 }
 
 // missingLine returns the first expected line that is missing from the output. It returns "" if
-// all lines are present. In an expected line, "…" matches any text, and the number of spaces
-// does not matter.
+// all lines are present. In an expected line, "…" is a wildcard. Repeated spaces count as
+// one.
 func (s pageStep) missingLine(output string) string {
 	for _, line := range s.output {
 		pattern := strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +")

@@ -19,7 +19,8 @@ func (e *echo) SubmitSM(s *smpp.Session, r smpp.Request, _ *smpp.SubmitSM) {
 }
 
 // BenchmarkSubmits measures a submit_sm and its response over TCP. The time includes the
-// client, but no storage. A trace should reduce the throughput by at most 50%.
+// client's work. The server stores nothing. Tracing should reduce the throughput by at most
+// 50%.
 func BenchmarkSubmits(b *testing.B) {
 	log := slog.New(slog.NewJSONHandler(io.Discard, nil))
 	for _, bench := range []struct {

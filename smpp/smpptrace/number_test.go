@@ -17,12 +17,12 @@ func TestSpellingsOfOneNumber(t *testing.T) {
 		{"91234567", "0085291234567", true},
 		{"10690000", "10690000", true},
 		{"13800138000", "13800138001", false},
-		{"91234567", "13891234567", false}, // The extra digits 138 begin a Chinese mobile number and are not a country code.
+		{"91234567", "13891234567", false}, // 138 is a mobile prefix, not a country code
 		{"13891234567", "91234567", false},
 		{"13800138000", "85213800138000", false},
 		{"38000", "13800138000", false},
 		{"1069", "10690000", false},
-		{"1234567", "12341234567", false}, // The four extra digits are too many for a country code.
+		{"1234567", "12341234567", false}, // 1234 is too long for a country code
 		{"", "", false},
 		{"0", "0", false},
 		{"bank", "bank", false},

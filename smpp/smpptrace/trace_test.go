@@ -89,7 +89,7 @@ func TestNothingPrivateIsWritten(t *testing.T) {
 	}
 }
 
-// A trace that filters by account contains all PDUs of that account, and no others. It includes
+// A trace with an account filter contains exactly the PDUs of that account. This includes
 // refused binds, and sessions that were bound before the trace started.
 func TestOneAccount(t *testing.T) {
 	s := startSystem(t)
@@ -112,7 +112,7 @@ func TestOneAccount(t *testing.T) {
 		"bind_transmitter": 1, "bind_transmitter_resp": 1, "enquire_link": 0,
 	} {
 		if got := s.logs.traced(command); got != want {
-			t.Errorf("traced PDUs = %d for command %s, want %d", got, command, want)
+			t.Errorf("traced %d PDUs of type %s, want %d", got, command, want)
 		}
 	}
 	if st.PDUs != 10 {
@@ -121,14 +121,15 @@ func TestOneAccount(t *testing.T) {
 	wantNone(t, "the file", file, "other", "bank2", secretPassword, "wrong")
 }
 
-// A trace that filters by phone number contains the requests and receipts for that number, and
-// their responses. The format of the number does not matter.
+// A trace with a phone number filter contains the requests, receipts and responses for that
+// number. The format of the number does not matter.
 func TestOneNumber(t *testing.T) {
 	s := startSystem(t)
 	one, two := s.bind("bank"), s.bind("shop")
 	st := s.start(Filter{Number: "+86 139-1234-5678"}, Options{})
 	submit(one, "13700000000", 1)
-	s.bind("bank") // This bind is not traced, because the account has not used the number yet.
+	// The account has not sent to the traced number yet, so this bind is not traced.
+	s.bind("bank")
 	submit(one, secretPhone, 1)
 	submit(two, "0086"+secretPhone, 0)
 	two.Send(&smpp.SubmitMulti{Destinations: []smpp.Destination{{Addr: "13700000000"}, {Addr: "86" + secretPhone}}})
@@ -146,7 +147,7 @@ func TestOneNumber(t *testing.T) {
 		"query_sm": 0, "query_sm_resp": 0, "enquire_link": 0, "bind_transceiver": 1, "bind_transceiver_resp": 1,
 	} {
 		if got := s.logs.traced(command); got != want {
-			t.Errorf("traced PDUs = %d for command %s, want %d", got, command, want)
+			t.Errorf("traced %d PDUs of type %s, want %d", got, command, want)
 		}
 	}
 	if !strings.HasPrefix(st.File, "trace-number-") {
@@ -230,8 +231,8 @@ func (g *gate) Write(b []byte) (int, error) {
 	return g.Buffer.Write(b)
 }
 
-// A blocked file write does not block the sessions. The trace drops PDUs instead, and reports
-// their number in its summary.
+// A blocked file write must not block the sessions. The trace drops PDUs instead, and its
+// summary says how many.
 func TestOverflowIsCounted(t *testing.T) {
 	s := startSystem(t)
 	e := s.bind("bank")
@@ -245,7 +246,7 @@ func TestOverflowIsCounted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { done <- tr.Run(ctx) }()
 	payload := smpp.TLVs("").With(smpp.TagMessagePayload, strings.Repeat("x", 60_000))
-	const n = 200 // 12 MB in total; the trace can buffer only 8 MiB
+	const n = 200 // 12 MB, more than the trace's 8 MiB buffer
 	for range n {
 		e.Send(&smpp.SubmitSM{DestinationAddr: secretPhone, TLVs: payload})
 		e.Expect(smpp.SubmitSMRespID)
@@ -308,7 +309,7 @@ func TestDiskFails(t *testing.T) {
 	submit(e, secretPhone, 0)
 }
 
-// Concurrent sessions each get a complete TCP stream.
+// The trace file must contain the complete TCP streams of all concurrent sessions.
 func TestManySessionsAtOnce(t *testing.T) {
 	s := startSystem(t)
 	s.start(Filter{SystemID: "bank"}, Options{})

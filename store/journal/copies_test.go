@@ -20,14 +20,14 @@ import (
 	"smppbridge/store"
 )
 
-// A copyNetwork connects the journals of several test nodes. Each node's member list has an
-// extra member named "released". That member stands for an older release without a journal, so
-// all requests to it fail.
+// A copyNetwork connects the journals of several test nodes. Each node also knows a peer named
+// "released", which simulates an older release without a journal. All requests to that peer
+// fail.
 type copyNetwork struct {
 	log   importRig // assigns the indices of log entries
 	nodes []*copyNode
-	// transit is called before a page of rows reaches its receiver. If it returns an error, the
-	// page is lost.
+	// transit runs each time a page of rows travels between two nodes. If transit returns an
+	// error, the page is lost.
 	transit func() error
 }
 
@@ -46,7 +46,8 @@ func (net *copyNetwork) add(t *testing.T, id string, others ...string) *copyNode
 	return n
 }
 
-// commit appends steps (message events) to all journals, except those of the absent nodes.
+// commit appends steps (message events) to the journal of every node that is not listed in
+// "absent".
 func (net *copyNetwork) commit(steps []store.Step, absent ...*copyNode) {
 	b := net.log.batch(steps...)
 	for _, n := range net.nodes {
@@ -75,8 +76,9 @@ func (n *copyNode) Ask(ctx context.Context, node, subject string, request []byte
 	return answer, err
 }
 
-// repair imports the waiting steps, and then lets the node copy missing rows from other nodes
-// for the duration d. It must be called inside synctest.Test.
+// repair first writes the node's pending steps to its database. It then runs Copies.Run for the
+// duration d, which copies missing rows from other nodes. Call repair only inside
+// synctest.Test.
 func (n *copyNode) repair(d time.Duration) {
 	n.must(n.Sync(n.t.Context()))
 	ctx, cancel := context.WithTimeout(n.t.Context(), d)
@@ -84,7 +86,8 @@ func (n *copyNode) repair(d time.Duration) {
 	n.must(n.copies.Run(ctx))
 }
 
-// expectSame checks that n has no gaps and has the same rows as the model node.
+// expectSame checks that the journal of n has no gaps, and has the same rows as the journal of
+// "model".
 func (n *copyNode) expectSame(model *copyNode) {
 	n.t.Helper()
 	n.must(errors.Join(n.Sync(n.t.Context()), model.Sync(n.t.Context())))
@@ -95,8 +98,8 @@ func (n *copyNode) expectSame(model *copyNode) {
 	}
 }
 
-// overlappingSteps returns the steps (events) of messages that are accepted around midnight,
-// sorted by time.
+// overlappingSteps returns a time-ordered list of steps for count messages. The messages are
+// accepted around midnight.
 func overlappingSteps(count int) (steps []store.Step) {
 	for i := range count {
 		steps = append(steps, deliveredSteps(1+i, dayAt(importNoon).Start().UnixMilli()+int64(i-10)*301)...)
@@ -121,7 +124,8 @@ func TestJoinedNodeGetsThePast(t *testing.T) {
 			if steps, pages = steps[3:], pages+1; pages == 3 {
 				return errors.New("connection lost")
 			}
-			return a.Sync(t.Context()) // node a now has newer data than node b, which is copying from it
+			// Give node "a" newer data while node "b" is still copying.
+			return a.Sync(t.Context())
 		}
 		b.repair(time.Minute)
 		net.commit(steps)
@@ -156,9 +160,10 @@ func TestIncompleteJournalsCompleteEachOther(t *testing.T) {
 	}
 }
 
-// During an upgrade, the nodes start their journals at different times. Node a has only the
-// last steps of message 1, and node b has none. No node has the first steps, so b can never
-// fill its gap completely. It must copy from a once, and then stop trying.
+// During an upgrade, the nodes start their journals at different times. Node "a" has only the
+// last steps of message 1, and node "b" has none. No node has the first steps, so the journal
+// of "b" can never be complete. Node "b" must copy the available steps once, and then stop
+// trying.
 func TestCommonGapIsCopiedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, life, pages := &copyNetwork{}, deliveredSteps(1, importNoon), 0
@@ -226,10 +231,13 @@ func TestNodesHaveTheSameJournal(t *testing.T) {
 		net.commit(overlappingSteps(20))
 		expect()
 		net.commit(deliveredSteps(21, importNoon))
-		expect() // node a has not imported message 21 yet, which must not count as a difference
+		// Node "a" has not yet written message 21 to its database. This lag must not count as a
+		// difference.
+		expect()
 		b.must(b.writeDay(past, func(conn *sqlite3.Conn) error { return conn.Exec("UPDATE counts SET delivered = 0") }))
 		expect(past)
-		b.must(b.swapDay(past, false, func() error { return os.Remove(b.Path(past)) })) // delete the file, as the runbook tells operators to do
+		// Delete the day's file, as the runbook advises.
+		b.must(b.swapDay(past, false, func() error { return os.Remove(b.Path(past)) }))
 		expect()
 		b.expectSame(a)
 	})
@@ -267,8 +275,8 @@ func TestBackupIsRestored(t *testing.T) {
 		net.commit(open[3:])
 		empty := net.add(t, "empty")
 		net.commit(deliveredSteps(22, importNoon+9000))
-		// The backup holds the only copy of the old messages. A new backup from the empty node
-		// must not destroy them.
+		// The backup holds the only copy of the old messages. Backing up the empty node to the
+		// same directory must not destroy that copy.
 		for _, from := range []string{backUp(empty, 1).Superseded, dir} {
 			to := filepath.Join(empty.cfg.Dir, restoreDir)
 			empty.must(os.CopyFS(to, os.DirFS(from)))
@@ -282,8 +290,8 @@ func TestBackupIsRestored(t *testing.T) {
 	})
 }
 
-// An erased phone number stays erased when the node copies from a node that still has the
-// number.
+// Node "b" erases a phone number and then copies rows from node "a", which still has the
+// number. The number must stay erased on "b".
 func TestCopyKeepsAnErasure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, life := &copyNetwork{}, deliveredSteps(1, importNoon)

@@ -15,10 +15,10 @@ import (
 
 const killedDirVariable = "SMPPBRIDGE_KILLED_JOURNAL"
 
-// A child process applies Raft log entries to a store, and records their messages in the
-// journal. The test kills and restarts it 40 times. Each new child continues after the last
-// applied entry, as a real node does. In the end, the journal must have every message exactly
-// once.
+// A child process applies Raft log entries to a store, and records the accepted messages in the
+// journal. The test kills and restarts the child 40 times. Each new child continues after the
+// last applied entry, as a real node does. In the end, the journal must have every message
+// exactly once.
 func TestJournalSurvivesKill(t *testing.T) {
 	if dir := os.Getenv(killedDirVariable); dir != "" {
 		acceptUntilKilled(newImportRig(t, func(c *Config) { c.Dir = dir }))
@@ -37,7 +37,7 @@ func TestJournalSurvivesKill(t *testing.T) {
 				t.Fatalf("the child failed: %s", lines.Text())
 			}
 		}
-		time.Sleep(time.Duration(random.IntN(2000)) * time.Microsecond) // this delay only varies the moment at which the child is killed
+		time.Sleep(time.Duration(random.IntN(2000)) * time.Microsecond) // vary the moment of the kill
 		_ = child.Process.Kill()
 		_ = child.Wait()
 	}
@@ -72,8 +72,9 @@ func (r *importRig) openState() *store.Store {
 	return st
 }
 
-// applyNextEntry applies the next log entry. The command depends only on the entry's index, so
-// a restarted child repeats an interrupted entry exactly.
+// applyNextEntry builds and applies the next Raft log entry. The entry's content depends only
+// on its index. If a kill interrupts an entry, the next child therefore builds an identical
+// one.
 func (r *importRig) applyNextEntry(st *store.Store) {
 	index, _ := st.Applied()
 	var cmd store.Command = &store.NodeUp{Node: "a", Incarnation: 1}

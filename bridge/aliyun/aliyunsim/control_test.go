@@ -43,7 +43,7 @@ func TestControlFaults(t *testing.T) {
 	}
 	controlRequest(t, s, "GET /sim/faults", "", &got)
 	if len(got) != 2 || got[0].Count != 2 || !got[0].Executed || got[1].DelayMS != 5 {
-		t.Errorf("faults after one call = %+v, want both faults, the first with Count 2", got)
+		t.Errorf("got faults %+v after one API call, want 2 faults and Count 2 in the first", got)
 	}
 	for _, bad := range []string{`[{"kind":"x"}]`, `{"kind":"drop"}`, `[{"kind":"drop","dealy_ms":1}]`, `[`} {
 		if status := controlRequest(t, s, "PUT /sim/faults", bad, nil); status != http.StatusBadRequest {
@@ -107,7 +107,8 @@ func TestControlLedger(t *testing.T) {
 
 func TestControlReports(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Reports.Timeout = time.Minute })
-	absent := httptest.NewServer(nil) // This closed server stands for a bridge node that has not started yet.
+	// A closed server simulates a bridge node that has not started yet.
+	absent := httptest.NewServer(nil)
 	absent.Close()
 	if status := controlRequest(t, s, "PUT /sim/reports/url", `{"url":"`+absent.URL+`"}`, nil); status != http.StatusNoContent || !s.pusher.enabled() {
 		t.Errorf("PUT url: status = %d, want 204 and pushes enabled", status)

@@ -12,8 +12,8 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// This example injects a fault that sends the SMS but returns an error to the client. The
-// simulator's list of sent messages (the ledger) shows that the SMS was sent.
+// This example injects a fault: the simulator sends the SMS, but returns an error to the
+// client. The SMS appears in Ledger, the simulator's list of sent messages.
 func Example() {
 	cfg := aliyunsim.DevConfig()
 	cfg.Faults = aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isp.SYSTEM_ERROR", Executed: true, Count: 1}}

@@ -40,7 +40,7 @@ func runTwo(t *testing.T, s *Server) (first, second string) {
 	return first, second
 }
 
-// newConnClient returns a client that opens a new connection for each call.
+// newConnClient returns a client that opens a new connection for each request.
 func newConnClient() *http.Client {
 	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 }
@@ -57,8 +57,8 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// An endpoint executes nothing during an outage, and recovers afterwards. The other endpoint
-// keeps working.
+// During an outage, the affected endpoint sends no SMS, while the other endpoint keeps working.
+// Afterwards, the affected endpoint works again.
 func TestOutages(t *testing.T) {
 	s := newServer(t, nil)
 	first, second := runTwo(t, s)
@@ -108,8 +108,8 @@ func TestOutages(t *testing.T) {
 	}
 }
 
-// An OutageBlackHole leaves calls without a response, and these calls fail when the outage
-// ends. An OutageRefuse closes the open connections when it begins.
+// During an OutageBlackHole, API calls hang. They fail when the outage ends. The start of an
+// OutageRefuse closes all open connections.
 func TestOutageEndsCalls(t *testing.T) {
 	s := newServer(t, nil)
 	host, _ := runTwo(t, s)
@@ -130,7 +130,9 @@ func TestOutageEndsCalls(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	sendOverTCP(newConnClient(), host, "13900000002") // Connections are accepted in order, so a response here proves that the server has accepted conn.
+	// The server accepts connections in order. A response to this request proves that conn has
+	// been accepted too.
+	sendOverTCP(newConnClient(), host, "13900000002")
 	if err := s.BeginOutage(Outage{Kind: OutageRefuse}); err != nil {
 		t.Fatal(err)
 	}
@@ -139,9 +141,9 @@ func TestOutageEndsCalls(t *testing.T) {
 	}
 }
 
-// An outage ends when its duration (for_ms) has passed, or on DELETE /sim/outages. The PUT
-// request that starts an OutageRefuse must get its response, although this outage closes all
-// connections of the endpoint.
+// An outage ends after its duration (for_ms), or on DELETE /sim/outages. The test starts an
+// OutageRefuse with a PUT request. That outage closes all connections of the endpoint, but the
+// PUT must still get a response.
 func TestOutageForATime(t *testing.T) {
 	s := newServer(t, nil)
 	first, second := runTwo(t, s)
@@ -163,12 +165,14 @@ func TestOutageForATime(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	sendOverTCP(newConnClient(), first, "13900000000") // Connections are accepted in order, so a response here proves that the server has accepted conn.
+	// The server accepts connections in order. A response to this request proves that conn has
+	// been accepted too.
+	sendOverTCP(newConnClient(), first, "13900000000")
 	if code := put(first, fmt.Sprintf(`[{"kind":"refuse","endpoint":%q,"for_ms":50},{"kind":"html502","endpoint":%q}]`, first, second)); code != 204 {
 		t.Errorf("PUT status = %d, want 204", code)
 	}
 	if _, err := conn.Read(make([]byte, 1)); err == nil {
-		t.Error("read data, want a closed connection")
+		t.Error("Read succeeded, want a closed connection")
 	}
 	eventually(t, "the first endpoint is back", func() bool {
 		list := s.Outages()

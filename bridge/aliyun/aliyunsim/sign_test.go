@@ -12,9 +12,8 @@ import (
 	"time"
 )
 
-// TestACS3Vector checks that the simulator accepts a request that is signed with Alibaba
-// Cloud's V3 method (ACS3-HMAC-SHA256). The test spells out the text to sign, so it does not
-// depend on the simulator's signing code.
+// The simulator must accept Alibaba Cloud's V3 request signature (ACS3-HMAC-SHA256). The string
+// to sign is written out here, so the test does not depend on the simulator's signing code.
 func TestACS3Vector(t *testing.T) {
 	const wire = "/?OutId=a%2Fb&PhoneNumbers=13900000001&SignName=%E9%80%9F%E9%80%9A%E9%93%B6%E8%A1%8C&" +
 		"TemplateCode=SMS_100000002&TemplateParam=%7B%22name%22%3A%22a+b%2A~%22%2C%22order%22%3A%221%22%7D"
@@ -54,9 +53,8 @@ func TestACS3Vector(t *testing.T) {
 	}
 }
 
-// TestRPCv1Vector checks that the simulator accepts a request that is signed with the older RPC
-// v1 method. The test spells out the text to sign. The request has parameters in both the URL
-// and the body.
+// The simulator must accept the older RPC v1 request signature. The string to sign is written
+// out here. The request has parameters in both the URL and the body.
 func TestRPCv1Vector(t *testing.T) {
 	const toSign = "POST&%2F&AccessKeyId%3Dsim-key%26Action%3DSendSms%26Format%3DJSON%26" +
 		"PhoneNumbers%3D13900000001%26SignName%3D%25E9%2580%259F%25E9%2580%259A%25E9%2593%25B6%25E8%25A1%258C%26" +
@@ -136,7 +134,8 @@ func TestSignatureCovers(t *testing.T) {
 	}
 }
 
-// changed returns a function that signs a request and then modifies it.
+// The helper "changed" returns a function that builds a request and modifies the request after
+// signing.
 func changed(change func(*http.Request), sign func(testRequest) *http.Request) func() *http.Request {
 	return func() *http.Request {
 		q := sendSms(otp("13900000009"))
@@ -145,9 +144,9 @@ func changed(change func(*http.Request), sign func(testRequest) *http.Request) f
 	}
 }
 
-// Like Alibaba Cloud, the simulator quotes the signed request, including the phone number, in a
-// SignatureDoesNotMatch error. Tests of the API client rely on this to check that the client
-// does not leak private data from errors.
+// Alibaba Cloud's SignatureDoesNotMatch error quotes the signed request, including the phone
+// number. The simulator must do the same. Other tests use this error to check that the API
+// client does not leak private data.
 func TestMismatchEchoesWhatWasSigned(t *testing.T) {
 	s := newServer(t, nil)
 	q := sendSms(otp("13900000001"))
@@ -158,7 +157,7 @@ func TestMismatchEchoesWhatWasSigned(t *testing.T) {
 			t.Errorf("%s: response = %d %s, want 400 SignatureDoesNotMatch", name, a.status, a.Code)
 		}
 		if !strings.Contains(a.Message, "13900000001") || !strings.Contains(a.Message, "server string to sign is:") {
-			t.Errorf("%s: the message does not echo the signed string", name)
+			t.Errorf("%s: the error message does not quote the signed string", name)
 		}
 	}
 }

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// TestQuerySendStatistics checks the counts per day (UTC+8) and all filters.
+// TestQuerySendStatistics checks the daily SMS counts and every query filter. Days are in
+// UTC+8.
 func TestQuerySendStatistics(t *testing.T) {
 	clock := newClock()
 	clock.advance(13*time.Hour + 59*time.Minute) // 23:59:30 at UTC+8

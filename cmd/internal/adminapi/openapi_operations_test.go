@@ -10,8 +10,8 @@ import (
 	"smppbridge/store/journal/refused"
 )
 
-// The node builds these responses from maps, so package adminapi has no types for them. The
-// types below exist only to describe them in the OpenAPI document.
+// These types exist only to describe some responses in the OpenAPI document. The node builds
+// those responses from maps, so package adminapi has no types for them.
 type (
 	health struct {
 		Status  string `json:"status"`
@@ -129,7 +129,7 @@ var operations = []operation{
 		api.PolicyRequest{}, byStatus{200: api.PolicyChange{}, 409: api.PolicyRefusal{}}},
 }
 
-// requiredFields lists the required fields of a request body, by operation id.
+// requiredFields maps an operation id to the required fields of the request body.
 var requiredFields = map[string]string{
 	"setLogLevel": "level seconds", "forgetPhone": "phone", "changeOptOuts": "account", "setBrake": "kind name",
 	"logIn": "name password", "changePassword": "old new", "addUser": "name role",

@@ -27,7 +27,7 @@ func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
 		code := fmt.Sprintf("%03d", i)
 		builtIn := describe.Reason(code, "") != describe.Reason("other", "")
 		if _, translated := words["err."+code]; translated != builtIn {
-			t.Errorf("err code %s: has a translation = %v, is known to package describe = %v; want both or neither", code, translated, builtIn)
+			t.Errorf("error code %s: translated = %v, known to package describe = %v; want both or neither", code, translated, builtIn)
 		}
 	}
 	for _, advice := range customerAdvice {

@@ -27,7 +27,8 @@ const (
 	patience = 150 * time.Second
 )
 
-// These ports are offsets from site.firstPort. Each node adds its index to the offset.
+// These constants are offsets from site.firstPort. For example, node i listens for SMPP on
+// firstPort+smppPort+i.
 const (
 	adminPort = 10 * iota
 	smppPort
@@ -64,15 +65,16 @@ type site struct {
 	sim       *aliyunsim.Server
 
 	mu       sync.Mutex
-	messages []string // guarded by mu; alert texts that the simulated WeCom chat service received
+	messages []string // alerts posted to the simulated WeCom chat (guarded by mu)
 }
 
-// startSite starts a site. It waits until Prometheus sees three nodes and some delivered
+// startSite starts a site and waits until Prometheus sees three nodes and some delivered
 // messages.
 func startSite(t *testing.T, firstPort int) *site {
 	needPrograms(t)
 	s := &site{t: t, dir: t.TempDir(), firstPort: firstPort}
-	s.mount(s.dir) // use tmpfs, because a slow disk would raise alerts
+	// Mount a tmpfs, because a slow disk would trigger unwanted alerts.
+	s.mount(s.dir)
 	s.startAPI()
 	for i := range 3 {
 		s.mount(s.disk(i))
@@ -113,8 +115,8 @@ func (s *site) startNode(i int) {
 	s.start(*bin+"/smppbridged", "run", "--config", s.write(fmt.Sprint("node", i, ".yaml"), config))
 }
 
-// start runs a program until the test ends. If the test fails, the end of the program's output
-// is logged.
+// start runs a program until the test ends. If the test fails, start logs the last 1,000 bytes
+// of the program's output.
 func (s *site) start(program string, args ...string) {
 	var out strings.Builder
 	cmd := exec.CommandContext(s.t.Context(), program, args...)
@@ -134,7 +136,7 @@ func (s *site) mount(dir string) {
 }
 
 // leaveFree resizes a node's tmpfs, so that the given number of bytes is free. The resize fails
-// if the node has meanwhile written more than that, so leaveFree retries.
+// if the node's files grow beyond the new size first. leaveFree then tries again.
 func (s *site) leaveFree(node int, bytes uint64) {
 	s.await("the new size of the disk", func() bool {
 		var fs unix.Statfs_t

@@ -11,9 +11,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// This package has its own rules for many Prometheus alerts in configs/alerts.yml.
-// leftToPrometheus lists the other alerts. MemberMissing is among them because the rule
-// NodeDown already reports a missing member.
+// leftToPrometheus lists the alerts in configs/alerts.yml that have no equivalent rule in this
+// package. MemberMissing needs no rule, because the rule NodeDown already reports a missing
+// cluster member.
 const leftToPrometheus = `MemberMissing
 LeadershipUnstable ClockOff VersionsMixed ClusterCertificateExpires ProposalsUnknown ApplySlow
 StateFileLarge MessageLogDrops AcceptSlow SubmitsUnsettled BindsRefused SessionsReplaced AnswersLate
@@ -43,7 +43,7 @@ func TestEachAlertIsCoveredOrLeftToPrometheus(t *testing.T) {
 	}
 	for name := range strings.FieldsSeq(leftToPrometheus) {
 		if rules[name] != nil {
-			t.Errorf("%s has a rule and is in leftToPrometheus", name)
+			t.Errorf("alert %s has a rule, so it must not be listed in leftToPrometheus", name)
 		}
 		rules[name] = nil
 	}
@@ -66,7 +66,7 @@ func TestEachAlertIsCoveredOrLeftToPrometheus(t *testing.T) {
 
 func compareWithAlert(t *testing.T, r *rule, a alert) {
 	t.Helper()
-	wait, _ := time.ParseDuration(a.For) // The error is ignored, so that a missing key gives 0.
+	wait, _ := time.ParseDuration(a.For) // an absent duration gives 0
 	keep, _ := time.ParseDuration(a.Keep)
 	if r.wait != wait || r.keep != keep || r.serious != (a.Labels.Severity == "page") {
 		t.Errorf("%s: wait = %v, keep = %v, serious = %v; the alert has %v, %v, %s", r.name, r.wait, r.keep, r.serious, wait, keep, a.Labels.Severity)

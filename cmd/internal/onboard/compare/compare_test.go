@@ -50,6 +50,6 @@ func TestRows(t *testing.T) {
 func TestRouteWithoutReportsIsNotJudged(t *testing.T) {
 	open, failing := journal.Sums{Accepted: 1000}, journal.Sums{Accepted: 1000, Ended: 1000, Delivered: 500}
 	if journal.DeliversLess(open, failing) || journal.DeliversLess(failing, open) {
-		t.Error("DeliversLess = true, want false because one route has no message in a final state")
+		t.Error("DeliversLess = true, want false: one of the routes has no finished messages")
 	}
 }

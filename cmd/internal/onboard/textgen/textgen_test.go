@@ -42,10 +42,10 @@ func TestFrequenciesAndDirt(t *testing.T) {
 		counts, dirty := map[int]int{}, 0
 		for i, text := range slices.Collect(g.Texts(Options{Count: 20000, Day: day, Chatter: UsualChatter, Dirt: 0.05})) {
 			if text.Dirty == (text.Text == clean[i]) {
-				t.Fatalf("text = %+v, undamaged text = %q; they must differ if Dirty is true, and be equal otherwise", text, clean[i])
+				t.Fatalf("the Dirty flag of %+v is wrong; the undamaged text is %q", text, clean[i])
 			}
 			if text.Template != Chatter && !strings.HasPrefix(text.Text, g.templates[text.Template].fixed[0]) {
-				t.Fatalf("text %+v does not begin like the template that its Template field names", text)
+				t.Fatalf("text %+v does not start with the fixed prefix of its template", text)
 			}
 			if counts[text.Template]++; text.Dirty {
 				dirty++
@@ -54,7 +54,7 @@ func TestFrequenciesAndDirt(t *testing.T) {
 		got := []int{counts[g.byRank[0]], counts[g.byRank[1]], counts[g.byRank[2]], counts[Chatter], dirty}
 		for i, want := range []int{10690, 5345, 3563, 400, 1000} {
 			if got[i] < want*85/100 || got[i] > want*115/100 {
-				t.Errorf("numbers of texts = %v, want about %d at index %d (0-2: templates, 3: without a template, 4: damaged)", got, want, i)
+				t.Errorf("got text counts %v, want about %d at index %d (0-2: per template, 3: no template, 4: damaged)", got, want, i)
 			}
 		}
 	}
