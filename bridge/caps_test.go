@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// capsPolicy has a global cap, and caps for a phone prefix, a template and an account. A cap
-// limits the number of messages per minute, hour or day. The account "limited" has a daily
-// quota in addition to the caps.
+// A cap limits the number of messages per minute, hour or day. capsPolicy has one global cap.
+// Its other caps apply to a phone prefix, a template or an ESME account. The account "limited"
+// also has a daily quota.
 var capsPolicy = strings.NewReplacer("notice: {", "notice: {numbers: any, ", "accounts:\n", `caps:
   - {name: ample, per: day, limit: 1000}
   - {name: abroad, prefix: "+44", per: day, limit: 3}
@@ -29,7 +29,8 @@ func inCaps(t *testing.T, f func(*testing.T, *rig), change ...func(*Config)) {
 		r.putPolicy(capsPolicy)
 		pass(time.Second)
 		now := r.node.Now()
-		r.node.Ahead.Add(int64(now.Truncate(24 * time.Hour).Add(26 * time.Hour).Sub(now))) // Move the clock to 10:00 in UTC+8, far from the daily reset.
+		// Move the clock to 10:00 in UTC+8, because daily caps reset at midnight in that zone.
+		r.node.Ahead.Add(int64(now.Truncate(24 * time.Hour).Add(26 * time.Hour).Sub(now)))
 		f(t, r)
 	}, append(change, func(c *Config) { c.Paused, c.Session.EnquireLink = true, 10000*time.Hour })...)
 }
@@ -47,8 +48,9 @@ func (e *esme) statusOf(text string, change ...func(*smpp.SubmitSM)) smpp.Status
 	return h.Status
 }
 
-// TestCaps checks that a cap refuses messages after its limit is reached. Messages that do not
-// match the cap are still accepted. The count restarts with each minute, hour or day in UTC+8.
+// TestCaps checks that a cap refuses messages once its limit is reached. Messages that do not
+// match the cap are still accepted. A cap resets at the start of each minute, hour or day in
+// UTC+8.
 func TestCaps(t *testing.T) {
 	const code = "您的验证码是4711。"
 	reg := prometheus.NewRegistry()
@@ -96,8 +98,8 @@ func TestCaps(t *testing.T) {
 	}, func(c *Config) { c.Registerer = reg })
 }
 
-// TestCapBesideLimits checks that a message does not count against a cap if the account's daily
-// quota refuses the message.
+// TestCapBesideLimits submits messages that exceed the account's daily quota. These refused
+// messages must not count against a cap.
 func TestCapBesideLimits(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inCaps(t, func(t *testing.T, r *rig) {
@@ -106,7 +108,7 @@ func TestCapBesideLimits(t *testing.T) {
 		for range 3 { // the account's quota is 1
 			got = append(got, e.statusOf("hello", number("447700900001")))
 		}
-		for range 3 { // the cap "abroad" allows 3 messages, and only 1 is used
+		for range 3 { // the cap "abroad" has room for 2 more messages
 			got = append(got, other.statusOf("hello", number("447700900001")))
 		}
 		want := []smpp.Status{smpp.StatusOK, smpp.StatusThrottled, smpp.StatusThrottled, smpp.StatusOK, smpp.StatusOK, smpp.StatusThrottled}
@@ -133,8 +135,8 @@ func TestCapOfMulti(t *testing.T) {
 }
 
 // TestCapOverNodes submits to three nodes while leaders change and Raft proposals are lost. In
-// total, the nodes must accept exactly as many messages as the cap allows. If a node retries a
-// proposal, its messages must count only once.
+// total, the nodes must accept exactly as many messages as the cap allows. The messages in a
+// retried proposal must count only once.
 func TestCapOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		const limit = 40

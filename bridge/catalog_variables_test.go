@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// TestOtherVariableNames uses a template whose variable names differ between the policy and
-// Alibaba Cloud. A gauge and one log line must report the difference, even before any message
-// is sent.
+// In TestOtherVariableNames, the policy and Alibaba Cloud use different variable names for the
+// same template. The bridge must report the mismatch in a gauge and in one log line, even
+// before it sends a message.
 func TestOtherVariableNames(t *testing.T) {
 	for text, want := range map[string]int{
 		"码${otp}": 1, "码${Code}": 1, "码1234": 1, "验证码${code}。": 0, "码${code}，${minutes}": 0,
 	} {
 		t.Run(text, func(t *testing.T) {
-			// Limit the only_named route to SMS_2, so that only the Alibaba Cloud account "a"
-			// sends the changed template.
+			// Only the Alibaba Cloud account "a" should use the changed template. So restrict
+			// the route marked only_named to a different template, SMS_2.
 			doc := strings.NewReplacer("码${code}", text, "only_named: true", "only_named: true, templates: [SMS_2]").Replace(catalogPolicy)
 			inCatalog(t, doc, func(t *testing.T, r *rig, _ *fakeCatalogs) {
 				check := func(when string, gauge int) {

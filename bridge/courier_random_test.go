@@ -31,7 +31,7 @@ func TestReceiptsUnderRandomEvents(t *testing.T) {
 						}
 					}()
 					c.run()
-				}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour }) // disable enquire_link, because the submitting ESMEs read too rarely to answer it
+				}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour }) // The submitting ESMEs would answer enquire_link too late.
 			})
 		}
 	}
@@ -78,7 +78,8 @@ func (c *chaos) run() {
 	for _, m := range c.f.members {
 		c.l.terminal(m, "any", takesAll)
 	}
-	pass(3 * time.Minute) // unanswered receipts need this time to time out and be sent again
+	// Wait until the nodes have resent the receipts that got no deliver_sm_resp.
+	pass(3 * time.Minute)
 	for term := range c.receivers {
 		term.unbind()
 	}
@@ -171,7 +172,7 @@ func (c *chaos) disturbance() func(from, to *member, subject string) (time.Durat
 	}
 }
 
-// lag stops a follower from applying entries for a while.
+// lag stops a follower from applying Raft log entries for a while.
 func (c *chaos) lag(m *member) {
 	if m.leads() || !m.reachable() {
 		return
@@ -222,12 +223,14 @@ func (c *chaos) outage(m *member) {
 		m.heal()
 	}
 	c.l.mu.Lock()
-	c.l.outages[len(c.l.outages)-1].to = time.Now().Add(2 * time.Second) // add time for the node to commit its pending acknowledgements
+	// Extend the recorded outage by 2 s. The node needs this time to commit its pending
+	// acknowledgements.
+	c.l.outages[len(c.l.outages)-1].to = time.Now().Add(2 * time.Second)
 	c.l.mu.Unlock()
 }
 
-// The method "meanwhile" is called while a node lags or is down. It applies one more random
-// event and waits for d. If that event calls the method again, the inner call only waits.
+// The method "meanwhile" runs while a node lags or is down. It applies one more random event
+// and then waits for d. To limit recursion, a nested call only waits.
 func (c *chaos) meanwhile(d time.Duration) {
 	if !c.busy {
 		c.busy = true

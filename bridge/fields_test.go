@@ -7,7 +7,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// fieldPolicy has an account for each policy key that affects the fields of a message.
+// fieldPolicy has ESME accounts that differ in how the bridge treats the fields of their
+// messages.
 const fieldPolicy = `
 signatures: [测试, 别的, 第三]
 templates:
@@ -33,8 +34,8 @@ accounts:
   - {system_id: unsigned, password_hash: "HASH", vendor_tlvs: true}
 `
 
-// TestDataSM checks that a data_sm is handled like a submit_sm, with qos_time_to_live as its
-// validity.
+// TestDataSM checks that a data_sm is handled like a submit_sm. The TLV qos_time_to_live sets
+// the validity period.
 func TestDataSM(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transceiver)
@@ -61,7 +62,7 @@ func TestDataSM(t *testing.T) {
 		}
 		e.Send(&smpp.DataSM{DestinationAddr: "13800138000"})
 		if h, _ := e.Expect(smpp.DataSMRespID); h.Status != smpp.StatusInvDftMsgID {
-			t.Errorf("status of a data_sm without text = %v, want ESME_RINVDFTMSGID", h.Status)
+			t.Errorf("a data_sm without text got status %v, want ESME_RINVDFTMSGID", h.Status)
 		}
 	})
 }

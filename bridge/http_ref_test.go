@@ -76,9 +76,10 @@ func TestHTTPRefSendsAgainAfterFailure(t *testing.T) {
 	})
 }
 
-// The field "ref" is the idempotency key of an HTTP request. Here a client repeats an accepted
-// request after the policy has stopped allowing its template. The repeat must return the
-// original id. After a refusal, the client would wrongly conclude that no SMS was sent.
+// The field "ref" is the idempotency key of an HTTP request. Here a request is accepted, and
+// then the policy forbids the message's template. Repeating the request must still return the
+// first response's id. If the bridge refused the repeat, the client would wrongly conclude that
+// no SMS was sent.
 func TestHTTPRefIsAnsweredAfterPolicyChange(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		first := r.post(helloRef, 200, 0).Data.ID
@@ -167,7 +168,8 @@ func TestHTTPRefOnThreeNodes(t *testing.T) {
 			callers.Go(func() { wantValue(t, "id", f.at(1+i%3).post(helloRef, 200, 0).Data.ID, "0000000001") })
 		}
 		pass(time.Second)
-		callers.Go(func() { f.at(3).post(helloRef+"&ttl=60", 409, 19) }) // Node 3 lags, so it does not have the first message with this ref yet.
+		// Node 3 lags, so its store does not yet know that this ref is in use.
+		callers.Go(func() { f.at(3).post(helloRef+"&ttl=60", 409, 19) })
 		pass(time.Second)
 		f.at(3).release()
 		callers.Wait()

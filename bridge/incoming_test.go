@@ -14,9 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// incomingPolicy is the policy for tests of incoming messages (messages from phones). Its
-// accounts claim such messages by exact destination number, by prefix, or by SMS signature
-// (sender name).
+// incomingPolicy is the policy for tests of messages from phones. It assigns these messages to
+// ESME accounts by destination number, destination prefix or SMS signature (sender name).
 const incomingPolicy = `
 signatures: [测试, 商店]
 templates:
@@ -37,7 +36,8 @@ const (
 	upDest  = "10690001"
 )
 
-// The helper "up" returns an incoming message, by default for the account "bank".
+// The helper "up" builds an incoming message. By default, the message is addressed to the
+// account "bank".
 func up(text string, change ...func(*provider.IncomingMessage)) provider.IncomingMessage {
 	m := provider.IncomingMessage{Phone: upPhone, DestCode: upDest, Text: text, SentAt: time.Now(), ID: "1"}
 	for _, f := range change {
@@ -92,8 +92,8 @@ func (e *esme) incoming() (seq uint32, m *smpp.DeliverSM) {
 	}
 }
 
-// The helper "hears" reads an incoming message, responds with st, and returns the text without
-// its user data header.
+// The helper "hears" reads an incoming message and responds with status st. It returns the
+// message text without the user data header.
 func (e *esme) hears(st smpp.Status) string {
 	e.r.t.Helper()
 	seq, m := e.incoming()
@@ -115,8 +115,8 @@ func textOf(t testing.TB, m *smpp.DeliverSM) string {
 }
 
 // TestIncomingIsDelivered checks the deliver_sm of an incoming message. The text uses the
-// account's alphabet if possible, and UCS-2 otherwise. The message leaves the outbox when it is
-// acknowledged.
+// account's alphabet if possible, and UCS-2 otherwise. The message stays in the account's
+// delivery queue (the outbox) until the ESME acknowledges the deliver_sm.
 func TestIncomingIsDelivered(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("bank", smpp.Receiver)
@@ -134,19 +134,19 @@ func TestIncomingIsDelivered(t *testing.T) {
 			}
 			pass(time.Second)
 			if got := r.state.Store.Figures().Incoming; got != 1 {
-				t.Errorf("messages in the outbox before the answer = %d, want 1", got)
+				t.Errorf("the outbox has %d messages before the deliver_sm_resp, want 1", got)
 			}
 			e.Respond(seq, smpp.StatusOK, &smpp.DeliverSMResp{})
 			pass(time.Second)
 			if got := r.state.Store.Figures().Incoming; got != 0 {
-				t.Errorf("messages in the outbox after the answer = %d, want 0", got)
+				t.Errorf("the outbox has %d messages after the deliver_sm_resp, want 0", got)
 			}
 		}
 	})
 }
 
-// TestIncomingComesTwice checks that a repeated incoming message is delivered only once. A
-// difference in any one field makes it a new message.
+// TestIncomingComesTwice checks that a repeated incoming message is delivered only once. Two
+// messages that differ in even one field are not duplicates.
 func TestIncomingComesTwice(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		m := up("first")
@@ -163,16 +163,20 @@ func TestIncomingComesTwice(t *testing.T) {
 		if got := r.state.Store.Figures().Incoming; got != 6 {
 			t.Errorf("messages in the outbox = %d, want 6", got)
 		}
-		r.jump(2, 30*time.Hour) // after 72 h, the node no longer recognizes m as a duplicate
+		// The node recognizes duplicates for only 72 h. After this jump, m counts as a new
+		// message.
+		r.jump(2, 30*time.Hour)
 		r.comes(m)
-		if got := r.state.Store.Figures().Incoming; got != 6 { // The count is unchanged: m was added again, and its first copy has expired.
+		// The outbox still holds 6 messages, because the first copy of m has expired.
+		if got := r.state.Store.Figures().Incoming; got != 6 {
 			t.Errorf("messages in the outbox = %d, want 6 (5 distinct messages and the late duplicate)", got)
 		}
 	})
 }
 
-// TestIncomingCommit checks that Incoming succeeds only after the commit. Failed proposals are
-// retried. A message is delivered once even if its proposal was applied twice.
+// TestIncomingCommit checks that the method Incoming succeeds only after Raft has committed the
+// messages. Incoming retries failed proposals. A message is delivered once even if its proposal
+// was applied twice.
 func TestIncomingCommit(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -207,9 +211,9 @@ func TestIncomingCommit(t *testing.T) {
 	}
 }
 
-// TestIncomingOfNobody covers an incoming message that belongs to no account. It must be
-// acknowledged, counted and logged. The log must contain neither the text nor the full phone
-// number.
+// TestIncomingOfNobody covers an incoming message that belongs to no ESME account. The bridge
+// must acknowledge, count and log the message. The log must contain neither the text nor the
+// full phone number.
 func TestIncomingOfNobody(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inIncomingRig(t, func(t *testing.T, r *rig) {
@@ -229,13 +233,13 @@ func TestIncomingOfNobody(t *testing.T) {
 			}
 		}
 		if log := r.logs.String(); !strings.Contains(log, "139****1234") || !strings.Contains(log, "belongs to no account") {
-			t.Error("the log does not mention the message without an account, or its masked phone number")
+			t.Error("the log lacks \"belongs to no account\" or the masked phone number")
 		}
 	}, func(c *Config) { c.Registerer = reg })
 }
 
-// TestIncomingWaits checks that an incoming message waits for a receiver until the account's
-// incoming.keep period ends. It is then counted as expired.
+// TestIncomingWaits checks that an incoming message waits for an ESME to bind. The account
+// setting incoming.keep limits the wait. After that time, the message is counted as expired.
 func TestIncomingWaits(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inIncomingRig(t, func(t *testing.T, r *rig) {
@@ -265,8 +269,8 @@ func TestIncomingWaits(t *testing.T) {
 	}, func(c *Config) { c.Registerer, c.Session.EnquireLink = reg, 1000*time.Hour })
 }
 
-// TestIncomingRefusals checks that an incoming message is retried after a temporary error, and
-// dropped after a permanent error.
+// TestIncomingRefusals lets the ESME answer a deliver_sm with an error status. The bridge must
+// retry after a temporary error, and drop the message after a permanent error.
 func TestIncomingRefusals(t *testing.T) {
 	for st, again := range map[smpp.Status]bool{0x08: true, 0x58: true, 0x64: true, 0x01: false, 0x65: false, 0x66: false} {
 		t.Run(st.String(), func(t *testing.T) {

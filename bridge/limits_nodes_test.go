@@ -12,7 +12,7 @@ import (
 	"smppbridge/store"
 )
 
-// sharedPolicy has an account for each cluster-wide limit.
+// sharedPolicy has one ESME account for each cluster-wide limit.
 var sharedPolicy = strings.NewReplacer(
 	"validity: 5m,", "validity: 10m, phone_limits: [{per: minute, limit: 1}, {per: hour, limit: 5}],",
 	"  - {system_id: any,", `  - {system_id: rate, password_hash: "HASH", sign_name: 测试, templates: [SMS_2], rate: 5, burst: 5}
@@ -44,8 +44,9 @@ func (s *storm) bindAll(account string) {
 	}
 }
 
-// submitAll submits a text from each ESME, calls meanwhile(), and reads the responses. It
-// returns the message numbers of the accepted submits and the statuses of the refused submits.
+// submitAll submits a text from each ESME. It runs the callback meanwhile before reading the
+// responses. It returns a message number for each accepted submit, and a status for each
+// refused submit.
 func (s *storm) submitAll(text string, meanwhile func(), change ...func(*smpp.SubmitSM)) (accepted []store.Number, others []smpp.Status) {
 	s.t.Helper()
 	for _, e := range s.esmes {
@@ -67,8 +68,8 @@ func (s *storm) submitAll(text string, meanwhile func(), change ...func(*smpp.Su
 	return accepted, others
 }
 
-// trouble injects a fault on three of every eight calls. The three faults are lost Raft
-// proposals, lost results of committed proposals, and a change of leader.
+// trouble sometimes injects a fault: three times in every eight invocations. It drops Raft
+// proposals, hides the results of committed proposals, or changes the leader.
 func (s *storm) trouble() {
 	s.turn++
 	switch s.turn % 8 {
@@ -96,11 +97,12 @@ func (s *storm) trouble() {
 }
 
 // TestAccountRateOverNodes checks that ESMEs on three nodes share one account's rate limit.
-// Together, they must not exceed the limit in any interval of the store's clock. Over the whole
-// test, they must get the full permitted rate.
+// Together, the ESMEs must never exceed the limit, as measured by the store's timestamps. Over
+// the whole test, the ESMEs must reach the permitted rate.
 func TestAccountRateOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
-		const rate, burst = 5, 5 // The burst lets the ESMEs catch up after a change of leader.
+		// The burst lets the ESMEs catch up after a change of leader.
+		const rate, burst = 5, 5
 		s.bindAll("rate")
 		var times []int64
 		var last int64
@@ -193,7 +195,7 @@ func TestOpenWindowOverNodes(t *testing.T) {
 	})
 }
 
-// settle waits until messages are sent.
+// settle waits until the given messages have been sent to the provider.
 func (s *storm) settle(t *testing.T, numbers []store.Number) {
 	t.Helper()
 	for range 100 {
@@ -203,17 +205,20 @@ func (s *storm) settle(t *testing.T, numbers []store.Number) {
 		}) {
 			return
 		}
-		pass(10 * time.Second) // A new leader needs time to resolve the old leader's unanswered API calls.
+		// The wait is long, because a new leader must first resolve the old leader's unanswered
+		// API calls.
+		pass(10 * time.Second)
 	}
 	t.Fatalf("timed out waiting for messages %v to be sent", numbers)
 }
 
 // TestQPSOverLeaders changes the leader repeatedly. The rate of API calls must never exceed the
-// route's limit (qps), and must average at least 70% of that limit.
+// route's limit (qps). The average rate must be at least 70% of the limit.
 func TestQPSOverLeaders(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		at := s.callTimes()
-		s.bindAll("slow") // This account's route allows 2 calls per second, with a burst of 1.
+		// The route of the account "slow" allows 2 API calls per second, with a burst of 1.
+		s.bindAll("slow")
 		for range 80 {
 			s.submitAll("hello", func() {})
 		}
@@ -257,10 +262,10 @@ func (s *storm) callTimes() func() []time.Time {
 	}
 }
 
-// TestPhoneWindowsOverLeaders checks the rate limits per phone number across nodes and leader
-// changes. The limits are one message per minute and five per hour, and the hourly limit must
-// be reached. Alibaba Cloud counts by its own clock, so the limits must also hold on a clock
-// that is up to a second off.
+// TestPhoneWindowsOverLeaders checks the rate limits per phone number while the leader changes.
+// A phone may get one message per minute and five per hour. Alibaba Cloud enforces such limits
+// by its own clock. The test therefore repeats its check with the clock shifted by almost a
+// second.
 func TestPhoneWindowsOverLeaders(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		at := s.callTimes()
@@ -283,12 +288,12 @@ func TestPhoneWindowsOverLeaders(t *testing.T) {
 				minutes[minute]++
 				hours[hour]++
 				if minutes[minute] > 1 || hours[hour] > 5 {
-					t.Fatalf("clock offset %v: codes in one minute = %d, in one hour = %d; want at most 1 and 5", off, minutes[minute], hours[hour])
+					t.Fatalf("clock offset %v: sent %d messages in one minute and %d in one hour, want at most 1 and 5", off, minutes[minute], hours[hour])
 				}
 			}
 		}
 		if hours := int(time.Since(began) / time.Hour); len(calls) < 5*hours {
-			t.Errorf("sent %d codes in %v, want at least 5 per hour", len(calls), time.Since(began))
+			t.Errorf("sent %d messages in %v, want at least 5 per hour", len(calls), time.Since(began))
 		}
 	})
 }
@@ -333,7 +338,7 @@ func TestBindLimitOverNodes(t *testing.T) {
 		}
 		pass(5 * time.Second)
 		if got := s.book.AllBinds(); len(got) != 0 {
-			t.Errorf("bind records after all sessions closed = %v, want none", got)
+			t.Errorf("all sessions are closed, but the store still lists the binds %v", got)
 		}
 	})
 }
@@ -357,7 +362,7 @@ func (s *storm) bindTrouble(t *testing.T, round int, held map[*esme]*member) {
 			delete(held, e)
 			break
 		}
-	case 2: // All ESMEs disconnect, and the next three proposals have unknown outcomes.
+	case 2: // All ESMEs disconnect. The next three Raft proposals have unknown outcomes.
 		left := 3
 		s.decide(func(_ *member, c store.Command) fate {
 			if _, ok := c.(*store.Accept); ok {
@@ -371,11 +376,11 @@ func (s *storm) bindTrouble(t *testing.T, round int, held map[*esme]*member) {
 			return []fate{hidden, lost, hidden}[left]
 		})
 		leave(nil)
-	case 3: // A node crashes and restarts at once. The restart removes its old binds.
+	case 3: // A node crashes. Its immediate restart removes its old binds.
 		leave(other)
 		s.crashed(other)
 		other.start()
-	case 4: // A node crashes and stays down until the leader has removed that node's binds.
+	case 4: // A node crashes. The leader removes that node's binds.
 		leave(other)
 		s.crashed(other)
 		pass(reapAfter)

@@ -2,8 +2,8 @@ package bridge
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// metric returns the sum of all series of a counter or gauge that have the given labels. Each
-// label has the form "name=value".
+// metric reads a counter or gauge. It adds up all series that have the given labels. Each label
+// has the form "name=value".
 func (b *Bridge) metric(name string, labels ...string) (value float64) {
 	families, err := b.cfg.Registerer.(prometheus.Gatherer).Gather()
 	if err != nil {

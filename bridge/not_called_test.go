@@ -17,13 +17,14 @@ import (
 
 const unsentCode = "您的验证码是123456。"
 
-// An unansweredBegin wraps a node's cluster and withholds the result of the node's first Begin
-// command. Begin records a send attempt, and the node calls the API only after it has the
-// result. So the node makes no call, and does not know whether the attempt was recorded.
+// An unansweredBegin wraps a state.Cluster and withholds the result of the first store.Begin
+// command. That command records a send attempt. A node waits for the result before it calls the
+// SMS API. With this wrapper, the node skips the API call and cannot tell whether the attempt
+// was recorded.
 type unansweredBegin struct {
 	state.Cluster
-	committed bool // the Begin is committed at once
-	delayed   bool // the Begin is committed just before the node's next command
+	committed bool // commit the Begin command at once
+	delayed   bool // commit the Begin command just before the node's next command
 
 	used    atomic.Bool
 	mu      sync.Mutex
@@ -85,12 +86,12 @@ func leaderLosses() map[string]func(*fleet) {
 	}
 }
 
-// The leader changes while a Begin command is unanswered. The message, a one-time code, must be
-// sent in exactly one API call, whether or not that Begin was committed.
+// A node loses leadership while it waits for the result of a Begin command. Whether or not that
+// command was committed, the message must be sent in exactly one API call.
 //
-// The old leader cancels its own unused attempt. If it cancelled the new leader's attempt by
-// mistake, a second SMS would be sent. Only an undecided attempt can be cancelled, so the fake
-// API answers with OutcomeUncertain.
+// The old leader must cancel only its own unused send attempt. Cancelling the new leader's
+// attempt would cause a second SMS. An attempt can be cancelled only while its outcome is
+// unknown. To expose such a bug, the fake API answers with OutcomeUncertain.
 func TestCodeOfAnUnansweredBeginIsSentOnce(t *testing.T) {
 	for name, lose := range leaderLosses() {
 		for _, committed := range []bool{true, false} {
@@ -104,7 +105,7 @@ func TestCodeOfAnUnansweredBeginIsSentOnce(t *testing.T) {
 					for _, wait := range []time.Duration{time.Second, 30 * time.Second} {
 						pass(wait)
 						if got := len(f.api.called()); got != 1 {
-							t.Fatalf("%d calls after %v, want 1", got, wait)
+							t.Fatalf("got %d API calls after %v, want 1", got, wait)
 						}
 					}
 				}, u.install)
@@ -113,8 +114,8 @@ func TestCodeOfAnUnansweredBeginIsSentOnce(t *testing.T) {
 	}
 }
 
-// A node stops while its Begin command is unanswered. It must cancel the unused attempt, so
-// that the message can be sent after a restart.
+// A node stops while it waits for the result of a Begin command. The node must cancel the
+// unused send attempt, so that the message can be sent after a restart.
 func TestStopWithdrawsAnUnansweredBegin(t *testing.T) {
 	for name, u := range map[string]*unansweredBegin{"committed": {committed: true}, "delayed": {delayed: true}} {
 		t.Run(name, func(t *testing.T) {
@@ -130,8 +131,8 @@ func TestStopWithdrawsAnUnansweredBegin(t *testing.T) {
 	}
 }
 
-// The leader cannot connect to the API, and then loses leadership. It must tell the next leader
-// that the message was not sent, even if the election takes a long time.
+// The leader cannot connect to the SMS API, and then loses leadership. The old leader must tell
+// the new leader that the message was not sent. This must work even after a long election.
 func TestCallNotMadeReachesTheNextLeader(t *testing.T) {
 	for name, lose := range leaderLosses() {
 		t.Run(name, func(t *testing.T) {

@@ -37,16 +37,18 @@ func (e *esme) refused(text, phone string) {
 
 const advert, notice = "特价水果。拒收请回复R", "通知hello。"
 
-// TestOptOut checks that a subscriber's opt-out reply blocks an account's promotions to that
-// phone, until the subscriber opts in again. Other message classes, accounts and numbers are
-// not affected. The account receives both the opt-out and the opt-in as incoming messages.
+// In TestOptOut, a subscriber replies to an ESME account with an opt-out keyword. The bridge
+// must refuse that account's promotions to the subscriber, until the subscriber opts in again.
+// Other message classes, accounts and phone numbers are not affected. The ESME receives both
+// replies as incoming messages.
 func TestOptOut(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		hears := r.bind("shop", smpp.Receiver)
 		e := r.bind("shop", smpp.Transmitter)
 		e.accepted(advert, toPhone(upPhone))
-		pass(time.Second) // Let the promotion go out first. If it were still queued, the opt-out would stop it.
+		// Wait until the promotion has been sent. The opt-out below would otherwise stop it.
+		pass(time.Second)
 		r.comes(shopUp("r "))
 		if got := hears.hears(smpp.StatusOK); got != "r " {
 			t.Errorf("the account received %q, want the unchanged opt-out text", got)
@@ -92,8 +94,8 @@ func TestOptOutLaterWordCounts(t *testing.T) {
 	})
 }
 
-// TestOptOutAfterAccept checks that an opt-out also stops a message that is already queued. The
-// receipt gives the reason.
+// TestOptOutAfterAccept checks that an opt-out stops a promotion that is accepted but not yet
+// sent. The receipt has the error code for opt-outs, 107.
 func TestOptOutAfterAccept(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		r.Pause()
@@ -113,9 +115,9 @@ func TestOptOutAfterAccept(t *testing.T) {
 	})
 }
 
-// TestOptOutOfParts sends a promotion in two parts to a number that has opted out. Each part is
-// accepted, because a single part cannot be recognized as a promotion. The message must be
-// rejected after reassembly.
+// TestOptOutOfParts sends a two-part promotion to a number that has opted out. The bridge
+// cannot recognize a promotion from a single part, so it accepts both parts. The bridge must
+// reject the message after reassembly.
 func TestOptOutOfParts(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		r.comes(shopUp("退订"))
@@ -152,8 +154,9 @@ func TestOptOutOfDestinations(t *testing.T) {
 	})
 }
 
-// TestOptOutCommit checks that a failed commit of an opt-out is retried. If all retries fail,
-// Bridge.Incoming returns an error, so that the provider delivers the subscriber's reply again.
+// TestOptOutCommit makes the Raft commit of an opt-out fail. Bridge.Incoming must retry the
+// commit, and return an error if all retries fail. The error makes the provider deliver the
+// subscriber's reply again.
 func TestOptOutCommit(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -166,7 +169,7 @@ func TestOptOutCommit(t *testing.T) {
 					t.Error("Incoming succeeded without a confirmed commit")
 				}
 				if got := r.state.Store.Figures().Incoming; got != 0 {
-					t.Errorf("incoming messages queued before the opt-out was committed = %d, want 0", got)
+					t.Errorf("%d incoming messages were queued before the opt-out was committed, want 0", got)
 				}
 				r.node.Decide(first[*store.Put](what, 3))
 				r.comes(m)
@@ -179,8 +182,8 @@ func TestOptOutCommit(t *testing.T) {
 	}
 }
 
-// TestOptOutList checks that an operator can set opt-outs in any number format, and list one
-// account's opt-outs page by page.
+// TestOptOutList checks the operator's methods for opt-outs. SetOptOuts accepts phone numbers
+// in several formats. OptOuts lists one account's opt-outs page by page.
 func TestOptOutList(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		ctx := context.Background()
@@ -245,8 +248,9 @@ func TestOptOutList(t *testing.T) {
 	})
 }
 
-// TestPartIsNoOptOut receives a part of a long incoming message whose text is the opt-out
-// keyword "R". The part must be delivered to the account, but must not opt the subscriber out.
+// In TestPartIsNoOptOut, one part of a long incoming message happens to equal the opt-out
+// keyword "R". The bridge must deliver the part to the ESME, and must not treat it as an
+// opt-out.
 func TestPartIsNoOptOut(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		hears, e := r.bind("shop", smpp.Receiver), r.bind("shop", smpp.Transmitter)

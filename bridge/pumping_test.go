@@ -82,7 +82,7 @@ func TestPausedPrefixDelaysOnlyItsMessages(t *testing.T) {
 		pass(5 * time.Second)
 		r.wantWaits(n, "prefix_paused")
 		if got := r.sentContents(); len(got) != 1 {
-			t.Errorf("texts sent during the pause = %q, want only the second", got)
+			t.Errorf("sent %q during the pause, want only the second text", got)
 		}
 		r.letGo(policy.PausePrefix, "any:+86170")
 		pass(5 * time.Second)

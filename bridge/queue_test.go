@@ -57,8 +57,9 @@ func (f *flood) answered() (n int) {
 	return n
 }
 
-// TestFloodIsBounded checks that a flood stays within the queue's memory limit while commits
-// are blocked. Every submit is accepted when commits resume.
+// TestFloodIsBounded floods a node with submits while Raft commits are blocked. The submit
+// queue must stay within its memory limit. When commits resume, the node must accept every
+// submit.
 func TestFloodIsBounded(t *testing.T) {
 	const sessions, n, limit = 20, 100, 256 << 10
 	inRig(t, func(t *testing.T, r *rig) {
@@ -105,9 +106,8 @@ func heap() int {
 	return int(m.HeapAlloc)
 }
 
-// If the cluster cannot commit, every submit must get a temporary error after a timeout. The
-// test covers submits at three stages: waiting for room in the queue, queued, and being
-// committed.
+// If Raft commits stall, every submit must time out with a temporary error. The test covers
+// submits at three stages: waiting to enter the submit queue, queued, and being committed.
 func TestStalledClusterIsAnswered(t *testing.T) {
 	const sessions, n = 20, 5
 	inRig(t, func(t *testing.T, r *rig) {
@@ -115,8 +115,8 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		pass(time.Second)
 		r.node.Decide(func(cmd store.Command) fate {
 			if _, ok := cmd.(*store.Accept); ok {
-				// Refusing the command frees room in the queue. Delay it, so that the submits
-				// that wait for room time out first.
+				// Some submits are waiting for room in the queue, and should time out. Refusing
+				// this command would make room for them, so delay the refusal.
 				time.Sleep(state.AcceptTimeout + time.Millisecond)
 				return refused
 			}
@@ -132,7 +132,9 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		if first < sessions+n {
 			t.Errorf("%d responses after the timeout, want one for each submit that was read", first)
 		}
-		pass(2*state.AcceptTimeout + time.Second) // the remaining submits can wait for two timeouts: one in the queue and one for the commit
+		// The remaining submits may need two more timeout periods: one in the queue and one for
+		// the commit.
+		pass(2*state.AcceptTimeout + time.Second)
 		if got := f.answered(); got != sessions*n {
 			t.Errorf("responses = %d, want %d", got, sessions*n)
 		}
@@ -145,13 +147,13 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		}
 		pass(time.Second)
 		if held := int64(r.metric("queue_bytes")); held != 0 {
-			t.Errorf("queue_bytes after all submits were answered = %d, want 0", held)
+			t.Errorf("all submits were answered, but queue_bytes = %d, want 0", held)
 		}
 	}, func(c *Config) { c.QueueOctets = 256 << 10 })
 }
 
-// TestFloodTakesItsTurn checks that a session that floods the queue does not starve another
-// session.
+// TestFloodTakesItsTurn lets one session flood the submit queue. Another session must still get
+// a prompt response.
 func TestFloodTakesItsTurn(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.node.Decide(func(cmd store.Command) fate {
@@ -172,9 +174,9 @@ func TestFloodTakesItsTurn(t *testing.T) {
 	}, func(c *Config) { c.QueueOctets, c.Paused = 16<<10, true })
 }
 
-// TestStopWithReadersOutside stops the bridge while the reader goroutines of two sessions wait
-// for room in the submit queue. One of the two ESMEs has already disconnected. Both goroutines
-// must exit.
+// TestStopWithReadersOutside stops the bridge while the submit queue is full. Two sessions have
+// a reader goroutine that is waiting for room. The ESME of one session has already
+// disconnected. Both goroutines must exit.
 func TestStopWithReadersOutside(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		committed, commit := r.gate()
@@ -185,7 +187,8 @@ func TestStopWithReadersOutside(t *testing.T) {
 			return applied
 		})
 		inside, gone, waits := r.bind("single", smpp.Transmitter), r.bind("any", smpp.Transmitter), r.bind("keep", smpp.Transmitter)
-		for range 3 { // Two submits are being committed, and the third is queued.
+		// After this loop, two submits are being committed and the third is queued.
+		for range 3 {
 			inside.submit("hello")
 			pass(100 * time.Millisecond)
 		}

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestCentreReceiptIDs checks that a receipt from an upstream SMSC affects only its own
-// message, even if it arrives twice.
+// TestCentreReceiptIDs checks how receipts from an upstream SMSC are matched to messages. Each
+// receipt arrives twice, and must never change an unrelated message.
 func TestCentreReceiptIDs(t *testing.T) {
 	const phone = "13800138000"
 	ids := []string{"c/007Fa", "c/aB", "c/Ab", "c/0012ABCDEF"}
@@ -62,9 +62,9 @@ func TestCentreReceiptIDs(t *testing.T) {
 	}
 }
 
-// TestLooseReceiptFindsItsMessage uses a provider that spells a message id differently in its
-// response and in its delivery report. The letter case and the leading zeros differ. The report
-// must match only the correct message.
+// In TestLooseReceiptFindsItsMessage, the provider spells one message id in two ways: "00AB1"
+// in its response, and "ab1" in its delivery report. The report must match that message and no
+// other.
 func TestLooseReceiptFindsItsMessage(t *testing.T) {
 	for name, tt := range map[string]struct {
 		messages int

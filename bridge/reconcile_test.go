@@ -61,9 +61,10 @@ func (s *statistics) fail(routes ...string) {
 	}
 }
 
-// inReconcile runs f with a Reconciler, which compares the bridge's daily message counts with
-// the API's counts. The fake time starts on 2000-01-01 at 08:00 UTC+8. The Alibaba Cloud
-// account "a" has sent 5 messages. The account "default" has sent 3, but the API reports 4.
+// inReconcile runs f with a Reconciler. A Reconciler checks that the bridge and the provider
+// agree on the number of messages sent per day. The fake time starts on 2000-01-01 at 08:00
+// UTC+8. The bridge sends 5 messages through the provider account "a". It sends 3 through the
+// provider account "default", but the provider reports 4.
 func inReconcile(t *testing.T, f func(t *testing.T, r *rig, s *statistics, reg *prometheus.Registry)) {
 	s := &statistics{sent: map[string]int64{"a1": 5, "a2": 5, "one": 4}}
 	inWays(t, func(t *testing.T, r *rig) {
@@ -86,8 +87,9 @@ func inReconcile(t *testing.T, f func(t *testing.T, r *rig, s *statistics, reg *
 	})
 }
 
-// difference reads the metric that shows how much the provider's message count for an account
-// differs from the bridge's count. It returns "none" if the metric is missing.
+// difference reads the metric reconcile_difference_messages for a provider account. The metric
+// is the provider's message count minus the bridge's. If the metric is missing, the result is
+// "none".
 func difference(t *testing.T, reg *prometheus.Registry, account string) string {
 	t.Helper()
 	all, err := reg.Gather()
@@ -104,9 +106,9 @@ func difference(t *testing.T, reg *prometheus.Registry, account string) string {
 	return "none"
 }
 
-// TestReconcile checks that the previous day's counts are compared at the configured time, once
-// for each Alibaba Cloud account. The result is stored and exported as a metric. An unexplained
-// difference is logged as a warning.
+// TestReconcile checks the daily comparison. At the configured time, the Reconciler compares
+// yesterday's message counts, once per provider account. It stores the result and exports a
+// metric. It logs a warning for an unexplained difference.
 func TestReconcile(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, reg *prometheus.Registry) {
 		r.jump(2, 2*time.Hour)
@@ -140,8 +142,8 @@ func TestReconcile(t *testing.T) {
 	})
 }
 
-// TestReconcileNextLeader checks that a new leader takes the metric from the stored result, and
-// does not query the provider again.
+// TestReconcileNextLeader checks that a new leader does not query the provider again. The new
+// leader must export the difference that the old leader stored.
 func TestReconcileNextLeader(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, _ *prometheus.Registry) {
 		r.jump(13, 2*time.Hour)
@@ -166,8 +168,8 @@ func TestReconcileNextLeader(t *testing.T) {
 	})
 }
 
-// TestReconcileFails checks that a failed query is repeated on another route to the same
-// Alibaba Cloud account. If all its routes fail, that account is queried again later.
+// TestReconcileFails checks that the Reconciler retries a failed query on another route of the
+// same provider account. If all routes of the account fail, the Reconciler tries again later.
 func TestReconcileFails(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, _ *prometheus.Registry) {
 		r.jump(2, 2*time.Hour)
@@ -197,9 +199,9 @@ func TestReconcileFails(t *testing.T) {
 	})
 }
 
-// Counts are compared for each kind of message, such as notice or promotion. In
-// TestReconcileByCatalog, the name of the message class in the policy does not reveal the kind.
-// The kind must then come from Alibaba Cloud's list of templates (the catalog).
+// The Reconciler compares message counts separately for each kind of message, such as notice or
+// promotion. In this test, the policy's class names do not reveal the kind. The Reconciler must
+// look the kind up in the provider's template list (the catalog).
 func TestReconcileByCatalog(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, _ *prometheus.Registry) {
 		c := provider.Catalog{Account: "a", Templates: []provider.CatalogTemplate{{Code: "SMS_2", Type: provider.KindPromotion}, {Code: "SMS_3", Type: "other"}}}
@@ -216,7 +218,7 @@ func TestReconcileByCatalog(t *testing.T) {
 			t.Errorf("kinds = %+v (%v), want 5 promotions for the first account", list[0].Kinds, err)
 		}
 		if got := list[2].Kinds; len(got) != 1 {
-			t.Errorf("kinds of an account without a catalog = %+v, want only the total", got)
+			t.Errorf("got kinds %+v for a provider account without a catalog, want only the total", got)
 		}
 	})
 }

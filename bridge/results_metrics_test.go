@@ -10,9 +10,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestResultsCountOnceInACluster checks that the metrics of all nodes together count each
-// message's final state once. To provoke double counting, the test changes the leader, lets a
-// node lag, and sends each delivery report to two nodes.
+// TestResultsCountOnceInACluster checks that only one node counts a message's final state in
+// its metrics. The test tries to provoke double counting. It changes the leader, lets a node
+// lag, and sends each delivery report to two nodes.
 func TestResultsCountOnceInACluster(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("any", smpp.Transmitter)

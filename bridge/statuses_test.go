@@ -8,7 +8,7 @@ import (
 	"smppbridge/store"
 )
 
-// limitsPolicy has an account for each limit.
+// limitsPolicy has one ESME account for each limit under test: rate, daily_quota and window.
 const limitsPolicy = `
 signatures: [测试]
 templates:
@@ -40,7 +40,7 @@ func TestTemporaryStatuses(t *testing.T) {
 		{"beyond its quota", "quota", nil, smpp.StatusThrottled},
 		{"window is full", "window", nil, smpp.StatusMsgQFul},
 		{"above all of its limits", "all", nil, smpp.StatusThrottled}, // ESME_RTHROTTLED takes precedence over ESME_RMSGQFUL.
-		{"no room in the log", "any", noAccept(noRoom), smpp.StatusMsgQFul},
+		{"no room in the Raft log", "any", noAccept(noRoom), smpp.StatusMsgQFul},
 		{"no leader", "any", noAccept(refused), smpp.StatusSysErr},
 	}
 	for _, tt := range tests {

@@ -36,8 +36,9 @@ func (r *rig) reportEach(list []store.Number) {
 	}
 }
 
-// takesExactly acknowledges the receipts for these messages. They must arrive in order and
-// within 5 s. A longer delay would mean that they went to another bind first.
+// takesExactly reads and acknowledges the receipts for the given messages. The receipts must
+// arrive in order and within 5 s. A longer delay would mean that the node tried another bind
+// first.
 func (e *esme) takesExactly(list []store.Number) {
 	e.r.t.Helper()
 	began := time.Now()
@@ -49,8 +50,7 @@ func (e *esme) takesExactly(list []store.Number) {
 }
 
 // TestReceiptGoesToItsBind checks that a receipt goes to the bind that submitted the message.
-// If that bind's window is full, the receipt waits without delaying the receipts of other
-// binds.
+// If that bind's window is full, the receipt waits. Receipts for other binds are not delayed.
 func TestReceiptGoesToItsBind(t *testing.T) {
 	for _, nodes := range [][2]int{{1, 1}, {2, 3}} {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
@@ -66,9 +66,9 @@ func TestReceiptGoesToItsBind(t *testing.T) {
 	}
 }
 
-// Two clients share an account and differ in their system_type. A transmitter's receipts must
-// go to the receiver of the same client. If a transceiver reconnects, its receipts must go to
-// its new session.
+// Two clients share an ESME account, and the bridge tells them apart by system_type. If a
+// client submits on a transmitter, the receipts must go to that client's receiver. If a
+// transceiver reconnects, the receipts must go to the new session.
 func TestReceiptGoesToItsClient(t *testing.T) {
 	for from, to := range map[smpp.BindType]smpp.BindType{smpp.Transmitter: smpp.Receiver, smpp.Transceiver: smpp.Transceiver} {
 		t.Run(fmt.Sprint(from), func(t *testing.T) {
@@ -107,9 +107,9 @@ func TestReceiptsOfPartsGoToTheirBinds(t *testing.T) {
 	})
 }
 
-// A bind submits messages but does not answer their receipts. The receipts must then go to
-// another bind, even on another node. The submitting bind must get its receipts again after it
-// starts to answer.
+// An ESME submits messages but does not acknowledge the receipts. These receipts must then go
+// to another bind, which may be on another node. Once the ESME responds again, it must get the
+// receipts for its new messages.
 func TestReceiptsLeaveASilentBind(t *testing.T) {
 	for _, node := range []int{1, 3} {
 		t.Run(fmt.Sprint(node), func(t *testing.T) {
@@ -133,8 +133,8 @@ func TestReceiptsLeaveASilentBind(t *testing.T) {
 }
 
 // A receipt normally goes to the bind that submitted the message. With the setting
-// receipt.any_bind, receipts are spread over all nodes and binds. The setting must also apply
-// to sessions that are already bound.
+// receipt.any_bind, receipts are spread over the account's binds on all nodes. Turning the
+// setting on must also affect sessions that are already bound.
 func TestAnyBindTakesTurns(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40
@@ -147,7 +147,7 @@ func TestAnyBindTakesTurns(t *testing.T) {
 		f.at(1).reportEach(list)
 		pass(time.Second)
 		if here, there := l.at(f.at(1)), l.at(f.at(2)); here < n/8 || there < n/4 {
-			t.Errorf("the receiver on n1 got %d and the receiver on n2 got %d of %d receipts, want about 25%% and 50%%", here, there, n)
+			t.Errorf("the receivers on n1 and n2 got %d and %d of %d receipts, want about 25%% and 50%%", here, there, n)
 		}
 	})
 }

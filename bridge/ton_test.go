@@ -11,23 +11,24 @@ import (
 	"smppbridge/store"
 )
 
-// The tests send these destinations with type of number (TON) 1, which means "international".
-// Some clients also use TON 1 for national numbers. The account option ton_1 says which format
-// a client uses. Without the option, the bridge infers the format from the account's earlier
-// messages.
+// The tests submit these numbers with type of number (TON) 1, which means "international". Some
+// clients also use TON 1 for national numbers. The account option ton_1 says whether the
+// account's TON 1 numbers are national or international. Without the option, the bridge infers
+// this number format from the account's earlier messages.
 const (
 	twoCountries = "13105550123" // a valid number in both California and mainland China
 	onlyMainland = "13800138000"
 	with86       = "8613800138000"
 )
 
-// tonPolicy returns numbersPolicy with the option ton_1 of the account "any" set to value.
+// tonPolicy returns a copy of numbersPolicy. In the copy, the account "any" has the given value
+// for ton_1.
 func tonPolicy(value string) string {
 	return strings.Replace(numbersPolicy, "system_id: any,", `system_id: any, ton_1: "`+value+`",`, 1)
 }
 
-// The helper "reaches" checks how an address with TON 1 is interpreted. The expected result is
-// "mainland", "abroad", or "" if the address must be refused.
+// The helper "reaches" checks how the bridge interprets an address with TON 1. want is
+// "mainland" or "abroad". An empty want means that the bridge must refuse the address.
 func (e *esme) reaches(t *testing.T, addr, want string) {
 	t.Helper()
 	for _, m := range [][2]string{{"家x", "mainland"}, {"哪x", "mainland"}, {"to x", "abroad"}} {
@@ -81,7 +82,7 @@ func TestTON1FollowsKeyOrEvidence(t *testing.T) {
 				}
 			}, func(c *Config) { c.Log = slog.New(slog.NewTextHandler(&log, nil)) })
 			if got := log.String(); strings.Count(got, `ton_1" system_id=any`) != tt.alerts || strings.Contains(got, twoCountries) {
-				t.Errorf("want %d warnings and no number in the log:\n%s", tt.alerts, got)
+				t.Errorf("want %d warnings and no phone number in the log:\n%s", tt.alerts, got)
 			}
 		})
 	}
@@ -91,13 +92,17 @@ func TestTON1EvidenceIsSharedAndKept(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(numbersPolicy + `  - {system_id: other, password_hash: "HASH", sign_name: 测试}`)
 		pass(time.Second)
-		before := proposals[*store.Put](f) // the Put commands so far stored route names, not number formats
+		// The bridge stores each detected number format with a Put command. Do not count the
+		// earlier Put commands, which stored route names.
+		before := proposals[*store.Put](f)
 		bind := func(node int) *esme { return f.at(node).bind("any", smpp.Transmitter) }
 		bind(2).reaches(t, onlyMainland, "mainland")
 		pass(time.Second)
 		bind(3).reaches(t, twoCountries, "mainland")
 		f.at(3).bind("other", smpp.Transmitter).reaches(t, twoCountries, "abroad")
-		bind(3).statusOf("to x", number(with86)) // The submit is refused, but still shows that the account also uses 86.
+		// The bridge refuses this submit, but still notes that the account has used the country
+		// code 86.
+		bind(3).statusOf("to x", number(with86))
 		pass(time.Second)
 		f.at(3).crash()
 		f.at(3).start()
@@ -110,9 +115,9 @@ func TestTON1EvidenceIsSharedAndKept(t *testing.T) {
 	})
 }
 
-// TestTON1EvidenceFromStoredMessages starts a node whose store has messages but no record of
-// the account's number format, as after an upgrade. The node must infer the format from the
-// stored messages.
+// TestTON1EvidenceFromStoredMessages simulates an upgrade. The store has messages, but no
+// record of the account's number format. At startup, the node must infer the format from these
+// messages.
 func TestTON1EvidenceFromStoredMessages(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(tonPolicy("national"))
@@ -149,10 +154,11 @@ func TestTON1InEveryPDU(t *testing.T) {
 		abroad := e.accepted("to x", number(twoCountries), inAnHour)
 		home := e.accepted("家x", number("+86"+twoCountries), inAnHour)
 		if st, resp := e.multi(submitMulti("家x", twoCountries, onlyMainland)); st != smpp.StatusOK || len(resp.Failed) != 0 {
-			t.Errorf("submit_multi whose last destination shows the number format: status = %v, refused = %s; want ESME_ROK and none", st, failures(resp))
+			t.Errorf("submit_multi: status = %v, refused = %s; want both destinations accepted as mainland numbers", st, failures(resp))
 		}
-		// The submit_multi above made the bridge read this account's TON 1 numbers as national.
-		// The scheduled message to California must still count as a foreign message.
+		// Since the submit_multi above, the bridge treats this account's TON 1 numbers as
+		// national. The message to California was scheduled earlier, and must remain
+		// international.
 		m, _, _ := r.state.Store.Lookup(abroad)
 		e.refuses("replace_sm", &smpp.ReplaceSM{MessageID: abroad.String(), SourceAddr: m.Source.Addr, ShortMessage: text.ShortMessage}, smpp.StatusInvDstAdr)
 		e.ask(&smpp.CancelSM{SourceAddr: m.Source.Addr, DestinationAddr: "+" + twoCountries})
@@ -205,7 +211,7 @@ caps: [{name: us, prefix: "+1", per: day, limit: 1}, {name: cn, prefix: "+86131"
 		r.wantAfter(abroad, 0, "sent")
 		r.wantAfter(home, 0, "sent")
 		if got := e.statusOf("to x", number("+14155550123")); got != smpp.StatusThrottled {
-			t.Errorf("status above the cap for +1 = %v, want ESME_RTHROTTLED", got)
+			t.Errorf("got status %v after exceeding the daily cap for +1 numbers, want ESME_RTHROTTLED", got)
 		}
 		e.accepted("家x", number("+8613100000000"))
 	})

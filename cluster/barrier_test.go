@@ -13,7 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// stamps returns the timestamps of all commands in log order, and the last command.
+// stamps reads the Raft log. It returns the timestamp of each command, and also the last
+// command itself.
 func (s *testNode) stamps() (list []int64, cmd store.Command) {
 	s.t.Helper()
 	first, err := s.node.wal.FirstIndex()
@@ -41,9 +42,9 @@ func (s *testNode) stamps() (list []int64, cmd store.Command) {
 	return list, cmd
 }
 
-// A node becomes leader while its log has unapplied entries with timestamps ahead of its clock.
-// It must apply these entries first. Otherwise its new commands would get earlier timestamps,
-// and the function passed to Node.Lead would read an outdated state.
+// A new leader must first apply all existing log entries. In this test, those entries have
+// timestamps that are ahead of the leader's clock. If the leader did not wait, its own commands
+// would get earlier timestamps. The callback of Node.Lead would also see an outdated state.
 func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 	t.Parallel()
 	var ahead time.Duration
@@ -70,7 +71,9 @@ func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 	}
 	wg.Wait()
 	s.stop()
-	if err := os.WriteFile(s.file(), old, 0o600); err != nil { // the old state file lacks the entries above, as after a power loss
+	// Simulate a power loss by restoring the old state file, which lacks the commands proposed
+	// above.
+	if err := os.WriteFile(s.file(), old, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	ahead = 0
@@ -95,7 +98,7 @@ func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 		})
 	}()
 	if got := <-applied; got != lanes {
-		t.Errorf("the function passed to Lead saw the last command of %d goroutines, want %d", got, lanes)
+		t.Errorf("when the Lead callback started, the commands of %d goroutines were fully applied, want %d", got, lanes)
 	}
 	cancel()
 	if err := <-ended; err != nil {

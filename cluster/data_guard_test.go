@@ -63,16 +63,17 @@ func (r *repairRig) accept() {
 	r.Agree()
 }
 
-// awaitSeenBy commits a message. It then waits until one node knows that another node has
-// applied the message. For example, awaitSeenBy(2, "n2") waits until n3, which has the index 2,
-// knows this about n2.
+// awaitSeenBy commits a message and waits until one node sees another node's progress. place is
+// the zero-based index of the observing node. For example, awaitSeenBy(2, "n2") waits until n3
+// knows that n2 has applied the message.
 func (r *repairRig) awaitSeenBy(place int, id string) {
 	r.accept()
 	index, _ := r.Store(place).Applied()
 	r.Eventually("a status report of "+id, func() bool { m, _ := member(r.Node(place), id); return m.Applied >= index })
 }
 
-// save stops a node, copies its data, and starts it again. It returns the path of the copy.
+// save copies a node's data and returns the path of the copy. The node is stopped during the
+// copy and restarted afterwards.
 func (r *repairRig) save(place int) string {
 	to := filepath.Join(r.t.TempDir(), "copy")
 	r.Stop(place)
@@ -129,7 +130,8 @@ func TestEmptiedNodeGrantsNoVote(t *testing.T) {
 			r.Start(0)
 			r.join("n2", 1)
 			r.hasAll(1)
-			r.Crash(0) // without n1, an election succeeds only if n2 may vote again
+			// Check that n2 may vote again. With n1 down, an election needs the vote of n2.
+			r.Crash(0)
 			r.hasAll(2)
 		})
 	}
@@ -154,10 +156,10 @@ func TestEmptiedNodeWaitsToBeJoined(t *testing.T) {
 	r.hasAll(0)
 }
 
-// n3 is stopped and misses a message. n2 loses the same message, because its data is replaced
-// by an old copy. If n2 voted for n3, the message would be lost. But n3 remembers that n2 once
-// reported a higher log index than it has now. From this, n2 learns that it has lost data, and
-// does not vote.
+// n3 is stopped and misses a message. n2 loses the same message, because the test restores an
+// old copy of n2's data. If n2 voted for n3, the cluster would lose the message. But n3
+// remembers the log index that n2 reported before the restore. That index shows n2 that it has
+// lost data, so n2 does not vote.
 func TestOldCopyGrantsNoVote(t *testing.T) {
 	r := newRepairRig(t, store.Version).grow()
 	old := r.save(1)

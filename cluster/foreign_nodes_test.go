@@ -17,9 +17,8 @@ import (
 	"smppbridge/store"
 )
 
-// A new node, which belongs to no cluster yet, accepts connections from nodes of any cluster.
-// After it joins a cluster, it closes the existing connections from other clusters and refuses
-// new ones.
+// Until a new node joins a cluster, it accepts connections from any cluster. After joining, the
+// node closes the connections from other clusters and refuses further ones.
 func TestStrangersAreLeftOnceJoined(t *testing.T) {
 	s, other := pair(t)
 	stranger, err := mesh.Listen(mesh.Options{
@@ -44,7 +43,8 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 	if err := s.node.Join(ctx, "n2", other.node.Addr()); err != nil {
 		t.Fatal(err)
 	}
-	// The request fails only if n2 has also closed the connection of the first request.
+	// ask reuses its connection while that is open. So a refusal also proves that n2 closed the
+	// earlier connection.
 	eventually(t, "n2 to refuse the node of the other cluster", func() bool { return errors.Is(ask(), mesh.ErrForeign) })
 	eventually(t, "n2 to store the same Lineage value as n1", func() bool { return other.store.Lineage() == s.store.Lineage() })
 	if s.store.Lineage() == (store.Lineage{}) {
@@ -52,9 +52,9 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 	}
 }
 
-// The lineage is a random value that distinguishes clusters with the same id. If a peer's
-// periodic status report has a different lineage, the node ignores the report and closes all
-// connections with that peer.
+// The lineage is a random value that distinguishes clusters with the same id. Here a peer's
+// status report contains a lineage that differs from the node's own. The node must ignore the
+// report and close all connections with that peer.
 func TestPulseOfAnotherLineage(t *testing.T) {
 	s, other := pair(t)
 	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)

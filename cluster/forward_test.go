@@ -15,9 +15,9 @@ import (
 	"smppbridge/store"
 )
 
-// A proposerGroup proposes commands from two goroutines on each node. Like a real bridge, it
-// retries a command if the error leaves open whether the command reached the Raft log. It does
-// not retry a command that certainly did not reach the log.
+// A proposerGroup proposes commands from two goroutines on each node. Some errors leave it
+// unknown whether a command reached the Raft log. Like a real bridge, the group retries such a
+// command. It drops a command that is known not to be in the log.
 type proposerGroup struct {
 	t    *testing.T
 	c    *clustertest.Cluster
@@ -80,7 +80,9 @@ func (w *proposerGroup) note(i int, text string, res store.Result, err error) bo
 	switch {
 	case errors.Is(err, store.ErrNotProposed):
 		w.sure[i]++
-		w.refused[text] = !w.tried[text] // a refusal is final only if no earlier attempt had an unknown outcome
+		// This attempt did not reach the log, but an earlier attempt may have. Give up the
+		// command only if no earlier outcome was unknown.
+		w.refused[text] = !w.tried[text]
 		return w.refused[text]
 	case err != nil:
 		w.unknown[i]++
@@ -98,7 +100,7 @@ func (w *proposerGroup) counts() (results, sure, unknown [3]int) {
 	return w.results, w.sure, w.unknown
 }
 
-// more waits until each of the given nodes has received n additional proposal results.
+// The method "more" waits for n more successful proposals on each of the given nodes.
 func (w *proposerGroup) more(n int, nodes ...int) {
 	w.t.Helper()
 	before, _, _ := w.counts()
@@ -113,7 +115,8 @@ func (w *proposerGroup) more(n int, nodes ...int) {
 	})
 }
 
-// end stops the goroutines and compares their results with the stores.
+// The method "end" stops the goroutines. It checks that each node's store agrees with the
+// recorded outcomes.
 func (w *proposerGroup) end() {
 	w.t.Helper()
 	close(w.stop)
@@ -151,13 +154,16 @@ func TestProposeOnEveryNode(t *testing.T) {
 		if f := c.Node(i).Figures(); (f.Forwarded > 0) != (i != leader) {
 			t.Errorf("n%d: figures = %+v, want Forwarded > 0 only on followers", i+1, f)
 		}
-		c.Eventually("no proposals to be pending", func() bool { // poll, because Waiting decreases shortly after Propose returns and also counts the leader's internal commands
+		// Poll, because Figures.Waiting may not be zero yet. It drops shortly after Propose
+		// returns, and also counts the leader's internal commands.
+		c.Eventually("no proposals to be pending", func() bool {
 			f := c.Node(i).Figures()
 			return f.Waiting == 0 && f.WaitingBytes == 0
 		})
 	}
 	large := acceptCommand("large", 1, strings.Repeat("x", 250<<10))
-	for range 4 { // make the command larger than the stream's flow control window
+	// Make the command larger than the flow control window of a stream between two nodes.
+	for range 4 {
 		large.Messages = append(large.Messages, large.Messages[0])
 	}
 	res := c.ProposeOn((leader+1)%3, large)
@@ -166,9 +172,9 @@ func TestProposeOnEveryNode(t *testing.T) {
 	}
 }
 
-// The leader loses packets in one or both directions, or its connections are reset. The other
-// nodes continue, and no proposal hangs. After the network is restored, no message is missing
-// or duplicated.
+// The test cuts the leader off, by dropping packets or resetting connections. The other nodes
+// must continue, and no proposal may hang. After the network is restored, no message may be
+// missing or duplicated.
 func TestLeaderCutOff(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -202,8 +208,7 @@ func TestLeaderCutOff(t *testing.T) {
 	}
 }
 
-// An isolated follower gets no results for its proposals. The leader continues with the other
-// follower.
+// No proposal succeeds on an isolated follower. The leader and the other follower keep working.
 func TestFollowerCutOff(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -218,7 +223,7 @@ func TestFollowerCutOff(t *testing.T) {
 	before, _, _ := w.counts()
 	w.more(50, leader, other)
 	if now, _, _ := w.counts(); now[away] != before[away] {
-		t.Errorf("results on the isolated node = %d, want 0", now[away]-before[away])
+		t.Errorf("%d proposals succeeded on the isolated node, want 0", now[away]-before[away])
 	}
 	c.Heal()
 	w.more(20, 0, 1, 2)
@@ -264,7 +269,8 @@ func killLeaders(t *testing.T, rounds int) {
 	t.Logf("failover times: %v", gaps)
 }
 
-// A follower does not forward commands that only a leader may issue.
+// A follower normally forwards proposals to the leader. Some commands may come only from the
+// leader itself, and a follower must refuse those.
 func TestLeadersOwnCommandsStay(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.Version = 1 })
@@ -279,7 +285,7 @@ func TestLeadersOwnCommandsStay(t *testing.T) {
 	for i := range 3 {
 		_, err := c.Node(i).Propose(context.Background(), &store.Mark{})
 		if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrVersion) {
-			t.Errorf("n%d: Propose of a command that needs cluster version 2 = %v, want ErrNotProposed and ErrVersion", i+1, err)
+			t.Errorf("n%d: Propose(Mark) at cluster version 1 returned %v, want ErrNotProposed and ErrVersion", i+1, err)
 		}
 	}
 }

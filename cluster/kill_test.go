@@ -18,8 +18,8 @@ import (
 	"smppbridge/store"
 )
 
-// childDir names an environment variable that holds a data directory. If it is set, the test
-// binary runs a node that proposes messages until it is killed.
+// childDir is the name of an environment variable. If the variable is set to a data directory,
+// the test binary runs a node there. That node proposes messages until it is killed.
 const childDir = "SMPPBRIDGE_CLUSTER_TEST_CHILD"
 
 // killRounds is the number of times that the test kills the node. Early rounds are more likely
@@ -52,7 +52,8 @@ func runChild(dir string, in io.Reader, out io.Writer) error {
 	}
 	n, err := Start(Config{
 		NodeID: "n1", Dir: filepath.Join(dir, "raft"), Addr: "127.0.0.1:0", Bootstrap: true,
-		SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10, // with a small log, some kills interrupt the deletion of old entries
+		// The log is small, so that some kills interrupt the deletion of old entries.
+		SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10,
 		Fatal: func(err error) { fatal <- err },
 	}, st)
 	if err != nil {
@@ -94,9 +95,9 @@ func lanePropose(n *Node, seq uint64, fatal chan<- error) bool {
 	return err == nil
 }
 
-// A node is killed repeatedly with SIGKILL at random moments. After each kill, every
-// acknowledged message must be stored exactly once. This must also hold after the commands with
-// unknown outcomes are retried.
+// The test repeatedly kills a node with SIGKILL at a random moment. After each kill, every
+// acknowledged message must be stored exactly once. The test then retries the unacknowledged
+// messages, which must create no duplicates.
 func TestKilledNodeLosesNothingAccepted(t *testing.T) {
 	rounds := killRounds
 	if testing.Short() {
@@ -112,10 +113,12 @@ func TestKilledNodeLosesNothingAccepted(t *testing.T) {
 		after := time.Duration(rnd.IntN(2000)) * time.Microsecond
 		last := killOnce(t, s.dir, killPlan{first: next, acks: rnd.IntN(4 + 4*round), after: after}, acked)
 		s.start()
-		found := count(t, s.store) // Sync is deliberately not called, because a node that reports ready must already be up to date.
+		// Read the store without calling Sync first. A node that reports ready must already be
+		// up to date.
+		found := count(t, s.store)
 		for seq := range acked {
 			if found[paddedText(seq)] != 1 {
-				t.Errorf("copies of acknowledged message %d after the restart = %d, want 1", seq, found[paddedText(seq)])
+				t.Errorf("after the restart, acknowledged message %d is stored %d times, want once", seq, found[paddedText(seq)])
 			}
 		}
 		for seq := next; seq <= last; seq++ { // retry the commands with unknown outcomes
@@ -142,8 +145,9 @@ func paddedText(seq uint64) string {
 	return text(seq) + strings.Repeat(" and its padding", int(seq%40))
 }
 
-// A killPlan describes one run of the child process. It holds the first sequence number, the
-// number of acknowledgements to wait for, and the delay before the kill.
+// A killPlan describes one run of the child process. The child starts at sequence number
+// "first". The test waits for "acks" acknowledgements, and kills the child when the delay
+// "after" has passed.
 type killPlan struct {
 	first uint64
 	acks  int
@@ -169,7 +173,9 @@ func killOnce(t *testing.T, dir string, how killPlan, acked map[uint64]bool) uin
 	var kill *time.Timer
 	scheduleKill := func() { kill = time.AfterFunc(how.after, func() { _ = cmd.Process.Kill() }) }
 	if how.acks == 0 {
-		how.after *= 20 // The kill should happen during startup, so spread the delay over a longer time.
+		// This run kills the child during startup. Lengthen the random delay to cover more of
+		// the startup.
+		how.after *= 20
 		scheduleKill()
 	}
 	last := how.first - 1
@@ -190,8 +196,8 @@ func killOnce(t *testing.T, dir string, how killPlan, acked map[uint64]bool) uin
 	if kill == nil || kill.Stop() {
 		t.Fatalf("the child exited before it was killed: %v\n%s", err, stderr.String())
 	}
-	// The child may be up to 4 numbers ahead of its output. Each of its two goroutines may have
-	// one acknowledgement that is not printed yet, and one pending proposal.
+	// The child may have proposed up to 4 messages that it has not printed. Each of its two
+	// goroutines can have one unprinted acknowledgement and one pending proposal.
 	return last + 4
 }
 

@@ -15,23 +15,25 @@ import (
 	"smppbridge/store"
 )
 
-// A budget is a set of rate limits and quotas that clients share. It is a simple model of how
-// the store enforces them. Each store.Charge describes one limit. The limits count "units",
+// A budget is a set of rate limits and quotas that clients share. Its methods model how the
+// store enforces these limits. Each store.Charge describes one limit. The limits count "units",
 // which are messages or API calls.
 type budget struct {
 	name    string
 	charges []store.Charge
 }
 
-// A budgetRequest is a client's request to a budget. The timestamp of its log entry lies in the
-// interval [from, until].
+// A budgetRequest is a client's request to a budget. The request's Raft log entry has a
+// timestamp in the interval [from, until].
 type budgetRequest struct {
-	end         bool // true if the request finishes a message, which frees one unit of the limit on unfinished messages
+	// end is true if the request finishes a message. That message then stops counting against
+	// the limit on unfinished messages.
+	end         bool
 	from, until int64
 }
 
-// An answer holds the outcome of each requested unit. If the client got no result, the outcomes
-// are read from the store at the end of the test.
+// An answer holds the outcome of each requested unit. If the client got no result, the test
+// later reads the outcomes from the store.
 type answer struct {
 	units []unit
 }
@@ -41,7 +43,9 @@ type answer struct {
 type unit struct {
 	number uint64
 	at     int64
-	limit  int // index of the limit that refused the unit, or unknownLimit if the result was lost
+	// limit is the index of the limit that refused the unit. The value unknownLimit means that
+	// the client got no result.
+	limit int
 }
 
 const unknownLimit = -2
@@ -49,7 +53,7 @@ const unknownLimit = -2
 // A ledger is the state of a budget. Each step of the model works on a copy of the ledger.
 type ledger struct {
 	now  int64   // earliest possible timestamp of the next entry
-	last uint64  // highest number granted so far
+	last uint64  // highest unit.number so far
 	made []int64 // times at which units were granted
 	open int     // number of units granted and not yet released
 }
@@ -101,10 +105,10 @@ func (b *budget) step(s *ledger, w budgetRequest, a answer) bool {
 // The "when" method returns the timestamp of a request's log entry. If a unit was granted, the
 // store has recorded that timestamp.
 //
-// Otherwise the method chooses the earliest time at which the refusal is possible, because this
-// leaves the most choices for later entries. The store checks the limits in order, so a refusal
-// by limit 2 means that limits 0 and 1 had capacity. Capacity only grows with time, so a binary
-// search finds the earliest such time.
+// For a refused request, the timestamp is unknown. The method picks the earliest possible time,
+// which leaves the most choices for later entries. The store checks the limits in order. For
+// example, a refusal by limit 2 means that limits 0 and 1 had capacity. Capacity only grows
+// with time, so a binary search finds when they first had capacity.
 func (b *budget) when(s *ledger, w budgetRequest, a answer) int64 {
 	earliest := max(s.now, w.from)
 	first := 0 // index of the limit that refused the request
@@ -137,8 +141,8 @@ func (b *budget) full(s *ledger) int {
 	return -1
 }
 
-// hasRoom reports whether the rule allows another unit. It follows the documentation of package
-// store, but computes the result from the list of all granted units.
+// hasRoom reports whether the rule allows another unit. It implements the rules as package
+// store documents them. Unlike the store, hasRoom recounts all granted units each time.
 func hasRoom(r store.Rule, s *ledger) bool {
 	if r.Kind == store.RuleLevel {
 		return s.open < int(r.Limit)
@@ -246,8 +250,8 @@ func budgets() []*budget {
 	}
 }
 
-// The constant "calls" names the budget for API calls (Begin commands). The other budgets
-// belong to accounts.
+// The constant "calls" names the budget for API calls, which store.Begin commands consume. The
+// other budgets limit the messages of ESME accounts.
 const calls = "calls"
 
 // The model accepts valid sequences of requests and results, and rejects invalid sequences.
@@ -282,7 +286,7 @@ func TestHistoriesOfLimits(t *testing.T) {
 		{"the wrong limit refuses", "all", "0-0 1 2 3 4 5 6 x2", false},
 		{"the quota refuses", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/350-350 x1", true},
 		{"refused by the quota at the end of the time range", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-350 x1/350-350 x1", true},
-		{"refused by the quota while the rate limit is still full", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-349 x1", false},
+		{"refused by the quota while the rate limit is still exhausted", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-349 x1", false},
 		{"refused by the rate limit after it has refilled", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-350 x1/350-350 x0", false},
 	}
 	for _, tt := range tests {
@@ -297,10 +301,10 @@ func TestHistoriesOfLimits(t *testing.T) {
 	}
 }
 
-// script parses a list of requests separated by "/". For example, "0-10 7 x1" is a request
-// between 0 and 10 ms for two units. The first unit was granted with the number 7, and the
-// second was refused by the limit with index 1. Consecutive requests with the same time range
-// are concurrent, unless the range is a single instant.
+// script parses a list of requests separated by "/". For example, "0-10 7 x1" asks for two
+// units at some time between 0 and 10 ms. "7" is a granted unit with the number 7. "x1" is a
+// unit that limit 1 refused. Adjacent requests with the same time range are concurrent.
+// Requests at a single instant, such as "0-0", always run in order.
 func script(t *testing.T, text string) (history []porcupine.Operation) {
 	t.Helper()
 	calm := int64(0)

@@ -17,13 +17,12 @@ import (
 	"smppbridge/store"
 )
 
-// Clients on all nodes share the same rate limits and quotas during leader changes, partitions
-// and crashes. The results must be linearizable: executing the requests one by one, in some
-// order, must give the same results. In that order, each request takes effect once, between its
-// start and its end.
+// Clients on all nodes share rate limits and quotas. The test changes the leader, partitions
+// the network and crashes nodes. The results must be linearizable: each request must appear to
+// take effect at one instant while it is running.
 //
-// If the outcome of a proposal is unknown, the client either retries or gives up. For the
-// proposals that were given up, the test reads the outcomes from the store at the end.
+// If the outcome of a proposal is unknown, the client either retries or gives up. After the
+// run, the test reads the missing outcomes from the store.
 func TestLimitsAreLinearizable(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
@@ -68,7 +67,7 @@ type request struct {
 	budgetRequest
 	budget     *budget
 	lane       int
-	text       string // prefix of the message texts; set only for an Accept command
+	text       string // prefix of the message texts (Accept commands only)
 	of         int    // number of messages requested
 	subject    store.Number
 	begin      bool
@@ -81,7 +80,7 @@ type outcome int
 
 const (
 	told  outcome = iota // the client got the result
-	never                // the command certainly never entered the log
+	never                // the command is known not to be in the Raft log
 	doubt                // the client gave up without knowing the outcome
 )
 
@@ -131,13 +130,14 @@ func (s *limitsRun) disturb() {
 		what(c.LeaderOf(0, 1, 2))
 	}
 	s.progress(60)
-	for extra := 0; extra < 30 && !s.allRefused(); extra++ { // a slow machine needs more requests to hit each limit often enough
+	// A slow machine needs extra requests to hit each limit often enough.
+	for extra := 0; extra < 30 && !s.allRefused(); extra++ {
 		s.progress(60)
 	}
 }
 
-// minRefused is how often each budget (a set of limits) must refuse a request during the test.
-// With fewer refusals, the test would prove little.
+// minRefused is the number of refusals that each budget must cause during the test. A budget is
+// a set of limits. With fewer refusals, the test would prove little.
 const minRefused = 5
 
 // allRefused reports whether each set of limits has refused at least minRefused messages or API
@@ -175,7 +175,8 @@ type lane struct {
 func (l *lane) run(ctx context.Context) {
 	l.open = make(map[*budget][]store.Number)
 	for ctx.Err() == nil {
-		b := l.budgets[l.rand.IntN(len(l.budgets)-1)] // the last budget limits API calls; only lane.begin uses it
+		// Skip the last budget, which limits API calls and is reserved for lane.begin.
+		b := l.budgets[l.rand.IntN(len(l.budgets)-1)]
 		open := l.open[b]
 		if n := len(open); n > 0 && l.rand.IntN(10) < 4 {
 			k := l.rand.IntN(n)
@@ -214,8 +215,8 @@ func (l *lane) note(r *request) {
 // errLost simulates an answer that never reached the client.
 var errLost = errors.New("the answer got lost")
 
-// propose retries cmd on random nodes until its outcome is known. To simulate an unreliable
-// client, it sometimes discards a result and sometimes gives up early.
+// propose simulates an unreliable client that proposes cmd. It retries on random nodes until it
+// gets a result. Sometimes it discards a result or gives up early.
 func (l *lane) propose(cmd store.Command) (store.Result, outcome) {
 	unknown := false
 	for {

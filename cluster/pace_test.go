@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// A snapshot transfer stays within its rate limit. While proposals are waiting, the sender
-// sleeps at least half of the time.
+// The pacer keeps a snapshot transfer within its rate limit. While Raft proposals are waiting,
+// the transfer also pauses for at least half of the time.
 func TestPacer(t *testing.T) {
 	tests := []struct {
 		name string

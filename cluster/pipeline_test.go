@@ -67,8 +67,8 @@ func TestPipelinePassesAnswersOn(t *testing.T) {
 	}
 }
 
-// The pipeline sends a request at once if it has new entries or a new commit index. It drops
-// other requests, unless resendInterval has passed since it last sent one.
+// The pipeline sends every request that carries new entries or a new commit index. Any other
+// request is sent only if the pipeline has sent nothing for resendInterval.
 func TestPipelineTellsNewsOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sent := new(sentPipeline)
@@ -85,7 +85,7 @@ func TestPipelineTellsNewsOnly(t *testing.T) {
 			{0, 7, 7, 2, true},                   // entries 8 and 9
 			{0, 9, 7, 0, false},                  // nothing new
 			{0, 9, 8, 0, true},                   // entry 8 is committed
-			{0, 9, 12, 0, true},                  // the commit index advances to 9, the last entry that was sent
+			{0, 9, 12, 0, true},                  // commit index capped at 9, the last entry sent
 			{0, 9, 13, 0, false},                 //
 			{resendInterval - 1, 9, 9, 0, false}, //
 			{1, 9, 9, 0, true},

@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// Before the leader adds a node, it asks for that node's status. It must refuse a node whose
-// id, data or version does not fit the cluster.
+// Before the leader adds a node, it asks for that node's status. The leader must refuse a node
+// with the wrong id, incompatible data or an outdated version.
 func TestWhoMayJoin(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -27,7 +27,7 @@ func TestWhoMayJoin(t *testing.T) {
 	tests := []struct {
 		name   string
 		status nodeStatus
-		says   string // part of the expected error; "" if the node may join
+		says   string // substring of the expected error, or "" for success
 	}{
 		{"another id", nodeStatus{node: "n3", version: store.Version}, "is n3"},
 		{"member of another cluster", nodeStatus{node: "n2", version: store.Version, cluster: own + "x", epoch: epoch, lineage: lineage},

@@ -7,9 +7,10 @@ import (
 	"smppbridge/store"
 )
 
-// The leader removes the SMPP bind records of dead nodes, but must keep those of reachable
-// nodes. The test adds a record for "zz", which is not a member. The leader checks nodes in
-// alphabetical order, so when that record is gone, all real nodes have been checked.
+// The leader removes the SMPP bind records of dead nodes, but must keep the records of
+// reachable nodes. The leader checks the nodes in alphabetical order. The test therefore adds a
+// record for a nonexistent node "zz". Once that record is gone, the leader has checked all real
+// nodes.
 func TestBindsOfTheLivingStay(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)

@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// The leader's reaper removes the binds of nodes that have not answered for ReapAfter. A new
-// leader, or one whose process was suspended, has not been polling for that long. It must not
-// remove any binds yet.
+// The leader's reaper removes a node's SMPP binds once that node has been silent for the
+// duration ReapAfter. Silence counts only while the leader is polling. So a leader must remove
+// nothing right after its election, or right after its process was suspended.
 func TestReaperHasToHaveListened(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, func(c *Config) { c.ReapAfter = time.Hour })
@@ -47,7 +47,8 @@ func TestReaperHasToHaveListened(t *testing.T) {
 	}
 }
 
-// A node refuses to start if its store has a newer cluster version than this program supports.
+// The store records the cluster's version. If the program is too old for that version, the node
+// refuses to start.
 func TestEarlierProgramDoesNotStart(t *testing.T) {
 	t.Parallel()
 	version := uint64(store.Version)

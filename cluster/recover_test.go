@@ -19,8 +19,8 @@ import (
 	"smppbridge/store"
 )
 
-// makeSoleSurvivor makes a stopped node look like the only survivor of three nodes. Its log has entries
-// that the state file lacks, as after a power loss.
+// makeSoleSurvivor makes a stopped node look like the only survivor of three nodes. The node's
+// Raft log gets entries that its state file lacks, as after a power loss.
 func makeSoleSurvivor(t *testing.T, s *testNode) (acked uint64) {
 	t.Helper()
 	s.start()
@@ -58,7 +58,7 @@ func reopenLog(t *testing.T, s *testNode) *raftlog.Log {
 	return l
 }
 
-// recovers calls Recover as the daemon does.
+// The helper "recovers" opens the store and calls Recover, as smppbridged does.
 func (s *testNode) recovers() (RecoverReport, error) {
 	s.t.Helper()
 	s.openStore()
@@ -70,8 +70,9 @@ func (s *testNode) recovers() (RecoverReport, error) {
 	return rep, err
 }
 
-// Recover applies the whole log and creates a single-node cluster. It increments the epoch,
-// which counts recoveries. Messages that may have been sent get the state "uncertain".
+// Recover applies the whole Raft log and turns the node into a single-node cluster. Each
+// recovery increments the cluster's epoch. Messages that the lost nodes may have sent get the
+// state "uncertain".
 func TestRecover(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -180,7 +181,7 @@ func TestRecoverKilledAtEachStep(t *testing.T) {
 	}
 }
 
-// Recover restores a backup, which is a state file without a log.
+// Recover also works on a backup. A backup is a state file without a Raft log.
 func TestRecoverOfBackup(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -216,8 +217,9 @@ func TestRecoverOfBackup(t *testing.T) {
 	}
 }
 
-// The log contains a Verify entry with a state hash that does not match this node's state.
-// Recover must fail, and its error must suggest recovering from the state file without the log.
+// A Verify entry in the Raft log holds the expected hash of the state. Here, the node's state
+// has a different hash, so Recover must fail. The error must advise the operator to recover
+// from the state file alone.
 func TestRecoverOfADivergedNode(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -320,9 +322,10 @@ func TestRecoverRefuses(t *testing.T) {
 	})
 }
 
-// The lost nodes may have assigned message numbers that the survivor has not seen, so a
-// recovery skips ahead. The older the survivor's data is, the more numbers it skips. There is
-// an upper limit, because short message ids would otherwise wrap around and repeat.
+// The lost nodes may have assigned message numbers that the survivor has not seen. Recover
+// therefore skips a range of numbers, and leap computes the size of that range. Older data
+// needs a larger range. The size is capped, because short message_id formats would otherwise
+// wrap around.
 func TestLeap(t *testing.T) {
 	for age, want := range map[time.Duration]uint64{
 		-time.Hour: minLeap, time.Minute: minLeap, time.Hour: 360_000_000, 24 * time.Hour * 365: maxLeap,

@@ -14,8 +14,8 @@ import (
 	"smppbridge/cluster/raftlog"
 )
 
-// A snapshot holds the state at its index, even while later commands are applied. Another store
-// can install it.
+// An open snapshot does not change when the node applies more commands. Another store that
+// installs the snapshot gets the state as of the snapshot's index.
 func TestFileIsTheSnapshot(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -56,7 +56,7 @@ func TestFileIsTheSnapshot(t *testing.T) {
 	}
 }
 
-// install receives and restores a snapshot with the same calls as Raft.
+// install receives and restores a snapshot by calling the methods that Raft would call.
 func install(f *fsm, dir string, meta *raft.SnapshotMeta, src io.Reader) error {
 	snaps, err := newSnapshotStore(f.store, filepath.Join(dir, "received"))
 	if err != nil {
@@ -84,7 +84,8 @@ func install(f *fsm, dir string, meta *raft.SnapshotMeta, src io.Reader) error {
 	return f.Restore(rc)
 }
 
-// An older snapshot is refused, because the applied index must never decrease.
+// A node refuses a snapshot that is older than its own state, because the applied index must
+// never decrease.
 func TestOlderSnapshotIsRefused(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -117,8 +118,8 @@ func TestOlderSnapshotIsRefused(t *testing.T) {
 	}
 }
 
-// A node that crashed after installing a snapshot can receive the same snapshot again. The node
-// must report success without installing it a second time, and must keep its log.
+// A node can receive the same snapshot twice if it crashed after the first installation. The
+// node must then report success, skip the installation and keep its Raft log.
 func TestSameSnapshotIsConfirmed(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -136,7 +137,8 @@ func TestSameSnapshotIsConfirmed(t *testing.T) {
 	}
 	first, _ := s.node.wal.FirstIndex()
 	last, _ := s.node.wal.LastIndex()
-	if err := s.node.wal.DeleteRange(first, last); err != nil { // Raft makes this call after each received snapshot
+	// Raft calls DeleteRange like this after each received snapshot.
+	if err := s.node.wal.DeleteRange(first, last); err != nil {
 		t.Fatal(err)
 	}
 	if got, _ := s.node.wal.LastIndex(); got != last || s.node.fsm.restores.Load() != 0 {
@@ -150,12 +152,12 @@ func TestSameSnapshotIsConfirmed(t *testing.T) {
 	if err := s.node.fsm.Restore(&sameSource{meta: *meta}); err != nil {
 		t.Error(err)
 	}
-	s.accept(6, text(6)) // appends still work
+	s.accept(6, text(6)) // The log must still accept new entries.
 	s.check(1, 6)
 }
 
-// The node's state file serves as its snapshot, so Raft may ask the node to restore from its
-// own state file. This must change nothing.
+// A node's state file also serves as its snapshot. Raft may therefore ask the node to restore
+// from its own state file. Such a restore must change nothing.
 func TestOwnFileRestoresToItself(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -229,7 +231,8 @@ func TestEmptySnapshotIsRefused(t *testing.T) {
 	}
 }
 
-// A crash while a snapshot is being received leaves a partial file. The next start removes it.
+// If a node crashes while receiving a snapshot, a partial file remains. The node removes this
+// file when it restarts.
 func TestReceivedLeftoversAreRemoved(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

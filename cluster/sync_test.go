@@ -21,8 +21,8 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 	c.LeaderOf((old+1)%3, (old+2)%3)
 	c.Start(old)
 	for i := range 3 {
-		// The election left a no-op entry at the end of the Raft log. The store never
-		// receives such entries, so Sync would hang if it waited for this one.
+		// The election left a no-op entry at the end of the Raft log. Raft never passes no-op
+		// entries to the store, so Sync must not wait for the store to apply this entry.
 		if err := c.Node(i).Sync(timeoutContext(t)); err != nil {
 			t.Errorf("Sync on n%d: %v", i+1, err)
 		}
@@ -51,10 +51,10 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 	wg.Wait()
 }
 
-// A follower can reach the leader, but does not answer the leader's status polls. The leader
-// then treats the follower as down: it removes the follower's SMPP binds and lets other nodes
-// send the receipts. The follower must notice first, so its InTouch method must return false
-// before the binds are removed.
+// In this test, a follower can reach the leader but does not answer the leader's status polls.
+// The leader considers the follower down and removes the follower's SMPP binds, so that other
+// nodes send the receipts. Before the binds are removed, the follower's InTouch method must
+// already return false.
 func TestOnlyWhoAnswersIsInTouch(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)
@@ -67,7 +67,7 @@ func TestOnlyWhoAnswersIsInTouch(t *testing.T) {
 	})
 	clustertest.Eventually(t, "the node's binds to be removed", func() bool {
 		gone := len(c.Store(leader).NodeBinds(c.Peer(deaf).ID)) == 0
-		if gone && c.Node(deaf).InTouch() { // Once the binds are gone, InTouch must already be false.
+		if gone && c.Node(deaf).InTouch() {
 			t.Error("the node's binds are gone, but InTouch is true")
 		}
 		return gone

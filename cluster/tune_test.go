@@ -9,8 +9,8 @@ import (
 	"smppbridge/cluster/clustertest"
 )
 
-// fastPolling makes the nodes poll each other more often, and shortens the durations that depend on
-// the polls.
+// fastPolling makes the nodes poll each other's status more often. It also shortens
+// MarkInterval and ReapAfter, which depend on these polls.
 func fastPolling(cfg *cluster.Config) {
 	cfg.PulseInterval, cfg.MarkInterval, cfg.ReapAfter = 50*time.Millisecond, 100*time.Millisecond, 2*time.Second
 }
@@ -42,8 +42,8 @@ func startWithLeader(t *testing.T, tune func(*cluster.Config)) *clustertest.Clus
 	return c
 }
 
-// handTo calls via.Transfer to make the given node the leader. It retries if the target does
-// not answer in time, because a busy machine may stall.
+// handTo makes the node with the given id the leader, by calling via.Transfer. On a busy
+// machine, that node may not answer in time, so handTo retries.
 func handTo(t *testing.T, via *cluster.Node, id string) {
 	t.Helper()
 	clustertest.Eventually(t, "the handover to "+id, func() bool {

@@ -20,10 +20,10 @@ func TestDirectoryOfAnotherNodeIsRefused(t *testing.T) {
 	s.start()
 }
 
-// The node that founded a cluster has lost its data, and restarts while it copies the log back.
-// The start of that log lists the node as the only voter, so the node could elect itself. To
-// prevent this, the node votes only for candidates whose log has reached the position
-// guardRecord.Floor.
+// The first node of a cluster has lost its data. It restarts while copying the Raft log from
+// the leader. The oldest log entries list this node as the only voter, so the node could elect
+// itself. guardRecord.Floor prevents this: the node votes only for candidates whose log reaches
+// that position.
 func TestNoVoteBelowTheFloor(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -43,7 +43,7 @@ func TestNoVoteBelowTheFloor(t *testing.T) {
 	}
 	for last, want := range map[position]bool{{499, 7}: false, {900, 6}: false, {500, 7}: true, {501, 8}: true} {
 		if got := n.AskVote(Peer{"n1", n.Addr()}, last.Index, last.Term); got != want {
-			t.Errorf("vote granted to a candidate whose log ends at %+v = %t, want %t", last, got, want)
+			t.Errorf("the candidate's log ends at %+v: AskVote = %t, want %t", last, got, want)
 		}
 	}
 }

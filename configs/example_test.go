@@ -53,8 +53,8 @@ func TestExamplePolicyIsValid(t *testing.T) {
 	}
 }
 
-// The comments on the struct fields in node.go and policy.go document the settings for
-// operators. The example YAML files must repeat them word for word.
+// In node.go and policy.go, the field comments document the settings for operators. The example
+// YAML files must repeat these comments word for word.
 func TestExamplesCarryTheFieldsComments(t *testing.T) {
 	for file, example := range map[string]string{"node.go": "smppbridged.yaml", "policy.go": "policy.yaml"} {
 		text := words(strings.ReplaceAll(string(read(t, example)), "#", " "))
@@ -96,7 +96,7 @@ func TestCommentsNameTheDefaults(t *testing.T) {
 			}
 			want := strings.Trim(strings.TrimPrefix(m[1]+m[2], "="), `"`)
 			if got, ok := have[field]; !ok || got != want {
-				t.Errorf("%s: default in the comment = %s, want %q", field, want, got)
+				t.Errorf("%s: the comment gives the default %s, but the real default is %q", field, want, got)
 			}
 			checked++
 		}
@@ -106,8 +106,8 @@ func TestCommentsNameTheDefaults(t *testing.T) {
 	}
 }
 
-// checkKeys reports the YAML keys of typ and its nested structs that are missing from the
-// example.
+// checkKeys checks that the example file shows every YAML key of typ, including the keys of
+// nested structs.
 func checkKeys(t *testing.T, example string, typ reflect.Type) {
 	t.Helper()
 	var doc yaml.Node

@@ -75,7 +75,10 @@ func TestProxyHeader(t *testing.T) {
 		name   string
 		proxy  smpp.Proxies
 		header string
-		want   string // remote address that the backend sees; "ours" = the test's socket; "" = connection refused
+		// want is the remote address that the backend should see. "ours" stands for the address
+		// of the test's socket. An empty string means that the server should close the
+		// connection.
+		want   string
 		reason string // why the session ends
 	}{
 		{"v1 IPv4", fromLoopback, "PROXY TCP4 198.51.100.7 127.0.0.1 8080 2775\r\n", "198.51.100.7:8080", ""},
@@ -107,7 +110,9 @@ func TestProxyHeader(t *testing.T) {
 			b, addr := serveTransport(t, smpp.Config{Registerer: reg}, smpp.Transport{Proxy: tt.proxy})
 			e := smpptest.Dial(t, addr)
 			bind := smpp.Append(nil, 0, 1, &smpp.Bind{Type: smpp.Transceiver, InterfaceVersion: 0x34})
-			e.SendRaw(append([]byte(tt.header), bind...)) // The header and the bind arrive in one write. Parsing the header must not consume the bind.
+			// The header and the bind PDU arrive in one write. The header parser must leave the
+			// PDU unread.
+			e.SendRaw(append([]byte(tt.header), bind...))
 			if tt.want == "" {
 				expectSilentEnd(t, e.Conn())
 				if err := checkMetric(reg, "smppbridge_smpp_session_ends_total{reason="+tt.reason+"}", "1"); err != nil {
@@ -145,11 +150,12 @@ func expectSilentEnd(t *testing.T, conn net.Conn) {
 	if len(got) > 0 {
 		t.Errorf("the server sent %x before closing, want no data", got)
 	}
-	conn.Close() // The server ends its session only after the client has closed its side too.
+	// The server ends the session only after the client has also closed the connection.
+	conn.Close()
 }
 
 // A connection that stalls during the PROXY header or the TLS handshake does not delay other
-// clients. The server closes it when the bind timeout expires.
+// clients. The server closes the stalled connection when the bind timeout expires.
 func TestSlowHeadersBlockNobody(t *testing.T) {
 	files := newAuthority(t).files(t, "centre")
 	certificates, err := certs.LoadServer(files, slog.New(slog.DiscardHandler))
@@ -239,7 +245,8 @@ func TestUnboundPerAddressBehindAProxy(t *testing.T) {
 	first := dial("2001:db8::1")
 	second := dial("2001:db8::2") // IPv6 addresses in the same /64 network share one limit.
 	third := dial("2001:db8::3")
-	// The limit is two, so the server refuses one connection. It can be any of the three.
+	// The limit is two, so the server refuses one of the three connections. The test cannot
+	// predict which one.
 	ended := make(chan struct{}, 3)
 	for _, e := range []*smpptest.ESME{first, second, third} {
 		go func() {

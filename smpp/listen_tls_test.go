@@ -142,11 +142,14 @@ func TestClientCertificates(t *testing.T) {
 			if tt.ok {
 				e.MustBind(smpp.Transceiver, "test", "secret")
 				if is := <-b.binds; !is.tls || is.name != tt.sees || is.remote != conn.LocalAddr().String() {
-					t.Errorf("connection in Bind = %+v, want TLS with the certificate name %q", is, tt.sees)
+					t.Errorf("Bind saw the connection %+v, want TLS with the certificate name %q", is, tt.sees)
 				}
 				return
 			}
-			e.SendRaw(make([]byte, 100_000)) // Give the server unread input. A careless close would then cause a TCP reset, and the client would miss the TLS alert.
+			// Send data that the server will not read. Closing a socket with unread data causes
+			// a TCP reset, which can hide the TLS alert from the client. The server must avoid
+			// this reset.
+			e.SendRaw(make([]byte, 100_000))
 			if err := e.Conn().SetDeadline(time.Now().Add(smpptest.DefaultTimeout)); err != nil {
 				t.Fatal(err)
 			}
@@ -192,7 +195,8 @@ func TestTLSVersions(t *testing.T) {
 		{0, tls.VersionTLS11, false},
 		{0, tls.VersionTLS12, true},
 		{0, tls.VersionTLS13, true},
-		{tls.VersionTLS10, tls.VersionTLS11, false}, // The server requires TLS 1.2 even if the configured minimum is lower.
+		// The server requires TLS 1.2 even if the configured minimum is lower.
+		{tls.VersionTLS10, tls.VersionTLS11, false},
 		{tls.VersionTLS13, tls.VersionTLS12, false},
 		{tls.VersionTLS13, tls.VersionTLS13, true},
 	} {
@@ -209,8 +213,8 @@ func TestTLSVersions(t *testing.T) {
 	}
 }
 
-// The server disconnects a plain client on the TLS port, and a TLS client on the plain port. In
-// both cases it sends nothing and updates a metric.
+// The server disconnects a plaintext client on the TLS port, and a TLS client on the plaintext
+// port. The server sends no reply, and counts the disconnect in a metric.
 func TestTheWrongPort(t *testing.T) {
 	ours := newAuthority(t)
 	reg := prometheus.NewRegistry()
@@ -265,7 +269,7 @@ func TestTLSInsideProxy(t *testing.T) {
 		e := smpptest.New(t, ours.client(conn, fmt.Sprint("bank", i), false))
 		e.MustBind(smpp.Transceiver, "test", "secret")
 		if is := <-b.binds; is.remote != "198.51.100.7:8080" || !is.tls || is.name != fmt.Sprint("bank", i) {
-			t.Errorf("connection in Bind = %+v, want the address from the header and the client's certificate", is)
+			t.Errorf("Bind saw the connection %+v, want the client's certificate and the address from the PROXY header", is)
 		}
 		e.Send(hello)
 		e.Expect(smpp.SubmitSMRespID)

@@ -10,8 +10,8 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// A moveRig is a server with one bound ESME. The test has just called Server.MoveClients, which
-// unbinds clients so that they connect again.
+// A moveRig is a server with one bound ESME, just after a call to Server.MoveClients. That
+// method unbinds the clients to make them reconnect.
 type moveRig struct {
 	*smpptest.ESME
 	t       *testing.T
@@ -38,8 +38,8 @@ func (r moveRig) submitAfterUnbind() (probe smpp.Header) {
 	return probe
 }
 
-// testMove calls Server.MoveClients and then runs the given function. Afterwards, the server
-// must have no sessions and must have accepted the given number of messages.
+// testMove calls Server.MoveClients and then runs play. Afterwards, the server must have no
+// sessions. The argument accepted is the expected number of accepted messages.
 func testMove(t *testing.T, accepted int, play func(moveRig)) {
 	synctest.Test(t, func(t *testing.T) {
 		b, l := newBackend(), smpptest.NewListener()

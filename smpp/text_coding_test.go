@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// The test tries all 256 values of data_coding. Every value that is not in the table must be
-// refused.
+// The test tries all 256 values of data_coding. alphabetOf must accept only the values listed
+// below.
 func TestEveryDataCoding(t *testing.T) {
 	want := map[byte]Alphabet{
 		0: AlphabetUTF8, 1: AlphabetASCII, 3: AlphabetLatin1, 6: AlphabetCyrillic, 7: AlphabetHebrew,
@@ -65,7 +65,7 @@ func TestTextCutAnywhere(t *testing.T) {
 		coding byte
 		zero   Alphabet
 		text   string
-		step   int // distance between split positions; 2 octets for UCS-2
+		step   int // octets between split positions
 	}{
 		{"GSM", 0, AlphabetGSM7, "5€{@}", 1},
 		{"UTF-8", 0, AlphabetUTF8, "您😀é", 1},
@@ -151,9 +151,9 @@ func FuzzText(f *testing.F) {
 	})
 }
 
-// checkRoundTrip encodes a text that came from DecodeText, and checks that it decodes to the
-// same text. Encoding may fail for ASCII, because the ASCII decoder also accepts GSM 7-bit and
-// can return characters such as "€".
+// checkRoundTrip takes a result of DecodeText, encodes it and decodes it again. The text must
+// not change. Encoding is allowed to fail for ASCII. The ASCII decoder also accepts GSM 7-bit,
+// so the text may contain characters such as "€".
 func checkRoundTrip(t *testing.T, coding byte, zero Alphabet, text string) {
 	t.Helper()
 	octets, err := EncodeText(coding, zero, text)

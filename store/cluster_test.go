@@ -25,11 +25,12 @@ func unnamed(t *testing.T) *harness {
 	return h
 }
 
-// The Genesis command sets the cluster id, which is the prefix of every OutId (our id for an
-// API call). After Genesis, all nodes must use that id and ignore Options.ClusterID, even if
-// they join from a snapshot.
+// The Genesis command sets the cluster id. The cluster id is the prefix of every OutId, the
+// bridge's label for an API call. After Genesis, a store must ignore Options.ClusterID. The
+// same holds for a store that gets the cluster id from a snapshot.
 func TestGenesisNamesTheCluster(t *testing.T) {
-	plain, named := unnamed(t), newHarness(t) // Options.ClusterID is "" for the first store and "test" for the second
+	// Options.ClusterID is empty for the first store, and "test" for the second.
+	plain, named := unnamed(t), newHarness(t)
 	if got := plain.ClusterID() + named.ClusterID(); got != "" || plain.Lineage() != (Lineage{}) {
 		t.Errorf("before Genesis: cluster id = %q, lineage = %s; want both empty", got, plain.Lineage())
 	}
@@ -41,7 +42,7 @@ func TestGenesisNamesTheCluster(t *testing.T) {
 	plain.want(n, StateAccepted, ActionSend)
 	named.accept(message("shop"))
 	for _, h := range []*harness{plain, named} {
-		h.apply(&Genesis{ClusterID: "Not one", Lineage: Lineage{9}}) // an invalid id is ignored and does not stop the node
+		h.apply(&Genesis{ClusterID: "Not one", Lineage: Lineage{9}}) // invalid id, ignored without an error
 		h.apply(&Genesis{ClusterID: "blue", Lineage: lineage})
 		h.apply(&Genesis{ClusterID: "red", Lineage: Lineage{9}})
 		if h.ClusterID() != "blue" || h.Lineage() != lineage || h.OutID(10) != "blue-1-a" {
@@ -71,7 +72,7 @@ func TestGenesisNamesTheCluster(t *testing.T) {
 	namesake := newHarness(t) // a different cluster with the same id
 	namesake.apply(&Genesis{ClusterID: "blue", Lineage: Lineage{9}})
 	if err := namesake.Restore(bytes.NewReader(plain.snapshot())); err == nil || namesake.Lineage() != (Lineage{9}) {
-		t.Errorf("Restore from another cluster with the same id = %v, want an error and no change", err)
+		t.Errorf("Restore returned %v for another cluster with the same id, want an error and no change", err)
 	}
 }
 
@@ -94,7 +95,7 @@ func TestNodeUpInOrder(t *testing.T) {
 		before := len(h.AllBinds())
 		got := h.apply(&NodeUp{Node: "n1", Incarnation: step.incarnation}).(*NodeUpResult)
 		if *got != step.want || h.Incarnation("n1") != step.want.Incarnation {
-			t.Errorf("result of NodeUp for incarnation %d = %+v, want %+v", step.incarnation, *got, step.want)
+			t.Errorf("NodeUp with incarnation %d returned %+v, want %+v", step.incarnation, *got, step.want)
 		}
 		if after := len(h.AllBinds()); got.OK && step.incarnation != 9 && after != before || !got.OK && after != before {
 			t.Errorf("NodeUp %d changed the number of binds from %d to %d", step.incarnation, before, after)
@@ -114,9 +115,9 @@ func TestNodeUpInOrder(t *testing.T) {
 	}
 }
 
-// NodeDown removes the binds of an unreachable node, but that node may still be running. It
-// must then be able to register its binds again. If it repeats a command, it must get the
-// original result.
+// The NodeDown command removes the binds of an unreachable node. That node may still be
+// running, so the store must let it register the binds again. If the node repeats an earlier
+// command, the store must return the same result as before.
 func TestNodeDownTakesBindsOnly(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&Raise{Version: 2})
@@ -137,7 +138,7 @@ func TestNodeDownTakesBindsOnly(t *testing.T) {
 
 	h.apply(&NodeDown{Node: "n1", Incarnation: 4}) // a delayed command from an earlier run of the node
 	if got := len(h.NodeBinds("n1")); got != 4 {
-		t.Fatalf("binds of n1 after a NodeDown for an earlier incarnation = %d, want 4", got)
+		t.Fatalf("n1 has %d binds after a NodeDown for an earlier incarnation, want 4", got)
 	}
 	h.apply(&NodeDown{Node: "n1", Incarnation: 5})
 	for restarted := range 2 {
@@ -149,13 +150,13 @@ func TestNodeDownTakesBindsOnly(t *testing.T) {
 	h.apply(&NodeDown{Node: "n1", Incarnation: 5})
 	late := Bind{Node: "n1", Incarnation: 4, Session: 1, Account: "shop"}
 	if r := h.apply(&BindOpen{Bind: late}).(*BindResult); r.OK {
-		t.Errorf("BindOpen of an earlier incarnation after a NodeDown = %+v, want a refusal", *r)
+		t.Errorf("after NodeDown: BindOpen with an old incarnation returned %+v, want a refusal", *r)
 	}
 	if h.Incarnation("n1") != 5 {
 		t.Errorf("incarnation of n1 = %d, want 5", h.Incarnation("n1"))
 	}
 	if again := h.apply(accept); !reflect.DeepEqual(again, first) {
-		t.Errorf("repeated Accept after a NodeDown = %+v, want the first result %+v", again, first)
+		t.Errorf("after NodeDown: the repeated Accept returned %+v, want the first result %+v", again, first)
 	}
 	open("n2", 3)
 	if r := open("n1", 1); !r.OK || r.Binds != 4 { // the account's other three binds are on n11 and n2
@@ -178,8 +179,9 @@ func TestNodeDownTakesBindsOnly(t *testing.T) {
 	}
 }
 
-// A command must fail if the cluster's current version is too low for it. Raise must fail if
-// this program does not support the new version.
+// Each command needs a minimum cluster version, and must fail below that version. The Raise
+// command increases the cluster version. Raise must fail if this program does not support the
+// new version.
 func TestVersionGates(t *testing.T) {
 	for _, c := range allCommands() {
 		h := newHarness(t)
@@ -199,7 +201,7 @@ func TestVersionGates(t *testing.T) {
 	h := newHarness(t)
 	for _, step := range [][2]uint64{{0, 1}, {2, 2}, {1, 2}, {2, 2}} {
 		if h.apply(&Raise{Version: step[0]}); h.ClusterVersion() != step[1] {
-			t.Errorf("cluster version after a Raise to %d = %d, want %d", step[0], h.ClusterVersion(), step[1])
+			t.Errorf("after Raise to %d: cluster version = %d, want %d", step[0], h.ClusterVersion(), step[1])
 		}
 	}
 	h.restart()
@@ -318,9 +320,9 @@ func TestHashIsOfTheEntries(t *testing.T) {
 	}
 }
 
-// Each fault makes one node apply commands differently from the majority, so its state hash
-// differs. Mark records the hash, and Verify compares it with the majority's. Verify must stop
-// the faulty node, and must do so again after a restart.
+// Each injected fault makes one node's state differ from that of the other nodes. The Mark
+// command records a hash of the state. The Verify command compares this hash with the
+// majority's hash. On the faulty node, Verify must fail, even after a restart.
 func TestDivergedNodeStops(t *testing.T) {
 	faults := map[string]func(h *harness, n Number){
 		"none":                  func(*harness, Number) {},
@@ -350,7 +352,9 @@ func TestDivergedNodeStops(t *testing.T) {
 		}
 		index, hash := majority.Marked()
 		majority.apply(&Verify{Mark: index, Hash: hash})
-		majority.apply(&Verify{Mark: index - 1, Hash: hash + 1}) // this Verify is ignored, because it refers to an older Mark
+		// The next Verify has a wrong hash. It refers to an older Mark, so the store ignores
+		// it.
+		majority.apply(&Verify{Mark: index - 1, Hash: hash + 1})
 		want := node.sum()
 		verify := []Entry{{Index: node.index + 1, Term: 1, Command: Encode(t0, &Verify{Mark: index, Hash: hash})}}
 		for range 2 {

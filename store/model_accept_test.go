@@ -88,8 +88,8 @@ func (m *model) bucketHas(c Charge) bool {
 	return level.Cmp(big.NewRat(1, 1)) >= 0
 }
 
-// bucketAgain returns the earliest time at which the bucket for the rate limit c holds a token.
-// It searches in steps of 1 ms.
+// bucketAgain returns the time when the token bucket of c next holds a token. It searches in
+// steps of 1 ms.
 func (m *model) bucketAgain(c Charge) int64 {
 	r, short := c.Rules[0], new(big.Rat).Sub(big.NewRat(1, 1), m.tokens[c.Key])
 	for at := m.now; ; at++ {
@@ -120,8 +120,8 @@ func (m *model) create(msg Message, counted bool) Number {
 	return Number(m.numbers)
 }
 
-// due returns the time at which a new message must first be processed: its send time, or its
-// expiry time if that is earlier.
+// due returns the time when a new message must first be processed. This is the send time or the
+// expiry time, whichever is earlier.
 func (m *model) due(msg *Message) int64 {
 	if due := max(m.now, msg.SendAt); msg.Expires == 0 || due < msg.Expires {
 		return due
@@ -136,7 +136,7 @@ func (m *model) part(n Number) {
 	var set *modelSet
 	for _, s := range m.sets {
 		if s.like.Account == like.Account && s.like.Source == like.Source && s.like.Dest == like.Dest && s.like.Segment == like.Segment {
-			set = s // no break: if several incomplete messages match, the part joins the newest
+			set = s // keep searching, so that the newest match wins
 		}
 	}
 	if set == nil || set.parts[x.Segment.Seq] != 0 {

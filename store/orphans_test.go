@@ -33,13 +33,13 @@ func TestOrphansAfter(t *testing.T) {
 		t.Errorf("BizIDs = %q, want %q", got, want)
 	}
 	if list, err := h.OrphansAfter(1<<64-1, 3); err != nil || len(list) != 0 {
-		t.Errorf("OrphansAfter the highest possible id = %v, %v; want none", list, err)
+		t.Errorf("OrphansAfter(highest id) = %v, %v; want none", list, err)
 	}
 }
 
-// A delivery report names its API call by BizID, the provider's id of the call. The report can
-// arrive before the API response that contains this id. OrphansAnswered must list the BizID
-// once that response is recorded, and until the report is applied.
+// BizID is the provider's id of an API call. A delivery report with this id can arrive before
+// the API response does. Once the response is recorded, OrphansAnswered must list the BizID.
+// Applying the report removes the BizID from the list.
 func TestOrphansAnswered(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("bank"))[0]
@@ -47,12 +47,12 @@ func TestOrphansAnswered(t *testing.T) {
 		h.apply(&Report{Reports: []DeliveryReport{{BizID: bizID, Phone: "13800138000", Ending: EndDelivered}}})
 	}
 	if got := h.OrphansAnswered(); len(got) != 0 {
-		t.Errorf("OrphansAnswered before the call = %q, want none", got)
+		t.Errorf("before the API call: OrphansAnswered = %q, want none", got)
 	}
 	attempt := h.begin(n).ID
 	h.apply(&Finish{Outcomes: []Outcome{{Attempt: attempt, Kind: OutcomeAccepted, BizID: "biz^1", DueAt: h.now + 1000}}})
 	if got := h.OrphansAnswered(); !slices.Equal(got, []string{"biz^1"}) {
-		t.Errorf("OrphansAnswered after the call = %q, want biz^1", got)
+		t.Errorf("after the API call: OrphansAnswered = %q, want biz^1", got)
 	}
 	list, err := h.Orphans("biz^1")
 	if err != nil || len(list) != 2 {
@@ -63,6 +63,6 @@ func TestOrphansAnswered(t *testing.T) {
 	}
 	h.apply(&Report{Reports: list})
 	if got := h.OrphansAnswered(); len(got) != 0 {
-		t.Errorf("OrphansAnswered after applying the reports = %q, want none", got)
+		t.Errorf("after applying the reports: OrphansAnswered = %q, want none", got)
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 const leap = 1 << 20
 
-// A recoveryHarness is a harness with one message in each state. It is used to test Recover,
-// the command that lets a node continue after the majority of its cluster was lost.
+// A recoveryHarness is a test store with one message in each state, for tests of the Recover
+// command. Recover lets a node continue after most nodes of its cluster were lost.
 type recoveryHarness struct {
 	*harness
 	accepted, scheduled, soon, sending, sent, retry, uncertain, final Number
@@ -57,9 +57,9 @@ func newRecoveryHarness(t *testing.T) *recoveryHarness {
 	return h
 }
 
-// The lost nodes may have sent any message that is not final. Recover therefore sets
-// Status.Held on these messages, so that they are not sent twice. There are two exceptions:
-// parts of multipart messages, and messages that are scheduled far in the future.
+// The lost nodes may already have sent any unfinished message. To prevent a second SMS, Recover
+// sets Status.Held on unfinished messages. Recover skips the individual parts of multipart
+// messages. It also skips messages that are scheduled far in the future.
 func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 	h := newRecoveryHarness(t)
 	h.apply(&Accept{Token: Token{Node: "n1", Incarnation: 5, Seq: 1, Lowest: 1}})
@@ -104,13 +104,14 @@ func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 	}
 	r := h.apply(&Accept{Token: Token{Node: "n1", Incarnation: 5, Seq: 1, Lowest: 1}, Messages: []Submission{{Message: message("shop"), Charges: -1}}})
 	if items := r.(*AcceptResult).Items; len(items) != 1 || items[0].Code != AcceptOK {
-		t.Errorf("Accept with a token from before the Recover = %+v, want one newly accepted message", items)
+		t.Errorf("after Recover: Accept with a reused Token returned %+v, want one newly accepted message", items)
 	}
 }
 
-// Status.Held is cleared when a query to the provider or a delivery report shows whether the
-// message was sent. A report always names an attempt (a recorded API call). If a message had no
-// attempt before the recovery, the report names the placeholder attempt that Recover created.
+// The store clears Status.Held once it knows whether the message was sent. The evidence comes
+// from a delivery report, or from querying the provider. A delivery report must refer to an
+// attempt (a recorded API call). So Recover creates a placeholder attempt for each held message
+// that had none.
 func TestHeldIsResolved(t *testing.T) {
 	h := newRecoveryHarness(t)
 	h.apply(&Recover{Leap: leap, DueAt: h.now})
@@ -120,7 +121,7 @@ func TestHeldIsResolved(t *testing.T) {
 			t.Fatal(err)
 		}
 		if code := h.report(DeliveryReport{Number: n, Attempt: a.ID, Ending: EndDelivered, DoneAt: h.now}); code != ReportApplied {
-			t.Errorf("result of the report for %s = %d, want ReportApplied", h.outIDs[n], code)
+			t.Errorf("the delivery report for %s got result %d, want ReportApplied", h.outIDs[n], code)
 		}
 	}
 	if a, err := h.AttemptByBizID("biz-" + h.sent.String()); !errors.Is(err, ErrNotFound) {
@@ -128,10 +129,10 @@ func TestHeldIsResolved(t *testing.T) {
 	}
 	st := h.status(h.accepted)
 	if code := h.report(DeliveryReport{Number: h.accepted, Attempt: st.Attempt, Ending: EndDelivered, DoneAt: h.now}); code != ReportApplied {
-		t.Errorf("result of the report for a message with Status.Held = %d, want ReportApplied", code)
+		t.Errorf("the delivery report for a held message got result %d, want ReportApplied", code)
 	}
 	if st := h.status(h.accepted); st.Held || st.State != StateFinal {
-		t.Errorf("status after the report = %+v, want StateFinal and Held unset", st)
+		t.Errorf("after the delivery report: status = %+v, want StateFinal and Held = false", st)
 	}
 	found := func(n Number, it FoundItem) Status {
 		it.Number, it.Revision = n, h.status(n).Revision
@@ -139,22 +140,22 @@ func TestHeldIsResolved(t *testing.T) {
 		return h.status(n)
 	}
 	if st := found(h.soon, FoundItem{DueAt: h.now + 9}); !st.Held || st.State != StateUncertain || st.DueAt != h.now+9 {
-		t.Errorf("status after a query without a result = %+v, want Held = true and the new DueAt", st)
+		t.Errorf("after an inconclusive query: status = %+v, want Held = true and the new DueAt", st)
 	}
 	if st := found(h.soon, FoundItem{Retry: true, DueAt: h.now}); st.Held || st.State != StateRetry {
-		t.Errorf("status after a query showed that the message was not sent = %+v, want StateRetry and Held = false", st)
+		t.Errorf("after the query result \"not sent\": status = %+v, want StateRetry and Held = false", st)
 	}
 	if a := h.begin(h.soon); a.ID <= leap || a.OutID != fmt.Sprintf("blue-2-%x", uint64(a.ID)) {
 		t.Errorf("new attempt = %+v, want an ID above Recover.Leap and an OutId of epoch 2", a)
 	}
 	if st := found(h.whole, FoundItem{Sent: true, DueAt: h.now}); st.Held || st.State != StateSent {
-		t.Errorf("status after a query showed that the message was sent = %+v, want StateSent and Held = false", st)
+		t.Errorf("after the query result \"sent\": status = %+v, want StateSent and Held = false", st)
 	}
 }
 
-// A recovered node and a node that missed the recovery must refuse each other's snapshots. It
-// does not matter which has the higher log index. Two nodes that were recovered separately must
-// also refuse each other's snapshots.
+// If only one of two nodes has applied Recover, they must refuse each other's snapshots. It
+// does not matter which node has the higher log index. The same rule holds for two nodes that
+// were recovered separately.
 func TestSnapshotOfAnotherHistory(t *testing.T) {
 	given, kept, apart := newRecoveryHarness(t), newRecoveryHarness(t), newRecoveryHarness(t)
 	before := kept.snapshot()
@@ -183,7 +184,7 @@ func TestSnapshotOfAnotherHistory(t *testing.T) {
 	}
 	want := kept.sum()
 	if err := kept.Restore(bytes.NewReader(before)); err != nil || kept.sum() != want {
-		t.Errorf("Restore of the node's own earlier snapshot = %v, want nil and no change", err)
+		t.Errorf("Restore returned %v for the node's own earlier snapshot, want nil and no change", err)
 	}
 	fresh := newHarness(t)
 	if err := fresh.Restore(bytes.NewReader(first)); err != nil || fresh.Epoch() != 2 || fresh.Lineage() != (Lineage{2}) {
@@ -207,7 +208,7 @@ func TestLostOutID(t *testing.T) {
 	h.apply(&Recover{Leap: leap, DueAt: h.now})
 	second := h.begin(h.accept(message("shop"))[0])
 	if _, err := h.AttemptByOutID(fmt.Sprintf("blue-1-%x", uint64(second.ID))); !errors.Is(err, ErrNotFound) {
-		t.Errorf("an OutId of the previous epoch matched a call of the current epoch: %v", err)
+		t.Errorf("an OutId from before Recover matched an API call made after Recover: %v", err)
 	}
 	check(map[string]bool{
 		known: false, next: true, "blue-1-" + fmt.Sprintf("%x", last+leap+9): true, "red" + next[4:]: false,

@@ -22,7 +22,7 @@ func TestBudgetFinding(t *testing.T) {
 		a.setBudget(billing.Spending{State: c.state}, c.stops)
 		got := budgetFinding(&a)
 		if start, _, _ := strings.Cut(got, ":"); start != c.want || strings.Contains(got, "ESME_RTHROTTLED") != c.throttled {
-			t.Errorf("budgetFinding = %q, want the result of case %+v", got, c)
+			t.Errorf("unexpected budgetFinding %q for test case %+v", got, c)
 		}
 	}
 }

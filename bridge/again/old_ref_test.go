@@ -16,7 +16,7 @@ func TestMessageWithAnExpiredRefIsSkipped(t *testing.T) {
 	}
 	for age, want := range map[time.Duration]string{23 * time.Hour: "", ref.Period: skipOldRef} {
 		if got := e.whyNotResend(new(policy.Policy), false, time.Unix(0, 0).Add(age)); got != want {
-			t.Errorf("reason to skip after %v = %q, want %q", age, got, want)
+			t.Errorf("message age %v: whyNotResend = %q, want %q", age, got, want)
 		}
 	}
 }

@@ -40,7 +40,7 @@ func (r *refusingRig) wantSentByAPI(minCount, maxCount int) {
 		}
 	}
 	if got < minCount || got > maxCount {
-		r.t.Errorf("messages sent by the API = %d, want %d to %d", got, minCount, maxCount)
+		r.t.Errorf("route api sent %d messages, want %d to %d", got, minCount, maxCount)
 	}
 }
 
@@ -56,7 +56,7 @@ func TestPercentagesCountMessages(t *testing.T) {
 		{"100 percent", "批1", "", "percent: 100, priority: 1", 400, 400},
 		{"5 percent while the message centre is at its rate limit", "知1", "", "percent: 5", 18, 22},
 		{"texts without a template", "hello", "", "percent: 50", 0, 0},
-		{"with weights, the API takes the excess of a busy route", "知1", "weight: 95", "weight: 5", 200, 400},
+		{"with weights, traffic overflows from the busy message centre to the API", "知1", "weight: 95", "weight: 5", 200, 400},
 	} {
 		inRefusingRig(t, tt.name, movePolicy(tt.centre, tt.api), func(_ *testing.T, r *refusingRig) {
 			r.wantSent(10*time.Second, r.accept("main", tt.text, 400)...)

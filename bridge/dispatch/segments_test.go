@@ -22,7 +22,7 @@ accounts:
   - {system_id: any, password_hash: "HASH", sign_name: 测试}
 `
 
-// The expected counts follow the API's documented billing rules.
+// The expected numbers of SMS segments follow Alibaba Cloud's documented billing rules.
 func TestSegments(t *testing.T) {
 	pol := newRig(t, segmentsPolicy).current.Load()
 	acct := pol.Accounts["any"]
@@ -45,7 +45,7 @@ func TestSegments(t *testing.T) {
 		{"SMS_3", home, "测试", "x", 129, 2}, {"SMS_3", home, "测试", "x", 130, 3},
 		{"SMS_3", abroad, "测试", "中", 65, 1}, {"SMS_3", abroad, "测试", "中", 66, 2},
 		{"SMS_2", abroad, "测试", "x", 63, 1}, {"SMS_2", abroad, "测试", "x", 64, 2}, // the Chinese sender name requires UCS-2
-		{"SMS_2", abroad, "Bank", "x", 149, 1}, {"SMS_2", abroad, "Bank", "x", 150, 2}, // [Bank] has 8 septets, because each bracket needs two
+		{"SMS_2", abroad, "Bank", "x", 149, 1}, {"SMS_2", abroad, "Bank", "x", 150, 2}, // "[Bank]" takes 8 septets, including 2 per bracket
 		{"SMS_2", abroad, "Bank", "x", 295, 2}, {"SMS_2", abroad, "Bank", "x", 296, 3},
 		{"SMS_2", abroad, "Bank", "€", 74, 1}, {"SMS_2", abroad, "Bank", "€", 75, 2}, // each € needs two septets
 		{"SMS_2", abroad, "Bank", "中", 61, 1}, {"SMS_2", abroad, "Bank", "中", 62, 2},
@@ -81,10 +81,11 @@ func TestSegmentsFollowTheCounterpart(t *testing.T) {
 	const home, abroad = "13800138000", "85291234567"
 	for _, tt := range []struct {
 		route, phone string
-		fits         int // longest variable value for which the message fits into one segment
+		// fits is the maximum length of the variable's value in a one-segment message.
+		fits int
 	}{
 		{"main", home, 65}, {"qq", home, 1}, {"qq", abroad, 1}, {"globe", home, 62},
-		{"globe", abroad, 69}, // For numbers abroad, this route sends the client's text without a sender name.
+		{"globe", abroad, 69}, // abroad: the client's text, without a sender name
 	} {
 		for length, want := range map[int]int{tt.fits: 1, tt.fits + 1: 2} {
 			value := strings.Repeat("x", length)

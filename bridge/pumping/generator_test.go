@@ -8,13 +8,15 @@ import (
 	"strings"
 )
 
-// A simulation generates the traffic of one fictional account, minute by minute.
+// A simulation generates the traffic of one fictional ESME account, minute by minute.
 type simulation struct {
 	*rand.Rand
-	traffic   *traffic
-	daily     float64 // number of messages on a normal day
-	abroad    float64 // fraction of the messages that go to usualCountries
-	blocks    int     // number of blocks with customers; a block is 10,000 consecutive mainland phone numbers
+	traffic *traffic
+	daily   float64 // number of messages on a normal day
+	abroad  float64 // fraction of the messages that go to usualCountries
+	// A block is a range of 10,000 mainland phone numbers. The account's customers are spread
+	// over this many blocks.
+	blocks    int
 	dayFactor float64
 
 	attackSent int
@@ -53,8 +55,8 @@ func (s *simulation) skewed(n int) int { return int(float64(n) * s.Float64() * s
 func (s *simulation) toMainland() { s.traffic.add(block(s.skewed(s.blocks)) + "0000") }
 func (s *simulation) toAbroad()   { s.traffic.add(s.number(usualCountries[s.IntN(len(usualCountries))])) }
 
-// ordinary advances the time by one minute. It sends the usual traffic for that minute,
-// multiplied by the factor.
+// The method "ordinary" simulates one minute of normal traffic. The argument factor scales the
+// number of messages.
 func (s *simulation) ordinary(factor float64) {
 	s.traffic.advance(s.traffic.Minute + 1)
 	minute := s.traffic.Minute % dayMinutes
@@ -66,16 +68,16 @@ func (s *simulation) ordinary(factor float64) {
 	s.repeat(mean*s.abroad, s.toAbroad)
 }
 
-// A scene is a test scenario: either a legitimate traffic peak or an SMS pumping attack, which
-// floods some phone number prefixes with messages.
+// A scene is a test scenario: either a legitimate traffic peak or an SMS pumping attack. Such
+// an attack floods certain phone number prefixes with messages.
 type scene struct {
 	minutes int
 	targets []string // the attacked prefixes
 	step    func(minute int)
 }
 
-// attack returns a scenario in which each target prefix gets "rate" messages per minute. The
-// usual traffic continues and is multiplied by the factor.
+// attack returns a scenario that floods the target prefixes. rate is the number of messages per
+// minute for each prefix. Normal traffic continues, scaled by factor.
 func (s *simulation) attack(minutes int, rate, factor float64, targets ...string) scene {
 	return scene{minutes, targets, func(int) {
 		s.ordinary(factor)
@@ -94,8 +96,8 @@ func (s *simulation) isPaused(digits string) bool {
 	return slices.ContainsFunc(s.paused, func(p string) bool { return strings.HasPrefix(digits, p) })
 }
 
-// peak returns a scenario without an attack. The usual traffic is multiplied by the factor. In
-// addition, the send function is called about "extra" times during the scenario.
+// peak returns a scenario without an attack. The argument factor scales the normal traffic.
+// extra is the approximate number of additional messages, each produced by a call to send.
 func (s *simulation) peak(minutes int, factor, extra float64, send func()) scene {
 	return scene{minutes: minutes, step: func(int) { s.ordinary(factor); s.repeat(extra/float64(minutes), send) }}
 }
@@ -106,8 +108,8 @@ func (s *simulation) anyTarget() string {
 	return []string{s.anyBlock(), s.newCountry(), usualCountries[s.IntN(len(usualCountries))]}[s.IntN(3)]
 }
 
-// scenes lists the test scenarios. The field "hard" marks scenarios in which the detector is
-// known to miss attacks or to raise false alarms.
+// scenes lists the test scenarios. In those marked "hard", the pumping detector is known to
+// miss attacks or raise false alarms.
 var scenes = []struct {
 	name string
 	hard bool

@@ -9,7 +9,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// lockAddress sends enough failing binds to lock an address out for one second.
+// lockAddress sends so many invalid binds that the node locks out the IP address for one
+// second.
 func (r *rig) lockAddress(addr string) {
 	for range 20 {
 		r.bindFrom(addr, "nobody", "x")
@@ -17,7 +18,7 @@ func (r *rig) lockAddress(addr string) {
 }
 
 // TestLockedAddressLearnsNoSystemIDs checks that a locked-out client cannot find out which
-// accounts exist. All its binds must be refused with the same status and after the same delay.
+// accounts exist. The node must refuse each bind with the same status and after the same delay.
 func TestLockedAddressLearnsNoSystemIDs(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		times := map[time.Duration]bool{}
@@ -37,8 +38,8 @@ func TestLockedAddressLearnsNoSystemIDs(t *testing.T) {
 }
 
 // TestRightPasswordsUseUpNoTurns binds several accounts at the same time, as clients do after a
-// node restart. Their address is locked out, but a lockout only limits the rate of wrong
-// passwords. These binds have the right password, so all must succeed.
+// node restart. The clients' IP address is locked out because of earlier failed binds. A
+// lockout only slows down password guessing, so binds with the right password must all succeed.
 func TestRightPasswordsUseUpNoTurns(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.lockAddress("192.0.2.7")
@@ -56,8 +57,8 @@ func TestRightPasswordsUseUpNoTurns(t *testing.T) {
 }
 
 // TestSustainedGuessing tries a wrong password every second, without waiting for the responses.
-// The node must check only a few of these passwords, and the legitimate client must still be
-// able to bind.
+// The node must refuse most guesses without checking the password. A client with the right
+// password must still be able to bind.
 func TestSustainedGuessing(t *testing.T) {
 	for strict, most := range map[bool]int{false: 16, true: 1} {
 		inRig(t, func(t *testing.T, r *rig) {
@@ -74,10 +75,10 @@ func TestSustainedGuessing(t *testing.T) {
 				pass(time.Second)
 			}
 			if got := hashed() - before; got > most {
-				t.Errorf("strict_lockout=%v: passwords hashed in the second minute = %d, want at most %d", strict, got, most)
+				t.Errorf("strict_lockout=%v: the node hashed %d passwords in the second minute, want at most %d", strict, got, most)
 			}
 			if got := r.bindFrom("192.0.2.7", "any", rigPassword); got != smpp.StatusOK {
-				t.Errorf("strict_lockout=%v: bind status of the legitimate client = %v, want ESME_ROK", strict, got)
+				t.Errorf("strict_lockout=%v: a bind with the right password got %v, want ESME_ROK", strict, got)
 			}
 		})
 	}

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// mustNew compiles a Set. If no SMS signatures (sender names) are given, it uses two default
-// ones.
+// mustNew compiles templates into a Set. The argument signs lists the SMS signatures (sender
+// names), and defaults to two sample names.
 func mustNew(t testing.TB, templates []Template, signs ...string) *Set {
 	t.Helper()
 	if len(signs) == 0 {
@@ -44,7 +44,7 @@ func TestMatch(t *testing.T) {
 		{"an unclosed bracket does not start a signature", "【阿里云系统维护中。", `no_template`},
 		{"only a signature", "【阿里云】", `no_template`},
 		{"empty", "", `no_template`},
-		{"an invalid value selects a less specific template", "您的验证码是abc，5分钟内有效。", `速通银行 OTP_ANY {"code":"abc","rest":"5分钟内有效。"}`},
+		{"a less specific template matches if a value is invalid", "您的验证码是abc，5分钟内有效。", `速通银行 OTP_ANY {"code":"abc","rest":"5分钟内有效。"}`},
 		{"too long for the default rule", "您的验证码是1，" + strings.Repeat("长", 36), `variable_refused: template OTP_ANY, variable rest`},
 		{"two variables", "尊敬的张三，您的订单A1已发货，请注意查收。", `速通银行 ORDER {"name":"张三","order":"A1"}`},
 		{"a value contains the template's fixed text", "尊敬的李，您的订单四，您的订单B2已发货，请注意查收。", `速通银行 ORDER {"name":"李，您的订单四","order":"B2"}`},

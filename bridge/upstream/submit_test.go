@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// The submit_sm to the upstream message centre has the ESME's original text and fields. The
-// answer's BizID (the provider's id of the message) contains the centre's message_id.
+// Send passes the ESME's original text and fields to the upstream message centre. The centre's
+// message_id is returned as part of Answer.BizID.
 func TestOriginalText(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		c := call("o1", testText)
@@ -40,8 +40,8 @@ func TestOriginalText(t *testing.T) {
 	})
 }
 
-// An error status proves that the message centre did not accept the message. So the outcome is
-// a retry or a rejection, and never uncertain.
+// An error status proves that the message centre did not accept the message. So the outcome
+// must be OutcomeRetry or OutcomeRejected, never OutcomeUncertain.
 func TestStatuses(t *testing.T) {
 	tests := []struct {
 		status    smpp.Status
@@ -167,8 +167,8 @@ func TestLostConnection(t *testing.T) {
 	})
 }
 
-// faultyConn simulates a write error in a submit_sm. The field "after" is the number of bytes
-// that are written before the error, or -1 for the whole PDU.
+// faultyConn fails while writing a submit_sm. Its field "after" says how many bytes to write
+// before the error. The value -1 means the whole PDU.
 type faultyConn struct {
 	net.Conn
 	after int
@@ -220,7 +220,7 @@ func TestWriteFails(t *testing.T) {
 	}
 }
 
-// Send submits nothing if the call's deadline, Before, has passed.
+// Send submits nothing if the deadline Call.Before has passed.
 func TestTooLate(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -248,8 +248,8 @@ func TestAnswersOutOfOrder(t *testing.T) {
 			case m.ShortMessage == "first":
 				first = h
 			default:
-				// This deliver_sm has the same sequence_number as the first submit_sm. It must
-				// not be mistaken for the response.
+				// This deliver_sm has the same sequence_number as the first submit_sm. The
+				// client must not mistake the deliver_sm for a response.
 				w.send(smpp.StatusOK, first.Sequence, &smpp.DeliverSM{ESMClass: smpp.ESMClassReceipt,
 					ShortMessage: "id:x stat:DELIVRD err:000", SourceAddr: testPhone})
 				w.send(smpp.StatusOK, h.Sequence, &smpp.SubmitSMResp{MessageID: "of second"})
@@ -269,7 +269,7 @@ func TestAnswersOutOfOrder(t *testing.T) {
 		}
 		pass(time.Second)
 		if n := len(r.sink.reports); n != 1 {
-			t.Errorf("reports = %d, want 1", n)
+			t.Errorf("got %d delivery reports, want 1", n)
 		}
 	})
 }

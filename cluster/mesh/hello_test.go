@@ -15,9 +15,10 @@ import (
 	"smppbridge/store"
 )
 
-// Two nodes refuse each other if they belong to different clusters, or if one has data from
-// before a disaster recovery and the other from after it. Each of them logs the refusal once a
-// minute. A new node, which has not joined a cluster yet, may connect to any node.
+// Nodes of different clusters refuse each other's connections. After a disaster recovery,
+// recovered nodes also refuse nodes with data from before the recovery. Both sides log the
+// refusal, at most once a minute. A new node belongs to no cluster yet, and may connect to any
+// node.
 func TestWhoMayConnect(t *testing.T) {
 	none, old, recovered, elsewhere := store.Lineage{}, store.Lineage{1}, store.Lineage{2}, store.Lineage{2, 15: 1}
 	abc1 := Identity{"n1", "abc", 1, old}
@@ -26,7 +27,7 @@ func TestWhoMayConnect(t *testing.T) {
 		listens  Identity
 		dials    Identity
 		wantNode string
-		want     string // part of the expected dial error; empty for success
+		want     string // substring of the expected dial error, or "" for success
 	}{
 		{"the same cluster", abc1, Identity{"n2", "abc", 1, old}, "n1", ""},
 		{"any node may answer", abc1, Identity{"n2", "abc", 1, old}, "", ""},
@@ -86,8 +87,8 @@ func TestStrangersAreLoggedOnce(t *testing.T) {
 	}
 }
 
-// checkConnected verifies that each end has the other's node id, and that no bytes of the
-// handshake remain unread.
+// checkConnected verifies that both nodes know each other's id. It also verifies that no
+// handshake bytes remain unread.
 func checkConnected(t *testing.T, l *port, kind byte, out *portConn, err error) {
 	t.Helper()
 	if err != nil {
@@ -135,12 +136,13 @@ func TestRaftReachesTheNodeItMeans(t *testing.T) {
 		t.Errorf("connect without an expected node id: %v", err)
 	}
 	if _, err := d.connect(streamRaft, addr, d.nodeAt(addr), waitTimeout); !errors.Is(err, ErrForeign) {
-		t.Errorf("dial to n3 at the address of n1 = %v, want ErrForeign", err)
+		t.Errorf("dialling n3 at the address of n1 returned %v, want ErrForeign", err)
 	}
 }
 
-// The cluster port limits the number of unfinished handshakes. If silent connections reach that
-// limit, the port closes the oldest one, so a real node can still connect at once.
+// The cluster port limits the number of unfinished handshakes. At the limit, the port closes
+// the connection that has waited longest. Clients that connect and send nothing therefore
+// cannot block a real node.
 func TestSilenceDoesNotShutOut(t *testing.T) {
 	l := openPort(t, Identity{Node: "n1"})
 	d := openPort(t, Identity{Node: "n2"})

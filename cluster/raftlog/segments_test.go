@@ -36,7 +36,7 @@ func written(t *testing.T, path string) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	hole, err := file.Seek(0, 4) // SEEK_HOLE; allocated but unwritten blocks count as holes
+	hole, err := file.Seek(0, 4) // 4 is SEEK_HOLE, which treats unwritten blocks as holes
 	if errors.Is(err, syscall.EINVAL) {
 		t.Skip("the file system does not support SEEK_HOLE")
 	}
@@ -46,10 +46,10 @@ func written(t *testing.T, path string) bool {
 	return hole == info.Size()
 }
 
-// The log fills a "spare file" with zeros in advance, and later uses it as the next segment.
-// The first segment is always made this way. If no spare file is ready, a new segment's blocks
-// are allocated without being written. Every segment must have the right size and contain no
-// old data.
+// The Raft log is stored in segment files. The next segment is prepared in advance, as a "spare
+// file" filled with zeros. The first segment is also filled with zeros. If no spare file is
+// ready, Create only allocates the new segment's disk blocks. Every segment must have the right
+// size and contain no old data.
 func TestSegmentsArePrepared(t *testing.T) {
 	const size = 1<<20 + 7
 	dir := t.TempDir()
@@ -60,7 +60,9 @@ func TestSegmentsArePrepared(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if prepared && !written(t, filepath.Join(dir, name)) { // This check comes before ReadFile, because SEEK_HOLE treats cached pages as written.
+		// Look for holes before reading the file. Reading fills the page cache, and SEEK_HOLE
+		// treats cached pages as written.
+		if prepared && !written(t, filepath.Join(dir, name)) {
 			t.Errorf("%s was not filled with zeros in advance", name)
 		}
 		b, err := os.ReadFile(filepath.Join(dir, name))
@@ -79,14 +81,14 @@ func TestSegmentsArePrepared(t *testing.T) {
 	f.want()
 	eventually(t, "a spare file", func() bool { f.mu.Lock(); defer f.mu.Unlock(); return f.ready })
 	create("2.wal", true)
-	create("3.wal", false) // f.want was not called again, so there is no spare file
+	create("3.wal", false) // no spare file was requested with f.want
 	if _, err := f.Create(dir, "3.wal", size); !errors.Is(err, os.ErrExist) {
 		t.Errorf("Create of an existing segment = %v, want ErrExist", err)
 	}
 	f.want()
 	eventually(t, "a spare file", func() bool { f.mu.Lock(); defer f.mu.Unlock(); return f.ready })
 	if _, err := f.Create(dir, "3.wal", size); !errors.Is(err, os.ErrExist) {
-		t.Errorf("Create of an existing segment while a spare file is ready = %v, want ErrExist", err)
+		t.Errorf("with a spare file ready: Create returned %v for an existing segment, want ErrExist", err)
 	}
 	if w, err := f.Create(dir, "4.wal", 2*size); err != nil {
 		t.Error(err)
@@ -97,9 +99,9 @@ func TestSegmentsArePrepared(t *testing.T) {
 	}
 }
 
-// A spare file that is left after a crash must not be used. It may be incomplete. It may even
-// contain log entries: a spare file becomes a segment by a rename, and a crash can undo that
-// rename.
+// After a crash, the log must not use a leftover spare file. That file may be incomplete, or
+// may even contain log entries. A spare file is renamed when it becomes a segment, and a crash
+// can undo the rename.
 func TestSpareOfACrashIsNotUsed(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{spareName, "00000000000000000001-0000000000000001.wal"} {
@@ -122,8 +124,8 @@ func TestSpareOfACrashIsNotUsed(t *testing.T) {
 	}
 }
 
-// If the spare file cannot be written, it is removed. The next segment is then allocated as
-// usual.
+// If writing the spare file fails, the log removes that file. Create must still be able to make
+// the next segment.
 func TestLogGoesOnWithoutASpare(t *testing.T) {
 	dir := t.TempDir()
 	f := openTestSegments(t, dir, 64<<10)

@@ -27,7 +27,7 @@ const exampleRegistry = `{
   "outcomes": {"404": {"err_code": "INVALID_NUMBER"}}
 }`
 
-// start runs the command until the test ends and returns the URL that it prints.
+// start runs aliyunsim until the test ends. It returns the URL that aliyunsim prints.
 func start(t *testing.T, args ...string) string {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -90,7 +90,8 @@ func TestTLSAddress(t *testing.T) {
 	}
 }
 
-// An outage can affect both endpoints or only one.
+// The simulator listens on two addresses here. A simulated outage can affect both addresses or
+// only one.
 func TestTwoEndpoints(t *testing.T) {
 	url := start(t, "--listen", "127.0.0.1:0")
 	host := strings.TrimPrefix(url, "http://")

@@ -22,7 +22,8 @@ func newProcess(t *testing.T, script string) *process {
 	return p
 }
 
-// An unexpected exit is recorded, and the program is restarted.
+// If a child program exits unexpectedly, the type process records the exit and restarts the
+// program.
 func TestEndingsAreNoticed(t *testing.T) {
 	mark := filepath.Join(t.TempDir(), "mark")
 	p := newProcess(t, "echo >>"+mark+"; exit 3")
@@ -53,7 +54,7 @@ func TestEndingsOnPurpose(t *testing.T) {
 	}
 	p.freeze()
 	p.kill()
-	p.watch.Wait() // a wrong restart would happen before this returns
+	p.watch.Wait() // wait for the goroutine that could restart the program
 	if list := p.takeEndings(); len(list) > 0 || p.cmd != nil {
 		t.Errorf("unexpected exits = %v, running = %t; want none and false", list, p.cmd != nil)
 	}

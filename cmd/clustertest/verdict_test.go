@@ -12,7 +12,7 @@ import (
 )
 
 // A story builds a sequence of submits, responses and receipts for a test. Times are in
-// milliseconds from its start.
+// milliseconds since the start of the story.
 type story struct {
 	t            *testing.T
 	book         *book
@@ -65,20 +65,20 @@ func (s *story) receipt(m *message, on *session, at int, state smpp.MessageState
 
 func (s *story) execute(m *message) { s.end(m, "DELIVERED") }
 
-// end records that the SMS API sent m, and that the delivery report had the code errCode.
+// The helper "end" records that the SMS API sent m and reported the delivery result errCode.
 func (s *story) end(m *message, errCode string) {
 	s.sent = append(s.sent, aliyunsim.Entry{Phone: "86" + m.phone, Params: `{"content":"` + m.content + `"}`, ErrCode: errCode})
 }
 
-// told records a sent message. The SMS API reports errCode for it, and the ESME gets a receipt
-// with the given state.
+// The helper "told" records a sent message and its receipt. errCode is the delivery result at
+// the SMS API, and state is the state in the receipt.
 func (s *story) told(account, errCode string, state smpp.MessageState) {
 	m := s.ok(s.submit(account, s.session(0, 0), 0, 1), 10)
 	s.end(m, errCode)
 	s.receipt(m, m.parts[0].session, 500, state)
 }
 
-// good records a message that is accepted, sent and reported correctly.
+// The helper "good" records a message that is accepted and sent, and gets a correct receipt.
 func (s *story) good(on *session) *message {
 	m := s.ok(s.submit("notice", on, 0, 1), 10)
 	s.execute(m)
@@ -95,8 +95,8 @@ func (s *story) expiredThenUnknown(between func()) {
 	s.receipt(m, s.session(1, 0), 900, smpp.StateUnknown)
 }
 
-// verdicts lists the cases of TestVerdicts. Each has a sequence of events, the tally counter
-// that the events must increase, and whether they are a violation.
+// verdicts lists the cases of TestVerdicts. In each case, "tell" records some events, and
+// "want" selects the counter that must increase. "bad" is true if the events are a violation.
 var verdicts = []struct {
 	name string
 	tell func(s *story)
@@ -193,8 +193,8 @@ var verdicts = []struct {
 	}, func(t *tally) int { return t.overRate }, true},
 }
 
-// book.judge detects each violation, such as a lost or duplicate message. It accepts similar
-// sequences of events that are legitimate.
+// book.judge must detect violations, such as a lost or duplicate message. It must not flag
+// correct behaviour that only resembles a violation.
 func TestVerdicts(t *testing.T) {
 	for _, tt := range verdicts {
 		t.Run(tt.name, func(t *testing.T) {
@@ -208,8 +208,9 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
-// tally.bad(true) counts error responses and disconnects as violations, except on a node with
-// an injected fault. tally.bad(false) ignores them on all nodes.
+// With the argument true, tally.bad treats error responses and disconnects as violations. Nodes
+// with an injected fault are exempt. With false, tally.bad ignores error responses and
+// disconnects.
 func TestQuiet(t *testing.T) {
 	s := newStory(t)
 	for _, node := range []int{0, 1} {
@@ -226,21 +227,21 @@ func TestQuiet(t *testing.T) {
 	}
 }
 
-// With round number 0, book.judge checks all rounds of a run. That check must detect a message
-// that the SMS API sent although no ESME submitted it.
+// The SMS API sends a message that no ESME submitted. book.judge must detect this message in
+// its check of the whole run, which the argument 0 selects.
 func TestSentButNeverSubmitted(t *testing.T) {
 	s := newStory(t)
 	s.good(s.session(0, 0))
 	s.sent = append(s.sent, aliyunsim.Entry{Phone: "8613900000009", Params: `{"content":"garbled"}`})
 	if got := s.book.judge(0, byKey(s.sent), nil); got.ghosts != 1 {
-		t.Errorf("messages sent without a submit = %d, want 1", got.ghosts)
+		t.Errorf("found %d messages that were sent but never submitted, want 1", got.ghosts)
 	}
 }
 
 func TestMostCalls(t *testing.T) {
 	s := newStory(t)
 	var entries []aliyunsim.Entry
-	for i, ms := range []int{0, 400, 400, 999, 1000, 1300} { // the second and third entries belong to the same call
+	for i, ms := range []int{0, 400, 400, 999, 1000, 1300} { // both entries at 400 ms belong to one API call
 		biz := string(rune('a' + i))
 		if i == 2 {
 			biz = "b"

@@ -12,8 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// intlPolicy sets on_uncertain: resend. On an aliyun-intl route, a call with an unknown outcome
-// must not be repeated even with this setting.
+// An aliyun-intl route must never repeat an API call whose outcome is unknown. intlPolicy sets
+// "on_uncertain: resend" to check that the route ignores this setting.
 const intlPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -66,11 +66,13 @@ func TestAliyunIntlCarriesCodesAlone(t *testing.T) {
 		{"85291239991", "UNDELIV", 1},
 		{"85291239992", "EXPIRED", 1},
 		{"85291239993", "REJECTD", 0},
-		{"85291239994", "DELIVRD", 1}, // The API response is dropped, so the node must match the delivery report by its TaskId.
+		// The simulator drops the API response for this number. The node must use the TaskId in
+		// the delivery report to find the message.
+		{"85291239994", "DELIVRD", 1},
 	} {
 		r := c.receipt(c.mustSubmit("+"+tt.number, intlText))
 		if r.State.String() != tt.state || s.smsCount(tt.number) != tt.sent {
-			t.Errorf("%s: state = %v, SMS = %d; want %s and %d", tt.number, r.State, s.smsCount(tt.number), tt.state, tt.sent)
+			t.Errorf("%s: got receipt state %v and %d SMS, want %s and %d", tt.number, r.State, s.smsCount(tt.number), tt.state, tt.sent)
 		}
 	}
 	if e := s.sim.Ledger()[1]; e.Sign != "Bank" || !strings.Contains(e.Params, intlText) {
@@ -78,8 +80,9 @@ func TestAliyunIntlCarriesCodesAlone(t *testing.T) {
 	}
 }
 
-// intlFaults returns a mix of simulator faults. With loseRequests, it adds faults in which no
-// SMS is sent, but the node cannot tell this from the response.
+// intlFaults returns a mix of simulator faults. If loseRequests is true, some faults discard
+// the request without sending the SMS. To the node, a discarded request looks like a lost
+// response.
 func intlFaults(loseRequests bool) aliyunsim.Faults {
 	faults := aliyunsim.Faults{{Kind: aliyunsim.FaultGateway, Code: "SignatureNonceUsed", Status: 400}, {Kind: aliyunsim.FaultBusiness, Code: "QPS_LIMIT_CONTROL"}}
 	for kind := range strings.FieldsSeq(`latency hang throttle slow_body report_duplicate report_late report_withhold
@@ -102,8 +105,8 @@ func intlFaults(loseRequests bool) aliyunsim.Faults {
 }
 
 // sendThroughFaults submits one-time codes until every fault has occurred. It then restarts the
-// node with its clock 3 minutes ahead, so that the node polls for the missing delivery reports.
-// It returns a map from message_id to phone number.
+// node with the clock set 3 minutes ahead. This makes the node poll for the missing delivery
+// reports. The result maps each message_id to its phone number.
 func sendThroughFaults(s *system) map[string]string {
 	c, numbers := s.bind("otp", smpp.Transmitter), map[string]string{}
 	for len(s.sim.Faults()) > 0 {
@@ -114,7 +117,7 @@ func sendThroughFaults(s *system) map[string]string {
 			numbers[id], ids = number, append(ids, id)
 		}
 		for _, id := range ids {
-			s.eventually("the last call of message "+id, func() bool {
+			s.eventually("the last API call of message "+id, func() bool {
 				return slices.Contains([]store.State{store.StateSent, store.StateUncertain, store.StateFinal}, s.state(id))
 			})
 		}
@@ -146,7 +149,7 @@ func TestAliyunIntlSendsOnceUnderFaults(t *testing.T) {
 				t.Errorf("results = %v, want no lost or duplicate SMS", results)
 			}
 			if got := results["UNKNOWN with SMS count 1"]; !loseRequests && got > 18 {
-				t.Errorf("UNKNOWN receipts = %d, want at most one for each of the 18 lost answers", got)
+				t.Errorf("got %d UNKNOWN receipts, want at most 18 (one per lost API response)", got)
 			}
 		})
 	}

@@ -12,9 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// A catalogCluster is a three-node cluster for tests in which the provider withdraws templates.
-// A message that needs a withdrawn template is refused if its class is "otp". Messages of other
-// classes wait.
+// A catalogCluster is a three-node cluster for tests in which the provider withdraws its
+// approval of SMS templates. Messages with a withdrawn template normally wait. In the message
+// class "otp", they are refused instead.
 type catalogCluster struct {
 	*testCluster
 	otp, ship, test []*client // Each of the three accounts has one ESME per node.
@@ -40,9 +40,9 @@ func withTwoTemplates(t *testing.T) func(*options) {
 	}
 }
 
-// All nodes learn that a template was withdrawn, although only the leader queries the API. They
-// remember this after a leader change and a restart, even if the API's template list is
-// unavailable.
+// Only the leader fetches the provider's template list, but all nodes must learn that a
+// template was withdrawn. The test then makes the list unavailable and restarts the leader. All
+// nodes must still treat the template as withdrawn.
 func TestCatalogOfThreeNodes(t *testing.T) {
 	t.Parallel()
 	sim, addr := newSimulator(t)
@@ -67,7 +67,9 @@ func TestCatalogOfThreeNodes(t *testing.T) {
 	if err := sim.SetFaults(nil); err != nil {
 		t.Fatal(err)
 	}
-	w.handOver() // The leader is backing off after its failed queries. A new leader fetches the template list at once.
+	// After its failed fetches, the current leader would wait before trying again. Change the
+	// leader, because a new leader fetches the template list at once.
+	w.handOver()
 	for _, s := range w.nodes {
 		s.eventually(s.opts.NodeID+" knows that the template was withdrawn", func() bool {
 			doc := decoded[adminapi.Catalogs](s, "/v1/catalog")
@@ -110,13 +112,13 @@ func (w *catalogCluster) awaitSent(n int) {
 	w.nodes[0].eventually(fmt.Sprintf("%d messages are sent", w.sent), func() bool { return len(w.sim.Ledger()) >= w.sent })
 }
 
-// checkWithdrawn submits three messages to each node. The node must refuse codeText, keep
-// shipText waiting, and send the message whose template is still approved.
+// checkWithdrawn submits three messages to each node. The node must refuse codeText, and accept
+// shipText without sending it. The third message has an approved template and must be sent.
 func (w *catalogCluster) checkWithdrawn(t *testing.T) {
 	t.Helper()
 	for i, s := range w.nodes {
 		if st, _ := w.otp[i].submit(w.phone(), codeText); st != smpp.StatusInvDftMsgID {
-			t.Errorf("%s: submit status for a withdrawn template = %v, want ESME_RINVDFTMSGID", s.opts.NodeID, st)
+			t.Errorf("%s: got status %v for a withdrawn template, want ESME_RINVDFTMSGID", s.opts.NodeID, st)
 		}
 		w.parked = append(w.parked, w.ship[i].mustSubmit(w.phone(), shipText))
 	}

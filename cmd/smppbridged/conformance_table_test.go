@@ -26,15 +26,18 @@ var (
 	testFunc   = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 )
 
-// A tableRow is one row of a table in smpp/README.md or smpp/CLIENTS.md (the manual). It names
-// an SMPP feature, the node's behaviour and the tests for that behaviour.
+// A tableRow is one row of a table in smpp/README.md or smpp/CLIENTS.md. A row names an SMPP
+// feature, the node's behaviour and the tests for that behaviour.
 type tableRow struct {
 	what, done string
-	shown      []string // names of the tests and dialogues (scripted SMPP exchanges) in the last cell
-	last       string
+	// shown holds the names in the row's last cell. Each names a test or a dialogue (a scripted
+	// SMPP exchange).
+	shown []string
+	last  string
 }
 
-// readTables returns the rows of the manual's conformance tables and of its table of known problems.
+// readTables reads the conformance tables in smpp/README.md, and the table of known problems in
+// smpp/CLIENTS.md.
 func readTables(t *testing.T) (conformance, practice []tableRow) {
 	t.Helper()
 	rowsAfter := func(page, heading string) []tableRow {
@@ -105,11 +108,10 @@ func spans(cell string) (words []string) {
 	return words
 }
 
-// Each table row in the manual lists the dialogues that test it. These dialogues must contain
-// the parameters and statuses that the row mentions.
-//
-// Every row must list at least one dialogue from the folder nodeDialogues. Every dialogue in
-// that folder must appear in a row.
+// In smpp/README.md, each row of a conformance table lists the dialogues that test one feature.
+// These dialogues must contain the TLVs and statuses that the row mentions. Every row must list
+// at least one dialogue from the folder nodeDialogues. Every dialogue in that folder must
+// appear in a row.
 func TestConformanceTable(t *testing.T) {
 	rows, _ := readTables(t)
 	ofNode := readDialogues(t, nodeDialogues)

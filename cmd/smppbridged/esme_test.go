@@ -11,8 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// An esmeGroup records the responses and receipts of all ESMEs of one account. The ESMEs share
-// one record, because one ESME may get the receipt for another ESME's message.
+// An esmeGroup records the responses and receipts for all ESMEs of one account. The records are
+// shared, because one ESME may get the receipt for another ESME's message.
 type esmeGroup struct {
 	addr, account string
 	window        int
@@ -20,7 +20,7 @@ type esmeGroup struct {
 	dest          func(n int) string
 
 	mu       sync.Mutex
-	stopped  bool                // guarded by mu; true if the ESMEs must stop submitting
+	stopped  bool                // tells the ESMEs to stop submitting (guarded by mu)
 	next     int                 // guarded by mu; number of the next message
 	accepted map[int]string      // guarded by mu; message number -> message_id
 	byID     map[string]*esme    // guarded by mu; message_id -> submitting ESME
@@ -28,7 +28,9 @@ type esmeGroup struct {
 	unknown  map[int]bool        // guarded by mu; messages whose connection ended before the response
 	receipts map[string]int      // guarded by mu; message_id -> number of receipts
 	stats    map[string]string   // guarded by mu; message_id -> "stat" field of the last receipt
-	early    map[string]*esme    // guarded by mu; message_id -> ESME that got the receipt before the submit_sm_resp
+	// early holds the receipts that arrived before their submit_sm_resp. It maps the message_id
+	// to the receiving ESME, and is guarded by mu.
+	early map[string]*esme
 }
 
 func newESMEGroup(addr, account string, window int) *esmeGroup {

@@ -20,9 +20,9 @@ func requests() []smpp.PDU {
 	}
 }
 
-// everyRequest returns a test case that sends every kind of request and expects the status st
-// for each. The expected status for deliver_sm is a separate argument, because an ESME must
-// never send that PDU.
+// everyRequest returns a test case that sends every kind of request and expects status st. The
+// exception is deliver_sm, which an ESME must never send. The argument deliver is the expected
+// status for that PDU.
 func everyRequest(name string, as smpp.BindType, st, deliver smpp.Status) row {
 	r := row{name: name, as: as}
 	for i, p := range requests() {
@@ -51,8 +51,8 @@ func everyResponse() (b []byte) {
 	return b
 }
 
-// stateCases returns cases with PDUs in the wrong session state or direction, and with invalid
-// binds.
+// stateCases returns test cases that send an invalid bind or an unexpected PDU, such as a
+// submit_sm before the bind.
 func stateCases() []hostileCase {
 	const tx, rx, trx = smpp.Transmitter, smpp.Receiver, smpp.Transceiver
 	submit, unbind := encodePDU(6, validSubmit()), encodePDU(7, &smpp.Unbind{})
@@ -150,12 +150,15 @@ func hangUpInFlight(t *testing.T, h *attackTarget) {
 	}
 }
 
-// oneTooMany checks that a bind above the account's limit is refused, and that the existing
-// session stays open.
+// oneTooMany opens more sessions than the account allows. The node must refuse the extra bind
+// and keep the existing session open.
 func oneTooMany(t *testing.T, h *attackTarget) {
 	first := h.attackAs(t, "single", smpp.Transceiver)
 	answering := make(chan error, 1)
-	go func() { // At the bind limit, the node probes the existing session with enquire_link, and replaces the session if it stays silent. first.next answers the probe.
+	// Before refusing the second bind, the node sends enquire_link to the first session.
+	// Without an answer, the node would replace that session. The call to first.next sends the
+	// answer.
+	go func() {
 		_, _, err := first.next()
 		answering <- err
 	}()

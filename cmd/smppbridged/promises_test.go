@@ -53,8 +53,8 @@ func TestReceiptSpellsTheSameID(t *testing.T) {
 	want(t, "SMS sent", s.smsCount(phone), 3)
 }
 
-// The provider sends the SMS, but its response is lost. The node learns the result from a
-// delivery report or a query, and does not resend the message.
+// The provider sends the SMS, but the API response is lost. The node must not resend the
+// message. It learns the result from a delivery report, or by querying the provider.
 func TestAnswerLostIsOneSMS(t *testing.T) {
 	t.Parallel()
 	for _, withheld := range []bool{false, true} {
@@ -90,8 +90,8 @@ func TestNotExecutedIsSentAgain(t *testing.T) {
 	want(t, "attempts", w.Tries, 2)
 }
 
-// A one-time code is not resent if its API call has an unknown outcome. Its receipt has the
-// state UNKNOWN.
+// If an API call for a one-time code has an unknown outcome, the node does not resend the
+// message. The ESME gets an UNKNOWN receipt.
 func TestUncertainCodeIsReported(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -109,8 +109,8 @@ func TestUncertainCodeIsReported(t *testing.T) {
 	want(t, "SMS sent", s.smsCount(phone), 0)
 }
 
-// If the node is sure that a failed call sent no SMS, it retries the call, even for a one-time
-// code.
+// The node retries a failed API call when it is sure that no SMS was sent. This also applies to
+// one-time codes.
 func TestSureFailuresAreRetried(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -191,10 +191,10 @@ func TestRefusedReceipt(t *testing.T) {
 	}
 }
 
-// A receipt always follows its submit_sm_resp, even if the provider's delivery report arrives
-// before the provider has answered the API call. Such an early report may lack the OutId (the
-// node's id for the call). The node then cannot match the report to a message, and keeps it
-// until the call is answered.
+// A receipt must always follow its submit_sm_resp. In this test, the provider's delivery report
+// can arrive even before the API response. Such an early report may lack the OutId, the node's
+// id for the API call. The node must then keep the report until the API response identifies the
+// message.
 func TestReceiptAfterResponse(t *testing.T) {
 	t.Parallel()
 	for _, kinds := range [][]aliyunsim.FaultKind{
@@ -261,8 +261,7 @@ func TestNothingAcceptedIsLostByARestart(t *testing.T) {
 }
 
 // A client may send a password or phone number as its system_id by mistake. The node must not
-// log that value. The log is searched for both values during the test's cleanup, by
-// endWithTest.
+// log such a system_id. The check is in endWithTest, which searches the log when the test ends.
 func TestSwappedCredentialsAreNotLogged(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -358,8 +357,8 @@ func TestDrain(t *testing.T) {
 }
 
 // The node labels each API call with an OutId, which the provider repeats in delivery reports.
-// A node with a new data directory must use different OutIds, so that old reports cannot match
-// its messages. After a restart with the same directory, the OutIds stay the same.
+// A new data directory must produce a new series of OutIds. Otherwise old delivery reports
+// could match new messages. A restart with the same directory keeps the series.
 func TestNewDataHasItsOwnOutIDs(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

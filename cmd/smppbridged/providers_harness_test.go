@@ -20,9 +20,9 @@ import (
 	"smppbridge/store"
 )
 
-// providersPolicy is a policy to which prepareProviders appends one route per provider. It
-// allows a resend after a call with an unknown outcome. The tests show that such a resend
-// happens only with Alibaba Cloud's China site.
+// providersPolicy lacks routes: prepareProviders appends one for each provider. The policy
+// allows a resend after an API call with an unknown outcome. Only the route to Alibaba Cloud's
+// China site may use this permission.
 const providersPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -39,7 +39,8 @@ accounts:
 routes:
 `
 
-// A simulatedProvider gives the simulators of all providers one interface.
+// A simulatedProvider wraps one provider's simulator, so that tests can treat all providers
+// alike.
 type simulatedProvider struct {
 	kind, addr string
 	routeKeys  string // provider-specific YAML settings of the route
@@ -47,9 +48,11 @@ type simulatedProvider struct {
 	setFaults      func(aliyunsim.Faults) error
 	releaseReports func()
 	refuse         func()                 // closes the listener and all connections
-	pushTo         func(baseURL string)   // baseURL ends with the callback secret
+	pushTo         func(baseURL string)   // sets the URL for delivery reports
 	smsCount       func(phone string) int // phone has no country code
-	faultsUsed     func(total int) bool   // reports whether all injected faults have occurred; assumes that each fault has Count 1
+	// faultsUsed reports whether all injected faults have occurred. Each fault must have Count
+	// 1.
+	faultsUsed func(total int) bool
 }
 
 func simulateAliyun(t *testing.T, kind, callbackPath string) *simulatedProvider {
@@ -77,7 +80,8 @@ func simulateAliyun(t *testing.T, kind, callbackPath string) *simulatedProvider 
 func simulateTencent(t *testing.T) *simulatedProvider {
 	t.Helper()
 	cfg := tencentsim.DevConfig()
-	cfg.ReportDelay, cfg.NoLimits = 20*time.Millisecond, true // Tencent's limit per phone would hide a duplicate.
+	// Turn off the rate limit per phone number, because it would hide a duplicate SMS.
+	cfg.ReportDelay, cfg.NoLimits = 20*time.Millisecond, true
 	sim := tencentsim.New(cfg)
 	addr, stop := serveTencent(t, sim)
 	return &simulatedProvider{
@@ -122,14 +126,14 @@ type providersRig struct {
 	*testCluster
 	tested  *simulatedProvider
 	others  []*simulatedProvider
-	keyFile string  // holds a key that all simulators accept
-	entry   *system // the node that serves the clients and receives the reports
+	keyFile string  // file with an API key that all simulators accept
+	entry   *system // node that serves the ESMEs and receives the delivery reports
 	clients map[string]*client
 }
 
-// forEachProvider runs a subtest for each provider, with nodes that are not started yet. The
-// tested provider's route has priority 1. The argument otherRouteKeys holds YAML settings for
-// the other two routes.
+// forEachProvider runs a subtest for each provider. The subtest must start the nodes itself.
+// The tested provider's route has priority 1. The argument otherRouteKeys holds YAML settings
+// for the other two routes.
 func forEachProvider(t *testing.T, otherRouteKeys string, test func(*testing.T, *providersRig)) {
 	for _, kind := range []string{configs.KindDysmsapi, configs.KindAliyunIntl, configs.KindTencent} {
 		t.Run(kind, func(t *testing.T) {
@@ -163,7 +167,8 @@ func prepareProviders(t *testing.T, testedKind, otherRouteKeys string) *provider
 	return r
 }
 
-// connect binds both accounts to the second node, and directs all reports to that node.
+// connect binds the ESME accounts "once" and "twice" to the second node. It makes the
+// simulators push their delivery reports to that node.
 func (r *providersRig) connect() {
 	r.entry = r.nodes[1]
 	for _, p := range append(r.others, r.tested) {
@@ -192,8 +197,9 @@ func (r *providersRig) startWithLeaderProcess() *exec.Cmd {
 	return process
 }
 
-// startProcess writes the configuration and the policy to dir, starts the daemon, and waits
-// until it is ready. The argument "credentials" is YAML that is appended to the configuration.
+// startProcess runs smppbridged as a child process and waits until it is ready. The
+// configuration and policy files are written to dir. The argument "credentials" is extra YAML
+// for the configuration file.
 func (s *system) startProcess(dir, credentials string) *exec.Cmd {
 	s.t.Helper()
 	rig, o := &crashRig{binary: buildDaemon(s.t), config: filepath.Join(dir, "node.yaml")}, &s.opts
@@ -220,7 +226,7 @@ log: {level: error, format: text}
 // A testCode is an SMS with a one-time code. Each testCode goes to a different phone number.
 type testCode struct {
 	account, phone, id string
-	fault              aliyunsim.Fault // fault to inject into its first API call, if any
+	fault              aliyunsim.Fault // optional fault for the message's first API call
 }
 
 func newTestCode(account string, index int) *testCode {
@@ -230,7 +236,7 @@ func newTestCode(account string, index int) *testCode {
 // submit submits c until it is accepted. On a busy machine, a submit can be refused during an
 // unplanned election.
 func (r *providersRig) submit(c *testCode) {
-	r.entry.eventually("the code is accepted", func() bool {
+	r.entry.eventually("the message is accepted", func() bool {
 		status, id := r.clients[c.account].submit(c.phone, tencentCodeText)
 		c.id = id
 		return status == smpp.StatusOK
@@ -239,14 +245,14 @@ func (r *providersRig) submit(c *testCode) {
 
 // awaitCall waits until the API call for c has succeeded or has ended with an unknown outcome.
 func (r *providersRig) awaitCall(c *testCode) {
-	r.entry.eventually("the call of message "+c.id, func() bool {
+	r.entry.eventually("the API call for message "+c.id, func() bool {
 		state := r.entry.state(c.id)
 		return state == store.StateSent || state == store.StateUncertain || state == store.StateFinal
 	})
 }
 
-// result waits for the receipt of c. It returns the receipt's state, and the number of SMS that
-// Alibaba Cloud and Tencent have each sent to c.phone.
+// result waits for the receipt of c and returns the receipt's state. It also returns how many
+// SMS each provider has sent to c.phone.
 func (r *providersRig) result(c *testCode) (state string, alibaba, tencent int) {
 	state = r.clients[c.account].receipt(c.id).State.String()
 	for _, p := range append(r.others, r.tested) {

@@ -16,9 +16,9 @@ const (
 	upQueue     = "Alicom-Queue-1-SmsUp"
 )
 
-// newQueueSimulator starts an Alibaba Cloud simulator with one queue for delivery reports and
-// one for incoming messages. If the node reads a message but does not delete it, the message
-// reappears in its queue after 3 seconds.
+// newQueueSimulator starts an Alibaba Cloud simulator with two queues, for delivery reports and
+// for incoming messages. The node must delete each entry after reading it. Otherwise the entry
+// reappears after 3 seconds.
 func newQueueSimulator(t *testing.T, faults ...aliyunsim.Fault) (*aliyunsim.Server, string) {
 	t.Helper()
 	cfg := aliyunsim.DevConfig()
@@ -68,8 +68,8 @@ func (c *client) readAll() {
 	}
 }
 
-// Delivery reports in the queue become receipts, even if they arrived while the node was down.
-// The node deletes all reports from the queue.
+// The node turns delivery reports from the provider's queue into receipts. This includes
+// reports that arrived while the node was down. The node deletes all reports from the queue.
 func TestReceiptsFromTheQueue(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t,
@@ -94,9 +94,10 @@ func TestReceiptsFromTheQueue(t *testing.T) {
 	s.eventually("an empty queue", func() bool { return sim.Queues()[reportQueue].Left == 0 })
 }
 
-// An incoming message in the queue reaches only the account that owns its destination number
-// (dest_code). The message arrives exactly once, despite duplicates and restarts. Messages that
-// are invalid or belong to no account do not block the queue.
+// The node reads incoming messages from the provider's queue. Each message goes only to the
+// ESME account that owns the destination number (dest_code). The message arrives exactly once,
+// despite duplicates and restarts. Invalid messages and unknown destinations must not block the
+// queue.
 func TestIncomingFromTheQueue(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t, aliyunsim.Fault{Kind: aliyunsim.FaultReset, Action: "BatchDeleteMessage", Probability: 0.3})
@@ -132,8 +133,8 @@ func TestIncomingFromTheQueue(t *testing.T) {
 	hears(otp, "10690077", "private: otp's")
 	s.drainQueues(test)
 	otp.readAll()
-	want(t, "extra messages for the account test", len(test.incoming), 0)
-	want(t, "extra messages for the account otp", len(otp.incoming), 0)
+	want(t, "extra messages for account \"test\"", len(test.incoming), 0)
+	want(t, "extra messages for account \"otp\"", len(otp.incoming), 0)
 
 	s.hangUp()
 	s.stop()
@@ -142,5 +143,5 @@ func TestIncomingFromTheQueue(t *testing.T) {
 	test = s.bind("test", smpp.Transceiver)
 	hears(test, "106900002", "private: late")
 	s.drainQueues(test)
-	want(t, "extra messages for the account test", len(test.incoming), 0)
+	want(t, "extra messages for account \"test\"", len(test.incoming), 0)
 }

@@ -8,8 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// A queueCluster is a three-node cluster with one ESME. It reads delivery reports and incoming
-// messages from the simulator's queues.
+// A queueCluster is a three-node cluster with one ESME. The cluster reads delivery reports and
+// incoming messages from the queues of a simulated provider.
 type queueCluster struct {
 	*testCluster
 	home *system // the node that the ESME is bound to
@@ -19,8 +19,8 @@ type queueCluster struct {
 }
 
 // Only the leader reads the provider's queues. After a leader change, the new leader continues
-// without losing a message. If the old leader stored a message but did not delete it from the
-// queue, the new leader receives it again. The ESME must still get it only once.
+// without losing a message. The old leader may have stored a message without deleting it from
+// the queue. The new leader then reads that message again, but the ESME must get no duplicate.
 func TestQueuesMoveWithTheLeader(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t)
@@ -45,7 +45,8 @@ func TestQueuesMoveWithTheLeader(t *testing.T) {
 	want(t, "SMS sent", len(sim.Ledger()), len(m.ids))
 }
 
-// addMessages submits n messages and queues n incoming messages.
+// addMessages submits n messages over SMPP, and adds n incoming messages to the simulator's
+// queue.
 func (m *queueCluster) addMessages(n int) {
 	m.t.Helper()
 	for range n {
@@ -69,9 +70,9 @@ func (m *queueCluster) awaitDelivery() {
 	}
 }
 
-// onlyLeaderReceives checks that no follower reads the queues. It adds messages one by one, so
-// that a follower that wrongly polls would get some of them. A former leader may keep polling
-// for a moment, so the check is retried.
+// onlyLeaderReceives checks that no follower reads the queues. Messages are added one by one,
+// so that any polling follower would get some. A former leader may keep polling for a moment,
+// so the check is retried.
 func (m *queueCluster) onlyLeaderReceives() {
 	m.t.Helper()
 	m.nodes[0].eventually("only the leader receives", func() bool {
@@ -104,9 +105,9 @@ func (m *queueCluster) receivedByFollowers(leader *system) (n float64) {
 	return n
 }
 
-// testHandOver changes the leader while deletions from the queue fail. The new leader therefore
-// receives messages that the old leader has already stored. It must delete them without
-// delivering them again.
+// testHandOver makes deletions from the queue fail, and then changes the leader. The new leader
+// therefore reads messages that the old leader has already stored. The new leader must delete
+// these messages without delivering them again.
 func (m *queueCluster) testHandOver(t *testing.T) {
 	if err := m.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultDrop, Action: "BatchDeleteMessage"}}); err != nil {
 		t.Fatal(err)

@@ -20,8 +20,8 @@ import (
 	"smppbridge/store"
 )
 
-// The shutdown steps together take at most stopBudget. The timeout of the SMPP drain (the wait
-// for sessions to end) does not count towards this limit.
+// The timeouts of the shutdown steps must add up to at most stopBudget. The sum excludes the
+// timeout of the step "SMPP drain", which waits for sessions to end.
 func TestStopIsBounded(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -55,7 +55,7 @@ func TestTeardownGoesOn(t *testing.T) {
 		u.add("fails", time.Second, note("fails", io.ErrUnexpectedEOF))
 		u.add("hangs", 10*time.Second, func(context.Context) error { <-hang; return nil })
 		began := time.Now()
-		force, cancel := context.WithTimeout(t.Context(), time.Minute) // The timeout simulates the second signal.
+		force, cancel := context.WithTimeout(t.Context(), time.Minute) // The timeout simulates the second SIGTERM.
 		defer cancel()
 		u.run(force)
 		if got := fmt.Sprint(ended); got != "[fails patient first]" {
@@ -84,7 +84,7 @@ func TestSecondSignalHastens(t *testing.T) {
 	var stopped atomic.Bool
 	done := make(chan struct{})
 	go func() { defer close(done); s.stop(); stopped.Store(true) }()
-	c.Expect(smpp.UnbindID) // The ESME does not respond, so the drain keeps waiting.
+	c.Expect(smpp.UnbindID) // The ESME does not respond, so the node keeps waiting.
 	if stopped.Load() {
 		t.Fatal("the node stopped without waiting for the session")
 	}
@@ -98,7 +98,8 @@ func TestSecondSignalHastens(t *testing.T) {
 	}
 }
 
-// After a fatal error, the node does not wait for the full drain_time.
+// After a fatal error, the node exits without waiting the full drain_time for its SMPP
+// sessions.
 func TestFaultEndsSoon(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, verySlow)
@@ -107,7 +108,9 @@ func TestFaultEndsSoon(t *testing.T) {
 	c.Expect(smpp.UnbindID) // The ESME does not respond.
 	mustReceive(t, s.done, "shutdown after a fatal error")
 	want(t, "exit code", exitCode(s.err), exitData)
-	s.end = func() {} // The test's cleanup must not report the expected exit error.
+	// The node's exit error is expected. Disable the cleanup function, which would report it as
+	// a test failure.
+	s.end = func() {}
 }
 
 // The exit code shows whether a restart may help.

@@ -66,7 +66,7 @@ func (f *testCluster) start() {
 	}
 }
 
-// result holds the node and the error that startLater's goroutine gets from start.
+// A result holds the return values of the function start.
 type result struct {
 	node *node
 	err  error
@@ -100,12 +100,14 @@ func (s *system) ask(method, path, body string) (int, string) {
 	return request(s.t, method, "http://"+s.opts.HTTP.Listen+path, body)
 }
 
-// join adds another node to the cluster of s, and waits until that node is a voter.
+// join adds a node to the cluster that s belongs to. It waits until the new node is a Raft
+// voter.
 func (s *system) join(other *system) {
 	s.t.Helper()
 	body := fmt.Sprintf(`{"node":%q,"addr":%q}`, other.opts.NodeID, other.opts.Cluster.Advertise)
 	last := ""
-	s.eventually("a successful join request for "+other.opts.NodeID, func() bool { // Retry, because the new node's port might not be open yet.
+	// The new node's port might not be open yet, so retry the request.
+	s.eventually("a successful join request for "+other.opts.NodeID, func() bool {
 		code, answer := s.ask(http.MethodPost, "/v1/cluster/join", body)
 		last = answer
 		return code == http.StatusOK
@@ -146,7 +148,7 @@ func (f *testCluster) awaitLeader() (leader *system) {
 	return leader
 }
 
-// leader waits for a leader, and returns it and one follower.
+// leader waits until the cluster has a leader. It returns the leader and one follower.
 func (f *testCluster) leader() (leader, other *system) {
 	f.t.Helper()
 	leader = f.awaitLeader()
@@ -158,7 +160,8 @@ func (f *testCluster) leader() (leader, other *system) {
 	return leader, other
 }
 
-// withoutBatching makes the node send each message of the class "notice" in its own API call.
+// withoutBatching turns off batching for the message class "notice". Each such message gets a
+// separate API call.
 func withoutBatching(o *options) {
 	o.Policy = bytes.Replace(o.Policy, []byte("  notice: {"), []byte("  notice: {batch: 1, "), 1)
 }

@@ -34,7 +34,8 @@ func TestThreeNodes(t *testing.T) {
 
 func (f *testCluster) testOneCluster(t *testing.T) {
 	// On a busy machine, a node can briefly lose contact with the leader at any time. So the
-	// test saves the first responses that show a healthy cluster, and runs all checks on those.
+	// test polls until all nodes report a healthy cluster, and saves these responses. The
+	// checks below use the saved responses.
 	docs := make(map[*system]adminapi.Cluster)
 	f.nodes[0].eventually("all nodes know the leader and the three voters", func() bool {
 		leader := f.nodes[0].clusterDoc().Leader
@@ -64,12 +65,13 @@ func (f *testCluster) testOneCluster(t *testing.T) {
 			want(t, "member is a voter", m.Voter, true)
 		}
 	}
-	// The cluster version is raised after all members have reported their supported version.
+	// The leader raises the cluster version only after all members have reported which version
+	// they support, so wait for that.
 	f.nodes[0].eventually("the cluster version is raised", func() bool { return f.nodes[2].clusterDoc().Version == store.Version })
 }
 
-// testReceiptsAnywhere checks that each node's messages are sent once, and that their receipts
-// reach a bind on another node.
+// testReceiptsAnywhere submits messages on all three nodes. Each message must be sent once. All
+// receipts must reach the only receiver, which is bound to the third node.
 func (f *testCluster) testReceiptsAnywhere(t *testing.T) {
 	receiver := f.nodes[2].bind("test", smpp.Receiver)
 	var ids []string
@@ -136,7 +138,9 @@ func staysAlive(conn net.Conn) {
 func (f *testCluster) testPause(t *testing.T) {
 	leader, other := f.leader()
 	other.postToAllMembers("/v1/pause")
-	code, body := other.ask(http.MethodPost, "/v1/pause", "") // A slow member may cause an error status, so only the body is checked.
+	// The test ignores the HTTP status here, because one slow node is enough to cause an error
+	// status.
+	code, body := other.ask(http.MethodPost, "/v1/pause", "")
 	if !strings.Contains(body, `"paused": true`) {
 		t.Errorf("response to the pause request = %d %s, want a paused node", code, body)
 	}
@@ -146,7 +150,7 @@ func (f *testCluster) testPause(t *testing.T) {
 	before := len(f.sim.Ledger())
 	c := leader.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
-	want(t, "number of SMS sent after a submit to the paused cluster", len(f.sim.Ledger()), before)
+	want(t, "total SMS count (the paused cluster must add none)", len(f.sim.Ledger()), before)
 	other.postToAllMembers("/v1/resume")
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	leader.hangUp()

@@ -19,8 +19,8 @@ func everyHundredth(v reaction) func(int) reaction {
 	}
 }
 
-// In each case, the server makes the same mistake in 20 of 2,000 receipts. The mistake must
-// show in its own counters and in no others.
+// In each test case, the server makes one kind of mistake in 20 of 2,000 receipts. smppload
+// must count that kind of mistake, and no other kind.
 func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -50,7 +50,8 @@ func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
 			o := optionsFor(c.serve(t))
 			o.strict = true
 			if tt.want.Missing > 0 {
-				o.receipts = 5 * time.Second // Shorten the wait, because some receipts never arrive.
+				// Some receipts will never arrive, so shorten the wait.
+				o.receipts = 5 * time.Second
 			}
 			s := mustLoad(t, t.Context(), o)
 			if got := countersOf(s.Receipts); got != countersOf(&tt.want) {
@@ -106,9 +107,9 @@ func TestAnyStateMeansAnyFinalOne(t *testing.T) {
 	}
 }
 
-// A receipt is allowed to arrive before its submit_sm_resp if the two PDUs use different
-// connections. On the same connection, this order is an error, even if a single Read call
-// returns both PDUs.
+// A receipt may arrive before its submit_sm_resp if the two PDUs use different connections. On
+// a single connection, an early receipt is an error. This holds even when one Read returns both
+// PDUs.
 func TestOvertakingIsNoFault(t *testing.T) {
 	all := mustTexts(t, messageOptions{text: "x", destPrefix: "138", registered: true})
 	id := func(n uint64) messageID { return messageID{numeric: true, number: n} }
@@ -127,8 +128,8 @@ func TestOvertakingIsNoFault(t *testing.T) {
 	}
 }
 
-// One submit_sm gets no response. Then three receipts with unknown message_ids arrive for its
-// phone number. Only one of them can belong to that submit_sm.
+// One submit_sm gets no response. Then three receipts arrive with the same phone number and
+// unknown message_ids. Only one of these receipts can belong to the unanswered submit_sm.
 func TestEachLostAnswerExplainsOneReceipt(t *testing.T) {
 	c := newChecks(mustTexts(t, messageOptions{text: "x", destPrefix: "138"}), 0)
 	l := newLedger(c, nil)
@@ -139,7 +140,7 @@ func TestEachLostAnswerExplainsOneReceipt(t *testing.T) {
 	}
 	r := l.receiptSummaryLocked(true)
 	if r.OfUnanswered != 1 || r.Unknown != 2 || l.unknown != 1 {
-		t.Errorf("receipts for unanswered submits = %d, receipts with unknown ids = %d, unanswered submits = %d; want 1, 2 and 1", r.OfUnanswered, r.Unknown, l.unknown)
+		t.Errorf("got %d receipts for unanswered submits, %d receipts with unknown ids and %d unanswered submits; want 1, 2 and 1", r.OfUnanswered, r.Unknown, l.unknown)
 	}
 }
 
@@ -163,7 +164,7 @@ func TestSeriesAddsUp(t *testing.T) {
 		t.Errorf("the rows add up to %+v; want 900 submitted, 891 accepted, 9 refused, 891 receipts", sum)
 	}
 	if len(s.Series) < 2 {
-		t.Errorf("rows after a run of 1.2 s = %d, want at least 2", len(s.Series))
+		t.Errorf("got %d rows after a run of 1.2 s, want at least 2", len(s.Series))
 	}
 }
 
@@ -179,7 +180,9 @@ func TestSeriesHasEachSecondsOwn(t *testing.T) {
 		l.record(&b)
 	}
 	enter(500*ms, smpp.StatusOK, smpp.StatusThrottled)
-	enter(1100*ms, smpp.StatusOK) // This submit_sm was written at 900 ms, so it counts as submitted in second 0.
+	// The next response arrives in second 1. Its submit_sm was written at 900 ms, so the submit
+	// belongs to second 0.
+	enter(1100*ms, smpp.StatusOK)
 	l.record(&batch{now: 3200 * ms, receipts: []receipt{{state: smpp.StateDelivered, id: messageID{numeric: true}}}})
 	want := []seriesRow{
 		{Second: 0, Submitted: 3, Accepted: 1, Refused: 1, RespP50: 300, RespP99: 300, RespMax: 300},

@@ -97,8 +97,8 @@ func checkPart(t *testing.T, sm *smpp.SubmitSM, want smpp.Concat, size int) {
 	}
 }
 
-// TestNumbersCrossParts checks placeholders whose digits are split between two parts of a long
-// message. It tries every offset near the boundary.
+// smppload replaces the placeholders {n} and {code} with digits. In a long message, these
+// digits can span two parts. TestNumbersCrossParts tries every position near the end of a part.
 func TestNumbersCrossParts(t *testing.T) {
 	const n = 123456789
 	for _, letter := range []string{"x", "码"} {

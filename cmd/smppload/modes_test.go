@@ -70,7 +70,8 @@ func TestLongTextsGetAReceiptForEachPart(t *testing.T) {
 			o.schedule.messages, o.strict = 300, true
 			want := uint64(300)
 			if o.message.long != longPayload {
-				want = 300 + 100*2 + 100 // Each text is sent 100 times. The texts have 3, 1 and 2 parts.
+				// Each text is sent 100 times. The three texts have 3, 1 and 2 parts.
+				want = 300 + 100*2 + 100
 			}
 			s := mustLoad(t, t.Context(), o)
 			if s.Messages != 300 || s.Submitted != want || s.OK != want || s.Receipts.Received != want || s.failed() != nil {
@@ -195,7 +196,8 @@ func TestIdleEndsByItself(t *testing.T) {
 	}
 }
 
-// The output of --json must be a single JSON object, even with all flags that add more output.
+// With --json, smppload must print a single JSON object. Flags such as --series must not print
+// anything outside that object.
 func TestJSONIsOneObject(t *testing.T) {
 	c := &fakeSMSC{password: "secret"}
 	t.Setenv(passwordEnv, "secret")

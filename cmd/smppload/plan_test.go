@@ -16,7 +16,7 @@ func mustPlan(t *testing.T, text string) *plan {
 	return p
 }
 
-// perSecondOf returns the number of send times in each second.
+// perSecondOf counts how many of the given times fall into each second.
 func perSecondOf(times []time.Duration) []int {
 	var counts []int
 	for _, at := range times {
@@ -89,7 +89,7 @@ func TestPlanSharesSlicesOut(t *testing.T) {
 	}
 	slow := schedule{plan: mustPlan(t, "100/s:1s"), binds: 3}
 	if got := slow.next(slow.first(2)); got != 5 {
-		t.Errorf("at a low rate: second message of bind 2 = %d, want 5", got)
+		t.Errorf("at a low rate, bind 2 got message number %d as its second message, want number 5", got)
 	}
 	few := schedule{plan: mustPlan(t, "2/s:1s"), binds: 3}
 	if _, ok := few.at(few.first(2), 0); ok {
@@ -114,7 +114,7 @@ func TestPlanDoesNotOverflow(t *testing.T) {
 		t.Errorf("the last message is due at %v, want 161h", got)
 	}
 	if got := p.nextMessage(last, p.bindOf(last, 8), 8); got != last {
-		t.Errorf("nextMessage, starting at the last message = %d, want %d", got, last)
+		t.Errorf("nextMessage(last) = %d, want %d", got, last)
 	}
 }
 

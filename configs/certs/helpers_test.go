@@ -82,7 +82,7 @@ func loadPeers(t testing.TB, files certs.PeerFiles) *certs.Peers {
 	return p
 }
 
-// loadNode issues a certificate for a node from the given CA, and loads it with
+// loadNode uses the given CA to issue a node certificate. It loads the certificate with
 // certs.LoadPeers.
 func loadNode(t testing.TB, a *certs.Authority, node string, names ...string) *certs.Peers {
 	t.Helper()

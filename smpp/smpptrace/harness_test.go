@@ -17,15 +17,15 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// A masked trace must not reveal any of these values.
+// Traces mask private data by default. A masked trace must not reveal any of these values.
 const (
 	secretPassword = "pw-7Qx9z"
 	secretPhone    = "13912345678"
 	secretText     = "private words 471153"
 )
 
-// A centre is a fake SMSC backend that accepts every submit_sm. If a receipt is requested, it
-// sends one at once.
+// A centre is a fake SMSC backend that accepts every submit_sm. It sends requested receipts
+// immediately.
 type centre struct {
 	mu sync.Mutex
 	n  int // guarded by mu; messages accepted
@@ -55,7 +55,8 @@ func (c *centre) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	}
 	receipt := smpp.Receipt{MessageID: id, Sub: 1, Dlvrd: 1, State: smpp.StateDelivered, Err: "000", Text: secretText,
 		SubmitDate: time.Unix(1e9, 0), DoneDate: time.Unix(1e9, 0)}
-	_ = s.DeliverSM(&smpp.DeliverSM{ // This fails if the session has ended, which is harmless.
+	// DeliverSM fails if the session has ended. The tests can ignore that error.
+	_ = s.DeliverSM(&smpp.DeliverSM{
 		SourceAddr: m.DestinationAddr, DestinationAddr: m.SourceAddr, ESMClass: smpp.ESMClassReceipt,
 		ShortMessage: receipt.ShortMessage(), TLVs: receipt.TLVs(),
 	}, func(smpp.Status, error) {})
@@ -174,7 +175,7 @@ func (l *logBuffer) String() string {
 	return l.buf.String()
 }
 
-// traced returns the number of PDUs with the given command that appear in the log.
+// traced counts the log lines for one PDU type, such as "submit_sm".
 func (l *logBuffer) traced(command string) int {
 	return strings.Count(l.String(), ` command=`+command+` `)
 }

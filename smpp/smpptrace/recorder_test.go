@@ -26,7 +26,7 @@ func TestOneAtATime(t *testing.T) {
 	if _, err := s.Open(""); !errors.Is(err, ErrNoFile) {
 		t.Errorf("Open before the first trace: error = %v, want ErrNoFile", err)
 	}
-	s.Stop() // Stop is harmless without a trace.
+	s.Stop() // Stop does nothing while no trace is running.
 	first := s.start(Filter{SystemID: "bank"}, Options{})
 	st, err := s.Start(Filter{SystemID: "shop"}, Options{})
 	if !errors.Is(err, ErrBusy) || st.SystemID != "bank" || !st.Running {
@@ -36,7 +36,7 @@ func TestOneAtATime(t *testing.T) {
 		t.Errorf("Open during the trace: error = %v, want ErrBusy", err)
 	}
 	if s.StopFile("trace-shop-20260102T030405.000.pcap") {
-		t.Error("StopFile with the name of another file = true, want false")
+		t.Error("StopFile returned true for the file of another trace, want false")
 	}
 	if st, _ := s.Status(); !st.Running {
 		t.Error("the first trace has ended, want it still running")
@@ -145,8 +145,8 @@ type idleServer struct{ tracer smpp.Tracer }
 
 func (q *idleServer) SetTracer(t smpp.Tracer) { q.tracer = t }
 
-// An hourly sweep removes trace files that are older than a day, even if no new trace starts.
-// When Recorder.Run ends, a running trace is stopped.
+// Every hour, Recorder.Run removes the trace files that are older than a day. Before Run
+// returns, it stops any running trace.
 func TestOldFilesGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &system{t: t, dir: t.TempDir()}
@@ -176,10 +176,10 @@ func TestOldFilesGo(t *testing.T) {
 			t.Error(err)
 		}
 		if st, _ := s.Status(); st.Running || st.Reason != EndedStopped || q.tracer != nil {
-			t.Errorf("status after the recorder stopped = %+v, want a stopped trace and no tracer", st)
+			t.Errorf("after Run returned: status = %+v, want a stopped trace and no tracer", st)
 		}
 		if _, err := s.Start(Filter{SystemID: "bank"}, Options{}); !errors.Is(err, ErrClosed) {
-			t.Errorf("Start after the recorder stopped: error = %v, want ErrClosed", err)
+			t.Errorf("after Run returned: Start error = %v, want ErrClosed", err)
 		}
 	})
 }

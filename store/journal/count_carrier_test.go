@@ -20,8 +20,8 @@ func TestCountByCarrier(t *testing.T) {
 			t.Errorf("Carrier(%q) = %s, want %s", phone, got, want)
 		}
 		n++
-		// Count groups by template below. Using the phone number as the template code gives
-		// each number its own group.
+		// The query below groups messages by template. To give each phone number its own group,
+		// use the number as the template code.
 		r.add(store.Step{Number: n, AcceptedAt: searchDay.Start().UnixMilli(), Account: "shop", Phone: phone,
 			TemplateCode: phone, Route: "main", Ending: store.EndDelivered, Err: "000"})
 	}

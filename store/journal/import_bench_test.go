@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// BenchmarkImport measures how fast the journal imports recorded message events into the
-// database of one day. One benchmark operation is one delivered message.
+// BenchmarkImport measures how fast the journal moves buffered message events into a daily
+// database. One benchmark operation covers the events of one delivered message.
 func BenchmarkImport(b *testing.B) {
 	r := newImportRig(b)
 	var steps []store.Step

@@ -52,9 +52,9 @@ func (r *searchRig) step(m store.Step, kind store.StepKind, state store.State, a
 	r.batch.Add(&m)
 }
 
-// add adds the steps of one message, starting with its acceptance. If m has a Route, it also
-// adds the API call and the answer. If m has an Ending, it also adds the final state and the
-// receipt.
+// add records the steps of one message, starting with its acceptance. If m.Route is set, the
+// steps include an API call and its response. If m.Ending is set, the steps include the final
+// state and the receipt.
 func (r *searchRig) add(m store.Step) {
 	m.AcceptedAt, m.Phone = cmp.Or(m.AcceptedAt, searchDay.Start().UnixMilli()), cmp.Or(m.Phone, "13900000000")
 	m.Node, m.Sent, m.Outcome, m.Result = "a", m.Route != "", store.OutcomeAccepted, store.ReceiptDelivered

@@ -8,7 +8,7 @@ import (
 // A step is one SendSms call on 21 or 22 November 2025 (UTC+8).
 type step struct {
 	at   string // "15:04:05", or "+15:04:05" for the next day
-	want string // the error message; empty for success
+	want string // expected error message, or "" for success
 }
 
 // TestFrequency checks the limits per phone number. The counters for minutes and hours are
@@ -103,7 +103,8 @@ func TestFrequencyKeys(t *testing.T) {
 	}{
 		{otp("13900000001"), "OK"},
 		{otp("13900000002"), "OK"}, // another phone
-		{withParams(otp("13900000001"), "TemplateCode", "SMS_200000001"), "触发分钟级流控Permits:1"}, // Templates for one-time codes share one limit per SignName.
+		// With the same SignName, all templates for one-time codes share one limit.
+		{withParams(otp("13900000001"), "TemplateCode", "SMS_200000001"), "触发分钟级流控Permits:1"},
 		{withParams(otp("13900000001"), "PhoneNumbers", "+8613900000001"), "触发分钟级流控Permits:1"},
 		{withParams(otp("13900000001"), "SignName", "阿里云测试"), "OK"},
 		{withParams(otp("13900000001"), "SignName", "三"), "OK"},
@@ -124,8 +125,8 @@ func TestFrequencyKeys(t *testing.T) {
 	}
 }
 
-// If one phone number exceeds its limit, the counters of all numbers in the call stay
-// unchanged.
+// One API call can address several phone numbers. If one number is over its limit, the call
+// must not count against any of the numbers.
 func TestFrequencyAllOrNothing(t *testing.T) {
 	const minute, perDay = "触发分钟级流控Permits:1", "触发天级流控Permits:1"
 	for template, limit := range map[string]string{"SMS_100000001": minute, "SMS_100000002": perDay} {
@@ -167,7 +168,7 @@ func TestFrequencyForgets(t *testing.T) {
 		charges(i*sweepEvery, sweepEvery)
 	}
 	if n := len(f.windows); n > sweepEvery+1 {
-		t.Errorf("counters in memory after three days = %d, want about %d (those of the last day)", n, sweepEvery)
+		t.Errorf("%d counters are in memory after three days, want about %d (one day's counters)", n, sweepEvery)
 	}
 }
 
@@ -180,10 +181,10 @@ func TestSweepKeepsTheWindowsOfTheCurrentCall(t *testing.T) {
 		f.sweep = threshold
 		c := charge{phone: 13900000000, sign: "速通银行", template: &template{Template: &Template{Type: TypeCode}}}
 		if f.take([]charge{c, c}, start) == nil {
-			t.Fatalf("threshold %d: two codes in one minute were accepted, want a limit error", threshold)
+			t.Fatalf("threshold %d: two one-time codes were accepted in one minute, want a limit error", threshold)
 		}
 		if bad := f.take([]charge{c}, start); bad != nil {
-			t.Errorf("threshold %d: error after a rejected call = %s, want none", threshold, bad.message)
+			t.Errorf("threshold %d: the rejected API call counted against the limit: %s", threshold, bad.message)
 		}
 	}
 }

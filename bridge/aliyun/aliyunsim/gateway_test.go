@@ -121,7 +121,7 @@ func checkForm(t *testing.T, a testAnswer) {
 	}
 }
 
-// A nonce cannot be reused within 15 minutes, even if the first call with that nonce failed.
+// A request's nonce cannot be reused within 15 minutes, even if that request failed.
 func TestNonce(t *testing.T) {
 	clock := newClock()
 	s := newServer(t, func(c *Config) { c.Now = clock.now })
@@ -169,7 +169,8 @@ func TestNoncesAreBounded(t *testing.T) {
 	}
 }
 
-// Each account has its own limit of calls per second for each API action.
+// The limit on API calls per second applies separately to each Alibaba Cloud account and each
+// API action.
 func TestThrottling(t *testing.T) {
 	clock := newClock()
 	s := newServer(t, func(c *Config) {
@@ -187,32 +188,32 @@ func TestThrottling(t *testing.T) {
 	send := sendSms(freeText("13900000001", "a"))
 	for range 3 {
 		if a := ask(send); a.Code != "OK" {
-			t.Fatalf("code within the quota = %s, want OK", a.Code)
+			t.Fatalf("got %s below the rate limit, want OK", a.Code)
 		}
 	}
 	clock.advance(250 * time.Millisecond)
 	a := ask(send)
 	if a.Code != "Throttling.User" || a.status != 400 || a.Message != "Request was denied due to user flow control." {
-		t.Fatalf("response above the quota = %d %s, want 400 Throttling.User", a.status, a.body)
+		t.Fatalf("got %d %s above the rate limit, want 400 Throttling.User", a.status, a.body)
 	}
 	want := fmt.Sprintf("Limit:3,Remain:0,TimeLeft:750,Reset:%d", start.Add(time.Second).UnixMilli())
 	if got := a.header.Get("x-ratelimit-user-api"); got != want {
 		t.Errorf("x-ratelimit-user-api: got %q, want %q", got, want)
 	}
 	if a := ask(testRequest{action: "QuerySmsSignList"}); a.Code != "OK" {
-		t.Errorf("code for another API = %s, want OK", a.Code)
+		t.Errorf("got %s for another API action, want OK", a.Code)
 	}
 	elsewhere := send
 	elsewhere.keyID, elsewhere.secret = "other-key", "s"
 	if a := ask(elsewhere); a.Code != "OK" {
-		t.Errorf("code for another account = %s, want OK", a.Code)
+		t.Errorf("got %s for another account, want OK", a.Code)
 	}
 	if a := ask(elsewhere); a.Code != "Throttling.User" || !strings.HasPrefix(a.header.Get("x-ratelimit-user"), "Limit:1,") {
 		t.Errorf("other account above its quota: code = %s, header = %q; want Throttling.User and Limit:1", a.Code, a.header.Get("x-ratelimit-user"))
 	}
 	clock.advance(750 * time.Millisecond)
 	if a := ask(send); a.Code != "OK" {
-		t.Errorf("code in the next second = %s, want OK", a.Code)
+		t.Errorf("got %s in the next second, want OK", a.Code)
 	}
 	if n := len(s.Ledger()); n != 5 {
 		t.Errorf("sent messages = %d, want 5", n)
@@ -236,7 +237,7 @@ func TestUnreadableRequests(t *testing.T) {
 		q := sendSms(otp("13900000001"))
 		q.afterSigning = change
 		if a := do(t, s, q.v3()); a.status < 400 || a.status >= 500 || a.Code == "" {
-			t.Errorf("%s: response = %d %s, want 4xx with a code", name, a.status, a.Code)
+			t.Errorf("%s: response = %d %s, want 4xx with an error code", name, a.status, a.Code)
 		}
 	}
 	if n := len(s.Ledger()); n != 0 {

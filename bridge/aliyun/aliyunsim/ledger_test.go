@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// The ledger is the simulator's list of sent messages. It must record each call exactly once,
-// even if calls are concurrent.
+// The ledger is the simulator's list of sent messages. The ledger must record each SendSms call
+// exactly once, even under concurrent load.
 func TestLedgerUnderLoad(t *testing.T) {
 	const workers, calls = 8, 500
 	s := newServer(t, nil)
@@ -108,8 +108,8 @@ func TestLedgerSince(t *testing.T) {
 	}
 }
 
-// Summary must detect a duplicate SMS even if the two calls encode the same template parameters
-// as different JSON.
+// Two API calls can encode the same template parameters as different JSON. Summary must still
+// detect the duplicate SMS.
 func TestSummaryFindsRepeats(t *testing.T) {
 	s := newServer(t, nil)
 	send := func(number, params, outID string) {
@@ -136,8 +136,8 @@ func TestSummaryFindsRepeats(t *testing.T) {
 	}
 }
 
-// TestQuerySendDetails checks the delay before a message is listed, the delivery results, and
-// paging. It also checks the filters for day and account.
+// TestQuerySendDetails checks that a message is listed only after the delay DetailLag. It also
+// checks delivery results, paging, and filtering by day and by Alibaba Cloud account.
 func TestQuerySendDetails(t *testing.T) {
 	clock := newClock()
 	clock.advance(13*time.Hour + 59*time.Minute) // 23:59:30 at UTC+8
@@ -206,7 +206,7 @@ func TestQuerySendDetails(t *testing.T) {
 	count("number with +86", "", of("+8613900000001", today), 0)
 	count("another account", "other", of("13900000001", today), 0)
 	if _, rows, _ := ask("", of("13900000002", tomorrow)); len(rows) != 1 || rows[0]["SendStatus"] != 2.0 || rows[0]["ErrCode"] != "EXPIRED" {
-		t.Errorf("rows after a failed delivery = %v, want one with SendStatus 2 and EXPIRED", rows)
+		t.Errorf("after a failed delivery: rows = %v, want one with SendStatus 2 and EXPIRED", rows)
 	}
 	if _, rows, _ := ask("", of("13900000003", tomorrow)); len(rows) != 1 || rows[0]["SendStatus"] != 1.0 {
 		t.Errorf("no report: rows = %v, want one with SendStatus 1", rows)
@@ -259,7 +259,7 @@ func TestLists(t *testing.T) {
 	}
 	if got := ask("QuerySmsSignList", url.Values{"PageIndex": {"2"}, "PageSize": {"3"}}); len(got.SmsSignList) != 1 ||
 		got.TotalCount != 4 || got.SmsSignList[0].SignName != "验证专用" || got.SmsSignList[0].BusinessType != "验证码" {
-		t.Errorf("page 2 = %+v, want only the last of 4 signatures", got)
+		t.Errorf("page 2 = %+v, want only the last of 4 SMS signatures", got)
 	}
 	if got := ask("QuerySmsSignList", url.Values{"PageIndex": {"9"}}); got.Code != "OK" || len(got.SmsSignList) != 0 {
 		t.Errorf("page after the last = %+v, want OK and no entries", got)
@@ -271,7 +271,7 @@ func TestLists(t *testing.T) {
 	}
 }
 
-// FaultReportUnlisted delays a sent message's appearance in QuerySendDetails.
+// With FaultReportUnlisted, QuerySendDetails lists a sent message later than usual.
 func TestUnlisted(t *testing.T) {
 	clock := newClock()
 	s := newServer(t, func(c *Config) {

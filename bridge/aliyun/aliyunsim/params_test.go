@@ -25,9 +25,9 @@ func checkParseParams(t *testing.T, s string) {
 		t.Fatalf("parseParams accepted the invalid input %q", s)
 	}
 	if ok && !gotOK {
-		// If a key is repeated, encoding/json keeps only the last value, but parseParams may
-		// refuse an earlier value. Such an input has more colons than distinct keys, so
-		// tolerate the difference in that case.
+		// The parsers may disagree on input with a repeated key, such as {"a":1,"a":"b"}.
+		// encoding/json keeps only the last value, but parseParams refuses the number. So skip
+		// any input that has more colons than distinct keys.
 		if strings.Count(s, ":") <= len(raw) {
 			t.Fatalf("parseParams refused the valid input %q", s)
 		}

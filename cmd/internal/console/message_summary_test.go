@@ -28,7 +28,7 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 			"Delivered after 56 seconds|49 seconds in the bridge: this phone|at 10:03:07. Several|48.6 s|0.1 s|7.3 s"},
 		{"delivered", "", "3 call\n90 answer retry\n50000 call\n50100 answer accepted", nil, "50 seconds in the bridge: a call"},
 		{"delivered", "", "3 call\n1000 answer accepted", nil, "carrier took 55 seconds|mobile network"},
-		{"delivered", "", "0 accepted", nil, "56 seconds []"}, // without a "call" step, the delay has no known cause
+		{"delivered", "", "0 accepted", nil, "56 seconds []"}, // no recorded API call, so no known cause for the delay
 		{"sent", "", "1000 call", nil, "Sent 4 seconds ago, no report yet"},
 		{"unknown", "099", "3 call\n90 answer uncertain", nil, "provider f-o 5.0 s"},
 		{"failed", "102", "", nil, "Not delivered: number does not exist|correct number"},

@@ -17,8 +17,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// trafficRequest writes the messages to a new journal. It returns that journal and a console
-// request that reads its traffic counts from there.
+// trafficRequest writes the messages to a new journal. It returns a console request that is
+// backed by this journal, and the journal itself.
 func trafficRequest(t *testing.T, now time.Time, messages []store.Step) (*request, *journal.Journal) {
 	j, err := journal.Open(journal.Config{Dir: t.TempDir(), Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return now }})
 	if err != nil {
@@ -57,8 +57,8 @@ func trafficHTML(t *testing.T, r *request) string {
 	return out.String()
 }
 
-// The page shows the last hour, which crosses midnight here. The journal has one file per day,
-// so the counts come from two files.
+// The traffic view covers the last hour, which spans midnight in this test. The journal has one
+// file per day, so the message counts come from two files.
 func TestTrafficLinksListExactlyTheCountedMessages(t *testing.T) {
 	now := time.Date(2026, 1, 5, 0, 12, 40, 0, chinaTime)
 	kinds := []store.Step{

@@ -24,9 +24,9 @@ func (l pipeListener) Accept() (net.Conn, error) {
 	return nil, net.ErrClosed
 }
 
-// closeTimes starts a server that allows two connections. Every second, it opens a new
-// connection and sends the next text. It returns the times at which the server closed the
-// connections, in seconds since the start.
+// closeTimes starts a server that allows two connections. Each text is then sent on a new
+// connection, one per second. The result says when the server closed each connection, in
+// seconds since the start.
 func closeTimes(texts []string) []int {
 	l, began := make(pipeListener), time.Now()
 	srv := New(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// To make alerts fire sooner, the tests divide the durations in the Prometheus and Alertmanager
-// configuration by speedup.
+// speedup makes alerts fire sooner. The tests divide the durations in the Prometheus and
+// Alertmanager configuration by this factor.
 const speedup = 15
 
 var (
@@ -24,8 +24,8 @@ var (
 	machineAlerts = regexp.MustCompile(`Smppbridge(\w+Slow|ClockOff|LeadershipUnstable|ProposalsUnknown|SubmitsUnsettled)`)
 )
 
-// install copies a file from configs/ and shortens the durations in the copy. It also applies
-// pairs, a list of old and new strings as for strings.NewReplacer.
+// install copies a file from configs/ and shortens the durations in the copy. The argument
+// pairs lists further replacements, in the format of strings.NewReplacer.
 func (s *site) install(name string, pairs ...string) (path string) {
 	shipped, err := os.ReadFile(configs + name)
 	s.must(err)
@@ -47,7 +47,9 @@ func (s *site) install(name string, pairs ...string) (path string) {
 // reports that the cluster has no leader. Alertmanager starts later so that it does not send
 // this false alert.
 func (s *site) startMonitoring() {
-	s.install("alerts.yml", "for: 2000ms", "for: 15s") // alerts with this delay must wait out a Raft election, which runs at normal speed
+	// A Raft election still runs at normal speed and must not trigger an alert. So lengthen the
+	// alert delays that speedup reduces to 2 s.
+	s.install("alerts.yml", "for: 2000ms", "for: 15s")
 	nodes := s.addr(adminPort) + ", " + s.addr(adminPort+1) + ", " + s.addr(adminPort+2)
 	s.start("prometheus", "--web.listen-address", s.addr(prometheusPort), "--storage.tsdb.path=prometheus", "--rules.alert.resend-delay=4s",
 		"--config.file", s.install("prometheus.yml", "127.0.0.1:9775", nodes, "127.0.0.1:9093", s.addr(alertmanagerPort)))
@@ -102,8 +104,8 @@ func (s *site) awaitEvaluations(n int) {
 	})
 }
 
-// awaitInhibited waits until the alerts fire and are inhibited. It then waits for two
-// group_wait periods, so that unwanted notifications have time to arrive.
+// awaitInhibited waits until Alertmanager lists the given alerts as inhibited. It then waits
+// for two group_wait periods, so that unwanted notifications have time to arrive.
 func (s *site) awaitInhibited(alerts ...string) {
 	for _, name := range alerts {
 		s.await("inhibition of "+name, func() bool {

@@ -37,7 +37,7 @@ func newRig(t testing.TB) *rig {
 	return r
 }
 
-// add adds n refusals with the same time, and then advances the clock.
+// add records n refused submits with the same timestamp, and then advances the clock.
 func (r *rig) add(n int, account, phone string) {
 	for i := range n {
 		r.Add(refusal.Submit{At: r.now, Account: account, Phone: phone, Reason: "rate", Detail: fmt.Sprint(i)})
@@ -95,7 +95,7 @@ func TestFloodKeepsOtherAccountsInTheFile(t *testing.T) {
 	r.file.capacity = 50
 	r.add(200, "flood", phone)
 	if p := r.find(Query{Account: "quiet"}, 5); len(p.Lost) != 0 {
-		t.Errorf("Page.Lost for the account with few refusals = %v, want no entry", p.Lost)
+		t.Errorf("account \"quiet\": Page.Lost = %v, want no entry", p.Lost)
 	}
 	if p := r.find(Query{Account: "flood"}, 45); len(p.Lost) != 1 || p.Refused[0].Detail != "199" {
 		t.Errorf("Page.Lost = %v, newest record = %v; want one entry and record 199", p.Lost, p.Refused[0])
@@ -119,7 +119,8 @@ func TestOldRecordsAreDeleted(t *testing.T) {
 	r.now = r.now.Add(retention)
 	r.add(1, "shop", phone)
 	r.find(Query{}, 1)
-	r.now = r.now.Add(-retention) // If the old records were only hidden, setting the clock back would show them again.
+	// Set the clock back to check that the old records were deleted, not just hidden.
+	r.now = r.now.Add(-retention)
 	r.find(Query{}, 1)
 }
 
