@@ -25,9 +25,9 @@ func first[C store.Command](what fate, times int32) func(store.Command) fate {
 	}
 }
 
-// TestNoCallWithoutGrantedBegin checks that the node calls the SMS API only after a Begin
-// command has recorded the attempt. If the Begin is applied but the node never gets its result,
-// the node must cancel that attempt and record a new one.
+// Before the node calls the SMS API, it must record the attempt with a store.Begin command. The
+// test makes the first Begin fail in three ways. In one of them, the command is applied but the
+// node never learns the result. The node must then cancel that attempt and record a new one.
 func TestNoCallWithoutGrantedBegin(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -44,15 +44,14 @@ func TestNoCallWithoutGrantedBegin(t *testing.T) {
 					t.Fatalf("API calls = %d, attempts = %d; want 1 and %d", len(calls), st.Tries, tries)
 				}
 				if want := r.state.Store.OutID(st.Attempt); calls[0].OutID != want {
-					t.Errorf("the call has OutID %s, want %s from the last attempt", calls[0].OutID, want)
+					t.Errorf("the API call has the OutID %s, want %s from the last attempt", calls[0].OutID, want)
 				}
 			})
 		})
 	}
 }
 
-// TestNoCallBeforeBegin checks that the API is not called while the Begin is still being
-// committed.
+// The node must not call the SMS API until the store.Begin command is committed.
 func TestNoCallBeforeBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		committed, commit := r.gate()
@@ -65,7 +64,7 @@ func TestNoCallBeforeBegin(t *testing.T) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
 		pass(time.Second)
 		if got := len(r.api.called()); got != 0 {
-			t.Errorf("API calls before the Begin command was committed = %d, want 0", got)
+			t.Errorf("got %d API calls before store.Begin was committed, want 0", got)
 		}
 		returned := time.Now()
 		commit()
@@ -78,22 +77,23 @@ func TestNoCallBeforeBegin(t *testing.T) {
 		if err != nil || a.Members[0].Number != n {
 			t.Errorf("AttemptByOutID = %+v, %v; want an attempt for message %s", a, err, n)
 		}
-		// A call must start within one second after its Begin command is committed.
+		// The API call must start within one second of the commit.
 		if by := calls[0].Before.Sub(returned); by <= 0 || by > time.Second {
-			t.Errorf("time from the Begin command to the call's start deadline = %v, want at most 1 s", by)
+			t.Errorf("the deadline for starting the API call is %v after the commit, want at most 1 s", by)
 		}
 	})
 }
 
-// TestUncertainIsResolvedFirst covers a call whose outcome is unknown. The message is sent
-// again only if resend_after has passed and a query shows that the API has no record of the
-// call. If the query fails, the message is not sent again.
+// In this test, the outcome of an API call is unknown, so the node queries the provider. The
+// node may resend the message only if both conditions hold:
+//   - The delay in the setting resend_after has passed.
+//   - A successful query shows that the provider has no record of the message.
 func TestUncertainIsResolvedFirst(t *testing.T) {
 	unknown := func(string) (provider.Found, error) { return provider.Found{}, nil }
 	tests := []struct {
 		name, account, text string
 		find                func(outID string) (provider.Found, error)
-		calls               int // expected number of calls after an hour
+		calls               int // expected number of API calls after an hour
 		state               store.State
 		ending              store.Ending
 	}{
@@ -120,25 +120,26 @@ func TestUncertainIsResolvedFirst(t *testing.T) {
 				pass(time.Second)
 				r.jump(9, 30*time.Second)
 				if got := len(r.api.called()); got != 1 {
-					t.Errorf("API calls before resend_after = %d, want 1", got)
+					t.Errorf("got %d API calls before resend_after had passed, want 1", got)
 				}
 				r.jump(30, 2*time.Minute)
 				if got := len(r.api.called()); got != tt.calls {
-					t.Errorf("API calls after an hour = %d, want %d", got, tt.calls)
+					t.Errorf("got %d API calls within an hour, want %d", got, tt.calls)
 				}
 				if st := r.status(n); st.State != tt.state || st.Ending != tt.ending {
 					t.Errorf("message: State = %v, Ending = %d; want %v, %d", st.State, st.Ending, tt.state, tt.ending)
 				}
 				if r.api.asked() == 0 {
-					t.Error("the API was not queried for the attempt")
+					t.Error("the node never asked the provider about the message")
 				}
 			})
 		})
 	}
 }
 
-// TestKnownLateIsNotSentAgain leaves a call's outcome unknown, and the API lists the call only
-// after four minutes. The bridge must wait that long instead of sending the message again.
+// In this test, the outcome of an API call is unknown. The provider needs four minutes before
+// its query results include the message. The bridge must not resend the message in the
+// meantime.
 func TestKnownLateIsNotSentAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		begun := r.node.Now()
@@ -154,9 +155,10 @@ func TestKnownLateIsNotSentAgain(t *testing.T) {
 	})
 }
 
-// In TestKnownIsAskedForUntilItHasEnded, the API's answer to a call is lost. That answer held
-// the BizID, the provider's id for the call. So the bridge cannot match a delivery report that
-// has only a BizID. It must poll the API until the message has a final state.
+// In this test, the response to an API call is lost. The bridge therefore never learns the
+// BizID, which is the provider's id for the call. A delivery report that has only this id
+// cannot be matched to the message. The bridge must poll the provider for the final state
+// instead.
 func TestKnownIsAskedForUntilItHasEnded(t *testing.T) {
 	for name, after := range map[string]time.Duration{"soon": 10 * time.Second, "in a day": 24 * time.Hour, "never": 100 * time.Hour} {
 		t.Run(name, func(t *testing.T) {
@@ -197,8 +199,9 @@ func TestKnownIsAskedForUntilItHasEnded(t *testing.T) {
 	}
 }
 
-// TestOutcomeIsOfferedUntilRecorded checks that the node retries the commit of an API answer.
-// If all retries fail, the message gets the state "uncertain" and is not sent again.
+// The node records the outcome of an API call with a store.Finish command. It must retry this
+// command if the commit fails. If all retries fail, the message gets the state "uncertain" and
+// is not sent again.
 func TestOutcomeIsOfferedUntilRecorded(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -233,8 +236,7 @@ func TestOutcomeIsOfferedUntilRecorded(t *testing.T) {
 	})
 }
 
-// TestSilentAttemptBecomesUncertain checks that a message gets the final state "unknown" if no
-// delivery report arrives within 72 hours.
+// If no delivery report arrives within 72 hours, a message gets the final state "unknown".
 func TestSilentAttemptBecomesUncertain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
@@ -250,9 +252,13 @@ func TestSilentAttemptBecomesUncertain(t *testing.T) {
 	}, func(c *Config) { c.Retention = 100 * time.Hour })
 }
 
-// In TestReportOvertakesAnswer, a delivery report arrives before its BizID is known, so the
-// node proposes to store it as unmatched. The API's answer with that BizID is committed while
-// the proposal is pending. The report must still be matched to its message.
+// TestReportOvertakesAnswer covers a race between a delivery report and the API response:
+//   - The report arrives first. The node does not know the BizID yet, so it proposes to store
+//     the report as unmatched.
+//   - The API response with that BizID is committed.
+//   - Only then is the report committed.
+//
+// The report must still be matched to its message.
 func TestReportOvertakesAnswer(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		reporting, report := r.gate()
@@ -288,8 +294,8 @@ func TestReportOvertakesAnswer(t *testing.T) {
 	})
 }
 
-// TestReportIsOfferedAgain checks that Report retries lost proposals, and returns nil only
-// after the report is committed.
+// Bridge.Report stores delivery reports. It must retry a lost Raft proposal, and may return nil
+// only after the commit.
 func TestReportIsOfferedAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
@@ -306,8 +312,7 @@ func TestReportIsOfferedAgain(t *testing.T) {
 	})
 }
 
-// TestStopRecordsOutcomes checks that a stopping bridge waits for running calls and commits
-// their outcomes.
+// During shutdown, the bridge must wait for API calls in progress and commit their outcomes.
 func TestStopRecordsOutcomes(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		calling, called := r.gate()
@@ -322,14 +327,14 @@ func TestStopRecordsOutcomes(t *testing.T) {
 		time.AfterFunc(time.Second, answer)
 		r.stopRun()
 		if st := r.status(n); st.State != store.StateSent {
-			t.Errorf("message state after the bridge has stopped = %v, want sent", st.State)
+			t.Errorf("after the shutdown, the message has the state %v, want sent", st.State)
 		}
 	})
 }
 
-// In TestEarlyReport, a delivery report is committed before the API has answered the call. Only
-// the BizID in that answer can link the report to its message. The report must take effect as
-// soon as the answer is committed.
+// In TestEarlyReport, a delivery report is committed before the API response arrives. The node
+// needs the BizID from the response to match the report to a message. The report must take
+// effect as soon as the response is committed.
 func TestEarlyReport(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		answered, answer := r.gate()
@@ -351,8 +356,8 @@ func TestEarlyReport(t *testing.T) {
 	})
 }
 
-// TestReportOfAnotherPhone checks that a report with the right call id (OutID) but a different
-// phone number does not match the message.
+// In this test, a delivery report has the id (OutID) of the right API call, but a wrong phone
+// number. The report must not change the message.
 func TestReportOfAnotherPhone(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
@@ -373,7 +378,7 @@ func TestReportOfAnotherPhone(t *testing.T) {
 			t.Fatal(err)
 		}
 		if st := r.status(n); st.Ending != store.EndDelivered {
-			t.Errorf("after a report with the correct number: Ending = %d, want delivered", st.Ending)
+			t.Errorf("after a delivery report with the correct phone number: Ending = %d, want delivered", st.Ending)
 		}
 	})
 }

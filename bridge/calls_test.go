@@ -10,10 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestCallsStartSoonOrNotAtAll checks the deadline for starting an API call. Before each call,
-// the leader commits a store.Begin command. The call must start within one second of the
-// commit, and within two seconds of the proposal. A later call could send a duplicate, because
-// a new leader might also send the message.
+// TestCallsStartSoonOrNotAtAll checks the deadline for starting an API call. The leader first
+// records each API call in the Raft log, as a store.Begin command. The deadline is 2 s after
+// Begin is proposed or 1 s after it is committed, whichever is earlier. After the deadline, a
+// new leader might send the same message.
 func TestCallsStartSoonOrNotAtAll(t *testing.T) {
 	for commit, want := range map[time.Duration]time.Duration{
 		0:                       time.Second,
@@ -35,16 +35,16 @@ func TestCallsStartSoonOrNotAtAll(t *testing.T) {
 				}
 				r.bind("any", smpp.Transmitter).accepted("hello")
 				if got := <-left; got != want {
-					t.Errorf("Begin took %v: time until the call's start deadline = %v, want %v", commit, got, want)
+					t.Errorf("committing Begin took %v: the API call had %v left to start, want %v", commit, got, want)
 				}
 			})
 		})
 	}
 }
 
-// In TestWorkersComeBackFromCallsPutOff, the rate limit per phone number postpones API calls. A
-// postponed call must release its worker. Otherwise a few such calls would occupy all workers
-// of the route, and block other accounts.
+// In this test, a rate limit per phone number postpones several API calls. A postponed call
+// must release its worker. Otherwise a few such calls would occupy all workers of the route,
+// and block other accounts.
 func TestWorkersComeBackFromCallsPutOff(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(strings.Replace(promisePolicy, "validity: 5m,", "validity: 5m, phone_limits: [{per: day, limit: 1}],", 1))
@@ -55,12 +55,12 @@ func TestWorkersComeBackFromCallsPutOff(t *testing.T) {
 			pass(time.Second)
 		}
 		if got := len(r.api.called()); got != 1 {
-			t.Fatalf("%d calls to one phone, want 1", got)
+			t.Fatalf("got %d API calls for one phone number, want 1", got)
 		}
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
 		pass(5 * time.Second)
 		if st := r.status(n); st.State != store.StateSent {
-			t.Errorf("state of another account's message = %v, want sent", st.State)
+			t.Errorf("the other account's message has the state %v, want sent", st.State)
 		}
 	})
 }

@@ -12,7 +12,7 @@ import (
 	"smppbridge/store"
 )
 
-// report commits a successful delivery report for message n.
+// report simulates the provider's delivery report for message n, with the result "delivered".
 func (r *rig) report(n store.Number) {
 	r.t.Helper()
 	a, err := r.state.Store.Attempt(r.status(n).Attempt)
@@ -25,8 +25,8 @@ func (r *rig) report(n store.Number) {
 	}
 }
 
-// The helper "delivered" submits a text, waits until it is sent, and commits a successful
-// delivery report.
+// e.delivered submits a text and waits until it is sent. It then simulates a successful
+// delivery report from the provider.
 func (e *esme) delivered(text string, change ...func(*smpp.SubmitSM)) store.Number {
 	e.r.t.Helper()
 	n := e.accepted(text, change...)
@@ -68,9 +68,8 @@ func (e *esme) take(st smpp.Status) smpp.Receipt {
 
 func (r *rig) waiting() int { return int(r.state.Store.Figures().Outbox) }
 
-// TestReceiptLeavesWhenAnswered checks that a receipt stays in the account's queue (the outbox)
-// until the ESME acknowledges it. An unacknowledged receipt is delivered again after a timeout,
-// or after the session ends.
+// A receipt stays in the account's queue (the outbox) until the ESME acknowledges it. The node
+// repeats an unacknowledged receipt after a timeout, or in the next session.
 func TestReceiptLeavesWhenAnswered(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transceiver)
@@ -78,7 +77,7 @@ func TestReceiptLeavesWhenAnswered(t *testing.T) {
 		e.receipt()
 		pass(5 * time.Second)
 		if got := r.waiting(); got != 1 {
-			t.Errorf("receipts in the outbox after the deliver_sm was written = %d, want 1", got)
+			t.Errorf("the outbox has %d receipts before the acknowledgement, want 1", got)
 		}
 		if got := e.receiptID(); got != n.String() { // The receipt is repeated after the response timeout.
 			t.Errorf("message_id of the second deliver_sm = %s, want %s", got, n)
@@ -86,7 +85,7 @@ func TestReceiptLeavesWhenAnswered(t *testing.T) {
 		e.Close()
 		pass(time.Second)
 		if got := r.waiting(); got != 1 {
-			t.Errorf("receipts in the outbox after the session ended = %d, want 1", got)
+			t.Errorf("the outbox has %d receipts after the disconnect, want 1", got)
 		}
 		again := r.bind("any", smpp.Receiver)
 		if got := again.take(smpp.StatusOK).MessageID; got != n.String() {
@@ -94,7 +93,7 @@ func TestReceiptLeavesWhenAnswered(t *testing.T) {
 		}
 		pass(time.Second)
 		if got := r.waiting(); got != 0 {
-			t.Errorf("receipts in the outbox after the answer = %d, want 0", got)
+			t.Errorf("the outbox has %d receipts after the acknowledgement, want 0", got)
 		}
 	})
 }
@@ -105,8 +104,8 @@ func (e *esme) receiptID() string {
 	return r.MessageID
 }
 
-// TestReceiptIsKeptWithoutReceiver checks that a receipt is kept after the account's receiver
-// has left and only a transmitter is bound.
+// In this test, the account's only receiver disconnects while a transmitter stays bound. The
+// node must keep a new receipt until another receiver binds.
 func TestReceiptIsKeptWithoutReceiver(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
@@ -125,9 +124,9 @@ func TestReceiptIsKeptWithoutReceiver(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })
 }
 
-// TestReceiptRemovalIsRepeated injects failures into the command that removes an acknowledged
-// receipt from the outbox. The node must retry the command, and must not deliver the receipt
-// again meanwhile.
+// The command store.Delivered removes an acknowledged receipt from the outbox. The test makes
+// this command fail several times. The node must retry the command without delivering the
+// receipt again.
 func TestReceiptRemovalIsRepeated(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -149,8 +148,8 @@ func TestReceiptRemovalIsRepeated(t *testing.T) {
 	}
 }
 
-// TestReceiptID checks that the message_id is identical in the submit_sm_resp, the receipt text
-// and the TLV, including the case of hex letters.
+// The message_id appears in the submit_sm_resp, in the receipt text and in the receipt's TLV.
+// All three must be identical, even in the capitalization of hex digits.
 func TestReceiptID(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transceiver)
@@ -174,8 +173,8 @@ func TestReceiptID(t *testing.T) {
 	})
 }
 
-// TestReceiptsThroughAFullWindow checks that each receipt is delivered once when the backlog is
-// larger than the session's window.
+// In this test, more receipts are waiting than fit into the session's window. Each receipt must
+// be delivered exactly once.
 func TestReceiptsThroughAFullWindow(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n, window = 20, 3
@@ -211,8 +210,8 @@ func TestReceiptsThroughAFullWindow(t *testing.T) {
 	})
 }
 
-// TestTemporaryRefusals answers a receipt with various error statuses. The node must retry
-// after a status that SMSCs commonly treat as temporary. After any other error, it must drop
+// TestTemporaryRefusals answers a receipt with various error statuses. If SMSCs commonly treat
+// the status as temporary, the node must send the receipt again. Otherwise the node must drop
 // the receipt.
 func TestTemporaryRefusals(t *testing.T) {
 	tests := map[smpp.Status]bool{
@@ -239,8 +238,9 @@ func TestTemporaryRefusals(t *testing.T) {
 	}
 }
 
-// TestReceiptWaitsForTheResponse uses a transmitter that does not read, so the node cannot
-// write the submit_sm_resp. Until that write completes, no other session may get the receipt.
+// A receipt must not arrive before the submit_sm_resp, even on another session. Here the
+// transmitter does not read, so the node cannot write the submit_sm_resp. The receiver must get
+// no receipt until that write completes.
 func TestReceiptWaitsForTheResponse(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		sender, receiver := r.bind("any", smpp.Transmitter), r.bind("any", smpp.Receiver)
@@ -252,7 +252,7 @@ func TestReceiptWaitsForTheResponse(t *testing.T) {
 			t.Fatalf("receipts in the outbox = %d, want 1", got)
 		}
 		receiver.Send(&smpp.EnquireLink{})
-		receiver.Expect(smpp.EnquireLinkRespID) // fails if a receipt arrives first
+		receiver.Expect(smpp.EnquireLinkRespID) // no receipt may arrive before this response
 		want := sender.number().String()
 		if got := receiver.take(smpp.StatusOK).MessageID; got != want {
 			t.Errorf("receipt's message_id = %s, want %s", got, want)
@@ -277,8 +277,8 @@ func TestReceiptsGoToAnyReceiver(t *testing.T) {
 	})
 }
 
-// TestOneReceiptForAllParts checks the receipt option "parts: last". A long message gets one
-// receipt with the message_id of its last part. Any part can request the receipt, and the parts
+// With the receipt option "parts: last", a concatenated message gets only one receipt. That
+// receipt has the message_id of the last part. Any part can request the receipt, and the parts
 // can arrive in any order.
 func TestOneReceiptForAllParts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {

@@ -37,13 +37,14 @@ func TestOutageMovesTraffic(t *testing.T) {
 			}
 		}
 		if a, b := r.circuitOf("a1"), r.callsOn("a1"); a != "open" || b > 12 {
-			t.Errorf("failing route: calls = %d, circuit = %s; want at most 12 and open", b, a)
+			t.Errorf("the failing route got %d API calls, and its circuit breaker is %s; want at most 12 and open", b, a)
 		}
 		if got := r.callsOn("b1"); got != 0 {
-			t.Errorf("%d calls on the last route, want 0 while a preferred route works", got)
+			t.Errorf("got %d API calls on the lowest-priority route, want 0 while route a2 works", got)
 		}
 		down.Store(false)
-		for range 6 { // The dispatcher needs messages to test whether route a1 works again.
+		// Supply some messages, which the dispatcher uses to test whether route a1 works again.
+		for range 6 {
 			e.accepted("知hello")
 			pass(2 * time.Second)
 		}
@@ -51,7 +52,7 @@ func TestOutageMovesTraffic(t *testing.T) {
 		e.submits("知hello", 20)
 		pass(time.Second)
 		if a, moved := r.circuitOf("a1"), r.callsOn("a2")-before; a != "closed" || moved != 0 {
-			t.Errorf("12 s after the outage: circuit = %s, calls on the backup route = %d; want closed and 0", a, moved)
+			t.Errorf("12 s after the outage, the circuit breaker of a1 is %s, and a2 got %d API calls; want closed and 0", a, moved)
 		}
 	})
 }
@@ -73,7 +74,7 @@ func TestAccountFaultMovesToAnotherAccount(t *testing.T) {
 		pass(500 * time.Millisecond)
 		for _, n := range numbers {
 			if st := r.status(n); st.State != store.StateSent {
-				t.Errorf("state of message %s = %v, want sent by the other account", n, st.State)
+				t.Errorf("message %s has the state %v, want it sent through the other Alibaba Cloud account", n, st.State)
 			}
 		}
 		if a1, a2 := r.callsOn("a1"), r.callsOn("a2"); a1 == 0 || a1 > 8 || a2 != 0 {
@@ -85,12 +86,13 @@ func TestAccountFaultMovesToAnotherAccount(t *testing.T) {
 			}
 		}
 		if got := r.circuitOf("b1"); got != "closed" {
-			t.Errorf("circuit of the other account's route = %s, want closed", got)
+			t.Errorf("the circuit breaker of route b1 is %s, want closed", got)
 		}
 	})
 }
 
-// TestHopsAreBounded checks that a message tries each failing route once, and then backs off.
+// If all routes fail, the dispatcher tries each route once for a message. It then waits before
+// it tries again.
 func TestHopsAreBounded(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer { return unreachable }
@@ -100,14 +102,14 @@ func TestHopsAreBounded(t *testing.T) {
 		e.accepted("知hello")
 		pass(500 * time.Millisecond)
 		if got := r.order(func(c provider.Call) string { return c.Route }); got != "a1a2b1" {
-			t.Errorf("routes called in 0.5 s = %s, want a1a2b1", got)
+			t.Errorf("within 0.5 s, the dispatcher tried the routes %s, want a1a2b1", got)
 		}
 	})
 }
 
-// To find out whether a failed route works again, the dispatcher sends a real message on it,
-// called a probe. A probe may fail and be delayed. So it must not be a one-time code while less
-// urgent messages are waiting.
+// The dispatcher tests a failed route by sending a real message, called a probe. If the route
+// is still down, that message is delayed. The dispatcher must therefore prefer less urgent
+// messages to one-time codes.
 func TestProbeIsNoCode(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -133,7 +135,7 @@ func TestProbeIsNoCode(t *testing.T) {
 		pass(7 * time.Second)
 		calls := r.api.called()[before:]
 		if len(calls) < 2 {
-			t.Fatalf("API calls after the circuit was open = %d, want at least 2", len(calls))
+			t.Fatalf("got %d API calls after the route recovered, want at least 2", len(calls))
 		}
 		for _, c := range calls[:2] {
 			if c.Template != "SMS_3" || len(c.Recipients) != 1 {
@@ -143,8 +145,8 @@ func TestProbeIsNoCode(t *testing.T) {
 	})
 }
 
-// TestCodeProbesWhereNothingElseWaits checks that a failed route is eventually probed and used
-// again, even if all messages are one-time codes.
+// In this test, all messages are one-time codes. The dispatcher must eventually use one of them
+// to probe the failed route.
 func TestCodeProbesWhereNothingElseWaits(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -173,13 +175,12 @@ func TestCodeProbesWhereNothingElseWaits(t *testing.T) {
 			pass(time.Second)
 		}
 		if got := r.circuitOf("a1"); got != "closed" {
-			t.Errorf("circuit after a long time with only one-time codes = %s, want closed", got)
+			t.Errorf("the circuit breaker of a1 is still %s, want one-time codes to have closed it", got)
 		}
 	})
 }
 
-// TestWeights checks that routes with the same priority get calls in proportion to their
-// weights.
+// Routes with the same priority must get API calls in proportion to their weights.
 func TestWeights(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		e := r.bind("shared", smpp.Transmitter)
@@ -189,14 +190,14 @@ func TestWeights(t *testing.T) {
 			pass(10 * time.Millisecond)
 		}
 		if one, two := r.callsOn("one"), r.callsOn("two"); one != 30 || two != 10 {
-			t.Errorf("calls on the two routes = %d and %d, want 30 and 10", one, two)
+			t.Errorf("the two routes got %d and %d API calls, want 30 and 10", one, two)
 		}
 	})
 }
 
-// TestThrottling checks that a throttling error from the provider halves a route's rate. If
-// several concurrent calls are throttled, the rate is halved only once. It then rises by 10% of
-// the configured qps every second.
+// A throttling error from the provider halves a route's sending rate. Errors from concurrent
+// API calls count as one error. Each second, the rate then rises by 10% of the route's qps
+// setting.
 func TestThrottling(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var throttled atomic.Bool
@@ -218,7 +219,7 @@ func TestThrottling(t *testing.T) {
 			return list[0].Rate
 		}
 		if got := rate(); got < 500 || got > 510 {
-			t.Errorf("rate after four concurrent throttling errors = %v, want about 500", got)
+			t.Errorf("after four concurrent throttling errors, the rate is %v, want about 500", got)
 		}
 		pass(2 * time.Second)
 		if got := rate(); got < 690 || got > 710 {
@@ -257,9 +258,10 @@ func TestExpiresOnARouteThatRests(t *testing.T) {
 		numbers := r.bind("one", smpp.Transmitter).submits("知hello", 300)
 		r.Resume()
 		pass(70 * time.Second)
-		// Concurrent submits can be committed in any order.
+		// Sort the message numbers, because concurrent submits can be committed in any order.
 		slices.Sort(numbers)
-		for _, n := range numbers[1:] { // the first message occupies the worker
+		// Skip the first message, whose API call occupies the only worker.
+		for _, n := range numbers[1:] {
 			if st := r.status(n); st.Ending != store.EndExpired || st.Err != policy.ErrCodeExpired {
 				t.Fatalf("message %s: State = %v, Ending = %d, Err = %q; want final, expired and 117", n, st.State, st.Ending, st.Err)
 			}
@@ -267,8 +269,8 @@ func TestExpiresOnARouteThatRests(t *testing.T) {
 	})
 }
 
-// TestHours submits a promotion and a notice at night. Promotions may be sent only during
-// certain hours, so the promotion must wait until the morning.
+// TestHours submits a promotional SMS and an ordinary notice at night. Promotions may be sent
+// only during certain hours, so the promotional SMS must wait until the morning.
 func TestHours(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		night := r.node.Now().Truncate(24 * time.Hour).Add(24*time.Hour + 20*time.Hour) // 4:00 in UTC+8
@@ -278,14 +280,14 @@ func TestHours(t *testing.T) {
 		ad, notice := e.accepted("推hello"), e.accepted("知hello")
 		pass(time.Second)
 		if st := r.status(ad); st.State != store.StateAccepted {
-			t.Errorf("state of a promotion at night = %v, want accepted", st.State)
+			t.Errorf("at night, the promotion has the state %v, want accepted", st.State)
 		}
 		if st := r.status(notice); st.State != store.StateSent {
-			t.Errorf("state of a notice at night = %v, want sent", st.State)
+			t.Errorf("at night, the notice has the state %v, want sent", st.State)
 		}
 		r.jump(1, 4*time.Hour)
 		if st := r.status(ad); st.State != store.StateSent {
-			t.Errorf("state of the promotion during its sending hours = %v, want sent", st.State)
+			t.Errorf("in the morning, the promotion has the state %v, want sent", st.State)
 		}
 	})
 }

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// textsPolicy has an SMPP route, which sends whole texts instead of template parameters, and an
-// API route as the fallback. The account "centre" uses only the SMPP route.
+// textsPolicy has two routes. The SMPP route sends whole texts instead of template parameters.
+// The cloud API route is the fallback. The account "centre" uses only the SMPP route.
 const textsPolicy = `
 signatures: [测试]
 classes:
@@ -44,8 +44,8 @@ func (r *rig) onCall(f func(provider.Call) provider.Answer) {
 	r.api.send = f
 }
 
-// TestTextsGoAsSubmitted checks that calls on an SMPP route carry the original text, and that
-// calls on other routes do not.
+// On an SMPP route, a provider.Call must include the text that the client submitted. On a cloud
+// API route, that text must be omitted.
 func TestTextsGoAsSubmitted(t *testing.T) {
 	inTexts(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
@@ -110,8 +110,8 @@ func TestTextsGoAsSubmitted(t *testing.T) {
 	})
 }
 
-// TestTextsGoAlone checks that an SMPP route gets one message per call, even if the class
-// allows batches.
+// On an SMPP route, each provider.Call has one message, even if the message class allows
+// batches.
 func TestTextsGoAlone(t *testing.T) {
 	inTexts(t, func(t *testing.T, r *rig) {
 		r.Pause()
@@ -121,7 +121,7 @@ func TestTextsGoAlone(t *testing.T) {
 		pass(5 * time.Second)
 		for _, c := range r.api.called() {
 			if len(c.Recipients) != 1 {
-				t.Fatalf("recipients in a call = %d, want 1", len(c.Recipients))
+				t.Fatalf("an API call has %d recipients, want 1", len(c.Recipients))
 			}
 		}
 		if n := len(r.api.called()); n != len(numbers) {
@@ -130,14 +130,14 @@ func TestTextsGoAlone(t *testing.T) {
 	})
 }
 
-// TestUnaskedIsNotResent lets a call time out on an SMPP route, where the bridge cannot query
-// whether the message was sent. Only a late submit_sm_resp can show that. If none arrives, the
-// message must end as "unknown". It must not be resent, although its class has "on_uncertain:
-// resend".
+// In this test, a submit to an upstream SMSC times out. The bridge cannot ask that SMSC whether
+// the message was sent, and can only wait for a late submit_sm_resp. If none arrives, the
+// message must end as "unknown". The bridge must not resend it, despite "on_uncertain: resend"
+// in the policy.
 func TestUnaskedIsNotResent(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
-		then   func(*rig, string) error // delivers the late answer; the string is the call's OutID
+		then   func(*rig, string) error // delivers the late answer for the given Call.OutID
 		calls  int
 		state  store.State
 		ending store.Ending
@@ -168,7 +168,7 @@ func TestUnaskedIsNotResent(t *testing.T) {
 				n := r.bind("centre", smpp.Transmitter).accepted("text")
 				pass(10 * time.Second)
 				if st := r.status(n); st.State != store.StateUncertain {
-					t.Fatalf("message state 10 s after the call = %v, want uncertain", st.State)
+					t.Fatalf("10 s after the API call, the message has the state %v, want uncertain", st.State)
 				}
 				if err := tt.then(r, r.api.called()[0].OutID); err != nil {
 					t.Fatal(err)
@@ -178,20 +178,20 @@ func TestUnaskedIsNotResent(t *testing.T) {
 					t.Errorf("API calls = %d, State = %v, Ending = %d; want %d, %v and %d", calls, st.State, st.Ending, tt.calls, tt.state, tt.ending)
 				}
 				if asked := r.api.asked(); asked > 4 {
-					t.Errorf("queries on a route without query support = %d, want at most 4", asked)
+					t.Errorf("the bridge tried %d queries although the route supports none, want at most 4", asked)
 				}
 			})
 		})
 	}
 }
 
-// TestLateAnswerOfNobody passes Settle a late answer to a call that does not exist. Settle must
-// return an error.
+// Settle records a late answer to an API call. It must return an error if the call's ID is
+// unknown.
 func TestLateAnswerOfNobody(t *testing.T) {
 	inTexts(t, func(t *testing.T, r *rig) {
 		if err := r.Settle(t.Context(), "sms-1-999", provider.Answer{Kind: store.OutcomeAccepted, BizID: "x"}); err == nil ||
 			!strings.Contains(err.Error(), "late answer") {
-			t.Errorf("unexpected error value: %v", err)
+			t.Errorf("Settle returned %v, want an error about the late answer", err)
 		}
 	})
 }

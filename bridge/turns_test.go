@@ -9,8 +9,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// lanePolicy has an urgent class and a normal class. Tests replace WORKERS with the route's
-// number of workers.
+// lanePolicy has two message classes, one urgent and one normal. Tests replace WORKERS with the
+// route's number of workers.
 const lanePolicy = `
 signatures: [测试]
 classes:
@@ -25,9 +25,9 @@ accounts:
   - {system_id: any, password_hash: "HASH", sign_name: 测试}
 `
 
-// lanesOf queues n messages for each letter in mix. Each letter names a priority level (lane):
-// u is urgent, p is preferred, and s is standard. lanesOf then starts sending. It returns the
-// letters of the messages in the order in which they were sent.
+// lanesOf queues messages of different priorities (lanes), sends them, and returns the sending
+// order. In mix and in the result, a letter stands for a priority: u (urgent), p (preferred) or
+// s (standard). Each letter in mix adds n messages to the queue.
 func lanesOf(t *testing.T, workers, n int, mix string) string {
 	t.Helper()
 	var order strings.Builder
@@ -61,13 +61,13 @@ func lanesOf(t *testing.T, workers, n int, mix string) string {
 	return order.String()
 }
 
-// TestLanes checks that urgent messages are sent first, and preferred messages second. Each
-// lower priority still gets an eighth of the calls, so that it does not starve.
+// TestLanes checks that urgent messages are sent first, and preferred messages second. To
+// prevent starvation, each lower priority still gets an eighth of the API calls.
 func TestLanes(t *testing.T) {
 	const n, first = 100, 80
 	tests := []struct {
 		mix                       string
-		urgent, preferred, others int // approximate number of messages of each priority in the first 80 calls
+		urgent, preferred, others int // approximate share of each priority in the first 80 API calls
 	}{
 		{"ups", 60, 10, 10},
 		{"us", 70, 0, 10},
@@ -93,15 +93,15 @@ func TestLanes(t *testing.T) {
 	}
 }
 
-// TestLanesWithoutABacklog queues 40 messages, including only five urgent ones. The urgent
-// messages must be among the first calls.
+// TestLanesWithoutABacklog queues 40 messages, and only five are urgent. Those five must be
+// among the first seven messages sent.
 func TestLanesWithoutABacklog(t *testing.T) {
 	order := lanesOf(t, 1, 5, "sssspppu")
 	if got := strings.LastIndexByte(order, 'u'); got > 6 {
-		t.Errorf("position of the last urgent message = %d, want at most 7; order: %s", got+1, order)
+		t.Errorf("the last urgent message was sent at position %d, want at most 7; order: %s", got+1, order)
 	}
 	if got := strings.LastIndexByte(order, 'p'); got > 26 {
-		t.Errorf("position of the last preferred message = %d, want at most 27; order: %s", got+1, order)
+		t.Errorf("the last preferred message was sent at position %d, want at most 27; order: %s", got+1, order)
 	}
 }
 
@@ -119,11 +119,11 @@ func TestNextDue(t *testing.T) {
 				r.bind("any", smpp.Transmitter).accepted("知hello", change, func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000000003000R" })
 				pass(2900 * time.Millisecond)
 				if got := len(r.api.called()); got != 0 {
-					t.Fatalf("API calls before the scheduled time = %d, want 0", got)
+					t.Fatalf("got %d API calls before the scheduled time, want 0", got)
 				}
 				pass(150 * time.Millisecond)
 				if got := len(r.api.called()); got != 1 {
-					t.Errorf("API calls at the scheduled time = %d, want 1", got)
+					t.Errorf("got %d API calls at the scheduled time, want 1", got)
 				}
 			})
 		})

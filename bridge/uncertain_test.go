@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestUncertainIsListed checks that a message is listed while the outcome of its API call is
-// unknown. The list contains neither the text nor the full phone number.
+// Bridge.Uncertain lists a message as long as the outcome of its API call is unknown. The list
+// contains neither the SMS text nor the full phone number.
 func TestUncertainIsListed(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} }
@@ -48,7 +48,7 @@ func TestUncertainIsListed(t *testing.T) {
 		r.api.mu.Unlock()
 		pass(time.Minute)
 		if list, total, err := r.Uncertain(t.Context(), 0, 10); err != nil || total != 0 || len(list) != 0 {
-			t.Errorf("after resolving: list = %+v, total = %d (%v); want no messages", list, total, err)
+			t.Errorf("after the provider confirmed delivery: list = %+v, total = %d (%v); want no messages", list, total, err)
 		}
 	})
 }
@@ -81,7 +81,7 @@ func TestCancelManyCounts(t *testing.T) {
 		half := r.node.Now()
 		pass(time.Second)
 		e.submits("知hello", 5)
-		e.accepted("知hel", udh8(1, 2, 1)) // part 1 of 2; the second part never arrives
+		e.accepted("知hel", udh8(1, 2, 1)) // a long message that stays incomplete
 		for _, tt := range []struct {
 			s    Selection
 			want int
@@ -91,7 +91,9 @@ func TestCancelManyCounts(t *testing.T) {
 			{Selection{Account: "any", Class: "many"}, 7},
 			{Selection{Account: "any", Template: "SMS_2", Class: "many"}, 0},
 			{Selection{Account: "any", Before: half}, 607},
-			{Selection{Account: "any", Route: "a1"}, 0}, // Route selects only messages that cannot use any other route
+			// Selection.Route matches a message only if it has no other route. The account
+			// "any" has several routes.
+			{Selection{Account: "any", Route: "a1"}, 0},
 			{Selection{Account: "main", Route: "a1"}, 3},
 			{Selection{Account: "main", Route: "b1"}, 0},
 			{Selection{Account: "one"}, 0},
@@ -109,8 +111,8 @@ func TestCancelManyCounts(t *testing.T) {
 	})
 }
 
-// TestCancelMany checks that the selected messages are cancelled and get receipts. All other
-// messages are sent.
+// CancelMany must cancel the selected messages and queue a receipt for each. The other messages
+// must still be sent.
 func TestCancelMany(t *testing.T) {
 	inCancel(t, func(t *testing.T, r *rig, e *esme) {
 		e.accepted("知hel", udh8(1, 2, 1))
@@ -132,7 +134,7 @@ func TestCancelMany(t *testing.T) {
 		r.Resume()
 		pass(10 * time.Second)
 		if two, three := r.callsOf("SMS_2"), r.callsOf("SMS_3"); two != 3 || three != 7 {
-			t.Errorf("messages sent with SMS_2 = %d, with SMS_3 = %d; want 3 and 7", two, three)
+			t.Errorf("sent %d messages with the template SMS_2 and %d with SMS_3, want 3 and 7", two, three)
 		}
 		if got := r.count(Selection{Account: "any"}); got != 1 { // the incomplete long message remains
 			t.Errorf("waiting messages = %d, want 1", got)
@@ -143,8 +145,8 @@ func TestCancelMany(t *testing.T) {
 	})
 }
 
-// TestCancelManyOrSent cancels while the dispatcher is sending and retrying. Each message must
-// be either sent or cancelled, never both.
+// TestCancelManyOrSent calls CancelMany while the dispatcher is sending and retrying messages.
+// Each message must be either sent or cancelled, never both.
 func TestCancelManyOrSent(t *testing.T) {
 	inCancel(t, func(t *testing.T, r *rig, e *esme) {
 		r.api.send = func(c provider.Call) provider.Answer { // sending is paused, so this assignment needs no lock
@@ -175,7 +177,7 @@ func TestCancelManyOrSent(t *testing.T) {
 			}
 		}
 		if deleted != got.Cancelled || sent+deleted != 610 || sent < 4 {
-			t.Errorf("cancelled = %d, sent = %d; want 610 in total, and as many cancelled as in the result %+v", deleted, sent, got)
+			t.Errorf("%d messages were cancelled and %d sent; want 610 in total, and agreement with the result of CancelMany: %+v", deleted, sent, got)
 		}
 	})
 }

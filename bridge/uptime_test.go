@@ -16,8 +16,10 @@ import (
 const fourDays = 96 * time.Hour
 
 // afterOutage stops the bridge and simulates four days of downtime. It then starts a new bridge
-// on the same store and runs f. If the argument "released" is true, it simulates a store from
-// smppbridge's first release, which did not record the cluster's uptime.
+// on the same store and runs f.
+//
+// Set released to simulate an upgrade from smppbridge's first release. That release did not
+// store the cluster's uptime.
 func (r *rig) afterOutage(released bool, f func()) {
 	r.stopRun()
 	if released {
@@ -40,7 +42,8 @@ func (r *rig) afterOutage(released bool, f func()) {
 	f()
 }
 
-// leaveReceipt creates a receipt that stays queued, because its account has no bound receiver.
+// leaveReceipt creates a receipt for an account that has no bound receiver. The receipt
+// therefore stays queued.
 func (r *rig) leaveReceipt() {
 	r.api.find = func(string) (provider.Found, error) { return listedAsDelivered() }
 	r.bind("any", smpp.Transmitter).accepted("hello")
@@ -51,8 +54,8 @@ func listedAsDelivered() (provider.Found, error) {
 	return provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000"}, nil
 }
 
-// Undelivered receipts and incoming messages are kept until the cluster has run for 72 hours.
-// Downtime does not count, and a restart does not reset the count.
+// Receipts and incoming messages wait for a receiver for 72 hours of cluster uptime. The timer
+// stops during an outage, and continues after the restart.
 func TestOutboxOutlastsOutages(t *testing.T) {
 	for _, released := range []bool{false, true} {
 		inRig(t, func(t *testing.T, r *rig) {
@@ -65,7 +68,7 @@ func TestOutboxOutlastsOutages(t *testing.T) {
 					r.jump(1, 25*time.Hour)
 					pass(time.Minute)
 					if got := len(r.state.Store.OutboxAccounts()); got != want {
-						t.Errorf("first release's store = %v: non-empty outboxes = %d after %d h of uptime, want %d", released, got, 25*(i+1), want)
+						t.Errorf("released=%v: got %d non-empty outboxes after %d h of uptime, want %d", released, got, 25*(i+1), want)
 					}
 				})
 			}
@@ -82,9 +85,9 @@ func TestReceiptIsDeliveredAfterLeap(t *testing.T) {
 	})
 }
 
-// After a long outage, the deadline for a message's delivery report has passed. The node must
-// still ask the provider's API for the result before it gives up. If the network is down at
-// first, it must retry the query.
+// The deadline for a delivery report passes during a long outage. After the restart, the node
+// must still ask the provider whether the message was delivered. The network is down at first,
+// so the node must repeat the query.
 func TestAPIIsAskedAfterOutage(t *testing.T) {
 	for _, answer := range []provider.Answer{{Kind: store.OutcomeAccepted, BizID: "biz^1"}, {Kind: store.OutcomeUncertain}} {
 		for _, released := range []bool{false, true} {
@@ -113,9 +116,9 @@ func TestAPIIsAskedAfterOutage(t *testing.T) {
 	}
 }
 
-// An otherDayAPI is a fake API that lists each send call under a different date than the bridge
-// has stored. A query for the stored date finds nothing. Only a search of all days finds the
-// call.
+// An otherDayAPI is a fake provider API that disagrees with the bridge about the date of each
+// message. A query with the bridge's date finds nothing. A query without a date finds the
+// message.
 type otherDayAPI struct{ *api }
 
 func (otherDayAPI) Find(_ context.Context, _, _, _ string, begun time.Time) (provider.Found, error) {
@@ -125,8 +128,9 @@ func (otherDayAPI) Find(_ context.Context, _, _, _ string, begun time.Time) (pro
 	return provider.Found{}, nil
 }
 
-// The first release of smppbridge did not check its clock, so it may have stored a wrong date
-// for an API call. The node must therefore search for such a call on all days.
+// The first release of smppbridge did not check the system clock. It may therefore have stored
+// a wrong date for an API call. When the node asks the provider about such a call, the query
+// must cover all dates.
 func TestCallOfFirstReleaseIsSearchedOnAllDays(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }

@@ -15,8 +15,8 @@ func TestLogIsBounded(t *testing.T) {
 	}
 	peak := int64(0)
 	for seq := uint64(1); seq <= n; seq++ {
-		// Old entries are deleted in the background. Wait for that, because a busy machine may
-		// delay it.
+		// The node deletes old log entries in the background, and may fall behind on a busy
+		// machine. Let the deletion catch up.
 		eventually(t, "the log to have room for another segment", func() bool { return s.node.Figures().LogBytes <= 1<<20-64<<10 })
 		s.accept(seq, text(seq)+string(filler))
 		peak = max(peak, s.node.Figures().LogBytes)
@@ -33,7 +33,8 @@ func TestLogIsBounded(t *testing.T) {
 	index, _ := s.store.Applied()
 	s.stop()
 	s.start()
-	if got, _ := s.store.Applied(); got < index { // a higher index is fine, because the restart itself may append an entry
+	// The restart itself may append an entry, so a higher index is allowed.
+	if got, _ := s.store.Applied(); got < index {
 		t.Errorf("applied index after the restart = %d, want at least %d", got, index)
 	}
 	if got := count(t, s.store); len(got) != n {

@@ -30,7 +30,8 @@ func smallDisk(t *testing.T, size int) string {
 	return dir
 }
 
-// onDisk puts the given node's Raft log into dir, and makes the log files of all nodes small.
+// onDisk returns an option that puts one node's Raft log into dir. The option also sets small
+// log sizes on every node.
 func onDisk(id, dir string, minFree int64) func(*cluster.Config) {
 	return func(cfg *cluster.Config) {
 		fastPolling(cfg)
@@ -41,9 +42,9 @@ func onDisk(id, dir string, minFree int64) func(*cluster.Config) {
 	}
 }
 
-// A node that cannot append to its log stops with an error that names the cause. The other
-// nodes continue, and no acknowledged message is lost. With more space, the node restarts from
-// its existing data.
+// If a node cannot append to its Raft log, it stops and reports the cause. The other nodes
+// continue, and no acknowledged message is lost. After its disk is enlarged, the stopped node
+// restarts from its existing data.
 func TestFullDiskEndsOneNode(t *testing.T) {
 	t.Parallel()
 	for _, role := range []string{"follower", "leader"} {
@@ -111,24 +112,28 @@ func TestSnapshotThatDoesNotFit(t *testing.T) {
 // space. A transfer back to n1 must be refused.
 func TestLowDiskHandsOver(t *testing.T) {
 	t.Parallel()
-	const low = 90 << 20 // a high MinFreeBytes, so that n1 reacts long before its disk is full
+	// This is the MinFreeBytes of n1. The value is high, so that n1 reacts long before its disk
+	// is full.
+	const low = 90 << 20
 	small := onDisk("n1", smallDisk(t, 96<<20), low)
 	c := startWithLeader(t, func(cfg *cluster.Config) { stableLeader(cfg); small(cfg) })
-	l := startLoad(t, 8, 32<<10, c.Node(0), c.Node(1), c.Node(2)) // large messages fill the disk with few syncs
+	l := startLoad(t, 8, 32<<10, c.Node(0), c.Node(1), c.Node(2))
 	c.Eventually("another node to lead", func() bool { return c.Leader() != 0 })
 	l.more(t, 20)
 	l.end()
 	l.wg.Wait()
 	c.Eventually("the handover to be counted", func() bool { return c.Node(0).Figures().DiskYields > 0 })
 	if free := c.Node(0).Figures().DiskFree; free >= low {
-		t.Errorf("free space after the handover = %d bytes, want less than MinFreeBytes", free)
+		t.Errorf("n1 has %d bytes free after the handover, want less than MinFreeBytes", free)
 	}
 	c.Eventually("a transfer to n1 to be refused", func() bool {
 		err := c.Node(c.Leader()).Transfer(timeoutContext(t), "n1")
 		if !errors.Is(err, cluster.ErrRefused) {
 			t.Fatal("transfer back to n1: want ErrRefused, got", err)
 		}
-		return strings.Contains(err.Error(), "disk") // Retry if the refusal had another reason, such as a slow answer from n1.
+		// The leader may refuse the transfer for another reason, such as a slow answer from n1.
+		// The test then tries again.
+		return strings.Contains(err.Error(), "disk")
 	})
 	c.Agree()
 	l.stop(t, c.Store(0), c.Store(1), c.Store(2))

@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// Two nodes are bootstrapped separately with the same cluster_id, and store different messages
-// under the same message numbers. Join must refuse to add the second node, whether or not that
-// node currently leads its own cluster.
+// Two nodes are bootstrapped separately with the same cluster_id. Each stores a different
+// message, so their data conflicts. The first node must refuse to add the second, even if the
+// second is not currently a leader.
 func TestFounderIsNotJoined(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []bool{true, false} {
@@ -33,14 +33,14 @@ func TestFounderIsNotJoined(t *testing.T) {
 		err := ours.node.Join(ctx, "n2", other.node.Addr())
 		cancel()
 		if !errors.Is(err, ErrRefused) {
-			t.Errorf("join of a separately bootstrapped node (leader: %t) = %v, want ErrRefused", leads, err)
+			t.Errorf("the other node leads its own cluster: %t; Join returned %v, want ErrRefused", leads, err)
 		}
 	}
 }
 
-// Node.promote first reads the member list and then turns non-voters into voters. If a node
-// were removed between these steps, it would be added back as a voter. So promote must do
-// nothing during another membership change.
+// Node.promote must do nothing during another membership change. It first reads the member
+// list, and then turns non-voters into voters. If a member were removed between these steps,
+// promote would add that member back.
 func TestNobodyIsPromotedDuringAChange(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, func(c *Config) { c.PulseInterval = time.Hour })
@@ -53,13 +53,15 @@ func TestNobodyIsPromotedDuringAChange(t *testing.T) {
 	now := time.Now()
 	n.peers.done("n2", &peerState{heard: now, status: nodeStatus{applied: 1 << 40, version: store.Version}})
 	votes := func() bool { m, _ := n.server("n2"); return m.Suffrage == raft.Voter }
-	n.changing <- struct{}{} // Take the lock for membership changes, as a removal in progress would.
+	// Simulate a removal in progress by taking the lock for membership changes.
+	n.changing <- struct{}{}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	if err := n.promote(ctx, n.lead.current()); err != nil || votes() {
 		t.Errorf("promote during a membership change: error = %v, voter = %t; want nil and false", err, votes())
 	}
 	<-n.changing
-	_ = n.promote(ctx, n.lead.current()) // The error is ignored: n2 does not exist, so its promotion cannot be committed.
+	// n2 is not running, so the promotion cannot be committed. The resulting error is ignored.
+	_ = n.promote(ctx, n.lead.current())
 	eventually(t, "n2 to become a voter after the change", votes)
 }

@@ -10,9 +10,9 @@ import (
 	"smppbridge/store"
 )
 
-// A follower forwards a command to the leader, which sends back an encoded result or error.
-// Decoding must give the original value. The exception is the leader's ErrShutdown, which the
-// follower sees as ErrNotLeader.
+// When a follower forwards a command, the leader answers with an encoded result or error. The
+// follower must decode the same result, or the same kind of error. There is one exception:
+// ErrShutdown is decoded as ErrNotLeader.
 func TestOutcomesTravel(t *testing.T) {
 	unknown := errors.New("outcome unknown: leadership lost")
 	tests := []struct {
@@ -70,8 +70,8 @@ func TestOutcomesTravel(t *testing.T) {
 	}
 }
 
-// The leader refuses a command from a follower if the command is malformed, or if only a leader
-// may propose it. Such a command never enters the Raft log.
+// The leader checks the commands that followers forward. It refuses malformed commands, and
+// commands that only a leader may propose. A refused command never enters the Raft log.
 func TestForeignCommandsAreChecked(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -113,25 +113,25 @@ func TestLeadersEndWaits(t *testing.T) {
 	stale, cancelStale := l.whileLeads(context.Background(), "n2")
 	defer cancelStale()
 	if !errors.Is(context.Cause(stale), errLeaderChanged) {
-		t.Errorf("cancel cause for a non-leader = %v, want errLeaderChanged", context.Cause(stale))
+		t.Errorf("for a node that is not the leader, context.Cause = %v, want errLeaderChanged", context.Cause(stale))
 	}
 	l.set("")
 	l.set("n1")
 	if ctx.Err() != nil {
-		t.Errorf("cancel cause after the same node was re-elected = %v, want nil", context.Cause(ctx))
+		t.Errorf("after the same node was re-elected, context.Cause = %v, want nil", context.Cause(ctx))
 	}
 	_, changed := l.observe()
 	l.set("n2")
 	if !errors.Is(context.Cause(ctx), errLeaderChanged) {
-		t.Errorf("cancel cause after a leader change = %v, want errLeaderChanged", context.Cause(ctx))
+		t.Errorf("after a leader change, context.Cause = %v, want errLeaderChanged", context.Cause(ctx))
 	}
 	select {
 	case <-changed:
 	default:
-		t.Error("the change was not signalled")
+		t.Error("the leader change was not signalled")
 	}
 	if len(l.calls) != 0 {
-		t.Errorf("registered requests = %d, want 0", len(l.calls))
+		t.Errorf("%d requests are still registered, want 0", len(l.calls))
 	}
 }
 
@@ -156,8 +156,8 @@ func TestSyncsShareRounds(t *testing.T) {
 	<-s.wake
 }
 
-// A commit may happen after progress.wait has checked its condition, but before it blocks. The
-// waiter must still wake up.
+// progress.wait checks a condition and then blocks. A commit between these two steps must still
+// wake the waiting goroutine.
 func TestProgressWakes(t *testing.T) {
 	var p progress
 	looks, applied := 0, false
@@ -170,7 +170,7 @@ func TestProgressWakes(t *testing.T) {
 		return applied
 	})
 	if err != nil || looks != 2 {
-		t.Errorf("checks = %d, error = %v; want 2 and nil", looks, err)
+		t.Errorf("the condition was checked %d times (error %v), want 2 times and no error", looks, err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -183,9 +183,9 @@ func TestProgressWakes(t *testing.T) {
 	}
 }
 
-// Raft writes entries of its own, such as barriers, which the store never applies. If the log
-// ends with such entries, the store's applied index stays below the commit index. Sync must not
-// wait for these entries.
+// Raft writes internal entries, such as barriers, which the store never applies. If the log
+// ends with such entries, the store's applied index stays below the commit index. Node.Sync
+// must return anyway.
 func TestSyncPassesRaftsOwnEntries(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -20,9 +20,9 @@ func (d fixedTermLog) GetLog(index uint64, l *raft.Log) error {
 	return err
 }
 
-// A leader does not know the commit index until it has committed an entry in its own term.
-// readIndex must check for such an entry on every call. A single check after the election is
-// not enough, because Raft can lose and regain leadership before it notifies the Node.
+// A leader learns the commit index only after it has committed an entry in its own term.
+// readIndex must check this condition every time, not just once after the election. The reason
+// is that Raft can lose and regain the leadership before the Node is notified.
 func TestReadsWaitForAnEntryOfTheTerm(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -43,12 +43,12 @@ func TestReadsWaitForAnEntryOfTheTerm(t *testing.T) {
 		}
 	}
 	if _, err := s.node.readIndex(t.Context(), nil); !errors.Is(err, ErrNotLeader) {
-		t.Errorf("readIndex error on a non-leader = %v, want ErrNotLeader", err)
+		t.Errorf("on a follower, readIndex returned %v, want ErrNotLeader", err)
 	}
 	notReady := &leaderTerm{ready: make(chan struct{}), ended: make(chan struct{})}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := s.node.readIndex(ctx, notReady); !errors.Is(err, context.Canceled) {
-		t.Errorf("readIndex error while the new leader is not ready = %v, want context.Canceled", err)
+		t.Errorf("on a leader that is not ready, readIndex returned %v, want context.Canceled", err)
 	}
 }

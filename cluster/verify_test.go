@@ -10,14 +10,16 @@ import (
 	"smppbridge/store"
 )
 
-// A Mark command makes each of three nodes record a hash of its state, and the leader compares
-// the hashes. Only if a majority agrees does the leader propose a Verify command, which
-// announces the correct hash.
+// A store.Mark command makes each node record a hash of its state. The leader compares the
+// hashes. If a majority agrees, the leader announces the correct hash in a store.Verify
+// command. Otherwise it proposes nothing.
 func TestMajorityOfAMark(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
-		name             string
-		second, third    int // hashes of n2 and n3: 0 = none yet, 1 = same as the leader's, 2 or 3 = another value
+		name string
+		// second and third select the hashes of the nodes n2 and n3. 0 means no hash yet, and 1
+		// means the leader's hash. 2 and 3 are two other hashes.
+		second, third    int
 		late             bool
 		named, undecided bool
 		diverged         int64
@@ -63,7 +65,9 @@ func TestMajorityOfAMark(t *testing.T) {
 			if (f.Undecided == 1) != test.undecided || f.Diverged != test.diverged {
 				t.Errorf("unexpected figures: Undecided = %d, Diverged = %d", f.Undecided, f.Diverged)
 			}
-			if test.fatal { // Config.Fatal may be called after countVotes has returned
+			// The node may report a fatal error after countVotes has returned, so the test must
+			// poll.
+			if test.fatal {
 				eventually(t, "a fatal error", func() bool { return len(s.faults()) > 0 })
 			}
 			if got := s.faults(); (len(got) == 1 && errors.Is(got[0], store.ErrDiverged)) != test.fatal {

@@ -12,8 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// startWithNonvoter starts a single node with the given version, and adds the unreachable non-voter n2.
-// The leader's periodic tasks run once. After that they run only if the test calls them.
+// startWithNonvoter starts a single node with the given version. It adds a second member, n2,
+// which is an unreachable non-voter. The leader runs its periodic tasks, such as promote and
+// raise, only once. After that, the test must call those methods itself.
 func startWithNonvoter(t *testing.T, version uint64) *testNode {
 	t.Helper()
 	s := newTestNode(t, func(c *Config) { c.PulseInterval, c.Version = time.Hour, version })
@@ -25,18 +26,20 @@ func startWithNonvoter(t *testing.T, version uint64) *testNode {
 	return s
 }
 
-// heard pretends that node n2 reported the status p. The argument "ago" is the age of that
-// report.
+// heard pretends that node n2 has sent the status p. The argument "ago" is the time since the
+// status arrived.
 func (s *testNode) heard(ago time.Duration, p nodeStatus) {
 	s.node.peers.done("n2", &peerState{heard: time.Now().Add(-ago), status: p})
 }
 
-// A node must not become a voter if it lags, does not answer or runs an old version. The leader
-// could need that node for a majority, and then nothing could be committed.
+// A node must not become a voter if it lags, does not answer or runs an old version. Such a
+// voter could block all commits when the leader needs its vote.
 func TestWhoGetsAVote(t *testing.T) {
 	t.Parallel()
 	s := startWithNonvoter(t, store.Version)
-	s.heard(0, nodeStatus{version: store.Version}) // n2 has no data, so it must not vote, even though its lag is below maxLag
+	// The log is still short, so even an empty n2 lags by less than maxLag. Even so, an empty
+	// node must not become a voter.
+	s.heard(0, nodeStatus{version: store.Version})
 	if err := s.node.promote(t.Context(), s.node.lead.current()); err != nil {
 		t.Error(err)
 	}
@@ -65,14 +68,18 @@ func TestWhoGetsAVote(t *testing.T) {
 		{"n2 lags", 0, nodeStatus{applied: own - maxLag - 1, version: store.Version}, false},
 		{"n2 is unreachable", fresh + time.Minute, nodeStatus{applied: own, version: store.Version}, false},
 		{"n2 has an older version", 0, nodeStatus{applied: own, version: store.Version - 1}, false},
-		{"n2 has caught up", 0, nodeStatus{applied: own - maxLag, version: store.Version}, true}, // must be last: once the unreachable n2 is a voter, the leader has no majority
+		// This case must be last. Once the unreachable n2 is a voter, the leader has no
+		// majority.
+		{"n2 has caught up", 0, nodeStatus{applied: own - maxLag, version: store.Version}, true},
 	}
 	for _, test := range tests {
 		s.heard(test.ago, test.status)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		err := s.node.promote(ctx, s.node.lead.current())
 		cancel()
-		if test.votes { // with a slow disk, the promotion may complete after promote has timed out
+		// On a slow disk, a promotion may complete after promote has timed out. The test
+		// therefore polls.
+		if test.votes {
 			eventually(t, "n2 to become a voter", func() bool { m, ok := s.node.server("n2"); return !ok || m.Suffrage == raft.Voter })
 		}
 		if m, ok := s.node.server("n2"); !ok || (m.Suffrage == raft.Voter) != test.votes {
@@ -81,16 +88,16 @@ func TestWhoGetsAVote(t *testing.T) {
 	}
 }
 
-// The cluster version determines which commands the Raft log may contain. It must not be raised
-// until every member is known to support the new version. A member stops when it receives an
-// unsupported command, so the cluster could lose its majority.
+// The cluster version determines which commands the Raft log may contain. A member stops if it
+// receives a command that it does not support. The leader may therefore raise the version only
+// after every member has reported support for it.
 func TestVersionIsRaisedForAll(t *testing.T) {
 	t.Parallel()
 	s := startWithNonvoter(t, store.Version-1)
 	s.node.cfg.Version = store.Version // simulate an upgrade of this node
 	tests := []struct {
 		name   string
-		ago    time.Duration // age of n2's last answer; 0 if it never answered
+		ago    time.Duration // time since n2 last answered, or 0 for never
 		others uint64
 		want   uint64
 	}{

@@ -173,8 +173,8 @@ func write(tb testing.TB, w io.Writer, b []byte) {
 	}
 }
 
-// BenchmarkIdleSession reports the memory of a bound session that has become idle. The figure
-// includes the client's connection, but not the kernel's memory.
+// BenchmarkIdleSession reports the memory use of an idle bound session. The result includes the
+// client side of the connection, but not kernel memory.
 func BenchmarkIdleSession(b *testing.B) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -204,7 +204,7 @@ func BenchmarkIdleSession(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	<-time.After(600 * time.Millisecond) // The server frees idle buffers after two ticks of its timer.
+	<-time.After(600 * time.Millisecond) // wait until the server has freed the idle buffers
 	b.ReportMetric(float64(memoryInUse()-before)/sessions, "B/session")
 	b.ReportMetric(0, "ns/op")
 	runtime.KeepAlive(conns)

@@ -88,8 +88,8 @@ func BenchmarkApplyAccept(b *testing.B) {
 	}
 }
 
-// BenchmarkHash measures how long it takes to add one accepted message to the state hash.
-// Compare the result with BenchmarkApplyAccept.
+// The store keeps a running hash of its state. BenchmarkHash measures the cost of updating this
+// hash for one accepted message. Compare the result with BenchmarkApplyAccept.
 func BenchmarkHash(b *testing.B) {
 	m, due := benchMessage(1), dueKey(ActionSend, "shop", 1700000000000, 1)
 	raw, status := appendMessage(nil, &m), appendStatus(nil, &Status{State: StateAccepted, Action: ActionSend})
@@ -122,14 +122,16 @@ func BenchmarkApplyAcceptDedupe(b *testing.B) {
 			binary.BigEndian.PutUint64(m.Digest[:], (l.index*n+uint64(i)+1)*0x9e3779b97f4a7c15)
 			m.DedupeFor = 2000
 		}
-		l.now++ // l.apply adds 1 ms more, so the clock advances 2 ms per 400 messages
+		// The clock advances by 1 ms here and by 1 ms in l.apply. That makes 2 ms per 400
+		// messages.
+		l.now++
 		l.apply(c)
 	}
 	b.ReportMetric(float64(cpuTime(b)-start)/float64(b.N)/n, "cpu-ns/message")
 }
 
-// cpuTime returns the CPU time of the process in ns. On a busy machine it is more reliable than
-// wall time.
+// cpuTime returns the CPU time of the process in ns. On a busy machine, CPU time is more
+// reliable than wall time.
 func cpuTime(b *testing.B) int64 {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
@@ -146,7 +148,7 @@ type lifecycleDriver struct {
 	now   int64
 	seq   uint64 // Seq of the last delivered receipt
 
-	staging bool // if true, the apply method does not call Commit
+	staging bool // makes l.apply skip Store.Commit
 }
 
 func (l *lifecycleDriver) apply(c Command) Result {
@@ -188,7 +190,7 @@ func (l *lifecycleDriver) begin(numbers []Number) []AttemptID {
 	ids := make([]AttemptID, len(numbers))
 	for i, a := range l.apply(c).(*BeginResult).Attempts {
 		if a.ID == 0 {
-			l.b.Fatalf("attempt = %+v, want it granted", a)
+			l.b.Fatalf("the Begin command refused an API call: %+v", a)
 		}
 		ids[i] = a.ID
 	}
@@ -266,8 +268,8 @@ func BenchmarkOpen1M(b *testing.B) {
 }
 
 // BenchmarkRecover1M applies a Recover command to 1,000,000 unfinished messages, with fsync.
-// Recover sets Status.Held on each message. The iterations share one store, so only the first
-// one starts with that flag unset.
+// Recover sets Status.Held on each message. All iterations use the same store, so the flag is
+// already set from the second iteration on.
 func BenchmarkRecover1M(b *testing.B) {
 	path := filepath.Join(b.TempDir(), "state")
 	l := openMillion(b, path)

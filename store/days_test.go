@@ -9,8 +9,8 @@ import (
 // midnight is the beginning of 2026-03-02 at UTC+8.
 const midnight = t0 + 12*3600*1000
 
-// The call helper records the start of an API call that sends the messages with the given route
-// and template. Each message counts as 3 SMS segments.
+// h.call records that an API call starts to send the given messages. Each message counts as 3
+// SMS segments.
 func (h *harness) call(route, template string, numbers ...Number) AttemptID {
 	h.t.Helper()
 	a := BeginAttempt{Route: route, Template: template, CallBy: h.now + 30_000, Charges: -1}
@@ -19,7 +19,7 @@ func (h *harness) call(route, template string, numbers ...Number) AttemptID {
 	}
 	id := h.apply(&Begin{Attempts: []BeginAttempt{a}}).(*BeginResult).Attempts[0].ID
 	if id == 0 {
-		h.t.Fatal("Begin refused all messages of the call")
+		h.t.Fatal("the Begin command refused all messages of the API call")
 	}
 	return id
 }
@@ -28,12 +28,12 @@ func (h *harness) wantDays(what string, want ...DayCount) {
 	h.t.Helper()
 	got, err := h.Days("00000000", "99999999")
 	if err != nil || !slices.Equal(got, want) {
-		h.t.Errorf("%s: day counts:\n got %+v\nwant %+v (error: %v)", what, got, want, err)
+		h.t.Errorf("%s: daily statistics:\n got %+v\nwant %+v (error: %v)", what, got, want, err)
 	}
 }
 
-// The daily statistics count a message under the day, route and template of the API call that
-// sent it.
+// The daily statistics are grouped by day, route and template. All three values come from the
+// API call that sent the message.
 func TestDays(t *testing.T) {
 	h := newNamed(t)
 	h.now = midnight - 1
@@ -68,8 +68,9 @@ func TestDays(t *testing.T) {
 	}
 }
 
-// An API response, a status query and a delivery report can each confirm that a message was
-// sent. The message must be counted only once. An unsent message must not be counted as sent.
+// The store can learn in three ways that a message was sent: from the API response, a status
+// query or a delivery report. The daily statistics must count the message only once. An unsent
+// message must not be counted as sent.
 func TestDaysCountOnce(t *testing.T) {
 	day := func(c DayCount) DayCount {
 		c.Day, c.Route, c.Template, c.Segments = "20260301", "main", "SMS_1", 3*c.Sent
@@ -126,7 +127,7 @@ func TestDaysCountOnce(t *testing.T) {
 			uncertain(h, id)
 			found(h, n, FoundItem{Retry: true, DueAt: h.now})
 			accepted(h, h.call("other", "SMS_1", n))
-			report(h, n, id) // a late report shows that the first attempt also succeeded
+			report(h, n, id) // a late delivery report for the first API call
 		}, []DayCount{day(DayCount{Sent: 1, Delivered: 1}), {Day: "20260301", Route: "other", Template: "SMS_1", Sent: 1, Segments: 3}}},
 		{"found after a recovery", func(h *harness, n Number, id AttemptID) {
 			accepted(h, id)
@@ -150,7 +151,7 @@ func TestDaysCountOnce(t *testing.T) {
 	}
 }
 
-// A long message counts once, not once per part.
+// The daily statistics count a concatenated message once, not once per part.
 func TestDaysOfALongText(t *testing.T) {
 	h := newNamed(t)
 	var parts []Message
@@ -165,8 +166,8 @@ func TestDaysOfALongText(t *testing.T) {
 	h.wantDays("reported", DayCount{Day: "20260301", Route: "main", Template: "SMS_1", Sent: 1, Segments: 3, Delivered: 1})
 }
 
-// The counts of a day are purged after 40 days. This must work even if a late report changes
-// them in the same transaction as the purge.
+// The store purges a day's statistics after 40 days. Here, a late delivery report updates that
+// day in the same transaction as the purge. The day must still be purged.
 func TestDaysAreForgotten(t *testing.T) {
 	h := newNamed(t)
 	n := h.accept(message("shop"))[0]
@@ -185,14 +186,14 @@ func TestDaysAreForgotten(t *testing.T) {
 	h.index += 2
 	h.wantDays("after the last day")
 	if len(h.machine.days) != 0 {
-		t.Errorf("day counts in memory = %d, want 0", len(h.machine.days))
+		t.Errorf("%d entries of the daily statistics are still in memory, want 0", len(h.machine.days))
 	}
 	h.restart()
 	h.wantDays("after a restart")
 }
 
-// The state hash covers the day counts. It does not depend on which log entries share a
-// transaction.
+// The hash of the store's state includes the daily statistics. The hash must be the same
+// whether log entries are applied in one transaction or in two.
 func TestHashSeesDays(t *testing.T) {
 	var hashes []uint64
 	for i := range 3 {
@@ -223,7 +224,8 @@ func TestHashSeesDays(t *testing.T) {
 	}
 }
 
-// A node that was restored from a snapshot continues with the same day counts.
+// A snapshot includes the daily statistics. A node that restores the snapshot continues to
+// count from those values.
 func TestDaysTravel(t *testing.T) {
 	source, h := newest(t), newest(t)
 	n := source.accept(message("shop"), message("shop"))
@@ -238,6 +240,6 @@ func TestDaysTravel(t *testing.T) {
 		x.wantDays("after the second report", DayCount{Day: "20260301", Route: "main", Template: "SMS_1", Sent: 2, Segments: 6, Delivered: 2})
 	}
 	if h.sum() != source.sum() {
-		t.Error("the restored node's file differs from the source's file")
+		t.Error("the restored node and the original node have different database files")
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// One call of Waiting examines a bounded number of messages, regardless of the backlog.
+// Store.Waiting lists an account's unsent messages in pages. Each page examines a limited
+// number of messages, however many are waiting.
 func TestWaitingLooksAtFew(t *testing.T) {
 	h := newHarness(t)
 	var want []Number
@@ -43,7 +44,7 @@ func TestWaitingLooksAtFew(t *testing.T) {
 		}
 	}
 	if got, _ := read("shop", 7); len(got) != 21 || got[20] != set[0] {
-		t.Errorf("waiting messages of shop = %v, want 21, and the last must be part %s", got, set[0])
+		t.Errorf("the account shop has the waiting messages %v, want 21 messages ending with %s", got, set[0])
 	}
 	if got, _ := read("nobody", 7); got != nil {
 		t.Errorf("messages of an unknown account = %v, want none", got)
@@ -57,7 +58,7 @@ func TestWaitingLooksAtFew(t *testing.T) {
 func TestSetOf(t *testing.T) {
 	h := newHarness(t)
 	a := h.accept(part(1, 3, 2, ""), part(1, 3, 1, ""))
-	b := h.accept(part(1, 3, 1, "")) // part 1 arrives again, so it starts another long message
+	b := h.accept(part(1, 3, 1, "")) // a second part 1 starts another long message
 	other := h.accept(part(2, 3, 1, ""))
 	joined := h.accept(part(3, 2, 1, ""), part(3, 2, 2, ""))
 	for part, want := range map[Number]Number{a[0]: a[0], a[1]: a[0], b[0]: b[0], other[0]: other[0]} {
@@ -81,10 +82,14 @@ func TestByMessageID(t *testing.T) {
 	group[0].Shape, group[1].Shape = ShapeHex8, ShapeHex8
 	h.accept(group...)
 	h.machine.meta.nextNumber = 1 << 32
-	h.accept(message("bank")) // gets number 0x100000001, whose last 8 hex digits are the id of shop's first message
+	// This message gets the number 0x100000001. Its last 8 hex digits equal the message_id of
+	// the first message of "shop".
+	h.accept(message("bank"))
 	mine := h.accept(short)[0]
-	if mine != 1<<32+5 { // 8-digit ids have wrapped around, and the store skips 2 to 4, which are still in use
-		t.Fatalf("shop's first number after the wraparound = %d, want 1<<32 + 5", mine)
+	// The 8-digit message_ids have wrapped around. The ids 2 to 4 are still in use, so the
+	// store must skip them.
+	if mine != 1<<32+5 {
+		t.Fatalf("after the wraparound, the account shop got the message number %d, want 1<<32 + 5", mine)
 	}
 	h.reject(3)
 	h.apply(&Delivered{Account: "shop", Seqs: []uint64{1}})
@@ -98,7 +103,9 @@ func TestByMessageID(t *testing.T) {
 	}{
 		{"shop", ShapeHex8, "00000001", first[0]},
 		{"shop", ShapeHex8, "00000002", first[1]},
-		{"shop", ShapeHex8, "00000003", 3}, // message 3 is deleted, but message 4 of the same submit_multi exists
+		// Message 3 is deleted, but its message_id is still valid. Message 4 belongs to the
+		// same submit_multi and shares that id.
+		{"shop", ShapeHex8, "00000003", 3},
 		{"shop", ShapeHex8, "00000005", mine},
 		{"bank", ShapeHex10, "0100000001", 1<<32 + 1},
 		{"bank", ShapeHex10, "0000000001", 0},
@@ -119,12 +126,13 @@ func TestByMessageID(t *testing.T) {
 	h.now += 10
 	h.apply(&Purge{Before: h.now}) // this leaves message 4 as the oldest
 	if got, err := h.ByMessageID("shop", ShapeHex8, "00000003"); err != nil || got != 3 {
-		t.Errorf("ByMessageID for a submit_multi whose first message is deleted = %d, %v; want 3", got, err)
+		t.Errorf("the first message of a submit_multi is deleted: ByMessageID = %d, %v; want 3", got, err)
 	}
 }
 
-// Preferred messages rank between urgent and ordinary messages. They are scheduled with
-// ActionPrefer, which must work in Watch, Figures, Begin and retries.
+// The priority "preferred" lies between urgent and ordinary. The store schedules such messages
+// with ActionPrefer. The test checks this action with Store.Watch, Store.Figures, the Begin
+// command and a retry.
 func TestPreferredIsBetweenUrgentAndOthers(t *testing.T) {
 	h := newHarness(t)
 	var numbers []Number

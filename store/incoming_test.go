@@ -62,17 +62,17 @@ func TestIncomingEntersTheOutbox(t *testing.T) {
 		t.Errorf("DeliveredResult.Applied = %d, want 2", r.Applied)
 	}
 	if f := h.Figures(); f.Outbox != 1 || f.Incoming != 1 || f.OldestOutbox != t0+1000 {
-		t.Errorf("figures = %+v, want only the undelivered entries counted", f)
+		t.Errorf("Figures = %+v, want delivered entries to be excluded", f)
 	}
 	h.apply(&Delivered{Account: "bank", Seqs: []uint64{h.outbox("bank")[0].Seq}})
 	if f := h.Figures(); f.Incoming != 0 || len(h.OutboxAccounts()) != 1 {
-		t.Errorf("figures = %+v, want only the undelivered entries counted", f)
+		t.Errorf("Figures = %+v, want delivered entries to be excluded", f)
 	}
 }
 
-// An incoming message is ignored if a message with the same digest arrived within the period
-// KeepFor. This holds across accounts and restarts. After that period, the repeat counts as a
-// new message.
+// The store ignores an incoming message if it saw the same digest during the last KeepFor
+// milliseconds. This applies even to another account, and after a restart. A later repeat
+// counts as a new message.
 func TestIncomingComesAgain(t *testing.T) {
 	h := newest(t)
 	if got := h.hear(heard("shop", 1, 1000), heard("shop", 1, 1000), heard("bank", 1, 1000), heard("shop", 0, 1000), heard("shop", 0, 1000)); !slices.Equal(got, []bool{true, false, false, true, true}) {
@@ -93,8 +93,9 @@ func TestIncomingComesAgain(t *testing.T) {
 	}
 }
 
-// The store keeps a digest of each incoming message to detect duplicates. The commands Purge
-// and Incoming both remove expired digests, from memory and from the database file.
+// The store keeps a digest of each incoming message to detect duplicates. Two store commands,
+// Purge and Incoming, remove expired digests. The digests must disappear from memory and from
+// the database file.
 func TestIncomingIsForgotten(t *testing.T) {
 	h := newest(t)
 	for i := range byte(20) {
@@ -105,11 +106,11 @@ func TestIncomingIsForgotten(t *testing.T) {
 		h.hear(heard("shop", 100+i, 1000))
 	}
 	if n := len(h.machine.heard); n != 20-10+5 {
-		t.Errorf("stored digests after Incoming = %d, want 15", n)
+		t.Errorf("the store has %d digests after Incoming, want 15", n)
 	}
 	h.apply(&Purge{Before: h.now})
 	h.restart()
 	if n := len(h.machine.heard); n != 5 {
-		t.Errorf("stored digests after Purge = %d, want 5", n)
+		t.Errorf("the store has %d digests after Purge, want 5", n)
 	}
 }

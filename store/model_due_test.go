@@ -6,7 +6,8 @@ import (
 	"slices"
 )
 
-// compareDueOf checks DueOf, DueAccounts, NextDueOf and NextDue against the model.
+// compareDueOf compares the real store with the test's reference model. It covers DueOf,
+// DueAccounts, NextDueOf and NextDue.
 func (m *model) compareDueOf(h *harness) error {
 	for _, a := range sendingActions {
 		var accounts []DueAccount
@@ -58,7 +59,7 @@ func nextAfter(items []DueItem, after int64) (first int64) {
 	return first
 }
 
-// readDueOf reads an account's due messages in pages of two.
+// readDueOf reads all due messages of an account, two at a time.
 func readDueOf(h *harness, a Action, account string, until int64) (all []DueItem, err error) {
 	for cursor := (DueCursor{}); ; {
 		items, next, err := h.DueOf(a, account, cursor, until, 2)

@@ -21,14 +21,15 @@ func refusedPart(m Message) Message {
 	return m
 }
 
-// offer submits a message and reports whether it is accepted. The argument "window" is the
-// account's limit on messages that are not final.
+// offer submits a message and reports whether the store accepts it. window is the maximum
+// number of unfinished messages for the account.
 func (h *harness) offer(m Message, window uint32) bool {
 	open := [][]Charge{{{Key: OpenKey("shop"), Amount: 1, Rules: []Rule{{Kind: RuleLevel, Limit: window}}}}}
 	return h.apply(&Accept{Charges: open, Messages: []Submission{{Message: m}}}).(*AcceptResult).Items[0].Code == AcceptOK
 }
 
-// endJoined cancels all long messages whose parts have been joined, and returns their texts.
+// endJoined finds the long messages that the store has assembled from parts. It cancels them
+// and returns their texts.
 func (h *harness) endJoined() (texts []string) {
 	items, err := h.due(ActionSend, "shop", maxTime, 1000)
 	if err != nil {
@@ -41,9 +42,8 @@ func (h *harness) endJoined() (texts []string) {
 	return texts
 }
 
-// wantNoPartsAfter advances the clock by ms and expires the parts that have timed out. It then
-// checks that the bbolt bucket for parts is empty, and that all messages of the account are
-// final.
+// wantNoPartsAfter advances the clock by ms, and expires the message parts that have timed out.
+// Afterwards, the store must have no parts, and the account must have no unfinished messages.
 func (h *harness) wantNoPartsAfter(ms int64) {
 	h.t.Helper()
 	h.now += ms
@@ -57,16 +57,17 @@ func (h *harness) wantNoPartsAfter(ms int64) {
 	h.apply(&Purge{})
 	var left int
 	if err := h.read(func(tx *bolt.Tx) error { left = bktParts.find(tx).Stats().KeyN; return nil }); err != nil || left > 0 {
-		h.t.Errorf("records in the parts bucket = %d, %v; want 0", left, err)
+		h.t.Errorf("the parts bucket has %d records (error %v), want 0", left, err)
 	}
 	if !h.offer(message("shop"), 1) {
-		h.t.Error("the account still has messages that count against its window")
+		h.t.Error("the account still has unfinished messages")
 	}
 }
 
-// TestRandomParts submits long messages with the same reference number through three nodes. The
-// parts arrive in random order. Some parts are refused, and most of these are resubmitted
-// later. A message must be joined if and only if all its parts were accepted.
+// TestRandomParts submits the parts of long messages in random order, through three nodes. All
+// messages use the same concatenation reference number. Some parts are refused, and the test
+// later resubmits most of those. The store must assemble a message if and only if all its parts
+// were accepted.
 func TestRandomParts(t *testing.T) {
 	for seed := range uint64(20) {
 		h, rnd := newHarness(t), rand.New(rand.NewPCG(seed, 14))
@@ -125,10 +126,10 @@ func TestLeftoverPartsLeaveRoomInTheWindow(t *testing.T) {
 	}
 }
 
-// The cluster is upgraded from version 3 while two long messages are incomplete. The first
-// message gets its remaining parts after the upgrade, and must be joined. The second message
-// must expire. It must not be joined with the parts of a later message that reuses its
-// reference number.
+// The cluster is upgraded from version 3 while two long messages, "a" and "b", are incomplete.
+// The remaining parts of "a" arrive after the upgrade, so the store must assemble it. Message
+// "b" stays incomplete and must expire. A later message "c" reuses the reference number of "b",
+// but their parts must not be mixed.
 func TestSetsOfVersion3(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&Raise{Version: 3})
@@ -136,7 +137,9 @@ func TestSetsOfVersion3(t *testing.T) {
 	h.restart()
 	h.apply(&Raise{Version: PartsVersion})
 	h.now += 20_000
-	h.accept(timedPart(1, 4, 2, "a2"), part(1, 4, 3, "a3"), timedPart(1, 4, 4, "a4")) // Part 3 has no PartsTimeout, as if its node had not seen the upgrade yet.
+	// Part 3 has no PartsTimeout. This simulates a part from a node that has not seen the
+	// upgrade yet.
+	h.accept(timedPart(1, 4, 2, "a2"), part(1, 4, 3, "a3"), timedPart(1, 4, 4, "a4"))
 	h.accept(timedPart(2, 2, 1, "c1"), timedPart(2, 2, 2, "c2"))
 	if got := h.endJoined(); !slices.Equal(got, []string{"a1a2a3a4", "c1c2"}) {
 		t.Errorf("joined texts = %q, want a1a2a3a4 and c1c2", got)
@@ -176,9 +179,10 @@ func TestHistoryIsBounded(t *testing.T) {
 	}
 }
 
-// newestSet uses a bbolt cursor to find the stored parts of an incomplete long message. Here
-// one transaction completes 300 messages in descending key order. This leaves empty bbolt pages
-// directly after the record that newestSet needs, and the cursor must step back over them.
+// newestSet uses a bbolt cursor to find the stored parts of an incomplete long message. In this
+// test, one transaction completes 300 messages in descending key order. Deleting their records
+// leaves empty bbolt pages. The cursor must step back over those pages to reach the next
+// message's record.
 func TestNewestSetBeforeEmptiedPages(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&Raise{Version: PartsVersion})

@@ -31,7 +31,7 @@ func TestPartsAreJoined(t *testing.T) {
 	n2 := h.accept(part(7, 3, 2, "world"))[0]
 	whole := h.status(n2).Whole
 	if whole != n2+1 {
-		t.Fatalf("number of the joined message = %s, want the number after the last part", whole)
+		t.Fatalf("the joined message has the number %s, want the last part's number plus 1", whole)
 	}
 	for _, n := range []Number{n1, n2, n3} {
 		if st := h.want(n, StateJoined, 0); st.Whole != whole {
@@ -62,13 +62,16 @@ func TestPartsAreJoined(t *testing.T) {
 	for _, r := range h.outbox("shop") {
 		receipts = append(receipts, r.Number)
 	}
-	if !slices.Equal(receipts, []Number{n2, n3}) { // Receipts are per part. Part 1 asked for a receipt only on failure.
+	// Each part gets its own receipt. Part 1 gets none here, because it asked for a receipt
+	// only on failure.
+	if !slices.Equal(receipts, []Number{n2, n3}) {
 		t.Errorf("messages with receipts = %v, want parts 2 and 3", receipts)
 	}
 }
 
-// Clients reuse concatenation references quickly. So if a part repeats both the reference and
-// the part number of a waiting part, it starts a new long message.
+// Clients reuse concatenation references quickly. A new part can therefore have the same
+// reference and part number as a stored part. The new part must then start a separate long
+// message.
 func TestRepeatedPartOpensNewSet(t *testing.T) {
 	h := newHarness(t)
 	a1 := h.accept(part(1, 2, 1, "a1"))[0]
@@ -104,11 +107,11 @@ func TestIncompleteSetIsClosed(t *testing.T) {
 		t.Errorf("the incomplete long message has the wrong expiry: t0%+d", st.DueAt-t0)
 	}
 	if h.apply(&Close{Items: []CloseItem{{Number: second, Revision: 1, Ending: EndExpired}}}).(*CloseResult).Applied != 0 {
-		t.Error("a Close for the part that arrived second was applied, want it ignored")
+		t.Error("the Close command accepted the part that arrived second, want it ignored")
 	}
 	h.now = st.DueAt
 	if h.apply(&Close{Items: []CloseItem{{Number: first, Revision: st.Revision, Ending: EndExpired}}}).(*CloseResult).Applied != 1 {
-		t.Fatal("a Close for the part that arrived first had no effect")
+		t.Fatal("the Close command ignored the part that arrived first")
 	}
 	for _, n := range []Number{first, second} {
 		if st := h.want(n, StateFinal, 0); st.Ending != EndExpired || st.Counted {
@@ -118,17 +121,17 @@ func TestIncompleteSetIsClosed(t *testing.T) {
 	if got := len(h.outbox("shop")); got != 2 {
 		t.Errorf("%d receipts, want 2", got)
 	}
-	// The two expired parts no longer count against the account's limit of two unfinished
-	// messages. So the same parts can be submitted again, and they start a new long message.
+	// The account may have two unfinished messages, and expired parts do not count. The store
+	// therefore accepts the same two parts again, as the start of a new long message.
 	items = h.apply(c).(*AcceptResult).Items
 	if items[0].Code != AcceptOK || items[1].Code != AcceptOK {
-		t.Errorf("results after the Close = %+v, want the first two accepted", items)
+		t.Errorf("the resubmitted parts have the results %+v, want the first two accepted", items)
 	}
 	h.want(items[0].Number, StatePart, ActionParts)
 }
 
-// Package bridge refuses invalid part numbers, such as part 3 of 2. If such a part still
-// reaches the store, it is treated as a complete message.
+// Invalid part numbers, such as part 3 of 2, are normally refused before they reach the store.
+// If the store does get such a part, it treats the part as a complete message.
 func TestSegmentOutsideItsSetStandsAlone(t *testing.T) {
 	h := newHarness(t)
 	for _, s := range []Segment{{Ref: 1, Total: 2}, {Ref: 1, Total: 2, Seq: 3}, {Ref: 1, Total: 1, Seq: 1}, {Ref: 5}} {

@@ -14,13 +14,13 @@ func TestOldPoliciesAreDeleted(t *testing.T) {
 			}
 		}
 		if _, err := h.PolicyVersion(1); err != nil {
-			t.Errorf("read a recently replaced version: %v", err)
+			t.Errorf("cannot read a recently replaced policy version: %v", err)
 		}
 		h.now += policyGrace
 		change()
 		h.restart()
 		if _, err := h.PolicyVersion(wantOldest - 1); err == nil {
-			t.Errorf("version %d was not deleted", wantOldest-1)
+			t.Errorf("policy version %d was not deleted", wantOldest-1)
 		}
 		if p, err := h.PolicyVersion(wantOldest); err != nil || p.Reason != "why" || string(p.Trial) != "trial" {
 			t.Errorf("PolicyVersion(%d) = %+v, %v; want the stored Reason and Trial", wantOldest, p, err)

@@ -2,9 +2,11 @@ package store
 
 import "testing"
 
-// Some accounts get their submit_sm_resp only after the SMS API has answered, or at the
-// deadline Message.AnswerBy. If such a message fails before the deadline and was never sent,
-// the response carries the error. The message then has Status.Refused and gets no receipt.
+// For some ESME accounts, the node delays the submit_sm_resp until the SMS API has answered.
+// The delay ends at Message.AnswerBy at the latest.
+//
+// If an unsent message fails before that deadline, the submit_sm_resp carries the error. The
+// store then sets Status.Refused and creates no receipt.
 func TestRefused(t *testing.T) {
 	finish := func(k OutcomeKind, e Ending) func(h *harness, n Number) {
 		return func(h *harness, n Number) {
@@ -63,8 +65,8 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// Each part of a long message gets its submit_sm_resp immediately. So a later failure must be
-// reported in a receipt.
+// The parts of a long message never get Status.Refused, because their submit_sm_resp is not
+// delayed. A later failure must be reported in a receipt.
 func TestPartsAreNeverRefused(t *testing.T) {
 	h := newHarness(t)
 	one, two := part(1, 2, 1, "a"), part(1, 2, 2, "b")

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Replace changes a message's content, send time and expiry, but not its account or addresses.
+// The Replace command changes a message's content, send time and expiry. The account and the
+// addresses stay the same.
 func TestReplace(t *testing.T) {
 	h := newHarness(t)
 	old := withDigest("shop", 1)
@@ -35,19 +36,20 @@ func TestReplace(t *testing.T) {
 		t.Errorf("status after Replace = %+v, want the same State and a new DueAt", st)
 	}
 	if items, err := h.due(ActionSend, "shop", maxTime, 9); err != nil || len(items) != 0 {
-		t.Errorf("messages due with the old priority = %+v, %v; want none", items, err)
+		t.Errorf("the queue for the old priority has %+v (error %v), want it empty", items, err)
 	}
 	h.reject(n)
 	if m, _, _ := h.Lookup(n); m.Text != "" {
-		t.Error("the new text was not erased")
+		t.Error("the replacement text is still stored after the message was rejected")
 	}
 	if level := h.machine.meters[OpenKey("shop")].rules[0].level; level != 0 {
-		t.Errorf("open messages = %d, want 0", level)
+		t.Errorf("the account has %d unfinished messages, want 0", level)
 	}
 }
 
-// A Replace can race with a Begin, the command that starts sending a message. Both name the
-// revision that they expect, so only the first takes effect.
+// The store command Begin starts sending a message, and can race with Replace. Each command
+// carries the expected revision of the message. The command that is applied first changes the
+// revision, so the other fails.
 func TestReplaceOrBegin(t *testing.T) {
 	replace := func(h *harness, n Number, revision uint32) ReplaceCode {
 		m := message("shop")

@@ -17,7 +17,7 @@ func TestShapes(t *testing.T) {
 		{ShapeHex10, 1 << 44, "100000000000", 1 << 44},
 		{ShapeHex8, 0xabc, "00000abc", 0xabc},
 		{ShapeHex8, 3<<32 + 0xabc, "00000abc", 3<<32 + 0xabc},
-		{ShapeHex8, 3<<32 + 0xabc, "00000abc", 4<<32 + 0xabb}, // the next number after "latest" would reuse this message_id
+		{ShapeHex8, 3<<32 + 0xabc, "00000abc", 4<<32 + 0xabb}, // just before this message_id is reused
 		{ShapeHex8, 1<<32 - 1, "ffffffff", 1<<32 - 1},
 		{ShapeDec10, 42, "0000000042", 1e10 + 41},
 		{ShapeDec10, 2e10 + 42, "0000000042", 2e10 + 42},
@@ -43,8 +43,8 @@ func TestShapes(t *testing.T) {
 	}
 }
 
-// In ShapeHex8 and ShapeDec10, message_ids wrap around. After a wraparound, the store must skip
-// each message number whose message_id is still in use.
+// The message_id formats ShapeHex8 and ShapeDec10 have a fixed width, so their ids wrap around.
+// After a wraparound, the store must skip the ids that are still in use.
 func TestIdInUseIsNotGiven(t *testing.T) {
 	for _, shape := range []Shape{ShapeHex8, ShapeDec10} {
 		m := message("shop")
@@ -53,7 +53,7 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		h.accept(m, m, m, m, m) // numbers 1 to 5
 		group := multi("1", "2")
 		group[0].Shape, group[1].Shape = shape, shape
-		h.accept(group...) // numbers 6 and 7; one submit_multi, so both have message_id 6
+		h.accept(group...) // numbers 6 and 7, one submit_multi with message_id 6
 		h.machine.meta.nextNumber = 10
 		h.accept(m) // number 11
 		h.machine.meta.nextNumber = 12
@@ -63,7 +63,9 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		}
 		h.apply(&Delivered{Account: "shop", Seqs: []uint64{1, 2}})
 		h.now += 10
-		h.apply(&Purge{Before: h.now}) // deletes messages 2 and 6, but message 7 still uses message_id 6
+		// This deletes messages 2 and 6. The message_id 6 stays in use, because message 7
+		// shares it.
+		h.apply(&Purge{Before: h.now})
 		mod := shape.modulus()
 		h.machine.meta.nextNumber = 3*mod - 1
 		var got []uint64
@@ -77,7 +79,8 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		}
 		whole := h.status(Number(3*mod + got[5])).Whole
 		got = append(got, uint64(whole)-3*mod)
-		for i, want := range []uint64{0, 2, 8, 9, 10, 12, 14} { // the ids 1, 3 to 7, 11 and 13 are in use and must be skipped
+		// The store must skip the ids that are in use: 1, 3 to 7, 11 and 13.
+		for i, want := range []uint64{0, 2, 8, 9, 10, 12, 14} {
 			if got[i] != want {
 				t.Errorf("shape %d: numbers %v after the third wraparound, want %d at index %d", shape, got, want, i)
 			}
@@ -87,7 +90,7 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		}
 		h.machine.meta.nextNumber = 4 * mod
 		if n := h.accept(message("shop"))[0]; n != Number(4*mod+1) {
-			t.Errorf("number of a message with ShapeHex10 = %d, want no numbers to be skipped", n)
+			t.Errorf("a message with ShapeHex10 got the number %d, want the next number without skipping", n)
 		}
 	}
 }

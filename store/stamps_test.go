@@ -5,19 +5,19 @@ import (
 	"testing"
 )
 
-// An oracle predicts whether the store accepts a message under one account's limit. It keeps a
-// list of all accepted messages.
+// An oracle is a simple model of one account's message limit. It predicts whether the store
+// accepts the next message.
 type oracle struct {
 	rule   Rule
 	times  []int64 // acceptance times, according to the store's clock
 	open   []Number
-	tokens int64 // tokens of a RuleBucket, multiplied by Period
+	tokens int64 // level of the token bucket, multiplied by Period
 	filled int64
 }
 
-// fits reports whether the store may accept another message at the given time, and whether it
-// must accept it. For a RuleRolling, the store rounds timestamps, so near the limit both
-// answers are correct. For the other rules, may equals must.
+// fits predicts the store's decision on another message at the given time. may is true if
+// accepting is correct, and must is true if refusing is wrong. The two differ only for a
+// RuleRolling, where the store rounds timestamps.
 func (o *oracle) fits(now int64) (may, must bool) {
 	count := func(in func(at int64) bool) (n uint32) {
 		for _, at := range o.times {
@@ -81,7 +81,7 @@ func TestLimitsHoldWhateverTheStamps(t *testing.T) {
 			i := rnd.IntN(len(accounts))
 			refused += accounts[i].try(h, i, max(clock, h.now), rnd)
 			if now := h.Clock(); now != max(clock, h.now) {
-				t.Fatalf("seed %d: state clock = %d, want the maximum of the entry's time %d and the old clock %d", seed, now, h.now, clock)
+				t.Fatalf("seed %d: store clock = %d, want the later of %d (the command's time) and %d (the previous clock)", seed, now, h.now, clock)
 			}
 			clock = h.Clock()
 			if rnd.IntN(50) == 0 {
@@ -96,8 +96,8 @@ func TestLimitsHoldWhateverTheStamps(t *testing.T) {
 }
 
 // try submits a few messages for account i and returns the number of refusals. A RuleLevel
-// limits the number of unfinished messages, so for that rule, try sometimes cancels a message
-// first.
+// limits the number of unfinished messages. To make room under that rule, this method sometimes
+// cancels a message first.
 func (o *oracle) try(h *harness, i int, now int64, rnd *rand.Rand) (refused int) {
 	h.t.Helper()
 	account := string(rune('a' + i))

@@ -23,8 +23,7 @@ accounts:
   - {system_id: any, password_hash: "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0", sign_name: 测试}
 `
 
-// TestSubmissionCountsEnough checks that estimateMemory does not underestimate the memory of a
-// submission.
+// The result of estimateMemory must be at least the heap memory that a submission really uses.
 func TestSubmissionCountsEnough(t *testing.T) {
 	current := inForce(t, submissionPolicy)
 	acct := current.Load().Accounts["any"]
@@ -39,7 +38,8 @@ func TestSubmissionCountsEnough(t *testing.T) {
 		}
 		sent := smpp.SubmitSM{DestinationAddr: "13800138000", DataCoding: smpp.DataCodingUCS2, ShortMessage: text}
 		s := new(submission)
-		if err := s.pdu.Decode(sent.AppendBody(nil)); err != nil { // decode like a real session, so that all strings share one allocation
+		// Decode the PDU as a real session does, so that its strings share one allocation.
+		if err := s.pdu.Decode(sent.AppendBody(nil)); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := current.MaySubmit(acct, &s.message, &s.pdu, time.Now()); err != nil {
@@ -50,7 +50,7 @@ func TestSubmissionCountsEnough(t *testing.T) {
 		list[i] = s
 	}
 	if grown := int64(heap() - before); grown > memBytes {
-		t.Errorf("the heap grew by %d bytes, but only %d were counted", grown, memBytes)
+		t.Errorf("the heap grew by %d bytes, but the estimate was only %d", grown, memBytes)
 	}
 	runtime.KeepAlive(list)
 }
@@ -62,7 +62,7 @@ func heap() int {
 	return int(m.HeapAlloc)
 }
 
-// inForce creates a test node and loads the policy on it.
+// inForce creates a test node that uses doc as its policy.
 func inForce(t *testing.T, doc string) *policy.Current {
 	t.Helper()
 	node := statetest.NewNode(t)

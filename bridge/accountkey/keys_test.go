@@ -21,7 +21,7 @@ func TestReplacedKeysExpire(t *testing.T) {
 	}
 	for after, want := range map[time.Duration]int{23 * time.Hour: maxKeys, 24 * time.Hour: 1} {
 		if got := len(Valid(n.Store, "shop", n.Now().Add(after))); got != want {
-			t.Errorf("valid keys after %v = %d, want %d", after, got, want)
+			t.Errorf("after %v, the account has %d valid keys, want %d", after, got, want)
 		}
 	}
 }

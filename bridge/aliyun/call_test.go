@@ -30,7 +30,9 @@ func TestSetRoutesKeepsConnections(t *testing.T) {
 		respond(200, okBody)(w, r)
 	}).URL)
 	c := newClient(t, nil, route)
-	for range 10 { // Try several times, because net/http can discard a connection on a busy machine.
+	// On a busy machine, net/http can discard a connection by itself. The test therefore makes
+	// several attempts.
+	for range 10 {
 		send(t, c, testCall())
 		route.Workers++
 		if err := c.SetRoutes([]Route{route}); err != nil {
@@ -41,7 +43,7 @@ func TestSetRoutesKeepsConnections(t *testing.T) {
 			return
 		}
 	}
-	t.Error("every call after SetRoutes opened a new connection")
+	t.Error("every API call after SetRoutes opened a new connection")
 }
 
 func TestFormatsOfAnswers(t *testing.T) {

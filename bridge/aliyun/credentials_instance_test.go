@@ -13,14 +13,16 @@ const metadataToken = "AQAAmetadataToken=="
 
 // The type "metadata" simulates the metadata service of an Alibaba Cloud ECS instance.
 type metadata struct {
-	role     string // the instance's role, if any
+	role     string // the instance's RAM role, or ""
 	expires  time.Time
-	code     string // Code field of the credentials response; defaults to Success
-	tokens   string // response to token requests: "" (normal), "refused", "hangs" or "empty"
-	hardened bool   // if true, requests without a token are refused
+	code     string // "Code" field of the credentials response (default "Success")
+	tokens   string // reaction to access token requests: "" (normal), "refused", "hangs" or "empty"
+	hardened bool   // refuse requests without an access token
 
-	mu    sync.Mutex
-	asked []string // method and path of each request, plus "+token" if it had a token; guarded by mu
+	mu sync.Mutex
+	// asked lists the method and path of each request, and is guarded by mu. The suffix
+	// "+token" marks a request with an access token.
+	asked []string
 }
 
 func (m *metadata) serve(w http.ResponseWriter, r *http.Request) {
@@ -70,8 +72,8 @@ func (m *metadata) giveToken(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// The client first asks the metadata service for an access token. If it gets one, it sends the
-// token with each request for credentials.
+// The client first asks the metadata service for an access token. If the service issues a
+// token, the client includes it in the following requests.
 func TestInstanceRole(t *testing.T) {
 	expires := inAnHour()
 	const put, list, keys = "PUT /latest/api/token", "GET " + metadataRoles, "GET " + metadataRoles + "ecs"
@@ -81,7 +83,7 @@ func TestInstanceRole(t *testing.T) {
 		role    string // configured role name
 		v1No    string
 		asked   []string
-		err     string // expected error; empty for success
+		err     string // expected error, or "" for success
 	}{
 		{name: "hardened", service: &metadata{hardened: true}, asked: []string{put, list + "+token", keys + "+token"}},
 		{name: "named", service: &metadata{hardened: true}, role: "ecs", asked: []string{put, keys + "+token"}},

@@ -7,13 +7,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 )
 
-// Counters start at 0. Unknown codes and routes are counted as "other".
+// The API call counters exist before the first call. Unknown error codes and unknown routes get
+// the label "other".
 func TestCallMetrics(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	c := newClient(t, reg, plainRoute(t, serve(t, respond(200, business("isv.SOMETHING_NEW", ""))).URL))
 	m := c.metrics
 	if n, want := testutil.CollectAndCount(m.calls), len(rows)+len(families)+2; n != want {
-		t.Errorf("initial number of time series in calls_total = %d, want %d", n, want)
+		t.Errorf("calls_total starts with %d time series, want %d", n, want)
 	}
 	send(t, c, testCall())
 	send(t, c, testCall())
@@ -35,8 +36,8 @@ func TestCallMetrics(t *testing.T) {
 	}
 }
 
-// Two clients on one registry share their counters. New fails if a different collector already
-// uses a metric's name.
+// Two clients with the same Prometheus registry share their counters. However, New fails if an
+// unrelated metric already has the name of such a counter.
 func TestMetricsTwice(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	a, b := newClient(t, reg, plainRoute(t, "http://"+closedAddress(t))), newClient(t, reg)

@@ -16,16 +16,16 @@ const (
 	uncertain = store.OutcomeUncertain
 )
 
-// An outcomeCase is an API code with its expected outcome.
+// An outcomeCase holds the "Code" field of an API response, and the expected outcome.
 type outcomeCase struct {
 	code   string
 	kind   store.OutcomeKind
 	err    string // err field of the receipt
 	status uint32 // command_status
-	label  string // expected Answer.Code; defaults to the code field
+	label  string // expected Answer.Code, or "" for the same value as code
 }
 
-// businessCases lists codes that Alibaba Cloud's SMS API returns with HTTP 200.
+// businessCases lists the result codes that Alibaba Cloud's SMS API returns with HTTP 200.
 var businessCases = []outcomeCase{
 	{"OK", accepted, "", 0x00, ""},
 	{"isp.SYSTEM_ERROR", uncertain, "021", 0x08, ""},
@@ -69,13 +69,13 @@ var businessCases = []outcomeCase{
 	{"isv.SMS_TEST_NUMBER_LIMIT", rejected, "058", 0x45, ""},
 	{"isv.SMS_TEST_TEMPLATE_PARAMS_ILLEGAL", rejected, "058", 0x45, ""},
 	{"isv.SOMETHING_NEW", rejected, "199", 0x45, "other"},
-	// The bridge itself uses the code "unreachable" when it cannot connect. In a server's
-	// response, the same word counts as an unknown code.
+	// The Client generates the error code "unreachable" when it cannot connect. If a server
+	// sends the same word, the Client must treat it as an unknown error code.
 	{"unreachable", rejected, "199", 0x45, "other"},
 }
 
-// accountCases lists problems with the Alibaba Cloud account. The call is retried, and
-// Answer.Account is set.
+// accountCases lists the error codes that affect a whole Alibaba Cloud account. For these, the
+// Answer requests a retry and has the flag Account set.
 var accountCases = []outcomeCase{
 	{"isv.DAY_LIMIT_CONTROL", retry, "048", 0x58, ""},
 	{"isv.MONTH_LIMIT_CONTROL", retry, "049", 0x58, ""},
@@ -125,12 +125,13 @@ var gatewayCases = []struct {
 	{500, outcomeCase{"InternalError", uncertain, "021", 0x08, ""}, false},
 	{503, outcomeCase{"ServiceUnavailable", uncertain, "021", 0x08, ""}, false},
 	{502, outcomeCase{"SomethingNew", uncertain, "021", 0x45, "server_error"}, false},
-	// After a 5xx, the call may have been executed, regardless of the code.
+	// After HTTP 5xx, the SMS may have been sent, whatever the error code in the body says.
 	{500, outcomeCase{"isv.MOBILE_NUMBER_ILLEGAL", uncertain, "021", 0x0B, ""}, false},
 	{500, outcomeCase{"SignatureNonceUsed", uncertain, "021", 0x08, ""}, false},
 }
 
-// TestOutcomes makes a test server respond with each code, and checks the Client's Answer.
+// TestOutcomes makes a test server respond with each result code. It checks the Answer that
+// Client.Send returns.
 func TestOutcomes(t *testing.T) {
 	covered := map[string]bool{}
 	try := func(status int, body string, want outcomeCase, account bool) {
@@ -166,9 +167,8 @@ func TestOutcomes(t *testing.T) {
 	for _, tt := range gatewayCases {
 		try(tt.status, gateway(tt.code, "server string to sign is:POST&%2F&AccessKeyId%3D"+testKeyID+"%26PhoneNumbers%3D"+testPhone), tt.outcomeCase, tt.account)
 	}
-	// Check that every code in the built-in table was tested. Two groups have separate tests:
-	// the codes that the bridge generates itself, and the codes for the limits per phone
-	// number.
+	// Check that every error code in the built-in table has a test case. Skip the codes that
+	// other tests cover: client-side errors and the limits per phone number.
 	for code := range builtin.byCode {
 		if !covered[code] && foreignCode(code) == code && !strings.HasPrefix(code, codePhoneLimit) {
 			t.Errorf("code %s has no test case", code)
@@ -181,9 +181,9 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
-// The API limits the messages to a phone number per minute, per hour and per day. A message
-// that exceeds one of the first two limits is retried in the next minute or hour. A message
-// that exceeds the daily limit fails.
+// Alibaba Cloud limits how many messages a phone number gets per minute, per hour and per day.
+// At the minute or hour limit, the message is retried when the next minute or hour begins. At
+// the daily limit, the message fails.
 func TestPhoneLimits(t *testing.T) {
 	now := time.Date(2026, 3, 4, 23, 58, 20, 500e6, beijing)
 	tests := []struct {
@@ -216,8 +216,8 @@ func TestPhoneLimits(t *testing.T) {
 	}
 }
 
-// A call that hits the per-minute limit exactly at the start of a minute is delayed by a full
-// minute.
+// An API call can hit the per-minute limit exactly at the start of a minute. The retry must
+// then wait a full minute.
 func TestWindowEdge(t *testing.T) {
 	edge := time.Date(2026, 3, 4, 23, 59, 0, 0, beijing)
 	if got := untilWindow(codePhoneMinute, edge); got != time.Minute+windowGuard {
@@ -240,8 +240,8 @@ func TestCommandStatusOfOwnCodes(t *testing.T) {
 	}
 }
 
-// An unknown error code could echo a phone number or a template parameter. The operator sees
-// the code only if it contains no such data.
+// An unknown error code from the API could contain a phone number or a template parameter.
+// describeUnknown must not show such an error code to the operator.
 func TestUnknownCodeInCause(t *testing.T) {
 	tests := []struct {
 		code, params string

@@ -10,15 +10,20 @@ import (
 	"smppbridge/store"
 )
 
-// Find works even if the local clock is wrong. It must find a call that the API executed. For
-// an OutID that was never sent, it must return Known=false and no error.
+// Find asks Alibaba Cloud about an earlier send request, which is identified by its OutID. This
+// must work even if the local clock is wrong. For an unused OutID, Find must return Known=false
+// and no error.
 func TestFindWithWrongClock(t *testing.T) {
 	midnight := time.Date(2026, 12, 31, 16, 0, 0, 0, time.UTC) // midnight at UTC+8
 	const minute, hour = time.Minute, time.Hour
 	for _, tt := range []struct {
-		name           string
-		sent, later    time.Duration // time from midnight to the call, and from the call to the query
-		machine, state time.Duration // how far the local clock and the call's stored start time are ahead of the true time
+		name string
+		// sent is the time from midnight to the send request. later is the time from that
+		// request to the query.
+		sent, later time.Duration
+		// machine is the offset of the local clock. state is the offset of the request's stored
+		// start time. A positive value is ahead of the true time.
+		machine, state time.Duration
 		unique         bool
 	}{
 		{"12 minutes ahead", 12 * hour, 5 * minute, 12 * minute, 12 * minute, false},
@@ -58,7 +63,9 @@ func TestFindWithWrongClock(t *testing.T) {
 				}
 			}
 			if tt.unique {
-				return // Client.Sent searches by time instead of OutID, so the wrong stored time hides the call.
+				// Skip the check of Client.Sent. That method searches by time, so it cannot
+				// find the message in this test case.
+				return
 			}
 			if sent, err := client.Sent(t.Context(), "main", phone, begun, begun); err != nil || len(sent) != 1 {
 				t.Errorf("Sent returned %d messages and error %v, want 1 and nil", len(sent), err)

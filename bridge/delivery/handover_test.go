@@ -19,10 +19,10 @@ func TestDecodeInFlight(t *testing.T) {
 	}
 }
 
-// Before a node takes over the delivery of receipts, it asks the other nodes which receipts
-// they are still delivering. Each takeover has a new generation number. A late answer from an
-// earlier generation must be ignored, because the other node may have started more deliveries
-// since.
+// When a node takes over the delivery of receipts, it asks the other nodes which receipts they
+// are still delivering. Each takeover has a new generation number. The node must ignore an
+// answer with an older number. The sender of that answer may have started more deliveries in
+// the meantime.
 func TestLateHandoverResult(t *testing.T) {
 	now := time.Now()
 	m := &mailbox{ownership: ownership{self: "n1", generation: 2, phase: owning, handovers: []*pendingHandover{{node: "n2", asking: true}}}}

@@ -41,7 +41,8 @@ accounts:
   - {system_id: acked, password_hash: "HASH", sign_name: 测试, ack: submitted}
 `
 
-// newCourier returns a Courier and its session registry, on a new store with rigPolicy.
+// newCourier returns a Courier and its session registry. Both use a new store that contains
+// rigPolicy.
 func newCourier(t testing.TB) (*Courier, *session.Registry) {
 	t.Helper()
 	return newCourierOn(t, statetest.NewNode(t))
@@ -154,9 +155,9 @@ func (r *rig) bindElsewhere(node, account string, id uint64) store.Bind {
 	return b
 }
 
-// queue puts the receipts of n new messages into an account's outbox. A receipt normally waits
-// until the message's submit_sm_resp has been sent. To avoid that wait, the messages look as if
-// they were submitted before this node restarted.
+// queue puts the receipts of n new messages into an account's outbox. The Courier normally
+// holds a receipt back until the submit_sm_resp has been sent. To avoid that wait, this helper
+// pretends that the messages were submitted before a restart of the node.
 func (r *rig) queue(account string, n int) {
 	r.t.Helper()
 	r.queueFrom(store.Origin{Node: r.node.ID}, account, n)
@@ -165,7 +166,7 @@ func (r *rig) queue(account string, n int) {
 	}
 }
 
-// queueFrom is like queue, but the messages come from the given session.
+// queueFrom is like rig.queue, but the messages come from the given session.
 func (r *rig) queueFrom(from store.Origin, account string, n int) {
 	r.t.Helper()
 	accept, end := &store.Accept{}, &store.Close{}
@@ -200,7 +201,7 @@ func (r *rig) outbox(account string) (seqs []uint64) {
 }
 
 // withMailbox calls f with an account's mailbox. Call pass() first, so that the mailbox's
-// goroutine is idle. The lock is needed only for the race detector.
+// goroutine is idle. withMailbox locks the mailbox only to satisfy the race detector.
 func (r *rig) withMailbox(account string, f func(*mailbox)) {
 	r.mu.Lock()
 	m := r.mailboxes[account]
@@ -219,7 +220,7 @@ type esme struct {
 	writing sync.Mutex // held while a PDU is written
 
 	mu    sync.Mutex
-	heard map[string]int // guarded by mu; number of deliver_sm per message_id
+	heard map[string]int // number of deliver_sm PDUs per message_id, guarded by mu
 }
 
 // receive binds a receiver, which reads until its connection ends.
@@ -234,7 +235,9 @@ func (r *rig) receive(account string, after time.Duration) *esme {
 	if _, err := conn.Write(smpp.Append(nil, smpp.StatusOK, 1, bind)); err != nil {
 		r.t.Fatal(err)
 	}
-	frames := smpp.NewReader(conn, smpp.MaxPDU) // esme.read must reuse this reader, which may have buffered the first deliver_sm
+	// This reader may buffer the first deliver_sm together with the bind response. esme.read
+	// must therefore use the same reader.
+	frames := smpp.NewReader(conn, smpp.MaxPDU)
 	if h, _, err := frames.Next(); err != nil || h.Status != smpp.StatusOK {
 		r.t.Fatalf("bind_receiver: %v %v", h.Status, err)
 	}
@@ -261,12 +264,14 @@ func (e *esme) read(frames *smpp.Reader) {
 	}
 }
 
-// respond answers a request in a new goroutine, so that reading from the server continues.
+// respond answers a request after a delay. It uses a new goroutine, so that the caller can keep
+// reading.
 func (e *esme) respond(after time.Duration, seq uint32, resp smpp.PDU) {
 	time.AfterFunc(after, func() {
 		e.writing.Lock()
 		defer e.writing.Unlock()
-		_, _ = e.conn.Write(smpp.Append(nil, smpp.StatusOK, seq, resp)) // the error is ignored, because esme.read detects a broken connection
+		// A write error is ignored, because esme.read detects a broken connection.
+		_, _ = e.conn.Write(smpp.Append(nil, smpp.StatusOK, seq, resp))
 	})
 }
 
@@ -282,8 +287,7 @@ func (e *esme) hear(body []byte) {
 	e.heard[id]++
 }
 
-// receipts returns the number of messages for which the ESME got a receipt. It fails the test
-// on duplicates.
+// receipts returns how many receipts the ESME got. A duplicate receipt fails the test.
 func (e *esme) receipts() int {
 	e.t.Helper()
 	e.mu.Lock()
@@ -296,8 +300,8 @@ func (e *esme) receipts() int {
 	return len(e.heard)
 }
 
-// inFlightAnswer encodes the answer with which another node reports that it is still delivering
-// the outbox entries seqs.
+// inFlightAnswer encodes another node's answer "I am still delivering these outbox entries".
+// seqs are the sequence numbers of the entries.
 func inFlightAnswer(seqs []uint64) []byte {
 	answer := []byte{1}
 	for _, seq := range seqs {

@@ -25,7 +25,7 @@ func TestMailboxSkipsAnAccountWithAWebhook(t *testing.T) {
 		usePolicy(original)
 		pass(5 * time.Second)
 		if during != 0 || e.receipts() != 3 {
-			t.Errorf("receipts with the webhook = %d, after its removal = %d; want 0 and 3", during, e.receipts())
+			t.Errorf("the SMPP receiver got %d receipts while the account had a webhook, and %d in the end; want 0 and 3", during, e.receipts())
 		}
 	})
 }

@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// Consecutive failures open a route's circuit breaker. Each time it reopens, it stays open
-// twice as long, up to a minute. Two successful trial calls (probes) in a row close it.
+// Consecutive failures of API calls open a route's circuit breaker. The open period doubles
+// each time the breaker reopens, up to a minute. The breaker closes after two successful trial
+// calls (probes) in a row.
 func TestCircuit(t *testing.T) {
 	now := time.Date(2026, 11, 21, 8, 0, 0, 0, time.UTC)
 	var c circuit
@@ -22,13 +23,13 @@ func TestCircuit(t *testing.T) {
 		want *= time.Second
 		late := c.generation
 		for range circuitFailures {
-			c.failure(late, now, "timeout") // after cycle 0 the circuit is half-open, so one failure already opens it
+			c.failure(late, now, "timeout")
 		}
 		if c.state != circuitOpen || c.until.Sub(now) != want || c.code != "timeout" {
 			t.Fatalf("cycle %d: state = %v, open period = %v, code = %q; want open, %v, timeout", i, c.state, c.until.Sub(now), c.code, want)
 		}
 		if c.success(late, now); c.state != circuitOpen {
-			t.Fatal("the circuit was closed by a call that began before the circuit opened")
+			t.Fatal("an API call from before the circuit opened was able to close the circuit")
 		}
 		if c.tryHalfOpen(c.until.Add(-1)) || !c.tryHalfOpen(c.until) || !c.wantsProbe() {
 			t.Fatal("the circuit did not become half-open exactly at the end of its open period")

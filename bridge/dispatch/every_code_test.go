@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// apiAnswer makes a fake API respond with the given code. It returns the provider.Answer that
-// the real Alibaba Cloud client derives from that response.
+// apiAnswer runs the real Alibaba Cloud client against a fake API. The API responds with the
+// given error code. apiAnswer returns the client's interpretation of that response.
 func apiAnswer(t *testing.T, code string, status, recipients int) provider.Answer {
 	t.Helper()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -39,9 +39,9 @@ func apiAnswer(t *testing.T, code string, status, recipients int) provider.Answe
 	return client.Send(t.Context(), c)
 }
 
-// answerOfLine returns the provider.Answer for one row of the error code table. Some codes,
-// such as "unreachable", come from the HTTP client and never from the API. For these codes, the
-// answer is built from the row's fields.
+// answerOfLine returns the provider.Answer for one row of the error code table (aliyun.Table).
+// It normally uses apiAnswer. However, the API never returns client-side error codes such as
+// "unreachable". For those, answerOfLine builds the answer from the row.
 func answerOfLine(t *testing.T, line aliyun.Line) provider.Answer {
 	t.Helper()
 	code := strings.TrimSuffix(line.Code, "*")
@@ -78,7 +78,7 @@ func TestEveryCodeForOneMessage(t *testing.T) {
 				r.wantOpen("a2", false)
 			}
 			if r.failed == 0 {
-				t.Error("the API never returned the code")
+				t.Error("the fake API never returned the error code under test")
 			}
 		})
 	}

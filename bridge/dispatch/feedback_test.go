@@ -8,9 +8,11 @@ import (
 	"smppbridge/store"
 )
 
-// Routes a1 and a2 share a provider account, so an account error normally opens both circuit
-// breakers. Here the breaker of a2 becomes half-open after the failing calls began. Their
-// errors are out of date for a2, and must not open its breaker again.
+// Routes a1 and a2 share a provider account. An error such as "insufficient balance" therefore
+// normally opens the circuit breakers of both routes.
+//
+// In this test, API calls start on a1, and then the breaker of a2 becomes half-open. When those
+// older calls fail, the breaker of a2 must stay half-open.
 func TestOldAccountFault(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", circuitFailures)

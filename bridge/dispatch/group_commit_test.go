@@ -24,7 +24,7 @@ func (r *rig) dispatchInBackground() (stop func()) {
 	}
 }
 
-// acceptSteadily accepts 100 messages within 200 ms and returns their numbers.
+// acceptSteadily queues 100 messages, one every 2 ms. It returns their message numbers.
 func (r *rig) acceptSteadily() (numbers []store.Number) {
 	for i := range 100 {
 		numbers = append(numbers, r.acceptTo("main", "知x", i))
@@ -49,7 +49,7 @@ func TestFrequentOutcomesShareAFinish(t *testing.T) {
 		pass(groupInterval)
 		r.wantSent(numbers...)
 		if got := statetest.Proposed[*store.Finish](r.cluster); got > 16 {
-			t.Errorf("Finish commands for 100 calls = %d, want at most 16", got)
+			t.Errorf("100 API calls needed %d store.Finish commands, want at most 16", got)
 		}
 	})
 }
@@ -81,7 +81,8 @@ func TestBacklogIsNotDelayed(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		defer r.dispatchInBackground()()
 		r.acceptSteadily()
-		numbers := r.accept("one", "知x", 20) // the route has one worker, so the 20 calls run one after another
+		// The route has one worker, so the 20 API calls run one after another.
+		numbers := r.accept("one", "知x", 20)
 		pass(3 * groupInterval)
 		r.wantSent(numbers...)
 	})
@@ -119,7 +120,7 @@ func checkPausesBetweenBegins(t *testing.T, responseWaits bool, want time.Durati
 			pauses = append(pauses, begun[i].Sub(begun[i-1])-time.Millisecond)
 		}
 		if len(begun) != 3*groupBurst || pauses[0] != 0 || slices.Max(pauses) != want {
-			t.Errorf("pauses between Begin commands = %v, want 0 at first and then up to %v", pauses, want)
+			t.Errorf("the pauses between store.Begin commands were %v, want 0 at first and then up to %v", pauses, want)
 		}
 	})
 }

@@ -33,7 +33,8 @@ func TestSamplingKeepsFailures(t *testing.T) {
 	}{{1, 0, 2000, 2000}, {0, 0, 0, 0}, {0.1, 0, 190, 210}, {1, 30, 60, 60}} {
 		l, selected := newLog(t), 0
 		l.opts.Sample, l.opts.MaxRate = tt.sample, tt.rate
-		for n := range store.Number(2000) { // n is both the message number and its time in ms
+		// n serves both as the message number and as the time in milliseconds.
+		for n := range store.Number(2000) {
 			if l.Wants(n, store.EndDelivered, int64(n)) {
 				selected++
 			}

@@ -23,9 +23,9 @@ func TestQuotaIsOfTheDayInChina(t *testing.T) {
 	t.Error("the account has no quota")
 }
 
-// A sending limit (cap) can apply to a phone number prefix, which includes the country code.
-// Numbers of mainland China are stored without their code 86, but must still match such a
-// prefix.
+// A sending limit (cap) can apply to all phone numbers with a prefix, such as 86139. The prefix
+// starts with the country code. Mainland Chinese numbers are stored without the country code
+// 86, but must still match.
 func TestCapPrefix(t *testing.T) {
 	tests := []struct {
 		phone, digits string
@@ -50,17 +50,17 @@ func TestCapPrefix(t *testing.T) {
 	}
 }
 
-// A submit that exceeds a rate limit or a quota must be refused with the SMPP status for that
-// limit. Clients treat "throttled" and "queue full" differently.
+// Each limit of an account (a store.Charge) has its own SMPP status for refusing a submit. The
+// status matters, because clients treat "throttled" and "queue full" differently.
 func TestChargeStatus(t *testing.T) {
 	a := compiled(t).Accounts["otp"]
 	want := []smpp.Status{smpp.StatusThrottled, smpp.StatusMsgQFul, smpp.StatusThrottled}
 	if len(a.Charges) != len(want) {
-		t.Fatalf("%d charges, want %d", len(a.Charges), len(want))
+		t.Fatalf("the account has %d limits, want %d", len(a.Charges), len(want))
 	}
 	for i, st := range want {
 		if a.chargeErrors[i].Status != st {
-			t.Errorf("status of charge %s = %v, want %v", a.Charges[i].Key, a.chargeErrors[i].Status, st)
+			t.Errorf("the limit %s has the status %v, want %v", a.Charges[i].Key, a.chargeErrors[i].Status, st)
 		}
 	}
 	if r := a.Charges[0].Rules[0]; r.Limit != 5000 || r.Period != 1_000_000 || r.Burst != 7 {

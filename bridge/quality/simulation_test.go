@@ -18,14 +18,14 @@ var testScope = Scope{"bank", "SMS_1", "mobile"}
 type model struct {
 	delivers, seconds float64
 	unreported        float64 // fraction of the messages that get no delivery report
-	lateFailures      bool    // if true, reports of failures arrive too late to be counted
+	lateFailures      bool    // failure reports arrive too late to be counted
 }
 
 var good, bad = model{delivers: 0.95, seconds: 4}, model{delivers: 0.8, seconds: 4}
 
-// send simulates one message and returns its counts. The result "within" is the smallest of
-// journal.TimeLimits that covers the delivery time. It is "" if the message was slower, or was
-// not reported as delivered.
+// send simulates one message and returns its delivery statistics. The result "within" is the
+// delivery time, rounded up to one of journal.TimeLimits. If the time exceeds all limits or no
+// delivery was reported, "within" is empty.
 func (m model) send(rnd *rand.Rand) (within string, s journal.Sums) {
 	switch delivered := rnd.Float64() < m.delivers; {
 	case rnd.Float64() < m.unreported, !delivered && m.lateFailures:
@@ -67,9 +67,9 @@ func newSimulation(t *testing.T, seed uint64, routes int) *simulation {
 	return s
 }
 
-// run simulates several measuring periods, and recomputes the routes' traffic shares after
-// each. It returns the first route's share after each period. It fails the test if the shares
-// change too fast or become invalid.
+// run simulates several measuring periods. After each period, it recomputes how the traffic is
+// shared between the routes. The result has the first route's percentage for each period. The
+// test fails if the shares change too fast or become invalid.
 func (s *simulation) run(periods, messages int, models ...model) (percents []float64) {
 	for range periods {
 		s.meter.addPeriod(s.traffic(messages, models))
@@ -119,7 +119,7 @@ func TestEqualRoutesDoNotDrift(t *testing.T) {
 		moved := slices.DeleteFunc(all, func(p float64) bool { return p == 50 })
 		t.Logf("%s: simulated %d periods; these shares differed from 50%%: %v", name, total, moved)
 		if len(moved) > total/200 {
-			t.Errorf("%s: number of periods with unequal shares = %d, want at most %d", name, len(moved), total/200)
+			t.Errorf("%s: the shares were unequal in %d periods, want at most %d", name, len(moved), total/200)
 		}
 	}
 }
@@ -145,12 +145,12 @@ func TestWorseRouteLosesTrafficAndRecovers(t *testing.T) {
 			}
 			percents = s.run(periodCount+6, 1000, good, good)
 			if recovery = max(recovery, slices.Index(percents, 50)+1); !slices.Contains(percents, 50) {
-				t.Errorf("%s, seed %d: shares after the route recovered = %v, want them to return to 50%%", name, seed, percents)
+				t.Errorf("%s, seed %d: the recovered route got the shares %v, want them to return to 50%%", name, seed, percents)
 			}
 		}
 		t.Logf("%s: mean share = %.1f%%, longest recovery = %d periods", name, mean, recovery)
 		if mean > 4 {
-			t.Errorf("%s: mean share of the worse route = %.1f%%, want at most 4%%", name, mean)
+			t.Errorf("%s: the worse route got %.1f%% of the traffic on average, want at most 4%%", name, mean)
 		}
 	}
 }

@@ -26,8 +26,8 @@ func clientCert(verified bool, cn string, dns ...string) *tls.ConnectionState {
 	return state
 }
 
-// TestWhoMayBind checks the command_status and the metric label for each reason to refuse a
-// bind.
+// TestWhoMayBind covers the reasons for refusing a bind. For each reason, it checks the
+// command_status and the metric label.
 func TestWhoMayBind(t *testing.T) {
 	const near, far = "192.0.2.7", "198.51.100.7"
 	tests := []struct {
@@ -99,8 +99,8 @@ func TestBindsSayWhoReceives(t *testing.T) {
 	})
 }
 
-// TestSessionAsThePolicySays checks that a session uses its account's timers and error_body
-// setting.
+// A session must follow the settings of its ESME account. The test covers the enquire_link
+// timers and error_body, which controls whether an error response has a body.
 func TestSessionAsThePolicySays(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.from("192.0.2.7")
@@ -108,11 +108,11 @@ func TestSessionAsThePolicySays(t *testing.T) {
 		began := time.Now()
 		e.Expect(smpp.EnquireLinkID)
 		if took := time.Since(began); took < 2*time.Second || took > 3*time.Second {
-			t.Errorf("idle time before the first enquire_link = %v, want 2 s", took)
+			t.Errorf("the first enquire_link came after %v, want 2 s", took)
 		}
 		e.Expect(smpp.EnquireLinkID)
 		if took := time.Since(began); took < 5*time.Second || took > 6*time.Second {
-			t.Errorf("idle time before the second enquire_link = %v, want 5 s", took)
+			t.Errorf("the second enquire_link came after %v, want 5 s", took)
 		}
 		e.submit("")
 		h, _ := e.Expect(smpp.SubmitSMRespID)
@@ -151,8 +151,8 @@ func TestNewPolicyEndsSessions(t *testing.T) {
 	})
 }
 
-// TestPolicyChangesWhileBinding forbids the client's address while the cluster is still
-// committing the client's bind. The bind must fail.
+// In this test, a new policy forbids the client's IP address while the cluster is still storing
+// the bind. The bind must fail.
 func TestPolicyChangesWhileBinding(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		passed, open := r.gate()
@@ -175,7 +175,8 @@ func TestPolicyChangesWhileBinding(t *testing.T) {
 	})
 }
 
-// hold blocks BindOpen commands until the channel is closed.
+// hold delays the store command BindOpen, which records a bind, until the given channel is
+// closed.
 func (r *rig) hold(passed <-chan struct{}) {
 	r.cluster.Decide(func(c store.Command) statetest.Fate {
 		if _, ok := c.(*store.BindOpen); ok {
@@ -185,8 +186,8 @@ func (r *rig) hold(passed <-chan struct{}) {
 	})
 }
 
-// TestDoorMetrics checks that the metrics of refused binds and lockouts are well formed and
-// exist from the start.
+// TestDoorMetrics checks the metrics for refused binds and lockouts. Each time series must be
+// well formed, and must exist even while its value is 0.
 func TestDoorMetrics(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for i := range 5 {
@@ -211,13 +212,13 @@ smppbridge_bridge_sessions_replaced_total 0
 			t.Error(err)
 		}
 		if got, err := testutil.GatherAndCount(r.gatherer, "smppbridge_bridge_binds_refused_total"); err != nil || got != len(policy.RefusalReasons) {
-			t.Errorf("series of binds_refused_total = %d, want %d", got, len(policy.RefusalReasons))
+			t.Errorf("binds_refused_total has %d time series, want %d", got, len(policy.RefusalReasons))
 		}
 	})
 }
 
-// TestRefusedBindsAreLoggedOnce repeats binds that are refused. Only the first of several equal
-// refusals is logged. The others are counted, and the count is logged once a minute.
+// TestRefusedBindsAreLoggedOnce sends the same invalid binds many times. The node logs the
+// first refusal of each kind. After that, it logs only the number of repeats, once a minute.
 func TestRefusedBindsAreLoggedOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for range 30 {

@@ -28,7 +28,7 @@ func TestOldPasswordWorksUntilItIsRemoved(t *testing.T) {
 		wantBind := func(password string, want smpp.Status) {
 			t.Helper()
 			if got := r.bindFrom("192.0.2.1", "any", password); got != want {
-				t.Fatalf("status of a bind with %q = %v, want %v", password, got, want)
+				t.Fatalf("a bind with the password %q got %v, want %v", password, got, want)
 			}
 		}
 		r.bind("192.0.2.1", "any", smpp.Transceiver)
@@ -36,19 +36,21 @@ func TestOldPasswordWorksUntilItIsRemoved(t *testing.T) {
 		setOldHash(old)
 		wantBind(next, smpp.StatusOK)
 		if got := testutil.ToFloat64(oldPasswordSessions{r.Registry}); got != 1 {
-			t.Errorf("sessions with the old password = %v, want 1", got)
+			t.Errorf("got %v sessions that use the old password, want 1", got)
 		}
 		wantBind(rigPassword, smpp.StatusOK)
 		r.wantRequest(rigPassword, nil)
 		r.wantRequest(next, nil)
 		r.wantRequest(wrongPassword(1), policy.RefusedPassword)
 		if got := testutil.ToFloat64(r.metrics.oldPassword); got != 2 {
-			t.Errorf("uses of the old password = %v, want 2", got)
+			t.Errorf("the old password was used %v times, want 2", got)
 		}
 		setOldHash("")
 		wantBind(rigPassword, smpp.StatusInvPaswd)
 		r.wantRequest(rigPassword, policy.RefusedPassword)
-		setOldHash(old) // restore the old password; it must work again, although it was just cached as wrong
+		// The node has just cached the old password as wrong. Once restored in the policy, that
+		// password must work again.
+		setOldHash(old)
 		r.wantRequest(rigPassword, nil)
 	})
 }

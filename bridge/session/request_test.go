@@ -11,7 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// wantRequest authenticates an HTTP request of the account "any" and checks the result.
+// wantRequest authenticates an HTTP request with the system_id "any" and the given password.
+// The resulting error must match want.
 func (r *rig) wantRequest(password string, want error) {
 	r.t.Helper()
 	peer := policy.NewHTTPPeer(netip.MustParseAddr("192.0.2.1"), false)
@@ -27,7 +28,7 @@ func TestRequestsHashPasswordOnce(t *testing.T) {
 			r.wantRequest(rigPassword, nil)
 		}
 		if got := hashes(); got != 1 {
-			t.Errorf("hashes = %d, want 1", got)
+			t.Errorf("the password was hashed %d times, want once", got)
 		}
 	})
 }
@@ -44,7 +45,7 @@ func TestRequestsShareLockoutWithBinds(t *testing.T) {
 		pass(time.Second)
 		r.wantRequest(rigPassword, nil)
 		if got := strings.Count(r.logs.String(), "HTTP request refused"); got != 2 {
-			t.Errorf("log lines = %d, want one for each of the 2 reasons", got)
+			t.Errorf("got %d log lines about refused requests, want 2 (wrong password and lockout)", got)
 		}
 	})
 }
@@ -53,7 +54,9 @@ func TestRequestsFromLockedTrustedAddress(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.wantRequest(rigPassword, nil)
 		for range 2 {
-			r.wantRequest(rigPassword, nil) // in the second round, the address is locked
+			// In the second iteration, the IP address is locked out. The correct password must
+			// still work.
+			r.wantRequest(rigPassword, nil)
 			for range 5 {
 				r.lockout.failed(source{"any", netip.MustParsePrefix("192.0.2.1/32")}, true)
 			}
@@ -61,7 +64,7 @@ func TestRequestsFromLockedTrustedAddress(t *testing.T) {
 		began := time.Now()
 		r.wantRequest(wrongPassword(0), policy.RefusedPassword)
 		if took := time.Since(began); took < refuseAfter {
-			t.Errorf("a guess took %v, want at least %v", took, refuseAfter)
+			t.Errorf("a wrong password was refused after %v, want a delay of at least %v", took, refuseAfter)
 		}
 	})
 }
@@ -72,12 +75,12 @@ func TestCorrectRequestsKeepWrongPasswordCount(t *testing.T) {
 		for i := range 6 {
 			r.wantRequest(rigPassword, nil)
 			if took := time.Since(began); took != 0 {
-				t.Fatalf("delay after %d guesses = %v, want 0", i, took)
+				t.Fatalf("after %d wrong passwords, the requests were delayed by %v, want no delay", i, took)
 			}
 			r.wantRequest(wrongPassword(i), policy.RefusedPassword)
 		}
 		if took := time.Since(began); took < refuseAfter {
-			t.Errorf("the sixth guess took %v, want at least %v", took, refuseAfter)
+			t.Errorf("the sixth wrong password was refused after %v, want a delay of at least %v", took, refuseAfter)
 		}
 	})
 }

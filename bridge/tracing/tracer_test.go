@@ -32,7 +32,7 @@ func want[T comparable](t *testing.T, name string, got, want T) {
 	}
 }
 
-// deliver makes the calls that a Tracer receives during the life of one delivered message.
+// deliver passes all events of one message to the Tracer, from the submit to the receipt.
 func deliver(tr *Tracer, n store.Number) {
 	if tr.Traces(n, "") {
 		now := time.Now()
@@ -101,7 +101,8 @@ func TestDeadCollector(t *testing.T) {
 	var log strings.Builder
 	tr.opts.Log = slog.New(slog.NewTextHandler(&log, nil))
 	const messages = 2*generation + 1
-	for n := range store.Number(messages) { // The queue of spans overflows here, as it would during a hanging export.
+	// No spans are exported during this loop, so the span queue overflows.
+	for n := range store.Number(messages) {
 		deliver(tr, n+1)
 	}
 	tr.flush(t.Context())
@@ -114,7 +115,7 @@ func TestDeadCollector(t *testing.T) {
 }
 
 // BenchmarkOnePercent measures the cost per message when 1% of the messages are traced. The
-// cost includes the export and the fake collector.
+// result includes exporting the spans to a fake OpenTelemetry collector.
 func BenchmarkOnePercent(b *testing.B) {
 	tr := newTracer(b, 1, func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) })
 	for n := store.Number(1); b.Loop(); n++ {

@@ -16,9 +16,9 @@ import (
 
 func acceptAll(post) int { return 204 }
 
-// failBad returns a fake webhook receiver. It answers with the given HTTP status if the request
-// body contains "bad", and with 200 otherwise. Once the test has run for the duration "until",
-// it always answers with 200.
+// failBad returns a fake webhook receiver that normally answers 200. If the request body
+// contains "bad", the receiver answers with the given status instead. These failures stop at
+// the time "until", measured from the start of the test.
 func failBad(status int, until time.Duration) func(post) int {
 	return func(p post) int {
 		if strings.Contains(p.body, "bad") && p.at < until {
@@ -113,7 +113,7 @@ func TestPolicyChangesLoseNothing(t *testing.T) {
 		r.after(9 * time.Minute)
 		r.setURL("")
 		r.queue("web", "good", 1)
-		r.apply(&store.Delivered{Account: "web", Seqs: []uint64{2}}) // Simulate that an ESME has received event 2 over SMPP.
+		r.apply(&store.Delivered{Account: "web", Seqs: []uint64{2}}) // pretend that an ESME received event 2 over SMPP
 		r.want("POSTs without a webhook", len(r.after(time.Minute)), 0)
 		r.setURL(webURL + "2")
 		posts := r.after(2 * time.Second)
@@ -137,8 +137,8 @@ func TestFailedRemovalRepeatsNoEvent(t *testing.T) {
 	}
 }
 
-// The test simulates restoring the same backup twice, and queues a new event after each
-// restore. Both new events get the same sequence number in the store, but their webhook-id
+// The test simulates two restores of the same backup. After each restore, it queues a new
+// webhook event. The store gives both events the same sequence number, but their webhook-id
 // headers must differ.
 func TestIDsAfterRecovery(t *testing.T) {
 	ids := make(map[string]bool)

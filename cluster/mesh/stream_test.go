@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// If the length prefix of a body exceeds the size limit, readBody must fail before it allocates
+// readBody must reject a length prefix above the size limit. It must do so before it allocates
 // memory for the body.
 func TestOctetsAreBounded(t *testing.T) {
 	in := strings.NewReader("\xff\xff\xff\xff")
@@ -21,7 +21,8 @@ func TestOctetsAreBounded(t *testing.T) {
 	}
 }
 
-// FuzzStream checks that any input yields either an error or a message of bounded size.
+// FuzzStream feeds arbitrary bytes to readAnswer and readRequest. Each must return an error or
+// a message of bounded size.
 func FuzzStream(f *testing.F) {
 	f.Add(encodeAnswer([]byte("yes"), nil))
 	f.Add(encodeAnswer(nil, errors.New("no")))

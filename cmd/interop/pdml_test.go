@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// frame returns an Ethernet frame with a TCP segment to port 2775. By default, tshark assigns
-// the source port 44818 to another protocol. The segment must be decoded as SMPP nevertheless.
+// frame returns an Ethernet frame with a TCP segment from port 44818 to port 2775. The source
+// port is a deliberate difficulty: by default, tshark associates it with another protocol.
 func frame(seq uint32, payload []byte) []byte {
 	b := make([]byte, 12, 66+len(payload))
 	b = append(b, 0x08, 0x00, 0x45, 0x00) // EtherType IPv4, then the start of the IP header
@@ -25,8 +25,8 @@ func frame(seq uint32, payload []byte) []byte {
 	return append(b, payload...)
 }
 
-// pcap returns a capture file with one TCP segment per payload. A payload that equals the
-// previous one is written as a TCP retransmission.
+// pcap returns a capture file with one TCP segment per payload. If two consecutive payloads are
+// equal, the second becomes a TCP retransmission.
 func pcap(payloads ...[]byte) []byte {
 	b := binary.LittleEndian.AppendUint32(nil, 0xA1B2C3D4)
 	b = append(b, 2, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 0, 1, 0, 0, 0)
@@ -45,8 +45,8 @@ func pcap(payloads ...[]byte) []byte {
 	return b
 }
 
-// submit returns a submit_sm like Kannel's. Its sm_length is n, but its text always has 5
-// octets.
+// submit returns a submit_sm as Kannel would send it. The field sm_length is n, but
+// short_message always has 5 octets.
 func submit(n byte) []byte {
 	body := "\x00\x00\x011069\x00\x01\x0113900010001\x00\x03\x00\x00\x00\x00\x01\x00\x00\x00" + string(rune(n)) + "he\x00lo"
 	b := binary.BigEndian.AppendUint32(nil, uint32(16+len(body)))
@@ -125,7 +125,7 @@ func TestReadPDML(t *testing.T) {
 	}
 }
 
-// Each byte that XML forbids is replaced by exactly one byte.
+// The printable reader replaces each byte that XML forbids with one question mark.
 func TestPrintable(t *testing.T) {
 	got := make([]byte, 10)
 	n, err := printable{strings.NewReader("a\x00\x1b\tb\xe9\n")}.Read(got)

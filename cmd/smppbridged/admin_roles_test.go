@@ -18,13 +18,13 @@ import (
 // rolesInOrder lists the roles, lowest first.
 var rolesInOrder = []string{"none", "view", "operate", "admin"}
 
-// An apiSite is a test node that has delivered one message. It also holds the node's OpenAPI
-// document.
+// An apiSite holds a test node and the node's OpenAPI document. The node has delivered one
+// message.
 type apiSite struct {
 	*system
 	document  []byte
 	validator *openapitest.Validator
-	values    []string          // pairs of a placeholder in test requests, such as PHONE, and its value
+	values    []string          // placeholders and their values, such as "PHONE", "13800138000"
 	tokens    map[string]string // login token for each role
 }
 
@@ -35,7 +35,9 @@ func startAPISite(t *testing.T) *apiSite {
 	c.receipt(id)
 	accepted := awaitSteps(s.system, id, "accepted call answer ended receipt").AcceptedAt
 	s.values = []string{"MESSAGE", id, "DAY", accepted.In(beijing()).Format("2006-01-02"), "PHONE", phone}
-	s.bind("otp", smpp.Transmitter).submit(phone, "private") // Also create a refused submit. No template of this account matches the text.
+	// The node refuses this submit, because the account "otp" has no matching template. This
+	// gives the admin API a refusal to list.
+	s.bind("otp", smpp.Transmitter).submit(phone, "private")
 	s.document = decoded[json.RawMessage](s.system, "/v1/openapi.json")
 	var err error
 	if s.validator, err = openapitest.NewValidator(s.document); err != nil {
@@ -176,8 +178,8 @@ func TestEveryAdminOperationRequiresItsRole(t *testing.T) {
 	}
 }
 
-// expectRefusals checks that the node refuses the request in three cases: the login is missing
-// or invalid, the role is too low, or the request comes from another web site.
+// expectRefusals sends unauthorized variants of an admin request. The node must refuse a
+// missing or invalid login, a role that is too low, and a cross-origin request.
 func (s *apiSite) expectRefusals(call adminCall) {
 	cookie := "Cookie: " + access.CookieName + "="
 	for _, role := range rolesInOrder[:slices.Index(rolesInOrder, call.role)] {

@@ -30,7 +30,8 @@ func request(t *testing.T, method, url, body string) (int, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // Idle connections would delay the node's shutdown.
+	// Keep-alives are off, because idle connections would delay the node's shutdown.
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	resp, err := client.Do(req)
 	if err != nil {
 		return 0, err.Error()
@@ -49,8 +50,8 @@ func (s *system) admin(method, path string) (int, string) {
 	return request(s.t, method, "http://"+s.httpAddr.String()+path, "")
 }
 
-// push posts to the callback listener, as a provider does with delivery reports. On a busy
-// machine the node can answer 503, so push retries.
+// push sends a POST request to the callback listener, where providers post their delivery
+// reports. On a busy machine, the node can answer 503. The request is then repeated.
 func (s *system) push(path, body string) (code int, answer string) {
 	s.t.Helper()
 	s.eventually("an answer other than 503", func() bool {
@@ -87,11 +88,12 @@ func TestReadyOnlyWhenReady(t *testing.T) {
 	t.Run("stopping", func(t *testing.T) { testStopping(t, s) })
 }
 
-// testStarting starts a second node on the data directory that s has locked. While the second
-// node waits for the lock, it must be alive but not ready.
+// testStarting starts a second node on the data directory of the running node s. The second
+// node has to wait for a file lock. During that wait, /healthz must succeed and /readyz must
+// fail.
 //
-// The second node gives up after two seconds. On a busy machine, the test may not have finished
-// its requests by then, so it tolerates refused connections.
+// The second node exits after two seconds. On a busy machine, that can happen before the test
+// has sent all its requests. The test therefore tolerates refused connections.
 func testStarting(t *testing.T, s *system) {
 	opts := s.opts
 	opts.HTTP.Listen = freeAddr(t)
@@ -121,7 +123,8 @@ func testStarting(t *testing.T, s *system) {
 	want(t, "/healthz status after a failed start (0 means no response)", code, 0)
 }
 
-// testStopping checks that a draining node is alive but not ready.
+// testStopping checks that /healthz succeeds and /readyz fails while the node drains its
+// sessions.
 func testStopping(t *testing.T, s *system) {
 	c := s.bind("test", smpp.Transceiver)
 	stopped := make(chan struct{})
@@ -173,8 +176,8 @@ func TestStatusPauseResume(t *testing.T) {
 	want(t, "accepted messages", d.Messages["accepted"], uint64(1))
 	want(t, "binds", len(d.Binds), 1)
 
-	// These submits take some time. If the pause did not work, the node would send the first
-	// message meanwhile.
+	// Let some time pass by submitting more messages. If the pause were broken, the node would
+	// send the first message during this time.
 	for range 20 {
 		c.mustSubmit(phone, "private")
 	}
@@ -213,7 +216,7 @@ func TestWhereIsMySMS(t *testing.T) {
 	want(t, "attempts", w.Tries, 1)
 	want(t, "route", w.Route, "sim")
 	if e := s.sim.Ledger()[0]; w.OutID != e.OutID || w.BizID != e.BizID || w.DoneAt.Before(w.AcceptedAt) {
-		t.Errorf("out_id, biz_id or done_at do not match the API's record: %+v", w)
+		t.Errorf("out_id, biz_id or done_at do not match the simulator's record: %+v", w)
 	}
 	_, body := s.admin(http.MethodGet, "/v1/messages/"+id)
 	for _, secret := range []string{phone, "139-1234", "private", password} {
@@ -240,8 +243,8 @@ func TestWhereIsMySMS(t *testing.T) {
 	}
 }
 
-// A pushed delivery report finishes a message only if the report is valid and the callback URL
-// contains the right secret.
+// The provider posts delivery reports to a callback URL that contains a secret. Only a valid
+// report with the right secret may change a message's state.
 func TestPushedReport(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -277,7 +280,8 @@ func TestPushedReport(t *testing.T) {
 	code, _ := request(t, http.MethodGet, "http://"+s.callbackAddr.String()+right+"/smsreport", "")
 	want(t, "GET", code, http.StatusOK)
 
-	for range 2 { // The second push must change nothing.
+	// Post the same delivery report twice. The duplicate must change nothing.
+	for range 2 {
 		code, body := s.push(right+"/smsup", `[{"hello":1},`+report+"]")
 		if code != http.StatusOK || !strings.Contains(body, `"code":0`) {
 			t.Fatalf("push of the delivery report: response = %d %s, want success", code, body)
@@ -290,9 +294,9 @@ func TestPushedReport(t *testing.T) {
 	want(t, "receipts", len(c.receipts), 1)
 }
 
-// All documented metrics exist and pass the Prometheus linter. Values from an ESME or from the
-// provider never become label values. With such labels, the number of series could grow until
-// the node runs out of memory.
+// All documented metrics must exist and pass the Prometheus linter. Labels must not contain
+// arbitrary input from an ESME or a provider. Otherwise the number of time series could grow
+// until the node runs out of memory.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -311,7 +315,7 @@ func TestMetrics(t *testing.T) {
 			t.Errorf("the metric %s is missing", name)
 		}
 	}
-	s.eventually("the account's templates are listed", func() bool {
+	s.eventually("the node has fetched the provider's template list", func() bool {
 		_, text := s.admin(http.MethodGet, "/metrics")
 		return strings.Contains(text, "\nsmppbridge_bridge_catalog_age_seconds{")
 	})
@@ -339,15 +343,16 @@ func TestMetrics(t *testing.T) {
 		`smppbridge_smpp_pdus_total{command="other",direction="in"}`:                               "2",
 	} {
 		at := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + " " + least)
-		s.eventually(series+" is "+least, func() bool { // Some counters are updated shortly after the event.
+		// The test polls, because the node updates some counters with a short delay.
+		s.eventually(series+" is "+least, func() bool {
 			_, text := s.admin(http.MethodGet, "/metrics")
 			return at.MatchString(text)
 		})
 	}
 }
 
-// privateLabel matches a forbidden label value. Such a value has five digits in a row, like a
-// phone number, or a word that hostileTraffic sends.
+// privateLabel matches two kinds of forbidden label value. One kind has five digits in a row,
+// like a phone number. The other contains a word that hostileTraffic sends.
 var privateLabel = regexp.MustCompile(`\{.*(\d{5}|hostile|NEW|private).*\}`)
 
 // templateLabel matches the label "template". This label is allowed, because its values come
@@ -357,8 +362,8 @@ var templateLabel = regexp.MustCompile(`template="SMS_10000000[0-9]"`)
 // bucketBound matches a histogram's "le" label, which has fixed values.
 var bucketBound = regexp.MustCompile(`(_bucket\{.*)le="[^"]*"`)
 
-// hostileTraffic sends unexpected values to the node through SMPP, API responses and the
-// callback port. The values differ for each n.
+// hostileTraffic gives the node unexpected input over SMPP, in the provider's responses and on
+// the callback port. Each n produces different input.
 func (s *system) hostileTraffic(n int) {
 	s.t.Helper()
 	stranger := smpptest.Dial(s.t, s.smppAddr.String())

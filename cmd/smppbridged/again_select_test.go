@@ -18,8 +18,9 @@ func TestResendSelectsNoOtherMessage(t *testing.T) {
 	for range 16 {
 		c.receipt(c.mustSubmit(phone, "hello"))
 	}
-	// Add a message that another cluster accepted yesterday. Its decimal message_id,
-	// 0000000010, equals the hexadecimal message_id of the 16th message above.
+	// Create an ambiguous message_id. The 16th message above has the hexadecimal id 0000000010.
+	// Add a message with the decimal id 0000000010, as if another cluster had accepted it
+	// yesterday.
 	at := s.store.Clock() - 86_400_000
 	old := store.StepBatch{Previous: store.Lineage{1}, Lineage: store.Lineage{1}, First: 1, Last: 1}
 	old.Add(&store.Step{Kind: store.StepAccepted, Index: 1, Number: 10, At: at, AcceptedAt: at, Account: "old", Phone: phone, Shape: store.ShapeDec10})
@@ -53,7 +54,7 @@ func TestUnmaskedRequestsAreLogged(t *testing.T) {
 			logged++
 		}
 	}
-	want(t, "log lines that name the caller of an unmasked request", logged, 4)
+	want(t, "logged requests for unmasked data", logged, 4)
 }
 
 func TestRoutesShowDecimalCosts(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// If a backup is damaged, the recover command reports the position of the damage and leaves the
-// data directory empty.
+// "smppbridged recover" refuses a damaged backup and reports where the damage is. The data
+// directory must stay empty.
 func TestDamagedBackupIsRefused(t *testing.T) {
 	from := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
 	from.ask(http.MethodPost, "/v1/pause", "")
@@ -61,7 +61,7 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 	}
 	for at := 0; at < len(intact); at += 61 {
 		if store.CheckBackup(bytes.NewReader(flipped(at)), int64(len(intact))) == nil {
-			t.Errorf("a changed bit in byte %d was not noticed", at)
+			t.Errorf("CheckBackup did not detect a flipped bit in byte %d", at)
 		}
 	}
 
@@ -69,7 +69,9 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 	if out := s.mustRecover("--backup", backup); strings.Contains(out, "no checksum") {
 		t.Errorf("the recover command warns about an intact backup:\n%s", out)
 	}
-	plain := filepath.Join(s.opts.DataDir, stateName) // The state file has no checksums, so it can serve as a backup in the old format.
+	// A backup in the old format has no checksums. The node's state file has none either, so
+	// the test uses that file as an old backup.
+	plain := filepath.Join(s.opts.DataDir, stateName)
 	s.opts.DataDir = t.TempDir()
 	if out := s.mustRecover("--backup", plain); !strings.Contains(out, "no checksum") {
 		t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)

@@ -30,28 +30,28 @@ func (b *bystander) check(t *testing.T) {
 	id := b.mustSubmit(phone, "private")
 	b.sent++
 	if r := b.receipt(id); r.State != smpp.StateDelivered {
-		t.Errorf("state of the healthy session's message = %v, want delivered", r.State)
+		t.Errorf("the healthy session got a receipt with the state %v, want delivered", r.State)
 	}
 	if took := time.Since(began); took > blockedAfter {
 		t.Errorf("the healthy session waited too long for its receipt: %v", took)
 	}
 }
 
-// blockedAfter is how long a session may wait for the node before the test considers it
-// blocked. It is longer than any delay on a busy machine, but shorter than the node's timeouts
-// (see newSystem).
+// blockedAfter is the longest time that a session may wait for the node. The value allows for a
+// busy machine, but is shorter than the node's timeouts (see newSystem).
 const blockedAfter = 20 * time.Second
 
-// newBystander binds a healthy session. At the end of the test, it checks that the provider
-// sent one SMS for each submit of this session.
+// newBystander binds a healthy session. When the test ends, the provider must have sent one SMS
+// for each submit of this session.
 func newBystander(s *system) *bystander {
 	b := &bystander{client: s.bind("test", smpp.Transceiver), s: s}
 	s.t.Cleanup(func() { want(s.t, "SMS sent", s.smsCount(phone), b.sent) })
 	return b
 }
 
-// Each file in testdata/bad_input describes an SMPP exchange with invalid input. The node
-// responds with the status that the standard defines, and a healthy session is not affected.
+// Each file in testdata/bad_input describes an SMPP exchange with invalid input. The node must
+// respond with the command_status from the SMPP specification. A second, healthy session must
+// keep working.
 func TestBadInputGetsItsStatus(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -75,7 +75,7 @@ func TestBadInputGetsItsStatus(t *testing.T) {
 	}
 	want(t, "total SMS sent", len(s.sim.Ledger()), healthy.sent)
 	if strings.Contains(s.logs.String(), "wrong-pw") {
-		t.Error("a wrong password is in the log")
+		t.Error("the log reveals the password of a failed bind")
 	}
 }
 
@@ -180,8 +180,8 @@ func TestBadSubmitEndsNoSession(t *testing.T) {
 	want(t, "total SMS sent", len(s.sim.Ledger()), good+healthy.sent)
 }
 
-// Random or damaged PDUs on other connections may delay a healthy session, but do not break it.
-// The node leaks no connections or binds.
+// Several connections send random bytes or damaged PDUs. A healthy session may become slower,
+// but must keep working. Afterwards, only the healthy connection and its bind may remain.
 func TestNoiseBesideTraffic(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -205,7 +205,6 @@ func TestNoiseBesideTraffic(t *testing.T) {
 	}
 	noise.Wait()
 	healthy.check(t)
-	// Only the healthy connection remains.
 	s.eventually("the connections that sent random data are closed", func() bool {
 		n, err := testutil.GatherAndCount(s.registry, "smppbridge_smpp_connections")
 		return err == nil && n == 1 && s.gauge("smppbridge_smpp_connections") == 1 && len(s.store.AllBinds()) == 1
@@ -247,8 +246,8 @@ func makeNoise(addr string, random *rand.Rand) error {
 		for seq := range uint32(5) {
 			b = smpp.Append(b, 0, 2+seq, &smpp.SubmitSM{DestinationAddr: "13500000000", ShortMessage: "private noise"})
 		}
-		// Damage only bytes after the system_id. If the system_id lost its terminating NUL, the
-		// node would log the password as part of the system_id.
+		// Damage only the bytes after the system_id. Without its terminating NUL, the system_id
+		// would include the password, and the node would log both.
 		for range 1 + random.IntN(5) {
 			b[23+random.IntN(len(b)-23)] = byte(random.Uint32())
 		}

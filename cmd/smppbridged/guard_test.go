@@ -6,9 +6,10 @@ import (
 	"testing"
 )
 
-// The admin listener must be safe from web pages in an operator's browser. It refuses
-// cross-site requests that change state, and requests with a foreign Host header (DNS
-// rebinding). It still serves smppctl, curl, health checks and Prometheus.
+// A malicious web page could reach the admin API through an operator's browser. The node
+// therefore refuses cross-site requests that change state. It also refuses unknown names in the
+// Host header, to prevent DNS rebinding. smppctl, curl, health checks and Prometheus must still
+// work.
 func TestAdminGuard(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -59,7 +60,8 @@ func TestAdminGuard(t *testing.T) {
 	want(t, "the node is paused after the last request", s.bridge.Paused(), false)
 }
 
-// isOwnHost accepts a Host header that is empty or names the host in the setting http.listen.
+// isOwnHost checks a Host header. It accepts the host name from the setting http.listen, and
+// also an empty header.
 func TestOwnHost(t *testing.T) {
 	tests := []struct {
 		host, own string
@@ -79,8 +81,8 @@ func TestOwnHost(t *testing.T) {
 	}
 }
 
-// The listener for delivery reports refuses a client whose address is not in the setting
-// callback.from, even if the URL has the right secret.
+// The setting callback.from lists the addresses that may post delivery reports. The node
+// refuses other addresses, even if the URL has the right secret.
 func TestCallbackFrom(t *testing.T) {
 	for from, want := range map[string]int{"127.0.0.0/8": http.StatusOK, "192.0.2.0/24": http.StatusForbidden} {
 		s := startSystem(t, func(o *options) { o.Callback.From = []string{from} })

@@ -132,7 +132,7 @@ func (a *attacker) expect(want ...answer) error {
 	for range want {
 		h, _, err := a.next()
 		if err != nil {
-			return fmt.Errorf("the responses %v were followed by the error %w; want the responses %v", got, err, want)
+			return fmt.Errorf("got the responses %v and then the error %w; want the responses %v", got, err, want)
 		}
 		got = append(got, answer{h.ID, h.Status, h.Sequence})
 	}
@@ -200,10 +200,10 @@ type row struct {
 	name   string
 	as     smpp.BindType // bind type, or 0 to stay unbound
 	send   []byte
-	drip   bool // If true, the bytes are sent one at a time.
+	drip   bool // send one byte at a time
 	want   []answer
-	ends   bool // If true, the node must close the connection after the responses.
-	hangUp bool // If true, the attacker half-closes the connection after the responses.
+	ends   bool // the node must disconnect after the responses
+	hangUp bool // the attacker half-closes the connection after the responses
 }
 
 func (r row) play(t *testing.T, h *attackTarget) {
@@ -247,8 +247,8 @@ func casesOf(rows []row) []hostileCase {
 }
 
 // variants returns a test that sends n variants of a PDU in one session. build(i) must return a
-// PDU with sequence_number i. The test fails if check returns false for a response, or if the
-// node closes the session.
+// PDU with sequence_number i. The function check must accept every response, and the session
+// must stay open.
 func variants(n uint32, build func(i uint32) []byte, check func(i uint32, h smpp.Header) bool) func(*testing.T, *attackTarget) {
 	return func(t *testing.T, h *attackTarget) {
 		a := h.attackAs(t, "mark", smpp.Transceiver)

@@ -20,8 +20,8 @@ func crowdCases() []hostileCase {
 	}
 }
 
-// openConnections opens n connections, 50 per source address. It calls the optional function for each
-// connection.
+// openConnections opens n connections, 50 per source address. If the callback do is not nil, it
+// runs for each connection.
 func (h *attackTarget) openConnections(t *testing.T, n int, addr string, do func(*attacker) error) []*attacker {
 	t.Helper()
 	var mu sync.Mutex
@@ -56,8 +56,8 @@ func (h *attackTarget) openConnections(t *testing.T, n int, addr string, do func
 	return list
 }
 
-// idleUnbound checks that 2,000 unbound connections do not prevent a bind, and are closed at
-// bind_timeout.
+// idleUnbound opens 2,000 connections that never bind. Another client must still be able to
+// bind. The node must close the idle connections at bind_timeout.
 func idleUnbound(t *testing.T, h *attackTarget) {
 	list := h.openConnections(t, 2000, h.addr, nil)
 	if err := h.attackAs(t, "mark", smpp.Transceiver).expectOpen(); err != nil {
@@ -71,7 +71,7 @@ func idleUnbound(t *testing.T, h *attackTarget) {
 }
 
 // tooManyUnbound opens more unbound connections than the setting max_unbound allows. The node
-// must refuse the excess. Once bind_timeout has closed the others, a new connection must be
+// must refuse the excess. After the accepted connections have timed out, a new client must be
 // able to bind.
 func tooManyUnbound(t *testing.T, h *attackTarget) {
 	before := h.refusals(t, "max_unbound")
@@ -153,8 +153,9 @@ func stalledHandshakes(t *testing.T, h *attackTarget) {
 // maxIdleSessionKiB is the maximum heap and stack memory that an idle bound session may use.
 const maxIdleSessionKiB = 64
 
-// idleBound checks that 2,000 bound sessions use little memory and get responses. After a reset
-// of all connections, the node must free their resources.
+// idleBound opens 2,000 bound sessions. Each must use little memory and get a response to
+// enquire_link. The test then resets the connections, and the node must free the sessions'
+// resources.
 func idleBound(t *testing.T, h *attackTarget) {
 	before := h.settle(t)
 	list := h.openConnections(t, 2000, h.addr, func(a *attacker) error { return a.bind("mob", smpp.Transceiver) })

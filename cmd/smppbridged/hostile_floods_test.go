@@ -10,9 +10,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// floodCases returns cases that send very many PDUs. A client that reads its responses must get
-// all of them. If a client does not read, the node must stop reading too, and then disconnect
-// it.
+// floodCases returns test cases that send very many PDUs. A client that keeps reading must get
+// every response. If a client does not read, the node must stop reading too, and then close the
+// connection.
 func floodCases() []hostileCase {
 	link := encodePDU(1, &smpp.EnquireLink{})
 	return []hostileCase{
@@ -44,16 +44,17 @@ func floodCases() []hostileCase {
 	}
 }
 
-// maxUnreadBytes is the maximum number of bytes that the node may buffer for clients that do
-// not read. Kernel buffers do not count.
+// maxUnreadBytes is how much the node may buffer for clients that do not read. The limit
+// excludes kernel buffers.
 const maxUnreadBytes = 2 << 20
 
 // hostileBindTimeout is the bind_timeout in hostileConfig. It must exceed 5 s, because the node
 // waits 5 s before it responds to a locked-out client.
 const hostileBindTimeout = 7 * time.Second
 
-// maxWrittenBytes is how much a client that never reads may send before the test fails. Its
-// unread responses fill the node's send buffer, so the node should stop reading much earlier.
+// maxWrittenBytes applies to a client that never reads. The test fails if the client manages to
+// send more than this. The node should stop reading much earlier, as soon as responses fill its
+// send buffer.
 const maxWrittenBytes = 64 << 20
 
 // unread returns a test that sends b repeatedly and never reads. The node must stop reading and
@@ -95,8 +96,8 @@ func unread(b []byte, command string) func(*testing.T, *attackTarget) {
 	}
 }
 
-// writeFor sends b repeatedly for the duration d, and returns the number of bytes written. It
-// starts at b[from], so that it can finish a PDU that the previous call wrote only in part.
+// writeFor sends b repeatedly for the duration d, and returns the number of bytes written. The
+// first write starts at b[from]. This lets the caller finish a partly written PDU.
 func (a *attacker) writeFor(b []byte, from int, d time.Duration) (written int) {
 	until := time.Now().Add(d)
 	if err := a.SetWriteDeadline(until); err != nil {
@@ -105,7 +106,7 @@ func (a *attacker) writeFor(b []byte, from int, d time.Duration) (written int) {
 	for {
 		n, err := a.Write(b[(from+written)%len(b):])
 		written += n
-		if err != nil { // The write timed out or the node disconnected. The caller checks the metrics.
+		if err != nil { // The write timed out, or the node disconnected. The caller detects a disconnect in the node's metrics.
 			return written
 		}
 	}
@@ -121,8 +122,8 @@ func (h *attackTarget) endedSessions(t *testing.T, reason string) float64 {
 	return v[0]
 }
 
-// flood sends b n times in each of several sessions. Each response must have one of the given
-// statuses.
+// flood returns a test that opens several sessions. Each session sends n copies of the PDU b.
+// Each response must have one of the given statuses.
 func flood(account string, sessions, n int, b []byte, statuses ...smpp.Status) func(*testing.T, *attackTarget) {
 	may := statusesOf(statuses...)
 	return func(t *testing.T, h *attackTarget) {
@@ -166,7 +167,7 @@ func flood(account string, sessions, n int, b []byte, statuses ...smpp.Status) f
 	}
 }
 
-// responses checks that the node ignores unsolicited responses.
+// responses sends response PDUs that answer no request. The node must ignore them.
 func responses(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transceiver)
 	for range 100 {
@@ -223,8 +224,8 @@ func brokenBinds(t *testing.T, h *attackTarget) {
 	}
 }
 
-// wrongFromEverywhere guesses an account's password from 200 addresses. Meanwhile, the real
-// client must be able to bind quickly from an address that it has used before.
+// wrongFromEverywhere sends wrong passwords for one account from 200 IP addresses. Meanwhile,
+// the account's real client binds from its usual address. Those binds must succeed quickly.
 func wrongFromEverywhere(t *testing.T, h *attackTarget) {
 	owner := func() error {
 		a, err := dialFrom(h.home, h.addr)
@@ -265,8 +266,8 @@ func bindWith(account, password string) *smpp.Bind {
 }
 
 // refusedOrClosed is like refusedBind, but also allows a disconnect at bind_timeout. The node
-// checks passwords one at a time, so a bind may time out on a busy machine. A disconnect is not
-// counted in *refused.
+// checks passwords one at a time, so a bind may time out on a busy machine. Only a refusal
+// increments *refused.
 func (h *attackTarget) refusedOrClosed(refused *atomic.Int32, from net.IP, b *smpp.Bind, statuses ...smpp.Status) error {
 	began := time.Now()
 	err := h.refusedBind(from, b, statuses...)

@@ -67,15 +67,15 @@ func framingCases() []hostileCase {
 	)
 }
 
-// shortened returns the PDU with a command_length that is one too small. It appends four zero
-// octets, so that the node has enough data to read another command_length after the PDU.
+// shortened returns a copy of the PDU with command_length reduced by 1. It also appends four
+// zero octets, so that the node can read a second command_length.
 func shortened(b []byte) []byte {
 	b = append([]byte(nil), b...)
 	b[3]--
 	return append(b, "\x00\x00\x00\x00"...)
 }
 
-// lengthened returns the PDU with a command_length that is one too large.
+// lengthened returns a copy of the PDU with command_length increased by 1.
 func lengthened(b []byte) []byte {
 	b = append([]byte(nil), b...)
 	b[3]++
@@ -99,7 +99,7 @@ func splitEverywhere(t *testing.T, h *attackTarget) {
 	}
 }
 
-// thousandAtOnce sends 1,000 submits in one write, which is much larger than a session's
+// thousandAtOnce sends 1,000 submits in one write. The data is much larger than a session's
 // initial read buffer.
 func thousandAtOnce(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transmitter)

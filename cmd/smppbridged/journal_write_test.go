@@ -14,8 +14,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// journalColumn evaluates an SQL expression for each message in the journal. It joins the
-// values with commas.
+// journalColumn evaluates an SQL expression for each message in the journal (the message
+// history). It joins the results with commas.
 func (s *system) journalColumn(expression string) string {
 	s.t.Helper()
 	s.sync()
@@ -46,8 +46,11 @@ func TestStepsDiskFails(t *testing.T) {
 	c.receipt(c.mustSubmit(phone, "private"))
 	dir := filepath.Join(s.opts.DataDir, journalName)
 	want(t, "rename error", os.Rename(dir, dir+".away"), nil)
-	_ = s.journal.Sync(t.Context()) // Sync closes the current file, so the next write needs the missing directory.
-	s.hangUp()                      // The store records the disconnect, which triggers that write.
+	// Sync closes the journal's current file. The next write must create a file in the missing
+	// directory, and will fail.
+	_ = s.journal.Sync(t.Context())
+	// Trigger that write by disconnecting the client.
+	s.hangUp()
 	<-s.done
 	if s.err == nil || !strings.Contains(s.err.Error(), "write steps") {
 		t.Errorf("the node's exit error = %v, want a journal write error", s.err)
@@ -60,9 +63,9 @@ func TestStepsDiskFails(t *testing.T) {
 	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 0)
 }
 
-// After two messages, the test replaces the state file and the journal with copies made after
-// the first message. So the second message exists only in the Raft log. `smppbridged recover`
-// must add that message to the journal.
+// The test sends two messages. It then resets the state file and the journal to the time
+// between the two. The second message now exists only in the Raft log. `smppbridged recover`
+// must add it to the journal.
 func TestRecoverKeepsTheJournal(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

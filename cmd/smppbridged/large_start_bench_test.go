@@ -21,12 +21,14 @@ var (
 	largeBin      = flag.String("large.bin", "../../bin", "directory with the programs smppbridged and smppload")
 )
 
-// BenchmarkLargeStart restarts a node that holds many unfinished messages. It measures the time
-// from the process start until a newly submitted SMS gets its receipt. Each process is ended
-// with SIGKILL.
+// BenchmarkLargeStart restarts a node that holds many unfinished messages. As soon as the node
+// is ready, the benchmark submits one more SMS. It measures the time from the process start to
+// the receipt, and then kills the node.
 //
-// In the case "waiting", the stored messages have not been sent yet. In the case "sent", they
-// wait for delivery reports. Each of them has its own API call and phone number.
+// There are two sub-benchmarks:
+//   - "waiting": the stored messages have not been sent yet.
+//   - "sent": the stored messages wait for delivery reports. Each message was sent in a
+//     separate API call, to a different phone number.
 func BenchmarkLargeStart(b *testing.B) {
 	dir := cmp.Or(*largeDir, b.TempDir())
 	if _, err := os.Stat(filepath.Join(dir, stateName)); err != nil {
@@ -44,7 +46,7 @@ func BenchmarkLargeStart(b *testing.B) {
 	run("sent", (*stateFiller).sendAll)
 }
 
-// startAndKill starts a node, sends a one-time code through it, and kills the node.
+// startAndKill starts a node, submits one SMS, waits for the receipt, and kills the node.
 func startAndKill(b *testing.B, dir string) {
 	daemon := exec.CommandContext(b.Context(), filepath.Join(*largeBin, "smppbridged"),
 		"dev", "--data", dir, "--smpp", "127.0.0.1:0", "--http", "127.0.0.1:0", "--api", "", "--log-level", "error")
@@ -63,7 +65,8 @@ func startAndKill(b *testing.B, dir string) {
 		b.Fatalf("smppload: %v\n%s", err, report)
 	}
 	b.ReportMetric(time.Since(began).Seconds(), "s-receipt")
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", daemon.Process.Pid)) // /proc exists only on Linux. Other systems report no memory use.
+	// /proc exists only on Linux. On other systems, the benchmark omits the memory use.
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", daemon.Process.Pid))
 	if _, rest, ok := strings.Cut(string(status), "RssAnon:"); ok {
 		var kib float64
 		_, err := fmt.Sscan(rest, &kib)
@@ -83,7 +86,8 @@ type stateFiller struct {
 
 const fillerBatch = 2000 // messages per command
 
-// fillOnce calls fill, unless an earlier run has left a marker file with the given name.
+// fillOnce calls fill and then creates a marker file with the given name. If the marker already
+// exists, fillOnce does nothing.
 func fillOnce(b *testing.B, dir, name string, fill func(*stateFiller)) {
 	marker, path := filepath.Join(dir, name), filepath.Join(dir, stateName)
 	if _, err := os.Stat(marker); err == nil {
@@ -103,7 +107,7 @@ func (f *stateFiller) apply(c store.Command) store.Result {
 	return results[0]
 }
 
-// acceptAll adds messages until the store holds as many as the flag -large.messages requests.
+// acceptAll fills the store with unsent messages. The flag -large.messages sets their number.
 func (f *stateFiller) acceptAll() {
 	for n := int(f.store.Figures().Messages[store.StateAccepted]); n < *largeMessages; {
 		index, _ := f.store.Applied()
@@ -142,7 +146,7 @@ func (f *stateFiller) sendAll() {
 		}
 		for _, a := range f.apply(begin).(*store.BeginResult).Attempts {
 			if a.ID == 0 {
-				f.b.Fatalf("attempt = %+v, want it granted", a)
+				f.b.Fatalf("the Begin command refused an API call: %+v", a)
 			}
 			finish.Outcomes = append(finish.Outcomes, store.Outcome{Attempt: a.ID, Kind: store.OutcomeAccepted, BizID: fmt.Sprintf("%018d^0", a.ID), DueAt: later})
 		}

@@ -44,8 +44,8 @@ func (o *otlpReceiver) all() []otlpSpan {
 	return slices.Clone(o.spans)
 }
 
-// tree formats the spans below a parent span, for example "a[b c]" for a span a with two
-// children. It uses only the first word of each span name.
+// tree formats the descendants of a span. For example, "a[b c]" means that span a has the
+// children b and c. Each span name is cut to its first word.
 func (o *otlpReceiver) tree(trace, parent string) string {
 	var names []string
 	for _, s := range o.all() {
@@ -99,7 +99,7 @@ func TestSpansOnThreeNodes(t *testing.T) {
 	leader.eventually("19 spans", func() bool { return len(o.all()) >= 19 })
 	follower.hangUp()
 	for _, s := range f.nodes {
-		s.stop() // Stopping exports the remaining spans.
+		s.stop() // A node exports its remaining spans when it stops.
 	}
 	want(t, "spans", len(o.all()), 19)
 	lines, _ := os.ReadFile(filepath.Join(leader.opts.DataDir, "log", "messages.log"))

@@ -19,17 +19,20 @@ import (
 // These are validity periods for messages that must expire during the test.
 const (
 	validBriefly    = "000000000001000R" // 1 s
-	validForOneCall = "000000000010000R" // 10 s, which is enough for one API call even on a slow machine
-	validPastAck    = "000000000004000R" // 4 s: after the submit_sm_resp is due, but before the node asks about a lost call
+	validForOneCall = "000000000010000R" // 10 s, enough for one API call on a slow machine
+	// validPastAck is 4 s. The message expires after its submit_sm_resp is due, but before the
+	// node asks the provider about an unanswered API call.
+	validPastAck = "000000000004000R"
 )
 
-// An outcomeRun tests one kind of API failure (an apiCase) with two messages.
+// An outcomeRun tests one kind of API failure (an apiCase). It submits two messages, from
+// different ESME accounts.
 //
-// The first message's account has "ack: stored", so the node responds as soon as the message is
-// stored. Only the first API call for this message fails.
+// The first account has "ack: stored", so the node responds as soon as the message is stored.
+// For this message, only the first API call fails.
 //
-// The second message's account has "ack: submitted". The submit_sm_resp then waits for the
-// API's answer, at most for the time ack_within. All API calls for this message fail.
+// The second account has "ack: submitted", so the node responds only after the API has
+// answered. The setting ack_within limits this wait. For this message, all API calls fail.
 type outcomeRun struct {
 	apiCase
 	n                 int
@@ -42,7 +45,7 @@ type outcomeRun struct {
 	toStored, toWaits string
 }
 
-// TestEveryOutcome makes the simulator produce every API error code and every kind of failed
+// TestEveryOutcome makes the simulator produce every API error code and every kind of failed API
 // call. The ESME must get the expected result, and a message must never be sent twice.
 func TestEveryOutcome(t *testing.T) {
 	t.Parallel()
@@ -78,7 +81,9 @@ func runOutcomeCases(t *testing.T, cases []apiCase) {
 		faults = append(faults, once, always)
 	}
 	s.fault(faults...)
-	awayFromMinuteEdge(t) // Per-phone limits reset each minute, which would cause unexpected retries.
+	// Avoid the end of a minute. The limits per phone number reset then, which would cause
+	// unexpected retries.
+	awayFromMinuteEdge(t)
 	for _, w := range runs {
 		w.begin(s)
 	}
@@ -88,16 +93,16 @@ func runOutcomeCases(t *testing.T, cases []apiCase) {
 	for _, w := range runs {
 		t.Run(strings.ReplaceAll(w.name, " ", "_"), func(t *testing.T) { w.check(t, s) })
 	}
-	// A refused message must not get a receipt. The test clients read only the expected
-	// receipts, so an extra receipt would stay in the outbox.
+	// Check that the refused messages got no receipts. The test clients read only the expected
+	// receipts. An extra receipt would therefore stay in the node's queue, the outbox.
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
 	if sum := s.sim.Summary(); sum.Extra != 0 || sum.RepeatedOutIDs != 0 {
 		t.Errorf("duplicate SMS = %d, repeated OutIds = %d; want 0 and 0", sum.Extra, sum.RepeatedOutIDs)
 	}
 }
 
-// outcomePolicy gives each case its own route and Alibaba Cloud account, so that the cases do
-// not affect each other.
+// outcomePolicy returns a policy that isolates the test cases from each other. Each case has
+// its own route and its own Alibaba Cloud account.
 func outcomePolicy(t *testing.T, addr string, cases []apiCase) []byte {
 	var routes, accounts strings.Builder
 	for i, c := range cases {
@@ -110,9 +115,11 @@ func outcomePolicy(t *testing.T, addr string, cases []apiCase) []byte {
 		}
 		fmt.Fprintf(&routes, "  - {name: r%03d, %s, %s, account: x%03d, only_named: true, workers: 2, timeout: 1s}\n", i, endpoint, plain, i)
 		const form = "  - {system_id: %c%03d, password_hash: \"HASH\", sign_name: 阿里云测试, templates: [SMS_100000003], route: r%03d, ack: %s, ack_within: %s}\n"
-		within := "20s" // Even a slow machine gets the API's answer within this time.
+		within := "20s" // long enough for an API call on a slow machine
 		if c.treatment == treatUncertain {
-			within = "2s" // The node will wait for the full ack_within here, so keep it short.
+			// After an uncertain API call, the node waits until ack_within has passed. A short
+			// value keeps the test fast.
+			within = "2s"
 		}
 		fmt.Fprintf(&accounts, form, 's', i, i, "stored", within)
 		fmt.Fprintf(&accounts, form, 'w', i, i, "submitted", within)
@@ -156,16 +163,15 @@ func (w *outcomeRun) begin(s *system) {
 // retryCanSucceed reports whether a retry can deliver the first message during the test.
 func (w *outcomeRun) retryCanSucceed() bool { return w.treatment != treatPhoneLimit && w.route == "" }
 
-// validity shortens the first message's validity if no retry can deliver it.
+// validity gives the first message a short validity period if retries cannot succeed.
 func (w *outcomeRun) validity(m *smpp.SubmitSM) {
 	if !w.retryCanSucceed() {
 		m.ValidityPeriod = validForOneCall
 	}
 }
 
-// secondValidity returns the validity period of the second message. In some cases the node
-// retries the message until it expires. The period is then short, so that the test finishes
-// quickly.
+// secondValidity returns the validity period of the second message. The period is short in test
+// cases that must wait for the message to expire.
 func (w *outcomeRun) secondValidity() string {
 	switch w.treatment {
 	case treatPhoneLimit:
@@ -280,8 +286,8 @@ outcomes:
 	}
 }
 
-// A policy can name a command_status, such as ESME_RSYSERR. Each name that package configs
-// accepts must map to the status of that name in package smpp.
+// A policy can specify a command_status by name, such as ESME_RSYSERR. The packages configs and
+// smpp must agree on the numeric value of each name.
 func TestOutcomeStatusesAreTheStandards(t *testing.T) {
 	for _, name := range []string{"ESME_RSUBMITFAIL", "ESME_RSYSERR", "ESME_RTHROTTLED", "ESME_RMSGQFUL", "ESME_RINVSRCADR",
 		"ESME_RINVDSTADR", "ESME_RINVMSGLEN", "ESME_RINVNUMDESTS", "ESME_RINVDFTMSGID", "ESME_RINVSYSTYP", "ESME_RINVSERTYP",

@@ -67,7 +67,8 @@ func TestPolicyChangesUnderLoad(t *testing.T) {
 	t.Logf("%d messages were accepted in %v: %.0f a second", count, took, float64(count)/took.Seconds())
 }
 
-// mustSubmitBurst submits a message to each phone, and then expects ESME_ROK for all of them.
+// mustSubmitBurst submits one message per phone number, without waiting. It then expects
+// ESME_ROK for each submit.
 func (c *client) mustSubmitBurst(phones []string) {
 	c.t.Helper()
 	for _, to := range phones {
@@ -84,9 +85,10 @@ func (c *client) mustSubmitBurst(phones []string) {
 	}
 }
 
-// A rollback must restore an old policy byte for byte. A cluster may still hold policies that
-// the first release stored exactly as in the file, for example in UTF-16. Converting such a
-// policy could change its meaning, because that release read a number like 010 as octal.
+// A rollback must restore an old policy byte for byte. The first release of smppbridge stored
+// policy files unchanged, even files in UTF-16. A cluster may still hold such a policy, and a
+// conversion could change its meaning. For example, the first release read the number 010 as
+// octal.
 func TestRollbackRestoresStoredBytes(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -119,7 +121,8 @@ func TestPolicyChangeProtectsWaitingMessages(t *testing.T) {
 	edit := func(old, next string) adminapi.PolicyRequest {
 		return adminapi.PolicyRequest{Document: strings.ReplaceAll(string(s.opts.Policy), old, next)}
 	}
-	// Allowed: the account loses the template of its waiting messages, but the template still exists.
+	// This change forbids the account to use the template of the waiting messages. The node
+	// allows the change, because the template itself still exists.
 	postPolicy(s, edit("[SMS_100000001]", "[SMS_100000003]"), http.StatusOK)
 	noAccount := edit("system_id: otp", "system_id: other")
 	for _, req := range []adminapi.PolicyRequest{noAccount, edit("SMS_100000001", "SMS_100000002")} {

@@ -14,8 +14,8 @@ import (
 )
 
 // withRefusingRoute adds the route "poor", which refuses every message. It also sets "quality:
-// prefer" on the account "test", so that the account's traffic moves to the route that delivers
-// better.
+// prefer" on the ESME account "test". That setting moves traffic to the route with the better
+// delivery rate.
 func withRefusingRoute(t *testing.T, updates <-chan time.Time) func(*options) {
 	sim, addr := newSimulator(t)
 	want(t, "SetFaults error", sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
@@ -48,7 +48,7 @@ func TestQualityMovesTrafficAcrossLeaders(t *testing.T) {
 	leader, s := f.leader()
 	step := func(percent float64) {
 		updates <- time.Now().Add(5 * time.Minute)
-		s.eventually(fmt.Sprint("a share of ", percent, "% for the route poor"), func() bool {
+		s.eventually(fmt.Sprint("a share of ", percent, "% for the route \"poor\""), func() bool {
 			list, _ := quality.Decisions(s.store)
 			return len(list) == 1 && list[0].Shares[0].Percent == percent
 		})
@@ -63,16 +63,16 @@ func TestQualityMovesTrafficAcrossLeaders(t *testing.T) {
 	_, mobile := sendToPrefix(s, "137")
 	_, unicom := sendToPrefix(s, "186")
 	if mobile > 10 || unicom < 20 {
-		t.Errorf("messages on the route poor: mobile = %d, unicom = %d; want about 2 and 40", mobile, unicom)
+		t.Errorf("the route \"poor\" got %d messages for China Mobile and %d for China Unicom, want about 2 and 40", mobile, unicom)
 	}
 	browser := userAt(t, s.httpAddr.String())
 	browser.browse(200, "/routes").shows("98.0%", "delivers less")
 
 	postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), ", quality: prefer", "", 1)}, http.StatusOK)
-	s.eventually("the removal of the decision", func() bool { return len(decoded[adminapi.Routes](s, "/v1/routes").Quality) == 0 })
+	s.eventually("/v1/routes no longer lists traffic shares", func() bool { return len(decoded[adminapi.Routes](s, "/v1/routes").Quality) == 0 })
 	choices := decoded[adminapi.Message](s, "/v1/messages/"+early+"?wait=true").Choices
 	if len(choices) != 1 || choices[0].Why != quality.ByShare || choices[0].Decision.Shares[0].Percent != 40 {
-		t.Errorf("choices of an early message = %+v, want one choice by a share of 40%% or 60%%", choices)
+		t.Errorf("the earlier message has the route choices %+v; want one choice, made while the route \"poor\" had a share of 40%%", choices)
 	}
 	browser.browse(200, "/messages/"+early).shows("was in the share of route", "40.0%", "!98.0%")
 }

@@ -9,9 +9,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// /metrics must stay small with 5,000 accounts. Only the 200 accounts that send messages may
-// get time series. To create many kinds of series, every account has a budget, and each of the
-// 200 uses two templates and has one submit refused.
+// /metrics must stay small with 5,000 ESME accounts. Of these, 200 send messages. The idle
+// accounts must have no time series. The test uses budgets, two templates and refused submits,
+// so that many different metrics appear.
 func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 	t.Parallel()
 	const accounts, active, limit = 5000, 200, 10_000
@@ -29,7 +29,7 @@ func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 		c.submit("x", "private")
 	}
 	var page string
-	s.eventually("each active account has a result", func() bool {
+	s.eventually("/metrics has a delivery result for each active account", func() bool {
 		_, page = s.admin(http.MethodGet, "/metrics")
 		return strings.Count(page, "\nsmppbridge_bridge_results_total{") >= active
 	})
@@ -39,6 +39,6 @@ func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 		t.Errorf("series = %d, want fewer than %d", series, limit)
 	}
 	if strings.Contains(page, fmt.Sprintf(`account="a%d"`, active)) {
-		t.Error("an idle account has a series")
+		t.Error("an idle account has a time series in /metrics")
 	}
 }

@@ -20,8 +20,8 @@ import (
 	"smppbridge/store"
 )
 
-// systemPolicy has an account for each tested feature. Its resend delays are short. Its API
-// timeout is long enough for a busy machine.
+// systemPolicy has an ESME account for each tested feature. The resend delays are short, but
+// the API timeout is long enough for a busy machine.
 const systemPolicy = `
 signatures: [阿里云测试, 速通银行]
 classes:
@@ -47,8 +47,8 @@ const (
 	phone          = "13912345678"
 )
 
-// A system is a node that runs inside the test process, together with a simulator of the SMS
-// API. The node's log is recorded. It must not contain message texts, phone numbers or secrets.
+// A system runs a node and a simulated SMS API inside the test process. It records the node's
+// log. The test fails if the log contains message texts, phone numbers or secrets.
 type system struct {
 	*node
 	t    *testing.T
@@ -57,13 +57,13 @@ type system struct {
 	logs *logBuffer
 	end  func()        // stops the node
 	done chan struct{} // closed when the node has stopped
-	err  error         // error from node.wait; set before s.done is closed
+	err  error         // result of node.wait, set before done is closed
 
 	clients []*client
 }
 
-// startSystem starts a node on an empty directory. The optional change functions modify the
-// node's options.
+// startSystem starts a node with an empty data directory. Each function in change can modify
+// the node's options.
 func startSystem(t *testing.T, change ...func(*options)) *system {
 	t.Helper()
 	sim, addr := newSimulator(t)
@@ -79,7 +79,9 @@ func newSimulator(t *testing.T) (*aliyunsim.Server, string) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond,
 		Retries: retryEvery(50*time.Millisecond, 1000)}
-	cfg.Incoming.Retries = cfg.Reports.Retries // Retry callbacks for incoming messages too; they may time out on a busy machine.
+	// A callback may time out on a busy machine, so the simulator must also retry the callbacks
+	// for incoming messages.
+	cfg.Incoming.Retries = cfg.Reports.Retries
 	sim, err := aliyunsim.New(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -116,7 +118,8 @@ func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(
 	return s
 }
 
-// endWithTest stops the node when the test ends, and checks its log for private data.
+// endWithTest registers a test cleanup. The cleanup stops the node and checks the node's log
+// for private data.
 func (s *system) endWithTest() {
 	s.t.Cleanup(func() {
 		s.hangUp()
@@ -201,7 +204,7 @@ func (s *system) eventually(what string, ok func() bool) {
 	}
 }
 
-// sync waits until the node has applied all earlier commits.
+// sync waits until the node has applied all Raft entries committed so far.
 func (s *system) sync() {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), waitTimeout)
@@ -310,7 +313,7 @@ func (c *client) receipt(id string) receivedReceipt {
 	}
 }
 
-var hashes sync.Map // hash of each password; cached because hashing is slow
+var hashes sync.Map // cache of password hashes, which are slow to compute
 
 func hashOf(t *testing.T, password string) string {
 	t.Helper()
@@ -352,8 +355,8 @@ var wholeCode = regexp.MustCompile(`\b` + privateCode + `\b`)
 // privateWords lists secrets and parts of message texts that must not be logged.
 var privateWords = []string{"您的验证码", privateCode, "private", "Grüße", password, simSecret, callbackSecret}
 
-// isIn reports whether a log line contains one of privateWords. privateCode counts only as a
-// whole word, because its digits can occur by chance in a logged duration such as 1.2471153s.
+// isIn reports whether a log line contains word. The one-time code privateCode matches only as
+// a whole word. Otherwise it could match by chance inside a duration, such as 1.2471153s.
 func isIn(line, word string) bool {
 	if word == privateCode {
 		return wholeCode.MatchString(line)

@@ -18,8 +18,9 @@ import (
 	"smppbridge/store"
 )
 
-// tencentPolicy allows resending a message whose API call has an unknown outcome (on_uncertain:
-// resend). The tests check that the node never resends through Tencent, even with this setting.
+// tencentPolicy sets "on_uncertain: resend". This normally lets the node resend a message after
+// an API call with an unknown outcome. On a Tencent route, however, the node must never resend
+// such a message.
 const tencentPolicy = `
 signatures: [速通银行]
 classes:
@@ -35,8 +36,8 @@ accounts:
 
 const tencentCodeText = "您的验证码是" + privateCode + "，5分钟内有效，请勿泄露。"
 
-// startTencentSystem starts a node and a Tencent simulator that has no callback URL yet. The edits
-// are pairs of old and new strings for tencentPolicy.
+// startTencentSystem starts a node and a Tencent simulator. The simulator has no callback URL
+// yet. The edits are pairs of old and new strings, which are replaced in tencentPolicy.
 func startTencentSystem(t *testing.T, edits ...string) (*system, *tencentsim.Server) {
 	t.Helper()
 	cfg := tencentsim.DevConfig()
@@ -93,16 +94,16 @@ func TestTencentCarriesCodesAlone(t *testing.T) {
 func TestTencentCatalogShowsAMissingTemplate(t *testing.T) {
 	t.Parallel()
 	s, _ := startTencentSystem(t, `"1000002"`, `"999"`)
-	s.eventually("the catalog lacks exactly one of the policy's templates", func() bool {
+	s.eventually("/v1/catalog shows that one template of the policy is missing at Tencent", func() bool {
 		accounts := decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts
 		return len(accounts) == 1 && len(accounts[0].Templates) == 3 && len(accounts[0].Lacking.Templates) == 1
 	})
 	userAt(t, s.httpAddr.String()).browse(200, "/templates").shows("!Carrier registration")
 }
 
-// The node's configuration and policy are the first two YAML examples in
-// bridge/tencent/README.md. The test renames the Tencent credentials to "default", as the
-// README advises for a node without Alibaba Cloud.
+// The test runs the first two YAML examples in bridge/tencent/README.md, a node configuration
+// and a policy. It renames the Tencent credentials to "default". The README advises this for a
+// node that does not use Alibaba Cloud.
 func TestTencentOnlyNodeFromTheManual(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../bridge/tencent/README.md")
@@ -144,8 +145,8 @@ func TestTencentLostAnswerIsQueriedAfterARestart(t *testing.T) {
 	want(t, "SMS sent", len(sim.Ledger()), 1)
 }
 
-// The test submits one-time codes while the simulator injects every kind of fault. Every code
-// must get a receipt, and no phone may get two SMS. If a call is lost before Tencent executes
+// The test submits messages while the simulator injects every kind of fault. Every message must
+// get a receipt, and no phone may get two SMS. If an API call is lost before Tencent executes
 // it, the node cannot tell whether the SMS was sent. The receipt must then say UNKNOWN.
 func TestTencentUnderAllFaults(t *testing.T) {
 	t.Parallel()
@@ -159,7 +160,7 @@ func TestTencentUnderAllFaults(t *testing.T) {
 	}
 	want(t, "error of SetFaults", sim.SetFaults(faults), nil)
 	c, ids := s.bind("bank", smpp.Transceiver), map[string]string{}
-	s.eventually("300 codes are submitted, and each kind of fault has occurred", func() bool {
+	s.eventually("300 messages are submitted, and each kind of fault has occurred", func() bool {
 		to := fmt.Sprintf("139%08d", len(ids))
 		ids["+86"+to] = c.mustSubmit(to, tencentCodeText)
 		return len(ids) >= 300 && len(sim.Injected()) == len(tencentsim.FaultKinds())
@@ -180,11 +181,11 @@ func TestTencentUnderAllFaults(t *testing.T) {
 			t.Errorf("message %s: receipt state = %v, SMS sent = %d; want DELIVRD and 1, or UNKNOWN and 0", id, state, sent[to])
 		}
 	}
-	// At most 13 calls can be lost before they are executed: two each for the faults black_hole
-	// and idle_close, and one each for nine other faults.
+	// At most 13 API calls can be lost before Tencent executes them. The faults black_hole and
+	// idle_close can each lose two. Nine other faults can each lose one.
 	if unknown == 0 || unknown > 13 {
-		t.Errorf("codes with an unknown result = %d, want 1 to 13", unknown)
+		t.Errorf("got %d receipts with the state UNKNOWN, want 1 to 13", unknown)
 	}
 	want(t, "the log mentions carrier registrations", strings.Contains(s.logs.String(), "carrier registrations"), false)
-	t.Logf("codes = %d, unknown = %d, faults = %v", len(ids), unknown, sim.Injected())
+	t.Logf("messages = %d, UNKNOWN receipts = %d, faults = %v", len(ids), unknown, sim.Injected())
 }

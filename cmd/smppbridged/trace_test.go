@@ -57,7 +57,7 @@ func TestTraceOfAnAccount(t *testing.T) {
 	})
 	s.trace(http.MethodDelete, "/v1/trace?file=trace-other.pcap", "", http.StatusOK)
 	if st, _ := s.trace(http.MethodGet, "/v1/trace", "", http.StatusOK); !st.Running {
-		t.Error("a stop request for another file stopped the trace")
+		t.Error("the trace stopped, although the stop request named a different trace file")
 	}
 	st, _ = s.trace(http.MethodDelete, "/v1/trace?file="+st.File, "", http.StatusOK)
 	if st.Running || st.Reason != smpptrace.EndedStopped || st.PDUs != 4 || st.Dropped != 0 {
@@ -67,8 +67,8 @@ func TestTraceOfAnAccount(t *testing.T) {
 	if int64(len(file)) != st.Octets || !strings.Contains(file, id) {
 		t.Errorf("file size = %d, want %d; the file must also contain the message_id", len(file), st.Octets)
 	}
-	// Masking hides four digits of the phone number. Those four could appear by chance in a
-	// receipt's timestamp, so the test searches for six digits, phone[2:8].
+	// Masking hides four digits of the phone number. The same four digits could appear by
+	// chance in a receipt's timestamp. The test therefore searches for six digits, phone[2:8].
 	for _, secret := range []string{phone, phone[2:8], "private", password} {
 		if strings.Contains(file, secret) {
 			t.Error("the trace file contains private data")
@@ -115,8 +115,8 @@ func TestTraceRequests(t *testing.T) {
 	s.trace(http.MethodGet, "/v1/trace", "", http.StatusNotFound)
 }
 
-// An unmasked trace writes private data to its file, so the node logs a warning when such a
-// trace starts. The log itself must still contain no texts or phone numbers.
+// An unmasked trace writes private data to the trace file. The node logs a warning when such a
+// trace starts. The log itself must still contain no SMS texts or phone numbers.
 func TestUnmaskedTraceIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -125,7 +125,7 @@ func TestUnmaskedTraceIsWarnedOf(t *testing.T) {
 	c.mustSubmit(phone, "private")
 	logs := s.logs.String()
 	if i := strings.Index(logs, `msg="trace started"`); i < 0 || !strings.Contains(logs[:i][strings.LastIndexByte(logs[:i], '\n')+1:], "level=WARN") {
-		t.Error("the start of the trace logged no warning")
+		t.Error("the node logged no warning when the trace started")
 	}
 	s.hangUp()
 	s.stop() // Stopping the node ends the trace.

@@ -65,7 +65,8 @@ func TestCertsFitNodes(t *testing.T) {
 	}
 }
 
-// A certificate never stays valid longer than its CA. The command refuses to use an expired CA.
+// "smppctl cluster certs" never issues a certificate that outlives its CA. The command also
+// refuses to use an expired CA.
 func TestCertsOfAnOldCA(t *testing.T) {
 	dir := t.TempDir()
 	at := func(after time.Duration) *certsTask {

@@ -28,9 +28,9 @@ callback: {listen: "127.0.0.1:0", secret_file: $CREDENTIALS_DIRECTORY/secret}
 credentials: {default: {source: file, file: $CREDENTIALS_DIRECTORY/access_key}}
 `
 
-// writeNodeFiles writes a node's configuration, policy, keys and certificates, and returns the
-// path of the configuration. The replacements are pairs of old and new text, and apply to all
-// files.
+// writeNodeFiles writes a node's configuration, policy, keys and certificates. It returns the
+// path of the configuration file. The replacements are pairs of old and new text, and apply to
+// all files.
 func writeNodeFiles(t *testing.T, endpoint string, replacements ...string) string {
 	t.Setenv("CREDENTIALS_DIRECTORY", "")
 	dir := t.TempDir()
@@ -52,7 +52,9 @@ func writeNodeFiles(t *testing.T, endpoint string, replacements ...string) strin
 }
 
 var doctorCases = []struct {
-	old, new     string // text to replace in the node's files; "SIM" stands for the simulator's address
+	// The test replaces old with new in the node's files. "SIM" stands for the simulator's
+	// address.
+	old, new     string
 	free         int64
 	skew         time.Duration
 	want, detail string
@@ -113,12 +115,13 @@ func TestDoctorNamesTheCause(t *testing.T) {
 	}
 }
 
-// The test runs diagnostic commands against a running node. "doctor" reads the node's address
-// from the configuration file. The other commands read it from SMPPCTL_HTTP.
+// The test runs smppctl's diagnostic commands against a running node. "doctor" reads the node's
+// address from the configuration file. The other commands use SMPPCTL_HTTP.
 func TestObserveRunningNode(t *testing.T) {
 	n := startDevNode(t)
 	n.usePricedPolicy()
-	// "top" counts only today's messages. If midnight in UTC+8 is near, wait for the new day.
+	// "smppctl top" counts only today's messages. If midnight in UTC+8 is near, wait for the
+	// new day.
 	now := time.Now().Add(8 * time.Hour)
 	if left := now.Truncate(day).Add(day).Sub(now); left < 2*time.Minute {
 		<-time.After(left + time.Second)

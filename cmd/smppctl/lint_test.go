@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// writeLargePolicy writes a policy with two templates for each account. It replaces "#" in the
-// texts with the account's index.
+// writeLargePolicy writes a policy with two templates for each account. In the template texts,
+// "#" stands for the account's index.
 func writeLargePolicy(t testing.TB, accounts int, texts [2]string, restricted bool) string {
 	t.Helper()
 	const hash = "$argon2id$v=19$m=19456,t=2,p=1$TUmwdKYoly25RRHpGqe0wA$cXHxpbfW2HEob3kXQPqQs3XahwkVpoKcE9uC4GHkM3A"

@@ -73,8 +73,8 @@ func TestOptOut(t *testing.T) {
 	}
 }
 
-// The command splits a large CSV file into several requests. If a request fails, the error
-// shows which lines of the file the request contained.
+// "smppctl optout import" sends a large CSV file in several requests. If a request fails, the
+// error names the affected lines of the file.
 func TestOptOutImport(t *testing.T) {
 	srv, bodies := optOutNode(t)
 	file := filepath.Join(t.TempDir(), "numbers.csv")

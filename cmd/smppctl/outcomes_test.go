@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The command prints a table, or JSON with --json.
+// "smppctl outcomes" prints a table by default. With --json, it prints JSON.
 func TestOutcomes(t *testing.T) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /v1/outcomes", func(w http.ResponseWriter, _ *http.Request) {

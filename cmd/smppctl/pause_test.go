@@ -64,8 +64,8 @@ route    main  hold    2026-11-21 12:16:00  -    -        -
 	}
 }
 
-// "smppctl cancel" counts the waiting messages, asks for confirmation, and cancels only the
-// counted messages.
+// "smppctl cancel" counts the waiting messages and asks for confirmation. It does not cancel
+// messages that arrived after the count.
 func TestCancel(t *testing.T) {
 	const counted, done = `{"before":"2026-11-21T12:15:00Z","messages":3,"cancelled":0}`, `{"before":"2026-11-21T12:15:00Z","messages":3,"cancelled":2}`
 	args := func(addr string, more ...string) []string {
@@ -102,8 +102,8 @@ func TestCancel(t *testing.T) {
 	}
 }
 
-// "smppctl uncertain" lists the messages whose API call has an unknown outcome. It fetches them
-// page by page, up to --limit, and prints one table.
+// A message is "uncertain" if the outcome of its API call is unknown. "smppctl uncertain"
+// fetches up to --limit such messages, page by page, and prints one table.
 func TestUncertain(t *testing.T) {
 	const line = `{"message_id":"%010x","system_id":"bank","phone":"139****0000","class":"otp","route":"main","messages":1,
 		"since":"2026-11-21T20:15:00+08:00","ask_at":"2026-11-21T20:15:45+08:00","then":"report","number":%d}`

@@ -20,12 +20,12 @@ type fakeSMSC struct {
 	*smpptest.Server
 	receipt func(id string) []pdu.Body // returns the PDUs to send after the submit_sm_resp
 	status  pdu.Status
-	silent  bool // if true, send no submit_sm_resp
-	hangUp  bool // if true, close the connection after the submit_sm_resp
+	silent  bool // never send a submit_sm_resp
+	hangUp  bool // close the connection after the submit_sm_resp
 
 	mu   sync.Mutex
 	got  []submitted // guarded by mu
-	acks int         // number of received deliver_sm_resp PDUs; guarded by mu
+	acks int         // number of deliver_sm_resp PDUs received, guarded by mu
 }
 
 // submitted holds the fields of a received submit_sm.
@@ -75,7 +75,8 @@ func (c *fakeSMSC) handle(conn smpptest.Conn, p pdu.Body) {
 	case pdu.UnbindID:
 		resp := pdu.NewUnbindResp()
 		resp.Header().Seq = p.Header().Seq
-		_ = conn.Write(resp) // The client may have disconnected.
+		// A write error is ignored, because the client may already have disconnected.
+		_ = conn.Write(resp)
 	}
 }
 
@@ -180,7 +181,7 @@ func TestSend(t *testing.T) {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if len(c.got) != tt.parts {
-				t.Fatalf("received submit_sm PDUs = %d, want %d", len(c.got), tt.parts)
+				t.Fatalf("the server received %d submit_sm PDUs, want %d", len(c.got), tt.parts)
 			}
 			if got := c.got[0]; got.to != "13900000000" || got.coding != tt.coding || got.registered != tt.receipt || (got.esmClass == 0x40) != (tt.parts > 1) {
 				t.Errorf("unexpected submit_sm %+v", got)
@@ -189,8 +190,8 @@ func TestSend(t *testing.T) {
 	}
 }
 
-// "smppctl send" encodes the text in GSM 7-bit. This includes characters from the extension
-// table, such as "[".
+// "smppctl send" encodes the text in GSM 7-bit, even if the text has an extension character
+// such as "[".
 func TestSendEncodes(t *testing.T) {
 	c := startSMSC(t, &fakeSMSC{})
 	if _, err := c.send(t, "--text", "a@[", "--from", "1069", "--wait", "0s"); err != nil {
@@ -209,7 +210,9 @@ func TestSendIsRefusedBeforeItBegins(t *testing.T) {
 	if err := os.WriteFile(file, []byte("secret\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const closed = "127.0.0.1:1" // Nothing listens on port 1. A random free port could be taken by another test.
+	// Nothing listens on port 1. A randomly chosen free port is less reliable, because another
+	// test could start to listen on it.
+	const closed = "127.0.0.1:1"
 	for _, tt := range []struct {
 		name string
 		args []string

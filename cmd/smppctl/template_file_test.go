@@ -11,8 +11,8 @@ import (
 	"smppbridge/configs"
 )
 
-// startRehearsal starts a simulated Alibaba Cloud API. It also writes the given files to a new
-// working directory.
+// startRehearsal starts a simulated Alibaba Cloud API. It also changes to a temporary directory
+// and writes the given files there.
 func startRehearsal(t *testing.T, files map[string]string) (sim *aliyunsim.Server, endpoint string) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Filing = aliyunsim.FilingConfig{Approve: true, RejectWords: []string{"柜台"}}
@@ -114,6 +114,6 @@ routes:
 		t.Fatal(err)
 	}
 	if got, want := fmt.Sprint(p.Routes[0].Templates, p.Routes[1].Templates), "[SMS_1] [SMS_1 SMS_2]"; got != want {
-		t.Errorf("templates of the routes = %s, want %s", got, want)
+		t.Errorf("the two routes have the templates %s, want %s", got, want)
 	}
 }

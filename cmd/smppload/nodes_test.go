@@ -11,7 +11,8 @@ import (
 func TestSessionsGoRoundTheNodes(t *testing.T) {
 	one, two := &fakeSMSC{password: "secret"}, &fakeSMSC{password: "secret"}
 	o := optionsFor(one.serve(t) + "," + two.serve(t))
-	o.message.registered = false // Request no receipts, because both servers assign the same message_ids.
+	// Both servers assign the same message_ids, so receipts would be ambiguous. Request none.
+	o.message.registered = false
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 2000 || s.SessionsLost != 0 {
 		t.Errorf("accepted submits = %d, lost sessions = %d; want 2000 and 0", s.OK, s.SessionsLost)
@@ -25,8 +26,8 @@ func TestSessionsGoRoundTheNodes(t *testing.T) {
 	}
 }
 
-// The first node accepts one bind and then goes down. That session must reconnect to the second
-// node.
+// The first node accepts one session and then goes down. smppload must reconnect that session
+// to the second node.
 func TestReconnectFindsAnotherNode(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -84,6 +85,6 @@ func TestLongestGapIsBetweenTwoOK(t *testing.T) {
 		l.record(&b)
 	}
 	if l.gap != 1500*time.Millisecond {
-		t.Errorf("longest time between two ESME_ROK responses = %v, want 1.5s", l.gap)
+		t.Errorf("the longest pause between two ESME_ROK responses is %v, want 1.5s", l.gap)
 	}
 }

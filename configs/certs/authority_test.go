@@ -20,8 +20,8 @@ func leaf(t testing.TB, p certs.Pair) *x509.Certificate {
 	return pair.Leaf
 }
 
-// An issued certificate has the requested names, and both servers and clients can use it. It
-// expires no later than its CA.
+// Authority.Issue creates a certificate with the requested names. The certificate is valid for
+// both TLS servers and TLS clients, and never outlives the CA.
 func TestAuthorityIssues(t *testing.T) {
 	now := time.Now().Truncate(time.Second)
 	made, err := certs.NewAuthority(now, 100*hour)

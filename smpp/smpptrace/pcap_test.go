@@ -17,8 +17,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// readPcap reassembles the TCP streams of a file, keyed by "source>destination". It fails the
-// test at a truncated packet, a wrong checksum, a gap or a missing SYN.
+// readPcap reassembles the TCP streams in a pcap file. The keys of the result have the form
+// "source>destination". The test fails on a truncated packet, a wrong checksum, a sequence gap
+// or a missing SYN.
 func readPcap(t *testing.T, file []byte) map[string][]byte {
 	t.Helper()
 	le, be := binary.LittleEndian, binary.BigEndian
@@ -38,7 +39,7 @@ func readPcap(t *testing.T, file []byte) map[string][]byte {
 		b = b[packetHeadLen+n:]
 		src, dst, protocol, payload := splitIP(t, packet)
 		if protocol != 6 {
-			continue // Not TCP. The trace's summary is stored as a UDP packet.
+			continue // skip the UDP packet that holds the trace's summary
 		}
 		pseudo := append(append([]byte(nil), src.AsSlice()...), dst.AsSlice()...)
 		pseudo = be.AppendUint32(be.AppendUint32(pseudo, uint32(len(payload))), 6)
@@ -80,9 +81,11 @@ func splitIP(t *testing.T, packet []byte) (src, dst netip.Addr, protocol byte, p
 	return src, dst, packet[9], packet[20:]
 }
 
-// The pcap file must contain valid TCP streams for IPv4 peers, IPv6 peers and peers without an
-// address. The test covers three more cases: a PDU needs several packets, there are more than
-// maxFlows sessions, and sessions reuse a port.
+// The pcap file must contain valid TCP streams in each of these cases:
+//   - The peer has an IPv4 address, an IPv6 address or no address.
+//   - A PDU needs several packets.
+//   - There are more than maxFlows sessions.
+//   - Several sessions use the same port.
 func TestStreams(t *testing.T) {
 	var file bytes.Buffer
 	p, err := newPcap(&file, 1<<30)
@@ -134,8 +137,8 @@ func TestStreams(t *testing.T) {
 	}
 }
 
-// Wireshark's command tshark must recognize every PDU without being told the SMPP port. It must
-// report no errors.
+// tshark, the command-line version of Wireshark, must decode every PDU in a trace without
+// errors. The test does not tell tshark the SMPP port.
 func TestWiresharkReadsIt(t *testing.T) {
 	tshark, err := exec.LookPath("tshark")
 	if err != nil {
@@ -167,7 +170,7 @@ func TestWiresharkReadsIt(t *testing.T) {
 			got := tsharkFields(t, tshark, path, []string{"smpp.command_id", "smpp.password", "syslog.msg", "_ws.malformed",
 				"ip.checksum.status", "tcp.checksum.status", "tcp.analysis.flags", "_ws.expert.severity"})
 			if len(got[commands]) != n {
-				t.Errorf("PDUs found by tshark = %d, want %d", len(got[commands]), n)
+				t.Errorf("tshark found %d PDUs, want %d", len(got[commands]), n)
 			}
 			if p := got[passwords]; len(p) != 3 || p[0] != "********" {
 				t.Errorf("passwords = %q, want 3 masked passwords", p)
@@ -198,9 +201,9 @@ const (
 	severe  = "8388608"
 )
 
-// tsharkFields returns the values that tshark finds for each field. It tells tshark to detect
-// the protocol from the content, because the ESME's random port could be the well-known port of
-// another protocol.
+// tsharkFields returns the values that tshark finds for each field. The ESME's random port
+// could be the well-known port of another protocol. tshark is therefore told to detect the
+// protocol from the payload.
 func tsharkFields(t *testing.T, tshark, file string, fields []string) [][]string {
 	t.Helper()
 	args := []string{"-r", file, "-o", "ip.check_checksum:TRUE", "-o", "tcp.check_checksum:TRUE",

@@ -54,8 +54,8 @@ func (r *importRig) restart() {
 	r.open(r.cfg)
 }
 
-// batch wraps the steps in a batch that follows the previous batch. Each step gets its own Raft
-// log index.
+// batch returns a StepBatch with the given steps. Each step gets the next Raft log index,
+// continuing from the previous batch.
 func (r *importRig) batch(steps ...store.Step) *store.StepBatch {
 	b := store.StepBatch{Lineage: store.Lineage{1}, Previous: r.last.Lineage, First: r.last.Last + 1, Last: r.last.Last, From: r.last.Until, Until: r.last.Until}
 	for _, s := range steps {
@@ -67,15 +67,15 @@ func (r *importRig) batch(steps ...store.Step) *store.StepBatch {
 	return &b
 }
 
-// feed appends and imports steps.
+// feed appends steps to the journal, and waits until they are in its SQLite databases.
 func (r *importRig) feed(steps ...store.Step) {
 	r.t.Helper()
 	r.must(r.Append(r.batch(steps...)))
 	r.must(r.Sync(r.t.Context()))
 }
 
-// query runs SQL on the database of the day that contains the given time. It returns all result
-// values, separated by spaces.
+// query runs SQL and returns all result values, separated by spaces. The journal has one
+// database per day. The timestamp "at" selects the day.
 func (r *importRig) query(at int64, sql string) string {
 	r.t.Helper()
 	var values []string
@@ -130,7 +130,8 @@ func (r *importRig) expectGaps(want ...int64) {
 	}
 }
 
-// deliveredSteps returns the five steps of a delivered message, one second apart.
+// deliveredSteps returns the five events in the life of a delivered message. They are one
+// second apart.
 func deliveredSteps(n int, accepted int64) (steps []store.Step) {
 	s := store.Step{
 		Number: store.Number(n), AcceptedAt: accepted, Account: "shop", Phone: fmt.Sprintf("138%08d", int64(n)*48271%100_000_000),

@@ -38,8 +38,9 @@ func TestImportIsRepeated(t *testing.T) {
 	priceErr = nil
 	r.must(r.Sync(t.Context()))
 
-	// Simulate a crash before the imported file was deleted. Raft then replays some of the same
-	// entries, together with new ones.
+	// The journal deletes a file of steps after importing it into SQLite. Simulate a crash just
+	// before that deletion. After the restart, Raft replays some of the same steps, followed by
+	// new ones.
 	r.must(os.WriteFile(path, raw, 0o600))
 	r.restart()
 	r.last = store.StepBatch{}
@@ -76,19 +77,25 @@ func TestTornStepsFile(t *testing.T) {
 
 func TestImportNamesGaps(t *testing.T) {
 	r, old := newImportRig(t), deliveredSteps(2, importNoon)
-	r.batch(old[:2]...) // never appended, as if these steps had happened before the journal existed
+	// The journal never gets this batch. This simulates steps from the time before the journal
+	// existed.
+	r.batch(old[:2]...)
 	r.feed(append(old[2:], deliveredSteps(1, importNoon)[4])...)
 	r.expect(importNoon, "SELECT number, system_id, phone, state, cost FROM messages", "2 shop 13800096542 delivered 90")
 
 	open := deliveredSteps(3, importNoon+10_000)
 	r.feed(slices.Concat(open[:3], deliveredSteps(4, importNoon+20_000))...)
-	r.batch(slices.Concat(open[3:], deliveredSteps(5, importNoon+30_000))...) // never appended, as if a Raft snapshot had skipped these steps
+	// The journal never gets this batch either. This simulates steps that a node misses when it
+	// installs a Raft snapshot.
+	r.batch(slices.Concat(open[3:], deliveredSteps(5, importNoon+30_000))...)
 	r.feed(deliveredSteps(6, importNoon+40_000)...)
 	r.restart()
 	gaps := []int64{r.FirstDay().Start().UnixMilli(), importNoon + 1001, importNoon + 10_000, importNoon + 34_001}
 	r.expectGaps(gaps...)
 
-	r.last.Last -= 10 // repeat Raft log indexes, as a node does that starts from an old copy of its state
+	// Reuse some Raft log indexes. This happens when a node starts from an old copy of its
+	// state.
+	r.last.Last -= 10
 	r.feed(deliveredSteps(7, importNoon+50_000)...)
 	r.expectGaps(append(gaps, importNoon+44_000, importNoon+54_001)...)
 }
@@ -102,8 +109,9 @@ func TestDeletedDayFileIsAGap(t *testing.T) {
 	r.expectGaps(day.Start().UnixMilli(), importNoon+4001)
 }
 
-// Importing all steps (changes of messages) at once must give the same rows and counts as
-// importing them in batches of 50.
+// Two journals import the same steps (message events) into SQLite. One imports all at once, and
+// the other 50 at a time. Both must end up with the same message rows, and the summary tables
+// must match the rows.
 func TestImportedCountsEqualTheRows(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	var steps []store.Step
@@ -162,7 +170,7 @@ func TestBadDayDoesNotStopTheImport(t *testing.T) {
 	r.expect(importNoon+dayMillis, "SELECT count(*) FROM messages", "4")
 	r.expectGaps(day.Start().UnixMilli(), day.End().UnixMilli())
 	if err := r.Faults()[day]; !errors.Is(err, sqlite3.NOTADB) {
-		t.Errorf("import error of the day = %v, want NOTADB", err)
+		t.Errorf("Faults reports %v for the damaged day, want NOTADB", err)
 	}
 	r.restart()
 	hold, err := r.Hold(t.Context())

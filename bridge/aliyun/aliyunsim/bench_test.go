@@ -21,7 +21,7 @@ func cpuTime(b *testing.B) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// benchNumber makes a phone number for the nth call.
+// benchNumber returns the phone number for the nth API call.
 func benchNumber(n int64) string { return fmt.Sprintf("139%08d", n%100_000_000) }
 
 // BenchmarkHandler measures one SendSms without a network. Requests are signed in advance.
@@ -57,8 +57,9 @@ func BenchmarkHandler(b *testing.B) {
 	}
 }
 
-// BenchmarkSendSms makes calls over TCP, and the simulator pushes their delivery reports to a
-// test server. cpu-ns/op is the total CPU time of the client, the simulator and that server.
+// BenchmarkSendSms calls the simulated API over TCP. The simulator posts a delivery report for
+// each SMS to a test server. The metric cpu-ns/op includes the client, the simulator and the
+// test server.
 func BenchmarkSendSms(b *testing.B) {
 	benchmarkHTTP(b, nil, func(s *Server) http.Handler { return s.Handler() })
 }

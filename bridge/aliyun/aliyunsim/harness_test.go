@@ -36,8 +36,8 @@ func newClock() *testClock {
 func (c *testClock) now() time.Time          { return time.Unix(0, c.ns.Load()) }
 func (c *testClock) advance(d time.Duration) { c.ns.Add(int64(d)) }
 
-// newServer returns a Server for DevConfig. The optional change function modifies the
-// configuration.
+// newServer returns a Server that uses DevConfig. If change is not nil, it modifies the
+// configuration first.
 func newServer(t testing.TB, change func(*Config)) *Server {
 	t.Helper()
 	cfg := DevConfig()
@@ -51,7 +51,7 @@ func newServer(t testing.TB, change func(*Config)) *Server {
 	return s
 }
 
-// run serves s on a free port until the test ends and returns its host and port.
+// run serves s on a free port until the test ends. It returns the address as host:port.
 func run(t testing.TB, s *Server) string {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -70,8 +70,8 @@ func run(t testing.TB, s *Server) string {
 	return ln.Addr().String()
 }
 
-// A testRequest builds a signed API request. It has its own signing code, so that the tests can
-// find mistakes in the simulator's signature check.
+// A testRequest builds a signed API request. Its signing is implemented separately from the
+// simulator's signature check, so that tests can find mistakes in that check.
 type testRequest struct {
 	method string // defaults to POST
 	host   string
@@ -83,9 +83,9 @@ type testRequest struct {
 	keyID  string
 	secret string
 	token  string
-	// afterSigning modifies the request after it is signed. It can be nil.
+	// afterSigning is an optional hook that modifies the signed request.
 	afterSigning func(*http.Request)
-	// beforeSigning modifies the headers before the request is signed. It can be nil.
+	// beforeSigning is an optional hook that modifies the headers before they are signed.
 	beforeSigning func(http.Header)
 }
 
@@ -155,7 +155,7 @@ func (q testRequest) v3() *http.Request {
 	return q.request(q.query, body, h)
 }
 
-// v1 signs q with RPC v1.
+// v1 signs q with Alibaba Cloud's older algorithm, RPC v1 (HMAC-SHA1).
 func (q testRequest) v1() *http.Request {
 	q = q.withDefaults()
 	query := url.Values{"Action": {q.action}, "Version": {"2017-05-25"}, "Format": {"json"}, "AccessKeyId": {q.keyID},

@@ -26,8 +26,8 @@ func sdk(t *testing.T, host, algorithm, secret string) *dysmsapi.Client {
 	return c
 }
 
-// TestForeignClient calls the simulator through Alibaba Cloud's SDK, with both signature
-// algorithms.
+// TestForeignClient calls the simulator through Alibaba Cloud's SDK. It runs once for each of
+// the two request signing algorithms.
 func TestForeignClient(t *testing.T) {
 	for _, algorithm := range []string{"", "v2"} {
 		t.Run("algorithm "+algorithm, func(t *testing.T) {
@@ -55,16 +55,16 @@ func TestForeignClient(t *testing.T) {
 			}
 			ledger := s.Ledger()
 			if len(ledger) != 3 {
-				t.Fatalf("%d messages in the ledger, want 3", len(ledger))
+				t.Fatalf("the simulator recorded %d messages, want 3", len(ledger))
 			}
 			if got := ledger[0].BizID; got != tea.StringValue(sent.Body.BizId) {
-				t.Errorf("BizId in the ledger = %s, want %s", got, tea.StringValue(sent.Body.BizId))
+				t.Errorf("the simulator recorded the BizId %s, want %s", got, tea.StringValue(sent.Body.BizId))
 			}
 			if got := ledger[0].OutID; got != "o 1*~+/" {
 				t.Errorf("OutId %q, want %q", got, "o 1*~+/")
 			}
 			if ledger[1].BizID != ledger[2].BizID || ledger[2].Phone != "13900000002" {
-				t.Errorf("unexpected ledger entries for the batch: %+v", ledger[1:])
+				t.Errorf("the simulator recorded unexpected messages for the batch: %+v", ledger[1:])
 			}
 			checkDetails(t, c, beijing(ledger[0].Time))
 			checkLists(t, c)
@@ -106,11 +106,12 @@ func checkLists(t *testing.T, c *dysmsapi.Client) {
 		t.Fatal(err)
 	}
 	if len(signs.Body.SmsSignList) != 2 || tea.StringValue(signs.Body.SmsSignList[1].AuditStatus) != "AUDIT_STATE_PASS" {
-		t.Errorf("signatures = %s, want 2 approved signatures", signs.Body)
+		t.Errorf("QuerySmsSignList = %s, want 2 approved SMS signatures", signs.Body)
 	}
 }
 
-// The SDK can decode the simulator's gateway errors.
+// The simulator rejects a request that is signed with a wrong secret. Alibaba Cloud's SDK must
+// be able to decode the error.
 func TestForeignClientRefused(t *testing.T) {
 	for _, algorithm := range []string{"", "v2"} {
 		t.Run(fmt.Sprintf("algorithm %q", algorithm), func(t *testing.T) {
@@ -126,7 +127,7 @@ func TestForeignClientRefused(t *testing.T) {
 				t.Errorf("code = %s, status = %d; want SignatureDoesNotMatch and 400", tea.StringValue(sdkErr.Code), tea.IntValue(sdkErr.StatusCode))
 			}
 			if n := len(s.Ledger()); n != 0 {
-				t.Errorf("ledger entries = %d, want 0", n)
+				t.Errorf("the simulator recorded %d messages, want 0", n)
 			}
 		})
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// A call can time out after connecting but before writing its request. The request must then
-// never be written, so that a retry is safe.
+// An HTTP call can time out after it connects, but before it writes the request. The writeGuard
+// must then prevent the write, so that a retry is safe.
 func TestFrozenWithAConnection(t *testing.T) {
 	for name, timedOut := range map[string]bool{"the deadline has passed": false, "the call has timed out": true} {
 		t.Run(name, func(t *testing.T) {
@@ -18,7 +18,9 @@ func TestFrozenWithAConnection(t *testing.T) {
 			x := &writeGuard{by: time.Now().Add(time.Hour), now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }}
 			var got *Failure
 			ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{
-				GotConn: func(httptrace.GotConnInfo) { // at this point the writeGuard knows the connection, but nothing is written yet
+				// When this hook runs, the writeGuard already has the connection, but nothing
+				// is written yet.
+				GotConn: func(httptrace.GotConnInfo) {
 					if timedOut {
 						got = x.judge(&Failure{Code: Timeout})
 					} else {
@@ -38,7 +40,7 @@ func TestFrozenWithAConnection(t *testing.T) {
 				got, want = x.judge(&Failure{Code: ConnectionLost}), TooLate
 			}
 			if got.Code != want || served.Load() != 0 {
-				t.Errorf("code = %s, requests = %d; want %s and 0", got.Code, served.Load(), want)
+				t.Errorf("Failure.Code = %s, and the server got %d requests; want %s and 0", got.Code, served.Load(), want)
 			}
 		})
 	}

@@ -38,7 +38,8 @@ func startCluster(t *testing.T, nodes int) *clustertest.Cluster {
 	return c
 }
 
-// call sends a request such as "POST /v1/pause" to a handler that echoes the body.
+// call sends a request, such as "POST /v1/pause", through the audit log's middleware. The
+// handler behind the middleware echoes the request body.
 func call(l *Log, request, body string) *httptest.ResponseRecorder {
 	method, url, _ := strings.Cut(request, " ")
 	pattern, _, _ := strings.Cut(request, "?")
@@ -106,13 +107,13 @@ func TestWithoutMajority(t *testing.T) {
 	c.Eventually("the node to lose its leader", func() bool { return c.Node(0).LeaderID() == "" })
 	got := []int{call(users, "POST /v1/drain", "").Code, call(users, "POST /v1/pause", "").Code, call(noUsers, "GET /v1/cluster/snapshot", "").Code}
 	if want := []int{503, 200, 200}; !slices.Equal(got, want) {
-		t.Errorf("HTTP statuses of drain, pause and snapshot = %v, want %v", got, want)
+		t.Errorf("the drain, pause and snapshot requests got the statuses %v, want %v", got, want)
 	}
 	c.Start(1)
 	list(t, users, "")
 	list(t, noUsers, "")
 	if _, got := list(t, openLog(c, 1, true), ""); !slices.Equal(got, []string{"POST pause", "GET cluster/snapshot"}) {
-		t.Errorf("entries on another node = %q, want the pause and the snapshot", got)
+		t.Errorf("another node lists the audit entries %q, want the pause and the snapshot", got)
 	}
 }
 

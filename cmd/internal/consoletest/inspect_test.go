@@ -18,8 +18,8 @@ const (
 	desktopWidth = 1280
 )
 
-// inspect checks the layout of the current page at several screen widths. The accessibility
-// checker axe-core is slow, so it runs at only one width for each language.
+// inspect checks the layout of the current page at several screen widths. It also checks
+// accessibility with axe-core. That check is slow, so it runs at only one width per language.
 func (b *browser) inspect() {
 	b.t.Helper()
 	b.see("html:lang("+b.say("en", "zh")+") h1", "")
@@ -37,9 +37,8 @@ func (b *browser) inspect() {
 
 func (b *browser) layoutFaults() []string { return eval[[]string](b, "%s", layoutScript) }
 
-// accessibilityFaults returns the serious and critical findings of axe-core. If the page
-// refreshes itself during the check, the removed elements cause false findings. In that case
-// the check is repeated.
+// accessibilityFaults returns the serious and critical findings of axe-core. A page may refresh
+// itself while axe-core runs, which causes false findings. The script then runs axe-core again.
 func (b *browser) accessibilityFaults() []string {
 	axe, err := os.ReadFile(*axeFile)
 	must(b.t, err)

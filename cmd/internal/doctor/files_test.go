@@ -39,7 +39,7 @@ func TestAdminListenerFilesAreChecked(t *testing.T) {
 	const secretKey = "http.oidc.client_secret_file"
 	for _, tt := range []struct {
 		name, content string
-		mode          os.FileMode // 0 if the file does not exist
+		mode          os.FileMode // 0 for a missing file
 		badSecret     bool
 	}{
 		{"absent", "", 0, true},

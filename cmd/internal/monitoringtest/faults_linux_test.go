@@ -30,21 +30,23 @@ func TestAPIOutage(t *testing.T) {
 	s.wantOneNotification("RouteFails", "route main")
 }
 
-// The node notices a blocked template twice: the API rejects its messages, and later the
-// provider's template list shows it as blocked. The operator must get only one notification.
+// The node learns in two ways that the provider has blocked a template. First, the provider
+// rejects messages. Later, the provider's template list shows the new status. The operator must
+// get only one notification.
 func TestBlockedTemplate(t *testing.T) {
 	s := startSite(t, 12000)
 	s.must(s.sim.SetAudit(aliyunsim.Audit{Account: "dev", Template: template, Status: aliyunsim.StatusNotPass}))
 	s.awaitInhibited("TemplateWithdrawn", "MessagesWait")
-	s.awaitEvaluations(12) // wait until the rejected messages have left the alert rule's five-minute window
+	// The alert rule looks back five minutes. Wait until the rejections are older than that.
+	s.awaitEvaluations(12)
 	s.wantOneNotification("TemplateBlocked", template)
 }
 
-// The disk of node 0, the initial leader, fills up until the node stops.
+// The test fills the disk of node 0, the initial leader, until that node stops.
 func TestFullDisk(t *testing.T) {
 	s := startSite(t, 13000)
 	s.leaveFree(0, 100<<20)
-	s.await("a scrape of the low free space", func() bool { return s.holds("smppbridge_cluster_disk_free_bytes < 2e8") })
+	s.await("Prometheus to see that the disk is nearly full", func() bool { return s.holds("smppbridge_cluster_disk_free_bytes < 2e8") })
 	s.leaveFree(0, 0)
 	s.awaitInhibited("NodeDown", "MemberMissing", "DiskNearlyFull")
 	s.leaveFree(0, 8<<30)
@@ -68,7 +70,8 @@ func TestShippedFiles(t *testing.T) {
 	}
 }
 
-// checkQueries fails if Prometheus cannot evaluate a rule or a query of the dashboard.
+// checkQueries fails the test if Prometheus cannot evaluate a dashboard query or one of the
+// rules.
 func (s *site) checkQueries() {
 	var dashboard struct {
 		Panels []struct{ Targets []struct{ Expr string } }

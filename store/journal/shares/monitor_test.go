@@ -14,14 +14,16 @@ import (
 	"smppbridge/store/journal"
 )
 
-// traffic describes messages of one template that were accepted together.
+// A traffic value describes a group of messages. They share one template and one acceptance
+// time.
 type traffic struct {
 	age                     time.Duration
 	delivered, failed, open int
 	route                   string
 }
 
-// journalWith returns a journal with the given traffic, which is listed oldest first.
+// journalWith returns a journal that contains the given messages. The list must be sorted
+// oldest first.
 func journalWith(t *testing.T, now time.Time, list []traffic) *journal.Journal {
 	j, err := journal.Open(journal.Config{Dir: t.TempDir(), Now: func() time.Time { return now }})
 	if err != nil {
@@ -91,7 +93,7 @@ func TestDropOfTheDeliveredShare(t *testing.T) {
 					got = families[0].GetMetric()[0].GetGauge().GetValue()
 				}
 				if math.Abs(got-want) > 0.001 {
-					t.Errorf("after %d hours: drop of the delivery rate = %.3f, want %.3f", 7*i, got, want)
+					t.Errorf("after %d hours, the metric shows a drop of %.3f in the delivery rate, want %.3f", 7*i, got, want)
 				}
 			}
 		})
