@@ -23,7 +23,7 @@ func TestOtherVariableNames(t *testing.T) {
 					if got := r.metric("catalog_variable_mismatches", "account=a"); int(got) != gauge {
 						t.Errorf("%s: the gauge is %v, want %d", when, got, gauge)
 					}
-					if got := strings.Count(r.logs.String(), "template has other variables"); got != want {
+					if got := strings.Count(r.logs.String(), "template variables differ"); got != want {
 						t.Errorf("%s: %d log lines, want %d", when, got, want)
 					}
 				}

@@ -33,7 +33,7 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
 	list := make([]httpapi.Message, len(found.messages))
-	// All destinations that are due wait for the same reason. Cache that reason, because
+	// If several of the messages are overdue, the cause is the same. Cache the cause, because
 	// looking it up may need a request to the leader.
 	var shared string
 	for i, m := range found.messages {
@@ -58,8 +58,8 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 
 func (h httpMessages) Cancel(ctx context.Context, numbers []store.Number) error {
 	if deadline, ok := ctx.Deadline(); ok {
-		// If the cancel command times out, h.cancel still needs time to catch up with the
-		// leader. Reserve that time by shortening the deadline.
+		// h.cancel can overrun its deadline by CatchUpTimeout while it waits for the leader's
+		// latest changes. So it gets an earlier deadline than the HTTP request.
 		var stop context.CancelFunc
 		ctx, stop = context.WithDeadline(ctx, deadline.Add(-state.CatchUpTimeout))
 		defer stop()

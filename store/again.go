@@ -41,7 +41,7 @@ func applyRedeliver(t *txn, c *Redeliver) None {
 	return None{}
 }
 
-// acceptCopy handles an operator's resend, which submits a copy of a message. It sets
+// acceptCopy accepts the copy of a message that "smppctl resend" submits. It sets
 // Status.Resent on the original message, so that a second copy is refused. If the original has
 // been deleted, Status.Resent cannot be checked, so every copy is refused.
 func acceptCopy(t *txn, raw []byte, v messageView, set *chargeSet, counted bool) AcceptItem {
@@ -52,7 +52,8 @@ func acceptCopy(t *txn, raw []byte, v messageView, set *chargeSet, counted bool)
 	}
 	v.resends = 0
 	item := t.acceptMessage(raw, &v, set, counted)
-	if item.Code == AcceptOK || item.Code == AcceptDuplicate { // AcceptDuplicate means that the ESME has already resubmitted the message
+	// The ESME may have submitted the same text again by itself. That also counts as a resend.
+	if item.Code == AcceptOK || item.Code == AcceptDuplicate {
 		s.Resent = true
 		t.writeStatus(original, &s)
 	}

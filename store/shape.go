@@ -48,8 +48,8 @@ func zeroPadded(v uint64, base, width int) string {
 }
 
 // Parse is the inverse of Spell. In ShapeHex8 and ShapeDec10 the ids wrap around, so several
-// numbers can have the same message_id. Parse then returns the highest such number n with n <=
-// latest.
+// numbers can have the same message_id. Parse then returns the most recent one. The argument
+// "latest" is the number of the last accepted message.
 func (s Shape) Parse(id string, latest Number) (Number, error) {
 	base, digits := 16, 10
 	switch s {

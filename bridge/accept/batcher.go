@@ -200,8 +200,8 @@ func (q *batcher) awaitMore(ctx context.Context) {
 }
 
 // shouldLinger reports whether the next group should wait for more submissions. A small group
-// waits while another group is in flight. The next group already holds one of q.slots, so the
-// code checks for more than one.
+// waits while another group is in flight. Each group occupies one of q.slots, so a second
+// occupied slot belongs to another group.
 func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.length.Load() < lingerBelow }
 
 // startGroup starts a goroutine that proposes a group and sends its responses. Groups are
@@ -322,9 +322,8 @@ func chargeSet(cmd *store.Accept, sets map[chargeKey]int, key chargeKey) int {
 // propose proposes a group to Raft. It retries with the same token until the outcome is known
 // or the time is up.
 //
-// A proposal can be committed even though it returned an error. If that may have happened, a
-// failed retry does not prove that the messages were refused. Only a successful retry reveals
-// the outcome.
+// A proposal can be committed even though it returned an error. After such an error, the outcome
+// stays unknown until a retry succeeds.
 func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.AcceptResult, error) {
 	// Wait for the outcome even while the bridge stops.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), state.AcceptTimeout)
@@ -356,12 +355,12 @@ func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.Accept
 }
 
 // ErrUnsettled means that it is unknown whether the messages were accepted. Their sessions are
-// closed without a response, because both ESME_ROK and an error could be wrong.
+// closed without a response, because SMPP has no status for "unknown".
 var ErrUnsettled = errors.New("outcome of the commit is unknown")
 
 // A chargeKey identifies the limits that apply to a message. These are the account's limits and
-// any matching caps. A cap limits the messages per period. The field "caps" has one bit for
-// each matching cap.
+// any matching caps. A cap is an additional quota for some of an account's messages. The field
+// "caps" has one bit for each matching cap.
 type chargeKey struct {
 	account *policy.Account
 	caps    uint64

@@ -54,7 +54,7 @@ func variableNames(text string) (names []string) {
 func (a *Accounts) logMismatches(account string, last, next map[string]mismatch) {
 	for code, m := range next {
 		if old := last[code]; !slices.Equal(old.inPolicy, m.inPolicy) || !slices.Equal(old.inAccount, m.inAccount) {
-			a.node.Log.Warn("template has other variables in the account: the API refuses its messages",
+			a.node.Log.Warn("template variables differ from the provider's, so messages with this template fail",
 				"account", account, "template", code, "in_policy", m.inPolicy, "in_account", m.inAccount)
 		}
 	}

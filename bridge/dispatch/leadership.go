@@ -140,7 +140,7 @@ func (l *leadership) round(ctx context.Context) (time.Duration, error) {
 	return l.execute(ctx, dr)
 }
 
-// freeCalls returns how many more API calls the free workers and cpuLimit allow. It also
+// freeCalls returns the number of API calls that can start in this round. It also
 // returns how many routes need a probe. A probe is an API call that tests whether a failed
 // route works again. Probes are exempt from cpuLimit, so that hanging calls cannot block a
 // probe.
@@ -150,9 +150,9 @@ func (l *leadership) freeCalls() (free, tries int) {
 	return max(0, min(c.room, allowed-c.running)), c.probes
 }
 
-// stillValid reports whether a round's plan is still valid. A change of the policy or of the
-// operator's pauses invalidates the plan. The returned duration is then the wait before
-// planning again.
+// stillValid reports whether a round's plan is still valid. The plan becomes invalid when the
+// policy changes, or when traffic is paused or resumed. The returned duration is then the wait
+// before planning again.
 func (l *leadership) stillValid(dr *roundPlan) (time.Duration, bool) {
 	cur, ok := l.current.LoadLatest()
 	if !ok { // this node has not loaded the latest policy yet

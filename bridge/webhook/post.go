@@ -71,8 +71,8 @@ func (p *Poster) post(ctx context.Context, to target, entry *store.Receipt) *fai
 		return classify(err)
 	}
 	defer resp.Body.Close()
-	// The body of an HTTP 101 response is not read, because cancel could not interrupt the
-	// read.
+	// Read the body, so that the connection can be reused. Skip this for status 101, where the
+	// timeout has no effect on the read.
 	if resp.StatusCode >= http.StatusOK {
 		defer time.AfterFunc(bodyTimeout, cancel).Stop()
 		_, _ = io.CopyN(io.Discard, resp.Body, maxResponse)

@@ -128,7 +128,7 @@ func TestConformanceTable(t *testing.T) {
 			text.WriteString(texts[name])
 		}
 		if !slices.ContainsFunc(r.shown, func(name string) bool { return ofNode[name] != "" }) {
-			t.Errorf("%s: the row lists no dialogue that runs against a whole node", r.what)
+			t.Errorf("%s: the row lists no dialogue that runs against smppbridged", r.what)
 		}
 		for _, status := range statusName.FindAllString(r.done, -1) {
 			if !slices.Contains(statusName.FindAllString(text.String(), -1), status) {

@@ -150,7 +150,7 @@ func (f *testCluster) testPause(t *testing.T) {
 	before := len(f.sim.Ledger())
 	c := leader.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
-	want(t, "total SMS count (the paused cluster must add none)", len(f.sim.Ledger()), before)
+	want(t, "total SMS count (the paused cluster must send no SMS)", len(f.sim.Ledger()), before)
 	other.postToAllMembers("/v1/resume")
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	leader.hangUp()

@@ -12,7 +12,7 @@ import (
 )
 
 func newKey() *cobra.Command {
-	cmd := &cobra.Command{Use: "key", Short: "Manage the keys that sign an account's webhooks and HTTP requests"}
+	cmd := &cobra.Command{Use: "key", Short: "Manage the keys that sign an account's webhooks and its calls to the HTTP API"}
 	cmd.AddCommand(withKeyRequest(http.MethodPost, &cobra.Command{
 		Use:   "new SYSTEM_ID",
 		Short: "Create a key and print it once",

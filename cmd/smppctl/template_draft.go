@@ -32,14 +32,16 @@ func newTemplateDraft() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "draft [FILE...]",
 		Short: "Propose templates for the texts in logs, captures or exports",
-		Long: `Find the templates behind real texts, and write them to a drafts file for "template review".
+		Long: `Derive new templates from real texts. The result is a drafts file for "template review".
 FILE is a log of Kannel or Jasmin, an SMPP capture, an export, or "-" for standard input.
-"--from node" reads the texts that a running node could not match. It needs the account option "learn".
+"--from node" reads the texts that a running node could not match. A node keeps these texts only
+for accounts that have the key "learn" in the policy.
 
 If the drafts file exists, its drafts and decisions stay unchanged. The command only adds drafts for
 texts that the file does not cover.
 
-If a node is reachable, the output also shows each signature's state at Alibaba Cloud and the carriers.`,
+If a node is reachable, the output also shows whether Alibaba Cloud and the carriers have approved
+each SMS signature (sender name).`,
 		Args: cobra.ArbitraryArgs,
 		RunE: f.run,
 	}
@@ -50,7 +52,7 @@ If a node is reachable, the output also shows each signature's state at Alibaba 
 	cmd.Flags().StringVar(&f.rest, "rest", "", "write the texts that match no draft to this file, one per line")
 	cmd.Flags().StringVar(&f.account, "account", "", "with --from node, read only the texts of this system_id")
 	cmd.Flags().BoolVar(&f.infer.NoSamples, "no-samples", false, "store no sample texts or values with the new drafts")
-	cmd.Flags().Float64Var(&f.infer.MinPercent, "min-percent", infer.DefaultMinPercent, "minimum percentage of the texts for a draft")
+	cmd.Flags().Float64Var(&f.infer.MinPercent, "min-percent", infer.DefaultMinPercent, "omit drafts that match less than this percentage of the texts")
 	return cmd
 }
 

@@ -40,7 +40,7 @@ func CheckPlaceholders(cfg *configs.Node, dir string) error {
 	return errors.Join(faults...)
 }
 
-// usedFiles returns the paths that a node reads at startup, by configuration key. A path may be
+// usedFiles maps configuration keys to the paths that a node reads at startup. A path may be
 // empty.
 func usedFiles(cfg *configs.Node) map[string][]string {
 	peers := cfg.Cluster.TLS
