@@ -66,5 +66,5 @@
 // the same timing. Log files are named after hosts: any node on host 2 writes to n2.log.
 //
 // Read round.go first, then scenes.go (the faults), traffic.go and session.go (the ESMEs), and
-// verdict.go.
+// verdict.go. timing.go measures the rates and waiting times for the verdict.
 package main

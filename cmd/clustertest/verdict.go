@@ -286,32 +286,6 @@ func (t *tally) strays(b *book, round int, sent map[string][]aliyunsim.Entry) {
 	}
 }
 
-// overRate returns by how many messages the account "rated" exceeded its rate limit. It checks
-// every interval from a submit_sm to a later response, and returns the largest excess. Only
-// messages that were both submitted and accepted within an interval are counted.
-func overRate(messages []*message, round int) int {
-	var list []*part
-	for _, m := range messages {
-		if m.account == "rated" && m.parts[0].answer == accepted && (round == 0 || m.round == round) {
-			list = append(list, m.parts[0])
-		}
-	}
-	slices.SortFunc(list, func(a, b *part) int { return a.answered.Compare(b.answered) })
-	most := 0
-	for _, first := range list {
-		count := 0
-		for _, last := range list {
-			if last.sent.Before(first.sent) {
-				continue
-			}
-			count++
-			allowed := ratedBurst + int(ratedRate*last.answered.Sub(first.sent).Seconds()) + 1
-			most = max(most, count-allowed)
-		}
-	}
-	return most
-}
-
 // byKey groups the API's records of sent messages by phone number and text.
 func byKey(entries []aliyunsim.Entry) map[string][]aliyunsim.Entry {
 	sent := map[string][]aliyunsim.Entry{}
@@ -325,27 +299,6 @@ func byKey(entries []aliyunsim.Entry) map[string][]aliyunsim.Entry {
 		sent[key] = append(sent[key], e)
 	}
 	return sent
-}
-
-// mostCalls returns the highest number of API calls within one second.
-func mostCalls(entries []aliyunsim.Entry) int {
-	calls := map[string]time.Time{}
-	for _, e := range entries {
-		calls[e.BizID] = e.Time
-	}
-	times := make([]time.Time, 0, len(calls))
-	for _, at := range calls {
-		times = append(times, at)
-	}
-	slices.SortFunc(times, time.Time.Compare)
-	most, first := 0, 0
-	for i, at := range times {
-		for at.Sub(times[first]) >= time.Second {
-			first++
-		}
-		most = max(most, i-first+1)
-	}
-	return most
 }
 
 // add adds the counts of another round.
@@ -371,39 +324,4 @@ func (t *tally) add(o tally) {
 	t.unknown += o.unknown
 	t.callsPerSecond = max(t.callsPerSecond, o.callsPerSecond)
 	t.examples = append(t.examples, o.examples...)
-}
-
-// longestWait finds the longest wait for an ESME_ROK on a healthy node. It returns the duration
-// and the start of that wait. Accounts with "ack: submitted" are ignored, because they get
-// their submit_sm_resp only after the API call.
-func (b *book) longestWait(round int, disturbances []disturbance) (longest time.Duration, from time.Time) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for _, m := range b.messages {
-		if m.round != round || strings.HasSuffix(m.account, "submitted") {
-			continue
-		}
-		for _, p := range m.parts {
-			wait := p.answered.Sub(p.sent)
-			if p.answer == accepted && wait > longest && !disturbed(disturbances, p.session.node, p.sent, p.answered) {
-				longest, from = wait, p.sent
-			}
-		}
-	}
-	return longest, from
-}
-
-// gap returns the length and start of the longest period in which no node accepted a message.
-// It ignores periods that ended before the given time.
-func (b *book) gap(since time.Time) (longest time.Duration, from time.Time) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	var last time.Time
-	for _, o := range b.oks {
-		if !last.IsZero() && o.at.After(since) && o.at.Sub(last) > longest {
-			longest, from = o.at.Sub(last), last
-		}
-		last = o.at
-	}
-	return longest, from
 }

@@ -1,0 +1,119 @@
+package cluster_test
+
+import (
+	"errors"
+	"testing"
+
+	"smppbridge/cluster"
+	"smppbridge/cluster/clustertest"
+)
+
+// Leadership transfers do not lose or duplicate messages, and they cause few extra elections.
+func TestTransferBackAndForth(t *testing.T) {
+	t.Parallel()
+	c := startWithLeader(t, stableLeader)
+	leader := c.Leader()
+	for i := range 3 {
+		awaitHeard(t, c.Node(i))
+	}
+	l := startLoad(t, 4, 10, c.Node(0), c.Node(1), c.Node(2))
+	l.more(t, 50)
+	for range 20 {
+		next := (leader + 1) % 3
+		// Ask the third node for the transfer. That node must forward the request to the
+		// leader.
+		via := c.Node((leader + 2) % 3)
+		handTo(t, via, c.Peer(next).ID)
+		clustertest.Eventually(t, "the next node to lead", func() bool { return c.Node(next).IsLeader() })
+		l.more(t, 20)
+		leader = next
+	}
+	l.end()
+	l.wg.Wait()
+	c.Agree()
+	elections := uint64(0)
+	for i := range 3 {
+		elections += c.Node(i).Figures().Reigns
+	}
+	if elections > 25 {
+		t.Errorf("20 transfers caused %d successful elections, want at most 25", elections)
+	}
+	l.stop(t, c.Store(0), c.Store(1), c.Store(2))
+}
+
+// A leadership transfer to a crashed or unknown node is refused, and the leader does not
+// change.
+func TestTransferToTheDeadIsRefused(t *testing.T) {
+	t.Parallel()
+	c := startWithLeader(t, stableLeader)
+	leader := c.Leader()
+	dead := (leader + 1) % 3
+	awaitHeard(t, c.Node(leader))
+	c.Crash(dead)
+	for _, id := range []string{c.Peer(dead).ID, "n9"} {
+		if err := c.Node(leader).Transfer(timeoutContext(t), id); !errors.Is(err, cluster.ErrRefused) {
+			t.Errorf("transfer to %s: %v, want ErrRefused", id, err)
+		}
+	}
+	if !c.Node(leader).IsLeader() {
+		t.Error("the leader lost leadership after a refused transfer")
+	}
+	number(t, c.Propose(acceptCommand("x", 1, "after it")))
+}
+
+func TestStepDown(t *testing.T) {
+	t.Parallel()
+	c := startWithLeader(t, stableLeader)
+	old := c.Leader()
+	awaitHeard(t, c.Node(old))
+	if err := c.Node(old).StepDown(timeoutContext(t)); err != nil {
+		t.Fatal(err)
+	}
+	if c.Node(old).IsLeader() || c.Node(old).LeaderID() == c.Peer(old).ID {
+		t.Error("the old leader still leads")
+	}
+	number(t, c.Propose(acceptCommand("x", 1, "under the next leader")))
+	alone := clustertest.New(t, 1, fastPolling)
+	alone.Leader()
+	if err := alone.Node(0).StepDown(timeoutContext(t)); err != nil || !alone.Node(0).IsLeader() {
+		t.Errorf("StepDown on a single node = %v, IsLeader = %v; want nil and true", err, alone.Node(0).IsLeader())
+	}
+}
+
+// When the leader shuts down, the followers get a new leader without waiting for the election
+// timeout.
+func TestShutdownHandsOver(t *testing.T) {
+	t.Parallel()
+	c := startWithLeader(t, firstLeads)
+	awaitHeard(t, c.Node(0))
+	// The election timeout is very long, so only a handover can produce a new leader.
+	c.Stop(0)
+	number(t, c.Propose(acceptCommand("x", 1, "under the next leader")))
+}
+
+// A leader that leaves the cluster first hands over leadership, so the followers need not wait
+// for the election timeout.
+func TestLeaveOfTheLeader(t *testing.T) {
+	t.Parallel()
+	c := startWithLeader(t, firstLeads)
+	old := c.Leader()
+	awaitHeard(t, c.Node(old))
+	l := startLoad(t, 4, 10, c.Node(0), c.Node(1), c.Node(2))
+	l.more(t, 50)
+	if err := c.Node(old).Leave(timeoutContext(t)); err != nil {
+		t.Fatal(err)
+	}
+	clustertest.Eventually(t, "Ready to return ErrLeft", func() bool { return errors.Is(c.Node(old).Ready(), cluster.ErrLeft) })
+	l.more(t, 50)
+	left := []int{(old + 1) % 3, (old + 2) % 3}
+	for _, i := range left {
+		if _, ok := member(c.Node(i), c.Peer(old).ID); ok || len(c.Node(i).Members()) != 2 {
+			t.Errorf("members on node %d = %+v, want the two remaining nodes", i, c.Node(i).Members())
+		}
+	}
+	l.end()
+	l.wg.Wait()
+	c.Stop(old)
+	c.Agree()
+	l.stop(t, c.Store(left[0]), c.Store(left[1]))
+}
