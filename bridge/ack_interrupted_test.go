@@ -11,9 +11,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestAckUnsettled makes all Raft commits fail while a submit waits for the API. The node then
-// cannot know which status is correct. It must close the session without a response.
-func TestAckUnsettled(t *testing.T) {
+// TestAckWithUnknownResultClosesTheSession makes all Raft commits fail while a submit waits for
+// the API. The node then cannot know which status is correct. It must close the session without
+// a response.
+func TestAckWithUnknownResultClosesTheSession(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
@@ -34,9 +35,9 @@ func TestAckUnsettled(t *testing.T) {
 }
 
 // When ack_within has passed, the node commits an empty store.Close command to advance the
-// store's clock. In TestAckFailsButHappened, the store applies that command, but the commit
-// returns an error. The submit_sm_resp must still be on time.
-func TestAckFailsButHappened(t *testing.T) {
+// store's clock. In TestAckWhenAFailedCommitWasApplied, the store applies that command, but the
+// commit returns an error. The submit_sm_resp must still be on time.
+func TestAckWhenAFailedCommitWasApplied(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.silence()
 		e := r.bind("acked", smpp.Transmitter)

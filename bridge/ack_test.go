@@ -142,10 +142,10 @@ func TestAckTimesOut(t *testing.T) {
 	}
 }
 
-// TestAckGoesByTheState runs a node whose clock is ahead of the store's clock. When the API
-// rejects the message, the ack_within deadline has passed only on the node's clock. The store's
-// clock decides, so the ESME must still get an error response.
-func TestAckGoesByTheState(t *testing.T) {
+// TestAckDeadlineUsesTheStoreClock runs a node whose clock is ahead of the store's clock. When
+// the API rejects the message, the ack_within deadline has passed only on the node's clock. The
+// store's clock decides, so the ESME must still get an error response.
+func TestAckDeadlineUsesTheStoreClock(t *testing.T) {
 	const ahead = 1500 * time.Millisecond
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {

@@ -140,7 +140,7 @@ func TestUncertainIsResolvedFirst(t *testing.T) {
 // In this test, the outcome of an API call is unknown. The provider needs four minutes before
 // its query results include the message. The bridge must not resend the message in the
 // meantime.
-func TestKnownLateIsNotSentAgain(t *testing.T) {
+func TestMessageListedLateIsNotResent(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		begun := r.node.Now()
 		r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
@@ -159,7 +159,7 @@ func TestKnownLateIsNotSentAgain(t *testing.T) {
 // BizID, which is the provider's id for the call. A delivery report that has only this id
 // cannot be matched to the message. The bridge must poll the provider for the final state
 // instead.
-func TestKnownIsAskedForUntilItHasEnded(t *testing.T) {
+func TestCallWithoutBizIDIsPolledUntilFinal(t *testing.T) {
 	for name, after := range map[string]time.Duration{"soon": 10 * time.Second, "in a day": 24 * time.Hour, "never": 100 * time.Hour} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {

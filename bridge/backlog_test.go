@@ -13,7 +13,7 @@ import (
 // After a failed API call, a message must move to another route immediately. Four other
 // messages of the same ESME account must not delay the move. Three are older marketing messages
 // that must wait until morning. The fourth arrives just before the bridge commits the failure.
-func TestMovedAtOnceBesideWhatWaits(t *testing.T) {
+func TestWaitingMessagesDoNotDelayFailover(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		night := r.node.Now().Truncate(24 * time.Hour).Add(24*time.Hour + 20*time.Hour) // 4:00 in UTC+8
 		r.node.Ahead.Store(int64(time.Until(night)))

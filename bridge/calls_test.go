@@ -45,7 +45,7 @@ func TestCallsStartSoonOrNotAtAll(t *testing.T) {
 // In this test, a rate limit per phone number postpones several API calls. A postponed call
 // must release its worker. Otherwise a few such calls would occupy all workers of the route,
 // and block other accounts.
-func TestWorkersComeBackFromCallsPutOff(t *testing.T) {
+func TestPostponedCallsReleaseWorkers(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(strings.Replace(promisePolicy, "validity: 5m,", "validity: 5m, phone_limits: [{per: day, limit: 1}],", 1))
 		pass(time.Second)

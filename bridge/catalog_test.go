@@ -211,10 +211,10 @@ func TestWithdrawnIsRefused(t *testing.T) {
 	})
 }
 
-// TestCatalogsThatDoNotCount checks that an unreliable catalog does not block sending. The
-// cases are a denied query, an unreachable API, a day-old catalog, empty lists, and a disabled
-// sync.
-func TestCatalogsThatDoNotCount(t *testing.T) {
+// TestUnreliableCatalogDoesNotBlockSending checks that an unreliable catalog does not block
+// sending. The cases are a denied query, an unreachable API, a day-old catalog, empty lists,
+// and a disabled sync.
+func TestUnreliableCatalogDoesNotBlockSending(t *testing.T) {
 	sends := func(t *testing.T, r *rig) bool {
 		t.Helper()
 		before := len(r.api.called())

@@ -11,11 +11,11 @@ import (
 	"smppbridge/store"
 )
 
-// TestLeapDoublesNothing moves the clock forward by ten minutes during an API call. The call
+// TestClockJumpCausesNoResend moves the clock forward by ten minutes during an API call. The call
 // then seems to have timed out, so the bridge asks the provider whether the message was sent.
 // The provider does not list the message yet. The bridge must neither resend the message nor
 // mark it as UNKNOWN.
-func TestLeapDoublesNothing(t *testing.T) {
+func TestClockJumpCausesNoResend(t *testing.T) {
 	for name, account := range map[string]string{"resent": "any", "given up": "otp"} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
@@ -44,10 +44,10 @@ func TestLeapDoublesNothing(t *testing.T) {
 	}
 }
 
-// In TestLeapOfTheLeaderBefore, an API call has an unknown outcome. The leader's clock then
-// jumps forward, so the waiting time before a resend seems to be over. Next, another node
-// becomes the leader. The new leader must not resend the message.
-func TestLeapOfTheLeaderBefore(t *testing.T) {
+// In TestClockJumpOfPreviousLeaderCausesNoResend, an API call has an unknown outcome. The
+// leader's clock then jumps forward, so the waiting time before a resend seems to be over.
+// Next, another node becomes the leader. The new leader must not resend the message.
+func TestClockJumpOfPreviousLeaderCausesNoResend(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var sent []provider.Call
 		f.api.send = func(c provider.Call) provider.Answer {
@@ -69,10 +69,10 @@ func TestLeapOfTheLeaderBefore(t *testing.T) {
 	})
 }
 
-// TestLeapEndsNothing moves the leader's clock forward while the store's clock stays correct.
-// The leader then tries to expire a waiting message with the command store.Close. The store
-// must not expire the message. The leader must not repeat the command in a busy loop.
-func TestLeapEndsNothing(t *testing.T) {
+// TestClockJumpExpiresNoMessage moves the leader's clock forward while the store's clock stays
+// correct. The leader then tries to expire a waiting message with the command store.Close. The
+// store must not expire the message. The leader must not repeat the command in a busy loop.
+func TestClockJumpExpiresNoMessage(t *testing.T) {
 	var leap atomic.Int64
 	inRig(t, func(t *testing.T, r *rig) {
 		r.Pause()

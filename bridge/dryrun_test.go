@@ -68,9 +68,9 @@ func TestDryRun(t *testing.T) {
 	})
 }
 
-// TestDryRunTakesNothing checks that a dry run works while the route is down. A dry run must
-// not count against the per-number rate limit of real messages.
-func TestDryRunTakesNothing(t *testing.T) {
+// TestDryRunUsesNoRouteOrPhoneLimit checks that a dry run works while the route is down. A dry
+// run must not count against the per-number rate limit of real messages.
+func TestDryRunUsesNoRouteOrPhoneLimit(t *testing.T) {
 	const code = "您的验证码是4711。"
 	inDry(t, func(t *testing.T, r *rig) {
 		dry, wet := r.bind("dry", smpp.Transceiver), r.bind("otp", smpp.Transceiver)

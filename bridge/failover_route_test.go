@@ -110,7 +110,7 @@ func TestHopsAreBounded(t *testing.T) {
 // The dispatcher tests a failed route by sending a real message, called a probe. If the route
 // is still down, that message is delayed. The dispatcher must therefore prefer less urgent
 // messages to one-time codes.
-func TestProbeIsNoCode(t *testing.T) {
+func TestProbePrefersLessUrgentMessages(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
 		down.Store(true)
@@ -147,7 +147,7 @@ func TestProbeIsNoCode(t *testing.T) {
 
 // In this test, all messages are one-time codes. The dispatcher must eventually use one of them
 // to probe the failed route.
-func TestCodeProbesWhereNothingElseWaits(t *testing.T) {
+func TestProbeUsesAOneTimeCodeAsLastResort(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
 		down.Store(true)
@@ -235,9 +235,9 @@ func TestThrottling(t *testing.T) {
 	})
 }
 
-// TestLastErrorIsTold lets a message expire while it is being retried. The message must keep
-// the error code of its last attempt.
-func TestLastErrorIsTold(t *testing.T) {
+// TestExpiredMessageKeepsItsLastError lets a message expire while it is being retried. The
+// message must keep the error code of its last attempt.
+func TestExpiredMessageKeepsItsLastError(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer { return unreachable }
 		n := r.bind("main", smpp.Transmitter).accepted("知hello")
@@ -249,9 +249,9 @@ func TestLastErrorIsTold(t *testing.T) {
 	})
 }
 
-// TestExpiresOnARouteThatRests checks that messages expire even while their route has no free
-// worker.
-func TestExpiresOnARouteThatRests(t *testing.T) {
+// TestMessageExpiresWhileTheCircuitIsOpen checks that messages expire even while their route
+// has no free worker.
+func TestMessageExpiresWhileTheCircuitIsOpen(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		hang, _ := r.gate()
 		r.api.send = func(c provider.Call) provider.Answer { <-hang; return goesWell(c) }

@@ -57,11 +57,11 @@ func TestUnknownIsRepeatedAtOnce(t *testing.T) {
 	})
 }
 
-// In TestUnknownThenFull, the first attempt to commit a submit has an unknown outcome. The
-// retries fail with ErrFull (the cluster is overloaded). The message could already be stored,
-// so the node must not refuse the submit. If no retry succeeds, the node must close the session
-// without a response.
-func TestUnknownThenFull(t *testing.T) {
+// In TestErrFullAfterUnknownCommitDoesNotRefuseTheSubmit, the first attempt to commit a submit
+// has an unknown outcome. The retries fail with ErrFull (the cluster is overloaded). The
+// message could already be stored, so the node must not refuse the submit. If no retry
+// succeeds, the node must close the session without a response.
+func TestErrFullAfterUnknownCommitDoesNotRefuseTheSubmit(t *testing.T) {
 	then := func(first fate, full int32) func(store.Command) fate {
 		var tries atomic.Int32
 		return func(c store.Command) fate {
@@ -151,9 +151,10 @@ func TestFrozenLeaderDoesNotCall(t *testing.T) {
 	})
 }
 
-// In TestCallsOutliveTheReign, a node loses leadership during an API call. The node must finish
-// the call and commit the outcome. The next leader then does not resend the message.
-func TestCallsOutliveTheReign(t *testing.T) {
+// In TestCallFinishesAfterLeadershipIsLost, a node loses leadership during an API call. The
+// node must finish the call and commit the outcome. The next leader then does not resend the
+// message.
+func TestCallFinishesAfterLeadershipIsLost(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		answered, answer := f.at(1).gate()
 		f.api.send = func(provider.Call) provider.Answer {

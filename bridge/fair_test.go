@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestSlowRouteHoldsUpNobody checks that a backlog on a slow route does not delay a message on
+// TestSlowRouteDelaysNoOtherRoute checks that a backlog on a slow route does not delay a message on
 // another route.
-func TestSlowRouteHoldsUpNobody(t *testing.T) {
+func TestSlowRouteDelaysNoOtherRoute(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.bind("slow", smpp.Transmitter).submits("知hello", 600)
 		e := r.bind("any", smpp.Transmitter)
@@ -30,9 +30,9 @@ func TestSlowRouteHoldsUpNobody(t *testing.T) {
 	})
 }
 
-// TestFullRouteHoldsUpNobody keeps all workers of one route busy. Messages on other routes must
-// not be delayed.
-func TestFullRouteHoldsUpNobody(t *testing.T) {
+// TestFullRouteDelaysNoOtherRoute keeps all workers of one route busy. Messages on other routes
+// must not be delayed.
+func TestFullRouteDelaysNoOtherRoute(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		answered, answer := r.gate()
 		r.api.send = func(c provider.Call) provider.Answer {
@@ -76,10 +76,10 @@ func TestAccountsTakeTurns(t *testing.T) {
 	})
 }
 
-// In TestMixedWays, an ESME submits 3,000 messages for a route that is down. This backlog must
-// not delay the same ESME's messages on other routes. The backlog is sent when the route
-// recovers.
-func TestMixedWays(t *testing.T) {
+// In TestBacklogOfAFailedRouteDelaysNoOtherRoute, an ESME submits 3,000 messages for a route
+// that is down. This backlog must not delay the same ESME's messages on other routes. The
+// backlog is sent when the route recovers.
+func TestBacklogOfAFailedRouteDelaysNoOtherRoute(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
 		down.Store(true)
@@ -133,9 +133,9 @@ func TestLanesTakeTurnsAcrossAccounts(t *testing.T) {
 	})
 }
 
-// TestNoRoundWithoutAReason checks that the dispatcher does not run in a busy loop while
+// TestBlockedMessagesCauseNoBusyLoop checks that the dispatcher does not run in a busy loop while
 // messages cannot be sent.
-func TestNoRoundWithoutAReason(t *testing.T) {
+func TestBlockedMessagesCauseNoBusyLoop(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		release, _ := r.gate()
 		r.api.send = func(c provider.Call) provider.Answer {

@@ -211,10 +211,10 @@ func TestIncomingCommit(t *testing.T) {
 	}
 }
 
-// TestIncomingOfNobody covers an incoming message that belongs to no ESME account. The bridge
-// must acknowledge, count and log the message. The log must contain neither the text nor the
-// full phone number.
-func TestIncomingOfNobody(t *testing.T) {
+// TestIncomingWithoutOwnerIsCountedAndLogged covers an incoming message that belongs to no ESME
+// account. The bridge must acknowledge, count and log the message. The log must contain neither
+// the text nor the full phone number.
+func TestIncomingWithoutOwnerIsCountedAndLogged(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		r.comes(up("回复内容", func(m *provider.IncomingMessage) { m.DestCode = "30690000" }),

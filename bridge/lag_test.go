@@ -56,10 +56,10 @@ func TestOperationsWaitForTheLeader(t *testing.T) {
 	}
 }
 
-// In TestOutcomeIsReadWhenItIsThere, the cluster commits the command for a cancel_sm or
+// In TestLaggingNodeWaitsForTheOperationResult, the cluster commits the command for a cancel_sm or
 // replace_sm. The proposing node does not get the result, and its store lags. The node retries
 // once. It must then stop proposing and wait for its store to catch up.
-func TestOutcomeIsReadWhenItIsThere(t *testing.T) {
+func TestLaggingNodeWaitsForTheOperationResult(t *testing.T) {
 	for _, p := range []smpp.PDU{
 		&smpp.CancelSM{MessageID: store.Number(1).String()},
 		&smpp.ReplaceSM{MessageID: store.Number(1).String(), SourceAddr: submitSM("").SourceAddr, ShortMessage: "good bye"},
@@ -92,9 +92,9 @@ func TestOutcomeIsReadWhenItIsThere(t *testing.T) {
 	}
 }
 
-// In TestQueryIsOfNow, one node commits the final state of a message while another node lags. A
-// query_sm on the lagging node must return that final state.
-func TestQueryIsOfNow(t *testing.T) {
+// In TestQueryOnALaggingNodeIsCurrent, one node commits the final state of a message while
+// another node lags. A query_sm on the lagging node must return that final state.
+func TestQueryOnALaggingNodeIsCurrent(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(3).bind("any", smpp.Transmitter)
 		n := e.accepted("hello")
@@ -110,10 +110,10 @@ func TestQueryIsOfNow(t *testing.T) {
 	})
 }
 
-// TestWhatBecameOfAnOperation covers a cancel_sm or replace_sm whose Raft commit never returns
-// a result. The node then reads the stored message to choose the response. ESME_RSYSERR is
-// correct only if the operation could still take effect later.
-func TestWhatBecameOfAnOperation(t *testing.T) {
+// TestLostOperationResultIsReadFromTheStore covers a cancel_sm or replace_sm whose Raft commit
+// never returns a result. The node then reads the stored message to choose the response.
+// ESME_RSYSERR is correct only if the operation could still take effect later.
+func TestLostOperationResultIsReadFromTheStore(t *testing.T) {
 	cancel := func(n store.Number) smpp.PDU { return &smpp.CancelSM{MessageID: n.String()} }
 	replace := func(n store.Number) smpp.PDU {
 		return &smpp.ReplaceSM{MessageID: n.String(), SourceAddr: submitSM("").SourceAddr, ShortMessage: "good bye"}
@@ -226,10 +226,10 @@ func TestAnswerOfTheAPIOnANodeThatLags(t *testing.T) {
 	})
 }
 
-// TestPolicyThatOthersHave submits a message to a lagging node that still has the old policy.
-// When the new policy arrives, the node must validate the message again. If the new policy does
-// not arrive in time, the node must refuse the message.
-func TestPolicyThatOthersHave(t *testing.T) {
+// TestLaggingNodeRevalidatesWithTheNewPolicy submits a message to a lagging node that still has
+// the old policy. When the new policy arrives, the node must validate the message again. If the
+// new policy does not arrive in time, the node must refuse the message.
+func TestLaggingNodeRevalidatesWithTheNewPolicy(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
 		e := n3.bind("any", smpp.Transmitter)

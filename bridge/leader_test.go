@@ -13,11 +13,11 @@ import (
 	"smppbridge/store"
 )
 
-// TestWorkersComeBackAfterAFailedClose queues an expired message and a valid message on a route
+// TestFailedCloseReleasesWorkers queues an expired message and a valid message on a route
 // with one worker. The dispatcher proposes a store.Close command for the expired message, and
 // the proposal fails. The dispatcher must then release the reserved worker. Otherwise the valid
 // message would never be sent.
-func TestWorkersComeBackAfterAFailedClose(t *testing.T) {
+func TestFailedCloseReleasesWorkers(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("single", smpp.Transmitter)
 		r.Pause()
@@ -59,9 +59,9 @@ func TestBacklogAboveQPSIsAskedForOnce(t *testing.T) {
 	})
 }
 
-// In TestReceiptsNobodyComesForExpire, no receiver ever binds. The bridge must eventually
+// In TestReceiptsWithoutAReceiverExpire, no receiver ever binds. The bridge must eventually
 // delete both the receipt and the message.
-func TestReceiptsNobodyComesForExpire(t *testing.T) {
+func TestReceiptsWithoutAReceiverExpire(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
 		n := e.delivered("hello")
@@ -96,10 +96,10 @@ func TestLongMessageHasItsClassValidity(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 10000 * time.Hour })
 }
 
-// In TestRestDoublesOncePerRest, a problem with the provider account makes several concurrent
-// API calls fail. The route's circuit breaker must count them as one failure. The backoff must
-// not double for each failed call.
-func TestRestDoublesOncePerRest(t *testing.T) {
+// In TestConcurrentFailuresCountOnceForBackoff, a problem with the provider account makes
+// several concurrent API calls fail. The route's circuit breaker must count them as one
+// failure. The backoff must not double for each failed call.
+func TestConcurrentFailuresCountOnceForBackoff(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		var good atomic.Bool
 		r.api.send = func(provider.Call) provider.Answer {

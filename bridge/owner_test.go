@@ -105,10 +105,10 @@ func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
 	})
 }
 
-// In TestBindGoesBehindItsAnswers, an ESME acknowledges its receipts and unbinds. The
+// In TestUnbindRepeatsNoAcknowledgedReceipt, an ESME acknowledges its receipts and unbinds. The
 // acknowledgements are not yet committed at that point. Even so, no node may deliver these
 // receipts again.
-func TestBindGoesBehindItsAnswers(t *testing.T) {
+func TestUnbindRepeatsNoAcknowledgedReceipt(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
 		first := l.terminal(f.at(1), "any", answersAfter(2*time.Second))
@@ -169,9 +169,9 @@ func TestReceiptsMoveWhenABindGoes(t *testing.T) {
 	}
 }
 
-// TestNoDeliveryOutOfTouch checks that a node stops delivering receipts when it loses contact
-// with the leader. After reconnecting, the node must not repeat acknowledged receipts.
-func TestNoDeliveryOutOfTouch(t *testing.T) {
+// TestNoDeliveryWithoutLeaderContact checks that a node stops delivering receipts when it loses
+// contact with the leader. After reconnecting, the node must not repeat acknowledged receipts.
+func TestNoDeliveryWithoutLeaderContact(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
 		// The account "one" has a deliver_window of 1, so its receipts arrive one at a time.

@@ -8,10 +8,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestBrakesOverNodes pauses an ESME account and a template, each through a different node.
+// TestPausesAcrossNodes pauses an ESME account and a template, each through a different node.
 // Both pauses must apply on all nodes within a second. They must also survive leader changes
 // and restarts. When the account is resumed, each waiting message is sent once.
-func TestBrakesOverNodes(t *testing.T) {
+func TestPausesAcrossNodes(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.at(2).halt(BrakeAccount, "any", BrakeHold)
 		f.at(3).halt(BrakeTemplate, "SMS_1", BrakeRefuse)
@@ -70,9 +70,9 @@ func TestBrakesOverNodes(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })
 }
 
-// TestBrakeOfLeaderThatLags pauses an account while one node lags behind the Raft log. That
+// TestPauseWithALaggingLeader pauses an account while one node lags behind the Raft log. That
 // node then becomes the leader, and must obey the pause.
-func TestBrakeOfLeaderThatLags(t *testing.T) {
+func TestPauseWithALaggingLeader(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(3).bind("any", smpp.Transmitter)
 		f.at(2).hold()

@@ -45,10 +45,10 @@ func (r *rig) callsOf(template string) (n int) {
 	return n
 }
 
-// TestBrakeOfAccount pauses an ESME account. The bridge must accept the account's messages, but
+// TestPausedAccount pauses an ESME account. The bridge must accept the account's messages, but
 // send them only after the pause. Other accounts must not be affected, and the dispatcher must
 // not enter a busy loop.
-func TestBrakeOfAccount(t *testing.T) {
+func TestPausedAccount(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.halt(BrakeAccount, "any", BrakeHold)
 		held, other, urgent := r.bind("any", smpp.Transmitter), r.bind("keep", smpp.Transmitter), r.bind("otp", smpp.Transmitter)
@@ -77,9 +77,9 @@ func TestBrakeOfAccount(t *testing.T) {
 	})
 }
 
-// TestBrakeOfTemplate pauses a template. Both short and concatenated messages with that
+// TestPausedTemplate pauses a template. Both short and concatenated messages with that
 // template must wait. Messages with other templates must still be sent.
-func TestBrakeOfTemplate(t *testing.T) {
+func TestPausedTemplate(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.Resume()
 		r.halt(BrakeTemplate, "SMS_2", BrakeHold)
@@ -100,9 +100,9 @@ func TestBrakeOfTemplate(t *testing.T) {
 	})
 }
 
-// TestBrakeOfRoute checks that messages avoid a paused route, and wait if they have no other
+// TestPausedRoute checks that messages avoid a paused route, and wait if they have no other
 // route.
-func TestBrakeOfRoute(t *testing.T) {
+func TestPausedRoute(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.Resume()
 		any, main := r.bind("any", smpp.Transmitter), r.bind("main", smpp.Transmitter)
@@ -128,9 +128,9 @@ func TestBrakeOfRoute(t *testing.T) {
 	})
 }
 
-// TestBrakeOfRouteThatRests pauses a route whose circuit breaker is open. The dispatcher
+// TestPausedRouteWithAnOpenCircuit pauses a route whose circuit breaker is open. The dispatcher
 // normally probes such a route with trial API calls. It must make none during the pause.
-func TestBrakeOfRouteThatRests(t *testing.T) {
+func TestPausedRouteWithAnOpenCircuit(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.Resume()
 		r.api.send = func(provider.Call) provider.Answer { return unreachable }
@@ -146,9 +146,9 @@ func TestBrakeOfRouteThatRests(t *testing.T) {
 	})
 }
 
-// TestBrakeRefuses sets pauses with the mode "refuse". Submits for the paused account or
+// TestPauseRefusesSubmits sets pauses with the mode "refuse". Submits for the paused account or
 // template must be refused, and all others accepted.
-func TestBrakeRefuses(t *testing.T) {
+func TestPauseRefusesSubmits(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inWays(t, func(t *testing.T, r *rig) {
 		any, main := r.bind("any", smpp.Transmitter), r.bind("main", smpp.Transmitter)
@@ -184,8 +184,8 @@ func TestBrakeRefuses(t *testing.T) {
 	}, func(c *Config) { c.Registerer = reg })
 }
 
-// TestBrakeAndValidity checks that messages still expire during a pause.
-func TestBrakeAndValidity(t *testing.T) {
+// TestPauseAndValidity checks that messages still expire during a pause.
+func TestPauseAndValidity(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.halt(BrakeAccount, "otp", BrakeRefuse)
 		r.halt(BrakeAccount, "otp", BrakeHold)
@@ -202,9 +202,9 @@ func TestBrakeAndValidity(t *testing.T) {
 	})
 }
 
-// TestBrakeBetweenTries starts a pause during an API call. The call may finish, but the retry
+// TestPauseBetweenAttempts starts a pause during an API call. The call may finish, but the retry
 // must wait until the pause ends.
-func TestBrakeBetweenTries(t *testing.T) {
+func TestPauseBetweenAttempts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		passed, open := r.gate()
 		r.api.send = func(provider.Call) provider.Answer {
@@ -228,9 +228,9 @@ func TestBrakeBetweenTries(t *testing.T) {
 	})
 }
 
-// TestBrakeThatCannotBe checks that SetBrake rejects invalid pauses. It must also reject a
+// TestInvalidPauseIsRefused checks that SetBrake rejects invalid pauses. It must also reject a
 // valid pause if the cluster version is too old to support pauses.
-func TestBrakeThatCannotBe(t *testing.T) {
+func TestInvalidPauseIsRefused(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for _, tt := range []struct {
 			brake Brake
@@ -267,9 +267,9 @@ func TestBrakeThatCannotBe(t *testing.T) {
 	}
 }
 
-// TestBrakeNotUnderstood stores an account's pause record in an unknown format, as a newer
-// release might. The bridge must still treat the account as paused.
-func TestBrakeNotUnderstood(t *testing.T) {
+// TestPauseInUnknownFormatStillApplies stores an account's pause record in an unknown format,
+// as a newer release might. The bridge must still treat the account as paused.
+func TestPauseInUnknownFormatStillApplies(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for _, value := range []string{"not JSON", `{"mode":"slower"}`} {
 			if _, err := r.node.Apply(&store.Put{Items: []store.PutItem{{Space: policy.SpacePause, Key: "account/any", Value: []byte(value)}}}); err != nil {

@@ -305,9 +305,9 @@ func TestPollFailure(t *testing.T) {
 	})
 }
 
-// TestPollOfADeafRoute uses a route whose queries all time out. Such queries are slow, so the
+// TestPollWhenQueriesTimeOut uses a route whose queries all time out. Such queries are slow, so the
 // bridge must send only a few. When the route recovers, the bridge must poll for every message.
-func TestPollOfADeafRoute(t *testing.T) {
+func TestPollWhenQueriesTimeOut(t *testing.T) {
 	const messages = 500
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		e := r.bind("any", smpp.Transmitter)
@@ -329,8 +329,8 @@ func TestPollOfADeafRoute(t *testing.T) {
 	})
 }
 
-// TestPollOfWhatCannotBeAsked checks that a query is not retried after ErrCannotAsk.
-func TestPollOfWhatCannotBeAsked(t *testing.T) {
+// TestPollStopsAfterErrCannotAsk checks that a query is not retried after ErrCannotAsk.
+func TestPollStopsAfterErrCannotAsk(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
 		pass(time.Second)

@@ -33,10 +33,10 @@ func TestDeadSessionOfAnotherNodeIsReplaced(t *testing.T) {
 	})
 }
 
-// In TestPlaceIsSeenThroughLag, dead sessions on node n3 use up an account's bind limit. A new
-// bind arrives at n2, so n3 closes a dead session. The store on n2 lags and shows the closure
-// only later. The new bind must still succeed.
-func TestPlaceIsSeenThroughLag(t *testing.T) {
+// In TestBindOnALaggingNodeReplacesADeadSession, dead sessions on node n3 use up an account's
+// bind limit. A new bind arrives at n2, so n3 closes a dead session. The store on n2 lags and
+// shows the closure only later. The new bind must still succeed.
+func TestBindOnALaggingNodeReplacesADeadSession(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		for range 2 {
 			f.at(3).bind("single", smpp.Transceiver)

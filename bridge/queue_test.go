@@ -152,9 +152,9 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 	}, func(c *Config) { c.QueueOctets = 256 << 10 })
 }
 
-// TestFloodTakesItsTurn lets one session flood the submit queue. Another session must still get
-// a prompt response.
-func TestFloodTakesItsTurn(t *testing.T) {
+// TestFloodDoesNotDelayOtherSessions lets one session flood the submit queue. Another session
+// must still get a prompt response.
+func TestFloodDoesNotDelayOtherSessions(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.node.Decide(func(cmd store.Command) fate {
 			if _, ok := cmd.(*store.Accept); ok {
@@ -174,10 +174,10 @@ func TestFloodTakesItsTurn(t *testing.T) {
 	}, func(c *Config) { c.QueueOctets, c.Paused = 16<<10, true })
 }
 
-// TestStopWithReadersOutside stops the bridge while the submit queue is full. Two sessions have
-// a reader goroutine that is waiting for room. The ESME of one session has already
-// disconnected. Both goroutines must exit.
-func TestStopWithReadersOutside(t *testing.T) {
+// TestStopEndsReadersBlockedOnAFullQueue stops the bridge while the submit queue is full. Two
+// sessions have a reader goroutine that is waiting for room. The ESME of one session has
+// already disconnected. Both goroutines must exit.
+func TestStopEndsReadersBlockedOnAFullQueue(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		committed, commit := r.gate()
 		r.node.Decide(func(cmd store.Command) fate {

@@ -54,10 +54,10 @@ func TestReapedSessionsAreBoundAgain(t *testing.T) {
 	})
 }
 
-// TestReapedSessionsGiveWay cuts off node n3, which has two sessions of one ESME account. The
-// same account then binds on n1. When n3 reconnects, the account has one session too many. Node
-// n3 must unbind exactly one session.
-func TestReapedSessionsGiveWay(t *testing.T) {
+// TestReconnectedNodeUnbindsExcessSessions cuts off node n3, which has two sessions of one ESME
+// account. The same account then binds on n1. When n3 reconnects, the account has one session
+// too many. Node n3 must unbind exactly one session.
+func TestReconnectedNodeUnbindsExcessSessions(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
 		own := []*esme{n3.bind("single", smpp.Transceiver), n3.bind("single", smpp.Transceiver)}
@@ -188,9 +188,9 @@ func TestSessionThatEndsWhileItIsBoundAgain(t *testing.T) {
 	})
 }
 
-// TestLaggingNodeKeepsQuiet binds to a lagging node. The bind record is committed, but the node
-// cannot see it yet. The node must not propose the record a second time.
-func TestLaggingNodeKeepsQuiet(t *testing.T) {
+// TestLaggingNodeProposesABindOnce binds to a lagging node. The bind record is committed, but
+// the node cannot see it yet. The node must not propose the record a second time.
+func TestLaggingNodeProposesABindOnce(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n2 := f.at(2)
 		n2.hold()

@@ -43,7 +43,7 @@ func TestResolvedIsNotAskedAgain(t *testing.T) {
 // One route has many sends with an unknown outcome, and does not answer status queries. This
 // backlog must not delay the status queries on another route. When the first route responds
 // again, its messages must get their final states.
-func TestDeafRouteHoldsUpNobody(t *testing.T) {
+func TestUnresponsiveRouteDelaysNoOtherQueries(t *testing.T) {
 	const deaf = 1280 // enough messages for 20 query rounds
 	inRig(t, func(t *testing.T, r *rig) {
 		var dead atomic.Bool

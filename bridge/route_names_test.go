@@ -18,11 +18,11 @@ import (
 // movedPolicy moves the route "main" to another Alibaba Cloud account.
 var movedPolicy = strings.Replace(promisePolicy, "{name: main,", "{name: main, account: another,", 1)
 
-// TestNameGivenAway moves a route to another Alibaba Cloud account while the outcome of an API
-// call is unknown. The new account has no record of that call. A query there would find
-// nothing, and the node would send the SMS again. So the node may ask the new account only
-// about API calls made after the move.
-func TestNameGivenAway(t *testing.T) {
+// TestRouteWithAChangedAccountIsNotQueried moves a route to another Alibaba Cloud account while
+// the outcome of an API call is unknown. The new account has no record of that call. A query
+// there would find nothing, and the node would send the SMS again. So the node may ask the new
+// account only about API calls made after the move.
+func TestRouteWithAChangedAccountIsNotQueried(t *testing.T) {
 	without := strings.Replace(promisePolicy, "{name: main,", "{name: other,", 1)
 	tests := []struct {
 		name    string
@@ -76,7 +76,7 @@ func TestNameGivenAway(t *testing.T) {
 
 // The node asks Alibaba Cloud whether an SMS was sent. During that query, the route moves to
 // another Alibaba Cloud account. The node must ignore the query's result.
-func TestNameGivenAwayMeanwhile(t *testing.T) {
+func TestAccountChangeDiscardsARunningQuery(t *testing.T) {
 	for _, held := range []bool{false, true} {
 		t.Run(fmt.Sprintf("held %v", held), func(t *testing.T) {
 			asked := &lostAPI{}
@@ -114,10 +114,10 @@ func TestNameGivenAwayMeanwhile(t *testing.T) {
 	}
 }
 
-// TestSenderIsFirst checks that the bridge calls OnPolicy before using a new policy. OnPolicy
-// reconfigures the API client (Sender). In the opposite order, an SMS could go to the old
-// Alibaba Cloud account but be recorded under the new one.
-func TestSenderIsFirst(t *testing.T) {
+// TestOnPolicyRunsBeforeThePolicyIsUsed checks that the bridge calls OnPolicy before using a
+// new policy. OnPolicy reconfigures the API client (Sender). In the opposite order, an SMS
+// could go to the old Alibaba Cloud account but be recorded under the new one.
+func TestOnPolicyRunsBeforeThePolicyIsUsed(t *testing.T) {
 	var node *Bridge
 	told := 0
 	inRig(t, func(t *testing.T, r *rig) {

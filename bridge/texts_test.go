@@ -112,7 +112,7 @@ func TestTextsGoAsSubmitted(t *testing.T) {
 
 // On an SMPP route, each provider.Call has one message, even if the message class allows
 // batches.
-func TestTextsGoAlone(t *testing.T) {
+func TestSMPPRouteDoesNotBatch(t *testing.T) {
 	inTexts(t, func(t *testing.T, r *rig) {
 		r.Pause()
 		e := r.bind("centre", smpp.Transmitter)
@@ -134,7 +134,7 @@ func TestTextsGoAlone(t *testing.T) {
 // the message was sent, and can only wait for a late submit_sm_resp. If none arrives, the
 // message must end as "unknown". The bridge must not resend it, despite "on_uncertain: resend"
 // in the policy.
-func TestUnaskedIsNotResent(t *testing.T) {
+func TestRouteWithoutQueriesNeverResends(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		then   func(*rig, string) error // delivers the late answer for the given Call.OutID
@@ -187,7 +187,7 @@ func TestUnaskedIsNotResent(t *testing.T) {
 
 // Settle records a late answer to an API call. It must return an error if the call's ID is
 // unknown.
-func TestLateAnswerOfNobody(t *testing.T) {
+func TestSettleRefusesAnUnknownCall(t *testing.T) {
 	inTexts(t, func(t *testing.T, r *rig) {
 		if err := r.Settle(t.Context(), "sms-1-999", provider.Answer{Kind: store.OutcomeAccepted, BizID: "x"}); err == nil ||
 			!strings.Contains(err.Error(), "late answer") {

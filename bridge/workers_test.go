@@ -145,10 +145,10 @@ func TestOperationsShareSyncs(t *testing.T) {
 	}
 }
 
-// TestQueryIsNoOlderThanItself sends a second query_sm while the Sync for the first is still
+// TestQueryDoesNotShareAnEarlierSync sends a second query_sm while the Sync for the first is still
 // running. That Sync does not cover messages accepted in the meantime. The second query must
 // therefore start its own Sync.
-func TestQueryIsNoOlderThanItself(t *testing.T) {
+func TestQueryDoesNotShareAnEarlierSync(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
 		early, e := n3.bind("any", smpp.Transmitter), n3.bind("any", smpp.Transmitter)

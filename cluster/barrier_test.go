@@ -45,7 +45,7 @@ func (s *testNode) stamps() (list []int64, cmd store.Command) {
 // A new leader must first apply all existing log entries. In this test, those entries have
 // timestamps that are ahead of the leader's clock. If the leader did not wait, its own commands
 // would get earlier timestamps. The callback of Node.Lead would also see an outdated state.
-func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
+func TestNewLeaderFirstAppliesEarlierEntries(t *testing.T) {
 	t.Parallel()
 	var ahead time.Duration
 	s := newTestNode(t, func(c *Config) { c.Now = func() time.Time { return time.Now().Add(ahead) } })

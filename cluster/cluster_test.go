@@ -45,7 +45,7 @@ func texts(t *testing.T, st *store.Store) map[string]int {
 	}
 }
 
-func TestThreeNodesHoldTheSame(t *testing.T) {
+func TestThreeNodesHaveTheSameState(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, stableLeader)
 	var last store.Number

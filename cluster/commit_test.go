@@ -142,7 +142,7 @@ func TestShutdownCommits(t *testing.T) {
 // An Accept command returns its result as soon as it is applied. A later Raft error does not
 // change that result. Other commands return only after the commit to the state file. Another
 // node may propose an identical command, whose result must not go to the local proposer.
-func TestDecidedIsTold(t *testing.T) {
+func TestAcceptResultSurvivesALaterRaftError(t *testing.T) {
 	q := newQueue(Config{}, nil)
 	hand := func() *proposal {
 		p := &proposal{encoded: []byte{1, 2, 3}, done: make(chan struct{})}

@@ -19,7 +19,7 @@ import (
 
 // Until a new node joins a cluster, it accepts connections from any cluster. After joining, the
 // node closes the connections from other clusters and refuses further ones.
-func TestStrangersAreLeftOnceJoined(t *testing.T) {
+func TestJoinClosesConnectionsOfOtherClusters(t *testing.T) {
 	s, other := pair(t)
 	stranger, err := mesh.Listen(mesh.Options{
 		Node: "x1", Self: func() mesh.Identity {
@@ -55,7 +55,7 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 // The lineage is a random value that distinguishes clusters with the same id. Here a peer's
 // status report contains a lineage that differs from the node's own. The node must ignore the
 // report and close all connections with that peer.
-func TestPulseOfAnotherLineage(t *testing.T) {
+func TestStatusOfAnotherLineageIsIgnored(t *testing.T) {
 	s, other := pair(t)
 	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()

@@ -271,7 +271,7 @@ func killLeaders(t *testing.T, rounds int) {
 
 // A follower normally forwards proposals to the leader. Some commands may come only from the
 // leader itself, and a follower must refuse those.
-func TestLeadersOwnCommandsStay(t *testing.T) {
+func TestLeaderOnlyCommandsAreNotForwarded(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.Version = 1 })
 	leader := c.LeaderOf(0, 1, 2)

@@ -176,7 +176,7 @@ func openBind(c *clustertest.Cluster, node string) {
 	c.Propose(&store.BindOpen{Bind: store.Bind{Node: node, Incarnation: 7, Session: 1, Account: "a", Receives: true}})
 }
 
-func TestBindsOfTheDeadAreRemoved(t *testing.T) {
+func TestBindsOfDeadNodesAreRemoved(t *testing.T) {
 	t.Parallel()
 	// The leader must not change, because the last check reads one of its counters.
 	c := startWithLeader(t, stableLeader)
@@ -197,7 +197,7 @@ func TestBindsOfTheDeadAreRemoved(t *testing.T) {
 	clustertest.Eventually(t, "two removals to be counted", func() bool { return c.Node(leader).Figures().Reaped == 2 })
 }
 
-func TestBindsOfTheRemovedGoAtOnce(t *testing.T) {
+func TestBindsOfRemovedNodesAreDeletedAtOnce(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, func(cfg *cluster.Config) {
 		stableLeader(cfg)

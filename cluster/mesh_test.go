@@ -67,7 +67,7 @@ func TestNodesAskEachOther(t *testing.T) {
 
 // When a node cancels a request, the answering node must cancel the handler's context. At most
 // 256 requests to one node run at a time. Further requests wait.
-func TestWhoAsksCanLeave(t *testing.T) {
+func TestCancelledRequestCancelsItsHandler(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
 	began, ended := make(chan struct{}, 600), make(chan error, 600)
@@ -151,7 +151,7 @@ func TestDeadPeerIsNoticed(t *testing.T) {
 
 // By mistake, one cluster is configured with the address of a node in another cluster. Both
 // clusters must log a warning and keep their data separate.
-func TestTwoClustersStayTwo(t *testing.T) {
+func TestTwoClustersDoNotMerge(t *testing.T) {
 	t.Parallel()
 	var logs, theirLogs nodeLog
 	wrong := ""

@@ -13,7 +13,7 @@ import (
 // When a follower forwards a command, the leader answers with an encoded result or error. The
 // follower must decode the same result, or the same kind of error. There is one exception:
 // ErrShutdown is decoded as ErrNotLeader.
-func TestOutcomesTravel(t *testing.T) {
+func TestForwardedOutcomesRoundTrip(t *testing.T) {
 	unknown := errors.New("outcome unknown: leadership lost")
 	tests := []struct {
 		name string
@@ -105,7 +105,7 @@ func TestForeignCommandsAreChecked(t *testing.T) {
 
 // A pending request to the leader is cancelled when a different node becomes the leader. A
 // period without a known leader does not cancel the request.
-func TestLeadersEndWaits(t *testing.T) {
+func TestLeaderChangeCancelsPendingRequests(t *testing.T) {
 	l := newKnownLeader()
 	l.set("n1")
 	ctx, cancel := l.whileLeads(context.Background(), "n1")

@@ -69,7 +69,7 @@ func TestPipelinePassesAnswersOn(t *testing.T) {
 
 // The pipeline sends every request that carries new entries or a new commit index. Any other
 // request is sent only if the pipeline has sent nothing for resendInterval.
-func TestPipelineTellsNewsOnly(t *testing.T) {
+func TestPipelineSkipsRedundantRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sent := new(sentPipeline)
 		p := &pipeline{AppendPipeline: sent, safeCommit: raftTransport{synced: allSynced}.safeCommit}

@@ -11,7 +11,7 @@ import (
 // reachable nodes. The leader checks the nodes in alphabetical order. The test therefore adds a
 // record for a nonexistent node "zz". Once that record is gone, the leader has checked all real
 // nodes.
-func TestBindsOfTheLivingStay(t *testing.T) {
+func TestBindsOfLiveNodesAreKept(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)
 	leader := c.Leader()

@@ -12,7 +12,7 @@ import (
 // The leader's reaper removes a node's SMPP binds once that node has been silent for the
 // duration ReapAfter. Silence counts only while the leader is polling. So a leader must remove
 // nothing right after its election, or right after its process was suspended.
-func TestReaperHasToHaveListened(t *testing.T) {
+func TestReaperCountsSilenceOnlyWhilePolling(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, func(c *Config) { c.ReapAfter = time.Hour })
 	s.start()

@@ -326,7 +326,7 @@ func TestRecoverRefuses(t *testing.T) {
 // therefore skips a range of numbers, and leap computes the size of that range. Older data
 // needs a larger range. The size is capped, because short message_id formats would otherwise
 // wrap around.
-func TestLeap(t *testing.T) {
+func TestRecoverySkipsMoreNumbersForOlderData(t *testing.T) {
 	for age, want := range map[time.Duration]uint64{
 		-time.Hour: minLeap, time.Minute: minLeap, time.Hour: 360_000_000, 24 * time.Hour * 365: maxLeap,
 	} {

@@ -6,8 +6,8 @@ import (
 )
 
 // A member that receives a snapshot also needs the Raft log entries that follow the snapshot.
-// TestHolds checks how long the leader keeps those entries.
-func TestHolds(t *testing.T) {
+// TestLogIsRetainedForASnapshotReceiver checks how long the leader keeps those entries.
+func TestLogIsRetainedForASnapshotReceiver(t *testing.T) {
 	begin := time.Now()
 	long := begin.Add(10 * snapshotGrace)
 	src := &fileSource{}

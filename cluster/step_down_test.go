@@ -43,7 +43,7 @@ func TestTransferBackAndForth(t *testing.T) {
 
 // A leadership transfer to a crashed or unknown node is refused, and the leader does not
 // change.
-func TestTransferToTheDeadIsRefused(t *testing.T) {
+func TestTransferToADeadNodeIsRefused(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, stableLeader)
 	leader := c.Leader()

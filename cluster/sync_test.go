@@ -55,7 +55,7 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 // The leader considers the follower down and removes the follower's SMPP binds, so that other
 // nodes send the receipts. Before the binds are removed, the follower's InTouch method must
 // already return false.
-func TestOnlyWhoAnswersIsInTouch(t *testing.T) {
+func TestFollowerThatIgnoresPollsLosesLeaderContact(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)
 	leader := c.LeaderOf(0, 1, 2)

@@ -13,7 +13,7 @@ import (
 // A store.Mark command makes each node record a hash of its state. The leader compares the
 // hashes. If a majority agrees, the leader announces the correct hash in a store.Verify
 // command. Otherwise it proposes nothing.
-func TestMajorityOfAMark(t *testing.T) {
+func TestStateHashNeedsAMajority(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name string

@@ -29,7 +29,7 @@ func TestRefusalsKeepTheirNumbers(t *testing.T) {
 
 // Some commands may be proposed only by the leader. The leader must refuse such a command if
 // another node forwards it.
-func TestWhoseCommands(t *testing.T) {
+func TestLeaderRefusesForwardedLeaderOnlyCommands(t *testing.T) {
 	t.Parallel()
 	everyones := []store.Command{
 		&store.Accept{}, &store.Finish{}, &store.Report{}, &store.Close{}, &store.Delivered{}, &store.NodeUp{}, &store.BindOpen{},
@@ -67,7 +67,7 @@ func TestWhoseCommands(t *testing.T) {
 // Node.Remove repeats its request if the outcome is unknown. On a retry, the answer "no such
 // member" counts as success, because the first attempt may have worked. On the first attempt,
 // that answer is an error.
-func TestRepeatedOrderIsDone(t *testing.T) {
+func TestRetriedRemoveSucceeds(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name    string

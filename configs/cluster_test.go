@@ -8,7 +8,7 @@ import (
 )
 
 // Each of these cluster configurations is valid, but some cause a warning.
-func TestClustersThatMayBe(t *testing.T) {
+func TestValidClusterSettings(t *testing.T) {
 	const files = "tls: {cert_file: a, key_file: b, ca_file: c}"
 	for _, tt := range []struct{ name, cluster, warning string }{
 		{"loopback", `listen: "[::1]:7775"`, ""},

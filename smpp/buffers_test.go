@@ -137,7 +137,7 @@ func memory() uint64 {
 // While there are few sessions, each may buffer a lot of output. As more sessions fill their
 // buffers, the total exceeds MaxBuffered. The server must then close the sessions with the
 // largest buffers.
-func TestThoseThatHoldMostAreCut(t *testing.T) {
+func TestSessionsWithTheLargestBuffersAreClosed(t *testing.T) {
 	const bound = 2 << 20
 	reg := prometheus.NewRegistry()
 	b := new(fillingBackend)
@@ -212,7 +212,7 @@ func TestLongPDUsThatDoNotEnd(t *testing.T) {
 // MaxBuffered limits the buffers of all listeners together. Here the largest buffers are on one
 // listener, and sessions on a second listener push the total over the limit. The server must
 // close sessions on the first listener.
-func TestThoseThatHoldMostAreCutOnAllListeners(t *testing.T) {
+func TestBufferLimitCoversAllListeners(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	whole := smpp.Append(nil, 0, 2, &smpp.SubmitSM{TLVs: smpp.TLVs("").With(smpp.TagMessagePayload, strings.Repeat("x", 65000))})
 	synctest.Test(t, func(t *testing.T) {

@@ -37,7 +37,7 @@ func TestSubmitMultiTo254(t *testing.T) {
 
 // A burst of long responses fills the server's output buffer. The ESME is still reading, so the
 // server must not disconnect it.
-func TestLongAnswersAtOnceAreNoSlowReader(t *testing.T) {
+func TestBurstOfLongResponsesKeepsTheSession(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, _ *smpp.Server, b *backend, dial func() *smpptest.ESME) {
 		b.hold = true
 		e := dial()

@@ -30,7 +30,7 @@ func TestEveryDataCoding(t *testing.T) {
 }
 
 // Every character that an alphabet can encode survives a round trip.
-func TestEveryCharacterOfUnicodeComesBack(t *testing.T) {
+func TestEveryUnicodeCharacterRoundTrips(t *testing.T) {
 	had := map[byte]int{}
 	for _, coding := range []byte{DataCodingCyrillic, DataCodingHebrew, DataCodingUCS2, DataCodingGBK} {
 		for r := rune(0); r <= utf8.MaxRune; r++ {

@@ -125,7 +125,7 @@ func TestGSMCalledASCII(t *testing.T) {
 	}
 }
 
-func TestTextsThatHaveNoOctets(t *testing.T) {
+func TestUnencodableTexts(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		coding byte
@@ -163,9 +163,9 @@ func checkTextError(t *testing.T, name string, err error, want Status, offset in
 	}
 }
 
-// TestEveryCharacterComesBack checks the round trip of every octet in each single-octet
+// TestEveryCharacterRoundTrips checks the round trip of every octet in each single-octet
 // alphabet.
-func TestEveryCharacterComesBack(t *testing.T) {
+func TestEveryCharacterRoundTrips(t *testing.T) {
 	for _, a := range []Alphabet{AlphabetGSM7, AlphabetASCII, AlphabetLatin1, AlphabetCyrillic, AlphabetHebrew} {
 		for c := range 256 {
 			octets := string([]byte{byte(c)})

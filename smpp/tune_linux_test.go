@@ -57,7 +57,7 @@ func TestKeepAliveBelowEverything(t *testing.T) {
 	}
 }
 
-func TestNeighbourhood(t *testing.T) {
+func TestAddressKey(t *testing.T) {
 	for addr, want := range map[string]string{
 		"192.0.2.1:5": "192.0.2.1", "[::ffff:192.0.2.1]:5": "192.0.2.1",
 		"[2001:db8:1:2:3:4:5:6]:5": "2001:db8:1:2::", "[fe80::1%1]:5": "fe80::",

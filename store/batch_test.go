@@ -204,7 +204,7 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 }
 
 // Once Status.Alone is set, the message never again shares an API call with other messages.
-func TestAlone(t *testing.T) {
+func TestMessageMarkedAloneIsNeverBatched(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("shop"), message("shop"), message("shop"))
 	a := h.begin(n[0], n[1])

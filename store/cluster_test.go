@@ -278,7 +278,7 @@ func randomEntries(t *testing.T, seed uint64, n int) []Entry {
 
 // The state hash depends only on the log entries. Batching, restarts and snapshots do not
 // change it.
-func TestHashIsOfTheEntries(t *testing.T) {
+func TestHashDependsOnlyOnLogEntries(t *testing.T) {
 	for seed := range uint64(5) {
 		entries := randomEntries(t, seed, 200)
 		hashes := map[string]uint64{}

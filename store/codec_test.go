@@ -86,7 +86,7 @@ func TestDecodeIsStrict(t *testing.T) {
 
 // An undecodable Raft log entry would stop every node, so Encode must never produce one. Encode
 // clamps values that are out of range. It panics if the structure of a command is invalid.
-func TestEncodeKeepsPoisonOut(t *testing.T) {
+func TestEncodeProducesNoUndecodableEntry(t *testing.T) {
 	long := strings.Repeat("x", maxString+1)
 	for _, c := range []Command{
 		&Finish{Outcomes: []Outcome{{Kind: OutcomeRejected, Err: "123456789", DueAt: -5, BizID: long}}},

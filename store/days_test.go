@@ -226,7 +226,7 @@ func TestHashSeesDays(t *testing.T) {
 
 // A snapshot includes the daily statistics. A node that restores the snapshot continues to
 // count from those values.
-func TestDaysTravel(t *testing.T) {
+func TestSnapshotIncludesDailyCounts(t *testing.T) {
 	source, h := newest(t), newest(t)
 	n := source.accept(message("shop"), message("shop"))
 	id := source.call("main", "SMS_1", n...)

@@ -143,10 +143,10 @@ func (emptyImporter) Import(path string) (*types.Package, error) {
 	return p, nil
 }
 
-// TestBatchingDecidesNothing applies the same random commands to three stores. The first store
-// gets one command at a time, and the other two get batches. The third store also restarts
-// after each batch. All three must produce the same results and the same stored data.
-func TestBatchingDecidesNothing(t *testing.T) {
+// TestBatchingDoesNotChangeResults applies the same random commands to three stores. The first
+// store gets one command at a time, and the other two get batches. The third store also
+// restarts after each batch. All three must produce the same results and the same stored data.
+func TestBatchingDoesNotChangeResults(t *testing.T) {
 	rounds := 30
 	if testing.Short() {
 		rounds = 5

@@ -83,7 +83,7 @@ func TestDueIsByAccount(t *testing.T) {
 }
 
 // Reading from a cursor returns no message twice. The zero cursor starts from the beginning.
-func TestDueOfGoesOn(t *testing.T) {
+func TestDueOfContinuesFromACursor(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("shop"), message("shop"), message("shop"), message("bank"))
 	later := message("shop")

@@ -8,7 +8,7 @@ import (
 
 // Store.Waiting lists an account's unsent messages in pages. Each page examines a limited
 // number of messages, however many are waiting.
-func TestWaitingLooksAtFew(t *testing.T) {
+func TestWaitingLimitsTheWorkPerPage(t *testing.T) {
 	h := newHarness(t)
 	var want []Number
 	for i := range 40 {

@@ -45,7 +45,7 @@ func (h *harness) reject(n Number) {
 
 // The accepted messages of a submit_multi form a group. A refused message does not join the
 // group and does not affect the other messages.
-func TestGroupGoesByTheFirstAccepted(t *testing.T) {
+func TestGroupExcludesRefusedMessages(t *testing.T) {
 	h := newHarness(t)
 	messages := multi("1", "2", "3", "4")
 	// Give two messages an unknown policy version, so that the store refuses them.

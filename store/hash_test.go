@@ -43,7 +43,7 @@ func TestHashSeesWhatIsChanged(t *testing.T) {
 }
 
 // The same changes in a different order give a different hash.
-func TestHashIsOfTheOrder(t *testing.T) {
+func TestHashDependsOnOrder(t *testing.T) {
 	var hashes [2]uint64
 	for i, keys := range [][2]string{{"a", "b"}, {"b", "a"}} {
 		x := &txn{machine: &machine{}}

@@ -188,7 +188,7 @@ func TestBeginGrantsOnlyWhatItNames(t *testing.T) {
 // command. The store ignores that command until the message's expiry time. A message that was
 // joined from parts is exempt from this check. The policy may give such a message an earlier
 // expiry time, which the store does not know.
-func TestExpiredIsNotBeforeItsTime(t *testing.T) {
+func TestCloseCannotExpireAMessageEarly(t *testing.T) {
 	h := newHarness(t)
 	m := message("shop")
 	m.Expires = t0 + 5000

@@ -177,7 +177,7 @@ func TestRollingNeverLetsMorePass(t *testing.T) {
 	}
 }
 
-func TestMeterSurvivesItsRecord(t *testing.T) {
+func TestMeterEncodingRoundTrips(t *testing.T) {
 	rules := []Rule{
 		{Kind: RuleBucket, Limit: 3, Burst: 9, Period: 777}, {Kind: RuleWindow, Limit: 100, Period: 60_000, Offset: utc8, Guard: 1000},
 		{Kind: RuleRolling, Limit: 100, Period: 60_000}, {Kind: RuleLevel, Limit: 100},

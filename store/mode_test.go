@@ -9,7 +9,7 @@ import (
 
 // The state file contains message texts and phone numbers. So only its owner may read it,
 // regardless of the umask. This also applies to a file that is restored from a snapshot.
-func TestFileIsTheOwners(t *testing.T) {
+func TestFileIsAccessibleOnlyToTheOwner(t *testing.T) {
 	old := syscall.Umask(0)
 	defer syscall.Umask(old)
 	h, follower := newHarness(t), newHarness(t)

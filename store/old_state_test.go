@@ -6,7 +6,7 @@ import "testing"
 // backup. Each API call has an attempt id. The later copy must skip the ids that the earlier
 // copy may have used. SkippedAttempt reports such an id, but only until a Hold command has
 // handled that id. Repeating the Hold command has no effect.
-func TestCopiesSkipApart(t *testing.T) {
+func TestCopiesOfAStateUseDistinctAttemptIDs(t *testing.T) {
 	startedAfter := func(ms int64) *harness {
 		h := newHarness(t)
 		h.apply(&Raise{Version: Version})

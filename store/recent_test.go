@@ -144,7 +144,7 @@ func TestFailedMessageMayComeAgain(t *testing.T) {
 // Two messages have the same digest. The second arrives after DedupeFor has passed, so both are
 // accepted. Then the first message fails. The store must still detect duplicates of the second
 // message.
-func TestLateEndLeavesTheSecondAlone(t *testing.T) {
+func TestFailureOfAnOldMessageKeepsTheNewerDigest(t *testing.T) {
 	h := newHarness(t)
 	first := h.accept(withDigest("shop", 1))[0]
 	h.now += 1000

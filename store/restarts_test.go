@@ -158,7 +158,7 @@ func (x *history) recovers(t *testing.T, from, to int) bool {
 // One node restarts at random points in the log. Another node skips parts of the log by
 // restoring snapshots. Both must have the same hashes and the same final state as the reference
 // node.
-func TestNothingButEntriesDecides(t *testing.T) {
+func TestRestartsAndSnapshotsDoNotChangeState(t *testing.T) {
 	seeds := uint64(20)
 	if testing.Short() {
 		seeds = 4

@@ -146,7 +146,7 @@ func TestGoldenResults(t *testing.T) {
 }
 
 // Every result of Apply survives a round trip through EncodeResult and DecodeResult.
-func TestResultsOfApplyTravel(t *testing.T) {
+func TestResultsOfApplyRoundTrip(t *testing.T) {
 	h := newHarness(t)
 	d := &driver{h: h, rnd: rand.New(rand.NewPCG(9, 9)), inc: 1}
 	for range 500 {

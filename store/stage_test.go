@@ -8,7 +8,7 @@ import (
 )
 
 // Stage returns results immediately, but readers see no change before Commit.
-func TestStagedIsDecidedAndNotSeen(t *testing.T) {
+func TestStagedChangesAreInvisibleUntilCommit(t *testing.T) {
 	h := newHarness(t)
 	first := h.accept(message("shop"))[0]
 	before, sum := h.Figures(), h.sum()
@@ -108,7 +108,7 @@ func TestStagedAndLostIsDecidedAlikeAgain(t *testing.T) {
 
 // When Stage fails, it discards all staged entries, including those of earlier calls. The store
 // then accepts no further changes.
-func TestStageThatFailsTakesAllBack(t *testing.T) {
+func TestFailedStageRollsBack(t *testing.T) {
 	h := newHarness(t)
 	h.accept(message("shop"))
 	sum := h.sum()

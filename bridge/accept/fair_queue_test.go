@@ -88,7 +88,7 @@ func TestTakenSubmissionsAreForgotten(t *testing.T) {
 	}
 }
 
-func TestLateAreNotGrouped(t *testing.T) {
+func TestTimedOutSubmissionsAreNotGrouped(t *testing.T) {
 	var l fairQueue
 	now := time.Unix(100, 0)
 	s := new(session.Session)

@@ -6,7 +6,7 @@ import (
 	"smppbridge/smpp"
 )
 
-func TestOverall(t *testing.T) {
+func TestCommonStatus(t *testing.T) {
 	tests := []struct {
 		in   []smpp.Status
 		want smpp.Status

@@ -37,7 +37,7 @@ var errPending = errors.New("still waiting")
 
 // Blocked submissions must enter the queue in order of arrival, regardless of their size. A
 // submission larger than the queue's limit can enter only an empty queue.
-func TestRoomComesInTurn(t *testing.T) {
+func TestBlockedSubmissionsEnterInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
 		for range 2 {
@@ -68,7 +68,7 @@ func TestRoomComesInTurn(t *testing.T) {
 
 // A large submission must time out if the queue stays too full. The next waiting submission is
 // small enough, and must then enter the queue.
-func TestRoomIsWaitedForInPatience(t *testing.T) {
+func TestBlockedSubmissionTimesOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
 		if err := q.add(&submission{session: new(session.Session), memBytes: 600}, time.Minute); err != nil {

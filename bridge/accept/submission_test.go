@@ -24,7 +24,7 @@ accounts:
 `
 
 // The result of estimateMemory must be at least the heap memory that a submission really uses.
-func TestSubmissionCountsEnough(t *testing.T) {
+func TestMemoryEstimateCoversHeapUse(t *testing.T) {
 	current := inForce(t, submissionPolicy)
 	acct := current.Load().Accounts["any"]
 	const n = 10_000

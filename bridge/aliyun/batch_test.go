@@ -166,7 +166,7 @@ func TestBatchScope(t *testing.T) {
 
 // Answer.Throttled means that the API is limiting the request rate. Answer.Outage means that
 // the API is down.
-func TestAnswerOfTheRoute(t *testing.T) {
+func TestAnswerReportsThrottlingAndOutage(t *testing.T) {
 	for _, tt := range []struct {
 		status            int
 		code              string

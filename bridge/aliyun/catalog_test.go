@@ -105,7 +105,7 @@ func TestCatalogFails(t *testing.T) {
 }
 
 // Client.Catalog must fail if the API returns an incomplete list or omits TotalCount.
-func TestCatalogOfAPart(t *testing.T) {
+func TestIncompleteCatalogFails(t *testing.T) {
 	const one = `{"TemplateCode":"SMS_1","AuditStatus":"AUDIT_STATE_PASS"}`
 	for name, pages := range map[string][]string{
 		"ends early":  {`{"Code":"OK","TotalCount":3,"SmsTemplateList":[` + one + `]}`, `{"Code":"OK","TotalCount":3}`},

@@ -204,7 +204,7 @@ func TestKeysAfterSuspend(t *testing.T) {
 }
 
 // Expired or very short-lived keys do not cause a busy loop.
-func TestKeysWithoutLife(t *testing.T) {
+func TestExpiredKeysCauseNoBusyLoop(t *testing.T) {
 	for life, want := range map[time.Duration]string{time.Millisecond: "", -time.Minute: errKeysExpired.Error()} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &keyService{life: life}

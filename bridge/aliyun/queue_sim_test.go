@@ -183,7 +183,7 @@ func (r *queueRig) send(t *testing.T, n int) {
 
 // Every delivery report reaches the sink and is then deleted from the queue. This holds even
 // when some HTTP requests fail.
-func TestQueueHandsOver(t *testing.T) {
+func TestQueuePassesEveryReportToTheSink(t *testing.T) {
 	const n = 60
 	r := readQueues(t, func(c *aliyunsim.Config) {
 		c.Queues.Visibility = 300 * time.Millisecond

@@ -285,7 +285,7 @@ func (s *stoppingSink) Incoming(context.Context, []provider.IncomingMessage) err
 
 // During shutdown, a queueReader still commits the messages that it has already received. It
 // then deletes them from the provider's queue. If the commit times out, it deletes nothing.
-func TestQueueEndsWithWhatItHas(t *testing.T) {
+func TestQueueCommitsReceivedMessagesAtShutdown(t *testing.T) {
 	body := base64.StdEncoding.EncodeToString([]byte(`{"phone_number":"1","out_id":"x","success":true}`))
 	for _, hangs := range []bool{false, true} {
 		var deleted atomic.Int32

@@ -73,7 +73,7 @@ func TestClosedSessionsAreForgotten(t *testing.T) {
 
 // One request to another node may ask about at most maxQueries submits. A longer list is split
 // into several requests.
-func TestQuestionsAreBounded(t *testing.T) {
+func TestPeerRequestsAreSplitAtMaxQueries(t *testing.T) {
 	const all = 2*maxQueries + 1
 	n := &remoteNode{wanted: make(map[store.Origin]*mailbox)}
 	box := &mailbox{}
@@ -115,7 +115,7 @@ func TestUsedMarkIsForgotten(t *testing.T) {
 }
 
 // A malformed request from another node gets an error.
-func TestBadQuestions(t *testing.T) {
+func TestMalformedPeerRequestFails(t *testing.T) {
 	c, _ := newCourier(t)
 	for _, octets := range []int{1, queryBytes - 1, queryBytes * (maxQueries + 1)} {
 		if _, err := c.answerWritten(t.Context(), "n2", make([]byte, octets)); !errors.Is(err, errBadRequest) {

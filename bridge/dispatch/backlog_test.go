@@ -86,7 +86,7 @@ func TestReadWhileGatheringIsKept(t *testing.T) {
 
 // Each planning round continues in the backlog where the previous round stopped. It takes
 // messages until all workers of the route are busy. No message may appear in two API calls.
-func TestRestOfBacklogIsReadOn(t *testing.T) {
+func TestNextRoundContinuesInTheBacklog(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.queueOnFullRoute()
 		r.accept("mixed", "批hello", 1)
@@ -119,7 +119,7 @@ func TestRestOfBacklogIsReadOn(t *testing.T) {
 // This test covers three ways in which a planned API call fails to start. The dispatcher
 // abandons the call, the store refuses the call, or the whole plan is discarded. In each case,
 // the next round must plan the same messages again.
-func TestNotBegunIsDraftedAgain(t *testing.T) {
+func TestUnstartedCallIsPlannedAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.queueOnFullRoute()
 		r.accept("mixed", "批hello", 3)

@@ -80,7 +80,7 @@ func TestRefusedPhoneLeavesItsBatch(t *testing.T) {
 // dispatcher then makes only a few API calls. Once the credit is restored, the retries of
 // waiting messages must close the route's breaker. This must work even if the API still refuses
 // the oldest messages.
-func TestRefusedAccountRestsAndRecovers(t *testing.T) {
+func TestRefusedAccountIsBlockedAndRecovers(t *testing.T) {
 	inRefusingRig(t, "no credit", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(noCredit, allCalls)
 		r.acceptWithPrefix("137", "知hello", 10)

@@ -124,7 +124,7 @@ func TestNewMessageValidity(t *testing.T) {
 	}
 }
 
-func TestWants(t *testing.T) {
+func TestWantedReceipts(t *testing.T) {
 	both := store.WantsSuccess | store.WantsFailure
 	for rd, want := range map[uint8]store.Wants{0: 0, 1: both, 2: store.WantsFailure, 3: store.WantsSuccess, 0x10: 0, 0x11: both} {
 		if got := wantedReceipts(rd); got != want {

@@ -103,7 +103,7 @@ func TestVendorParameters(t *testing.T) {
 }
 
 // Conflicting or incomplete combinations of sm_default_msg_id and vendor TLVs are refused.
-func TestNamesTogether(t *testing.T) {
+func TestConflictingTemplateParametersAreRefused(t *testing.T) {
 	code := smpp.TLVs("").With(tagTemplateCode, "SMS_1")
 	params := smpp.TLVs("").With(tagTemplateParam, `{"code":"4711"}`)
 	tests := []struct {

@@ -186,9 +186,9 @@ func (r *rig) hold(passed <-chan struct{}) {
 	})
 }
 
-// TestDoorMetrics checks the metrics for refused binds and lockouts. Each time series must be
-// well formed, and must exist even while its value is 0.
-func TestDoorMetrics(t *testing.T) {
+// TestRefusedBindAndLockoutMetrics checks the metrics for refused binds and lockouts. Each time
+// series must be well formed, and must exist even while its value is 0.
+func TestRefusedBindAndLockoutMetrics(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for i := range 5 {
 			r.from("192.0.2.7").Bind(smpp.Receiver, "any", wrongPassword(i))

@@ -55,7 +55,7 @@ func TestParallelGuessesShareTheTurns(t *testing.T) {
 // A client retries an outdated password 600 times. The repeats must not count as new guesses,
 // and the server must hash that password only once. The correct password must still work from
 // the same IP address.
-func TestSameWrongPasswordIsNotLongerEachTime(t *testing.T) {
+func TestRepeatedWrongPasswordCountsOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		hashed := r.countHashes()
 		for range 600 {

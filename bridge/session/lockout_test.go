@@ -80,9 +80,9 @@ func TestGuessesDoNotPushRightPasswordsOut(t *testing.T) {
 	}
 }
 
-// In TestGuessThatWaitedIsAskedAgain, a client's lockout begins while its password is waiting
+// In TestLockoutAppliesToQueuedPasswords, a client's lockout begins while its password is waiting
 // for verification. The password must be refused without being hashed.
-func TestGuessThatWaitedIsAskedAgain(t *testing.T) {
+func TestLockoutAppliesToQueuedPasswords(t *testing.T) {
 	p := newPasswords(1)
 	p.compare = func(string, string) (bool, error) {
 		t.Error("the password was hashed despite the lock")

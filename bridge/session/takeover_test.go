@@ -46,9 +46,9 @@ func TestDeadSessionIsReplaced(t *testing.T) {
 	})
 }
 
-// In TestPlaceOfTheDeadIsAwaited, a new bind replaces a dead session. Removing the dead session
-// from the store takes a second. The new bind must wait for the removal.
-func TestPlaceOfTheDeadIsAwaited(t *testing.T) {
+// In TestBindWaitsForRemovalOfADeadSession, a new bind replaces a dead session. Removing the
+// dead session from the store takes a second. The new bind must wait for the removal.
+func TestBindWaitsForRemovalOfADeadSession(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for range 2 {
 			r.from("192.0.2.7").MustBind(smpp.Transceiver, "two", rigPassword)
@@ -90,10 +90,10 @@ func TestLiveSessionIsNeverReplaced(t *testing.T) {
 	})
 }
 
-// In TestPauseIsNotDeath, the node's machine freezes repeatedly during a probe, so the node
-// reads the enquire_link_resp late. The ESME has not caused the delay, so its session must stay
-// open.
-func TestPauseIsNotDeath(t *testing.T) {
+// In TestNodeFreezeDoesNotFailAProbe, the node's machine freezes repeatedly during a probe, so
+// the node reads the enquire_link_resp late. The ESME has not caused the delay, so its session
+// must stay open.
+func TestNodeFreezeDoesNotFailAProbe(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		slow := r.from("192.0.2.7")
 		slow.MustBind(smpp.Transceiver, "two", rigPassword)
@@ -117,10 +117,10 @@ func TestPauseIsNotDeath(t *testing.T) {
 	})
 }
 
-// TestFullWindowIsNotDeath fills a session's window, so that the node stops reading from the
+// TestFullWindowDoesNotFailAProbe fills a session's window, so that the node stops reading from the
 // connection. The node then cannot see the answer to a probe. It must not conclude that the
 // session is dead.
-func TestFullWindowIsNotDeath(t *testing.T) {
+func TestFullWindowDoesNotFailAProbe(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.backend.hold()
 		e := r.from("192.0.2.7")
@@ -182,9 +182,9 @@ func TestFloodOfBindsOverTheLimit(t *testing.T) {
 	})
 }
 
-// TestOthersHaveTheBinds checks that sessions on other nodes count towards an account's bind
+// TestBindLimitCountsOtherNodes checks that sessions on other nodes count towards an account's bind
 // limit. A new bind waits briefly for one of these sessions to close.
-func TestOthersHaveTheBinds(t *testing.T) {
+func TestBindLimitCountsOtherNodes(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for i := range uint64(2) {
 			open := &store.BindOpen{Bind: store.Bind{Node: "n2", Incarnation: 1, Session: i, Account: "two"}, Limit: 2}
@@ -295,7 +295,7 @@ func TestBindsThatFailLeaveNothing(t *testing.T) {
 // A node can ask another node to probe an account's sessions. The request consists of a format
 // byte with the value 1 and the account's name. A request in any other format must be refused.
 // A request for an unknown account must succeed, but must add nothing to records.accounts.
-func TestProbeOfAnotherForm(t *testing.T) {
+func TestMalformedProbeRequestIsRefused(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for _, request := range []string{"", "\x01", "\x02any", "any"} {
 			if _, err := r.records.answerProbe(t.Context(), "n2", []byte(request)); !errors.Is(err, errProbe) {

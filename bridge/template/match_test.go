@@ -347,7 +347,7 @@ func FuzzTrim(f *testing.F) {
 
 // Templates A, B and C all match, in that order of priority. The subset excludes A, so Match
 // must choose B. Although C is a copy of A, it must not inherit A's priority.
-func TestSubsetOfTwins(t *testing.T) {
+func TestSubsetKeepsThePriorityOfEqualTemplates(t *testing.T) {
 	templates := []Template{{Code: "A", Text: "您${x}好"}, {Code: "B", Text: "您好${x}"}, {Code: "C", Text: "您${x}好"}}
 	// Add enough templates to make the Set use a trie. The trie search finds B before A and C.
 	for i := range maxLeafPatterns {

@@ -136,7 +136,7 @@ func randomTexts(rng *rand.Rand, n int) []string {
 }
 
 // Overlaps reports only the pairs of templates that pass the caller's filter function.
-func TestOverlapsOfSomebody(t *testing.T) {
+func TestOverlapsAppliesTheFilter(t *testing.T) {
 	s := mustSet(t, []Template{{"A", "${v}", nil}, {"B", "码${v}", nil}, {"C", "码${w}", nil}})
 	list, _ := s.Overlaps(func(a, b string) bool { return a == "A" || b == "A" })
 	if len(list) != 2 || list[0].Loser != "A" || list[1].Loser != "A" {

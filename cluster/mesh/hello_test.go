@@ -114,7 +114,7 @@ func checkConnected(t *testing.T, l *port, kind byte, out *portConn, err error) 
 
 // Node n2 dials the address that is configured for n3, but n1 listens there. The connection
 // must fail. Otherwise Raft would count the acknowledgements of n1 as coming from n3.
-func TestRaftReachesTheNodeItMeans(t *testing.T) {
+func TestRaftReachesOnlyTheIntendedNode(t *testing.T) {
 	l := openPort(t, Identity{Node: "n1"})
 	d := openPort(t, Identity{Node: "n2"})
 	d.nodeAt = (&addressBook{
@@ -143,7 +143,7 @@ func TestRaftReachesTheNodeItMeans(t *testing.T) {
 // The cluster port limits the number of unfinished handshakes. At the limit, the port closes
 // the connection that has waited longest. Clients that connect and send nothing therefore
 // cannot block a real node.
-func TestSilenceDoesNotShutOut(t *testing.T) {
+func TestIdleHandshakesDoNotBlockPeers(t *testing.T) {
 	l := openPort(t, Identity{Node: "n1"})
 	d := openPort(t, Identity{Node: "n2"})
 	var silent []net.Conn

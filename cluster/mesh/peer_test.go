@@ -102,7 +102,7 @@ func (l *testLink) arrived() string {
 
 // ErrNotSent guarantees that the other node received no part of the request. Callers rely on
 // this guarantee when they tell a client that its message was refused.
-func TestNotSentIsSure(t *testing.T) {
+func TestErrNotSentMeansNothingWasReceived(t *testing.T) {
 	const request = "the octets"
 	whole := string(encodeRequest("x", []byte(request)))
 	silent := func(*yamux.Stream) {}
@@ -194,7 +194,7 @@ func TestNotSentIsSure(t *testing.T) {
 // Only a limited number of requests to a peer can be in progress. This test cancels a request
 // that is waiting for a free slot. The error must wrap both ErrNotSent and the cause of the
 // cancellation. The caller needs both to decide whether to retry with a new leader.
-func TestPlacesAreWaitedFor(t *testing.T) {
+func TestCancelWhileWaitingForARequestSlot(t *testing.T) {
 	l := newTestLink(t)
 	for range cap(l.peer.slots) {
 		l.peer.slots <- struct{}{}

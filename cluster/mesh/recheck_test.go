@@ -23,7 +23,7 @@ func ended(t *testing.T, c net.Conn) bool {
 // Node n2 connects to n1 before n1 belongs to a cluster. Later, one of the nodes joins a
 // cluster, and n1 rechecks the connection. The connection must be closed only if n1 and n2 are
 // now in different clusters.
-func TestConnectionsAreLookedAtAgain(t *testing.T) {
+func TestOpenConnectionsAreRechecked(t *testing.T) {
 	ours := Identity{"n1", "abc", 2, store.Lineage{1}}
 	theirs := Identity{"n2", "abc", 2, store.Lineage{2}}
 	tests := []struct {

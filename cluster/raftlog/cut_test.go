@@ -53,7 +53,7 @@ func TestCutAt(t *testing.T) {
 
 // KeepOnce makes the log ignore the next request to delete all entries. Appending an entry
 // cancels this protection.
-func TestKeptOnce(t *testing.T) {
+func TestKeepOnceIgnoresOneDeletion(t *testing.T) {
 	l, err := Open(Options{
 		Dir: t.TempDir(), SegmentBytes: 64 << 10, MaxBytes: 256 << 10, Fault: NewFault(nil), Log: slog.New(slog.DiscardHandler),
 	})

@@ -146,7 +146,7 @@ func TestLogGoesOnWithoutASpare(t *testing.T) {
 
 // When half of a segment is used, the log starts to prepare the next segment. Close does not
 // wait for this work to finish. The log can be opened again afterwards.
-func TestLogWantsItsNextSegment(t *testing.T) {
+func TestHalfFullSegmentPreparesTheNext(t *testing.T) {
 	opts := Options{
 		Dir: t.TempDir(), SegmentBytes: 8 << 20, MaxBytes: 64 << 20, Fault: NewFault(nil), Log: slog.New(slog.DiscardHandler),
 	}

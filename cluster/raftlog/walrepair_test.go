@@ -188,7 +188,7 @@ func TestInterruptedRepair(t *testing.T) {
 	}
 }
 
-func TestNothingToMend(t *testing.T) {
+func TestRepairOfAMissingOrEmptyLog(t *testing.T) {
 	dir := t.TempDir()
 	if repaired, err := repairTail(dir); err != nil || repaired {
 		t.Errorf("repairTail without a log = %v, %v; want false, nil", repaired, err)

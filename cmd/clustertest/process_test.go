@@ -24,7 +24,7 @@ func newProcess(t *testing.T, script string) *process {
 
 // If a child program exits unexpectedly, the type process records the exit and restarts the
 // program.
-func TestEndingsAreNoticed(t *testing.T) {
+func TestUnexpectedExitsAreRecorded(t *testing.T) {
 	mark := filepath.Join(t.TempDir(), "mark")
 	p := newProcess(t, "echo >>"+mark+"; exit 3")
 	if err := p.start(); err != nil {
@@ -47,7 +47,7 @@ func TestEndingsAreNoticed(t *testing.T) {
 }
 
 // A deliberate kill is not recorded as an unexpected exit, and the program stays down.
-func TestEndingsOnPurpose(t *testing.T) {
+func TestDeliberateKillIsNotAnUnexpectedExit(t *testing.T) {
 	p := newProcess(t, "exec sleep 600")
 	if err := p.start(); err != nil {
 		t.Fatal(err)

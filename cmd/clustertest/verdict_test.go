@@ -211,7 +211,7 @@ func TestVerdicts(t *testing.T) {
 // With the argument true, tally.bad treats error responses and disconnects as violations. Nodes
 // with an injected fault are exempt. With false, tally.bad ignores error responses and
 // disconnects.
-func TestQuiet(t *testing.T) {
+func TestErrorsCountAsViolationsOnlyOnRequest(t *testing.T) {
 	s := newStory(t)
 	for _, node := range []int{0, 1} {
 		m := s.submit("notice", s.session(node, 0), 100, 1)

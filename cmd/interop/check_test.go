@@ -55,7 +55,7 @@ func TestClientFaultsAreFound(t *testing.T) {
 
 // For an invalid message, checkMessage passes only if the node refused the message and sent no
 // SMS.
-func TestRefusedIsRefused(t *testing.T) {
+func TestInvalidMessageMustBeRefusedAndUnsent(t *testing.T) {
 	rec := conversationRecord()
 	refused := rec.messages[1]
 	if err := rec.checkMessage(refused, nil); err != nil {
@@ -81,7 +81,7 @@ func TestVerdict(t *testing.T) {
 
 // Each test message needs its own name and phone number. A client can skip messages by name,
 // and those names must exist.
-func TestMessagesAreTold(t *testing.T) {
+func TestMessagesHaveUniqueNamesAndPhones(t *testing.T) {
 	names := map[string]bool{}
 	for _, m := range messages() {
 		if names[m.Name] {

@@ -13,7 +13,7 @@ import (
 // The node's data files must be readable only by their owner, regardless of the umask. Each
 // file must be private or be in a private subdirectory. The test ignores the mode of the data
 // directory itself, because the operator may have created that directory.
-func TestFilesAreTheOwners(t *testing.T) {
+func TestFilesAreAccessibleOnlyToTheOwner(t *testing.T) {
 	old := syscall.Umask(0)
 	defer syscall.Umask(old)
 	s := startSystem(t)

@@ -136,7 +136,7 @@ func (s *system) backUp() string {
 // After a restore, the node must have all messages that were accepted before the backup. No
 // message may be sent twice. With --replace, the recover command moves the old data to a
 // subdirectory and does not delete it.
-func TestBackupAndBack(t *testing.T) {
+func TestBackupAndRestore(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
 	c := s.bind("test", smpp.Transceiver)

@@ -40,7 +40,7 @@ func TestStopIsBounded(t *testing.T) {
 
 // A shutdown step that hangs or fails does not block later steps. A second SIGTERM cancels the
 // remaining waits.
-func TestTeardownGoesOn(t *testing.T) {
+func TestTeardownContinuesAfterAFailedStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var logs logBuffer
 		u := teardown{log: slog.New(slog.NewTextHandler(&logs, nil))}
@@ -78,7 +78,7 @@ func verySlow(o *options) {
 }
 
 // After a second SIGTERM, the node stops waiting for its SMPP sessions.
-func TestSecondSignalHastens(t *testing.T) {
+func TestSecondSignalShortensShutdown(t *testing.T) {
 	s := startSystem(t, verySlow)
 	c := s.bind("test", smpp.Transceiver)
 	var stopped atomic.Bool
@@ -100,7 +100,7 @@ func TestSecondSignalHastens(t *testing.T) {
 
 // After a fatal error, the node exits without waiting the full drain_time for its SMPP
 // sessions.
-func TestFaultEndsSoon(t *testing.T) {
+func TestFatalErrorShortensTheDrain(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, verySlow)
 	c := s.bind("test", smpp.Transceiver)

@@ -130,7 +130,7 @@ func TestTLSListenerAlone(t *testing.T) {
 
 // If listenSMPP cannot open the TLS listener, its error must name the cause. It must not leave
 // the plain listener open.
-func TestListenersThatCannotBe(t *testing.T) {
+func TestInvalidListeners(t *testing.T) {
 	t.Parallel()
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -167,7 +167,7 @@ func (s *system) neverRead() (silent time.Time) {
 
 // The bind response contains the configured smpp.system_id. For SMPP 5.0 clients, a
 // submit_sm_resp also contains congestion_state.
-func TestNodeTellsOfItself(t *testing.T) {
+func TestNodeSendsSystemIDAndCongestionState(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.SystemID = "centre-7" })
 	e := smpptest.New(t, s.connectFrom("127.0.0.1"))

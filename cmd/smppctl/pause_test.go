@@ -47,7 +47,7 @@ func TestPauseAndResume(t *testing.T) {
 	}
 }
 
-func TestBrakes(t *testing.T) {
+func TestPausesCommand(t *testing.T) {
 	addr, _ := startFakeNode(t, "GET /v1/brakes", `{"paused":true,"brakes":[
 		{"kind":"account","name":"bank","mode":"refuse","by":"ops","reason":"codes\n leak","at":"2026-11-21T20:15:00+08:00","waiting":12},
 		{"kind":"route","name":"main","mode":"hold","at":"2026-11-21T12:16:00Z"}]}`, `{"brakes":[]}`)

@@ -110,7 +110,7 @@ func TestAnyStateMeansAnyFinalOne(t *testing.T) {
 // A receipt may arrive before its submit_sm_resp if the two PDUs use different connections. On
 // a single connection, an early receipt is an error. This holds even when one Read returns both
 // PDUs.
-func TestOvertakingIsNoFault(t *testing.T) {
+func TestEarlyReceiptIsAllowedOnAnotherConnection(t *testing.T) {
 	all := mustTexts(t, messageOptions{text: "x", destPrefix: "138", registered: true})
 	id := func(n uint64) messageID { return messageID{numeric: true, number: n} }
 	l := newLedger(newChecks(all, 0), nil)

@@ -122,7 +122,7 @@ func TestRatePlaysItsSchedule(t *testing.T) {
 
 // If the server stalls, some messages are sent later than scheduled. Their measured latency
 // must include this delay.
-func TestRateChargesTheStall(t *testing.T) {
+func TestLatencyIncludesAServerStall(t *testing.T) {
 	var now time.Duration
 	b := clockedBind(t, &now)
 	take := func(at time.Duration) (submits int, wait time.Duration) {

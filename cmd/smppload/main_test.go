@@ -41,7 +41,7 @@ func TestJSONHasOneLineToAField(t *testing.T) {
 	}
 }
 
-func TestTextNamesWhatMatters(t *testing.T) {
+func TestTextReportNamesMissingReceipts(t *testing.T) {
 	c := &fakeSMSC{password: "secret", decide: func(n int) reaction {
 		if n == 1 {
 			return reaction{receipts: -1}

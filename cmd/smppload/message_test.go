@@ -109,7 +109,7 @@ func TestMessageRefuses(t *testing.T) {
 	}
 }
 
-func TestCodesAreCodes(t *testing.T) {
+func TestCodesHaveSixDigitsAndVary(t *testing.T) {
 	seen := make(map[int64]bool)
 	for n := range int64(1000) {
 		c := codeOf(n)

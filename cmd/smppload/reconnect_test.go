@@ -192,7 +192,7 @@ func bindOnceThen(l net.Listener, interrupt func()) error {
 // The connection breaks while the last three submits have no response. After reconnecting, the
 // client must resend these submits in the order of their message numbers. The test puts them
 // into the SMPP window in reverse order, so the client has to sort them.
-func TestBreakKeepsTheOrder(t *testing.T) {
+func TestReconnectResubmitsInOrder(t *testing.T) {
 	var now time.Duration
 	b := clockedBind(t, &now)
 	b.run.reconnect, b.run.resubmit = true, true

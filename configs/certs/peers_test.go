@@ -333,7 +333,7 @@ func TestExpiredCertificate(t *testing.T) {
 // Peers.Run checks the certificate files periodically. The error for an expired certificate
 // contains the current time, so its text differs at each check. The error must still be logged
 // only once.
-func TestExpiredCertificateIsToldOnce(t *testing.T) {
+func TestExpiredCertificateIsLoggedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ours, log := newAuthority(t), new(logBuffer)
 		files := peerFiles(t, ours, issue(t, ours, "n1", 0, hour))

@@ -96,7 +96,7 @@ func TestCertificatesFollowTheirFiles(t *testing.T) {
 
 // Run polls the certificate files and reloads them after a change. If the new files are
 // invalid, Run logs the error once rather than at every poll.
-func TestFilesAreLookedAt(t *testing.T) {
+func TestChangedFilesAreReloaded(t *testing.T) {
 	ours := newAuthority(t)
 	files := serverFiles(t, ours, "centre")
 	log := new(logBuffer)

@@ -175,7 +175,7 @@ func TestQueueReport(t *testing.T) {
 
 // If the client does not delete a received message in time, the queue delivers it again. The
 // message then has a new ReceiptHandle (the token for deleting it).
-func TestQueueAgain(t *testing.T) {
+func TestQueueRedeliversUndeletedMessages(t *testing.T) {
 	withQueues(t, func(t *testing.T, s *Server) {
 		if err := s.Enqueue(testUpQueue, []byte("{}")); err != nil {
 			t.Fatal(err)

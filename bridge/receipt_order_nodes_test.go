@@ -172,9 +172,9 @@ func TestNodesAreAskedInGroups(t *testing.T) {
 	})
 }
 
-// TestStrangeQuestions checks that a malformed request from another node causes an error, not a
-// panic.
-func TestStrangeQuestions(t *testing.T) {
+// TestMalformedPeerRequestDoesNotPanic checks that a malformed request from another node causes
+// an error, not a panic.
+func TestMalformedPeerRequestDoesNotPanic(t *testing.T) {
 	inFleet(t, 2, func(t *testing.T, f *fleet) {
 		ask := f.at(2).state.Cluster.Ask
 		for _, tt := range []struct {

@@ -15,7 +15,7 @@ import (
 // with the SMPP session whether the response was written. This test asks about a session that
 // existed before a restart. A new session has the same id, and the two sessions must not be
 // confused.
-func TestQuestionAboutAnEarlierLife(t *testing.T) {
+func TestSessionIDFromBeforeARestartIsNotConfused(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		l.unread(f.at(2), "any", 3)
 		b := f.at(2).bridge()
@@ -45,7 +45,7 @@ func TestQuestionAboutAnEarlierLife(t *testing.T) {
 
 // Node n2 asks n1 whether a submit_sm_resp was written, and gets a malformed answer. Node n2
 // must delay the receipts and ask again.
-func TestStrangeAnswers(t *testing.T) {
+func TestMalformedPeerAnswerDelaysReceipts(t *testing.T) {
 	for name, answer := range map[string][]byte{
 		"empty": nil, "cut short": make([]byte, answerOctets-1), "too long": append([]byte{1}, make([]byte, 4*answerOctets)...),
 	} {
@@ -78,7 +78,7 @@ func TestStrangeAnswers(t *testing.T) {
 // An ESME submits on n1 and receives its receipts on n2. Node n2 must deliver each receipt as
 // soon as n1 has written the submit_sm_resp. Waiting for the next periodic check would be too
 // slow.
-func TestNewsOfAnswersComesSoon(t *testing.T) {
+func TestReceiptPromptlyFollowsAResponseOnAnotherNode(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 10
 		l.terminal(f.at(2), "any", takesAll)

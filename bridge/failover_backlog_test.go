@@ -13,10 +13,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestFailedHereAndFullThere uses two routes. On the first route, half of the API calls fail.
-// The second route has no free worker. Failed messages must be retried with a backoff. They
-// must neither wait forever for the second route nor block later messages.
-func TestFailedHereAndFullThere(t *testing.T) {
+// TestRetryWhileTheOtherRouteIsFull uses two routes. On the first route, half of the API calls
+// fail. The second route has no free worker. Failed messages must be retried with a backoff.
+// They must neither wait forever for the second route nor block later messages.
+func TestRetryWhileTheOtherRouteIsFull(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		hang, _ := r.gate()
 		tries := make(map[string][]time.Time)
@@ -77,7 +77,7 @@ func crowd(n int, routes, lone string) string {
 // wait for a route that stays down. The account "lone" waits for a second route, which
 // recovers. The dispatcher must find a message of "lone" to use as the probe. In the case
 // "shared route", the 50 accounts list the second route too, but their messages cannot use it.
-func TestProbeIsFoundInACrowd(t *testing.T) {
+func TestProbeIsFoundAmongManyAccounts(t *testing.T) {
 	for _, tt := range []struct{ name, routes, lone string }{
 		{"separate routes", "rest", "b1"},
 		{"shared route", "part, rest", "part"},

@@ -32,7 +32,7 @@ func (s *system) mustRequest(method, path, body string, want int, into any) {
 // An operator can pause an ESME account. The admin API calls such a pause a "brake". The pause
 // must survive a restart. The operator can count and cancel the waiting messages. Sending
 // resumes when the pause is removed.
-func TestBrakesAnswer(t *testing.T) {
+func TestPausesEndpoint(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.mustRequest(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","reason":"trial","by":"ops"}`, http.StatusOK, nil)
@@ -106,7 +106,7 @@ func TestUncertainAnswer(t *testing.T) {
 }
 
 // A pause that is set on one node applies to all nodes, and it survives a leader change.
-func TestBrakeOnThreeNodes(t *testing.T) {
+func TestPauseOnThreeNodes(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts three nodes")

@@ -10,11 +10,11 @@ import (
 	"smppbridge/store"
 )
 
-// TestLeadershipGoesWithACallUnderWay transfers leadership while the old leader waits for the
+// TestLeadershipTransferDuringACall transfers leadership while the old leader waits for the
 // SMS API to accept a message. The new leader sees the unfinished API call in the store. It
 // queries the API, which does not list the message yet. Even so, the new leader must not resend
 // the message. When the API finally answers the old leader, that answer must still be recorded.
-func TestLeadershipGoesWithACallUnderWay(t *testing.T) {
+func TestLeadershipTransferDuringACall(t *testing.T) {
 	for name, stops := range map[string]bool{"the node goes on": false, "the node stops": true} {
 		t.Run(name, func(t *testing.T) {
 			inFleet(t, 3, func(t *testing.T, f *fleet) {

@@ -175,11 +175,11 @@ func TestHeldWithAnAttempt(t *testing.T) {
 	}
 }
 
-// TestHeldOnUnaskedRoute recovers a cluster in which one route does not support queries. The
-// bridge cannot find out whether a lost node has sent anything through that route. So if a
-// waiting message may use that route, the message is not sent and ends as "unknown". Other
-// messages are not affected.
-func TestHeldOnUnaskedRoute(t *testing.T) {
+// TestRecoveryWithARouteWithoutQueries recovers a cluster in which one route does not support
+// queries. The bridge cannot find out whether a lost node has sent anything through that route.
+// So if a waiting message may use that route, the message is not sent and ends as "unknown".
+// Other messages are not affected.
+func TestRecoveryWithARouteWithoutQueries(t *testing.T) {
 	for _, tt := range []struct {
 		mute  string
 		calls int

@@ -178,7 +178,7 @@ func expectClosedUnanswered(t *testing.T, e *esme) {
 // In this test, a newer process has taken over the node id. An ESME then submits to the old
 // process, which cannot tell whether the message was stored. SMPP has no status for an unknown
 // outcome. So the old process must close the session without a response.
-func TestAnsweredOnceGoneIsNotAnError(t *testing.T) {
+func TestReplacedProcessSendsNoErrorStatus(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
 		r.ends = session.ErrSucceeded
