@@ -16,12 +16,9 @@ import (
 
 // SendSms converts r to URL query parameters.
 func SendSms(r *dysms.SendSmsRequest) acs.Params {
-	query := acs.Params{}
+	query := ownerParams(r.OwnerId, r.ResourceOwnerAccount, r.ResourceOwnerId)
 	setText(query, "OutId", r.OutId)
-	setNumber(query, "OwnerId", r.OwnerId)
 	setText(query, "PhoneNumbers", r.PhoneNumbers)
-	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
-	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
 	setText(query, "SignName", r.SignName)
 	setText(query, "SmsUpExtendCode", r.SmsUpExtendCode)
 	setText(query, "TemplateCode", r.TemplateCode)
@@ -31,12 +28,9 @@ func SendSms(r *dysms.SendSmsRequest) acs.Params {
 
 // SendBatchSms converts r to URL query parameters and to form fields for the request body.
 func SendBatchSms(r *dysms.SendBatchSmsRequest) (query, form acs.Params) {
-	query, form = acs.Params{}, acs.Params{}
+	query, form = ownerParams(r.OwnerId, r.ResourceOwnerAccount, r.ResourceOwnerId), acs.Params{}
 	setText(query, "OutId", r.OutId)
-	setNumber(query, "OwnerId", r.OwnerId)
 	setText(form, "PhoneNumberJson", r.PhoneNumberJson)
-	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
-	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
 	setText(form, "SignNameJson", r.SignNameJson)
 	setText(query, "SmsUpExtendCodeJson", r.SmsUpExtendCodeJson)
 	setText(query, "TemplateCode", r.TemplateCode)
@@ -46,28 +40,22 @@ func SendBatchSms(r *dysms.SendBatchSmsRequest) (query, form acs.Params) {
 
 // QuerySendDetails converts r to URL query parameters.
 func QuerySendDetails(r *dysms.QuerySendDetailsRequest) acs.Params {
-	query := acs.Params{}
+	query := ownerParams(r.OwnerId, r.ResourceOwnerAccount, r.ResourceOwnerId)
 	setText(query, "BizId", r.BizId)
 	setNumber(query, "CurrentPage", r.CurrentPage)
-	setNumber(query, "OwnerId", r.OwnerId)
 	setNumber(query, "PageSize", r.PageSize)
 	setText(query, "PhoneNumber", r.PhoneNumber)
-	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
-	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
 	setText(query, "SendDate", r.SendDate)
 	return query
 }
 
 // QuerySendStatistics converts r to URL query parameters.
 func QuerySendStatistics(r *dysms.QuerySendStatisticsRequest) acs.Params {
-	query := acs.Params{}
+	query := ownerParams(r.OwnerId, r.ResourceOwnerAccount, r.ResourceOwnerId)
 	setText(query, "EndDate", r.EndDate)
 	setNumber(query, "IsGlobe", r.IsGlobe)
-	setNumber(query, "OwnerId", r.OwnerId)
 	setNumber(query, "PageIndex", r.PageIndex)
 	setNumber(query, "PageSize", r.PageSize)
-	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
-	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
 	setText(query, "SignName", r.SignName)
 	setText(query, "StartDate", r.StartDate)
 	setNumber(query, "TemplateType", r.TemplateType)
@@ -76,23 +64,23 @@ func QuerySendStatistics(r *dysms.QuerySendStatisticsRequest) acs.Params {
 
 // QuerySmsTemplateList converts r to URL query parameters.
 func QuerySmsTemplateList(r *dysms.QuerySmsTemplateListRequest) acs.Params {
-	query := acs.Params{}
-	setNumber(query, "OwnerId", r.OwnerId)
+	query := ownerParams(r.OwnerId, r.ResourceOwnerAccount, r.ResourceOwnerId)
 	setNumber(query, "PageIndex", r.PageIndex)
 	setNumber(query, "PageSize", r.PageSize)
-	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
-	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
 	return query
 }
 
 // QuerySmsSignList converts r to URL query parameters.
 func QuerySmsSignList(r *dysms.QuerySmsSignListRequest) acs.Params {
+	return QuerySmsTemplateList((*dysms.QuerySmsTemplateListRequest)(r))
+}
+
+// ownerParams returns the parameters that all requests have.
+func ownerParams(ownerID *int64, resourceAccount *string, resourceID *int64) acs.Params {
 	query := acs.Params{}
-	setNumber(query, "OwnerId", r.OwnerId)
-	setNumber(query, "PageIndex", r.PageIndex)
-	setNumber(query, "PageSize", r.PageSize)
-	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
-	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
+	setNumber(query, "OwnerId", ownerID)
+	setText(query, "ResourceOwnerAccount", resourceAccount)
+	setNumber(query, "ResourceOwnerId", resourceID)
 	return query
 }
 

@@ -129,9 +129,5 @@ func sign(o *Object) dysms.QuerySmsSignListResponseBodySmsSignList {
 }
 
 func signReason(o *Object) dysms.QuerySmsSignListResponseBodySmsSignListReason {
-	return dysms.QuerySmsSignListResponseBodySmsSignListReason{
-		RejectDate:    text(o, "RejectDate"),
-		RejectInfo:    text(o, "RejectInfo"),
-		RejectSubInfo: text(o, "RejectSubInfo"),
-	}
+	return dysms.QuerySmsSignListResponseBodySmsSignListReason(templateReason(o))
 }
