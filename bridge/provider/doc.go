@@ -1,10 +1,11 @@
 // Package provider defines the contract between the bridge and a provider, which is a service
 // that sends SMS.
 //
-// To support a new provider, implement these interfaces:
+// A provider's client needs only the Send method of [Sender]. README.md lists the steps to add a
+// client. These interfaces are optional:
 //
-//   - [Sender] sends messages through API calls. If the response to a call is lost, Sender.Find
-//     asks the provider whether it executed the call. Only this interface is required.
+//   - [Sender] also has queries. If the response to a call is lost, Sender.Find asks the provider
+//     whether it executed the call. The answer "not found" allows the bridge to send again.
 //   - [Querier] is for a provider whose queries cannot prove that a call was not executed. The
 //     bridge then uses it instead of Sender's query methods.
 //   - [CatalogSource] lists the templates and SMS signatures (sender names) that the provider
@@ -17,10 +18,8 @@
 // Pass delivery reports and incoming messages to a [Sink]. If a response arrives after its call
 // has timed out, pass it to a [Settler]. The bridge implements both.
 //
-// Start with the example of Sender (example_test.go). The main rule is that a Sender never
-// guesses. If it cannot know whether the provider has executed a call, it returns
-// store.OutcomeUncertain. The bridge then calls Find before it considers sending the message
-// again.
+// Start with the example (example_test.go). The main rule is that a client never guesses. If it
+// cannot know whether the provider has executed a call, it returns store.OutcomeUncertain.
 //
 // # Files
 //

@@ -33,7 +33,8 @@ func acmeSend(_ context.Context, c provider.Call) (id string, err error) {
 	return "", context.DeadlineExceeded
 }
 
-// acmeSender implements provider.Sender.
+// acmeSender implements kinds.Client. It has no queries, so the bridge never resends a message
+// after a lost response.
 type acmeSender struct{}
 
 // Send makes at most one request. It never retries, because the bridge does that.
@@ -70,22 +71,10 @@ func (acmeSender) Send(ctx context.Context, c provider.Call) provider.Answer {
 	}
 }
 
-// Find asks the provider for the outcome of an earlier Send. This provider does not support
-// such queries. So after a lost response, the message gets the final state "unknown" and is not
-// resent.
-func (acmeSender) Find(ctx context.Context, route, outID, phone string, begun time.Time) (provider.Found, error) {
-	return provider.Found{}, provider.ErrCannotAsk
-}
-
-// Sent lists the messages sent to a phone number. This provider has no such list.
-func (acmeSender) Sent(ctx context.Context, route, phone string, from, to time.Time) ([]provider.SentSMS, error) {
-	return nil, provider.ErrCannotAsk
-}
-
-// A custom Sender maps each response of its provider to one of four outcomes. This example
-// calls Send directly. README.md explains how to add a Sender to smppbridged.
-func ExampleSender() {
-	var sender provider.Sender = acmeSender{}
+// A client maps each response of its provider to one of four outcomes. This example calls Send
+// directly. README.md explains how to add a client to smppbridged.
+func Example() {
+	var sender acmeSender
 
 	outcomes := map[store.OutcomeKind]string{
 		store.OutcomeAccepted:  "accepted",

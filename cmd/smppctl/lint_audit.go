@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/counterpart"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
 )
@@ -44,7 +45,8 @@ func (l *linter) audit() {
 
 // smppFallbacks finds the fallback templates that work without Alibaba Cloud's approval. An
 // ESME account uses its fallback template for texts that match no other template. A fallback
-// template needs no approval if all its accounts can send it through an SMPP route.
+// template needs no approval if all its accounts can send it through a route that sends plain
+// text, such as an SMPP route.
 func smppFallbacks(p *configs.Policy) map[string]bool {
 	works := map[string]bool{}
 	for i := range p.Accounts {
@@ -53,7 +55,7 @@ func smppFallbacks(p *configs.Policy) map[string]bool {
 			continue
 		}
 		works[a.FallbackTemplate] = slices.ContainsFunc(p.Routes, func(r configs.Route) bool {
-			return r.Kind == configs.KindSMPP && r.Serves(a) &&
+			return counterpart.SendsOnlyText(r.Kind) && r.Serves(a) &&
 				(len(r.Templates) == 0 || slices.Contains(r.Templates, a.FallbackTemplate))
 		})
 	}
