@@ -2,7 +2,6 @@ package configs
 
 import (
 	"encoding/json"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,7 +33,7 @@ func TestAlerts(t *testing.T) {
 	if err := dec.Decode(&file); err != nil {
 		t.Fatal(err)
 	}
-	headings := runbooks(t)
+	sections := runbookSections(t)
 	seen := map[string]bool{}
 	for _, g := range file.Groups {
 		for _, r := range g.Rules {
@@ -56,8 +55,8 @@ func TestAlerts(t *testing.T) {
 			if !ok {
 				t.Errorf("%s: runbook link = %q, want the prefix %s", r.Alert, r.Annotations["runbook"], runbookLink)
 			}
-			if !slices.Contains(headings, anchor) {
-				t.Errorf("%s: configs/RUNBOOK.md has no heading for #%s", r.Alert, anchor)
+			if !strings.Contains(sections[anchor], "`"+r.Alert+"`") {
+				t.Errorf("%s: the section #%s of configs/RUNBOOK.md is missing or does not name the alert", r.Alert, anchor)
 			}
 			checkExpr(t, r.Alert, r.Expr)
 		}
@@ -81,20 +80,15 @@ func checkCauses(t *testing.T, alert string, labels map[string]string) {
 	}
 }
 
-// runbooks returns the anchors of the headings in the runbook.
-func runbooks(t *testing.T) []string {
+// runbookSections returns the text of each section of the runbook, keyed by its anchor.
+func runbookSections(t *testing.T) map[string]string {
 	t.Helper()
-	b, err := os.ReadFile("RUNBOOK.md")
-	if err != nil {
-		t.Fatal(err)
+	sections := map[string]string{}
+	for _, section := range strings.Split(string(read(t, "RUNBOOK.md")), "\n### ")[1:] {
+		title, text, _ := strings.Cut(section, "\n")
+		sections[strings.ReplaceAll(strings.ToLower(title), " ", "-")] = text
 	}
-	var anchors []string
-	for line := range strings.Lines(string(b)) {
-		if title, ok := strings.CutPrefix(strings.TrimSpace(line), "### "); ok {
-			anchors = append(anchors, strings.ReplaceAll(strings.ToLower(title), " ", "-"))
-		}
-	}
-	return anchors
+	return sections
 }
 
 func TestDashboard(t *testing.T) {
