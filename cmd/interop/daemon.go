@@ -30,10 +30,12 @@ type daemon struct {
 	log    string // path of the log file
 	smpp   string // the daemon's SMPP address
 	ledger string // URL of the simulator's list of sent messages
+	api    string // URL of the HTTP API
+	key    string // key that signs the webhooks
 }
 
 // startDaemon starts the daemon on free ports and reads the addresses from its output.
-func startDaemon(ctx context.Context, path, dir string) (*daemon, error) {
+func startDaemon(ctx context.Context, path, dir string, flags ...string) (*daemon, error) {
 	d := &daemon{log: filepath.Join(dir, "daemon.log")}
 	log, err := os.Create(d.log)
 	if err != nil {
@@ -42,6 +44,7 @@ func startDaemon(ctx context.Context, path, dir string) (*daemon, error) {
 	defer log.Close()
 	d.cmd = exec.CommandContext(ctx, path, "dev", "--smpp", "127.0.0.1:0", "--http", "127.0.0.1:0",
 		"--data", filepath.Join(dir, "data"), "--log-level", "debug")
+	d.cmd.Args = append(d.cmd.Args, flags...)
 	d.cmd.Stderr = log
 	out, err := d.cmd.StdoutPipe()
 	if err != nil {
@@ -58,6 +61,10 @@ func startDaemon(ctx context.Context, path, dir string) (*daemon, error) {
 			d.smpp = f[1]
 		case len(f) > 1 && f[0] == "simulator":
 			d.ledger = f[1]
+		case len(f) > 1 && f[0] == "API":
+			d.api = f[1]
+		case len(f) > 1 && f[0] == "key":
+			d.key = f[1]
 		case len(f) == 1 && f[0] == "ready":
 			ready = true
 		}

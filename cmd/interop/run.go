@@ -45,14 +45,15 @@ func run(ctx context.Context, o options, t tools) (err error) {
 	}
 	if strings.Contains(haproxyName, o.only) {
 		r.check(haproxyName, "ran", r.playHAProxy(ctx, t, d, dir))
-		if len(records) == 0 {
-			// Only the HAProxy test ran. That test uses a separate node, so the capture has no
-			// packets to check.
-			return r.verdict()
-		}
 	}
-	if len(records) == 0 {
+	if strings.Contains(examplesName, o.only) {
+		r.check(examplesName, "ran", r.playExamples(ctx, o.daemon, dir))
+	}
+	if r.passed+r.failed == 0 {
 		return fmt.Errorf("no client's name contains %q", o.only)
+	}
+	if len(records) == 0 { // HAProxy and the examples use separate nodes, so the capture is empty.
+		return r.verdict()
 	}
 	r.check("daemon", "log without texts, numbers and passwords", d.checkLog(records))
 	w, err := c.finish(ctx)

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+const examplesName = "Java and PHP examples"
+
+// examplePages lists the manual's pages with example programs. Each page has a sender, followed
+// by a webhook receiver. The paths are relative to the repository's root.
+var examplePages = []struct{ path, tool string }{
+	{"bridge/httpapi/JAVA.md", "javac"},
+	{"bridge/httpapi/PHP.md", "php"},
+}
+
+// exampleProgram matches a program in a page: its file name, command line and source code.
+var exampleProgram = regexp.MustCompile("(?s)Save the program as (\\w+\\.\\w+).*?`(.+?)`.*?```\\w+\n(.*?)```")
+
+// playExamples runs the programs of all pages against one node, as a reader would. Only the
+// addresses and the key are replaced.
+func (r *report) playExamples(ctx context.Context, daemonPath, dir string) error {
+	var port int // of the webhook receiver
+	dir, err := os.MkdirTemp(dir, "examples-")
+	if err = cmp.Or(err, freePorts(&port)); err != nil {
+		return err
+	}
+	d, err := startDaemon(ctx, daemonPath, dir, "--api", "127.0.0.1:0", "--webhook", fmt.Sprintf("http://127.0.0.1:%d/", port))
+	if err != nil {
+		return err
+	}
+	local := strings.NewReplacer("http://127.0.0.1:8775", d.api, "8099", fmt.Sprint(port), "whsec_...", d.key)
+	for _, p := range examplePages {
+		page, err := os.ReadFile(p.path)
+		_, toolErr := exec.LookPath(p.tool)
+		if err = cmp.Or(err, toolErr); err != nil {
+			fmt.Printf("skip  %-40s %v\n", p.path, err)
+			continue
+		}
+		r.check(p.path, "sends a code and receives its webhook", playPage(ctx, local.Replace(string(page)), dir, port))
+	}
+	return d.stop()
+}
+
+// playPage checks that both programs of a page report the delivery of a one-time code.
+func playPage(ctx context.Context, page, dir string, port int) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*clientLimit)
+	defer cancel()
+	programs, err := buildExamples(ctx, page, dir)
+	if err != nil {
+		return err
+	}
+	if len(programs) != 2 {
+		return fmt.Errorf("the page has %d programs, want a sender and a receiver", len(programs))
+	}
+	sender, receiver := programs[0], programs[1]
+	log, err := os.CreateTemp(dir, "receiver-*.log")
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	receiver.Stdout, receiver.Stderr = log, log
+	s, err := startServer(ctx, receiver, port)
+	if err != nil {
+		return err
+	}
+	defer s.stop()
+	out, err := sender.CombinedOutput()
+	delivered := regexp.MustCompile(`(?m)^(\w+) delivered`).FindSubmatch(out)
+	if err != nil || delivered == nil || strings.Contains(string(out), "phone_limit") {
+		return errors.Join(fmt.Errorf("the sender printed %q, want a delivery without a wait for the phone limit", out), err)
+	}
+	event := regexp.MustCompile(`"` + string(delivered[1]) + `".*"delivered"`)
+	// After a failed read nothing matches, so poll tries again.
+	if err := poll(ctx, func() bool { out, _ = os.ReadFile(log.Name()); return event.Match(out) }); err != nil {
+		return fmt.Errorf("the receiver printed %q, want the delivery of message %s: %w", out, delivered[1], err)
+	}
+	return nil
+}
+
+// buildExamples saves and compiles the programs of a page. It returns the commands that start
+// them.
+func buildExamples(ctx context.Context, page, dir string) (programs []*exec.Cmd, err error) {
+	command := func(line string) *exec.Cmd {
+		// The program "env" handles a leading assignment, such as KEY=value.
+		cmd := exec.CommandContext(ctx, "env", strings.Fields(line)...)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "JDK_JAVAC_OPTIONS=--release 8")
+		return cmd
+	}
+	for _, m := range exampleProgram.FindAllStringSubmatch(page, -1) {
+		name, line, source := m[1], m[2], m[3]
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(source), 0o600); err != nil {
+			return nil, err
+		}
+		if compile, start, ok := strings.Cut(line, "&&"); ok {
+			if out, err := command(compile).CombinedOutput(); err != nil {
+				return nil, fmt.Errorf("compile %s: %w: %s", name, err, out)
+			}
+			line = start
+		}
+		programs = append(programs, command(line))
+	}
+	return programs, nil
+}
