@@ -35,23 +35,24 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 	list := make([]httpapi.Message, len(found.messages))
 	// If several of the messages are overdue, the cause is the same. Cache the cause, because
 	// looking it up may need a request to the leader.
-	var shared string
+	var shared Wait
 	for i, m := range found.messages {
 		if m.status.State == store.StateJoined {
 			if m, err = h.lookupWhole(m.number); err != nil {
 				return "", nil, err
 			}
 		}
-		list[i] = httpapi.Message{Number: m.number, Phone: m.Dest.Addr, Code: m.Code, Status: m.status}
+		var wait Wait
 		switch sends := m.status.Action.Sends(); {
 		case sends && m.status.DueAt > h.state.Clock().UnixMilli():
-			list[i].WaitsFor = notDue(&m.Message, &m.status).Reason
+			wait = notDue(&m.Message, &m.status)
 		case sends || m.status.State == store.StatePart:
-			if shared == "" {
-				shared = h.waits.explain(ctx, &m.Message, &m.status)[0].Reason
+			if shared.Reason == "" {
+				shared = h.waits.explain(ctx, &m.Message, &m.status)[0]
 			}
-			list[i].WaitsFor = shared
+			wait = shared
 		}
+		list[i] = httpapi.Message{Number: m.number, Phone: m.Dest.Addr, Code: m.Code, Status: m.status, WaitsFor: wait.Reason, Until: wait.Until}
 	}
 	return found.messageID, list, nil
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -29,7 +30,8 @@ type Message struct {
 	Phone    string // phone number in the form that the client submitted
 	Code     string // the provider's result code; see store.Message
 	Status   store.Status
-	WaitsFor string // why the message is still waiting, or ""
+	WaitsFor string    // why the message is still waiting, or ""
+	Until    time.Time // when the reason in WaitsFor ends, or zero if that is unknown
 }
 
 // message handles GET and DELETE requests for a message id.
@@ -77,7 +79,7 @@ func progress(id string, messages []Message) Progress {
 		case m.Status.State == store.StateFinal:
 			s.State, s.Reason = FinalState(m.Status.Ending, m.Code, m.Status.Err)
 		case m.WaitsFor != "":
-			s.State, s.Reason = StateWaiting, m.WaitsFor
+			s.State, s.Reason, s.Until = StateWaiting, m.WaitsFor, m.Until.Truncate(time.Second).UTC()
 		}
 		s.At = store.FromMillis(cmp.Or(m.Status.DoneAt, m.Status.ChangedAt) / 1000 * 1000).UTC()
 		*counts[s.State]++

@@ -84,6 +84,7 @@ func answerSchemas(t *testing.T, doc *huma.OpenAPI) (sent, progress, other *huma
 	_, phone := openapitest.Schema[httpapi.PhoneState](t, doc, fields{
 		"phone": aboutPhone, "state": "The states `delivered`, `failed` and `unknown` are final.",
 		"reason": aboutReason + " For `waiting`: a cause such as `schedule`.", "at": "When the state was reached.",
+		"until": "For `waiting`: when the cause in `reason` ends, if that is known.",
 	})
 	phone.Properties["state"].Enum = []any{
 		httpapi.StateWaiting, httpapi.StateSent, httpapi.StateDelivered, httpapi.StateFailed, httpapi.StateUnknown,

@@ -147,11 +147,11 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	case miss != nil && miss.Reason == template.UnknownVariable:
 		return code, "params: the template has no variable " + showName(h.unknownParam(account, q))
 	case code == smpp.StatusInvOptParamVal:
-		return code, "params: " + refusal.Detail(err)
+		return code, "params: " + refusal.Detail(err) + h.variableAdvice(account, miss)
 	case miss != nil && miss.Reason == template.NoTemplate:
 		return code, "content: no template of the account fits this text; ask your operator for the exact wording"
 	case miss != nil, code == smpp.StatusInvMsgLen:
-		return code, "content: " + refusal.Detail(err)
+		return code, "content: " + refusal.Detail(err) + h.variableAdvice(account, miss)
 	case code == smpp.StatusInvSched:
 		return code, sendAtRule
 	case code == smpp.StatusInvExpiry:
@@ -162,6 +162,23 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 		return code, "not a mobile number"
 	}
 	return reason.Status, strings.TrimSuffix(reason.Sentence, ".")
+}
+
+// variableAdvice returns a suffix for an error text that describes the valid values of the
+// refused variable. It returns "" if miss is nil or names no variable.
+func (h *handler) variableAdvice(account string, miss *template.NoMatch) string {
+	a := h.Policy.Load().Accounts[account]
+	if a == nil || miss == nil {
+		return ""
+	}
+	rule, ok := a.TemplateSet.Rule(miss.Code, miss.Variable)
+	switch {
+	case !ok:
+		return ""
+	case miss.Reason == template.BadCharacter:
+		return "; the value has forbidden content, such as a URL, an IP address, an emoji, 【】 or traditional Chinese"
+	}
+	return "; the value must have " + rule.Describe()
 }
 
 // unknownParam returns the name of a parameter in q that the template does not define. The name

@@ -76,7 +76,8 @@ type PhoneState struct {
 	Phone  string    `json:"phone"` // phone number, exactly as written in the request
 	State  string    `json:"state"`
 	Reason string    `json:"reason,omitempty"`
-	At     time.Time `json:"at"` // when the message reached the state
+	At     time.Time `json:"at"`             // when the message reached the state
+	Until  time.Time `json:"until,omitzero"` // when the Reason of a waiting message ends, if known
 }
 
 // The values of PhoneState.State. The last three are final.

@@ -84,6 +84,35 @@ func ParseKind(s string) (Kind, error) {
 		s, strings.Join(kindNames[:generalKinds], ", "))
 }
 
+// kindCharacters describes the characters that each kind allows.
+var kindCharacters = [kinds]string{
+	Any:            "characters",
+	Digits:         "digits",
+	Alnum:          "ASCII letters or digits",
+	Number:         "characters of a number (digits and . , + -)",
+	Time:           "characters of a date or time, in digits or Chinese",
+	Phone:          "characters of a phone number (digits, + and -)",
+	Name:           "characters of a name (letters, spaces and · . - ')",
+	Free:           "characters",
+	nationalPhone:  "characters of a phone number (5 to 13 digits, and optional hyphens)",
+	trackingNumber: "ASCII letters or digits (a value with letters must begin with a letter)",
+	unitName:       "Chinese characters or full-width parentheses",
+	pickUpCode:     "digits, hyphens or underscores",
+	emailAddress:   "characters that form an e-mail address",
+}
+
+// Describe returns the rule in words, such as "4 to 6 digits".
+func (r VarRule) Describe() string {
+	r, err := r.withDefaults()
+	switch {
+	case err != nil:
+		return err.Error()
+	case r.Min == r.Max:
+		return fmt.Sprintf("%d %s", r.Min, kindCharacters[r.Kind])
+	}
+	return fmt.Sprintf("%d to %d %s", r.Min, r.Max, kindCharacters[r.Kind])
+}
+
 // withDefaults returns the rule with its defaults filled in. It returns an error if the rule is
 // invalid.
 func (r VarRule) withDefaults() (VarRule, error) {

@@ -216,6 +216,18 @@ func (s *Set) Variables(code string) ([]string, bool) {
 	return slices.Clone(s.templates[i].names), true
 }
 
+// Rule returns the rule of a template's variable. It returns false if the template or the
+// variable is unknown.
+func (s *Set) Rule(code, variable string) (VarRule, bool) {
+	if i, ok := s.byCode[code]; ok {
+		t := &s.templates[i]
+		if v := slices.Index(t.names, variable); v >= 0 {
+			return t.pattern.rules[v], true
+		}
+	}
+	return VarRule{}, false
+}
+
 // HasSignature reports whether the set has a signature of that name.
 func (s *Set) HasSignature(name string) bool {
 	_, ok := s.signs[name]

@@ -2,16 +2,21 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"net"
 	"net/http"
+	"strings"
 	"time"
 
+	"smppbridge/bridge/httpapi"
 	"smppbridge/cmd/internal/access"
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/httpserver"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs/certs"
+	"smppbridge/smpp"
 )
 
 // An adminListener serves the admin API and the web console on a TCP port and on a Unix socket.
@@ -33,7 +38,8 @@ func (a *adminListener) serve(mux *http.ServeMux, h http.Handler) (err error) {
 	if err != nil {
 		return err
 	}
-	a.server = &http.Server{Handler: guardAdmin(cfg, pages.Wrap(a.guard.Wrap(mux, h))), ErrorLog: httpserver.ErrorLog(n.log)}
+	handler := a.explainWrongPort(pages.Wrap(a.guard.Wrap(mux, h)))
+	a.server = &http.Server{Handler: guardAdmin(cfg, handler), ErrorLog: httpserver.ErrorLog(n.log)}
 	if cfg.TLS.Used() {
 		if a.certificates, err = nodefiles.HTTPCertificates("http.tls", cfg.TLS, n.log); err != nil {
 			return err
@@ -44,6 +50,30 @@ func (a *adminListener) serve(mux *http.ServeMux, h http.Handler) (err error) {
 		watchHTTPCertificates(a.server, a.certificates, n.registry, "admin")
 	}
 	return err
+}
+
+// explainWrongPort answers requests that were meant for the HTTP API. The answer is a 404 in
+// that API's format, and names the right port. It needs no login, because applications have no
+// admin user.
+func (a *adminListener) explainWrongPort(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasPrefix(r.URL.Path, "/api/sms/") {
+			next.ServeHTTP(w, r)
+			return
+		}
+		advice := "uses the address in the setting api.listen"
+		switch n := a.node; {
+		case n.opts.API.Listen == "":
+			advice = "is off; an operator can enable it with the setting api.listen"
+		case n.up.Load(): // apiAddr is safe to read only after startup.
+			_, port, _ := net.SplitHostPort(n.apiAddr.String())
+			advice = "listens on port " + port
+		}
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(http.StatusNotFound)
+		// An error means that the client has disconnected.
+		_ = json.NewEncoder(w).Encode(httpapi.Answer[any]{Code: smpp.StatusInvCmdID, Message: "this is the admin listener; the HTTP API " + advice})
+	})
 }
 
 // openSocket opens the Unix socket. A failure is logged and not returned, because the node can

@@ -131,3 +131,31 @@ func TestDevAPIAvoidsUsedPortAndKeepsKey(t *testing.T) {
 		t.Errorf("the webhook key changed after a restart:\n%s", output)
 	}
 }
+
+func TestAdminListenerNamesAPIPort(t *testing.T) {
+	t.Parallel()
+	on, off := startSystem(t, devAccounts(t)), startSystem(t)
+	_, port, _ := net.SplitHostPort(on.apiAddr.String())
+	for s, advice := range map[*system]string{on: "listens on port " + port, off: "is off"} {
+		for path, method := range map[string]string{smsSend: http.MethodPost, smsMessages + "1": http.MethodGet} {
+			status, body := request(t, method, "http://"+s.httpAddr.String()+path, "")
+			if status != http.StatusNotFound || !strings.Contains(body, `"code":3`) || !strings.Contains(body, advice) {
+				t.Errorf("%s %s: response = %d %s; want 404 with code 3 and %q", method, path, status, body, advice)
+			}
+		}
+	}
+}
+
+func TestDevPrintsFaultsURL(t *testing.T) {
+	t.Parallel()
+	const free = "127.0.0.1:0"
+	output, stop := runDevInProcess(t, devFlags{smpp: free, http: free, callback: free, cluster: free, sim: free, data: t.TempDir()})
+	defer stop()
+	line := regexp.MustCompile(`(?m)^faults +(\S+)`).FindStringSubmatch(output)
+	if line == nil {
+		t.Fatalf("the output has no line for faults:\n%s", output)
+	}
+	if status, body := request(t, http.MethodPut, line[1], "[]"); status/100 != 2 {
+		t.Errorf("PUT %s: response = %d %s; want success", line[1], status, body)
+	}
+}

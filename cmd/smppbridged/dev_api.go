@@ -20,6 +20,7 @@ func devAPIHelp(ctx context.Context, n *node) string {
 	return fmt.Sprintf(`API       http://%[1]s   (the same accounts, and %[2]s, whose results go to --webhook URL)
 key       %[3]s   (signs the webhooks and requests of %[2]s)
 curl      curl -u %[2]s:secret http://%[1]s/api/sms/send -d phone=13800138000 -d content=hello
+          applications use this address, not the admin listener that serves the metrics
 `, n.apiAddr, devWebAccount, devKey(ctx, n))
 }
 

@@ -72,6 +72,9 @@ var invalidSMSRequests = []struct {
 	{"missing parameter", "bank", shippedSMS(`"name":"private"`), 400, 196, "order"},
 	{"unknown parameter", "bank", shippedSMS(`"name":"a","order":"b","colour":"private"`), 400, 196, "colour"},
 	{"long parameter", "bank", shippedSMS(`"name":"a","order":"` + strings.Repeat("private", 20) + `"`), 400, 196, "order"},
+	{"letters in a code", "otp", `{"phone":"13800138000","template":"SMS_100000001","params":{"code":"private"}}`, 400, 196, "code; the value must have 4 to 6 digits"},
+	{"short code in a text", "otp", "phone=13800138000&content=您的验证码是12，5分钟内有效，请勿泄露。", 400, 99, "4 to 6 digits"},
+	{"URL in a parameter", "bank", shippedSMS(`"name":"a","order":"http://private.example"`), 400, 196, "such as a URL"},
 	{"content with template", "test", plainSMSWith(`"template":"SMS_100000003"`), 400, 196, "template"},
 	{"params without a template", "test", `{"phone":"13800138000","params":{"content":"private"}}`, 400, 196, "params"},
 	{"unknown field", "test", plainSMSWith(`"to":"13800138000"`), 400, 196, "to: unknown field; the fields are phone"},
@@ -124,6 +127,19 @@ func TestHTTPGetAndDelete(t *testing.T) {
 	want(t, "delivered SMS", app.awaitFinal(id).Data.Delivered, 200)
 	want(t, "delivered SMS in the response to DELETE", app.cancel(id).is(409, 17).Data.Delivered, 200)
 	other.get(id).is(404, 12)
+}
+
+func TestHTTPWaitingMessageHasUntil(t *testing.T) {
+	t.Parallel()
+	app := newApplication(startSystem(t, devAccounts(t)), "test")
+	sendAt := time.Now().Add(time.Hour).UTC().Format(time.RFC3339)
+	id := app.send(plainSMSWith(`"send_at":"` + sendAt + `"`)).id()
+	if body := app.get(id).body; !strings.Contains(body, `"until":"`+sendAt+`"`) {
+		t.Errorf("scheduled message = %s; want the field until with the value %s", body, sendAt)
+	}
+	if body := app.cancel(id).is(200, 0).body; strings.Contains(body, "until") {
+		t.Errorf("cancelled message = %s; want no field until", body)
+	}
 }
 
 func TestHTTPMethodsPathsAndBrowsers(t *testing.T) {
