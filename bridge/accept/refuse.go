@@ -2,6 +2,7 @@ package accept
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"strings"
 
@@ -74,10 +75,8 @@ const maxRecordedDigits = 20
 
 // recordRefusal counts a refused message for its account, and passes it to Options.OnRefusal.
 func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
-	reason, detail, now := refusal.Of(err), refusal.Detail(err), a.node.Now()
-	if detail == reason.Name {
-		detail = ""
-	}
+	reason, now := refusal.Of(err), a.node.Now()
+	detail := refusalDetail(reason, phone, err)
 	a.sessions.Tally.Add(refusal.Event{
 		Account: c.Account, Operation: refusal.OpSubmit, Reason: reason.Name, At: now,
 		Status: reason.Status, Detail: detail, From: c.From,
@@ -88,6 +87,25 @@ func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
 			Phone: strings.Clone(phone), // a substring would keep the whole PDU in memory
 		})
 	}
+}
+
+// refusalDetail returns the detail for the record of a refusal. Operators see no text and only
+// a masked number. So the detail names the most similar template, or the length of a number
+// that looks mistyped.
+func refusalDetail(reason refusal.Reason, phone string, err error) string {
+	local := strings.TrimPrefix(phone, "86")
+	mobilePrefix := len(local) > 1 && local[0] == '1' && local[1] >= '3'
+	if reason.Status == smpp.StatusInvDstAdr && mobilePrefix && len(local) != 11 && len(phone) < maxRecordedDigits {
+		return fmt.Sprintf("the number has %d digits, but a mainland mobile number has 11", len(local))
+	}
+	detail := refusal.Detail(err)
+	if detail == reason.Name {
+		detail = ""
+	}
+	if code := policy.NearestTemplate(err); code != "" {
+		return strings.TrimPrefix(detail+"; nearest template "+code, "; ")
+	}
+	return detail
 }
 
 // phoneOf returns the normalized phone number for a destination address. A faulty client can

@@ -37,6 +37,7 @@ type textError struct {
 	text string // the refused text, for Hooks.Unmatched (must not be logged)
 	// addNearest is nil if the error already names the most similar template.
 	addNearest func(*TextRefusal)
+	nearest    string // code of the template that addNearest found
 }
 
 func (e *textError) Unwrap() error { return e.error }
@@ -44,19 +45,31 @@ func (e *textError) Unwrap() error { return e.error }
 // refuseText wraps err in a textError.
 func (a *Account) refuseText(err error, text, namedCode string) error {
 	if miss, ok := errors.AsType[*template.NoMatch](err); ok && miss.Code != "" && miss.Code != a.FallbackTemplate {
-		return &textError{err, text, nil}
+		return &textError{error: err, text: text}
 	}
-	return &textError{err, text, func(r *TextRefusal) {
+	e := &textError{error: err, text: text}
+	e.addNearest = func(r *TextRefusal) {
 		code := namedCode
 		if code == "" {
 			code = a.TemplateSet.Nearest(text[:min(len(text), a.maxText)], a.matchOptions).Code
+			e.nearest = code
 		}
 		if r.Template == "" {
 			r.Template = code
 		} else {
 			r.Nearest = code
 		}
-	}}
+	}
+	return e
+}
+
+// NearestTemplate returns the code of the most similar template that [Current.ReportRefusedText]
+// found for err. It returns "" if that search was skipped or found no template.
+func NearestTemplate(err error) string {
+	if e, ok := errors.AsType[*textError](err); ok {
+		return e.nearest
+	}
+	return ""
 }
 
 // refusalOf converts an error to a TextRefusal. Reason is empty if the error is not about a

@@ -30,7 +30,7 @@ var (
 	PrefixPaused     = Reason{"prefix_paused", smpp.StatusSubmitFail, "The prefix of the number is paused for the account."}
 	RepeatedNumber   = Reason{"repeated_number", smpp.StatusInvDstAdr, "The request names the same number twice."}
 	RefReused        = Reason{"ref_reused", smpp.StatusReplaceFail, "The number already has another text with this ref."}
-	NumberNotAllowed = Reason{"number_not_allowed", smpp.StatusInvDstAdr, "The template must not be sent to the country of this number."}
+	NumberNotAllowed = Reason{"number_not_allowed", smpp.StatusInvDstAdr, "The number has a missing or extra digit, or the template must not be sent to its country."}
 	Withdrawn        = Reason{"template_withdrawn", smpp.StatusInvDftMsgID, "The provider does not have the template or the signature."}
 	AccountRemoved   = Reason{"account_removed", smpp.StatusSubmitFail, "The account is no longer in the policy."}
 	SendFailed       = Reason{"send_failed", smpp.StatusSubmitFail, "The message failed while its response waited for the provider."}

@@ -27,6 +27,10 @@ func TestConsoleFindsMessages(t *testing.T) {
 	user.browse(200, "/messages", "q", "139****5678").shows("2 messages", id, other)
 	user.browse(200, "/messages", "q", "13700000001").shows("the bridge refused", "No template fits")
 	user.browse(200, "/messages", "q", `"><i>`).shows("No message found", "!<i>")
+	user.browse(200, "/messages", "q", "5678").shows("2 messages", "last four digits", "No template fits", "!137****")
+	user.browse(200, "/messages", "q", id[len(id)-4:]).shows("1 message", "last four digits")
+	user.browse(200, "/messages", "q", id[len(id)-5:]).shows("1 message", "only as an id")
+	user.browse(200, "/messages", "q", "order-1017").shows("only as an id", "the ref of an HTTP request", "!records are complete")
 	user.browse(200, list).shows("1 message to 139****5678", "No template fits", "!137****", "!"+other, "!"+phone)
 	user.browse(200, "/messages?receipt=waiting&account=test").shows("2 messages")
 	user.browse(200, "/messages?receipt=delivered").shows("0 messages")
@@ -49,6 +53,25 @@ func TestConsoleFindsMessages(t *testing.T) {
 	operator.browse(200, "/v1/audit").shows("!unmasked=true")
 	operator.browse(200, "/messages/"+id, "", "").shows(phone)
 	operator.browse(200, "/v1/audit").shows("unmasked=true")
+}
+
+func TestConsoleExplainsRefusals(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	c, user := s.bind("otp", smpp.Transmitter), userAt(t, s.httpAddr.String())
+	const text = "您的验证码是471100，5分钟内有效，请勿泄露。"
+	for to, want := range map[string][]string{
+		"1380013001":    {"has 10 digits", "mistyped", "your correct number"},
+		"138001300122":  {"has 12 digits", "mistyped"},
+		"+861380013003": {"has 10 digits", "your correct number"},
+		"+85291234567":  {"its country", "!digits, but"},
+	} {
+		c.submit(to, text)
+		user.browse(200, "/messages", "q", to).shows(want...)
+	}
+	c.submit(phone, "您的验证码为471100，5分钟内有效，请勿泄露。")
+	user.browse(200, "/messages", "q", phone).shows("nearest template SMS_", "Get the exact text", "For the customer", "!471100")
+	user.browse(200, "/accounts/otp/refused").shows("nearest template SMS_", "Get the exact text")
 }
 
 func TestConsoleSendsAgain(t *testing.T) {
@@ -88,7 +111,7 @@ func TestConsoleNamesAPastPause(t *testing.T) {
 	c, user := s.bind("test", smpp.Transceiver), userAt(t, s.httpAddr.String())
 	user.browse(303, "/pause", "kind", "account", "name", "test")
 	id := c.mustSubmit(phone, "hello")
-	user.browse(200, "/messages/"+id).shows("has paused the account")
+	user.browse(200, "/messages/"+id).shows("has paused the account", "It expires at")
 	user.browse(303, "/resume", "kind", "account", "name", "test")
 	c.receipt(id)
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })

@@ -22,6 +22,9 @@ func (l *language) templateFuncs() template.FuncMap {
 		"clock":    formatClock,
 		"dateTime": formatDateTime,
 		"segment":  url.PathEscape, // escapes a name for use in a URL path
+
+		"stateText":          l.stateText,
+		"refusalForCustomer": l.refusalForCustomer,
 	}
 }
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
+	"smppbridge/store/journal/refused"
 )
 
 // A messageSummary holds the sentences at the top of a message's page.
@@ -20,12 +20,19 @@ type messageSummary struct {
 	Customer string
 }
 
-// customerAdvice selects the advice for a receipt's error code. For example, "number" selects
-// the translation key "customer.advice.number". The map lists only errors that are specific to
-// the recipient's phone.
+// customerAdvice selects the advice for a receipt's error code or a refusal's reason. For
+// example, "number" selects the translation key "customer.advice.number". The map lists only
+// errors that are specific to the recipient's phone.
 var customerAdvice = map[string]string{
 	"033": "number", "102": "number", "101": "reach", "104": "reach", "103": "carrier", "106": "carrier", "115": "carrier",
-	"038": "limit", "039": "limit", "040": "limit", "105": "limit", "107": "opted_out",
+	"038": "limit", "039": "limit", "040": "limit", "105": "limit", "107": "opted_out", "090": "number",
+	"bad_number": "number", "number_not_allowed": "number", "dead_number": "number", "opted_out": "opted_out",
+}
+
+// refusalForCustomer returns a text about a refused submit that support staff can pass on. The
+// text does not claim that no SMS arrived, because the client may have repeated the submit.
+func (l *language) refusalForCustomer(r refused.Record) string {
+	return l.t("customer.refused", formatTime(r.At, "01-02 15:04"), l.t("customer.advice."+cmp.Or(customerAdvice[r.Reason], "again")))
 }
 
 func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messageSummary {
@@ -40,7 +47,7 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	switch {
 	case m.Code == store.CodeNotNeeded:
 		s.Heading = r.t("message.not_needed")
-	case m.State == journal.StateDelivered && m.Route == configs.RouteDryRun:
+	case isDryRun(m):
 		s.Heading, s.Customer = r.t("message.dry_run"), r.t("customer.failed", accepted, advice)
 	case m.State == journal.StateDelivered:
 		s.Heading = r.t("message.delivered", r.duration(deliveryTime(m)))
@@ -68,8 +75,8 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	return s
 }
 
-// explainWaits adds the reasons why a message is waiting. If every reason has a known end time,
-// the heading shows the latest of these times.
+// explainWaits adds the reasons why a message is waiting, and its expiry. If every reason has a
+// known end time, the heading shows the latest of these times.
 func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 	var ends []time.Time
 	for _, w := range *live.Waits {
@@ -78,6 +85,9 @@ func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 			detail = r.t("messages.because", w.Route, detail)
 		}
 		s.Details, ends = append(s.Details, detail), append(ends, w.Until)
+	}
+	if !live.ExpiresAt.IsZero() {
+		s.Details = append(s.Details, r.t("message.expires", clockOnDay(live.ExpiresAt, r.now)))
 	}
 	if len(ends) > 0 && !slices.ContainsFunc(ends, time.Time.IsZero) {
 		s.Heading = r.t("message.waits_until", clockOnDay(slices.MaxFunc(ends, time.Time.Compare), r.now))

@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
 	"smppbridge/store/journal"
 )
 
@@ -48,5 +49,44 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 	v := newSearchView(r, journal.Page{Missing: []journal.Gap{{From: at, Until: r.now}}}, journal.Page{})
 	if !strings.Contains(v.Heading, "missing") || !strings.Contains(fmt.Sprint(v.Notes), "10:02:11 to 01-05 10:02:16") {
 		t.Errorf("heading = %q, notes = %q; want them to name the period that is missing from the journal", v.Heading, v.Notes)
+	}
+}
+
+func TestDryRunDoesNotLookDelivered(t *testing.T) {
+	at := time.Date(2026, 1, 5, 10, 2, 11, 0, chinaTime)
+	r, _ := trafficRequest(t, at, nil)
+	m := journal.Record{AcceptedAt: at, State: journal.StateDelivered, Route: configs.RouteDryRun, Seconds: 0.1, Steps: []journal.Event{
+		{At: at, Step: "call"}, {At: at, Step: "answer", Outcome: "accepted"}, {At: at, Step: "ended", State: journal.StateDelivered},
+	}}
+	if row := newMessageList(r, journal.Page{Messages: []journal.Record{m}}).Rows[0]; row.Outcome != "dry run, not sent" || row.Took != "–" {
+		t.Errorf("state = %q, delivery time = %q; want a dry run without a time", row.Outcome, row.Took)
+	}
+	for _, e := range messageTimeline(r, m) {
+		if !strings.Contains(e.Title, "Dry run") && !strings.Contains(e.Title, "simulated") {
+			t.Errorf("title of the step %s = %q; want it to mention the simulation", e.Step, e.Title)
+		}
+	}
+	if spans := timeSpans(r, m); spans != nil {
+		t.Errorf("time spans = %v, want none", spans)
+	}
+}
+
+func TestPagesAgreeOnTheDeliveryTime(t *testing.T) {
+	at := time.Date(2026, 1, 5, 10, 2, 11, 0, chinaTime)
+	r, _ := trafficRequest(t, at, nil)
+	m := journal.Record{AcceptedAt: at, EndedAt: at.Add(450 * time.Millisecond), State: journal.StateDelivered, Seconds: 0.188,
+		Steps: journal.ParseSteps(at.UnixMilli(), "3 call\n20 answer accepted")}
+	var sum time.Duration
+	for _, s := range timeSpans(r, m) {
+		sum += s.length
+	}
+	for name, got := range map[string]string{
+		"message":  shortDuration(r, sum),
+		"list":     newMessageList(r, journal.Page{Messages: []journal.Record{m}}).Rows[0].Took,
+		"overview": r.trafficFigures(traffic{tally: tally{Sums: journal.Sums{Delivered: 1, Seconds: m.Seconds}}}, nil)[3].Value,
+	} {
+		if got != "0.2 s" {
+			t.Errorf("delivery time on the %s page = %q, want 0.2 s", name, got)
+		}
 	}
 }

@@ -37,13 +37,13 @@ type timelineEntry struct {
 // the last API call counts as time in the bridge.
 func timeSpans(r *request, m journal.Record) (spans []timeSpan) {
 	total := cmp.Or(m.EndedAt, r.now).Sub(m.AcceptedAt)
-	if m.State == journal.StateDelivered && (total-deliveryTime(m)).Abs() > time.Second {
-		// The delivery report arrived late. So use the delivery time that the report states,
-		// although that time has only whole seconds.
+	if m.State == journal.StateDelivered {
+		// Use the delivery time that the report states, not the arrival of the report. The
+		// spans then add up to the time that the list and the overview show.
 		total = deliveryTime(m)
 	}
 	called, answered := lastStepAt(m, store.StepCall), lastStepAt(m, store.StepAnswer)
-	if total <= 0 || len(m.Steps) == 0 || called.IsZero() && m.State == journal.StateDelivered {
+	if total <= 0 || isDryRun(m) || len(m.Steps) == 0 || called.IsZero() && m.State == journal.StateDelivered {
 		return nil
 	}
 	ends := [3]time.Duration{total, total, total}
@@ -90,6 +90,9 @@ func messageTimeline(r *request, m journal.Record) (entries []timelineEntry) {
 		entry := timelineEntry{Event: e, Title: r.word("step."+e.Step, e.Step), Clock: formatTime(e.At, "15:04:05.000")}
 		if key := "step." + e.Step + "." + cmp.Or(e.Why, e.Outcome, e.State); r.word(key, "") != "" {
 			entry.Title = r.t(key, m.Account)
+		}
+		if isDryRun(m) && !e.At.Before(lastStepAt(m, store.StepCall)) {
+			entry.Title = r.word("step.dry_run."+e.Step, entry.Title)
 		}
 		if pause := e.At.Sub(previous); pause >= time.Second {
 			entry.Pause, entry.Late = shortDuration(r, pause), pause > lateDelivery

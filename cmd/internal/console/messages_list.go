@@ -39,15 +39,16 @@ func newMessageList(r *request, found journal.Page) messageList {
 	if len(found.Messages) == 0 {
 		return list
 	}
-	// An error is ignored, because the list can show template codes instead of names.
+	// An error is ignored, because the list is usable without the names of the templates.
 	approvals, _ := templateApprovals(r)
 	for _, m := range found.Messages {
 		row := messageRow{Record: m, URL: messageURL(m), Outcome: r.outcome(m), Took: "–"}
 		row.TemplateName = templateName(approvals[m.Template])
 		switch m.State {
 		case journal.StateDelivered:
-			took := deliveryTime(m)
-			row.Took, row.Late = shortDuration(r, took), took > lateDelivery
+			if took := deliveryTime(m); !isDryRun(m) {
+				row.Took, row.Late = shortDuration(r, took), took > lateDelivery
+			}
 		case journal.StateFailed:
 			row.Colour = "bad"
 		case journal.StateUnknown:

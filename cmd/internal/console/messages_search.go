@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +16,14 @@ import (
 // maxMessageIDLength is the length of a message_id in its longest format.
 const maxMessageIDLength = 10
 
+var (
+	// lastFourDigits matches the end of a phone number, as a masked number shows it.
+	lastFourDigits = regexp.MustCompile(`^\d{4}$`)
+	// fewDigits matches an input that can be a part of a phone number, or a message_id without
+	// its leading zeros.
+	fewDigits = regexp.MustCompile(`^\d{1,7}$`)
+)
+
 type searchView struct {
 	messageList
 	Heading, Period string
@@ -22,12 +31,14 @@ type searchView struct {
 	// all days were already searched.
 	Input string
 	More  bool
+	// SearchedAs says how the input was interpreted: "phone", "id", "both" or "last_digits".
+	SearchedAs string
 }
 
 // searchMessages handles the console's search form. It normally redirects to the page of a
 // message or to a filtered list. However, phone numbers must not appear in URLs. If the URL
 // would need a phone number, the results are rendered directly.
-func searchMessages(r *request) (err error) {
+func searchMessages(r *request) error {
 	input := strings.TrimSpace(textfile.Fold(r.PostFormValue("q")))
 	if input == "" {
 		return r.redirect("/messages")
@@ -36,31 +47,23 @@ func searchMessages(r *request) (err error) {
 	if r.PostFormValue("all") != "" {
 		since = allDays
 	}
-	var byPhone, byID journal.Page
-	_, notPhone := journal.PhoneCondition(input)
-	if notPhone == nil {
-		byPhone, err = findMessages(r, journal.Query{Filter: journal.Filter{Phone: input, Since: since}})
-	}
-	// The input could also be a message id. A search for a provider's message id must read all
-	// messages. This slow search is usually skipped if the input looks like a phone number.
-	mayBeID := notPhone != nil || len(input) <= maxMessageIDLength ||
-		len(byPhone.Messages) == 0 && (!since.IsZero() || !provider.IsMainlandMobile(input))
-	if err == nil && mayBeID {
-		byID, err = findMessages(r, journal.Query{Filter: journal.Filter{ID: input, Since: since}})
-	}
+	s, err := searchPhoneAndID(r, input, since)
+	byPhone, byID := s.byPhone.Messages, s.byID.Messages
 	switch {
 	case err != nil:
 		return err
-	case len(byID.Messages) == 0 && isOnePhone(input, byPhone.Messages):
-		return r.redirect(messagesURL(journal.Filter{SamePhone: shortRef(byPhone.Messages[0]), Since: since}))
-	case len(byID.Messages) == 1 && len(byPhone.Messages) == 0:
-		return r.redirect(messageURL(byID.Messages[0]))
-	case len(byID.Messages) > 1 && notPhone != nil:
+	case fewDigits.MatchString(input):
+		// The input is ambiguous, so the page must say how it was interpreted.
+	case len(byID) == 0 && isOnePhone(input, byPhone):
+		return r.redirect(messagesURL(journal.Filter{SamePhone: shortRef(byPhone[0]), Since: since}))
+	case len(byID) == 1 && len(byPhone) == 0:
+		return r.redirect(messageURL(byID[0]))
+	case len(byID) > 1 && s.phone == "":
 		return r.redirect(messagesURL(journal.Filter{ID: input, Since: since}))
 	}
-	v := newSearchView(r, byPhone, byID)
-	if notPhone == nil {
-		v.addRefused(r, refused.Query{Phone: input})
+	v := newSearchView(r, s.byPhone, s.byID)
+	if v.SearchedAs = s.searchedAs; s.phone != "" {
+		v.addRefused(r, refused.Query{Phone: s.phone})
 	}
 	if len(v.Rows)+len(v.Notes) == 0 && len(v.Refused.Refused) > 0 {
 		v.Heading = r.t("messages.only_refused")
@@ -69,6 +72,40 @@ func searchMessages(r *request) (err error) {
 		v.Input = input
 	}
 	return r.render(page{Template: "messages_search.html", Title: r.t("nav.messages"), View: v})
+}
+
+type searchResult struct {
+	byPhone, byID journal.Page
+	phone         string // the phone filter, or "" if the input cannot be a phone number
+	searchedAs    string // see searchView.SearchedAs
+}
+
+// searchPhoneAndID searches for the input as a phone number, as an id, or as both.
+func searchPhoneAndID(r *request, input string, since time.Time) (s searchResult, err error) {
+	s.searchedAs = "id"
+	if lastFourDigits.MatchString(input) {
+		s.phone, s.searchedAs = "*"+input, "last_digits"
+	} else if _, notPhone := journal.PhoneCondition(input); notPhone == nil {
+		s.phone, s.searchedAs = input, "both"
+	}
+	if s.phone != "" {
+		if s.byPhone, err = findMessages(r, journal.Query{Filter: journal.Filter{Phone: s.phone, Since: since}}); err != nil {
+			return s, err
+		}
+	}
+	// A search for a provider's message id must read all messages. This slow search is usually
+	// skipped if the input looks like a phone number.
+	mayBeID := s.phone == "" || len(input) <= maxMessageIDLength ||
+		len(s.byPhone.Messages) == 0 && (!since.IsZero() || !provider.IsMainlandMobile(input))
+	if !mayBeID {
+		s.searchedAs = "phone"
+		return s, nil
+	}
+	s.byID, err = findMessages(r, journal.Query{Filter: journal.Filter{ID: input, Since: since}})
+	s.byID.Messages = slices.DeleteFunc(s.byID.Messages, func(m journal.Record) bool {
+		return slices.ContainsFunc(s.byPhone.Messages, func(found journal.Record) bool { return found.Ref() == m.Ref() })
+	})
+	return s, err
 }
 
 // isOnePhone reports whether all found messages went to the same phone number. It returns false

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"smppbridge/configs"
 	"smppbridge/store/journal"
 )
 
@@ -32,10 +33,23 @@ func failureOf(m journal.Record) string {
 	return m.Err
 }
 
+// isDryRun reports whether the delivery of m was only simulated.
+func isDryRun(m journal.Record) bool {
+	return m.State == journal.StateDelivered && m.Route == configs.RouteDryRun
+}
+
+// stateText translates the state of a message. It does not call a dry run "delivered".
+func (l *language) stateText(m journal.Record) string {
+	if isDryRun(m) {
+		return l.t("state.dry_run")
+	}
+	return l.word("state."+m.State, m.State)
+}
+
 // outcome describes the state of a message. For the states "failed" and "unknown", it adds the
 // reason.
 func (l *language) outcome(m journal.Record) string {
-	state := l.word("state."+m.State, m.State)
+	state := l.stateText(m)
 	if m.State != journal.StateFailed && m.State != journal.StateUnknown {
 		return state
 	}

@@ -87,9 +87,21 @@ func (r *request) traffic(f journal.Filter) traffic {
 	}) {
 		f.Err = code
 		link := tally{f, journal.Sums{Failed: failed[code]}}.Count(journal.StateFailed)
-		t.Reasons = append(t.Reasons, failureReason{code, r.errText(code), link, t.Usual.mean(t.Usual.failedByErr[code])})
+		t.Reasons = append(t.Reasons, failureReason{code, r.failureText(f), link, t.Usual.mean(t.Usual.failedByErr[code])})
 	}
 	return t
+}
+
+// failureText explains the error code f.Err. The code 000 normally means a cancellation, but a
+// policy can also assign it to other failures. A second query tells these cases apart.
+func (r *request) failureText(f journal.Filter) string {
+	if f.State = journal.StateFailed; f.Err == "000" {
+		counts, err := r.sharedCounts(everyMinute, f, "reason")
+		if err == nil && len(counts.Groups) == 1 && counts.Groups[0].Key["reason"] == "cancelled" {
+			return r.errText("cancelled")
+		}
+	}
+	return r.errText(f.Err)
 }
 
 func (r *request) trafficFigures(t traffic, minutes []journal.Sums) []figure {
@@ -110,7 +122,7 @@ func (r *request) trafficFigures(t traffic, minutes []journal.Sums) []figure {
 		if mean >= 2*time.Second {
 			slower.Slower = (mean - time.Millisecond).Truncate(time.Second).String()
 		}
-		speed.Value, speed.URL, speed.Note = r.duration(mean), messagesURL(slower), r.t("traffic.mean")
+		speed.Value, speed.URL, speed.Note = shortDuration(r, mean), messagesURL(slower), r.t("traffic.mean")
 		if mean > 30*time.Second {
 			speed.Class, speed.Note = "warn", r.t("traffic.late")
 		}

@@ -34,6 +34,10 @@ func trafficRequest(t *testing.T, now time.Time, messages []store.Step) (*reques
 		}
 	}
 	c, err := New(Config{API: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/v1/messages/count" {
+			http.NotFound(w, r)
+			return
+		}
 		var q journal.CountQuery
 		decodeErr := json.NewDecoder(r.Body).Decode(&q)
 		counts, err := j.Count(r.Context(), q)
@@ -127,4 +131,14 @@ func TestUsualOmitsOtherHoursAndDaysWithoutRecords(t *testing.T) {
 	r.console.cache.clear()
 	r.language = r.console.languages["zh"]
 	expect("平时 0.0%", "平时 6<", `class="missing"`, "无数据", "本节点缺少")
+}
+
+func TestTrafficNamesCancellations(t *testing.T) {
+	now := time.Date(2026, 1, 5, 10, 12, 40, 0, chinaTime)
+	for ending, want := range map[store.Ending]string{store.EndDeleted: "The client or an operator cancelled it", store.EndRejected: "no reason was given"} {
+		r, _ := trafficRequest(t, now, []store.Step{{AcceptedAt: now.Add(-time.Minute).UnixMilli(), Ending: ending, Err: "000"}})
+		if !strings.Contains(trafficHTML(t, r), want) {
+			t.Errorf("ending %v: the HTML does not contain %q", ending, want)
+		}
+	}
 }

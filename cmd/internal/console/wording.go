@@ -50,5 +50,7 @@ func (w Wording) Refusal(r refused.Record) string {
 
 // RefusalNote describes the latest refused submit to a phone.
 func (w Wording) RefusalNote(r refused.Record) string {
-	return w.language.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), w.Refusal(r))
+	l := w.language
+	customer := l.t("customer.label") + " " + l.refusalForCustomer(r)
+	return l.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), w.Refusal(r), customer)
 }

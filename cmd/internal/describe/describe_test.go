@@ -40,7 +40,7 @@ func TestMessage(t *testing.T) {
 		"was delivered at 1970-01-01 08:00:01.":    {Ending: 2, DoneAt: store.FromMillis(1000)},
 		"No SMS was sent":                          {Ending: 2, Route: configs.RouteDryRun},
 		"last error: the provider was unreachable": {Ending: 3, Err: "097"},
-		"was cancelled":                            {Ending: 4, Err: "000"},
+		"was cancelled by the client":              {Ending: 4, Err: "000"},
 		"failed: the carrier reported a state":     {Ending: 4, Err: "120"},
 		"of its own (err 119, MK:0012).":           {Ending: 5, Err: "119", Code: "MK:0012"},
 		"another message centre defines":           {Ending: 5, Err: "777"},

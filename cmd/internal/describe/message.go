@@ -52,7 +52,7 @@ func ending(m *adminapi.Message) string {
 		}
 		// If the carrier had deleted the message, m.Err would hold a known error code.
 		if Reason(m.Err, "") == "" {
-			return "was cancelled by the ESME or an operator."
+			return "was cancelled by the client or an operator."
 		}
 	case store.EndRejected, store.EndUndeliverable:
 	default:
@@ -68,7 +68,7 @@ var changes = map[string]string{
 	"new_leader": "the leader changed during the call",
 	"found":      "a query found the message at the provider",
 	"retry":      "the message will be sent again",
-	"replaced":   "the ESME replaced the message",
+	"replaced":   "the client replaced the message",
 	"held":       "the message may have been sent before a recovery",
 	"joined":     "all parts have arrived",
 	"next_part":  "another part arrived",

@@ -12,7 +12,7 @@ func Reason(errCode, reason string) string {
 	case reason == store.CodeNotNeeded:
 		return "the other SMS with the same code was delivered or cancelled"
 	case reason == "cancelled":
-		return "the ESME or an operator cancelled the message"
+		return "the client or an operator cancelled the message"
 	case reason == "expired" && known && errCode != errExpired:
 		return meanings[errExpired] + "; last error: " + meaning
 	case reason == "expired":
@@ -62,7 +62,7 @@ var meanings = map[string]string{
 	"060": "the credentials for the provider are missing, wrong or expired",
 	"061": "the clock of the node is wrong",
 	"062": "Alibaba Cloud saw the nonce of the call twice",
-	"090": "the template or account cannot send to the country of this number",
+	"090": "the number is mistyped, or the template or account cannot send to its country",
 	"095": "the sending hours of the class begin too late",
 	"096": "the provider throttled the calls",
 	"097": "the provider was unreachable",

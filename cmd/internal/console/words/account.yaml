@@ -77,7 +77,7 @@ refusal.dead_number: ["The number is listed as nonexistent", "号码已列入空
 refusal.prefix_paused: ["The prefix of the number is paused", "号段已暂停"]
 refusal.repeated_number: ["The request has the same number twice", "请求中号码重复"]
 refusal.ref_reused: ["The ref was used for another text", "该 ref 已用于其他内容"]
-refusal.number_not_allowed: ["The template is not allowed for this country", "该模板不能发往此国家或地区"]
+refusal.number_not_allowed: ["The number is mistyped (a missing or extra digit), or the template is not allowed for its country", "号码有误（少位或多位），或该模板不能发往此国家或地区"]
 refusal.template_withdrawn: ["The provider does not have the template or signature", "服务商没有该模板或签名"]
 refusal.account_removed: ["The account is no longer in the policy", "账号已从策略中删除"]
 refusal.send_failed: ["Sending failed before the response", "应答之前发送已失败"]

@@ -1,6 +1,7 @@
 # The first sentence, and the cause of a delay.
 message.waiting: ["Not sent yet", "尚未发出"]
 message.waits_until: ["Waits until {1}", "等待至 {1}"]
+message.expires: ["It expires at {1} if it is not sent by then.", "如果到 {1} 仍未发出，短信将过期。"]
 message.sent: ["Sent {1} ago, no report yet", "{1}前已发出，尚无状态报告"]
 message.unconfirmed: ["May have been sent; the provider has not confirmed it yet", "可能已发出，服务商尚未确认"]
 message.delivered: ["Delivered after {1}", "{1}后送达"]
@@ -30,6 +31,7 @@ customer.waiting: ["Your message of {1} is still waiting to be sent.", "您 {1} 
 customer.sent: ["Your message of {1} is on its way. Please check that your phone has a signal.", "您 {1} 的短信已发出，请确认手机信号正常。"]
 customer.delivered: ["Your message of {1} reached your phone at {2}.", "您 {1} 的短信已于 {2} 到达手机。"]
 customer.failed: ["Your message of {1} was not delivered. {2}", "您 {1} 的短信未能送达。{2}"]
+customer.refused: ["An attempt to send you a message failed at {1}. {2}", "{1} 向您发送短信的一次尝试未成功。{2}"]
 customer.unknown: ["We cannot confirm that your message of {1} arrived. If it does not come, please request a new one.", "我们无法确认您 {1} 的短信是否送达。如未收到，请重新获取。"]
 customer.delay.limit: [" Several messages were requested in a short time, so this one came later.", "短时间内请求了多条短信，所以这一条稍晚到达。"]
 customer.delay.carrier: [" The mobile network needed longer to reach your phone.", "移动网络用了较长时间才联系到您的手机。"]
@@ -39,6 +41,7 @@ customer.advice.reach: ["Please check that your phone is on and in service, and 
 customer.advice.carrier: ["Please ask your carrier whether your number can receive our messages.", "请向运营商确认您的号码能否接收我们的短信。"]
 customer.advice.limit: ["Your number has received too many messages. Please try again later.", "您的号码接收短信过于频繁，请稍后再试。"]
 customer.advice.opted_out: ["Your number has unsubscribed from these messages.", "您的号码已退订此类短信。"]
+customer.advice.again: ["If no message has arrived, please request a new one later.", "如仍未收到，请稍后重新获取。"]
 customer.advice.other: ["We are sorry. Please try again later.", "非常抱歉，请稍后再试。"]
 
 # The rest of the page.
