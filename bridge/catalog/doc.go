@@ -47,4 +47,7 @@
 // A catalog is kept until the next sync replaces it. Counts and comparison results are kept for 40
 // days. A failed sync is retried after the "sync.every" interval, and a failed comparison after 10
 // minutes. A new leader retries both immediately.
+//
+// If a catalog lacks an approval that the policy needs, a new policy or a new leader causes an
+// early sync. While the approval is missing, the interval grows from 10 seconds to "sync.every".
 package catalog

@@ -25,43 +25,62 @@ const (
 // API serves only a few pages per second.
 const syncTimeout = 10 * time.Minute
 
+// minSyncInterval is the minimum time between a leader's syncs of one provider account.
+const minSyncInterval = 10 * time.Second
+
+// A syncSchedule holds the monotonic times that determine a leader's next syncs.
+type syncSchedule struct {
+	tried         map[string]time.Time // end of each account's last sync attempt
+	policyVersion uint64
+	policySince   time.Time // when this leader first saw policyVersion
+}
+
 // Sync periodically fetches the catalog of each provider account in the policy. A catalog lists
 // the account's templates and SMS signatures. Sync stores the catalogs in the replicated state.
 // It runs on the leader until ctx ends.
 func (a *Accounts) Sync(ctx context.Context, current *policy.Current) error {
-	tried := map[string]time.Time{} // monotonic time of each account's last sync attempt
+	s := &syncSchedule{tried: map[string]time.Time{}}
 	return state.Every(ctx, state.IdleScanInterval, nil, func() {
 		if pol, ok := current.LoadLatest(); ok && pol.Doc != nil && a.source != nil {
-			a.syncDue(ctx, pol.Doc, tried)
+			a.syncDue(ctx, pol, s)
 		}
 	})
 }
 
-// syncDue fetches the catalogs that are older than the policy's "sync.every" interval. It uses
-// the stored sync times, so that a new leader does not query all accounts again. A failed sync
-// is retried after the same interval.
-func (a *Accounts) syncDue(ctx context.Context, doc *configs.Policy, tried map[string]time.Time) {
-	every := doc.Sync.Every.Std()
+func (a *Accounts) syncDue(ctx context.Context, pol *policy.Policy, s *syncSchedule) {
 	// Storing a catalog needs the store.Put command. That command is unavailable while a member
 	// runs an old release, and briefly after a cluster is created.
-	if every <= 0 || a.node.Store.ClusterVersion() < store.Since(&store.Put{}) {
+	if pol.Doc.Sync.Every <= 0 || a.node.Store.ClusterVersion() < store.Since(&store.Put{}) {
 		return
 	}
-	for _, account := range catalogAccounts(doc) {
-		if last, ok := tried[account]; ok && a.node.Steady().Sub(last) < every {
-			continue
-		}
-		// Skip accounts that were synced recently. A sync time far in the future comes from a
-		// wrong clock and does not count as recent.
-		if last := a.lastSync(account); last.After(a.node.Clock().Add(-every)) && !last.After(a.node.Clock().Add(every)) {
-			continue
-		}
-		tried[account] = a.node.Steady()
-		a.syncAccount(ctx, doc, account)
-		if ctx.Err() != nil {
-			return
+	if s.policyVersion != pol.Version {
+		s.policyVersion, s.policySince = pol.Version, a.node.Steady()
+	}
+	for _, account := range catalogAccounts(pol.Doc) {
+		if ctx.Err() == nil && a.isDue(pol, account, s) {
+			a.syncAccount(ctx, pol.Doc, account)
+			s.tried[account] = a.node.Steady()
 		}
 	}
+}
+
+// isDue reports whether it is time to fetch an account's catalog.
+func (a *Accounts) isDue(pol *policy.Policy, account string, s *syncSchedule) bool {
+	every := pol.Doc.Sync.Every.Std()
+	last, tried := s.tried[account]
+	if pol.Missing[account] != nil {
+		// A new policy often has templates that were approved after the last sync, so sync
+		// early. The interval equals the policy's age at the last attempt. It therefore doubles
+		// with each attempt.
+		interval := min(max(last.Sub(s.policySince), minSyncInterval), every)
+		return !tried || a.node.Steady().Sub(last) >= interval
+	}
+	if tried && a.node.Steady().Sub(last) < every {
+		return false
+	}
+	// Use the stored sync time, so that a new leader does not query all accounts again. A time
+	// far in the future comes from a wrong clock and does not count as recent.
+	return a.node.Clock().Sub(a.lastSync(account)).Abs() >= every
 }
 
 // syncAccount fetches and stores the catalog of one account. It updates the metrics and logs
