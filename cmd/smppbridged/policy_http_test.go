@@ -91,6 +91,25 @@ func TestIgnoredPolicyFileWarns(t *testing.T) {
 	want(t, "policy version", s.store.Policy().Version, uint64(1))
 }
 
+func TestOutdatedPolicyFileIsNotRecommended(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	doc := string(s.opts.Policy)
+	postPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
+	reloadWith(s, doc, false)
+	want(t, "the log names the file's version", strings.Contains(s.logs.String(), "the file equals version 1"), true)
+	want(t, "the log advises applying the file", strings.Contains(s.logs.String(), "smppctl policy apply "), false)
+}
+
+func TestHeldVersionWarnsOnlyAboutDowngrades(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
+	_, body := postPolicy(s, adminapi.PolicyRequest{Document: string(s.opts.Policy) + "# new\n", DryRun: true}, http.StatusOK)
+	for part, present := range map[string]bool{"before a downgrade": true, "older nodes": false} {
+		want(t, part+" in "+body, strings.Contains(body, part), present)
+	}
+}
+
 func TestAppliedPolicyStaysUntilTheFileChanges(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Node.Policy.Follow = true })

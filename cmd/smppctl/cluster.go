@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,6 +39,22 @@ func postClusterChange(ctx context.Context, node adminapi.Client, path string, b
 	ctx, cancel := context.WithTimeout(ctx, clusterChangeTimeout)
 	defer cancel()
 	return node.Post(ctx, path, body, answer)
+}
+
+// withMembers adds the list of members to the error of a refused change, if id is not a member.
+func withMembers(ctx context.Context, node adminapi.Client, id string, err error) error {
+	if id == "" || !adminapi.HasStatus(err, http.StatusConflict) {
+		return err
+	}
+	var c adminapi.Cluster
+	if node.Ask(ctx, http.MethodGet, "/v1/cluster", nil, &c) != nil || len(c.Members) == 0 || c.Member(id) != nil {
+		return err
+	}
+	var members []string
+	for _, m := range c.Members {
+		members = append(members, m.ID+" ("+m.Addr+")")
+	}
+	return fmt.Errorf("%w; the members are %s", err, strings.Join(members, ", "))
 }
 
 type joinFlags struct {
@@ -139,7 +156,7 @@ Empty its data_dir before you join it again.`,
 			var answer struct{}
 			err := postClusterChange(cmd.Context(), node, "/v1/cluster/remove", adminapi.MemberRequest{Node: args[0]}, &answer)
 			if err != nil {
-				return err
+				return withMembers(cmd.Context(), node, args[0], err)
 			}
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), args[0], "is no member any more")
 			return err
@@ -163,7 +180,7 @@ func newClusterTransfer() *cobra.Command {
 			var answer adminapi.Leader
 			err := postClusterChange(cmd.Context(), node, "/v1/cluster/transfer", to, &answer)
 			if err != nil {
-				return err
+				return withMembers(cmd.Context(), node, to.Node, err)
 			}
 			if answer.Leader == "" {
 				answer.Leader = "another node"

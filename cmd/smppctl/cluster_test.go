@@ -233,3 +233,16 @@ func TestClusterSnapshotIsWhole(t *testing.T) {
 		t.Errorf("files in the backup directory = %d, want 1", len(entries))
 	}
 }
+
+func TestUnknownMemberErrorListsTheMembers(t *testing.T) {
+	for _, command := range []string{"remove", "transfer"} {
+		n, addr := newClusterNode(t, map[string][]string{
+			"/v1/cluster": {statusOf(t, threeNodeCluster(true))}, "/v1/cluster/" + command: {`409 {"error":"refused"}`},
+		})
+		for id, want := range map[string]string{"n1": "refused", "n9": "n2 (10.0.0.2:7775), n3 (10.0.0.3:7775)"} {
+			if _, err := n.run(t, addr, command, id); !strings.HasSuffix(err, want) {
+				t.Errorf("cluster %s %s: error = %q, want the suffix %q", command, id, err, want)
+			}
+		}
+	}
+}

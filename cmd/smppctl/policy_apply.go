@@ -26,7 +26,7 @@ import (
 const applyTimeout = 2 * time.Minute
 
 // errPolicyConflict is returned if the cluster's policy changed after the diff was shown.
-var errPolicyConflict = errors.New(`nothing was applied: another person or a trial has changed the policy; run "smppctl policy show" and repeat your edit`)
+var errPolicyConflict = errors.New(`nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit`)
 
 type applyFlags struct {
 	node        adminapi.Client
@@ -48,7 +48,7 @@ The command then updates the line.
 Exit codes:
   0  The policy was applied, or there was nothing to change.
   1  The policy was refused, or the command failed.
-  3  Another person or a trial changed the policy in the meantime.`,
+  3  The policy was changed in the meantime, for example by a rollback, a trial or another person.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
 	}

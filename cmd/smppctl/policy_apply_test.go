@@ -28,7 +28,7 @@ func TestPolicyApply(t *testing.T) {
 		{"--yes", "", "", 0, "", 0, "nothing to change"},
 		{"--yes", "", "+x\n", 200, "not reached", 0, "b was not reached"},
 		{"--yes", "", "+x\n", 200, "not in force", 1, "not in force on b"},
-		{"--yes", "", "+x\n", 409, "", 3, "another person"},
+		{"--yes", "", "+x\n", 409, "", 3, "not based on the version in force"},
 		{"--yes", "", "+x\n", 503, "", 1, "may have been applied"},
 	} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

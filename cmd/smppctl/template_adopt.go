@@ -17,7 +17,7 @@ import (
 type adoptFlags struct {
 	adopt.Options
 	policy, texts string
-	dryRun        bool
+	dryRun, show  bool
 }
 
 func newTemplateAdopt() *cobra.Command {
@@ -40,6 +40,7 @@ and --route, and for the only account and the only Alibaba Cloud route of a poli
 	cmd.Flags().StringArrayVar(&f.Accounts, "account", nil, "extend the lists of this system_id; can be repeated")
 	cmd.Flags().StringArrayVar(&f.Routes, "route", nil, "extend the lists of this route; can be repeated")
 	cmd.Flags().StringVar(&f.texts, "texts", "", "log, capture or export with texts for the coverage (default: the samples of the drafts)")
+	cmd.Flags().BoolVar(&f.show, "show", false, "with --texts: print real examples of the texts that do not match")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the result without writing the policy")
 	cmd.Flags().BoolVar(&f.Rehearsal, "rehearsal", false, "accept the simulator's template codes (only for a test policy)")
 	return cmd
@@ -106,5 +107,9 @@ func (f adoptFlags) coverage(cmd *cobra.Command, p *configs.Policy, content *dra
 	if err := c.read(cmd, f.texts, source.Options{}); err != nil {
 		return err
 	}
-	return c.print(cmd.OutOrStdout(), coverageFlags{shapes: 10})
+	err = c.print(cmd.OutOrStdout(), coverageFlags{shapes: 10, show: f.show})
+	if c.misses > 0 && !f.show {
+		fmt.Fprintln(cmd.OutOrStdout(), "The texts are masked: 9 means digits, a means letters, and 字 means Chinese characters. --show prints real examples.")
+	}
+	return err
 }

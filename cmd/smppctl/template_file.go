@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
@@ -53,6 +54,13 @@ To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --p
 	flags.BoolVar(&f.endRehearsal, "end-rehearsal", false, "remove the simulator's codes and results from DRAFTS, and submit nothing")
 	cmd.MarkFlagsRequiredTogether("company", "organization-code")
 	cmd.MarkFlagsMutuallyExclusive("sign", "end-rehearsal")
+	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
+		var unknown *pflag.NotExistError
+		if errors.As(err, &unknown) && unknown.GetSpecifiedName() == "yes" {
+			return fmt.Errorf("%w; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS", err)
+		}
+		return err
+	})
 	return cmd
 }
 

@@ -39,6 +39,7 @@ func TestFilingCanBeRehearsed(t *testing.T) {
   - {text: 请到柜台领取图书。, class: notice, signature: 青禾书店, agreed: true}
 `})
 	for _, step := range []struct{ args, answer, want string }{
+		{"file d.yaml --yes", "", "echo yes | smppctl"},
 		{"file d.yaml", "y", "pass --key-file"},
 		{"file d.yaml --plain --key-file wrong.key", "y", "InvalidAccessKeyId"},
 		{"file d.yaml --plain", "y", "--sign 青禾书店"},
@@ -116,4 +117,17 @@ routes:
 	if got, want := fmt.Sprint(p.Routes[0].Templates, p.Routes[1].Templates), "[SMS_1] [SMS_1 SMS_2]"; got != want {
 		t.Errorf("the two routes have the templates %s, want %s", got, want)
 	}
+}
+
+func TestAdoptExplainsWhyNothingIsAdded(t *testing.T) {
+	startRehearsal(t, map[string]string{"policy.yaml": "signatures: [青禾书店]\nroutes: [{name: main}]\n", "texts.txt": "图书3本已到店。\n", "d.yaml": `drafts:
+  - {text: 图书已到店。, class: notice}
+  - {text: 图书已寄出。, class: notice, state: rejected, code: SMS_1}
+  - {text: 图书已归还。, class: notice, agreed: true}
+  - {text: 图书已续借。, class: notice, agreed: true, state: in_audit, code: SMS_2}
+`})
+	const adopt = "adopt d.yaml --policy policy.yaml --texts texts.txt"
+	wantTemplateOutput(t, adopt, "", `2. Run "smppctl template review"`, `1. Run "smppctl template file"`,
+		`1. Run "smppctl template follow"`, "9 means digits", "0 templates added")
+	wantTemplateOutput(t, adopt+" --show", "", "图书3本已到店。")
 }

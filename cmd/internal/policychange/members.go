@@ -43,9 +43,11 @@ func (s *Service) checkMembers(ctx context.Context, next *configs.Policy) (warni
 		req.Queues = append(req.Queues, q.Credentials)
 	}
 	var faults []string
+	allAnswered := true // Nodes of the first release cannot answer a checkRequest.
 	for _, m := range s.Cluster.Members() {
 		switch a, err := s.askMember(ctx, m.ID, req); {
 		case err != nil:
+			allAnswered = false
 			warnings = append(warnings, fmt.Sprintf("the credentials of node %s were not checked: %v", m.ID, err))
 		case a.Fault != "":
 			faults = append(faults, fmt.Sprintf("node %s: %s", m.ID, a.Fault))
@@ -56,7 +58,11 @@ func (s *Service) checkMembers(ctx context.Context, next *configs.Policy) (warni
 	if faults != nil {
 		return nil, refuse(http.StatusBadRequest, "%s", strings.Join(faults, "\n"))
 	}
-	if !s.upgraded() {
+	switch {
+	case s.upgraded():
+	case allAnswered:
+		warnings = append(warnings, "all nodes can use new policy keys, but you must remove such keys before a downgrade")
+	default:
 		warnings = append(warnings, "the upgrade of the cluster is not complete: older nodes cannot use a policy with new keys")
 	}
 	return warnings, nil

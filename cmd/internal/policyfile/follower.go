@@ -152,6 +152,21 @@ func (f *Follower) warnIfIgnored(doc []byte) {
 	if cfg.Follow {
 		reason = "an operator has applied the version in force"
 	}
+	advice := slog.String("to_apply", "smppctl policy apply "+cfg.File)
+	if old := f.earlierVersion(doc, cur.Version); old != 0 {
+		advice = slog.String("outdated", fmt.Sprintf("the file equals version %d; update it from smppctl policy show", old))
+	}
 	f.Log.Warn("the policy file differs from the policy in force and is not applied",
-		"reason", reason, "version", cur.Version, "to_apply", "smppctl policy apply "+cfg.File)
+		"reason", reason, "version", cur.Version, "to_compare", "smppctl policy diff "+cfg.File, advice)
+}
+
+// earlierVersion searches the policy history for doc. It returns the version number, or 0.
+func (f *Follower) earlierVersion(doc []byte, current uint64) uint64 {
+	text := policychange.Text(doc)
+	for back := uint64(1); back < min(current, store.KeptPolicies); back++ {
+		if old, err := f.Store.PolicyVersion(current - back); err == nil && policychange.Text(old.Doc) == text {
+			return old.Version
+		}
+	}
+	return 0
 }

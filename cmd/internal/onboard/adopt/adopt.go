@@ -48,6 +48,7 @@ func Prepare(path string, content *drafts.Content, o Options) (*Change, error) {
 	}
 	entries := c.selectTemplates(content)
 	c.Added = len(entries)
+	c.noteUnapproved(content)
 	c.selectSignatures(content)
 	err := errors.Join(
 		c.appendTopLevel("signatures", missing(c.old.Signatures, c.signatures)),
@@ -99,6 +100,30 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 		}
 	}
 	return entries
+}
+
+// noteUnapproved counts the drafts that are not approved, and names the next command for them.
+func (c *Change) noteUnapproved(content *drafts.Content) {
+	var unagreed, unfiled, inAudit int
+	for _, d := range content.Drafts {
+		switch {
+		case d.State == drafts.Approved:
+		case d.State == drafts.Filing, d.State == drafts.InAudit:
+			inAudit++
+		case d.Agreed:
+			unfiled++
+		default:
+			unagreed++
+		}
+	}
+	note := func(count int, reason, command string) {
+		if count > 0 {
+			c.note(`Drafts left out because they are %s: %d. Run "smppctl template %s".`, reason, count, command)
+		}
+	}
+	note(unagreed, "rejected or not agreed", "review")
+	note(unfiled, "not filed", "file")
+	note(inAudit, "waiting for the audit result", "follow")
 }
 
 func templateEntry(d *drafts.Draft) string {
