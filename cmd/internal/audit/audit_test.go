@@ -77,6 +77,8 @@ func TestEntriesOfRequests(t *testing.T) {
 		{"GET /v1/cluster/snapshot", "", "GET cluster/snapshot"},
 		{"PUT /v1/new", `{"password":"secret","token":"secret","text":"code","dry_run":true}`, "PUT new"},
 		{"DELETE /v1/accounts/shop/keys", "", "DELETE accounts/{id}/keys id=shop"},
+		{"POST /v1/policy", `{"version":3}`, "POST policy version=3 rollback to 3"},
+		{"POST /v1/policy", `{"version":0,"document":"x"}`, "POST policy version=0"},
 		{"POST /v1/policy", `{"dry_run":true}`, ""},
 		{"POST /v1/policy", `{"dry_run":true,"DRY_RUN":false,"base":3,"document":"x"} rest`, "POST policy base=3"},
 		{"POST /v1/messages/find", `{"phone":"13800138000"}`, ""},

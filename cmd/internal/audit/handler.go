@@ -31,6 +31,9 @@ func (l *Log) Wrap(mux *http.ServeMux) http.Handler {
 			Target:  target(pattern, r.URL, &body),
 			Reason:  body.Reason,
 		}
+		if pattern == "POST /v1/policy" && body.Version != "" && body.Version != "0" {
+			e.Reason = cmp.Or(e.Reason, "rollback to "+body.Version.String()) // The policy history has the same default.
+		}
 		if urgent(pattern) || !l.cfg.Required(r) {
 			l.Record(r.Context(), e)
 		} else if err := l.commit(r.Context(), l.command(e), commitWithin); err != nil {
