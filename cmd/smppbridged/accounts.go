@@ -73,7 +73,7 @@ func (n *node) handleAccounts(mux *http.ServeMux) {
 		if q.Unmasked && !access.Permit(w, r, access.Operate) {
 			return
 		}
-		page, err := messageRoutes{n}.messages().Refused(r.Context(), n.refused, q)
+		page, err := newMessageRoutes(n).messages().Refused(r.Context(), n.refused, q)
 		writeAnswerOrError(w, page, http.StatusBadRequest, err)
 	}))
 }

@@ -40,7 +40,7 @@ func adminRoutes(n *node) *http.ServeMux {
 	mux.HandleFunc("GET /readyz", n.readyz)
 	mux.Handle("GET /login/oidc", &oidclogin.Handler{Config: n.opts.HTTP, Log: n.log, LogIn: n.admin.guard.LogInExternal, Failed: n.admin.guard.ExternalLoginFailed})
 	mux.HandleFunc("GET /v1/status", n.started(n.status))
-	messageRoutes{n}.addTo(mux)
+	newMessageRoutes(n).addTo(mux)
 	setupRoutes{n}.addTo(mux)
 	mux.HandleFunc("GET /v1/outcomes", n.started(n.outcomes))
 	mux.HandleFunc("GET /v1/routes", n.started(n.routes))

@@ -5,6 +5,7 @@ import (
 	"html"
 	"regexp"
 	"testing"
+	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/smpp"
@@ -112,6 +113,8 @@ func TestConsoleNamesAPastPause(t *testing.T) {
 	user.browse(303, "/pause", "kind", "account", "name", "test")
 	id := c.mustSubmit(phone, "hello")
 	user.browse(200, "/messages/"+id).shows("has paused the account", "It expires at")
+	accepted := s.cluster.Now()
+	s.eventually("a delay that is long enough to be explained", func() bool { return s.cluster.Now().Sub(accepted) > time.Second })
 	user.browse(303, "/resume", "kind", "account", "name", "test")
 	c.receipt(id)
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })

@@ -18,7 +18,12 @@ import (
 const filterFields = "account, template, route, class, sign, state, err, code, phone, id, same_phone, slower, receipt, since, before"
 
 // messageRoutes serves the paths under /v1/messages.
-type messageRoutes struct{ node *node }
+type messageRoutes struct {
+	node  *node
+	cache *lookup.Cache
+}
+
+func newMessageRoutes(n *node) messageRoutes { return messageRoutes{n, new(lookup.Cache)} }
 
 func (h messageRoutes) addTo(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/messages/{id}", h.node.started(h.where))
@@ -30,7 +35,7 @@ func (h messageRoutes) addTo(mux *http.ServeMux) {
 }
 
 func (h messageRoutes) messages() lookup.Messages {
-	return lookup.Messages{Bridge: h.node.bridge, Store: h.node.store, Journal: h.node.journal, Sync: h.node.cluster.Sync}
+	return lookup.Messages{Bridge: h.node.bridge, Store: h.node.store, Journal: h.node.journal, Sync: h.node.cluster.Sync, Cache: h.cache}
 }
 
 // The method "where" serves the state and the history of one message. The history comes from

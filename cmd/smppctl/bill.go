@@ -78,7 +78,7 @@ func runBill(cmd *cobra.Command, f countFlags, month journal.Filter) error {
 	if time.Now().Before(month.Before) {
 		cmd.PrintErrln("the bill can still change: the month has not ended")
 	} else if open := total.Accepted - total.Ended; open > 0 {
-		cmd.PrintErrf("the bill can still change: %d messages have not ended\n", open)
+		cmd.PrintErrln("the bill can still change:", countedPhrase{"message has", "messages have"}.count(int(open)), "not ended")
 	}
 	if total.Segments > 0 && total.Cost == 0 {
 		cmd.PrintErrln(`these messages have no price: set "cost" for the classes in the policy`)

@@ -58,7 +58,7 @@ func runCancel(cmd *cobra.Command, node adminapi.Client, req adminapi.CancelRequ
 	if err := node.Post(cmd.Context(), "/v1/cancel", req, &a); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%d messages wait\n", a.Messages)
+	fmt.Fprintln(out, countedPhrase{"message waits", "messages wait"}.countFor(out, a.Messages))
 	if a.Messages == 0 {
 		return nil
 	}

@@ -28,8 +28,10 @@ func newPolicy() *cobra.Command {
 				return err
 			}
 			printWarnings(cmd, p.Warnings())
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: ok: %d accounts, %d signatures, %d templates, %d routes\n",
-				args[0], len(p.Accounts), len(p.Signatures), len(p.Templates), len(p.Routes))
+			out := cmd.OutOrStdout()
+			_, err = fmt.Fprintf(out, "%s: ok: %s, %s, %s, %s\n", args[0],
+				noun("account").countFor(out, len(p.Accounts)), noun("signature").countFor(out, len(p.Signatures)),
+				noun("template").countFor(out, len(p.Templates)), noun("route").countFor(out, len(p.Routes)))
 			return err
 		},
 	})

@@ -73,9 +73,9 @@ func completions(names []string, prefix string) ([]string, cobra.ShellCompDirect
 	}), cobra.ShellCompDirectiveNoFileComp
 }
 
-// knownNames returns the names for shell completion. The names come from the --policy file, or
-// from the running node if that flag is not set. Errors are ignored, because an error message
-// would garble the line that the user is typing.
+// knownNames returns the names of accounts, templates, routes and nodes. They come from the
+// --policy file, or from the running node if that flag is not set. Errors are ignored, because
+// the names are used only for shell completion and for hints.
 func knownNames(cmd *cobra.Command) (names adminapi.Names) {
 	if file := cmd.Flag("policy"); file != nil && file.Changed {
 		if p, err := configs.LoadPolicy(file.Value.String()); err == nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/describe"
 	"smppbridge/store/journal"
 )
@@ -27,6 +28,7 @@ type countFlags struct {
 	node   adminapi.Client
 	format format
 	by     []string
+	lang   string
 }
 
 func (f *countFlags) add(cmd *cobra.Command) {
@@ -67,6 +69,7 @@ func newCount() *cobra.Command {
 	}
 	selection.add(cmd)
 	f.add(cmd)
+	langFlag(cmd, &f.lang)
 	return cmd
 }
 
@@ -74,6 +77,10 @@ func newCount() *cobra.Command {
 // the table format gets a row with the total. In a CSV file, such a row would double the sum of
 // each column.
 func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures []column[groupRow]) (journal.Sums, error) {
+	wording, err := console.NewWording(or(f.lang, english))
+	if err != nil {
+		return journal.Sums{}, err
+	}
 	if i := slices.Index(query.By, "error"); i >= 0 {
 		query.By[i] = "err"
 	}
@@ -86,7 +93,11 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	}
 	var rows []groupRow
 	for _, g := range counts.Groups {
-		rows = append(rows, newGroupRow(g))
+		row := newGroupRow(g)
+		if f.format != formatJSONL && row.Meaning != "" {
+			row.Meaning = translated(cmd, row.Meaning, wording.Reason(g.Key["err"], g.Key["reason"]))
+		}
+		rows = append(rows, row)
 	}
 	if slices.Contains([]string{"reason", "err", "code"}, query.By[0]) {
 		slices.SortStableFunc(rows, func(a, b groupRow) int { return cmp.Compare(b.Accepted, a.Accepted) })
@@ -101,7 +112,10 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 		return journal.Sums{}, err
 	}
 	if f.format == formatTable {
-		cmd.PrintErrln("messages accepted", periodText(counts.Since, query.Before))
+		cmd.PrintErrln(translated(cmd, "messages accepted", "受理时间"), periodText(cmd, counts.Since, query.Before))
+	}
+	if counts.Total.Accepted == 0 {
+		warnOfUnknownNames(cmd)
 	}
 	warnOfRetention(cmd, counts.KeptFrom)
 	warnOfGaps(cmd, counts.Missing)

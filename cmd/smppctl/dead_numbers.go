@@ -1,14 +1,14 @@
 package main
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/bridge/deadnumbers"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/numberlist"
 )
@@ -17,6 +17,7 @@ type deadNumberFlags struct {
 	node    adminapi.Client
 	account string
 	full    bool
+	format  format
 }
 
 func newDeadNumbers() *cobra.Command {
@@ -34,13 +35,17 @@ reported as nonexistent on three different days.`,
 	_ = cmd.MarkPersistentFlagRequired("account")
 	list := &cobra.Command{Use: "list", Short: "List the refused phone numbers", Args: cobra.NoArgs, RunE: f.list}
 	list.Flags().BoolVar(&f.full, "unmasked", false, "show whole phone numbers")
+	formatFlag(list, &f.format)
 	cmd.AddCommand(list, &cobra.Command{Use: "remove PHONE...", Short: "Allow phone numbers again", Args: cobra.RangeArgs(1, 100), RunE: f.remove})
 	return cmd
 }
 
 func (f *deadNumberFlags) list(cmd *cobra.Command, _ []string) error {
-	table := newTable(cmd.OutOrStdout())
-	table.rowf("NUMBER\tSINCE (UTC+8)\tUNTIL (UTC+8)")
+	rows := newExport(cmd.OutOrStdout(), f.format, []column[deadnumbers.DeadNumber]{
+		{name: "number", cell: func(d *deadnumbers.DeadNumber) string { return d.Phone }},
+		{name: "since (UTC+8)", numeric: true, cell: func(d *deadnumbers.DeadNumber) string { return timeCell(d.Since) }},
+		{name: "until (UTC+8)", numeric: true, cell: func(d *deadnumbers.DeadNumber) string { return timeCell(d.Until) }},
+	})
 	q := url.Values{"account": {f.account}}
 	if f.full {
 		q.Set("full", "true")
@@ -48,11 +53,11 @@ func (f *deadNumberFlags) list(cmd *cobra.Command, _ []string) error {
 	for {
 		var a adminapi.DeadNumbers
 		err := f.node.Ask(cmd.Context(), http.MethodGet, "/v1/dead-numbers?"+q.Encode(), nil, &a)
-		for _, x := range a.Numbers {
-			table.rowf("%s\t%s\t%s", x.Phone, inChina(x.Since).Format(time.DateTime), inChina(x.Until).Format(time.DateTime))
+		if err == nil {
+			err = rows.write(a.Numbers)
 		}
 		if err != nil || a.Next == "" {
-			return errors.Join(table.Flush(), err)
+			return cmp.Or(err, rows.close())
 		}
 		q.Set("after", a.Next)
 	}

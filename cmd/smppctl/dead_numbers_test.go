@@ -21,7 +21,7 @@ func TestDeadNumbers(t *testing.T) {
 		fmt.Fprint(w, answers[r.URL.RawQuery+strings.TrimSpace(string(body))])
 	}))
 	defer srv.Close()
-	for args, want := range map[string]string{"list --full": "13900000002", "remove 13900000001 13900000003": "1 of 2 removed"} {
+	for args, want := range map[string]string{"list --unmasked": "13900000002", "remove 13900000001 13900000003": "1 of 2 removed"} {
 		out, err := runCommand(t, "", strings.Fields("dead-numbers "+args+" --account shop --http "+srv.URL)...)
 		if err != nil || !strings.Contains(out, want) {
 			t.Errorf("dead-numbers %s: output = %q, error = %v; want the output to contain %q", args, out, err, want)

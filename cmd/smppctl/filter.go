@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,6 +22,9 @@ const timesHelp = `
 
 Times say when a message was accepted. Examples: today, yesterday, 10:00, "yesterday 18:30", 2026-01-05
 (all in UTC+8), 2026-01-05T02:00:00Z, or a duration before now such as 30m or 7d.`
+
+// minMessageIDLength is the length of a message_id in the shortest format.
+const minMessageIDLength = 8
 
 // filterFlags holds the flags that select messages from the journal. The journal is a node's
 // searchable history of messages.
@@ -68,6 +72,12 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 func (f *filterFlags) filter(cmd *cobra.Command) (filter journal.Filter, err error) {
 	filter, now := f.fields, time.Now()
 	filter.State = strings.ToLower(filter.State)
+	if filter.State == "refused" {
+		return filter, errors.New("--state applies only to accepted messages; list refused submits with smppctl find --refused")
+	}
+	if id := filter.SamePhone; id != "" && len(id) < minMessageIDLength {
+		return filter, fmt.Errorf("--same-phone needs the whole message_id; smppctl find --id %s shows it", id)
+	}
 	if filter.Since, err = humantime.Parse(f.since, now); err != nil {
 		return filter, fmt.Errorf("--since %w", err)
 	}
@@ -100,8 +110,8 @@ func readOnePhone(in io.Reader) (string, error) {
 func warnOfGaps(cmd *cobra.Command, gaps []journal.Gap) {
 	for _, g := range gaps {
 		g = g.Rounded()
-		cmd.PrintErrf("smppctl: warning: the answer may be incomplete: this node's journal lacks the steps from %s until %s (UTC+8)\n",
-			or(timeCell(g.From), "the beginning"), or(timeCell(g.Until), "now"))
+		cmd.PrintErrf(translated(cmd, "smppctl: warning: the answer may be incomplete: this node's journal lacks the steps %s\n",
+			"smppctl: 警告：结果可能不完整，本节点缺少这段时间的记录：%s\n"), periodText(cmd, g.From, g.Until))
 	}
 }
 
@@ -109,13 +119,30 @@ func warnOfGaps(cmd *cobra.Command, gaps []journal.Gap) {
 // journal.
 func warnOfRetention(cmd *cobra.Command, keptFrom time.Time) {
 	if !keptFrom.IsZero() {
-		cmd.PrintErrf("smppctl: warning: the answer may be incomplete: journal.retention keeps no messages before %s (UTC+8)\n", timeCell(keptFrom))
+		cmd.PrintErrf(translated(cmd, "smppctl: warning: the answer may be incomplete: journal.retention keeps no messages before %s (UTC+8)\n",
+			"smppctl: 警告：结果可能不完整，journal.retention 不保留 %s (UTC+8) 之前的短信\n"), timeCell(keptFrom))
+	}
+}
+
+// warnOfUnknownNames prints a warning if --account, --template or --route has a name that the
+// policy lacks. This is not an error, because the journal keeps the messages of removed names.
+func warnOfUnknownNames(cmd *cobra.Command) {
+	for _, kind := range []string{"account", "template", "route"} {
+		if !cmd.Flags().Changed(kind) {
+			continue
+		}
+		name, known := cmd.Flag(kind).Value.String(), knownNames(cmd)[kind]
+		if len(known) > 0 && !slices.Contains(known, name) {
+			cmd.PrintErrf(translated(cmd, "smppctl: warning: the policy has no %s %q; it has %s\n",
+				"smppctl: 警告：策略中没有 %s %q，现有：%s\n"), kind, name, firstThree(known))
+		}
 	}
 }
 
 // periodText describes the period of a search.
-func periodText(since, before time.Time) string {
-	return fmt.Sprintf("from %s until %s (UTC+8)", or(timeCell(since), "the beginning"), or(timeCell(before), "now"))
+func periodText(cmd *cobra.Command, since, before time.Time) string {
+	return fmt.Sprintf(translated(cmd, "from %s until %s (UTC+8)", "%s 至 %s (UTC+8)"),
+		or(timeCell(since), translated(cmd, "the beginning", "最早")), or(timeCell(before), translated(cmd, "now", "现在")))
 }
 
 // journalError adds an explanation to err if the node runs an old version that has no journal.

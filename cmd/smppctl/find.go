@@ -113,13 +113,18 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		return err
 	}
 	if found == 0 {
-		cmd.PrintErrf("no accepted message matches %s\n", periodText(query.Since, query.Before))
+		cmd.PrintErrf(translated(cmd, "no accepted message matches %s\n", "没有符合条件的已受理短信：%s\n"), periodText(cmd, query.Since, query.Before))
+		warnOfUnknownNames(cmd)
 	} else if query.After != "" {
-		cmd.PrintErrf("these are the newest %d messages; --limit 0 shows all\n", found)
+		noteLimit(cmd, found)
 	}
 	warnOfGaps(cmd, gaps)
 	f.noteRefused(cmd, filter)
 	return nil
+}
+
+func noteLimit(cmd *cobra.Command, shown uint) {
+	cmd.PrintErrf(translated(cmd, "the list has only the newest %d; --limit 0 shows all\n", "仅显示最新的 %d 条；--limit 0 显示全部\n"), shown)
 }
 
 // mergeGaps merges overlapping gaps. A gap is a period that is missing from the node's message

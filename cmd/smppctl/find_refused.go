@@ -52,9 +52,10 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 	}
 	err := out.close()
 	if found == 0 {
-		cmd.PrintErrf("no refused submit matches %s\n", periodText(query.Since, query.Before))
+		cmd.PrintErrf(translated(cmd, "no refused submit matches %s\n", "没有符合条件的被拒提交：%s\n"), periodText(cmd, query.Since, query.Before))
+		warnOfUnknownNames(cmd)
 	} else if query.After != "" {
-		cmd.PrintErrf("these are the newest %d refused submits; --limit 0 shows all\n", found)
+		noteLimit(cmd, found)
 	}
 	return err
 }

@@ -48,7 +48,8 @@ func runForget(cmd *cobra.Command, flags *actionFlags, req forget.Request) error
 		return err
 	}
 	warnOfGaps(cmd, r.Missing)
-	if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%d messages to %s are visible\n", r.Messages, r.Phone); err != nil || flags.dryRun {
+	visible := countedPhrase{"message to " + r.Phone + " is visible", "messages to " + r.Phone + " are visible"}
+	if _, err := fmt.Fprintln(cmd.OutOrStdout(), visible.countFor(cmd.OutOrStdout(), int(r.Messages))); err != nil || flags.dryRun {
 		return err
 	}
 	verb, done := "hide", "hidden on all nodes"

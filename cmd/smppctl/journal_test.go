@@ -59,6 +59,7 @@ func TestBadFiltersAreRefused(t *testing.T) {
 	for args, want := range map[string]string{
 		"--phone=": "is empty", "--phone -": "one phone number", "--since soon": "--since", "--format xls": "want table",
 		"--since today --before yesterday": "not earlier", "--limit -1": "--limit",
+		"--state Refused": "find --refused", "--same-phone 2a": "find --id 2a",
 	} {
 		_, err := runCommand(t, "", append([]string{"find", "--http", addr}, strings.Fields(args)...)...)
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -170,7 +170,8 @@ func (l *linter) print(out io.Writer, path string) error {
 			return err
 		}
 	}
-	if _, err := fmt.Fprintf(out, "%s: %d templates, %d warnings, %d notes\n", path, len(l.policy.Templates), warnings, len(l.findings)-warnings); err != nil {
+	if _, err := fmt.Fprintf(out, "%s: %s, %s, %s\n", path, noun("template").countFor(out, len(l.policy.Templates)),
+		noun("warning").countFor(out, warnings), noun("note").countFor(out, len(l.findings)-warnings)); err != nil {
 		return err
 	}
 	if warnings > 0 {

@@ -25,3 +25,11 @@ func tableZone(out io.Writer) (zone *time.Location, suffix string) {
 	}
 	return configs.ChinaTime, " (UTC+8)"
 }
+
+// translated returns the text in the language of --lang. Commands without that flag use English.
+func translated(cmd *cobra.Command, en, zh string) string {
+	if lang := cmd.Flag("lang"); lang != nil && lang.Value.String() != english {
+		return zh
+	}
+	return en
+}

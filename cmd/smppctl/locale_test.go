@@ -12,6 +12,12 @@ func TestLanguageAndTimeZone(t *testing.T) {
 		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"waiting","err":"045"}`, "余额不足"},
 		{"find --lang zh", "POST /v1/messages/find", `{"messages":[{"state":"failed","err":"101"}]}`, "关机"},
 		{"find --refused --lang zh", "POST /v1/messages/refused", `{"refused":[{"reason":"no_template"}]}`, "没有匹配的模板"},
+		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"failed","err":"045","code":"isv.X"}`, "(err 045, isv.X)"},
+		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"failed","message_state":3,"err":"045"}`, "过期"},
+		{"find --lang zh", "POST /v1/messages/find", `{}`, "没有符合条件"},
+		{"find --refused --lang zh", "POST /v1/messages/refused", `{}`, "没有符合条件"},
+		{"count --lang zh", "POST /v1/messages/count", `{"by":["err"],"groups":[{"key":{"err":"101"}}]}`, "关机"},
+		{"problems --lang zh", "GET /v1/problems", `{"problems":[{"zh":"无响应"}]}`, "无响应"},
 		{"pauses", "GET /v1/brakes", `{"brakes":[{"at":"2026-11-21T12:16:00Z"}]}`, "12:16:00"},
 	} {
 		addr, _ := startFakeNode(t, c.route, c.answer)

@@ -10,15 +10,13 @@ import (
 // oldFlagNames lists the renamed flags of each command. The inner map translates an old flag
 // name to the current name.
 var oldFlagNames = map[string]map[string]string{
-	"smppctl audit":             {"by": "user"},
-	"smppctl dead-numbers list": {"full": "unmasked"},
-	"smppctl incoming":          {"full": "unmasked"},
-	"smppctl optout list":       {"full": "unmasked"},
-	"smppctl policy init":       {"system-id": "account"},
-	"smppctl send":              {"system-id": "account", "to": "phone"},
-	"smppctl template follow":   {"account": "cloud-account"},
-	"smppctl template pull":     {"account": "cloud-account"},
-	"smppctl trace":             {"system-id": "account", "number": "phone", "any-system-id": "any-account"},
+	"smppctl audit":         {"by": "user"},
+	"smppctl incoming":      {"full": "unmasked"},
+	"smppctl optout list":   {"full": "unmasked"},
+	"smppctl policy init":   {"system-id": "account"},
+	"smppctl send":          {"system-id": "account", "to": "phone"},
+	"smppctl template pull": {"account": "cloud-account"},
+	"smppctl trace":         {"system-id": "account", "number": "phone", "any-system-id": "any-account"},
 }
 
 // acceptOldFlagNames makes all subcommands of parent accept their old flag names, so that

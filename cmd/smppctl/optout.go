@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,12 +14,14 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/numberlist"
+	"smppbridge/configs"
 )
 
 type optOutFlags struct {
 	node    adminapi.Client
 	account string
 	full    bool
+	format  format
 }
 
 func newOptOut() *cobra.Command {
@@ -44,6 +47,7 @@ not sent, and its receipt has err:107.`,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return f.list(cmd.Context(), cmd.OutOrStdout()) },
 	}
 	list.Flags().BoolVar(&f.full, "unmasked", false, "show whole phone numbers")
+	formatFlag(list, &f.format)
 	cmd.AddCommand(list,
 		&cobra.Command{
 			Use:   "add PHONE...",
@@ -63,9 +67,15 @@ not sent, and its receipt has err:107.`,
 
 // list fetches all pages of the opt-out list and prints them.
 func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
-	table := newTable(out)
 	zone, suffix := tableZone(out)
-	table.rowf("NUMBER\tSINCE%s\tBY", suffix)
+	if f.format == formatCSV {
+		zone, suffix = configs.ChinaTime, " (UTC+8)"
+	}
+	rows := newExport(out, f.format, []column[adminapi.OptOut]{
+		{name: "number", cell: func(o *adminapi.OptOut) string { return o.Phone }},
+		{name: "since" + suffix, numeric: true, cell: func(o *adminapi.OptOut) string { return o.Since.In(zone).Format(time.DateTime) }},
+		{name: "by", cell: func(o *adminapi.OptOut) string { return o.By }},
+	})
 	q := url.Values{"account": {f.account}}
 	if f.full {
 		q.Set("full", "true")
@@ -73,13 +83,10 @@ func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 	for {
 		var a adminapi.OptOuts
 		if err := f.node.Ask(ctx, http.MethodGet, "/v1/optouts?"+q.Encode(), nil, &a); err != nil {
-			return errors.Join(table.Flush(), err)
+			return errors.Join(rows.close(), err)
 		}
-		for _, o := range a.OptOuts {
-			table.rowf("%s\t%s\t%s", o.Phone, o.Since.In(zone).Format(time.DateTime), o.By)
-		}
-		if a.Next == "" {
-			return table.Flush()
+		if err := rows.write(a.OptOuts); err != nil || a.Next == "" {
+			return cmp.Or(err, rows.close())
 		}
 		q.Set("after", a.Next)
 	}

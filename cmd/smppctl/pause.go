@@ -38,16 +38,17 @@ A phone number prefix is paused for one account. Write its NAME like shop:+234 o
 With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			mode := bridge.BrakeHold
+			mode, result := bridge.BrakeHold, "is paused"
 			if refuse {
-				mode = bridge.BrakeRefuse
+				mode, result = bridge.BrakeRefuse, "is paused, and new submits are refused"
 			}
 			body := adminapi.BrakeRequest{Kind: args[0], Name: args[1], Mode: mode, By: by, Reason: reason}
 			var answer struct{}
 			if err := node.Ask(cmd.Context(), http.MethodPost, "/v1/brakes", body, &answer); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s is stopped: %s\n", args[0], args[1], mode)
+			out := cmd.OutOrStdout()
+			_, err := fmt.Fprintln(out, args[0], args[1], terminalOrPipe(out, result, "is stopped: "+mode))
 			return err
 		},
 	}
@@ -70,7 +71,8 @@ func newResume() *cobra.Command {
 			if err := node.Ask(cmd.Context(), http.MethodDelete, path, nil, &answer); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s goes on\n", args[0], args[1])
+			out := cmd.OutOrStdout()
+			_, err := fmt.Fprintln(out, args[0], args[1], terminalOrPipe(out, "is resumed", "goes on"))
 			return err
 		},
 	}
@@ -109,7 +111,7 @@ func printPauses(out io.Writer, a *adminapi.Brakes) error {
 		fmt.Fprintln(out, "this node is paused: it sends no messages while it is the leader")
 	}
 	if len(a.Brakes) == 0 {
-		_, err := fmt.Fprintln(out, "nothing is stopped")
+		_, err := fmt.Fprintln(out, terminalOrPipe(out, "nothing is paused", "nothing is stopped"))
 		return err
 	}
 	table := newTable(out)

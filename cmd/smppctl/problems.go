@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"time"
@@ -10,11 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/console"
 )
 
 func newProblems() *cobra.Command {
 	var node adminapi.Client
 	var asJSON bool
+	var lang string
 	cmd := &cobra.Command{
 		Use:   "problems",
 		Short: "List the current problems of the cluster",
@@ -26,6 +27,9 @@ Prometheus to raise the alert. Some alerts, such as those for latency and certif
 evaluated only by Prometheus.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if _, err := console.NewWording(lang); err != nil {
+				return err
+			}
 			if asJSON {
 				return printAnswer(cmd, node, "/v1/problems")
 			}
@@ -33,20 +37,23 @@ evaluated only by Prometheus.`,
 			if err := node.Ask(cmd.Context(), http.MethodGet, "/v1/problems", nil, &a); err != nil {
 				return err
 			}
-			return printClusterProblems(cmd.OutOrStdout(), &a)
+			return printClusterProblems(cmd, &a)
 		},
 	}
 	httpFlag(cmd, &node)
+	langFlag(cmd, &lang)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the node's response as JSON")
 	return cmd
 }
 
-func printClusterProblems(out io.Writer, a *adminapi.Problems) error {
+func printClusterProblems(cmd *cobra.Command, a *adminapi.Problems) error {
+	out := cmd.OutOrStdout()
 	if len(a.Unanswered) > 0 {
-		fmt.Fprintf(out, "The list may be incomplete. These nodes sent no metrics: %s\n", strings.Join(a.Unanswered, ", "))
+		fmt.Fprintf(out, translated(cmd, "The list may be incomplete. These nodes sent no metrics: %s\n", "列表可能不完整。以下节点未提供指标：%s\n"),
+			strings.Join(a.Unanswered, ", "))
 	}
 	if len(a.Problems) == 0 {
-		_, err := fmt.Fprintln(out, "No problems found.")
+		_, err := fmt.Fprintln(out, translated(cmd, "No problems found.", "未发现问题。"))
 		return err
 	}
 	table := newTable(out)
@@ -56,7 +63,7 @@ func printClusterProblems(out io.Writer, a *adminapi.Problems) error {
 		if p.Pending {
 			lasted += " (pending)"
 		}
-		table.rowf("%s\t%s\t%s\t%s", p.Severity, lasted, p.Name, p.English)
+		table.rowf("%s\t%s\t%s\t%s", p.Severity, lasted, p.Name, translated(cmd, p.English, p.Chinese))
 	}
 	return table.Flush()
 }

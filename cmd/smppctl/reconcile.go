@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"io"
 	"net/url"
 	"time"
@@ -12,6 +13,7 @@ import (
 
 func newReconcile() *cobra.Command {
 	var node adminapi.Client
+	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "reconcile [DAY]",
 		Short: "Compare a day's message counts with Alibaba Cloud's statistics",
@@ -36,10 +38,14 @@ template has the class otp, notice, promotion or international.`,
 			if err := node.Post(cmd.Context(), path, nil, &a); err != nil {
 				return err
 			}
+			if asJSON {
+				return json.NewEncoder(cmd.OutOrStdout()).Encode(a)
+			}
 			return printReconciled(cmd.OutOrStdout(), &a)
 		},
 	}
 	httpFlag(cmd, &node)
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the node's response as JSON")
 	return cmd
 }
 

@@ -57,11 +57,12 @@ type repeatCommand struct {
 	actionFlags
 	filters       filterFlags
 	copies        bool
-	counted, done string // texts printed after the number of messages, such as "messages resent"
+	unit          countedPhrase // "message" or "receipt"
+	counted, done string        // texts printed after the unit, such as "resent"
 }
 
 func newResend() *cobra.Command {
-	c := &repeatCommand{counted: "messages can be resent", done: "messages resent"}
+	c := &repeatCommand{unit: noun("message"), counted: "can be resent", done: "resent"}
 	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without receipts. Their account needs keep_texts.
 
 The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled
@@ -72,7 +73,7 @@ resent only once, so you can interrupt the command and run it again.`)
 }
 
 func newRedeliver() *cobra.Command {
-	c := &repeatCommand{counted: "receipts can be delivered again", done: "receipts queued"}
+	c := &repeatCommand{unit: noun("receipt"), counted: "can be delivered again", done: "queued"}
 	return c.command("redeliver", "Deliver receipts again", `Put the receipts of the selected messages into their account's outbox again. No SMS is sent.
 
 The command counts the receipts and asks for confirmation.`)
@@ -110,7 +111,10 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 		return err
 	}
 	warnOfGaps(cmd, counted.Missing)
-	if err := printRepeated(cmd.OutOrStdout(), c.counted, counted.Result); err != nil || c.dryRun || counted.Count == 0 {
+	if counted.Count == 0 {
+		warnOfUnknownNames(cmd)
+	}
+	if err := c.print(cmd.OutOrStdout(), c.counted, counted.Result); err != nil || c.dryRun || counted.Count == 0 {
 		return err
 	}
 	if !c.yes && !confirm(cmd, cmd.Name()+" them?") {
@@ -123,14 +127,14 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 	if done.Count == counted.Count {
 		done.Skipped = nil // already printed by the dry run above
 	}
-	return printRepeated(cmd.OutOrStdout(), c.done, done.Result)
+	return c.print(cmd.OutOrStdout(), c.done, done.Result)
 }
 
-func printRepeated(out io.Writer, words string, r again.Result) error {
+func (c *repeatCommand) print(out io.Writer, words string, r again.Result) error {
 	if r.Segments > 0 {
-		words += fmt.Sprintf(": %d segments, cost %s", r.Segments, r.Cost)
+		words += fmt.Sprintf(": %s, cost %s", noun("segment").countFor(out, int(r.Segments)), r.Cost)
 	}
-	_, err := fmt.Fprintln(out, r.Count, words)
+	_, err := fmt.Fprintln(out, c.unit.countFor(out, r.Count), words)
 	list := func(verb string, counts map[string]int) {
 		for _, name := range slices.Sorted(maps.Keys(counts)) {
 			fmt.Fprintf(out, "%7d %s: %s\n", counts[name], verb, or(again.SkipSentence(name), name))

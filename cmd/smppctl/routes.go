@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"strconv"
@@ -24,12 +25,13 @@ func newRoutes() *cobra.Command {
   CIRCUIT  closed:    the route is in use
            open:      the route is out of use after errors
            half-open: one message at a time probes the route
-           stopped:   an operator has paused the route with "smppctl pause"
+           paused:    an operator has run "smppctl pause" (in a pipe: stopped)
   WHY      the error code that opened the circuit
   RATE     the current limit in calls per second, and the route's qps
   CALLS    the calls in progress, and the route's workers
 
 Throttling by the API halves RATE. The rate then recovers automatically.
+A warning on standard error names recent errors of a provider account, such as a low balance.
 
 For accounts with "quality: prefer", a second table shows each route's share and its reason.`,
 		Args: cobra.NoArgs,
@@ -41,6 +43,7 @@ For accounts with "quality: prefer", a second table shows each route's share and
 			if err := node.Ask(cmd.Context(), http.MethodGet, "/v1/routes", nil, &a); err != nil {
 				return err
 			}
+			defer warnOfRefusedAccounts(cmd, node)
 			return printRoutes(cmd.OutOrStdout(), &a)
 		},
 	}
@@ -49,11 +52,10 @@ For accounts with "quality: prefer", a second table shows each route's share and
 	return cmd
 }
 
-// routeState returns the state of a route's circuit breaker, or "stopped" if the route is
-// paused.
-func routeState(r *dispatch.RouteStatus) string {
+// routeState returns the state of a route's circuit breaker, unless the route is paused.
+func routeState(out io.Writer, r *dispatch.RouteStatus) string {
 	if r.Stopped {
-		return "stopped"
+		return terminalOrPipe(out, "paused", "stopped")
 	}
 	return r.Circuit
 }
@@ -68,11 +70,25 @@ func printRoutes(out io.Writer, a *adminapi.Routes) error {
 		if r.Percent != nil {
 			weight = strconv.Itoa(*r.Percent) + "%"
 		}
-		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(r),
+		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, r),
 			r.Since.In(zone).Format(time.DateTime), or(r.Code, "-"), strconv.FormatFloat(r.Rate, 'f', -1, 64), r.QPS, r.Running, r.Workers)
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
 	return printDecisions(out, "Shares by measured quality:", a.Quality...)
+}
+
+// warnOfRefusedAccounts prints the recent errors of provider accounts. The table of routes can
+// lack them, because a circuit stays closed until calls to several phones have failed.
+func warnOfRefusedAccounts(cmd *cobra.Command, node adminapi.Client) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), statusDetailsTimeout)
+	defer cancel()
+	var a adminapi.Problems
+	_ = node.Ask(ctx, http.MethodGet, "/v1/problems", nil, &a) // An older node has no list of problems.
+	for _, p := range a.Problems {
+		if p.Name == "SmppbridgeRouteStopped" {
+			cmd.PrintErrln("smppctl: warning: recent calls failed:", p.English)
+		}
+	}
 }

@@ -72,7 +72,7 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 	}
 	ctx, cancel := cmd.Context(), context.CancelFunc(func() {})
 	if f.wait > 0 {
-		ctx, cancel = context.WithTimeout(ctx, f.wait)
+		ctx, cancel = context.WithTimeoutCause(ctx, f.wait, fmt.Errorf("timed out after %v (--wait)", f.wait))
 	}
 	defer cancel()
 	out := cmd.OutOrStdout()
@@ -87,7 +87,7 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 	fmt.Fprintf(out, "bound to %s as %s\n", f.addr, f.systemID)
 	ids, err := e.submit(out, message)
 	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("wait for submit_sm_resp: %w", ctx.Err())
+		return fmt.Errorf("wait for submit_sm_resp: %w; the message may have been accepted, so check with smppctl find", context.Cause(ctx))
 	}
 	if err == nil && f.wait != 0 {
 		err = e.await(ctx, out, ids)
@@ -129,13 +129,13 @@ func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
 	for len(open) > 0 {
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("no receipt for %d of %d message_ids: %w", len(open), len(ids), ctx.Err())
+			return fmt.Errorf("no receipt for %d of %d message_ids: %w; %s", len(open), len(ids), context.Cause(ctx), suggestWhere(ids[0]))
 		case err := <-e.lost:
 			if len(e.receipts) > 0 { // First handle the receipts that arrived before the error.
 				e.lost <- err
 				continue
 			}
-			return fmt.Errorf("connection lost: no receipt for %d of %d message_ids: %w", len(open), len(ids), err)
+			return fmt.Errorf("connection lost: no receipt for %d of %d message_ids: %w; %s", len(open), len(ids), err, suggestWhere(ids[0]))
 		case r := <-e.receipts:
 			note := ""
 			if !open[r.id] {
@@ -156,4 +156,8 @@ func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
 		return fmt.Errorf("%w: %s", errNotDelivered, strings.Join(bad, ", "))
 	}
 	return nil
+}
+
+func suggestWhere(messageID string) string {
+	return "the message was accepted, and smppctl where " + messageID + " shows its state"
 }

@@ -83,7 +83,7 @@ func runSendList(cmd *cobra.Command, f listFlags, send *sendFlags) (err error) {
 	if list.PrintPreview(out); f.dryRun {
 		return nil
 	}
-	if n := list.Pending(); n > 0 && !f.yes && !confirm(cmd, fmt.Sprintf("Send %d messages?", n)) {
+	if n := list.Pending(); n > 0 && !f.yes && !confirm(cmd, fmt.Sprintf("Send %s?", noun("message").count(n))) {
 		return errors.New("nothing was sent; answer yes, or use --yes")
 	}
 	finishAfterInterrupt(cmd.Context())

@@ -163,11 +163,12 @@ func TestSend(t *testing.T) {
 		{"no receipt is requested", &fakeSMSC{}, []string{"--text", "hello", "--wait", "0s"},
 			"submit_sm_resp  status=0x00000000 message_id=0000000001", "", 0, 1, 0},
 		{"no receipt arrives", &fakeSMSC{}, []string{"--text", "hello", "--wait", "2s"},
-			"submit_sm_resp  status=0x00000000 message_id=0000000001", "no receipt for 1 of 1 message_ids", 0, 1, 1},
+			"submit_sm_resp  status=0x00000000 message_id=0000000001",
+			"no receipt for 1 of 1 message_ids: timed out after 2s (--wait); the message was accepted, and smppctl where 0000000001", 0, 1, 1},
 		{"the connection breaks", &fakeSMSC{hangUp: true}, []string{"--text", "hello"},
 			"submit_sm_resp  status=0x00000000 message_id=0000000001", "connection lost: ", 0, 1, 1},
 		{"no submit_sm_resp arrives", &fakeSMSC{silent: true}, []string{"--text", "hello", "--wait", "2s"},
-			"submit_sm       data_coding=0 octets=5", "wait for submit_sm_resp: context deadline exceeded", 0, 1, 1},
+			"submit_sm       data_coding=0 octets=5", "wait for submit_sm_resp: timed out after", 0, 1, 1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c := startSMSC(t, tt.smsc)

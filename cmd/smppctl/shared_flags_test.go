@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -68,5 +69,19 @@ func TestExpiresAcceptsDays(t *testing.T) {
 	var v validity
 	if err := v.Set("90d"); err != nil || v != "2160h0m0s" {
 		t.Errorf("validity = %s, error = %v; want 2160h0m0s", v, err)
+	}
+}
+
+func TestListsPrintJSON(t *testing.T) {
+	for _, c := range []struct{ command, answer, want string }{
+		{"optout list --account shop", `{"optouts":[{"phone":"138****8000"}]}`, `{"phone":"138****8000"`},
+		{"dead-numbers list --account shop", `{"numbers":[{"phone":"138****8000"}]}`, `{"phone":"138****8000"`},
+		{"reconcile", `{"accounts":[{"account":"main"}]}`, `"account":"main"`},
+	} {
+		addr, _ := startFakeNode(t, "/", c.answer)
+		out, err := runCommand(t, "", strings.Fields(c.command+" --json --http "+addr)...)
+		if err != nil || !json.Valid([]byte(out)) || !strings.Contains(out, c.want) {
+			t.Errorf("%s: output = %q, error = %v; want JSON with %s", c.command, out, err, c.want)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"os"
 
@@ -27,4 +28,32 @@ func isTerminal(out io.Writer) bool {
 	}
 	file, ok := out.(*os.File)
 	return ok && isatty.IsTerminal(file.Fd())
+}
+
+// terminalOrPipe selects the wording for out. Scripts parse the wording for pipes, so that
+// wording must not change.
+func terminalOrPipe(out io.Writer, terminal, pipe string) string {
+	if isTerminal(out) {
+		return terminal
+	}
+	return pipe
+}
+
+// A countedPhrase is a phrase that follows a number, in its singular and plural forms.
+type countedPhrase struct{ one, many string }
+
+func noun(singular string) countedPhrase { return countedPhrase{singular, singular + "s"} }
+
+// count returns n followed by the matching form of the phrase.
+func (p countedPhrase) count(n int) string {
+	if n == 1 {
+		return "1 " + p.one
+	}
+	return fmt.Sprint(n, " ", p.many)
+}
+
+// countFor is like count, but always uses the plural in a pipe, because scripts expect it.
+func (p countedPhrase) countFor(out io.Writer, n int) string {
+	p.one = terminalOrPipe(out, p.one, p.many)
+	return p.count(n)
 }

@@ -1,10 +1,13 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,36 +15,72 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/describe"
+	"smppbridge/store"
+	"smppbridge/store/journal"
 )
 
+type whereFlags struct {
+	node  adminapi.Client
+	style styleFlags
+	lang  string
+}
+
 func newWhere() *cobra.Command {
-	var node adminapi.Client
-	var style styleFlags
-	var lang string
+	var f whereFlags
 	cmd := &cobra.Command{
 		Use:   "where MESSAGE_ID",
 		Short: "Explain the state of a message, and list its steps",
 		Long: `Explain the state of a message, and list its steps. Times in the text are in UTC+8.
-To get the message_id for a phone number or a BizId, use "smppctl find".`,
+The leading zeros of the message_id are optional. For a phone number, use "smppctl find".`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := "/v1/messages/" + url.PathEscape(args[0]) + "?explain=true"
-			if !style.wantsText(cmd) {
-				return suggestFind(printAnswer(cmd, node, path))
+			err := f.show(cmd, args[0])
+			if adminapi.HasStatus(err, http.StatusBadRequest) {
+				err = f.searchAndShow(cmd, args[0], err)
 			}
-			var m adminapi.Message
-			err := node.Ask(cmd.Context(), http.MethodGet, path+"&wait=true", nil, &m)
-			if err != nil {
-				return suggestFind(err)
-			}
-			defer warnOfGaps(cmd, m.Missing)
-			return printWhere(cmd.OutOrStdout(), &m, lang)
+			return suggestFind(err)
 		},
 	}
-	httpFlag(cmd, &node)
-	style.add(cmd)
-	langFlag(cmd, &lang)
+	httpFlag(cmd, &f.node)
+	f.style.add(cmd)
+	langFlag(cmd, &f.lang)
 	return cmd
+}
+
+func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
+	path := "/v1/messages/" + url.PathEscape(messageID) + "?explain=true"
+	if !f.style.wantsText(cmd) {
+		return printAnswer(cmd, f.node, path)
+	}
+	var m adminapi.Message
+	if err := f.node.Ask(cmd.Context(), http.MethodGet, path+"&wait=true", nil, &m); err != nil {
+		return err
+	}
+	defer warnOfGaps(cmd, m.Missing)
+	return printWhere(cmd.OutOrStdout(), &m, f.lang)
+}
+
+// searchAndShow handles an id that is not a whole message_id. It searches like "find --id", and
+// shows the message if exactly one matches. If the node cannot search, it returns syntaxErr.
+func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr error) error {
+	var page journal.Page
+	query := journal.Query{Filter: journal.Filter{ID: id}, Limit: findPage}
+	if strings.TrimSpace(id) == "" || f.node.Post(cmd.Context(), "/v1/messages/find", query, &page) != nil {
+		return syntaxErr
+	}
+	var ids []string
+	for _, m := range page.Messages {
+		ids = append(ids, m.MessageID)
+	}
+	slices.Sort(ids)
+	switch ids = slices.Compact(ids); len(ids) {
+	case 0:
+		warnOfGaps(cmd, page.Missing)
+		return errors.New("no recent message has this id; for a phone number, use smppctl find --phone")
+	case 1:
+		return f.show(cmd, ids[0])
+	}
+	return fmt.Errorf("several messages match this id; choose one message_id: %s", firstThree(ids))
 }
 
 // suggestFind adds a hint about "smppctl find" to an error about an unknown or invalid
@@ -68,9 +107,20 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 	}
 	heading, details := wording.Summary(m, time.Now())
 	if lang != english {
-		first = heading
+		first = heading + errorCodes(&m)
+		if store.Ending(m.Ending) == store.EndExpired { // The heading may name only the last error.
+			details = slices.Insert(details, 0, wording.Reason(m.Err, "expired"))
+		}
 	}
 	return append([]string{first}, details...), nil
+}
+
+// errorCodes returns the err and the provider's code in parentheses, or "" if there is no error.
+func errorCodes(m *adminapi.Message) string {
+	if m.Err == "" || m.Err == "000" {
+		return ""
+	}
+	return " (" + strings.TrimSuffix("err "+m.Err+", "+m.Code, ", ") + ")"
 }
 
 func printWhere(out io.Writer, m *adminapi.Message, lang string) error {

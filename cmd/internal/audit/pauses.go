@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -20,21 +21,35 @@ type Pause struct {
 	From, Until time.Time
 }
 
-// Pauses returns the past and current pauses. It reads the whole audit log.
-func Pauses(s *store.Store) ([]Pause, error) {
-	var entries []adminapi.AuditEntry
-	for after := uint64(0); ; {
-		records, err := store.ReadAudit(s, after, pageSize)
+// maxPauseEntries is the maximum number of audit entries in a PauseHistory.
+const maxPauseEntries = 10_000
+
+// A PauseHistory caches the newest audit entries that start or end a pause. The zero value is
+// ready for use. It is safe for concurrent use.
+type PauseHistory struct {
+	mu      sync.Mutex // guards the other fields
+	lastSeq uint64     // sequence number of the last entry that was read
+	entries []adminapi.AuditEntry
+}
+
+// Pauses returns the past and current pauses. It reads only the audit entries that were added
+// after the previous call.
+func (h *PauseHistory) Pauses(s *store.Store) ([]Pause, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for {
+		records, err := store.ReadAudit(s, h.lastSeq, pageSize)
 		if len(records) == 0 {
-			return pausesOf(entries), err
+			return pausesOf(h.entries), err
 		}
 		for _, r := range records {
-			after = r.Seq
+			h.lastSeq = r.Seq
 			var e adminapi.AuditEntry
 			if mayChangePause(r.Entry) && json.Unmarshal(r.Entry, &e) == nil {
-				entries = append(entries, e)
+				h.entries = append(h.entries, e)
 			}
 		}
+		h.entries = h.entries[max(0, len(h.entries)-maxPauseEntries):]
 	}
 }
 

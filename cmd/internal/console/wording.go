@@ -39,6 +39,22 @@ func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, det
 // Outcome returns the state of a message, in the words of the console's message list.
 func (w Wording) Outcome(m journal.Record) string { return w.language.outcome(m) }
 
+// Reason explains why a message was not delivered. Its arguments are the fields Err and Reason
+// of a journal.Record.
+func (w Wording) Reason(errCode, reason string) string {
+	const errExpired = "117"
+	l := w.language
+	switch {
+	case reason == store.CodeNotNeeded:
+		return l.t("message.not_needed")
+	case reason != "expired":
+		return l.errText(failureOf(journal.Record{Err: errCode, Reason: reason}))
+	case errCode <= "000" || errCode == errExpired:
+		return l.errText(errExpired)
+	}
+	return l.t("messages.because", l.errText(errExpired), l.errClause(errCode))
+}
+
 // Refusal explains why a submit was refused.
 func (w Wording) Refusal(r refused.Record) string {
 	sentence := cmp.Or(r.Sentence, r.Reason)

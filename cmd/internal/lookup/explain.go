@@ -13,6 +13,9 @@ import (
 	"smppbridge/store/journal"
 )
 
+// Explain ignores delays that are shorter than minDelay.
+const minDelay = time.Second
+
 // Explain adds two fields to a result of [Messages.Where]. WaitedFor says why the message was
 // delayed. ReceiptWaits says whether the receipt is still queued. Explain omits any information
 // that it cannot read.
@@ -20,8 +23,11 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	if a.Progress == journal.StateWaiting || len(a.Steps) == 0 {
 		return
 	}
-	pauses, _ := audit.Pauses(m.Store)
-	a.WaitedFor = waitedFor(a, pauses, func() configs.Hours { return m.hoursAt(a.Class, a.AcceptedAt) })
+	pauses := func() []audit.Pause {
+		list, _ := m.Cache.pauses.Pauses(m.Store)
+		return list
+	}
+	a.WaitedFor = waitedFor(a, pauses, func() configs.Hours { return m.Cache.hoursAt(m.Store, a.Class, a.AcceptedAt) })
 	if a.Progress != journal.StateSent {
 		page, err := m.Journal.Find(ctx, journal.Query{Limit: 1,
 			Filter: journal.Filter{ID: a.MessageID, Account: a.SystemID, Receipt: "waiting"}})
@@ -29,26 +35,10 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	}
 }
 
-// hoursAt returns the daily sending hours of a traffic class. It uses the policy that was in
-// force at the given time. If that policy is not available, the result is the whole day.
-func (m Messages) hoursAt(class string, at time.Time) (hours configs.Hours) {
-	stored := m.Store.Policy()
-	for stored.At > at.UnixMilli() {
-		var err error
-		if stored, err = m.Store.PolicyVersion(stored.Version - 1); err != nil {
-			return hours
-		}
-	}
-	if p, err := configs.ParseStoredPolicy("policy", stored.Doc); err == nil {
-		hours, _ = configs.ParseHours(p.Classes[class].Hours) // ParseStoredPolicy has checked the value
-	}
-	return hours
-}
-
 // waitedFor returns the reasons why a message was delayed. A reason is either an operator's
 // pause or the daily sending hours. The delay lasts from the message's acceptance to its last
 // API call. Without an API call, the delay lasts until the message becomes final.
-func waitedFor(a *adminapi.Message, pauses []audit.Pause, hours func() configs.Hours) (reasons []string) {
+func waitedFor(a *adminapi.Message, pauses func() []audit.Pause, hours func() configs.Hours) (reasons []string) {
 	var called, ended time.Time
 	for _, e := range a.Steps {
 		switch e.Step {
@@ -59,8 +49,12 @@ func waitedFor(a *adminapi.Message, pauses []audit.Pause, hours func() configs.H
 		}
 	}
 	until := cmp.Or(called, ended)
+	waited := until.Sub(a.AcceptedAt)
+	if waited < minDelay {
+		return nil
+	}
 	names := map[string]string{"": "", "account": a.SystemID, "template": a.Template, "route": a.Route}
-	for _, p := range pauses {
+	for _, p := range pauses() {
 		if name, known := names[p.Kind]; !known || name != p.Name || !p.From.Before(until) {
 			continue
 		}
@@ -73,7 +67,7 @@ func waitedFor(a *adminapi.Message, pauses []audit.Pause, hours func() configs.H
 			reasons = append(reasons, reason)
 		}
 	}
-	if waited := until.Sub(a.AcceptedAt); waited >= time.Second && hours().FirstPause(a.AcceptedAt, waited) > 0 {
+	if hours().FirstPause(a.AcceptedAt, waited) > 0 {
 		reasons = append(reasons, "hours")
 	}
 	return reasons

@@ -34,8 +34,17 @@ func TestWaitedFor(t *testing.T) {
 	} {
 		m := adminapi.Message{Where: bridge.Where{SystemID: "shop", Template: "SMS_1", AcceptedAt: at(c.accepted)},
 			Steps: []journal.Event{{Step: c.step, At: at(c.left)}}}
-		if got := strings.Join(waitedFor(&m, pauses, configs.PromotionHours), " "); got != c.want {
+		if got := strings.Join(waitedFor(&m, func() []audit.Pause { return pauses }, configs.PromotionHours), " "); got != c.want {
 			t.Errorf("accepted at %d:00, %s at %d:00: reasons = %q, want %q", c.accepted, c.step, c.left, got, c.want)
 		}
+	}
+}
+
+func TestPromptMessageReadsNeitherPausesNorHours(t *testing.T) {
+	now, reads := time.Now(), 0
+	m := adminapi.Message{Where: bridge.Where{AcceptedAt: now}, Steps: []journal.Event{{Step: "call", At: now.Add(minDelay / 2)}}}
+	waitedFor(&m, func() []audit.Pause { reads++; return nil }, func() configs.Hours { reads++; return configs.PromotionHours() })
+	if reads != 0 {
+		t.Errorf("reads of pauses and hours = %d, want 0", reads)
 	}
 }

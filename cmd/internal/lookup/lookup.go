@@ -31,6 +31,7 @@ type Messages struct {
 	Store   *store.Store
 	Journal *journal.Journal            // nil if the journal is disabled
 	Sync    func(context.Context) error // waits until this node has caught up with the leader
+	Cache   *Cache                      // needed only by Explain
 }
 
 // Find is like Journal.Find, but includes the messages that other nodes have just accepted.

@@ -7,9 +7,10 @@
 //
 // # Files of this package
 //
-//	monitor.go  combines the members' samples and tracks when each problem began
-//	sampler.go  samples this node's metrics
-//	state.go    finds problems in the member list and the replicated state
-//	rule.go     defines the Go types that describe a rule
-//	rules.go    lists all rules with their conditions and descriptions
+//	monitor.go         combines the members' samples and tracks when each problem began
+//	sampler.go         samples this node's metrics
+//	state.go           finds problems in the member list and the replicated state
+//	rule.go            defines the Go types that describe a rule
+//	rules.go           lists all rules with their conditions and descriptions
+//	account_causes.go  names the errors of provider accounts
 package problems

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"slices"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -57,7 +58,7 @@ var (
 
 // metricRules are evaluated on the metrics of all cluster members. Rules with the same name are
 // alternative conditions of one alert. The alert shows the text of the first rule that matches.
-var metricRules = []*rule{{
+var metricRules = slices.Concat(accountCauses, []*rule{{
 	name: "DiskFull", kind: adminapi.KindNode, serious: true, keep: 10 * time.Minute,
 	value: gauge("cluster_disk_free_bytes"), test: below, limit: 256 << 20,
 	en: "The disk of node {object} is full",
@@ -284,4 +285,4 @@ var metricRules = []*rule{{
 	value: gauge("journal_disk_shortfall_bytes"),
 	en:    "The journal of node {object} will need {MiB} MiB more than the disk has",
 	zh:    "节点 {object} 的短信记录将超出磁盘容量 {MiB} MiB",
-}}
+}})

@@ -1,0 +1,31 @@
+package problems
+
+import (
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// accountCauses are variants of the rule RouteStopped that name the cause. If several variants
+// of a rule match, the first one in metricRules describes the problem.
+var accountCauses = []*rule{
+	accountCause("aliyun", `isv\.AMOUNT_NOT_ENOUGH`, "the balance is too low", "余额不足"),
+	accountCause("tencent", `FailedOperation\.InsufficientBalanceInSmsPackage`, "the balance is too low", "余额不足"),
+	accountCause("aliyun", `isv\.OUT_OF_SERVICE`, "the service is suspended, so check the balance", "业务停机，请检查余额"),
+	accountCause("aliyun", `SignatureDoesNotMatch|InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials`,
+		"the credentials are missing, wrong or expired", "密钥缺失、错误或已过期"),
+	accountCause("aliyun", `isp\.RAM_PERMISSION_DENY|NoPermission.*`, "the credentials lack a permission", "密钥缺少权限"),
+	accountCause("aliyun", `isv\.DENY_IP_RANGE`, "the node's IP address is not allowed", "节点的 IP 地址被禁止"),
+	accountCause("aliyun", `isv\.(DAY|MONTH)_LIMIT_CONTROL`, "the daily or monthly limit is reached", "已达到日或月发送限额"),
+	accountCause("aliyun", `InvalidTimeStamp.*`, "the node's clock is wrong", "节点时钟不准"),
+}
+
+func accountCause(provider, codes, en, zh string) *rule {
+	name := map[string]struct{ en, zh string }{"aliyun": {"Alibaba Cloud", "阿里云"}, "tencent": {"Tencent Cloud", "腾讯云"}}[provider]
+	return &rule{
+		name: "RouteStopped", variant: codes, kind: adminapi.KindRoute, serious: true, keep: 12 * time.Minute,
+		value: increase(provider+"_calls_total", 5, with("code", codes)),
+		en:    name.en + " refuses the account of route {object}: " + en,
+		zh:    name.zh + "拒绝了通道 {object} 的账号：" + zh,
+	}
+}

@@ -1,0 +1,43 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestCommandsNameTheNextStep(t *testing.T) {
+	n := startDevNode(t)
+	n.usePricedPolicy()
+	t.Setenv(passwordEnv, "secret")
+	outputAndError := func(args string) string {
+		return fmt.Sprint(runCommand(t, "", strings.Fields(args+" --http "+n.addrs["HTTP"])...))
+	}
+	send := "send --wait 0s --account shop --phone 13800130001 --addr " + n.addrs["SMPP"] + " --text "
+
+	wantParts(t, n.onTerminal("pause account shop"), "account shop is paused")
+	n.run(send + "first")
+	n.eventually("find", "0000000001")
+	wantParts(t, n.run("where 1"), `"message_id": "0000000001"`)
+	wantParts(t, outputAndError("where 77"), "no recent message has this id")
+	wantParts(t, n.onTerminal("cancel --account shop --yes"), "1 message waits")
+	n.run(send + "second")
+	wantParts(t, n.run("cancel --account shop --yes"), "1 messages wait\n")
+	wantParts(t, n.onTerminal("resume account shop"), "account shop is resumed")
+
+	for _, args := range []string{"find --account shpo", "find --refused --account shpo", "count --route x", "redeliver --template x"} {
+		wantParts(t, outputAndError(args), "the policy has no")
+	}
+	if out := outputAndError("find --account shop --state delivered"); strings.Contains(out, "the policy has no") {
+		t.Errorf("find warns of an existing account:\n%s", out)
+	}
+
+	n.rejectNumbers("0001", "isv.AMOUNT_NOT_ENOUGH")
+	for i := range 14 {
+		n.run(fmt.Sprint(send, "text", i))
+	}
+	n.eventually("problems", "the balance is too low")
+	wantParts(t, outputAndError("routes"), "the balance is too low")
+	n.eventually("find", "0000000010")
+	wantParts(t, outputAndError("where 10"), "choose one message_id: 000000000a, 0000000010")
+}
