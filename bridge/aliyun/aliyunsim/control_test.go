@@ -4,9 +4,11 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -128,6 +130,20 @@ func TestControlReports(t *testing.T) {
 	}
 	if n := s.Counters().Reports; n.Withheld != 0 || n.Pending != 1 {
 		t.Errorf("counters after the release = %+v, want Withheld 0 and Pending 1", n)
+	}
+}
+
+func TestResetOverTLS(t *testing.T) {
+	s := newServer(t, func(c *Config) { c.TLS, c.Faults = true, Faults{{Kind: FaultReset}} })
+	pool := x509.NewCertPool()
+	pool.AddCert(s.Certificate())
+	q := sendSms(freeText("13900000001", "a"))
+	q.host = run(t, s)
+	r := q.v3()
+	r.URL.Scheme = "https"
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool}}}
+	if _, err := client.Do(r); !errors.Is(err, syscall.ECONNRESET) {
+		t.Errorf("error of the request = %v, want ECONNRESET", err)
 	}
 }
 

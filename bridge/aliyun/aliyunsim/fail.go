@@ -1,6 +1,7 @@
 package aliyunsim
 
 import (
+	"crypto/tls"
 	"fmt"
 	"net"
 	"net/http"
@@ -158,13 +159,16 @@ func resetConn(w http.ResponseWriter) {
 		w.WriteHeader(http.StatusBadGateway)
 		return
 	}
-	if below, ok := conn.(interface{ NetConn() net.Conn }); ok { // Get the TCP connection below the TLS layer.
-		conn = below.NetConn()
+	if secure, ok := conn.(*tls.Conn); ok { // Closing the TLS layer would announce an orderly end.
+		conn = secure.NetConn()
+	}
+	defer func(outer net.Conn) { _ = outer.Close() }(conn)
+	if tracked, ok := conn.(*endpointConn); ok {
+		conn = tracked.Conn
 	}
 	if tcp, ok := conn.(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0)
 	}
-	_ = conn.Close()
 }
 
 // sendAndClose sends a keep-alive response, but closes the connection after the delay d. It

@@ -161,9 +161,6 @@ type endpointConn struct {
 	of *endpoint
 }
 
-// NetConn returns the underlying connection, like tls.Conn.NetConn.
-func (c *endpointConn) NetConn() net.Conn { return c.Conn }
-
 // Close closes the connection.
 func (c *endpointConn) Close() error {
 	c.of.mu.Lock()
