@@ -131,3 +131,32 @@ func TestCatalogBlocksOnlyItsOwnProvider(t *testing.T) {
 		}, func(c *Config) { c.Catalog = catalogs })
 	}
 }
+
+func TestRejectionByOneProviderFailsOver(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.onCall(func(c provider.Call) provider.Answer {
+			if c.Route != "qq" {
+				return goesWell(c)
+			}
+			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "031", ProviderOnly: true}
+		})
+		e := bindWithProviders(r)
+		e.submits("pay 5 to Li", 8)
+		pass(500 * time.Millisecond)
+		wantValue(t, "calls to the other provider", r.callsOn("main"), 8)
+		wantValue(t, "circuit of the rejecting route", r.circuitOf("qq"), "closed")
+
+		r.halt("route", "main", BrakeHold)
+		n := e.accepted("pay 6 to Li")
+		pass(5 * time.Second)
+		r.letGo("route", "main")
+		pass(10 * time.Second)
+		wantValue(t, "state after the other route was resumed", r.status(n).State, store.StateSent)
+
+		r.putPolicy(strings.Replace(providersPolicy, "system_id: any,", "system_id: any, route: qq,", 1))
+		pass(time.Second)
+		n = e.accepted("pay 7 to Li")
+		pass(time.Second)
+		wantValue(t, "final state without another provider", r.status(n).Ending, store.EndRejected)
+	})
+}

@@ -37,7 +37,7 @@ func (s *routeStates) planRetry(o *store.Outcome, c *call, a *provider.Answer, n
 func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if a.Account || a.Outage {
+	if a.Account || a.Outage || a.ProviderOnly {
 		if s.moveToOtherRoute(c, a) {
 			return 0
 		}
@@ -48,6 +48,17 @@ func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 		tries = max(tries, int(c.members[i].Status.Tries))
 	}
 	return cmp.Or(a.After, backoff(tries))
+}
+
+// hasOtherProvider reports whether the call's first message has a route to another provider.
+// That route need not be healthy now.
+func (c *call) hasOtherProvider() bool {
+	for r := range c.members[0].routes.All() {
+		if r.Company() != c.route.Company() {
+			return true
+		}
+	}
+	return false
 }
 
 // forgetFailures clears the list of failed routes for each message in c.

@@ -93,10 +93,12 @@ func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage,
 	return err
 }
 
-// waitOrEnd changes the answer to a failed call in two cases:
+// waitOrEnd changes the answer to a failed call in three cases:
 //
 //   - The call hit a limit at the provider, and all its messages would expire before that limit
 //     resets. The retry becomes a rejection.
+//   - A rejection concerns only this provider, and the message has a route to another provider.
+//     The rejection becomes a retry.
 //   - The provider rejected a promotional message at night, when promotions may be forbidden.
 //     The rejection becomes a retry in the morning.
 func (c *call) waitOrEnd(a *provider.Answer, now time.Time) {
@@ -108,6 +110,8 @@ func (c *call) waitOrEnd(a *provider.Answer, now time.Time) {
 			}
 		}
 		a.Kind, a.Ending = store.OutcomeRejected, a.LimitEnding
+	case a.Kind == store.OutcomeRejected && a.ProviderOnly && c.hasOtherProvider():
+		a.Kind, a.Ending = store.OutcomeRetry, 0
 	case a.Kind == store.OutcomeRejected && !c.route.TakesTexts():
 		for i := range c.members {
 			p := &c.members[i]

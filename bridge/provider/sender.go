@@ -76,6 +76,10 @@ type Answer struct {
 	// invalid credentials and a missing permission. Other messages may still succeed. The
 	// bridge retries this message, with another provider account if possible.
 	Account bool
+	// ProviderOnly is true if a rejection concerns only this provider, for example because it
+	// has not approved the template. The bridge then retries the message if it has a route to
+	// another provider. The call must have one recipient.
+	ProviderOnly bool
 	// LimitEnding is set together with OutcomeRetry if one of the provider's sending limits
 	// blocked the message. Answer.After is then the time until the limit resets. If the message
 	// would expire before the reset, it immediately gets LimitEnding as its final state.

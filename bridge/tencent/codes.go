@@ -17,7 +17,7 @@ const (
 	classThrottled   class = "throttled"   // The SMS was not sent. The bridge lowers the route's rate.
 	classDelayed     class = "delayed"     // The SMS was not sent. It is retried when Tencent's limit resets.
 	classAccount     class = "account"     // The SMS was not sent. Another provider account may be tried.
-	classRejected    class = "rejected"    // The SMS was not sent and is never retried.
+	classRejected    class = "rejected"    // The SMS was not sent, and a retry at Tencent would fail too.
 	classUncertain   class = "uncertain"   // The SMS may have been sent, so it is never retried.
 )
 
@@ -31,6 +31,7 @@ const (
 
 	codeOK             = "OK"
 	codeHourLimit      = "LimitExceeded.PhoneNumberOneHourLimit"
+	codeCountryBlocked = "LimitExceeded.AppCountryOrRegionInBlacklist"
 	codeMarketingHours = "FailedOperation.MarketingSendTimeConstraint"
 )
 
@@ -56,6 +57,17 @@ func apiError(code string) *callError {
 // lacksPermission reports whether the error means "permission denied" for the API key or the
 // Tencent account.
 func (e *callError) lacksPermission() bool { return rules[e.code].err == "055" }
+
+// concernsOnlyTencent reports whether another provider may send a rejected message. This is
+// true for Tencent's approvals, its rules for variables and its coverage of countries. Block
+// lists and limits per phone prevent abuse, so another provider must not bypass them.
+func (e *callError) concernsOnlyTencent() bool {
+	switch rules[e.code].err {
+	case "026", "031", "032", "035", "037", "044", "050", "055", "090":
+		return e.code != codeCountryBlocked
+	}
+	return false
+}
 
 // rules maps each result code to its class and to the receipt's "err" field. The "err" values
 // have the same meanings as on Alibaba Cloud routes. The spelling mistakes in some result codes
@@ -112,7 +124,7 @@ var rules = map[string]struct {
 	"UnsupportedOperation.UnsuportedRegion":                     {classRejected, "026"},
 	"UnsupportedOperation.ChineseMainlandTemplateToGlobalPhone": {classRejected, "090"},
 	"UnsupportedOperation.GlobalTemplateToChineseMainlandPhone": {classRejected, "090"},
-	"LimitExceeded.AppCountryOrRegionInBlacklist":               {classRejected, "090"},
+	codeCountryBlocked: {classRejected, "090"},
 
 	// Tencent rejected the template, the SMS signature (sender name) or a variable's value.
 	"FailedOperation.TemplateIncorrectOrUnapproved":                  {classRejected, "031"},

@@ -18,6 +18,9 @@ var (
 	reportCodeShape = regexp.MustCompile(`^[\w:.-]{1,32}$`)
 )
 
+// codeUnicomNoNumber is China Unicom's status code for a number that does not exist.
+const codeUnicomNoNumber = "1"
+
 // A report is a delivery report, in the format that Tencent's query APIs return.
 type report struct {
 	SerialNo, SessionContext, PhoneNumber string
@@ -44,6 +47,9 @@ func (r *report) result(now time.Time) provider.Found {
 		f.Ending, f.Err = store.EndDelivered, "000"
 	case "FAIL":
 		f.Ending, f.Err = failedDelivery(f.Code)
+		if f.Code == codeUnicomNoNumber && !strings.HasPrefix(strings.TrimPrefix(r.PhoneNumber, "+"), "86") {
+			f.Err = "119" // The meaning of this code is unknown for carriers abroad.
+		}
 	default:
 		return provider.Found{Known: true}
 	}
@@ -53,7 +59,7 @@ func (r *report) result(now time.Time) provider.Found {
 // failedDelivery maps a carrier's error code to the state and the "err" field of a receipt.
 func failedDelivery(code string) (store.Ending, string) {
 	switch code {
-	case "MK:0000", "MK:0001", "MK00001", "MK:0012": // The number does not exist.
+	case "MK:0000", "MK:0001", "MK00001", "MK:0012", codeUnicomNoNumber: // The number does not exist.
 		return store.EndUndeliverable, "102"
 	case "EXPIRED":
 		return store.EndExpired, "117"

@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/bridge/tencent/tencentsim"
 	"smppbridge/store"
@@ -76,5 +77,12 @@ func TestOnlyNonexistentNumbersGetErr102(t *testing.T) {
 	} {
 		_, got := failedDelivery(code)
 		want(t, "receipt error code for "+code, got, wantErr)
+	}
+}
+
+func TestUnicomCodeCountsOnlyInTheMainland(t *testing.T) {
+	for phone, wantErr := range map[string]string{"+8613012345678": "102", "+13012345678": "119"} {
+		r := report{PhoneNumber: phone, ReportStatus: "FAIL", Description: "1"}
+		want(t, "receipt error code for "+phone, r.result(time.Now()).Err, wantErr)
 	}
 }

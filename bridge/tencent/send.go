@@ -85,6 +85,7 @@ func (c *Client) failedAnswer(e *callError) provider.Answer {
 	switch rule.class {
 	case classRejected:
 		a.Kind, a.Ending = store.OutcomeRejected, store.EndRejected
+		a.ProviderOnly = e.concernsOnlyTencent()
 	case classUncertain:
 		// Outages can open the route's circuit breaker. An unknown error code does not count as
 		// an outage, because it may concern only this message.

@@ -106,6 +106,7 @@ func TestInvalidCallsSendNothing(t *testing.T) {
 	} {
 		a := r.send(change)
 		want(t, "outcome and receipt error code", []any{a.Kind, a.Err}, []any{store.OutcomeRejected, errField})
+		want(t, "Answer.ProviderOnly for err "+errField, a.ProviderOnly, errField != "033" && errField != "034")
 	}
 	want(t, "outcome after the deadline", r.send(func(c *provider.Call) { c.Before = time.Now() }).Kind, store.OutcomeRetry)
 	want(t, "number of sent SMS", len(r.sim.Ledger()), 0)
