@@ -72,6 +72,11 @@ type Message struct {
 	RegisteredDelivery uint8
 
 	Phone string // normalised destination, for limits and for matching delivery reports
+	// Mainland or NorthAmerica can be set if Phone has 11 digits that start with 13 to 19. They
+	// record the country that was determined at the submit, because the digits do not show it.
+	// The cluster version must be at least CountryVersion.
+	Mainland, NorthAmerica bool
+
 	Class string // message class in the policy, e.g. "otp"
 	// SignName is the sender name. It is empty for a long message, whose template is chosen at
 	// sending time.
@@ -138,6 +143,9 @@ type Message struct {
 	// commands Accept and Replace ignore this field.
 	Code string
 }
+
+// CountryVersion is the minimum cluster version for Message.Mainland and Message.NorthAmerica.
+const CountryVersion = 4
 
 // A State is a stage in the life of a message. The package documentation shows the transitions.
 type State uint8

@@ -40,7 +40,9 @@ const (
 	hasPartsTimeout = 1 << 19 // PartsTimeout and RefusedPart are present
 	hasResends      = 1 << 20
 	hasAvoidCompany = 1 << 21
-	flagsAll        = 1<<22 - 1
+	flagMainland    = 1 << 22
+	flagAmerica     = 1 << 23
+	flagsCountry    = flagMainland | flagAmerica // Setting both is reserved for a fourth byte of flags.
 )
 
 // appendMessage appends the stored encoding of m to b.
@@ -114,6 +116,8 @@ func messageFlags(m *Message) uint32 {
 	set(hasMore|hasPartsTimeout, m.PartsTimeout > 0)
 	set(hasMore|hasResends, m.Resends != 0)
 	set(hasMore|hasAvoidCompany, m.AvoidCompany != "")
+	set(hasMore|flagMainland, m.Mainland)
+	set(hasMore|flagAmerica, m.NorthAmerica && !m.Mainland)
 	return flags
 }
 
@@ -136,7 +140,7 @@ func (d *decoder) flags() uint32 {
 		}
 		flags |= more << 16
 	}
-	if flags&^flagsAll != 0 || flags&flagShape > uint32(ShapeDec10)<<shapeShift {
+	if flags&flagsCountry == flagsCountry || flags&flagShape > uint32(ShapeDec10)<<shapeShift {
 		d.fail("flags")
 	}
 	return flags
@@ -214,6 +218,8 @@ func decodeMessage(b []byte) (Message, error) {
 		Preferred:     v.flags&flagPrefer != 0,
 		OneReceipt:    v.flags&flagOneReceipt != 0,
 		Grouped:       v.flags&flagGrouped != 0,
+		Mainland:      v.flags&flagMainland != 0,
+		NorthAmerica:  v.flags&flagAmerica != 0,
 		Shape:         v.shape(),
 		PolicyVersion: v.policy,
 		SendAt:        v.sendAt,

@@ -57,7 +57,7 @@ func randomCommand(rnd *rand.Rand, c Command) Command {
 // laterFields lists the fields that were added after the first release. fill() skips these
 // fields, so that the golden files do not change.
 var laterFields = map[string][]string{
-	"Message":     {"PartsTimeout", "RefusedPart", "Resends", "AvoidCompany"},
+	"Message":     {"PartsTimeout", "RefusedPart", "Resends", "AvoidCompany", "Mainland", "NorthAmerica"},
 	"Policy":      {"Reason", "Trial"},
 	"Status":      {"Resent", "NoSecond", "Decisive", "Partner"},
 	"Begin":       {"Detailed"},

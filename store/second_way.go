@@ -93,6 +93,7 @@ func createSecond(t *txn, it *SecondWayItem) AcceptItem {
 	t.fail(err)
 	raw := appendMessage(nil, &Message{
 		Account: m.Account, Source: m.Source, Dest: m.Dest, Phone: m.Phone, Shape: m.Shape, KeepText: m.KeepText,
+		Mainland: m.Mainland, NorthAmerica: m.NorthAmerica,
 		ServiceType: m.ServiceType, ProtocolID: m.ProtocolID, Priority: m.Priority, DataCoding: m.DataCoding,
 		Class: it.Class, SignName: it.SignName, TemplateCode: it.TemplateCode, Params: it.Params, Text: it.Text,
 		Urgent: true, PolicyVersion: t.meta.policy, Expires: it.Expires, AvoidCompany: it.Company,

@@ -105,7 +105,7 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 	// multipart original has no stored class, and the copy may match another template.
 	case mayBeCode(p, &m):
 		return nil, skipCode
-	case m.Phone != e.message.Phone:
+	case a.InternationalNumber(&m) != a.InternationalNumber(&e.message):
 		return nil, skipNumber
 	}
 	t := p.Templates[m.TemplateCode]

@@ -244,6 +244,11 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 	if t == nil {
 		return nil, RouteChoice{}, errUnknownTemplate
 	}
+	if m.Mainland || m.NorthAmerica { // The template's key "numbers" may have changed after the submit.
+		if err := t.AllowedNumbers.check(m.Phone, m.Mainland); err != nil {
+			return nil, RouteChoice{}, err
+		}
+	}
 	routes, offered := a.routesFor(t, m)
 	// The variable "offered" stays true if the provider has withdrawn its approval of the
 	// template. The message then waits for a new approval.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -109,6 +110,8 @@ func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled
 	if msg.Phone, mainland, err = a.readAddress(to); err != nil {
 		return err
 	}
+	record := provider.IsMainlandMobile(msg.Phone) && a.recordsCountry()
+	msg.Mainland, msg.NorthAmerica = record && mainland, record && !mainland
 	if t := a.templateByCode[msg.TemplateCode]; t != nil { // A part of a long message may have no template yet.
 		if err := t.AllowedNumbers.check(msg.Phone, mainland); err != nil {
 			return err

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"smppbridge/bridge/provider"
@@ -84,6 +85,16 @@ func (a *Account) readAddress(to store.Address) (phone string, mainland bool, er
 	return phone, mainland && !abroad, err
 }
 
+// recordsCountry reports whether the account's messages store the country of an 11-digit
+// number. The country is needed if a message can go to a provider that relies on the bridge for
+// the country code. At Alibaba Cloud's China site, the approved template decides the country.
+func (a *Account) recordsCountry() bool {
+	needed := a.SecondWay > 0 || slices.ContainsFunc(a.AllowedRoutes, func(r *Route) bool {
+		return r.Kind == configs.KindTencent || r.Kind == configs.KindAliyunIntl
+	})
+	return needed && a.evidence != nil && a.evidence.node.Store.ClusterVersion() >= store.CountryVersion
+}
+
 // isMainland reports whether an accepted message is for mainland China. It first looks at the
 // stored address. If that is ambiguous, it looks at the message's template: an international
 // template means a foreign number. The account's settings are the last resort, because they may
@@ -101,10 +112,13 @@ func (a *Account) isMainland(m *store.Message) bool {
 
 // storedAsMainland reports whether a message is for mainland China, using only the fields of m.
 // The second result is false if the client submitted just 11 digits that look like a mainland
-// number.
+// number, and the country was not recorded.
 func storedAsMainland(m *store.Message) (mainland, certain bool) {
 	if !provider.IsMainlandMobile(m.Phone) {
 		return false, true
+	}
+	if m.Mainland || m.NorthAmerica {
+		return m.Mainland, true
 	}
 	digits, plus, _ := stripSeparators(m.Dest.Addr)
 	return strings.TrimPrefix(digits, "00") == "86"+m.Phone, plus || digits != m.Phone
