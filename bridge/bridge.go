@@ -104,7 +104,8 @@ func (cfg *Config) setDefaults() {
 // A Bridge accepts messages from ESMEs, sends them through an SMS API, and returns their receipts. It implements
 // smpp.Backend, Sink and Settler.
 type Bridge struct {
-	Again *again.Repeater // resends messages and redelivers receipts
+	Again   *again.Repeater   // resends messages and redelivers receipts
+	Pumping *pumping.Detector // detects SMS pumping fraud
 
 	cfg        Config
 	state      *state.Node
@@ -118,7 +119,6 @@ type Bridge struct {
 	secondWay  *secondway.Watcher
 	catalogs   *catalog.Accounts
 	quality    *quality.Controller
-	pumping    *pumping.Detector
 	dead       *deadnumbers.Recorder
 	operations *operations
 	waits      *waitExplainer
@@ -141,7 +141,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.acceptor = accept.NewAcceptor(accept.Options{Node: b.state, Policy: b.policy, Sessions: b.sessions, StatusOf: cfg.StatusOf,
 		OnRefusal: cfg.OnRefusal, Tracer: cfg.Tracer, QueueOctets: cfg.QueueOctets, Registerer: cfg.Registerer})
 	b.operations = newOperations(b.state, b.policy)
-	b.pumping, b.dead = pumping.NewDetector(b.state, b.policy, cfg.Registerer), deadnumbers.NewRecorder(b.state)
+	b.Pumping, b.dead = pumping.NewDetector(b.state, b.policy, cfg.Registerer), deadnumbers.NewRecorder(b.state)
 	b.Again = &again.Repeater{Node: b.state, Policy: b.policy, Acceptor: b.acceptor}
 	b.courier = delivery.NewCourier(b.state, b.policy, b.sessions, cfg.Session.ResponseTimeout, cfg.Registerer)
 	b.sessions.DeliverTo(b.courier)
@@ -229,7 +229,7 @@ func (b *Bridge) lead(ctx context.Context) error {
 	g.Go(func() error { return b.secondWay.Lead(ctx) })
 	g.Go(func() error { return b.webhooks.Lead(ctx) })
 	g.Go(func() error { return b.yieldUnusable(ctx) })
-	g.Go(func() error { return b.pumping.Lead(ctx) })
+	g.Go(func() error { return b.Pumping.Lead(ctx) })
 	g.Go(func() error { return b.dead.Lead(ctx) })
 	g.Go(func() error { return b.catalogs.Sync(ctx, b.policy) })
 	g.Go(func() error { return b.catalogs.SyncRegistrations(ctx, b.policy) })

@@ -80,7 +80,7 @@ func (b *Bridge) SetBrake(ctx context.Context, x Brake) error {
 	if _, err := b.state.PutRecord(ctx, item); err != nil {
 		return fmt.Errorf("pause %s %s: %w", x.Kind, x.Name, err)
 	}
-	b.state.Log.InfoContext(ctx, "paused", "kind", x.Kind, "name", x.Name, "mode", x.Mode, "by", x.By)
+	b.state.Log.InfoContext(ctx, "paused", "kind", x.Kind, "name", x.Masked().Name, "mode", x.Mode, "by", x.By)
 	return nil
 }
 
@@ -127,7 +127,7 @@ func (b *Bridge) ReleaseBrake(ctx context.Context, kind, name string) (was bool,
 		return false, fmt.Errorf("resume %s %s: %w", kind, name, err)
 	}
 	if was {
-		b.state.Log.InfoContext(ctx, "resumed", "kind", kind, "name", name)
+		b.state.Log.InfoContext(ctx, "resumed", "kind", kind, "name", Brake{Kind: kind, Name: name}.Masked().Name)
 	}
 	return was, nil
 }

@@ -1,8 +1,11 @@
 package bridge
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/pumping"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -51,6 +55,46 @@ func TestPumpingPausesOnePrefixOfOneAccount(t *testing.T) {
 		r.post(helloForm, 200, 0)
 		r.wantSuspects(0)
 	})
+}
+
+func TestLogsAndMetricsMaskABlock(t *testing.T) {
+	var log bytes.Buffer
+	inRig(t, func(t *testing.T, r *rig) {
+		r.setAny("pumping: alert")
+		r.floodBlock()
+		r.halt(policy.PausePrefix, "any:+861380013", policy.PauseHold)
+		r.letGo(policy.PausePrefix, "any:+861380013")
+		families, _ := r.cfg.Registerer.(prometheus.Gatherer).Gather()
+		wantValue(t, "masked prefixes in the metrics", strings.Count(fmt.Sprint(families), "+86138****"), 1)
+	}, func(c *Config) { c.Log = slog.New(slog.NewTextHandler(&log, nil)) })
+	wantValue(t, "masked prefixes in the log", strings.Count(log.String(), "+86138****"), 3)
+	wantValue(t, "whole prefixes in the log", strings.Count(log.String(), "+861380013"), 0)
+}
+
+func TestAnnouncedTrafficIsNotPaused(t *testing.T) {
+	for _, tt := range []struct {
+		name     string
+		period   time.Duration
+		err      error
+		suspects int
+	}{
+		{"any:+86", 2 * time.Hour, nil, 0},
+		{"any:+86", time.Minute, nil, 1},
+		{"any:+852", 2 * time.Hour, nil, 1},
+		{"any:+86", 200 * time.Hour, pumping.ErrBadAnnouncement, 1},
+		{"any:+8", 2 * time.Hour, pumping.ErrBadAnnouncement, 1},
+		{"keep:+86", 2 * time.Hour, pumping.ErrBadAnnouncement, 1},
+	} {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.setAny("pumping: pause")
+			if err := r.Pumping.Expect(t.Context(), policy.PausePrefix, tt.name, tt.period); !errors.Is(err, tt.err) {
+				t.Errorf("Expect(%s, %v) = %v, want %v", tt.name, tt.period, err, tt.err)
+			}
+			r.skip(time.Hour)
+			r.floodBlock()
+			r.wantSuspects(tt.suspects)
+		})
+	}
 }
 
 func TestPumpingWithoutPause(t *testing.T) {

@@ -572,7 +572,7 @@ groups:
         keep_firing_for: 5m
         labels: {severity: page}
         annotations:
-          summary: "Traffic of {{ $labels.account }} to {{ $labels.prefix }} looks like SMS pumping. If it is paused by mistake, run: smppctl resume prefix {{ $labels.account }}:{{ $labels.prefix }}"
+          summary: "Traffic of {{ $labels.account }} to {{ $labels.prefix }} looks like SMS pumping. If it is paused by mistake, get its NAME from smppctl pauses, and run: smppctl resume prefix NAME"
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pumping'
 
       - alert: SmppbridgeCapReached

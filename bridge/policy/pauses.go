@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
@@ -67,6 +68,15 @@ type pausedPrefix struct{ digits, mode string }
 
 // PrefixName returns the name for a pause of the kind PausePrefix, such as "shop:+234".
 func PrefixName(account, digits string) string { return account + ":+" + digits }
+
+// Masked returns the pause as logs and the role "view" may show it. See provider.MaskPrefixes.
+func (x Pause) Masked() Pause {
+	if x.Kind == PausePrefix {
+		account := x.Name[:max(0, strings.LastIndex(x.Name, ":"))]
+		x.Name = account + provider.MaskPrefixes(x.Name[len(account):])
+	}
+	return x
+}
 
 var prefixName = regexp.MustCompile(`^(.+):\+([1-9][0-9]{0,10})$`)
 

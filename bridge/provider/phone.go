@@ -1,6 +1,9 @@
 package provider
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // IsMainlandMobile reports whether s is a mobile number of mainland China, written without the
 // country code. Such a number has 11 digits, and its first two digits are between 13 and 19.
@@ -31,4 +34,16 @@ func MaskNumber(s string) string {
 		return "****"
 	}
 	return s[:3] + "****" + s[len(s)-4:]
+}
+
+var prefixInText = regexp.MustCompile(`\+(?:86)?\d{1,3}(\d*)`)
+
+// MaskPrefixes masks the phone number prefixes in a text: +861701234 becomes +86170****. It
+// keeps only the leading digits that MaskNumber shows. Otherwise a prefix and a masked number
+// would together reveal the whole number.
+func MaskPrefixes(text string) string {
+	return prefixInText.ReplaceAllStringFunc(text, func(prefix string) string {
+		hidden := prefixInText.FindStringSubmatch(prefix)[1]
+		return strings.TrimSuffix(prefix, hidden) + strings.Repeat("*", len(hidden))
+	})
 }

@@ -8,6 +8,7 @@
 //	detector.go  reads messages, pauses phone number prefixes and saves the counts
 //	traffic.go   counts an account's messages by prefix, and learns the usual traffic (the baseline)
 //	limits.go    decides which prefixes have too much traffic
+//	expect.go    lets operators announce traffic to a country
 package pumping
 
 import (
@@ -21,6 +22,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -55,8 +57,11 @@ type Detector struct {
 	reported map[series]bool
 }
 
-// A series holds the label values of the gauge.
+// A series identifies a suspected prefix of an account.
 type series struct{ account, digits string }
+
+// masked returns the prefix as logs and metrics show it.
+func (s series) masked() string { return provider.MaskPrefixes("+" + s.digits) }
 
 // NewDetector returns a Detector. The registerer may be nil.
 func NewDetector(node *state.Node, current *policy.Current, reg prometheus.Registerer) *Detector {
@@ -88,6 +93,9 @@ func (d *Detector) round(ctx context.Context) error {
 		}
 	}
 	if err := d.selectAccounts(ctx, p); err != nil {
+		return err
+	}
+	if err := d.applyAnnouncements(ctx); err != nil {
 		return err
 	}
 	if len(d.accounts) == 0 {
@@ -128,12 +136,13 @@ func (d *Detector) load() error {
 	return err
 }
 
+func enabled(a *policy.Account) bool {
+	return a != nil && (a.Pumping == configs.PumpingAlert || a.Pumping == configs.PumpingPause)
+}
+
 // selectAccounts starts tracking the accounts that have detection enabled. It deletes the
 // message counts of all other accounts.
 func (d *Detector) selectAccounts(ctx context.Context, p *policy.Policy) error {
-	enabled := func(a *policy.Account) bool {
-		return a != nil && (a.Pumping == configs.PumpingAlert || a.Pumping == configs.PumpingPause)
-	}
 	for id, a := range p.Accounts {
 		if enabled(a) && d.accounts[id] == nil {
 			d.accounts[id], d.saved = &traffic{unsaved: true}, time.Time{}
@@ -195,7 +204,7 @@ func (d *Detector) check(ctx context.Context, a *policy.Account, t *traffic, fou
 		labels := series{a.SystemID, s.Digits}
 		pause := a.Pumping == configs.PumpingPause && len(pauses.List) < maxPauses
 		if found[labels] = true; !d.reported[labels] {
-			d.node.Log.WarnContext(ctx, "suspected SMS pumping", "system_id", a.SystemID, "prefix", "+"+s.Digits, "reason", s.reason, "paused", pause)
+			d.node.Log.WarnContext(ctx, "suspected SMS pumping", "system_id", a.SystemID, "prefix", labels.masked(), "reason", s.reason, "paused", pause)
 		}
 		if !pause {
 			continue
@@ -253,13 +262,14 @@ func (d *Detector) saveAll(ctx context.Context) error {
 // report sets the gauge to 1 for the given prefixes. It deletes the series of all other
 // prefixes.
 func (d *Detector) report(found map[series]bool) {
-	for s := range found {
-		d.gauge.WithLabelValues(s.account, "+"+s.digits).Set(1)
-	}
 	for s := range d.reported {
 		if !found[s] {
-			d.gauge.DeleteLabelValues(s.account, "+"+s.digits)
+			d.gauge.DeleteLabelValues(s.account, s.masked())
 		}
+	}
+	// Several blocks can have the same masked label, so the deletions must come first.
+	for s := range found {
+		d.gauge.WithLabelValues(s.account, s.masked()).Set(1)
 	}
 	d.reported = found
 }

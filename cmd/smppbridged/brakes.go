@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/pumping"
 	"smppbridge/cmd/internal/access"
 	"smppbridge/cmd/internal/adminapi"
 )
@@ -46,7 +47,18 @@ func (n *node) brakes(w http.ResponseWriter, r *http.Request) {
 		writeError(w, http.StatusInternalServerError, err)
 		return
 	}
+	if access.CallerOf(r.Context()).Role < access.Operate {
+		list = maskPauses(list)
+	}
 	writeJSON(w, http.StatusOK, adminapi.Brakes{Paused: n.bridge.Paused(), Brakes: list})
+}
+
+// maskPauses masks the phone number prefixes in the list, and returns the list.
+func maskPauses(list []bridge.Brake) []bridge.Brake {
+	for i := range list {
+		list[i] = list[i].Masked()
+	}
+	return list
 }
 
 // readRequest reads a small JSON body. A returned error never quotes the body.
@@ -79,11 +91,19 @@ func (n *node) releaseBrake(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), brakeWithin)
 	defer cancel()
 	kind, name := r.PathValue("kind"), r.PathValue("name")
+	expect := r.URL.Query().Get("expect")
+	if expect != "" {
+		period, _ := time.ParseDuration(expect) // An invalid duration gives 0, which Expect refuses.
+		if err := n.bridge.Pumping.Expect(ctx, kind, name, period); err != nil {
+			writeError(w, pauseOrCancelCode(err), err)
+			return
+		}
+	}
 	was, err := n.bridge.ReleaseBrake(ctx, kind, name)
 	switch {
 	case err != nil:
 		writeError(w, pauseOrCancelCode(err), err)
-	case !was:
+	case !was && expect == "":
 		writeError(w, http.StatusNotFound, fmt.Errorf("%s %s is not paused", kind, name))
 	default:
 		writeJSON(w, http.StatusOK, map[string]string{"kind": kind, "name": name})
@@ -94,7 +114,7 @@ func (n *node) releaseBrake(w http.ResponseWriter, r *http.Request) {
 // Status 503 means that a retry may succeed.
 func pauseOrCancelCode(err error) int {
 	switch {
-	case errors.Is(err, bridge.ErrBadBrake), errors.Is(err, bridge.ErrBadSelection):
+	case errors.Is(err, bridge.ErrBadBrake), errors.Is(err, bridge.ErrBadSelection), errors.Is(err, pumping.ErrBadAnnouncement):
 		return http.StatusBadRequest
 	case errors.Is(err, bridge.ErrUnknownName):
 		return http.StatusNotFound

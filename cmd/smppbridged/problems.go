@@ -22,7 +22,7 @@ func newProblemMonitor(n *node) *problems.Monitor {
 			if n.bridge.Paused() {
 				list = append(list, bridge.Brake{Kind: adminapi.KindCluster})
 			}
-			return list, err
+			return maskPauses(list), err
 		},
 	})
 }

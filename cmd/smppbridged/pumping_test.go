@@ -47,6 +47,8 @@ func TestPumpingAcrossLeaders(t *testing.T) {
 		return bytes.Contains(r.Value, []byte("trusted_until"))
 	})
 	c.mustSubmit("+2348030000000", "hello")
+	s.mustRequest("DELETE", "/v1/brakes/prefix/test:+852?expect=soon", "", 400, nil)
+	s.mustRequest("DELETE", "/v1/brakes/prefix/test:+852?expect=48h", "", 200, nil)
 }
 
 func TestConsoleResumesAPrefix(t *testing.T) {
@@ -58,4 +60,18 @@ func TestConsoleResumesAPrefix(t *testing.T) {
 	c.browse(200, "/accounts/otp").shows("!234 are paused")
 	c.browse(303, "/resume", "kind", "prefix", "name", "test:+234").leadsTo("/accounts/test")
 	c.browse(200, "/accounts/test").shows("!234 are paused")
+}
+
+func TestViewersSeeOnlyMaskedBlocks(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+861701234"}`, 200, nil)
+	root, c := rootOf(s), userAt(t, s.httpAddr.String())
+	root.add("boss", "admin", true)
+	viewer, operator := c.as(root.add("li", "view", true)), c.as(root.add("wang", "operate", true))
+	for _, path := range []string{"/v1/brakes", "/accounts/test"} {
+		viewer.browse(200, path).shows("86170****", "!861701234")
+		operator.browse(200, path).shows("861701234")
+	}
+	viewer.browse(200, "/v1/problems").shows("!861701234")
 }

@@ -60,22 +60,32 @@ With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
 }
 
 func newResume() *cobra.Command {
+	var expect time.Duration
 	var node adminapi.Client
 	cmd := &cobra.Command{
 		Use:   "resume " + pauseKinds + " NAME",
 		Short: "Resume sending for a paused account, template, route or prefix",
-		Args:  cobra.ExactArgs(2),
+		Long: `Resume sending for a paused account, template, route or prefix.
+
+A first campaign to a country looks like SMS pumping. Announce it beforehand with --expect and a
+NAME like shop:+852. The prefix must be a country code, and need not be paused.`,
+		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := "/v1/brakes/" + url.PathEscape(args[0]) + "/" + url.PathEscape(args[1])
+			result := terminalOrPipe(cmd.OutOrStdout(), "is resumed", "goes on")
+			if cmd.Flags().Changed("expect") {
+				path += "?expect=" + url.QueryEscape(expect.String())
+				result = "is not checked for SMS pumping in the next " + expect.String()
+			}
 			var answer struct{}
 			if err := node.Ask(cmd.Context(), http.MethodDelete, path, nil, &answer); err != nil {
 				return err
 			}
-			out := cmd.OutOrStdout()
-			_, err := fmt.Fprintln(out, args[0], args[1], terminalOrPipe(out, "is resumed", "goes on"))
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s %s\n", args[0], args[1], result)
 			return err
 		},
 	}
+	cmd.Flags().DurationVar(&expect, "expect", 0, "do not check the country for SMS pumping for this time, at most 168h")
 	httpFlag(cmd, &node)
 	return cmd
 }

@@ -45,6 +45,10 @@ func TestPauseAndResume(t *testing.T) {
 	if err != nil || out != "template SMS_1 goes on\n" || (*got)[0] != "/v1/brakes/template/SMS_1 " {
 		t.Errorf("unexpected result of resume: error = %v, output = %q, requests = %q", err, out, *got)
 	}
+	_, err = runCommand(t, "", "resume", "prefix", "shop:+852", "--expect", "48h", "--http", addr)
+	if err != nil || (*got)[1] != "/v1/brakes/prefix/shop:+852?expect=48h0m0s " {
+		t.Errorf("unexpected result of resume --expect: error = %v, requests = %q", err, *got)
+	}
 }
 
 func TestPausesCommand(t *testing.T) {

@@ -88,7 +88,7 @@ var operations = []operation{
 	{"POST /v1/resume", "resume", "End the pause of all sending", "", nil, byStatus{200: paused{}, 502: paused{}}},
 	{"GET /v1/brakes", "listBrakes", "List the pauses", "", nil, api.Brakes{}},
 	{"POST /v1/brakes", "setBrake", "Pause a part of the traffic", "", api.BrakeRequest{}, changedBrake{}},
-	{"DELETE /v1/brakes/{kind}/{name}", "releaseBrake", "Resume a part of the traffic", "", nil, changedBrake{}},
+	{"DELETE /v1/brakes/{kind}/{name}", "releaseBrake", "Resume a part of the traffic", "expect", nil, changedBrake{}},
 
 	{"POST /v1/trace", "startTrace", `Start a PDU trace. "unmasked" requires the role admin.`, "", api.TraceRequest{}, byStatus{202: smpptrace.Status{}}},
 	{"GET /v1/trace", "getTrace", "Get the status of the latest trace", "", nil, smpptrace.Status{}},
@@ -151,6 +151,7 @@ var parameters = map[string]struct{ kind, description string }{
 	"kind":    {"string", "The kind of the pause, such as account."},
 	"limit":   {"integer", "The maximum number of entries in the page."},
 	"name":    {"string", "The name as it appears in the list."},
+	"expect":  {"string", "A duration such as 48h. The country is not checked for SMS pumping in this time, and need not be paused."},
 	"seconds": {"integer", "The duration of the recording."},
 	"since":   {"string", "The earliest time, in RFC 3339 format."},
 	"to":      {"string", "The last day in UTC+8. The default is today."},

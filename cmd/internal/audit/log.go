@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
@@ -149,7 +150,7 @@ func (l *Log) enqueue(c *store.Audit) {
 		l.queue = append(l.queue, c)
 	}
 	l.mu.Unlock()
-	l.cfg.Log.Info("audit entry not committed", "entry", string(c.Entry), "queued", fits)
+	l.cfg.Log.Info("audit entry not committed", "entry", provider.MaskPrefixes(string(c.Entry)), "queued", fits)
 }
 
 // Login commits the audit entry for a successful login. If Login returns an error, the caller

@@ -85,7 +85,7 @@ func target(pattern string, u *url.URL, b *requestBody) string {
 		add(f.key, f.value)
 	}
 	query := u.Query()
-	for _, key := range []string{"account", "day", "file", "full", "all"} {
+	for _, key := range []string{"account", "day", "file", "full", "all", "expect"} {
 		add(key, query.Get(key))
 	}
 	return strings.Join(pairs, " ")

@@ -57,7 +57,7 @@ type pausedPrefix struct {
 func pausedPrefixes(r *request, account string) (list []pausedPrefix, err error) {
 	pauses, err := pausesOf(r, policy.PausePrefix)
 	for _, name := range slices.Sorted(maps.Keys(pauses)) {
-		if owner, digits := policy.SplitPrefixName(name); owner == account {
+		if digits, own := strings.CutPrefix(name, policy.PrefixName(account, "")); own {
 			list = append(list, pausedPrefix{digits, pauses[name], newPausePanel(r, policy.PausePrefix, name, pauses[name])})
 		}
 	}
