@@ -47,7 +47,23 @@ func (c *Chooser) Prefer(routes policy.RouteChoice, t *policy.Template, n store.
 	if i := slices.IndexFunc(candidates, func(r *policy.Route) bool { return r.Name == name }); i >= 0 {
 		return candidates[i]
 	}
-	return nil
+	return d.substitute(candidates, n)
+}
+
+// substitute chooses a route for a message that its assigned route cannot send, for example
+// because the template is not approved there. It follows the shares of the candidates. The
+// configured weights would give a poor route too much traffic. The result is nil if no
+// candidate has a share.
+func (d *Decision) substitute(candidates []*policy.Route, n store.Number) (chosen *policy.Route) {
+	random, total := rand.New(rand.NewPCG(uint64(n), 0)), 0.0
+	for _, r := range candidates {
+		if s := d.share(r.Name); s != nil {
+			if total += s.Percent; random.Float64()*total < s.Percent {
+				chosen = r
+			}
+		}
+	}
+	return chosen
 }
 
 // candidates returns the routes that compete for a message. Routes with a fixed Percent never

@@ -67,3 +67,30 @@ func TestStepsAreTenMinutesApartAcrossLeaders(t *testing.T) {
 		}
 	})
 }
+
+// The decision has a third route, which the account can no longer use.
+func TestPoorRouteDoesNotInheritTraffic(t *testing.T) {
+	c := newTestController(t)
+	old := Decision{Scope: testScope, Shares: []Share{{Route: "a", Percent: 2}, {Route: "b", Percent: 48}, {Route: "c", Percent: 50}}}
+	if err := c.commit(t.Context(), replace(Decision{Scope: testScope}, old)); err != nil {
+		t.Fatal(err)
+	}
+	m := &store.Message{Account: "bank", TemplateCode: "SMS_1", Params: "{}", Phone: "13800138000"}
+	template, routes, err := c.policy.Load().TemplateAndRoutes(m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	chooser, counts := &Chooser{Store: c.node.Store}, map[string]int{}
+	for n := range store.Number(10_000) {
+		if r := chooser.Prefer(routes, template, n, m.Phone); r != nil {
+			counts[r.Name]++
+		}
+	}
+	if counts["a"] < 300 || counts["b"] < 9500 {
+		t.Errorf("messages by preferred route = %v, want about 400 for a and 9600 for b", counts)
+	}
+	next := decide(old, routes.Account.AllowedRoutes, map[string]*series{"a": {{failed: 100}}, "b": {{delivered: 100}}})
+	if got := next.share("a").Percent; got != 2 {
+		t.Errorf("share of the poor route after the update = %v, want 2", got)
+	}
+}

@@ -131,19 +131,19 @@ func weightPercents(routes []*policy.Route) (percents []float64) {
 
 // continueFrom copies each route's percentage from the old decision, as a starting point. A new
 // route's percentage comes from its weight in the policy. The share of a removed route goes to
-// the remaining routes, in proportion to their weights.
+// the remaining routes, in proportion to their shares.
 func (d *Decision) continueFrom(old Decision, weights []float64) {
-	keptWeight, removed := 0.0, 100.0
+	var keptWeight, keptPercent float64
 	for i, s := range d.Shares {
 		if was := old.share(s.Route); was != nil {
-			keptWeight, removed = keptWeight+weights[i], removed-was.Percent
+			keptWeight, keptPercent = keptWeight+weights[i], keptPercent+was.Percent
 		}
 	}
 	for i := range d.Shares {
 		s := &d.Shares[i]
 		s.Percent = weights[i]
 		if was := old.share(s.Route); was != nil {
-			s.Percent = (was.Percent*keptWeight + removed*weights[i]) / 100
+			s.Percent = was.Percent * keptWeight / keptPercent
 		}
 	}
 }
