@@ -141,9 +141,11 @@ func TestRejectionByOneProviderFailsOver(t *testing.T) {
 			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "031", ProviderOnly: true}
 		})
 		e := bindWithProviders(r)
-		e.submits("pay 5 to Li", 8)
+		numbers := e.submits("pay 5 to Li", 8)
 		pass(500 * time.Millisecond)
-		wantValue(t, "calls to the other provider", r.callsOn("main"), 8)
+		for _, n := range numbers {
+			wantValue(t, "state after the rejection", r.status(n).State, store.StateSent)
+		}
 		wantValue(t, "circuit of the rejecting route", r.circuitOf("qq"), "closed")
 
 		r.halt("route", "main", BrakeHold)
