@@ -108,14 +108,14 @@ func newMailbox(c *Courier, account string) *mailbox {
 
 func (m *mailbox) addReceiver(s *session.Session) {
 	m.mu.Lock()
-	// Clip forces a copy of the slice, because mailbox.offer may be using the old one.
-	m.receivers = append(slices.Clip(m.receivers), &receiver{Session: s})
+	m.receivers = append(m.receivers, &receiver{Session: s}) // A running round reads only the earlier elements.
 	m.mu.Unlock()
 	state.Signal(m.wake)
 }
 
 func (m *mailbox) removeReceiver(s *session.Session) {
 	m.mu.Lock()
+	// Copy the slice, because a running round may be reading it.
 	m.receivers = slices.DeleteFunc(slices.Clone(m.receivers), func(r *receiver) bool { return r.Session == s })
 	m.hadNoReceiver = m.hadNoReceiver || len(m.receivers) == 0
 	m.mu.Unlock()

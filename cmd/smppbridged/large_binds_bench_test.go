@@ -46,7 +46,7 @@ func BenchmarkLargePolicy(b *testing.B) {
 // All accounts stay below their bind limits. At the limit, the node would probe the existing
 // sessions with enquire_link, and these clients never answer.
 func BenchmarkLargeBinds(b *testing.B) {
-	for _, size := range []struct{ binds, accounts int }{{12_500, 2500}, {50_000, 10_000}, {50_000, 10}} {
+	for _, size := range []struct{ binds, accounts int }{{12_500, 2500}, {50_000, 10_000}, {50_000, 10}, {2250, 1}, {9000, 1}} {
 		b.Run(fmt.Sprintf("%d_of_%d_accounts", size.binds, size.accounts), func(b *testing.B) {
 			for b.Loop() {
 				n := startLargeNode(b)
