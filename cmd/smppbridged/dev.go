@@ -125,7 +125,9 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 
 // devOptions returns the node configuration for the dev command.
 func devOptions(f devFlags, sim string) (options, error) {
-	hash, err := argon2id.CreateHash("secret", argon2id.DefaultParams)
+	// These are the parameters that smppctl uses. The library's default needs 64 MiB, and the
+	// garbage collector would then let the heap grow to five times that size.
+	hash, err := argon2id.CreateHash("secret", &argon2id.Params{Memory: 19 * 1024, Iterations: 2, Parallelism: 1, SaltLength: 16, KeyLength: 32})
 	if err != nil {
 		return options{}, err
 	}
