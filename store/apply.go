@@ -87,6 +87,7 @@ func (s *Store) stage(entries []Entry, results []Result) error {
 		s.finalReporter.endEntry(t.at)
 		s.begins.applied(&entries[i], results[i])
 	}
+	t.fail(t.buffers.flushLarge())
 	s.answerBy.Store(max(s.answerBy.Load(), t.answerBy))
 	if t.err != nil {
 		return rollback(t.tx, t.err)

@@ -213,7 +213,7 @@
 //
 // A transaction collects its changes in one write buffer per bucket (write_buffer.go). A buffer
 // is flushed to bbolt in three cases: the transaction commits, it needs to iterate over the
-// bucket, or the buffer is full.
+// bucket, or the buffer has reached a size limit.
 //
 // Store.mu guards the view and the pointer to the current file. No callback runs while this
 // lock is held. After a failed Stage, memory may contain changes that are not in the file. The

@@ -11,6 +11,10 @@ import (
 // the duration of a flush.
 const maxBuffered = 1024
 
+// maxKept is the maximum number of keys that stay in a writeBuffer when Stage returns. Commit
+// must flush these keys, and new entries wait during that time.
+const maxKept = 32
+
 // A writeBuffer collects the changes of one bucket before they are passed to bbolt. This saves
 // work in three ways:
 //
@@ -138,4 +142,17 @@ func (all *writeBuffers) detach() {
 	for id := range all {
 		all[id].detach()
 	}
+}
+
+// flushLarge flushes the buffers that hold more than maxKept keys.
+func (all *writeBuffers) flushLarge() error {
+	for id := range bucketCount {
+		if len(all[id].writes) <= maxKept {
+			continue
+		}
+		if err := all[id].flush(); err != nil {
+			return id.writeError(err)
+		}
+	}
+	return nil
 }
