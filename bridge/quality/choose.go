@@ -115,6 +115,7 @@ func (d *Decision) routeOf(n store.Number) (route string) {
 const (
 	ByShare     = "share"        // The decision assigned the message to this route.
 	Substitute  = "substitute"   // The decision preferred another route, but this route was used.
+	SecondSMS   = "second_sms"   // Like Substitute, but the message had to avoid the provider of the first SMS.
 	NotCompared = "not_compared" // The route was not part of the decision.
 )
 
@@ -122,7 +123,7 @@ const (
 type Choice struct {
 	At        time.Time `json:"at"`
 	Route     string    `json:"route"`
-	Why       string    `json:"why"`       // share, substitute or not_compared
+	Why       string    `json:"why"`       // share, substitute, second_sms or not_compared
 	Preferred string    `json:"preferred"` // the route to which the decision assigned the message
 	Decision  Decision  `json:"decision"`  // the decision in force during the attempt
 }
@@ -130,6 +131,7 @@ type Choice struct {
 // Explain returns a Choice for each attempt to send a message. It skips an attempt if no
 // decision is stored for the time of that attempt.
 func Explain(st *store.Store, t journal.Timeline) (choices []Choice, err error) {
+	second := slices.ContainsFunc(t.Steps, func(e journal.Event) bool { return e.Why == store.ReasonSecondOf.String() })
 	for _, e := range t.Steps {
 		if e.Step != store.StepCall.String() {
 			continue
@@ -146,6 +148,8 @@ func Explain(st *store.Store, t journal.Timeline) (choices []Choice, err error) 
 			c.Why = ByShare
 		case d.share(c.Route) == nil:
 			c.Why = NotCompared
+		case second:
+			c.Why = SecondSMS
 		}
 		choices = append(choices, c)
 	}

@@ -10,6 +10,7 @@ import (
 	"smppbridge/bridge/statetest"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/journal"
 )
 
 const testPolicy = `
@@ -92,5 +93,22 @@ func TestPoorRouteDoesNotInheritTraffic(t *testing.T) {
 	next := decide(old, routes.Account.AllowedRoutes, map[string]*series{"a": {{failed: 100}}, "b": {{delivered: 100}}})
 	if got := next.share("a").Percent; got != 2 {
 		t.Errorf("share of the poor route after the update = %v, want 2", got)
+	}
+}
+
+func TestExplainNamesASecondSMS(t *testing.T) {
+	st := newTestController(t).node.Store
+	d := current(st, testScope)
+	m := journal.Timeline{Carrier: d.Carrier, Record: journal.Record{Number: 1, Account: d.Account, Template: d.Template}}
+	notPreferred := map[string]string{"a": "b", "b": "a"}[d.routeOf(m.Number)]
+	call := journal.Event{Step: store.StepCall.String(), Route: notPreferred, At: d.Since}
+	for want, steps := range map[string][]journal.Event{
+		Substitute: {call, {Why: store.ReasonSecondWay.String()}},
+		SecondSMS:  {{Why: store.ReasonSecondOf.String()}, call},
+	} {
+		m.Steps = steps
+		if got, err := Explain(st, m); err != nil || len(got) != 1 || got[0].Why != want {
+			t.Errorf("Explain() = %+v, %v; want one choice with the reason %q", got, err, want)
+		}
 	}
 }

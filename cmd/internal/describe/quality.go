@@ -24,8 +24,10 @@ func Choice(c quality.Choice) string {
 	switch c.Why {
 	case quality.ByShare:
 		return fmt.Sprintf("The message was in the share of route %s.", c.Route)
+	case quality.SecondSMS:
+		return fmt.Sprintf("Route %s replaced route %s. A second SMS cannot use the provider of the first SMS.", c.Route, c.Preferred)
 	case quality.Substitute:
-		return fmt.Sprintf("Route %s replaced route %s. The preferred route was full or unavailable, or the call was a probe.", c.Route, c.Preferred)
+		return fmt.Sprintf("Route %s replaced route %s. The preferred route was full or could not send this message, or the call was a probe.", c.Route, c.Preferred)
 	}
 	return fmt.Sprintf("Route %s was not compared. It was chosen by priority, percent, weight or failover.", c.Route)
 }
