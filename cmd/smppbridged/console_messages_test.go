@@ -108,13 +108,13 @@ func TestConsoleSendsAgain(t *testing.T) {
 
 func TestConsoleNamesAPastPause(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t)
+	clock := new(settableClock)
+	s := startSystem(t, clock.option)
 	c, user := s.bind("test", smpp.Transceiver), userAt(t, s.httpAddr.String())
 	user.browse(303, "/pause", "kind", "account", "name", "test")
 	id := c.mustSubmit(phone, "hello")
 	user.browse(200, "/messages/"+id).shows("has paused the account", "It expires at")
-	accepted := s.cluster.Now()
-	s.eventually("a delay that is long enough to be explained", func() bool { return s.cluster.Now().Sub(accepted) > time.Second })
+	clock.set(time.Second) // The console does not explain a shorter delay.
 	user.browse(303, "/resume", "kind", "account", "name", "test")
 	c.receipt(id)
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
