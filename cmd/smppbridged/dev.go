@@ -14,11 +14,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/alexedwards/argon2id"
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/access"
 	"smppbridge/configs"
 )
 
@@ -125,9 +125,7 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 
 // devOptions returns the node configuration for the dev command.
 func devOptions(f devFlags, sim string) (options, error) {
-	// These are the parameters that smppctl uses. The library's default needs 64 MiB, and the
-	// garbage collector would then let the heap grow to five times that size.
-	hash, err := argon2id.CreateHash("secret", &argon2id.Params{Memory: 19 * 1024, Iterations: 2, Parallelism: 1, SaltLength: 16, KeyLength: 32})
+	hash, err := access.HashPassword("secret")
 	if err != nil {
 		return options{}, err
 	}

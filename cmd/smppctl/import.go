@@ -7,9 +7,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/alexedwards/argon2id"
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/access"
 	"smppbridge/cmd/internal/onboard/importer"
 )
 
@@ -48,7 +48,7 @@ func (f *gatewayImport) run(cmd *cobra.Command, paths []string) (err error) {
 		if err := cmd.Context().Err(); err != nil {
 			return "", err
 		}
-		return argon2id.CreateHash(password, hashParams())
+		return access.HashPassword(password)
 	}
 	if f.passwords != "" {
 		if options.Passwords, err = importer.ReadPasswords(f.passwords); err != nil {

@@ -6,19 +6,12 @@ import (
 	"io"
 	"strings"
 
-	"github.com/alexedwards/argon2id"
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/access"
 	"smppbridge/configs/credfile"
 	"smppbridge/configs/textfile"
 )
-
-// hashParams returns the argon2id parameters that OWASP recommends for low memory use.
-// Verifying one password takes about 20 ms and 19 MiB. Most binds avoid this cost, because a
-// node caches successful verifications.
-func hashParams() *argon2id.Params {
-	return &argon2id.Params{Memory: 19 * 1024, Iterations: 2, Parallelism: 1, SaltLength: 16, KeyLength: 32}
-}
 
 // maxSMPPPassword is the maximum length of an SMPP password in octets, without the terminating NUL
 // (SMPP 3.4, 5.2.2). A node accepts longer passwords, but some clients cannot send them.
@@ -50,7 +43,7 @@ To type the password without showing it, run:
 			if credfile.Unquote(strings.TrimSpace(textfile.Fold(password))) != password {
 				fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: the password has quotes or spaces around it, or unusual characters; clients must send them too")
 			}
-			hash, err := argon2id.CreateHash(password, hashParams())
+			hash, err := access.HashPassword(password)
 			if err != nil {
 				return fmt.Errorf("hash password: %w", err)
 			}

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/alexedwards/argon2id"
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/access"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 )
@@ -65,7 +65,7 @@ func (f initFlags) run(cmd *cobra.Command) error {
 		return fmt.Errorf("list the signatures and templates: %w", err)
 	}
 	password := rand.Text()[:maxSMPPPassword]
-	hash, err := argon2id.CreateHash(password, hashParams())
+	hash, err := access.HashPassword(password)
 	if err != nil {
 		return fmt.Errorf("hash password: %w", err)
 	}

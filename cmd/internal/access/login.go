@@ -24,7 +24,9 @@ const (
 // against this hash. The response time then does not reveal which names exist.
 const noPassword = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 
-func hashPassword(password string) (string, error) {
+// HashPassword hashes the password of a user or an account. It uses the argon2id parameters that
+// OWASP recommends for low memory use. Verifying one password takes about 20 ms and 19 MiB.
+func HashPassword(password string) (string, error) {
 	return argon2id.CreateHash(password, &argon2id.Params{Memory: 19456, Iterations: 2, Parallelism: 1, SaltLength: 16, KeyLength: 32})
 }
 
@@ -169,7 +171,7 @@ func (g *Guard) changePassword(w http.ResponseWriter, r *http.Request) (any, err
 	if err != nil {
 		return nil, err
 	}
-	hash, err := hashPassword(req.New)
+	hash, err := HashPassword(req.New)
 	if err != nil {
 		return nil, err
 	}

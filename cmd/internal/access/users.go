@@ -143,7 +143,7 @@ func newUpdate(req adminapi.UserChange) (u update, err error) {
 		return u, refusal{http.StatusBadRequest, "expires applies only to a new token"}
 	case req.Password:
 		u.secret = rand.Text()[:16]
-		u.password, err = hashPassword(u.secret)
+		u.password, err = HashPassword(u.secret)
 	}
 	return u, err
 }
