@@ -106,7 +106,9 @@ func (c *Client) SetRoutes(routes []Route) error {
 		reuseConnections(*previous, next)
 	}
 	c.routes.Store(&next)
-	c.log.Info("sms routes set", "routes", len(next))
+	if len(next) > 0 {
+		c.log.Info("Alibaba Cloud routes set", "routes", len(next))
+	}
 	return nil
 }
 
