@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"smppbridge/bridge/accept"
 	"smppbridge/bridge/policy"
@@ -143,7 +144,7 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	case policy.IsTemplateError(err):
 		return code, "template: the account has no such template; ask your operator for your templates"
 	case policy.IsSignatureError(err):
-		return smpp.StatusInvOptParamVal, "sign: must be a signature of the account, and agree with a signature in the text"
+		return smpp.StatusInvOptParamVal, "sign: must be a sender name of the account; if the text has a sender name in 【】, both must be the same"
 	case miss != nil && miss.Reason == template.UnknownVariable:
 		return code, "params: the template has no variable " + showName(h.unknownParam(account, q))
 	case code == smpp.StatusInvOptParamVal:
@@ -160,8 +161,11 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 		return code, "ref: used for another text; use a new ref for each new message"
 	case reason.Name == "bad_number":
 		return code, "not a mobile number"
+	case reason == refusal.Withdrawn:
+		return code, "the provider does not have the template or the sender name"
 	}
-	return reason.Status, strings.TrimSuffix(reason.Sentence, ".")
+	first, size := utf8.DecodeRuneInString(reason.Sentence)
+	return reason.Status, strings.ToLower(string(first)) + strings.TrimSuffix(reason.Sentence[size:], ".")
 }
 
 // variableAdvice returns a suffix for an error text that describes the valid values of the

@@ -62,7 +62,7 @@ func runCancel(cmd *cobra.Command, node adminapi.Client, req adminapi.CancelRequ
 	if a.Messages == 0 {
 		return nil
 	}
-	if !yes && !confirm(cmd, "cancel them?") {
+	if !yes && !promptForYes(cmd, "cancel them?"+terminalOrPipe(out, confirmHint, " (yes) ")) {
 		return errNotConfirmed
 	}
 	req.DryRun, req.Before = false, a.Before // Do not cancel messages that arrived after the dry run.

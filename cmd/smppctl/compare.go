@@ -49,7 +49,7 @@ func newCompare() *cobra.Command {
 }
 
 func (f *compareFlags) run(cmd *cobra.Command) error {
-	filter, err := f.selection.filter(cmd)
+	filter, err := f.selection.searchFilter(cmd)
 	if err != nil {
 		return err
 	}

@@ -49,7 +49,7 @@ func newCount() *cobra.Command {
   smppctl count --state failed --since today`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			filter, err := selection.filter(cmd)
+			filter, err := selection.searchFilter(cmd)
 			if err != nil {
 				return err
 			}

@@ -15,6 +15,8 @@ import (
 	"github.com/fiorix/go-smpp/smpp/pdu/pdufield"
 	"github.com/fiorix/go-smpp/smpp/pdu/pdutext"
 	"github.com/fiorix/go-smpp/smpp/pdu/pdutlv"
+
+	"smppbridge/smpp"
 )
 
 // An esme is an SMPP client that is bound as a transceiver. It uses the third-party library
@@ -41,10 +43,7 @@ func bindESME(ctx context.Context, addr, systemID, password string) (*esme, erro
 	case s := <-status:
 		if s.Status() != gosmpp.Connected {
 			e.close()
-			if s.Status() == gosmpp.ConnectionFailed {
-				return nil, fmt.Errorf("bind to %s: %w; check that the node is running and that --addr is its SMPP listener", addr, s.Error())
-			}
-			return nil, fmt.Errorf("bind to %s: %w", addr, s.Error())
+			return nil, fmt.Errorf("bind to %s: %w; %s", addr, s.Error(), bindAdvice(s.Error(), systemID))
 		}
 	case <-ctx.Done():
 		e.close()
@@ -52,6 +51,17 @@ func bindESME(ctx context.Context, addr, systemID, password string) (*esme, erro
 	}
 	go e.watch(status)
 	return e, nil
+}
+
+// bindAdvice returns the next step after a failed bind.
+func bindAdvice(err error, systemID string) string {
+	switch status, refused := errors.AsType[pdu.Status](err); {
+	case !refused:
+		return "check that the node is running and that --addr is its SMPP listener"
+	case smpp.Status(status) == smpp.StatusInvSysID:
+		return "check --account; smppctl accounts lists the accounts"
+	}
+	return "for the reason, run smppctl accounts " + systemID
 }
 
 // watch waits until the connection ends. Then it closes the client and sends the error to
@@ -111,7 +121,7 @@ func (e *esme) submit(out io.Writer, m *gosmpp.ShortMessage) ([]string, error) {
 	fmt.Fprintf(out, "submit_sm       data_coding=%d octets=%d\n", m.Text.Type(), octets)
 	if octets <= single {
 		if _, err := e.tc.Submit(m); err != nil {
-			return nil, refusalError(out, err)
+			return nil, e.refusalError(out, err)
 		}
 		return []string{m.RespID()}, printID(out, m.RespID(), "")
 	}
@@ -124,7 +134,7 @@ func (e *esme) submit(out io.Writer, m *gosmpp.ShortMessage) ([]string, error) {
 		}
 	}
 	if err != nil {
-		return nil, refusalError(out, err)
+		return nil, e.refusalError(out, err)
 	}
 	return ids, nil
 }
@@ -136,10 +146,10 @@ func printID(out io.Writer, id, part string) error {
 
 // refusalError wraps the error of a failed submit. If the error has an SMPP status,
 // refusalError prints that status.
-func refusalError(out io.Writer, err error) error {
+func (e *esme) refusalError(out io.Writer, err error) error {
 	if status := pdu.Status(0); errors.As(err, &status) {
 		fmt.Fprintf(out, "submit_sm_resp  status=0x%08X (%v)\n", uint32(status), status)
-		return fmt.Errorf("submit: status 0x%08X: %w", uint32(status), err)
+		return fmt.Errorf("submit: status 0x%08X: %w; for the reason, run smppctl find --refused --account %s", uint32(status), err, e.tc.User)
 	}
 	return fmt.Errorf("submit: %w", err)
 }
@@ -164,7 +174,10 @@ func (r receipt) String() string {
 }
 
 // receiptField matches one field in the text of a receipt (SMPP 3.4, Appendix B).
-var receiptField = regexp.MustCompile(`\b(id|stat|err):(\S+)`)
+var receiptField = regexp.MustCompile(`(?i)\b(id|stat|err):(\S+)`)
+
+// receiptText matches the start of a receipt's last field, which quotes the original message.
+var receiptText = regexp.MustCompile(`(?i) text:`)
 
 // handle parses each deliver_sm and sends the result to e.receipts. The library sends the
 // deliver_sm_resp after handle returns.
@@ -179,13 +192,13 @@ func (e *esme) handle(p pdu.Body) {
 func parseReceipt(p pdu.Body) receipt {
 	var r receipt
 	if sm := p.Fields()[pdufield.ShortMessage]; sm != nil {
-		head, _, _ := strings.Cut(sm.String(), " text:")
+		head := receiptText.Split(sm.String(), 2)[0]
 		for _, m := range receiptField.FindAllStringSubmatch(head, -1) {
-			switch m[1] {
+			switch strings.ToLower(m[1]) {
 			case "id":
 				r.id = m[2]
 			case "stat":
-				r.stat = m[2]
+				r.stat = strings.ToUpper(m[2])
 			case "err":
 				r.err = m[2]
 			}

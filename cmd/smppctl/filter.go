@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
 
@@ -89,6 +91,20 @@ func (f *filterFlags) filter(cmd *cobra.Command) (filter journal.Filter, err err
 	}
 	if filter.Phone == "-" {
 		filter.Phone, err = readOnePhone(cmd.InOrStdin())
+	}
+	return filter, err
+}
+
+var fourDigits = regexp.MustCompile(`^\d{4}$`)
+
+// searchFilter is like filter, but also accepts the last four digits of a phone number. Commands
+// that send messages must not use it, because a truncated number would select other customers.
+func (f *filterFlags) searchFilter(cmd *cobra.Command) (journal.Filter, error) {
+	filter, err := f.filter(cmd)
+	if digits := strings.TrimSpace(textfile.Fold(filter.Phone)); err == nil && fourDigits.MatchString(digits) {
+		filter.Phone = "*" + digits
+		cmd.PrintErrln(translated(cmd, "searching by the last four digits; the results can belong to different customers",
+			"按手机号后四位查询，结果可能属于不同客户"))
 	}
 	return filter, err
 }

@@ -42,7 +42,7 @@ Gaps in the journal are reported on standard error.` + timesHelp,
   smppctl find --account shop --state failed --format csv > failed.csv`,
 		Args: onlyFilterFlags,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			filter, err := f.filter(cmd)
+			filter, err := f.searchFilter(cmd)
 			if err != nil {
 				return err
 			}
@@ -119,7 +119,11 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		noteLimit(cmd, found)
 	}
 	warnOfGaps(cmd, gaps)
-	f.noteRefused(cmd, filter)
+	if wasRefused := f.noteRefused(cmd, filter); found == 0 && !wasRefused {
+		cmd.PrintErrln(translated(cmd,
+			"check the filters, and try --refused or an earlier --since; if the message is still missing, ask the application's team whether it was submitted",
+			"请核对查询条件，并尝试 --refused 或更早的 --since；如果仍未找到，请向业务系统确认是否提交了该短信"))
+	}
 	return nil
 }
 

@@ -81,17 +81,17 @@ func (w refusedWarnings) print(cmd *cobra.Command) {
 }
 
 // noteRefused prints a note if the bridge has refused a submit to the searched phone number. A
-// refused submit is a common reason for a missing SMS.
-func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter) {
+// refused submit is a common reason for a missing SMS. The result reports whether one was found.
+func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter) bool {
 	if filter.Phone+filter.SamePhone == "" {
-		return
+		return false
 	}
 	query := refusedQuery(filter)
 	query.Limit = 1
 	var page refused.Page
 	if err := f.node.Post(cmd.Context(), refusedPath, query, &page); err != nil {
 		cmd.PrintErrln("smppctl: warning: refused submits were not searched:", err)
-		return
+		return false
 	}
 	for _, r := range page.Refused {
 		cmd.PrintErrln(f.wording.RefusalNote(r))
@@ -99,6 +99,7 @@ func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter) {
 	for _, u := range page.Unanswered {
 		cmd.PrintErrf("smppctl: warning: node %s did not answer, so its refused submits were not searched\n", u.Node)
 	}
+	return len(page.Refused) > 0
 }
 
 func (f *findFlags) refusedColumns() []column[refused.Record] {

@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -18,6 +20,16 @@ func TestCommandsNameTheNextStep(t *testing.T) {
 	wantParts(t, n.onTerminal("pause account shop"), "account shop is paused")
 	n.run(send + "first")
 	n.eventually("find", "0000000001")
+	wantParts(t, outputAndError(send+"x --account shpo"), "smppctl accounts lists the accounts")
+	t.Setenv(passwordEnv, "wrong")
+	wantParts(t, outputAndError(send+"x"), "smppctl accounts shop")
+	t.Setenv(passwordEnv, "secret")
+	wantParts(t, outputAndError(send+"x --phone 12"), "smppctl find --refused --account shop")
+	wantParts(t, outputAndError("find --phone 0001"), "0000000001", "last four digits")
+	wantParts(t, outputAndError("count --phone 0001"), "last four digits")
+	wantParts(t, outputAndError("resend --since today --phone 0001"), "must be a whole number")
+	wantParts(t, outputAndError("find --phone 13800139999"), "ask the application's team")
+	wantParts(t, outputAndError("find --id 77 --lang zh"), "请向业务系统确认")
 	wantParts(t, n.run("where 1"), `"message_id": "0000000001"`)
 	wantParts(t, outputAndError("where 77"), "no recent message has this id")
 	wantParts(t, n.onTerminal("cancel --account shop --yes"), "1 message waits")
@@ -40,4 +52,21 @@ func TestCommandsNameTheNextStep(t *testing.T) {
 	wantParts(t, outputAndError("routes"), "the balance is too low")
 	n.eventually("find", "0000000010")
 	wantParts(t, outputAndError("where 10"), "choose one message_id: 000000000a, 0000000010")
+}
+
+func TestAccountExampleWorksOnDevNode(t *testing.T) {
+	n := startDevNode(t)
+	page, err := os.ReadFile("../../configs/README.md")
+	n.check(err)
+	_, example, _ := strings.Cut(string(page), "```yaml\n")
+	example, _, _ = strings.Cut(example, "```")
+	hash, err := runCommand(t, "secret\n", "hash-password")
+	n.check(err)
+	example = strings.Replace(example, "HASH", strings.TrimSpace(hash), 1)
+	file := filepath.Join(t.TempDir(), "policy.yaml")
+	n.check(os.WriteFile(file, []byte(strings.Replace(n.run("policy show"), "accounts:\n", example, 1)), 0o600))
+	n.run("policy apply --yes " + file)
+
+	t.Setenv(passwordEnv, "secret")
+	wantParts(t, n.run("send --account shop --phone 13800138000 --text hello --addr "+n.addrs["SMPP"]), "stat=DELIVRD")
 }

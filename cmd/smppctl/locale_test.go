@@ -27,3 +27,22 @@ func TestLanguageAndTimeZone(t *testing.T) {
 		}
 	}
 }
+
+func TestChineseSummaryStatesEachFactOnce(t *testing.T) {
+	for _, c := range []struct {
+		answer, phrase string
+		want           int
+	}{
+		{`{"progress":"waiting","err":"045"}`, "err 045", 0},
+		{`{"progress":"sent","err":"045"}`, "err 045", 0},
+		{`{"progress":"failed","message_state":3,"err":"117"}`, "短信在送达前已过期", 1},
+		{`{"progress":"failed","message_state":3,"err":"045"}`, "短信在送达前已过期", 1},
+		{`{"progress":"failed","message_state":3,"err":"045"}`, "余额不足", 1},
+	} {
+		addr, _ := startFakeNode(t, "GET /v1/messages/1", c.answer)
+		out, err := runCommand(t, "", "where", "1", "--text", "--lang", "zh", "--http", addr)
+		if err != nil || strings.Count(out, c.phrase) != c.want {
+			t.Errorf("%s: output = %q, error = %v; want %q %d times", c.answer, out, err, c.phrase, c.want)
+		}
+	}
+}

@@ -208,9 +208,15 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answe
 	return answer, err
 }
 
+const confirmHint = " Type yes to confirm: "
+
 // confirm asks a question and reports whether the answer is "yes".
 func confirm(cmd *cobra.Command, question string) bool {
-	fmt.Fprint(cmd.OutOrStdout(), question, " (yes) ")
+	return promptForYes(cmd, question+confirmHint)
+}
+
+func promptForYes(cmd *cobra.Command, prompt string) bool {
+	fmt.Fprint(cmd.OutOrStdout(), prompt)
 	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // After a read error, an empty answer counts as "no".
 	return strings.TrimSpace(line) == "yes"
 }

@@ -21,7 +21,7 @@ func TestPolicyApply(t *testing.T) {
 		exit   int
 		want   string
 	}{
-		{"", "yes\r\n", "+x\n", 200, "in force", 0, "+x\nsmppctl: warning: w\nApply to all nodes? (yes) version 15 is in force on a, b\n"},
+		{"", "yes\r\n", "+x\n", 200, "in force", 0, "+x\nsmppctl: warning: w\nApply to all nodes? Type yes to confirm: version 15 is in force on a, b\n"},
 		{"", "no\n", "+x\n", 0, "", 1, "nothing was applied"},
 		{"", "", "+x\n", 0, "", 1, "--yes"},
 		{"--dry-run --yes", "", "+x\n", 0, "", 0, "+x"},

@@ -148,6 +148,9 @@ func TestSend(t *testing.T) {
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 8, 1, 1},
 		{"not delivered", &fakeSMSC{receipt: each("UNDELIV")}, []string{"--text", "hello"},
 			"deliver_sm      id=0000000001 stat=UNDELIV err=000", "not delivered: UNDELIV", 0, 1, 1},
+		{"receipt in another letter case", &fakeSMSC{receipt: func(id string) []pdu.Body {
+			return []pdu.Body{deliverSM(1, "ID:"+id+" Stat:delivrd ERR:000 Text:a err:999")}
+		}}, []string{"--text", "hello", "--wait", "20s"}, "deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 0, 1, 1},
 		{"receipt in TLVs", &fakeSMSC{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 2)} }}, []string{"--text", "hello"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=", "", 0, 1, 1},
 		{"EXPIRED receipt in TLVs", &fakeSMSC{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 3)} }}, []string{"--text", "hello"},

@@ -108,16 +108,19 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 	heading, details := wording.Summary(m, time.Now())
 	if lang != english {
 		first = heading + errorCodes(&m)
-		if store.Ending(m.Ending) == store.EndExpired { // The heading may name only the last error.
-			details = slices.Insert(details, 0, wording.Reason(m.Err, "expired"))
+		// The heading of an expired message may name only the last error.
+		expired := wording.Reason("", "expired")
+		if store.Ending(m.Ending) == store.EndExpired && !strings.Contains(heading, expired) {
+			details = slices.Insert(details, 0, expired)
 		}
 	}
 	return append([]string{first}, details...), nil
 }
 
-// errorCodes returns the err and the provider's code in parentheses, or "" if there is no error.
+// errorCodes returns the err and the provider's code in parentheses. It returns "" if there is no
+// error, or if the message can still be delivered.
 func errorCodes(m *adminapi.Message) string {
-	if m.Err == "" || m.Err == "000" {
+	if m.Err == "" || m.Err == "000" || m.Progress == journal.StateWaiting || m.Progress == journal.StateSent {
 		return ""
 	}
 	return " (" + strings.TrimSuffix("err "+m.Err+", "+m.Code, ", ") + ")"
