@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
@@ -24,6 +25,11 @@ import (
 
 //go:embed dev_policy.yaml
 var devPolicy string
+
+const (
+	defaultSimAddr = "127.0.0.1:0"
+	simAddrFile    = "simulator-address" // in the data directory
+)
 
 type devFlags struct {
 	smpp, tls, http, callback, cluster, sim, data string
@@ -64,7 +70,7 @@ func newDev() *cobra.Command {
 	fl.StringVar(&f.webhook, "webhook", "", "URL that receives the delivery results and incoming messages of the account \"web\"; in a cluster, set it when node 1 first starts")
 	fl.StringVar(&f.callback, "callback", "127.0.0.1:0", "address of the listener for the simulator's delivery reports")
 	fl.StringVar(&f.cluster, "cluster", "127.0.0.1:0", "address of the cluster listener")
-	fl.StringVar(&f.sim, "sim", "127.0.0.1:0", "address of the built-in simulator")
+	fl.StringVar(&f.sim, "sim", defaultSimAddr, "address of the built-in simulator")
 	fl.StringVar(&f.data, "data", "", "data directory (default: a temporary directory that is removed at exit)")
 	fl.IntVar(&f.node, "node", 0, "number of this node (1 to 9) in a local cluster; node N adds N-1 to each default port; needs --data")
 	fl.BoolVar(&f.paused, "paused", false, "accept and store messages, but send none until POST /v1/resume")
@@ -97,7 +103,7 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 	if f.node > 0 {
 		return devNode(ctx, f, log, out)
 	}
-	sim, err := startSimulator(ctx, f.sim, log)
+	sim, err := startSimulatorAtSavedAddress(ctx, f, log)
 	if err != nil {
 		return fmt.Errorf("start simulator: %w", err)
 	}
@@ -116,6 +122,9 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 	n, err := start(ctx, opts)
 	if err != nil {
 		return unlessStopped(ctx, err)
+	}
+	if err := os.WriteFile(filepath.Join(f.data, simAddrFile), []byte(sim.addr), 0o600); err != nil {
+		log.Warn("simulator address not saved", "err", err)
 	}
 	sim.SetReportURL(fmt.Sprintf("http://%s/callback/%s/smsreport", n.callbackAddr, opts.CallbackSecret))
 	sim.SetIncomingURL(fmt.Sprintf("http://%s/callback/%s/smsup", n.callbackAddr, opts.CallbackSecret))
@@ -159,6 +168,20 @@ type simulator struct {
 	*aliyunsim.Server
 	addr string
 	stop func()
+}
+
+// startSimulatorAtSavedAddress reuses the simulator's address of the last run, unless --sim names
+// another one. A policy that the user has applied still has this address as its endpoint.
+func startSimulatorAtSavedAddress(ctx context.Context, f devFlags, log *slog.Logger) (*simulator, error) {
+	saved, err := os.ReadFile(filepath.Join(f.data, simAddrFile))
+	if err == nil && f.sim == defaultSimAddr && strings.HasPrefix(string(saved), "127.0.0.1:") {
+		sim, err := startSimulator(ctx, string(saved), log)
+		if err == nil {
+			return sim, nil
+		}
+		log.Warn("the simulator gets a new address; if you have applied a policy, update the endpoint of its route", "err", err)
+	}
+	return startSimulator(ctx, f.sim, log)
 }
 
 func startSimulator(ctx context.Context, listen string, log *slog.Logger) (*simulator, error) {
