@@ -2,6 +2,7 @@ package trial
 
 import (
 	"fmt"
+	"math"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -11,6 +12,10 @@ const (
 	minFailures = 10 // the failure rate is judged only after this many failures
 	maxPercent  = 5  // failure rate in percent that is always tolerated
 	minResults  = 50 // minimum number of finished messages for a trial to pass
+
+	minBaseline    = 50 // the usual failure rate is ignored if it is based on fewer results
+	allowedRise    = 10 // tolerated rise of a high failure rate, in percentage points
+	ceilingPercent = 90 // a higher failure rate is never tolerated
 
 	// journalWait is the maximum extension of a trial. A trial takes its results from the
 	// journal (the message history), and is extended while the journal is incomplete.
@@ -28,7 +33,16 @@ const (
 )
 
 // Limit returns the maximum share of failures that a trial tolerates, in percent.
-func Limit(t *adminapi.Trial) float64 { return max(maxPercent, 2*t.Usual.Percent()) }
+func Limit(t *adminapi.Trial) float64 {
+	if t.Usual.Results < minBaseline {
+		return maxPercent
+	}
+	// The rate of a few results varies by chance. Its standard deviation is at most 50/√n
+	// percentage points, and three standard deviations are tolerated.
+	chance := 3 * 50 / math.Sqrt(float64(max(t.Current.Results, 1)))
+	usual := t.Usual.Percent()
+	return max(maxPercent, min(2*usual, usual+max(allowedRise, chance), ceilingPercent))
+}
 
 // judge returns the state of a trial at the given time. If the trial has ended, judge also
 // returns the reason.
@@ -37,7 +51,7 @@ func judge(t *adminapi.Trial, now time.Time) (verdict, string) {
 	counts := fmt.Sprintf("%d of %d results are failures (%.1f%%, usually %.1f%%)", r.Failures, r.Results, r.Percent(), t.Usual.Percent())
 	switch {
 	case r.Failures >= minFailures && r.Percent() > Limit(t):
-		return undone, counts
+		return undone, fmt.Sprintf("%s; the limit is %.1f%%", counts, Limit(t))
 	case now.Before(t.Until), t.Incomplete != "" && now.Before(t.Until.Add(journalWait)):
 		return running, ""
 	case t.Incomplete != "":
