@@ -156,7 +156,7 @@ func (t *Template) Approved() string {
 
 // A VarRule limits the value of a template variable.
 type VarRule struct {
-	Kind string `yaml:"kind"` // any (default), digits, alnum, number, time, phone, name, free, or an attribute of Alibaba Cloud
+	Kind string `yaml:"kind"` // any (default), digits, alnum, number, decimal, time, phone, name, free, or an attribute of Alibaba Cloud
 	Min  int    `yaml:"min"`  // minimum length in characters; default 1
 	Max  int    `yaml:"max"`  // maximum length in characters; default 35, or 1000 with "kind: free"
 }

@@ -210,7 +210,7 @@ templates:
     # rules by variable name; a variable without a rule gets the defaults
     vars:
       code:
-        # any (default), digits, alnum, number, time, phone, name, free, or an attribute of Alibaba Cloud
+        # any (default), digits, alnum, number, decimal, time, phone, name, free, or an attribute of Alibaba Cloud
         #
         #   kind    allows                                       covers these attributes
         #   any     all but emoji, 【】, web and IP addresses    others, address, user_nick, unit_name, email_address,
@@ -218,6 +218,7 @@ templates:
         #   digits  0 to 9                                       numberCaptcha, verifyTime
         #   alnum   ASCII letters and digits                     characterWithNumber2, other_number2, tracking_number, link_param
         #   number  digits and . , + -                           money
+        #   decimal no sign; 1,234.50 is sent as 1234.50         money
         #   time    a date or a time, in digits or Chinese       time
         #   phone   digits and + -; +86 138… is sent as 138…     phone_number2
         #   name    letters of any script, blanks and · . - '    name, which takes 2 to 5 Chinese characters: set min and max
@@ -229,7 +230,7 @@ templates:
         #   numberCaptcha         4 to 6 digits
         #   characterWithNumber2  4 to 6 letters and digits
         #   verifyTime            1 or 2 digits
-        #   money                 like number; whether the API accepts thousands separators is not documented
+        #   money                 like number; the API may reject signs and thousands separators, so prefer decimal
         #   phone_number2         5 to 13 digits, with hyphens up to 15 characters; +86 138… is sent as 138…
         #   other_number2         up to 35 letters and digits, no hyphen
         #   tracking_number       8 to 16 digits, or a letter and 7 to 15 letters and digits

@@ -165,7 +165,7 @@ func (c *policyCheck) checkTemplate(key string, t *Template) {
 
 // varKinds lists the values of a variable's key "kind". The values after "free" are Alibaba
 // Cloud's names for variable types.
-var varKinds = []string{"any", "digits", "alnum", "number", "time", "phone", "name", "free",
+var varKinds = []string{"any", "digits", "alnum", "number", "decimal", "time", "phone", "name", "free",
 	"numberCaptcha", "characterWithNumber2", "verifyTime", "money", "phone_number2", "other_number2", "user_nick", "unit_name",
 	"address", "license_plate_number", "tracking_number", "pick_up_code", "email_address", "link_param", "others"}
 

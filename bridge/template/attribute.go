@@ -2,6 +2,7 @@ package template
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -61,9 +62,17 @@ func ParseRule(kind string, least, most int) (VarRule, error) {
 	return r, nil
 }
 
+// These are the formats of the kind "decimal", without and with thousands separators.
+var (
+	plainAmount   = regexp.MustCompile(`^\d+(\.\d+)?$`)
+	groupedAmount = regexp.MustCompile(`^[1-9]\d{0,2}(,\d{3})+(\.\d+)?$`)
+)
+
 // hasForm reports whether values of this kind must have a specific format, such as an e-mail
 // address.
-func (k Kind) hasForm() bool { return k == nationalPhone || k == trackingNumber || k == emailAddress }
+func (k Kind) hasForm() bool {
+	return k == nationalPhone || k == trackingNumber || k == emailAddress || k == decimal
+}
 
 // formatProblem explains why v does not have the format that the kind requires. It returns ""
 // if the format is valid.
@@ -76,6 +85,10 @@ func (k Kind) formatProblem(v string) string {
 	case trackingNumber:
 		if strings.Trim(v, "0123456789") != "" && !isLetter(v[0]) {
 			return "a tracking_number with letters must begin with a letter"
+		}
+	case decimal:
+		if !plainAmount.MatchString(v) {
+			return "is not an amount such as 1234.50 or 1,234.50"
 		}
 	case emailAddress:
 		if !isEmail(v) {

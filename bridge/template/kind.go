@@ -32,6 +32,7 @@ const (
 	unitName       // Chinese characters and full-width parentheses
 	pickUpCode     // digits, "-" and "_"
 	emailAddress   // ASCII letters, digits and @ . _ + -
+	decimal        // an unsigned amount (money); thousands separators are removed before sending
 
 	kinds        // number of kinds
 	generalKinds = Free + 1
@@ -59,7 +60,7 @@ func DefaultRule() VarRule { return VarRule{Kind: Any, Min: defaultMin, Max: def
 
 // kindNames are the names of the kinds in a policy file.
 var kindNames = [kinds]string{"any", "digits", "alnum", "number", "time", "phone", "name", "free",
-	"phone_number2", "tracking_number", "unit_name", "pick_up_code", "email_address"}
+	"phone_number2", "tracking_number", "unit_name", "pick_up_code", "email_address", "decimal"}
 
 // String returns the kind's name, which [ParseKind] accepts.
 func (k Kind) String() string {
@@ -99,6 +100,7 @@ var kindCharacters = [kinds]string{
 	unitName:       "Chinese characters or full-width parentheses",
 	pickUpCode:     "digits, hyphens or underscores",
 	emailAddress:   "characters that form an e-mail address",
+	decimal:        "characters of an amount without a sign, such as 1234.50 or 1,234.50",
 }
 
 // Describe returns the rule in words, such as "4 to 6 digits".
@@ -194,6 +196,7 @@ var asciiKinds = func() (table [256]uint16) {
 		trackingNumber: digits + letters,
 		pickUpCode:     digits + "-_",
 		emailAddress:   digits + letters + "@._+-",
+		decimal:        digits + ".,",
 	} {
 		for _, c := range []byte(set) {
 			table[c] |= 1 << kind

@@ -155,7 +155,7 @@ func (sp *splitter) take(i int, v string) int {
 	tooLong := len(v) > rule.Max*utf8.UTFMax
 	if !tooLong {
 		sp.budget -= len(v)
-		v = rule.national(v)
+		v = rule.forAPI(v)
 	}
 	if tooLong || !rule.acceptsAnyWidth(v) {
 		if i > sp.refused {

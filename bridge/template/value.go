@@ -33,14 +33,16 @@ func (p *pattern) tidy(i int, v string) string {
 			clean = strings.TrimRightFunc(clean, unicode.IsSpace)
 		}
 	}
-	if clean = p.rules[i].national(clean); len(clean) == len(v) || !p.rules[i].accepts(clean) {
+	if clean = p.rules[i].forAPI(clean); len(clean) == len(v) || !p.rules[i].accepts(clean) {
 		return v
 	}
 	return clean
 }
 
 // endsWithoutStop reports whether values of this kind never end with a full stop.
-func (r VarRule) endsWithoutStop() bool { return r.Kind == Number || r.Kind == Time }
+func (r VarRule) endsWithoutStop() bool {
+	return r.Kind == Number || r.Kind == decimal || r.Kind == Time
+}
 
 // needsBlanks returns the sides of value i that must keep their white space. The white space is
 // needed between two adjacent variables. In a non-Chinese template, it is also needed between a
@@ -72,10 +74,15 @@ func cutSecondStop(v, stop string) string {
 	return v
 }
 
-// national converts a phone number to the format that the API accepts. It removes white space.
-// For a mainland Chinese mobile number, it also removes the country code. Values of other kinds
-// are returned unchanged.
-func (r VarRule) national(v string) string {
+// forAPI converts a value to the format that the API accepts. It removes thousands separators
+// from a decimal, and white space from a phone number. For a mainland Chinese mobile number, it
+// also removes the country code. Values of other kinds are returned unchanged.
+func (r VarRule) forAPI(v string) string {
+	if r.Kind == decimal {
+		if v = strings.Map(textfile.HalfWidth, v); groupedAmount.MatchString(v) {
+			return strings.ReplaceAll(v, ",", "")
+		}
+	}
 	if !r.Kind.isPhone() {
 		return v
 	}

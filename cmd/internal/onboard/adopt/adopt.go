@@ -4,7 +4,6 @@
 package adopt
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -142,7 +141,7 @@ func templateEntry(d *drafts.Draft) string {
 		if i == 0 {
 			lines = append(lines, "vars:")
 		}
-		rule := "kind: " + quote(cmp.Or(v.Kind, v.Attribute))
+		rule := "kind: " + quote(v.PolicyKind())
 		if v.Min != 0 {
 			rule += fmt.Sprintf(", min: %d", v.Min)
 		}

@@ -24,7 +24,7 @@ var attributes = []Attribute{
 	newAttribute("phone_number2", `(\d-?){4,12}\d`, "010-12345678", Notice),
 	newAttribute("pick_up_code", `[\d_-]+`, "1-2-3456", Notice),
 	newAttribute("tracking_number", `\d+|[[:alpha:]][[:alnum:]]+`, "AB1234567890", Notice),
-	newAttribute("money", `-?\d+(\.\d+)?`, "100", Notice, Promotion),
+	newAttribute("money", `\d+(\.\d+)?`, "100", Notice, Promotion),
 	newAttribute("link_param", `[[:alnum:]]+`, "aB3dE5", Notice, Promotion),
 	newAttribute("other_number2", `[[:alnum:]]+`, "12345678", Notice),
 	newAttribute("time", `[-\d/:.,~() TZ年月日号时点分秒钟刻半整零〇一二两三四五六七八九十今明后昨前天上下中午早晚夜间凌晨傍周星期至到：～]+`, "1月2日09:30", Notice, Promotion),

@@ -168,11 +168,20 @@ func (d *Draft) UsedVariables() (used []Variable) {
 	return used
 }
 
+// PolicyKind returns the variable's kind in the policy. A number with the attribute "money" gets
+// the kind "decimal", because the API may reject signs and thousands separators.
+func (v Variable) PolicyKind() string {
+	if v.Attribute == "money" && (v.Kind == "" || v.Kind == "number") {
+		return "decimal"
+	}
+	return cmp.Or(v.Kind, v.Attribute)
+}
+
 // Template converts the draft to a template.Template with the given template code.
 func (d *Draft) Template(code string) (template.Template, error) {
 	t := template.Template{Code: code, Text: d.Text, Vars: map[string]template.VarRule{}}
 	for _, v := range d.UsedVariables() {
-		rule, err := template.ParseRule(cmp.Or(v.Kind, v.Attribute), v.Min, v.Max)
+		rule, err := template.ParseRule(v.PolicyKind(), v.Min, v.Max)
 		if err != nil {
 			return t, fmt.Errorf("variable %s: %w", v.Name, err)
 		}
