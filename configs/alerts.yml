@@ -625,7 +625,7 @@ groups:
         for: 1m
         labels: {severity: page, follows: template}
         annotations:
-          summary: "{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved."
+          summary: "{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved. See smppctl template list."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-withdrawn'
 
       - alert: SmppbridgeTemplateVariablesDiffer

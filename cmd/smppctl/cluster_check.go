@@ -22,6 +22,9 @@ const (
 	maxSilenceMS  = 3000
 )
 
+// noResponse is the readiness of a member that exceeds maxSilenceMS or has never responded.
+const noResponse = "no response"
+
 // checkCluster returns nil if the cluster is healthy. A healthy cluster has a leader, and every
 // member is a voter, ready and up to date.
 func checkCluster(ctx context.Context, node adminapi.Client, c *adminapi.Cluster) error {
@@ -72,7 +75,7 @@ func estimateReadiness(c *adminapi.Cluster) (list []adminapi.Readiness) {
 		case m.ID == c.Node:
 			r.Ready = c.Ready
 		case m.HeardMS < 0 || m.HeardMS > maxSilenceMS:
-			r.Ready = "no response"
+			r.Ready = noResponse
 		case c.Leader == "":
 			r.Ready = "no leader"
 		}

@@ -56,11 +56,23 @@ func runClusterStatus(cmd *cobra.Command, node adminapi.Client, asJSON, check bo
 		return err
 	}
 	if !asJSON {
-		if err := printCluster(cmd.OutOrStdout(), &c); err != nil || !check {
+		if err := printCluster(cmd.OutOrStdout(), &c); err != nil {
 			return err
 		}
 	}
+	if !check {
+		warnAboutSilentMembers(cmd.ErrOrStderr(), &c)
+		return nil
+	}
 	return checkCluster(cmd.Context(), node, &c)
+}
+
+func warnAboutSilentMembers(out io.Writer, c *adminapi.Cluster) {
+	for _, r := range estimateReadiness(c) {
+		if r.Ready == noResponse {
+			fmt.Fprintf(out, "warning: %s does not respond to %s; it is down or unreachable\n", r.Node, c.Node)
+		}
+	}
 }
 
 func printCluster(out io.Writer, c *adminapi.Cluster) error {

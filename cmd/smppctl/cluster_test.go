@@ -106,6 +106,7 @@ NODE  ADDRESS        ROLE         HEARD  BEHIND   CLOCK    VERSION
 n1    10.0.0.1:7775  voter        -      10       -        2
 n2    10.0.0.2:7775  leader       300ms  0        -12ms    2
 n3    10.0.0.3:7775  catching up  never  unknown  unknown  unknown
+warning: n3 does not respond to n1; it is down or unreachable
 `},
 		{"no leader", lost, `cluster ab12, epoch 1, lineage 0123abcd, version 1, no leader, term 5
 n1 is not ready: no node leads
@@ -113,6 +114,7 @@ NODE  ADDRESS        ROLE   HEARD  BEHIND   CLOCK    VERSION
 n1    10.0.0.1:7775  voter  -      10       -        2
 n2    10.0.0.2:7775  voter  300ms  0        -12ms    2
 n3    10.0.0.3:7775  voter  never  unknown  unknown  unknown
+warning: n3 does not respond to n1; it is down or unreachable
 `},
 		{"node has not joined yet", waits, `n4 is not a member of a cluster. To add it, run on a member: smppctl cluster join n4 10.0.0.4:7775
 n4 is not ready: starting: waiting for the cluster: not a member

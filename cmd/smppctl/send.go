@@ -126,6 +126,7 @@ func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
 		open[id] = true
 	}
 	var bad []string
+	var failedID string
 	for len(open) > 0 {
 		select {
 		case <-ctx.Done():
@@ -147,13 +148,13 @@ func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
 			}
 			delete(open, r.id)
 			if r.stat != statDelivered {
-				bad = append(bad, r.stat)
+				bad, failedID = append(bad, r.stat), r.id
 				e.textRefused = e.textRefused || r.refusesText()
 			}
 		}
 	}
 	if len(bad) > 0 {
-		return fmt.Errorf("%w: %s", errNotDelivered, strings.Join(bad, ", "))
+		return fmt.Errorf("%w: %s; smppctl where %s shows the reason", errNotDelivered, strings.Join(bad, ", "), failedID)
 	}
 	return nil
 }

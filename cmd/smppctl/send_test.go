@@ -147,7 +147,7 @@ func TestSend(t *testing.T) {
 		{"maximum length of a single message", &fakeSMSC{receipt: each("DELIVRD")}, []string{"--text", strings.Repeat("长", 70)},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 8, 1, 1},
 		{"not delivered", &fakeSMSC{receipt: each("UNDELIV")}, []string{"--text", "hello"},
-			"deliver_sm      id=0000000001 stat=UNDELIV err=000", "not delivered: UNDELIV", 0, 1, 1},
+			"deliver_sm      id=0000000001 stat=UNDELIV err=000", "not delivered: UNDELIV; smppctl where 0000000001 shows the reason", 0, 1, 1},
 		{"receipt in another letter case", &fakeSMSC{receipt: func(id string) []pdu.Body {
 			return []pdu.Body{deliverSM(1, "ID:"+id+" Stat:delivrd ERR:000 Text:a err:999")}
 		}}, []string{"--text", "hello", "--wait", "20s"}, "deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 0, 1, 1},

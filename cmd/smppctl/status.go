@@ -63,7 +63,7 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client) error
 	table.rowf("paused\t%s", pauses)
 	table.rowf("backlog\t%d waiting%s, %d sent without a report yet, %d uncertain",
 		m["accepted"]+m["retry"]+m["part"], oldestNote(s.Store.OldestSend), m["sending"]+m["sent"], m["uncertain"])
-	table.rowf("outbox\t%s, %s%s", noun("receipt").count(int(s.Outbox)), noun("incoming message").count(int(s.Store.Incoming)),
+	table.rowf("outbox\t%s, %s%s", noun("receipt").countFor(out, int(s.Outbox)), noun("incoming message").countFor(out, int(s.Store.Incoming)),
 		oldestNote(s.Store.OldestOutbox))
 	table.rowf("today\t%s", today)
 	table.rowf("disk\t%.1f GB free, state file %.1f MB", float64(s.Cluster.DiskFree)/1e9, float64(s.Store.FileSize)/1e6)

@@ -71,7 +71,7 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 		}
 		result = "added"
 	}
-	_, err = fmt.Fprintf(out, "%s: %d templates %s\n", f.policy, change.Added, result)
+	_, err = fmt.Fprintf(out, "%s: %s %s\n", f.policy, noun("template").countFor(out, change.Added), result)
 	return err
 }
 

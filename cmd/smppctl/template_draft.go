@@ -90,7 +90,7 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 	addDraftRows(table, result)
 	addDraftSignatures(cmd, table, f.node, result)
 	table.rowf("")
-	table.rowf("%s: %d drafts added, %d unchanged. Next: smppctl template review %[1]s", f.output, added, len(file.Drafts)-added)
+	table.rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s", f.output, noun("draft").countFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
 	return table.Flush()
 }
 

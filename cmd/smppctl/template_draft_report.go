@@ -17,21 +17,22 @@ import (
 )
 
 func addDraftSummary(table *textTable, r *infer.Result, restFile string) {
-	table.rowf("%d texts, %d signatures", r.Texts, len(r.Signatures))
-	line := fmt.Sprintf("%d drafts match %.1f%%", len(r.Drafts), float64(1000*r.Matched/r.Texts)/10)
+	table.rowf("%s, %s", noun("text").count(r.Texts), noun("signature").count(len(r.Signatures)))
+	line := fmt.Sprintf("%s %.1f%%", countedPhrase{"draft matches", "drafts match"}.count(len(r.Drafts)), float64(1000*r.Matched/r.Texts)/10)
 	for i, sum := 0, 0; i < len(r.Drafts)-1; i++ {
 		if sum += r.Drafts[i].Texts; 10*sum >= 9*r.Texts {
 			line += fmt.Sprintf("; the first %d match 90%%", i+1)
 			break
 		}
 	}
+	textsMatch := countedPhrase{"text matches", "texts match"}
 	switch rest := r.Texts - r.Matched; {
 	case rest == 0:
 		table.rowf("%s.", line)
 	case restFile == "":
-		table.rowf("%s. %d texts match no draft: --rest FILE saves them.", line, rest)
+		table.rowf("%s. %s no draft: --rest FILE saves them.", line, textsMatch.count(rest))
 	default:
-		table.rowf("%s. %d texts match no draft: see %s.", line, rest, restFile)
+		table.rowf("%s. %s no draft: see %s.", line, textsMatch.count(rest), restFile)
 	}
 }
 

@@ -85,7 +85,7 @@ func TestDraftKeepsDecisions(t *testing.T) {
 	if err := os.WriteFile("drafts.yaml", []byte(decided), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	draft(numberedTexts("签约验证码%d，请勿转发。"), "-", "match 100.0%", "0 drafts added, 1 unchanged")
+	draft(numberedTexts("签约验证码%d，请勿转发。"), "-", "matches 100.0%", "0 drafts added, 1 unchanged")
 	draft("", "--from node --account shop", "8 20 notice shop的雨伞${number}已归还。", "1 drafts added, 1 unchanged")
 	draft("", "--from node --account shop", "0 drafts added, 2 unchanged")
 	for args, want := range map[string]string{

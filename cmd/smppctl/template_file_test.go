@@ -45,7 +45,7 @@ func TestFilingCanBeRehearsed(t *testing.T) {
 		{"file d.yaml --plain", "y", "--sign 青禾书店"},
 		{"file --sign 青禾书店 --plain", "y", "is filed"},
 		{"file d.yaml --plain", "", "nothing was filed"},
-		{"file d.yaml --plain", "y", "2 today (0s apart"},
+		{"file d.yaml --plain", "y", "2 today, 0 on later days"},
 		{"follow d.yaml --plain", "", "1 approved, 0 in audit, 1 rejected"},
 	} {
 		out, err := runCommand(t, step.answer, strings.Fields("template "+step.args+" --endpoint "+endpoint)...)

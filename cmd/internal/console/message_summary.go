@@ -22,11 +22,14 @@ type messageSummary struct {
 
 // customerAdvice selects the advice for a receipt's error code or a refusal's reason. For
 // example, "number" selects the translation key "customer.advice.number". The map lists only
-// errors that are specific to the recipient's phone.
+// errors that are specific to the recipient's phone or to the message's content.
 var customerAdvice = map[string]string{
 	"033": "number", "102": "number", "101": "reach", "104": "reach", "103": "carrier", "106": "carrier", "115": "carrier",
 	"038": "limit", "039": "limit", "040": "limit", "105": "limit", "107": "opted_out", "090": "number",
 	"bad_number": "number", "number_not_allowed": "number", "dead_number": "number", "opted_out": "opted_out",
+	"031": "content", "032": "content", "035": "content", "036": "content", "037": "content", "042": "content",
+	"044": "content", "050": "content", "051": "content", "053": "content", "058": "content",
+	"108": "content", "109": "content", "110": "content", "111": "content",
 }
 
 // refusalForCustomer returns a text about a refused submit that support staff can pass on. The

@@ -33,6 +33,8 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 		{"sent", "", "1000 call", nil, "Sent 4 seconds ago, no report yet"},
 		{"unknown", "099", "3 call\n90 answer uncertain", nil, "provider f-o 5.0 s"},
 		{"failed", "102", "", nil, "Not delivered: number does not exist|correct number"},
+		{"failed", "037", "", nil, "We must correct the message"},
+		{"failed", "108", "", nil, "We must correct the message"},
 		{"failed", "X7", "", nil, "Not delivered: X7|We are sorry"},
 		{"unknown", "118", "", nil, "Unknown whether it arrived: no report came"},
 		{"waiting", "", "", []bridge.Wait{limit}, "Waits until 10:03:00"},

@@ -253,8 +253,8 @@ var metricRules = slices.Concat(accountCauses, []*rule{{
 }, {
 	name: "TemplateWithdrawn", kind: adminapi.KindCluster, serious: true, wait: time.Minute,
 	value: gauge("bridge_catalog_unsendable"),
-	en:    "Templates or signatures of the policy are not approved: {count}",
-	zh:    "策略中有 {count} 个模板或签名未通过审核",
+	en:    "Templates or signatures of the policy are not approved: {count}; see smppctl template list",
+	zh:    "策略中有 {count} 个模板或签名未通过审核，详见 smppctl template list",
 }, {
 	name: "TemplateVariablesDiffer", kind: adminapi.KindCluster, serious: true,
 	value: gauge("bridge_catalog_variable_mismatches"),

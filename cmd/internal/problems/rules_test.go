@@ -96,3 +96,12 @@ func compareWithAlert(t *testing.T, r *rule, a alert) {
 		}
 	}
 }
+
+func TestTemplateWithdrawnNamesTheListCommand(t *testing.T) {
+	r := metricRules[slices.IndexFunc(metricRules, func(r *rule) bool { return r.name == "TemplateWithdrawn" })]
+	for _, text := range []string{r.en, r.zh} {
+		if !strings.Contains(text, "smppctl template list") {
+			t.Errorf("the text %q does not name smppctl template list", text)
+		}
+	}
+}

@@ -58,8 +58,12 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 
 func (f *Filer) printSchedule(c *drafts.Content, n int) {
 	today := min(n, f.quotaLeft(c))
-	printLine(f.Out, "%d agreed drafts: %d today (%v apart: %v), %d on later days. Audits take about 2 hours between 9:00 and 21:00 (UTC+8).",
-		n, today, f.Interval, time.Duration(max(today-1, 0))*f.Interval, n-today)
+	duration := ""
+	if total := time.Duration(today-1) * f.Interval; total > 0 {
+		duration = fmt.Sprintf(" (one every %v, %v in total)", f.Interval, total)
+	}
+	printLine(f.Out, "Drafts to file: %d today%s, %d on later days. Audits take about 2 hours between 9:00 and 21:00 (UTC+8).",
+		today, duration, n-today)
 }
 
 func checkDraft(c *drafts.Content, d *drafts.Draft, planned []step) error {
