@@ -51,6 +51,13 @@ func withSlowDisks(t *testing.T, tune func(*cluster.Config)) (c *clustertest.Clu
 	leader = c.Leader()
 	// A new leader adds a log entry to raise the cluster version. Wait for that entry.
 	awaitVersion(t, c.Store(leader), store.Version)
+	// The first comparison of the nodes' states does not wait for MarkInterval. It adds two log
+	// entries, Mark and Verify. Wait for them too.
+	c.Eventually("the first comparison of the states to end", func() bool {
+		mark, _ := c.Store(leader).Marked()
+		applied, _ := c.Store(leader).Applied()
+		return mark != 0 && applied > mark
+	})
 	c.Propose(acceptText(1))
 	c.Agree()
 	return c, disks, leader, (leader + 1) % 3, (leader + 2) % 3
