@@ -90,7 +90,7 @@ func (a *Account) readAddress(to store.Address) (phone string, mainland bool, er
 // the country code. At Alibaba Cloud's China site, the approved template decides the country.
 func (a *Account) recordsCountry() bool {
 	needed := a.SecondWay > 0 || slices.ContainsFunc(a.AllowedRoutes, func(r *Route) bool {
-		return r.Kind == configs.KindTencent || r.Kind == configs.KindAliyunIntl
+		return r.Kind != "" && r.Kind != configs.KindDysmsapi && r.Kind != configs.KindSMPP
 	})
 	return needed && a.evidence != nil && a.evidence.node.Store.ClusterVersion() >= store.CountryVersion
 }
