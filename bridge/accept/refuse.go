@@ -103,7 +103,7 @@ func refusalDetail(reason refusal.Reason, phone string, err error) string {
 		detail = ""
 	}
 	if code := policy.NearestTemplate(err); code != "" {
-		return strings.TrimPrefix(detail+"; nearest template "+code, "; ")
+		return strings.TrimPrefix(detail+"; nearest permitted template "+code, "; ")
 	}
 	return detail
 }

@@ -50,7 +50,7 @@ func NewReporter(o Options) *Reporter {
 // for an unknown account, with an error that wraps policy.ErrUnknownAccount.
 func (r *Reporter) Binds(ctx context.Context, account string) (Binds, error) {
 	if account != "" && r.opts.Policy.Load().Accounts[account] == nil {
-		return Binds{}, fmt.Errorf("%q: %w", account, policy.ErrUnknownAccount)
+		return Binds{}, fmt.Errorf("%q: %w in the current policy; smppctl accounts lists the accounts", account, policy.ErrUnknownAccount)
 	}
 	return r.collectBinds(ctx, account), nil
 }
@@ -101,7 +101,7 @@ func (r *Reporter) OneWithoutMessages(ctx context.Context, systemID string) (Rep
 func (r *Reporter) details(ctx context.Context, systemID string, withMessages bool) (Report, error) {
 	acct, now := r.opts.Policy.Load().Accounts[systemID], r.opts.Node.Now()
 	if acct == nil {
-		return Report{}, fmt.Errorf("%q: %w", systemID, policy.ErrUnknownAccount)
+		return Report{}, fmt.Errorf("%q: %w in the current policy; smppctl accounts lists the accounts", systemID, policy.ErrUnknownAccount)
 	}
 	var binds Binds
 	var asking sync.WaitGroup

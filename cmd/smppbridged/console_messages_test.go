@@ -71,8 +71,8 @@ func TestConsoleExplainsRefusals(t *testing.T) {
 		user.browse(200, "/messages", "q", to).shows(want...)
 	}
 	c.submit(phone, "您的验证码为471100，5分钟内有效，请勿泄露。")
-	user.browse(200, "/messages", "q", phone).shows("nearest template SMS_", "Get the exact text", "For the customer", "!471100")
-	user.browse(200, "/accounts/otp/refused").shows("nearest template SMS_", "Get the exact text")
+	user.browse(200, "/messages", "q", phone).shows("nearest permitted template SMS_", "Get the exact text", "For the customer", "!471100")
+	user.browse(200, "/accounts/otp/refused").shows("nearest permitted template SMS_", "Get the exact text")
 }
 
 func TestConsoleSendsAgain(t *testing.T) {
