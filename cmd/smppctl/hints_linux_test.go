@@ -17,6 +17,7 @@ func TestCommandsNameTheNextStep(t *testing.T) {
 	}
 	send := "send --wait 0s --account shop --phone 13800130001 --addr " + n.addrs["SMPP"] + " --text "
 
+	wantParts(t, n.onTerminal("hash-password", "secret"), "$argon2id$")
 	wantParts(t, n.onTerminal("pause account shop"), "account shop is paused")
 	n.run(send + "first")
 	n.eventually("find", "0000000001")

@@ -84,8 +84,8 @@ func startDevNode(t *testing.T) *devNode {
 	daemon.Stderr = t.Output()
 	n := &devNode{t: t, dataDir: dir + "/data", addrs: map[string]string{}}
 	n.command = func(args string) *exec.Cmd { // TestMain puts smppctl on the PATH.
-		cmd := exec.CommandContext(ctx, "smppctl", append(strings.Fields(args), "--http", n.addrs["HTTP"])...)
-		cmd.Env, cmd.Stderr = append(os.Environ(), passwordEnv+"=secret"), t.Output()
+		cmd := exec.CommandContext(ctx, "smppctl", strings.Fields(args)...)
+		cmd.Env, cmd.Stderr = append(os.Environ(), passwordEnv+"=secret", "SMPPCTL_HTTP="+n.addrs["HTTP"]), t.Output()
 		return cmd
 	}
 	out, err := daemon.StdoutPipe()
@@ -158,8 +158,9 @@ func (n *devNode) eventually(args, want string) (out string) {
 	return ""
 }
 
-// onTerminal runs smppctl with a pseudo-terminal as its standard output.
-func (n *devNode) onTerminal(args string) string {
+// onTerminal runs smppctl with a pseudo-terminal as its standard input and output. It types the
+// given lines.
+func (n *devNode) onTerminal(args string, typed ...string) string {
 	n.t.Helper()
 	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	n.check(err)
@@ -170,7 +171,11 @@ func (n *devNode) onTerminal(args string) string {
 	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
 	n.check(err)
 	cmd := n.command(args)
-	cmd.Stdout = terminal
+	cmd.Stdin, cmd.Stdout = terminal, terminal
+	for _, line := range typed {
+		_, err := fmt.Fprintln(screen, line)
+		n.check(err)
+	}
 	n.check(cmd.Start())
 	n.check(terminal.Close())
 	out, _ := io.ReadAll(screen) // The error is expected: Linux returns EIO after the program exits.

@@ -27,12 +27,10 @@ func newHashPassword() *cobra.Command {
 		Long: `Read a password from standard input and print its password_hash for a policy.
 
 The password is not an argument, because every user of the machine can see arguments.
-To type the password without showing it, run:
-
-  read -rs P && printf %s "$P" | smppctl hash-password`,
+On a terminal, the command prompts for the password and does not show it.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			password, err := readPassword(cmd.InOrStdin())
+			password, err := inputPassword(cmd)
 			if err != nil {
 				return err
 			}
@@ -51,6 +49,19 @@ To type the password without showing it, run:
 			return err
 		},
 	}
+}
+
+// inputPassword reads the password from standard input. On a terminal, the input ends with Enter.
+func inputPassword(cmd *cobra.Command) (string, error) {
+	p := newPrompter(cmd)
+	if !p.terminal {
+		return readPassword(cmd.InOrStdin())
+	}
+	typed, err := p.readHidden("password")
+	if err != nil {
+		return "", err
+	}
+	return readPassword(strings.NewReader(typed))
 }
 
 // readPassword reads one line. Its errors never contain the password.
