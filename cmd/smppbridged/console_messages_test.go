@@ -29,7 +29,7 @@ func TestConsoleFindsMessages(t *testing.T) {
 	user.browse(200, "/messages", "q", "13700000001").shows("the bridge refused", "No template fits")
 	user.browse(200, "/messages", "q", `"><i>`).shows("No message found", "!<i>")
 	user.browse(200, "/messages", "q", "5678").shows("2 messages", "last four digits", "No template fits", "!137****")
-	user.browse(200, "/messages", "q", id[len(id)-4:]).shows("1 message", "last four digits")
+	user.browse(200, "/messages", "q", id[len(id)-4:]).shows("!139****5678", "last four digits")
 	user.browse(200, "/messages", "q", id[len(id)-5:]).shows("1 message", "only as an id")
 	user.browse(200, "/messages", "q", "order-1017").shows("only as an id", "the ref of an HTTP request", "!records are complete")
 	user.browse(200, list).shows("1 message to 139****5678", "No template fits", "!137****", "!"+other, "!"+phone)

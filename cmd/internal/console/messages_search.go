@@ -93,6 +93,9 @@ func searchPhoneAndID(r *request, input string, since time.Time) (s searchResult
 			return s, err
 		}
 	}
+	if s.searchedAs == "last_digits" {
+		return s, nil // A message with the same digits in its id would belong to another customer.
+	}
 	// A search for a provider's message id must read all messages. This slow search is usually
 	// skipped if the input looks like a phone number.
 	mayBeID := s.phone == "" || len(input) <= maxMessageIDLength ||

@@ -14,7 +14,7 @@ messages.complete: ["The searched records are complete, and no accepted message 
 messages.searched_as.phone: ["The input was searched as a phone number.", "已按手机号查询。"]
 messages.searched_as.id: ["The input was searched only as an id: message_id, BizId, OutId or RequestId. For a phone, type the whole number or its last 4 digits.", "仅按编号（message_id、BizId、OutId 或 RequestId）查询。如需按手机号查询，请输入完整号码或后 4 位。"]
 messages.searched_as.both: ["The input was searched as a phone number and as an id.", "已同时按手机号和编号查询。"]
-messages.searched_as.last_digits: ["The input was searched as the last four digits of a phone number and as an id. The results can belong to different customers.", "已同时按手机号后四位和编号查询，结果可能属于不同客户。"]
+messages.searched_as.last_digits: ["The input was searched as the last four digits of a phone number. The results can belong to different customers. To search for a message_id, add a leading 0.", "已按手机号后四位查询，结果可能属于不同客户。如需按 message_id 查询，请在前面加 0。"]
 messages.no_ref: ["You cannot search for the ref of an HTTP request, such as an order number. Use the phone number, or the id that the application received in the answer.", "无法按 HTTP 请求的 ref（如订单号）查询。请改用手机号，或业务系统在应答中收到的 id。"]
 messages.missing: ["This node lacks records from {1} to {2}. Messages or steps of that time may exist although they are not shown.", "本节点缺少 {1} 至 {2} 的记录。此时段的短信或步骤即使未显示，也可能存在。"]
 messages.bad_filter: ["This filter cannot be used", "筛选条件无效"]
