@@ -27,6 +27,7 @@ var customerAdvice = map[string]string{
 	"033": "number", "102": "number", "101": "reach", "104": "reach", "103": "carrier", "106": "carrier", "115": "carrier",
 	"038": "limit", "039": "limit", "040": "limit", "105": "limit", "107": "opted_out", "090": "number",
 	"bad_number": "number", "number_not_allowed": "number", "dead_number": "number", "opted_out": "opted_out",
+	"043": "blocked",
 	"031": "content", "032": "content", "035": "content", "036": "content", "037": "content", "042": "content",
 	"044": "content", "050": "content", "051": "content", "053": "content", "058": "content",
 	"108": "content", "109": "content", "110": "content", "111": "content",

@@ -34,6 +34,7 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 		{"unknown", "099", "3 call\n90 answer uncertain", nil, "provider f-o 5.0 s"},
 		{"failed", "102", "", nil, "Not delivered: number does not exist|correct number"},
 		{"failed", "037", "", nil, "We must correct the message"},
+		{"failed", "043", "", nil, "a new request will fail too"},
 		{"failed", "108", "", nil, "We must correct the message"},
 		{"failed", "X7", "", nil, "Not delivered: X7|We are sorry"},
 		{"unknown", "118", "", nil, "Unknown whether it arrived: no report came"},

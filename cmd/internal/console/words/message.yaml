@@ -41,6 +41,7 @@ customer.advice.reach: ["Please check that your phone is on and in service, and 
 customer.advice.carrier: ["Please ask your carrier whether your number can receive our messages.", "请向运营商确认您的号码能否接收我们的短信。"]
 customer.advice.limit: ["Your number has received too many messages. Please try again later.", "您的号码接收短信过于频繁，请稍后再试。"]
 customer.advice.opted_out: ["Your number has unsubscribed from these messages.", "您的号码已退订此类短信。"]
+customer.advice.blocked: ["Our SMS provider has blocked your number, so a new request will fail too. We must contact the provider.", "您的号码已被短信服务商屏蔽，重新获取也无法送达，需要我方联系服务商处理。"]
 customer.advice.content: ["We are sorry. We must correct the message before it can be sent.", "非常抱歉，这条短信需要我方修正后才能发送。"]
 customer.advice.again: ["If no message has arrived, please request a new one later.", "如仍未收到，请稍后重新获取。"]
 customer.advice.other: ["We are sorry. Please try again later.", "非常抱歉，请稍后再试。"]
