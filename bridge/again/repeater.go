@@ -67,7 +67,7 @@ var skipSentences = map[string]string{
 	skipDelivered: "The message was delivered.",
 	skipUnknown:   "The outcome is unknown, so the message may have arrived.",
 	skipCancelled: "The message was cancelled.",
-	skipCode:      "The message may be a one-time code. Ask the customer to request a new code.",
+	skipCode:      "The message may be a one-time code. Fix the cause, then request a new code.",
 	skipResent:    "The message has already been sent again.",
 	skipCopy:      "The message is a copy that failed too. Use --copies to try once more.",
 	skipRefused:   "The client got an error response, so it may have submitted the text again.",
