@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/again"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 const countryPolicy = `
@@ -67,5 +68,21 @@ func TestPolicyChangeNeverChangesTheCountry(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+// A node of an older release cannot decode the country of a message. So the country must not be
+// stored until all nodes are upgraded.
+func TestCountryIsStoredOnlyAfterTheUpgrade(t *testing.T) {
+	for version, want := range map[uint64]bool{store.CountryVersion - 1: false, store.CountryVersion: true} {
+		inRigAt(t, version, func(t *testing.T, r *rig) {
+			r.putPolicy(fmt.Sprintf(countryPolicy, "any", "national"))
+			pass(10 * time.Second)
+			r.Pause()
+			m, _, err := r.node.Store.Lookup(r.bind("any", smpp.Transmitter).accepted("码1234", number(twoCountries)))
+			if err != nil || m.Mainland != want {
+				t.Errorf("cluster version %d: Mainland = %v, error = %v; want %v", version, m.Mainland, err, want)
+			}
+		})
 	}
 }
