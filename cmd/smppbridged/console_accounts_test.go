@@ -65,7 +65,7 @@ func TestConsoleAccountRefusals(t *testing.T) {
 	c.browse(303, "/pause", "kind", "account", "name", "test", "mode", "refuse")
 	status, _ := s.bind("test", smpp.Transmitter).submit(phone, "private")
 	want(t, "status of a paused account's submit", status, smpp.StatusThrottled)
-	for language, reason := range map[string]string{"en": "No template fits the text", "zh": "没有匹配的模板"} {
+	for language, reason := range map[string]string{"en": "No template matches the text", "zh": "没有匹配的模板"} {
 		c := c.with("Accept-Language", language)
 		p := c.browse(200, "/accounts/otp")
 		p.shows(reason)
@@ -119,7 +119,7 @@ func TestConsoleTemplates(t *testing.T) {
 	form := []string{"count", "1", "since", p.submatch(`name="since" value="(.*?)"`), "ended_by", p.submatch(`name="ended_by" value="(.*?)"`)}
 	c.browse(400, path+"/resend", form...)
 	c.browse(200, path+"/resend", append(form, "confirm", "1")...).shows("1 message is queued again")
-	c.browse(200, path+"/resend", append(form, "confirm", "1")...).shows("0 messages are queued again", "Already sent again")
+	c.browse(200, path+"/resend", append(form, "confirm", "1")...).shows("0 messages are queued again", "already sent again")
 
 	c.browse(303, "/pause", "kind", "template", "name", "SMS_100000003").leadsTo(path)
 	c.browse(200, path).shows(": paused", "Resume SMS_100000003")
@@ -131,8 +131,8 @@ func TestConsoleViewerExplainsButCannotPause(t *testing.T) {
 	root := rootOf(s)
 	root.add("boss", "admin", true)
 	c := userAt(t, s.httpAddr.String()).as(root.add("viewer", "view", true))
-	c.browse(200, "/templates", "account", "otp", "text", "您的验证码是1234，5分钟内有效，请勿泄露。").shows("The text fits SMS_100000001")
-	c.browse(200, "/templates", "account", "otp", "text", "您的验证码是</textarea><u>").shows("No template fits", "First difference", "!<u>")
+	c.browse(200, "/templates", "account", "otp", "text", "您的验证码是1234，5分钟内有效，请勿泄露。").shows("The text matches SMS_100000001")
+	c.browse(200, "/templates", "account", "otp", "text", "您的验证码是</textarea><u>").shows("No template matches", "First difference", "!<u>")
 	c.browse(200, "/templates", "text", "private").shows("no usable signature")
 	c.browse(404, "/templates", "account", "other", "text", "private").shows("no account", "private</textarea>")
 	for _, path := range []string{"/accounts/test", "/templates/SMS_100000003"} {

@@ -26,13 +26,13 @@ func TestConsoleFindsMessages(t *testing.T) {
 	user.browse(303, "/messages", "q", "+86 139-1234-5678").leadsTo(list)
 	user.browse(303, "/messages", "q", " "+other).leadsTo("/messages/" + other)
 	user.browse(200, "/messages", "q", "139****5678").shows("2 messages", id, other)
-	user.browse(200, "/messages", "q", "13700000001").shows("the bridge refused", "No template fits")
+	user.browse(200, "/messages", "q", "13700000001").shows("the bridge refused", "No template matches")
 	user.browse(200, "/messages", "q", `"><i>`).shows("No message found", "!<i>")
-	user.browse(200, "/messages", "q", "5678").shows("2 messages", "last four digits", "No template fits", "!137****")
+	user.browse(200, "/messages", "q", "5678").shows("2 messages", "last four digits", "No template matches", "!137****")
 	user.browse(200, "/messages", "q", id[len(id)-4:]).shows("!139****5678", "last four digits")
 	user.browse(200, "/messages", "q", id[len(id)-5:]).shows("1 message", "only as an id")
 	user.browse(200, "/messages", "q", "order-1017").shows("only as an id", "the ref of an HTTP request", "!records are complete")
-	user.browse(200, list).shows("1 message to 139****5678", "No template fits", "!137****", "!"+other, "!"+phone)
+	user.browse(200, list).shows("1 message to 139****5678", "No template matches", "!137****", "!"+other, "!"+phone)
 	user.browse(200, "/messages?receipt=waiting&account=test").shows("2 messages")
 	user.browse(200, "/messages?receipt=delivered").shows("0 messages")
 	user.browse(200, "/messages?state=open&sign=<i>&err=<i>").shows("0 messages", "!<i>")
@@ -47,7 +47,7 @@ func TestConsoleFindsMessages(t *testing.T) {
 	root := rootOf(s)
 	root.add("a", "admin", true)
 	operator, viewer := user.as(root.add("o", "operate", true)), user.as(root.add("v", "view", true))
-	viewer.browse(200, list).shows("disabled", "No template fits")
+	viewer.browse(200, list).shows("disabled", "No template matches")
 	for _, path := range []string{id, "resend", "redeliver"} {
 		viewer.browse(403, "/messages/"+path, "account", "test").shows("!" + phone)
 	}
@@ -72,7 +72,10 @@ func TestConsoleExplainsRefusals(t *testing.T) {
 	}
 	c.submit(phone, "您的验证码为471100，5分钟内有效，请勿泄露。")
 	user.browse(200, "/messages", "q", phone).shows("nearest permitted template SMS_", "Get the exact text", "For the customer", "!471100")
-	user.browse(200, "/accounts/otp/refused").shows("nearest permitted template SMS_", "Get the exact text")
+	user.browse(200, "/accounts/otp/refused").shows("nearest permitted template SMS_", "contain no text")
+	chinese := user.with("Accept-Language", "zh")
+	chinese.browse(200, "/messages", "q", phone).shows("最接近的可用模板为 SMS_", "下一步", "需要我方修正", "!nearest")
+	chinese.browse(200, "/accounts/otp/refused").shows("该号码有 12 位", "!digits", "!destination")
 }
 
 func TestConsoleSendsAgain(t *testing.T) {
@@ -97,7 +100,7 @@ func TestConsoleSendsAgain(t *testing.T) {
 	c.receipts = nil
 	c.receipt(id)
 
-	user.browse(200, "/messages?state=failed&err=033").shows("1 message failed: the provider refused the number", "Send 1 message")
+	user.browse(200, "/messages?state=failed&err=033").shows("1 message failed: the provider rejected the phone number", "Send 1 message")
 	counted := user.browse(200, "/messages/resend", "same_phone", id, "state", "failed")
 	submit(counted, 400, "count", "1", "confirm", "2")
 	submit(counted, 200, "count", "1", "confirm", "1").shows("1 message is queued")

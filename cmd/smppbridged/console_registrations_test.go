@@ -23,6 +23,6 @@ func TestConsoleShowsRefusedRegistration(t *testing.T) {
 		return strings.Contains(body, "SmppbridgeSignatureUnregistered")
 	})
 	c := userAt(t, s.httpAddr.String())
-	c.browse(200, "/templates").shows("is not registered at a carrier", "China Telecom", ">registered<", ">refused<", "资质不符", "!<u>")
+	c.browse(200, "/templates").shows("is not registered at a carrier", "China Telecom", ">registered<", ">rejected<", "资质不符", "!<u>")
 	c.with("Accept-Language", "zh").browse(200, "/templates").shows("未完成运营商实名报备", "中国电信", "报备失败")
 }

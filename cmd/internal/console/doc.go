@@ -36,6 +36,8 @@
 //	panel.go    the confirmation panel of a change
 //	words.go    English and Chinese translations
 //	wording.go  the sentences that smppctl shares with the pages
+//	advice.go   the next step and the sentence for the customer, by cause
+//	details.go  translation of the stored details of refusals
 //	format.go   numbers, times and the template functions
 //	assets.go   style sheet, script and icon
 //	login.go    login, logout, language and theme

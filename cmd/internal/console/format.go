@@ -24,6 +24,9 @@ func (l *language) templateFuncs() template.FuncMap {
 		"segment":  url.PathEscape, // escapes a name for use in a URL path
 
 		"stateText":          l.stateText,
+		"detail":             l.detail,
+		"refusalDetail":      l.refusalDetail,
+		"refusalNextStep":    l.refusalNextStep,
 		"refusalForCustomer": l.refusalForCustomer,
 	}
 }

@@ -3,56 +3,39 @@ package console
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 	"smppbridge/store/journal"
-	"smppbridge/store/journal/refused"
 )
 
 // A messageSummary holds the sentences at the top of a message's page.
 type messageSummary struct {
-	Heading string
-	Details []string
+	Heading  string
+	Details  []string
+	NextStep string // advice for support staff
 	// Customer is a text that support staff can pass on to the customer. It omits internal
 	// details such as templates and error codes.
 	Customer string
 }
 
-// customerAdvice selects the advice for a receipt's error code or a refusal's reason. For
-// example, "number" selects the translation key "customer.advice.number". The map lists only
-// errors that are specific to the recipient's phone or to the message's content.
-var customerAdvice = map[string]string{
-	"033": "number", "102": "number", "101": "reach", "104": "reach", "103": "carrier", "106": "carrier", "115": "carrier",
-	"038": "limit", "039": "limit", "040": "limit", "105": "limit", "107": "opted_out", "090": "number",
-	"bad_number": "number", "number_not_allowed": "number", "dead_number": "number", "opted_out": "opted_out",
-	"043": "blocked",
-	"031": "content", "032": "content", "035": "content", "036": "content", "037": "content", "042": "content",
-	"044": "content", "050": "content", "051": "content", "053": "content", "058": "content",
-	"108": "content", "109": "content", "110": "content", "111": "content",
-}
-
-// refusalForCustomer returns a text about a refused submit that support staff can pass on. The
-// text does not claim that no SMS arrived, because the client may have repeated the submit.
-func (l *language) refusalForCustomer(r refused.Record) string {
-	return l.t("customer.refused", formatTime(r.At, "01-02 15:04"), l.t("customer.advice."+cmp.Or(customerAdvice[r.Reason], "again")))
-}
-
 func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messageSummary {
 	accepted := formatTime(m.AcceptedAt, "01-02 15:04")
-	advice := r.t("customer.advice." + cmp.Or(customerAdvice[m.Err], "other"))
-	s := messageSummary{Heading: r.t("message."+m.State, r.errClause(failureOf(m))), Customer: r.t("customer."+m.State, accepted, advice)}
+	advice := adviceForMessage(m, live.Waits)
+	s := messageSummary{Heading: r.t("message."+m.State, r.errClause(failureOf(m))), NextStep: r.nextStep(advice)}
+	s.Customer = strings.TrimSpace(r.t("customer."+m.State, accepted, r.customerAdvice(advice)))
 	// This message repeats a one-time code. The first SMS may have arrived, so a failure text
 	// would mislead the customer.
 	if live.SecondOf != "" && m.State != journal.StateDelivered {
-		s.Details, s.Customer = []string{r.t("message.second_of", live.SecondOf)}, ""
+		s.Details, s.NextStep, s.Customer = []string{r.t("message.second_of", live.SecondOf)}, "", ""
 	}
 	switch {
 	case m.Code == store.CodeNotNeeded:
-		s.Heading = r.t("message.not_needed")
+		s.Heading, s.NextStep, s.Customer = r.t("message.not_needed"), "", ""
 	case isDryRun(m):
-		s.Heading, s.Customer = r.t("message.dry_run"), r.t("customer.failed", accepted, advice)
+		s.Heading, s.Customer = r.t("message.dry_run"), r.t("customer.failed", accepted, r.customerAdvice(advice))
 	case m.State == journal.StateDelivered:
 		s.Heading = r.t("message.delivered", r.duration(deliveryTime(m)))
 		if deliveryTime(m) < time.Second { // Delivery reports have only whole seconds.

@@ -99,11 +99,15 @@ func (v *againView) perform(r *request, action string, req adminapi.AgainRequest
 	return err
 }
 
+// skipReason explains why a message or a receipt is not sent again.
+func (l *language) skipReason(name string) string {
+	return l.word("again.skip."+name, l.word("refusal."+name, cmp.Or(again.SkipSentence(name), name)))
+}
+
 func againNotes(r *request, a adminapi.Again) (notes []string) {
 	add := func(key string, counts map[string]int) {
 		for _, name := range slices.Sorted(maps.Keys(counts)) {
-			why := r.word("again.skip."+name, r.word("refusal."+name, cmp.Or(again.SkipSentence(name), name)))
-			notes = append(notes, r.t(key, counts[name], why))
+			notes = append(notes, r.t(key, counts[name], r.skipReason(name)))
 		}
 	}
 	add("again.skipped", a.Skipped)

@@ -8,6 +8,8 @@ import (
 	"smppbridge/store/journal"
 )
 
+const errExpired = "117"
+
 // errText explains the error code in a receipt's "err" field. If the code is unknown, errText
 // returns the code itself.
 func (l *language) errText(code string) string { return l.word("err."+cmp.Or(code, "000"), code) }
@@ -29,6 +31,9 @@ func failureOf(m journal.Record) string {
 	// carrier deleted the message.
 	if m.Reason == "cancelled" && m.Err <= "000" {
 		return m.Reason
+	}
+	if m.Reason == "expired" && m.Err <= "000" {
+		return errExpired
 	}
 	return m.Err
 }

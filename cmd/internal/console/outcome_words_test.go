@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"testing"
 
 	"smppbridge/cmd/internal/describe"
@@ -30,8 +31,9 @@ func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
 			t.Errorf("error code %s: translated = %v, known to package describe = %v; want both or neither", code, translated, builtIn)
 		}
 	}
-	for _, advice := range customerAdvice {
-		need("customer.advice.", advice)
+	for _, a := range slices.Concat(failureAdvice, waitAdvice) {
+		need("customer.advice.", a.customer)
+		need("staff.", a.staff)
 	}
 	// Other packages define more names that need a translation. They export no list of these
 	// names, so the test searches their source files.
@@ -50,6 +52,9 @@ func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
 		}
 		for _, name := range names {
 			need(c.prefix, name[1])
+			if c.prefix == "wait." && !findAdvice(waitAdvice, name[1]).covers(name[1]) {
+				t.Errorf("waitAdvice lacks the reason %s", name[1])
+			}
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"time"
 
-	"smppbridge/bridge/again"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
 	"smppbridge/store/journal"
@@ -74,7 +73,7 @@ func newTemplateResendView(r *request, f journal.Filter, answer adminapi.Again, 
 	}
 	for _, counts := range []map[string]int{answer.Skipped, answer.Left} {
 		for reason, n := range counts {
-			v.Omitted[r.word("template.skip."+reason, r.word("refusal."+reason, again.SkipSentence(reason)))] += n
+			v.Omitted[r.skipReason(reason)] += n
 		}
 	}
 	return v

@@ -23,8 +23,8 @@ func NewWording(code string) (Wording, error) {
 	return Wording{languages[code]}, err
 }
 
-// Summary returns the sentences that the console shows at the top of a message's page. The last
-// element of details is a sentence that support staff can pass on to the customer.
+// Summary returns the sentences that the console shows at the top of a message's page. The details
+// end with the next step and the sentence for the customer, if the message has them.
 func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, details []string) {
 	var v messageView
 	v.copyState(m)
@@ -33,7 +33,13 @@ func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, det
 	}
 	r := &request{language: w.language, now: now}
 	s := summarizeMessage(r, v.Record, m)
-	return r.t("message.title", m.MessageID) + " (" + m.Phone + ") " + s.Heading, append(s.Details, r.t("customer.label")+" "+s.Customer)
+	if s.NextStep != "" {
+		s.Details = append(s.Details, s.NextStep)
+	}
+	if s.Customer != "" {
+		s.Details = append(s.Details, r.t("customer.label")+" "+s.Customer)
+	}
+	return r.t("message.title", m.MessageID) + " (" + m.Phone + ") " + s.Heading, s.Details
 }
 
 // Outcome returns the state of a message, in the words of the console's message list.
@@ -42,7 +48,6 @@ func (w Wording) Outcome(m journal.Record) string { return w.language.outcome(m)
 // Reason explains why a message was not delivered. Its arguments are the fields Err and Reason
 // of a journal.Record.
 func (w Wording) Reason(errCode, reason string) string {
-	const errExpired = "117"
 	l := w.language
 	switch {
 	case reason == store.CodeNotNeeded:
@@ -64,9 +69,13 @@ func (w Wording) Refusal(r refused.Record) string {
 	return w.language.word("refusal."+r.Reason, sentence)
 }
 
+// RefusalDetail translates the detail of a refused submit. It returns "" if the detail only
+// repeats the reason.
+func (w Wording) RefusalDetail(r refused.Record) string { return w.language.refusalDetail(r) }
+
 // RefusalNote describes the latest refused submit to a phone.
 func (w Wording) RefusalNote(r refused.Record) string {
 	l := w.language
-	customer := l.t("customer.label") + " " + l.refusalForCustomer(r)
-	return l.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), w.Refusal(r), customer)
+	advice := l.refusalNextStep(r) + "\n" + l.t("customer.label") + " " + l.refusalForCustomer(r)
+	return l.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), w.Refusal(r), advice)
 }

@@ -17,6 +17,7 @@ type language struct {
 	code      string // "en" or "zh"
 	words     map[string]string
 	apiErrors map[string]string // translations of phrases in the admin API's errors
+	details   []detailPattern
 	templates *template.Template
 }
 
@@ -35,6 +36,9 @@ var loadLanguages = sync.OnceValues(func() (map[string]*language, error) {
 			if strings.HasPrefix(key, "api_error.") {
 				l.apiErrors[pair[0]] = pair[i]
 			}
+		}
+		if code != "en" {
+			l.details = detailPatterns(pairs)
 		}
 		if l.templates, err = template.New("").Funcs(l.templateFuncs()).ParseFS(embedded, "templates/*.html"); err != nil {
 			return nil, err

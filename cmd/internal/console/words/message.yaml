@@ -27,7 +27,7 @@ message.delay.carrier: ["The carrier took {1} to reach the phone.", "运营商�
 
 # The sentence for the customer.
 customer.label: ["For the customer:", "可以告诉客户："]
-customer.waiting: ["Your message of {1} is still waiting to be sent.", "您 {1} 的短信仍在等待发送。"]
+customer.waiting: ["Your message of {1} is still waiting to be sent. {2}", "您 {1} 的短信仍在等待发送。{2}"]
 customer.sent: ["Your message of {1} is on its way. Please check that your phone has a signal.", "您 {1} 的短信已发出，请确认手机信号正常。"]
 customer.delivered: ["Your message of {1} reached your phone at {2}.", "您 {1} 的短信已于 {2} 到达手机。"]
 customer.failed: ["Your message of {1} was not delivered. {2}", "您 {1} 的短信未能送达。{2}"]
@@ -36,15 +36,6 @@ customer.unknown: ["We cannot confirm that your message of {1} arrived. If it do
 customer.delay.limit: [" Several messages were requested in a short time, so this one came later.", "短时间内请求了多条短信，所以这一条稍晚到达。"]
 customer.delay.carrier: [" The mobile network needed longer to reach your phone.", "移动网络用了较长时间才联系到您的手机。"]
 customer.delay.other: [" It waited on our side before it was sent.", "短信发出前在我方等待了一段时间。"]
-customer.advice.number: ["Please check that we have your correct number.", "请核对您预留的手机号。"]
-customer.advice.reach: ["Please check that your phone is on and in service, and request a new one.", "请确认手机已开机、有信号且未停机，然后重新获取。"]
-customer.advice.carrier: ["Please ask your carrier whether your number can receive our messages.", "请向运营商确认您的号码能否接收我们的短信。"]
-customer.advice.limit: ["Your number has received too many messages. Please try again later.", "您的号码接收短信过于频繁，请稍后再试。"]
-customer.advice.opted_out: ["Your number has unsubscribed from these messages.", "您的号码已退订此类短信。"]
-customer.advice.blocked: ["Our SMS provider has blocked your number, so a new request will fail too. We must contact the provider.", "您的号码已被短信服务商屏蔽，重新获取也无法送达，需要我方联系服务商处理。"]
-customer.advice.content: ["We are sorry. We must correct the message before it can be sent.", "非常抱歉，这条短信需要我方修正后才能发送。"]
-customer.advice.again: ["If no message has arrived, please request a new one later.", "如仍未收到，请稍后重新获取。"]
-customer.advice.other: ["We are sorry. Please try again later.", "非常抱歉，请稍后再试。"]
 
 # The rest of the page.
 message.title: ["Message {1}", "短信 {1}"]
@@ -66,6 +57,6 @@ message.segments: ["{1} SMS", "{1} 条"]
 message.text: ["Text", "内容"]
 message.no_text: ["not kept", "不保存"]
 message.hidden_text: ["not shown", "不显示"]
-message.others: ["Other messages to this phone", "发往该手机的其他短信"]
-message.others_missing: ["Other messages to this phone could not be searched.", "无法查询发往该手机的其他短信。"]
+message.others: ["Other messages to this phone number", "发往该手机的其他短信"]
+message.others_missing: ["Other messages to this phone number could not be searched.", "无法查询发往该手机的其他短信。"]
 message.all_others: ["All of the last 7 days", "最近 7 天全部"]

@@ -3,7 +3,7 @@ traffic.until: ["until {1}", "截至 {1}"]
 traffic.usual_days: ["usual: the same hour on {1} previous days", "平时：此前 {1} 天同一时段"]
 traffic.usual_days.one: ["usual: the same hour on 1 previous day", "平时：此前 1 天同一时段"]
 traffic.unavailable: ["The counts are not available: {1}", "无法获取统计数据：{1}"]
-traffic.missing: ["This node lacks records from {1} to {2}. The numbers can be too low.", "本节点缺少 {1} 至 {2} 的记录，数字可能偏低。"]
+traffic.missing: ["This node lacks records from {1} to {2}. The figures can be too low.", "本节点缺少 {1} 至 {2} 的记录，数字可能偏低。"]
 traffic.none: ["No message was accepted in this period.", "此时段内没有受理短信。"]
 
 traffic.delivered: ["Delivered", "送达率"]

@@ -1,0 +1,121 @@
+package console
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"smppbridge/bridge"
+	"smppbridge/bridge/refusal"
+	"smppbridge/store/journal"
+	"smppbridge/store/journal/refused"
+)
+
+// An advice selects the sentences in words/advice.yaml for a group of causes.
+type advice struct {
+	staff    string // suffix of the key "staff."
+	customer string // suffix of the key "customer.advice."
+	causes   string // separated by spaces
+}
+
+// failureAdvice covers the error codes of receipts and the reasons for refusals. Its last row
+// also applies to unknown causes.
+var failureAdvice = []advice{
+	{"number", "number", "033 102 bad_number"},
+	{"country", "country", "026 090 number_not_allowed"},
+	{"dead_number", "dead_number", "dead_number"},
+	{"reach", "reach", "101 104"},
+	{"carrier", "carrier", "103 106 115"},
+	{"short_limit", "short_limit", "038 039"},
+	{"day_limit", "day_limit", "040 105"},
+	{"opted_out", "opted_out", "107 opted_out"},
+	{"blocked", "blocked", "043"},
+	{"no_template", "content", "no_template"},
+	{"content", "content", "035 037 042 044 050 051 108 109 bad_length"},
+	{"approval", "our_side", "031 032 053 058 110 111 template_withdrawn"},
+	{"cloud_account", "our_side", "027 029 030 045 048 049 055 057 059 060 061"},
+	{"quota", "quota", "daily_quota cap budget"},
+	{"paused", "paused", "account_paused template_paused prefix_paused"},
+	{"account_removed", "our_side", "account_removed"},
+	{"client", "our_side", "ref_reused bad_coding bad_schedule bad_validity wrong_bind bad_field"},
+	{"repeated_number", "tell_us", "repeated_number"},
+	{"temporary", "again", "021 022 024 062 096 097 098 112 rate window draining overloaded unavailable"},
+	{"hours", "hours", "095"},
+	{"expired", "expired", "117"},
+	{"cancelled", "cancelled", "cancelled"},
+	{"dry_run", "dry_run", "dry_run"},
+	{"unknown", "tell_us", "099 118 unknown"},
+	{"other", "investigate", "034 036 113 116 119 120 199 send_failed"},
+}
+
+// waitAdvice covers the reasons why a message waits. A message can have several reasons, so the
+// rows that need an operator come first. The last row also applies to unknown reasons.
+var waitAdvice = []advice{
+	{"paused", "stopped", "account_paused template_paused prefix_paused route_paused"},
+	{"quota", "stopped", "budget"},
+	{"approval", "stopped", "template_missing signature_missing"},
+	{"problems", "stopped", "sending_paused circuit_open policy leader_unknown state_check"},
+	{"parts", "automatic", "parts"},
+	{"wait", "hours", "hours"},
+	{"wait", "schedule", "schedule"},
+	{"wait", "phone_limit", "phone_limit"},
+	{"temporary", "automatic", "retry queue"},
+}
+
+func (a advice) covers(cause string) bool { return slices.Contains(strings.Fields(a.causes), cause) }
+
+// findAdvice returns the first row that covers one of the causes. The default is the last row.
+func findAdvice(table []advice, causes ...string) advice {
+	for _, a := range table {
+		if slices.ContainsFunc(causes, a.covers) {
+			return a
+		}
+	}
+	return table[len(table)-1]
+}
+
+// adviceForMessage returns the zero value if the message needs no advice.
+func adviceForMessage(m journal.Record, waits *[]bridge.Wait) advice {
+	switch {
+	case isDryRun(m):
+		return findAdvice(failureAdvice, "dry_run")
+	case m.State == journal.StateUnknown:
+		return findAdvice(failureAdvice, "unknown")
+	case m.State == journal.StateFailed:
+		return findAdvice(failureAdvice, failureOf(m))
+	case m.State == journal.StateWaiting && waits != nil:
+		var reasons []string
+		for _, w := range *waits {
+			reasons = append(reasons, w.Reason)
+		}
+		return findAdvice(waitAdvice, reasons...)
+	}
+	return advice{}
+}
+
+// errInDetail finds the receipt's error code in the detail of a "send_failed" refusal.
+var errInDetail = regexp.MustCompile(`with err (\d+)$`)
+
+func adviceForRefusal(r refused.Record) advice {
+	if m := errInDetail.FindStringSubmatch(r.Detail); m != nil && r.Reason == refusal.SendFailed.Name {
+		return findAdvice(failureAdvice, m[1])
+	}
+	return findAdvice(failureAdvice, r.Reason)
+}
+
+func (l *language) nextStep(a advice) string {
+	if a.staff == "" {
+		return ""
+	}
+	return l.t("staff.label", l.t("staff."+a.staff))
+}
+
+func (l *language) customerAdvice(a advice) string { return l.word("customer.advice."+a.customer, "") }
+
+func (l *language) refusalNextStep(r refused.Record) string { return l.nextStep(adviceForRefusal(r)) }
+
+// refusalForCustomer returns a text about a refused submit that support staff can pass on. The
+// text does not claim that no SMS arrived, because the client may have repeated the submit.
+func (l *language) refusalForCustomer(r refused.Record) string {
+	return l.t("customer.refused", formatTime(r.At, "01-02 15:04"), l.customerAdvice(adviceForRefusal(r)))
+}

@@ -1,0 +1,73 @@
+package console
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"smppbridge/bridge/refusal"
+	"smppbridge/store/journal/refused"
+)
+
+// A detailPattern translates one entry of words/details.yaml. Nodes store the detail of a
+// refusal as English text, so the console must recognize that text.
+type detailPattern struct {
+	english *regexp.Regexp
+	key     string
+}
+
+var placeholder = regexp.MustCompile(`\{\d\}`)
+
+// detailPatterns returns the longest patterns first, because they are the most specific ones.
+func detailPatterns(pairs map[string][2]string) (list []detailPattern) {
+	for key, pair := range pairs {
+		if !strings.HasPrefix(key, "detail.") {
+			continue
+		}
+		parts := placeholder.Split(pair[0], -1)
+		for i := range parts {
+			parts[i] = regexp.QuoteMeta(parts[i])
+		}
+		list = append(list, detailPattern{regexp.MustCompile("^" + strings.Join(parts, "([^;:]+)") + "$"), key})
+	}
+	slices.SortFunc(list, func(a, b detailPattern) int {
+		return cmp.Or(len(pairs[b.key][0])-len(pairs[a.key][0]), cmp.Compare(a.key, b.key))
+	})
+	return list
+}
+
+// detail translates a stored detail. Unknown parts stay English.
+func (l *language) detail(text string) string {
+	for _, p := range l.details {
+		if m := p.english.FindStringSubmatch(text); m != nil {
+			var args []any
+			for _, value := range m[1:] {
+				args = append(args, value)
+			}
+			if p.key == "detail.cap" {
+				args[2] = l.detail(m[3]) // The period is a word, such as "hour".
+			}
+			return l.t(p.key, args...)
+		}
+	}
+	for _, separator := range []string{"; ", ": "} {
+		if before, after, ok := strings.Cut(text, separator); ok {
+			return l.detail(before) + separator + l.detail(after)
+		}
+	}
+	return text
+}
+
+// refusalDetail translates the detail of r. It returns "" if the detail only repeats the reason.
+func (l *language) refusalDetail(r refused.Record) string {
+	switch r.Reason {
+	case refusal.OptedOut.Name, refusal.DeadNumber.Name, refusal.RepeatedNumber.Name, refusal.Budget.Name,
+		refusal.AccountPaused.Name, refusal.PrefixPaused.Name, refusal.AccountRemoved.Name, refusal.Withdrawn.Name:
+		return ""
+	}
+	if r.Detail == "destination is not a mobile number" {
+		return ""
+	}
+	return l.detail(r.Detail)
+}

@@ -1,0 +1,32 @@
+package console
+
+import (
+	"testing"
+
+	"smppbridge/bridge/template"
+)
+
+func TestRefusalDetailsAreTranslated(t *testing.T) {
+	en, zh := wordingFor(t, "en"), wordingFor(t, "zh")
+	for detail, want := range map[string]string{
+		"daily_quota is 1":                  "每日配额为 1 条",
+		"cap day is 5 per hour":             "总量限制“day”为每小时 5 条",
+		"data_coding 0x04 is not supported": "不支持 data_coding 0x04",
+		"accept 2 messages: a new error":    "受理 2 条短信: a new error",
+
+		"variable_refused: template A, variable day; nearest permitted template B": "取值不符合变量规则: 模板 A，变量 day; 最接近的可用模板为 B",
+	} {
+		r := refusedFor("bad_field", detail)
+		if zh.RefusalDetail(r) != want || en.RefusalDetail(r) != detail {
+			t.Errorf("details = %q and %q, want %q and %q", zh.RefusalDetail(r), en.RefusalDetail(r), want, detail)
+		}
+	}
+	for _, r := range template.Reasons() {
+		if zh.language.detail(r.String()) == r.String() {
+			t.Errorf("words/details.yaml lacks %s", r)
+		}
+	}
+	if got := en.RefusalDetail(refusedFor("opted_out", "the number has opted out")); got != "" {
+		t.Errorf("detail of an opt-out = %q, want none", got)
+	}
+}
