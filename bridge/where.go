@@ -100,6 +100,7 @@ func (b *Bridge) where(ctx context.Context, found storedMessage) Where {
 		}
 	}
 	if list := b.waits.explain(ctx, &m, &st); len(list) > 0 {
+		b.waits.addDetails(list, &m)
 		w.WaitsFor, w.Waits = list[0].Reason, &list
 	}
 	if st.Partner > n {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -26,6 +27,11 @@ type Wait struct {
 	// name, Code is the provider's approval state.
 	Code  string    `json:"code,omitempty"`
 	Until time.Time `json:"until,omitzero"`
+	// Limit and Per identify the entry of phone_limits that delays the message the longest.
+	Limit int    `json:"limit,omitempty"`
+	Per   string `json:"per,omitempty"` // minute, hour or day
+	// PauseReason is the reason that was given for a pause.
+	PauseReason string `json:"pause_reason,omitempty"`
 }
 
 // waitExplainer finds the reasons why a message is not sent yet.
@@ -67,6 +73,54 @@ func (x *waitExplainer) explain(ctx context.Context, m *store.Message, st *store
 		return []Wait{{Reason: "queue", Detail: "The message waits for its batch, or for its turn within the qps and workers of its routes."}}
 	}
 	return list
+}
+
+// addDetails adds the reached phone limit and the reasons of pauses to a result of explain.
+func (x *waitExplainer) addDetails(list []Wait, m *store.Message) {
+	p := x.policy.Load()
+	if p == nil {
+		return
+	}
+	t, choice, err := p.TemplateAndRoutes(m)
+	if err != nil {
+		return
+	}
+	pauses, _ := x.policy.LoadPauses() // See policyWaits for why the error is ignored.
+	for i := range list {
+		w := &list[i]
+		if w.Reason == "phone_limit" {
+			w.Limit, w.Per = reachedLimit(x.state.Store, t.PhoneCharges(choice.Account, m))
+		}
+		if kind, paused := strings.CutSuffix(w.Reason, "_paused"); paused && pauses != nil {
+			name := map[string]string{
+				policy.PauseAccount: m.Account, policy.PauseTemplate: t.Code, policy.PauseRoute: w.Route,
+				policy.PausePrefix: policy.PrefixName(m.Account, choice.Account.InternationalNumber(m)),
+			}[kind]
+			w.PauseReason = pauseReason(pauses.List, kind, name)
+		}
+	}
+}
+
+// reachedLimit returns the phone limit that causes the longest delay. It returns zero values if
+// no limit is reached, for example because the policy has changed.
+func reachedLimit(s *store.Store, charges []store.Charge) (limit int, per string) {
+	if len(charges) == 0 || store.RoomBehind(s, charges[0], 0) <= s.Clock() {
+		return 0, ""
+	}
+	rule := s.BlockingRules(charges)[0]
+	periods := map[time.Duration]string{time.Minute: "minute", time.Hour: "hour", 24 * time.Hour: "day"}
+	return int(rule.Limit), periods[time.Duration(rule.Period)*time.Millisecond]
+}
+
+// pauseReason returns the reason of the matching pause. For the kind "prefix", name contains the
+// whole phone number.
+func pauseReason(pauses []policy.Pause, kind, name string) string {
+	for _, p := range pauses {
+		if p.Kind == kind && (p.Name == name || kind == policy.PausePrefix && strings.HasPrefix(name, p.Name)) {
+			return p.Reason
+		}
+	}
+	return ""
 }
 
 // notDue returns the reason why a message's due time is in the future.

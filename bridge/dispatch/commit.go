@@ -7,7 +7,6 @@ import (
 	"math"
 	"time"
 
-	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -156,17 +155,6 @@ func (l *leadership) updatePace(calls []*call, begun []store.BegunAttempt) {
 	}
 }
 
-// phoneCharges returns the charges that count message p against the limits per phone number. A
-// message with AvoidCompany set is not counted. Such a message only repeats a one-time code
-// through another provider (policy option second_way).
 func (p *plannedMessage) phoneCharges() []store.Charge {
-	if len(p.template.PhoneLimits) == 0 || p.Message.AvoidCompany != "" {
-		return nil
-	}
-	key := p.template.PhoneKey(p.Message.SignName, p.Message.Phone)
-	// A dry run gets its own key, so that it does not use up the limits of real messages.
-	if p.routes.Account.DryRun {
-		key += "/" + configs.RouteDryRun
-	}
-	return []store.Charge{{Key: key, Amount: 1, Rules: p.template.PhoneLimits}}
+	return p.template.PhoneCharges(p.routes.Account, &p.Message)
 }

@@ -169,6 +169,21 @@ func phoneRules(c configs.Class) []store.Rule {
 	return rules
 }
 
+// PhoneCharges returns the charges that count message m against the limits per phone number. A
+// message with AvoidCompany set is not counted. Such a message only repeats a one-time code
+// through another provider (policy option second_way).
+func (t *Template) PhoneCharges(a *Account, m *store.Message) []store.Charge {
+	if len(t.PhoneLimits) == 0 || m.AvoidCompany != "" {
+		return nil
+	}
+	key := t.PhoneKey(m.SignName, m.Phone)
+	// A dry run gets its own key, so that it does not use up the limits of real messages.
+	if a.DryRun {
+		key += "/" + configs.RouteDryRun
+	}
+	return []store.Charge{{Key: key, Amount: 1, Rules: t.PhoneLimits}}
+}
+
 // PhoneKey returns the key under which messages to a phone are counted for the per-phone
 // limits. By default, all messages with the same SMS signature (sender name) share one count.
 // With PhoneLimitBy set to "template", each template has its own count.

@@ -50,6 +50,9 @@ func (h messageRoutes) where(w http.ResponseWriter, r *http.Request) {
 	if err == nil && r.URL.Query().Get("explain") == "true" {
 		h.messages().Explain(r.Context(), &m)
 	}
+	if access.CallerOf(r.Context()).Role < access.RoleOf("GET /v1/audit") {
+		m.Operator = "" // The name comes from the audit log.
+	}
 	h.answer(w, m, err)
 }
 

@@ -2,8 +2,10 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -70,10 +72,14 @@ func printAccounts(cmd *cobra.Command, report *accounts.Report, detailed bool) e
 	return err
 }
 
-func accountState(a *accounts.Account) string {
+func accountState(out io.Writer, a *accounts.Account) string {
 	switch {
-	case len(a.Blocked) > 0:
+	case len(a.Blocked) > 0 && !isTerminal(out):
 		return "blocked by " + strings.Join(a.Blocked, ", ")
+	case slices.Contains(a.Blocked, refusal.AccountPaused.Name):
+		return "paused, refuses submits"
+	case len(a.Blocked) > 0:
+		return "at a limit (" + strings.Join(a.Blocked, ", ") + ")"
 	case a.Pause != nil:
 		return "paused"
 	}
@@ -88,12 +94,12 @@ func addAccountRow(table *textTable, a *accounts.Account) {
 	for _, l := range a.Limits {
 		used[l.Name] = fmt.Sprintf("%d of %d", l.Used, l.Limit)
 	}
-	table.rowf("%s\t%s\t%d of %d\t%s\t%s\t%s\t%d\t%d\t%s", a.SystemID, accountState(a), a.Bound, a.BindLimit, rate,
+	table.rowf("%s\t%s\t%d of %d\t%s\t%s\t%s\t%d\t%d\t%s", a.SystemID, accountState(table.out, a), a.Bound, a.BindLimit, rate,
 		or(used[refusal.DailyQuota.Name], "-"), or(used[refusal.Window.Name], "-"), a.Outbox, a.Refused, or(a.Problem, "-"))
 }
 
 func addAccountDetails(table *textTable, a *accounts.Account) {
-	table.rowf("Account %s: %s", a.SystemID, accountState(a))
+	table.rowf("Account %s: %s", a.SystemID, accountState(table.out, a))
 	for _, finding := range a.Findings {
 		table.rowf("- %s", finding)
 	}

@@ -77,7 +77,7 @@ func newCount() *cobra.Command {
 // the table format gets a row with the total. In a CSV file, such a row would double the sum of
 // each column.
 func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures []column[groupRow]) (journal.Sums, error) {
-	wording, err := console.NewWording(or(f.lang, english))
+	wording, err := console.NewWording(languageOf(cmd))
 	if err != nil {
 		return journal.Sums{}, err
 	}
@@ -94,8 +94,8 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	var rows []groupRow
 	for _, g := range counts.Groups {
 		row := newGroupRow(g)
-		if f.format != formatJSONL && row.Meaning != "" {
-			row.Meaning = translated(cmd, row.Meaning, wording.Reason(g.Key["err"], g.Key["reason"]))
+		if f.format != formatJSONL && row.Meaning != "" && languageOf(cmd) != english {
+			row.Meaning = wording.Reason(g.Key["err"], g.Key["reason"])
 		}
 		rows = append(rows, row)
 	}
@@ -107,12 +107,12 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 		total.Key = map[string]string{counts.By[0]: "(total)"}
 		rows = append(rows, total)
 	}
-	out := newExport(cmd.OutOrStdout(), f.format, groupColumns(counts.By, figures))
+	out := newExport(cmd.OutOrStdout(), f.format, f.columns(cmd, counts.By, figures))
 	if err := cmp.Or(out.write(rows), out.close()); err != nil {
 		return journal.Sums{}, err
 	}
 	if f.format == formatTable {
-		cmd.PrintErrln(translated(cmd, "messages accepted", "受理时间"), periodText(cmd, counts.Since, query.Before))
+		cmd.PrintErrln(translate(cmd, "smppctl.accepted", periodText(cmd, counts.Since, query.Before)))
 	}
 	if counts.Total.Accepted == 0 {
 		warnOfUnknownNames(cmd)
@@ -135,6 +135,24 @@ func newGroupRow(g journal.Group) groupRow {
 		row.Handset = new(g.Seconds / float64(g.Delivered))
 	}
 	return row
+}
+
+// The method "columns" returns the columns of the output. On a terminal, they have the headings
+// that "smppctl find" uses for the same values.
+func (f *countFlags) columns(cmd *cobra.Command, by []string, figures []column[groupRow]) []column[groupRow] {
+	columns := groupColumns(by, figures)
+	if !f.format.isTerminalTable(cmd) {
+		return columns
+	}
+	for i, c := range columns {
+		switch {
+		case c.name == "meaning":
+			columns[i].name = translate(cmd, "smppctl.explanation")
+		case c.name == "reason" && !slices.Contains(by, "code"):
+			columns[i].name = "code"
+		}
+	}
+	return columns
 }
 
 func groupColumns(by []string, figures []column[groupRow]) (columns []column[groupRow]) {

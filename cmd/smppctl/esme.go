@@ -121,7 +121,7 @@ func (e *esme) submit(out io.Writer, m *gosmpp.ShortMessage) ([]string, error) {
 	fmt.Fprintf(out, "submit_sm       data_coding=%d octets=%d\n", m.Text.Type(), octets)
 	if octets <= single {
 		if _, err := e.tc.Submit(m); err != nil {
-			return nil, e.refusalError(out, err)
+			return nil, refusalError(out, err)
 		}
 		return []string{m.RespID()}, printID(out, m.RespID(), "")
 	}
@@ -134,7 +134,7 @@ func (e *esme) submit(out io.Writer, m *gosmpp.ShortMessage) ([]string, error) {
 		}
 	}
 	if err != nil {
-		return nil, e.refusalError(out, err)
+		return nil, refusalError(out, err)
 	}
 	return ids, nil
 }
@@ -146,10 +146,10 @@ func printID(out io.Writer, id, part string) error {
 
 // refusalError wraps the error of a failed submit. If the error has an SMPP status,
 // refusalError prints that status.
-func (e *esme) refusalError(out io.Writer, err error) error {
+func refusalError(out io.Writer, err error) error {
 	if status := pdu.Status(0); errors.As(err, &status) {
 		fmt.Fprintf(out, "submit_sm_resp  status=0x%08X (%v)\n", uint32(status), status)
-		return fmt.Errorf("submit: status 0x%08X: %w; for the reason, run smppctl find --refused --account %s", uint32(status), err, e.tc.User)
+		return fmt.Errorf("submit: status 0x%08X: %w", uint32(status), err)
 	}
 	return fmt.Errorf("submit: %w", err)
 }

@@ -49,6 +49,12 @@ func (f *format) Set(s string) error {
 	return errors.New("want table, csv or jsonl")
 }
 
+// isTerminalTable reports whether the output is a table on a terminal. Scripts depend on the
+// columns of all other output.
+func (f *format) isTerminalTable(cmd *cobra.Command) bool {
+	return *f == formatTable && isTerminal(cmd.OutOrStdout())
+}
+
 // A column is one column of a table or a CSV file with rows of type T.
 type column[T any] struct {
 	name string

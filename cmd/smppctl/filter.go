@@ -5,17 +5,17 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/humantime"
 	"smppbridge/configs/credfile"
-	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
 
@@ -95,16 +95,13 @@ func (f *filterFlags) filter(cmd *cobra.Command) (filter journal.Filter, err err
 	return filter, err
 }
 
-var fourDigits = regexp.MustCompile(`^\d{4}$`)
-
 // searchFilter is like filter, but also accepts the last four digits of a phone number. Commands
 // that send messages must not use it, because a truncated number would select other customers.
 func (f *filterFlags) searchFilter(cmd *cobra.Command) (journal.Filter, error) {
 	filter, err := f.filter(cmd)
-	if digits := strings.TrimSpace(textfile.Fold(filter.Phone)); err == nil && fourDigits.MatchString(digits) {
-		filter.Phone = "*" + digits
-		cmd.PrintErrln(translated(cmd, "searching by the last four digits; the results can belong to different customers",
-			"按手机号后四位查询，结果可能属于不同客户"))
+	if masked, ok := console.MaskLastDigits(filter.Phone); err == nil && ok {
+		filter.Phone = masked
+		cmd.PrintErrln(translate(cmd, "smppctl.last_digits"))
 	}
 	return filter, err
 }
@@ -126,8 +123,7 @@ func readOnePhone(in io.Reader) (string, error) {
 func warnOfGaps(cmd *cobra.Command, gaps []journal.Gap) {
 	for _, g := range gaps {
 		g = g.Rounded()
-		cmd.PrintErrf(translated(cmd, "smppctl: warning: the answer may be incomplete: this node's journal lacks the steps %s\n",
-			"smppctl: 警告：结果可能不完整，本节点缺少这段时间的记录：%s\n"), periodText(cmd, g.From, g.Until))
+		cmd.PrintErrln(translate(cmd, "smppctl.gap", periodText(cmd, g.From, g.Until)))
 	}
 }
 
@@ -135,8 +131,7 @@ func warnOfGaps(cmd *cobra.Command, gaps []journal.Gap) {
 // journal.
 func warnOfRetention(cmd *cobra.Command, keptFrom time.Time) {
 	if !keptFrom.IsZero() {
-		cmd.PrintErrf(translated(cmd, "smppctl: warning: the answer may be incomplete: journal.retention keeps no messages before %s (UTC+8)\n",
-			"smppctl: 警告：结果可能不完整，journal.retention 不保留 %s (UTC+8) 之前的短信\n"), timeCell(keptFrom))
+		cmd.PrintErrln(translate(cmd, "smppctl.retention", timeCell(keptFrom)))
 	}
 }
 
@@ -149,16 +144,14 @@ func warnOfUnknownNames(cmd *cobra.Command) {
 		}
 		name, known := cmd.Flag(kind).Value.String(), knownNames(cmd)[kind]
 		if len(known) > 0 && !slices.Contains(known, name) {
-			cmd.PrintErrf(translated(cmd, "smppctl: warning: the policy has no %s %q; it has %s\n",
-				"smppctl: 警告：策略中没有 %s %q，现有：%s\n"), kind, name, firstThree(known))
+			cmd.PrintErrln(translate(cmd, "smppctl.unknown_name", kind, strconv.Quote(name), firstThree(known)))
 		}
 	}
 }
 
 // periodText describes the period of a search.
 func periodText(cmd *cobra.Command, since, before time.Time) string {
-	return fmt.Sprintf(translated(cmd, "from %s until %s (UTC+8)", "%s 至 %s (UTC+8)"),
-		or(timeCell(since), translated(cmd, "the beginning", "最早")), or(timeCell(before), translated(cmd, "now", "现在")))
+	return translate(cmd, "smppctl.period", or(timeCell(since), translate(cmd, "smppctl.beginning")), or(timeCell(before), translate(cmd, "messages.now")))
 }
 
 // journalError adds an explanation to err if the node runs an old version that has no journal.

@@ -27,6 +27,7 @@ type findFlags struct {
 	refused         bool
 	reason, lang    string
 	wording         console.Wording
+	explained       bool // whether the output has the column "explanation"
 }
 
 func newFind() *cobra.Command {
@@ -52,6 +53,7 @@ Gaps in the journal are reported on standard error.` + timesHelp,
 			if f.format == formatTable && !cmd.Flags().Changed("limit") {
 				f.limit = journal.DefaultLimit
 			}
+			f.explained = f.lang != english || f.format.isTerminalTable(cmd)
 			if f.refused {
 				return f.runRefused(cmd, filter)
 			}
@@ -113,22 +115,23 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		return err
 	}
 	if found == 0 {
-		cmd.PrintErrf(translated(cmd, "no accepted message matches %s\n", "没有符合条件的已受理短信：%s\n"), periodText(cmd, query.Since, query.Before))
+		cmd.PrintErrln(translate(cmd, "smppctl.no_message", periodText(cmd, query.Since, query.Before)))
 		warnOfUnknownNames(cmd)
 	} else if query.After != "" {
 		noteLimit(cmd, found)
 	}
 	warnOfGaps(cmd, gaps)
 	if wasRefused := f.noteRefused(cmd, filter); found == 0 && !wasRefused {
-		cmd.PrintErrln(translated(cmd,
-			"check the filters, and try --refused or an earlier --since; if the message is still missing, ask the application's team whether it was submitted",
-			"请核对查询条件，并尝试 --refused 或更早的 --since；如果仍未找到，请向业务系统确认是否提交了该短信"))
+		cmd.PrintErrln(translate(cmd, "smppctl.check_filters"))
+		if filter.ID != "" {
+			cmd.PrintErrln(translate(cmd, "messages.no_ref"))
+		}
 	}
 	return nil
 }
 
 func noteLimit(cmd *cobra.Command, shown uint) {
-	cmd.PrintErrf(translated(cmd, "the list has only the newest %d; --limit 0 shows all\n", "仅显示最新的 %d 条；--limit 0 显示全部\n"), shown)
+	cmd.PrintErrln(translate(cmd, "smppctl.newest", shown))
 }
 
 // mergeGaps merges overlapping gaps. A gap is a period that is missing from the node's message
@@ -184,8 +187,8 @@ func (f *findFlags) columns() []column[messageRow] {
 	if f.steps {
 		columns = append(columns, column[messageRow]{name: "steps", cell: stepsCell})
 	}
-	if f.lang != english {
-		columns = append(columns, column[messageRow]{name: "说明", cell: func(r *messageRow) string { return f.wording.Outcome(r.Record) }})
+	if f.explained {
+		columns = append(columns, column[messageRow]{name: f.wording.Text("smppctl.explanation"), cell: func(r *messageRow) string { return f.wording.Outcome(r.Record) }})
 	}
 	return columns
 }

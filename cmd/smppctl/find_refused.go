@@ -52,7 +52,7 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 	}
 	err := out.close()
 	if found == 0 {
-		cmd.PrintErrf(translated(cmd, "no refused submit matches %s\n", "没有符合条件的被拒提交：%s\n"), periodText(cmd, query.Since, query.Before))
+		cmd.PrintErrln(translate(cmd, "smppctl.no_refusal", periodText(cmd, query.Since, query.Before)))
 		warnOfUnknownNames(cmd)
 	} else if query.After != "" {
 		noteLimit(cmd, found)
@@ -110,11 +110,18 @@ func (f *findFlags) refusedColumns() []column[refused.Record] {
 		{name: "phone", cell: func(r *refused.Record) string { return r.Phone }},
 		{name: "status", cell: func(r *refused.Record) string { return r.Status }},
 		{name: "reason", cell: func(r *refused.Record) string { return r.Reason }},
-		{name: "detail", cell: func(r *refused.Record) string { return r.Detail }},
+		{name: "detail", cell: f.detailCell},
 		{name: "meaning", csvOnly: true, cell: func(r *refused.Record) string { return r.Sentence }},
 	}
-	if f.lang != english {
-		columns = append(columns, column[refused.Record]{name: "说明", cell: func(r *refused.Record) string { return f.wording.Refusal(*r) }})
+	if f.explained {
+		columns = append(columns, column[refused.Record]{name: f.wording.Text("smppctl.explanation"), cell: func(r *refused.Record) string { return f.wording.Refusal(*r) }})
 	}
 	return columns
+}
+
+func (f *findFlags) detailCell(r *refused.Record) string {
+	if f.explained {
+		return f.wording.RefusalDetail(*r)
+	}
+	return r.Detail
 }

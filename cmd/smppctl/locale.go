@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/console"
 	"smppbridge/configs"
 )
 
@@ -26,10 +27,20 @@ func tableZone(out io.Writer) (zone *time.Location, suffix string) {
 	return configs.ChinaTime, " (UTC+8)"
 }
 
-// translated returns the text in the language of --lang. Commands without that flag use English.
-func translated(cmd *cobra.Command, en, zh string) string {
-	if lang := cmd.Flag("lang"); lang != nil && lang.Value.String() != english {
-		return zh
+// languageOf returns the value of --lang. Commands without that flag use English.
+func languageOf(cmd *cobra.Command) string {
+	if lang := cmd.Flag("lang"); lang != nil {
+		return lang.Value.String()
 	}
-	return en
+	return english
+}
+
+// translate returns a text from cmd/internal/console/words in the language of the command.
+func translate(cmd *cobra.Command, key string, args ...any) string {
+	wording, err := console.NewWording(languageOf(cmd))
+	if err != nil { // The command itself reports an unknown language.
+		wording, err = console.NewWording(english)
+		must(err)
+	}
+	return wording.Text(key, args...)
 }

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -14,6 +17,10 @@ func TestLanguageAndTimeZone(t *testing.T) {
 		{"find --refused --lang zh", "POST /v1/messages/refused", `{"refused":[{"reason":"no_template"}]}`, "没有匹配的模板"},
 		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"failed","err":"045","code":"isv.X"}`, "(err 045, isv.X)"},
 		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"failed","message_state":3,"err":"045"}`, "过期"},
+		{"where 1 --text", "GET /v1/messages/1", `{"progress":"delivered","message_state":2,"accepted_at":"2026-01-05T09:00:00Z","done_at":"2026-01-05T09:00:07Z"}`, "Delivered after 7 s"},
+		{"where 1 --text", "GET /v1/messages/1", `{"progress":"failed","pause_reasons":["leak"]}`, "Reason for the pause: leak"},
+		{"where 1 --text", "GET /v1/messages/1", `{"progress":"failed","message_state":4,"cancelled_by":"client"}`, "by the client."},
+		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"failed","message_state":4,"cancelled_by":"operator","operator":"li"}`, "已被操作员 li 撤销"},
 		{"find --lang zh", "POST /v1/messages/find", `{}`, "没有符合条件"},
 		{"find --refused --lang zh", "POST /v1/messages/refused", `{}`, "没有符合条件"},
 		{"count --lang zh", "POST /v1/messages/count", `{"by":["err"],"groups":[{"key":{"err":"101"}}]}`, "关机"},
@@ -43,6 +50,22 @@ func TestChineseSummaryStatesEachFactOnce(t *testing.T) {
 		out, err := runCommand(t, "", "where", "1", "--text", "--lang", "zh", "--http", addr)
 		if err != nil || strings.Count(out, c.phrase) != c.want {
 			t.Errorf("%s: output = %q, error = %v; want %q %d times", c.answer, out, err, c.phrase, c.want)
+		}
+	}
+}
+
+func TestTranslationKeysExist(t *testing.T) {
+	names, _ := filepath.Glob("*.go") // The pattern is valid.
+	calls := regexp.MustCompile(`(?:translate\(cmd, |wording\.Text\()"([^"]+)"[,)]`)
+	for _, name := range names {
+		source, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, call := range calls.FindAllStringSubmatch(string(source), -1) {
+			if key := call[1]; translate(newFind(), key) == key {
+				t.Errorf("%s uses the undefined key %s", name, key)
+			}
 		}
 	}
 }

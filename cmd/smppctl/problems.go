@@ -49,11 +49,10 @@ evaluated only by Prometheus.`,
 func printClusterProblems(cmd *cobra.Command, a *adminapi.Problems) error {
 	out := cmd.OutOrStdout()
 	if len(a.Unanswered) > 0 {
-		fmt.Fprintf(out, translated(cmd, "The list may be incomplete. These nodes sent no metrics: %s\n", "列表可能不完整。以下节点未提供指标：%s\n"),
-			strings.Join(a.Unanswered, ", "))
+		fmt.Fprintln(out, translate(cmd, "smppctl.no_metrics", strings.Join(a.Unanswered, ", ")))
 	}
 	if len(a.Problems) == 0 {
-		_, err := fmt.Fprintln(out, translated(cmd, "No problems found.", "未发现问题。"))
+		_, err := fmt.Fprintln(out, translate(cmd, "smppctl.no_problems"))
 		return err
 	}
 	table := newTable(out)
@@ -63,7 +62,11 @@ func printClusterProblems(cmd *cobra.Command, a *adminapi.Problems) error {
 		if p.Pending {
 			lasted += " (pending)"
 		}
-		table.rowf("%s\t%s\t%s\t%s", p.Severity, lasted, p.Name, translated(cmd, p.English, p.Chinese))
+		sentence := p.English
+		if languageOf(cmd) != english {
+			sentence = p.Chinese
+		}
+		table.rowf("%s\t%s\t%s\t%s", p.Severity, lasted, p.Name, sentence)
 	}
 	return table.Flush()
 }

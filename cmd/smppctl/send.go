@@ -92,10 +92,10 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 	if err == nil && f.wait != 0 {
 		err = e.await(ctx, out, ids)
 	}
-	if refusesText(err) || e.textRefused {
-		explainRefusal(cmd, f)
+	if (refusesText(err) || e.textRefused) && explainRefusal(cmd, f) {
+		return err
 	}
-	return err
+	return suggestFindRefused(err, f.systemID)
 }
 
 // password reads the password from the environment or from --password-file. It ignores a line

@@ -26,11 +26,12 @@ func refusesText(err error) bool {
 func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.stat == "REJECTD" }
 
 // explainRefusal asks the node's admin API why the text was refused, and prints the reason. A
-// failure here does not change the command's exit code.
-func explainRefusal(cmd *cobra.Command, f sendFlags) {
+// failure here does not change the command's exit code. The result reports whether the reason
+// was printed.
+func explainRefusal(cmd *cobra.Command, f sendFlags) bool {
 	if !cmd.Flags().Changed("http") && os.Getenv(httpEnv) == "" && !isLocal(f.addr) { // The message went to a remote node, but --http defaults to this machine. A node on this machine may have a different policy, and would then give a wrong explanation.
 		cmd.PrintErrln("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine")
-		return
+		return false
 	}
 	ask := explainFlags{node: f.node, account: f.systemID, candidates: adminapi.DefaultCandidates}
 	e, err := ask.explain(cmd.Context(), f.text)
@@ -44,6 +45,15 @@ func explainRefusal(cmd *cobra.Command, f sendFlags) {
 	if err != nil {
 		cmd.PrintErrln("no explanation:", escapeInvisible(err.Error()))
 	}
+	return err == nil
+}
+
+// suggestFindRefused adds a hint about "smppctl find --refused" to the error of a refused submit.
+func suggestFindRefused(err error, systemID string) error {
+	if _, refused := errors.AsType[pdu.Status](err); refused {
+		return fmt.Errorf("%w; for the reason, run smppctl find --refused --account %s", err, systemID)
+	}
+	return err
 }
 
 // isLocal reports whether host:port is known to be on this machine.

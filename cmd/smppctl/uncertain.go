@@ -24,11 +24,13 @@ func newUncertain() *cobra.Command {
 		Long: `List the messages whose API call has an unknown outcome, because the response was lost or unclear.
 The node queries the API about each message before it decides whether to send the message again.
 
-  ASKED  time of the next query
-  THEN   action if the queries do not find the message, as set by its class:
-         resend: the message is sent again
-         report: the ESME gets a receipt with the state UNKNOWN
-  CALL   number of messages in the same API call`,
+  NEXT_QUERY    time of the next query
+  IF_NOT_FOUND  action if the queries do not find the message, as set by its class:
+                resend: the message is sent again
+                report: the ESME gets a receipt with the state UNKNOWN
+  BATCH_SIZE    number of messages in the same API call
+
+In a pipe, these columns are named ASKED, THEN and CALL.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if asJSON {
@@ -73,7 +75,7 @@ func printUncertain(out io.Writer, a *adminapi.Uncertain) error {
 	}
 	table := newTable(out)
 	zone, suffix := tableZone(out)
-	table.rowf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s\tASKED\tTHEN\tCALL", suffix)
+	table.rowf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s\t"+terminalOrPipe(out, "NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE", "ASKED\tTHEN\tCALL"), suffix)
 	for i := range a.Messages {
 		m := &a.Messages[i]
 		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, or(m.Class, "-"), or(m.Route, "-"),

@@ -15,6 +15,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/describe"
+	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
@@ -102,10 +103,11 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 	if m.Progress == "" { // the first release of smppbridge does not send Progress
 		return []string{first}, nil
 	}
-	if lang == english {
-		m.Waits = nil // messageFacts already explains in English why the message waits
+	listWaits := lang != english // messageFacts already explains in English why the message waits
+	heading, details := wording.Summary(m, time.Now(), listWaits)
+	if lang == english && m.Progress == journal.StateDelivered && m.Route != configs.RouteDryRun {
+		details = slices.Insert(details, 0, wording.DeliveryTime(m)+".")
 	}
-	heading, details := wording.Summary(m, time.Now())
 	if lang != english {
 		first = heading + errorCodes(&m)
 		// The heading of an expired message may name only the last error.
@@ -155,6 +157,9 @@ func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
 			heading = date
 			table.rowf("%s (UTC+8)", date)
 		}
+		if e.Step == store.StepEnded.String() && m.IsCancelled() {
+			e.Why = "cancelled by " + describe.Canceller(m)
+		}
 		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), e.Step, or(describe.Step(&e), "-"))
 	}
 	if err := table.Flush(); err != nil {
@@ -181,7 +186,7 @@ func messageFacts(m *adminapi.Message) [][2]string {
 				reason += detail[0] + detail[1]
 			}
 		}
-		facts = append(facts, [2]string{"waits for", reason + ": " + w.Detail})
+		facts = append(facts, [2]string{"waits for", reason + ": " + describe.Wait(w)})
 	}
 	return append(facts, [2]string{"expires", timeCell(m.ExpiresAt)})
 }

@@ -5,6 +5,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/quality"
+	"smppbridge/store"
 	"smppbridge/store/journal"
 )
 
@@ -31,6 +32,24 @@ type Message struct {
 	// These fields are set only if the request has the parameter explain=true.
 	WaitedFor    []string `json:"waited_for,omitempty"`    // why the message was delayed (see bridge.Wait.Reason)
 	ReceiptWaits bool     `json:"receipt_waits,omitempty"` // the client has not collected the receipt yet
+	// PauseReasons holds the reasons that operators gave for the pauses in WaitedFor.
+	PauseReasons []string `json:"pause_reasons,omitempty"`
+	// CancelledBy is "client" or "operator". It is empty if the audit log does not show which.
+	CancelledBy string `json:"cancelled_by,omitempty"`
+	// Operator names the user who cancelled the message. It requires the role operate.
+	Operator string `json:"operator,omitempty"`
+}
+
+// These are the values of Message.CancelledBy.
+const (
+	CancelledByClient   = "client"
+	CancelledByOperator = "operator"
+)
+
+// IsCancelled reports whether the client or an operator cancelled the message. A message that
+// the carrier deleted has the same message_state, but also has an error code.
+func (m *Message) IsCancelled() bool {
+	return store.Ending(m.Ending) == store.EndDeleted && m.Err <= "000" && m.Code == ""
 }
 
 // MessageNotFound is the response to GET /v1/messages/{id} with status 404.

@@ -12,7 +12,7 @@ func TestPausesIgnoreFailedAndRepeatedActions(t *testing.T) {
 	const shop, resume = "kind=account name=shop", "DELETE brakes/{kind}/{name}"
 	entries := []adminapi.AuditEntry{
 		{Action: resume, Target: shop},
-		{Action: "POST brakes", Target: shop + " mode=hold"},
+		{Action: "POST brakes", Target: shop + " mode=hold", Reason: "leak"},
 		{Action: "POST brakes", Target: shop + " mode=refuse"},
 		{Action: resume, Target: shop},
 		{Action: resume, Target: shop, Failed: "503"},
@@ -22,7 +22,7 @@ func TestPausesIgnoreFailedAndRepeatedActions(t *testing.T) {
 	for i := range entries {
 		entries[i].At = time.Unix(int64(i), 0)
 	}
-	want := []Pause{{"account", "shop", entries[1].At, entries[5].At}, {From: entries[6].At}}
+	want := []Pause{{"account", "shop", entries[1].At, entries[5].At, "leak"}, {From: entries[6].At}}
 	if got := pausesOf(entries); !slices.Equal(got, want) {
 		t.Errorf("pauses = %v, want %v", got, want)
 	}
@@ -31,7 +31,7 @@ func TestPausesIgnoreFailedAndRepeatedActions(t *testing.T) {
 func TestPauseHistoryReadsEachEntryOnce(t *testing.T) {
 	c := startCluster(t, 1)
 	l := openLog(c, 0, true)
-	var h PauseHistory
+	var h History
 	for i, request := range []string{"POST /v1/pause", "POST /v1/resume"} {
 		call(l, request, "")
 		list(t, l, "") // This waits until the entry is committed.

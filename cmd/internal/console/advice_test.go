@@ -59,7 +59,7 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 	} {
 		m := adminapi.Message{Where: c.where}
 		m.Progress = c.progress
-		_, details := wordingFor(t, "en").Summary(m, time.Time{})
+		_, details := wordingFor(t, "en").Summary(m, time.Time{}, true)
 		staff, customer, _ := strings.Cut(strings.Join(details, " "), "For the customer:")
 		if !strings.Contains(staff, c.staff) || !strings.Contains(customer, c.customer) {
 			t.Errorf("details = %q; want %q for staff and %q for the customer", details, c.staff, c.customer)

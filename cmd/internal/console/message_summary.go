@@ -34,13 +34,14 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	switch {
 	case m.Code == store.CodeNotNeeded:
 		s.Heading, s.NextStep, s.Customer = r.t("message.not_needed"), "", ""
+	case live.Operator != "":
+		s.Heading = r.t("message.cancelled.named", live.Operator)
+	case live.CancelledBy != "":
+		s.Heading = r.word("message.cancelled."+live.CancelledBy, s.Heading)
 	case isDryRun(m):
 		s.Heading, s.Customer = r.t("message.dry_run"), r.t("customer.failed", accepted, r.customerAdvice(advice))
 	case m.State == journal.StateDelivered:
-		s.Heading = r.t("message.delivered", r.duration(deliveryTime(m)))
-		if deliveryTime(m) < time.Second { // Delivery reports have only whole seconds.
-			s.Heading = r.t("message.delivered_at_once")
-		}
+		s.Heading = deliveredHeading(r, m)
 		s.Customer = r.t("customer.delivered", accepted, clockOnDay(m.AcceptedAt.Add(deliveryTime(m)), m.AcceptedAt))
 		s.explainDelay(r, m, len(live.WaitedFor) > 0)
 	case m.State == journal.StateSent && (live.State == store.StateUncertain.String() || live.State == store.StateSending.String()):
@@ -53,6 +54,9 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	for _, reason := range live.WaitedFor {
 		s.Details = append(s.Details, r.word("message.waited."+reason, reason))
 	}
+	for _, reason := range live.PauseReasons {
+		s.Details = append(s.Details, r.t("message.pause_reason", reason))
+	}
 	if m.State == journal.StateWaiting && live.Err > "000" {
 		s.Details = append(s.Details, r.t("message.last_error", r.errClause(live.Err)))
 	}
@@ -62,16 +66,29 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	return s
 }
 
+func deliveredHeading(r *request, m journal.Record) string {
+	if deliveryTime(m) < time.Second { // Delivery reports have only whole seconds.
+		return r.t("message.delivered_at_once")
+	}
+	return r.t("message.delivered", r.duration(deliveryTime(m)))
+}
+
 // explainWaits adds the reasons why a message is waiting, and its expiry. If every reason has a
 // known end time, the heading shows the latest of these times.
 func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 	var ends []time.Time
 	for _, w := range *live.Waits {
 		detail := r.word("wait."+w.Reason, w.Detail)
+		if w.Per != "" {
+			detail = r.t("wait.phone_limit."+w.Per, w.Limit)
+		}
 		if w.Route != "" {
 			detail = r.t("messages.because", w.Route, detail)
 		}
 		s.Details, ends = append(s.Details, detail), append(ends, w.Until)
+		if w.PauseReason != "" {
+			s.Details = append(s.Details, r.t("message.pause_reason", w.PauseReason))
+		}
 	}
 	if !live.ExpiresAt.IsZero() {
 		s.Details = append(s.Details, r.t("message.expires", clockOnDay(live.ExpiresAt, r.now)))

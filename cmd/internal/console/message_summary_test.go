@@ -93,3 +93,11 @@ func TestPagesAgreeOnTheDeliveryTime(t *testing.T) {
 		}
 	}
 }
+
+func TestTimelineShowsCancellation(t *testing.T) {
+	r, _ := trafficRequest(t, time.Now(), nil)
+	m := journal.Record{Reason: "cancelled", Steps: []journal.Event{{Step: "ended", State: journal.StateFailed}}}
+	if got := messageTimeline(r, m)[0].Title; got != "Cancelled" {
+		t.Errorf("title of the last step = %q, want Cancelled", got)
+	}
+}

@@ -91,6 +91,9 @@ func messageTimeline(r *request, m journal.Record) (entries []timelineEntry) {
 		if key := "step." + e.Step + "." + cmp.Or(e.Why, e.Outcome, e.State); r.word(key, "") != "" {
 			entry.Title = r.t(key, m.Account)
 		}
+		if e.Step == store.StepEnded.String() && failureOf(m) == "cancelled" {
+			entry.Title = r.t("step.ended.cancelled")
+		}
 		if isDryRun(m) && !e.At.Before(lastStepAt(m, store.StepCall)) {
 			entry.Title = r.word("step.dry_run."+e.Step, entry.Title)
 		}

@@ -24,6 +24,13 @@ var (
 	fewDigits = regexp.MustCompile(`^\d{1,7}$`)
 )
 
+// MaskLastDigits converts the last four digits of a phone number to a value for
+// journal.Filter.Phone. For any other input, ok is false.
+func MaskLastDigits(input string) (masked string, ok bool) {
+	digits := strings.TrimSpace(textfile.Fold(input))
+	return "*" + digits, lastFourDigits.MatchString(digits)
+}
+
 type searchView struct {
 	messageList
 	Heading, Period string
@@ -83,8 +90,8 @@ type searchResult struct {
 // searchPhoneAndID searches for the input as a phone number, as an id, or as both.
 func searchPhoneAndID(r *request, input string, since time.Time) (s searchResult, err error) {
 	s.searchedAs = "id"
-	if lastFourDigits.MatchString(input) {
-		s.phone, s.searchedAs = "*"+input, "last_digits"
+	if masked, ok := MaskLastDigits(input); ok {
+		s.phone, s.searchedAs = masked, "last_digits"
 	} else if _, notPhone := journal.PhoneCondition(input); notPhone == nil {
 		s.phone, s.searchedAs = input, "both"
 	}

@@ -24,8 +24,9 @@ func NewWording(code string) (Wording, error) {
 }
 
 // Summary returns the sentences that the console shows at the top of a message's page. The details
-// end with the next step and the sentence for the customer, if the message has them.
-func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, details []string) {
+// end with the next step and the sentence for the customer, if the message has them. If listWaits
+// is false, the details omit the reasons in m.Waits.
+func (w Wording) Summary(m adminapi.Message, now time.Time, listWaits bool) (heading string, details []string) {
 	var v messageView
 	v.copyState(m)
 	if v.Steps = m.Steps; store.Ending(m.Ending) == store.EndDeleted {
@@ -33,6 +34,10 @@ func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, det
 	}
 	r := &request{language: w.language, now: now}
 	s := summarizeMessage(r, v.Record, m)
+	if !listWaits {
+		m.Waits = nil
+		s.Details = summarizeMessage(r, v.Record, m).Details
+	}
 	if s.NextStep != "" {
 		s.Details = append(s.Details, s.NextStep)
 	}
@@ -40,6 +45,16 @@ func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, det
 		s.Details = append(s.Details, r.t("customer.label")+" "+s.Customer)
 	}
 	return r.t("message.title", m.MessageID) + " (" + m.Phone + ") " + s.Heading, s.Details
+}
+
+// Text translates a key of the word files and inserts the arguments.
+func (w Wording) Text(key string, args ...any) string { return w.language.t(key, args...) }
+
+// DeliveryTime says how long the delivery of a delivered message took.
+func (w Wording) DeliveryTime(m adminapi.Message) string {
+	var v messageView
+	v.copyState(m)
+	return deliveredHeading(&request{language: w.language}, v.Record)
 }
 
 // Outcome returns the state of a message, in the words of the console's message list.

@@ -21,7 +21,7 @@ func Message(m *adminapi.Message) string {
 	case m.Ending != 0:
 		return subject + ending(m)
 	case m.Waits != nil && len(*m.Waits) > 0:
-		return subject + "is not sent yet. " + (*m.Waits)[0].Detail
+		return subject + "is not sent yet. " + Wait((*m.Waits)[0])
 	case m.Purged:
 		return subject + "is not being sent, and the journal lacks its outcome."
 	case m.State == store.StateUncertain.String():
@@ -52,7 +52,7 @@ func ending(m *adminapi.Message) string {
 		}
 		// If the carrier had deleted the message, m.Err would hold a known error code.
 		if Reason(m.Err, "") == "" {
-			return "was cancelled by the client or an operator."
+			return "was cancelled by " + Canceller(m) + "."
 		}
 	case store.EndRejected, store.EndUndeliverable:
 	default:

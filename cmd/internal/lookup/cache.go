@@ -13,10 +13,10 @@ import (
 // maxCachedPolicies is the maximum number of policy versions in a Cache.
 const maxCachedPolicies = 64
 
-// A Cache keeps the pauses and sending hours that [Messages.Explain] has read from one store.
-// The zero value is ready for use. It is safe for concurrent use.
+// A Cache keeps the audit entries and sending hours that [Messages.Explain] has read from one
+// store. The zero value is ready for use. It is safe for concurrent use.
 type Cache struct {
-	pauses audit.PauseHistory
+	audit audit.History
 
 	mu    sync.Mutex
 	hours map[uint64]map[string]configs.Hours // by policy version and class (guarded by mu)

@@ -16,18 +16,20 @@ import (
 // Explain ignores delays that are shorter than minDelay.
 const minDelay = time.Second
 
-// Explain adds two fields to a result of [Messages.Where]. WaitedFor says why the message was
-// delayed. ReceiptWaits says whether the receipt is still queued. Explain omits any information
-// that it cannot read.
+// Explain adds details to a result of [Messages.Where]: why the message was delayed, who cancelled
+// it, and whether its receipt is still queued. Explain omits any information that it cannot read.
 func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
+	if a.IsCancelled() {
+		a.CancelledBy, a.Operator = m.Cache.audit.Canceller(m.Store, a)
+	}
 	if a.Progress == journal.StateWaiting || len(a.Steps) == 0 {
 		return
 	}
 	pauses := func() []audit.Pause {
-		list, _ := m.Cache.pauses.Pauses(m.Store)
+		list, _ := m.Cache.audit.Pauses(m.Store)
 		return list
 	}
-	a.WaitedFor = waitedFor(a, pauses, func() configs.Hours { return m.Cache.hoursAt(m.Store, a.Class, a.AcceptedAt) })
+	a.WaitedFor, a.PauseReasons = waitedFor(a, pauses, func() configs.Hours { return m.Cache.hoursAt(m.Store, a.Class, a.AcceptedAt) })
 	if a.Progress != journal.StateSent {
 		page, err := m.Journal.Find(ctx, journal.Query{Limit: 1,
 			Filter: journal.Filter{ID: a.MessageID, Account: a.SystemID, Receipt: "waiting"}})
@@ -37,8 +39,9 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 
 // waitedFor returns the reasons why a message was delayed. A reason is either an operator's
 // pause or the daily sending hours. The delay lasts from the message's acceptance to its last
-// API call. Without an API call, the delay lasts until the message becomes final.
-func waitedFor(a *adminapi.Message, pauses func() []audit.Pause, hours func() configs.Hours) (reasons []string) {
+// API call. Without an API call, the delay lasts until the message becomes final. The second
+// result holds the reasons that operators gave for their pauses.
+func waitedFor(a *adminapi.Message, pauses func() []audit.Pause, hours func() configs.Hours) (reasons, pauseReasons []string) {
 	var called, ended time.Time
 	for _, e := range a.Steps {
 		switch e.Step {
@@ -51,7 +54,7 @@ func waitedFor(a *adminapi.Message, pauses func() []audit.Pause, hours func() co
 	until := cmp.Or(called, ended)
 	waited := until.Sub(a.AcceptedAt)
 	if waited < minDelay {
-		return nil
+		return nil, nil
 	}
 	names := map[string]string{"": "", "account": a.SystemID, "template": a.Template, "route": a.Route}
 	for _, p := range pauses() {
@@ -63,12 +66,18 @@ func waitedFor(a *adminapi.Message, pauses func() []audit.Pause, hours func() co
 		// global pause (empty Kind) is an exception, because a restart can end it without an
 		// audit entry.
 		endedInPause := called.IsZero() && (p.Until.After(until) || p.Until.IsZero() && p.Kind != "")
-		if reason := cmp.Or(p.Kind, "sending") + "_paused"; (resumed || endedInPause) && !slices.Contains(reasons, reason) {
+		if !resumed && !endedInPause {
+			continue
+		}
+		if p.Reason != "" && !slices.Contains(pauseReasons, p.Reason) {
+			pauseReasons = append(pauseReasons, p.Reason)
+		}
+		if reason := cmp.Or(p.Kind, "sending") + "_paused"; !slices.Contains(reasons, reason) {
 			reasons = append(reasons, reason)
 		}
 	}
 	if hours().FirstPause(a.AcceptedAt, waited) > 0 {
 		reasons = append(reasons, "hours")
 	}
-	return reasons
+	return reasons, pauseReasons
 }

@@ -19,7 +19,7 @@ func TestWaitedFor(t *testing.T) {
 		{Kind: "account", Name: "other", From: at(9), Until: at(13)},
 		{From: at(14), Until: at(15)},
 		{From: at(16)},
-		{Kind: "template", Name: "SMS_1", From: at(17)},
+		{Kind: "template", Name: "SMS_1", From: at(17), Reason: "typo"},
 	}
 	for _, c := range []struct {
 		accepted, left int
@@ -30,11 +30,12 @@ func TestWaitedFor(t *testing.T) {
 		{9, 10, "ended", "account_paused"},
 		{12, 13, "call", ""},
 		{14, 15, "call", "sending_paused"},
-		{17, 18, "ended", "template_paused"},
+		{17, 18, "ended", "template_paused typo"},
 	} {
 		m := adminapi.Message{Where: bridge.Where{SystemID: "shop", Template: "SMS_1", AcceptedAt: at(c.accepted)},
 			Steps: []journal.Event{{Step: c.step, At: at(c.left)}}}
-		if got := strings.Join(waitedFor(&m, func() []audit.Pause { return pauses }, configs.PromotionHours), " "); got != c.want {
+		reasons, pauseReasons := waitedFor(&m, func() []audit.Pause { return pauses }, configs.PromotionHours)
+		if got := strings.Join(append(reasons, pauseReasons...), " "); got != c.want {
 			t.Errorf("accepted at %d:00, %s at %d:00: reasons = %q, want %q", c.accepted, c.step, c.left, got, c.want)
 		}
 	}

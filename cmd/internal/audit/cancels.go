@@ -1,0 +1,77 @@
+package audit
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
+)
+
+const (
+	actionCancel = "POST cancel"
+
+	// An operator's request cancels its messages after its audit entry is written. These are
+	// the usual and the assumed maximum duration of such a request.
+	usualCancelTime = time.Minute
+	maxCancelTime   = time.Hour
+
+	clockSkew = time.Second // tolerated difference between the clocks of two nodes
+)
+
+// Canceller returns the values for the fields CancelledBy and Operator of a cancelled message.
+// The store does not record them. So Canceller searches the audit log for an operator's request
+// that selected the message. Both results are empty if the log is incomplete or ambiguous.
+func (h *History) Canceller(s *store.Store, m *adminapi.Message) (party, operator string) {
+	entries, err := h.read(s)
+	party, operator = cancellerOf(entries, m)
+	if err != nil || party == adminapi.CancelledByClient && !beginsBefore(s, entries, m.ChangedAt) {
+		return "", ""
+	}
+	return party, operator
+}
+
+func cancellerOf(entries []adminapi.AuditEntry, m *adminapi.Message) (party, operator string) {
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e adminapi.AuditEntry) bool { return !mayHaveCancelled(e, m) })
+	if len(entries) == 0 {
+		return adminapi.CancelledByClient, ""
+	}
+	for _, e := range withoutFailed(entries) {
+		switch {
+		case !hasCancelled(e, m):
+		case e.By == "[anonymous]":
+			return adminapi.CancelledByOperator, ""
+		default:
+			return adminapi.CancelledByOperator, e.By
+		}
+	}
+	return "", ""
+}
+
+// mayHaveCancelled reports whether the request of an audit entry could have cancelled m.
+func mayHaveCancelled(e adminapi.AuditEntry, m *adminapi.Message) bool {
+	if e.Action != actionCancel || e.At.After(m.ChangedAt.Add(clockSkew)) || m.ChangedAt.Sub(e.At) > maxCancelTime {
+		return false
+	}
+	_, before, _ := strings.Cut(e.Target, " before=")
+	if limit, err := time.Parse(time.RFC3339, before); err == nil && !limit.IsZero() && m.AcceptedAt.After(limit) {
+		return false
+	}
+	// The template and class of an unsent long message are unknown.
+	return m.AcceptedAt.Before(e.At.Add(clockSkew)) && selects(e, "account", m.SystemID) &&
+		(m.Template == "" || selects(e, "template", m.Template) && selects(e, "class", m.Class))
+}
+
+// hasCancelled applies stricter checks to an entry that has passed mayHaveCancelled. The route of
+// an unsent message is unknown, so a request that names a route never passes.
+func hasCancelled(e adminapi.AuditEntry, m *adminapi.Message) bool {
+	return !e.At.Before(m.AcceptedAt) && !e.At.After(m.ChangedAt) && m.ChangedAt.Sub(e.At) <= usualCancelTime &&
+		selects(e, "template", m.Template) && selects(e, "class", m.Class) && selects(e, "route", "")
+}
+
+// selects reports whether the entry's target has the given value for a key, or lacks the key.
+func selects(e adminapi.AuditEntry, key, value string) bool {
+	pairs, prefix := " "+e.Target+" ", " "+key+"="
+	return !strings.Contains(pairs, prefix) || strings.Contains(pairs, prefix+maskNumbers(value)+" ")
+}
