@@ -15,6 +15,7 @@ func TestLanguageAndTimeZone(t *testing.T) {
 		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"waiting","err":"045"}`, "余额不足"},
 		{"find --lang zh", "POST /v1/messages/find", `{"messages":[{"state":"failed","err":"101"}]}`, "关机"},
 		{"find --refused --lang zh", "POST /v1/messages/refused", `{"refused":[{"reason":"no_template"}]}`, "没有匹配的模板"},
+		{"find --refused --lang zh", "POST /v1/messages/refused", `{"refused":[{"detail":"nearest permitted template SMS_1"}]}`, "可用模板为 SMS_1"},
 		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"failed","err":"045","code":"isv.X"}`, "(err 045, isv.X)"},
 		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"failed","message_state":3,"err":"045"}`, "过期"},
 		{"where 1 --text", "GET /v1/messages/1", `{"progress":"delivered","message_state":2,"accepted_at":"2026-01-05T09:00:00Z","done_at":"2026-01-05T09:00:07Z"}`, "Delivered after 7 s"},

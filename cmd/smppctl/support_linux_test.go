@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 )
@@ -49,9 +48,6 @@ func TestCommandsExplainLimitsDryRunsAndRefusals(t *testing.T) {
 		t.Errorf("output = %q, error = %v; want an explanation, and an error that does not suggest --refused", out, err)
 	}
 	wantParts(t, n.onTerminal("find --refused"), "EXPLANATION")
-	if out := n.run("find --refused --lang zh"); regexp.MustCompile(`[a-z]{3} [a-z]{3}`).MatchString(out) {
-		t.Errorf("the detail of the refusal is not translated:\n%s", out)
-	}
 	wantParts(t, fmt.Sprint(runCommand(t, "", "find", "--id", "order-17", "--http", n.addrs["HTTP"])), "ref of an HTTP request")
 
 	for _, c := range []struct{ command, route, answer, terminal, pipe string }{
