@@ -94,7 +94,7 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	var rows []groupRow
 	for _, g := range counts.Groups {
 		row := newGroupRow(g)
-		if f.format != formatJSONL && row.Meaning != "" && languageOf(cmd) != english {
+		if f.format != formatJSONL && row.Meaning != "" && (languageOf(cmd) != english || f.format.isTerminalTable(cmd)) {
 			row.Meaning = wording.Reason(g.Key["err"], g.Key["reason"])
 		}
 		rows = append(rows, row)

@@ -53,7 +53,7 @@ func TestOperatorFindsMessages(t *testing.T) {
 
 	wantParts(t, n.run("where 0000000004 --text"), "was delivered at", "template SMS_100000003")
 	n.eventually("where 0000000002 --text", " receipt ")
-	wantParts(t, n.onTerminal("where 0000000002"), "Message 0000000002 to 138****0001 failed: the provider refused",
+	wantParts(t, n.onTerminal("where 0000000002"), "Message 0000000002 to 138****0001 failed: the provider rejected",
 		" accepted node dev", " call route simulator", " answer ", " ended failed", " receipt delivered to the client")
 	status := n.onTerminal("status")
 	wantParts(t, status, "dev is ready", "1 of 1 members", "1 of 1 in use", " accepted, ")

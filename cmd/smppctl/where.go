@@ -160,7 +160,7 @@ func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
 		if e.Step == store.StepEnded.String() && m.IsCancelled() {
 			e.Why = "cancelled by " + describe.Canceller(m)
 		}
-		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), e.Step, or(describe.Step(&e), "-"))
+		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), e.Step, or(describe.InConsoleTerms(describe.Step(&e)), "-"))
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -174,7 +174,7 @@ func messageFacts(m *adminapi.Message) [][2]string {
 	facts := [][2]string{{"account", m.SystemID}, {"template", m.Template}, {"class", m.Class}, {"part of", m.PartOf},
 		{"second SMS", m.SecondSMS}, {"second SMS of", m.SecondOf}}
 	if len(m.Steps) == 0 || len(m.Missing) > 0 {
-		facts = append(facts, [][2]string{{"accepted", timeCell(m.AcceptedAt)}, {"route", m.Route}, {"out_id", m.OutID}, {"biz_id", m.BizID}}...)
+		facts = append(facts, [][2]string{{"accepted", timeCell(m.AcceptedAt)}, {"route", m.Route}, {"OutId", m.OutID}, {"BizId", m.BizID}}...)
 	}
 	if m.Waits == nil {
 		return facts

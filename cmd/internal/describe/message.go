@@ -59,7 +59,7 @@ func ending(m *adminapi.Message) string {
 		verb = "has an unknown outcome"
 	}
 	codes := list(labelled("err", m.Err), m.Code)
-	return fmt.Sprintf("%s: %s (%s).", verb, cmp.Or(Reason(m.Err, reason), "no reason was given"), cmp.Or(codes, "no code"))
+	return fmt.Sprintf("%s: %s (%s).", verb, cmp.Or(InConsoleTerms(Reason(m.Err, reason)), "no reason was given"), cmp.Or(codes, "no code"))
 }
 
 // changes maps the name of each store.Reason to an explanation.
