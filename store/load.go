@@ -12,6 +12,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"smppbridge/store/internal/prefetch"
+	"smppbridge/store/internal/sharedlock"
 )
 
 // A loadedState holds an open database file and the in-memory state that was rebuilt from the
@@ -22,19 +23,45 @@ type loadedState struct {
 	view    view
 }
 
-// load opens a state file and rebuilds the in-memory state from it. It does not read the bucket
-// that holds the messages.
+// load opens a state file and rebuilds the in-memory state from it.
+//
+// When bbolt opens a file for writing, it checks every page. That takes seconds for a large
+// file. So load builds the in-memory state at the same time, from a second, read-only handle.
 func (s *Store) load(path string) (*loadedState, error) {
 	if _, err := s.inspect(path, false); err != nil {
 		return nil, err
 	}
-	prefetch.File(path)
-	db, err := openBolt(path, s.boltOptions())
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return nil, err
 	}
-	l := &loadedState{
-		file: &file{db: db, pageSize: db.Info().PageSize},
+	defer f.Close()
+	reader, err := guardOpen(func() (*bolt.DB, error) { return sharedlock.OpenReader(f, s.boltOptions()) })
+	if err != nil {
+		return nil, err
+	}
+	l := newLoadedState()
+	var stateErr, attemptsErr error
+	var tasks sync.WaitGroup
+	tasks.Go(func() { prefetch.File(path) })
+	// rebuild and loadAttempts fill different fields of l.
+	tasks.Go(func() { stateErr = guard(func() error { return reader.View(l.rebuild) }) })
+	tasks.Go(func() { attemptsErr = guard(func() error { return reader.View(l.loadAttempts) }) })
+	db, err := guardOpen(func() (*bolt.DB, error) { return sharedlock.OpenWriter(f, s.boltOptions()) })
+	tasks.Wait()
+	readErr := errors.Join(stateErr, attemptsErr, reader.Close())
+	if err != nil {
+		return nil, err
+	}
+	if readErr != nil {
+		return nil, errors.Join(readErr, db.Close())
+	}
+	l.file = &file{db: db, pageSize: db.Info().PageSize}
+	return l, nil
+}
+
+func newLoadedState() *loadedState {
+	return &loadedState{
 		machine: &machine{
 			meters: map[string]*meter{}, nodes: map[string]uint64{},
 			binds: map[string][]Bind{}, sessions: map[sessionKey]string{},
@@ -45,16 +72,6 @@ func (s *Store) load(path string) (*loadedState, error) {
 			orphans: map[string][]uint64{}, registry: registry{},
 		},
 	}
-	// loadAttempts and rebuild fill different fields of l, so they can run in parallel.
-	var attemptsErr error
-	var attempts sync.WaitGroup
-	attempts.Go(func() { attemptsErr = guard(func() error { return db.View(l.loadAttempts) }) })
-	err = guard(func() error { return db.View(l.rebuild) })
-	attempts.Wait()
-	if err := errors.Join(err, attemptsErr); err != nil {
-		return nil, errors.Join(err, db.Close())
-	}
-	return l, nil
 }
 
 // inspect reads the header of a file that may be damaged. It checks the file size first,

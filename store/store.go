@@ -208,9 +208,14 @@ func (s *Store) boltOptions() bolt.Options {
 }
 
 // openBolt opens a bbolt file.
-func openBolt(path string, o bolt.Options) (db *bolt.DB, err error) {
+func openBolt(path string, o bolt.Options) (*bolt.DB, error) {
+	return guardOpen(func() (*bolt.DB, error) { return bolt.Open(path, 0o600, &o) })
+}
+
+// guardOpen calls open. It converts a panic into an error, and a lock timeout into ErrLocked.
+func guardOpen(open func() (*bolt.DB, error)) (db *bolt.DB, err error) {
 	err = guard(func() error {
-		db, err = bolt.Open(path, 0o600, &o)
+		db, err = open()
 		return err
 	})
 	if errors.Is(err, berrors.ErrTimeout) {
