@@ -54,6 +54,7 @@ type batcher struct {
 	wake    chan struct{} // signals that the queue is not empty
 	recheck chan struct{} // signals that the result of shouldLinger may have changed
 	slots   chan struct{} // semaphore for the groups in flight
+	groups  chan func()   // passes each group to a goroutine of commitGroups
 	running sync.WaitGroup
 	spare   sync.Pool // pool of finished *store.Accept commands, kept to reuse their Messages slices
 
@@ -76,6 +77,7 @@ func newBatcher(a *Acceptor, memBytes int64, reg prometheus.Registerer) *batcher
 		wake:     make(chan struct{}, 1),
 		previous: first,
 		recheck:  make(chan struct{}, 1),
+		groups:   make(chan func(), maxInFlight),
 		slots:    make(chan struct{}, maxInFlight),
 	}
 }
@@ -100,6 +102,9 @@ func (q *batcher) add(s *submission) {
 // timed out. Submissions that are still queued get no response.
 func (q *batcher) run(ctx context.Context) error {
 	defer q.stop()
+	for range maxInFlight {
+		q.running.Go(q.commitGroups)
+	}
 	for {
 		select {
 		case <-q.wake:
@@ -125,10 +130,19 @@ func (q *batcher) run(ctx context.Context) error {
 	}
 }
 
+// commitGroups handles one group after another until the batcher stops. A new goroutine for each
+// group would be more expensive, because it would have to grow its stack.
+func (q *batcher) commitGroups() {
+	for commit := range q.groups {
+		commit()
+	}
+}
+
 // stop waits for the groups in flight. Then it closes the sessions that still have queued
 // submissions.
 func (q *batcher) stop() {
 	left := q.queue.close()
+	close(q.groups)
 	q.running.Wait()
 	// Empty the queue a second time. The groups in flight may have put submissions back (see
 	// decideAgain).
@@ -204,7 +218,7 @@ func (q *batcher) awaitMore(ctx context.Context) {
 // occupied slot belongs to another group.
 func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.length.Load() < lingerBelow }
 
-// startGroup starts a goroutine that proposes a group and sends its responses. Groups are
+// startGroup proposes a group and sends its responses in the background. Groups are
 // answered in the order in which they were started. This is needed because each session numbers
 // its responses and must write them in that order (see [session.Session.NextMark]).
 //
@@ -216,10 +230,8 @@ func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 	memBytes := memoryOf(group)
 	before, after := q.previous, make(chan struct{})
 	q.previous = after
-	q.running.Add(1)
 	began := time.Now()
-	go func() {
-		defer q.running.Done()
+	q.groups <- func() {
 		res, err := q.propose(ctx, cmd)
 		<-before
 		if err == nil && time.Since(began) > state.AcceptTimeout+state.AnswerMargin/3 {
@@ -243,7 +255,7 @@ func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 			state.Signal(q.wake)
 		}
 		state.Signal(q.recheck)
-	}()
+	}
 }
 
 // newToken returns an idempotency token for the next proposal. Token.Lowest identifies the
