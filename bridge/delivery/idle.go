@@ -62,5 +62,5 @@ func (c *Courier) isIdle(m *mailbox) bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.receivers) == 0 || m.ownership.phase == owning && !slices.ContainsFunc(m.receivers, (*receiver).unresponsive)
+	return m.receivers.empty() || m.ownership.phase == owning && !slices.ContainsFunc(m.receivers.all, (*receiver).unresponsive)
 }

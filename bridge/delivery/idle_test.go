@@ -31,10 +31,11 @@ func TestMailboxWithPendingWorkIsNotIdle(t *testing.T) {
 		"a handover":               func(m *mailbox) { m.ownership.handovers = []*pendingHandover{{}} },
 		"a suspension":             func(m *mailbox) { m.suspendedUntil = time.Now() },
 		"no ownership":             func(m *mailbox) { m.ownership.leave() },
-		"an unresponsive receiver": func(m *mailbox) { m.receivers[0].silent = maxTimeouts },
+		"an unresponsive receiver": func(m *mailbox) { m.receivers.all[0].silent = maxTimeouts },
 	} {
 		m := newMailbox(c, "any")
-		m.receivers, m.ownership.phase = []*receiver{{}}, owning
+		m.receivers.add(nil)
+		m.ownership.phase = owning
 		if !c.isIdle(m) {
 			t.Fatal("isIdle = false for a mailbox without work, want true")
 		}

@@ -34,7 +34,7 @@ type mailbox struct {
 	wake chan struct{} // signals changes of the outbox or the fields below (capacity 1)
 
 	mu            sync.Mutex
-	receivers     []*receiver     // guarded by mu
+	receivers     receiverList    // guarded by mu
 	hadNoReceiver bool            // all receivers left since the last round (guarded by mu)
 	responses     []deliverResult // results for the next round (guarded by mu)
 	responseCount uint64          // total number of responses (guarded by mu)
@@ -108,16 +108,15 @@ func newMailbox(c *Courier, account string) *mailbox {
 
 func (m *mailbox) addReceiver(s *session.Session) {
 	m.mu.Lock()
-	m.receivers = append(m.receivers, &receiver{Session: s}) // A running round reads only the earlier elements.
+	m.receivers.add(s)
 	m.mu.Unlock()
 	state.Signal(m.wake)
 }
 
 func (m *mailbox) removeReceiver(s *session.Session) {
 	m.mu.Lock()
-	// Copy the slice, because a running round may be reading it.
-	m.receivers = slices.DeleteFunc(slices.Clone(m.receivers), func(r *receiver) bool { return r.Session == s })
-	m.hadNoReceiver = m.hadNoReceiver || len(m.receivers) == 0
+	m.receivers.remove(s)
+	m.hadNoReceiver = m.hadNoReceiver || m.receivers.empty()
 	m.mu.Unlock()
 	state.Signal(m.wake)
 }
@@ -248,7 +247,7 @@ func temporary(s smpp.Status) bool {
 // its entries may have been reassigned to other nodes.
 func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	m.mu.Lock()
-	receivers = m.receivers
+	receivers = m.receivers.beginRound()
 	hadNoReceiver, results := m.hadNoReceiver, m.handoverResults
 	m.hadNoReceiver, m.handoverResults = false, nil
 	m.mu.Unlock()

@@ -18,6 +18,7 @@ const maxTimeouts = 3
 // account's delivery goroutine (the mailbox) uses them.
 type receiver struct {
 	*session.Session
+	index    int    // position in receiverList.all
 	inFlight int    // number of deliver_sm without a response
 	silent   int    // number of consecutive response timeouts
 	fullIn   uint64 // the last mailbox.round in which the window was full
