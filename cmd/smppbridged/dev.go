@@ -222,7 +222,7 @@ func printDevHelp(ctx context.Context, out io.Writer, n *node, sim, fingerprint 
 %[7]sHTTP      http://%[2]s   (/metrics /readyz /v1/status /v1/messages/{message_id})
 console   http://%[2]s/   (open it in a browser)
 simulator http://%[3]s/sim/ledger   (the simulated SMS; /sim/faults injects faults)
-faults    http://%[3]s/sim/faults   (PUT a JSON list of faults here)
+faults    http://%[3]s/sim/faults   (PUT a list such as [{"kind":"report_fail"}]; see cmd/README.md)
 send      SMPP_PASSWORD=secret smppctl send --addr %[4]s --account test --phone 13800138000 --text 'hello'
           or bind any ESME to host %[5]s, port %[6]s; Ctrl-C stops the node
 %[8]sready

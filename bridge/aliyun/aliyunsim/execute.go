@@ -1,6 +1,7 @@
 package aliyunsim
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -26,11 +27,8 @@ func (s *Server) execute(c *call, list []checked, outID string, biz int64, now t
 		r := record{at: now.UnixMilli(), due: now.Add(wait).UnixMilli(), biz: biz, phone: m.phone, account: c.account,
 			listed: now.Add(s.cfg.DetailLag + f.unlisted).UnixMilli(), template: m.template, api: c.action, sign: m.sign, params: params, outID: outID,
 			parts: uint8(min(parts(m.length), 255))}
-		if !m.outcome.NoReport {
-			r.errCode = m.outcome.ErrCode
-			if r.errCode == "" {
-				r.errCode = codeDelivered
-			}
+		if !m.outcome.NoReport && !f.none {
+			r.errCode = cmp.Or(f.errCode, m.outcome.ErrCode, codeDelivered)
 			r.state = s.firstState(c.account, f)
 		}
 		rep := report{noOutID: f.noOutID}

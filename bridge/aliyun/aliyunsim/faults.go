@@ -1,6 +1,7 @@
 package aliyunsim
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -75,6 +76,11 @@ const (
 	// FaultReportUnlisted delays the message's appearance in QuerySendDetails. The delay is
 	// added to Config.DetailLag.
 	FaultReportUnlisted FaultKind = "report_unlisted"
+	// FaultReportFail makes the carrier report a failure with the err_code Fault.Code. The
+	// default code is MOBILE_NOT_ON_SERVICE.
+	FaultReportFail FaultKind = "report_fail"
+	// FaultReportNone makes the carrier report nothing, so QuerySendDetails has no result either.
+	FaultReportNone FaultKind = "report_none"
 )
 
 // Faults is a list of faults that is evaluated in order. All matching FaultLatency entries
@@ -108,7 +114,7 @@ func (f Faults) validate() error {
 	for i, fault := range f {
 		switch {
 		case !slices.Contains(kinds(), fault.Kind):
-			return fmt.Errorf("fault %d: unknown kind %q", i, fault.Kind)
+			return fmt.Errorf("fault %d: unknown kind %q; allowed: %v", i, fault.Kind, kinds())
 		case fault.Probability < 0 || fault.Probability > 1:
 			return fmt.Errorf("fault %d: the probability is not between 0 and 1", i)
 		case fault.Count < 0 || fault.DelayMS < 0 || fault.JitterMS < 0:
@@ -126,7 +132,8 @@ func (f Faults) validate() error {
 func kinds() []FaultKind {
 	return []FaultKind{FaultLatency, FaultHang, FaultDrop, FaultReset, FaultBlackHole, FaultRedirect, FaultError500, FaultHTML502, FaultEmpty503,
 		FaultThrottle, FaultBusiness, FaultGateway, FaultSlowBody, FaultIdleClose, FaultTruncated, FaultGarbage, FaultReportDuplicate,
-		FaultReportLate, FaultReportWithhold, FaultReportEarly, FaultReportNoOutID, FaultReportLose, FaultReportUnlisted}
+		FaultReportLate, FaultReportWithhold, FaultReportEarly, FaultReportNoOutID, FaultReportLose, FaultReportUnlisted,
+		FaultReportFail, FaultReportNone}
 }
 
 func (k FaultKind) ofReport() bool { return len(k) > 7 && k[:7] == "report_" }
@@ -198,6 +205,8 @@ type reportFault struct {
 	early     bool
 	noOutID   bool
 	lose      bool
+	none      bool
+	errCode   string
 	unlisted  time.Duration // delay added to Config.DetailLag
 }
 
@@ -223,6 +232,10 @@ func (s *faultSet) ofReport(p phone) (out reportFault) {
 			out.noOutID = true
 		case FaultReportLose:
 			out.lose = true
+		case FaultReportFail:
+			out.errCode = cmp.Or(f.Code, "MOBILE_NOT_ON_SERVICE")
+		case FaultReportNone:
+			out.none = true
 		case FaultReportUnlisted:
 			out.unlisted += s.delay(f)
 		}
