@@ -14,7 +14,7 @@ groups:
         for: 1m
         labels: {severity: page, cause: node, follows: disk}
         annotations:
-          summary: Node {{ $labels.instance }} does not answer.
+          summary: Node {{ or $labels.node $labels.instance }} does not answer.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-down'
 
       - alert: SmppbridgeNoLeader
@@ -47,7 +47,7 @@ groups:
         for: 30s
         labels: {severity: page, follows: disk cluster}
         annotations:
-          summary: Node {{ $labels.instance }} has no contact with a leader; its ESMEs are not served.
+          summary: Node {{ or $labels.node $labels.instance }} has no contact with a leader; its ESMEs are not served.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#out-of-touch'
 
       - alert: SmppbridgeClockOff
@@ -55,7 +55,7 @@ groups:
         for: 1m
         labels: {severity: warn}
         annotations:
-          summary: The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}; from 2 s on the node does not lead.
+          summary: The clock of {{ or $labels.node $labels.instance }} is off by {{ $value | humanizeDuration }}; from 2 s on the node does not lead.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#clock-off'
 
       - alert: SmppbridgeClockWrong
@@ -63,7 +63,7 @@ groups:
         for: 2m
         labels: {severity: warn}
         annotations:
-          summary: The clock of {{ $labels.instance }} or the time in its state is wrong; /readyz says how.
+          summary: The clock of {{ or $labels.node $labels.instance }} or the time in its state is wrong; /readyz says how.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#clock-wrong'
 
       - alert: SmppbridgeStatesDiffer
@@ -82,11 +82,11 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#versions-mixed'
 
       - alert: SmppbridgeClusterCertificateExpires
-        expr: min by (instance) (smppbridge_cluster_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        expr: min by (instance, node) (smppbridge_cluster_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         for: 1h
         labels: {severity: page}
         annotations:
-          summary: The certificate between nodes of {{ $labels.instance }}, or its CA, expires within two weeks.
+          summary: The certificate between nodes of {{ or $labels.node $labels.instance }}, or its CA, expires within two weeks.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cluster-certificate-expires'
 
       - alert: SmppbridgePolicyFileBlocked
@@ -94,7 +94,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: Node {{ $labels.instance }} cannot apply its watched policy file.
+          summary: Node {{ or $labels.node $labels.instance }} cannot apply its watched policy file.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#policy-file-blocked'
 
       - alert: SmppbridgePolicyTrialUndone
@@ -109,7 +109,7 @@ groups:
         for: 30m
         labels: {severity: warn}
         annotations:
-          summary: Node {{ $labels.instance }} is drained and serves no clients.
+          summary: Node {{ or $labels.node $labels.instance }} is drained and serves no clients.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-drained'
 
       - alert: SmppbridgeNodeBehind
@@ -119,7 +119,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: node disk}
         annotations:
-          summary: Node {{ $labels.instance }}{{ $labels.member }} is {{ $value }} log entries behind.
+          summary: Node {{ or $labels.node $labels.instance }}{{ $labels.member }} is {{ $value }} log entries behind.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-behind'
 
       - alert: SmppbridgeProposalsUnknown
@@ -135,7 +135,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: A transaction of the state file takes {{ $value | humanizeDuration }} on {{ $labels.instance }}.
+          summary: A transaction of the state file takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-slow'
 
       - alert: SmppbridgeStateFileLarge
@@ -143,7 +143,7 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: The state file of {{ $labels.instance }} has {{ $value | humanize1024 }}B.
+          summary: The state file of {{ or $labels.node $labels.instance }} has {{ $value | humanize1024 }}B.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-large'
 
       - alert: SmppbridgeDiskNearlyFull
@@ -152,7 +152,7 @@ groups:
         for: 5m
         labels: {severity: page, follows: disk}
         annotations:
-          summary: The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left.
+          summary: The disk of {{ or $labels.node $labels.instance }} has {{ $value | humanize1024 }}B left.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-nearly-full'
 
       - alert: SmppbridgeDiskFull
@@ -161,7 +161,7 @@ groups:
         keep_firing_for: 10m
         labels: {severity: page, cause: disk}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full. The node refuses messages or has stopped."
+          summary: "The disk of {{ or $labels.node $labels.instance }} is full. The node refuses messages or has stopped."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-full'
 
       - alert: SmppbridgeLogBroken
@@ -169,15 +169,15 @@ groups:
         for: 5m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "Node {{ $labels.instance }} cannot write its log."
+          summary: "Node {{ or $labels.node $labels.instance }} cannot write its log."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#log-broken'
 
       - alert: SmppbridgeMessageLogDrops
-        expr: sum by (instance) (rate(smppbridge_messagelog_dropped_total[5m])) > 0
+        expr: sum by (instance, node) (rate(smppbridge_messagelog_dropped_total[5m])) > 0
         for: 2m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "Node {{ $labels.instance }} loses lines of the message log."
+          summary: "Node {{ or $labels.node $labels.instance }} loses lines of the message log."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#message-log-drops'
 
   - name: smppbridge-accept
@@ -313,7 +313,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: "The HTTP API of {{ $labels.instance }} is at its connection limit."
+          summary: "The HTTP API of {{ or $labels.node $labels.instance }} is at its connection limit."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-connections-dropped'
 
       - alert: SmppbridgeHTTPAccessRefused
@@ -456,11 +456,11 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeCallbackSlow
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(smppbridge_aliyun_callback_seconds_bucket[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (instance, node, le) (rate(smppbridge_aliyun_callback_seconds_bucket[5m]))) > 0.5
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: "{{ $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms."
+          summary: "{{ or $labels.node $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-slow'
 
       - alert: SmppbridgePushesNotCommitted
@@ -468,7 +468,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: disk cluster}
         annotations:
-          summary: "{{ $value }} pushes wait on the disk of {{ $labels.instance }}."
+          summary: "{{ $value }} pushes wait on the disk of {{ or $labels.node $labels.instance }}."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pushes-not-committed'
 
       - alert: SmppbridgeCallbackRefused
@@ -657,7 +657,7 @@ groups:
         for: 1h
         labels: {severity: warn}
         annotations:
-          summary: "The journal of {{ $labels.instance }} has a new gap, or a gap that another node does not have."
+          summary: "The journal of {{ or $labels.node $labels.instance }} has a new gap, or a gap that another node does not have."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-gap'
 
       - alert: SmppbridgeJournalDamaged
@@ -665,7 +665,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: "{{ $labels.instance }} has a damaged journal day that no member could repair."
+          summary: "{{ or $labels.node $labels.instance }} has a damaged journal day that no member could repair."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-damaged'
 
       - alert: SmppbridgeJournalsDiffer
@@ -673,7 +673,7 @@ groups:
         for: 30m
         labels: {severity: warn}
         annotations:
-          summary: "The journal of {{ $labels.instance }} counts {{ $value }} days differently from another member."
+          summary: "The journal of {{ or $labels.node $labels.instance }} counts {{ $value }} days differently from another member."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journals-differ'
 
       - alert: SmppbridgeJournalImportStuck
@@ -681,7 +681,7 @@ groups:
         for: 15m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "{{ $labels.instance }} cannot import steps into its journal."
+          summary: "{{ or $labels.node $labels.instance }} cannot import steps into its journal."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-import-stuck'
 
       - alert: SmppbridgeJournalOutgrowsDisk
@@ -689,5 +689,5 @@ groups:
         for: 6h
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "The journal of {{ $labels.instance }} will need {{ $value | humanize1024 }}B more than the disk has."
+          summary: "The journal of {{ or $labels.node $labels.instance }} will need {{ $value | humanize1024 }}B more than the disk has."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-outgrows-disk'

@@ -14,4 +14,6 @@ alerting:
 scrape_configs:
   - job_name: smppbridge
     static_configs:
-      - targets: [127.0.0.1:9775] # list all nodes of one cluster
+      # Repeat these two lines for each node of the cluster.
+      - targets: [127.0.0.1:9775]
+        labels: {node: ""} # the node's id in `smppctl status`; if empty, alerts name the address

@@ -24,10 +24,11 @@
 //	forms.go     chooses the account's format: see receipt.go for receipts and incoming_sm.go for MO
 //	submitter.go ranks the binds: the submitting bind, the same client's binds, other binds, unresponsive binds
 //	receiver.go  sends the deliver_sm to one of the best-ranked binds, chosen round-robin
-//	receiver_list.go  holds the account's receivers on this node
 //	suspend.go   lets other nodes deliver while no receiver on this node responds
 //	outbox.go    removes answered entries from the outbox in batches
 //	idle.go      stops the timer of a mailbox that has nothing to do
+//
+// receiver_list.go holds an account's receivers on this node.
 //
 // incoming.go puts incoming messages into the outbox. They follow the same steps, but do not
 // wait for a submit_sm_resp. An incoming message that belongs to no account stays in a special

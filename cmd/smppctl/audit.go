@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/humantime"
 	"smppbridge/cmd/internal/spreadsheet"
 )
@@ -73,9 +74,16 @@ func fetchAuditLog(cmd *cobra.Command, node adminapi.Client, query url.Values) (
 }
 
 func writeAuditTable(out io.Writer, entries []adminapi.AuditEntry) error {
-	table := newTable(out)
+	words, err := console.NewWording(english)
+	if err != nil {
+		return err
+	}
+	table, terminal := newTable(out), isTerminal(out)
 	table.rowf("AT (UTC+8)\tBY\tADDRESS\tNODE\tACTION\tTARGET\tFAILED\tREASON")
 	for _, e := range entries {
+		if terminal {
+			e.Action, e.Target = words.AuditAction(e.Action), e.ReadableTarget()
+		}
 		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s", inChina(e.At).Format(time.DateTime),
 			e.By, or(e.Address, "-"), e.Node, e.Action, or(e.Target, "-"), or(e.Failed, "-"), or(e.Reason, "-"))
 	}

@@ -22,7 +22,7 @@ import (
 )
 
 // signatureState returns the approval state of an SMS signature (sender name). It returns
-// "absent" if the provider account has no such signature. If several signatures have the name,
+// "absent" if the cloud account has no such signature. If several signatures have the name,
 // one approved signature is enough for "passed".
 func signatureState(c *bridge.CatalogStatus, name string) bridge.AuditState {
 	state := bridge.AuditAbsent
@@ -39,15 +39,15 @@ func newTemplateList() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the templates and signatures of the provider accounts",
-		Long: `List the templates and signatures of the provider accounts in the current policy.
+		Short: "List the templates and signatures of the cloud accounts",
+		Long: `List the templates and signatures of the cloud accounts in the current policy.
 You can send the command to any node.
 
-STATE is the result of Alibaba Cloud's audit: passed, pending, rejected or withdrawn. "absent" means
-that the policy names the entry but the account lacks it. "differs from the policy" means that the
-policy has a different text.
+STATE is the result of Alibaba Cloud's audit: approved (in a pipe: passed), pending, rejected or
+withdrawn. "absent" means that the policy names the entry but the cloud account lacks it.
+"differs from the policy" means that the policy has a different text.
 
-Only entries that have passed are used for sending. The policy key "sync" controls this check.
+Only approved entries are used for sending. The policy key "sync" controls this check.
 
 A second table shows each signature's registration at the three carriers. A carrier blocks messages
 while the state is pending, not_submitted, refused or lapsed.`,
@@ -83,10 +83,11 @@ func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
 			note = ", ignored: sync is off, or this list is too old"
 		}
 		zone, suffix := tableZone(out)
-		table.rowf("account %s, asked at %s%s%s", c.Account, c.Seen.In(zone).Format(time.DateTime), suffix, note)
+		table.rowf(terminalOrPipe(out, "cloud account %s, fetched at %s%s%s", "account %s, asked at %s%s%s"),
+			c.Account, c.Seen.In(zone).Format(time.DateTime), suffix, note)
 		table.rowf("TEMPLATE\tTYPE\tSTATE\tNAME\tREASON")
 		for _, t := range c.Templates {
-			state := string(t.State)
+			state := approvalCell(out, t.State)
 			if slices.Contains(c.Differs, t.Code) {
 				state += ", differs from the policy"
 			}
@@ -97,7 +98,7 @@ func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
 		}
 		table.rowf("SIGNATURE\t\tSTATE\t\tREASON")
 		for _, s := range c.Signatures {
-			table.rowf("%s\t\t%s\t\t%s", s.Name, s.State, or(oneLine(s.Reason), "-"))
+			table.rowf("%s\t\t%s\t\t%s", s.Name, approvalCell(out, s.State), or(oneLine(s.Reason), "-"))
 		}
 		for _, name := range absentNames(c.Lacking.Signatures) {
 			table.rowf("%s\t\tabsent\t\t-", name)
@@ -107,6 +108,13 @@ func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
 		return err
 	}
 	return printRegistrations(out, a.Accounts)
+}
+
+func approvalCell(out io.Writer, state bridge.AuditState) string {
+	if state == bridge.AuditPassed {
+		return terminalOrPipe(out, "approved", string(state))
+	}
+	return string(state)
 }
 
 // absentNames returns the sorted names whose state is "absent".
@@ -140,7 +148,7 @@ A template that is not valid in a policy is printed as a comment, with the reaso
 	}
 	policyFlag(cmd, &f.policy)
 	httpFlag(cmd, &f.node)
-	cmd.Flags().StringVar(&f.account, "cloud-account", "", "only this provider account")
+	cmd.Flags().StringVar(&f.account, "cloud-account", "", "only this cloud account")
 	return cmd
 }
 
@@ -191,7 +199,7 @@ func quoted(s string) string {
 	return fmt.Sprintf("%q", s)
 }
 
-// pull writes the approved templates and signatures of a provider account as YAML. It skips the
+// pull writes the approved templates and signatures of a cloud account as YAML. It skips the
 // names in the map "known". Each written name is added to that map.
 func pull(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
 	var signs, templates []string

@@ -158,7 +158,8 @@ Empty its data_dir before you join it again.`,
 			if err != nil {
 				return withMembers(cmd.Context(), node, args[0], err)
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), args[0], "is no member any more")
+			out := cmd.OutOrStdout()
+			_, err = fmt.Fprintln(out, args[0], terminalOrPipe(out, "was removed from the cluster", "is no member any more"))
 			return err
 		},
 	}
@@ -185,7 +186,8 @@ func newClusterTransfer() *cobra.Command {
 			if answer.Leader == "" {
 				answer.Leader = "another node"
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), answer.Leader, "leads")
+			out := cmd.OutOrStdout()
+			_, err = fmt.Fprintln(out, answer.Leader, terminalOrPipe(out, "is the leader", "leads"))
 			return err
 		},
 	}

@@ -49,7 +49,8 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 	if stale := resp.Header.Get(adminapi.HeaderStale); stale != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the node has lost contact with the majority, so the backup may lack the latest commits:", stale)
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %d octets, all up to entry %s of the log\n", name, size, resp.Header.Get(adminapi.HeaderIndex))
+	line := terminalOrPipe(cmd.OutOrStdout(), "%s: %d bytes, complete up to log entry %s\n", "%s: %d octets, all up to entry %s of the log\n")
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), line, name, size, resp.Header.Get(adminapi.HeaderIndex))
 	return err
 }
 

@@ -142,7 +142,8 @@ func (c *coverage) count(text string) {
 func (c *coverage) print(out io.Writer, f coverageFlags) error {
 	share := func(n int) string { return fmt.Sprintf("%.1f%%", 100*float64(n)/float64(max(c.total, 1))) }
 	table := newTable(out)
-	table.rowf("%d texts: %d taken (%s), %d not", c.total, c.total-c.misses, share(c.total-c.misses), c.misses)
+	table.rowf(terminalOrPipe(out, "%s: %d matched (%s), %d unmatched", "%s: %d taken (%s), %d not"),
+		noun("text").countFor(out, c.total), c.total-c.misses, share(c.total-c.misses), c.misses)
 	if len(c.matched) > 0 {
 		table.rowf("TEMPLATE\tTEXTS\tSHARE")
 	}
@@ -160,7 +161,7 @@ func (c *coverage) print(out io.Writer, f coverageFlags) error {
 			strings.Compare(a.nearest, b.nearest))
 	})
 	if len(list) > 0 {
-		table.rowf("NOT TAKEN\tSHARE\tWHY\tSHAPE")
+		table.rowf("%s\tSHARE\tWHY\tSHAPE", terminalOrPipe(out, "UNMATCHED", "NOT TAKEN"))
 	}
 	for _, m := range list[:min(len(list), max(f.shapes, 0))] {
 		table.rowf("%d\t%s\t%s\t%s", m.count, share(m.count), m.why, m.shape)

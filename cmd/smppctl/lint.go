@@ -53,7 +53,7 @@ These rules warn about:
 They add notes about too little fixed text, forbidden subjects, and links or phone numbers that
 carriers may block.
 
---ask and --catalog also compare the policy with the templates in the provider accounts. --ask
+--ask and --catalog also compare the policy with the templates in the cloud accounts. --ask
 queries the node at --http. --catalog reads the saved output of ` + "`smppctl template list --json`" + `.
 Both also warn about signatures that are not registered at a carrier.
 

@@ -70,6 +70,7 @@ func diffStep(hunk string) pageStep {
 // one.
 func (s pageStep) missingLine(output string) string {
 	for _, line := range s.output {
+		line = strings.Replace(line, "  approved  ", "  passed  ", 1) // The page shows a terminal, but the test reads a pipe.
 		pattern := strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +")
 		at := regexp.MustCompile("(?m)" + strings.ReplaceAll(pattern, "…", ".*") + " *$").FindStringIndex(output)
 		if at == nil {

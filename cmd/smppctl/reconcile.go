@@ -60,7 +60,7 @@ func dateOf(day string, now time.Time) string {
 
 func printReconciled(out io.Writer, a *adminapi.Reconciled) error {
 	table := newTable(out)
-	table.rowf("ACCOUNT\tDAY\tKIND\tOURS\tSEGMENTS\tUNCERTAIN\tTHEIRS\tDIFFERENCE\tDELIVERED\tFAILED\tOPEN")
+	table.rowf("%s\tDAY\tKIND\tOURS\tSEGMENTS\tUNCERTAIN\tTHEIRS\tDIFFERENCE\tDELIVERED\tFAILED\tOPEN", cloudAccountHeading(out))
 	for _, account := range a.Accounts {
 		for i := range account.Kinds {
 			k := &account.Kinds[i]

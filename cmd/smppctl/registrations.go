@@ -11,17 +11,17 @@ import (
 // printRegistrations prints a table of the approved SMS signatures (sender names). It shows
 // their registration state at China's three mobile carriers.
 func printRegistrations(out io.Writer, accounts []catalog.Status) error {
-	table := newTable(out)
+	table, account := newTable(out), terminalOrPipe(out, "cloud account", "account")
 	for i := range accounts {
 		c := &accounts[i]
 		if c.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
 			continue
 		}
 		if len(c.Registrations) == 0 {
-			table.rowf("carrier registrations of account %s: unknown (the node needs the permission dysms:GetSmsSign)", c.Account)
+			table.rowf("carrier registrations of %s %s: unknown (the node needs the permission dysms:GetSmsSign)", account, c.Account)
 			continue
 		}
-		table.rowf("carrier registrations of account %s", c.Account)
+		table.rowf("carrier registrations of %s %s", account, c.Account)
 		table.rowf("SIGNATURE\tMOBILE\tUNICOM\tTELECOM\tREASON")
 		for _, s := range c.Signatures {
 			if !s.State.Passed() {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"io"
 	"net/http"
 	"strconv"
@@ -21,7 +20,6 @@ func newRoutes() *cobra.Command {
 		Short: "Show the state of each route",
 		Long: `Show the state of each route, as the leader sees it. You can send the command to any node.
 
-  ACCOUNT  the provider account
   CIRCUIT  closed:    the route is in use
            open:      the route is out of use after errors
            half-open: one message at a time probes the route
@@ -30,8 +28,9 @@ func newRoutes() *cobra.Command {
   RATE     the current limit in calls per second, and the route's qps
   CALLS    the calls in progress, and the route's workers
 
+CLOUD ACCOUNT (in a pipe: ACCOUNT) is your account at the provider.
 Throttling by the API halves RATE. The rate then recovers automatically.
-A warning on standard error names recent errors of a provider account, such as a low balance.
+A warning on standard error names recent errors of a cloud account, such as a low balance.
 
 For accounts with "quality: prefer", a second table shows each route's share and its reason.`,
 		Args: cobra.NoArgs,
@@ -60,10 +59,14 @@ func routeState(out io.Writer, r *dispatch.RouteStatus) string {
 	return r.Circuit
 }
 
+func cloudAccountHeading(out io.Writer) string {
+	return terminalOrPipe(out, "CLOUD ACCOUNT", "ACCOUNT")
+}
+
 func printRoutes(out io.Writer, a *adminapi.Routes) error {
 	table := newTable(out)
 	zone, suffix := tableZone(out)
-	table.rowf("ROUTE\tACCOUNT\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS", suffix)
+	table.rowf("ROUTE\t%s\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS", cloudAccountHeading(out), suffix)
 	for i := range a.Routes {
 		r := &a.Routes[i]
 		weight := strconv.Itoa(r.Weight)
@@ -79,14 +82,10 @@ func printRoutes(out io.Writer, a *adminapi.Routes) error {
 	return printDecisions(out, "Shares by measured quality:", a.Quality...)
 }
 
-// warnOfRefusedAccounts prints the recent errors of provider accounts. The table of routes can
+// warnOfRefusedAccounts prints the recent errors of cloud accounts. The table of routes can
 // lack them, because a circuit stays closed until calls to several phones have failed.
 func warnOfRefusedAccounts(cmd *cobra.Command, node adminapi.Client) {
-	ctx, cancel := context.WithTimeout(cmd.Context(), statusDetailsTimeout)
-	defer cancel()
-	var a adminapi.Problems
-	_ = node.Ask(ctx, http.MethodGet, "/v1/problems", nil, &a) // An older node has no list of problems.
-	for _, p := range a.Problems {
+	for _, p := range knownProblems(cmd.Context(), node) {
 		if p.Name == "SmppbridgeRouteStopped" {
 			cmd.PrintErrln("smppctl: warning: recent calls failed:", p.English)
 		}

@@ -30,7 +30,11 @@ func newStatus() *cobra.Command {
 			if !style.wantsText(cmd) {
 				return printAnswer(cmd, node, "/v1/status")
 			}
-			return printStatus(cmd.Context(), cmd.OutOrStdout(), node)
+			if err := printStatus(cmd.Context(), cmd.OutOrStdout(), node); err != nil {
+				return err
+			}
+			warnOfSeriousProblems(cmd, node)
+			return nil
 		},
 	}
 	httpFlag(cmd, &node)
@@ -68,6 +72,29 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client) error
 	table.rowf("today\t%s", today)
 	table.rowf("disk\t%.1f GB free, state file %.1f MB", float64(s.Cluster.DiskFree)/1e9, float64(s.Store.FileSize)/1e6)
 	return table.Flush()
+}
+
+// warnOfSeriousProblems prints problems that the summary can miss. For example, a route counts as
+// in use until its circuit opens, even if the cloud account has no balance.
+func warnOfSeriousProblems(cmd *cobra.Command, node adminapi.Client) {
+	var serious []string
+	for _, p := range knownProblems(cmd.Context(), node) {
+		if p.Severity == adminapi.SeveritySerious {
+			serious = append(serious, p.English)
+		}
+	}
+	if len(serious) > 0 {
+		cmd.PrintErrf("smppctl: warning: %s; see smppctl problems\n", firstThree(serious))
+	}
+}
+
+// knownProblems returns the problems of the cluster, or nil if the node does not list them.
+func knownProblems(ctx context.Context, node adminapi.Client) []adminapi.Problem {
+	ctx, cancel := context.WithTimeout(ctx, statusDetailsTimeout)
+	defer cancel()
+	var a adminapi.Problems
+	_ = node.Ask(ctx, http.MethodGet, "/v1/problems", nil, &a) // An older node has no list of problems.
+	return a.Problems
 }
 
 func nodeSummary(s *adminapi.Status) string {

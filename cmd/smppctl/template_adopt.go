@@ -56,8 +56,8 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
-	out := cmd.OutOrStdout()
-	fmt.Fprint(out, change.Diff())
+	out, diff := cmd.OutOrStdout(), change.Diff()
+	fmt.Fprint(out, diff)
 	if err := errors.Join(f.lint(out, change.Policy), f.coverage(cmd, change.Policy, &file.Content)); err != nil {
 		return err
 	}
@@ -72,6 +72,9 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 		result = "added"
 	}
 	_, err = fmt.Fprintf(out, "%s: %s %s\n", f.policy, noun("template").countFor(out, change.Added), result)
+	if !f.dryRun && diff != "" {
+		fmt.Fprintln(out, "Next, if a node is running: smppctl policy apply", f.policy)
+	}
 	return err
 }
 

@@ -78,7 +78,7 @@ func addDraftSignatures(cmd *cobra.Command, table *textTable, node adminapi.Clie
 	if len(catalogs.Accounts) == 0 {
 		table.rowf("SIGNATURE\tTEXTS")
 	} else {
-		table.rowf("SIGNATURE\tTEXTS\tACCOUNT\tALIBABA CLOUD\tMOBILE\tUNICOM\tTELECOM\tNOTE")
+		table.rowf("SIGNATURE\tTEXTS\t%s\tALIBABA CLOUD\tMOBILE\tUNICOM\tTELECOM\tNOTE", cloudAccountHeading(table.out))
 	}
 	for _, s := range r.Signatures {
 		if len(catalogs.Accounts) == 0 {
@@ -109,6 +109,6 @@ func addSignatureState(table *textTable, s *drafts.Signature, c *bridge.CatalogS
 			}
 		}
 	}
-	table.rowf("%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s", s.Name, s.Texts, c.Account, state,
+	table.rowf("%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s", s.Name, s.Texts, c.Account, approvalCell(table.out, state),
 		carriers[0], carriers[1], carriers[2], or(strings.Join(notes, "; "), "-"))
 }

@@ -1,6 +1,12 @@
 package adminapi
 
-import "time"
+import (
+	"regexp"
+	"strings"
+	"time"
+
+	"smppbridge/configs"
+)
 
 // Audit is the response to GET /v1/audit. It is one page of the audit log. The entries are in
 // the order of insertion.
@@ -23,4 +29,22 @@ type AuditEntry struct {
 	Target  string `json:"target,omitempty"`
 	Reason  string `json:"reason,omitempty"`
 	Failed  string `json:"failed,omitempty"` // the HTTP status of a failed action, such as "409 Conflict"
+}
+
+var (
+	pauseTarget = regexp.MustCompile(`^kind=(\w+) name=`)
+	timestamp   = regexp.MustCompile(`\d{4}-\d\d-\d\dT\S+`)
+)
+
+// ReadableTarget returns Target for display. Times are converted to UTC+8. The target of a pause
+// is shortened, for example to "account=shop".
+func (e AuditEntry) ReadableTarget() string {
+	target := pauseTarget.ReplaceAllString(strings.TrimSuffix(e.Target, " mode=hold"), "$1=")
+	return timestamp.ReplaceAllStringFunc(target, func(s string) string {
+		t, err := time.Parse(time.RFC3339, s)
+		if err != nil {
+			return s
+		}
+		return t.In(configs.ChinaTime).Format(time.DateTime)
+	})
 }

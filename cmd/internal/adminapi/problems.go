@@ -1,6 +1,10 @@
 package adminapi
 
-import "time"
+import (
+	"regexp"
+	"strings"
+	"time"
+)
 
 // Severities of a [Problem]. In configs/alerts.yml, they are called "page" and "warn".
 const (
@@ -37,4 +41,21 @@ type Problem struct {
 	Pending bool   `json:"pending"`
 	English string `json:"en"` // description in one sentence, without a final period
 	Chinese string `json:"zh"`
+}
+
+var innerCapital = regexp.MustCompile(`\B[A-Z]`)
+
+// Runbook returns the problem's section of the runbook, as a link relative to the manual's root.
+func (p Problem) Runbook() string {
+	name := strings.TrimPrefix(p.Name, "Smppbridge")
+	return "configs/RUNBOOK.md#" + strings.ToLower(innerCapital.ReplaceAllString(name, "-$0"))
+}
+
+// ManualRoot returns the URL of the node's manual. A browser cannot open a Unix socket, so for a
+// socket the result is the directory of the installed manual.
+func (c Client) ManualRoot() string {
+	if addr := c.Address(); !isSocket(addr) {
+		return baseURL(addr) + "/manual/"
+	}
+	return "/usr/share/smppbridge/"
 }

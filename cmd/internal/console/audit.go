@@ -66,3 +66,8 @@ func (v *auditView) add(entries []adminapi.AuditEntry, below uint64) {
 		v.Older = v.Entries[0].Seq
 	}
 }
+
+// AuditAction describes the action of an audit entry. It returns an unknown action unchanged.
+func (w Wording) AuditAction(action string) string {
+	return w.language.word("audit.action."+action, action)
+}

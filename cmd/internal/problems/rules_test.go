@@ -26,6 +26,7 @@ type alert struct {
 	Alert, Expr, For string
 	Keep             string `yaml:"keep_firing_for"`
 	Labels           struct{ Severity string }
+	Annotations      struct{ Summary, Runbook string }
 }
 
 func TestEachAlertIsCoveredOrLeftToPrometheus(t *testing.T) {
@@ -55,6 +56,12 @@ func TestEachAlertIsCoveredOrLeftToPrometheus(t *testing.T) {
 			}
 			for _, r := range rules[name] {
 				compareWithAlert(t, r, a)
+				if link := r.found("", 0, time.Time{}).Runbook(); !strings.HasSuffix(a.Annotations.Runbook, link) {
+					t.Errorf("%s: runbook link = %s, want the end of %s", name, link, a.Annotations.Runbook)
+				}
+				if r.kind == "node" && !strings.Contains(a.Annotations.Summary, "$labels.node") {
+					t.Errorf("%s: the problem names the node's id, but the alert's summary does not", name)
+				}
 			}
 			delete(rules, name)
 		}

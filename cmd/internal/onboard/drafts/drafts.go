@@ -200,3 +200,8 @@ func (d *Draft) ForClients() *Draft {
 
 // Uses reports whether Text contains the named variable.
 func (d *Draft) Uses(name string) bool { return strings.Contains(d.Text, "${"+name+"}") }
+
+// AwaitsFiling reports whether the draft should be submitted to Alibaba Cloud.
+func (d *Draft) AwaitsFiling() bool {
+	return d.Agreed && (d.State == Unfiled || d.State == Rejected || d.State == Cancelled)
+}

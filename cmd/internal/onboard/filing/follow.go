@@ -51,7 +51,7 @@ func (f *Filer) findCode(c *drafts.Content, d *drafts.Draft, account provider.Ca
 	text := d.Text
 	if unanswered(d) {
 		text = cmp.Or(d.FiledText, text)
-	} else if !due(d) {
+	} else if !d.AwaitsFiling() {
 		return
 	}
 	t := findText(account, text, d)

@@ -23,12 +23,6 @@ type step struct {
 	application aliyun.TemplateApplication
 }
 
-// due reports whether a draft should be submitted to Alibaba Cloud. The draft must have the
-// user's approval, and must be new, rejected or cancelled.
-func due(d *drafts.Draft) bool {
-	return d.Agreed && slices.Contains([]drafts.State{drafts.Unfiled, drafts.Rejected, drafts.Cancelled}, d.State)
-}
-
 // plan prints and returns the planned API requests. It orders the drafts by their number of
 // matching texts, highest first.
 func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step) {
@@ -36,7 +30,7 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 	if i := slices.IndexFunc(account.Signatures, func(s provider.CatalogSignature) bool { return s.State == provider.AuditPassed }); i >= 0 {
 		anySignature = account.Signatures[i].Name
 	}
-	list := slices.DeleteFunc(slices.Clone(c.Drafts), func(d *drafts.Draft) bool { return !due(d) })
+	list := slices.DeleteFunc(slices.Clone(c.Drafts), func(d *drafts.Draft) bool { return !d.AwaitsFiling() })
 	slices.SortStableFunc(list, func(a, b *drafts.Draft) int { return cmp.Compare(b.Texts, a.Texts) })
 	for _, d := range list {
 		a := f.application(d, anySignature)

@@ -49,7 +49,7 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 		return err
 	}
 	PrintStates(f.Out, &file.Content)
-	open := slices.DeleteFunc(slices.Clone(file.Drafts), func(d *drafts.Draft) bool { return !due(d) && !unanswered(d) })
+	open := slices.DeleteFunc(slices.Clone(file.Drafts), func(d *drafts.Draft) bool { return !d.AwaitsFiling() && !unanswered(d) })
 	if len(open) > postponed {
 		return fmt.Errorf("%d agreed drafts were skipped, refused or not answered; see above", len(open)-postponed)
 	}
@@ -106,7 +106,7 @@ func (f *Filer) fileOne(ctx context.Context, file *drafts.File, s step) error {
 		return err
 	}
 	d := file.Draft(s.id)
-	if d == nil || !due(d) || !reflect.DeepEqual(f.application(d, s.application.Signature), s.application) {
+	if d == nil || !d.AwaitsFiling() || !reflect.DeepEqual(f.application(d, s.application.Signature), s.application) {
 		printLine(f.Out, "draft %d is skipped: it was edited after the plan was printed", s.id)
 		return nil
 	}

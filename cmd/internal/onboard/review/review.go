@@ -83,6 +83,9 @@ func Run(path string, in io.Reader, out io.Writer, o Options) error {
 	}
 	agreed := slices.DeleteFunc(slices.Clone(f.Drafts), func(d *drafts.Draft) bool { return !d.Agreed })
 	r.say("%d of %d drafts are agreed.", len(agreed), len(f.Drafts))
+	if slices.ContainsFunc(agreed, (*drafts.Draft).AwaitsFiling) {
+		r.say("Next: smppctl template file %s", path)
+	}
 	return r.in.Err()
 }
 

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestOperatorCommandsOnATerminal(t *testing.T) {
+	n := startDevNode(t)
+	n.usePricedPolicy()
+
+	n.run("pause account shop")
+	n.run("resume account shop")
+	n.rejectNumbers("0001", "isv.AMOUNT_NOT_ENOUGH")
+	n.run("send --wait 0s --account shop --phone 13800130001 --text hello --addr " + n.addrs["SMPP"])
+	n.eventually("problems", "the balance is too low")
+	wantParts(t, fmt.Sprint(runCommand(t, "", "status", "--text", "--http", n.addrs["HTTP"])), "the balance is too low", "smppctl problems")
+	link := "http://" + n.addrs["HTTP"] + "/manual/configs/RUNBOOK.md#route-stopped"
+	wantParts(t, n.onTerminal("problems"), "What to do:", link)
+	wantParts(t, n.onTerminal("problems --lang zh"), "处理方法", link)
+	wantParts(t, n.onTerminal("problems --http "+n.dataDir+"/admin.sock"), " /usr/share/smppbridge/configs/RUNBOOK.md#route-stopped")
+
+	wantParts(t, n.onTerminal("audit"), "Pause account=shop -", "Resume account=shop -", "Change the policy")
+	wantParts(t, n.run("audit"), "POST brakes kind=account name=shop mode=hold")
+	wantParts(t, n.onTerminal("routes"), "CLOUD ACCOUNT")
+	n.eventually("template list", "SMS_100000001 otp passed")
+	wantParts(t, n.onTerminal("template list"), "SMS_100000001 otp approved", "速通银行 approved")
+
+	dir := t.TempDir()
+	policy, texts := filepath.Join(dir, "policy.yaml"), filepath.Join(dir, "texts.txt")
+	n.check(os.WriteFile(policy, []byte(n.run("policy show")), 0o600))
+	n.check(os.WriteFile(texts, []byte(strings.Repeat("hello\n", 2)), 0o600))
+	wantParts(t, n.onTerminal("template coverage --account shop --policy "+policy+" "+texts), "2 texts: 2 matched (100.0%), 0 unmatched")
+
+	addr, _ := startFakeNode(t, "POST /v1/cluster/remove", `{"node":"n3"}`)
+	wantParts(t, n.onTerminal("cluster remove n3 --http "+addr), "n3 was removed from the cluster")
+}
