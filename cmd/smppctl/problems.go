@@ -37,7 +37,10 @@ evaluated only by Prometheus.`,
 			if err := node.Ask(cmd.Context(), http.MethodGet, "/v1/problems", nil, &a); err != nil {
 				return err
 			}
-			return printClusterProblems(cmd, &a)
+			if err := printClusterProblems(cmd, &a); err != nil {
+				return err
+			}
+			return printRunbookLinks(cmd, node, a.Problems)
 		},
 	}
 	httpFlag(cmd, &node)
@@ -67,6 +70,22 @@ func printClusterProblems(cmd *cobra.Command, a *adminapi.Problems) error {
 			sentence = p.Chinese
 		}
 		table.rowf("%s\t%s\t%s\t%s", p.Severity, lasted, p.Name, sentence)
+	}
+	return table.Flush()
+}
+
+// printRunbookLinks prints one link for each alert, if the output is a terminal.
+func printRunbookLinks(cmd *cobra.Command, node adminapi.Client, problems []adminapi.Problem) error {
+	if len(problems) == 0 || !isTerminal(cmd.OutOrStdout()) {
+		return nil
+	}
+	table, root, listed := newTable(cmd.OutOrStdout()), node.ManualRoot(), map[string]bool{}
+	table.rowf("\n%s", translate(cmd, "problems.runbook"))
+	for _, p := range problems {
+		if !listed[p.Name] {
+			listed[p.Name] = true
+			table.rowf("  %s\t%s", p.Name, root+p.Runbook())
+		}
 	}
 	return table.Flush()
 }
