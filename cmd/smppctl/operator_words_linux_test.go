@@ -18,10 +18,11 @@ func TestOperatorCommandsOnATerminal(t *testing.T) {
 	n.run("send --wait 0s --account shop --phone 13800130001 --text hello --addr " + n.addrs["SMPP"])
 	n.eventually("problems", "the balance is too low")
 	wantParts(t, fmt.Sprint(runCommand(t, "", "status", "--text", "--http", n.addrs["HTTP"])), "the balance is too low", "smppctl problems")
-	link := "http://" + n.addrs["HTTP"] + "/manual/configs/RUNBOOK.md#route-stopped"
+	const section = "configs/RUNBOOK.md#route-stopped"
+	link := "http://" + n.addrs["HTTP"] + "/manual/" + section
 	wantParts(t, n.onTerminal("problems"), "What to do:", link)
 	wantParts(t, n.onTerminal("problems --lang zh"), "处理方法", link)
-	wantParts(t, n.onTerminal("problems --http "+n.dataDir+"/admin.sock"), " /usr/share/smppbridge/configs/RUNBOOK.md#route-stopped")
+	wantParts(t, n.onTerminal("problems --http "+n.dataDir+"/admin.sock"), " /usr/share/smppbridge/"+section)
 
 	wantParts(t, n.onTerminal("audit"), "Pause account=shop -", "Resume account=shop -", "Change the policy")
 	wantParts(t, n.run("audit"), "POST brakes kind=account name=shop mode=hold")
