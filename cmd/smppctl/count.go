@@ -47,7 +47,7 @@ func newCount() *cobra.Command {
 		Long:  countHelp,
 		Example: `  smppctl count --by template --since yesterday --before today
   smppctl count --state failed --since today`,
-		Args: cobra.NoArgs,
+		Args: onlyFilterFlags,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			filter, err := selection.searchFilter(cmd)
 			if err != nil {

@@ -74,9 +74,9 @@ Gaps in the journal are reported on standard error.` + timesHelp,
 	return cmd
 }
 
-func onlyFilterFlags(_ *cobra.Command, args []string) error {
+func onlyFilterFlags(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return errors.New("find accepts only flags; put --phone before a phone number, or --id before an id")
+		return errors.New(cmd.Name() + " accepts only flags; put --phone before a phone number, or --id before an id")
 	}
 	return nil
 }

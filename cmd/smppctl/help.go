@@ -38,6 +38,9 @@ func withUsage(cmd *cobra.Command, err error) error {
 		return nil
 	case cmd.HasSubCommands():
 		return fmt.Errorf("%w\nSee: %s --help", err, cmd.CommandPath())
+	case strings.HasPrefix(err.Error(), "unknown command"):
+		// cobra.NoArgs calls the argument a command and repeats it. It may be a password.
+		err = fmt.Errorf("%s accepts only flags", cmd.Name())
 	}
 	return fmt.Errorf("%w\nUsage: %s\nSee: %s --help", err, cmd.UseLine(), cmd.CommandPath())
 }

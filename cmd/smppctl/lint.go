@@ -27,7 +27,7 @@ type lintFlags struct {
 func newLint() *cobra.Command {
 	var f lintFlags
 	cmd := &cobra.Command{
-		Use:   "lint {--policy FILE | --drafts FILE}",
+		Use:   "lint {[--policy] FILE | --drafts FILE}",
 		Short: "Find templates that overlap or that Alibaba Cloud would reject",
 		Long: `Check the templates of a policy. A warning needs your attention. A note may describe an intended choice.
 
@@ -60,7 +60,7 @@ Both also warn about signatures that are not registered at a carrier.
 The command exits with 1 if there is a warning.
 
 --drafts checks proposed templates instead, and exits with 1 if an agreed draft has an error.`,
-		Args: cobra.NoArgs,
+		Args: policyArgument,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runLint(cmd, f) },
 	}
 	f.register(cmd)
@@ -342,4 +342,15 @@ func (l *linter) compare(c *bridge.CatalogStatus) {
 			l.warn(name, "is %s in account %s", state, c.Account)
 		}
 	}
+}
+
+// policyArgument treats an argument as the value of --policy.
+func policyArgument(cmd *cobra.Command, args []string) error {
+	switch {
+	case len(args) == 0:
+		return nil
+	case len(args) > 1 || cmd.Flags().Changed("policy"):
+		return errors.New("give only one policy file")
+	}
+	return cmd.Flags().Set("policy", args[0])
 }

@@ -80,7 +80,7 @@ The command counts the receipts and asks for confirmation.`)
 }
 
 func (c *repeatCommand) command(name, short, long string) *cobra.Command {
-	cmd := &cobra.Command{Use: name, Short: short, Long: long + timesHelp, Args: cobra.NoArgs, RunE: c.run}
+	cmd := &cobra.Command{Use: name, Short: short, Long: long + timesHelp, Args: onlyFilterFlags, RunE: c.run}
 	c.add(cmd)
 	c.filters.add(cmd)
 	return cmd

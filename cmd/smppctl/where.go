@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -99,7 +100,9 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	first := describe.Message(&m)
+	first := describe.Message(&m, func(errCode, reason string) string {
+		return cmp.Or(wording.ReasonClause(errCode, reason), describe.Reason(errCode, reason))
+	})
 	if m.Progress == "" { // the first release of smppbridge does not send Progress
 		return []string{first}, nil
 	}

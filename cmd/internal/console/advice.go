@@ -1,12 +1,14 @@
 package console
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/refusal"
+	"smppbridge/store"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -74,8 +76,7 @@ func findAdvice(table []advice, causes ...string) advice {
 	return table[len(table)-1]
 }
 
-// adviceForMessage returns the zero value if the message needs no advice.
-func adviceForMessage(m journal.Record, waits *[]bridge.Wait) advice {
+func adviceForMessage(m journal.Record, live bridge.Where) advice {
 	switch {
 	case isDryRun(m):
 		return findAdvice(failureAdvice, "dry_run")
@@ -83,9 +84,15 @@ func adviceForMessage(m journal.Record, waits *[]bridge.Wait) advice {
 		return findAdvice(failureAdvice, "unknown")
 	case m.State == journal.StateFailed:
 		return findAdvice(failureAdvice, failureOf(m))
-	case m.State == journal.StateWaiting && waits != nil:
+	case m.State == journal.StateDelivered:
+		return advice{staff: "delivered"}
+	case m.State == journal.StateSent && isUnconfirmed(live):
+		return advice{staff: "unconfirmed"}
+	case m.State == journal.StateSent:
+		return advice{staff: "sent"}
+	case m.State == journal.StateWaiting && live.Waits != nil:
 		var reasons []string
-		for _, w := range *waits {
+		for _, w := range *live.Waits {
 			reasons = append(reasons, w.Reason)
 		}
 		return findAdvice(waitAdvice, reasons...)
@@ -93,10 +100,32 @@ func adviceForMessage(m journal.Record, waits *[]bridge.Wait) advice {
 	return advice{}
 }
 
+// isUnconfirmed reports whether it is unknown if the provider has accepted the message.
+func isUnconfirmed(live bridge.Where) bool {
+	return live.State == store.StateUncertain.String() || live.State == store.StateSending.String()
+}
+
+// hasWrongLength reports whether r was refused because a mainland number has too few or too many
+// digits. The policy treats such a number as foreign, so the reason alone would mislead.
+func hasWrongLength(r refused.Record) bool {
+	return r.Reason == refusal.NumberNotAllowed.Name && strings.HasSuffix(r.Detail, "a mainland mobile number has 11")
+}
+
+// refusalSentence explains why a submit was refused.
+func (l *language) refusalSentence(r refused.Record) string {
+	if hasWrongLength(r) {
+		return l.t("refusal.wrong_length")
+	}
+	return l.word("refusal."+r.Reason, cmp.Or(r.Sentence, r.Reason))
+}
+
 // errInDetail finds the receipt's error code in the detail of a "send_failed" refusal.
 var errInDetail = regexp.MustCompile(`with err (\d+)$`)
 
 func adviceForRefusal(r refused.Record) advice {
+	if hasWrongLength(r) {
+		return findAdvice(failureAdvice, "bad_number")
+	}
 	if m := errInDetail.FindStringSubmatch(r.Detail); m != nil && r.Reason == refusal.SendFailed.Name {
 		return findAdvice(failureAdvice, m[1])
 	}

@@ -43,6 +43,17 @@ func TestCustomerIsToldToRetryOnlyAfterTemporaryRefusals(t *testing.T) {
 	}
 }
 
+func TestNumberOfWrongLengthIsNotBlamedOnItsCountry(t *testing.T) {
+	r := refusedFor("number_not_allowed", "the number has 10 digits, but a mainland mobile number has 11")
+	r.Sentence, r.Phone = refusal.NumberNotAllowed.Sentence, "138***3010"
+	for code, words := range map[string][2]string{"en": {"10 digits", "country"}, "zh": {"10 位", "国家"}} {
+		note := wordingFor(t, code).RefusalNote(r)
+		if !strings.Contains(note, words[0]) || !strings.Contains(note, r.Phone) || strings.Contains(note, words[1]) {
+			t.Errorf("note = %q; want the masked number and %q, but not %q", note, words[0], words[1])
+		}
+	}
+}
+
 func TestAdviceMatchesTheMessage(t *testing.T) {
 	for _, c := range []struct {
 		progress        string
@@ -54,6 +65,9 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 		{"failed", bridge.Where{Err: "040"}, "last a day", "wait a day"},
 		{"failed", bridge.Where{Ending: uint8(store.EndDeleted)}, "cannot be resent", "We cancelled"},
 		{"unknown", bridge.Where{Err: "021"}, "whether the message arrived", "cannot confirm"},
+		{"sent", bridge.Where{State: "sent"}, "Do not resend", "on its way"},
+		{"sent", bridge.Where{State: "uncertain"}, "checks with the provider", "cannot confirm"},
+		{"delivered", bridge.Where{}, "spam", "reached your phone"},
 		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "phone_limit"}}}, "automatically", "wait too"},
 		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "schedule"}, {Reason: "budget"}}}, "raise it", "on our side"},
 	} {

@@ -25,6 +25,7 @@ func (l *language) templateFuncs() template.FuncMap {
 
 		"stateText":          l.stateText,
 		"detail":             l.detail,
+		"refusalSentence":    l.refusalSentence,
 		"refusalDetail":      l.refusalDetail,
 		"refusalNextStep":    l.refusalNextStep,
 		"refusalForCustomer": l.refusalForCustomer,

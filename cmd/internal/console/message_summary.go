@@ -23,7 +23,7 @@ type messageSummary struct {
 
 func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messageSummary {
 	accepted := formatTime(m.AcceptedAt, "01-02 15:04")
-	advice := adviceForMessage(m, live.Waits)
+	advice := adviceForMessage(m, live.Where)
 	s := messageSummary{Heading: r.t("message."+m.State, r.errClause(failureOf(m))), NextStep: r.nextStep(advice)}
 	s.Customer = strings.TrimSpace(r.t("customer."+m.State, accepted, r.customerAdvice(advice)))
 	// This message repeats a one-time code. The first SMS may have arrived, so a failure text
@@ -44,7 +44,7 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 		s.Heading = deliveredHeading(r, m)
 		s.Customer = r.t("customer.delivered", accepted, clockOnDay(m.AcceptedAt.Add(deliveryTime(m)), m.AcceptedAt))
 		s.explainDelay(r, m, len(live.WaitedFor) > 0)
-	case m.State == journal.StateSent && (live.State == store.StateUncertain.String() || live.State == store.StateSending.String()):
+	case m.State == journal.StateSent && isUnconfirmed(live.Where):
 		s.Heading, s.Customer = r.t("message.unconfirmed"), r.t("customer.unknown", accepted)
 	case m.State == journal.StateSent:
 		s.Heading = r.t("message.sent", r.duration(r.now.Sub(cmp.Or(lastStepAt(m, store.StepCall), live.ChangedAt, m.AcceptedAt))))

@@ -1,9 +1,9 @@
 package console
 
 import (
-	"cmp"
 	"fmt"
 	"time"
+	"unicode"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
@@ -42,7 +42,7 @@ func (w Wording) Summary(m adminapi.Message, now time.Time, listWaits bool) (hea
 		s.Details = append(s.Details, s.NextStep)
 	}
 	if s.Customer != "" {
-		s.Details = append(s.Details, r.t("customer.label")+" "+s.Customer)
+		s.Details = append(s.Details, r.t("customer.line", s.Customer))
 	}
 	return r.t("message.title", m.MessageID) + " (" + m.Phone + ") " + s.Heading, s.Details
 }
@@ -75,14 +75,19 @@ func (w Wording) Reason(errCode, reason string) string {
 	return l.t("messages.because", l.errText(errExpired), l.errClause(errCode))
 }
 
-// Refusal explains why a submit was refused.
-func (w Wording) Refusal(r refused.Record) string {
-	sentence := cmp.Or(r.Sentence, r.Reason)
-	if w.language.code == "en" {
-		return sentence
+// ReasonClause is like Reason, but for use after a colon. It returns "" unless errCode is a
+// built-in error code.
+func (w Wording) ReasonClause(errCode, reason string) string {
+	if errCode <= "000" || w.language.errText(errCode) == errCode {
+		return ""
 	}
-	return w.language.word("refusal."+r.Reason, sentence)
+	text := []rune(w.Reason(errCode, reason))
+	text[0] = unicode.ToLower(text[0])
+	return string(text)
 }
+
+// Refusal explains why a submit was refused.
+func (w Wording) Refusal(r refused.Record) string { return w.language.refusalSentence(r) }
 
 // RefusalDetail translates the detail of a refused submit. It returns "" if the detail only
 // repeats the reason.
@@ -91,6 +96,10 @@ func (w Wording) RefusalDetail(r refused.Record) string { return w.language.refu
 // RefusalNote describes the latest refused submit to a phone.
 func (w Wording) RefusalNote(r refused.Record) string {
 	l := w.language
-	advice := l.refusalNextStep(r) + "\n" + l.t("customer.label") + " " + l.refusalForCustomer(r)
-	return l.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), w.Refusal(r), advice)
+	advice := l.refusalNextStep(r) + "\n" + l.t("customer.line", l.refusalForCustomer(r))
+	cause := l.refusalSentence(r)
+	if detail := l.refusalDetail(r); detail != "" {
+		cause = l.t("messages.because", cause, detail)
+	}
+	return l.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), cause, advice, r.Phone)
 }

@@ -44,14 +44,13 @@ func TestMessage(t *testing.T) {
 		"failed: the carrier reported a state":     {Ending: 4, Err: "120"},
 		"of its own (err 119, MK:0012).":           {Ending: 5, Err: "119", Code: "MK:0012"},
 		"another message centre defines":           {Ending: 5, Err: "777"},
-		"the carrier rejected the content":         {Ending: 8, Err: "109"},
 		"has an unknown outcome":                   {Ending: 7, Err: "099"},
 		"is not sent yet. Paused.":                 {State: "retry", Waits: &[]bridge.Wait{{Detail: "Paused."}}},
 		"may have been sent":                       {State: "uncertain"},
 		"is being sent":                            {State: "sending"},
 		"report has not arrived":                   {State: "joined", BizID: "1^0"},
 	} {
-		if got := Message(&adminapi.Message{Where: w}); !strings.Contains(got, want) {
+		if got := Message(&adminapi.Message{Where: w}, Reason); !strings.Contains(got, want) {
 			t.Errorf("sentence = %q; want it to contain %q", got, want)
 		}
 	}

@@ -14,12 +14,13 @@ import (
 )
 
 // Message describes the state of a message and the reason for that state. It does not use the
-// event history in m.Steps, which can be incomplete.
-func Message(m *adminapi.Message) string {
+// event history in m.Steps, which can be incomplete. The function explain has the same arguments
+// as [Reason], and supplies the wording of a failure.
+func Message(m *adminapi.Message, explain func(errCode, reason string) string) string {
 	subject := fmt.Sprintf("Message %s to %s ", m.MessageID, m.Phone)
 	switch {
 	case m.Ending != 0:
-		return subject + ending(m)
+		return subject + ending(m, explain)
 	case m.Waits != nil && len(*m.Waits) > 0:
 		return subject + "is not sent yet. " + Wait((*m.Waits)[0])
 	case m.Purged:
@@ -36,7 +37,7 @@ func Message(m *adminapi.Message) string {
 	return subject + "is not sent yet."
 }
 
-func ending(m *adminapi.Message) string {
+func ending(m *adminapi.Message, explain func(errCode, reason string) string) string {
 	verb, reason := "failed", ""
 	switch store.Ending(m.Ending) {
 	case store.EndDelivered:
@@ -59,7 +60,7 @@ func ending(m *adminapi.Message) string {
 		verb = "has an unknown outcome"
 	}
 	codes := list(labelled("err", m.Err), m.Code)
-	return fmt.Sprintf("%s: %s (%s).", verb, cmp.Or(InConsoleTerms(Reason(m.Err, reason)), "no reason was given"), cmp.Or(codes, "no code"))
+	return fmt.Sprintf("%s: %s (%s).", verb, cmp.Or(explain(m.Err, reason), "no reason was given"), cmp.Or(codes, "no code"))
 }
 
 // changes maps the name of each store.Reason to an explanation.

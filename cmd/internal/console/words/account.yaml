@@ -77,6 +77,7 @@ refusal.dead_number: ["The phone number is listed as nonexistent", "号码已列
 refusal.prefix_paused: ["The prefix of the phone number is paused", "号段已暂停"]
 refusal.repeated_number: ["The request has the same phone number twice", "请求中号码重复"]
 refusal.ref_reused: ["The ref was used for another text", "该 ref 已用于其他内容"]
+refusal.wrong_length: ["The phone number has missing or extra digits", "号码少位或多位"]
 refusal.number_not_allowed: ["The phone number is mistyped (a missing or extra digit), or the template is not allowed for its country", "号码有误（少位或多位），或该模板不能发往此国家或地区"]
 refusal.template_withdrawn: ["The template or signature is not approved in any cloud account", "模板或签名在所有云账号中均未通过审核"]
 refusal.account_removed: ["The account is no longer in the policy", "账号已从策略中删除"]

@@ -24,6 +24,9 @@ staff.expired: ["If the message never left the bridge, see smppctl status for pa
 staff.cancelled: ["A cancelled message cannot be resent. If it is still needed, the application must submit it again.", "已撤销的短信不能重发。如仍需要，请由业务系统重新提交。"]
 staff.dry_run: ["To send real messages, an operator must turn off the account's dry_run. Then the application must submit the message again.", "如需真实发送，需由操作员关闭该账号的 dry_run，再由业务系统重新提交。"]
 staff.unknown: ["Ask the customer whether the message arrived. If not, give the provider's support the BizId, or the phone number and the time.", "请向客户确认是否收到。如未收到，请将 BizId（或手机号和时间）提供给服务商查询。"]
+staff.sent: ["Do not resend. Ask the customer to check the phone and to request a new message if none arrives within 2 minutes. The bridge waits up to 72 hours for the report.", "请勿重发。请客户检查手机，2 分钟内仍未收到则重新获取。网关最多等待状态报告 72 小时。"]
+staff.unconfirmed: ["Do not resend while the bridge checks with the provider. The customer can request a new message if none arrives within 2 minutes. See smppctl uncertain.", "网关正在向服务商核实，请勿重发。2 分钟内仍未收到，客户可重新获取。参见 smppctl uncertain。"]
+staff.delivered: ["None, unless the customer cannot find the message. Then check the phone number and the phone's spam folder, and give the provider's support the BizId.", "通常无需处理。如果客户找不到短信，请核对手机号、检查手机的拦截记录，并将 BizId 提供给服务商查询。"]
 staff.other: ["Give the provider's support the error code and the BizId or RequestId.", "请将返回码以及 BizId 或 RequestId 提供给服务商查询。"]
 
 # These steps apply only to waiting messages.

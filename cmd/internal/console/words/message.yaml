@@ -27,6 +27,7 @@ message.delay.carrier: ["The carrier took {1} to reach the phone.", "运营商�
 
 # The sentence for the customer.
 customer.label: ["For the customer:", "可以告诉客户："]
+customer.line: ["For the customer: {1}", "可以告诉客户：{1}"]
 customer.waiting: ["Your message of {1} is still waiting to be sent. {2}", "您 {1} 的短信仍在等待发送。{2}"]
 customer.sent: ["Your message of {1} is on its way. Please check that your phone has a signal.", "您 {1} 的短信已发出，请确认手机信号正常。"]
 customer.delivered: ["Your message of {1} reached your phone at {2}.", "您 {1} 的短信已于 {2} 到达手机。"]
