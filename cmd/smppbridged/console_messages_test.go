@@ -62,8 +62,8 @@ func TestConsoleExplainsRefusals(t *testing.T) {
 	c, user := s.bind("otp", smpp.Transmitter), userAt(t, s.httpAddr.String())
 	const text = "您的验证码是471100，5分钟内有效，请勿泄露。"
 	for to, want := range map[string][]string{
-		"1380013001":    {"has 10 digits", "mistyped", "your correct number"},
-		"138001300122":  {"has 12 digits", "mistyped"},
+		"1380013001":    {"has 10 digits", "missing or extra digits", "!country", "your correct number"},
+		"138001300122":  {"has 12 digits", "missing or extra digits", "!country"},
 		"+861380013003": {"has 10 digits", "your correct number"},
 		"+85291234567":  {"its country", "!digits, but"},
 	} {
