@@ -22,9 +22,10 @@ AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
 
 .PHONY: go-version install package package-test build test race check fmt vet staticcheck imports demo run interop cluster-test monitoring-test console-test bench fuzz clean
 
+# The programs are built without cgo, like the packages. cmd/internal/timerslack needs that.
 build: go-version
 	@mkdir -p $(BIN)
-	$(GO) build -trimpath -o $(BIN)/ $(addprefix ./cmd/,$(PROGRAMS))
+	CGO_ENABLED=0 $(GO) build -trimpath -o $(BIN)/ $(addprefix ./cmd/,$(PROGRAMS))
 
 # Go 1.21 and later download the version in go.mod by themselves, if they are allowed to.
 go-version:

@@ -40,6 +40,7 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/manpage"
+	"smppbridge/cmd/internal/timerslack"
 	"smppbridge/store"
 )
 
@@ -63,6 +64,7 @@ func main() {
 		// the collector would use a third of the CPU time at full load.
 		debug.SetGCPercent(400)
 	}
+	_ = timerslack.Raise() // An error costs only some processor time at a low load.
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
 	// The node must keep running when the reader of its log pipe exits.
