@@ -266,6 +266,9 @@ func startHostile(t *testing.T) *attackTarget {
 	h.certificate(t)
 	h.writeConfig(t, "debug")
 	h.daemon = exec.Command(binary, "run", "--config", filepath.Join(h.dir, "node.yaml"))
+	// The measured heap includes garbage. With the daemon's default GOGC, a password hash that
+	// survives one slow collection adds five times its 19 MiB.
+	h.daemon.Env = append(os.Environ(), "GOGC=100")
 	h.daemon.Stderr = h.logs
 	if err := h.daemon.Start(); err != nil {
 		t.Fatal(err)
