@@ -164,15 +164,24 @@ func (q *request) setRef(v value) *Error {
 	return nil
 }
 
-const sendAtRule = "send_at: must be an RFC 3339 time with a time zone, between one day ago and 7 days ahead"
+const sendAtRange = "send_at: must be between one day ago and 7 days ahead"
+
+// withoutSeconds is the format of Java's OffsetDateTime.toString for a whole minute.
+const withoutSeconds = "2006-01-02T15:04Z07:00"
 
 func (q *request) setSendAt(v value) *Error {
 	if v.kind == kindNull {
 		return nil
 	}
 	at, err := time.Parse(time.RFC3339, strings.ToUpper(v.text))
-	if err != nil || at.IsZero() {
-		return &Error{Code: smpp.StatusInvSched, Message: sendAtRule}
+	if err != nil {
+		at, err = time.Parse(withoutSeconds, strings.ToUpper(v.text))
+	}
+	switch {
+	case err != nil:
+		return &Error{Code: smpp.StatusInvSched, Message: "send_at: must be a time with its zone, such as 2026-01-05T20:00:00+08:00"}
+	case at.IsZero():
+		return &Error{Code: smpp.StatusInvSched, Message: sendAtRange}
 	}
 	q.draft.SendAt = at
 	return nil

@@ -154,11 +154,11 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	case miss != nil, code == smpp.StatusInvMsgLen:
 		return code, "content: " + refusal.Detail(err) + h.variableAdvice(account, miss)
 	case code == smpp.StatusInvSched:
-		return code, sendAtRule
+		return code, sendAtRange
 	case code == smpp.StatusInvExpiry:
 		return code, "ttl: the message would already be expired, because send_at plus ttl is in the past"
 	case reason == refusal.RefReused:
-		return code, "ref: used for another text; use a new ref for each new message"
+		return code, "ref: used for another text, template, sign, send_at or ttl; the first message is accepted, so repeat its values exactly, or use a new ref for another SMS"
 	case reason.Name == "bad_number":
 		return code, "not a mobile number"
 	case reason == refusal.Withdrawn:

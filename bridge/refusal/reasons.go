@@ -29,7 +29,7 @@ var (
 	DeadNumber       = Reason{"dead_number", smpp.StatusInvDstAdr, "The number was reported as nonexistent on three different days."}
 	PrefixPaused     = Reason{"prefix_paused", smpp.StatusSubmitFail, "The prefix of the number is paused for the account."}
 	RepeatedNumber   = Reason{"repeated_number", smpp.StatusInvDstAdr, "The request names the same number twice."}
-	RefReused        = Reason{"ref_reused", smpp.StatusReplaceFail, "The number already has another text with this ref."}
+	RefReused        = Reason{"ref_reused", smpp.StatusReplaceFail, "The number already has another text or time with this ref."}
 	NumberNotAllowed = Reason{"number_not_allowed", smpp.StatusInvDstAdr, "The number has a missing or extra digit, or the template must not be sent to its country."}
 	Withdrawn        = Reason{"template_withdrawn", smpp.StatusInvDftMsgID, "The provider does not have the template or the signature."}
 	AccountRemoved   = Reason{"account_removed", smpp.StatusSubmitFail, "The account is no longer in the policy."}
