@@ -104,9 +104,12 @@ func TestRollbackRestoresStoredBytes(t *testing.T) {
 		}
 	}
 	for i, doc := range docs {
-		postPolicy(s, adminapi.PolicyRequest{Version: uint64(i + 2)}, http.StatusOK)
+		_, body := postPolicy(s, adminapi.PolicyRequest{Version: uint64(i + 2)}, http.StatusOK)
+		want(t, "warning about octal numbers", strings.Contains(body, "octal"), true)
 		want(t, "restored document", string(s.store.Policy().Doc), doc)
 	}
+	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusOK)
+	want(t, "warning for a policy without leading zeros", strings.Contains(body, "octal"), false)
 	postPolicy(s, adminapi.PolicyRequest{Version: 99}, http.StatusNotFound)
 }
 

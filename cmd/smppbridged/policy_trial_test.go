@@ -117,6 +117,7 @@ func TestTrialWithoutResultsIsUndone(t *testing.T) {
 	later := newTrialMonitor(s.node)
 	later.Now = func() time.Time { return s.cluster.Now().Add(25 * time.Hour) }
 	want(t, "metric after 25 hours", testutil.ToFloat64(later.Metric()), 0.0)
+	userAt(t, s.httpAddr.String()).browse(200, "/policy").shows("Version 2 failed its trial")
 	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 2}, http.StatusOK)
 	want(t, "warning about the trial in "+body, strings.Contains(body, "failed its trial"), true)
 	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 0.0)

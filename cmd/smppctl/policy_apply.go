@@ -78,6 +78,9 @@ The checks and exit codes are those of "policy apply".`,
 			if f.request.Version == 0 {
 				return errors.New("there is no version before version 1")
 			}
+			if out := cmd.OutOrStdout(); isTerminal(out) {
+				fmt.Fprintln(out, "rollback to version", f.request.Version)
+			}
 			_, err = f.change(cmd)
 			return err
 		},
@@ -136,6 +139,9 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 	fmt.Fprint(out, plan.Diff)
 	printWarnings(cmd, plan.Warnings)
 	if f.dryRun {
+		if isTerminal(out) {
+			fmt.Fprintln(out, "dry run: nothing was applied")
+		}
 		return 0, nil
 	}
 	if !f.yes && !confirm(cmd, question) {

@@ -12,6 +12,7 @@ import (
 	"smppbridge/cmd/internal/policychange"
 	"smppbridge/cmd/internal/trial"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 const maxDiffLines = 2000
@@ -46,7 +47,7 @@ func policyPage(r *request) error {
 	}
 	view := &policyView{Versions: versions, Current: versions[0], Selected: versions[i].Version, Allowed: r.canOperate()}
 	if len(versions) > 1 {
-		view.Undo = policyUndoPanel(r, view.Current.Version)
+		view.Undo = policyUndoPanel(r, view.Current)
 	}
 	if i+1 < len(versions) && view.Allowed {
 		view.Previous = versions[i+1].Version
@@ -64,9 +65,14 @@ func policyPage(r *request) error {
 	return r.render(p)
 }
 
-func policyUndoPanel(r *request, current uint64) *panel {
+func policyUndoPanel(r *request, inForce adminapi.PolicyVersion) *panel {
+	current := inForce.Version
+	effect := r.t("policy.undo_effect", current-1, current+1)
+	if trial.UndoneBy(store.Policy{Author: policychange.OperatorPrefix + inForce.By, Reason: inForce.Reason}) {
+		effect = r.t("policy.undo_failed_trial", current-1, effect)
+	}
 	return &panel{
-		Label: r.t("policy.undo", current) + "…", Button: r.t("policy.undo", current), Effect: r.t("policy.undo_effect", current-1, current+1),
+		Label: r.t("policy.undo", current) + "…", Button: r.t("policy.undo", current), Effect: effect,
 		URL: "/policy/edit", Hidden: map[string]string{"step": "apply", "version": fmt.Sprint(current - 1), "base": fmt.Sprint(current)},
 		Reason: true, Danger: true, Allowed: r.canOperate(),
 	}

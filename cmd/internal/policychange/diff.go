@@ -85,6 +85,15 @@ func removalWarnings(old, next *configs.Policy) (warnings []string) {
 	return warnings
 }
 
+// listenerWarnings warns when a policy adds its first HTTP account, but this node has no HTTP API.
+func listenerWarnings(node *configs.Node, old, next *configs.Policy) []string {
+	usesHTTP := func(a configs.Account) bool { return slices.Contains(a.Bind.Types, configs.BindHTTP) }
+	if node.API.Listen != "" || slices.ContainsFunc(old.Accounts, usesHTTP) || !slices.ContainsFunc(next.Accounts, usesHTTP) {
+		return nil
+	}
+	return []string{"an account has the bind type http, but this node has no api.listen: set it in smppbridged.yaml, and restart the node"}
+}
+
 func policyNames(p *configs.Policy) map[string]bool {
 	names := make(map[string]bool)
 	for _, a := range p.Accounts {

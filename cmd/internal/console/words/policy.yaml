@@ -29,6 +29,7 @@ policy.same: ["The documents are the same.", "内容没有变化。"]
 policy.omitted: ["Lines not shown: {1}. Use smppctl policy for large changes.", "另有 {1} 行未显示。较大的修改请使用 smppctl policy。"]
 
 policy.undo: ["Undo version {1}", "撤回第 {1} 版"]
+policy.undo_failed_trial: ["Version {1} failed its trial. {2}", "第 {1} 版未通过试用。{2}"]
 policy.undo_effect: ["All accounts use version {1} again at once. The history shows this as version {2}. If waiting messages would end, you are asked first.", "所有账号立即恢复使用第 {1} 版，历史中记为第 {2} 版。若会终止等待中的短信，将先请您确认。"]
 policy.restore: ["Restore version {1}", "恢复第 {1} 版"]
 policy.edit: ["Edit…", "编辑…"]

@@ -189,7 +189,7 @@ func (l layout) draft() *drafts.Draft {
 	case code >= 0 && len(l.values) == 1:
 		d.Class = drafts.OTP
 	case code >= 0:
-		d.Notes = append(d.Notes, "has a one-time code and other variables: remove the others to use the class otp")
+		d.Notes = append(d.Notes, "has a one-time code and other variables, so it is a notice, which can be sent late or repeated after a lost answer; the class otp allows only one variable")
 	}
 	uses := map[string]int{}
 	for i, values := range l.values {
