@@ -65,11 +65,21 @@ const syncTimeout = 2 * time.Second
 // message that is missing locally may then exist on other nodes. So that error does not wrap
 // store.ErrNotFound.
 func (b *Bridge) Where(ctx context.Context, messageID string) (Where, error) {
+	return b.findAndDescribe(ctx, func() (storedMessage, error) { return b.operations.findNewest(messageID) })
+}
+
+// WhereNumber is like Where, but finds the message by its number. Unlike a message_id, the number
+// is unique.
+func (b *Bridge) WhereNumber(ctx context.Context, n store.Number) (Where, error) {
+	return b.findAndDescribe(ctx, func() (storedMessage, error) { return b.operations.lookup(n) })
+}
+
+func (b *Bridge) findAndDescribe(ctx context.Context, find func() (storedMessage, error)) (Where, error) {
 	syncing, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
 	behind := b.state.Cluster.Sync(syncing)
 	asOf := store.FromMillis(b.state.Store.Clock())
-	found, err := b.operations.findNewest(messageID)
+	found, err := find()
 	switch {
 	case behind != nil && errors.Is(err, store.ErrNotFound):
 		return Where{}, fmt.Errorf("message_id: %w: %w", errLeaderUnreachable, behind)

@@ -130,7 +130,7 @@ func notDue(m *store.Message, st *store.Status) Wait {
 	case st.State == store.StateRetry:
 		return Wait{Reason: "retry", Until: until, Detail: "The last attempt sent nothing and will be repeated."}
 	case st.DueAt <= m.SendAt:
-		return Wait{Reason: "schedule", Until: until, Detail: "The schedule_delivery_time has not come."}
+		return Wait{Reason: "schedule", Until: until, Detail: "The scheduled time has not come."}
 	default: // only a per-phone limit remains as the cause
 		return Wait{Reason: "phone_limit", Until: until, Detail: "The phone has reached its limit per minute, hour or day."}
 	}

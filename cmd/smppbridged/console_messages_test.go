@@ -25,8 +25,9 @@ func TestConsoleFindsMessages(t *testing.T) {
 	list := "/messages?same_phone=" + id
 	user.browse(303, "/messages", "q", "+86 139-1234-5678").leadsTo(list)
 	user.browse(303, "/messages", "q", " "+other).leadsTo("/messages/" + other)
-	user.browse(200, "/messages", "q", "139****5678").shows("2 messages", id, other)
-	user.browse(200, "/messages", "q", "13700000001").shows("the bridge refused", "No template matches")
+	user.browse(200, "/messages", "q", "139****5678").shows("2 messages", id, other, "different customers")
+	user.browse(200, "/messages", "q", "13700000001").shows("the bridge refused", "No template matches", `name="q" value="13700000001"><input type="hidden" name="all"`)
+	user.browse(307, "/preferences", "lang", "zh", "q", "13700000001").leadsTo("/messages")
 	user.browse(200, "/messages", "q", `"><i>`).shows("No message found", "!<i>")
 	user.browse(200, "/messages", "q", "5678").shows("2 messages", "last four digits", "No template matches", "!137****")
 	user.browse(200, "/messages", "q", id[len(id)-4:]).shows("!139****5678", "last four digits")
@@ -123,4 +124,16 @@ func TestConsoleNamesAPastPause(t *testing.T) {
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
 	s.importAll()
 	user.browse(200, "/messages/"+id).shows("had paused the account", "!has not collected")
+}
+
+func TestConsoleOmitsAdviceForOutdatedRefusal(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	otp, user := s.bind("otp", smpp.Transmitter), userAt(t, s.httpAddr.String())
+	otp.submit(phone, "hello")
+	refusedAt := time.Now()
+	s.eventually("a later millisecond", func() bool { return time.Since(refusedAt) > 2*time.Millisecond })
+	id := otp.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
+	s.importAll()
+	user.browse(200, "/messages?same_phone="+id).shows("No template matches", "later message", "!For the customer")
 }

@@ -102,6 +102,8 @@ func (f *filterFlags) searchFilter(cmd *cobra.Command) (journal.Filter, error) {
 	if masked, ok := console.MaskLastDigits(filter.Phone); err == nil && ok {
 		filter.Phone = masked
 		cmd.PrintErrln(translate(cmd, "smppctl.last_digits"))
+	} else if err == nil && console.IsMaskedPhone(filter.Phone) {
+		cmd.PrintErrln(translate(cmd, "smppctl.masked"))
 	}
 	return filter, err
 }

@@ -39,6 +39,7 @@ func newFind() *cobra.Command {
 A table shows the newest 100. The formats csv and jsonl export all matches, with more columns.
 Gaps in the journal are reported on standard error.` + timesHelp,
 		Example: `  smppctl find --phone 13800138000 --since today
+  smppctl find --phone 8000    # the last four digits
   smppctl find --refused --account shop
   smppctl find --account shop --state failed --format csv > failed.csv`,
 		Args: onlyFilterFlags,
@@ -88,6 +89,7 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 	out := newExport(cmd.OutOrStdout(), f.format, f.columns())
 	var gaps []journal.Gap
 	var found uint
+	var newest []journal.Record // the first page
 	for more := true; more; more = query.After != "" && (f.limit == 0 || found < f.limit) {
 		if f.limit > 0 {
 			query.Limit = int(min(f.limit-found, findPage))
@@ -101,6 +103,7 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		}
 		if query.After == "" {
 			warnOfRetention(cmd, page.KeptFrom)
+			newest = page.Messages
 		}
 		if err := out.write(messageRows(page.Messages)); err != nil {
 			return err
@@ -121,13 +124,22 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		noteLimit(cmd, found)
 	}
 	warnOfGaps(cmd, gaps)
-	if wasRefused := f.noteRefused(cmd, filter); found == 0 && !wasRefused {
+	f.noteNextStep(cmd, filter, newest)
+	return nil
+}
+
+// noteNextStep tells the user how to continue after a search that found the given messages.
+func (f *findFlags) noteNextStep(cmd *cobra.Command, filter journal.Filter, found []journal.Record) {
+	wasRefused := f.noteRefused(cmd, filter, found)
+	switch {
+	case len(found) > 0 && filter.Phone != "" && f.explained && f.format == formatTable:
+		cmd.PrintErrln(translate(cmd, "smppctl.see_where", found[0].ShortRef()))
+	case len(found) == 0 && !wasRefused:
 		cmd.PrintErrln(translate(cmd, "smppctl.check_filters"))
 		if filter.ID != "" {
 			cmd.PrintErrln(translate(cmd, "messages.no_ref"))
 		}
 	}
-	return nil
 }
 
 func noteLimit(cmd *cobra.Command, shown uint) {

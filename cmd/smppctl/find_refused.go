@@ -82,7 +82,7 @@ func (w refusedWarnings) print(cmd *cobra.Command) {
 
 // noteRefused prints a note if the bridge has refused a submit to the searched phone number. A
 // refused submit is a common reason for a missing SMS. The result reports whether one was found.
-func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter) bool {
+func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter, accepted []journal.Record) bool {
 	if filter.Phone+filter.SamePhone == "" {
 		return false
 	}
@@ -94,7 +94,7 @@ func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter) bool 
 		return false
 	}
 	for _, r := range page.Refused {
-		cmd.PrintErrln(f.wording.RefusalNote(r))
+		cmd.PrintErrln(f.wording.RefusalNote(r, accepted...))
 	}
 	for _, u := range page.Unanswered {
 		cmd.PrintErrf("smppctl: warning: node %s did not answer, so its refused submits were not searched\n", u.Node)

@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,7 +15,23 @@ import (
 const english = "en"
 
 func langFlag(cmd *cobra.Command, lang *string) {
-	cmd.Flags().StringVar(lang, "lang", or(os.Getenv("SMPPCTL_LANG"), english), "language of the explanations: en or zh (中文); SMPPCTL_LANG sets the default")
+	value := (*languageCode)(lang)
+	must(value.Set(or(os.Getenv("SMPPCTL_LANG"), english)))
+	cmd.Flags().Var(value, "lang", "language of the explanations: en or zh (中文); SMPPCTL_LANG sets the default")
+}
+
+// A languageCode is the value of --lang. It also accepts locale names such as zh_CN.UTF-8.
+type languageCode string
+
+func (c *languageCode) String() string { return string(*c) }
+func (c *languageCode) Type() string   { return "string" }
+
+func (c *languageCode) Set(locale string) error {
+	if i := strings.IndexAny(locale, "_-."); i > 0 {
+		locale = locale[:i]
+	}
+	*c = languageCode(strings.ToLower(locale))
+	return nil
 }
 
 // tableZone returns the time zone for a table, and a suffix for the column headings. Scripts

@@ -41,7 +41,7 @@ not sent, and its receipt has err:107.`,
 	pf.StringVar(&f.account, "account", "", "the account's system_id")
 	_ = cmd.MarkPersistentFlagRequired("account")
 	list := &cobra.Command{
-		Use:   "list",
+		Use:   "list --account ACCOUNT",
 		Short: "List the phone numbers, with the time and source (message or operator) of each opt-out",
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return f.list(cmd.Context(), cmd.OutOrStdout()) },
@@ -50,13 +50,13 @@ not sent, and its receipt has err:107.`,
 	formatFlag(list, &f.format)
 	cmd.AddCommand(list,
 		&cobra.Command{
-			Use:   "add PHONE...",
+			Use:   "add PHONE... --account ACCOUNT",
 			Short: "Add phone numbers to the opt-out list",
 			Args:  cobra.MinimumNArgs(1),
 			RunE:  func(cmd *cobra.Command, args []string) error { return f.set(cmd, adminapi.OptOutRequest{Add: args}) },
 		},
 		&cobra.Command{
-			Use:   "remove PHONE...",
+			Use:   "remove PHONE... --account ACCOUNT",
 			Short: "Remove phone numbers from the opt-out list",
 			Args:  cobra.MinimumNArgs(1),
 			RunE:  func(cmd *cobra.Command, args []string) error { return f.set(cmd, adminapi.OptOutRequest{Remove: args}) },

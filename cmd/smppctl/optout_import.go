@@ -22,7 +22,7 @@ func newOptOutImport(f *optOutFlags) *cobra.Command {
 	var opts numberlist.Options
 	var dry bool
 	cmd := &cobra.Command{
-		Use:   "import FILE",
+		Use:   "import FILE --account ACCOUNT",
 		Short: "Add the phone numbers in a text, CSV or .xlsx file to the opt-out list",
 		Long: `Add the phone numbers in a text, CSV or .xlsx file to the opt-out list. Use "-" for standard input.
 The command finds the column with the numbers and prints a summary on standard error.

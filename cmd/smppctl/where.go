@@ -22,9 +22,10 @@ import (
 )
 
 type whereFlags struct {
-	node  adminapi.Client
-	style styleFlags
-	lang  string
+	node    adminapi.Client
+	style   styleFlags
+	lang    string
+	account string
 }
 
 func newWhere() *cobra.Command {
@@ -33,9 +34,15 @@ func newWhere() *cobra.Command {
 		Use:   "where MESSAGE_ID",
 		Short: "Explain the state of a message, and list its steps",
 		Long: `Explain the state of a message, and list its steps. Times in the text are in UTC+8.
-The leading zeros of the message_id are optional. For a phone number, use "smppctl find".`,
+The leading zeros of the message_id are optional. For a phone number, use "smppctl find".
+
+Several messages can have one message_id: the destinations of a list, or messages of accounts with
+different id formats. The command then lists them in the form MESSAGE_ID.NUMBER, which selects one.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.account != "" {
+				return suggestFind(f.searchAndShow(cmd, args[0], nil))
+			}
 			err := f.show(cmd, args[0])
 			if adminapi.HasStatus(err, http.StatusBadRequest) {
 				err = f.searchAndShow(cmd, args[0], err)
@@ -45,6 +52,7 @@ The leading zeros of the message_id are optional. For a phone number, use "smppc
 	}
 	httpFlag(cmd, &f.node)
 	f.style.add(cmd)
+	cmd.Flags().Var((*nonEmpty)(&f.account), "account", "only a message of this account")
 	langFlag(cmd, &f.lang)
 	return cmd
 }
@@ -59,30 +67,57 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 		return err
 	}
 	defer warnOfGaps(cmd, m.Missing)
-	return printWhere(cmd.OutOrStdout(), &m, f.lang)
+	// The newest message with this id may belong to another customer, so the user must choose.
+	if _, number := journal.SplitRef(messageID); number == 0 &&
+		slices.ContainsFunc(m.SameID, func(r journal.Record) bool { return r.Account != m.SystemID }) {
+		shown := journal.Record{MessageID: m.MessageID, Number: m.Number, AcceptedAt: m.AcceptedAt, Account: m.SystemID, Phone: m.Phone, State: m.Progress}
+		return errors.Join(printSameID(cmd, append(m.SameID, shown)), errors.New(translate(cmd, "smppctl.choose_id")))
+	}
+	others := m.SameID
+	m.SameID = nil // The table replaces the console's sentence about these messages.
+	if err := printWhere(cmd.OutOrStdout(), &m, f.lang); err != nil || len(others) == 0 {
+		return err
+	}
+	fmt.Fprintln(cmd.OutOrStdout())
+	return printSameID(cmd, others)
 }
 
-// searchAndShow handles an id that is not a whole message_id. It searches like "find --id", and
-// shows the message if exactly one matches. If the node cannot search, it returns syntaxErr.
+// printSameID lists messages, each with the command that shows it.
+func printSameID(cmd *cobra.Command, messages []journal.Record) error {
+	table := newTable(cmd.OutOrStdout())
+	table.rowf("%s", translate(cmd, "smppctl.same_id"))
+	for _, r := range messages {
+		table.rowf("smppctl where %s\t%s\t%s\t%s\t%s", r.Ref(), timeCell(r.AcceptedAt), r.Account, r.Phone, r.State)
+	}
+	return table.Flush()
+}
+
+// searchAndShow searches like "find --id", and shows the message if exactly one message_id
+// matches. If the node cannot search, it prefers syntaxErr to the error of the search.
 func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr error) error {
+	if strings.TrimSpace(id) == "" {
+		return cmp.Or(syntaxErr, errors.New("the message_id is empty"))
+	}
 	var page journal.Page
-	query := journal.Query{Filter: journal.Filter{ID: id}, Limit: findPage}
-	if strings.TrimSpace(id) == "" || f.node.Post(cmd.Context(), "/v1/messages/find", query, &page) != nil {
-		return syntaxErr
+	query := journal.Query{Filter: journal.Filter{ID: id, Account: f.account}, Limit: findPage}
+	if err := f.node.Post(cmd.Context(), "/v1/messages/find", query, &page); err != nil {
+		return cmp.Or(syntaxErr, err)
 	}
 	var ids []string
 	for _, m := range page.Messages {
 		ids = append(ids, m.MessageID)
 	}
 	slices.Sort(ids)
-	switch ids = slices.Compact(ids); len(ids) {
-	case 0:
+	switch ids = slices.Compact(ids); {
+	case len(ids) == 0:
 		warnOfGaps(cmd, page.Missing)
 		return errors.New("no recent message has this id; for a phone number, use smppctl find --phone")
-	case 1:
-		return f.show(cmd, ids[0])
+	case len(ids) > 1:
+		return fmt.Errorf("several messages match this id; choose one message_id: %s", firstThree(ids))
+	case len(page.Messages) == 1 && page.Messages[0].Number != 0, f.account != "":
+		return f.show(cmd, page.Messages[len(page.Messages)-1].Ref()) // the first destination of a list
 	}
-	return fmt.Errorf("several messages match this id; choose one message_id: %s", firstThree(ids))
+	return f.show(cmd, ids[0])
 }
 
 // suggestFind adds a hint about "smppctl find" to an error about an unknown or invalid
@@ -113,11 +148,6 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 	}
 	if lang != english {
 		first = heading + errorCodes(&m)
-		// The heading of an expired message may name only the last error.
-		expired := wording.Reason("", "expired")
-		if store.Ending(m.Ending) == store.EndExpired && !strings.Contains(heading, expired) {
-			details = slices.Insert(details, 0, expired)
-		}
 	}
 	return append([]string{first}, details...), nil
 }

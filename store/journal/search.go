@@ -84,7 +84,7 @@ func newSearch(ctx context.Context, j *Journal, f Filter, catchUp bool) (*search
 	if catchUp && !j.catchUp.wait(ctx, j, searchWait) {
 		s.addPending()
 	}
-	if err := s.addSamePhone(ctx, f.SamePhone); err != nil {
+	if err := s.addSamePhone(ctx, f.SamePhone, f.Account); err != nil {
 		return nil, err
 	}
 	isMessageID := false

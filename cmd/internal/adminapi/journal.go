@@ -18,6 +18,8 @@ type CountRequest = journal.CountQuery
 // Message is the response to GET /v1/messages/{id}.
 type Message struct {
 	bridge.Where
+	// Number is the message's unique number. It is 0 if the node has no journal.
+	Number   store.Number    `json:"number,omitempty"`
 	Progress string          `json:"progress"` // waiting, sent, delivered, failed or unknown
 	Steps    []journal.Event `json:"steps"`
 	Missing  []journal.Gap   `json:"missing"` // periods for which the journal may lack steps
@@ -34,11 +36,20 @@ type Message struct {
 	ReceiptWaits bool     `json:"receipt_waits,omitempty"` // the client has not collected the receipt yet
 	// PauseReasons holds the reasons that operators gave for the pauses in WaitedFor.
 	PauseReasons []string `json:"pause_reasons,omitempty"`
+	// SameID lists the other messages with this message_id. They are the other destinations of
+	// one request, or messages of accounts with another id format.
+	SameID []journal.Record `json:"same_id,omitempty"`
 	// CancelledBy is "client" or "operator". It is empty if the audit log does not show which.
 	CancelledBy string `json:"cancelled_by,omitempty"`
 	// Operator names the user who cancelled the message. It requires the role operate.
 	Operator string `json:"operator,omitempty"`
 }
+
+// MaxSameID is large enough for all destinations of a submit_multi, which share one message_id.
+const MaxSameID = 300
+
+// Ref returns the unique reference to the message; see [journal.Record.Ref].
+func (m *Message) Ref() string { return journal.Record{MessageID: m.MessageID, Number: m.Number}.Ref() }
 
 // These are the values of Message.CancelledBy.
 const (

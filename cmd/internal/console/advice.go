@@ -5,9 +5,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/refusal"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
@@ -76,28 +79,62 @@ func findAdvice(table []advice, causes ...string) advice {
 	return table[len(table)-1]
 }
 
-func adviceForMessage(m journal.Record, live bridge.Where) advice {
+// reportIsLate is how long staff and customers should wait for a sent message. The sentences in
+// words/advice.yaml name this time.
+const reportIsLate = 2 * time.Minute
+
+func adviceForMessage(m journal.Record, live adminapi.Message, now time.Time) advice {
 	switch {
 	case isDryRun(m):
 		return findAdvice(failureAdvice, "dry_run")
 	case m.State == journal.StateUnknown:
 		return findAdvice(failureAdvice, "unknown")
+	case m.State == journal.StateFailed && failureOf(m) == errExpired:
+		return adviceForExpiry(m, live)
 	case m.State == journal.StateFailed:
 		return findAdvice(failureAdvice, failureOf(m))
 	case m.State == journal.StateDelivered:
 		return advice{staff: "delivered"}
-	case m.State == journal.StateSent && isUnconfirmed(live):
+	case m.State == journal.StateSent && isUnconfirmed(live.Where):
 		return advice{staff: "unconfirmed"}
+	case m.State == journal.StateSent && now.Sub(sentAt(m, live)) > reportIsLate:
+		return advice{staff: "sent_late", customer: "sent_late"}
 	case m.State == journal.StateSent:
-		return advice{staff: "sent"}
+		return advice{staff: "sent", customer: "sent"}
 	case m.State == journal.StateWaiting && live.Waits != nil:
-		var reasons []string
-		for _, w := range *live.Waits {
-			reasons = append(reasons, w.Reason)
-		}
-		return findAdvice(waitAdvice, reasons...)
+		return adviceForWaits(live.Where)
 	}
 	return advice{}
+}
+
+func sentAt(m journal.Record, live adminapi.Message) time.Time {
+	return cmp.Or(lastStepAt(m, store.StepCall), live.ChangedAt, m.AcceptedAt)
+}
+
+// adviceForExpiry handles a message that expired without another error.
+func adviceForExpiry(m journal.Record, live adminapi.Message) advice {
+	switch {
+	case slices.ContainsFunc(live.WaitedFor, func(reason string) bool { return strings.HasSuffix(reason, "_paused") }):
+		return advice{staff: "expired_paused", customer: "paused"}
+	case slices.Contains(live.WaitedFor, "hours"):
+		return advice{staff: "hours", customer: "hours"}
+	case m.Route == "":
+		return advice{staff: "expired_unsent", customer: "expired_unsent"}
+	}
+	return findAdvice(failureAdvice, errExpired)
+}
+
+func adviceForWaits(live bridge.Where) advice {
+	var reasons []string
+	for _, w := range *live.Waits {
+		reasons = append(reasons, w.Reason)
+	}
+	a := findAdvice(waitAdvice, reasons...)
+	// The bridge retries after an error such as an empty balance, but only an operator can fix it.
+	if cause := findAdvice(failureAdvice, live.Err); a.staff == "temporary" && cause.customer == "our_side" {
+		return advice{staff: cause.staff, customer: "stopped"}
+	}
+	return a
 }
 
 // isUnconfirmed reports whether it is unknown if the provider has accepted the message.
@@ -140,6 +177,12 @@ func (l *language) nextStep(a advice) string {
 }
 
 func (l *language) customerAdvice(a advice) string { return l.word("customer.advice."+a.customer, "") }
+
+// isOutdated reports whether m is a later message of the same account to the phone number of a
+// refused submit. Advice about the refusal would then mislead.
+func isOutdated(r refused.Record, m journal.Record) bool {
+	return m.Account == r.Account && provider.MaskNumber(m.Phone) == provider.MaskNumber(r.Phone) && m.AcceptedAt.After(r.At)
+}
 
 func (l *language) refusalNextStep(r refused.Record) string { return l.nextStep(adviceForRefusal(r)) }
 

@@ -12,6 +12,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
 
@@ -67,6 +68,11 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 		{"unknown", bridge.Where{Err: "021"}, "whether the message arrived", "cannot confirm"},
 		{"sent", bridge.Where{State: "sent"}, "Do not resend", "on its way"},
 		{"sent", bridge.Where{State: "uncertain"}, "checks with the provider", "cannot confirm"},
+		{"sent", bridge.Where{State: "sent", ChangedAt: time.Time{}.Add(-3 * time.Minute)}, "report is late", "request a new one"},
+		{"failed", bridge.Where{Ending: uint8(store.EndExpired)}, "never left the bridge", "before we could send"},
+		{"failed", bridge.Where{Ending: uint8(store.EndExpired), Route: "main"}, "check the phone", "before it reached"},
+		{"waiting", bridge.Where{Err: "045", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "must fix the cloud account", "on our side"},
+		{"waiting", bridge.Where{Err: "021", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "usually temporary", "do not need"},
 		{"delivered", bridge.Where{}, "spam", "reached your phone"},
 		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "phone_limit"}}}, "automatically", "wait too"},
 		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "schedule"}, {Reason: "budget"}}}, "raise it", "on our side"},
@@ -77,6 +83,40 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 		staff, customer, _ := strings.Cut(strings.Join(details, " "), "For the customer:")
 		if !strings.Contains(staff, c.staff) || !strings.Contains(customer, c.customer) {
 			t.Errorf("details = %q; want %q for staff and %q for the customer", details, c.staff, c.customer)
+		}
+	}
+}
+
+func TestExpiredMessageNamesItsCause(t *testing.T) {
+	for reason, want := range map[string]string{"account_paused": "expired during a pause", "hours": "during the sending hours"} {
+		m := adminapi.Message{Where: bridge.Where{Ending: uint8(store.EndExpired)}, Progress: "failed", WaitedFor: []string{reason}}
+		if _, details := wordingFor(t, "en").Summary(m, time.Time{}, true); !strings.Contains(strings.Join(details, " "), want) {
+			t.Errorf("details for %s = %q; want %q", reason, details, want)
+		}
+	}
+	outcome := wordingFor(t, "en").Outcome(journal.Record{State: "failed", Reason: "expired", Err: "045"})
+	if !strings.Contains(outcome, "expired") || !strings.Contains(outcome, "balance") {
+		t.Errorf("outcome = %q; want both the expiry and the last error", outcome)
+	}
+}
+
+func TestOutdatedRefusalHasNoAdvice(t *testing.T) {
+	r := refusedFor("no_template", "")
+	r.Account, r.Phone, r.At = "shop", "138****0001", time.Unix(1000, 0)
+	for _, c := range []struct {
+		account, phone string
+		at             int64
+		outdated       bool
+	}{
+		{"shop", "138****0001", 1001, true},
+		{"shop", "13800130001", 1001, true},
+		{"shop", "138****0001", 999, false},
+		{"bank", "138****0001", 1001, false},
+		{"shop", "139****0001", 1001, false},
+	} {
+		note := wordingFor(t, "en").RefusalNote(r, journal.Record{Account: c.account, Phone: c.phone, AcceptedAt: time.Unix(c.at, 0)})
+		if strings.Contains(note, "later message") != c.outdated || strings.Contains(note, "For the customer") == c.outdated {
+			t.Errorf("%+v: note = %q", c, note)
 		}
 	}
 }

@@ -62,6 +62,11 @@ func setPreferences(r *request) error {
 				HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: r.caller.Encrypted})
 		}
 	}
+	if r.PostFormValue("q") != "" {
+		// A phone number must not appear in a URL. After status 307, the browser posts the form again.
+		http.Redirect(r.w, r.Request, "/messages", http.StatusTemporaryRedirect)
+		return nil
+	}
 	return r.redirect(r.PostFormValue("next"))
 }
 

@@ -68,18 +68,18 @@ func messagePage(r *request) error {
 // that the journal lacks. If the message is not found, v.MessageID stays empty.
 func (v *messageView) load(r *request) (live adminapi.Message, missing []journal.Gap, err error) {
 	ref := r.PathValue("id")
-	found, err := findMessages(r, journal.Query{Filter: journal.Filter{ID: ref}, Steps: true, Unmasked: v.Unmasked, Limit: maxSharingID})
+	found, err := findMessages(r, journal.Query{Filter: journal.Filter{ID: ref}, Steps: true, Unmasked: v.Unmasked, Limit: adminapi.MaxSameID})
 	if err != nil && statusOf(err) != http.StatusConflict {
 		return live, nil, err
 	}
 	id, number := journal.SplitRef(ref)
 	if list := found.Messages; len(list) > 0 {
-		v.Record = list[max(0, slices.IndexFunc(list, func(m journal.Record) bool { return shortRef(m) == ref }))]
-		id = v.MessageID
+		v.Record = list[max(0, slices.IndexFunc(list, func(m journal.Record) bool { return m.ShortRef() == ref }))]
+		id = v.ShortRef()
 	}
 	err = r.query("/v1/messages/"+url.PathEscape(id)+"?explain=true", nil, &live)
 	switch status := statusOf(err); {
-	case err == nil && (v.Number == 0 && number == 0 || live.SystemID == v.Account && (v.Unmasked && number == 0 || live.Phone == v.Phone)):
+	case err == nil && (v.Number == 0 && number == 0 || live.SystemID == v.Account && (live.Number == v.Number || live.Phone == v.Phone)):
 		// Prefer the replicated state in these cases. If a one-time code was sent a second
 		// time, the journal's record shows only the outcome of the first SMS.
 		if v.EndedAt.IsZero() || live.SecondSMS != "" {
@@ -94,10 +94,6 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 	return adminapi.Message{}, found.Missing, nil
 }
 
-// maxSharingID is the maximum number of results of a search by message_id. It is large enough
-// for all destinations of a submit_multi, which share one id.
-const maxSharingID = 300
-
 func (v *messageView) copyState(m adminapi.Message) {
 	if v.Number == 0 {
 		v.Record = journal.Record{MessageID: m.MessageID, AcceptedAt: m.AcceptedAt, Account: m.SystemID, Phone: m.Phone, Template: m.Template}
@@ -109,7 +105,7 @@ func (v *messageView) copyState(m adminapi.Message) {
 }
 
 func (v *messageView) addOthers(r *request) {
-	f := journal.Filter{SamePhone: shortRef(v.Record)}
+	f := journal.Filter{SamePhone: v.ShortRef()}
 	found, err := findMessages(r, journal.Query{Filter: f, Limit: maxOtherMessages + 1})
 	if err != nil {
 		v.Notes = append(v.Notes, r.t("message.others_missing"))

@@ -23,8 +23,8 @@ type messageSummary struct {
 
 func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messageSummary {
 	accepted := formatTime(m.AcceptedAt, "01-02 15:04")
-	advice := adviceForMessage(m, live.Where)
-	s := messageSummary{Heading: r.t("message."+m.State, r.errClause(failureOf(m))), NextStep: r.nextStep(advice)}
+	advice := adviceForMessage(m, live, r.now)
+	s := messageSummary{Heading: r.t("message."+m.State, r.failureClause(m)), NextStep: r.nextStep(advice)}
 	s.Customer = strings.TrimSpace(r.t("customer."+m.State, accepted, r.customerAdvice(advice)))
 	// This message repeats a one-time code. The first SMS may have arrived, so a failure text
 	// would mislead the customer.
@@ -47,7 +47,7 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	case m.State == journal.StateSent && isUnconfirmed(live.Where):
 		s.Heading, s.Customer = r.t("message.unconfirmed"), r.t("customer.unknown", accepted)
 	case m.State == journal.StateSent:
-		s.Heading = r.t("message.sent", r.duration(r.now.Sub(cmp.Or(lastStepAt(m, store.StepCall), live.ChangedAt, m.AcceptedAt))))
+		s.Heading = r.t("message.sent", r.duration(r.now.Sub(sentAt(m, live))))
 	case m.State == journal.StateWaiting && live.Waits != nil:
 		s.explainWaits(r, live)
 	}
@@ -59,6 +59,9 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	}
 	if m.State == journal.StateWaiting && live.Err > "000" {
 		s.Details = append(s.Details, r.t("message.last_error", r.errClause(live.Err)))
+	}
+	if len(live.SameID) > 0 {
+		s.Details = append(s.Details, r.t("message.same_id", len(live.SameID), m.MessageID))
 	}
 	if live.ReceiptWaits {
 		s.Details = append(s.Details, r.t("message.receipt_waits", m.Account))

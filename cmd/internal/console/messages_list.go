@@ -20,6 +20,8 @@ type messageList struct {
 	Rows    []messageRow
 	Notes   []string
 	Refused refused.Page
+	// RefusalOutdated is true if a message was accepted after the newest refused submit.
+	RefusalOutdated bool
 }
 
 type messageRow struct {
@@ -66,6 +68,9 @@ func (l *messageList) addRefused(r *request, q refused.Query) {
 	if err := r.query("/v1/messages/refused", q, &l.Refused); err != nil || len(l.Refused.Lost)+len(l.Refused.Unanswered) > 0 {
 		l.Notes = append(l.Notes, r.t("messages.refused_missing"))
 	}
+	l.RefusalOutdated = len(l.Refused.Refused) > 0 && slices.ContainsFunc(l.Rows, func(m messageRow) bool {
+		return isOutdated(l.Refused.Refused[0], m.Record)
+	})
 }
 
 func missingRecordNotes(r *request, gaps []journal.Gap) (notes []string) {

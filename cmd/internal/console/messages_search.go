@@ -31,6 +31,9 @@ func MaskLastDigits(input string) (masked string, ok bool) {
 	return "*" + digits, lastFourDigits.MatchString(digits)
 }
 
+// IsMaskedPhone reports whether a phone filter has wildcards, so that it can match several numbers.
+func IsMaskedPhone(filter string) bool { return strings.ContainsAny(filter, "*xX×•●") }
+
 type searchView struct {
 	messageList
 	Heading, Period string
@@ -38,7 +41,8 @@ type searchView struct {
 	// all days were already searched.
 	Input string
 	More  bool
-	// SearchedAs says how the input was interpreted: "phone", "id", "both" or "last_digits".
+	// SearchedAs says how the input was interpreted: "phone", "id", "both", "masked" or
+	// "last_digits".
 	SearchedAs string
 }
 
@@ -62,14 +66,17 @@ func searchMessages(r *request) error {
 	case fewDigits.MatchString(input):
 		// The input is ambiguous, so the page must say how it was interpreted.
 	case len(byID) == 0 && isOnePhone(input, byPhone):
-		return r.redirect(messagesURL(journal.Filter{SamePhone: shortRef(byPhone[0]), Since: since}))
+		return r.redirect(messagesURL(journal.Filter{SamePhone: byPhone[0].ShortRef(), Since: since}))
 	case len(byID) == 1 && len(byPhone) == 0:
 		return r.redirect(messageURL(byID[0]))
 	case len(byID) > 1 && s.phone == "":
 		return r.redirect(messagesURL(journal.Filter{ID: input, Since: since}))
 	}
 	v := newSearchView(r, s.byPhone, s.byID)
-	if v.SearchedAs = s.searchedAs; s.phone != "" {
+	if v.SearchedAs = s.searchedAs; s.searchedAs != "last_digits" && IsMaskedPhone(s.phone) {
+		v.SearchedAs = "masked"
+	}
+	if s.phone != "" {
 		v.addRefused(r, refused.Query{Phone: s.phone})
 	}
 	if len(v.Rows)+len(v.Notes) == 0 && len(v.Refused.Refused) > 0 {
@@ -78,7 +85,7 @@ func searchMessages(r *request) error {
 	if since.IsZero() {
 		v.Input = input
 	}
-	return r.render(page{Template: "messages_search.html", Title: r.t("nav.messages"), View: v})
+	return r.render(page{Template: "messages_search.html", Title: r.t("nav.messages"), View: v, Search: r.PostForm})
 }
 
 type searchResult struct {
@@ -122,7 +129,7 @@ func searchPhoneAndID(r *request, input string, since time.Time) (s searchResult
 // for an input with wildcards, such as 138****0000. Such an input can match different numbers
 // that look equal after masking.
 func isOnePhone(input string, found []journal.Record) bool {
-	return len(found) > 0 && !strings.ContainsAny(input, "*xX×•●") &&
+	return len(found) > 0 && !IsMaskedPhone(input) &&
 		!slices.ContainsFunc(found, func(m journal.Record) bool { return m.Phone != found[0].Phone })
 }
 

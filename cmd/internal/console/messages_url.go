@@ -66,13 +66,4 @@ func readFilter(r *request) (f journal.Filter, err error) {
 	return f, err
 }
 
-// shortRef returns a unique identifier of the message for use in URLs. This is usually the
-// message_id.
-func shortRef(m journal.Record) string {
-	if m.Number == 0 || m.MessageID == m.Number.String() {
-		return m.MessageID
-	}
-	return m.Ref()
-}
-
-func messageURL(m journal.Record) string { return "/messages/" + url.PathEscape(shortRef(m)) }
+func messageURL(m journal.Record) string { return "/messages/" + url.PathEscape(m.ShortRef()) }

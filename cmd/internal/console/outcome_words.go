@@ -38,6 +38,16 @@ func failureOf(m journal.Record) string {
 	return m.Err
 }
 
+// failureClause explains why a message was not delivered, for use after a colon. For an expired
+// message, it names both the expiry and the last error.
+func (l *language) failureClause(m journal.Record) string {
+	code := failureOf(m)
+	if m.Reason == "expired" && code != errExpired {
+		return l.t("messages.after_error", l.errClause(errExpired), l.errClause(code))
+	}
+	return l.errClause(code)
+}
+
 // isDryRun reports whether the delivery of m was only simulated.
 func isDryRun(m journal.Record) bool {
 	return m.State == journal.StateDelivered && m.Route == configs.RouteDryRun
@@ -58,5 +68,5 @@ func (l *language) outcome(m journal.Record) string {
 	if m.State != journal.StateFailed && m.State != journal.StateUnknown {
 		return state
 	}
-	return l.t("messages.because", state, l.errClause(failureOf(m)))
+	return l.t("messages.because", state, l.failureClause(m))
 }

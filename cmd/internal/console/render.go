@@ -22,6 +22,7 @@ type page struct {
 	Refresh time.Duration // update interval (0 = no updates)
 	Status  int           // HTTP status (0 = 200)
 	View    any           // data for the HTML template
+	Search  url.Values    // the form of a search whose results have no URL
 }
 
 // A navLink is an entry of the navigation.

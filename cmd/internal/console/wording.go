@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"slices"
 	"time"
 	"unicode"
 
@@ -29,9 +30,8 @@ func NewWording(code string) (Wording, error) {
 func (w Wording) Summary(m adminapi.Message, now time.Time, listWaits bool) (heading string, details []string) {
 	var v messageView
 	v.copyState(m)
-	if v.Steps = m.Steps; store.Ending(m.Ending) == store.EndDeleted {
-		v.Reason = "cancelled"
-	}
+	v.Steps = m.Steps
+	v.Reason = map[store.Ending]string{store.EndDeleted: "cancelled", store.EndExpired: "expired"}[store.Ending(m.Ending)]
 	r := &request{language: w.language, now: now}
 	s := summarizeMessage(r, v.Record, m)
 	if !listWaits {
@@ -72,7 +72,7 @@ func (w Wording) Reason(errCode, reason string) string {
 	case errCode <= "000" || errCode == errExpired:
 		return l.errText(errExpired)
 	}
-	return l.t("messages.because", l.errText(errExpired), l.errClause(errCode))
+	return l.t("messages.after_error", l.errText(errExpired), l.errClause(errCode))
 }
 
 // ReasonClause is like Reason, but for use after a colon. It returns "" unless errCode is a
@@ -93,10 +93,14 @@ func (w Wording) Refusal(r refused.Record) string { return w.language.refusalSen
 // repeats the reason.
 func (w Wording) RefusalDetail(r refused.Record) string { return w.language.refusalDetail(r) }
 
-// RefusalNote describes the latest refused submit to a phone.
-func (w Wording) RefusalNote(r refused.Record) string {
+// RefusalNote describes the latest refused submit to a phone. The accepted messages to that phone
+// show whether the refusal is outdated.
+func (w Wording) RefusalNote(r refused.Record, accepted ...journal.Record) string {
 	l := w.language
 	advice := l.refusalNextStep(r) + "\n" + l.t("customer.line", l.refusalForCustomer(r))
+	if slices.ContainsFunc(accepted, func(m journal.Record) bool { return isOutdated(r, m) }) {
+		advice = l.t("messages.refused_outdated")
+	}
 	cause := l.refusalSentence(r)
 	if detail := l.refusalDetail(r); detail != "" {
 		cause = l.t("messages.because", cause, detail)

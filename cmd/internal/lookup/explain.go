@@ -17,11 +17,13 @@ import (
 const minDelay = time.Second
 
 // Explain adds details to a result of [Messages.Where]: why the message was delayed, who cancelled
-// it, and whether its receipt is still queued. Explain omits any information that it cannot read.
+// it, which other messages have its id, and whether its receipt is still queued. Explain omits
+// any information that it cannot read.
 func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	if a.IsCancelled() {
 		a.CancelledBy, a.Operator = m.Cache.audit.Canceller(m.Store, a)
 	}
+	a.SameID = m.sameID(ctx, a)
 	if a.Progress == journal.StateWaiting || len(a.Steps) == 0 {
 		return
 	}
@@ -29,44 +31,74 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 		list, _ := m.Cache.audit.Pauses(m.Store)
 		return list
 	}
-	a.WaitedFor, a.PauseReasons = waitedFor(a, pauses, func() configs.Hours { return m.Cache.hoursAt(m.Store, a.Class, a.AcceptedAt) })
+	hours := func() configs.Hours { return m.Cache.hoursAt(m.Store, a.Class, a.AcceptedAt) }
+	a.WaitedFor, a.PauseReasons = waitedFor(a, delays(m.firstDue(a), a.Steps), pauses, hours)
 	if a.Progress != journal.StateSent {
 		page, err := m.Journal.Find(ctx, journal.Query{Limit: 1,
-			Filter: journal.Filter{ID: a.MessageID, Account: a.SystemID, Receipt: "waiting"}})
+			Filter: journal.Filter{ID: a.Ref(), Account: a.SystemID, Receipt: "waiting"}})
 		a.ReceiptWaits = err == nil && len(page.Messages) > 0
 	}
 }
 
-// waitedFor returns the reasons why a message was delayed. A reason is either an operator's
-// pause or the daily sending hours. The delay lasts from the message's acceptance to its last
-// API call. Without an API call, the delay lasts until the message becomes final. The second
-// result holds the reasons that operators gave for their pauses.
-func waitedFor(a *adminapi.Message, pauses func() []audit.Pause, hours func() configs.Hours) (reasons, pauseReasons []string) {
-	var called, ended time.Time
-	for _, e := range a.Steps {
-		switch e.Step {
-		case store.StepCall.String():
-			called = e.At
-		case store.StepEnded.String():
-			ended = e.At
-		}
+// sameID returns the other messages with the message_id of a.
+func (m Messages) sameID(ctx context.Context, a *adminapi.Message) []journal.Record {
+	if m.Journal == nil || len(a.Steps) == 0 { // A search for an unknown id would read all messages.
+		return nil
 	}
-	until := cmp.Or(called, ended)
-	waited := until.Sub(a.AcceptedAt)
-	if waited < minDelay {
+	page, _ := m.Journal.Find(ctx, journal.Query{Filter: journal.Filter{ID: a.MessageID}, Limit: adminapi.MaxSameID})
+	return slices.DeleteFunc(page.Messages, func(r journal.Record) bool { return r.Number == a.Number })
+}
+
+// firstDue returns the earliest time at which the message could be sent. The journal has no
+// scheduled times, so a purged message counts from its acceptance.
+func (m Messages) firstDue(a *adminapi.Message) time.Time {
+	if message, _, err := m.Store.Lookup(a.Number); err == nil && message.SendAt != 0 {
+		return store.FromMillis(message.SendAt)
+	}
+	return a.AcceptedAt
+}
+
+// A delay is a period in which a message was due, but the leader did not try to send it.
+type delay struct {
+	from, until time.Time
+	ended       bool // the message became final at the end of the period
+}
+
+// delays finds the delays in a message's steps. A planned wait, for a phone limit or a retry, is
+// not a delay.
+func delays(due time.Time, steps []journal.Event) (list []delay) {
+	for _, e := range steps {
+		if e.Step == store.StepAccepted.String() {
+			continue
+		}
+		if !due.IsZero() && e.At.Sub(due) >= minDelay {
+			list = append(list, delay{from: due, until: e.At, ended: e.Step == store.StepEnded.String()})
+		}
+		due = e.NextAt // NextAt is zero unless the message waits for an attempt.
+	}
+	return list
+}
+
+// causedBy reports whether a pause was in force during the delay.
+func (d delay) causedBy(p audit.Pause) bool {
+	// If the audit log shows no end for a pause, the pause is assumed to be still active. A
+	// global pause (empty Kind) is an exception, because a restart can end it without an audit
+	// entry.
+	endedInPause := d.ended && (p.Until.After(d.until) || p.Until.IsZero() && p.Kind != "")
+	resumed := p.Until.After(d.from) && p.Until.Before(d.until.Add(time.Second)) // The extra second allows for clock differences.
+	return p.From.Before(d.until) && (resumed || endedInPause)
+}
+
+// waitedFor returns the reasons for a message's delays. A reason is either an operator's pause or
+// the daily sending hours. The second result holds the reasons that operators gave for their
+// pauses.
+func waitedFor(a *adminapi.Message, list []delay, pauses func() []audit.Pause, hours func() configs.Hours) (reasons, pauseReasons []string) {
+	if len(list) == 0 {
 		return nil, nil
 	}
 	names := map[string]string{"": "", "account": a.SystemID, "template": a.Template, "route": a.Route}
 	for _, p := range pauses() {
-		if name, known := names[p.Kind]; !known || name != p.Name || !p.From.Before(until) {
-			continue
-		}
-		resumed := p.Until.After(a.AcceptedAt) && p.Until.Before(until.Add(time.Second)) // The extra second allows for clock differences.
-		// If the audit log shows no end for a pause, the pause is assumed to be still active. A
-		// global pause (empty Kind) is an exception, because a restart can end it without an
-		// audit entry.
-		endedInPause := called.IsZero() && (p.Until.After(until) || p.Until.IsZero() && p.Kind != "")
-		if !resumed && !endedInPause {
+		if name, known := names[p.Kind]; !known || name != p.Name || !slices.ContainsFunc(list, func(d delay) bool { return d.causedBy(p) }) {
 			continue
 		}
 		if p.Reason != "" && !slices.Contains(pauseReasons, p.Reason) {
@@ -76,7 +108,8 @@ func waitedFor(a *adminapi.Message, pauses func() []audit.Pause, hours func() co
 			reasons = append(reasons, reason)
 		}
 	}
-	if hours().FirstPause(a.AcceptedAt, waited) > 0 {
+	sendingHours := hours()
+	if slices.ContainsFunc(list, func(d delay) bool { return sendingHours.FirstPause(d.from, d.until.Sub(d.from)) > 0 }) {
 		reasons = append(reasons, "hours")
 	}
 	return reasons, pauseReasons

@@ -34,7 +34,7 @@ func TestWaitedFor(t *testing.T) {
 	} {
 		m := adminapi.Message{Where: bridge.Where{SystemID: "shop", Template: "SMS_1", AcceptedAt: at(c.accepted)},
 			Steps: []journal.Event{{Step: c.step, At: at(c.left)}}}
-		reasons, pauseReasons := waitedFor(&m, func() []audit.Pause { return pauses }, configs.PromotionHours)
+		reasons, pauseReasons := waitedFor(&m, delays(m.AcceptedAt, m.Steps), func() []audit.Pause { return pauses }, configs.PromotionHours)
 		if got := strings.Join(append(reasons, pauseReasons...), " "); got != c.want {
 			t.Errorf("accepted at %d:00, %s at %d:00: reasons = %q, want %q", c.accepted, c.step, c.left, got, c.want)
 		}
@@ -44,8 +44,34 @@ func TestWaitedFor(t *testing.T) {
 func TestPromptMessageReadsNeitherPausesNorHours(t *testing.T) {
 	now, reads := time.Now(), 0
 	m := adminapi.Message{Where: bridge.Where{AcceptedAt: now}, Steps: []journal.Event{{Step: "call", At: now.Add(minDelay / 2)}}}
-	waitedFor(&m, func() []audit.Pause { reads++; return nil }, func() configs.Hours { reads++; return configs.PromotionHours() })
+	waitedFor(&m, delays(m.AcceptedAt, m.Steps), func() []audit.Pause { reads++; return nil }, func() configs.Hours { reads++; return configs.PromotionHours() })
 	if reads != 0 {
 		t.Errorf("reads of pauses and hours = %d, want 0", reads)
+	}
+}
+
+func TestPauseDuringAPlannedWaitIsNoCause(t *testing.T) {
+	at := func(minute int) time.Time { return time.Date(2026, 1, 5, 10, minute, 0, 0, configs.ChinaTime) }
+	pauses := func() []audit.Pause { return []audit.Pause{{Kind: "route", Name: "main", From: at(10), Until: at(20)}} }
+	call := func(minute int) journal.Event { return journal.Event{Step: "call", At: at(minute)} }
+	retry := func(minute int) journal.Event { return journal.Event{Step: "answer", At: at(0), NextAt: at(minute)} }
+	for name, c := range map[string]struct {
+		due   int
+		steps []journal.Event
+		want  string
+	}{
+		"schedule":                {30, []journal.Event{{Step: "accepted", At: at(0)}, call(30)}, ""},
+		"phone limit":             {0, []journal.Event{{Step: "change", At: at(0), NextAt: at(30)}, call(30)}, ""},
+		"retry after the pause":   {0, []journal.Event{call(0), retry(30), call(30)}, ""},
+		"late report":             {0, []journal.Event{call(0), {Step: "answer", At: at(0)}, {Step: "ended", At: at(30)}}, ""},
+		"retry during the pause":  {0, []journal.Event{call(0), retry(15), call(20)}, "route_paused"},
+		"expiry during the pause": {0, []journal.Event{call(0), retry(12), {Step: "ended", At: at(15)}}, "route_paused"},
+		"pause, then phone limit": {10, []journal.Event{{Step: "change", At: at(20), NextAt: at(30)}, call(30)}, "route_paused"},
+	} {
+		m := adminapi.Message{Where: bridge.Where{Route: "main"}}
+		reasons, _ := waitedFor(&m, delays(at(c.due), c.steps), pauses, configs.PromotionHours)
+		if got := strings.Join(reasons, " "); got != c.want {
+			t.Errorf("%s: reasons = %q, want %q", name, got, c.want)
+		}
 	}
 }

@@ -20,7 +20,7 @@ func (m Messages) Refused(ctx context.Context, log *refused.Log, q refused.Query
 	case m.Journal == nil:
 		return refused.Page{}, ErrNoJournal
 	}
-	phone, err := m.Journal.PhoneOf(ctx, q.SamePhone)
+	phone, err := m.Journal.PhoneOf(ctx, q.SamePhone, q.Account)
 	if err != nil {
 		return refused.Page{}, err
 	}

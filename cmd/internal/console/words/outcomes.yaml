@@ -1,7 +1,7 @@
 # The states of a message.
 state.waiting: ["waiting", "等待发送"]
 state.sent: ["sent", "已发出"]
-state.open: ["open", "未完成"]
+state.open: ["waiting or sent", "等待发送或已发出"]
 state.delivered: ["delivered", "已送达"]
 state.dry_run: ["dry run, not sent", "试运行，未发送"]
 state.failed: ["failed", "失败"]

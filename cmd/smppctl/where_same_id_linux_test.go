@@ -1,0 +1,64 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// Message 10 in the format dec10 and message 16 in the default format both have the id 0000000010.
+func TestWhereDoesNotGuessBetweenAccounts(t *testing.T) {
+	n := startDevNode(t)
+	hash, err := runCommand(t, "secret", "hash-password")
+	n.check(err)
+	policy := strings.Replace(pricedPolicy, "accounts: [", "accounts: [{system_id: cards, message_id: dec10, password_hash: %[2]q, sign_name: 速通银行}, ", 1)
+	policy = strings.Replace(policy, "shop, password_hash: %q", "shop, password_hash: %[2]q", 1)
+	file := filepath.Join(t.TempDir(), "policy.yaml")
+	n.check(os.WriteFile(file, fmt.Appendf(nil, policy, n.addrs["simulator"], strings.TrimSpace(hash)), 0o600))
+	n.run("policy apply --yes " + file)
+	n.run("pause account cards")
+	for i := 1; i <= 16; i++ {
+		account := map[bool]string{true: "cards", false: "shop"}[i == 10]
+		n.sendByHTTP(account, fmt.Sprintf("1380013%04d", i))
+	}
+	n.eventually("find --id 0000000010", "138****0016")
+
+	out, err := n.command("where 0000000010 --text").Output()
+	if err == nil || strings.Contains(string(out), "For the customer") {
+		t.Errorf("output = %q, error = %v; want only a choice", out, err)
+	}
+	wantParts(t, string(out), "where 0000000010.10", "cards 138****0010 waiting", "where 0000000010.16", "shop 138****0016")
+	for _, args := range []string{"0000000010.10", "0000000010 --account cards"} {
+		wantParts(t, n.run("where --text "+args), "Message 0000000010 to 138****0010 is not sent yet. An operator has paused the account")
+	}
+	wantParts(t, n.run("where --text 0000000010.16"), "Message 0000000010 to 138****0016")
+	wantParts(t, n.run("where --json 0000000010"), `"system_id": "shop"`, `"same_id"`)
+	wantParts(t, n.run("find --same-phone 0000000010 --account cards"), "138****0010")
+	if out, err := n.command("where --text 0000000010.11").Output(); err == nil {
+		t.Errorf("a number of another message_id shows %q, want an error", out)
+	}
+}
+
+func TestWhereShowsEachDestinationOfAList(t *testing.T) {
+	n := startDevNode(t)
+	n.usePricedPolicy()
+	n.run("pause account shop")
+	n.sendByHTTP("shop", "13800130001,13800130002")
+	n.eventually("find", "138****0002")
+	wantParts(t, n.run("where --text 1"), "Message 0000000001 to 138****0001", "smppctl where 0000000001.2")
+	wantParts(t, n.run("where --text 1 --account shop"), "Message 0000000001 to 138****0001")
+	wantParts(t, n.run("where --text 0000000001.2"), "Message 0000000001 to 138****0002 is not sent yet. An operator has paused the account")
+}
+
+func (n *devNode) sendByHTTP(account, phones string) {
+	n.t.Helper()
+	resp, err := http.PostForm("http://"+account+":secret@"+n.addrs["API"]+"/api/sms/send", url.Values{"phone": {phones}, "content": {"hello"}})
+	n.check(err)
+	if n.check(resp.Body.Close()); resp.StatusCode != http.StatusOK {
+		n.t.Fatalf("status of the send request = %d, want 200", resp.StatusCode)
+	}
+}
