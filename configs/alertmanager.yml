@@ -4,6 +4,7 @@ route:
   group_by: [cluster, alertname]
   # This delay lets a cause inhibit its consequences before they are sent.
   group_wait: 1m
+  # A further alert of the same name, such as a second dead node, waits at most this long.
   group_interval: 5m
   repeat_interval: 4h
 

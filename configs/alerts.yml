@@ -215,7 +215,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} have a text that matches no template."
+          summary: "{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unmatched'
 
       - alert: SmppbridgeAccountThrottled

@@ -19,6 +19,9 @@ const slowOutbox = time.Minute
 // come first, followed by the problems of the last 24 hours.
 func findings(a *Account, now time.Time) []string {
 	list := []string{pauseFinding(a.Pause)}
+	if a.DryRun {
+		list = append(list, "The account has dry_run, so it sends no SMS. Its messages count as delivered.")
+	}
 	for _, l := range a.Limits {
 		if l.Remaining == 0 {
 			list = append(list, limitFinding(a, l))

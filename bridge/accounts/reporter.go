@@ -149,7 +149,7 @@ func (r *Reporter) summarize(ctx context.Context, accounts []*policy.Account, on
 	problems, usages := mergeProblems(all), r.usages(accounts)
 	for i, acct := range accounts {
 		id := acct.SystemID
-		a := Account{SystemID: id, Pause: pauses[id], BindLimit: acct.Binds, Rate: acct.Rate, Outbox: store.OutboxSize(r.opts.Node.Store, id)}
+		a := Account{SystemID: id, DryRun: acct.DryRun, Pause: pauses[id], BindLimit: acct.Binds, Rate: acct.Rate, Outbox: store.OutboxSize(r.opts.Node.Store, id)}
 		a.Webhook, a.HTTP = acct.Webhook != "", slices.Contains(acct.Bind.Types, "http")
 		a.Keys = len(accountkey.Valid(r.opts.Node.Store, id, r.opts.Node.Now()))
 		if a.Pause != nil && a.Pause.Mode == policy.PauseRefuse {

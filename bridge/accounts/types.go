@@ -21,6 +21,7 @@ type Account struct {
 	SystemID  string        `json:"system_id"`
 	Blocked   []string      `json:"blocked,omitempty"` // reasons why submits are currently refused
 	Pause     *policy.Pause `json:"pause,omitempty"`
+	DryRun    bool          `json:"dry_run,omitempty"` // the account's messages are not really sent
 	Bound     int           `json:"bound"`
 	BindLimit int           `json:"bind_limit"`
 	Receivers int           `json:"receivers"` // number of binds that can receive deliver_sm

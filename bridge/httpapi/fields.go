@@ -166,19 +166,31 @@ func (q *request) setRef(v value) *Error {
 
 const sendAtRange = "send_at: must be between one day ago and 7 days ahead"
 
-// withoutSeconds is the format of Java's OffsetDateTime.toString for a whole minute.
-const withoutSeconds = "2006-01-02T15:04Z07:00"
+// parseTime reads an ISO 8601 time with a zone. Besides RFC 3339, it accepts the forms that Java,
+// PHP and Python print: no seconds, no colon in the offset, a space for the T, or a zone's name
+// in brackets after the offset.
+func parseTime(s string) (t time.Time, ok bool) {
+	if i := strings.IndexByte(s, '['); i > 0 && strings.HasSuffix(s, "]") {
+		s = s[:i]
+	}
+	s = strings.ToUpper(s)
+	for _, date := range [...]string{"2006-01-02T", "2006-01-02 "} {
+		for _, clock := range [...]string{"15:04:05Z07:00", "15:04:05Z0700", "15:04Z07:00", "15:04Z0700"} {
+			if t, err := time.Parse(date+clock, s); err == nil {
+				return t, true
+			}
+		}
+	}
+	return t, false
+}
 
 func (q *request) setSendAt(v value) *Error {
 	if v.kind == kindNull {
 		return nil
 	}
-	at, err := time.Parse(time.RFC3339, strings.ToUpper(v.text))
-	if err != nil {
-		at, err = time.Parse(withoutSeconds, strings.ToUpper(v.text))
-	}
+	at, ok := parseTime(v.text)
 	switch {
-	case err != nil:
+	case !ok:
 		return &Error{Code: smpp.StatusInvSched, Message: "send_at: must be a time with its zone, such as 2026-01-05T20:00:00+08:00"}
 	case at.IsZero():
 		return &Error{Code: smpp.StatusInvSched, Message: sendAtRange}

@@ -57,7 +57,7 @@ func (acmeSender) Send(ctx context.Context, c provider.Call) provider.Answer {
 		// Rejected: a retry cannot help. The fields Ending and Err become "stat" and "err" in
 		// the SMPP receipt. The field Whole says that an answer applies to all recipients.
 		// Whole is false here, because the other phone numbers may be valid.
-		return provider.Answer{Kind: store.OutcomeRejected, Code: "bad_number", Ending: store.EndRejected, Err: "001"}
+		return provider.Answer{Kind: store.OutcomeRejected, Code: "bad_number", Ending: store.EndRejected, Err: "033"}
 	case errors.Is(err, errRateLimit):
 		// Retry: the provider says that it has not sent the message.
 		return provider.Answer{Kind: store.OutcomeRetry, Code: "rate_limit", Throttled: true, Whole: true}

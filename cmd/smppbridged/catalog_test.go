@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"smppbridge/bridge"
@@ -45,5 +46,19 @@ func TestCatalogOfANode(t *testing.T) {
 	}
 	if code, _ := s.admin(http.MethodPost, "/v1/catalog"); code != http.StatusMethodNotAllowed {
 		t.Errorf("POST status = %d, want 405", code)
+	}
+}
+
+func TestPolicyChangeWarnsOfAnUnapprovedText(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	s.eventually("the node has the account's catalog", func() bool {
+		accounts := decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts
+		return len(accounts) == 1 && len(accounts[0].Templates) > 0
+	})
+	for edit, warned := range map[[2]string]bool{{"请勿泄露", "切勿泄露"}: true, {"burst: 5", "burst: 6"}: false} {
+		doc := strings.Replace(string(s.opts.Policy), edit[0], edit[1], 1)
+		_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusOK)
+		want(t, "warning after the edit "+edit[1], strings.Contains(body, "SMS_100000001 has another approved text"), warned)
 	}
 }

@@ -19,7 +19,8 @@ import (
 const accountsHelp = `List all accounts, or explain one: why it is throttled, and what its client does wrong.
 The figures cover the whole cluster. You can send the command to any node.
 
-  STATE    "ok", "paused", or the reasons that refuse submits at the moment
+  STATE    "paused", "dry_run", or the reasons that refuse submits at the moment. Otherwise it is
+           "ok", even if messages fail; "smppctl problems" reports failures.
   RATE     the allowed messages per second
   QUOTA    today's accepted messages, and the daily quota
   WINDOW   the messages without a final state, and their limit
@@ -82,6 +83,8 @@ func accountState(out io.Writer, a *accounts.Account) string {
 		return "at a limit (" + strings.Join(a.Blocked, ", ") + ")"
 	case a.Pause != nil:
 		return "paused"
+	case a.DryRun:
+		return "dry_run"
 	}
 	return "ok"
 }

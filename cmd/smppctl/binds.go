@@ -44,7 +44,11 @@ func addBindRows(table *textTable, binds []accounts.Bind) {
 	table.rowf("ACCOUNT\tNODE\tADDRESS\tTYPE\tSINCE (UTC+8)\tSMPP\tSYSTEM_TYPE\tPENDING")
 	for _, b := range binds {
 		if b.Address == "" { // The details are unknown, because the session's node did not respond.
-			table.rowf("%s\t%s\t?\t?\t%s\t?\t?\t?", b.Account, b.Node, timeCell(b.Since))
+			since := "?" // The first release stores no time with a bind.
+			if b.Since.Unix() > 0 {
+				since = timeCell(b.Since)
+			}
+			table.rowf("%s\t%s\t?\t?\t%s\t?\t?\t?", b.Account, b.Node, since)
 			continue
 		}
 		if b.TLS {

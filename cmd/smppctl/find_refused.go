@@ -89,7 +89,14 @@ func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter, accep
 	query := refusedQuery(filter)
 	query.Limit = 1
 	var page refused.Page
-	if err := f.node.Post(cmd.Context(), refusedPath, query, &page); err != nil {
+	err := f.node.Post(cmd.Context(), refusedPath, query, &page)
+	if err == nil && len(accepted)+len(page.Refused) == 0 && filter.Phone != "" {
+		query.Mistyped = true
+		if err = f.node.Post(cmd.Context(), refusedPath, query, &page); len(page.Refused) > 0 {
+			cmd.PrintErrln(translate(cmd, "messages.mistyped"))
+		}
+	}
+	if err != nil {
 		cmd.PrintErrln("smppctl: warning: refused submits were not searched:", err)
 		return false
 	}

@@ -52,11 +52,16 @@ func printAnswer(cmd *cobra.Command, node adminapi.Client, path string) error {
 	if err != nil {
 		return err
 	}
+	return printIndented(cmd, body)
+}
+
+// printIndented prints a node's JSON response with indentation.
+func printIndented(cmd *cobra.Command, body []byte) error {
 	var out bytes.Buffer
 	if err := json.Indent(&out, bytes.TrimSpace(body), "", "  "); err != nil {
 		return fmt.Errorf("read the node's response: %w", err)
 	}
 	out.WriteByte('\n')
-	_, err = out.WriteTo(cmd.OutOrStdout())
+	_, err := out.WriteTo(cmd.OutOrStdout())
 	return err
 }

@@ -35,7 +35,7 @@ func TestOperatorFindsMessages(t *testing.T) {
 	n.send("13800130002", strings.Repeat("长", 80), "DELIVRD")
 
 	wantParts(t, n.eventually("count", "shop 3 3 2 66.6% 1 0 "), "HANDSET_S")
-	wantParts(t, n.run("count --state failed"), "isv.MOBILE_NUMBER_ILLEGAL 033 1 the provider refused the phone number")
+	wantParts(t, n.run("count --state failed"), "isv.MOBILE_NUMBER_ILLEGAL 033 1 the provider rejected the phone number")
 	wantParts(t, n.run("find --phone 13800138000 --since yesterday"), "0000000001 shop 138****8000 SMS_100000003 delivered", "shop")
 	wantParts(t, n.run("find --limit 1"), "shop", "138****0002")
 	wantParts(t, n.run("find --state failed --format csv --unmasked"), "\ufeff", "\"0000000002\t\"", "13800130001\t\"", "速通银行")

@@ -24,6 +24,7 @@ func newRoutes() *cobra.Command {
            open:      the route is out of use after errors
            half-open: one message at a time probes the route
            paused:    an operator has run "smppctl pause" (in a pipe: stopped)
+  SINCE    the last change of the circuit; "smppctl pauses" has the start and reason of a pause
   WHY      the error code that opened the circuit
   RATE     the current limit in calls per second, and the route's qps
   CALLS    the calls in progress, and the route's workers
@@ -31,6 +32,7 @@ func newRoutes() *cobra.Command {
 CLOUD ACCOUNT (in a pipe: ACCOUNT) is your account at the provider.
 Throttling by the API halves RATE. The rate then recovers automatically.
 A warning on standard error names recent errors of a cloud account, such as a low balance.
+It ends some minutes after the last error.
 
 For accounts with "quality: prefer", a second table shows each route's share and its reason.`,
 		Args: cobra.NoArgs,
@@ -73,8 +75,12 @@ func printRoutes(out io.Writer, a *adminapi.Routes) error {
 		if r.Percent != nil {
 			weight = strconv.Itoa(*r.Percent) + "%"
 		}
+		since := r.Since.In(zone).Format(time.DateTime)
+		if r.Stopped {
+			since = terminalOrPipe(out, "-", since) // The time belongs to the circuit, not to the pause.
+		}
 		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, r),
-			r.Since.In(zone).Format(time.DateTime), or(r.Code, "-"), strconv.FormatFloat(r.Rate, 'f', -1, 64), r.QPS, r.Running, r.Workers)
+			since, or(r.Code, "-"), strconv.FormatFloat(r.Rate, 'f', -1, 64), r.QPS, r.Running, r.Workers)
 	}
 	if err := table.Flush(); err != nil {
 		return err

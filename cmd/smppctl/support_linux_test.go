@@ -38,6 +38,7 @@ func TestCommandsExplainLimitsDryRunsAndRefusals(t *testing.T) {
 	n.send("13800130001", "Hi,first", "DELIVRD")
 	wantParts(t, n.eventually("find", "delivered"), "ERR CODE\n")
 	wantParts(t, n.onTerminal("find"), "EXPLANATION", "dry run, not sent")
+	wantParts(t, n.run("accounts shop"), "Account shop: dry_run", "sends no SMS")
 	n.run(send + "Hi,second")
 	wantParts(t, n.eventually("where 0000000002 --text", "phone_limit"), "yet. The phone number has reached its limit of 1 per day")
 	wantParts(t, n.run("where 0000000002 --text --lang zh"), "每日 1 条")
@@ -60,6 +61,16 @@ func TestCommandsExplainLimitsDryRunsAndRefusals(t *testing.T) {
 		wantParts(t, n.onTerminal(c.command+" --http "+addr), c.terminal)
 		wantParts(t, n.run(c.command+" --http "+addr), c.pipe)
 	}
+}
+
+func TestNextStepChangesWhenTheCauseIsFixed(t *testing.T) {
+	n := startDevNode(t)
+	n.usePricedPolicy()
+	n.rejectNumbers("0001", "isv.SMS_SIGNATURE_SCENE_ILLEGAL")
+	n.send("13800130001", "hello", "REJECTD")
+	wantParts(t, n.run("where 1 --text"), "An operator must")
+	n.send("13800130002", "hello", "DELIVRD")
+	n.eventually("where 1 --text", "The cause seems to be over")
 }
 
 func TestOperatorNameRequiresAccessToTheAuditLog(t *testing.T) {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -37,7 +38,8 @@ func newWhere() *cobra.Command {
 The leading zeros of the message_id are optional. For a phone number, use "smppctl find".
 
 Several messages can have one message_id: the destinations of a list, or messages of accounts with
-different id formats. The command then lists them in the form MESSAGE_ID.NUMBER, which selects one.`,
+different id formats. The text then lists them in the form MESSAGE_ID.NUMBER, which selects one. The
+JSON describes the newest request, and has the other messages in same_id.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.account != "" {
@@ -60,7 +62,7 @@ different id formats. The command then lists them in the form MESSAGE_ID.NUMBER,
 func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 	path := "/v1/messages/" + url.PathEscape(messageID) + "?explain=true"
 	if !f.style.wantsText(cmd) {
-		return printAnswer(cmd, f.node, path)
+		return f.showJSON(cmd, messageID, path)
 	}
 	var m adminapi.Message
 	if err := f.node.Ask(cmd.Context(), http.MethodGet, path+"&wait=true", nil, &m); err != nil {
@@ -68,8 +70,7 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 	}
 	defer warnOfGaps(cmd, m.Missing)
 	// The newest message with this id may belong to another customer, so the user must choose.
-	if _, number := journal.SplitRef(messageID); number == 0 &&
-		slices.ContainsFunc(m.SameID, func(r journal.Record) bool { return r.Account != m.SystemID }) {
+	if otherAccount(messageID, &m) != "" {
 		shown := journal.Record{MessageID: m.MessageID, Number: m.Number, AcceptedAt: m.AcceptedAt, Account: m.SystemID, Phone: m.Phone, State: m.Progress}
 		return errors.Join(printSameID(cmd, append(m.SameID, shown)), errors.New(translate(cmd, "smppctl.choose_id")))
 	}
@@ -80,6 +81,29 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 	}
 	fmt.Fprintln(cmd.OutOrStdout())
 	return printSameID(cmd, others)
+}
+
+// showJSON prints the node's answer. Scripts expect an answer for an ambiguous id too, so such an
+// id causes only a warning.
+func (f *whereFlags) showJSON(cmd *cobra.Command, messageID, path string) error {
+	body, err := f.node.Get(cmd.Context(), path)
+	if err != nil {
+		return err
+	}
+	var m adminapi.Message
+	if json.Unmarshal(body, &m) == nil && otherAccount(messageID, &m) != "" {
+		cmd.PrintErrln(translate(cmd, "smppctl.shared_id", otherAccount(messageID, &m)))
+	}
+	return printIndented(cmd, body)
+}
+
+// otherAccount returns another account whose message the user's id could also mean, or "".
+func otherAccount(messageID string, m *adminapi.Message) string {
+	i := slices.IndexFunc(m.SameID, func(r journal.Record) bool { return r.Account != m.SystemID })
+	if _, number := journal.SplitRef(messageID); number != 0 || i < 0 {
+		return ""
+	}
+	return m.SameID[i].Account
 }
 
 // printSameID lists messages, each with the command that shows it.
@@ -110,10 +134,18 @@ func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr erro
 	slices.Sort(ids)
 	switch ids = slices.Compact(ids); {
 	case len(ids) == 0:
+		// The replicated state can have a message that this node's journal lacks.
+		if padded := fmt.Sprintf("%010s", id); f.account == "" && len(page.Missing) > 0 && f.show(cmd, padded) == nil {
+			return nil
+		}
 		warnOfGaps(cmd, page.Missing)
 		return errors.New("no recent message has this id; for a phone number, use smppctl find --phone")
 	case len(ids) > 1:
-		return fmt.Errorf("several messages match this id; choose one message_id: %s", firstThree(ids))
+		err := fmt.Errorf("several messages match this id; choose one message_id: %s", firstThree(ids))
+		if f.style.wantsText(cmd) {
+			err = errors.Join(printSameID(cmd, page.Messages), err)
+		}
+		return err
 	case len(page.Messages) == 1 && page.Messages[0].Number != 0, f.account != "":
 		return f.show(cmd, page.Messages[len(page.Messages)-1].Ref()) // the first destination of a list
 	}
@@ -145,6 +177,9 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 	heading, details := wording.Summary(m, time.Now(), listWaits)
 	if lang == english && m.Progress == journal.StateDelivered && m.Route != configs.RouteDryRun {
 		details = slices.Insert(details, 0, wording.DeliveryTime(m)+".")
+	}
+	if lang == english && m.State == store.StateSent.String() {
+		details = slices.Insert(details, 0, wording.TimeSinceSending(m, time.Now())+".")
 	}
 	if lang != english {
 		first = heading + errorCodes(&m)

@@ -36,7 +36,11 @@ func TestWhereDoesNotGuessBetweenAccounts(t *testing.T) {
 		wantParts(t, n.run("where --text "+args), "Message 0000000010 to 138****0010 is not sent yet. An operator has paused the account")
 	}
 	wantParts(t, n.run("where --text 0000000010.16"), "Message 0000000010 to 138****0016")
-	wantParts(t, n.run("where --json 0000000010"), `"system_id": "shop"`, `"same_id"`)
+	asJSON := n.command("where --json 0000000010")
+	asJSON.Stderr = nil
+	out, err = asJSON.CombinedOutput()
+	n.check(err)
+	wantParts(t, string(out), `"system_id": "shop"`, `"same_id"`, "account cards has the same id")
 	wantParts(t, n.run("find --same-phone 0000000010 --account cards"), "138****0010")
 	if out, err := n.command("where --text 0000000010.11").Output(); err == nil {
 		t.Errorf("a number of another message_id shows %q, want an error", out)

@@ -148,6 +148,11 @@ func ParseSteps(accepted int64, lines string) (events []Event) {
 		case "receipt":
 			e.Outcome, e.Node, e.Status = f[2], f[3], f[4]
 		}
+		// A message that cannot wait for a limit gets its expiry as its due time, and ends at once.
+		if last := len(events) - 1; e.Step == "ended" && last >= 0 && events[last].Why == store.ReasonLimit.String() &&
+			e.At.Sub(events[last].At) < time.Second {
+			events[last].NextAt = time.Time{}
+		}
 		events = append(events, e)
 	}
 	return events

@@ -36,6 +36,9 @@ type Message struct {
 	ReceiptWaits bool     `json:"receipt_waits,omitempty"` // the client has not collected the receipt yet
 	// PauseReasons holds the reasons that operators gave for the pauses in WaitedFor.
 	PauseReasons []string `json:"pause_reasons,omitempty"`
+	// CauseEnded is true if a message was not sent, but a new one would probably get past the
+	// bridge. Its pause has ended, or the account has since delivered the same template.
+	CauseEnded bool `json:"cause_ended,omitempty"`
 	// SameID lists the other messages with this message_id. They are the other destinations of
 	// one request, or messages of accounts with another id format.
 	SameID []journal.Record `json:"same_id,omitempty"`

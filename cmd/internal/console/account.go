@@ -44,7 +44,11 @@ func accountPage(r *request) error {
 	}
 	a, title := &v.Report.Accounts[0], r.t("account.title", id)
 	v.Account, v.Limits, v.Problems = a, limitRows(r, a), r.problems().about(adminapi.KindAccount, id)
-	v.Heading = objectHeading(r, title, accountStatus(a.Pause, a.Blocked), v.Problems)
+	status := accountStatus(a.Pause, a.Blocked)
+	if status == "" && a.DryRun {
+		status = "account.dry_run"
+	}
+	v.Heading = objectHeading(r, title, status, v.Problems)
 	v.Traffic = r.traffic(journal.Filter{Account: id})
 	v.Traffic.markFigures(v.Problems)
 	// Replace two of the standard figures with the account's waiting receipts and refused

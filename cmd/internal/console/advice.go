@@ -31,7 +31,8 @@ var failureAdvice = []advice{
 	{"dead_number", "dead_number", "dead_number"},
 	{"reach", "reach", "101 104"},
 	{"carrier", "carrier", "103 106 115"},
-	{"short_limit", "short_limit", "038 039"},
+	{"minute_limit", "minute_limit", "038"},
+	{"hour_limit", "hour_limit", "039"},
 	{"day_limit", "day_limit", "040 105"},
 	{"opted_out", "opted_out", "107 opted_out"},
 	{"blocked", "blocked", "043"},
@@ -63,7 +64,7 @@ var waitAdvice = []advice{
 	{"parts", "automatic", "parts"},
 	{"wait", "hours", "hours"},
 	{"wait", "schedule", "schedule"},
-	{"wait", "phone_limit", "phone_limit"},
+	{"wait_limit", "phone_limit", "phone_limit"},
 	{"temporary", "automatic", "retry queue"},
 }
 
@@ -84,6 +85,15 @@ func findAdvice(table []advice, causes ...string) advice {
 const reportIsLate = 2 * time.Minute
 
 func adviceForMessage(m journal.Record, live adminapi.Message, now time.Time) advice {
+	a := adviceForState(m, live, now)
+	// This advice asks the customer to wait for an operator. It is wrong once the cause is gone.
+	if live.CauseEnded && slices.Contains([]string{"paused", "dry_run", "our_side", "expired_unsent"}, a.customer) {
+		return advice{staff: "fixed", customer: "fixed"}
+	}
+	return a
+}
+
+func adviceForState(m journal.Record, live adminapi.Message, now time.Time) advice {
 	switch {
 	case isDryRun(m):
 		return findAdvice(failureAdvice, "dry_run")
@@ -169,11 +179,11 @@ func adviceForRefusal(r refused.Record) advice {
 	return findAdvice(failureAdvice, r.Reason)
 }
 
-func (l *language) nextStep(a advice) string {
+func (l *language) nextStep(a advice, account string) string {
 	if a.staff == "" {
 		return ""
 	}
-	return l.t("staff.label", l.t("staff."+a.staff))
+	return l.t("staff.label", l.t("staff."+a.staff, account))
 }
 
 func (l *language) customerAdvice(a advice) string { return l.word("customer.advice."+a.customer, "") }
@@ -184,7 +194,9 @@ func isOutdated(r refused.Record, m journal.Record) bool {
 	return m.Account == r.Account && provider.MaskNumber(m.Phone) == provider.MaskNumber(r.Phone) && m.AcceptedAt.After(r.At)
 }
 
-func (l *language) refusalNextStep(r refused.Record) string { return l.nextStep(adviceForRefusal(r)) }
+func (l *language) refusalNextStep(r refused.Record) string {
+	return l.nextStep(adviceForRefusal(r), r.Account)
+}
 
 // refusalForCustomer returns a text about a refused submit that support staff can pass on. The
 // text does not claim that no SMS arrived, because the client may have repeated the submit.

@@ -63,6 +63,8 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 	}{
 		{"delivered", bridge.Where{Route: configs.RouteDryRun}, "dry_run", "test mode"},
 		{"failed", bridge.Where{Err: "045"}, "cloud account", "on our side"},
+		{"failed", bridge.Where{Err: "038"}, "lasts a minute", "a few minutes"},
+		{"failed", bridge.Where{Err: "107", SystemID: "shop"}, "--account shop", "unsubscribed"},
 		{"failed", bridge.Where{Err: "040"}, "last a day", "wait a day"},
 		{"failed", bridge.Where{Ending: uint8(store.EndDeleted)}, "cannot be resent", "We cancelled"},
 		{"unknown", bridge.Where{Err: "021"}, "whether the message arrived", "cannot confirm"},
@@ -74,7 +76,7 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 		{"waiting", bridge.Where{Err: "045", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "must fix the cloud account", "on our side"},
 		{"waiting", bridge.Where{Err: "021", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "usually temporary", "do not need"},
 		{"delivered", bridge.Where{}, "spam", "reached your phone"},
-		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "phone_limit"}}}, "automatically", "wait too"},
+		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "phone_limit"}}}, "Earlier messages", "wait too"},
 		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "schedule"}, {Reason: "budget"}}}, "raise it", "on our side"},
 	} {
 		m := adminapi.Message{Where: c.where}
@@ -97,6 +99,15 @@ func TestExpiredMessageNamesItsCause(t *testing.T) {
 	outcome := wordingFor(t, "en").Outcome(journal.Record{State: "failed", Reason: "expired", Err: "045"})
 	if !strings.Contains(outcome, "expired") || !strings.Contains(outcome, "balance") {
 		t.Errorf("outcome = %q; want both the expiry and the last error", outcome)
+	}
+}
+
+func TestEndedCauseChangesOnlyAdviceAboutOurSide(t *testing.T) {
+	for errCode, want := range map[string]bool{"045": true, "031": true, "043": false, "107": false, "039": false} {
+		m := adminapi.Message{Where: bridge.Where{Err: errCode}, Progress: "failed", CauseEnded: true}
+		if _, details := wordingFor(t, "en").Summary(m, time.Time{}, true); strings.Contains(strings.Join(details, " "), "has ended") != want {
+			t.Errorf("details for err %s = %q; want advice to try again = %v", errCode, details, want)
+		}
 	}
 }
 
@@ -138,7 +149,7 @@ func TestEveryCauseHasTheAdviceOfTheManual(t *testing.T) {
 	}
 	for _, cause := range causes {
 		a := findAdvice(failureAdvice, cause)
-		step := l.t("staff." + a.staff)
+		step := l.t("staff."+a.staff, "ACCOUNT")
 		if !a.covers(cause) {
 			t.Errorf("failureAdvice lacks the cause %s", cause)
 		} else if !regexp.MustCompile(` ` + cause + `\b[^|]*\| ` + regexp.QuoteMeta(step)).MatchString(manual) {

@@ -24,7 +24,7 @@ type messageSummary struct {
 func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messageSummary {
 	accepted := formatTime(m.AcceptedAt, "01-02 15:04")
 	advice := adviceForMessage(m, live, r.now)
-	s := messageSummary{Heading: r.t("message."+m.State, r.failureClause(m)), NextStep: r.nextStep(advice)}
+	s := messageSummary{Heading: r.t("message."+m.State, r.failureClause(m)), NextStep: r.nextStep(advice, m.Account)}
 	s.Customer = strings.TrimSpace(r.t("customer."+m.State, accepted, r.customerAdvice(advice)))
 	// This message repeats a one-time code. The first SMS may have arrived, so a failure text
 	// would mislead the customer.
@@ -77,7 +77,8 @@ func deliveredHeading(r *request, m journal.Record) string {
 }
 
 // explainWaits adds the reasons why a message is waiting, and its expiry. If every reason has a
-// known end time, the heading shows the latest of these times.
+// known end time, the heading shows the latest of these times. Earlier messages to the same phone
+// can extend the wait.
 func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 	var ends []time.Time
 	for _, w := range *live.Waits {
@@ -97,7 +98,7 @@ func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 		s.Details = append(s.Details, r.t("message.expires", clockOnDay(live.ExpiresAt, r.now)))
 	}
 	if len(ends) > 0 && !slices.ContainsFunc(ends, time.Time.IsZero) {
-		s.Heading = r.t("message.waits_until", clockOnDay(slices.MaxFunc(ends, time.Time.Compare), r.now))
+		s.Heading = r.t("message.not_before", clockOnDay(slices.MaxFunc(ends, time.Time.Compare), r.now))
 	}
 }
 

@@ -38,7 +38,7 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 		{"failed", "108", "", nil, "We must correct the message"},
 		{"failed", "X7", "", nil, "Not delivered: X7|We are sorry"},
 		{"unknown", "118", "", nil, "Unknown whether it arrived: no report came"},
-		{"waiting", "", "", []bridge.Wait{limit}, "Waits until 10:03:00"},
+		{"waiting", "", "", []bridge.Wait{limit}, "Waits at least until 10:03:00"},
 		{"waiting", "", "", []bridge.Wait{limit, {Reason: "account_paused"}}, "Not sent yet|paused the account"},
 	} {
 		m := journal.Record{AcceptedAt: at, State: c.state, Err: c.err, Seconds: 56, Steps: journal.ParseSteps(at.UnixMilli(), c.steps)}

@@ -66,7 +66,7 @@ func newMessageList(r *request, found journal.Page) messageList {
 func (l *messageList) addRefused(r *request, q refused.Query) {
 	q.Limit = maxRefusedRows
 	if err := r.query("/v1/messages/refused", q, &l.Refused); err != nil || len(l.Refused.Lost)+len(l.Refused.Unanswered) > 0 {
-		l.Notes = append(l.Notes, r.t("messages.refused_missing"))
+		l.Notes = slices.Compact(append(l.Notes, r.t("messages.refused_missing")))
 	}
 	l.RefusalOutdated = len(l.Refused.Refused) > 0 && slices.ContainsFunc(l.Rows, func(m messageRow) bool {
 		return isOutdated(l.Refused.Refused[0], m.Record)

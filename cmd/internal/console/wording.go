@@ -57,6 +57,11 @@ func (w Wording) DeliveryTime(m adminapi.Message) string {
 	return deliveredHeading(&request{language: w.language}, v.Record)
 }
 
+// TimeSinceSending says how long a sent message has waited for its report.
+func (w Wording) TimeSinceSending(m adminapi.Message, now time.Time) string {
+	return w.language.t("smppctl.sent_ago", w.language.duration(now.Sub(sentAt(journal.Record{Steps: m.Steps}, m))))
+}
+
 // Outcome returns the state of a message, in the words of the console's message list.
 func (w Wording) Outcome(m journal.Record) string { return w.language.outcome(m) }
 

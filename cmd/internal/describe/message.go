@@ -97,6 +97,8 @@ func Step(e *journal.Event) string {
 	if e.Step == store.StepReceipt.String() && outcome == store.ReceiptDelivered.String() {
 		// Without this suffix, "delivered" would suggest that the SMS reached the phone.
 		outcome += " to the client"
+	} else if e.Step == store.StepReceipt.String() && outcome == "" {
+		outcome = "left the outbox; an older release does not record the result"
 	}
 	return list(state, cmp.Or(changes[e.Why], e.Why), outcome, e.Code, labelled("err", errCode),
 		labelled("command_status", e.Status), labelled("part", e.Part), labelled("node", e.Node), labelled("other SMS", e.OtherSMS),

@@ -32,7 +32,12 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 		return list
 	}
 	hours := func() configs.Hours { return m.Cache.hoursAt(m.Store, a.Class, a.AcceptedAt) }
-	a.WaitedFor, a.PauseReasons = waitedFor(a, delays(m.firstDue(a), a.Steps), pauses, hours)
+	waits := delays(m.firstDue(a), a.Steps)
+	causes := pausesDuring(a, waits, pauses)
+	a.WaitedFor, a.PauseReasons = waitedFor(causes, waits, hours)
+	if a.Progress == journal.StateFailed || a.Route == configs.RouteDryRun {
+		a.CauseEnded = haveEnded(causes, a) || m.deliveredSince(ctx, a)
+	}
 	if a.Progress != journal.StateSent {
 		page, err := m.Journal.Find(ctx, journal.Query{Limit: 1,
 			Filter: journal.Filter{ID: a.Ref(), Account: a.SystemID, Receipt: "waiting"}})
@@ -47,6 +52,21 @@ func (m Messages) sameID(ctx context.Context, a *adminapi.Message) []journal.Rec
 	}
 	page, _ := m.Journal.Find(ctx, journal.Query{Filter: journal.Filter{ID: a.MessageID}, Limit: adminapi.MaxSameID})
 	return slices.DeleteFunc(page.Messages, func(r journal.Record) bool { return r.Number == a.Number })
+}
+
+// haveEnded reports whether a message expired without another error during pauses that are all
+// over.
+func haveEnded(pauses []audit.Pause, a *adminapi.Message) bool {
+	return len(pauses) > 0 && store.Ending(a.Ending) == store.EndExpired && a.Tries == 0 &&
+		!slices.ContainsFunc(pauses, func(p audit.Pause) bool { return p.Until.IsZero() })
+}
+
+// deliveredSince reports whether the account has really delivered the message's template since
+// the message ended.
+func (m Messages) deliveredSince(ctx context.Context, a *adminapi.Message) bool {
+	page, err := m.Journal.Find(ctx, journal.Query{Limit: 1,
+		Filter: journal.Filter{Account: a.SystemID, Template: a.Template, State: journal.StateDelivered, Since: a.ChangedAt}})
+	return err == nil && a.Template != "" && len(page.Messages) > 0 && page.Messages[0].Route != configs.RouteDryRun
 }
 
 // firstDue returns the earliest time at which the message could be sent. The journal has no
@@ -89,18 +109,24 @@ func (d delay) causedBy(p audit.Pause) bool {
 	return p.From.Before(d.until) && (resumed || endedInPause)
 }
 
-// waitedFor returns the reasons for a message's delays. A reason is either an operator's pause or
-// the daily sending hours. The second result holds the reasons that operators gave for their
-// pauses.
-func waitedFor(a *adminapi.Message, list []delay, pauses func() []audit.Pause, hours func() configs.Hours) (reasons, pauseReasons []string) {
+// pausesDuring returns the operators' pauses that caused a message's delays.
+func pausesDuring(a *adminapi.Message, list []delay, pauses func() []audit.Pause) (causes []audit.Pause) {
 	if len(list) == 0 {
-		return nil, nil
+		return nil
 	}
 	names := map[string]string{"": "", "account": a.SystemID, "template": a.Template, "route": a.Route}
 	for _, p := range pauses() {
-		if name, known := names[p.Kind]; !known || name != p.Name || !slices.ContainsFunc(list, func(d delay) bool { return d.causedBy(p) }) {
-			continue
+		if name, known := names[p.Kind]; known && name == p.Name && slices.ContainsFunc(list, func(d delay) bool { return d.causedBy(p) }) {
+			causes = append(causes, p)
 		}
+	}
+	return causes
+}
+
+// waitedFor names the reasons for a message's delays. A reason is either a pause or the daily
+// sending hours. The second result holds the reasons that operators gave for their pauses.
+func waitedFor(pauses []audit.Pause, list []delay, hours func() configs.Hours) (reasons, pauseReasons []string) {
+	for _, p := range pauses {
 		if p.Reason != "" && !slices.Contains(pauseReasons, p.Reason) {
 			pauseReasons = append(pauseReasons, p.Reason)
 		}
@@ -108,8 +134,7 @@ func waitedFor(a *adminapi.Message, list []delay, pauses func() []audit.Pause, h
 			reasons = append(reasons, reason)
 		}
 	}
-	sendingHours := hours()
-	if slices.ContainsFunc(list, func(d delay) bool { return sendingHours.FirstPause(d.from, d.until.Sub(d.from)) > 0 }) {
+	if slices.ContainsFunc(list, func(d delay) bool { return hours().FirstPause(d.from, d.until.Sub(d.from)) > 0 }) {
 		reasons = append(reasons, "hours")
 	}
 	return reasons, pauseReasons

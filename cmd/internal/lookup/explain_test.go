@@ -12,6 +12,11 @@ import (
 	"smppbridge/store/journal"
 )
 
+func explainDelays(m *adminapi.Message, due time.Time, pauses func() []audit.Pause, hours func() configs.Hours) (reasons, pauseReasons []string) {
+	list := delays(due, m.Steps)
+	return waitedFor(pausesDuring(m, list, pauses), list, hours)
+}
+
 func TestWaitedFor(t *testing.T) {
 	at := func(hour int) time.Time { return time.Date(2026, 1, 5, hour, 0, 0, 0, configs.ChinaTime) }
 	pauses := []audit.Pause{
@@ -34,7 +39,7 @@ func TestWaitedFor(t *testing.T) {
 	} {
 		m := adminapi.Message{Where: bridge.Where{SystemID: "shop", Template: "SMS_1", AcceptedAt: at(c.accepted)},
 			Steps: []journal.Event{{Step: c.step, At: at(c.left)}}}
-		reasons, pauseReasons := waitedFor(&m, delays(m.AcceptedAt, m.Steps), func() []audit.Pause { return pauses }, configs.PromotionHours)
+		reasons, pauseReasons := explainDelays(&m, m.AcceptedAt, func() []audit.Pause { return pauses }, configs.PromotionHours)
 		if got := strings.Join(append(reasons, pauseReasons...), " "); got != c.want {
 			t.Errorf("accepted at %d:00, %s at %d:00: reasons = %q, want %q", c.accepted, c.step, c.left, got, c.want)
 		}
@@ -44,7 +49,7 @@ func TestWaitedFor(t *testing.T) {
 func TestPromptMessageReadsNeitherPausesNorHours(t *testing.T) {
 	now, reads := time.Now(), 0
 	m := adminapi.Message{Where: bridge.Where{AcceptedAt: now}, Steps: []journal.Event{{Step: "call", At: now.Add(minDelay / 2)}}}
-	waitedFor(&m, delays(m.AcceptedAt, m.Steps), func() []audit.Pause { reads++; return nil }, func() configs.Hours { reads++; return configs.PromotionHours() })
+	explainDelays(&m, m.AcceptedAt, func() []audit.Pause { reads++; return nil }, func() configs.Hours { reads++; return configs.PromotionHours() })
 	if reads != 0 {
 		t.Errorf("reads of pauses and hours = %d, want 0", reads)
 	}
@@ -68,8 +73,8 @@ func TestPauseDuringAPlannedWaitIsNoCause(t *testing.T) {
 		"expiry during the pause": {0, []journal.Event{call(0), retry(12), {Step: "ended", At: at(15)}}, "route_paused"},
 		"pause, then phone limit": {10, []journal.Event{{Step: "change", At: at(20), NextAt: at(30)}, call(30)}, "route_paused"},
 	} {
-		m := adminapi.Message{Where: bridge.Where{Route: "main"}}
-		reasons, _ := waitedFor(&m, delays(at(c.due), c.steps), pauses, configs.PromotionHours)
+		m := adminapi.Message{Where: bridge.Where{Route: "main"}, Steps: c.steps}
+		reasons, _ := explainDelays(&m, at(c.due), pauses, configs.PromotionHours)
 		if got := strings.Join(reasons, " "); got != c.want {
 			t.Errorf("%s: reasons = %q, want %q", name, got, c.want)
 		}

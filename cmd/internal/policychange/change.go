@@ -141,7 +141,8 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	if err != nil {
 		return p, err
 	}
-	p.answer.Warnings = append(p.answer.Warnings, slices.Concat(members, removalWarnings(old, next), listenerWarnings(s.Config, old, next), waiting)...)
+	p.answer.Warnings = append(p.answer.Warnings, slices.Concat(members, removalWarnings(old, next),
+		listenerWarnings(s.Config, old, next), textWarnings(s.Bridge.Catalogs(), old, next), waiting)...)
 	p.answer.Diff = cmp.Or(Diff(Text(cur.Doc), Text(doc), old, next), "Only the encoding, the line ends or the version line differ.\n")
 	p.command.PutPolicy = store.PutPolicy{Base: cur.Version, Doc: doc, Author: OperatorPrefix + caller.Name}
 	p.command.Reason = req.Reason
@@ -150,17 +151,6 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 		p.answer.Warnings = append(p.answer.Warnings, s.rollbackWarnings(req.Version, next, doc)...)
 	}
 	return s.withTrial(p, cur, req)
-}
-
-// rollbackWarnings returns the risks of restoring an older version, whose stored bytes are doc.
-func (s *Service) rollbackWarnings(version uint64, restored *configs.Policy, doc []byte) (warnings []string) {
-	if after, err := s.Store.PolicyVersion(version + 1); err == nil && trial.UndoneBy(after) {
-		warnings = append(warnings, "this restores a version that failed its trial ("+after.Reason+")")
-	}
-	if asFile, err := configs.ParsePolicy(fmt.Sprintf("version %d", version), doc); err == nil && !reflect.DeepEqual(asFile, restored) {
-		warnings = append(warnings, "the first release stored this version, so its numbers with leading zeros are octal: 0200 is 128")
-	}
-	return warnings
 }
 
 // The document method returns the requested policy and the bytes to store. A policy that was

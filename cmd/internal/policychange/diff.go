@@ -71,39 +71,3 @@ func hashesArePlain(text string, p *configs.Policy) bool {
 	}
 	return !slices.ContainsFunc(p.Accounts, func(a configs.Account) bool { return !found[a.PasswordHash] || !found[a.OldPasswordHash] })
 }
-
-// removalWarnings returns a warning for each account, template and route that the new policy
-// removes.
-func removalWarnings(old, next *configs.Policy) (warnings []string) {
-	kept := policyNames(next)
-	for name := range policyNames(old) {
-		if !kept[name] {
-			warnings = append(warnings, name+" is removed")
-		}
-	}
-	slices.Sort(warnings)
-	return warnings
-}
-
-// listenerWarnings warns when a policy adds its first HTTP account, but this node has no HTTP API.
-func listenerWarnings(node *configs.Node, old, next *configs.Policy) []string {
-	usesHTTP := func(a configs.Account) bool { return slices.Contains(a.Bind.Types, configs.BindHTTP) }
-	if node.API.Listen != "" || slices.ContainsFunc(old.Accounts, usesHTTP) || !slices.ContainsFunc(next.Accounts, usesHTTP) {
-		return nil
-	}
-	return []string{"an account has the bind type http, but this node has no api.listen: set it in smppbridged.yaml, and restart the node"}
-}
-
-func policyNames(p *configs.Policy) map[string]bool {
-	names := make(map[string]bool)
-	for _, a := range p.Accounts {
-		names["account "+a.SystemID] = true
-	}
-	for _, t := range p.Templates {
-		names["template "+t.Code] = true
-	}
-	for _, r := range p.Routes {
-		names["route "+r.Name] = true
-	}
-	return names
-}

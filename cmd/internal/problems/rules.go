@@ -118,8 +118,8 @@ var metricRules = slices.Concat(accountCauses, []*rule{{
 	name: "TextsUnmatched", kind: adminapi.KindAccount, wait: 15 * time.Minute,
 	value: increase("bridge_unmatched_total", 15),
 	base:  increase("bridge_submits_total", 15), test: shareAbove, limit: 0.05,
-	en: "{object}: {percent}% of the texts match no template",
-	zh: "{object}：{percent}% 的短信没有匹配的模板",
+	en: "{object}: {percent}% of the submits match no template, or have wrong values for it",
+	zh: "{object}：{percent}% 的短信没有匹配的模板，或变量取值有误",
 }, {
 	name: "AccountThrottled", kind: adminapi.KindAccount, wait: 15 * time.Minute,
 	value: increase("bridge_submits_total", 15, with("status", "ESME_RTHROTTLED")),

@@ -15,6 +15,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cluster/gather"
+	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
 
@@ -22,6 +23,9 @@ import (
 type Query struct {
 	Account string `json:"account,omitempty"`
 	Phone   string `json:"phone,omitempty"` // in any common format, or masked like 138****8000
+	// Mistyped changes the meaning of Phone, which must be a whole mainland number. The search
+	// then finds the numbers that lack one of its digits, or have one extra digit.
+	Mistyped bool `json:"mistyped,omitempty"`
 	// SamePhone is a message_id. The admin API searches for the phone number of that message.
 	SamePhone string    `json:"same_phone,omitempty"`
 	Reason    string    `json:"reason,omitempty"`
@@ -142,22 +146,50 @@ func newSearch(q Query, now time.Time) (search, error) {
 	if _, err := fmt.Sscanf(q.After, "%d-%d-%s", &s.Cursor.At, &s.Cursor.ID, &s.Cursor.Node); q.After != "" && err != nil {
 		return s, fmt.Errorf("%w: after must be the value of next in the previous page", journal.ErrBadQuery)
 	}
-	_, err := phoneCondition(q.Phone)
+	_, err := q.phoneCondition()
 	return s, err
 }
 
 // phoneCondition returns an SQL condition that selects a phone number. Unlike
 // journal.PhoneCondition, it accepts digit strings of any length. Refused submits often have
 // numbers that are too short or too long.
-func phoneCondition(typed string) (string, error) {
-	if typed == "" {
+func (q Query) phoneCondition() (string, error) {
+	switch {
+	case q.Mistyped:
+		return mistypedCondition(q.Phone), nil
+	case q.Phone == "":
 		return "", nil
 	}
-	condition, err := journal.PhoneCondition(typed)
-	if err != nil && strings.Trim(typed, "0123456789") == "" {
-		return "phone = '" + typed + "'", nil
+	condition, err := journal.PhoneCondition(q.Phone)
+	if err != nil && strings.Trim(q.Phone, "0123456789") == "" {
+		return "phone = '" + q.Phone + "'", nil
 	}
 	return condition, err
+}
+
+// mistypedCondition selects the numbers that differ from a mainland number by a missing or an
+// extra digit. For any other input, it selects nothing. Only digits are copied into the SQL.
+func mistypedCondition(typed string) string {
+	digits := strings.Map(func(r rune) rune {
+		if r < '0' || r > '9' {
+			return -1
+		}
+		return r
+	}, textfile.Fold(typed))
+	digits = provider.BareNumber(strings.TrimLeft(digits, "0"))
+	if !provider.IsMainlandMobile(digits) {
+		return "FALSE"
+	}
+	var variants []string
+	for i := range len(digits) + 1 {
+		variants = append(variants, digits[:i]+"?"+digits[i:])
+		if i < len(digits) {
+			variants = append(variants, digits[:i]+digits[i+1:])
+		}
+	}
+	// A number of the wrong length keeps the country code with which it was submitted.
+	const withoutCode = "iif(phone GLOB '86*', substr(phone, 3), phone) GLOB '"
+	return "length(phone) IN (10, 12, 14) AND (" + withoutCode + strings.Join(variants, "' OR "+withoutCode) + "')"
 }
 
 // findLocal returns this node's matching records and its Loss entries. It returns up to Limit+1
@@ -209,7 +241,7 @@ func (s *search) statement(node string) (sql string, args []any, err error) {
 			sql, args = sql+" AND "+condition, append(args, values...)
 		}
 	}
-	phone, err := phoneCondition(s.Phone)
+	phone, err := s.phoneCondition()
 	and(s.Account != "", "system_id = ?", s.Account)
 	and(phone != "", phone)
 	and(s.Reason != "", "reason = ?", s.Reason)

@@ -154,3 +154,17 @@ func TestForgottenPhoneIsHidden(t *testing.T) {
 	r.find(Query{Phone: phone}, 0)
 	r.find(Query{Phone: "138****8000", Limit: 1}, 1)
 }
+
+func TestFindMistypedNumbers(t *testing.T) {
+	r := newRig(t)
+	mistyped := []string{"1380013010", "138001300100", "3800130010", "861380013001", "86138000130010"}
+	for _, phone := range append(mistyped, "13800130010", "13800130011", "1380013099", "138001301") {
+		r.add(1, "shop", phone)
+	}
+	for _, typed := range []string{"13800130010", "+86 138-0013-0010"} {
+		r.find(Query{Phone: typed, Mistyped: true}, len(mistyped))
+	}
+	for _, typed := range []string{"", "138****0010", "1380013010", "' OR 1"} {
+		r.find(Query{Phone: typed, Mistyped: true}, 0)
+	}
+}

@@ -3,6 +3,7 @@ account.unknown: ["The policy has no account “{1}”.", "策略中没有账号
 account.heading: ["{1}: {2}", "{1}：{2}"]
 account.problems: ["{1} problems", "{1} 个问题"]
 account.problems.one: ["1 problem", "1 个问题"]
+account.dry_run: ["dry run, no SMS is sent", "试运行，不发送短信"]
 account.fine: ["no known problems", "未发现问题"]
 account.refusing: ["Submits are being refused. {1}.", "正在拒绝提交：{1}。"]
 account.incomplete: ["This report is incomplete: {1}", "报告不完整：{1}"]

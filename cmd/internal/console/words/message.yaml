@@ -1,6 +1,7 @@
 # The first sentence, and the cause of a delay.
 message.waiting: ["Not sent yet", "尚未发出"]
 message.waits_until: ["Waits until {1}", "等待至 {1}"]
+message.not_before: ["Waits at least until {1}", "至少等待至 {1}"]
 message.expires: ["It expires at {1} if it is not sent by then.", "如果到 {1} 仍未发出，短信将过期。"]
 message.sent: ["Sent {1} ago, no report yet", "{1}前已发出，尚无状态报告"]
 message.unconfirmed: ["May have been sent; the provider has not confirmed it yet", "可能已发出，服务商尚未确认"]
