@@ -15,9 +15,9 @@ const (
 	minCallLimit = 8 // lowest limit on concurrent API calls
 	// At up to limitSlow API calls per second, sending cannot be the cause of high CPU load.
 	limitSlow     = 500
-	limitQuiet    = time.Second          // time without new messages after which latency is ignored
-	waitTooLong   = 3 * time.Millisecond // scheduling latency (90th percentile) that lowers the limit
-	waitGoodAgain = 1 * time.Millisecond // scheduling latency that raises the limit again
+	limitQuiet    = 250 * time.Millisecond // time without new messages after which the limit is lifted
+	waitTooLong   = 3 * time.Millisecond   // scheduling latency (90th percentile) that lowers the limit
+	waitGoodAgain = 1 * time.Millisecond   // scheduling latency that raises the limit again
 )
 
 // A cpuLimit reduces the number of concurrent API calls while the CPU is overloaded. Accepting
@@ -52,6 +52,11 @@ func (g *cpuLimit) allow(now time.Time, maxCount int, accepted store.Number) int
 	if accepted != g.accepted {
 		g.accepted, g.quiet = accepted, now
 	}
+	// Without new messages, no ESME waits for a response, so a high latency does no harm.
+	if now.Sub(g.quiet) >= limitQuiet {
+		g.limit = max(g.maxCount, minCallLimit)
+		return maxCount
+	}
 	if now.Before(g.next) {
 		return int(min(g.limit, g.maxCount))
 	}
@@ -59,19 +64,9 @@ func (g *cpuLimit) allow(now time.Time, maxCount int, accepted store.Number) int
 	g.started, g.at, g.next = 0, now, now.Add(limitEvery)
 	rtmetrics.Read(g.waits)
 	if h := g.waits[0].Value; h.Kind() == rtmetrics.KindFloat64Histogram {
-		g.adjust(g.effectiveWait(now, g.percentile90(h.Float64Histogram())), perSecond)
+		g.adjust(g.percentile90(h.Float64Histogram()), perSecond)
 	}
 	return int(min(g.limit, g.maxCount))
-}
-
-// effectiveWait returns the scheduling latency that the limit should react to. It returns 0 if
-// no message was accepted recently. In that case no ESME is waiting for a response, so high
-// latency does no harm.
-func (g *cpuLimit) effectiveWait(now time.Time, wait time.Duration) time.Duration {
-	if now.Sub(g.quiet) >= limitQuiet {
-		return 0
-	}
-	return wait
 }
 
 // adjust updates the limit. A high scheduling latency lowers the limit by a quarter, and a low

@@ -84,22 +84,21 @@ func TestGovernorNinthDecile(t *testing.T) {
 	}
 }
 
-// cpuLimit restricts API calls when the Go scheduler's latency is high. This leaves CPU time
-// for accepting messages, so it is pointless while no messages arrive. After one second without
-// a new message, cpuLimit must ignore the latency until the next message is accepted.
+// cpuLimit restricts API calls to leave CPU time for accepting messages. That is pointless while
+// no messages arrive.
 func TestNoLimitWithoutNewMessages(t *testing.T) {
 	g, now := newCPULimit(), time.Unix(1, 0)
+	g.limit, g.next = minCallLimit, now.Add(time.Hour) // The real scheduling latency must not change the limit.
 	for i, step := range []struct {
 		after    time.Duration
 		accepted store.Number
-		want     time.Duration
+		want     int
 	}{
-		{0, 7, waitTooLong}, {limitQuiet - 1, 7, waitTooLong}, {1, 7, 0}, {time.Hour, 7, 0}, {1, 8, waitTooLong}, {limitQuiet, 8, 0},
+		{0, 7, minCallLimit}, {limitQuiet - 1, 8, minCallLimit}, {limitQuiet - 1, 8, minCallLimit}, {1, 8, 256}, {1, 9, 256},
 	} {
 		now = now.Add(step.after)
-		g.allow(now, 256, step.accepted)
-		if got := g.effectiveWait(now, waitTooLong); got != step.want {
-			t.Errorf("step %d: effective wait is %v, want %v", i, got, step.want)
+		if got := g.allow(now, 256, step.accepted); got != step.want {
+			t.Errorf("step %d: limit = %d, want %d", i, got, step.want)
 		}
 	}
 }
