@@ -14,6 +14,7 @@ import (
 	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
@@ -117,7 +118,7 @@ func reachedLimit(s *store.Store, charges []store.Charge) (limit int, per string
 func pauseReason(pauses []policy.Pause, kind, name string) string {
 	for _, p := range pauses {
 		if p.Kind == kind && (p.Name == name || kind == policy.PausePrefix && strings.HasPrefix(name, p.Name)) {
-			return p.Reason
+			return provider.MaskNumbersIn(p.Reason)
 		}
 	}
 	return ""

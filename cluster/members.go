@@ -19,7 +19,7 @@ var (
 	ErrRefused = errors.New("refused")
 
 	// ErrLeft is returned by Ready after Leave.
-	ErrLeft = errors.New("this node has left the cluster: stop it; to take part again, empty its data_dir, start it and join it")
+	ErrLeft = errors.New("this node has left the cluster: stop it; to take part again, join it")
 
 	// ErrRemoved is returned by Ready when this node learns that it was removed from the
 	// cluster.

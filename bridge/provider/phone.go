@@ -47,3 +47,20 @@ func MaskPrefixes(text string) string {
 		return strings.TrimSuffix(prefix, hidden) + strings.Repeat("*", len(hidden))
 	})
 }
+
+// digitRuns finds possible phone numbers. The last alternative of the regexp captures ten or
+// more digits, with optional separators. The other alternatives match digits that must stay
+// readable: template codes, dates and timestamps in trace file names. MaskNumbersIn masks only
+// the captured matches.
+var digitRuns = regexp.MustCompile(`SMS_\d+|\b20\d\d-\d\d-\d\d|\b20\d{6}-\d{6}\b|(\p{Nd}(?:[ ()-]{0,2}\p{Nd}){9,})`)
+
+// MaskNumbersIn masks the phone numbers in text that an operator typed.
+func MaskNumbersIn(s string) string {
+	return digitRuns.ReplaceAllStringFunc(s, func(run string) string {
+		if digitRuns.FindStringSubmatch(run)[1] == "" {
+			return run
+		}
+		digits := []rune(run)
+		return string(digits[:3]) + "****" + string(digits[len(digits)-4:])
+	})
+}

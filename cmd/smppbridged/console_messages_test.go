@@ -139,4 +139,5 @@ func TestConsoleOmitsAdviceForOutdatedRefusal(t *testing.T) {
 	id := otp.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
 	s.importAll()
 	user.browse(200, "/messages?same_phone="+id).shows("No template matches", "later message", "!For the customer")
+	user.browse(200, "/messages", "q", phone[7:]).shows("!later message", "For the customer")
 }

@@ -107,7 +107,7 @@ func newRoot() *cobra.Command {
 		},
 	}
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
-	root.AddCommand(newRun(), newDev(), newRecover(), manpage.Command())
+	root.AddCommand(newRun(), newDev(), newRecover(), newVersion(), manpage.Command())
 	return root
 }
 
@@ -117,4 +117,16 @@ func noArgs(cmd *cobra.Command, args []string) error {
 		return usageError{err}
 	}
 	return nil
+}
+
+func newVersion() *cobra.Command {
+	return &cobra.Command{
+		Use:   "version",
+		Short: "Print the version",
+		Args:  noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), "smppbridged", buildinfo.Version())
+			return err
+		},
+	}
 }

@@ -171,3 +171,13 @@ func TestPolicyNeedsCredentialsOnAllNodes(t *testing.T) {
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusBadRequest)
 	want(t, "this response names a node without the credentials: "+body, strings.Contains(body, "node "+f.nodes[1].opts.NodeID) || strings.Contains(body, "node "+f.nodes[2].opts.NodeID), true)
 }
+
+func TestPolicyChangeWarnsOfRepeatedIDs(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	for format, warned := range map[string]bool{"dec10": true, "hex8": false} {
+		doc := strings.Replace(string(s.opts.Policy), "burst: 5", "burst: 5, message_id: "+format, 1)
+		_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusOK)
+		want(t, "warning for "+format, strings.Contains(body, "account slow changes its message_id format"), warned)
+	}
+}

@@ -25,7 +25,7 @@ The figures cover the whole cluster. You can send the command to any node.
   QUOTA    today's accepted messages, and the daily quota
   WINDOW   the messages without a final state, and their limit
   OUTBOX   the receipts and incoming messages that wait for the client
-  REFUSED  the refused submits of the last 24 hours
+  REFUSED  the refused submits of the last 24 hours, since each node's start
   PROBLEM  the most frequent reason of refused submits, refused binds, failed deliver_sm and failed webhooks`
 
 func newAccounts() *cobra.Command {
@@ -102,7 +102,11 @@ func addAccountRow(table *textTable, a *accounts.Account) {
 }
 
 func addAccountDetails(table *textTable, a *accounts.Account) {
-	table.rowf("Account %s: %s", a.SystemID, accountState(table.out, a))
+	state := accountState(table.out, a)
+	if state == "ok" {
+		state = terminalOrPipe(table.out, "no limit or pause blocks it", state)
+	}
+	table.rowf("Account %s: %s", a.SystemID, state)
 	for _, finding := range a.Findings {
 		table.rowf("- %s", finding)
 	}
@@ -119,6 +123,7 @@ func addAccountDetails(table *textTable, a *accounts.Account) {
 	table.rowf("Waiting receipts and incoming messages: %d", a.Outbox)
 	if m := a.Messages; m != nil {
 		table.rowf("Last 24 hours: %d refused, %d accepted, %d delivered, %d failed, %d unknown", a.Refused, m.Accepted, m.Delivered, m.Failed, m.Unknown)
+		table.rowf("A restart resets a node's count of refusals. The command \"smppctl find --refused\" keeps them.")
 		if m.Incomplete {
 			table.rowf("These counts may be too low, because the journal has a gap.")
 		}

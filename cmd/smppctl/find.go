@@ -124,17 +124,20 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		noteLimit(cmd, found)
 	}
 	warnOfGaps(cmd, gaps)
+	if found == 0 && len(gaps) > 0 {
+		cmd.PrintErrln(translate(cmd, "smppctl.where_in_gap"))
+	}
 	f.noteNextStep(cmd, filter, newest)
 	return nil
 }
 
 // noteNextStep tells the user how to continue after a search that found the given messages.
 func (f *findFlags) noteNextStep(cmd *cobra.Command, filter journal.Filter, found []journal.Record) {
-	wasRefused := f.noteRefused(cmd, filter, found)
+	refusedAt := f.noteRefused(cmd, filter, found)
 	switch {
-	case len(found) > 0 && filter.Phone != "" && f.explained && f.format == formatTable:
+	case len(found) > 0 && found[0].AcceptedAt.After(refusedAt) && filter.Phone != "" && f.explained && f.format == formatTable:
 		cmd.PrintErrln(translate(cmd, "smppctl.see_where", found[0].ShortRef()))
-	case len(found) == 0 && !wasRefused:
+	case len(found) == 0 && refusedAt.IsZero():
 		cmd.PrintErrln(translate(cmd, "smppctl.check_filters"))
 		if filter.ID != "" {
 			cmd.PrintErrln(translate(cmd, "messages.no_ref"))

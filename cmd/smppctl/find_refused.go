@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/console"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -32,6 +34,7 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 	}
 	query := refusedQuery(filter)
 	query.Reason, query.Unmasked, query.Limit = f.reason, f.unmasked, findPage
+	query.Mistyped = f.format == formatTable
 	out, warnings := newExport(cmd.OutOrStdout(), f.format, f.refusedColumns()), refusedWarnings{}
 	defer warnings.print(cmd)
 	var found uint
@@ -81,32 +84,30 @@ func (w refusedWarnings) print(cmd *cobra.Command) {
 }
 
 // noteRefused prints a note if the bridge has refused a submit to the searched phone number. A
-// refused submit is a common reason for a missing SMS. The result reports whether one was found.
-func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter, accepted []journal.Record) bool {
+// refused submit is a common reason for a missing SMS. The result is the time of that submit, or
+// zero.
+func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter, accepted []journal.Record) (at time.Time) {
 	if filter.Phone+filter.SamePhone == "" {
-		return false
+		return at
 	}
 	query := refusedQuery(filter)
-	query.Limit = 1
+	query.Limit, query.Mistyped, query.Unmasked = 1, true, f.unmasked
 	var page refused.Page
-	err := f.node.Post(cmd.Context(), refusedPath, query, &page)
-	if err == nil && len(accepted)+len(page.Refused) == 0 && filter.Phone != "" {
-		query.Mistyped = true
-		if err = f.node.Post(cmd.Context(), refusedPath, query, &page); len(page.Refused) > 0 {
-			cmd.PrintErrln(translate(cmd, "messages.mistyped"))
-		}
-	}
-	if err != nil {
+	if err := f.node.Post(cmd.Context(), refusedPath, query, &page); err != nil {
 		cmd.PrintErrln("smppctl: warning: refused submits were not searched:", err)
-		return false
+		return at
+	}
+	if console.IsMaskedPhone(filter.Phone) {
+		accepted = nil // The messages may belong to another customer.
 	}
 	for _, r := range page.Refused {
 		cmd.PrintErrln(f.wording.RefusalNote(r, accepted...))
+		at = r.At
 	}
 	for _, u := range page.Unanswered {
 		cmd.PrintErrf("smppctl: warning: node %s did not answer, so its refused submits were not searched\n", u.Node)
 	}
-	return len(page.Refused) > 0
+	return at
 }
 
 func (f *findFlags) refusedColumns() []column[refused.Record] {
@@ -127,7 +128,7 @@ func (f *findFlags) refusedColumns() []column[refused.Record] {
 }
 
 func (f *findFlags) detailCell(r *refused.Record) string {
-	if f.explained {
+	if f.explained && f.format == formatTable {
 		return f.wording.RefusalDetail(*r)
 	}
 	return r.Detail

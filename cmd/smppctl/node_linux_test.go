@@ -145,6 +145,16 @@ func (n *devNode) run(args string) string {
 	return string(out)
 }
 
+// runWithNotes is like run, but the result includes standard error.
+func (n *devNode) runWithNotes(args string) string {
+	n.t.Helper()
+	cmd := n.command(args)
+	cmd.Stderr = nil
+	out, err := cmd.CombinedOutput()
+	n.check(err)
+	return string(out)
+}
+
 // eventually repeats an smppctl command until its output contains the wanted text. A new
 // message appears in search results only after a short delay.
 func (n *devNode) eventually(args, want string) (out string) {

@@ -32,7 +32,7 @@ func newRoutes() *cobra.Command {
 CLOUD ACCOUNT (in a pipe: ACCOUNT) is your account at the provider.
 Throttling by the API halves RATE. The rate then recovers automatically.
 A warning on standard error names recent errors of a cloud account, such as a low balance.
-It ends some minutes after the last error.
+It ends 17 minutes after the last error.
 
 For accounts with "quality: prefer", a second table shows each route's share and its reason.`,
 		Args: cobra.NoArgs,

@@ -68,16 +68,36 @@ func TestNextStepChangesWhenTheCauseIsFixed(t *testing.T) {
 	n.usePricedPolicy()
 	n.rejectNumbers("0001", "isv.SMS_SIGNATURE_SCENE_ILLEGAL")
 	n.send("13800130001", "hello", "REJECTD")
-	wantParts(t, n.run("where 1 --text"), "An operator must")
 	n.send("13800130002", "hello", "DELIVRD")
+	n.eventually("find --phone 13800130002", "delivered")
+	wantParts(t, n.run("where 1 --text"), "An operator must")
+	n.rejectNumbers("9999", "isv.SMS_SIGNATURE_SCENE_ILLEGAL")
+	n.send("13800130001", "hello", "DELIVRD")
 	n.eventually("where 1 --text", "The cause seems to be over")
+}
+
+func TestFindShowsALaterSubmitToAMistypedNumber(t *testing.T) {
+	n := startDevNode(t)
+	n.usePricedPolicy()
+	n.send("13800130010", "hello", "DELIVRD")
+	n.eventually("find --phone 13800130010", "delivered")
+	wantParts(t, n.runWithNotes("find --phone 13800130010 --lang zh"), "smppctl where 0000000001")
+	if err := n.command("send --account shop --phone 1380013010 --text hello --addr " + n.addrs["SMPP"]).Run(); err == nil {
+		t.Fatal("a number with 10 digits was accepted")
+	}
+	n.eventually("find --refused --phone 13800130010", "number_not_allowed")
+	out := n.runWithNotes("find --phone 13800130010 --unmasked --lang zh")
+	if wantParts(t, out, "号码可能有误", "发往 1380013010 的短信"); strings.Contains(out, "smppctl where") {
+		t.Errorf("output = %q; want no hint about the older message", out)
+	}
 }
 
 func TestOperatorNameRequiresAccessToTheAuditLog(t *testing.T) {
 	n, run := loginShell(t)
 	n.usePricedPolicy()
-	n.run("pause account shop")
+	n.run("pause account shop --reason complaint-13900130002")
 	n.run("send --wait 0s --account shop --phone 13800130001 --text hello --addr " + n.addrs["SMPP"])
+	wantParts(t, n.run("where 0000000001 --text"), "yet. An operator has paused the account. Reason for the pause: complaint-139****0002")
 	for _, role := range []string{"admin", "view"} {
 		token := run("", "user add "+role+"1 --token --http admin.sock --role "+role, "Bearer")
 		n.check(os.WriteFile(role, []byte(token), 0o600))

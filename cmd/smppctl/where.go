@@ -37,8 +37,8 @@ func newWhere() *cobra.Command {
 		Long: `Explain the state of a message, and list its steps. Times in the text are in UTC+8.
 The leading zeros of the message_id are optional. For a phone number, use "smppctl find".
 
-Several messages can have one message_id: the destinations of a list, or messages of accounts with
-different id formats. The text then lists them in the form MESSAGE_ID.NUMBER, which selects one. The
+Several messages can have one message_id: the destinations of a list, or messages with different
+id formats. The text then lists them in the form MESSAGE_ID.NUMBER, which selects one. The
 JSON describes the newest request, and has the other messages in same_id.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -70,9 +70,8 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 	}
 	defer warnOfGaps(cmd, m.Missing)
 	// The newest message with this id may belong to another customer, so the user must choose.
-	if otherAccount(messageID, &m) != "" {
-		shown := journal.Record{MessageID: m.MessageID, Number: m.Number, AcceptedAt: m.AcceptedAt, Account: m.SystemID, Phone: m.Phone, State: m.Progress}
-		return errors.Join(printSameID(cmd, append(m.SameID, shown)), errors.New(translate(cmd, "smppctl.choose_id")))
+	if isAmbiguous(messageID, &m) {
+		return errors.Join(printSameID(cmd, append(m.SameID, recordOf(&m))), errors.New(translate(cmd, "smppctl.choose_id")))
 	}
 	others := m.SameID
 	m.SameID = nil // The table replaces the console's sentence about these messages.
@@ -91,19 +90,27 @@ func (f *whereFlags) showJSON(cmd *cobra.Command, messageID, path string) error 
 		return err
 	}
 	var m adminapi.Message
-	if json.Unmarshal(body, &m) == nil && otherAccount(messageID, &m) != "" {
-		cmd.PrintErrln(translate(cmd, "smppctl.shared_id", otherAccount(messageID, &m)))
+	if json.Unmarshal(body, &m) == nil && isAmbiguous(messageID, &m) {
+		cmd.PrintErrln(translate(cmd, "smppctl.shared_id"))
 	}
 	return printIndented(cmd, body)
 }
 
-// otherAccount returns another account whose message the user's id could also mean, or "".
-func otherAccount(messageID string, m *adminapi.Message) string {
-	i := slices.IndexFunc(m.SameID, func(r journal.Record) bool { return r.Account != m.SystemID })
-	if _, number := journal.SplitRef(messageID); number != 0 || i < 0 {
-		return ""
-	}
-	return m.SameID[i].Account
+// isAmbiguous reports whether the user's id could also mean a message of another request than m.
+func isAmbiguous(messageID string, m *adminapi.Message) bool {
+	_, number := journal.SplitRef(messageID)
+	return number == 0 && !oneRequest(append(slices.Clone(m.SameID), recordOf(m)))
+}
+
+// oneRequest reports whether all messages are destinations of one request.
+func oneRequest(messages []journal.Record) bool {
+	return !slices.ContainsFunc(messages, func(r journal.Record) bool {
+		return r.Account != messages[0].Account || !r.AcceptedAt.Equal(messages[0].AcceptedAt)
+	})
+}
+
+func recordOf(m *adminapi.Message) journal.Record {
+	return journal.Record{MessageID: m.MessageID, Number: m.Number, AcceptedAt: m.AcceptedAt, Account: m.SystemID, Phone: m.Phone, State: m.Progress}
 }
 
 // printSameID lists messages, each with the command that shows it.
@@ -141,13 +148,15 @@ func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr erro
 		warnOfGaps(cmd, page.Missing)
 		return errors.New("no recent message has this id; for a phone number, use smppctl find --phone")
 	case len(ids) > 1:
-		err := fmt.Errorf("several messages match this id; choose one message_id: %s", firstThree(ids))
+		err := fmt.Errorf("several messages match this id, as a decimal or a hexadecimal number; choose one message_id: %s", firstThree(ids))
 		if f.style.wantsText(cmd) {
 			err = errors.Join(printSameID(cmd, page.Messages), err)
 		}
 		return err
-	case len(page.Messages) == 1 && page.Messages[0].Number != 0, f.account != "":
+	case oneRequest(page.Messages) && page.Messages[0].Number != 0:
 		return f.show(cmd, page.Messages[len(page.Messages)-1].Ref()) // the first destination of a list
+	case f.account != "":
+		return errors.Join(printSameID(cmd, page.Messages), errors.New(translate(cmd, "smppctl.choose_id")))
 	}
 	return f.show(cmd, ids[0])
 }

@@ -32,18 +32,30 @@ func TestWhereDoesNotGuessBetweenAccounts(t *testing.T) {
 		t.Errorf("output = %q, error = %v; want only a choice", out, err)
 	}
 	wantParts(t, string(out), "where 0000000010.10", "cards 138****0010 waiting", "where 0000000010.16", "shop 138****0016")
-	for _, args := range []string{"0000000010.10", "0000000010 --account cards"} {
+	for _, args := range []string{"0000000010.10", "10.10", "0000000010 --account cards"} {
 		wantParts(t, n.run("where --text "+args), "Message 0000000010 to 138****0010 is not sent yet. An operator has paused the account")
 	}
 	wantParts(t, n.run("where --text 0000000010.16"), "Message 0000000010 to 138****0016")
-	asJSON := n.command("where --json 0000000010")
-	asJSON.Stderr = nil
-	out, err = asJSON.CombinedOutput()
-	n.check(err)
-	wantParts(t, string(out), `"system_id": "shop"`, `"same_id"`, "account cards has the same id")
+	wantParts(t, n.runWithNotes("where --json 0000000010"), `"system_id": "shop"`, `"same_id"`, "another request has the same id")
 	wantParts(t, n.run("find --same-phone 0000000010 --account cards"), "138****0010")
 	if out, err := n.command("where --text 0000000010.11").Output(); err == nil {
 		t.Errorf("a number of another message_id shows %q, want an error", out)
+	}
+}
+
+// An account can get one id twice if its id format has changed.
+func TestWhereDoesNotGuessBetweenRequestsOfOneAccount(t *testing.T) {
+	const older, newer = `{"message_id":"0000000010","number":10,"account":"shop","accepted_at":"2026-01-05T09:00:00Z"}`,
+		`{"message_id":"0000000010","number":16,"account":"shop","system_id":"shop","accepted_at":"2026-01-05T09:01:00Z"`
+	for flags, node := range map[string][2]string{
+		"--text":         {"GET /v1/messages/0000000010", newer + `,"same_id":[` + older + "]}"},
+		"--account=shop": {"POST /v1/messages/find", `{"messages":[` + newer + "}," + older + "]}"},
+	} {
+		addr, _ := startFakeNode(t, node[0], node[1])
+		out, err := runCommand(t, "", "where", "0000000010", flags, "--http", addr)
+		if wantParts(t, out, "where 0000000010.10", "where 0000000010.16"); err == nil {
+			t.Errorf("%s: no error, want a request to choose", flags)
+		}
 	}
 }
 

@@ -65,6 +65,7 @@ type Query struct {
 	Unmasked bool   `json:"unmasked,omitempty"`
 	Steps    bool   `json:"steps,omitempty"` // requests each message's events (Record.Steps)
 	Remote   string `json:"-"`               // identifies the caller in the log
+	NoWait   bool   `json:"-"`               // search only the steps that are already imported
 }
 
 // A CountQuery asks Journal.Count for the totals of the messages that match Filter.

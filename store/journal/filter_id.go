@@ -73,7 +73,7 @@ func convertedIDs(id string) (list []formattedID) {
 func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err error) {
 	id := cleanID(f.ID)
 	messageID, number := SplitRef(id)
-	for i, spellings := range [][]formattedID{exactIDs(messageID), convertedIDs(id)} {
+	for i, spellings := range [][]formattedID{exactIDs(messageID), convertedIDs(messageID)} {
 		rows, err := s.rowsWithID(ctx, spellings)
 		rows = withNumber(rows, number)
 		if err == nil && f.ExactID {
@@ -94,6 +94,10 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 			s.details = s.details.and("number IN (" + joinNumbers(numbers) + ") AND (number, shape) IN (VALUES " + strings.Join(pairs, ",") + ")")
 			return true, nil
 		}
+	}
+	if number != 0 && exactIDs(messageID) != nil { // A Record.Ref is not worth a scan of all steps.
+		s.details = s.details.and("number IN ()")
+		return true, nil
 	}
 	// An id from an upstream SMSC can look like one of the bridge's message_ids. With the
 	// prefix "biz_id=", the user can force a search for the SMSC's id.

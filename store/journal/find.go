@@ -52,7 +52,7 @@ func (j *Journal) Find(ctx context.Context, q Query) (Page, error) {
 	if err != nil {
 		return Page{}, err
 	}
-	s, err := newSearch(ctx, j, q.Filter, q.After == "")
+	s, err := newSearch(ctx, j, q.Filter, q.After == "" && !q.NoWait)
 	if err != nil {
 		return Page{}, err
 	}

@@ -104,7 +104,7 @@ func (g *Guard) identify(r *http.Request, pattern string) (Caller, error) {
 	case err != nil:
 		return c, err
 	case len(t.Users) == 0 && g.awaitsUsers(pattern):
-		return c, fmt.Errorf("%w (the users are not loaded yet; use %s, which needs no login)", g.starting(), adminapi.SocketName)
+		return c, fmt.Errorf("%w (meanwhile, only %s answers this request)", g.starting(), adminapi.SocketName)
 	case len(t.Users) == 0:
 		c.Role = Admin
 		return c, nil

@@ -37,7 +37,8 @@ type Message struct {
 	// PauseReasons holds the reasons that operators gave for the pauses in WaitedFor.
 	PauseReasons []string `json:"pause_reasons,omitempty"`
 	// CauseEnded is true if a message was not sent, but a new one would probably get past the
-	// bridge. Its pause has ended, or the account has since delivered the same template.
+	// bridge. Its pause has ended, or the account has since delivered the same template to the
+	// same phone.
 	CauseEnded bool `json:"cause_ended,omitempty"`
 	// SameID lists the other messages with this message_id. They are the other destinations of
 	// one request, or messages of accounts with another id format.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 )
@@ -73,5 +74,5 @@ func hasCancelled(e adminapi.AuditEntry, m *adminapi.Message) bool {
 // selects reports whether the entry's target has the given value for a key, or lacks the key.
 func selects(e adminapi.AuditEntry, key, value string) bool {
 	pairs, prefix := " "+e.Target+" ", " "+key+"="
-	return !strings.Contains(pairs, prefix) || strings.Contains(pairs, prefix+maskNumbers(value)+" ")
+	return !strings.Contains(pairs, prefix) || strings.Contains(pairs, prefix+provider.MaskNumbersIn(value)+" ")
 }

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 )
@@ -25,7 +26,7 @@ func (l *Log) Wrap(mux *http.ServeMux) http.Handler {
 		}
 		name, address := l.cfg.Caller(r)
 		e := adminapi.AuditEntry{
-			By:      cmp.Or(name, "["+cmp.Or(maskNumbers(body.By), "anonymous")+"]"),
+			By:      cmp.Or(name, "["+cmp.Or(provider.MaskNumbersIn(body.By), "anonymous")+"]"),
 			Address: address,
 			Action:  strings.Replace(pattern, "/v1/", "", 1),
 			Target:  target(pattern, r.URL, &body),

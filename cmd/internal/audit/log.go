@@ -128,7 +128,7 @@ func (l *Log) command(e adminapi.AuditEntry) *store.Audit {
 	if r := l.replica.Load(); r != nil {
 		e.Node = r.cluster.ID() // The id stored in the data directory can differ from cfg.Node.
 	}
-	e.By, e.Address, e.Target, e.Reason = shorten(e.By), shorten(e.Address), shorten(e.Target), shorten(maskNumbers(e.Reason))
+	e.By, e.Address, e.Target, e.Reason = shorten(e.By), shorten(e.Address), shorten(e.Target), shorten(provider.MaskNumbersIn(e.Reason))
 	entry, _ := json.Marshal(e) // Encoding these fields cannot fail.
 	return &store.Audit{ID: rand.Uint64(), Entry: entry, KeepFor: l.cfg.Retention.Milliseconds()}
 }

@@ -96,13 +96,13 @@ func target(pattern string, u *url.URL, b *requestBody) string {
 // phone number.
 var numericMessageID = regexp.MustCompile(`^0\d{9}(\.\d{1,10})?$`)
 
-// maskField is like maskNumbers, but does not mask a message_id in the fields "id" and
+// maskField is like provider.MaskNumbersIn, but does not mask a message_id in the fields "id" and
 // "same_phone".
 func maskField(key, value string) string {
 	if (key == "id" || key == "same_phone") && numericMessageID.MatchString(value) {
 		return value
 	}
-	return maskNumbers(value)
+	return provider.MaskNumbersIn(value)
 }
 
 // phones summarizes a list of phone numbers. It shows only the first number, masked. A suffix
@@ -115,23 +115,6 @@ func phones(list ...string) string {
 		return ""
 	}
 	return provider.MaskNumber(list[0])
-}
-
-// digitRuns finds possible phone numbers. The last alternative of the regexp captures ten or
-// more digits, with optional separators. The other alternatives match digits that must stay
-// readable: template codes, dates and timestamps in trace file names. maskNumbers masks only
-// the captured matches.
-var digitRuns = regexp.MustCompile(`SMS_\d+|\b20\d\d-\d\d-\d\d|\b20\d{6}-\d{6}\b|(\p{Nd}(?:[ ()-]{0,2}\p{Nd}){9,})`)
-
-// maskNumbers masks the phone numbers in text that an operator typed.
-func maskNumbers(s string) string {
-	return digitRuns.ReplaceAllStringFunc(s, func(run string) string {
-		if digitRuns.FindStringSubmatch(run)[1] == "" {
-			return run
-		}
-		digits := []rune(run)
-		return string(digits[:3]) + "****" + string(digits[len(digits)-4:])
-	})
 }
 
 func shorten(s string) string {

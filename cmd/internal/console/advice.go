@@ -101,6 +101,8 @@ func adviceForState(m journal.Record, live adminapi.Message, now time.Time) advi
 		return findAdvice(failureAdvice, "unknown")
 	case m.State == journal.StateFailed && failureOf(m) == errExpired:
 		return adviceForExpiry(m, live)
+	case m.State == journal.StateFailed && m.Err == errOptedOut && m.Code != "": // The bridge's own list sets no code.
+		return advice{staff: "opted_out_remotely", customer: "opted_out"}
 	case m.State == journal.StateFailed:
 		return findAdvice(failureAdvice, failureOf(m))
 	case m.State == journal.StateDelivered:
@@ -189,9 +191,11 @@ func (l *language) nextStep(a advice, account string) string {
 func (l *language) customerAdvice(a advice) string { return l.word("customer.advice."+a.customer, "") }
 
 // isOutdated reports whether m is a later message of the same account to the phone number of a
-// refused submit. Advice about the refusal would then mislead.
+// refused submit. Advice about the refusal would then mislead. The comparison uses masked numbers,
+// so both records must come from a search for one whole number.
 func isOutdated(r refused.Record, m journal.Record) bool {
-	return m.Account == r.Account && provider.MaskNumber(m.Phone) == provider.MaskNumber(r.Phone) && m.AcceptedAt.After(r.At)
+	samePhone := r.Mistyped || provider.MaskNumber(m.Phone) == provider.MaskNumber(r.Phone)
+	return m.Account == r.Account && samePhone && m.AcceptedAt.After(r.At)
 }
 
 func (l *language) refusalNextStep(r refused.Record) string {

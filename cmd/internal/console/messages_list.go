@@ -64,11 +64,11 @@ func newMessageList(r *request, found journal.Page) messageList {
 // addRefused adds the refused submits that match q to the list. If some results may be missing,
 // a warning is added to l.Notes.
 func (l *messageList) addRefused(r *request, q refused.Query) {
-	q.Limit = maxRefusedRows
+	q.Limit, q.Mistyped = maxRefusedRows, true
 	if err := r.query("/v1/messages/refused", q, &l.Refused); err != nil || len(l.Refused.Lost)+len(l.Refused.Unanswered) > 0 {
-		l.Notes = slices.Compact(append(l.Notes, r.t("messages.refused_missing")))
+		l.Notes = append(l.Notes, r.t("messages.refused_missing"))
 	}
-	l.RefusalOutdated = len(l.Refused.Refused) > 0 && slices.ContainsFunc(l.Rows, func(m messageRow) bool {
+	l.RefusalOutdated = !IsMaskedPhone(q.Phone) && len(l.Refused.Refused) > 0 && slices.ContainsFunc(l.Rows, func(m messageRow) bool {
 		return isOutdated(l.Refused.Refused[0], m.Record)
 	})
 }

@@ -81,11 +81,6 @@ func searchMessages(r *request) error {
 	}
 	if len(v.Rows)+len(v.Notes) == 0 && len(v.Refused.Refused) > 0 {
 		v.Heading = r.t("messages.only_refused")
-	} else if len(v.Rows)+len(v.Refused.Refused) == 0 && s.phone != "" {
-		v.addRefused(r, refused.Query{Phone: s.phone, Mistyped: true})
-		if len(v.Refused.Refused) > 0 {
-			v.Notes = append(v.Notes, r.t("messages.mistyped"))
-		}
 	}
 	if since.IsZero() {
 		v.Input = input

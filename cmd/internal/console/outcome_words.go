@@ -8,7 +8,10 @@ import (
 	"smppbridge/store/journal"
 )
 
-const errExpired = "117"
+const (
+	errOptedOut = "107"
+	errExpired  = "117"
+)
 
 // errText explains the error code in a receipt's "err" field. If the code is unknown, errText
 // returns the code itself.

@@ -110,5 +110,9 @@ func (w Wording) RefusalNote(r refused.Record, accepted ...journal.Record) strin
 	if detail := l.refusalDetail(r); detail != "" {
 		cause = l.t("messages.because", cause, detail)
 	}
-	return l.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), cause, advice, r.Phone)
+	note := l.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), cause, advice, r.Phone)
+	if r.Mistyped {
+		note = l.t("messages.mistyped") + "\n" + note
+	}
+	return note
 }

@@ -16,6 +16,10 @@ import (
 // Explain ignores delays that are shorter than minDelay.
 const minDelay = time.Second
 
+// A message can expire during a pause, and end only when sending resumes. expiryLag is the time
+// that the leader may need for that.
+const expiryLag = 5 * time.Second
+
 // Explain adds details to a result of [Messages.Where]: why the message was delayed, who cancelled
 // it, which other messages have its id, and whether its receipt is still queued. Explain omits
 // any information that it cannot read.
@@ -36,7 +40,7 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	causes := pausesDuring(a, waits, pauses)
 	a.WaitedFor, a.PauseReasons = waitedFor(causes, waits, hours)
 	if a.Progress == journal.StateFailed || a.Route == configs.RouteDryRun {
-		a.CauseEnded = haveEnded(causes, a) || m.deliveredSince(ctx, a)
+		a.CauseEnded = len(causes) > 0 && expiredUnsent(a) && !isPaused(a, pauses()) || m.deliveredSince(ctx, a)
 	}
 	if a.Progress != journal.StateSent {
 		page, err := m.Journal.Find(ctx, journal.Query{Limit: 1,
@@ -50,23 +54,29 @@ func (m Messages) sameID(ctx context.Context, a *adminapi.Message) []journal.Rec
 	if m.Journal == nil || len(a.Steps) == 0 { // A search for an unknown id would read all messages.
 		return nil
 	}
-	page, _ := m.Journal.Find(ctx, journal.Query{Filter: journal.Filter{ID: a.MessageID}, Limit: adminapi.MaxSameID})
+	page, _ := m.Journal.Find(ctx, journal.Query{Filter: journal.Filter{ID: a.MessageID}, Limit: adminapi.MaxSameID, NoWait: true})
 	return slices.DeleteFunc(page.Messages, func(r journal.Record) bool { return r.Number == a.Number })
 }
 
-// haveEnded reports whether a message expired without another error during pauses that are all
-// over.
-func haveEnded(pauses []audit.Pause, a *adminapi.Message) bool {
-	return len(pauses) > 0 && store.Ending(a.Ending) == store.EndExpired && a.Tries == 0 &&
-		!slices.ContainsFunc(pauses, func(p audit.Pause) bool { return p.Until.IsZero() })
+func expiredUnsent(a *adminapi.Message) bool {
+	return store.Ending(a.Ending) == store.EndExpired && a.Tries == 0
 }
 
-// deliveredSince reports whether the account has really delivered the message's template since
-// the message ended.
+// isPaused reports whether a current pause may delay a new message like a. A pause of any route or
+// prefix counts, because the route and the whole phone number are unknown.
+func isPaused(a *adminapi.Message, pauses []audit.Pause) bool {
+	return slices.ContainsFunc(pauses, func(p audit.Pause) bool {
+		other := p.Kind == "account" && p.Name != a.SystemID || p.Kind == "template" && p.Name != a.Template
+		return p.Until.IsZero() && !other
+	})
+}
+
+// deliveredSince reports whether the account has really delivered the same template to the same
+// phone since the message ended. The search uses the journal's index of phone numbers.
 func (m Messages) deliveredSince(ctx context.Context, a *adminapi.Message) bool {
-	page, err := m.Journal.Find(ctx, journal.Query{Limit: 1,
-		Filter: journal.Filter{Account: a.SystemID, Template: a.Template, State: journal.StateDelivered, Since: a.ChangedAt}})
-	return err == nil && a.Template != "" && len(page.Messages) > 0 && page.Messages[0].Route != configs.RouteDryRun
+	page, err := m.Journal.Find(ctx, journal.Query{Limit: 1, NoWait: true, Filter: journal.Filter{
+		SamePhone: a.Ref(), Account: a.SystemID, Template: a.Template, State: journal.StateDelivered, Since: a.ChangedAt}})
+	return err == nil && len(page.Messages) > 0 && page.Messages[0].Route != configs.RouteDryRun
 }
 
 // firstDue returns the earliest time at which the message could be sent. The journal has no
@@ -99,14 +109,19 @@ func delays(due time.Time, steps []journal.Event) (list []delay) {
 	return list
 }
 
-// causedBy reports whether a pause was in force during the delay.
+// causedBy reports whether a pause explains the delay. If the message ended unsent, only a pause
+// at that moment is the cause.
 func (d delay) causedBy(p audit.Pause) bool {
-	// If the audit log shows no end for a pause, the pause is assumed to be still active. A
-	// global pause (empty Kind) is an exception, because a restart can end it without an audit
-	// entry.
-	endedInPause := d.ended && (p.Until.After(d.until) || p.Until.IsZero() && p.Kind != "")
-	resumed := p.Until.After(d.from) && p.Until.Before(d.until.Add(time.Second)) // The extra second allows for clock differences.
-	return p.From.Before(d.until) && (resumed || endedInPause)
+	switch {
+	case !p.From.Before(d.until):
+		return false
+	case d.ended:
+		// If the audit log shows no end for a pause, the pause is assumed to be still active. A
+		// global pause (empty Kind) is an exception, because a restart can end it without an
+		// audit entry.
+		return p.Until.After(d.until.Add(-expiryLag)) || p.Until.IsZero() && p.Kind != ""
+	}
+	return p.Until.After(d.from) && p.Until.Before(d.until.Add(time.Second)) // The extra second allows for clock differences.
 }
 
 // pausesDuring returns the operators' pauses that caused a message's delays.

@@ -71,12 +71,28 @@ func TestPauseDuringAPlannedWaitIsNoCause(t *testing.T) {
 		"late report":             {0, []journal.Event{call(0), {Step: "answer", At: at(0)}, {Step: "ended", At: at(30)}}, ""},
 		"retry during the pause":  {0, []journal.Event{call(0), retry(15), call(20)}, "route_paused"},
 		"expiry during the pause": {0, []journal.Event{call(0), retry(12), {Step: "ended", At: at(15)}}, "route_paused"},
+		"expiry after the pause":  {0, []journal.Event{{Step: "ended", At: at(30)}}, ""},
 		"pause, then phone limit": {10, []journal.Event{{Step: "change", At: at(20), NextAt: at(30)}, call(30)}, "route_paused"},
 	} {
 		m := adminapi.Message{Where: bridge.Where{Route: "main"}, Steps: c.steps}
 		reasons, _ := explainDelays(&m, at(c.due), pauses, configs.PromotionHours)
 		if got := strings.Join(reasons, " "); got != c.want {
 			t.Errorf("%s: reasons = %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestCurrentPauseKeepsTheCause(t *testing.T) {
+	m := &adminapi.Message{Where: bridge.Where{SystemID: "shop", Template: "SMS_1"}}
+	for pause, want := range map[audit.Pause]bool{
+		{Kind: "account", Name: "shop"}:                         true,
+		{Kind: "prefix", Name: "shop:+86138"}:                   true,
+		{Kind: "account", Name: "bank"}:                         false,
+		{Kind: "template", Name: "SMS_2"}:                       false,
+		{Kind: "account", Name: "shop", Until: time.Unix(1, 0)}: false,
+	} {
+		if got := isPaused(m, []audit.Pause{pause}); got != want {
+			t.Errorf("isPaused with %+v = %v, want %v", pause, got, want)
 		}
 	}
 }

@@ -23,7 +23,7 @@ import (
 // If several messages have the message_id, Where returns the newest. A [journal.Record.Ref]
 // selects exactly one message.
 func (m Messages) Where(ctx context.Context, messageID string, wait bool) (adminapi.Message, error) {
-	if _, number := journal.SplitRef(messageID); number != 0 && m.Journal != nil {
+	if id, number := journal.SplitRef(messageID); number != 0 && isMessageID(id) && m.Journal != nil {
 		return m.whereRef(ctx, messageID, wait)
 	}
 	where, stateErr := m.Bridge.Where(ctx, messageID)
@@ -42,10 +42,20 @@ func (m Messages) Where(ctx context.Context, messageID string, wait bool) (admin
 	return m.addSteps(ctx, q, where, stateErr)
 }
 
+// isMessageID reports whether id is a whole message_id in one of the formats.
+func isMessageID(id string) bool {
+	for shape := range store.ShapeDec10 + 1 {
+		if _, err := shape.Parse(id, 0); err == nil {
+			return true
+		}
+	}
+	return false
+}
+
 // whereRef finds a message by its [journal.Record.Ref]. The journal confirms that the message
 // number belongs to the message_id.
 func (m Messages) whereRef(ctx context.Context, ref string, wait bool) (adminapi.Message, error) {
-	page, err := m.Find(ctx, journal.Query{Filter: journal.Filter{ID: ref}, Limit: 1})
+	page, err := m.Journal.Find(ctx, journal.Query{Filter: journal.Filter{ID: ref}, Limit: 1})
 	if err != nil || len(page.Messages) == 0 {
 		return adminapi.Message{Missing: page.Missing}, cmp.Or(err, fmt.Errorf("message_id: %w", store.ErrNotFound))
 	}

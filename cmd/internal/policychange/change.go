@@ -141,7 +141,7 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	if err != nil {
 		return p, err
 	}
-	p.answer.Warnings = append(p.answer.Warnings, slices.Concat(members, removalWarnings(old, next),
+	p.answer.Warnings = append(p.answer.Warnings, slices.Concat(members, removalWarnings(old, next), idWarnings(old, next),
 		listenerWarnings(s.Config, old, next), textWarnings(s.Bridge.Catalogs(), old, next), waiting)...)
 	p.answer.Diff = cmp.Or(Diff(Text(cur.Doc), Text(doc), old, next), "Only the encoding, the line ends or the version line differ.\n")
 	p.command.PutPolicy = store.PutPolicy{Base: cur.Version, Doc: doc, Author: OperatorPrefix + caller.Name}

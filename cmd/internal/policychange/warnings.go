@@ -47,6 +47,22 @@ func policyNames(p *configs.Policy) map[string]bool {
 	return names
 }
 
+// idWarnings warns about each account whose id format changes between ten decimal and ten
+// hexadecimal digits. The new ids can equal earlier ones.
+func idWarnings(old, next *configs.Policy) (warnings []string) {
+	before := make(map[string]string, len(old.Accounts))
+	for i := range old.Accounts {
+		before[old.Accounts[i].SystemID] = old.Accounts[i].MessageID
+	}
+	for i := range next.Accounts {
+		a := &next.Accounts[i]
+		if was := before[a.SystemID]; was == "dec10" && a.MessageID == "hex10" || was == "hex10" && a.MessageID == "dec10" {
+			warnings = append(warnings, "account "+a.SystemID+" changes its message_id format, so its client can get an id a second time")
+		}
+	}
+	return warnings
+}
+
 // textWarnings returns a warning for each edited template whose text differs from the approved
 // text. The provider sends the approved text, whatever the policy says.
 func textWarnings(catalogs []catalog.Status, old, next *configs.Policy) (warnings []string) {

@@ -25,7 +25,7 @@ func accountCause(provider, codes, en, zh string) *rule {
 	return &rule{
 		name: "RouteStopped", variant: codes, kind: adminapi.KindRoute, serious: true, keep: 12 * time.Minute,
 		value: increase(provider+"_calls_total", 5, with("code", codes)),
-		en:    name.en + " refuses the account of route {object}: " + en,
-		zh:    name.zh + "拒绝了通道 {object} 的账号：" + zh,
+		en:    name.en + " refused the account of route {object} in the last 17 minutes: " + en,
+		zh:    name.zh + "在最近 17 分钟内拒绝过通道 {object} 的账号：" + zh,
 	}
 }

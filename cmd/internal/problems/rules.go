@@ -140,7 +140,7 @@ var metricRules = slices.Concat(accountCauses, []*rule{{
 	name: "MessagesFail", kind: adminapi.KindAccount, serious: true, wait: 2 * time.Minute,
 	value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032")),
 	base:  increase("bridge_results_total", 5, without("state", "cancelled")), test: shareAbove, limit: 0.05, atLeast: 3,
-	en: "{object}: {percent}% of the messages fail",
+	en: "{object}: {percent}% of the messages fail, not counting cancelled ones",
 	zh: "{object}：{percent}% 的短信失败",
 }, {
 	name: "ResultsUnknown", kind: adminapi.KindAccount, wait: 15 * time.Minute,
@@ -163,13 +163,13 @@ var metricRules = slices.Concat(accountCauses, []*rule{{
 }, {
 	name: "RouteStopped", kind: adminapi.KindRoute, serious: true, keep: 12 * time.Minute,
 	value: increase("aliyun_calls_total", 5, with("code", accountErrors)),
-	en:    "Alibaba Cloud refuses the account of route {object}",
-	zh:    "阿里云拒绝了通道 {object} 的账号",
+	en:    "Alibaba Cloud refused the account of route {object} in the last 17 minutes",
+	zh:    "阿里云在最近 17 分钟内拒绝过通道 {object} 的账号",
 }, {
 	name: "RouteStopped", variant: "tencent", kind: adminapi.KindRoute, serious: true, keep: 12 * time.Minute,
 	value: increase("tencent_calls_total", 5, with("class", "account")),
-	en:    "Tencent Cloud refuses the account of route {object}",
-	zh:    "腾讯云拒绝了通道 {object} 的账号",
+	en:    "Tencent Cloud refused the account of route {object} in the last 17 minutes",
+	zh:    "腾讯云在最近 17 分钟内拒绝过通道 {object} 的账号",
 }, {
 	name: "ApiThrottles", kind: adminapi.KindRoute, wait: 5 * time.Minute,
 	value: increase("aliyun_calls_total", 5, with("code", "Throttling.*")),

@@ -23,8 +23,8 @@ import (
 type Query struct {
 	Account string `json:"account,omitempty"`
 	Phone   string `json:"phone,omitempty"` // in any common format, or masked like 138****8000
-	// Mistyped changes the meaning of Phone, which must be a whole mainland number. The search
-	// then finds the numbers that lack one of its digits, or have one extra digit.
+	// If Mistyped is set and Phone is a whole mainland number, the search also finds the numbers
+	// that lack one of its digits or have one extra digit.
 	Mistyped bool `json:"mistyped,omitempty"`
 	// SamePhone is a message_id. The admin API searches for the phone number of that message.
 	SamePhone string    `json:"same_phone,omitempty"`
@@ -51,6 +51,7 @@ type Record struct {
 	refusal.Submit
 	Node     string `json:"node"`
 	Sentence string `json:"sentence,omitempty"`
+	Mistyped bool   `json:"mistyped,omitempty"` // the record was found only because of Query.Mistyped
 }
 
 // A Loss reports that a node has dropped some records. The field Until is the time of the
@@ -122,7 +123,7 @@ func (l *Log) Find(ctx context.Context, q Query) (Page, error) {
 		if l.opts.Hidden(r.Phone, r.At) {
 			continue
 		}
-		r.Sentence = sentences[r.Reason]
+		r.Sentence, r.Mistyped = sentences[r.Reason], q.mainlandNumber() != "" && r.Phone != q.mainlandNumber()
 		if !q.Unmasked && r.Phone != "" {
 			r.Phone = provider.MaskNumber(r.Phone)
 		}
@@ -155,8 +156,8 @@ func newSearch(q Query, now time.Time) (search, error) {
 // numbers that are too short or too long.
 func (q Query) phoneCondition() (string, error) {
 	switch {
-	case q.Mistyped:
-		return mistypedCondition(q.Phone), nil
+	case q.mainlandNumber() != "":
+		return "phone IN ('" + strings.Join(withTypos(q.mainlandNumber()), "', '") + "')", nil
 	case q.Phone == "":
 		return "", nil
 	}
@@ -167,29 +168,36 @@ func (q Query) phoneCondition() (string, error) {
 	return condition, err
 }
 
-// mistypedCondition selects the numbers that differ from a mainland number by a missing or an
-// extra digit. For any other input, it selects nothing. Only digits are copied into the SQL.
-func mistypedCondition(typed string) string {
-	digits := strings.Map(func(r rune) rune {
-		if r < '0' || r > '9' {
-			return -1
-		}
-		return r
-	}, textfile.Fold(typed))
-	digits = provider.BareNumber(strings.TrimLeft(digits, "0"))
-	if !provider.IsMainlandMobile(digits) {
-		return "FALSE"
+// mainlandNumber returns the digits of the number whose typos the query wants, or "".
+func (q Query) mainlandNumber() string {
+	if !q.Mistyped {
+		return ""
 	}
-	var variants []string
+	digits := strings.NewReplacer(" ", "", "-", "", "(", "", ")", "").Replace(textfile.Fold(q.Phone))
+	digits = provider.BareNumber(strings.TrimLeft(digits, "+0"))
+	if strings.Trim(digits, "0123456789") != "" || !provider.IsMainlandMobile(digits) {
+		return ""
+	}
+	return digits
+}
+
+// withTypos returns a number and its variants with a missing or an extra digit. A number of the
+// wrong length is stored with the country code, if it was submitted with one.
+func withTypos(digits string) []string {
+	var typos []string
 	for i := range len(digits) + 1 {
-		variants = append(variants, digits[:i]+"?"+digits[i:])
 		if i < len(digits) {
-			variants = append(variants, digits[:i]+digits[i+1:])
+			typos = append(typos, digits[:i]+digits[i+1:])
+		}
+		for _, extra := range "0123456789" {
+			typos = append(typos, digits[:i]+string(extra)+digits[i:])
 		}
 	}
-	// A number of the wrong length keeps the country code with which it was submitted.
-	const withoutCode = "iif(phone GLOB '86*', substr(phone, 3), phone) GLOB '"
-	return "length(phone) IN (10, 12, 14) AND (" + withoutCode + strings.Join(variants, "' OR "+withoutCode) + "')"
+	all := []string{digits}
+	for _, typo := range typos {
+		all = append(all, typo, "86"+typo)
+	}
+	return all
 }
 
 // findLocal returns this node's matching records and its Loss entries. It returns up to Limit+1

@@ -162,9 +162,14 @@ func TestFindMistypedNumbers(t *testing.T) {
 		r.add(1, "shop", phone)
 	}
 	for _, typed := range []string{"13800130010", "+86 138-0013-0010"} {
-		r.find(Query{Phone: typed, Mistyped: true}, len(mistyped))
+		for _, record := range r.find(Query{Phone: typed, Mistyped: true, Unmasked: true}, len(mistyped)+1).Refused {
+			if record.Mistyped != (record.Phone != "13800130010") {
+				t.Errorf("search for %s: Mistyped of %s = %v", typed, record.Phone, record.Mistyped)
+			}
+		}
+		r.find(Query{Phone: typed}, 1)
 	}
-	for _, typed := range []string{"", "138****0010", "1380013010", "' OR 1"} {
-		r.find(Query{Phone: typed, Mistyped: true}, 0)
+	if record := r.find(Query{Phone: "138****0011", Mistyped: true}, 1).Refused[0]; record.Mistyped {
+		t.Error("a search by a masked number marks its result as mistyped")
 	}
 }
