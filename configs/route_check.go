@@ -19,7 +19,7 @@ func (c *policyCheck) checkRoute(key string, r *Route) {
 	}
 	c.routes[r.Name] = true
 	c.oneOf(key+".kind", r.Kind, routeKindNames...)
-	c.checkKind(key, r)
+	c.checkSMPP(key, r)
 	c.checkTencent(key, r)
 	c.checkAliyunIntl(key, r)
 	host, ok := endpointHost(r.Endpoint)

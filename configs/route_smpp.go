@@ -27,8 +27,8 @@ func (s *RouteSMPP) setDefaults() {
 	s.ReceiptIDs = cmp.Or(s.ReceiptIDs, ReceiptSame)
 }
 
-// checkKind validates the route settings that depend on the route's kind.
-func (c *policyCheck) checkKind(key string, r *Route) {
+// checkSMPP validates the settings of an SMPP route, and refuses them for other kinds.
+func (c *policyCheck) checkSMPP(key string, r *Route) {
 	var none RouteSMPP
 	none.setDefaults()
 	switch {

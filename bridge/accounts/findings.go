@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/configs"
+	"smppbridge/smpp"
 )
 
 // A receipt that waits longer than slowOutbox is reported as a problem, even if a receiver is
@@ -29,6 +30,9 @@ func findings(a *Account, now time.Time) []string {
 	}
 	list = append(list, budgetFinding(a), bindFinding(a), outboxFinding(a, now))
 	for _, p := range a.Problems {
+		if a.HTTP && p.Operation == refusal.OpSubmit {
+			p.Status = withHTTPCode(p.Status)
+		}
 		list = append(list, problemFinding(p, now))
 	}
 	if m := a.Messages; m != nil && len(m.Failures) > 0 {
@@ -36,6 +40,16 @@ func findings(a *Account, now time.Time) []string {
 			m.Failed, counted(int(m.Accepted), "accepted message"), m.Failures[0].Reason, m.Failures[0].Err))
 	}
 	return slices.DeleteFunc(list, func(s string) bool { return s == "" })
+}
+
+// withHTTPCode appends the code that an HTTP client receives for a command_status.
+func withHTTPCode(name string) string {
+	for status := range smpp.StatusUnknownErr + 1 {
+		if status.String() == name {
+			return fmt.Sprintf("%s (over HTTP: code %d)", name, uint32(status))
+		}
+	}
+	return name
 }
 
 func pauseFinding(p *policy.Pause) string {

@@ -54,6 +54,9 @@ func TestLoginAndPreferences(t *testing.T) {
 		b.search(customerPhone)
 		b.see("h1", b.say("found", "未找到"))
 		b.inspect()
+		b.follow("header button", b.say("中文", "English")) // The results have no URL, but they must stay.
+		b.chinese = !b.chinese
+		b.see("h1", b.say("found", "未找到"))
 		b.follow("header button", b.say("Log out", "退出"))
 		b.see("h1", b.say("Log in", "登录"))
 	})

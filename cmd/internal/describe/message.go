@@ -87,6 +87,9 @@ func Step(e *journal.Event) string {
 	if e.Step == store.StepChange.String() || e.Step == store.StepEnded.String() {
 		state = e.State
 	}
+	if state == store.StateAccepted.String() { // This word would suggest a new submit.
+		state = journal.StateWaiting
+	}
 	if e.Err != "000" {
 		errCode = e.Err
 	}
