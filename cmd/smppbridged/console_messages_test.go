@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"fmt"
 	"html"
 	"regexp"
 	"testing"
@@ -9,6 +10,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 func TestConsoleFindsMessages(t *testing.T) {
@@ -22,7 +24,8 @@ func TestConsoleFindsMessages(t *testing.T) {
 	s.eventually("both receipts are in the outbox", func() bool { return s.store.Figures().Outbox == 2 })
 	s.importAll()
 
-	list := "/messages?same_phone=" + id
+	number, _ := store.ParseNumber(id)
+	list := fmt.Sprintf("/messages?same_phone=%s.%d", id, uint64(number))
 	user.browse(303, "/messages", "q", "+86 139-1234-5678").leadsTo(list)
 	user.browse(303, "/messages", "q", " "+other).leadsTo("/messages/" + other)
 	user.browse(200, "/messages", "q", "139****5678").shows("2 messages", id, other, "different customers")
@@ -129,7 +132,7 @@ func TestConsoleNamesAPastPause(t *testing.T) {
 	user.browse(200, "/messages/"+id).shows("had paused the account", "!has not collected")
 }
 
-func TestConsoleOmitsAdviceForOutdatedRefusal(t *testing.T) {
+func TestConsoleOrdersRefusalsAndMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	otp, user := s.bind("otp", smpp.Transmitter), userAt(t, s.httpAddr.String())
@@ -139,5 +142,8 @@ func TestConsoleOmitsAdviceForOutdatedRefusal(t *testing.T) {
 	id := otp.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
 	s.importAll()
 	user.browse(200, "/messages?same_phone="+id).shows("No template matches", "later message", "!For the customer")
-	user.browse(200, "/messages", "q", phone[7:]).shows("!later message", "For the customer")
+	user.browse(200, "/messages", "q", phone[7:]).shows("same masked number", "For the customer")
+	user.browse(200, "/messages/"+id).shows("!refused a later")
+	otp.submit(phone, "hello")
+	user.browse(200, "/messages/"+id).shows("refused a later message", "No template matches")
 }

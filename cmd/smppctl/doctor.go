@@ -32,6 +32,7 @@ The command exits with 1 if a check fails. Warnings do not change the exit code.
 func newDoctor() *cobra.Command {
 	o := doctor.Options{LookupHost: net.DefaultResolver.LookupHost, FreeBytes: raftlog.FreeBytes, Synchronized: ntp.Synchronized}
 	var asJSON bool
+	var config string
 	cmd := &cobra.Command{
 		Use:   "doctor [FILE]",
 		Short: "Check whether a node can work on this machine, and say what to do",
@@ -41,7 +42,7 @@ func newDoctor() *cobra.Command {
 			if o.Timeout < time.Second {
 				return errors.New("--timeout must be at least 1s")
 			}
-			if o.File = cmp.Or(append(args, serviceConfig)...); o.File == serviceConfig {
+			if o.File = cmp.Or(append(args, config, serviceConfig)...); o.File == serviceConfig {
 				// The error is ignored. If the system user does not exist, o.User stays nil.
 				o.User, _ = user.Lookup("smppbridge")
 			}
@@ -55,6 +56,7 @@ func newDoctor() *cobra.Command {
 			return nil
 		},
 	}
+	cmd.Flags().StringVar(&config, "config", "", "the same as FILE, as in \"smppbridged run\"")
 	cmd.Flags().BoolVar(&o.Offline, "offline", false, "skip DNS and all requests to providers")
 	cmd.Flags().DurationVar(&o.Timeout, "timeout", 5*time.Second, "time limit of each network request")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the findings as JSON")

@@ -134,7 +134,7 @@ func TestObserveRunningNode(t *testing.T) {
 	file := writeNodeFiles(t, n.addrs["simulator"], ": DATA", ": "+setup.DataDir, "name: simulator", "name: outdated",
 		`http: {listen: "127.0.0.1:0`, `http: {listen: "`+n.addrs["HTTP"])
 	for _, step := range [][]string{
-		{"doctor --timeout 1m " + file, "dev is ready", "route simulator: the API accepts", "the running node can open", "smpp.listen 127.0.0.1:0 belongs", "-> Renew"},
+		{"doctor --timeout 1m --config " + file, "dev is ready", "route simulator: the API accepts", "the running node can open", "smpp.listen 127.0.0.1:0 belongs", "-> Renew"},
 		{"doctor " + file + ".none", "FAIL configuration", "at least one check failed"},
 		{"loglevel debug --for 1h", "level debug until", "then at level warn"},
 		{"loglevel loud", "must be debug"},

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/cmd/internal/console"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -97,11 +96,8 @@ func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter, accep
 		cmd.PrintErrln("smppctl: warning: refused submits were not searched:", err)
 		return at
 	}
-	if console.IsMaskedPhone(filter.Phone) {
-		accepted = nil // The messages may belong to another customer.
-	}
 	for _, r := range page.Refused {
-		cmd.PrintErrln(f.wording.RefusalNote(r, accepted...))
+		cmd.PrintErrln(f.wording.RefusalNote(r, filter.Phone, accepted...))
 		at = r.At
 	}
 	for _, u := range page.Unanswered {

@@ -52,8 +52,10 @@ not sent, and its receipt has err:107.`,
 		&cobra.Command{
 			Use:   "add PHONE... --account ACCOUNT",
 			Short: "Add phone numbers to the opt-out list",
-			Args:  cobra.MinimumNArgs(1),
-			RunE:  func(cmd *cobra.Command, args []string) error { return f.set(cmd, adminapi.OptOutRequest{Add: args}) },
+			Long: `Add phone numbers to the opt-out list. The list stops only the classes in the account's
+opt_out.classes. By default, one-time codes and notices are still sent.`,
+			Args: cobra.MinimumNArgs(1),
+			RunE: func(cmd *cobra.Command, args []string) error { return f.set(cmd, adminapi.OptOutRequest{Add: args}) },
 		},
 		&cobra.Command{
 			Use:   "remove PHONE... --account ACCOUNT",

@@ -22,6 +22,7 @@ func TestWhereNamesPauseReasonsAndCanceller(t *testing.T) {
 	n.run("cancel --account shop --yes")
 	wantParts(t, n.run("where 0000000001 --text"), "was cancelled by an operator.", "ended failed, cancelled by an operator")
 	wantParts(t, n.run("where 0000000001 --text --lang zh"), "已被操作员撤销")
+	n.eventually("find --code cancelled", "0000000001")
 }
 
 func TestCommandsExplainLimitsDryRunsAndRefusals(t *testing.T) {

@@ -38,6 +38,8 @@ func TestWhereDoesNotGuessBetweenAccounts(t *testing.T) {
 	wantParts(t, n.run("where --text 0000000010.16"), "Message 0000000010 to 138****0016")
 	wantParts(t, n.runWithNotes("where --json 0000000010"), `"system_id": "shop"`, `"same_id"`, "another request has the same id")
 	wantParts(t, n.run("find --same-phone 0000000010 --account cards"), "138****0010")
+	_, err = runCommand(t, "", "find", "--same-phone", "0000000010", "--http", n.addrs["HTTP"])
+	wantParts(t, fmt.Sprint(err), "ambiguous", "0000000010.10", "0000000010.16")
 	if out, err := n.command("where --text 0000000010.11").Output(); err == nil {
 		t.Errorf("a number of another message_id shows %q, want an error", out)
 	}

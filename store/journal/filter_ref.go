@@ -43,25 +43,27 @@ func withNumber(rows []foundRow, n store.Number) []foundRow {
 }
 
 // PhoneOf returns the unmasked phone number of a message. It accepts a message_id or a
-// Record.Ref. If several messages have the same id, it prefers the account's message, and then a
-// message with the default id format. For a submit_multi, the result is the first destination.
-// The error wraps ErrBadQuery if the journal has no such message.
+// Record.Ref. If several accounts have the id, the argument "account" decides. For a submit_multi,
+// the result is the first destination. The error wraps ErrBadQuery if the journal has no such
+// message, or if the id is ambiguous.
 func (j *Journal) PhoneOf(ctx context.Context, ref, account string) (string, error) {
 	id, number := SplitRef(cleanID(ref))
 	rows, err := (&search{journal: j}).rowsWithID(ctx, exactIDs(id))
 	if err != nil {
 		return "", err
 	}
-	if rows = withNumber(rows, number); len(rows) > 0 {
-		i := slices.IndexFunc(rows, func(r foundRow) bool { return r.Account == account })
-		if i < 0 {
-			i = slices.IndexFunc(rows, func(r foundRow) bool { return r.shape == store.ShapeHex10 })
-		}
-		if r := rows[max(0, i)]; r.Phone != "" && !j.Hides(r.Phone, r.AcceptedAt) {
-			return r.Phone, nil
-		}
+	rows = withNumber(rows, number)
+	if slices.ContainsFunc(rows, func(r foundRow) bool { return r.Account == account }) {
+		rows = slices.DeleteFunc(rows, func(r foundRow) bool { return r.Account != account })
 	}
-	return "", fmt.Errorf("%w: same_phone names no message in this node's journal", ErrBadQuery)
+	if len(rows) == 0 || rows[0].Phone == "" || j.Hides(rows[0].Phone, rows[0].AcceptedAt) {
+		return "", fmt.Errorf("%w: same_phone names no message in this node's journal", ErrBadQuery)
+	}
+	if i := slices.IndexFunc(rows, func(r foundRow) bool { return r.shape != rows[0].shape }); i >= 0 {
+		return "", fmt.Errorf("%w: same_phone is ambiguous: use %[2]s.%[3]d for the message of %[4]s, or %[2]s.%[5]d for that of %[6]s", ErrBadQuery,
+			id, cmp.Or(rows[0].whole, rows[0].Number), rows[0].Account, cmp.Or(rows[i].whole, rows[i].Number), rows[i].Account)
+	}
+	return rows[0].Phone, nil
 }
 
 func (s *search) addSamePhone(ctx context.Context, ref, account string) error {

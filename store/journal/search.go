@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
+
+	"smppbridge/store"
 )
 
 // A condition is an SQL WHERE clause with its parameters. The zero value matches every row.
@@ -121,7 +123,10 @@ func (s *search) addColumns(f Filter) error {
 	if f.FirstTries {
 		s.details = s.details.and(firstTriesSQL)
 	}
-	if f.Code != "" {
+	// Tables show these two reasons in place of a code.
+	if ending, ok := map[string]store.Ending{"expired": store.EndExpired, "cancelled": store.EndDeleted}[strings.ToLower(f.Code)]; ok {
+		s.details = s.details.and(fmt.Sprintf("(ending = %d OR code = ? COLLATE NOCASE)", ending), f.Code)
+	} else if f.Code != "" {
 		s.details = s.details.and("code = ? COLLATE NOCASE", f.Code)
 	}
 	if f.Phone == "" {

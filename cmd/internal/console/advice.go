@@ -192,7 +192,7 @@ func (l *language) customerAdvice(a advice) string { return l.word("customer.adv
 
 // isOutdated reports whether m is a later message of the same account to the phone number of a
 // refused submit. Advice about the refusal would then mislead. The comparison uses masked numbers,
-// so both records must come from a search for one whole number.
+// so the result is certain only after a search for one whole number.
 func isOutdated(r refused.Record, m journal.Record) bool {
 	samePhone := r.Mistyped || provider.MaskNumber(m.Phone) == provider.MaskNumber(r.Phone)
 	return m.Account == r.Account && samePhone && m.AcceptedAt.After(r.At)

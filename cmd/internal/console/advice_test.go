@@ -33,12 +33,12 @@ func TestCustomerIsToldToRetryOnlyAfterTemporaryRefusals(t *testing.T) {
 	temporary := map[string]bool{"rate": true, "window": true, "draining": true, "overloaded": true, "unavailable": true}
 	for code, later := range map[string]string{"en": "later", "zh": "稍后"} {
 		for _, r := range refusal.All() {
-			if note := wordingFor(t, code).RefusalNote(refusedFor(r.Name, "")); strings.Contains(note, later) != temporary[r.Name] {
+			if note := wordingFor(t, code).RefusalNote(refusedFor(r.Name, ""), ""); strings.Contains(note, later) != temporary[r.Name] {
 				t.Errorf("note for %s = %q; want advice to retry = %v", r.Name, note, temporary[r.Name])
 			}
 		}
 	}
-	note := wordingFor(t, "en").RefusalNote(refusedFor("send_failed", "message 7 ended with err 043"))
+	note := wordingFor(t, "en").RefusalNote(refusedFor("send_failed", "message 7 ended with err 043"), "")
 	if !strings.Contains(note, "unblock") {
 		t.Errorf("note = %q; want the advice for err 043", note)
 	}
@@ -48,7 +48,7 @@ func TestNumberOfWrongLengthIsNotBlamedOnItsCountry(t *testing.T) {
 	r := refusedFor("number_not_allowed", "the number has 10 digits, but a mainland mobile number has 11")
 	r.Sentence, r.Phone = refusal.NumberNotAllowed.Sentence, "138***3010"
 	for code, words := range map[string][2]string{"en": {"10 digits", "country"}, "zh": {"10 位", "国家"}} {
-		note := wordingFor(t, code).RefusalNote(r)
+		note := wordingFor(t, code).RefusalNote(r, "")
 		if !strings.Contains(note, words[0]) || !strings.Contains(note, r.Phone) || strings.Contains(note, words[1]) {
 			t.Errorf("note = %q; want the masked number and %q, but not %q", note, words[0], words[1])
 		}
@@ -126,7 +126,7 @@ func TestOutdatedRefusalHasNoAdvice(t *testing.T) {
 		{"bank", "138****0001", 1001, false},
 		{"shop", "139****0001", 1001, false},
 	} {
-		note := wordingFor(t, "en").RefusalNote(r, journal.Record{Account: c.account, Phone: c.phone, AcceptedAt: time.Unix(c.at, 0)})
+		note := wordingFor(t, "en").RefusalNote(r, "13800130001", journal.Record{Account: c.account, Phone: c.phone, AcceptedAt: time.Unix(c.at, 0)})
 		if strings.Contains(note, "later message") != c.outdated || strings.Contains(note, "For the customer") == c.outdated {
 			t.Errorf("%+v: note = %q", c, note)
 		}

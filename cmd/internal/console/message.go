@@ -10,6 +10,7 @@ import (
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store/journal"
+	"smppbridge/store/journal/refused"
 )
 
 const (
@@ -55,6 +56,7 @@ func messagePage(r *request) error {
 	}
 	if v.Number != 0 {
 		v.addOthers(r)
+		v.noteLaterRefusal(r)
 	}
 	if v.Number != 0 && !open {
 		offer := offerAgain(r, actionRedeliver, journal.Filter{ID: v.Ref()}, len(missing) == 0)
@@ -105,7 +107,7 @@ func (v *messageView) copyState(m adminapi.Message) {
 }
 
 func (v *messageView) addOthers(r *request) {
-	f := journal.Filter{SamePhone: v.ShortRef()}
+	f := journal.Filter{SamePhone: v.Ref()}
 	found, err := findMessages(r, journal.Query{Filter: f, Limit: maxOtherMessages + 1})
 	if err != nil {
 		v.Notes = append(v.Notes, r.t("message.others_missing"))
@@ -113,4 +115,17 @@ func (v *messageView) addOthers(r *request) {
 	}
 	rows := slices.DeleteFunc(newMessageList(r, found).Rows, func(m messageRow) bool { return m.Number == v.Number })
 	v.Others, v.OthersURL = rows[:min(len(rows), maxOtherMessages)], messagesURL(f)
+}
+
+// noteLaterRefusal adds a note if the bridge refused a later submit to the message's phone. The
+// customer is then probably waiting for that message.
+func (v *messageView) noteLaterRefusal(r *request) {
+	var found refused.Page
+	q := refused.Query{SamePhone: v.Ref(), Mistyped: true, Since: v.AcceptedAt, Limit: 1}
+	if r.query("/v1/messages/refused", q, &found) != nil || len(found.Refused) == 0 {
+		return // The list of this phone's messages reports such errors.
+	}
+	if last := found.Refused[0]; !slices.ContainsFunc(v.Others, func(m messageRow) bool { return isOutdated(last, m.Record) }) {
+		v.Notes = append(v.Notes, r.t("message.later_refusal", formatDateTime(last.At), r.refusalSentence(last)))
+	}
 }

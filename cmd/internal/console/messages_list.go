@@ -20,8 +20,9 @@ type messageList struct {
 	Rows    []messageRow
 	Notes   []string
 	Refused refused.Page
-	// RefusalOutdated is true if a message was accepted after the newest refused submit.
-	RefusalOutdated bool
+	// RefusalOutdated is true if a message was accepted after the newest refused submit. After a
+	// search by a masked number, that message may belong to another customer: Masked is then true.
+	RefusalOutdated, Masked bool
 }
 
 type messageRow struct {
@@ -68,7 +69,8 @@ func (l *messageList) addRefused(r *request, q refused.Query) {
 	if err := r.query("/v1/messages/refused", q, &l.Refused); err != nil || len(l.Refused.Lost)+len(l.Refused.Unanswered) > 0 {
 		l.Notes = append(l.Notes, r.t("messages.refused_missing"))
 	}
-	l.RefusalOutdated = !IsMaskedPhone(q.Phone) && len(l.Refused.Refused) > 0 && slices.ContainsFunc(l.Rows, func(m messageRow) bool {
+	l.Masked = IsMaskedPhone(q.Phone)
+	l.RefusalOutdated = len(l.Refused.Refused) > 0 && slices.ContainsFunc(l.Rows, func(m messageRow) bool {
 		return isOutdated(l.Refused.Refused[0], m.Record)
 	})
 }

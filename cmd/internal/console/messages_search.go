@@ -66,7 +66,7 @@ func searchMessages(r *request) error {
 	case fewDigits.MatchString(input):
 		// The input is ambiguous, so the page must say how it was interpreted.
 	case len(byID) == 0 && isOnePhone(input, byPhone):
-		return r.redirect(messagesURL(journal.Filter{SamePhone: byPhone[0].ShortRef(), Since: since}))
+		return r.redirect(messagesURL(journal.Filter{SamePhone: byPhone[0].Ref(), Since: since}))
 	case len(byID) == 1 && len(byPhone) == 0:
 		return r.redirect(messageURL(byID[0]))
 	case len(byID) > 1 && s.phone == "":

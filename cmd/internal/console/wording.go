@@ -99,11 +99,14 @@ func (w Wording) Refusal(r refused.Record) string { return w.language.refusalSen
 func (w Wording) RefusalDetail(r refused.Record) string { return w.language.refusalDetail(r) }
 
 // RefusalNote describes the latest refused submit to a phone. The accepted messages to that phone
-// show whether the refusal is outdated.
-func (w Wording) RefusalNote(r refused.Record, accepted ...journal.Record) string {
+// show whether the refusal is outdated. The argument "phone" is the number that was searched for.
+func (w Wording) RefusalNote(r refused.Record, phone string, accepted ...journal.Record) string {
 	l := w.language
 	advice := l.refusalNextStep(r) + "\n" + l.t("customer.line", l.refusalForCustomer(r))
-	if slices.ContainsFunc(accepted, func(m journal.Record) bool { return isOutdated(r, m) }) {
+	switch outdated := slices.ContainsFunc(accepted, func(m journal.Record) bool { return isOutdated(r, m) }); {
+	case outdated && IsMaskedPhone(phone):
+		advice = l.t("messages.refused_maybe_outdated") + "\n" + advice
+	case outdated:
 		advice = l.t("messages.refused_outdated")
 	}
 	cause := l.refusalSentence(r)
