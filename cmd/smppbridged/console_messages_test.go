@@ -144,6 +144,8 @@ func TestConsoleOrdersRefusalsAndMessages(t *testing.T) {
 	user.browse(200, "/messages?same_phone="+id).shows("No template matches", "later message", "!For the customer")
 	user.browse(200, "/messages", "q", phone[7:]).shows("same masked number", "For the customer")
 	user.browse(200, "/messages/"+id).shows("!refused a later")
+	acceptedBy := time.Now()
+	s.eventually("a later millisecond", func() bool { return time.Since(acceptedBy) > 2*time.Millisecond })
 	otp.submit(phone, "hello")
 	user.browse(200, "/messages/"+id).shows("refused a later message", "No template matches")
 }

@@ -24,6 +24,7 @@ func TestLanguageAndTimeZone(t *testing.T) {
 		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"failed","message_state":4,"cancelled_by":"operator","operator":"li"}`, "已被操作员 li 撤销"},
 		{"find --phone 13800130001 --lang zh", "POST /v1/messages/find", `{"messages":[{"message_id":"2a","accepted_at":"2026-01-05T09:00:00Z"}]}`, "smppctl where 2a"},
 		{"find --phone 138****0001", "POST /v1/messages/find", `{}`, "different customers"},
+		{"find --lang zh", "POST /v1/messages/find", `{"messages":[{"state":"sent"}]}`, "可能已发出"},
 		{"find --lang zh_CN.UTF-8", "POST /v1/messages/find", `{}`, "没有符合条件"},
 		{"find --lang zh", "POST /v1/messages/find", `{}`, "没有符合条件"},
 		{"find --refused --lang zh", "POST /v1/messages/refused", `{}`, "没有符合条件"},

@@ -5,21 +5,17 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/console"
-	"smppbridge/cmd/internal/describe"
-	"smppbridge/configs"
-	"smppbridge/store"
 	"smppbridge/store/journal"
+	"smppbridge/store/journal/refused"
 )
 
 type whereFlags struct {
@@ -73,6 +69,7 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 	if isAmbiguous(messageID, &m) {
 		return errors.Join(printSameID(cmd, append(m.SameID, recordOf(&m))), errors.New(translate(cmd, "smppctl.choose_id")))
 	}
+	defer f.noteLaterRefusal(cmd, &m)
 	others := m.SameID
 	m.SameID = nil // The table replaces the console's sentence about these messages.
 	if err := printWhere(cmd.OutOrStdout(), &m, f.lang); err != nil || len(others) == 0 {
@@ -80,6 +77,19 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 	}
 	fmt.Fprintln(cmd.OutOrStdout())
 	return printSameID(cmd, others)
+}
+
+// noteLaterRefusal warns if the bridge refused a later submit to the message's phone. The customer
+// is then probably waiting for that message. Errors are ignored, because the note is optional.
+func (f *whereFlags) noteLaterRefusal(cmd *cobra.Command, m *adminapi.Message) {
+	wording, err := console.NewWording(f.lang)
+	if err != nil || m.Number == 0 {
+		return
+	}
+	var page refused.Page
+	if f.node.Ask(cmd.Context(), http.MethodPost, refusedPath, console.LaterRefusalQuery(recordOf(m)), &page) == nil && len(page.Refused) > 0 {
+		cmd.PrintErrln("\n" + wording.LaterRefusal(page.Refused[0]))
+	}
 }
 
 // showJSON prints the node's answer. Scripts expect an answer for an ambiguous id too, so such an
@@ -168,102 +178,4 @@ func suggestFind(err error) error {
 		return fmt.Errorf("%w; for a phone number or a BizId, use smppctl find with --phone or --id", err)
 	}
 	return err
-}
-
-// summaryLines returns sentences that describe the state of a message, in the given language.
-func summaryLines(m adminapi.Message, lang string) ([]string, error) {
-	wording, err := console.NewWording(lang)
-	if err != nil {
-		return nil, err
-	}
-	first := describe.Message(&m, func(errCode, reason string) string {
-		return cmp.Or(wording.ReasonClause(errCode, reason), describe.Reason(errCode, reason))
-	})
-	if m.Progress == "" { // the first release of smppbridge does not send Progress
-		return []string{first}, nil
-	}
-	listWaits := lang != english // messageFacts already explains in English why the message waits
-	heading, details := wording.Summary(m, time.Now(), listWaits)
-	if lang == english && m.Progress == journal.StateDelivered && m.Route != configs.RouteDryRun {
-		details = slices.Insert(details, 0, wording.DeliveryTime(m)+".")
-	}
-	if lang == english && m.State == store.StateSent.String() {
-		details = slices.Insert(details, 0, wording.TimeSinceSending(m, time.Now())+".")
-	}
-	if lang != english {
-		first = heading + errorCodes(&m)
-	}
-	return append([]string{first}, details...), nil
-}
-
-// errorCodes returns the err and the provider's code in parentheses. It returns "" if there is no
-// error, or if the message can still be delivered.
-func errorCodes(m *adminapi.Message) string {
-	if m.Err == "" || m.Err == "000" || m.Progress == journal.StateWaiting || m.Progress == journal.StateSent {
-		return ""
-	}
-	return " (" + strings.TrimSuffix("err "+m.Err+", "+m.Code, ", ") + ")"
-}
-
-func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
-	lines, err := summaryLines(*m, lang)
-	if err != nil {
-		return err
-	}
-	table := newTable(out)
-	for _, line := range lines {
-		table.rowf("%s", line)
-	}
-	if !m.AsOf.IsZero() {
-		table.rowf("This node cannot reach the leader. It shows the state of %s.", timeCell(m.AsOf))
-	}
-	table.rowf("")
-	for _, fact := range messageFacts(m) {
-		if fact[1] != "" {
-			table.rowf("%s\t%s", fact[0], fact[1])
-		}
-	}
-	table.rowf("")
-	if len(m.Steps) == 0 {
-		table.rowf("This node has no steps of the message.")
-	}
-	var heading string
-	for _, e := range m.Steps {
-		at := inChina(e.At)
-		if date := at.Format(time.DateOnly); date != heading {
-			heading = date
-			table.rowf("%s (UTC+8)", date)
-		}
-		if e.Step == store.StepEnded.String() && m.IsCancelled() {
-			e.Why = "cancelled by " + describe.Canceller(m)
-		}
-		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), e.Step, or(describe.InConsoleTerms(describe.Step(&e)), "-"))
-	}
-	if err := table.Flush(); err != nil {
-		return err
-	}
-	return printChoices(out, m.Choices)
-}
-
-// messageFacts returns details of a message as name-value pairs. It omits details that the
-// message's history (m.Steps) already shows.
-func messageFacts(m *adminapi.Message) [][2]string {
-	facts := [][2]string{{"account", m.SystemID}, {"template", m.Template}, {"class", m.Class}, {"part of", m.PartOf},
-		{"second SMS", m.SecondSMS}, {"second SMS of", m.SecondOf}}
-	if len(m.Steps) == 0 || len(m.Missing) > 0 {
-		facts = append(facts, [][2]string{{"accepted", timeCell(m.AcceptedAt)}, {"route", m.Route}, {"OutId", m.OutID}, {"BizId", m.BizID}}...)
-	}
-	if m.Waits == nil {
-		return facts
-	}
-	for _, w := range *m.Waits {
-		reason := w.Reason
-		for _, detail := range [][2]string{{", route ", w.Route}, {", code ", w.Code}, {", until ", timeCell(w.Until)}} {
-			if detail[1] != "" {
-				reason += detail[0] + detail[1]
-			}
-		}
-		facts = append(facts, [2]string{"waits for", reason + ": " + describe.Wait(w)})
-	}
-	return append(facts, [2]string{"expires", timeCell(m.ExpiresAt)})
 }

@@ -143,7 +143,7 @@ func adviceForWaits(live bridge.Where) advice {
 	}
 	a := findAdvice(waitAdvice, reasons...)
 	// The bridge retries after an error such as an empty balance, but only an operator can fix it.
-	if cause := findAdvice(failureAdvice, live.Err); a.staff == "temporary" && cause.customer == "our_side" {
+	if cause := findAdvice(failureAdvice, live.Err); (a.staff == "temporary" || a.staff == "problems") && cause.customer == "our_side" {
 		return advice{staff: cause.staff, customer: "stopped"}
 	}
 	return a

@@ -75,6 +75,7 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 		{"failed", bridge.Where{Ending: uint8(store.EndExpired)}, "never left the bridge", "before we could send"},
 		{"failed", bridge.Where{Ending: uint8(store.EndExpired), Route: "main"}, "check the phone", "before it reached"},
 		{"waiting", bridge.Where{Err: "045", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "must fix the cloud account", "on our side"},
+		{"waiting", bridge.Where{Err: "045", Waits: &[]bridge.Wait{{Reason: "circuit_open"}}}, "must fix the cloud account", "on our side"},
 		{"waiting", bridge.Where{Err: "021", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "usually temporary", "do not need"},
 		{"delivered", bridge.Where{}, "spam", "reached your phone"},
 		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "phone_limit"}}}, "Earlier messages", "wait too"},

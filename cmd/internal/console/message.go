@@ -121,11 +121,8 @@ func (v *messageView) addOthers(r *request) {
 // customer is then probably waiting for that message.
 func (v *messageView) noteLaterRefusal(r *request) {
 	var found refused.Page
-	q := refused.Query{SamePhone: v.Ref(), Mistyped: true, Since: v.AcceptedAt, Limit: 1}
-	if r.query("/v1/messages/refused", q, &found) != nil || len(found.Refused) == 0 {
-		return // The list of this phone's messages reports such errors.
-	}
-	if last := found.Refused[0]; !slices.ContainsFunc(v.Others, func(m messageRow) bool { return isOutdated(last, m.Record) }) {
-		v.Notes = append(v.Notes, r.t("message.later_refusal", formatDateTime(last.At), r.refusalSentence(last)))
+	// An error is ignored, because the list of this phone's messages reports it.
+	if r.query("/v1/messages/refused", LaterRefusalQuery(v.Record), &found) == nil && len(found.Refused) > 0 {
+		v.Notes = append(v.Notes, Wording{r.language}.LaterRefusal(found.Refused[0]))
 	}
 }

@@ -67,6 +67,9 @@ func (l *language) stateText(m journal.Record) string {
 // outcome describes the state of a message. For the states "failed" and "unknown", it adds the
 // reason.
 func (l *language) outcome(m journal.Record) string {
+	if m.State == journal.StateSent { // The journal does not say whether the provider has confirmed the call.
+		return l.t("state.sent_or_unconfirmed")
+	}
 	state := l.stateText(m)
 	if m.State != journal.StateFailed && m.State != journal.StateUnknown {
 		return state

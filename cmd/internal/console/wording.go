@@ -119,3 +119,13 @@ func (w Wording) RefusalNote(r refused.Record, phone string, accepted ...journal
 	}
 	return note
 }
+
+// LaterRefusalQuery selects the newest refused submit to a message's phone after that message.
+func LaterRefusalQuery(m journal.Record) refused.Query {
+	return refused.Query{SamePhone: m.Ref(), Mistyped: true, Since: m.AcceptedAt.Add(time.Millisecond), Limit: 1}
+}
+
+// LaterRefusal describes a result of LaterRefusalQuery.
+func (w Wording) LaterRefusal(r refused.Record) string {
+	return w.language.t("message.later_refusal", formatDateTime(r.At), w.language.refusalSentence(r))
+}

@@ -141,7 +141,7 @@ var metricRules = slices.Concat(accountCauses, []*rule{{
 	value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032")),
 	base:  increase("bridge_results_total", 5, without("state", "cancelled")), test: shareAbove, limit: 0.05, atLeast: 3,
 	en: "{object}: {percent}% of the messages fail, not counting cancelled ones",
-	zh: "{object}：{percent}% 的短信失败",
+	zh: "{object}：{percent}% 的短信失败（不含已撤销的）",
 }, {
 	name: "ResultsUnknown", kind: adminapi.KindAccount, wait: 15 * time.Minute,
 	value: increase("bridge_results_total", 5, with("state", "unknown")),
