@@ -195,7 +195,7 @@ func (c Class) ResendsRefusedBatch() bool { return c.OnUncertain == "resend" && 
 // Cloud. Minutes and hours are fixed windows on the clock (UTC+8). A day is a sliding window of
 // 24 hours.
 type PhoneLimit struct {
-	Per   string `yaml:"per"`   // the window: minute, hour or day
+	Per   string `yaml:"per"`   // the window: minute or hour (by the clock, so two codes can be seconds apart), or day (the last 24 hours)
 	Limit int    `yaml:"limit"` // maximum number of messages in the window
 }
 

@@ -298,7 +298,7 @@ classes:
     resend_after: 5m
     # frequency limits per phone number; empty = none
     phone_limits:
-      # the window: minute, hour or day
+      # the window: minute or hour (by the clock, so two codes can be seconds apart), or day (the last 24 hours)
       - per: minute
         # maximum number of messages in the window
         limit: 1
