@@ -117,10 +117,15 @@ func (f sendFlags) password() (string, error) {
 
 var errNotDelivered = errors.New("not delivered")
 
+const acknowledgeWithin = 50 * time.Millisecond
+
 // await waits for a final receipt for each message_id. It returns errNotDelivered if any of
 // these receipts has a stat other than DELIVRD. It also prints receipts for other messages of
 // the account, but they do not affect the result.
 func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
+	// go-smpp writes the deliver_sm_resp after it has passed on the receipt, and does not report
+	// that write. An immediate unbind could overtake it, and the node would repeat the receipt.
+	defer time.Sleep(acknowledgeWithin)
 	open := make(map[string]bool, len(ids))
 	for _, id := range ids {
 		open[id] = true
