@@ -70,7 +70,7 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 		return errors.Join(printSameID(cmd, append(m.SameID, recordOf(&m))), errors.New(translate(cmd, "smppctl.choose_id")))
 	}
 	defer f.noteLaterRefusal(cmd, &m)
-	others := m.SameID
+	others := slices.DeleteFunc(m.SameID, func(r journal.Record) bool { return f.account != "" && r.Account != f.account })
 	m.SameID = nil // The table replaces the console's sentence about these messages.
 	if err := printWhere(cmd.OutOrStdout(), &m, f.lang); err != nil || len(others) == 0 {
 		return err

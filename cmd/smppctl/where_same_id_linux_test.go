@@ -35,6 +35,9 @@ func TestWhereDoesNotGuessBetweenAccounts(t *testing.T) {
 	for _, args := range []string{"0000000010.10", "10.10", "0000000010 --account cards"} {
 		wantParts(t, n.run("where --text "+args), "Message 0000000010 to 138****0010 is not sent yet. An operator has paused the account")
 	}
+	if out := n.run("where --text 0000000010 --account cards"); strings.Contains(out, "138****0016") {
+		t.Errorf("output = %q; want no message of another account", out)
+	}
 	wantParts(t, n.run("where --text 0000000010.16"), "Message 0000000010 to 138****0016")
 	wantParts(t, n.runWithNotes("where --json 0000000010"), `"system_id": "shop"`, `"same_id"`, "another request has the same id")
 	wantParts(t, n.run("find --same-phone 0000000010 --account cards"), "138****0010")
