@@ -75,6 +75,21 @@ func TestWhereShowsEachDestinationOfAList(t *testing.T) {
 	wantParts(t, n.run("where --text 0000000001.2"), "Message 0000000001 to 138****0002 is not sent yet. An operator has paused the account")
 }
 
+func TestWhereHidesAForgottenDestination(t *testing.T) {
+	n := startDevNode(t)
+	n.usePricedPolicy()
+	n.sendByHTTP("shop", "13800130001,13800130002")
+	n.eventually("find --phone 13800130002", "delivered")
+	wantParts(t, n.run("where --text 0000000001.2"), "Message 0000000001 to 138****0002")
+	n.run("forget 13800130002 --yes")
+	if out, err := n.command("where --text 0000000001.2").Output(); err == nil {
+		t.Errorf("the forgotten destination shows %q, want an error", out)
+	}
+	if out := n.run("where --json 0000000001"); strings.Contains(out, "138****0002") {
+		t.Errorf("the list of messages with this id has the forgotten number: %s", out)
+	}
+}
+
 func (n *devNode) sendByHTTP(account, phones string) {
 	n.t.Helper()
 	resp, err := http.PostForm("http://"+account+":secret@"+n.addrs["API"]+"/api/sms/send", url.Values{"phone": {phones}, "content": {"hello"}})

@@ -95,7 +95,7 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 			return true, nil
 		}
 	}
-	if number != 0 && exactIDs(messageID) != nil { // A Record.Ref is not worth a scan of all steps.
+	if IsRef(id) { // No provider assigns such an id, so the slow search below is needless.
 		s.details = s.details.and("number IN ()")
 		return true, nil
 	}

@@ -37,6 +37,12 @@ func SplitRef(ref string) (messageID string, number store.Number) {
 	return ref, 0
 }
 
+// IsRef reports whether s has the form of a Record.Ref, with a whole message_id.
+func IsRef(s string) bool {
+	messageID, number := SplitRef(s)
+	return number != 0 && exactIDs(messageID) != nil
+}
+
 // withNumber keeps the rows of message n, or all rows if n is 0.
 func withNumber(rows []foundRow, n store.Number) []foundRow {
 	return slices.DeleteFunc(rows, func(r foundRow) bool { return n != 0 && n != cmp.Or(r.whole, r.Number) })

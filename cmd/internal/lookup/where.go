@@ -23,7 +23,7 @@ import (
 // If several messages have the message_id, Where returns the newest. A [journal.Record.Ref]
 // selects exactly one message.
 func (m Messages) Where(ctx context.Context, messageID string, wait bool) (adminapi.Message, error) {
-	if id, number := journal.SplitRef(messageID); number != 0 && isMessageID(id) && m.Journal != nil {
+	if journal.IsRef(messageID) && m.Journal != nil {
 		return m.whereRef(ctx, messageID, wait)
 	}
 	where, stateErr := m.Bridge.Where(ctx, messageID)
@@ -40,16 +40,6 @@ func (m Messages) Where(ctx context.Context, messageID string, wait bool) (admin
 		return adminapi.Message{}, fmt.Errorf("message_id: %w", store.ErrNotFound)
 	}
 	return m.addSteps(ctx, q, where, stateErr)
-}
-
-// isMessageID reports whether id is a whole message_id in one of the formats.
-func isMessageID(id string) bool {
-	for shape := range store.ShapeDec10 + 1 {
-		if _, err := shape.Parse(id, 0); err == nil {
-			return true
-		}
-	}
-	return false
 }
 
 // whereRef finds a message by its [journal.Record.Ref]. The journal confirms that the message
