@@ -78,7 +78,17 @@ func (s *Spool) take(ctx context.Context, p push) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
 	defer cancel()
 	results, running := make(chan error, 2), 2
-	go func() { results <- s.commit(ctx, p) }() // exits when ctx is cancelled
+	go func() { // exits when ctx is cancelled, or after replayTimeout for incoming messages
+		ctx := ctx
+		if len(p.Messages) > 0 {
+			// Only the first commit's result says which messages are new, and the sink records
+			// those. So the sink may wait for it after the provider has its answer.
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), replayTimeout)
+			defer cancel()
+		}
+		results <- s.commit(ctx, p)
+	}()
 	var failures error
 	select {
 	case failures = <-results:

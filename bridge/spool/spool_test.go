@@ -28,7 +28,7 @@ type link func(context.Context) error
 func works(context.Context) error     { return nil }
 func refuses(context.Context) error   { return errors.New("refused") }
 func hangs(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
-func slow(context.Context) error      { time.Sleep(400 * time.Millisecond); return nil }
+func slow(ctx context.Context) error  { time.Sleep(400 * time.Millisecond); return ctx.Err() }
 
 // A recorder is a provider.Sink that records delivery reports and incoming messages. The link
 // function simulates the commit. If that function fails, nothing is recorded.
@@ -120,9 +120,20 @@ func TestAnswerWithin700ms(t *testing.T) {
 				if took := time.Since(began); took >= 700*time.Millisecond || (err == nil) != tt.acknowledged || s.Len() != tt.files {
 					t.Errorf("duration = %v, error = %v, files = %d; want under 700ms, acknowledged %v, %d files", took, err, s.Len(), tt.acknowledged, tt.files)
 				}
+				time.Sleep(time.Minute) // The commit must end by itself.
 			})
 		})
 	}
+}
+
+func TestSlowCommitOfAReplyOutlastsTheAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sink := &recorder{link: slow}
+		err := open(t, t.TempDir(), sink).Incoming(t.Context(), messages)
+		if time.Sleep(time.Second); err != nil || len(sink.got.Messages) != 1 {
+			t.Errorf("error = %v, results seen by the sink = %d; want nil and 1", err, len(sink.got.Messages))
+		}
+	})
 }
 
 // After acknowledging a push, the node must eventually commit the data. The test adds three
