@@ -31,7 +31,7 @@ func TestCatalogOfANode(t *testing.T) {
 		if len(doc.Accounts) == 1 {
 			known = doc.Accounts[0]
 		}
-		return len(known.Templates) > 0
+		return len(known.Lacking.Templates) > 0 // The policy learns of the catalog a moment after the list does.
 	})
 	if !known.Heeds || known.Seen.IsZero() || known.Lacking.Templates["SMS_100000001"] != bridge.AuditWithdrawn {
 		t.Errorf("catalog = %+v, want an active catalog that lists SMS_100000001 as withdrawn", known)

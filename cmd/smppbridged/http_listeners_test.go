@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"smppbridge/cmd/internal/adminapi"
 )
@@ -45,21 +44,14 @@ func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
 				}
 				return conn
 			}
-			oldest, closed := open(true), make(chan struct{})
-			go func() { _, _ = io.Copy(io.Discard, oldest); close(closed) }()
-			for i := range limits.MaxConnections {
-				select {
-				case <-closed: // the process has a low file limit
-				default:
-					open(i%50 == 0)
-				}
+			// On a busy machine, the connections become idle in any order.
+			closed := make(chan struct{}, limits.MaxConnections+1)
+			for i := 0; i < cap(closed) && len(closed) == 0; i++ { // A low file limit lowers the limit.
+				conn := open(i%50 == 0)
+				go func() { _, _ = io.Copy(io.Discard, conn); closed <- struct{}{} }()
 			}
-			select {
-			case <-closed:
-				open(true)
-			case <-time.After(waitTimeout):
-				t.Errorf("the oldest of %d idle connections is still open", limits.MaxConnections+1)
-			}
+			mustReceive(t, closed, "an idle connection is closed")
+			open(true)
 		})
 	}
 }

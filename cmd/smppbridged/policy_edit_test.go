@@ -162,6 +162,7 @@ func TestBlocksOfAPhoneAreListedAndEnded(t *testing.T) {
 	})
 	s.sim.SetReportURL("")
 	s.failThirdTime(s.bind("test", smpp.Transceiver), phone)
+	s.importAll()
 	root := rootOf(s)
 	root.expect(200, fmt.Sprintf(`POST /v1/optouts {"account":"otp","add":[%q]}`, phone))
 	blocks := func(line string) string {
