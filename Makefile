@@ -17,7 +17,7 @@ PROGRAMS = smppbridged smppctl smppload aliyunsim tencentsim
 export CGO_ENABLED = 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
 # These packages start first, so that the other tests run while they wait.
-SLOWEST = ./cmd/internal/e2e/hostile ./cmd/smppbridged ./cmd/smppctl ./cluster ./bridge ./store
+SLOWEST = ./cmd/smppbridged ./cmd/internal/e2e/hostile ./cluster ./smpp ./cmd/smppctl ./bridge ./bridge/aliyun ./store ./cmd/smppload
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 15m
 # The commit that cluster-test upgrades from. It is empty in a copy without that history: then no upgrade is played.

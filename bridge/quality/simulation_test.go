@@ -105,6 +105,10 @@ func (s *simulation) traffic(messages int, models []model) (groups []journal.Gro
 const periodsPerDay = 144
 
 func TestEqualRoutesDoNotDrift(t *testing.T) {
+	seeds := uint64(30)
+	if testing.Short() {
+		seeds = 6
+	}
 	for name, other := range map[string]model{
 		"same behaviour":              good,
 		"no reports":                  {unreported: 1},
@@ -112,7 +116,7 @@ func TestEqualRoutesDoNotDrift(t *testing.T) {
 		"late failures":               {delivers: 0.95, seconds: 4, lateFailures: true},
 	} {
 		var all []float64
-		for seed := range uint64(30) {
+		for seed := range seeds {
 			all = append(all, newSimulation(t, seed, 2).run(periodsPerDay, []int{30, 200, 1000}[seed%3], good, other)...)
 		}
 		total := len(all)

@@ -170,7 +170,10 @@ func TestFaultyFiles(t *testing.T) {
 	if err != nil || len(files) < 50 {
 		t.Fatalf("files = %d, error = %v; want at least 50 files", len(files), err)
 	}
-	for _, file := range files {
+	for i, file := range files {
+		if testing.Short() && i%10 != 0 { // Package configs checks every file, without a process for each.
+			continue
+		}
 		name := filepath.Base(file)
 		t.Run(strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
 			text, err := os.ReadFile(file)

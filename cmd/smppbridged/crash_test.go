@@ -40,7 +40,7 @@ func TestKilledAtRandomMoments(t *testing.T) {
 	t.Parallel()
 	rounds := 100
 	if testing.Short() {
-		rounds = 10
+		rounds = 5
 	}
 	if s := os.Getenv("SMPPBRIDGE_CRASH_ROUNDS"); s != "" {
 		var err error

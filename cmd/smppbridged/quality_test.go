@@ -31,8 +31,11 @@ func withRefusingRoute(t *testing.T, updates <-chan time.Time) func(*options) {
 func sendToPrefix(s *system, prefix string) (id string, poor int) {
 	c := s.bind("test", smpp.Transceiver)
 	defer c.Close()
+	var ids []string
 	for i := range 80 {
-		id = c.mustSubmit(fmt.Sprintf("%s%08d", prefix, i), "hello")
+		ids = append(ids, c.mustSubmit(fmt.Sprintf("%s%08d", prefix, i), "hello"))
+	}
+	for _, id = range ids {
 		s.eventually("the final state of "+id, func() bool { return decoded[adminapi.Message](s, "/v1/messages/"+id).Ending != 0 })
 		if decoded[adminapi.Message](s, "/v1/messages/"+id).Route == "poor" {
 			poor++

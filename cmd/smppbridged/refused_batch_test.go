@@ -26,6 +26,10 @@ func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 			client := s.bind("test", smpp.Transceiver)
 			s.bridge.Pause()
 			ids := make([]string, 1000)
+			if testing.Short() {
+				ids = ids[:200]
+			}
+			good := len(ids) * 99 / 100
 			for i := range ids {
 				ids[i] = client.mustSubmit(fmt.Sprintf("86139%08d", i), "private")
 			}
@@ -38,14 +42,14 @@ func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 					want(t, "receipt state", client.receipt(id).State, smpp.StateDelivered)
 				}
 			}
-			s.eventually("990 messages are sent", func() bool { return len(s.sim.Ledger()) >= 990 })
-			t.Logf("990 sent and 10 rejected after %.1f s", time.Since(began).Seconds())
+			s.eventually("the other messages are sent", func() bool { return len(s.sim.Ledger()) >= good })
+			t.Logf("%d sent after %.1f s", good, time.Since(began).Seconds())
 			phones := make(map[string]bool)
 			for _, e := range s.sim.Ledger() {
 				phones[e.Phone] = true
 			}
-			want(t, "phones", len(phones), 990)
-			want(t, "SMS sent", len(s.sim.Ledger()), 990)
+			want(t, "phones", len(phones), good)
+			want(t, "SMS sent", len(s.sim.Ledger()), good)
 		})
 	}
 }

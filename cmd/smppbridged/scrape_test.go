@@ -14,7 +14,10 @@ import (
 // so that many different metrics appear.
 func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 	t.Parallel()
-	const accounts, active, limit = 5000, 200, 10_000
+	accounts, active, limit := 5000, 200, 10_000
+	if testing.Short() {
+		accounts, active, limit = 1000, 20, 2500
+	}
 	hash := hashOf(t, password)
 	s := startSystem(t, func(o *options) {
 		o.Policy = []byte(strings.ReplaceAll(string(o.Policy), "{validity:", "{cost: 0.04, validity:"))

@@ -16,13 +16,13 @@ import (
 func floodCases() []hostileCase {
 	link := encodePDU(1, &smpp.EnquireLink{})
 	return []hostileCase{
-		{"submits whose answers are not read", unread(encodePDU(1, validSubmit()), "")},
+		{"submits whose answers are not read", long(unread(encodePDU(1, validSubmit()), ""))},
 		{"enquire_links whose answers are not read", unread(link, "")},
-		{"queries whose answers are not read", unread(encodePDU(1, &smpp.QuerySM{MessageID: "00000fffff"}), "query_sm")},
+		{"queries whose answers are not read", long(unread(encodePDU(1, &smpp.QuerySM{MessageID: "00000fffff"}), "query_sm"))},
 		{"unknown commands whose answers are not read", unread(withBody(0xBAD, 1, ""), "")},
-		{"submit_multi whose answers are not read", unread(encodePDU(1, multiOf(254, func(i int) smpp.Destination {
+		{"submit_multi whose answers are not read", long(unread(encodePDU(1, multiOf(254, func(i int) smpp.Destination {
 			return smpp.Destination{Addr: fmt.Sprint("bad", i)}
-		})), "")},
+		})), ""))},
 		{"enquire_links", flood("mark", 4, 25_000, link, 0)},
 		{"submits", flood("mark", 4, 2_500, encodePDU(1, validSubmit()), 0)},
 		{"submits above the account's rate", flood("slow", 4, 2_500, encodePDU(1, validSubmit()), 0, smpp.StatusThrottled)},

@@ -102,6 +102,16 @@ func together(name string, cases ...hostileCase) hostileCase {
 	}}
 }
 
+// long marks a case that keeps a processor busy for many seconds. The flag -short skips it.
+func long(run func(*testing.T, *attackTarget)) func(*testing.T, *attackTarget) {
+	return func(t *testing.T, h *attackTarget) {
+		if testing.Short() {
+			t.Skip("runs with LONG=1")
+		}
+		run(t, h)
+	}
+}
+
 // These are the limits for the healthy session's latency and for the node's resources.
 const (
 	maxP99Latency = 100 * time.Millisecond // 99th percentile of submit latency (checked only with -judge)

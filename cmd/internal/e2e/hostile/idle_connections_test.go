@@ -12,11 +12,11 @@ import (
 // crowdCases returns cases with many idle connections.
 func crowdCases() []hostileCase {
 	return []hostileCase{
-		{"2,000 unbound connections", idleUnbound},
+		{"2,000 unbound connections", long(idleUnbound)},
 		{"more than max_unbound", tooManyUnbound},
 		{"150 connections from one address", oneAddress},
 		{"300 stalled handshakes", stalledHandshakes},
-		{"2,000 idle binds", idleBound},
+		{"2,000 idle binds", long(idleBound)},
 	}
 }
 
