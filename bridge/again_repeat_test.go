@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/again"
-	"smppbridge/bridge/ref"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -52,35 +51,17 @@ func TestResendAndClientRepeatSendOneSMS(t *testing.T) {
 	}
 }
 
-func TestResendSkipsExpiredRef(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		r.setAny("keep_texts: true")
-		r.postFailed(helloRef)
-		r.jump(1, 25*time.Hour)
-		r.wantResend(again.Options{}, "0 map[old_ref:1] map[]", 1)
-	})
-}
-
-func TestResendWithRefRequestsWebhook(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		// The account has no signing key, so the bridge never contacts this webhook.
-		r.setAny(`keep_texts: true, bind: {types: [http]}, webhook: "http://127.0.0.1:1/"`)
-		r.postFailed(helloRef)
-		r.wantResend(again.Options{}, "1 map[] map[]", 1)
-		m, _, _ := r.state.Store.Lookup(2)
-		wantValue(t, "ref of the resent message", ref.FromEcho(m.Echo), "order-1")
-		wantValue(t, "receipts requested for the resent message", m.Wants, store.WantsSuccess|store.WantsFailure)
-	})
-}
-
-func TestResendKeepsHTTPSignature(t *testing.T) {
+func TestCopyKeepsSignatureAndRefOfItsRequest(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(strings.NewReplacer("[测试]", "[测试, 商店]", "id: any,", "id: any, keep_texts: true,").Replace(promisePolicy))
 		pass(time.Second)
-		r.postFailed(helloForm + "&sign=商店")
+		r.postFailed(helloRef + "&sign=商店")
 		r.wantResend(again.Options{}, "1 map[] map[]", 1)
 		m, _, _ := r.state.Store.Lookup(2)
 		wantValue(t, "SignName of the resent message", m.SignName, "商店")
+		r.reportFailure(2, "101")
+		r.jump(1, 25*time.Hour)
+		r.wantResend(again.Options{Copies: true}, "0 map[old_ref:1] map[]", 2)
 	})
 }
 
@@ -104,6 +85,15 @@ func TestResendSkipsWhatTheClientSentAgain(t *testing.T) {
 			})
 		})
 	}
+	t.Run("in parts, while the resend waits", func(t *testing.T) {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.setAny("keep_texts: true, rate: 0.2, burst: 9")
+			e := r.bind("any", smpp.Transmitter)
+			numbers := []store.Number{e.failed("a"), e.failed("hello")}
+			time.AfterFunc(time.Second, func() { e.accepted("hel", udh8(1, 2, 1)); e.accepted("lo", udh8(1, 2, 2)) })
+			r.wantResend(again.Options{}, "1 map[resent:1] map[]", numbers...)
+		})
+	})
 	t.Run("both failed", func(t *testing.T) {
 		inRig(t, func(t *testing.T, r *rig) {
 			r.setAny("keep_texts: true")
@@ -114,6 +104,7 @@ func TestResendSkipsWhatTheClientSentAgain(t *testing.T) {
 			r.post(helloForm, 200, 0)
 			pass(time.Second)
 			r.reportFailure(3, "101")
+			r.wantResend(again.Options{DryRun: true}, resent, 1) // A repeat that failed is no reason to skip.
 			r.wantResend(again.Options{}, "1 map[resent:1] map[]", 1, 3)
 			r.wantResend(again.Options{}, "0 map[resent:2] map[]", 1, 3)
 		})

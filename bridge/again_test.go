@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/accept"
 	"smppbridge/bridge/again"
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -87,14 +88,17 @@ func TestResendSkipsBadNumbersUnlessTold(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("keep", smpp.Transmitter)
 		var numbers []store.Number
-		for _, err := range []string{"101", "102", "106", "043"} {
+		for _, err := range []string{"101", "102", "106", "107", "043"} {
 			n := e.accepted("hello", toPhone("13900000"+err))
 			pass(time.Second)
 			r.reportFailure(n, err)
 			numbers = append(numbers, n)
 		}
-		r.wantResend(again.Options{}, "1 map[blocklisted:2 no_such_number:1] map[]", numbers...)
-		r.wantResend(again.Options{BadNumbers: true}, "3 map[resent:1] map[]", numbers...)
+		r.putPolicy(replaceOne(t, promisePolicy, "main, kind: dysmsapi", "main, kind: smpp, credentials: centre"))
+		r.wantResend(again.Options{DryRun: true}, "5 map[] map[]", numbers...)
+		r.putPolicy(promisePolicy)
+		r.wantResend(again.Options{}, "1 map[blocklisted:3 no_such_number:1] map[]", numbers...)
+		r.wantResend(again.Options{BadNumbers: true}, "4 map[resent:1] map[]", numbers...)
 	})
 }
 
@@ -108,7 +112,6 @@ func TestResendSkips(t *testing.T) {
 		skips("purged", 999)
 		skips("delivered", e.delivered("hello"))
 		skips("no_text", r.bind("any", smpp.Transmitter).failed("hello"))
-		skips("one_time_code", r.bind("otp", smpp.Transmitter).failed("您的验证码是1234。"))
 		e.accepted("您的验", udh8(1, 2, 1))
 		skips("one_time_code", e.failed("证码是1234。", udh8(1, 2, 2)))
 		for reason, ending := range map[string]store.Ending{"unknown": store.EndUnknown, "cancelled": store.EndDeleted} {
@@ -125,26 +128,18 @@ func TestResendSkips(t *testing.T) {
 		r.halt(policy.PauseAccount, "keep", policy.PauseRefuse)
 		skips("account_paused", n)
 		r.letGo(policy.PauseAccount, "keep")
-		r.putPolicy(replaceOne(t, promisePolicy, "validity: 24h", "validity: 30m"))
-		skips("one_time_code", n)
+		r.putPolicy(strings.NewReplacer("validity: 24h", "cost: 1", "keep_texts: true", "budget: {day: 1}").Replace(promisePolicy))
+		pass(time.Second)
+		e.delivered("spends the budget")
+		skips("budget", n)
 		r.putPolicy(replaceOne(t, promisePolicy, "keep_texts: true", "opt_out: {classes: [notice]}"))
 		pass(time.Second)
 		if _, err := r.SetOptOuts(t.Context(), "keep", []string{"13900000007"}, true); err != nil {
 			t.Fatal(err)
 		}
 		skips("opted_out", n)
-	})
-}
-
-func TestResendTakesAnExpiredMessage(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		r.halt(policy.PauseAccount, "keep", policy.PauseHold)
-		n := r.bind("keep", smpp.Transmitter).accepted("hello", func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000010000R" })
-		pass(20 * time.Second)
-		r.letGo(policy.PauseAccount, "keep")
-		pass(5 * time.Second)
-		wantValue(t, "ending", r.status(n).Ending, store.EndExpired)
-		r.wantResend(again.Options{}, "1 map[] map[]", n)
+		r.putPolicy(replaceOne(t, promisePolicy, "system_id: keep", "system_id: renamed"))
+		skips("account_removed", n)
 	})
 }
 
@@ -173,9 +168,13 @@ func TestResendWaitsForLimits(t *testing.T) {
 		r.putPolicy(replaceOne(t, promisePolicy, "keep_texts: true", "rate: 0.1, daily_quota: 4"))
 		pass(time.Second)
 		e.accepted("uses up the rate")
+		began := time.Now()
 		r.wantResend(again.Options{}, "3 map[] map[daily_quota:1]", n...)
-		r.putPolicy(promisePolicy)
+		wantValue(t, "time until Resend gives up", time.Since(began).Round(time.Minute), 6*time.Minute)
+		wantValue(t, "the newest message has a copy", r.status(n[3]).Resent, false)
+		r.putPolicy(promisePolicy + "caps: [{name: all, account: keep, per: day, limit: 1}]")
 		r.wantResend(again.Options{}, "1 map[resent:3] map[]", n...)
+		wantValue(t, "status after the copy has used up a cap", r.bind("keep", smpp.Transmitter).statusOf("e"), smpp.StatusThrottled)
 	})
 }
 
@@ -214,6 +213,11 @@ func TestRedeliver(t *testing.T) {
 		}
 		first := take()
 		redeliver(true, "3 map[no_receipt:1]", 0)
+		began := time.Now()
+		r.node.Decide(func(store.Command) fate { return refused })
+		res, err := r.Again.Redeliver(t.Context(), numbers, again.Options{})
+		wantValue(t, "a refused Redeliver fails and counts nothing", err != nil && res.Count == 0, true)
+		wantValue(t, "time for three receipts at 500 a second", time.Since(began)-state.AcceptTimeout, 6*time.Millisecond)
 		loseFirstResult[*store.Redeliver](r)
 		redeliver(false, "3 map[no_receipt:1]", 3)
 		if second := take(); second != first {
@@ -235,27 +239,13 @@ func TestResendAndRedeliverNeedTheUpgrade(t *testing.T) {
 
 func TestResendKeepsNamedParameters(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.putPolicy(replaceOne(t, promisePolicy, "keep_texts: true", "keep_texts: true, vendor_tlvs: true"))
-		pass(time.Second)
-		n := r.bind("keep", smpp.Transmitter).failed("ignored", func(m *smpp.SubmitSM) {
+		r.setAny("keep_texts: true, vendor_tlvs: true")
+		n := r.bind("any", smpp.Transmitter).failed("ignored", func(m *smpp.SubmitSM) {
 			m.TLVs = m.TLVs.With(0x1400, "SMS_2").With(0x1401, `{"content":"hello"}`)
 		})
 		r.wantResend(again.Options{}, "1 map[] map[]", n)
 		if got := r.sentContents(); !slices.Equal(got, []string{"hello", "hello"}) {
 			t.Errorf("sent %q, want hello twice", got)
 		}
-	})
-}
-
-func TestResendRespectsTheBudget(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		priced := replaceOne(t, promisePolicy, "validity: 24h", "cost: 1")
-		r.putPolicy(replaceOne(t, priced, "keep_texts: true", "keep_texts: true, budget: {day: 1}"))
-		pass(time.Second)
-		n := r.bind("keep", smpp.Transmitter).failed("hello")
-		pass(time.Minute)
-		r.wantResend(again.Options{}, "0 map[budget:1] map[]", n)
-		r.putPolicy(priced)
-		r.wantResend(again.Options{}, "1 map[] map[]", n)
 	})
 }

@@ -10,9 +10,9 @@ func TestOnlyOneCopyIsAccepted(t *testing.T) {
 		t.Errorf("got %+v for resending an unfinished message, want AcceptDuplicate", it)
 	}
 	h.apply(&Close{Items: []CloseItem{{Number: m.Resends, Revision: 1, Ending: EndRejected}}})
-	items := h.items(m, m)
-	if items[0].Code != AcceptOK || items[1].Code != AcceptDuplicate {
-		t.Fatalf("got %+v for two resends in one Accept command, want AcceptOK and AcceptDuplicate", items)
+	items := h.items(m, m, Message{Account: "shop", Resends: 99})
+	if items[0].Code != AcceptOK || items[1].Code != AcceptDuplicate || items[2].Code != AcceptDuplicate {
+		t.Fatalf("got %+v for two resends and one of a purged message, want AcceptOK and then AcceptDuplicate", items)
 	}
 	h.apply(&Close{Items: []CloseItem{{Number: items[0].Number, Revision: 1, Ending: EndRejected}}})
 	h.restart()

@@ -25,15 +25,6 @@ func resendFailed(s *system) int {
 	return result.Count
 }
 
-func TestHTTPRepeatAndThenResendGiveOneSMS(t *testing.T) {
-	t.Parallel()
-	s, app := startFailing(t, 1)
-	app.awaitFinal(app.send(smsWithRef).id())
-	app.send(smsWithRef).is(200, 0)
-	want(t, "resent messages", resendFailed(s), 0)
-	wantSMS(s, 1)
-}
-
 func TestHTTPResendKeepsRefAndSignature(t *testing.T) {
 	t.Parallel()
 	s, app := startFailing(t, 2)
