@@ -45,6 +45,9 @@ func TestSecondWayDeliversAfterTheFirstSMSFailed(t *testing.T) {
 		httpState := func() string { return r.request("shop", "GET messages/"+n.String(), "", 200, 0).Data.Phones[0].State }
 		pass(19 * time.Second)
 		wantRecipients(t, r.api, 1)
+		if got, err := r.CancelMany(t.Context(), Selection{Account: "quick", Class: "otp"}, false); err != nil || got.Messages != 0 {
+			t.Errorf("CancelMany for another account returned %+v, %v; want no message", got, err)
+		}
 		pass(3 * time.Second)
 		wantValue(t, "calls to the other provider", r.callsOn("other"), 1)
 		r.reportFailure(n, "001")
@@ -64,19 +67,6 @@ func TestSecondWayDeliversAfterTheFirstSMSFailed(t *testing.T) {
 	})
 }
 
-func TestSecondWayKeepsAccountsApart(t *testing.T) {
-	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-		n := e.accepted("码1234")
-		pass(time.Second)
-		got, err := r.CancelMany(t.Context(), Selection{Account: "quick", Class: "otp"}, false)
-		if err != nil || got.Messages != 0 {
-			t.Errorf("CancelMany for another account returned %+v, %v; want no message", got, err)
-		}
-		pass(22 * time.Second)
-		wantValue(t, "the message has a second SMS", r.status(n).Partner != 0, true)
-	})
-}
-
 func TestSecondWayForALongMessage(t *testing.T) {
 	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
 		parts := []store.Number{e.accepted("码12", sar(1, 2, 1)), e.accepted("34", sar(1, 2, 2))}
@@ -84,6 +74,7 @@ func TestSecondWayForALongMessage(t *testing.T) {
 		second := r.state.Store.LastNumber()
 		m, _, _ := r.state.Store.Lookup(second)
 		wantValue(t, "parameters of the second SMS", m.Params, `{"code":"1234"}`)
+		wantValue(t, "class and text of the second SMS", m.Class+" "+m.Text, "otp 码1234")
 		r.report(second)
 		e.takesExactly(parts)
 		r.report(second - 1)
@@ -106,6 +97,8 @@ func TestSecondWayFollowsThePolicy(t *testing.T) {
 				n := e.accepted("码1234")
 				pass(time.Minute)
 				wantRecipients(t, r.api, 1)
+				wantValue(t, "counted as no_route", r.metric("second_way_total", "result=no_route") == 1, name == "one provider")
+				wantValue(t, "counted as over_limit", r.metric("second_way_total", "result=over_limit") == 1, name == "quota" || name == "cap")
 				r.report(n)
 				wantValue(t, "receipt state", e.take(smpp.StatusOK).State, smpp.StateDelivered)
 			}, edits...)
@@ -121,11 +114,14 @@ func TestSecondWayIsStopped(t *testing.T) {
 		"sending paused":  func(r *rig) { r.Pause() },
 		"opt-out":         func(r *rig) { _, _ = r.SetOptOuts(r.t.Context(), "shop", []string{"13900000001"}, true) },
 		"HTTP cancel":     func(r *rig) { r.request("shop", "DELETE messages/0000000001", "", 409, smpp.StatusCancelFail) },
+		"cancel_sm": func(r *rig) {
+			r.bind("shop", smpp.Transmitter).refuses("cancel_sm", &smpp.CancelSM{MessageID: "0000000001"}, smpp.StatusCancelFail)
+		},
 		"operator's cancel": func(r *rig) {
-			for _, dry := range []bool{true, false} {
-				got, err := r.CancelMany(r.t.Context(), Selection{Account: "shop", Class: "otp"}, dry)
-				if err != nil || got.Messages != 1 {
-					r.t.Errorf("CancelMany with dry=%v returned %+v, %v; want 1 message", dry, got, err)
+			for i, want := range []int{1, 1, 0} { // a dry run, the cancel, and a repeat
+				got, err := r.CancelMany(r.t.Context(), Selection{Account: "shop", Class: "otp", Route: "other"}, i == 0)
+				if err != nil || got.Messages != want {
+					r.t.Errorf("CancelMany %d returned %+v, %v; want %d messages", i, got, err, want)
 				}
 			}
 		},
@@ -153,12 +149,29 @@ func TestSecondWayIsStopped(t *testing.T) {
 	}
 }
 
-func TestSecondWayCoversUrgentClasses(t *testing.T) {
-	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-		e.accepted("码1234")
-		pass(22 * time.Second)
-		wantValue(t, "calls to the other provider", r.callsOn("other"), 1)
-	}, "class: otp", "class: alarm", "classes:\n", "classes:\n  alarm: {validity: 5m, cost: 0.1, urgent: true}\n")
+func TestSecondWayCoversCodesWithAShorterResendAfter(t *testing.T) {
+	for class, urgent := range map[string]string{"alarm": "true", "otp": "false"} {
+		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+			r.loseAnswers("first")
+			e.accepted("码1234")
+			pass(22 * time.Second)
+			wantValue(t, "second SMS of the class "+class, r.callsOn("other"), 1)
+		}, "class: otp", "class: "+class, "otp: {validity", class+": {on_uncertain: report, resend_after: 10s, urgent: "+urgent+", validity")
+	}
+}
+
+func TestSecondWayEndsAfter15Minutes(t *testing.T) {
+	for pause, want := range map[time.Duration]int{14 * time.Minute: 1, 15 * time.Minute: 0} {
+		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+			e.accepted("码1234")
+			pass(time.Second)
+			r.halt(BrakeAccount, "shop", BrakeHold)
+			r.jump(1, pause)
+			r.letGo(BrakeAccount, "shop")
+			pass(2 * time.Second)
+			wantValue(t, "second SMS after a pause of "+pause.String(), r.callsOn("other"), want)
+		}, "validity: 5m", "validity: 1h")
+	}
 }
 
 func TestSecondSMSExpiresWithItsCode(t *testing.T) {
@@ -170,16 +183,6 @@ func TestSecondSMSExpiresWithItsCode(t *testing.T) {
 		pass(5 * time.Second)
 		wantValue(t, "second SMS was created", r.status(n).Partner != 0, true)
 		wantRecipients(t, r.api, 1)
-	})
-}
-
-func TestSecondWayIsCancelledWithItsMessage(t *testing.T) {
-	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-		r.halt(BrakeRoute, "other", BrakeHold)
-		n := e.accepted("码1234")
-		pass(22 * time.Second)
-		e.refuses("cancel_sm of a sent message", &smpp.CancelSM{MessageID: n.String()}, smpp.StatusCancelFail)
-		wantValue(t, "final state of the second SMS", r.status(n+1).Ending, store.EndDeleted)
 	})
 }
 
@@ -206,17 +209,15 @@ func TestSecondWayIsSentOnceDespiteFailures(t *testing.T) {
 }
 
 func TestSecondWayIsPreventedByCancelSM(t *testing.T) {
-	for _, cancel := range []*smpp.CancelSM{{MessageID: "0000000001"}, {SourceAddr: "1069", DestinationAddr: "13900000001"}} {
-		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-			from := func(m *smpp.SubmitSM) { m.SourceAddr = "1069" }
-			n, other := e.accepted("码1234", from, to(1)), e.accepted("码5678", from, to(2))
-			pass(time.Second)
-			e.refuses("cancel_sm of a sent message", cancel, smpp.StatusCancelFail)
-			pass(time.Minute)
-			wantValue(t, "the cancelled message has a second SMS", r.status(n).Partner != 0, false)
-			wantValue(t, "the other message has a second SMS", r.status(other).Partner != 0, true)
-		})
-	}
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		from := func(m *smpp.SubmitSM) { m.SourceAddr = "1069" }
+		n, other := e.accepted("码1234", from, to(1)), e.accepted("码5678", from, to(2))
+		pass(time.Second)
+		e.refuses("cancel_sm of a sent message", &smpp.CancelSM{SourceAddr: "1069", DestinationAddr: "13900000001"}, smpp.StatusCancelFail)
+		pass(time.Minute)
+		wantValue(t, "the cancelled message has a second SMS", r.status(n).Partner != 0, false)
+		wantValue(t, "the other message has a second SMS", r.status(other).Partner != 0, true)
+	})
 }
 
 func TestSecondWayDoesNotUseUpPhoneLimits(t *testing.T) {
@@ -264,15 +265,6 @@ func (r *rig) loseAnswers(route string) {
 		}
 		return provider.Answer{Kind: store.OutcomeAccepted, BizID: c.OutID}
 	})
-}
-
-func TestSecondWayWithAShorterResendAfter(t *testing.T) {
-	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-		r.loseAnswers("first")
-		e.accepted("码1234")
-		pass(22 * time.Second)
-		wantValue(t, "calls to the other provider", r.callsOn("other"), 1)
-	}, "validity: 5m", "validity: 5m, resend_after: 10s")
 }
 
 func TestSecondSMSDoesNotProbeAFailedRoute(t *testing.T) {

@@ -3,6 +3,7 @@ package store
 import (
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 )
@@ -144,16 +145,48 @@ func TestSecondWayInAnyOrder(t *testing.T) {
 
 func TestSecondWayNeedsAnOpenAttempt(t *testing.T) {
 	for name, event := range map[string]func(*harness){
-		"delivered": func(h *harness) { h.report(DeliveryReport{Number: 1, Attempt: 1, Ending: EndDelivered}) },
-		"not sent":  func(h *harness) { h.finish(Outcome{Attempt: 1, Kind: OutcomeRetry}) },
-		"cancelled": func(h *harness) { h.apply(&SecondWay{Cancel: []Number{1, 99}}); h.restart() },
-		"expired":   func(h *harness) { h.now += 300_000 },
-		"recovered": func(h *harness) { h.apply(&Recover{Lineage: Lineage{2}}) },
+		"delivered":  func(h *harness) { h.report(DeliveryReport{Number: 1, Attempt: 1, Ending: EndDelivered}) },
+		"not sent":   func(h *harness) { h.finish(Outcome{Attempt: 1, Kind: OutcomeRetry}) },
+		"cancelled":  func(h *harness) { h.apply(&SecondWay{Cancel: []Number{1, 99}}); h.restart() },
+		"expired":    func(h *harness) { h.now += 300_000 },
+		"new policy": func(h *harness) { h.apply(&PutPolicy{Doc: []byte("a")}) },
+		"recovered":  func(h *harness) { h.apply(&Recover{Lineage: Lineage{2}}) },
 	} {
 		h := newest(t)
 		h.finish(Outcome{Attempt: h.begin(h.accept(message("bank"))...).ID, Kind: OutcomeUncertain})
 		if event(h); h.secondWay(1).Code == AcceptOK {
 			t.Errorf("%s: a second SMS was created", name)
+		}
+	}
+}
+
+func TestSecondSMSCopiesTheFirst(t *testing.T) {
+	h, want := newest(t), message("bank")
+	want.Shape, want.ProtocolID, want.Priority, want.KeepText, want.Mainland = ShapeDec10, 1, 2, true, true
+	h.finish(Outcome{Attempt: h.begin(h.accept(want)...).ID, Kind: OutcomeAccepted})
+	item := SecondWayItem{Number: 1, Attempt: 2, Company: "first", Expires: t0 + 300_000,
+		Class: want.Class, TemplateCode: want.TemplateCode, Params: want.Params, Text: want.Text}
+	stale := item // names another call
+	item.Attempt = 1
+	items := h.apply(&SecondWay{Items: []SecondWayItem{stale, item}}).(*AcceptResult).Items
+	want.Origin, want.RegisteredDelivery, want.Wants = Origin{}, 0, 0
+	want.Urgent, want.AvoidCompany, want.Expires = true, "first", item.Expires
+	if got, _, err := h.Lookup(items[1].Number); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("second SMS = %+v, %v; want %+v", got, err, want)
+	}
+}
+
+// A new leader reads the recent calls in batches.
+func TestAttemptScanReadsItsPeriod(t *testing.T) {
+	h := newest(t)
+	for i := range int64(5) {
+		h.now = t0 + i
+		h.begin(h.accept(message("bank"))...)
+	}
+	scan := AttemptScan{Since: t0 + 1, Templates: map[string]bool{"": true}}
+	for _, want := range []string{"2 true", "1 false", "0 false"} {
+		if list, more, err := scan.Read(h.Store, t0+3, 2); err != nil || fmt.Sprint(len(list), more) != want {
+			t.Errorf("Read = %+v, %t, %v; want %s", list, more, err, want)
 		}
 	}
 }
