@@ -73,11 +73,8 @@ func TestBudgetWarnsStopsAndRenews(t *testing.T) {
 		if got := r.metric("budget_used_ratio", "account=shop"); got != 1 {
 			t.Errorf("budget_used_ratio = %v, want 1", got)
 		}
-		for _, line := range []string{"budget nearly spent", "budget spent"} {
-			if got := strings.Count(r.logs.String(), line); got != 1 {
-				t.Errorf("%q was logged %d times, want 1", line, got)
-			}
-		}
+		r.wantLogged(1, "budget nearly spent")
+		r.wantLogged(1, "budget spent")
 		m, st, _ := r.state.Store.Lookup(last)
 		if got := r.waits.explain(t.Context(), &m, &st); len(got) != 1 || got[0].Reason != "budget" {
 			t.Errorf("reasons for waiting = %+v, want only \"budget\"", got)
@@ -92,6 +89,8 @@ func TestBudgetWarnsStopsAndRenews(t *testing.T) {
 		r.putPolicy(pricedPolicy("budget: {month: 100}"))
 		pass(3 * time.Second)
 		wantRecipients(t, r.api, 39)
+		wantValue(t, "budget_used_ratio of the month", r.metric("budget_used_ratio", "account=shop"), 0.038)
+		wantValue(t, "the raise is logged", strings.Contains(r.logs.String(), "budget available again"), true)
 	})
 }
 
@@ -121,34 +120,31 @@ func TestBudgetStopSetting(t *testing.T) {
 func TestBudgetRefundsUnsentMessages(t *testing.T) {
 	for kind, want := range map[store.OutcomeKind]string{store.OutcomeRejected: "0.00", store.OutcomeRetry: "0.00", store.OutcomeUncertain: "0.30"} {
 		withBudget(t, "budget: {day: 1}", func(t *testing.T, r *rig, e *esme) {
-			r.api.mu.Lock()
-			r.api.send = func(provider.Call) provider.Answer {
+			r.onCall(func(provider.Call) provider.Answer {
 				return provider.Answer{Kind: kind, Ending: store.EndRejected, Err: "043", Whole: true}
-			}
-			r.api.mu.Unlock()
+			})
 			sendBacklog(r, e, "hello", 3)
 			wantSpent(t, r.Bridge, want)
 		})
 	}
 	withBudget(t, "budget: {day: 1}", func(t *testing.T, r *rig, e *esme) {
+		r.node.Decide(first[*store.Begin](refused, 1))
 		e.accepted("您的验证码是4711。")
 		// The rate limit per phone number delays this second SMS. An unsent SMS costs nothing.
 		e.accepted("您的验证码是4712。")
-		pass(time.Second)
+		pass(5 * time.Second)
 		wantSpent(t, r.Bridge, "0.10")
 	})
 }
 
 func TestBudgetChargesARefusedBatchOnce(t *testing.T) {
 	withBudget(t, "budget: {day: 1}", func(t *testing.T, r *rig, e *esme) {
-		r.api.mu.Lock()
-		r.api.send = func(c provider.Call) provider.Answer {
+		r.onCall(func(c provider.Call) provider.Answer {
 			if len(c.Recipients) > 1 {
 				return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "043"}
 			}
 			return goesWell(c)
-		}
-		r.api.mu.Unlock()
+		})
 		sendBacklog(r, e, "hello", 3)
 		pass(10 * time.Minute)
 		wantRecipients(t, r.api, 6)
@@ -214,11 +210,15 @@ func TestCostByPolicyVersion(t *testing.T) {
 		r.putPolicy(strings.NewReplacer("cost: 0.1", "cost: 0.045", "SMS_1", "SMS_9").Replace(pricedPolicy("binds: 1")))
 		pass(time.Second)
 		prices := billing.NewPrices(r.state.Store)
-		if _, err := prices.Cost(old+2, "SMS_2", "main", 1); err == nil {
-			t.Error("Cost returned no error for a policy version that the store has not applied yet")
+		_, err := prices.Cost(old, "SMS_8", "main", 1)
+		wantValue(t, "error for a template that no version has", err, nil)
+		for _, wait := range []time.Duration{5*time.Minute - time.Second, time.Second} {
+			if _, err := prices.Cost(old+2, "SMS_2", "main", 1); err == nil {
+				t.Error("Cost returned no error for a policy version that has been missing for less than 5 minutes")
+			}
+			r.bind("any", smpp.Transmitter)
+			pass(wait)
 		}
-		r.bind("any", smpp.Transmitter)
-		pass(6 * time.Minute)
 		for _, tt := range []struct {
 			version               uint64
 			template, route, want string
@@ -248,9 +248,10 @@ templates:
 `
 		r.putPolicy(fmt.Sprintf(doc, "dysmsapi"))
 		china := r.state.Store.Policy().Version
-		r.putPolicy(fmt.Sprintf(doc, "aliyun-intl"))
+		r.putPolicy(fmt.Sprintf(doc, "aliyun-intl") + `  - {code: SMS_4, class: international, text: "丁${a}"}` + "\n" + `outcomes: {isv.X: {class: permanent, err: "000"}}`)
 		pass(time.Second)
 		prices := billing.NewPrices(r.state.Store)
+		wantValue(t, "a later policy gives the err 000 to a refusal", prices.FailsWith000(china), true)
 		for _, tt := range []struct {
 			version         uint64
 			template, route string
@@ -260,6 +261,8 @@ templates:
 			{china, "SMS_2", "main", true, false}, // a North American number looks like a mainland one
 			{china, "SMS_3", "main", true, true},
 			{china, "SMS_3", "main", false, false},
+			{china, "SMS_4", "main", true, false}, // the next version has this template
+			{china, "gone", "main", true, true},
 			{china, "SMS_1", "gone", true, false},
 			{china + 1, "SMS_1", "main", true, false},
 		} {

@@ -42,17 +42,17 @@ func TestNextLeaderKnowsTheSpending(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		node := statetest.NewNode(t)
 		cluster := node.Cluster.(*statetest.Cluster)
-		b, m := budgetsOf(node, "old", configs.Budget{Day: 100})
+		b, m := budgetsOf(node, "old", configs.Budget{Day: 100, Month: 1000})
 		defer run(t, b)()
 		m.Charge(AmountOf(1), time.Now()) // 1% of the budget is saved without waiting for saveInterval.
-		time.Sleep(2 * minPause)
+		time.Sleep(40 * time.Millisecond)
 		wantNextLeaderSees(t, node, "1.00")
 
 		cluster.Decide(func(store.Command) statetest.Fate { return statetest.Lost })
 		m.Charge(AmountOf(0.5), time.Now())
 		time.Sleep(time.Minute)
 		cluster.Decide(nil)
-		time.Sleep(saveTimeout + saveInterval)
+		time.Sleep(2 * time.Second)
 		wantNextLeaderSees(t, node, "1.50")
 	})
 }
@@ -64,7 +64,7 @@ func TestSpendingWithoutABudgetIsSaved(t *testing.T) {
 		b, m := budgetsOf(node, "old", configs.Budget{})
 		stop := run(t, b)
 		m.Charge(AmountOf(1), time.Now())
-		time.Sleep(saveAllInterval + saveInterval)
+		time.Sleep(62 * time.Second)
 		wantNextLeaderSees(t, node, "1.00")
 		m.Charge(AmountOf(1), time.Now())
 		stop()
@@ -74,12 +74,15 @@ func TestSpendingWithoutABudgetIsSaved(t *testing.T) {
 
 func TestLoadKeepsUnsavedCharges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, m := budgetsOf(statetest.NewNode(t), "n1", configs.Budget{Day: 2})
+		b, m := budgetsOf(statetest.NewNode(t), "n1", configs.Budget{Day: 3})
+		other, its := budgetsOf(b.node, "n2", configs.Budget{})
+		its.Charge(AmountOf(1), time.Now())
+		other.save(t.Context(), true)
 		m.Charge(AmountOf(1), time.Now())
 		b.save(t.Context(), true)
 		m.Charge(AmountOf(1), time.Now())
 		if err := b.load(); err != nil || !m.Spent(time.Now()) {
-			t.Errorf("spending after a load = %v (%v), want 2.00 of 2.00", m.Spending(time.Now()).Day, err)
+			t.Errorf("spending after a load = %v (%v), want 3.00 of 3.00", m.Spending(time.Now()).Day, err)
 		}
 	})
 }

@@ -22,7 +22,8 @@ func TestTotalsAreBoundedAndSurviveAClockJump(t *testing.T) {
 	}
 	got.add(20360101, 1)
 	got.add(203601, 1)
-	if got[20260120] != 1 || got[202601] != 20 || len(got) != keptPeriods+2 {
+	got.add(20260121, 1)
+	if got[20260120] != 1 || got[20360101] != 0 || got[202601] != 20 || len(got) != 5 {
 		t.Errorf("totals = %d, want 3 days and 2 months, including 20260120:1 and 202601:20", got)
 	}
 }

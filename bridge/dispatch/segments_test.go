@@ -44,6 +44,8 @@ func TestSegments(t *testing.T) {
 		{"SMS_3", home, "测试", "x", 65, 1}, {"SMS_3", home, "测试", "x", 66, 2}, // the template's 哪 and the sender name 【测试】 add 5 characters
 		{"SMS_3", home, "测试", "x", 129, 2}, {"SMS_3", home, "测试", "x", 130, 3},
 		{"SMS_3", abroad, "测试", "中", 65, 1}, {"SMS_3", abroad, "测试", "中", 66, 2},
+		{"SMS_3", home, "测试", "🙂", 65, 1},
+		{"SMS_2", home, "Bank", "x", 149, 1},                                     // a North American number can look like a mainland one
 		{"SMS_2", abroad, "测试", "x", 63, 1}, {"SMS_2", abroad, "测试", "x", 64, 2}, // the Chinese sender name requires UCS-2
 		{"SMS_2", abroad, "Bank", "x", 149, 1}, {"SMS_2", abroad, "Bank", "x", 150, 2}, // "[Bank]" takes 8 septets, including 2 per bracket
 		{"SMS_2", abroad, "Bank", "x", 295, 2}, {"SMS_2", abroad, "Bank", "x", 296, 3},

@@ -4,7 +4,7 @@ import "testing"
 
 func TestBillExplainsInChinese(t *testing.T) {
 	t.Setenv("SMPPCTL_LANG", "zh")
-	addr, _ := startFakeNode(t, "POST /v1/messages/count", `{"by":["month","account"],"total":{"accepted":3,"ended":1,"segments":1}}`)
+	addr, requests := startFakeNode(t, "POST /v1/messages/count", `{"by":["month","account"],"total":{"accepted":3,"ended":1,"segments":1}}`)
 	bill := func(args ...string) string {
 		t.Helper()
 		out, err := runCommand(t, "", append([]string{"bill", "--http", addr}, args...)...)
@@ -17,4 +17,7 @@ func TestBillExplainsInChinese(t *testing.T) {
 	wantParts(t, bill("--lang", "zh", "--month", "2999-01"), "本月尚未结束")
 	// A script gets the released output, whatever its environment says.
 	wantParts(t, bill("--month", "last"), "messages accepted", "2 messages have not ended", "have no price")
+	bill("--month", "2026-02", "--account", "shop", "--by", "account,template")
+	wantParts(t, (*requests)[3], `"account":"shop"`, `"by":["month","account","template"]`,
+		`"since":"2026-02-01T00:00:00+08:00"`, `"before":"2026-03-01T00:00:00+08:00"`)
 }
