@@ -24,8 +24,6 @@ type listRig struct {
 	*testing.T
 	node     *devNode
 	dir, api string
-	// unsettled replaces the dropped response with the node's answer for an unknown result.
-	unsettled bool
 
 	mu       sync.Mutex      // guards the fields below
 	ids      map[string]bool // the message_ids that the node has returned
@@ -44,7 +42,6 @@ func TestSendList(t *testing.T) {
 		"Ctrl-C":              func(r *listRig) { r.continues("interrupted", os.Interrupt) },
 		"kill":                func(r *listRig) { r.continues("killed", os.Kill) },
 		"corrected text":      (*listRig).correctedText,
-		"unknown result":      func(r *listRig) { r.unsettled = true; r.correctedText() },
 		"days later":          (*listRig).daysLater,
 		"refusals":            (*listRig).refusals,
 	} {
@@ -71,6 +68,7 @@ func (r *listRig) failuresAndRounds() {
 	r.write("a.failed.csv", strings.Replace(r.read("a.failed.csv"), "1380013800", "13800138001", 1))
 	r.run("--list a.failed.csv --text ${备注} --dry-run", 0, "】=1+1")
 	r.run(args+"--list a.failed.csv", 0, "订单008已", "1 accepted")
+	wantParts(r.T, r.read("a.failed.csv"), "韩梅") // The input of a run is not removed.
 	r.write("a.csv", "姓名,手机,order\n李雷,13800138000,009\n韩梅,13800138001,008\n李雷,13800138000,007\n")
 	r.run(args, 1, "line 2 fails: the number has another text", "0 accepted, 2 sent earlier")
 	r.run(args+"--each-line", 0, "1 accepted, 2 sent earlier")
@@ -105,6 +103,8 @@ func (r *listRig) correctedText() {
 	r.loseAnswer(1, nil)
 	r.run("--text typo --wait 0s", 1, "2 remaining")
 	r.run("--text corrected", 1, "1 accepted", "1 failed")
+	r.run("--text corrected --dry-run", 0, "line 1 fails: the number has another text")
+	r.run("--text third --dry-run", 0, "to send: 0")
 	r.wantMessages(2)
 }
 
@@ -112,10 +112,7 @@ func (r *listRig) daysLater() {
 	r.write("a.csv", "13800138000\n13800138001")
 	r.loseAnswer(2, nil)
 	r.run("--text late --wait 0s", 1, "1 accepted", "1 remaining")
-	r.write("password", "wrong")
-	// The response for line 2 was lost. A run with a wrong password must leave the result of
-	// that line unknown.
-	r.run("--text late --password-file password", 1, "code 14")
+	wantParts(r.T, r.read("a.failed.csv"), "phone,smppctl_failure", "stopped; the message may have been sent")
 	// Simulate a run many days later: backdate the entries in the progress file. Also change
 	// their deduplication keys, so that the node does not recognize the messages.
 	old := regexp.MustCompile(`"at":\d+`).ReplaceAllString(r.read("a.progress"), `"at":1000`)
@@ -131,7 +128,13 @@ func (r *listRig) refusals() {
 	r.run("--text ${name}", 1, "--var name=COLUMN")
 	r.run("--template SMS_100000002", 1, "no such template")
 	r.run("--text hi --system-id otp", 1, "7 failed")
-	r.run("--text hi --progress a.csv", 1, "line 1 is damaged")
+	r.write("note", "not a progress file")
+	r.run("--text hi --progress note", 1, "line 1 is damaged")
+	r.run("--text hi --template SMS_100000002", 1, "either --template or --text")
+	r.run("--text hi --var name=1", 1, "has only the variables")
+	r.write("b.csv", "a,b,n,n\n13800138000,13800138001,x,y\n13800138002,13800138001,z,\n13800138004,13800138001,w,v")
+	r.run("--list b.csv --column 2 --text ${n}", 1, "both named")
+	r.run("--list b.csv --column 2 --text ${4} --dry-run", 0, "line 3 fails: column 4 is empty", "line 4 fails: the number has another text")
 	// The account "slow" allows only 5 messages per second. All 7 messages must still be
 	// accepted eventually.
 	r.run("--text hi --system-id slow", 0, "7 accepted")
@@ -153,11 +156,6 @@ func (r *listRig) observe(resp *http.Response) error {
 	}
 	if r.requests++; r.requests != r.loseAt {
 		return err
-	}
-	if r.unsettled {
-		resp.StatusCode, resp.Body = http.StatusGatewayTimeout, io.NopCloser(strings.NewReader(`{"code":255,"message":"the result is unknown"}`))
-		resp.Header.Del("Content-Length")
-		return nil
 	}
 	if r.signal != nil {
 		if err := r.process.Signal(r.signal); err != nil {

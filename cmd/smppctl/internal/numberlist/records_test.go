@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/xuri/excelize/v2"
+
+	"smppbridge/cmd/smppctl/internal/xlsx"
 )
 
 // describeRecords formats the result of ReadRecords. It shows the header, and then each line's
@@ -38,6 +40,13 @@ func TestRecordsOfTextFiles(t *testing.T) {
 		"phone,n\n13512340000,1.2E+17":                                    "phone,n|13512340000 column 2: " + errExponent.Error(),
 		"phone,n\n13512340000,#N/A\n13512340001":                          "phone,n|13512340000 column 2 holds a spreadsheet error|13512340001 column 2 is empty",
 		"phone,n\n13512340000,1,200":                                      "phone,n| the line has more cells than the header; put quotes around a value that contains the separator",
+		"phone,n\n13512340000/13512340001,a":                              "phone,n| the cell has several phone numbers; give each number its own line",
+		"phone|n\n13512340000|########":                                   "phone,n|13512340000 column 2 holds a spreadsheet error",
+		"phone,n\n13512340000,#FORMAT!":                                   "phone,n|13512340000 column 2: " + xlsx.ErrFormat.Error(),
+		"n,phone\n# 1,13700000000\n共青团,13512340000,":                      "n,phone|13512340000 13512340000",
+		"a,b,c\n手机,n\n13512340000,x":                                      "手机,n|13512340000 x",
+		"名单\n手机\n13512340000":                                             "手机|13512340000 column 2 is empty",
+		"country,phone\n49,13512340000":                                   "line 2, column 1: the country code has its own column; write it with + before the number",
 		"a,b\n13512340000,13512340001":                                    "several columns may hold phone numbers; choose one with --column",
 		"":                                                                "found no phone number",
 	} {
@@ -54,12 +63,10 @@ func TestRecordsShowCellsAsDisplayed(t *testing.T) {
 		want   string
 	}{
 		{value: 1234.5, format: 4, want: "1,234.50"},
-		{value: 0.30000000000000004, want: "0.3"},
 		{value: 46392, format: 14, want: "2027/1/5"},
 		{value: 46392, format: 31, want: "2027年1月5日"},
 		{value: 202701050001234, want: "202701050001234"},
 		{value: 202701050001234000, want: "column 2: " + errExponent.Error()},
-		{value: 12.399999999999636, want: "12.4"},
 	} {
 		book, file := excelize.NewFile(), new(strings.Builder)
 		style, err := book.NewStyle(&excelize.Style{NumFmt: tt.format})

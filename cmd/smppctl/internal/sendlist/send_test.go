@@ -1,18 +1,148 @@
 package sendlist
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
 )
 
-func TestRequestHasTheChosenSender(t *testing.T) {
-	s := &sender{List: &List{opts: Options{API: "127.0.0.1:8775", Sign: "速通银行"}}}
-	req, err := s.newRequest(t.Context(), &line{})
-	var body struct{ Sign string }
-	if err == nil {
-		err = json.NewDecoder(req.Body).Decode(&body)
+func check(t *testing.T, name string, got, want any) {
+	t.Helper()
+	if got != want {
+		t.Fatalf("%s = %v, want %v", name, got, want)
 	}
-	if err != nil || body.Sign != "速通银行" {
-		t.Errorf("sign = %q, error = %v; want the value of --sign", body.Sign, err)
+}
+
+// A fixedAPI gives the same answer to all requests.
+type fixedAPI struct {
+	status, retryAfter, requests int
+	body                         string
+	err                          error
+}
+
+func (a *fixedAPI) RoundTrip(*http.Request) (*http.Response, error) {
+	if a.requests++; a.err != nil {
+		return nil, a.err
 	}
+	body := io.NopCloser(strings.NewReader(cmp.Or(a.body, `{"code":0}`)))
+	return &http.Response{StatusCode: a.status, Header: http.Header{"Retry-After": {fmt.Sprint(a.retryAfter)}}, Body: body}, nil
+}
+
+func TestAnswerDecidesAboutItsLine(t *testing.T) {
+	for _, tt := range []struct {
+		api  fixedAPI
+		age  time.Duration // of an earlier request without an answer
+		want string        // requests in three seconds, state of the line and in the file, whether all sending stops
+	}{
+		{fixedAPI{status: 200}, 0, "1 accepted accepted false"},
+		{fixedAPI{status: 200, body: "{}"}, 0, "4 pending started true"},
+		{fixedAPI{status: 400}, 0, "1 failed not_sent false"},
+		{fixedAPI{status: 400}, time.Hour, "1 failed started false"},
+		{fixedAPI{status: 401}, 0, "1 pending not_sent true"},
+		{fixedAPI{status: 409}, 0, "1 failed other_text false"},
+		{fixedAPI{status: 413}, 0, "1 failed not_sent false"},
+		{fixedAPI{status: 429, retryAfter: 60}, 0, "2 pending not_sent true"},
+		{fixedAPI{status: 429, retryAfter: 61}, 0, "1 failed not_sent false"},
+		{fixedAPI{status: 500}, 0, "4 pending started true"},
+		{fixedAPI{status: 503}, 0, "4 pending not_sent true"},
+		{fixedAPI{status: 504}, 23*time.Hour - time.Second, "2 failed started false"},
+		{fixedAPI{err: &net.OpError{Op: "dial", Err: io.EOF}}, 0, "4 pending not_sent true"},
+		{fixedAPI{err: &net.OpError{Op: "read", Err: io.EOF}}, 0, "4 pending started true"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p, err := openProgress(t.TempDir()+"/a.progress", "")
+			check(t, "error of openProgress", err, nil)
+			l, n := &List{opts: Options{API: "node", Wait: 3 * time.Second, Now: time.Now}, progress: p}, new(line)
+			defer l.Close()
+			if tt.age > 0 {
+				n.entry = entry{State: stateStarted, At: time.Now().Add(-tt.age).Unix()}
+			}
+			s := &sender{List: l, client: &http.Client{Transport: &tt.api}, out: io.Discard, finished: time.Now()}
+			err = s.sendLine(t.Context(), n)
+			state := map[lineState]string{pending: "pending", accepted: "accepted", failed: "failed"}[n.state]
+			check(t, fmt.Sprintf("result of %+v", tt.api), fmt.Sprintf("%d %s %s %t", tt.api.requests, state, n.entry.State, err != nil), tt.want)
+		})
+	}
+}
+
+func TestStoppedListContinues(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var submits atomic.Int32
+	eightRun := make(chan struct{})
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var body struct {
+			Sign     string
+			SignName string                    `json:"sign_name"`
+			Messages []adminapi.MessagePreview `json:"messages"`
+			Code     int                       `json:"code"`
+		}
+		if err := json.NewDecoder(r.Body).Decode(&body); err != nil || body.Sign+body.SignName != "银行" {
+			t.Errorf("request = %+v (%v), want the signature 银行", body, err)
+		}
+		if r.URL.Path == "/api/sms/send" {
+			switch n := submits.Add(1); {
+			case n == 10:
+				close(eightRun)
+				fallthrough
+			case n > 2 && n < 10:
+				<-eightRun
+				fallthrough
+			case n == 1:
+				w.WriteHeader(http.StatusUnauthorized)
+			}
+		}
+		_ = json.NewEncoder(w).Encode(body)
+	}))
+	defer node.Close()
+	opts := Options{File: "a.csv", Text: "typo", Sign: "银行", API: node.URL + "/api/sms/send/", Admin: adminapi.Client{Addr: node.URL}, Now: time.Now}
+	var content strings.Builder
+	for i := range 12 {
+		fmt.Fprintf(&content, "%d,=hi\n", 13800138000+i)
+	}
+	// The first line goes alone, so that a wrong password causes no lockout. Then eight go at once.
+	for _, want := range []string{"1 submits, 12 remain", "10 submits, 11 remain", "21 submits, 0 remain"} {
+		l, err := Open(t.Context(), []byte(content.String()), opts)
+		check(t, "error of Open", err, nil)
+		_, err = openProgress("a.progress", "")
+		check(t, "error of a second command", fmt.Sprint(err), "another smppctl is sending this list")
+		var out strings.Builder
+		l.PrintPreview(&out)
+		check(t, "examples", strings.Count(out.String(), " to 138****"), 3)
+		check(t, "Send fails", l.Send(t.Context(), io.Discard) != nil, l.Pending() > 0)
+		check(t, "Finish fails", l.Finish(&out) != nil, l.Pending() > 0)
+		check(t, "progress", fmt.Sprintf("%d submits, %d remain", submits.Load(), l.Pending()), want)
+		check(t, "error of Close", l.Close(), nil)
+		opts.Text = "${2}" // A line that was surely not sent may get a corrected text.
+		failures, err := os.ReadFile("a.failed.csv")
+		check(t, "a.failed.csv is removed", os.IsNotExist(err), l.Pending() == 0)
+		check(t, "remaining lines", strings.Count(string(failures), ",'=hi,line"), l.Pending())
+		for _, name := range []string{"a.progress", "a.failed.csv"} {
+			if info, err := os.Stat(name); err == nil {
+				check(t, "mode of "+name, info.Mode(), os.FileMode(0o600))
+			}
+		}
+	}
+}
+
+// The null device takes a write, but cannot be synced.
+func TestRequestWaitsForTheSyncOfItsProgress(t *testing.T) {
+	w, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	check(t, "error of OpenFile", err, nil)
+	defer w.Close()
+	api := &fixedAPI{status: 200}
+	s := &sender{List: &List{opts: Options{API: "node", Now: time.Now}, progress: &progress{file: w}}, client: &http.Client{Transport: api}}
+	_, err = s.attempt(t.Context(), new(line))
+	check(t, "sending stops without a request", err != nil && api.requests == 0, true)
 }
