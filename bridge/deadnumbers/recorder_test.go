@@ -1,6 +1,7 @@
 package deadnumbers
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"testing"
@@ -86,5 +87,14 @@ func TestListHasOnlyTheAccountsDeadNumbers(t *testing.T) {
 		if got += "next=" + next; err != nil || got != want {
 			t.Errorf("List with cursor %q = %q, error = %v; want %q", after, got, err, want)
 		}
+	}
+
+	// A forgotten number leaves each account's list, and a late result does not bring it back.
+	r.node.Now = func() time.Time { return time.UnixMilli(3 * dayMillis) }
+	removals, err := Removals(r.node.Store, "1")
+	err = errors.Join(err, r.commit(t.Context(), []store.PutItem{{Space: SpaceForgotten, Key: "1", Value: []byte{1}}}), r.purge(t.Context()))
+	late := r.changes([]store.PhoneResult{{Account: "ab", Phone: "1"}})
+	if left := r.node.Store.RecordCount(space); err != nil || len(removals) != 2 || left != 3 || len(late) > 0 {
+		t.Errorf("removals = %v, records = %d, late changes = %v, error = %v; want 2, 3 and none", removals, left, late, err)
 	}
 }

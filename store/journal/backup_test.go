@@ -2,7 +2,9 @@ package journal
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
@@ -93,12 +95,18 @@ func TestBackupKeepsMessagesButNotErasedNumbers(t *testing.T) {
 	// The machine is set back, and uses the number 4 again.
 	n = loneNode(t, 0, 1, 2, 3)
 	n.deliver(100, 4, 5, 6)
-	if b := n.mustBackUp(dir); b.Superseded == "" || !hasPhoneOf(t, dir, 4) || !hasPhoneOf(t, dir, 104) {
-		t.Errorf("superseded = %q; want both messages with the number 4 in the backup", b.Superseded)
+	erase(n, 3)
+	if b := n.mustBackUp(dir); b.Superseded == "" || !hasPhoneOf(t, dir, 4) || !hasPhoneOf(t, dir, 104) || hasPhoneOf(t, dir, 3) {
+		t.Errorf("superseded = %q; want both messages with the number 4 in the backup, and no erased number", b.Superseded)
 	}
 	erase(n, 2)
 	if n.mustBackUp(dir); hasPhoneOf(t, dir, 2) || !hasPhoneOf(t, dir, 4) {
 		t.Error("want the superseded file without the erased number, but with its other messages")
+	}
+	n.must(os.WriteFile(dayPath(dir, day-1), []byte("damaged"), 0o600))
+	erase(n, 104)
+	if _, err := n.backUp(Backup{Dir: dir}); !strings.Contains(fmt.Sprint(err), "2026-01-04.db may still have an erased number") {
+		t.Errorf("error = %v, want the name of the file that cannot be erased", err)
 	}
 }
 
@@ -130,63 +138,105 @@ func TestDamagedBackupFileIsCopiedOrReported(t *testing.T) {
 	}
 }
 
-func TestBackupThatFindsDamageCanStillRepairIt(t *testing.T) {
+// The backup that finds the node's damage keeps its own file.
+func TestOnlyASoundBackupClosesAGap(t *testing.T) {
 	t.Parallel()
-	dir, n := t.TempDir(), loneNode(t, 0, 1, 2)
-	n.mustBackUp(dir)
-	n.must(os.Truncate(n.Path(dayAt(importNoon)), 4096))
-	n.mustBackUp(dir)
-	n.expectGaps(dayAt(importNoon).Start().UnixMilli(), n.Position().Clock+1)
-	n.restore(dir)
-	n.expect(importNoon, "SELECT count(*) FROM messages", "2")
-	n.expectGaps()
+	for name, spoil := range map[string]func(path string) error{
+		"sound":   func(string) error { return nil },
+		"deleted": os.Remove,
+		"longer":  func(path string) error { return os.Truncate(path, 1<<20) },
+	} {
+		dir, n, day := t.TempDir(), loneNode(t, 0, 1, 2), dayAt(importNoon)
+		n.mustBackUp(dir)
+		n.must(os.Truncate(n.Path(day), 4096))
+		n.mustBackUp(dir)
+		n.expectGaps(day.Start().UnixMilli(), n.Position().Clock+1)
+		n.must(spoil(dayPath(dir, day)))
+		if n.restore(dir); name == "sound" {
+			n.expect(importNoon, "SELECT count(*) FROM messages", "2")
+			n.expectGaps()
+		} else {
+			n.expectGaps(day.Start().UnixMilli(), n.Position().Clock+1)
+		}
+	}
 }
 
+// A run verifies a seventh of the checksums, but at least four, and all sizes.
 func TestBackupVerifiesEveryDayInTurn(t *testing.T) {
-	dir, inv := t.TempDir(), backupInventory{Files: map[Day]backupFile{}}
-	for d := range Day(2 * minVerified) {
-		err := os.WriteFile(dayPath(dir, d), []byte("good"), 0o600)
-		file, measureErr := measureFile(dayPath(dir, d))
-		if err := errors.Join(err, measureErr); err != nil {
-			t.Fatal(err)
+	for days, want := range map[Day]string{10: "1 1 2", 36: "1 1 1 1 1 2"} {
+		dir, inv, found := t.TempDir(), backupInventory{Files: map[Day]backupFile{}}, []string{}
+		for d := range days {
+			if err := os.WriteFile(dayPath(dir, d), nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			inv.Days, inv.Files[d] = append(inv.Days, DaySummary{Day: d}), backupFile{SHA256: fmt.Sprintf("%x", sha256.Sum256(nil))}
 		}
-		if file.Verified = (time.Time{}); d == 2*minVerified-1 {
-			file.SHA256 = "another"
+		inv.Files[days-2], inv.Files[days-1] = backupFile{Bytes: 1}, backupFile{SHA256: "another", Verified: time.Unix(1, 0)}
+		for range strings.Fields(want) {
+			found = append(found, fmt.Sprint(len(inv.verify(dir))))
 		}
-		inv.Days, inv.Files[d] = append(inv.Days, DaySummary{Day: d}), file
-	}
-	if found := len(inv.verify(dir)) + len(inv.verify(dir)); found != 1 {
-		t.Errorf("two runs found %d damaged days, want 1", found)
+		if got := strings.Join(found, " "); got != want {
+			t.Errorf("%d days: the runs found %s damaged days, want %s", days, got, want)
+		}
 	}
 }
 
-func TestErasureReachesADayThatOnlyTheBackupHas(t *testing.T) {
+// The backup has a day that is over, and the current day.
+func TestBackupAfterEachKindOfChange(t *testing.T) {
 	t.Parallel()
-	dir, n := t.TempDir(), loneNode(t, 0, 1, 2)
-	n.mustBackUp(dir)
-	inv, err := loadInventory(dir)
-	run := backupRun{Backup: &Backup{Dir: dir}, old: &inv, now: &Inventory{}}
-	run.eraseKept(map[string]int64{deliveredSteps(1, 0)[0].Phone: math.MaxInt64}, dayAt(importNoon)+1, false)
-	n.must(errors.Join(err, run.notErased))
-	if damaged := inv.verify(dir); len(damaged) > 0 || hasPhoneOf(t, dir, 1) {
-		t.Errorf("damaged = %v, has the number = %v; want neither", damaged, hasPhoneOf(t, dir, 1))
+	first, n, past := t.TempDir(), loneNode(t, 0, 1, 2), dayAt(importNoon)
+	n.deliver(20_000, 3)
+	fetch, gap := n.mustBackUp(first).Fetch, []Gap{past.period()}
+	type result struct{ copied, superseded, gaps, errors int }
+	for name, c := range map[string]struct {
+		change func(*Inventory)
+		want   result
+	}{
+		"other counts":           {func(i *Inventory) { i.Days[0].Digest = "x" }, result{copied: 1}},
+		"later steps":            {func(i *Inventory) { i.Days[0].Imported = nil }, result{copied: 1}},
+		"gap":                    {func(i *Inventory) { i.Missing = gap }, result{}},
+		"gap and erasure":        {func(i *Inventory) { i.Missing, i.Days[0].Erased = gap, 1 }, result{1, 1, 1, 0}},
+		"gap and erased ref":     {func(i *Inventory) { i.Missing, i.Days[0].ErasedInRefs = gap, 1 }, result{1, 1, 1, 0}},
+		"gap and more messages":  {func(i *Inventory) { i.Missing, i.Days[0].Messages = gap, 3 }, result{1, 1, 1, 0}},
+		"gap in the current day": {func(i *Inventory) { i.Missing = []Gap{(past + 1).period()} }, result{1, 1, 1, 0}},
+		"unreadable day":         {func(i *Inventory) { i.Missing, i.Days[0].Error, i.Days[1].Digest = gap, "x", "x" }, result{1, 0, 0, 1}},
+		"gaps in both days":      {func(i *Inventory) { i.Missing, i.Days[0].Erased = []Gap{gap[0], (past + 1).period()}, 1 }, result{2, 2, 1, 0}},
+		"failed new day":         {func(i *Inventory) { i.Days = append(i.Days, DaySummary{Day: past + 2}) }, result{0, 0, 1, 1}},
+	} {
+		b := Backup{Dir: t.TempDir(), Fetch: fetch}
+		now, err := takeInventory(t.Context(), n.Journal)
+		n.must(errors.Join(err, os.CopyFS(b.Dir, os.DirFS(first))))
+		c.change(&now)
+		failure := fmt.Sprint(b.Update(now))
+		saved, err := loadInventory(b.Dir)
+		superseded, _ := fs.Glob(os.DirFS(b.Superseded), "*.db")
+		got := result{b.Copied, len(superseded), len(saved.lacks(Gap{From: past.Start(), Until: lastDay.End()})), strings.Count(failure, "back up")}
+		if err != nil || got != c.want || len(saved.Days) != 2 {
+			t.Errorf("%s: result = %+v, days = %v, error = %v; want %+v and both days", name, got, saved.Days, err, c.want)
+		}
 	}
 }
 
-func TestDayThatLeftTheBackupStaysAGap(t *testing.T) {
+func TestNewFileThatLacksAnythingIsNoticed(t *testing.T) {
 	t.Parallel()
-	dir, n, day := t.TempDir(), loneNode(t, 0, 1, 2), dayAt(importNoon)
-	n.mustBackUp(dir)
-	n.must(errors.Join(os.Remove(dayPath(dir, day)), os.Truncate(n.Path(day), 4096), n.copies.Check(t.Context())))
-	n.restore(dir)
-	n.expectGaps(day.Start().UnixMilli(), n.Position().Clock+1)
+	old, n, day := t.TempDir(), loneNode(t, 0, 1), dayAt(importNoon)
+	n.must(n.writeDay(day, func(conn *sqlite3.Conn) error { return conn.Exec("UPDATE messages SET text = 'hello'") }))
+	n.mustBackUp(old)
+	for _, change := range []string{"ended = 0", "accepted = accepted + 1", "phone = '13900000000'", "steps = substr(steps, 2)", "text = ''"} {
+		dir := t.TempDir()
+		n.must(os.CopyFS(dir, os.DirFS(old)))
+		n.must(useDayFile(day, dayPath(dir, day), func(conn *sqlite3.Conn) error { return conn.Exec("UPDATE messages SET " + change) }))
+		if lost, erased, err := compareFiles(day, dayPath(dir, day), dayPath(old, day)); !lost || len(erased) > 0 || err != nil {
+			t.Errorf("%s: lost = %v, erased = %v, error = %v; want only a loss", change, lost, erased, err)
+		}
+	}
 }
 
 func TestBackupIsPrivateAndSynced(t *testing.T) {
 	t.Parallel()
 	dir, n := filepath.Join(t.TempDir(), "backup"), loneNode(t, 0, 1)
 	var synced []string
-	_, err := n.backUp(Backup{Dir: dir, syncFile: func(f *os.File) error {
+	b := Backup{Dir: dir, syncFile: func(f *os.File) error {
 		name, _, _ := strings.Cut(filepath.Base(f.Name()), ".part-")
 		if f.Name() == dir { // name the files that have their final names
 			names, _ := fs.Glob(os.DirFS(dir), "*.*[bn]")
@@ -194,12 +244,16 @@ func TestBackupIsPrivateAndSynced(t *testing.T) {
 		}
 		synced = append(synced, name)
 		return nil
-	}})
-	want := []string{filepath.Base(filepath.Dir(dir)), "2026-01-05.db", "2026-01-05.db", "inventory.json", "2026-01-05.db+inventory.json"}
-	if err != nil || !slices.Equal(synced, want) {
+	}}
+	_, firstErr := loneNode(t, 100, 1, 2).backUp(b)
+	b, err := n.backUp(b) // supersedes the other node's file
+	run, superseded := []string{"2026-01-05.db", "inventory.json", "2026-01-05.db+inventory.json"}, filepath.Base(b.Superseded)
+	want := slices.Concat([]string{filepath.Base(filepath.Dir(dir)), "2026-01-05.db"}, run,
+		[]string{"2026-01-05.db", "inventory.json", superseded, superseded, "2026-01-05.db+inventory.json"}, run[1:])
+	if err := errors.Join(firstErr, err); err != nil || !slices.Equal(synced, want) {
 		t.Errorf("synced %q, error = %v; want %q", synced, err, want)
 	}
-	for _, name := range []string{dir, dayPath(dir, dayAt(importNoon)), filepath.Join(dir, inventoryFile)} {
+	for _, name := range []string{dir, b.Superseded, dayPath(dir, dayAt(importNoon)), filepath.Join(dir, inventoryFile)} {
 		if info, err := os.Stat(name); err != nil || info.Mode()&0o077 != 0 {
 			t.Errorf("%s: %v, error = %v; want access only for the owner", name, info, err)
 		}
@@ -216,6 +270,15 @@ func TestBackupDoesNotHarmTheNode(t *testing.T) {
 	if _, err := n.backUp(Backup{Dir: n.cfg.Dir}); err == nil || !strings.Contains(err.Error(), "choose another directory") {
 		t.Errorf("backup into the journal: error = %v, want a refusal", err)
 	}
+	var log bytes.Buffer
+	n.Journal.log = slog.New(slog.NewTextHandler(&log, nil))
+	file, err := n.copies.Export(t.Context(), dayAt(importNoon))
+	n.must(err)
+	defer file.Close()
+	info, _ := file.Stat()
+	if _, err := os.Stat(file.Name()); err == nil || info.Mode() != 0o600 || !strings.Contains(log.String(), `unmasked numbers" day=2026-01-05`) {
+		t.Errorf("export: Stat = %v, mode = %v, log = %q; want a deleted private file and a log line", err, info.Mode(), &log)
+	}
 	n.cfg.Reserve = math.MaxInt64 / 2
 	if _, err := n.backUp(Backup{Dir: t.TempDir()}); err == nil || !strings.Contains(err.Error(), "lacks room") {
 		t.Errorf("backup of a node with a full disk: error = %v, want a refusal", err)
@@ -223,14 +286,21 @@ func TestBackupDoesNotHarmTheNode(t *testing.T) {
 }
 
 // The backup keeps a day that the journal no longer has. Its open messages may have ended unseen.
-func TestKeptDayWithOpenMessagesIsAGap(t *testing.T) {
+func TestKeptDayHasItsOwnGaps(t *testing.T) {
 	day := dayAt(importNoon)
-	for want, s := range []DaySummary{{Day: day}, {Day: day, Open: 1}} {
-		old := Inventory{Days: []DaySummary{s}}
-		old.Position.Clock = day.End().UnixMilli()
-		saved := new(Backup).inherit(&old, &Inventory{Position: old.Position})
-		if gaps := saved.lacks(day.period()); len(saved.Days) != 1 || len(gaps) != want {
-			t.Errorf("%d open messages: days = %v, gaps = %v; want the day and %d gaps", s.Open, saved.Days, gaps, want)
+	over, ended, afternoon := Position{Clock: day.End().UnixMilli()}, []DaySummary{{Day: day}}, []Gap{{time.UnixMilli(importNoon), day.End()}}
+	for name, c := range map[string]struct {
+		old  Inventory
+		want []Gap
+	}{
+		"whole":          {Inventory{Position: over, Days: ended}, nil},
+		"open messages":  {Inventory{Position: over, Days: []DaySummary{{Day: day, Open: 1}}}, []Gap{day.period()}},
+		"old gap":        {Inventory{Position: over, Days: ended, Missing: afternoon}, afternoon},
+		"backup at noon": {Inventory{Position: Position{Clock: importNoon - 1}, Days: ended}, afternoon},
+	} {
+		saved := new(Backup).inherit(&c.old, &Inventory{FirstDay: day + 1})
+		if gaps := saved.lacks(day.period()); len(saved.Days) != 1 || !sameGaps(gaps, c.want) {
+			t.Errorf("%s: days = %v, gaps = %v; want the day and %v", name, saved.Days, gaps, c.want)
 		}
 	}
 }
@@ -286,6 +356,9 @@ func TestReleasedFilesOpenWhole(t *testing.T) {
 		os.CopyFS(n.cfg.Dir, os.DirFS("testdata/released/journal"))))
 	inv, err := loadInventory(backup)
 	n.must(err)
+	if inv.verifyFile(backup, DaySummary{Day: inv.Days[0].Day, Messages: 4}) == nil {
+		t.Error("a file without a checksum passes, although it lacks a message of its inventory")
+	}
 	at, day := inv.Position.Clock, inv.Days[0].Day
 	n.cfg.Now = func() time.Time { return time.UnixMilli(at) }
 	n.restart()
@@ -419,4 +492,7 @@ func TestErasureReachesRefsInTheBackup(t *testing.T) {
 			t.Errorf("backup = %+v; want it without phone %d, but with the other messages", b, erased)
 		}
 	}
+	add(10, day, phone(10)+":"+phone(11)) // sent after its own phone was forgotten
+	n.must(n.Erase(t.Context(), day, map[string]int64{phone(10): 1, phone(11): day.End().UnixMilli()}))
+	n.expect(importNoon, "SELECT phone, instr(steps, '*') > 0 FROM messages WHERE number = 10", phone(10)+" 1")
 }

@@ -6,7 +6,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"smppbridge/store"
@@ -59,6 +58,9 @@ func (r eraseRig) expectErased() {
 	if names := r.traces(); len(names) > 0 {
 		r.t.Errorf("%v still have the phone number or the text", names)
 	}
+	if info, err := os.Stat(r.Path(dayAt(importNoon))); err != nil || info.Mode() != 0o600 {
+		r.t.Errorf("Stat of the rewritten day = %v, %v; want mode 0600", info, err)
+	}
 }
 
 func TestErasedPersonIsInNoFile(t *testing.T) {
@@ -73,16 +75,6 @@ func TestErasedPersonIsInNoFile(t *testing.T) {
 	r.cfg.Reserve = 0
 
 	r.feed(deliveredSteps(7, importNoon)[3]) // A late step brings the number back.
-	r.expectErased()
-}
-
-func TestEraseLeavesTheReserve(t *testing.T) {
-	r := newEraseRig(t)
-	r.cfg.Reserve = math.MaxInt64 / 2
-	if err := r.erase(); err == nil || !strings.Contains(err.Error(), "lacks room") {
-		t.Errorf("Erase without room = %v, want an error that says so", err)
-	}
-	r.cfg.Reserve = 0
 	r.expectErased()
 }
 

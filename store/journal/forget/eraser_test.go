@@ -1,16 +1,24 @@
 package forget
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+	"testing/fstest"
+	"testing/synctest"
 	"time"
 
-	"smppbridge/cluster"
-	"smppbridge/cluster/clustertest"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"smppbridge/bridge/state"
+	"smppbridge/bridge/statetest"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
@@ -24,14 +32,13 @@ type rig struct {
 	dir      string
 	accepted time.Time
 	steps    uint64
+	log      strings.Builder
 }
 
 func newRig(t *testing.T) *rig {
-	t.Parallel()
-	c := clustertest.New(t, 1, func(*cluster.Config) {})
-	c.Eventually("the latest cluster version", func() bool { return c.Store(0).ClusterVersion() == store.Version })
-	r := &rig{t: t, dir: t.TempDir(), accepted: time.Now().Add(-time.Hour)}
-	r.Eraser = &Eraser{Store: c.Store(0), Cluster: c.Node(0), Log: slog.New(slog.DiscardHandler),
+	node := statetest.NewNode(t)
+	r := &rig{t: t, dir: t.TempDir(), accepted: time.Now().AddDate(0, 0, -30)}
+	r.Eraser = &Eraser{Store: node.Store, Cluster: node.Cluster, Log: slog.New(slog.NewTextHandler(&r.log, nil)),
 		EraseRefused: func(map[string]int64) error { return nil }}
 	r.open(0)
 	t.Cleanup(func() { r.must(r.Journal.Close()) })
@@ -99,10 +106,13 @@ func TestCleanDayIsErasedAgain(t *testing.T) {
 
 func TestFailedErasureIsPendingUntilItSucceeds(t *testing.T) {
 	r := newRig(t)
+	r.accepted = r.accepted.Add(24 * time.Hour)
+	r.add(3, onePhone, store.StepAccepted)
 	r.open(math.MaxInt64 / 2)
 	r.ageFiles()
-	if _, err := r.Forget(t.Context(), Request{Phone: onePhone, Now: true}); err == nil || r.pending.Load() != 1 {
-		t.Fatalf("error = %v, pending = %d; want an error and 1", err, r.pending.Load())
+	_, err := r.Forget(t.Context(), Request{Phone: onePhone, Now: true})
+	if got := fmt.Sprint(err); !strings.Contains(got, "lacks room") || !strings.Contains(got, "2 days are left") || !Hidden(r.Store)(onePhone, r.accepted) {
+		t.Fatalf("error = %v, want the cause, both days, and hidden records", err)
 	}
 	r.open(0)
 	r.ageFiles()
@@ -111,26 +121,86 @@ func TestFailedErasureIsPendingUntilItSucceeds(t *testing.T) {
 	}
 }
 
-func TestRepeatedRequestCoversLaterMessages(t *testing.T) {
-	r := newRig(t)
-	r.must(r.commit(t.Context(), onePhone, false))
-	first, _ := r.Store.Record(spaceHidden, onePhone)
-	later := store.FromMillis(first.At + 1)
-	if Hidden(r.Store)(onePhone, later) {
-		t.Error("a message after the request is hidden")
-	}
-	clustertest.Eventually(t, "a new request to hide the later message", func() bool {
-		r.must(r.commit(t.Context(), onePhone, false))
-		return Hidden(r.Store)(onePhone, later)
+func TestErasureIsTriedEachMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, registry, began, tries := newRig(t), prometheus.NewRegistry(), time.Now(), ""
+		r.Registerer, r.EraseRefused = registry, func(map[string]int64) error {
+			if tries += fmt.Sprintf("%v:%v ", time.Since(began), testutil.ToFloat64(registry)); time.Since(began) < 2*time.Minute {
+				return errors.New("the disk is full")
+			}
+			return nil
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+		defer cancel()
+		for phone, after := range map[string]time.Duration{onePhone: time.Second, otherPhone: 181 * time.Second} {
+			time.AfterFunc(after, func() { r.must(r.commit(ctx, phone, true)) })
+		}
+		r.Run(ctx)
+		if want := "5s:0 1m5s:1 2m5s:1 3m5s:0 "; tries != want || strings.Count(r.log.String(), "the disk is full") != 2 {
+			t.Errorf("times and pending gauge = %q, log = %q; want %q and two errors", tries, &r.log, want)
+		}
 	})
+}
+
+func TestRepeatedRequestCoversLaterMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		for range 2 {
+			r.must(r.commit(t.Context(), onePhone, false))
+			now, later := Hidden(r.Store)(onePhone, time.Now()), Hidden(r.Store)(onePhone, time.Now().Add(time.Millisecond))
+			if !now || later {
+				t.Errorf("hidden at the time of the request = %v, 1 ms later = %v; want true and false", now, later)
+			}
+			time.Sleep(time.Hour)
+		}
+	})
+}
+
+func TestIncomingMessagesAreHiddenOnEveryPage(t *testing.T) {
+	r, incoming := newRig(t), &store.Incoming{}
+	for i := range 1004 {
+		incoming.Items = append(incoming.Items, store.IncomingItem{Account: store.NoOwner, Source: store.Address{Addr: []string{onePhone, otherPhone}[i%2]}})
+	}
+	_, err := r.Cluster.Propose(t.Context(), incoming)
+	r.must(errors.Join(err, r.commit(t.Context(), onePhone, false)))
+	first, _, err := Incoming(r.Store, 0, 500)
+	r.must(err)
+	if rest, total, err := Incoming(r.Store, first[len(first)-1].Seq, 500); err != nil || len(rest) != 2 || total != 502 {
+		t.Errorf("second page = %d of %d messages, error = %v; want 2 of 502", len(rest), total, err)
+	}
+}
+
+func TestOtherFilesWithTheNumberAreNamed(t *testing.T) {
+	for name, want := range map[string]bool{
+		"2026-01-05.db.damaged": true, "restore/2026-01-05.db": true, "2026-01-05.db-wal": false, "refused.db": false, "000017.steps": false,
+	} {
+		dir := t.TempDir()
+		err := errors.Join(os.CopyFS(dir, fstest.MapFS{name: {Data: []byte(onePhone)}}), checkOtherFiles(t.Context(), dir, onePhone))
+		if (err != nil) != want {
+			t.Errorf("%s: error = %v, want an error: %v", name, err, want)
+		}
+	}
 }
 
 // The law can require an operator to keep the records.
 func TestHiddenRecordsAreNotErased(t *testing.T) {
 	r := newRig(t)
-	_, err := r.Forget(t.Context(), Request{Phone: onePhone})
-	r.must(errors.Join(err, r.erase(t.Context())))
-	page, err := r.Journal.Find(t.Context(), journal.Query{Filter: journal.Filter{Phone: onePhone}})
+	for _, typed := range []string{" +852 9123 4567", "0085291234567", "１３８００１３８００１"} {
+		_, err := r.Forget(t.Context(), Request{Phone: typed})
+		r.must(errors.Join(err, r.erase(t.Context())))
+	}
+	if want := "phone=138****8001 count=1 erase=false"; !strings.Contains(r.log.String(), want) || !Hidden(r.Store)("85291234567", r.accepted) {
+		t.Errorf("log = %q; want %q, and the foreign number hidden", &r.log, want)
+	}
+	r.Cluster.(*statetest.Cluster).Decide(func(store.Command) statetest.Fate { return statetest.Lost })
+	if got, err := r.Forget(t.Context(), Request{Phone: otherPhone}); err == nil || got.Phone != "138****8002" || len(got.Missing) != 1 {
+		t.Errorf("result of a lost request = %+v, %v; want the masked number, the journal's gap and an error", got, err)
+	}
+	r.Store = statetest.NewNodeAt(t, 3).Store
+	if _, err := r.Forget(t.Context(), Request{Phone: otherPhone, DryRun: true}); !errors.Is(err, state.ErrTooOld) {
+		t.Errorf("error with cluster version 3 = %v, want %v", err, state.ErrTooOld)
+	}
+	page, err := r.Journal.Find(t.Context(), journal.Query{Filter: journal.Filter{Phone: onePhone, Since: r.accepted.Add(-time.Hour)}})
 	if err != nil || len(page.Messages) != 1 {
 		t.Errorf("messages in the journal = %d, error = %v; want 1", len(page.Messages), err)
 	}

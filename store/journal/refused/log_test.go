@@ -42,7 +42,7 @@ func newRig(t testing.TB) *rig {
 // add records n refused submits with the same timestamp, and then advances the clock.
 func (r *rig) add(n int, account, phone string) {
 	for i := range n {
-		r.Add(refusal.Submit{At: r.now, Account: account, Phone: phone, Reason: "rate", Detail: fmt.Sprint(i)})
+		r.Add(refusal.Submit{At: r.now, Account: account, Phone: phone, Status: "ESME_RTHROTTLED", Reason: "rate", Detail: fmt.Sprint(i)})
 	}
 	r.now = r.now.Add(time.Second)
 }
@@ -52,6 +52,9 @@ func (r *rig) find(q Query, want int) Page {
 	page, err := r.Find(r.t.Context(), q)
 	if err != nil || len(page.Refused) != want || len(page.Unanswered) > 0 {
 		r.t.Fatalf("query %+v: records = %d, error = %v, nodes without a response = %v; want %d records", q, len(page.Refused), err, page.Unanswered, want)
+	}
+	if info, err := os.Stat(r.opts.Path); err == nil && info.Mode() != 0o600 {
+		r.t.Errorf("the file's mode = %v, want 0600", info.Mode())
 	}
 	return page
 }
@@ -71,19 +74,28 @@ func TestFiltersAndPages(t *testing.T) {
 	r.add(3, "shop", phone)
 	middle := r.now
 	r.add(2, "bank", "12")
+	r.Add(refusal.Submit{At: middle, Account: "bank", Phone: phone, Reason: ReasonReply})
 	r.restart()
+	for since, want := range map[time.Time]string{middle.Add(-time.Second): "3 0", middle: "0 2"} {
+		shop, _ := r.Count(t.Context(), "shop", since, since.Add(time.Second))
+		if bank, _ := r.Count(t.Context(), "bank", since, since.Add(time.Second)); fmt.Sprint(shop, bank) != want {
+			t.Errorf("counts of the second at %v = %d %d, want %s", since, shop, bank, want)
+		}
+	}
 	for q, want := range map[Query]int{
 		{}: 5, {Account: "bank"}: 2, {Reason: "cap"}: 0, {Reason: "rate"}: 5, {Since: middle}: 2, {Before: middle}: 3,
-		{Phone: "+86 138-0013-8000"}: 3, {Phone: "138****8000"}: 3, {Phone: "12"}: 2,
+		{Phone: "+86 138-0013-8000"}: 3, {Phone: "138****8000"}: 3, {Phone: "12"}: 2, {Reason: "reply"}: 1, {Limit: 10_000}: 5,
 	} {
 		r.find(q, want)
 	}
 	first := r.find(Query{Limit: 3}, 3)
 	last := r.find(Query{After: first.Next, Limit: 2, Unmasked: true}, 2)
-	if a, b := first.Refused[2], last.Refused[0]; a.Detail+b.Detail != "21" || a.Phone != "138****8000" || b.Phone != phone || last.Next != "" {
+	want := Record{Node: "a", Sentence: refusal.Sentences()["rate"], Submit: refusal.Submit{
+		At: middle.Add(-time.Second), Account: "shop", Phone: "138****8000", Status: "ESME_RTHROTTLED", Reason: "rate", Detail: "2"}}
+	if b := last.Refused[0]; first.Refused[2] != want || b.Detail != "1" || b.Phone != phone || last.Next != "" {
 		t.Errorf("pages = %+v and %+v; want two consecutive pages, with masked numbers only in the first", first, last)
 	}
-	for _, q := range []Query{{Limit: -1}, {Reason: "x"}, {After: "x"}, {Phone: "1' OR 1"}} {
+	for _, q := range []Query{{Limit: -1}, {Limit: 10_001}, {Reason: "x"}, {After: "x"}, {Phone: "1' OR 1"}} {
 		if _, err := r.Find(t.Context(), q); !errors.Is(err, journal.ErrBadQuery) {
 			t.Errorf("query %+v: error = %v, want ErrBadQuery", q, err)
 		}
@@ -108,17 +120,18 @@ func TestFloodKeepsOtherAccountsInTheQueue(t *testing.T) {
 	r := newRig(t)
 	r.fileMu.Lock() // simulates a disk that hangs
 	defer r.fileMu.Unlock()
-	r.add(3*maxQueued, "flood", phone)
-	r.add(5, "quiet", phone)
-	if q := r.queue; q.counts["quiet"] != 5 || len(q.submits) != maxQueued+5 || len(q.lost) != 1 {
-		t.Errorf("queued = %v, dropped = %v; want only the account \"flood\" to lose records", q.counts, q.lost)
+	r.add(50_001, "flood", phone)
+	r.add(1001, "other", phone)
+	if q := r.queue; q.counts["flood"] != 50_000 || q.counts["other"] != 1000 || len(q.lost) != 2 || r.file.capacity != 1_000_000 {
+		t.Errorf("queued = %v, dropped = %v, capacity = %d; want 50,000 and 1,000, two losses, and 1,000,000", q.counts, q.lost, r.file.capacity)
 	}
 }
 
 func TestOldRecordsAreDeleted(t *testing.T) {
 	r := newRig(t)
 	r.add(3, "shop", phone)
-	r.now = r.now.Add(retention)
+	r.now = r.now.Add(7*24*time.Hour - time.Second)
+	r.find(Query{}, 3)
 	r.add(1, "shop", phone)
 	r.find(Query{}, 1)
 	// Set the clock back to check that the old records were deleted, not just hidden.
@@ -155,6 +168,17 @@ func TestForgottenPhoneIsHidden(t *testing.T) {
 	r.opts.Hidden = func(p string, _ time.Time) bool { return p == phone }
 	r.find(Query{Phone: phone}, 0)
 	r.find(Query{Phone: "138****8000", Limit: 1}, 1)
+
+	r.opts.Nodes.Members = func() []string { return []string{"b"} } // b does not know the request yet
+	r.opts.Nodes.Transport.(*statetest.Cluster).PlayOthers(func(string, string, []byte) ([]byte, error) {
+		return []byte(`{"items":[{"record":{"phone":"13800138000"}},{"record":{"phone":"13900000001"},"id":2}]}`), nil
+	})
+	var log strings.Builder
+	r.opts.Log = slog.New(slog.NewTextHandler(&log, nil))
+	r.restart()
+	if r.find(Query{Unmasked: true, Remote: "desk"}, 2); !strings.Contains(log.String(), `unmasked phone numbers" remote=desk`) {
+		t.Errorf("log = %q, want the unmasked search and its caller", &log)
+	}
 }
 
 func TestFindMistypedNumbers(t *testing.T) {
@@ -199,7 +223,8 @@ func TestErasedPhoneIsInNoFile(t *testing.T) {
 	}
 	r.find(Query{Phone: "13700007919"}, 3)
 
-	until[phone] = r.now.UnixMilli() - 1
+	until[phone] = r.now.UnixMilli()
+	r.add(1, "shop", phone)
 	r.add(2, "shop", phone) // Later refusals stay.
 	if err := r.Erase(until); err != nil {
 		t.Fatal(err)
