@@ -66,15 +66,18 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 		}
 	}
 
-	s.opts.DataDir = t.TempDir()
-	if out := s.mustRecover("--backup", backup); strings.Contains(out, "no checksum") {
+	s.wantRecoverError(exitUsage, "use --backup", "--yes")
+	want(t, "error", os.Mkdir(filepath.Join(s.opts.DataDir, raftName), 0o700), nil) // a log without a state file
+	s.wantRecoverError(exitUsage, "has data", "--backup", backup, "--yes")
+	if out := s.mustRecover("--backup", backup, "--replace"); strings.Contains(out, "no checksum") {
 		t.Errorf("the recover command warns about an intact backup:\n%s", out)
 	}
 	// A backup in the old format has no checksums. The node's state file has none either, so
 	// the test uses that file as an old backup.
 	plain := filepath.Join(s.opts.DataDir, stateName)
-	s.opts.DataDir = t.TempDir()
-	if out := s.mustRecover("--backup", plain); !strings.Contains(out, "no checksum") {
+	want(t, "error", os.RemoveAll(filepath.Join(s.opts.DataDir, raftName)), nil)
+	s.wantRecoverError(exitUsage, "has data", "--backup", plain, "--yes")
+	if out := s.mustRecover("--backup", plain, "--replace"); !strings.Contains(out, "no checksum") {
 		t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)
 	}
 }

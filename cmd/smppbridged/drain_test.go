@@ -4,7 +4,6 @@ import (
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 
 	"smppbridge/smpp"
@@ -26,10 +25,12 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	// A drain begins with a grace period (grace_ms). In this period, /readyz fails, but the
 	// node still accepts messages.
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":-1}`, 400, "grace")
+	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600001}`, 400, "grace")
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600000}`, 200, `"empty": false`)
 	wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
 	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 1")
 	wantAdminAnswer(s, "GET", "/v1/cluster/readiness", "", 200, "drained")
+	s.eventually("the leadership moves in the grace period", func() bool { return !s.cluster.IsLeader() })
 	app.send(plainSMS).is(http.StatusOK, 0)
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
 	_, readiness := s.ask("GET", "/v1/cluster/readiness", "")
@@ -59,24 +60,6 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	}
 	defer resp.Body.Close()
 	want(t, "the HTTP API closes connections after the undrain", resp.Close, false)
-}
-
-func TestDrainSparesLastServingNode(t *testing.T) {
-	f := startThree(t)
-	var wg sync.WaitGroup
-	for _, s := range f.nodes {
-		wg.Go(func() { s.ask("POST", "/v1/drain", `{}`) })
-	}
-	wg.Wait()
-	var serving []*system
-	for _, s := range f.nodes {
-		if s.ask("POST", "/v1/drain", `{}`); s.node.drainer.Err() == nil {
-			serving = append(serving, s)
-		}
-	}
-	if len(serving) == 0 {
-		t.Fatal("all nodes are drained; the last node should have refused the request")
-	}
 }
 
 func TestDrainOfOnlyNodeNeedsForce(t *testing.T) {

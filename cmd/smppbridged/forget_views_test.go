@@ -75,6 +75,8 @@ func TestForgetCoversEveryView(t *testing.T) {
 			t.Errorf("the view %s does not show the number before it is forgotten", view)
 		}
 	}
+	copied := filepath.Join(s.opts.DataDir, journalName, "2026-01-05.db.copy") // only an erasure complains about this file
+	write(t, copied, strings.Repeat(" ", 1<<20-5)+phone+strings.Repeat(" ", 1<<20))
 	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`"}`, 200, nil)
 	if views := showing(); len(views) > 0 {
 		t.Errorf("these views show a forgotten number: %q", views)
@@ -86,24 +88,21 @@ func TestForgetCoversEveryView(t *testing.T) {
 	}
 	want(t, "delivered, as the HTTP API reports it", app.get(id).Data.Delivered, 1)
 	want(t, "the id for a repeated ref", app.send(submit).id(), id)
-}
+	s.mustRequest("POST", "/v1/phones/blocks", `{"same_phone":"`+id+`"}`, 400, nil)
 
-func (s *system) adminRequest(method, target, body string) (int, string) {
-	return request(s.t, method, "http://"+s.httpAddr.String()+target, body)
-}
-
-func TestForgetNamesAFileThatItCannotErase(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	copied := filepath.Join(s.opts.DataDir, journalName, "copy", "2026-01-05.db")
-	want(t, "error", os.Mkdir(filepath.Dir(copied), 0o700), nil)
-	want(t, "error", os.WriteFile(copied, append(make([]byte, 1<<20-5), phone...), 0o600), nil)
 	const now = `{"phone":"` + phone + `","now":true}`
 	if status, answer := s.adminRequest("POST", "/v1/messages/forget", now); status != 503 || !strings.Contains(answer, copied) {
 		t.Errorf("answer = %d %s, want an error that names the file", status, answer)
 	}
 	want(t, "error", os.Remove(copied), nil)
 	s.mustRequest("POST", "/v1/messages/forget", now, 200, nil)
+	want(t, "views of the erased number", strings.Join(showing(), "\n"), "")
+	later := app.send(`{"phone":"` + phone + `","content":"later"}`).id()
+	want(t, "a later message shows its number", strings.Contains(app.get(later).body, phone), true)
+}
+
+func (s *system) adminRequest(method, target, body string) (int, string) {
+	return request(s.t, method, "http://"+s.httpAddr.String()+target, body)
 }
 
 // The others have deleted their old log entries when the node returns.

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -88,27 +87,6 @@ func TestRecoverKeepsTheJournal(t *testing.T) {
 	s.start()
 	want(t, "messages", s.journalColumn("phone || ' ' || state"), "13900000001 delivered,13900000002 delivered")
 	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 1)
-}
-
-func TestJournalOutlivesARestore(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
-	c := s.bind("test", smpp.Transceiver)
-	s.ask(http.MethodPost, "/v1/pause", "")
-	open := c.mustSubmit("13900000001", "private")
-	backup := s.backUp()
-	s.ask(http.MethodPost, "/v1/resume", "")
-	c.receipt(open)
-	c.receipt(c.mustSubmit("13900000002", "private")) // This message is not in the backup.
-	s.hangUp()
-	s.stop()
-	s.mustRecover("--backup", backup, "--replace")
-	s.start()
-	c = s.bind("test", smpp.Transceiver)
-	c.receipt(c.mustSubmit("13900000003", "private"))
-	c.receipt(open)
-	want(t, "states and segments", s.journalColumn("state || ' ' || segments"), "delivered 1,delivered 1,delivered 1")
-	want(t, "messages that the recovery has put on hold", s.journalColumn("steps LIKE '%held%'"), "1,0,0")
 }
 
 func TestJournalSettings(t *testing.T) {

@@ -84,13 +84,14 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 			s.stop()
 		}
 	}
-	if err := f.sim.SetFaults(nil); err != nil {
-		t.Fatal(err)
-	}
+	want(t, "error", f.sim.SetFaults(nil), nil)
 
 	left.wantRecoverError(exitUsage, "--yes")
+	id := left.opts.NodeID
+	left.opts.NodeID = `""` // The data names the node.
 	out := left.mustRecover()
-	if !strings.Contains(out, "of n1 n2 n3") || !strings.Contains(out, "epoch 2 begins") || !strings.Contains(out, "20 messages") {
+	left.opts.NodeID = id
+	if !strings.Contains(out, "of "+id+" alone") || !strings.Contains(out, "of n1 n2 n3") || !strings.Contains(out, "epoch 2 begins") || !strings.Contains(out, "20 messages") {
 		t.Errorf("unexpected output of recover:\n%s", out)
 	}
 	left.wantRecoverError(exitUsage, "start it", "--yes")
@@ -142,12 +143,10 @@ func TestBackupAndRestore(t *testing.T) {
 	c := s.bind("test", smpp.Transceiver)
 	before := c.mustSubmit("13900000001", "private before")
 	c.receipt(before)
-	pause, _ := s.ask(http.MethodPost, "/v1/pause", "")
-	want(t, "pause", pause, http.StatusOK)
+	s.mustRequest(http.MethodPost, "/v1/pause", "", http.StatusOK, nil)
 	open := c.mustSubmit("13900000002", "private open")
 	backup := s.backUp()
-	resume, _ := s.ask(http.MethodPost, "/v1/resume", "")
-	want(t, "resume", resume, http.StatusOK)
+	s.mustRequest(http.MethodPost, "/v1/resume", "", http.StatusOK, nil)
 	c.receipt(open) // In the backup, this message is still unsent.
 	after := c.mustSubmit("13900000003", "private after")
 	c.receipt(after)
@@ -159,23 +158,24 @@ func TestBackupAndRestore(t *testing.T) {
 	s.wantRecoverError(exitUsage, "--backup", "--replace", "--yes")
 	s.wantRecoverError(exitUsage, "add --yes", "--backup", backup, "--replace")
 	damaged := filepath.Join(t.TempDir(), "damaged")
-	octets, err := os.ReadFile(backup)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, damaged, string(octets[:len(octets)/2]))
+	write(t, damaged, "cut short")
 	s.wantRecoverError(exitData, damaged, "--backup", damaged, "--replace", "--yes")
-	s.mustRecover("--backup", backup, "--replace")
+	if out := s.mustRecover("--backup", backup, "--replace"); !strings.Contains(out, "all changes made after the backup") {
+		t.Errorf("output = %s, want the changes to repeat", out)
+	}
 	names, err := filepath.Glob(filepath.Join(s.opts.DataDir, "*"))
 	if err != nil || len(names) != 6 || !strings.Contains(names[3], replacedName) { // journal, log, raft, the old data, spool and state.db
-		t.Errorf("data directory = %q, %v; want six entries, including the replaced data", names, err)
+		t.Fatalf("data directory = %q, %v; want six entries, including the replaced data", names, err)
+	}
+	for name, mode := range map[string]os.FileMode{"": 0o700, "raft": 0o700, "state.db": 0o600, "../state.db": 0o600} {
+		if info, err := os.Stat(filepath.Join(names[3], name)); err != nil || info.Mode().Perm() != mode {
+			t.Errorf("Stat of replaced-*/%s = %v, %v; want mode %v", name, info, err, mode)
+		}
 	}
 	s.start()
 	want(t, "state of the message that was accepted before the backup", s.state(before), store.StateFinal)
 	n, err := store.ParseNumber(after)
-	if err != nil {
-		t.Fatal(err)
-	}
+	want(t, "error", err, nil)
 	if _, _, err := s.store.Lookup(n); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("Lookup returned %v for a message that is newer than the backup, want ErrNotFound", err)
 	}
@@ -185,6 +185,8 @@ func TestBackupAndRestore(t *testing.T) {
 	for i := 1; i <= 4; i++ {
 		want(t, fmt.Sprint("SMS sent for message ", i), s.smsCount(fmt.Sprintf("1390000000%d", i)), 1)
 	}
+	want(t, "the journal's states and segments", s.journalColumn("state || segments"), "delivered1,delivered1,delivered1,delivered1")
+	want(t, "messages that the recovery has put on hold", s.journalColumn("steps LIKE '%held%'"), "0,1,0,0")
 }
 
 // After a crash during a restore, the node must refuse to start. It must not bootstrap a new

@@ -54,6 +54,7 @@ func (n *clusterNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		panic(err)
 	}
 	w.Header().Set("Smppbridge-Index", "77")
+	w.Header().Set("Smppbridge-Stale", "no leader")
 	w.WriteHeader(code)
 	fmt.Fprint(w, strings.TrimPrefix(list[0], fmt.Sprint(code, " ")))
 }
@@ -214,15 +215,18 @@ func TestClusterSnapshotIsWhole(t *testing.T) {
 		panic(http.ErrAbortHandler)
 	}))
 	defer broken.Close()
-	n, addr := newClusterNode(t, map[string][]string{"/v1/cluster/snapshot": {"200 state"}})
+	n, addr := newClusterNode(t, map[string][]string{"/v1/cluster/snapshot": {"200 " + strings.Repeat("damaged", 99), "200 state"}})
 	dir := t.TempDir()
 	file := filepath.Join(dir, "backup")
 	out, err := n.run(t, broken.URL, "snapshot", file)
 	if entries, _ := os.ReadDir(dir); out != "" || !strings.HasPrefix(err, "write the snapshot: unexpected EOF") || len(entries) > 0 {
 		t.Errorf("truncated snapshot: output = %q, error = %q, files = %d; want no output, an EOF error and no file", out, err, len(entries))
 	}
+	if _, err = n.run(t, addr, "snapshot", file); !strings.Contains(err, "is damaged") {
+		t.Errorf("damaged snapshot: error = %q, want a refusal", err)
+	}
 	out, err = n.run(t, addr, "snapshot", file)
-	if err != "" || out != file+": 5 octets, all up to entry 77 of the log\n" {
+	if err != "" || !strings.HasSuffix(out, "may lack the latest commits: no leader\n"+file+": 5 octets, all up to entry 77 of the log\n") {
 		t.Errorf("complete snapshot: output = %q, error = %q; want the snapshot's size and log index in the output", out, err)
 	}
 	if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 || info.Size() != 5 {

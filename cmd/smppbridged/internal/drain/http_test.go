@@ -20,4 +20,8 @@ func TestIdleHTTPConnectionIsClosed(t *testing.T) {
 	resp.Body.Close()
 	c.move(t.Context())
 	clustertest.Eventually(t, "the connection to end", func() bool { return c.connections.Load() == 0 })
+	late := httptest.NewRecorder()
+	if server.Config.Handler.ServeHTTP(late, resp.Request); late.Header().Get("Connection") != "close" {
+		t.Errorf("headers during the move = %v, want Connection: close", late.Header())
+	}
 }

@@ -1,6 +1,7 @@
 package httpserver
 
 import (
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -78,5 +79,14 @@ func TestTimeoutsAndConnectionLimit(t *testing.T) {
 				t.Errorf("%s: connections were closed at seconds %v, want %v", name, got, c.want)
 			}
 		})
+	}
+}
+
+func TestRequestLimits(t *testing.T) {
+	for operators, want := range map[bool]string{false: "16384 15s 30s", true: "65536 2m0s 0s"} {
+		srv := New(http.NotFoundHandler(), Options{Name: "test", Operators: operators})
+		if got := fmt.Sprint(srv.MaxHeaderBytes, srv.ReadTimeout, srv.WriteTimeout); got != want {
+			t.Errorf("header bytes, read and write timeout = %s, want %s", got, want)
+		}
 	}
 }
