@@ -8,7 +8,6 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"smppbridge/bridge/ref"
 	"smppbridge/store"
 )
 
@@ -51,22 +50,10 @@ func TestFindByRef(t *testing.T) {
 
 	add(6, 0, "shop", "order-1")
 	r.commit()
-	numbers, gaps, err := r.WithRef(t.Context(), "shop", "order-1", (searchDay - 40).Start(), 10)
-	if err != nil || fmt.Sprintf("%d", numbers) != "[1]" || len(gaps) != 1 || gaps[0][0].After(searchDay.Start().Add(5*time.Second)) {
-		t.Errorf("WithRef = %d, %v, %v; want message 1, and a gap for the steps that wait", numbers, gaps, err)
-	}
-}
-
-// The ref of an operator's test message has blanks, and Overview recognizes the message by it.
-func TestRefIsShownAsItWasGiven(t *testing.T) {
-	t.Parallel()
-	r := newSearchRig(t, t.TempDir())
-	name := ref.ForTest("A")
-	r.add(store.Step{Number: 1, AcceptedAt: searchDay.Start().UnixMilli(), Account: "shop", Digest: [16]byte{1}, Ref: name,
-		Phone: "13900000001", Route: "main", Ending: store.EndDelivered})
-	r.commitAndImport()
-	if got := r.find(Query{Filter: Filter{ID: "0000000001"}}).Messages[0].ClientRef; got != name {
-		t.Errorf("ref = %q, want %q", got, name)
+	numbers, gaps, err := r.WithRef(t.Context(), "shop", "order-1", (searchDay - 200).Start(), 10)
+	if err != nil || fmt.Sprintf("%d", numbers) != "[1]" || len(gaps) != 2 ||
+		gaps[0][1] != r.FirstDay().Start() || gaps[1][0] != searchDay.Start().Add(4530*time.Millisecond) {
+		t.Errorf("WithRef = %d, %v, %v; want message 1, and gaps for the expired days and the steps that wait", numbers, gaps, err)
 	}
 }
 

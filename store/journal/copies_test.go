@@ -39,7 +39,7 @@ type copyNode struct {
 	handlers map[string]func(context.Context, string, []byte) ([]byte, error)
 }
 
-func (net *copyNetwork) add(t *testing.T, id string, others ...string) *copyNode {
+func (net *copyNetwork) add(t testing.TB, id string, others ...string) *copyNode {
 	n := &copyNode{importRig: newImportRig(t), id: id, net: net, handlers: map[string]func(context.Context, string, []byte) ([]byte, error){}}
 	n.copies = NewCopies(n.Journal, n, func() []string { return append([]string{"released"}, others...) })
 	net.nodes = append(net.nodes, n)
@@ -160,6 +160,28 @@ func TestIncompleteJournalsCompleteEachOther(t *testing.T) {
 	}
 }
 
+func TestCopyFollowsTheOwnTextsAndRetention(t *testing.T) {
+	net, params := &copyNetwork{}, func(s *store.Step) string { return s.Params }
+	net.add(t, "a").cfg.Text = params
+	const first = importNoon - 154*dayMillis // the oldest day that is kept
+	old := slices.Concat(deliveredSteps(1, first-dayMillis), deliveredSteps(2, first))
+	old[5].Params = "private"
+	net.commit(old)
+	with, without := net.add(t, "b", "a"), net.add(t, "c", "a")
+	with.cfg.Text = params
+	net.commit(deliveredSteps(3, importNoon))
+	for n, want := range map[*copyNode]string{with: "2 private", without: "2 "} {
+		net.transit = func() error { net.transit = nil; n.losses.Add(1); return nil }
+		if err := n.copies.round(t.Context()); err == nil {
+			t.Error("the gap was closed, although rows were lost during the copy")
+		}
+		n.must(n.copies.round(t.Context()))
+		if got := n.query(first, "SELECT number, text FROM messages"); got != want || len(n.Days()) != 2 {
+			t.Errorf("node %s has %q and the days %v, want %q and no expired day", n.id, got, n.Days(), want)
+		}
+	}
+}
+
 // During an upgrade, the nodes start their journals at different times. Node "a" has only the
 // last steps of message 1, and node "b" has none. No node has the first steps, so the journal
 // of "b" can never be complete. Node "b" must copy the available steps once, and then stop
@@ -205,10 +227,17 @@ func TestDamagedDay(t *testing.T) {
 				net.commit(deliveredSteps(101, importNoon))
 				b.repair(3 * compareEvery)
 				b.expectSame(a)
+				b.must(errors.Join(os.Truncate(b.Path(day), 4096), b.copies.Check(t.Context())))
+				b.repair(time.Minute) // The same day is copied a second time.
+				b.expectSame(a)
 				alone.repair(3 * compareEvery)
 				alone.expectGaps(day.Start().UnixMilli(), importNoon+4001)
-				if len(daysSetAside(b.Journal)) != 0 || name != "deleted" && len(daysSetAside(alone.Journal)) != 1 || alone.Backlog() != 0 {
-					t.Errorf("damaged days on the repaired node = %v, want none; on the single node = %v, want one; backlog = %d, want 0", daysSetAside(b.Journal), daysSetAside(alone.Journal), alone.Backlog())
+				b.expectGauges(nil)
+				if name != "deleted" {
+					alone.expectGauges(map[string]float64{"damaged_files": 1, "missing_seconds": 43204.001})
+					if s, _ := alone.copies.Status(t.Context()); !slices.Equal(s.Damaged, []Day{day}) || s.Members[0].Node != "released" {
+						t.Errorf("status = %+v, want the damaged day and the member's name", s)
+					}
 				}
 			})
 		})

@@ -26,6 +26,13 @@ func TestCountFirstTries(t *testing.T) {
 	}
 }
 
+func TestDeliveryTimeIsRoundedUp(t *testing.T) {
+	r := newImportRig(t)
+	r.feed(deliveredSteps(1, importNoon)...)
+	const times = "(SELECT state, value AS handset_ms FROM messages, json_each('[5000, 5001, 10001, 30001, 60000, 60001]'))"
+	r.expect(importNoon, "SELECT "+withinSQL()+" FROM "+times, "5 10 30 60 60 ")
+}
+
 func TestUnneededSMSIsFoundOnlyByID(t *testing.T) {
 	r := newSearchRig(t, t.TempDir())
 	r.add(store.Step{Number: 1, Account: "shop", Route: "main", Ending: store.EndDelivered})

@@ -110,6 +110,12 @@ func TestFindAndCountAgreeWithAModel(t *testing.T) {
 			t.Errorf("message %+v: want the cost %v and the free cost %v", m, want.Cost, want.FreeCost)
 		}
 	}
+	for before, end := range map[time.Time]time.Time{{}: r.cfg.Now(), searchDay.End(): r.cfg.Now(), searchDay.Start(): searchDay.Start()} {
+		page, counts := r.find(Query{Filter: Filter{Before: before}}), r.count(Filter{Before: before})
+		if want := end.AddDate(0, 0, -7); page.Since != want || counts.Since != want || len(page.Messages) != min(int(counts.Total.Accepted), 100) {
+			t.Errorf("%d messages since %v, counted since %v; want at most 100 since %v", len(page.Messages), page.Since, counts.Since, want)
+		}
+	}
 	for range 400 {
 		f, matches := randomFilter(all, random)
 		by := slices.DeleteFunc(slices.Sorted(maps.Keys(all[0].columns)), func(string) bool { return random.IntN(5) > 0 })

@@ -10,12 +10,14 @@ import (
 
 func TestFilterBySamePhoneTimeAndReceipt(t *testing.T) {
 	r := newSearchRig(t, t.TempDir())
-	r.hidden = "13700000000"
+	r.hidden, r.cfg.Outboxes = "13700000000", longOutbox(10_005) // more than one page
 	r.add(store.Step{Number: 1, Route: "main", Ending: store.EndDelivered})
 	r.add(store.Step{Number: 2, Route: "main", Ending: store.EndRejected, Phone: "13911110000"})
 	r.add(store.Step{Number: 3, Route: "main"})
 	r.add(store.Step{Number: 4, Head: 3, Phone: "13911110000"})
 	r.add(store.Step{Number: 5, Phone: r.hidden, Ending: store.EndRejected, Account: "other"})
+	r.add(store.Step{Number: 10_006, Phone: "13922220000", Ending: store.EndExpired, Err: "062"})
+	r.add(store.Step{Number: 10_005, Phone: "13922220000", Ending: store.EndDeleted, Err: "000"})
 	r.commitAndImport()
 	for f, want := range map[Filter]string{
 		{SamePhone: "0000000001"}:             "[3 1]",
@@ -27,7 +29,11 @@ func TestFilterBySamePhoneTimeAndReceipt(t *testing.T) {
 		{Slower: "4.5s"}:                      "[]",
 		{Receipt: "delivered", Route: "main"}: "[2 1]",
 		{Receipt: "refused"}:                  "[]",
-		{Receipt: "waiting"}:                  "[]",
+		{Receipt: "Waiting", Route: "main"}:   "[3 2]",
+		{Receipt: "waiting", Err: "000"}:      "[10005]",
+		{Receipt: "waiting", Err: "062"}:      "[]",
+		{Code: "Expired", Err: "62"}:          "[10006]",
+		{State: "Failed", Code: "cancelled"}:  "[10005]",
 	} {
 		got, counts := r.numbers(f, 1), r.count(f)
 		if got != want || int(counts.Total.Accepted) != len(strings.Fields(strings.Trim(want, "[]"))) {
@@ -54,11 +60,4 @@ func (o longOutbox) Outbox(_ string, after uint64, limit int) (page []store.Rece
 		page = append(page, store.Receipt{Seq: seq, Number: store.Number(seq), Incoming: seq == 1})
 	}
 	return page, nil
-}
-
-func TestWaitingReceiptsAreReadToTheEnd(t *testing.T) {
-	got, err := waitingReceipts(longOutbox(MaxLimit+5), "shop")
-	if err != nil || len(got) != MaxLimit+4 || got[0] != 2 {
-		t.Errorf("%d waiting receipts, error = %v; want %d", len(got), err, MaxLimit+4)
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -104,19 +105,29 @@ func TestLongMessageAcrossMidnightIsOneRecord(t *testing.T) {
 }
 
 func TestFindMasksUnlessRequested(t *testing.T) {
-	r := newSearchRig(t, t.TempDir())
-	r.add(store.Step{Number: 1, Phone: "13800138000", Text: "private"})
+	r, at := newSearchRig(t, t.TempDir()), searchDay.Start()
+	r.add(store.Step{
+		Number: 42, Account: "shop", Phone: "13800138000", TemplateCode: "SMS_1", SignName: "银行", Class: "otp", Route: "spare", Segments: 2,
+		Ending: store.EndUndeliverable, Err: "101", Code: "MK:1", Text: "private", Digest: [16]byte{1}, Ref: "a test 13800138000",
+	})
 	r.commitAndImport()
-	q := Query{Filter: Filter{Phone: "13800138000"}, Remote: "desk"}
-	if m := r.find(q).Messages[0]; m.Phone != "138****8000" || m.Text != "" || strings.Contains(r.logged.String(), "unmasked") {
-		t.Errorf("record = %+v, log = %q; want a masked record and no log line", m, &r.logged)
+	want := Record{
+		Number: 42, MessageID: "000000002a", Account: "shop", Phone: "138****8000", Template: "SMS_1", Sign: "银行", Class: "otp",
+		Route: "spare", Segments: 2, Cost: 90, State: "failed", Err: "101", Code: "MK:1", Reason: "MK:1", ClientRef: "a test 138****8000",
+		AcceptedAt: at, EndedAt: at.Add(4500 * time.Millisecond),
 	}
-	q.Unmasked = true
-	if m := r.find(q).Messages[0]; m.Phone != q.Phone || m.Text != "private" {
-		t.Errorf("record = %+v, want the full phone number and the text", m)
+	q := Query{Filter: Filter{Phone: "13800138000", Sign: "【银行】", Code: "mk:1"}, Remote: "desk"}
+	for _, q.Unmasked = range []bool{false, true} {
+		if got := r.find(q).Messages; !reflect.DeepEqual(got, []Record{want}) {
+			t.Errorf("records = %+v, want %+v", got, want)
+		}
+		if log := r.logged.String(); strings.Contains(log, `unmasked numbers" remote=desk`) != q.Unmasked || strings.Contains(log, q.Phone) {
+			t.Errorf("log = %q, want a line only about the unmasked search, without the phone number", log)
+		}
+		want.Phone, want.Text, want.ClientRef = q.Phone, "private", "a test 13800138000"
 	}
-	if log := r.logged.String(); !strings.Contains(log, `unmasked numbers" remote=desk`) || strings.Contains(log, q.Phone) {
-		t.Errorf("log = %q, want a line about the unmasked search that omits the phone number", log)
+	if line, err := r.Steps(t.Context(), StepsQuery{MessageID: "000000002a"}); line.Phone != "138****8000" || line.Text != "" || line.Carrier != "mobile" {
+		t.Errorf("Steps = %+v, %v; want a masked record with its carrier", line, err)
 	}
 }
 

@@ -52,13 +52,24 @@ func TestRetentionIgnoresAWrongClock(t *testing.T) {
 		r.cfg.Retention *= 10
 		r.restart()
 		r.expectGaps(day.Start().UnixMilli(), day.End().UnixMilli())
+		// After a long downtime, the trusted time lags. New days then push out the old ones.
+		r.cfg.Retention = 24 * time.Hour
+		years.Store(1)
+		for n := range Day(4) {
+			r.feed(deliveredSteps(2+int(n), (day + 10 + n).Start().UnixMilli())[0])
+		}
+		if got := r.FirstDay(); got != day+11 {
+			t.Errorf("first day = %v, want %v", got, day+11)
+		}
 	})
 }
 
-func TestIdleJournalImportsNothing(t *testing.T) {
+func TestImportRunsEveryMinuteUnlessIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newImportRig(t)
-		r.feed(deliveredSteps(1, importNoon)...)
+		time.AfterFunc(time.Second, func() { _ = r.Append(r.batch(deliveredSteps(1, importNoon)...)) })
+		r.runFor(61 * time.Second)
+		r.expect(importNoon, "SELECT count(*) FROM messages", "1")
 		r.must(r.Append(r.batch()))
 		r.runFor(5 * time.Minute)
 		if files := r.progress.get().File; files != 1 {

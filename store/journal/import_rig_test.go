@@ -2,11 +2,13 @@ package journal
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/store"
 )
@@ -127,6 +129,24 @@ func (r *importRig) expectGaps(want ...int64) {
 	}
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		r.t.Errorf("gaps = %v, want %v", got, want)
+	}
+}
+
+// expectGauges checks the metrics that are computed at each scrape. Those not named must be 0.
+func (r *importRig) expectGauges(want map[string]float64) {
+	r.t.Helper()
+	registry := prometheus.NewRegistry()
+	r.cfg.Registerer = registry
+	newImportMetrics(r.Journal)
+	NewCopies(r.Journal, (&copyNetwork{}).add(r.t, "peer"), nil)
+	r.cfg.Registerer = nil
+	families, err := registry.Gather()
+	got := map[string]float64{}
+	for _, f := range families {
+		got[strings.TrimPrefix(f.GetName(), "smppbridge_journal_")] = f.Metric[0].GetGauge().GetValue()
+	}
+	if maps.DeleteFunc(got, func(_ string, v float64) bool { return v == 0 }); !maps.Equal(got, want) {
+		r.t.Errorf("gauges = %v, error = %v; want %v", got, err, want)
 	}
 }
 

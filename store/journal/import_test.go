@@ -5,8 +5,11 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -23,7 +26,10 @@ const deliveredLines = `0 accepted a
 func TestImportIsRepeated(t *testing.T) {
 	var priceErr error
 	r := newImportRig(t, func(c *Config) {
-		c.Cost = func(uint64, string, string, int) (int64, error) { return 90, priceErr }
+		c.Cost = func(uint64, string, string, int) (int64, error) {
+			defer func() { priceErr = nil }()
+			return 90, priceErr
+		}
 	})
 	life := slices.Concat(deliveredSteps(1, importNoon)[:1], deliveredSteps(2, importNoon))
 	r.must(r.Append(r.batch(life[:4]...)))
@@ -32,9 +38,9 @@ func TestImportIsRepeated(t *testing.T) {
 	r.must(err)
 
 	priceErr = errors.New("the import fails after its first row")
-	r.must(r.Sync(t.Context()))
+	r.steps.cut(true)
+	r.feed(life[4]) // This step is in the next file, and must wait too.
 	r.expect(importNoon, "SELECT count(*) FROM messages", "0")
-	priceErr = nil
 	r.must(r.Sync(t.Context()))
 
 	// The journal deletes a file of steps after importing it into SQLite. Simulate a crash just
@@ -49,6 +55,32 @@ func TestImportIsRepeated(t *testing.T) {
 	r.expectGaps()
 	if r.Backlog() != 0 {
 		t.Errorf("backlog = %d bytes, want 0", r.Backlog())
+	}
+}
+
+// A named pipe takes writes, but its sync fails. So it shows whether a write is synced.
+func TestFilesArePrivateAndSynced(t *testing.T) {
+	r, day := newImportRig(t), dayAt(importNoon)
+	r.must(r.Append(r.batch()))
+	r.must(r.writeDay(day, func(conn *sqlite3.Conn) error {
+		names, _ := os.ReadDir(r.cfg.Dir)
+		for _, name := range names {
+			if info, err := name.Info(); err != nil || info.Mode() != 0o600 && filepath.Ext(name.Name()) != ".db-shm" { // only locks and page numbers
+				t.Errorf("file %v, error = %v; want mode 0600", info, err)
+			}
+		}
+		return conn.Exec("CREATE TABLE seen AS SELECT * FROM pragma_synchronous")
+	}))
+	r.expect(importNoon, "SELECT * FROM seen", "2") // FULL
+	path := r.progress.path + ".new"
+	r.must(syscall.Mkfifo(path, 0o600))
+	pipe, err := os.OpenFile(path, os.O_RDWR, 0)
+	r.must(errors.Join(err, r.steps.file.Close()))
+	r.steps.file = pipe
+	errs := []error{r.progress.save(r.progress.get()), r.installDay(day, path), r.Append(r.batch())}
+	r.steps.cut(true) // A new file does not end the failure.
+	if errs = append(errs, r.Append(r.batch())); slices.Contains(errs, nil) {
+		t.Errorf("errors of the progress, a new day, a batch and the next batch = %v, want four", errs)
 	}
 }
 
@@ -97,6 +129,10 @@ func TestImportNamesGaps(t *testing.T) {
 	r.last.Last -= 10
 	r.feed(deliveredSteps(7, importNoon+50_000)...)
 	r.expectGaps(append(gaps, importNoon+44_000, importNoon+54_001)...)
+	// Such a node also uses a number again, which overwrites the earlier message.
+	r.last.Last += 5
+	r.feed(deliveredSteps(6, importNoon+60_000)...)
+	r.expectGaps(append(gaps, importNoon+40_000, importNoon+40_001, importNoon+44_000, importNoon+54_001)...)
 }
 
 func TestDeletedDayFileIsAGap(t *testing.T) {
@@ -106,6 +142,10 @@ func TestDeletedDayFileIsAGap(t *testing.T) {
 	r.restart()
 	r.feed(deliveredSteps(2, importNoon+10_000)...)
 	r.expectGaps(day.Start().UnixMilli(), importNoon+4001)
+	r.must(os.Truncate(r.progress.path, 9)) // All earlier messages are now in doubt.
+	r.restart()
+	r.feed(deliveredSteps(3, importNoon+20_000)...)
+	r.expectGaps((day - 154).Start().UnixMilli(), importNoon+14_001) // 155 days before the rig's clock
 }
 
 // Two journals import the same steps (message events) into SQLite. One imports all at once, and
@@ -140,11 +180,12 @@ func TestImportOfASecondEnd(t *testing.T) {
 		{store.EndDelivered, store.EndExpired}, {store.EndUndeliverable, store.EndUnknown}, {store.EndUnknown, store.EndDelivered},
 	} {
 		end := deliveredSteps(n+1, importNoon)[3]
+		end.DoneAt += int64(n-1) * 9000 // The provider's clock is behind, right or ahead.
 		for _, end.Ending = range ends {
 			r.feed(end)
 		}
 	}
-	r.expect(importNoon, "SELECT state, cost FROM messages", "delivered 90 failed 90 delivered 90")
+	r.expect(importNoon, "SELECT state, cost, handset_ms FROM messages", "delivered 90 0 failed 90 0 delivered 90 3000")
 }
 
 func TestImportFollowsARewind(t *testing.T) {
@@ -171,6 +212,7 @@ func TestBadDayDoesNotStopTheImport(t *testing.T) {
 	if err := r.Faults()[day]; !errors.Is(err, sqlite3.NOTADB) {
 		t.Errorf("Faults reports %v for the damaged day, want NOTADB", err)
 	}
+	r.expectGauges(map[string]float64{"unwritable_files": 1, "backlog_bytes": float64(r.Backlog()), "missing_seconds": 86400})
 	r.restart()
 	hold, err := r.Hold(t.Context())
 	r.must(errors.Join(err, r.installDay(day, good)))
@@ -179,15 +221,32 @@ func TestBadDayDoesNotStopTheImport(t *testing.T) {
 	r.expect(importNoon, "SELECT steps FROM messages", deliveredLines)
 	r.expect(importNoon+dayMillis, "SELECT count(*), steps FROM messages GROUP BY steps", "4 "+deliveredLines)
 	r.expectGaps()
+	// The file of a later release is not damaged, but must not be written.
+	r.must(r.writeDay(day, func(conn *sqlite3.Conn) error { return conn.Exec("PRAGMA user_version = 3") }))
+	r.feed(deliveredSteps(9, importNoon)...)
+	r.expectGaps(day.Start().UnixMilli(), day.End().UnixMilli())
 }
 
-func TestStepLineKeepsOddCodes(t *testing.T) {
-	s := deliveredSteps(1, importNoon)[2]
-	s.State, s.DueAt = store.StateRetry, importNoon+9
-	for _, s.Code = range []string{"", "-", "a -", "100%", "a\n0 ended", "关机\u3000\xff", "\x1b[2J+"} {
-		got := ParseSteps(importNoon, string(appendStepLine(nil, &s)))
-		if len(got) != 1 || got[0].Code != s.Code || got[0].BizID != s.BizID || got[0].NextAt.UnixMilli() != s.DueAt {
-			t.Errorf("code %q: ParseSteps = %+v, want the original step", s.Code, got)
+func TestStepLinesKeepEveryField(t *testing.T) {
+	later := time.UnixMilli(9).UTC()
+	for _, odd := range []string{"", "-", "a -", "100%", "a\n0 ended", "关机\u3000\xff", "\x1b[2J+"} {
+		s := store.Step{
+			Node: "a", Route: "main", OutID: "out", Segments: 2, Code: odd, RequestID: "req", BizID: "biz", Err: "101", DueAt: 9, DoneAt: 9,
+			State: store.StateRetry, Outcome: store.OutcomeRejected, Reason: store.ReasonLimit, Ending: store.EndUnknown,
+			Result: store.ReceiptRefused, CommandStatus: 0x58,
+		}
+		for i, want := range []Event{
+			{Step: "accepted", Node: "a"},
+			{Step: "call", Route: "main", OutID: "out", Segments: 2},
+			{Step: "answer", Outcome: "rejected", Code: odd, RequestID: "req", BizID: "biz", NextAt: later},
+			{Step: "change", State: "retry", Why: "limit", NextAt: later},
+			{Step: "ended", State: "unknown", Err: "101", Code: odd, DoneAt: later, BizID: "biz"},
+			{Step: "receipt", Outcome: "refused", Node: "a", Status: "0x00000058"},
+		} {
+			s.Kind, s.At, want.At = store.StepKind(i+1), 9, later
+			if got := ParseSteps(0, string(appendStepLine(nil, &s))); len(got) != 1 || got[0] != want {
+				t.Errorf("ParseSteps = %+v, want %+v", got, want)
+			}
 		}
 	}
 }

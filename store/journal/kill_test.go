@@ -16,7 +16,7 @@ import (
 const killedDirVariable = "SMPPBRIDGE_KILLED_JOURNAL"
 
 // A child process applies Raft log entries to a store, and records the accepted messages in the
-// journal. The test kills and restarts the child 40 times. Each new child continues after the
+// journal. The test kills and restarts the child many times. Each new child continues after the
 // last applied entry, as a real node does. In the end, the journal must have every message
 // exactly once.
 func TestJournalSurvivesKill(t *testing.T) {
@@ -24,7 +24,11 @@ func TestJournalSurvivesKill(t *testing.T) {
 		acceptUntilKilled(newImportRig(t, func(c *Config) { c.Dir = dir }))
 	}
 	dir, random := t.TempDir(), rand.New(rand.NewPCG(3, 4))
-	for range 40 {
+	kills := 40
+	if testing.Short() {
+		kills = 8
+	}
+	for range kills {
 		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestJournalSurvivesKill$")
 		child.Env, child.Stderr = append(os.Environ(), killedDirVariable+"="+dir), os.Stderr
 		out, err := child.StdoutPipe()
