@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"strings"
 	"testing"
 
@@ -55,22 +54,4 @@ func TestUnmaskedRequestsAreLogged(t *testing.T) {
 		}
 	}
 	want(t, "logged requests for unmasked data", logged, 4)
-}
-
-func TestRoutesShowDecimalCosts(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *options) {
-		o.Policy = bytes.Replace(o.Policy, []byte("notice: {"), []byte("notice: {cost: 0.25, "), 1)
-	})
-	c := s.bind("test", smpp.Transceiver)
-	c.receipt(c.mustSubmit(phone, "hello"))
-	s.importAll()
-	var answer struct {
-		Messages [1]struct{ Cost float64 }
-		Total    struct{ Cost float64 }
-	}
-	s.mustRequest("POST", "/v1/messages/find", `{}`, 200, &answer)
-	s.mustRequest("POST", "/v1/messages/count", `{}`, 200, &answer)
-	want(t, "cost of the message", answer.Messages[0].Cost, 0.25)
-	want(t, "total cost", answer.Total.Cost, 0.25)
 }

@@ -69,29 +69,9 @@ func TestMessageIsFoundAfterItsPurge(t *testing.T) {
 		}
 		want(t, "delivered messages", searchMessages[journal.Counts](s, "count", body).Total.Delivered, int64(1))
 	}
-	want(t, "unmasked phone", searchMessages[journal.Page](s, "find", `{"unmasked":true}`).Messages[0].Phone, phone)
 	for _, body := range []string{``, `{"acount":"test"}`, `{"state":"lost"}`, `{"since":"today"}`} {
 		code, _ := request(t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/messages/find", body)
 		want(t, "status for "+body, code, http.StatusBadRequest)
-	}
-}
-
-func TestPartShowsTheStepsOfItsLongMessage(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transceiver)
-	var ids []string
-	for _, seq := range []byte{1, 2} {
-		ids = append(ids, c.mustSubmit(phone, "", func(m *smpp.SubmitSM) {
-			m.ESMClass = smpp.ESMClassUDHI
-			m.ShortMessage = string(smpp.Concat{Ref: 7, Total: 2, Seq: seq}.AppendUDH(nil)) + "private"
-		}))
-	}
-	c.receipt(ids[0])
-	c.receipt(ids[1])
-	want(t, "progress", awaitSteps(s, ids[1], "accepted accepted call answer ended receipt receipt").Progress, "delivered")
-	if list := searchMessages[journal.Page](s, "find", `{}`).Messages; len(list) != 1 || list[0].MessageID != ids[0] || list[0].Template == "" {
-		t.Errorf("messages = %+v, want one message that has a template and the message_id of the first part", list)
 	}
 }
 

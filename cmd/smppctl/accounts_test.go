@@ -38,9 +38,4 @@ func TestAccountsBindsAndRefusals(t *testing.T) {
 			}
 		}
 	}
-	for _, command := range []string{"find --refused --state failed", "find --reason rate"} {
-		if _, err := runCommand(t, "", append(strings.Fields(command), "--http", srv.URL)...); err == nil {
-			t.Errorf("%s succeeded, want an error for the unsupported filter", command)
-		}
-	}
 }

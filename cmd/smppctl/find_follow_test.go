@@ -26,7 +26,7 @@ func TestFollowerRounds(t *testing.T) {
 		want    []string
 	}{
 		{[]journal.Record{at("slow", 0, "sent"), at("quick", 0, "delivered")}, []string{"quick"}},
-		{[]journal.Record{at("new", 100, "failed")}, []string{"new"}},
+		{[]journal.Record{at("new", 100, "failed"), at("paused", 100, "waiting")}, []string{"new"}},
 		{[]journal.Record{at("from a slow clock", 98, "delivered")}, []string{"from a slow clock"}},
 		{[]journal.Record{at("slow", 0, "delivered")}, []string{"slow"}},
 		{nil, nil},

@@ -12,6 +12,10 @@ func TestLanguageAndTimeZone(t *testing.T) {
 	for _, c := range []struct{ command, route, answer, want string }{
 		{"where 1 --text", "GET /v1/messages/1", `{"progress":"failed","waited_for":["hours"]}`, "sending hours"},
 		{"where 1 --text", "GET /v1/messages/1", `{"progress":"delivered","receipt_waits":true}`, "has not collected"},
+		{"where 1 --text", "GET /v1/messages/1", `{"message_state":8,"err":"033"}`, "failed: the provider rejected the phone number as invalid (err 033)"},
+		{"where 1 --text", "GET /v1/messages/1", `{"message_state":8,"err":"101"}`, "failed: the phone is switched off, suspended or out of reach (err 101)"},
+		{"where 1 --text", "GET /v1/messages/1", `{"message_state":8,"err":"777"}`, "another message centre defines this err"},
+		{"where 1 --text", "GET /v1/messages/1", `{"message_state":8,"err":"000"}`, "failed: no reason was given"},
 		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"waiting","err":"045"}`, "余额不足"},
 		{"find --lang zh", "POST /v1/messages/find", `{"messages":[{"state":"failed","err":"101"}]}`, "关机"},
 		{"find --refused --lang zh", "POST /v1/messages/refused", `{"refused":[{"reason":"no_template"}]}`, "没有匹配的模板"},

@@ -65,7 +65,7 @@ func TestWhereDoesNotGuessBetweenRequestsOfOneAccount(t *testing.T) {
 	}
 }
 
-func TestWhereShowsEachDestinationOfAList(t *testing.T) {
+func TestWhereShowsEachDestinationUntilItIsForgotten(t *testing.T) {
 	t.Parallel()
 	n := startDevNode(t)
 	n.usePricedPolicy()
@@ -75,15 +75,6 @@ func TestWhereShowsEachDestinationOfAList(t *testing.T) {
 	wantParts(t, n.run("where --text 1"), "Message 0000000001 to 138****0001", "smppctl where 0000000001.2")
 	wantParts(t, n.run("where --text 1 --account shop"), "Message 0000000001 to 138****0001")
 	wantParts(t, n.run("where --text 0000000001.2"), "Message 0000000001 to 138****0002 is not sent yet. An operator has paused the account")
-}
-
-func TestWhereHidesAForgottenDestination(t *testing.T) {
-	t.Parallel()
-	n := startDevNode(t)
-	n.usePricedPolicy()
-	n.sendByHTTP("shop", "13800130001,13800130002")
-	n.eventually("find --phone 13800130002", "delivered")
-	wantParts(t, n.run("where --text 0000000001.2"), "Message 0000000001 to 138****0002")
 	n.run("forget 13800130002 --yes")
 	if out, err := n.command("where --text 0000000001.2").Output(); err == nil {
 		t.Errorf("the forgotten destination shows %q, want an error", out)

@@ -8,11 +8,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"smppbridge/bridge"
+	"smppbridge/bridge/statetest"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
 
-func TestNumbersCallsLagLag(t *testing.T) {
+func TestLagIsNoGapButALostLeaderIs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		j, err := journal.Open(journal.Config{Dir: t.TempDir(), Log: slog.New(slog.DiscardHandler), Now: time.Now})
 		if err != nil {
@@ -26,10 +28,20 @@ func TestNumbersCallsLagLag(t *testing.T) {
 		if err := errors.Join(err, j.Append(&batch)); err != nil {
 			t.Fatal(err)
 		}
-		defer hold.Release()
-		m := Messages{Journal: j, Sync: func(context.Context) error { return nil }}
+		m := Messages{Journal: j, Store: statetest.NewNode(t).Store, Sync: func(context.Context) error { return nil }}
 		if _, missing, behind, err := m.Numbers(t.Context(), journal.Filter{Account: "shop"}); err != nil || len(missing) > 0 || behind == 0 {
 			t.Errorf("gaps = %v, behind = %v, error = %v; want a lag and no gap", missing, behind, err)
+		}
+		m.Sync = func(context.Context) error { return errors.New("no leader") }
+		_, missing, _, _ := m.Numbers(t.Context(), journal.Filter{})
+		if counts, _ := m.Count(t.Context(), journal.CountQuery{}); len(missing) != 1 || len(counts.Missing) != 1 || counts.Behind == 0 {
+			t.Errorf("without a leader: gaps = %v, counts = %+v; want one gap each, and the lag", missing, counts)
+		}
+		hold.Release()
+		// The store has lost the open message, so it will never end.
+		a, err := m.addSteps(t.Context(), journal.StepsQuery{MessageID: "0000000001", Wait: true}, bridge.Where{AsOf: time.Now()}, store.ErrNotFound)
+		if err != nil || a.Progress != "unknown" || !a.Purged || len(a.Missing) != 1 {
+			t.Errorf("message = %+v, error = %v; want a purged one with an unknown result, and a gap", a, err)
 		}
 	})
 }
