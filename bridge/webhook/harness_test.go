@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	standard "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"smppbridge/bridge/accountkey"
@@ -28,7 +29,7 @@ templates: [{code: SMS_2, class: notice, text: "${content}", vars: {content: {ki
 routes: [{name: main, endpoint: "127.0.0.1:1"}]
 accounts:
   - {system_id: web, password_hash: %[1]q, sign_name: 测试, bind: {types: [http]}, webhook: %[2]q}
-  - {system_id: other, password_hash: %[1]q, sign_name: 测试, bind: {types: [http]}, webhook: "http://127.0.0.1/other"}
+  - {system_id: other, password_hash: %[1]q, sign_name: 测试, bind: {types: [http]}, webhook: "http://127.0.0.1/other", session: {deliver_window: 2}}
 `
 
 const (
@@ -55,10 +56,12 @@ func (p post) verifies(key accountkey.Key) bool {
 // server uses in-memory connections.
 type rig struct {
 	*Poster
-	t     *testing.T
-	key   accountkey.Key // signing key of the account "web"
-	mu    sync.Mutex
-	posts []post // guarded by mu
+	t        *testing.T
+	key      accountkey.Key // signing key of the account "web"
+	stop     func()         // ends the leadership
+	registry *prometheus.Registry
+	mu       sync.Mutex
+	posts    []post // guarded by mu
 	// work runs before each response, if it is set. Set it before the first event is queued.
 	work func(http.Header)
 }
@@ -82,7 +85,8 @@ func inRig(t *testing.T, status func(post) int, test func(*rig)) {
 		current := policy.NewCurrent(node, policy.Hooks{
 			Missing: func(*configs.Policy) map[string]*policy.Missing { return nil }, After: func(*policy.Policy) {},
 		}, nil)
-		r := &rig{Poster: NewPoster(node, current, new(refusal.Tally), nil), t: t}
+		r := &rig{t: t, registry: prometheus.NewRegistry()}
+		r.Poster = NewPoster(node, current, new(refusal.Tally), r.registry)
 		r.setURL(webURL)
 		r.key = r.newKey("web")
 		listener, server := make(pipeListener), &http.Server{Handler: r.receiver(status)}
@@ -94,6 +98,7 @@ func inRig(t *testing.T, status func(post) int, test func(*rig)) {
 		go server.Serve(listener)
 		defer server.Close()
 		ctx, stop := context.WithCancel(t.Context())
+		r.stop = stop
 		go r.Lead(ctx)
 		defer func() { stop(); synctest.Wait() }()
 		test(r)
