@@ -67,11 +67,16 @@ func TestHTTPRefShowsNewestMessage(t *testing.T) {
 		r.request("any", "DELETE refs/order-1", "", 409, 17)
 
 		r.post(helloForm+"&ref=13800138000"+sendAtField(time.Hour), 200, 0)
+		r.post("phone=13900139000&content=hello&ref=order-1"+sendAtField(time.Hour), 200, 0)
+		got := r.request("any", "DELETE refs/order-1", "", 200, 0).Data
+		wantValue(t, "newest id, sent and cancelled numbers", fmt.Sprintln(got.ID, got.Sent, got.Failed), "0000000004 1 1\n")
 		if _, err := r.state.PutRecord(t.Context(), store.PutItem{Space: deadnumbers.SpaceForgotten, Key: "13800138000", Value: []byte{1}}); err != nil {
 			t.Fatal(err)
 		}
 		r.request("any", "GET refs/13800138000", "", 404, 12)
+		wantValue(t, "number after forget", r.request("any", "GET messages/0000000003", "", 200, 0).Data.Phones[0].Phone, "****")
 		wantValue(t, "DELETE after forget", r.byRef("DELETE", "13800138000"), "03 failed;")
+		r.request("any", "DELETE refs/13800138000", "", 404, 12)
 	})
 }
 
@@ -80,15 +85,18 @@ func TestHTTPRefOfTooManyMessages(t *testing.T) {
 		r.post(helloRef+sendAtField(time.Hour), 200, 0)
 		m, _, _ := r.state.Store.Lookup(1)
 		m.Digest = [16]byte{}
-		more := &store.Accept{Messages: make([]store.Submission, maxPerRef)}
+		more := &store.Accept{Messages: make([]store.Submission, 9_999)}
 		for i := range more.Messages {
 			more.Messages[i] = store.Submission{Message: m, Charges: -1}
 		}
 		if _, err := r.node.Apply(more); err != nil {
 			t.Fatal(err)
 		}
+		found, err := httpMessages{operations: r.operations, maxScan: 500_000}.WithRef(t.Context(), "any", "order-1")
+		wantValue(t, "messages and error at the limit", fmt.Sprint(len(found), err), "10000 <nil>")
+		r.post("phone=13900139000&content=hello&ref=order-1", 200, 0)
 		r.request("any", "DELETE refs/order-1", "", 400, 51)
-		_, err := httpMessages{operations: r.operations, maxScan: maxPerRef / 2}.WithRef(t.Context(), "any", "other")
+		_, err = httpMessages{operations: r.operations, maxScan: maxPerRef / 2}.WithRef(t.Context(), "any", "other")
 		wantValue[error](t, "error if the journal lacks too much", err, errRefUnindexed)
 	})
 }
@@ -98,6 +106,7 @@ func TestHTTPDeleteByRefOnLaggingNode(t *testing.T) {
 		f.at(3).hold()
 		f.at(1).post(helloRef+sendAtField(time.Hour), 200, 0)
 		f.at(3).request("any", "DELETE refs/order-1", "", 503, 8)
+		f.at(3).request("any", "GET messages/0000000001", "", 503, 8)
 		var caller sync.WaitGroup
 		caller.Go(func() { wantValue(t, "DELETE", f.at(3).byRef("DELETE", "order-1"), "01 failed;") })
 		pass(time.Second)
@@ -126,6 +135,22 @@ func TestHTTPIdempotencyKey(t *testing.T) {
 	})
 }
 
+func TestHTTPIdempotencyKeyLastsOneDayAfterSendTime(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.header = http.Header{"Idempotency-Key": {"a"}}
+		body := "phone=13800138000,13900139000&content=hello" + sendAtField(time.Hour)
+		r.post(body, 200, 0)
+		wantValue(t, "stored messages", r.stored(), 2)
+		r.jump(1, time.Hour)
+		r.report(1)
+		r.report(2)
+		r.jump(1, 24*time.Hour+9*time.Minute)
+		wantValue(t, "id of a late repeat", r.post(body, 200, 0).Data.ID, "0000000001")
+		r.jump(1, time.Minute)
+		r.post(body, 400, 97)
+	})
+}
+
 func TestHTTPSignedReplay(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		body, now := helloForm+sendAtField(time.Hour), time.Now().Unix()
@@ -136,7 +161,10 @@ func TestHTTPSignedReplay(t *testing.T) {
 		}
 		wantValue(t, "two tries", post(-20)+post(-10), "0101")
 		r.byRef("DELETE", "request-1")
+		r.jump(1, 9*time.Minute) // Another node's clock can be behind.
 		wantValue(t, "replays, and a late try", post(-20)+post(-10)+post(-15), "010101")
 		wantValue(t, "a later timestamp", post(-9), "02")
+		body += "&ref=own"
+		wantValue(t, "a signed request with its own ref", post(0)+r.byRef("DELETE", "own")+post(0), "0303 failed;03")
 	})
 }

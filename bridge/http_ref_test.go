@@ -44,11 +44,18 @@ func TestHTTPRefWithOtherContent(t *testing.T) {
 			t.Errorf("list = %+v, want a new id and one refusal with code 19", list)
 		}
 		wantValue(t, "recorded refusals", fmt.Sprint(recorded), "[any 13800138000 ref_reused]")
-		for _, change := range []string{"&ttl=60", sendAtField(time.Hour)} {
+		for _, change := range []string{"&ttl=60", "&sign=测试", sendAtField(time.Hour)} {
 			wantValue(t, "id in the 409 response", r.post(helloRef+change, 409, 19).Data.ID, first)
 		}
 		r.post("phone=13800138000,12&content=other&ref=order-1", 400, 69)
+		list = r.post(`{"phone":[13800138000],"content":"b","ref":"order-1"}`, 409, 19).Data
+		wantValue(t, "id and refusals for a list of one", fmt.Sprint(list.ID, len(list.Refused)), first+"1")
 		wantValue(t, "id in another account", r.request("hex8", "POST send", helloRef, 200, 0).Data.ID, "00000003")
+		code := "phone=13800138000&template=SMS_1&ref=" + strings.Repeat("a", 63) // The longest ref counts in full.
+		id := r.request("otp", "POST send", code+`1&params={"code":4711}`, 200, 0).Data.ID
+		wantValue(t, "id of the repeat", r.request("otp", "POST send", code+`1&params={"code":4711}`, 200, 0).Data.ID, id)
+		r.request("otp", "POST send", code+`1&params={"code":4712}`, 409, 19)
+		r.request("otp", "POST send", code+`2&params={"code":4712}`, 200, 0)
 	}, func(c *Config) {
 		c.OnRefusal = func(s refusal.Submit) { recorded = append(recorded, s.Account, s.Phone, s.Reason) }
 	})
@@ -69,7 +76,7 @@ func TestHTTPRefSendsAgainAfterFailure(t *testing.T) {
 		r.Resume()
 		pass(time.Second)
 		wantValue(t, "reasons", reason(1)+" "+reason(2), "101 expired")
-		wantValue(t, "id after the expiry", r.post(helloRef+"&ttl=999999", 200, 0).Data.ID, "0000000003")
+		wantValue(t, "id after the expiry", r.post(helloRef+"&ttl=18446744074", 200, 0).Data.ID, "0000000003")
 		pass(time.Second)
 		m, s, _ := r.state.Store.Lookup(3)
 		wantValue(t, "validity", time.Duration(m.Expires-s.AcceptedAt)*time.Millisecond, 24*time.Hour)
@@ -114,16 +121,6 @@ func TestHTTPRefOfPurgedMessage(t *testing.T) {
 	}, func(c *Config) { c.Retention = time.Hour })
 }
 
-func TestHTTPLongestRefCountsInFull(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		body := helloForm + "&ref=" + strings.Repeat("a", 63)
-		first := r.post(body+"1", 200, 0).Data.ID
-		wantValue(t, "id of the repeated request", r.post(body+"1", 200, 0).Data.ID, first)
-		r.post(body+"2", 200, 0)
-		wantValue(t, "stored messages", r.stored(), 2)
-	})
-}
-
 func TestHTTPSharesLimitsWithSMPP(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.setAny("rate: 2, daily_quota: 4, dedupe: 60s")
@@ -137,9 +134,13 @@ func TestHTTPSharesLimitsWithSMPP(t *testing.T) {
 		pass(time.Second)
 		midnight := 86400 - (time.Now().Unix()+8*3600)%86400
 		wantValue(t, "Retry-After for the quota", r.post(helloForm, 429, 88).header.Get("Retry-After"), fmt.Sprint(midnight))
+		wantValue(t, "id of a repeat after the quota", r.post(list, 200, 0).Data.ID, "0000000002")
 		r.jump(1, time.Duration(midnight)*time.Second)
 		first := r.post(helloForm, 200, 0).Data.ID
 		wantValue(t, "id within the dedupe window", r.post(helloForm, 200, 0).Data.ID, first)
+		r.setAny("window: 1")
+		r.post(helloRef, 200, 0)
+		r.post(helloForm, 429, 20)
 	})
 }
 
@@ -192,6 +193,8 @@ func TestHTTPRefIsNotInDeliverSM(t *testing.T) {
 		r.post(helloForm, 200, 0) // The account has no webhook yet, so this message gets no receipt.
 		r.setAny(`webhook: "http://127.0.0.1:1/", bind: {types: [http]}`)
 		id := r.post("phone=+86 - 138 - 0013 - 8000&content=hello&ref=order-1", 200, 0).Data.ID
+		m, _, _ := r.state.Store.Lookup(2)
+		wantValue(t, "results that the webhook gets", m.Wants, store.WantsSuccess|store.WantsFailure)
 		r.setAny("rate: 10")
 		e := r.bind("any", smpp.Receiver)
 		r.report(1)

@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -13,7 +14,10 @@ import (
 	"time"
 
 	"smppbridge/bridge/httpapi"
+	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/statetest"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 const (
@@ -32,23 +36,31 @@ type httpAnswer struct {
 }
 
 // request calls the HTTP API on behalf of an account. It checks the HTTP status and the field
-// "code" of the response.
+// "code" of the response. The caller has already disconnected, which must not stop the request.
 func (r *rig) request(account, line, body string, status int, code smpp.Status) (a httpAnswer) {
 	r.t.Helper()
+	open := 0
 	h := NewHTTPHandler(r.Bridge, httpapi.Config{Journal: r.refIndex, Authenticate: func(q *http.Request, _ []byte) (httpapi.Caller, error) {
+		open++
 		seconds, _ := strconv.ParseInt(q.Header.Get("Webhook-Timestamp"), 10, 64)
-		return httpapi.Caller{Account: account, From: &net.TCPAddr{IP: net.IPv6loopback}, Nonce: q.Header.Get("Webhook-Id"), SignedAt: time.Unix(seconds, 0)}, nil
+		return httpapi.Caller{Account: account, From: &net.TCPAddr{IP: net.IPv6loopback}, Done: func() { open-- },
+			Nonce: q.Header.Get("Webhook-Id"), SignedAt: time.Unix(seconds, 0)}, nil
 	}})
 	method, path, _ := strings.Cut(line, " ")
 	w, began := httptest.NewRecorder(), time.Now()
-	q := httptest.NewRequest(method, "/api/sms/"+path, strings.NewReader(body))
+	if path[0] != '/' {
+		path = "/api/sms/" + path
+	}
+	ctx, disconnect := context.WithCancel(context.Background())
+	disconnect()
+	q := httptest.NewRequestWithContext(ctx, method, path, strings.NewReader(body))
 	maps.Copy(q.Header, r.header)
 	h.ServeHTTP(w, q)
 	if err := json.Unmarshal(w.Body.Bytes(), &a); err != nil || w.Code != status || a.Code != code {
 		r.t.Errorf("%s %.100s: answer = %d %s; want HTTP %d, code %d", line, body, w.Code, w.Body, status, code)
 	}
-	if took := time.Since(began); took > 10*time.Second {
-		r.t.Errorf("%s took %v of fake time, want at most 10s", line, took)
+	if took := time.Since(began); took > 10*time.Second || open != 0 {
+		r.t.Errorf("%s took %v of fake time and leaves %d requests open, want at most 10s and none", line, took, open)
 	}
 	a.header = w.Header()
 	return a
@@ -98,8 +110,8 @@ func TestHTTPRefusals(t *testing.T) {
 			{code + `{"code":"471153","extra":"x"}`, 196, "extra"},
 			{valid + "&sign=other", 196, "sign: must be a sender name"},
 			{strings.Replace(valid, "13800138000", "1380013800", 1), 11, "the number has a missing"},
-			{valid + sendAtField(8*24*time.Hour), 97, "send_at"},
-			{valid + sendAtField(-25*time.Hour), 97, "send_at"},
+			{valid + sendAtField(7*24*time.Hour+time.Second), 97, "7 days ahead"},
+			{valid + sendAtField(-24*time.Hour-time.Second), 97, "send_at"},
 			{valid + sendAtField(-time.Hour) + "&ttl=60", 98, "ttl"},
 		} {
 			for i, ref := range []string{"", "&ref=a"} {
@@ -113,11 +125,58 @@ func TestHTTPRefusals(t *testing.T) {
 		for _, field := range []string{"ref", "send_at", "ttl", "sign"} {
 			r.request("any", "POST send?"+field+"=1", helloForm, 400, 196)
 		}
-		r.request("any", "GET x", "", 404, 3)
+		for _, path := range []string{"x", "messages/", "messages/1/x"} {
+			r.request("any", "GET "+path, "", 404, 3)
+		}
 		wantValue(t, "Allow", r.request("any", "GET send", "", 405, 3).header.Get("Allow"), "POST")
 		pass(time.Second)
 		wantValue(t, "stored messages", r.stored(), 0)
-		r.request("otp", "POST send", valid, 200, 0)
+		r.request("otp", "POST send?x=1", valid+sendAtField(7*24*time.Hour), 200, 0)
+		r.request("otp", "POST send", valid+sendAtField(-24*time.Hour+time.Second), 200, 0)
+		r.request("removed", "POST send", valid, 403, 13)
+	})
+}
+
+func TestHTTPRecordsEachRefusedNumber(t *testing.T) {
+	var recorded []string
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(dialectPolicy)
+		pass(time.Second)
+		r.post("phone=1,2&content=hello&ttl=0", 400, 98)
+		r.post("{", 400, 192)
+		r.request("any", "GET /a?phone=3;4", "", 400, 99)
+		for fate, code := range map[fate]smpp.Status{refused: 8, lost: 255} { // An unknown result is no refusal.
+			r.node.Decide(func(store.Command) statetest.Fate { return fate })
+			r.post("phone=13800138000,13900139000&content=hello", map[smpp.Status]int{8: 503, 255: 504}[code], code)
+		}
+		wantValue(t, "recorded refusals", fmt.Sprint(recorded),
+			"[1 bad_validity 2 bad_validity  bad_field 3 no_template 4 no_template 13800138000 unavailable 13900139000 unavailable]")
+		for _, total := range r.sessions.Tally.Totals("any", time.Now()) {
+			wantValue(t, "address for "+total.Last.Reason, fmt.Sprint(total.Last.From), "[::1]:0")
+		}
+	}, func(c *Config) {
+		c.OnRefusal = func(s refusal.Submit) { recorded = append(recorded, s.Phone, s.Reason) }
+	})
+}
+
+// dialectPolicy has dialects that answer like the HTTP API.
+var dialectPolicy = strings.Replace(promisePolicy, "system_id: any,", "system_id: any, dialects: [a, alerts],", 1) + `dialects:
+  - {name: a, path: /a, answer: {ok: '{"data":{"id":"${id}"}}', refused: '{"code":${code}}'}}
+  - {name: alerts, like: alertmanager, answer: {ok: '{"data":{"accepted":${count}}}'}}
+`
+
+func TestHTTPDialectHeadersAndLimits(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(dialectPolicy)
+		pass(time.Second)
+		send := func() string { return r.request("any", "POST /a", helloForm, 200, 0).Data.ID[8:] }
+		r.header = http.Header{"Webhook-Id": {"a"}}
+		wantValue(t, "ids with the header of a signed request", send()+send(), "0102")
+		r.header = http.Header{"Idempotency-Key": {"a"}}
+		wantValue(t, "ids with an Idempotency-Key", send()+send(), "0303")
+		r.request("any", "POST /a", helloForm+strings.Repeat("o", 64<<10), 413, 2)
+		r.request("any", "POST /alertmanager?phone=13800138000", `{"alerts":[{"status":"resolved"}]}`, 200, 0)
+		wantValue(t, "stored messages", r.stored(), 3)
 	})
 }
 
@@ -135,6 +194,8 @@ func TestHTTPGetAndCancel(t *testing.T) {
 		r.request("otp", "DELETE"+path, "", 404, 12)
 		r.request("any", "GET messages/nonsense", "", 404, 12)
 		wantValue(t, "states", states("GET"), "+86 138-0013-8000 waiting schedule;13900139000 waiting schedule;")
+		until := r.request("any", "GET"+path, "", 200, 0).Data.Phones[1].Until
+		wantValue(t, "time until the send time", time.Until(until), time.Hour)
 		for _, method := range []string{"DELETE", "DELETE", "GET"} {
 			wantValue(t, "states after "+method, states(method), "+86 138-0013-8000 failed cancelled;13900139000 failed cancelled;")
 		}

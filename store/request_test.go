@@ -58,4 +58,23 @@ func TestRequestRepeats(t *testing.T) {
 	h.now += 2 * minute
 	try(keys[0], AcceptDuplicate, 6)
 	try(keys[1], AcceptDuplicate, 6)
+
+	// A failure does not free the key if a second SMS or an operator's copy may arrive.
+	h, m = newest(t), message("shop")
+	try(key, AcceptOK, 1)
+	h.finish(Outcome{Attempt: h.begin(1).ID, Kind: OutcomeAccepted})
+	second := h.secondWay(1).Number
+	h.finish(Outcome{Attempt: h.begin(second).ID, Kind: OutcomeAccepted})
+	for _, r := range []DeliveryReport{{Number: 1, Ending: EndUndeliverable}, {Number: second, Ending: EndDelivered}} {
+		r.Attempt = h.status(r.Number).Attempt
+		h.report(r)
+		try(key, AcceptDuplicate, 1)
+	}
+	key.Digest = [16]byte{8}
+	try(key, AcceptOK, 3)
+	cancel(3)
+	m.Resends = 3
+	try(Request{}, AcceptOK, 4)
+	m.Resends = 0
+	try(key, AcceptDuplicate, 3)
 }

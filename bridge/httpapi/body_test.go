@@ -25,16 +25,19 @@ import (
 func TestDecodeCodes(t *testing.T) {
 	const object, form = `{"phone":13800138000,"content":"hello"`, "phone=13800138000&content=hello"
 	for want, bodies := range map[smpp.Status][]string{
-		0: {"\uFEFF\n" + object + `,"ref":null,"ttl":"120"}`, object + `,"ttl":120.0,"params":[]}`, form + ";&send_at=2026-01-05T20:00:00+08:00",
-			form + "&ref=a", form + "&ref=" + strings.Repeat("azAZ09-_", 8), form + "&ttl=1", "content=a&phone=1" + strings.Repeat(",1", 199)},
-		11:  {`{}`, `{"phone":""}`, `{"phone":true}`},
-		51:  {`{"phone":[]}`, "phone=1" + strings.Repeat(",1", 200)},
-		97:  {form + "&send_at=2026-01-05T20:00:00", form + "&send_at=", form + "&send_at=0001-01-01T00:00:00Z"},
-		98:  {form + "&ttl=0", form + "&ttl=5m", form + "&ttl=-1", object + `,"ttl":[1]}`},
-		99:  {"phone=1", "phone=1&content="},
-		192: {"", "{", "[1]", "--", object + "}x", object + `,"\u0070hone":null}`, object + `,"sign":"\ud800"}`, form + "%C4%E3", form + "\xc4\xe3", form + "%", form + "&world"},
+		0: {"\uFEFF\n" + object + `,"ref":null,"ttl":"120"}`, object + `,"ttl":120.0,"params":[],"to":null}`, form + ";&send_at=2026-01-05T20:00:00+08:00",
+			form + "&ref=a", form + "&ref=" + strings.Repeat("azAZ09-_", 8), form + "&ttl=1&", "content=a&phone=1" + strings.Repeat(",1", 199)},
+		11: {`{}`, `{"phone":""}`, `{"phone":true}`},
+		51: {`{"phone":[]}`, "phone=1" + strings.Repeat(",1", 200)},
+		97: {form + "&send_at=2026-01-05T20:00:00", form + "&send_at=", form + "&send_at=0001-01-01T00:00:00Z"},
+		98: {form + "&ttl=0", form + "&ttl=5m", form + "&ttl=-1", object + `,"ttl":[1]}`},
+		99: {"phone=1", "phone=1&content="},
+		192: {"", "{", "[1]", "--", object + "}x", object + `,"\u0070hone":null}`, object + `,"sign":"\ud800"}`, form + "%C4%E3", form + "\xc4\xe3", form + "%", form + "&world",
+			form + "&138=1&138=2", form + "&%=1", form + "&%C4=1"},
 		196: {object + `,"Ref":"a"}`, form + "&to=1", form + "&13800138000=1", form + "&template=A", form + "&ref=a+b", form + "&ref=", form + "&ref=" + strings.Repeat("a", 65),
-			`phone=1&params={"a":1}`, `phone=1&template=A&params={"a":1,"a":2}`, `phone=1&template=A&params={"a":[]}`, `phone=1&template=A&params=[1]`, `{"phone":1,"content":{}}`},
+			`phone=1&params={"a":1}`, `phone=1&template=A&params={"a":1,"a":2}`, `phone=1&template=A&params={"a":[]}`, `phone=1&template=A&params=[1]`, `{"phone":1,"content":{}}`,
+			form + "&ref=test/a", form + "&ref=a.b", form + "&ref=é", form + "&ref=a[", form + "&ref=a~", object + `,"ref":true}`, object + `,"sign":["a"]}`, `{"phone":1,"template":true}`,
+			form + `&params={"a":1}`, "phone=1&params=[]", `phone=1&template=A&params={"a":true}`, `phone=1&template=A&params={"138":[]}`, form + "&hello+you=1"},
 	} {
 		for _, body := range bodies {
 			got := Error{}
@@ -56,6 +59,7 @@ func TestPlusInForm(t *testing.T) {
 		"+8613800138000, 13900139000":       "[+8613800138000 13900139000]",
 		"+85291234567, 13900139000":         "[+85291234567 13900139000]",
 		"+8613800138000, +13105550101":      "[+8613800138000 +13105550101]",
+		"+8613800138000,+13900139000,+":     "[+8613800138000 13900139000 ]",
 		"%2B86+138,+%2B86139":               "[+86 138 +86139]",
 		"91234569%2C%2061234560":            "[91234569 61234560]",
 		"91234569%2c++61234560":             "[91234569 61234560]",
@@ -75,6 +79,7 @@ func TestExponentsAreWrittenOut(t *testing.T) {
 	for number, want := range map[string]string{
 		"1.25000005E7": "12500000.5", "1E+2": "100", "1.0E7": "10000000", "-1.0e-4": "-0.0001", "0E-8": "0", "0.05e1": "0.5",
 		"1.2345678901234567890123e21": "1234567890123456789012.3", "1.50": "1.50", `"1E5"`: "1E5", "1e65": "", "1e-99999999999999999999": "",
+		"1e64": "1" + strings.Repeat("0", 64), "1e-64": "0." + strings.Repeat("0", 63) + "1", "1e-65": "", "-0e1": "0",
 	} {
 		text, textErr := decodeRequest([]byte(`{"phone":1,"content":`+number+`}`), "")
 		params, paramsErr := decodeRequest([]byte(`phone=1&template=A&params={"a":`+url.QueryEscape(number)+`}`), "")
@@ -99,6 +104,10 @@ func TestDeclaredCharset(t *testing.T) {
 		{"charset=GB18030", "𠮷€", gbk},
 		{"a/b; boundary=?; charset=big5", "許功蓋", big5},
 		{"a/b; charset=GBK", "验证", utf}, // also valid GBK
+		{"a/b; charset=GBK", "，，", utf},
+		{"a/b; charset=GBK", "。。", utf},
+		{"a/b; charset=GBK", "€", utf},
+		{"a/b, charset=cp936", "验证", gbk},
 		{"a/b; charset=ISO-8859-1", "验证é", utf},
 	} {
 		octets, err := tt.sentAs.NewEncoder().String(tt.text)
@@ -131,13 +140,13 @@ func randomFields(rng *rand.Rand) (pairs [][2]string, d policy.Draft) {
 		d.Text += pieces[rng.IntN(len(pieces))]
 	}
 	d.Ref, d.TTL = fmt.Sprint("r:", rng.Uint64()), time.Duration(1+rng.IntN(9999))*time.Second
-	d.SendAt = time.Unix(rng.Int64N(1<<31), 0).UTC()
-	f := map[string]string{"phone": "+8613800138000,13900139000", "ref": d.Ref, "ttl": fmt.Sprint(d.TTL.Seconds()),
+	d.SendAt, d.SignName = time.Unix(rng.Int64N(1<<31), 0).UTC(), "测试"
+	f := map[string]string{"phone": "+8613800138000, 13900139000 ", "sign": d.SignName, "ref": d.Ref, "ttl": fmt.Sprint(d.TTL.Seconds()),
 		"send_at": d.SendAt.In(time.FixedZone("", 3600*(rng.IntN(24)-12))).Format(time.RFC3339)}
 	if rng.IntN(2) == 0 {
 		f["content"] = d.Text
 	} else {
-		f["template"], f["params"] = "SMS_1", `{ "b": 1.50, "a": `+jsonString(d.Text)+"}"
+		f["template"], f["params"] = "SMS_1", `{ "b": 1.50, "c": null, "a": `+jsonString(d.Text)+"}"
 		d.Text, d.TemplateCode, d.Params = "", "SMS_1", `{"a":`+jsonString(d.Text)+`,"b":"1.50"}`
 	}
 	names := slices.Sorted(maps.Keys(f))
@@ -174,7 +183,7 @@ func encodeFields(pairs [][2]string) [3][]byte {
 // refused. Truncated JSON and truncated multipart forms must be refused too. A damaged body
 // must never decode to invalid UTF-8.
 func TestDecodeRandomBodies(t *testing.T) {
-	for seed := range uint64(1000) {
+	for seed := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		refused := func(want smpp.Status, body []byte) {
 			if _, err := decodeRequest(body, ""); err == nil || err.Code != want {

@@ -126,6 +126,10 @@ func TestDevAPIAvoidsUsedPortAndKeepsKey(t *testing.T) {
 		t.Fatalf("%s: response = %v, error = %v; want status 200", curl[0], resp, err)
 	}
 	resp.Body.Close()
+	_, faults, _ := strings.Cut(output, "\nfaults ")
+	if status, body := request(t, http.MethodPut, strings.Fields(faults)[0], "[]"); status/100 != 2 {
+		t.Errorf("PUT to the printed URL for faults: response = %d %s; want success", status, body)
+	}
 	stop()
 	if output, _ = runDevInProcess(t, f); !strings.Contains(output, key) {
 		t.Errorf("the webhook key changed after a restart:\n%s", output)
@@ -157,19 +161,5 @@ func TestAdminListenerNamesAPIPort(t *testing.T) {
 				t.Errorf("%s %s: response = %d %s; want 404 with code 3 and %q", method, path, status, body, advice)
 			}
 		}
-	}
-}
-
-func TestDevPrintsFaultsURL(t *testing.T) {
-	t.Parallel()
-	const free = "127.0.0.1:0"
-	output, stop := runDevInProcess(t, devFlags{smpp: free, http: free, callback: free, cluster: free, sim: free, data: t.TempDir()})
-	defer stop()
-	line := regexp.MustCompile(`(?m)^faults +(\S+)`).FindStringSubmatch(output)
-	if line == nil {
-		t.Fatalf("the output has no line for faults:\n%s", output)
-	}
-	if status, body := request(t, http.MethodPut, line[1], "[]"); status/100 != 2 {
-		t.Errorf("PUT %s: response = %d %s; want success", line[1], status, body)
 	}
 }

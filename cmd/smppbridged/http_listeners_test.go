@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/httpserver"
 )
 
 func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
@@ -22,7 +23,8 @@ func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
 		"api": s.apiAddr, "callback": s.callbackAddr, "admin": s.httpAddr,
 		"admin_socket": &net.UnixAddr{Net: "unix", Name: filepath.Join(s.opts.DataDir, adminapi.SocketName)},
 	}
-	for name, limits := range httpListeners {
+	for name, limit := range map[string]int{"api": 5000, "callback": 1000, "admin": 1000, "admin_socket": 100} {
+		want(t, name+": options", httpListeners[name], httpserver.Options{MaxConnections: limit, Operators: strings.HasPrefix(name, "admin")})
 		t.Run(name, func(t *testing.T) {
 			request := "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n"
 			if name == "callback" { // it closes the connection after a 404
@@ -45,7 +47,7 @@ func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
 				return conn
 			}
 			// On a busy machine, the connections become idle in any order.
-			closed := make(chan struct{}, limits.MaxConnections+1)
+			closed := make(chan struct{}, limit+1)
 			for i := 0; i < cap(closed) && len(closed) == 0; i++ { // A low file limit lowers the limit.
 				conn := open(i%50 == 0)
 				go func() { _, _ = io.Copy(io.Discard, conn); closed <- struct{}{} }()

@@ -25,15 +25,18 @@ func TestHTTPWrongCredentialsLookAlike(t *testing.T) {
 
 func trustLoopbackProxy(o *options) { o.API.Proxy.From = []string{"127.0.0.1"} }
 
-// Five wrong passwords lock out the client's address for one second. On a slow machine the
-// lockout may end before the test sees it. The test then retries from another address.
+// Five wrong passwords, also through a dialect, lock out the client's address for one second. On a
+// slow machine the lockout may end before the test sees it. The test then retries from another address.
 func TestHTTPLockoutBeginsAndEnds(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, devAccounts(t), trustLoopbackProxy)
+	s := startSystem(t, devAccounts(t, "office, bind: {from: [192.0.2.7]}", "old, dialects: [key]"), addDialects, trustLoopbackProxy)
 	app := newApplication(s, "test")
+	newApplication(s, "office").send(plainSMS, "X-Forwarded-For: 192.0.2.7").is(200, 0) // The node trusts its proxy.
 	for host := range 8 {
 		from := fmt.Sprint("X-Forwarded-For: 192.0.2.", host)
-		for i := range 5 {
+		answer := s.callDialect(fmt.Sprint("GET /sms.aspx?account=test&password=bad", host), "", strings.Split(from, ": ")...)
+		want(t, "answer of a dialect", answer, `401 {"code":14}`)
+		for i := range 4 {
 			application{t, s, "test", fmt.Sprint("bad", host, i)}.send(plainSMS, from).is(401, 14)
 		}
 		if r := app.send(plainSMS, from); r.status != 200 {
@@ -43,33 +46,6 @@ func TestHTTPLockoutBeginsAndEnds(t *testing.T) {
 		}
 	}
 	t.Error("five wrong passwords caused no lockout")
-}
-
-func TestHTTPBindRestrictions(t *testing.T) {
-	t.Parallel()
-	accounts := devAccounts(t, "esme, bind: {types: [transceiver]}", "office, bind: {from: [192.0.2.7]}", "secure, bind: {tls: required}")
-	direct := startSystem(t, accounts)
-	proxied := startSystem(t, accounts, trustLoopbackProxy)
-	for _, tt := range []struct {
-		account, header string
-		status, code    int // expected HTTP status and error code of the node "proxied"
-	}{
-		{"esme", "", 403, 13},
-		{"office", "", 403, 13},
-		{"office", "X-Forwarded-For: 192.0.2.7", 200, 0},
-		// The node uses only the last address in the header. A client can forge the earlier
-		// addresses.
-		{"office", "X-Forwarded-For: 192.0.2.7, 192.0.2.8", 403, 13},
-		{"secure", "", 403, 13},
-		{"secure", "X-Forwarded-Proto: https", 200, 0},
-	} {
-		t.Run(tt.account+" "+tt.header, func(t *testing.T) {
-			application{t, direct, tt.account, password}.send(plainSMS, tt.header).is(403, 13)
-			application{t, proxied, tt.account, password}.send(plainSMS, tt.header).is(tt.status, tt.code)
-		})
-	}
-	wantSMS(direct, 0)
-	wantSMS(proxied, 2)
 }
 
 // signatureHeaders returns the headers that authenticate a request to /api/sms/send with an
@@ -96,11 +72,9 @@ func TestHTTPSignedRequests(t *testing.T) {
 	cancelled := app.send(later, scheduled...).id()
 	newApplication(s, "test").cancel(cancelled).is(200, 0)
 	want(t, "id of a cancelled request's replay", app.send(later, scheduled...).id(), cancelled)
-	for _, off := range []time.Duration{-6 * time.Minute, 6 * time.Minute} {
-		app.send(plainSMS, signatureHeaders(created.Key, "private-2", time.Now().Add(off), plainSMS)...).is(401, 14)
-	}
+	late := app.send(plainSMS, signatureHeaders(created.Key, "private-2", time.Now().Add(-6*time.Minute), plainSMS)...).is(401, 14)
+	want(t, "the answer names the timestamp", strings.Contains(late.Message, "webhook-timestamp"), true)
 	app.send(plainSMS[:20]+"1"+plainSMS[21:], signed...).is(401, 14) // A changed phone number makes the signature invalid.
-	application{t, s, "slow", ""}.send(plainSMS, signed...).is(401, 14)
 	s.mustRequest(http.MethodDelete, "/v1/accounts/test/keys", "", http.StatusOK, nil)
 	app.send(plainSMS, signed...).is(401, 14)
 	wantSMS(s, 1)

@@ -22,10 +22,7 @@ const testDialects = `dialects:
   - {name: key, path: /v2/send.json, account: old, fields: {password: apikey}, answer: {ok: OK}}
 `
 
-func startDialects(t *testing.T) *system {
-	return startSystem(t, devAccounts(t, "old, dedupe: 1h, dialects: [kannel, digit, his, key]"), trustLoopbackProxy,
-		func(o *options) { o.Policy = append(o.Policy, testDialects...) })
-}
+func addDialects(o *options) { o.Policy = append(o.Policy, testDialects...) }
 
 // callDialect returns the status and the body. It replaces PW by the password.
 func (s *system) callDialect(line, body string, header ...string) string {
@@ -48,7 +45,7 @@ func (s *system) callDialect(line, body string, header ...string) string {
 
 func TestDialects(t *testing.T) {
 	t.Parallel()
-	s := startDialects(t)
+	s := startSystem(t, devAccounts(t, "old, dedupe: 1h, dialects: [kannel, digit, his, key]"), addDialects)
 	const kannel, accepted, wrongLogin = "/cgi-bin/sendsms?text=private&to=+8613800138000", "202 0: Accepted for delivery", "403 Authorization failed for sendsms"
 	const his = "account=old&password=PW&mobile=13800138002;12;13800138003&serial=7&content="
 	for _, tt := range [][3]string{
@@ -58,6 +55,7 @@ func TestDialects(t *testing.T) {
 		{"GET " + kannel + "&user=old&pass=private", "", wrongLogin},
 		{"GET " + kannel + "&user=test&pass=PW", "", wrongLogin},
 		{"GET " + kannel, "", wrongLogin},
+		{"GET " + kannel + "&user=old&pass=PW&charset=x", "", "400 charset: is unknown"},
 		{"GET /sms.asp?u=old&p=PW&m=13800138001&c=%C4%E3%BA%C3", "", "200 0"},
 		{"GET /sms.asp?u=old&p=PW&m=12&c=private", "", "200 1"},
 		{"POST /sms.aspx", his + "private&sendTime=", `200 {"ok":2}`},
@@ -93,22 +91,4 @@ func TestDialects(t *testing.T) {
 		return nil
 	}), nil)
 	want(t, "the node has written the password", strings.Contains(written, password), false)
-}
-
-// As in TestHTTPLockoutBeginsAndEnds, a slow machine may need another address.
-func TestDialectCountsWrongPasswords(t *testing.T) {
-	t.Parallel()
-	s := startDialects(t)
-	for host := range 8 {
-		login := func(password string) string {
-			return s.callDialect("GET /sms.aspx?account=old&password="+password, "", "X-Forwarded-For", fmt.Sprint("192.0.2.", host))
-		}
-		for i := range 5 {
-			want(t, "wrong password", login(fmt.Sprintf("bad-%d-%d", host, i)), `401 {"code":14}`)
-		}
-		if login("PW") == `403 {"code":13}` {
-			return
-		}
-	}
-	t.Error("five wrong passwords caused no lockout")
 }

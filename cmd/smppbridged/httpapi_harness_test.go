@@ -172,17 +172,6 @@ func (r smsResponse) summary() string { return fmt.Sprint(r.Data.Accepted, r.Dat
 // states formats each recipient's phone number, state and failure reason.
 func (r smsResponse) states() string { return fmt.Sprint(r.Data.Phones) }
 
-// sendConcurrently sends n identical requests in parallel, spread evenly over the applications.
-func sendConcurrently(n int, body string, apps ...application) []smsResponse {
-	responses := make([]smsResponse, n)
-	var wg sync.WaitGroup
-	for i := range responses {
-		wg.Go(func() { responses[i] = apps[i%len(apps)].send(body) })
-	}
-	wg.Wait()
-	return responses
-}
-
 // wantSMS waits until all messages are final, and then checks how many SMS the simulator sent.
 func wantSMS(s *system, n int) {
 	s.t.Helper()

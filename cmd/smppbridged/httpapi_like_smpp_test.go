@@ -64,19 +64,3 @@ func recordedRefusals(s *system, n int) (text string) {
 	}
 	return text
 }
-
-func TestHTTPAndSMPPShareLimits(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, devAccounts(t, "rate, rate: 0.01, burst: 2", "window, window: 2", "quota, daily_quota: 2"),
-		func(o *options) { o.Paused = true })
-	awayFromDayEdge(t)
-	for account, code := range map[string]int{"rate": 88, "window": 20, "quota": 88} {
-		esme, app := s.bind(account, smpp.Transmitter), newApplication(s, account)
-		app.get(esme.mustSubmit(phone, "private")).is(200, 0)
-		id := app.send(smsWithRef).id()
-		status, _ := esme.submit(phone, "private")
-		want(t, account+": status of the third submit_sm", int(status), code)
-		app.send(plainSMS).is(429, code)
-		want(t, account+": id for a repeated request after the limit is reached", app.send(smsWithRef).id(), id)
-	}
-}

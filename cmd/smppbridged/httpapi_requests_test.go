@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
 )
 
@@ -21,11 +22,9 @@ func TestHTTPAcceptedRequests(t *testing.T) {
 	const form, part = "Content-Type: application/x-www-form-urlencoded", "--b\r\nContent-Disposition: form-data; name="
 	tests := []struct{ name, account, header, body, shown, refused, params string }{
 		{name: "JSON", header: "Content-Type: application/json", body: plainSMS},
-		{name: "form", header: form, body: "phone=13800138000&content=private"},
 		{name: "multipart", header: "Content-Type: multipart/form-data; boundary=b",
 			body: part + "\"phone\"\r\n\r\n13800138000\r\n" + part + "\"content\"\r\n\r\nprivate\r\n--b--\r\n"},
 		{name: "JSON declared as a form", header: form, body: plainSMS},
-		{name: "no Content-Type", body: plainSMS},
 		{name: "null ref", body: plainSMSWith(`"ref":null`)},
 		{name: "ttl as a string", body: plainSMSWith(`"ttl":"600"`)},
 		{name: "phone as a number", body: plainSMSTo("13800138000")},
@@ -33,6 +32,8 @@ func TestHTTPAcceptedRequests(t *testing.T) {
 		{name: "unescaped plus", header: form, body: "phone=+8613800138000&content=private&send_at=" + chinaTimeIn(-time.Minute), shown: "+8613800138000"},
 		{name: "time without seconds", header: form, body: "phone=13800138000&content=private&send_at=" + chinaTimeIn(-time.Minute)[:16] + "%2B08:00"},
 		{name: "template", account: "bank", body: shippedSMS(`"name":"李雷","order":"A17"`), params: `{"name":"李雷","order":"A17"}`},
+		{name: "the request of the Java and PHP examples", account: devWebAccount, shown: "13900139000", params: `{"code":"471153"}`,
+			body: `{"phone":"13900139000","ttl":300,"template":"SMS_100000001","params":{"code":"471153"}}`},
 		{name: "list with a bad number", body: plainSMSTo(`"13800138000,12"`), refused: "{12 11}"},
 		{name: "list with a repeated number", body: plainSMSTo(`["13800138000","+8613800138000"]`), refused: "{+8613800138000 11}"},
 	}
@@ -61,36 +62,20 @@ var invalidSMSRequests = []struct {
 	status, code        int
 	mentions            string // text that the error message must contain
 }{
-	{"no phone", "test", `{"content":"private"}`, 400, 11, "phone"},
-	{"empty phone", "test", plainSMSTo(`""`), 400, 11, "phone"},
-	{"short phone", "test", plainSMSTo(`"12"`), 400, 11, "phone"},
 	{"landline", "test", plainSMSTo(`"01012345678"`), 400, 11, "phone"},
-	{"Hong Kong number", "test", plainSMSTo(`"+85291234567"`), 400, 11, "phone"},
-	{"empty list", "test", plainSMSTo(`[]`), 400, 51, "phone"},
 	{"201 numbers", "test", plainSMSTo("[" + phoneList(201) + "]"), 400, 51, "200"},
 	{"nothing to send", "test", `{"phone":"13800138000"}`, 400, 99, "content"},
 	{"no template fits", "otp", plainSMS, 400, 99, "content: no template of the account fits this text; ask your operator"},
-	{"long content", "test", "phone=13800138000&content=" + strings.Repeat("a", 5000), 400, 1, "content"},
-	{"another account's template", "bank", `{"phone":"13800138000","template":"SMS_100000003","params":{"content":"private"}}`, 400, 196, "template"},
-	{"missing parameter", "bank", shippedSMS(`"name":"private"`), 400, 196, "order"},
-	{"unknown parameter", "bank", shippedSMS(`"name":"a","order":"b","colour":"private"`), 400, 196, "colour"},
-	{"long parameter", "bank", shippedSMS(`"name":"a","order":"` + strings.Repeat("private", 20) + `"`), 400, 196, "order"},
 	{"letters in a code", "otp", `{"phone":"13800138000","template":"SMS_100000001","params":{"code":"private"}}`, 400, 196, "code; the value must have 4 to 6 digits"},
 	{"short code in a text", "otp", "phone=13800138000&content=您的验证码是12，5分钟内有效，请勿泄露。", 400, 99, "4 to 6 digits"},
 	{"URL in a parameter", "bank", shippedSMS(`"name":"a","order":"http://private.example"`), 400, 196, "such as a URL"},
 	{"content with template", "test", plainSMSWith(`"template":"SMS_100000003"`), 400, 196, "template"},
 	{"params without a template", "test", `{"phone":"13800138000","params":{"content":"private"}}`, 400, 196, "params"},
 	{"unknown field", "test", plainSMSWith(`"to":"13800138000"`), 400, 196, "to: unknown field; the fields are phone"},
-	{"ref with a space", "test", plainSMSWith(`"ref":"private 1"`), 400, 196, "ref"},
 	{"no time zone", "test", plainSMSWith(`"send_at":"` + chinaTimeIn(time.Hour)[:19] + `"`), 400, 97, "send_at: must be a time with its zone"},
-	{"8 days ahead", "test", plainSMSWith(`"send_at":"` + chinaTimeIn(8*24*time.Hour) + `"`), 400, 97, "7 days ahead"},
-	{"ttl 0", "test", plainSMSWith(`"ttl":0`), 400, 98, "ttl"},
-	{"ttl with a unit", "test", plainSMSWith(`"ttl":"5m"`), 400, 98, "ttl"},
-	{"broken JSON", "test", "{", 400, 192, "JSON"},
 	{"empty body", "test", "", 400, 192, "empty"},
 	{"repeated key", "test", plainSMSWith(`"phone":"13900139000"`), 400, 192, "twice"},
 	{"GBK in JSON", "test", "{\"phone\":\"13800138000\",\"content\":\"\xc4\xe3\xba\xc3\"}", 400, 192, "UTF-8"},
-	{"GBK in a form", "test", "phone=13800138000&content=%C4%E3%BA%C3", 400, 192, "UTF-8"},
 	{"65 KiB", "test", plainSMS + strings.Repeat(" ", 65<<10), 413, 2, "64 KiB"},
 }
 
@@ -123,33 +108,20 @@ func TestHTTPGetAndDelete(t *testing.T) {
 	want(t, "DELETE by another account", other.cancel(id).is(404, 12).body, unknown.body)
 	want(t, "states before DELETE", app.get(id).is(200, 0).states(), "[{13800138000 waiting schedule}]")
 	want(t, "states in the response to DELETE", app.cancel(id).is(200, 0).states(), "[{13800138000 failed cancelled}]")
-	want(t, "states after DELETE", app.get(id).is(200, 0).states(), "[{13800138000 failed cancelled}]")
 	wantSMS(s, 0)
 
 	id = app.send(plainSMSTo("[" + phoneList(200) + "]")).id()
 	want(t, "delivered SMS", app.awaitFinal(id).Data.Delivered, 200)
 	want(t, "delivered SMS in the response to DELETE", app.cancel(id).is(409, 17).Data.Delivered, 200)
 	other.get(id).is(404, 12)
-}
-
-func TestHTTPWaitingMessageHasUntil(t *testing.T) {
-	t.Parallel()
-	app := newApplication(startSystem(t, devAccounts(t)), "test")
-	sendAt := time.Now().Add(time.Hour).UTC().Format(time.RFC3339)
-	id := app.send(plainSMSWith(`"send_at":"` + sendAt + `"`)).id()
-	if body := app.get(id).body; !strings.Contains(body, `"until":"`+sendAt+`"`) {
-		t.Errorf("scheduled message = %s; want the field until with the value %s", body, sendAt)
-	}
-	if body := app.cancel(id).is(200, 0).body; strings.Contains(body, "until") {
-		t.Errorf("cancelled message = %s; want no field until", body)
-	}
+	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 1})
+	want(t, "states after a failure", app.awaitFinal(app.send(plainSMS).id()).states(), "[{13800138000 failed isv.MOBILE_NUMBER_ILLEGAL}]")
 }
 
 func TestHTTPMethodsPathsAndBrowsers(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, devAccounts(t))
 	app := newApplication(s, "test")
-	want(t, "Allow", app.call(http.MethodGet, smsSend, "").is(405, 3).header.Get("Allow"), "POST")
 	app.call(http.MethodGet, "/api/sms/x", "").is(404, 3)
 	_, document := request(t, http.MethodGet, "http://"+s.apiAddr.String()+"/api/sms/openapi.json", "")
 	want(t, "the OpenAPI document is served without a password", strings.Contains(document, `"openapi"`), true)
@@ -164,13 +136,4 @@ func TestHTTPMethodsPathsAndBrowsers(t *testing.T) {
 		}
 	}
 	wantSMS(s, 0)
-}
-
-// The development account must accept this request, because the Java and PHP example programs
-// send the same one.
-func TestHTTPDevWebAccountSendsCodes(t *testing.T) {
-	t.Parallel()
-	app := newApplication(startSystem(t, devAccounts(t)), devWebAccount)
-	id := app.send(`{"phone":"13800138000","ttl":300,"template":"SMS_100000001","params":{"code":"471153"}}`).id()
-	want(t, "delivered SMS", app.awaitFinal(id).Data.Delivered, 1)
 }

@@ -3,13 +3,16 @@ package access
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/alexedwards/argon2id"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/accountkey"
 	"smppbridge/bridge/httpapi"
@@ -27,7 +30,7 @@ templates: [{code: SMS_2, class: notice, text: "${content}", vars: {content: {ki
 routes: [{name: main, endpoint: "127.0.0.1:1"}]
 accounts:
   - {system_id: any, password_hash: "HASH"}
-  - {system_id: one, password_hash: "HASH", bind: {types: [http]}, session: {window: 1}}
+  - {system_id: two, password_hash: "HASH", bind: {types: [http]}, session: {window: 2}}
   - {system_id: smpp, password_hash: "HASH", bind: {types: [transmitter]}}
   - {system_id: near, password_hash: "HASH", bind: {from: [192.0.2.0/24]}}
   - {system_id: tls, password_hash: "HASH", bind: {tls: required}}
@@ -101,6 +104,10 @@ func TestAccessRules(t *testing.T) {
 		{"http", proxy, "tls:secret", "X-Forwarded-Proto: HTTPS", 200},
 		{"https", proxy, "tls:secret", "X-Forwarded-Proto: https, http", 403},
 		{"http", local, "near:secret", "X-Forwarded-For: 192.0.2.1", 403},
+		{"http", proxy, "any:secret", "", 200},
+		{"http", proxy, "tls:secret", "", 403},
+		{"https", proxy, "tls:secret", "", 200},
+		{"http", local, "any:secret", "Webhook-Id: n-1", 401},
 		{"http", proxy, "near:secret", "X-Forwarded-For: 203.0.113.1, 192.0.2.1:80,198.51.100.2", 200},
 		{"http", proxy, "near:secret", "X-Forwarded-For: ::ffff:192.0.2.1", 200},
 		{"http", proxy, "near:secret", "X-Forwarded-For: 192.0.2.1\nX-Forwarded-For: 203.0.113.1", 403},
@@ -108,19 +115,41 @@ func TestAccessRules(t *testing.T) {
 		{"http", local, "any:secret", "Sec-Fetch-Site: cross-site", 403},
 		{"http", local, "any:secret", "Origin: https://other.example.com", 403},
 		{"http", local, "any:secret", "Sec-Fetch-Site: none", 200},
+		{"http", local, "any:secret", "Origin: http://sms.example.com", 200},
 	} {
 		wantStatus(t, g, request(c.scheme, c.from, c.login, c.headers), c.want)
 	}
 	wantStatus(t, newGuard(t, true), request("http", remote, "any:secret", ""), 200)
+	for reason, want := range map[string]float64{"plain_http": 2, "cross_site": 2, "no_credentials": 2, "password": 1} {
+		if got := testutil.ToFloat64(g.refused.WithLabelValues(reason)); got != want {
+			t.Errorf("refusals with the reason %s = %v, want %v", reason, got, want)
+		}
+	}
+}
+
+func TestPlainHTTPIsLoggedOnceAMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, log := newGuard(t, false), new(strings.Builder)
+		g.node.Log = slog.New(slog.NewTextHandler(log, nil))
+		for range 5 {
+			wantStatus(t, g, request("http", remote, "any:secret", ""), 403)
+			time.Sleep(30 * time.Second)
+		}
+		if got := strings.Count(log.String(), "remote=192.0.2.1"); got != 3 {
+			t.Errorf("log = %s, want 3 warnings", log)
+		}
+	})
 }
 
 func TestWindowIsPerAccount(t *testing.T) {
-	g, r := newGuard(t, false), request("http", local, "one:secret", "")
+	g, r := newGuard(t, false), request("http", local, "two:secret", "")
 	first := wantStatus(t, g, r, 200)
+	wantStatus(t, g, r, 200)
 	wantStatus(t, g, r, 429)
 	wantStatus(t, g, request("http", local, "any:secret", ""), 200)
 	first.Done()
 	wantStatus(t, g, r, 200)
+	wantStatus(t, g, r, 429)
 }
 
 func TestSignedRequests(t *testing.T) {
@@ -135,18 +164,22 @@ func TestSignedRequests(t *testing.T) {
 			nonce, now, key.Sign(nonce, now, []byte("GET /path\n"))))
 	}
 	for _, login := range []string{"near:", "near:secret"} {
-		if got := wantStatus(t, g, signed(remote, login, "n-1"), 200); got.Nonce != "n-1" {
-			t.Errorf("%s: nonce = %q, want n-1", login, got.Nonce)
+		if got := wantStatus(t, g, signed(remote, login, "n-1"), 200); got.Nonce != "n-1" || fmt.Sprint(got.SignedAt.Unix()) != now || got.From.String() != remote {
+			t.Errorf("%s: caller = %+v, want n-1 at %s from %s", login, got, now, remote)
 		}
 	}
 	wantStatus(t, g, signed(local, "near:", "n-1"), 403)
 	wantStatus(t, g, signed(remote, "any:", "n-1"), 401)
+	wantStatus(t, g, signed(remote, "near:wrong", "n-1"), 401)
 	wantStatus(t, g, signed(remote, "near:", ""), 401)
 	wantStatus(t, g, signed(remote, "near:", "n.1"), 401)
-	if err := accountkey.Off(t.Context(), g.node, "near"); err != nil {
+	if _, err := accountkey.New(t.Context(), g.node, "near"); err != nil {
 		t.Fatal(err)
 	}
-	wantStatus(t, g, signed(remote, "near:", "n-1"), 401)
+	wantStatus(t, g, signed(remote, "near:", "n-1"), 200)
+	g.node.Cluster.(*statetest.Cluster).Ahead.Store(int64(25 * time.Hour))
+	now = fmt.Sprint(g.node.Now().Unix())
+	wantStatus(t, g, signed(remote, "near:", "n-1"), 401) // The replaced key has expired.
 }
 
 func TestSignatureCoversRequestAndTime(t *testing.T) {

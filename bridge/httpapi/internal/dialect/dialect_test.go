@@ -18,7 +18,9 @@ func testDialect(path string) *Dialect {
 		{Path: "/own", Fields: configs.DialectFields{Ref: "no"}, Empty: []string{"at"}},
 		{Path: "/gbk", Charset: "gbk", Answer: configs.DialectAnswer{OK: "成功${count}", Status: 200}},
 		{Path: "/xml", Answer: configs.DialectAnswer{Type: "text/xml", Refused: "<r>${code} ${message}</r>"}},
+		{Path: "/html", Answer: configs.DialectAnswer{Type: "text/HTML"}},
 		{Path: "/json", Answer: configs.DialectAnswer{Type: "application/json", Refused: `{"m":"${message}"}`}},
+		{Path: "/form", Like: "kannel", Account: "fixed", Answer: configs.DialectAnswer{Type: "application/x-www-form-urlencoded", Refused: "m=${message}"}},
 	}, path)
 }
 
@@ -34,7 +36,7 @@ func summary(q Request, now time.Time) string {
 		set  bool
 		text any
 	}{
-		{q.Password != "", q.Account + ":" + q.Password}, {d.Source.Addr != "", d.Source.Addr}, {d.Ref != "", len(d.Ref)},
+		{q.Password != "", q.Account + ":" + q.Password}, {d.Source.Addr != "", d.Source.Addr}, {d.Ref != "", d.Ref},
 		{!d.SendAt.IsZero(), d.SendAt.Sub(now)}, {d.TTL != 0, d.TTL}, {q.Callback, "callback"}, {q.Nothing, "nothing"},
 	} {
 		if part.set {
@@ -62,10 +64,20 @@ func TestRead(t *testing.T) {
 		{"/k?to=1&text=a&udh=%05", "", "", "refused udh 196"},
 		{"/k?to=1&text=a&deferred=5&validity=7&dlr-url=x&from=%00123456789012345678%E4%BD%A0", "", "", "[1] a|123456789012345678|5m0s|7m0s|callback"},
 		{"/k?to=1&text=a&deferred=soon", "", "", "refused deferred 97"},
+		{"/k?to=1&text=a&validity=307445735", "", "", "[1] a|16666h40m0s"},
+		{"/k?to=1&text=a&validity=-2", "", "", "refused validity 98"},
+		{"/k?to=1&text=a&validity=-1&deferred=-1&coding=-1&dlrurl=x&from=123456789012345678901", "", "", "[1] a|12345678901234567890|callback"},
+		{"/k?to=1&text=a&coding=0&username=a&password=b&user=c&pass=d", "", "", "[1] a|a:b"},
 		{"/k?to=1", "", "to=2&text=a", "refused to 192"},
 		{"/k", "X-Kannel-To: 1", "a=b", "[1] a=b"},
+		{"/k", "X-Kannel-To: 1\nContent-Type: text/plain; charset=iso-8859-1", "\xe9", "[1] é"},
+		{"/k", "X-Kannel-To: 1\nX-Kannel-To: 2", "a", "refused to 192"},
 		{"/j?to=1&content=%E4%BD%A0&validity-period=2&sdt=260105090000032+", "", "", "[1] 你|1h0m0s|2m0s"},
 		{"/j?to=1&content=%4F%60&coding=8&sdt=000000000500000R", "", "", "[1] 你|5m0s"},
+		{"/j?to=1&content=a&from=shop&dlr-url=x", "", "", "[1] a|shop|callback"},
+		{"/j", "", `{"to":1,"coding":8,"content":"你"}`, "[1] 你"},
+		{"/j?to=1&hex-content=6x", "", "", "refused hex-content 196"},
+		{"/j?to=1&hex-content=4f&coding=8", "", "", "refused hex-content 260"},
 		{"/j?to=1,2&hex-content=0061", "", "", "[1,2] @a"},
 		{"/j", "", `{"username":"a","password":1,"to":13800138000,"coding":8,"hex-content":"4f60","custom_tlvs":[[1]]}`, "[13800138000] 你|a:1"},
 		{"/j?to=1&content=a&coding=4", "", "", "refused coding 260"},
@@ -76,7 +88,16 @@ func TestRead(t *testing.T) {
 		{"/a?phone=1", "", `{"alerts":[{"status":"resolved"}]}`, "[1] |nothing"},
 		{"/a?phone=1", "", `{"alerts":[{"status":"firing"}]}`, "refused sms 99"},
 		{"/a?phone=1", "", `{}`, "refused body 192"},
-		{"/own?phone=1;2,+3,&content=a&x=%FF&x&at=&no=a.b", "", "", "[1 2 3] a|64"},
+		{"/own?phone=1;2,+3,&content=a&x=%FF&x&at=&no=a.b", "", "", "[1 2 3] a|2e7336dc8eba87ef472df568c35482abf2575dc3e5eac0c5c62b8ffaeac2c934"},
+		{"/own?phone=1，2；+；3&content=%EF%BB%BFa&at=+&no=a-b", "", "", "[1 2 3] a|a-b"},
+		{"/own?content=a&phone=" + strings.Repeat("1,", 200), "", "", "[1" + strings.Repeat(" 1", 199) + "] a"},
+		{"/own?phone=+6591234567,+091234567890,+912345678&content=a&account=c&password=d", "Authorization: Basic YTpi", "", "[+6591234567 091234567890 912345678] a|c:d"},
+		{"/own?phone=6591234567", "", "\uFEFF content=a\r\n", "[6591234567] a"},
+		{"/own?phone=1", "", "", "refused content 99"},
+		{"/own", "", `{"phone":"1","content":"a","at":false}`, "[1] a"},
+		{"/own", "", `{"phone":"1","content":"a","at":true}`, "refused at 196"},
+		{"/form?to=1&text=a&username=c&password=d", "", "", "[1] a|fixed:d"},
+		{"/form?to=1&text=a", "Authorization: Basic YTpi", "", "[1] a|fixed:b"},
 		{"/own?phone=1&content=a&at=20260105", "", "", "refused at 196"},
 		{"/own?content=a&phone=" + strings.Repeat("1,", 201), "", "", "refused phone 51"},
 		{"/own?content=a", "", "", "refused phone 11"},
@@ -90,8 +111,9 @@ func TestRead(t *testing.T) {
 		{"/gbk", "Content-Type: application/json; charset=utf-8", "{\"phone\":1,\"content\":\"\xd5\x5c\"}", "[1] 誠"},
 	} {
 		r := httptest.NewRequest(http.MethodPost, tt.target, nil)
-		if name, value, ok := strings.Cut(tt.header, ": "); ok {
-			r.Header.Set(name, value)
+		for line := range strings.Lines(tt.header) {
+			name, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
+			r.Header.Add(name, value)
 		}
 		if got := summary(testDialect(r.URL.Path).Read(r, []byte(tt.body), now), now); got != tt.want {
 			t.Errorf("%.100s %q: got %q, want %q", tt.target, tt.body, got, tt.want)
@@ -109,6 +131,11 @@ func TestWrite(t *testing.T) {
 	}{
 		{"/k", accepted, "202 0: Accepted for delivery"},
 		{"/k", limit, "503 text: '<${id}"},
+		{"/k", Outcome{Status: 503, Code: smpp.StatusSysErr}, "503 "},
+		{"/k", Outcome{Status: 413, Code: smpp.StatusInvCmdLen, Message: "phone: x"}, "400 to: x"},
+		{"/form", Outcome{Status: 401, Code: smpp.StatusInvPaswd, Message: "a&b"}, "403 m=a%26b"},
+		{"/own", accepted, "200 a1"},
+		{"/j", Outcome{Status: 401, Code: smpp.StatusInvPaswd}, `403 Error ""`},
 		{"/j", accepted, `200 Success "a1"`},
 		{"/j", limit, `403 Error "content: '<${id}"`},
 		{"/j", Outcome{Status: 503, Code: smpp.StatusSysErr}, `500 Error ""`},
@@ -116,12 +143,17 @@ func TestWrite(t *testing.T) {
 		{"/gbk", accepted, "200 \xb3\xc9\xb9\xa62"},
 		{"/gbk", Outcome{Status: 504, Code: smpp.StatusUnknownErr, Message: "unknown"}, "504 "},
 		{"/xml", limit, "429 <r>88 content: &#34;&lt;${id}</r>"},
+		{"/html", limit, "429 content: &#34;&lt;${id}"},
 		{"/json", limit, `429 {"m":"content: \"\u003c${id}"}`},
 	} {
 		w := httptest.NewRecorder()
 		testDialect(tt.path).Write(w, tt.outcome)
 		if got := fmt.Sprint(w.Code, " ", w.Body); got != tt.want {
 			t.Errorf("%s %+v: got %q, want %q", tt.path, tt.outcome, got, tt.want)
+		}
+		types := map[string]string{"/k": "text/plain; charset=utf-8", "/gbk": "text/plain; charset=gbk", "/json": "application/json"}
+		if got, want := w.Header().Get("Content-Type"), types[tt.path]; want != "" && w.Code != 504 && got != want {
+			t.Errorf("%s: Content-Type = %q, want %q", tt.path, got, want)
 		}
 	}
 }
