@@ -95,4 +95,9 @@ func TestAccountsAndRefusalsOfThreeNodes(t *testing.T) {
 		missing := slices.Concat(page.Unanswered, binds.Unanswered, all.Unanswered)
 		return len(page.Refused) == 2 && len(missing) == 3 && missing[0].Node == follower.opts.NodeID
 	})
+	user := userAt(t, leader.httpAddr.String())
+	for _, path := range []string{"/accounts", "/accounts/otp", "/accounts/otp/refused", "/accounts/otp/password"} {
+		user.browse(200, path).shows("Node " + follower.opts.NodeID + " did not answer")
+	}
+	user.browse(200, "/messages", "q", phone).shows("could not be searched")
 }

@@ -28,26 +28,27 @@ func TestConsoleAccountActions(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	c, esme := userAt(t, s.httpAddr.String()), s.bind("test", smpp.Transceiver)
-	c.browse(303, "/pause", "kind", "account", "name", "test", "reason", "<u>spam").leadsTo("/accounts/test")
+	c.browse(200, "/accounts/test").submit(303, "Pause test", "reason", "<u>spam").leadsTo("/accounts/test")
 	esme.mustSubmit(phone, "private")
 	p := c.browse(200, "/accounts/test")
-	p.shows("Account test: paused", "&lt;u&gt;spam", "Resume test", "Cancel 1 message<", "transceiver")
+	p.shows("Account test: paused", "&lt;u&gt;spam", "Resume test", "Cancel 1 message<", "transceiver", "accepted and wait")
 	want(t, "first account", c.browse(200, "/accounts").submatch(`"row"><a href="/accounts/(\w+)`), "test")
 
-	before := p.submatch(`name="before" value="(.*?)"`)
 	counted := s.cluster.Now().UnixMilli()
 	s.eventually("the clock advances by a millisecond", func() bool { return s.cluster.Now().UnixMilli() > counted })
 	later := esme.mustSubmit(phone, "private")
-	c.browse(400, "/accounts/test/cancel", "count", "1", "confirm", "2", "before", before)
-	c.browse(400, "/accounts/test/cancel", "count", "1", "confirm", "1")
-	c.browse(303, "/accounts/test/cancel", "count", "1", "confirm", "1", "before", before).leadsTo("/accounts/test?cancelled=1")
+	p.submit(400, "Cancel 1", "confirm", "2")
+	p.submit(400, "Cancel 1", "confirm", "1", "before", "0001-01-01T00:00:00Z")
+	c.browse(200, "/accounts/test").shows("Cancel 2 messages")
+	p.submit(303, "Cancel 1", "confirm", "1").leadsTo("/accounts/test?cancelled=1")
 	c.browse(200, "/accounts/test?cancelled=1").shows("1 message was cancelled.")
 
-	c.browse(303, "/accounts/test/record", "submit", "")
+	p.submit(303, "Record 1 minute")
+	c.browse(200, "/accounts/otp").shows("!Recording until")
 	c.browse(409, "/accounts/otp/record", "submit", "").shows("already recording")
 	// Two console users may resume the same account, so the second request must succeed too.
 	for range 2 {
-		c.browse(303, "/resume", "kind", "account", "name", "test")
+		p.submit(303, "Resume test")
 	}
 	esme.receipt(later)
 	want(t, "sent messages", s.smsCount(phone), 1)
@@ -55,22 +56,12 @@ func TestConsoleAccountActions(t *testing.T) {
 	p = c.browse(200, "/accounts/test")
 	p.shows("Pause test", "!spam")
 	c.browse(200, p.submatch(`href="(/v1/trace/file.*?)"`)).shows("!" + phone)
-}
-
-func TestConsoleAccountRefusals(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
-	s.bind("otp", smpp.Transmitter).submit(phone, "private")
-	c.browse(303, "/pause", "kind", "account", "name", "test", "mode", "refuse")
-	status, _ := s.bind("test", smpp.Transmitter).submit(phone, "private")
+	c.browse(200, "/audit?since=1h").shows("seconds=60 system_id=test<")
+	c.expect(202, `POST /v1/trace {"system_id":"test","unmasked":true}`)
+	c.browse(200, "/accounts/test").shows("!Recording until", "!/v1/trace/file")
+	p.submit(303, "Pause test", "mode", "refuse")
+	status, _ := esme.submit(phone, "private")
 	want(t, "status of a paused account's submit", status, smpp.StatusThrottled)
-	for language, reason := range map[string]string{"en": "No template matches the text", "zh": "没有匹配的模板"} {
-		c := c.with("Accept-Language", language)
-		p := c.browse(200, "/accounts/otp")
-		p.shows(reason)
-		c.browse(200, p.submatch(`href="(/accounts/otp/refused.*?)"`)).shows(reason, "139****5678", "!"+phone, "!private")
-	}
 	c.browse(200, "/accounts/quota").shows("Messages today")
 	c.browse(200, "/accounts/slow").shows("0.01 messages a second")
 	c.browse(404, "/accounts/%3Cu%3E").shows("&lt;u&gt;", "!<u>")
@@ -96,6 +87,7 @@ func TestConsoleAccountListWithoutJournal(t *testing.T) {
 	c.browse(303, "/resume", "kind", "account", "name", odd+"0")
 	c.browse(200, path).shows("Pause…")
 	c.browse(200, "/templates/SMS_100000001").shows("cannot be counted", "and 81 more")
+	c.browse(200, "/").shows("The counts are not available", `id="node-table"`, "!No message was accepted", "!No failure")
 }
 
 func TestConsoleTemplates(t *testing.T) {
@@ -116,29 +108,15 @@ func TestConsoleTemplates(t *testing.T) {
 	c.browse(404, "/templates/SMS_1")
 
 	p := c.browse(200, path+"/resend")
-	form := []string{"count", "1", "since", p.submatch(`name="since" value="(.*?)"`), "ended_by", p.submatch(`name="ended_by" value="(.*?)"`)}
-	c.browse(400, path+"/resend", form...)
-	c.browse(200, path+"/resend", append(form, "confirm", "1")...).shows("1 message is queued again")
-	c.browse(200, path+"/resend", append(form, "confirm", "1")...).shows("0 messages are queued again", "already sent again")
+	c.browse(200, path+"/resend?err=101").shows("0 failed messages can")
+	c.browse(200, "/templates/SMS_100000001/resend").shows("0 failed messages can")
+	p.submit(400, "Send 1 message")
+	p.submit(400, "Send 1 message", "confirm", "1", "ended_by", "")
+	p.submit(200, "Send 1 message", "confirm", "1", "ended_by", "2020-01-01T00:00:00Z").shows("0 messages are queued again")
+	p.submit(200, "Send 1 message", "confirm", "1").shows("1 message is queued again")
+	p.submit(200, "Send 1 message", "confirm", "1").shows("0 messages are queued again", "already sent again")
 
-	c.browse(303, "/pause", "kind", "template", "name", "SMS_100000003").leadsTo(path)
+	c.browse(200, path).submit(303, "Pause SMS_100000003").leadsTo(path)
+	c.browse(200, "/templates").shows(">paused<")
 	c.browse(200, path).shows(": paused", "Resume SMS_100000003")
-}
-
-func TestConsoleViewerExplainsButCannotPause(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	root := rootOf(s)
-	root.add("boss", "admin", true)
-	c := userAt(t, s.httpAddr.String()).as(root.add("viewer", "view", true))
-	c.browse(200, "/templates", "account", "otp", "text", "您的验证码是1234，5分钟内有效，请勿泄露。").shows("The text matches SMS_100000001")
-	c.browse(200, "/templates", "account", "otp", "text", "您的验证码是</textarea><u>").shows("No template matches", "First difference", "!<u>")
-	c.browse(200, "/templates", "text", "private").shows("no usable signature")
-	c.browse(404, "/templates", "account", "other", "text", "private").shows("no account", "private</textarea>")
-	for _, path := range []string{"/accounts/test", "/templates/SMS_100000003"} {
-		c.browse(200, path).shows("disabled", `!class="act"`)
-	}
-	for _, path := range []string{"/pause", "/resume", "/accounts/test/cancel", "/accounts/test/record", "/templates/SMS_100000003/resend"} {
-		c.browse(403, path, "kind", "account", "name", "test")
-	}
 }

@@ -2,10 +2,12 @@ package main
 
 import (
 	"encoding/json"
+	"html"
 	"io"
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -17,7 +19,7 @@ import (
 // A browsedPage is an HTTP response from the web console.
 type browsedPage struct {
 	*http.Response
-	t    *testing.T
+	userClient
 	html string
 }
 
@@ -27,7 +29,7 @@ func (c userClient) browse(status int, path string, pairs ...string) browsedPage
 	c.t.Helper()
 	method, form := http.MethodGet, url.Values{}
 	for i := 0; i < len(pairs); i += 2 {
-		method, form[pairs[i]] = http.MethodPost, pairs[i+1:i+2]
+		method, form[pairs[i]] = http.MethodPost, append(form[pairs[i]], pairs[i+1])
 	}
 	req, _ := http.NewRequest(method, c.url+path, strings.NewReader(form.Encode()))
 	req.Header = c.with("Content-Type", "application/x-www-form-urlencoded").header
@@ -40,7 +42,43 @@ func (c userClient) browse(status int, path string, pairs ...string) browsedPage
 	if resp.StatusCode != status {
 		c.t.Fatalf("status of %s %s = %d, want %d\n%.4000s", method, path, resp.StatusCode, status, body)
 	}
-	return browsedPage{resp, c.t, string(body)}
+	page := string(body)
+	want(c.t, "a link or the title of "+path+" has the phone number", strings.Contains(page, phone) && phoneInHistory.MatchString(page), false)
+	return browsedPage{resp, c, page}
+}
+
+var phoneInHistory = regexp.MustCompile(`(href="|action="|<title>)[^"<]*` + phone)
+
+// submit posts the form that has the button, with its fields as a browser sends them. The optional
+// arguments are the names and values that the user enters.
+func (p browsedPage) submit(status int, button string, typed ...string) browsedPage {
+	p.t.Helper()
+	button = `[^>]*>` + regexp.QuoteMeta(button) + `[^<]*</button>`
+	form := regexp.MustCompile(`(?s)^.*(<form[^>]* action="(.*?)".*?` + button + `)`).FindStringSubmatch(p.html)
+	if form == nil {
+		p.t.Fatalf("%s has no button %s:\n%s", p.Request.URL, button, p.html)
+	}
+	pairs := append([]string{"", ""}, typed...) // An empty form is a POST too.
+	for _, field := range []string{
+		`<input(?: type="(?:hidden|text|tel)")? name="([^"]*)" value="([^"]*)"`,
+		`name="([^"]*)" value="([^"]*)"(?: checked|` + button + `)`,
+		`<select name="([^"]*)".*? value="([^"]*)" selected`,
+		`<textarea[^>]* name="([^"]*)"[^>]*>\n([^<]*)`,
+	} {
+		for _, m := range regexp.MustCompile(field).FindAllStringSubmatch(form[1], -1) {
+			if !slices.Contains(typed, m[1]) {
+				pairs = append(pairs, m[1], html.UnescapeString(m[2]))
+			}
+		}
+	}
+	return p.with("Referer", p.Request.URL.String()).browse(status, html.UnescapeString(form[2]), pairs...)
+}
+
+// addStaff turns logins on, and returns users with the roles view and operate.
+func (s *system) addStaff() (viewer, operator userClient) {
+	guest, root := userAt(s.t, s.httpAddr.String()), rootOf(s)
+	root.add("a", "admin", true)
+	return guest.as(root.add("v", "view", true)), guest.as(root.add("o", "operate", true))
 }
 
 // shows checks that the page contains each text. The prefix "!" marks a text that must be
@@ -67,12 +105,20 @@ func (p browsedPage) leadsTo(location string) string {
 
 func TestConsoleFrame(t *testing.T) {
 	t.Parallel()
-	c := userAt(t, startSystem(t).httpAddr.String())
+	s, help := startSystem(t), new(strings.Builder)
+	c := userAt(t, s.httpAddr.String())
+	printDevHelp(t.Context(), help, s.node, "", "")
+	want(t, "this output contains the console's address: "+help.String(), strings.Contains(help.String(), "console   "+c.url+"/"), true)
 	want(t, "body for an unknown route", c.expect(404, "GET /v1/other", "POST /v1/other").body, "404 page not found\n")
 	c.expect(405, "GET /v1/pause", "POST /v1/status")
 	p := c.browse(200, "/policy")
-	want(t, "Cache-Control of a page", p.Header.Get("Cache-Control"), "no-store")
-	want(t, "the page has a strict Content-Security-Policy", strings.HasPrefix(p.Header.Get("Content-Security-Policy"), "default-src 'none'"), true)
+	for name, value := range map[string]string{
+		"Cache-Control": "no-store", "Referrer-Policy": "same-origin", "X-Content-Type-Options": "nosniff",
+		"Content-Security-Policy": "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; " +
+			"connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
+	} {
+		want(t, name, p.Header.Get(name), value)
+	}
 	styles := c.browse(200, regexp.MustCompile(`/assets/\w+/console.css`).FindString(p.html))
 	want(t, "the style sheet is cached", strings.Contains(styles.Header.Get("Cache-Control"), "immutable"), true)
 	want(t, "Cache-Control of a style sheet with a wrong hash in its URL", c.browse(200, "/assets/0/console.css").Header.Get("Cache-Control"), "no-store")
@@ -82,7 +128,11 @@ func TestConsoleFrame(t *testing.T) {
 	c.with("Cookie", cookies).browse(404, "/policy?version=9").shows(`<html lang="en" data-theme="dark">`, "not stored")
 	for _, next := range []string{"", "//example.com", `/\example.com`, "/\t/example.com", "https://example.com"} {
 		c.browse(303, "/preferences", "next", next).leadsTo("/")
+		c.browse(303, "/login?next="+url.QueryEscape(next)).leadsTo("/")
 	}
+	c.browse(303, "/preferences", "x", strings.Repeat("x", 64<<10-2))
+	c.browse(400, "/preferences", "x", strings.Repeat("x", 64<<10-1))
+	c.browse(200, "/policy/edit", "base", "1", "step", "edit", "x", strings.Repeat("x", 32<<20-len("base=1&step=edit&x=")))
 }
 
 func TestConsoleLogin(t *testing.T) {
@@ -95,12 +145,17 @@ func TestConsoleLogin(t *testing.T) {
 	plain.browse(403, "/login").shows("needs HTTPS", `!type="password"`)
 	plain.browse(403, "/login", "name", "duty", "password", password)
 	guest.browse(403, "/login", "name", "<i>", "password", password).shows("is wrong", "!<i>", "!"+password)
-	user := guest.with("Cookie", guest.browse(303, "/login", "name", "duty", "password", password, "next", "/audit").leadsTo("/audit"))
+	secure := plain.with("X-Forwarded-Proto", "https").browse(200, "/login?next=/audit")
+	want(t, "cookie", secure.submit(303, "Dark").Header.Get("Set-Cookie"), "smppbridge_theme=dark; Path=/; Max-Age=31536000; HttpOnly; Secure; SameSite=Lax")
+	login := secure.submit(303, "Log in", "name", " duty ", "password", password)
+	want(t, "the login's cookie is only for HTTPS", login.Cookies()[0].Secure, true)
+	user := guest.with("Cookie", login.leadsTo("/audit"))
 	fromOtherSite := user.with("Sec-Fetch-Site", "cross-site")
-	fromOtherSite.browse(200, "/audit?since=1h").shows("<td>duty</td>", "<td>Log in")
+	fromOtherSite.browse(200, "/audit?since=1h").shows("<td>duty</td>", "<td>Log in", ">192.0.2.7<", ">n1<", "Log out")
 	fromOtherSite.browse(403, "/logout", "next", "/")
 	user.browse(303, "/logout", "next", "/").leadsTo("/login")
 	user.browse(303, "/audit").leadsTo("/login?next=%2Faudit")
+	user.with("Referer", user.url+"/routes").browse(303, "/pause", "kind", "route").leadsTo("/login?next=%2Froutes")
 }
 
 func TestConsoleOpenIDConnect(t *testing.T) {
@@ -127,31 +182,36 @@ func TestConsolePolicy(t *testing.T) {
 	t.Parallel()
 	const edit = "/policy/edit"
 	s := startSystem(t)
-	guest, root := userAt(t, s.httpAddr.String()), rootOf(s)
-	root.add("a", "admin", true)
-	operator, viewer := guest.as(root.add("o", "operate", true)), guest.as(root.add("v", "view", true))
+	viewer, operator := s.addStaff()
 	doc := trialRequest(s).Document + "# </textarea><i>\n"
-	operator.browse(200, edit).shows("binds: 5", `name="base" value="1"`)
-	operator.browse(400, edit, "base", "1", "document", doc+"typo: 1\n").shows(`role="alert"`, "typo: 1", "!<i>")
-	operator.browse(200, edit, "base", "1", "document", doc).shows(`class="add"`, ">Apply<", "!<i>")
+	editor := operator.browse(200, edit)
+	editor.shows("binds: 5")
+	editor.submit(400, "Show the difference", "document", "\ntypo: 1\n"+doc).shows("Line 2 has an error", "typo: 1", "!<i>")
+	review := editor.submit(200, "Show the difference", "document", strings.ReplaceAll(doc, "\n", "\r\n"))
+	review.shows(`class="add"`, "!<i>")
+	review = review.submit(200, "Continue editing", "reason", "<i>more").submit(200, "Show the difference")
 	want(t, "policy version after a review without apply", s.store.Policy().Version, uint64(1))
-	operator.browse(303, edit, "step", "apply", "base", "1", "document", strings.ReplaceAll(doc, "\n", "\r\n"), "reason", "<i>more")
+	review.submit(303, "Apply")
 	want(t, "stored document", string(s.store.Policy().Doc), doc)
 	operator.browse(200, "/policy").shows("version 2 is in force", "binds: 6", "&lt;i&gt;more", "!<i>", "!$argon2", "!data-refresh")
 	operator.browse(409, edit, "step", "apply", "base", "1", "document", doc+"# mine\n").shows("o has applied version 2", "# mine")
 
-	undo := []string{"step", "apply", "base", "2", "version", "1"}
 	viewer.browse(200, "/policy").shows("disabled", "Changes need the role", "!binds: 6")
-	viewer.browse(403, edit)
-	viewer.browse(403, edit, undo...)
-	viewer.browse(403, "/audit")
-	operator.browse(303, edit, undo...).leadsTo("/policy")
+	stale := operator.browse(200, "/policy")
+	stale.submit(303, "Undo version 2").leadsTo("/policy")
 	want(t, "document after the undo", string(s.store.Policy().Doc), string(s.opts.Policy))
 
-	operator.browse(400, edit, "step", "apply", "base", "3", "document", doc, "first", "test", "for", "soon").shows(`value="soon"`)
-	operator.browse(303, edit, "step", "apply", "base", "3", "document", doc, "first", "test", "for", "1h")
-	viewer.browse(200, "/policy").shows("version 4 is on trial for account test", "undone above 5.0%", `data-refresh="10"`)
-	operator.browse(200, "/audit", "by", "o", "since", "1h").shows("Change the policy", "&lt;i&gt;more", "!Add a user")
+	restore := operator.browse(200, "/policy?version=2")
+	want(t, "added by version 3", operator.browse(200, "/policy").submatch(`class="add".*?(binds: \d)`), "binds: 5")
+	restore.submit(200, "Restore version 2").submit(303, "Restore version 2")
+	want(t, "restored document", string(s.store.Policy().Doc), doc)
+	stale.submit(409, "Undo version 2").shows("o has applied version 4", `href="/policy">Back`, "!<textarea")
+	trial := operator.browse(200, edit).submit(200, "Show the difference", "document", string(s.opts.Policy))
+	trial.submit(400, "Apply", "first", "test", "for", "soon").submit(400, "Apply").submit(303, "Apply", "for", "1h")
+	viewer.browse(200, "/policy").shows("version 5 is on trial for account test", "undone above 5.0%", `data-refresh="10"`)
+	operator.browse(200, "/audit", "by", "o", "since", "1h").shows("Change the policy", "&lt;i&gt;more", "first=test for=1h", "failed: 409", "!Add a user")
+	page := operator.browse(200, "/audit?since=48h").html
+	want(t, "the newest entry is first", strings.Index(page, "for=1h") < strings.Index(page, "Add a user"), true)
 	operator.with("Accept-Language", "zh").browse(200, "/audit?since=1h").shows("修改策略", "添加用户")
 	operator.browse(400, "/audit?since=soon")
 }
@@ -165,20 +225,10 @@ func TestConsolePolicyProtectsWaitingMessages(t *testing.T) {
 		client.mustSubmit(phone, "您的验证码是1234，5分钟内有效，请勿泄露。")
 	}
 	doc := strings.ReplaceAll(string(s.opts.Policy), "system_id: otp", "system_id: other")
-	apply := func(status int, shown, typed string) browsedPage {
-		return userAt(t, s.httpAddr.String()).browse(status, "/policy/edit", "step", "apply", "base", "1", "document", doc, "count", shown, "confirm", typed)
-	}
-	apply(409, "", "").shows("ends 2 waiting messages", "Type 2 to confirm")
-	apply(409, "2", "3")
-	apply(409, "1", "1") // The user confirmed one message, but two are waiting.
-	apply(303, "2", "2")
+	review := userAt(t, s.httpAddr.String()).browse(409, "/policy/edit", "step", "apply", "base", "1", "document", doc)
+	review.shows("ends 2 waiting messages", "Type 2 to confirm")
+	review.submit(409, "Apply", "confirm", "3")
+	review.submit(409, "Apply", "count", "1", "confirm", "1") // The user confirmed one message, but two are waiting.
+	review.submit(303, "Apply", "confirm", "2")
 	want(t, "policy version", s.store.Policy().Version, uint64(2))
-}
-
-func TestDevPrintsConsoleAddress(t *testing.T) {
-	t.Parallel()
-	var out strings.Builder
-	s := startSystem(t)
-	printDevHelp(t.Context(), &out, s.node, "", "")
-	want(t, "this output contains the console's address: "+out.String(), strings.Contains(out.String(), "console   http://"+s.httpAddr.String()+"/"), true)
 }

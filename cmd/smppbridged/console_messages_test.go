@@ -3,8 +3,6 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"html"
-	"regexp"
 	"testing"
 	"time"
 
@@ -28,7 +26,8 @@ func TestConsoleFindsMessages(t *testing.T) {
 	list := fmt.Sprintf("/messages?same_phone=%s.%d", id, uint64(number))
 	user.browse(303, "/messages", "q", "+86 139-1234-5678").leadsTo(list)
 	user.browse(303, "/messages", "q", " "+other).leadsTo("/messages/" + other)
-	user.browse(200, "/messages", "q", "139****5678").shows("2 messages", id, other, "different customers")
+	user.browse(303, "/messages", "q", "１３９１２３４５６７８", "all", "true").leadsTo(list + "&since=2000-01-01T00%3A00")
+	user.browse(200, "/messages", "q", "139****5678").shows("2 messages", id, other, "different customers", "!has not opted out")
 	user.browse(200, "/messages", "q", "13700000001").shows("the bridge refused", "No template matches", `name="q" value="13700000001"><input type="hidden" name="all"`)
 	user.browse(307, "/preferences", "lang", "zh", "q", "13700000001").leadsTo("/messages")
 	otp.submit("1360013010", "您的验证码是471153，5分钟内有效，请勿泄露。")
@@ -44,22 +43,23 @@ func TestConsoleFindsMessages(t *testing.T) {
 	user.browse(200, "/messages?receipt=delivered").shows("0 messages")
 	user.browse(200, "/messages?state=open&sign=<i>&err=<i>").shows("0 messages", "!<i>")
 	user.browse(303, "/messages?since=2026-01-05").leadsTo("/messages?since=2026-01-05T00%3A00")
+	user.browse(303, "/messages?before=2026-01-05").leadsTo("/messages?before=2026-01-05T00%3A00")
+	for _, filter := range []string{"account", "template", "route", "class", "sign", "code"} {
+		user.browse(200, "/messages?"+filter+"=other").shows("0 messages")
+	}
 	user.browse(400, "/messages?since=soon").shows(`value="soon"`, "Type a time")
 	user.browse(200, "/messages/export.csv?same_phone="+id).shows(id, "139****5678", "!"+other)
-	user.browse(200, "/messages/"+id).shows("Delivered after", "reached your phone", "BizId", "still waits", "has not collected", "!data-refresh", "!"+phone)
+	user.browse(200, "/messages/"+id).shows("Delivered after", "reached your phone", "BizId", "still waits", "has not collected", "!data-refresh", "!"+phone,
+		"route sim, attempt 1", "No other message was accepted")
 	user.with("Accept-Language", "zh").browse(200, "/messages/"+id).shows("后送达", "可以告诉客户")
 	user.with("Accept-Language", "zh").browse(400, "/messages?slower=x").shows("请输入时长")
 	user.browse(404, "/messages/00000fffff").shows("No message found")
 
-	root := rootOf(s)
-	root.add("a", "admin", true)
-	operator, viewer := user.as(root.add("o", "operate", true)), user.as(root.add("v", "view", true))
-	viewer.browse(200, list).shows("disabled", "No template matches")
-	for _, path := range []string{id, "resend", "redeliver"} {
-		viewer.browse(403, "/messages/"+path, "account", "test").shows("!" + phone)
-	}
+	viewer, operator := s.addStaff()
+	viewer.browse(200, list).shows("disabled", "No template matches", `!class="act"`)
+	viewer.browse(200, "/messages/"+id).shows(`!id="unmask"`, `!class="act"`)
 	operator.browse(200, "/v1/audit").shows("!unmasked=true")
-	operator.browse(200, "/messages/"+id, "", "").shows(phone)
+	operator.browse(200, "/messages/"+id).submit(200, "show all digits").shows(phone, "not kept")
 	operator.browse(200, "/v1/audit").shows("unmasked=true")
 }
 
@@ -83,6 +83,11 @@ func TestConsoleExplainsRefusals(t *testing.T) {
 	chinese := user.with("Accept-Language", "zh")
 	chinese.browse(200, "/messages", "q", phone).shows("最接近的可用模板为 SMS_", "下一步", "需要我方修正", "!nearest")
 	chinese.browse(200, "/accounts/otp/refused").shows("该号码有 12 位", "!digits", "!destination")
+	for reason, user := range map[string]userClient{"No template matches the text": user, "没有匹配的模板": chinese} {
+		p := user.browse(200, "/accounts/otp")
+		p.shows(reason)
+		user.browse(200, p.submatch(`href="(/accounts/otp/refused\?reason=no_template.*?)"`)).shows(reason, "139****5678", "!"+phone, "!471100", "!138****")
+	}
 }
 
 func TestConsoleSendsAgain(t *testing.T) {
@@ -96,22 +101,16 @@ func TestConsoleSendsAgain(t *testing.T) {
 	c.receipt(id)
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
 	s.importAll()
-	submit := func(p browsedPage, status int, pairs ...string) browsedPage {
-		form := regexp.MustCompile(`(?s)action="(/messages/re[^"]+)".*?name="ended_by" value="([^"]+)"`).FindStringSubmatch(html.UnescapeString(p.html))
-		if form == nil {
-			t.Fatalf("the page has no confirmation form:\n%s", p.html)
-		}
-		return user.browse(status, form[1], append(pairs, "ended_by", form[2])...)
-	}
-	submit(user.browse(200, "/messages/"+id), 200).shows("1 receipt is queued")
+	user.browse(200, "/messages/"+id).submit(200, "Send 1 receipt").shows("1 receipt is queued")
 	c.receipts = nil
 	c.receipt(id)
 
-	user.browse(200, "/messages?state=failed&err=033").shows("1 message failed: the provider rejected the phone number", "Send 1 message")
+	user.browse(200, "/messages?state=failed&err=033").shows("1 message failed: the provider rejected the phone number", "Send 1 message", `class="full bad"`)
 	counted := user.browse(200, "/messages/resend", "same_phone", id, "state", "failed")
-	submit(counted, 400, "count", "1", "confirm", "2")
-	submit(counted, 200, "count", "1", "confirm", "1").shows("1 message is queued")
-	submit(counted, 200, "count", "1", "confirm", "1").shows("0 messages are queued", "already sent again")
+	counted.submit(400, "Send 1 message", "confirm", "2")
+	counted.submit(200, "Send 1 message", "confirm", "1", "ended_by", "2020-01-01T00:00:00Z").shows("0 messages are queued")
+	counted.submit(200, "Send 1 message", "confirm", "1").shows("1 message is queued")
+	counted.submit(200, "Send 1 message", "confirm", "1").shows("0 messages are queued", "already sent again")
 	user.browse(200, "/v1/audit").shows("same_phone=")
 	s.eventually("the message is resent", func() bool { return s.smsCount(phone) == 1 })
 }
@@ -123,7 +122,8 @@ func TestConsoleNamesAPastPause(t *testing.T) {
 	c, user := s.bind("test", smpp.Transceiver), userAt(t, s.httpAddr.String())
 	user.browse(303, "/pause", "kind", "account", "name", "test")
 	id := c.mustSubmit(phone, "hello")
-	user.browse(200, "/messages/"+id).shows("has paused the account", "It expires at")
+	user.browse(200, "/messages/"+id).shows("has paused the account", "It expires at", `data-refresh="5"`, "!/redeliver")
+	user.browse(200, "/messages/"+id, "", "").shows(phone, "!data-refresh")
 	clock.set(time.Second) // The console does not explain a shorter delay.
 	user.browse(303, "/resume", "kind", "account", "name", "test")
 	c.receipt(id)

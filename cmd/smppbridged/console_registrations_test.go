@@ -1,8 +1,6 @@
 package main
 
 import (
-	"net/http"
-	"strings"
 	"testing"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
@@ -18,10 +16,7 @@ func TestConsoleShowsRefusedRegistration(t *testing.T) {
 	// At startup, the node asks the provider whether the carriers have registered each SMS
 	// signature (sender name).
 	s.restart()
-	s.eventually("the problem is listed", func() bool {
-		_, body := s.admin(http.MethodGet, "/v1/problems")
-		return strings.Contains(body, "SmppbridgeSignatureUnregistered")
-	})
+	awaitProblem(s, "SignatureUnregistered", "")
 	c := userAt(t, s.httpAddr.String())
 	c.browse(200, "/templates").shows("is not registered at a carrier", "China Telecom", ">registered<", ">rejected<", "资质不符", "!<u>")
 	c.with("Accept-Language", "zh").browse(200, "/templates").shows("未完成运营商实名报备", "中国电信", "报备失败")

@@ -28,15 +28,15 @@ func TestConsoleTellsTheStoryOfAPhone(t *testing.T) {
 		return len(found.Refused) >= 2
 	})
 	s.importAll()
-	guest, root := userAt(t, s.httpAddr.String()), rootOf(s)
-	root.add("a", "admin", true)
-	operator, viewer := guest.as(root.add("o", "operate", true)), guest.as(root.add("v", "view", true))
+	viewer, operator := s.addStaff()
 	page := "/messages?same_phone=" + code
 	viewer.browse(200, page).shows("2 messages", "Replies from the phone", "Other text", "!private words", "!Show the text", `!id="refused"`)
 	want(t, "opt-out replies", bytes.Count([]byte(viewer.browse(200, page).html), []byte("<td>Opt-out</td><td>test")), 1)
 	c.submit(phone, "hello")
 	operator.browse(200, page).shows("Show the text", `id="refused"`, "!20260105")
+	operator.browse(200, "/messages/"+notice).shows("Show the text", "/messages/"+code, "!20260105")
 	operator.browse(200, "/messages/"+notice, "", "").shows("order &lt;b&gt;20260105")
 	operator.browse(200, "/messages/"+code, "", "").shows("您的验证码是******，", "!"+privateCode)
-	operator.browse(200, "/v1/audit").shows("unmasked=true")
+	operator.browse(200, page).submit(200, "End the opt-out").shows("test can send to this number again", page)
+	c.mustSubmit(phone, "hello")
 }

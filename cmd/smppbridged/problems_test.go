@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -22,16 +21,6 @@ func awaitProblem(s *system, name, object string) {
 	s.eventually("the problem "+name+" "+object, func() bool { return listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), name, object) })
 }
 
-func expectOnPage(c userClient, path string, texts ...string) {
-	c.t.Helper()
-	body := c.expect(200, "GET "+path).body
-	for _, text := range texts {
-		if !strings.Contains(body, text) {
-			c.t.Errorf("the page %s does not contain %q:\n%s", path, text, body)
-		}
-	}
-}
-
 func TestProblemsOfOtherNodesAndWithoutMajority(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
@@ -45,9 +34,9 @@ func TestProblemsOfOtherNodesAndWithoutMajority(t *testing.T) {
 	awaitProblem(s, "NodeDown", "n3")
 	awaitProblem(s, "NoLeader", "")
 	viewer := userAt(t, s.httpAddr.String())
-	expectOnPage(viewer, "/nodes", "1 of 3 nodes runs", "Node n3 does not answer", "reaches no majority", `<b class="bad">`)
-	expectOnPage(viewer.with("Accept-Language", "zh"), "/nodes", "节点 n3 无响应")
-	expectOnPage(viewer, "/routes", "no leader answers")
+	viewer.browse(200, "/nodes").shows("1 of 3 nodes runs", "Node n3 does not answer", "reaches no majority", `<b class="bad">`)
+	viewer.with("Accept-Language", "zh").browse(200, "/nodes").shows("节点 n3 无响应")
+	viewer.browse(200, "/routes").shows("no leader answers")
 }
 
 // sevenHoursLater wraps a cluster node and adds seven hours to the node's clock. A test uses
@@ -77,17 +66,14 @@ func TestRoutesPagePausesAndResumes(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.eventually("the leader is ready to send", func() bool { _, ok := s.bridge.Routes(); return ok })
-	root, guest := rootOf(s), userAt(t, s.httpAddr.String()).with("Content-Type", "application/x-www-form-urlencoded")
-	root.add("chief", "admin", false)
-	viewer, operator := guest.as(root.add("viewer", "view", true)), guest.as(root.add("operator", "operate", true))
-
-	viewer.expect(403, "POST /pause kind=route&name=sim&")
-	expectOnPage(viewer, "/routes", "Usable routes: 1 of 1", "disabled")
-	operator.expect(303, "POST /pause kind=route&name=sim&")
-	expectOnPage(operator, "/routes", "Usable routes: 0 of 1", "Route sim is paused", "Resume sim")
-	expectOnPage(viewer.with("Accept-Language", "zh"), "/routes", "通道 sim 已暂停")
-	operator.expect(303, "POST /resume kind=route&name=sim&")
-	expectOnPage(operator, "/routes?name=SI", "Usable routes: 1 of 1", "Pause sim")
-	expectOnPage(viewer, "/routes?name=%22%3E%3Cb%3E", "No route found", "&#34;&gt;&lt;b&gt;")
-	expectOnPage(viewer, "/nodes?name=%22%3E%3Cb%3E", "No node found", "&#34;&gt;&lt;b&gt;")
+	viewer, operator := s.addStaff()
+	viewer.browse(200, "/routes").shows("Usable routes: 1 of 1", "disabled")
+	operator.browse(200, "/routes").submit(303, "Pause sim").leadsTo("/routes")
+	operator.browse(200, "/routes").shows("Usable routes: 0 of 1", "Route sim is paused", "Resume sim")
+	viewer.with("Accept-Language", "zh").browse(200, "/routes").shows("通道 sim 已暂停")
+	viewer.browse(200, "/").shows("attention</h1>", `<td class="warn">paused`)
+	operator.browse(200, "/routes").submit(303, "Resume sim")
+	operator.browse(200, "/routes?name=SI").shows("Usable routes: 1 of 1", "Pause sim")
+	viewer.browse(200, "/routes?name=%22%3E%3Cb%3E").shows("No route found", "&#34;&gt;&lt;b&gt;")
+	viewer.browse(200, "/nodes?name=%22%3E%3Cb%3E").shows("No node found", "&#34;&gt;&lt;b&gt;")
 }

@@ -58,17 +58,12 @@ func TestConsoleResumesAPrefix(t *testing.T) {
 	s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+234","reason":"too many"}`, 200, nil)
 	c.browse(200, "/accounts/test").shows("234 are paused", "too many", "Resume test:")
 	c.browse(200, "/accounts/otp").shows("!234 are paused")
-	c.browse(303, "/resume", "kind", "prefix", "name", "test:+234").leadsTo("/accounts/test")
+	c.browse(200, "/accounts/test").submit(303, "Resume test:").leadsTo("/accounts/test")
 	c.browse(200, "/accounts/test").shows("!234 are paused")
-}
 
-func TestViewersSeeOnlyMaskedBlocks(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
+	// The role view sees only the start of a long prefix.
 	s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+861701234"}`, 200, nil)
-	root, c := rootOf(s), userAt(t, s.httpAddr.String())
-	root.add("boss", "admin", true)
-	viewer, operator := c.as(root.add("li", "view", true)), c.as(root.add("wang", "operate", true))
+	viewer, operator := s.addStaff()
 	for _, path := range []string{"/v1/brakes", "/accounts/test"} {
 		viewer.browse(200, path).shows("86170****", "!861701234")
 		operator.browse(200, path).shows("861701234")

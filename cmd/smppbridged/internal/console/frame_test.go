@@ -17,6 +17,12 @@ import (
 
 var english = wording.Languages()[wording.English]
 
+func panicOf(f func()) (value any) {
+	defer func() { value = recover() }()
+	f()
+	return nil
+}
+
 func TestTemplatesUseDefinedKeys(t *testing.T) {
 	names, _ := fs.Glob(embedded, "templates/*")
 	for _, use := range regexp.MustCompile(`[{(]t "([^"]+)"`).FindAllSubmatch(joinFiles(names...), -1) {
@@ -50,6 +56,9 @@ func TestViewersShareQueries(t *testing.T) {
 		check("after the cache was cleared", 3)
 		failure = nil
 		check("after a failed query", 4)
+		cache.clear()
+		panicOf(func() { _, _ = cache.get(key, time.Now(), func() ([]byte, error) { panic("aborted") }) })
+		check("after a query that panicked", 5)
 		for i := range 2 * maxCachedQueries {
 			_, _ = cache.get(queryKey{path: fmt.Sprint(i), maxAge: time.Hour}, time.Now(), load)
 		}
@@ -60,8 +69,8 @@ func TestViewersShareQueries(t *testing.T) {
 }
 
 func TestPolicyDiffLines(t *testing.T) {
-	got := parsePolicyDiff("--- old\n+++ new\n@@ -7,2 +9,2 @@\n a\n----\n+c\n").Lines[1:]
-	if want := []policyDiffLine{{9, "", "", "a"}, {8, "del", "−", "---"}, {10, "add", "+", "c"}}; !slices.Equal(got, want) {
+	got := parsePolicyDiff("--- old\n+++ new\n@@ -7,2 +9,2 @@\n a\n----\n+c\n b\n").Lines[1:]
+	if want := []policyDiffLine{{9, "", "", "a"}, {8, "del", "−", "---"}, {10, "add", "+", "c"}, {11, "", "", "b"}}; !slices.Equal(got, want) {
 		t.Errorf("lines = %v, want %v", got, want)
 	}
 	if got := parsePolicyDiff(strings.Repeat("+a\n", maxDiffLines+3)).Omitted; got != 3 {

@@ -52,7 +52,7 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 	}
 }
 
-func TestDryRunDoesNotLookDelivered(t *testing.T) {
+func TestDryRunAndCancellationAreNamed(t *testing.T) {
 	at := time.Date(2026, 1, 5, 10, 2, 11, 0, configs.ChinaTime)
 	r, _ := trafficRequest(t, at, nil)
 	m := journal.Record{AcceptedAt: at, State: journal.StateDelivered, Route: configs.RouteDryRun, Seconds: 0.1, Steps: []journal.Event{
@@ -68,6 +68,10 @@ func TestDryRunDoesNotLookDelivered(t *testing.T) {
 	}
 	if spans := timeSpans(r, m); spans != nil {
 		t.Errorf("time spans = %v, want none", spans)
+	}
+	m = journal.Record{Reason: "cancelled", Steps: []journal.Event{{Step: "ended", State: journal.StateFailed}}}
+	if got := messageTimeline(r, m)[0].Title; got != "Cancelled" {
+		t.Errorf("title of the last step = %q, want Cancelled", got)
 	}
 }
 
@@ -88,13 +92,5 @@ func TestPagesAgreeOnTheDeliveryTime(t *testing.T) {
 		if got != "0.2 s" {
 			t.Errorf("delivery time on the %s page = %q, want 0.2 s", name, got)
 		}
-	}
-}
-
-func TestTimelineShowsCancellation(t *testing.T) {
-	r, _ := trafficRequest(t, time.Now(), nil)
-	m := journal.Record{Reason: "cancelled", Steps: []journal.Event{{Step: "ended", State: journal.StateFailed}}}
-	if got := messageTimeline(r, m)[0].Title; got != "Cancelled" {
-		t.Errorf("title of the last step = %q, want Cancelled", got)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -22,6 +23,14 @@ func TestSharedQueriesRespectRoles(t *testing.T) {
 		_, err := adminapi.GetPolicy.Call(r.Context(), shared{r, everyMinute}, adminapi.Empty{}, nil)
 		if got := statusOf(err); got != c.want {
 			t.Errorf("status for the role %v = %d, want %d", c.role, got, c.want)
+		}
+	}
+}
+
+func TestFailedEditSaysIfItMayBeApplied(t *testing.T) {
+	for status, want := range map[int]bool{409: false, 500: true, 503: true} {
+		if got := (&request{words: english}).editFault(&statusError{Status: status}).Text; strings.Contains(got, "unknown whether") != want {
+			t.Errorf("text for the status %d = %q; want a doubt: %t", status, got, want)
 		}
 	}
 }

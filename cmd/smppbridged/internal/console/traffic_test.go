@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +23,8 @@ import (
 // trafficRequest writes the messages to a new journal. It returns a console request that is
 // backed by this journal, and the journal itself.
 func trafficRequest(t *testing.T, now time.Time, messages []store.Step) (*request, *journal.Journal) {
-	j, err := journal.Open(journal.Config{Dir: t.TempDir(), Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return now }})
+	j, err := journal.Open(journal.Config{Dir: t.TempDir(), Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return now },
+		Cost: func(_ uint64, _, _ string, segments int) (int64, error) { return 45_000 * int64(segments), nil }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,6 +113,34 @@ func checkLinks(t *testing.T, j *journal.Journal, text string, least int) {
 	}
 }
 
+func TestStatistics(t *testing.T) {
+	now := time.Date(2026, 1, 5, 10, 12, 40, 0, configs.ChinaTime)
+	var messages []store.Step
+	for ending, n := range map[store.Ending]int{store.EndDelivered: 5, store.EndUndeliverable: 3, store.EndUnknown: 1, store.EndDeleted: 2} {
+		m := store.Step{Account: "=a", AcceptedAt: now.AddDate(0, 0, -6).UnixMilli(), Ending: ending, Err: "000", Segments: 2, Sent: true}
+		messages = append(messages, slices.Repeat([]store.Step{m}, n)...)
+	}
+	r, _ := trafficRequest(t, now, append(messages, store.Step{Account: "1b", TemplateCode: "T", AcceptedAt: now.UnixMilli() - 1}))
+	for _, c := range []struct {
+		serve       func(*request) error
+		query, want string // want is a regular expression
+	}{
+		{exportStatistics, "period=last_month", "^\ufeffaccount,accepted,delivered,share,failed,unknown,segments,cost,cancelled,free_segments,free_cost\n" +
+			"'=a,11,5,55.5%,3,1,22,0.99,2,0,0.00\n$"},
+		{exportStatistics, "period=week&by=template&account=1b", "free_cost\nT,1,0,,0,0,0,0.00,0,0,0.00\n$"},
+		{exportStatistics, "period=week&by=day&template=T", "free_cost\n\"2026-01-05\t\",1,"},
+		{statisticsPage, "", "(?s)This month: 1 accepted, cost 0.00.*2026-01-01 to 2026-01-05"},
+		{statisticsPage, "period=week", `href="/statistics/export.csv\?period=week"`},
+		{statisticsPage, "period=week", `(?s)account=%3Da&amp;by=template&amp;period=week">=a<.*?>0.99<.*?>22<.*?>55.5%<.*?>11<.*?>5<.*?>3<.*?>1<.*?>2<.*>1b<.*Total.*?>12<`},
+	} {
+		out := httptest.NewRecorder()
+		r.w, r.Request = out, httptest.NewRequest("GET", "/?"+c.query, nil)
+		if err := c.serve(r); err != nil || !regexp.MustCompile(c.want).Match(out.Body.Bytes()) {
+			t.Errorf("%s: got %q, %v; want %q", c.query, out.Body, err, c.want)
+		}
+	}
+}
+
 func TestPeriods(t *testing.T) {
 	r := &request{words: english, console: &Console{}, now: time.Date(2026, 3, 31, 0, 12, 40, 0, configs.ChinaTime)}
 	for query, want := range map[string]string{
@@ -121,6 +151,8 @@ func TestPeriods(t *testing.T) {
 		"period=last_month":             "2026-02-01T00:00 2026-03-01T00:00",
 		"from=2026-1-5&to=2026-01-05":   "2026-01-05T00:00 2026-01-06T00:00",
 		"from=2026-03-30&to=2099-01-01": "2026-03-30T00:00 2026-03-31T00:12:40",
+		"from=2025-03-31":               "2025-03-31T00:00 2026-03-31T00:12:40",
+		"period=hour":                   "2026-03-30T23:13 2026-03-31T00:12:40",
 		"from=2026-03-02&to=2026-03-01": "", "from=2026-04-01": "", "from=2025-03-30": "", "from=x&to=y": "",
 		"from=2026-03-01&to=x": "", "to=2026-03-01": "", "period=dates": "", "period=year": "",
 	} {
@@ -168,6 +200,10 @@ func TestUsualOmitsOtherHoursAndDaysWithoutRecords(t *testing.T) {
 	r.console.cache.clear()
 	r.words = wording.Languages()["zh"]
 	expect("平时 0.0%", "平时 6<", `class="missing"`, "无数据", "本节点缺少")
+	out := httptest.NewRecorder()
+	if r.w = out; exportStatistics(r) != nil || !strings.Contains(out.Body.String(), "本节点缺少") {
+		t.Errorf("exported statistics = %q, want a note about the gap", out.Body)
+	}
 }
 
 func TestTrafficCountsNoCancellationAsFailure(t *testing.T) {
