@@ -38,16 +38,7 @@ func TestAuditIsBoundedAndSafeToRepeat(t *testing.T) {
 func TestSnapshotCarriesAuditLog(t *testing.T) {
 	from, to := newest(t), newest(t)
 	from.apply(&Audit{Entry: []byte("a")})
-	snap, err := from.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer snap.Close()
-	var file bytes.Buffer
-	if _, err := snap.WriteTo(&file); err != nil {
-		t.Fatal(err)
-	}
-	if err := to.Restore(&file); err != nil {
+	if err := to.Restore(bytes.NewReader(from.snapshot())); err != nil {
 		t.Fatal(err)
 	}
 	if records, err := ReadAudit(to.Store, 0, 2); err != nil || len(records) != 1 {

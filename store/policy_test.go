@@ -3,20 +3,22 @@ package store
 import "testing"
 
 func TestOldPoliciesAreDeleted(t *testing.T) {
-	for inUse, wantOldest := range map[uint64]uint64{0: 7, 3: 3} {
+	for inUse, wantOldest := range map[uint64]uint64{0: 8, 3: 3} {
 		h := newest(t)
 		change := func() {
 			h.apply(&ChangePolicy{PutPolicy{Base: h.Policy().Version, Doc: []byte("a")}, "why", []byte("trial")})
 		}
-		for range KeptPolicies + 5 {
+		for range 105 {
 			if change(); h.Policy().Version == inUse {
 				h.accept(Message{Account: "shop", PolicyVersion: inUse})
 			}
 		}
+		h.now += 7*24*3600*1000 - 1
+		change()
 		if _, err := h.PolicyVersion(1); err != nil {
 			t.Errorf("cannot read a recently replaced policy version: %v", err)
 		}
-		h.now += policyGrace
+		h.now++
 		change()
 		h.restart()
 		if _, err := h.PolicyVersion(wantOldest - 1); err == nil {

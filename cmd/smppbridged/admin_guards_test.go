@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -51,39 +52,44 @@ func TestEveryAdminOperationLimitsItsBodyFirst(t *testing.T) {
 	}
 }
 
+func TestLimitsOfAdminRequests(t *testing.T) {
+	t.Parallel()
+	root := rootOf(startSystem(t))
+	for line, limit := range map[string]int{
+		"GET /v1/optouts?account=test&limit=%d":           10_000,
+		"GET /v1/incoming?limit=%d":                       1000,
+		`POST /v1/loglevel {"level":"info","seconds":%d}`: 24 * 3600,
+		`POST /v1/drain {"force":true,"grace_ms":%d}`:     3600_000,
+	} {
+		root.expect(400, fmt.Sprintf(line, limit+1), fmt.Sprintf(line, -1))
+		root.expect(200, fmt.Sprintf(line, limit))
+	}
+	for extra, status := range []int{200, 400} {
+		root.expect(status, `POST /v1/dead-numbers {"account":"test","remove":[`+strings.Repeat(`"13800138000",`, 99+extra)+`"13800138001"]}`)
+		secret := strings.Repeat("x", 64+extra)
+		root.expect(status, `POST /v1/accounts {"account":"901234","protocol":"cmpp","secret":"`+secret+`"}`)
+		root.expect(status, `PUT /v1/accounts/901234/cmpp-secret {"secret":"`+secret+`"}`)
+	}
+	root.expect(400, `POST /v1/cluster/join {"node":"n2","addr":"127.0.0.1:0"}`, `POST /v1/cluster/remove {"node":"n2","addr":"127.0.0.1:1"}`)
+}
+
 func (s *apiSite) auditEntries() []adminapi.AuditEntry {
 	return answerTo[adminapi.Audit](s, "admin", "GET /v1/audit").Entries
 }
 
-// The rule here deliberately duplicates the table in package adminapi.
-func TestEveryChangeAndPrivateDownloadIsAudited(t *testing.T) {
-	t.Parallel()
-	s := startAPISite(t)
-	s.addUsers()
-	has := func(request string, parts ...string) bool {
-		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(request, part) })
-	}
-	for _, call := range adminCalls {
-		private := has(call.request, "full=true", `"unmasked":true`, `"UNMASKED":true`, "/journal/days/", "/snapshot", "/trace/file", "/unmatched")
-		reads := has(call.request, "GET ", "dry_run", "/explain", "/count", "/find", "/refused")
-		if !private && reads {
-			continue
-		}
-		known := len(s.auditEntries())
-		s.expect(call.status, call.role, call.request)
-		if len(s.auditEntries()) == known {
-			t.Errorf("%s has no audit entry", call.request)
-		}
-		if has(call.request, "/logout", "/v1/password") {
-			s.logInViewer()
-		}
-	}
+// needsAuditEntry deliberately duplicates the table in package adminapi.
+func needsAuditEntry(request string) bool {
+	private := regexp.MustCompile(`(?i)full=true|"unmasked":true|/journal/days/|/snapshot|/trace/file|/unmatched`)
+	reads := regexp.MustCompile(`GET |dry_run|/explain|/count|/find|/refused`)
+	return private.MatchString(request) || !reads.MatchString(request)
 }
 
 func TestSearchesByPhoneAndRefusalsAreAuditedOnceAMinute(t *testing.T) {
 	t.Parallel()
 	s := startAPISite(t)
 	s.addUsers()
+	s.expect(202, "admin", `POST /v1/trace {"number":"PHONE","unmasked":true}`)
+	s.expect(200, "admin", "DELETE /v1/trace")
 	newRoute, _ := json.Marshal(adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), "127.0.0.1", "localhost", 1)})
 	for i, tt := range []struct {
 		role, request string
@@ -98,6 +104,7 @@ func TestSearchesByPhoneAndRefusalsAreAuditedOnceAMinute(t *testing.T) {
 		{"view", `POST /pause`, 403, "POST /pause|needs=operate|403 Forbidden"},
 		{"view", `GET /v1/incoming?full=true`, 403, "GET incoming|full=true|403 Forbidden"},
 		{"operate", `POST /v1/trace {"unmasked":true}`, 403, "POST trace|unmasked=true|403 Forbidden"},
+		{"operate", `GET /v1/trace/file`, 403, "GET trace/file||403 Forbidden"},
 		{"operate", `POST /v1/policy ` + string(newRoute), 403, "POST policy||403 Forbidden"},
 	} {
 		user := fmt.Sprint("user", i)
@@ -166,19 +173,5 @@ func TestAccountsNamedLikePathsCanBeShownAndResumed(t *testing.T) {
 		}
 		entries := s.auditEntries()
 		want(t, "target of the resumption", entries[len(entries)-1].Target, "kind=account name="+name)
-	}
-}
-
-func TestRefusedTraceDownloadIsAuditedOnce(t *testing.T) {
-	t.Parallel()
-	s := startAPISite(t)
-	s.addUsers()
-	s.expect(202, "admin", `POST /v1/trace {"number":"PHONE","unmasked":true}`)
-	s.expect(200, "admin", "DELETE /v1/trace")
-	s.expect(403, "operate", "GET /v1/trace/file")
-	s.expect(403, "operate", "GET /v1/trace/file")
-	entries := slices.DeleteFunc(s.auditEntries(), func(e adminapi.AuditEntry) bool { return e.Action != "GET trace/file" })
-	if len(entries) != 1 || entries[0].Failed != "403 Forbidden" {
-		t.Errorf("entries = %+v, want one refusal", entries)
 	}
 }

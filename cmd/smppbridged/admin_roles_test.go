@@ -152,7 +152,7 @@ func TestAdminOpenAPIHasTheServedRoutesAndTheirRoles(t *testing.T) {
 	}
 }
 
-func TestEveryAdminOperationRequiresItsRole(t *testing.T) {
+func TestEveryAdminOperationRequiresItsRoleAndIsAudited(t *testing.T) {
 	t.Parallel()
 	s := startAPISite(t)
 	s.addUsers()
@@ -161,7 +161,11 @@ func TestEveryAdminOperationRequiresItsRole(t *testing.T) {
 		if call.status == refusalsOnly {
 			continue
 		}
+		known := len(s.auditEntries())
 		answer := string(s.expect(call.status, call.role, call.request))
+		if needsAuditEntry(call.request) && len(s.auditEntries()) == known {
+			t.Errorf("%s has no audit entry", call.request)
+		}
 		for _, secret := range []string{phone, "private\"", "$argon2id", simSecret, callbackSecret} {
 			if (call.role == "view" || call.role == "none") && strings.Contains(answer, secret) {
 				t.Errorf("the response to %s reveals %q to a user with the role %s", call.request, secret, call.role)

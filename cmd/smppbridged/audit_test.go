@@ -3,8 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -34,52 +32,45 @@ func TestAuditLogAcrossUpgrade(t *testing.T) {
 	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
 	for _, version := range []uint64{store.FirstReleaseVersion, store.Version} {
 		s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == version })
-		for _, r := range [][2]string{{http.MethodPost, "/v1/resume"}, {http.MethodGet, "/v1/cluster/snapshot"}, {http.MethodGet, "/v1/audit"}} {
-			if code, _ := request(t, r[0], "http://"+s.httpAddr.String()+r[1], ""); code != http.StatusOK {
-				t.Errorf("version %d, %s: status = %d, want 200", version, r, code)
-			}
-		}
+		userAt(t, s.httpAddr.String()).expect(200, "POST /v1/resume", "GET /v1/cluster/snapshot")
+		warning := rootOf(s).expect(200, "GET /v1/audit").field("warning")
+		want(t, "a warning says why the log is empty", strings.Contains(warning, "upgraded"), version < store.Version)
 		s.stop()
 		s.opts.Cluster.HoldVersion = false
 		s.start()
 	}
-	_, body := request(t, http.MethodGet, "http://"+s.httpAddr.String()+"/v1/audit", "")
-	want := []string{"[anonymous]|POST resume||", "[anonymous]|GET cluster/snapshot||"}
-	if got := auditLines(t, body); !slices.Equal(got, want) {
-		t.Errorf("entries = %q, want %q", got, want)
-	}
+	entries := func() string { return strings.Join(auditLines(t, rootOf(s).expect(200, "GET /v1/audit").body), " ") }
+	want(t, "entries", entries(), "[anonymous]|POST resume|| [anonymous]|GET cluster/snapshot||")
+	s.opts.Audit.Retention = 1
+	s.restart()
+	s.eventually("audit.retention hides the entries", func() bool { return entries() == "" })
 }
 
 func TestAuditLogNamesUsers(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == store.Version })
-	var secrets struct{ Secret, Token any } // generated password and login token, saved from the responses
-	ask := func(method, path, body string) string {
-		req, _ := http.NewRequest(method, "http://"+s.httpAddr.String()+path, strings.NewReader(body))
-		req.Header.Set("Authorization", fmt.Sprint("Bearer ", secrets.Token))
-		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer resp.Body.Close()
-		answer, _ := io.ReadAll(resp.Body)
-		_ = json.Unmarshal(answer, &secrets)
-		return string(answer)
-	}
-	ask("POST", "/v1/users", `{"name":"duty1","role":"admin"}`)
-	// The user has not logged in yet. The node refuses this request and writes no audit entry.
-	ask("POST", "/v1/pause", "")
-	ask("POST", "/v1/login", fmt.Sprintf(`{"name":"duty1","password":%q}`, secrets.Secret))
-	ask("POST", "/v1/resume", `{"by":"duty2"}`)
-	ask("POST", "/v1/login", `{"name":"duty1","password":"wrong"}`)
-	ask("POST", "/v1/login", fmt.Sprintf(`{"name":%q,"password":"duty1"}`, secrets.Secret))
+	guest := userAt(t, s.httpAddr.String())
+	secret := guest.add("duty1", "admin", false)
+	guest.expect(401, "POST /v1/pause") // A request without a login gets no entry.
+	user := guest.as(guest.expect(200, loginLine("duty1", secret)).field("token"))
+	user.expect(200, `POST /v1/resume {"by":"duty2"}`)
+	rootOf(s).expect(200, "POST /v1/resume")
+	guest.expect(401, loginLine("duty1", "wrong"), loginLine(secret, "duty1"))
+	s.eventually("the node stores the failed logins by itself", func() bool {
+		records, _ := store.ReadAudit(s.store, 0, 9)
+		return len(records) == 6
+	})
 	want := []string{
-		"[anonymous]|POST users|name=duty1 role=admin|", "duty1|login||", "duty1|POST resume||",
+		"[anonymous]|POST users|name=duty1 role=admin|", "duty1|login||", "duty1|POST resume||", "[root]|POST resume||",
 		"[duty1]|login||401 Unauthorized", "[unknown]|login||401 Unauthorized",
 	}
-	if got := auditLines(t, ask("GET", "/v1/audit", "")); !slices.Equal(got, want) {
+	body := user.expect(200, "GET /v1/audit").body
+	if got := auditLines(t, body); !slices.Equal(got, want) {
 		t.Errorf("entries = %q, want %q", got, want)
+	}
+	if strings.Count(body, `"address":"127.0.0.1","node":"n1"`) != 5 || !strings.Contains(body, `"address":"admin.sock"`) {
+		t.Errorf("entries = %s, want each with its address and node", body)
 	}
 }
 

@@ -12,52 +12,16 @@ import (
 // work.
 func TestAdminGuard(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t)
-	addr := s.httpAddr.String()
-	_, port, _ := strings.Cut(addr, ":")
-	const post, get = http.MethodPost, http.MethodGet
-	tests := []struct {
-		name, method, path string
-		host, header       string
-		want               int
-	}{
-		{"smppctl", post, "/v1/pause", "", "", http.StatusOK},
-		{"a page of another site", post, "/v1/resume", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
-		{"an older browser", post, "/v1/resume", "", "Origin: http://evil.example", http.StatusForbidden},
-		{"a page from another port", post, "/v1/cluster/leave", "", "Origin: http://127.0.0.1:1", http.StatusForbidden},
-		{"a policy from another site", post, "/v1/policy", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
-		{"a form", post, "/v1/trace", "", "Sec-Fetch-Site: same-site", http.StatusForbidden},
-		{"DELETE", http.MethodDelete, "/v1/trace", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
-		{"DNS rebinding", get, "/v1/cluster/snapshot", "evil.example:" + port, "", http.StatusMisdirectedRequest},
-		{"DNS rebinding, same origin", post, "/v1/resume", "evil.example:" + port, "Sec-Fetch-Site: same-origin", http.StatusMisdirectedRequest},
-		{"DNS rebinding without a port", get, "/debug/pprof/heap", "evil.example", "", http.StatusMisdirectedRequest},
-		{"a host name that begins with an IP address", get, "/v1/status", "127.0.0.1.evil.example", "", http.StatusMisdirectedRequest},
-		{"a scraper that uses a host name", get, "/metrics", "n1.internal:" + port, "", http.StatusOK},
-		{"a probe that uses a host name", get, "/readyz", "n1.internal", "", http.StatusOK},
-		{"localhost", get, "/v1/status", "LocalHost:" + port, "", http.StatusOK},
-		{"another address", get, "/v1/status", "[::1]:" + port, "", http.StatusOK},
-		{"an address without a port", get, "/v1/status", "[2001:db8::1]", "", http.StatusOK},
-		{"a request that the browser's user started", post, "/v1/resume", "", "Sec-Fetch-Site: none", http.StatusOK},
+	guest := userAt(t, startSystem(t).httpAddr.String())
+	for _, host := range []string{"evil.example:9775", "evil.example", "127.0.0.1.evil.example", "localhost.evil.example"} {
+		rebound := guest.with("Host", host).with("Sec-Fetch-Site", "same-origin")
+		rebound.expect(421, "GET /v1/cluster/snapshot", "POST /v1/resume", "GET /debug/pprof/heap", "GET /", loginLine("a", "b"))
+		rebound.expect(200, "GET /metrics", "GET /readyz", "GET /healthz", "GET /manual/")
 	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			req, err := http.NewRequestWithContext(t.Context(), tt.method, "http://"+addr+tt.path, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			req.Host = tt.host
-			if key, value, ok := strings.Cut(tt.header, ": "); ok {
-				req.Header.Set(key, value)
-			}
-			resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
-			if err != nil {
-				t.Fatal(err)
-			}
-			resp.Body.Close()
-			want(t, tt.method+" "+tt.path, resp.StatusCode, tt.want)
-		})
+	for _, host := range []string{"LocalHost:9775", "[::1]:9775", "[2001:db8::1]"} {
+		guest.with("Host", host).with("Sec-Fetch-Site", "none").expect(200, "GET /v1/status", "POST /v1/resume")
 	}
-	want(t, "the node is paused after the last request", s.bridge.Paused(), false)
+	guest.with("Origin", "http://127.0.0.1:1").expect(403, "POST /v1/pause")
 }
 
 // The setting callback.from lists the addresses that may post delivery reports. The node

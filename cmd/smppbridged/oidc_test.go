@@ -19,7 +19,6 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc/oidctest"
 	"golang.org/x/oauth2"
 
-	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 )
 
@@ -40,7 +39,7 @@ func startIssuer(t *testing.T, up *atomic.Bool) configs.OIDC {
 		case r.Method == http.MethodGet:
 			discovery.ServeHTTP(w, r)
 		case secret != "private" || !strings.Contains(code, oauth2.S256ChallengeFromVerifier(r.FormValue("code_verifier"))):
-			adminapi.WriteError(w, adminapi.Refuse(400, "invalid_grant"))
+			http.Error(w, "no grant for the secret "+secret, http.StatusBadRequest) // The node must not log this text.
 		default:
 			w.Header().Set("Content-Type", "application/json")
 			fmt.Fprintf(w, `{"access_token":"a","id_token":%q}`, oidctest.SignIDToken(key, "k", "RS256", code))
@@ -81,9 +80,14 @@ func TestOpenIDConnect(t *testing.T) {
 	up.Store(true)
 	proxy := first.with("X-Forwarded-For", "192.0.2.7")
 	proxy.expect(403, "GET /login/oidc")
-	secure := proxy.with("X-Forwarded-Proto", "https").expect(302, "GET /login/oidc").cookie
-	want(t, "the cookie is Secure", strings.Contains(secure, "; Secure"), true)
+	begun := proxy.with("X-Forwarded-Proto", "https").browse(302, "/login/oidc")
+	want(t, "the redirect URI has HTTPS", strings.Contains(begun.Header.Get("Location"), "redirect_uri=https"), true)
+	want(t, "Cache-Control", begun.Header.Get("Cache-Control"), "no-store")
+	secure := begun.Header.Get("Set-Cookie")
+	want(t, "cookie name", strings.Split(secure, "=")[0], "__Host-smppbridge_oidc")
+	want(t, "cookie attributes", strings.SplitN(secure, "; ", 2)[1], "Path=/; Max-Age=600; HttpOnly; Secure; SameSite=Lax")
 	cookie, query := beginOIDC(first)
+	want(t, "scope", query.Get("scope"), "openid profile email")
 	type claims map[string]any
 	callback := func(changes claims) string {
 		c := claims{"iss": cfg.Issuer, "aud": "sms", "sub": "li", "exp": 9e9, "groups": []string{"all", "ops", "other"},
@@ -99,13 +103,10 @@ func TestOpenIDConnect(t *testing.T) {
 	second.expect(400, callback(nil), "GET /login/oidc?code=x")
 	browser.expect(400, callback(nil)+"x")
 	browser.expect(502, callback(claims{"challenge": "x"}))
-	browser.expect(403, callback(nil)+"&error=access_denied")
-	for _, bad := range []claims{{"groups": nil, "sub": "wu"}, {"sub": "a\nb"}, {"groups": "other"}, {"nonce": "x"}, {"aud": "x"}, {"iss": "x"}, {"exp": 1}} {
+	browser.expect(403, callback(nil)+"&error=access_denied", "GET /login/oidc?error=access_denied&state="+query.Get("state"))
+	for _, bad := range []claims{{"groups": nil, "sub": "wu"}, {"sub": "a\nb"}, {"groups": "other"}, {"nonce": "x"}, {"aud": "x"}, {"iss": "x"}, {"exp": 1}, {"sub": ""}, {"sub": strings.Repeat("x", 124)}} {
 		browser.expect(403, callback(bad))
 	}
-	// For a login from the web console, the cookie also names a page. The node redirects there
-	// after the login.
-	second.with("Cookie", cookie+"%2Fmessages").expect(303, callback(claims{"sub": "ma"}))
 	page := strings.Fields(browser.with("Sec-Fetch-Site", "cross-site").expect(200, callback(claims{"groups": "all"}), callback(nil)).body)
 	user := second.as(page[len(page)-1])
 	user.expect(200, "POST /v1/resume")
@@ -118,9 +119,15 @@ func TestOpenIDConnect(t *testing.T) {
 		"[anonymous]|POST users|name=li role=admin token=true|",
 		"[oidc:li]|login||401 Unauthorized", "[oidc:wu]|login||401 Unauthorized", "[unknown]|login||401 Unauthorized",
 		"li|POST resume||", "li|POST users|name=oidc:li role=view|", "li|POST users|name=oidc:li role=view|400 Bad Request",
-		"oidc:li|POST resume||", "oidc:li|login||", "oidc:ma|login||",
+		"oidc:li|POST resume||", "oidc:li|login||",
 	}
 	if got = slices.Compact(got); !slices.Equal(got, entries) {
 		t.Errorf("distinct audit entries = %q, want %q", got, entries)
+	}
+	for _, end := range []func(){func() { admin.expect(200, "DELETE /v1/users/oidc:li") }, func() { user.expect(200, "POST /v1/logout") }} {
+		end()
+		user.expect(401, "GET /v1/status")
+		page = strings.Fields(browser.expect(200, callback(nil)).body)
+		user = second.as(page[len(page)-1])
 	}
 }

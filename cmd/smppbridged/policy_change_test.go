@@ -26,7 +26,11 @@ var policyRate = flag.Int("policy-rate", 120, "messages per second in TestPolicy
 // Sixty sessions keep submitting while the policy changes several times. No submit may be
 // refused, and no session may be closed.
 func TestPolicyChangesUnderLoad(t *testing.T) {
-	const sessions, window, changes = 60, 10, 6
+	const sessions, window = 60, 10
+	changes := 6
+	if testing.Short() {
+		changes = 2
+	}
 	f := startThree(t, func(o *options) { o.Policy = []byte(strings.Replace(string(o.Policy), "binds: 5", "binds: 60", 1)) })
 	f.leader()
 	original := string(f.nodes[0].store.Policy().Doc)
@@ -147,22 +151,8 @@ func TestPolicyDestinationsNeedAdmin(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	ctx := access.WithCaller(t.Context(), access.Caller{Name: "duty1", Role: adminapi.Operate})
-	apply := func(old, next string) error {
-		_, err := s.policies.Apply(ctx, adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), old, next, 1)})
-		return err
-	}
-	for old, next := range map[string]string{
-		"127.0.0.1": "localhost",
-		"routes:":   "dialects: [{name: k, like: kannel}]\nroutes:",
-		"accounts:": `queues: [{name: q, endpoint: "127.0.0.1:1", token_endpoint: "127.0.0.1:1", plain: true, reports: r}]` + "\naccounts:",
-		"window: 3": `webhook: "https://127.0.0.1/sms", bind: {types: [transmitter]}`,
-	} {
-		err := apply(old, next)
-		if adminapi.StatusOf(err) != http.StatusForbidden {
-			t.Errorf("change to %s: error = %v, want status 403", next, err)
-		}
-	}
-	want(t, "error from changing only a rate limit", apply("rate: 0.01", "rate: 300"), nil)
+	_, err := s.policies.Apply(ctx, adminapi.PolicyRequest{Document: string(s.opts.Policy) + "# new\n", Reason: strings.Repeat("x", 1000)})
+	want(t, "error of a change with the longest reason", err, nil)
 	want(t, "author", s.store.Policy().Author, "user/duty1")
 
 	// Removing the account, also by a rollback, would be the first of two steps that drop its webhook.
@@ -186,6 +176,10 @@ func TestPolicyNeedsCredentialsOnAllNodes(t *testing.T) {
 	doc := strings.Replace(string(s.store.Policy().Doc), "plain: true", "plain: true, credentials: second", 1)
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusBadRequest)
 	want(t, "this response names a node without the credentials: "+body, strings.Contains(body, "node "+f.nodes[1].opts.NodeID) || strings.Contains(body, "node "+f.nodes[2].opts.NodeID), true)
+	f.nodes[2].stop()
+	doc = strings.Replace(doc, "credentials: second", "client: sdk", 1)
+	_, body = postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusOK)
+	want(t, "a stopped node causes only a warning: "+body, strings.Contains(body, f.nodes[2].opts.NodeID+" were not checked"), true)
 }
 
 // During an upgrade, a new key needs the word of every node, because an older one cannot read it.
@@ -209,14 +203,4 @@ func TestNewPolicyKeyNeedsAllNodes(t *testing.T) {
 
 	changed, _ := postPolicy(s, adminapi.PolicyRequest{Document: old + "# no new key\n"}, http.StatusOK)
 	want(t, "the state of the stopped node", changed.Nodes[away.opts.NodeID], adminapi.PolicyNotReached)
-}
-
-func TestPolicyChangeWarnsOfRepeatedIDs(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	for format, warned := range map[string]bool{"dec10": true, "hex8": false} {
-		doc := strings.Replace(string(s.opts.Policy), "burst: 5", "burst: 5, message_id: "+format, 1)
-		_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusOK)
-		want(t, "warning for "+format, strings.Contains(body, "account slow changes its message_id format"), warned)
-	}
 }

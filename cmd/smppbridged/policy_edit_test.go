@@ -59,9 +59,15 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 	operator.expect(200, fmt.Sprintf(change, "finish"))
 	want(t, "change", s.lastChange(), `-old_password_hash: "HASH"`)
 	want(t, "only the new password binds", binds(second) && !binds(first) && !binds(lost), true)
+	want(t, "reason", s.store.Policy().Reason, "account password crm --finish")
+	operator.expect(409, fmt.Sprintf(change, "again"), `POST /v1/accounts/crm/settings {"settings":{"rate":"1"},"base":1}`)
+	operator.expect(400, fmt.Sprintf(change, "end"))
+	operator.expect(404, "GET /v1/accounts/x/settings", `POST /v1/accounts/x/settings {"settings":{"rate":"1"}}`)
+	dry := root.expect(200, `POST /v1/accounts {"account":"901234","protocol":"cmpp","dry_run":true}`, `POST /v1/accounts {"account":"x","dry_run":true}`)
+	want(t, "password of a dry run", dry.field("password"), "<nil>")
 
-	operator.expect(200, `POST /v1/accounts/slow/settings {"settings":{"rate":"","daily_quota":"1,000","default_alphabet":"gbk"}}`)
-	want(t, "change", strings.Contains(s.lastChange(), "templates: [SMS_100000003], daily_quota: 1000, default_alphabet: gbk}"), true)
+	operator.expect(200, `POST /v1/accounts/slow/settings {"settings":{"rate":"","daily_quota":"1,000","default_alphabet":"gbk","dry_run":"True"}}`)
+	want(t, "change", strings.Contains(s.lastChange(), "templates: [SMS_100000003], daily_quota: 1000, default_alphabet: gbk, dry_run: true}"), true)
 	const webhook = `POST /v1/accounts/crm/settings {"settings":{"webhook":"http://127.0.0.1:1/url-token","bind.types":"http"}}`
 	operator.expect(403, webhook, `POST /v1/accounts {"account":"901234","protocol":"cmpp"}`, `POST /v1/accounts/otp/settings {"settings":{"protocol":"cmpp"}}`)
 	root.expect(200, webhook, `POST /v1/accounts {"account":"901234","protocol":"cmpp","secret":"old-secret"}`)
@@ -72,6 +78,7 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 		`{"account":"crm"}`:                                "account_exists",
 		`{"account":"a: b\n- c"}`:                          "invalid",
 		`{"account":"x","protocol":"sgip"}`:                "choice",
+		`{"account":"x","settings":{"dry_run":"yes"}}`:     "choice",
 		`{"account":"x","settings":{"rate":"1,5"}}`:        "number",
 		`{"account":"x","settings":{"binds":"1.5"}}`:       "whole_number",
 		`{"account":"x","settings":{"bind.from":","}}`:     "empty_list",
@@ -127,7 +134,7 @@ func TestApprovedTemplateIsAdded(t *testing.T) {
 	root := rootOf(s)
 	want(t, "cause", root.expect(404, `POST /v1/templates {"template":"SMS_9"}`).field("cause"), "no_template")
 	want(t, "cause", root.expect(400, `POST /v1/templates {"accounts":[`+strings.Repeat(`"a",`, 50)+`"a"]}`).field("cause"), "many_accounts")
-	patch := root.expect(200, `POST /v1/templates {"template":"SMS_100000002","accounts":["otp"]}`).field("patch")
+	patch := root.expect(200, `POST /v1/templates {"template":"SMS_100000002","accounts":[`+strings.Repeat(`"otp",`, 49)+`"otp"]}`).field("patch")
 	want(t, "lines for the followed file", fmt.Sprint(strings.Count(patch, "\n+ "), strings.Count(patch, "\n- "), strings.Contains(patch, "$argon2")), "5 2 true")
 	c := s.bind("otp", smpp.Transceiver)
 	c.receipt(c.mustSubmit(phone, "尊敬的张三，您的订单A1已发货，请注意查收。"))

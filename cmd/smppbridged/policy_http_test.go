@@ -38,11 +38,11 @@ func TestPostPolicy(t *testing.T) {
 		_, body := postPolicy(s, adminapi.PolicyRequest{Document: faulty}, http.StatusBadRequest)
 		want(t, reason+" in "+body, strings.Contains(body, reason), true)
 	}
-	code, _ := s.ask(http.MethodPost, "/v1/policy", fmt.Sprintf(`{"document":%q,"dryrun":true}`, doc))
-	want(t, "status for a misspelled field", code, http.StatusBadRequest)
+	postPolicy(s, adminapi.PolicyRequest{Document: doc, Reason: strings.Repeat("x", 1001)}, http.StatusBadRequest)
+	postPolicy(s, adminapi.PolicyRequest{Document: doc, Version: 1}, http.StatusBadRequest)
 
-	dry, body := postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusOK)
-	for part, present := range map[string]bool{"+  - {system_id: shop": true, "account slow is removed": true, "$argon2": false} {
+	dry, body := postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(doc, "window: 3", "message_id: dec10", 1), DryRun: true}, http.StatusOK)
+	for part, present := range map[string]bool{"+  - {system_id: shop": true, "account slow is removed": true, "id a second time": true, "$argon2": false} {
 		want(t, part+" in "+body, strings.Contains(body, part), present)
 	}
 	want(t, "policy version after a dry run", s.store.Policy().Version, uint64(1))
@@ -91,19 +91,17 @@ func TestIgnoredPolicyFileWarns(t *testing.T) {
 	s.restart()
 	want(t, "warnings after a restart", warnings(), 2)
 	want(t, "policy version", s.store.Policy().Version, uint64(1))
+	for version := range uint64(100) {
+		want(t, "error", s.putPolicy(t.Context(), fmt.Appendf(nil, "%s# %d\n", doc, version+2)), nil)
+	}
+	reloadWith(s, doc+"# 2\n", false)
+	want(t, "the log names the version of an outdated file", strings.Contains(s.logs.String(), "the file equals version 2;"), true)
+	want(t, "warnings that advise applying a file", warnings(), 2)
+	history := decoded[adminapi.PolicyHistory](s, "/v1/policy/history").Versions
+	want(t, "length and start of the history", fmt.Sprint(len(history), history[0].Version), "100 101")
 }
 
-func TestOutdatedPolicyFileIsNotRecommended(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	doc := string(s.opts.Policy)
-	postPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
-	reloadWith(s, doc, false)
-	want(t, "the log names the file's version", strings.Contains(s.logs.String(), "the file equals version 1"), true)
-	want(t, "the log advises applying the file", strings.Contains(s.logs.String(), "smppctl policy apply "), false)
-}
-
-func TestHeldVersionWarnsOnlyAboutDowngrades(t *testing.T) {
+func TestHeldVersionRefusesNewFeatures(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: string(s.opts.Policy) + "# new\n", DryRun: true}, http.StatusOK)
@@ -111,6 +109,9 @@ func TestHeldVersionWarnsOnlyAboutDowngrades(t *testing.T) {
 		want(t, part+" in "+body, strings.Contains(body, part), present)
 	}
 	postPolicy(s, adminapi.PolicyRequest{Document: string(s.opts.Policy) + "# new\n", Reason: "cannot be stored"}, http.StatusConflict)
+	postPolicy(s, trialRequest(s), http.StatusConflict)
+	rootOf(s).expect(409, `POST /v1/users {"name":"a","role":"admin","token":true}`)
+	userAt(t, s.httpAddr.String()).expect(200, `POST /v1/accounts/test/settings {"settings":{"rate":"9"}}`)
 }
 
 func TestAppliedPolicyStaysUntilTheFileChanges(t *testing.T) {
@@ -127,4 +128,7 @@ func TestAppliedPolicyStaysUntilTheFileChanges(t *testing.T) {
 	postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
 	reloadWith(s, doc+"# edited\n", true)
 	want(t, "policy version after reloading the edited file again", s.store.Policy().Version, uint64(4))
+	// Older releases in the cluster refuse a byte order mark, and read 020 as an octal number.
+	reloadWith(s, "\ufeff"+strings.Replace(doc, "burst: 5", "burst: 020", 1), true)
+	want(t, "stored document", string(s.store.Policy().Doc), strings.Replace(doc, "burst: 5", "burst: 20", 1))
 }

@@ -1,8 +1,9 @@
 package main
 
 import (
-	"encoding/json"
+	"fmt"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -12,8 +13,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 func quickTrials(o *options) { o.TrialEvery = 50 * time.Millisecond }
@@ -28,12 +31,7 @@ func trialRequest(s *system) adminapi.PolicyRequest {
 
 func runningTrial(s *system) *adminapi.Trial {
 	s.t.Helper()
-	var status adminapi.TrialStatus
-	code, body := request(s.t, http.MethodGet, "http://"+s.httpAddr.String()+"/v1/policy/trial", "")
-	if err := json.Unmarshal([]byte(body), &status); err != nil || code != http.StatusOK {
-		s.t.Fatalf("GET /v1/policy/trial = %d %s, want 200", code, body)
-	}
-	return status.Trial
+	return decoded[adminapi.TrialStatus](s, "/v1/policy/trial").Trial
 }
 
 func awaitTrialResults(s *system, results, failures int64) {
@@ -52,8 +50,8 @@ func awaitTrialEnd(s *system, doc, reason string) {
 	want(s.t, "document after the trial", string(s.store.Policy().Doc), doc)
 	want(s.t, "a trial is still running", runningTrial(s) != nil, false)
 	for _, path := range []string{"/v1/policy/history", "/v1/audit"} {
-		_, body := request(s.t, http.MethodGet, "http://"+s.httpAddr.String()+path, "")
-		want(s.t, reason+" in "+body, strings.Contains(body, reason), true)
+		_, body := s.admin(http.MethodGet, path)
+		want(s.t, "[trial] and "+reason+" in "+body, strings.Contains(body, `"[trial]"`) && strings.Contains(body, reason), true)
 	}
 }
 
@@ -78,14 +76,19 @@ func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
 	leader.cluster.Shutdown(t.Context()) // The leader stops without handing over leadership.
 	c.submit("1", "hello")
 	awaitTrialEnd(s, string(s.opts.Policy), "with test undone: 10 of 10 results are failures")
+	want(t, "the verdict names the stopped node", strings.HasSuffix(s.store.Policy().Reason, "not counted on "+leader.opts.NodeID), true)
 }
 
 func TestTrialPasses(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, quickTrials)
 	c := s.bind("test", smpp.Transceiver)
-	c.submit("1", "hello")
+	for _, age := range []time.Duration{25 * time.Hour, 23 * time.Hour} {
+		s.refused.Add(refusal.Submit{Account: "test", At: s.cluster.Now().Add(-age)})
+	}
 	c.receipt(c.mustSubmit(phone, "hello"))
+	other := s.bind("quota", smpp.Transceiver)
+	other.receipt(other.mustSubmit(phone, "hello"))
 	req := trialRequest(s)
 	postPolicy(s, req, http.StatusOK)
 	id := c.mustSubmit(phone, "hello", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000003000000R" })
@@ -104,6 +107,8 @@ func TestTrialPasses(t *testing.T) {
 	t.Cleanup(running.Wait)
 	awaitTrialEnd(s, req.Document, "with test passed: 0 of 50")
 	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 0.0)
+	postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test", For: "72h"}, http.StatusOK)
+	want(t, "results before the second trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 52, Failures: 1})
 }
 
 func TestTrialWithoutResultsIsUndone(t *testing.T) {
@@ -115,8 +120,10 @@ func TestTrialWithoutResultsIsUndone(t *testing.T) {
 	awaitTrialEnd(s, string(s.opts.Policy), "undone: only 0 results")
 	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 1.0)
 	later := newTrialMonitor(s.node)
-	later.Now = func() time.Time { return s.cluster.Now().Add(25 * time.Hour) }
-	want(t, "metric after 25 hours", testutil.ToFloat64(later.Metric()), 0.0)
+	for hours, metric := range map[time.Duration]float64{23: 1, 24: 0} {
+		later.Now = func() time.Time { return store.FromMillis(s.store.Policy().At).Add(hours * time.Hour) }
+		want(t, fmt.Sprint("metric after ", hours*time.Hour), testutil.ToFloat64(later.Metric()), metric)
+	}
 	userAt(t, s.httpAddr.String()).browse(200, "/policy").shows("Version 2 failed its trial")
 	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 2}, http.StatusOK)
 	want(t, "warning about the trial in "+body, strings.Contains(body, "failed its trial"), true)
@@ -129,7 +136,8 @@ func TestTrialRequests(t *testing.T) {
 	req := trialRequest(s)
 	for reason, bad := range map[string]adminapi.PolicyRequest{
 		"only accounts": {First: "test", Document: strings.Replace(req.Document, "\nroutes:", "\n  - {code: SMS_9, class: notice, text: 您好}\nroutes:", 1)},
-		"duration":      {First: "test", For: "-1h", Document: req.Document},
+		"from 1s":       {First: "test", For: "999ms", Document: req.Document},
+		"to 72h":        {First: "test", For: "72h1s", Document: req.Document},
 		"needs":         {For: "1h", Document: req.Document},
 	} {
 		_, body := postPolicy(s, bad, http.StatusBadRequest)
@@ -141,10 +149,18 @@ func TestTrialRequests(t *testing.T) {
 	}
 	trial := runningTrial(s)
 	want(t, "default duration", trial.Until.Sub(trial.Since), 10*time.Minute)
+	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
+	s.stop()
+	want(t, "RemoveAll error", os.RemoveAll(s.opts.DataDir+"/journal"), nil)
+	s.start()
+	want(t, "fault of the counts", runningTrial(s).Incomplete, "this node's journal lacks a part of the trial")
 	req.First = "quota"
 	postPolicy(s, req, http.StatusConflict)
 	req = adminapi.PolicyRequest{Document: string(s.store.Policy().Doc)}
 	_, body := postPolicy(s, req, http.StatusOK)
 	want(t, "this response contains the warning: "+body, strings.Contains(body, "ends the running trial"), true)
 	want(t, "the trial is still running after another policy change", runningTrial(s) != nil, false)
+	s.opts.Journal.Enabled = false
+	s.restart()
+	postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test"}, http.StatusConflict)
 }

@@ -78,9 +78,16 @@ func TestThreeWatchingNodesMakeOneVersion(t *testing.T) {
 	mountConfigMap(t, dir, withBurst("many"))
 	want(t, "policy version with an invalid file", versionAfterPolls(b, 4), 4)
 	want(t, "logged errors", strings.Count(b.logs.String(), "accounts.yaml:4: "), 1)
+	want(t, "metric for an invalid file", testutil.ToFloat64(b.policyFile.Blocked), 1.0)
 	for i, burst := range []string{"8", "7"} {
 		mountConfigMap(t, dir, withBurst(burst))
 		want(t, "policy version with burst "+burst, versionAfterPolls(b, 2), 5+i)
+	}
+	a.sync()
+	want(t, "policy version after the first node has seen its file again", versionAfterPolls(a, 2), 6)
+	for i, burst := range []string{"8", "9"} {
+		mountConfigMap(t, dir, withBurst(burst))
+		want(t, "policy version after the nodes took turns", versionAfterPolls(nodes[i], 2), 7+i)
 	}
 }
 

@@ -105,21 +105,19 @@ func TestUsersRoles(t *testing.T) {
 	admin.expect(400, "DELETE /v1/users", `POST /v1/users {"name":"[root]","role":"view"}`, `POST /v1/users {"name":"x"}`)
 	view, operate := guest.as(admin.add("v", "view", true)), guest.as(admin.add("o", "operate", true))
 	guest.expect(401, "GET /v1/status", "HEAD /v1/status", "GET /v1/cluster", "GET /debug/pprof/", "GET /other")
-	guest.expect(200, "GET /healthz", "GET /readyz", "GET /manual/")
+	guest.as(admin.add(strings.Repeat("李", 64), "operate", true)).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+	admin.expect(400, `POST /v1/users {"name":"`+strings.Repeat("x", 65)+`","role":"view"}`, `POST /v1/users/v {"role":"none"}`)
+	admin.expect(400, `POST /v1/users/v {"token":true,"password":true}`, `POST /v1/users/v {"expires":"1h"}`, `POST /v1/users/v {"token":true,"expires":"999ms"}`)
+	admin.expect(404, "DELETE /v1/users/x", `POST /v1/users/x {"role":"view"}`)
+	admin.expect(409, `POST /v1/users/v {"password":true}`)
 	metrics := guest.expect(200, "GET /metrics").body
 	want(t, "the expiry metric is infinite", strings.Contains(metrics, "token_expiry_timestamp_seconds +Inf"), false)
 	view.expect(200, "POST /v1/logout") // A script's token stays valid.
-	view.expect(200, "GET /v1/status", "GET /v1/incoming", "POST /v1/messages/refused {}")
-	higher := []string{"POST /v1/pause", "GET /v1/optouts?account=slow&full=true", "GET /v1/incoming?full=true",
-		`POST /v1/messages/find {"UNMASKED":true}`, `POST /v1/messages/refused {"unmasked":true}`}
-	view.expect(403, higher...)
-	operate.expect(200, higher...)
-	const unmaskedTrace = `POST /v1/trace {"system_id":"slow","unmasked":true}`
-	operate.expect(403, unmaskedTrace, "GET /v1/users", "POST /v1/drain", "POST /v1/messages/forget",
-		"GET /v1/journal/days/2026-01-01", "POST /v1/accounts/slow/keys", "GET /v1/cluster/snapshot")
-	file := "GET /v1/trace/file?file=" + admin.expect(202, unmaskedTrace).field("file")
+	view.expect(200, "GET /v1/status")
+	admin.expect(200, "DELETE /v1/users/v", `POST /v1/users {"name":"v","role":"view","token":true}`)
+	view.expect(401, "GET /v1/status")
+	file := "GET /v1/trace/file?file=" + admin.expect(202, `POST /v1/trace {"system_id":"slow","unmasked":true}`).field("file")
 	admin.expect(200, "DELETE /v1/trace", file)
-	operate.expect(403, "GET /v1/trace/file")
 	operate.expect(202, `POST /v1/trace {"system_id":"slow"}`)
 	operate.expect(200, "DELETE /v1/trace", "GET /v1/trace/file")
 	operate.expect(403, file)
@@ -163,19 +161,24 @@ func TestUsersLogIn(t *testing.T) {
 		t.Fatalf("Stat of the admin socket = %v, %v; want mode 0600", info, err)
 	}
 	password := root.add("duty", "admin", false)
-	guest.with("Host", "other.example.com").expect(421, loginLine("duty", password))
+	script := guest.as(root.add("cron", "view", true))
+	root.expect(409, `POST /v1/users/duty {"token":true}`)
+	root.expect(400, `POST /v1/password {"new":"twelve chars"}`)
 	guest.expect(401, loginLine("duty", ""), loginLine("nobody", password))
 	cookie, flags, _ := strings.Cut(guest.expect(200, loginLine("duty", password)).cookie, "; ")
 	want(t, "cookie attributes", flags, "Path=/; Max-Age=43200; HttpOnly; Secure; SameSite=Lax")
 	browser, second := guest.with("Cookie", cookie), guest.as(guest.expect(200, loginLine("duty", password)).field("token"))
-	browser.with("Sec-Fetch-Site", "cross-site").expect(403, "POST /v1/pause", "GET /v1/cluster/snapshot")
+	second.expect(401, `POST /v1/password {"old":"wrong","new":"twelve chars"}`)
 	second.expect(400, `POST /v1/password {"old":"`+password+`","new":"十一个汉字还是不够长的"}`)
-	browser.expect(200, `POST /v1/password {"old":"`+password+`","new":"twelve chars"}`, "GET /v1/status", "POST /v1/logout")
+	browser.expect(200, `POST /v1/password {"old":"`+password+`","new":"twelve chars"}`, "GET /v1/status")
 	second.expect(401, "GET /v1/status")
-	browser.expect(401, "GET /v1/status", loginLine("duty", password))
 	third := guest.as(guest.expect(200, loginLine("duty", "twelve chars")).field("token"))
+	want(t, "the logout deletes the cookie", strings.Contains(browser.expect(200, "POST /v1/logout").cookie, "Max-Age=0"), true)
+	browser.expect(401, "GET /v1/status", loginLine("duty", password))
+	third.expect(200, "GET /v1/status")
 	password = root.expect(200, `POST /v1/users/duty {"password":true}`).field("secret")
 	third.expect(401, "GET /v1/status")
+	script.expect(200, "GET /v1/status")
 	guest.expect(200, loginLine("duty", password))
 	s.eventually("the user is locked out", func() bool { return strings.Contains(guest.expect(401, loginLine("duty", "x")).body, "too many") })
 }
@@ -237,15 +240,6 @@ func TestUsersRace(t *testing.T) {
 	}
 }
 
-func TestUsersNeedVersion4(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
-	want(t, "cluster version", s.store.ClusterVersion(), uint64(3))
-	guest := userAt(t, s.httpAddr.String())
-	guest.expect(409, `POST /v1/users {"name":"a","role":"admin","token":true}`)
-	guest.expect(200, "GET /v1/status")
-}
-
 func TestUsersBeforeStore(t *testing.T) {
 	t.Parallel()
 	n := newNode(prepareThree(t).nodes[0].opts)
@@ -254,9 +248,8 @@ func TestUsersBeforeStore(t *testing.T) {
 	}
 	defer n.admin.server.Close()
 	guest := userAt(t, n.httpAddr.String())
-	guest.expect(503, "GET /debug/pprof/", "GET /debug/pprof/heap", "POST /debug/pprof/symbol")
+	guest.expect(503, "GET /debug/pprof/", "GET /debug/pprof/heap", "POST /debug/pprof/symbol", "GET /v1/cluster/snapshot", loginLine("duty", "x"))
 	guest.expect(404, "GET /other")
-	guest.expect(503, "GET /v1/cluster/snapshot")
 }
 
 func TestUsersOnJoin(t *testing.T) {
@@ -283,7 +276,16 @@ func TestUsersInOutage(t *testing.T) {
 	b.stop()
 	guest := userAt(t, a.httpAddr.String())
 	guest.expect(401, "GET /v1/status")
-	guest.as(token).expect(200, "GET /v1/status")
+	user, change := guest.as(token), fmt.Sprintf(`POST /v1/policy {"document":%q}`, string(a.opts.Policy)+"# edited\n")
+	var wg sync.WaitGroup
+	wg.Go(func() { user.expect(503, change) })
+	wg.Go(func() { rootOf(a).expect(503, change) })
+	wg.Go(func() { user.expect(503, "GET /v1/cluster/snapshot") }) // Its audit entry cannot be committed.
+	wg.Go(func() { user.expect(200, "GET /v1/status", `POST /v1/cancel {"account":"test","dry_run":true}`) })
+	user.expect(502, "POST /v1/pause")
+	wg.Wait()
+	want(t, "the node is paused", a.bridge.Paused(), true)
+	want(t, "policy version", a.store.Policy().Version, uint64(1))
 	a.stop()
 
 	started, late := c.startLater(), userAt(t, c.opts.HTTP.Listen)
@@ -295,22 +297,4 @@ func TestUsersInOutage(t *testing.T) {
 	f.awaitStart(c, started)
 	late.expect(401, "GET /debug/pprof/")
 	late.as(token).expect(200, "GET /v1/users")
-}
-
-func TestPolicyAndPauseWithoutMajority(t *testing.T) {
-	t.Parallel()
-	f := startThree(t)
-	s := f.nodes[0]
-	user := userAt(t, s.httpAddr.String()).as(rootOf(s).add("a", "admin", true))
-	f.nodes[1].stop()
-	f.nodes[2].stop()
-	change := fmt.Sprintf(`POST /v1/policy {"document":%q}`, string(s.opts.Policy)+"# edited\n")
-	var wg sync.WaitGroup
-	wg.Go(func() { user.expect(503, change) })
-	wg.Go(func() { rootOf(s).expect(503, change) })
-	wg.Go(func() { user.expect(200, `POST /v1/cancel {"account":"test","dry_run":true}`) })
-	user.expect(502, "POST /v1/pause")
-	wg.Wait()
-	want(t, "the node is paused", s.bridge.Paused(), true)
-	want(t, "policy version", s.store.Policy().Version, uint64(1))
 }

@@ -80,3 +80,17 @@ func TestOpenListenerIsAWarningUntilTheFirstUser(t *testing.T) {
 		s.eventually("the warning ends", func() bool { return !warns() })
 	}
 }
+
+func TestSecretsAreNotCached(t *testing.T) {
+	t.Parallel()
+	s := &apiSite{system: startSystem(t)}
+	check := func(role string, lines ...string) {
+		for _, line := range lines {
+			resp, _ := s.send(role, line)
+			want(t, "Cache-Control of "+line, resp.Header.Get("Cache-Control"), "no-store")
+		}
+	}
+	check("none", "POST /v1/accounts/test/keys", "PUT /v1/accounts/test/cmpp-secret {}", "POST /v1/accounts {}", "GET /v1/unmatched", "GET /v1/users")
+	s.tokens = map[string]string{"admin": rootOf(s.system).add("a", "admin", true)}
+	check("admin", "GET /v1/policy")
+}

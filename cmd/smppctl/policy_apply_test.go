@@ -22,11 +22,11 @@ func TestPolicyApply(t *testing.T) {
 		want   string
 	}{
 		{"", "yes\r\n", "+x\n", 200, "in force", 0, "+x\nsmppctl: warning: w\nApply to all nodes? Type yes to confirm: version 15 is in force on a, b\n"},
-		{"", "no\n", "+x\n", 0, "", 1, "nothing was applied"},
+		{"", "y\n", "+x\n", 0, "", 1, "nothing was applied"},
 		{"", "", "+x\n", 0, "", 1, "--yes"},
 		{"--dry-run --yes", "", "+x\n", 0, "", 0, "+x"},
 		{"--yes", "", "", 0, "", 0, "nothing to change"},
-		{"--yes", "", "+x\n", 200, "not reached", 0, "b was not reached"},
+		{"--yes --end-waiting", "", "+x\n", 200, "not reached", 0, "b was not reached"},
 		{"--yes", "", "+x\n", 200, "not in force", 1, "not in force on b"},
 		{"--yes", "", "+x\n", 409, "", 3, "not based on the version in force"},
 		{"--yes", "", "+x\n", 503, "", 1, "may have been applied"},
@@ -38,7 +38,7 @@ func TestPolicyApply(t *testing.T) {
 				fmt.Fprint(w, `{"versions":[{"version":15}]}`)
 			case req.DryRun:
 				fmt.Fprintf(w, `{"version":14,"diff":%q,"warnings":["w"]}`, tt.diff)
-			case err != nil || tt.status == 0 || req.Base == nil || *req.Base != 14:
+			case err != nil || tt.status == 0 || req.Base == nil || *req.Base != 14 || req.EndWaiting != strings.Contains(tt.flags, "--end-waiting"):
 				t.Errorf("case %+v: unexpected request (decoding error: %v)", tt, err)
 			default:
 				w.WriteHeader(tt.status)

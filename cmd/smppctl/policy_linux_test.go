@@ -50,6 +50,8 @@ func TestOperatorsChangeThePolicy(t *testing.T) {
 	wantParts(t, policy(0, "history"), "rollback to 7", "[file on dev]")
 	policy(0, "diff", "1", "9")
 	policy(1, "diff", "1", "2")
+	policy(0, "rollback", "2")
+	policy(0, "diff", "2", "10")
 	for _, trouble := range []string{"diff", "diff 1 99", "diff absent.yaml", "diff --unknown"} {
 		policy(2, strings.Fields(trouble)...)
 	}

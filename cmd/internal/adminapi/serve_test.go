@@ -3,6 +3,7 @@ package adminapi
 import (
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -29,6 +30,25 @@ func TestBadBodyIsNotQuoted(t *testing.T) {
 	for _, body := range []string{``, `{"13800138000":1}`} {
 		if _, err := readBody(CancelMessages, body); StatusOf(err) != http.StatusBadRequest || err.Error() != want {
 			t.Errorf("%.20s: error = %v, want status 400 and %q", body, err, want)
+		}
+	}
+}
+
+func TestOperationsWithSpecialRules(t *testing.T) {
+	for want, has := range map[string]func(*Spec) bool{
+		"addUser changePassword changeUser logIn logOut":    func(s *Spec) bool { return s.Secret },
+		"getTraceFile pause resume startTrace stopTrace":    func(s *Spec) bool { return s.Urgent },
+		"explainText getSymbols logIn":                      func(s *Spec) bool { return s.Audit == Never },
+		"countMessages findMessages findRefused listBlocks": func(s *Spec) bool { return s.Audit == Searches },
+	} {
+		var ids []string
+		for _, s := range Specs() {
+			if has(s) {
+				ids = append(ids, s.ID)
+			}
+		}
+		if slices.Sort(ids); strings.Join(ids, " ") != want {
+			t.Errorf("operations with a rule = %q, want %s", ids, want)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -57,5 +58,44 @@ func TestNoLoginWithoutItsAuditEntry(t *testing.T) {
 	})
 	if cookie := w.Header().Get("Set-Cookie"); !errors.Is(err, errNoEntry) || login.Token+cookie != "" {
 		t.Errorf("login = %+v, cookie = %q, error = %v; want only the audit log's error", login, cookie, err)
+	}
+}
+
+func requestWith(token string) Request {
+	r := httptest.NewRequest(http.MethodPost, "/v1/users", nil)
+	r.RemoteAddr, r.Header["Authorization"] = "127.0.0.1:1", []string{"Bearer " + token}
+	return Request{r, httptest.NewRecorder()}
+}
+
+func TestTokensEndOnTime(t *testing.T) {
+	g, now := newGuard(t, nil), int64(1e9)
+	s := g.state.Load()
+	s.now = func() time.Time { return time.Unix(now, 0) }
+	cron, _ := g.AddUser(requestWith(""), adminapi.UserRequest{Name: "cron", Role: "admin", Token: true})
+	r := requestWith(cron.Secret)
+	brief, _ := g.AddUser(r, adminapi.UserRequest{Name: "brief", Role: "view", Token: true, Expires: "1s"})
+	duty, _ := g.AddUser(r, adminapi.UserRequest{Name: "duty", Role: "operate"})
+	login, err := g.LogIn(r, adminapi.LoginRequest{Name: "duty", Password: duty.Secret})
+	if want := (adminapi.Login{Name: "duty", Role: "operate", Token: login.Token, Expires: time.Unix(1e9+12*3600, 0).UTC()}); login != want {
+		t.Fatalf("login = %+v, %v; want %+v", login, err, want)
+	}
+	if first := g.firstExpiry(); first != 1e9+1 || cron.Expires.Unix() != 1e9+365*86400 || len(duty.Secret) != 16 {
+		t.Errorf("first expiry = %f, users = %+v and %+v; want 1 s, one year and a password of 16 characters", first, cron, duty)
+	}
+	stored, _ := s.store.Records(space, "", 9)
+	for secret, seconds := range map[string]int64{brief.Secret: 1, login.Token: 12 * 3600, cron.Secret: 365 * 86400} {
+		if len(stored) != 1 || strings.Contains(string(stored[0].Value), secret) {
+			t.Errorf("stored records = %v, want one record without the token", stored)
+		}
+		for age, want := range map[int64]bool{seconds - 1: true, seconds: false} {
+			now = 1e9 + age
+			if c, err := g.Identify(requestWith(secret).Request, adminapi.View); c.LoggedIn != want {
+				t.Errorf("a token for %d s after %d s: logged in = %t, %v; want %t", seconds, age, c.LoggedIn, err, want)
+			}
+		}
+	}
+	now = 2e9
+	if users, err := s.change(t.Context(), func(*table) error { return nil }); err != nil || len(users.Tokens) != 2 {
+		t.Errorf("table after a leap of the clock = %+v, %v; want only the tokens of the two scripts", users, err)
 	}
 }

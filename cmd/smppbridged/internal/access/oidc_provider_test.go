@@ -21,6 +21,9 @@ func TestUserInfoCompletesTheIDToken(t *testing.T) {
 		{claims{"sub": "7"}, li, "oidc:li [ops]"},
 		{claims{"sub": "7", "groups": "all"}, li, "oidc:li all"},
 		{claims{"sub": "7", "email": "li@bank.example"}, li, "oidc:li@bank.example [ops]"},
+		{claims{"sub": "7", "email": "wu@bank.example", "email_verified": false}, li, "oidc:li [ops]"},
+		{claims{"sub": "7"}, `{"sub":"7","email":"li@bank.example"}`, "oidc:li@bank.example <nil>"},
+		{claims{"sub": "7"}, `{"sub":"7","email":"wu@bank.example","email_verified":false}`, "oidc:7 <nil>"},
 		{claims{"sub": "8"}, li, "oidc:8 <nil>"},
 		{claims{"sub": "7", "groups": "all"}, "not JSON", "oidc:7 all"},
 	} {

@@ -26,22 +26,24 @@ func TestTokensExpire(t *testing.T) {
 	}
 }
 
-func TestManyLoginsKeepOtherTokens(t *testing.T) {
+func TestLogin21EndsOnlyTheOldest(t *testing.T) {
 	users := &table{Tokens: []token{{Name: "cron"}}}
-	for range maxTokens {
-		users.addToken(token{Name: "duty", Hash: newToken()})
+	for n := 1; n <= 21; n++ {
+		users.addToken(token{Name: "duty", Hash: fmt.Sprint(n)})
 	}
-	if len(users.Tokens) != maxTokensPerName+1 || users.Tokens[0].Name != "cron" {
-		t.Errorf("tokens = %v, want cron's token and %d logins", users.Tokens, maxTokensPerName)
+	if len(users.Tokens) != 21 || users.Tokens[0].Name != "cron" || users.Tokens[1].Hash != "2" {
+		t.Errorf("tokens = %v, want cron's token and the logins 2 to 21", users.Tokens)
 	}
 }
 
-func TestTableHolds200Users(t *testing.T) {
-	users := &table{Users: map[string]user{}}
-	for n := 1; n <= 201; n++ {
-		users.Users[fmt.Sprint(n)] = user{Role: adminapi.Admin}
-		if err := users.check(); errors.Is(err, errFull) != (n > 200) {
-			t.Fatalf("%d users: error = %v", n, err)
+func TestTableHolds200UsersAnd800Tokens(t *testing.T) {
+	for size, want := range map[[2]int]error{{200, 800}: nil, {201, 800}: errFull, {200, 801}: errFull} {
+		users := &table{Users: map[string]user{}, Tokens: make([]token, size[1])}
+		for n := range size[0] {
+			users.Users[fmt.Sprint(n)] = user{Role: adminapi.Admin}
+		}
+		if err := users.check(); !errors.Is(err, want) {
+			t.Errorf("%d users and %d tokens: error = %v, want %v", size[0], size[1], err, want)
 		}
 	}
 }

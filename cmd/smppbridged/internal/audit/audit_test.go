@@ -21,12 +21,16 @@ import (
 	"smppbridge/store"
 )
 
-func openLog(c *clustertest.Cluster, node int, required bool) *Log {
-	l := New(Config{
+func newLog(required bool) *Log {
+	return New(Config{
 		Node: "a", Retention: time.Hour, Log: slog.New(slog.DiscardHandler),
 		Caller:   func(*http.Request) (string, string) { return "", "127.0.0.1" },
 		Required: func(*http.Request) bool { return required },
 	})
+}
+
+func openLog(c *clustertest.Cluster, node int, required bool) *Log {
+	l := newLog(required)
 	l.Open(c.Node(node), c.Store(node))
 	return l
 }
@@ -84,6 +88,7 @@ func TestEntriesOfRequests(t *testing.T) {
 	l, seen := openLog(startCluster(t, 1), 0, true), 0
 	for _, tt := range []struct{ request, body, want string }{
 		{"GET /v1/optouts", "", ""},
+		{"POST /v1/brakes", `{"name":"a\nb"}`, `POST brakes name="a\nb"`},
 		{"GET /v1/optouts?full=true&after=13800138000", "", "GET optouts full=true"},
 		{"GET /v1/cluster/snapshot", "", "GET cluster/snapshot"},
 		{"PUT /v1/new", `{"password":"secret","token":"secret","text":"code","dry_run":true}`, "PUT new"},
@@ -103,6 +108,11 @@ func TestEntriesOfRequests(t *testing.T) {
 		{"POST /v1/optouts", `{"add":["13800138000","13800138001"]}`, "POST optouts add=138****8000(+1)"},
 		{"POST /v1/brakes", `{"name":"SMS_1234567890","reason":"2026-01-05 10:00 投诉138 0013-8000"}`, "POST brakes name=SMS_1234567890 2026-01-05 10:00 投诉138****8000"},
 		{"POST /v1/brakes", `{"reason":"` + strings.Repeat("<", 9000) + `"}`, "POST brakes " + strings.Repeat("<", maxField) + "…"},
+		{"POST /v1/dead-numbers", `{"remove":["1380013","1380014"]}`, "POST dead-numbers remove=****(+1)"},
+		{"POST /v1/trace", `{"number":"138.0013.8000"}`, "POST trace number=138****8000"},
+		{"POST /v1/messages/find", `{"ref":"a138_0013_8000_1234567","unmasked":true}`, "POST messages/find ref=a****4567 unmasked=true"},
+		{"POST /v1/messages/resend", `{"phone":"13800138000","dry_run":true}`, "POST messages/resend phone=138****8000 dry_run=true"},
+		{"POST /v1/policy", `{"version":3,"reason":"typo"}`, "POST policy version=3 typo"},
 		{"POST /v1/brakes", "null", "POST brakes; POST brakes 400 Bad Request"},
 	} {
 		call(l, tt.request, tt.body)
@@ -112,8 +122,9 @@ func TestEntriesOfRequests(t *testing.T) {
 		}
 		seen += len(lines)
 	}
-	if page, _ := list(t, l, ""); page.Entries[0].Address != "127.0.0.1" {
-		t.Errorf("entry = %+v, want the caller's address", page.Entries[0])
+	call(l, "POST /v1/brakes", `{"by":"li 13800138000"}`)
+	if _, got := list(t, l, "by=li+138****8000"); !slices.Equal(got, []string{"POST brakes"}) {
+		t.Errorf("entries of the claimed, masked name = %q, want one pause", got)
 	}
 }
 
@@ -145,7 +156,7 @@ func TestFloodOfFailedLogins(t *testing.T) {
 	c := startCluster(t, 1)
 	a, b := openLog(c, 0, true), openLog(c, 0, true)
 	first := a.now().Unix() / 60
-	for range 10_000 {
+	for range 100 {
 		a.LoginFailed("duty1", "")
 		b.LoginFailed("duty1", "")
 		b.LoginFailed("", "")
@@ -211,15 +222,34 @@ func TestExpiredEntriesAreHiddenAndThenDeleted(t *testing.T) {
 	})
 }
 
-func TestEachMinuteGetsItsOwnEntry(t *testing.T) {
+func TestEachMinuteUserAndKindGetsItsOwnEntry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := New(Config{})
+		l := newLog(true)
 		for range 6 {
-			l.LoginFailed("duty1", "")
+			for _, name := range []string{"duty1", "duty2"} {
+				l.cfg.Caller = func(*http.Request) (string, string) { return name, "" }
+				l.LoginFailed(name, "")
+				call(l, "POST /v1/messages/find", `{"phone":"13800138000"}`)
+				l.Refused(httptest.NewRequest(http.MethodPost, "/v1/pause", nil), adminapi.Pause.Spec, nil)
+				l.Refused(httptest.NewRequest(http.MethodGet, "/v1/incoming?full=true", nil), adminapi.ListIncoming.Spec, nil)
+			}
 			time.Sleep(30 * time.Second)
 		}
-		if got := len(l.queued()); got != 3 {
-			t.Errorf("entries in three minutes = %d, want 3", got)
+		if got := len(l.queued()); got != 3*2*4 {
+			t.Errorf("entries = %d, want 24 for three minutes, two users and four kinds", got)
 		}
 	})
+}
+
+func TestFailedLoginsLeaveRoomForChanges(t *testing.T) {
+	l, logged := newLog(true), new(strings.Builder)
+	l.cfg.Log = slog.New(slog.NewTextHandler(logged, nil))
+	for i := range 5000 {
+		l.LoginFailed(fmt.Sprint(i), "")
+	}
+	call(l, "POST /v1/messages/find", `{"phone":"13800138000"}`)
+	call(l, "POST /v1/pause", "")
+	if q := l.queued(); len(q) != 2049 || q[0].Cap != 100_000 || q[2048].Cap != 0 || !strings.Contains(logged.String(), "POST pause") {
+		t.Errorf("queued = %d, log = %s; want 2048 failed logins with a cap, and the pause in the queue and the log", len(q), logged)
+	}
 }

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"reflect"
@@ -29,7 +28,7 @@ var excused = map[string]string{
 
 func TestEachFieldIsRecordedOrExcused(t *testing.T) {
 	t.Parallel()
-	l := New(Config{Log: slog.New(slog.DiscardHandler), Caller: func(*http.Request) (string, string) { return "", "" }})
+	l := newLog(true)
 	used := 0
 	for _, op := range adminapi.Specs() {
 		onlyReads := strings.HasPrefix(op.Pattern, "GET ") && op.Audit != adminapi.Each && !strings.Contains(op.Query, "full")

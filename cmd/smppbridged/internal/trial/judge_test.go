@@ -1,10 +1,15 @@
 package trial
 
 import (
+	"context"
+	"fmt"
+	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
 )
 
 func TestJudge(t *testing.T) {
@@ -28,8 +33,10 @@ func TestJudge(t *testing.T) {
 		{50, 50, 100, 0, "", undone},
 		{0, 49, 0, 0, "", undone},
 		{9, 50, 0, 0, "", passed},
-		{0, 50, 0, 0, "a gap", running},
-		{0, 50, 0, journalWait, "a gap", undone},
+		{900, 1000, 89, 0, "", passed},
+		{901, 1000, 89, 0, "", undone},
+		{0, 50, 0, 5*time.Minute - 1, "a gap", running},
+		{0, 50, 0, 5 * time.Minute, "a gap", undone},
 	} {
 		trial := adminapi.Trial{
 			Until: time.Unix(1e9, 0), Incomplete: tc.incomplete,
@@ -48,4 +55,30 @@ func TestSmallBaselineDoesNotRaiseTheLimit(t *testing.T) {
 			t.Errorf("limit after 4 failures in %d results = %v%%, want %v%%", results, got, want)
 		}
 	}
+}
+
+func TestLeaderWithoutAJournalUndoesATrialUntilItSucceeds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, err := store.Open(t.TempDir()+"/state.db", store.Options{NoSync: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer s.Close()
+		trial := &store.ChangePolicy{PutPolicy: store.PutPolicy{Base: 1}, Trial: Plan{"shop", time.Hour, []byte("new")}.Encode()}
+		for i, c := range []store.Command{&store.Raise{Version: store.Version}, &store.PutPolicy{Doc: []byte("old")}, trial} {
+			if _, err := s.Apply([]store.Entry{{Index: uint64(i + 1), Term: 1, Command: store.Encode(time.Now().UnixMilli(), c)}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		m, start, got := Monitor{Store: s, Now: time.Now, Log: slog.New(slog.DiscardHandler)}, time.Now(), ""
+		m.Commit = func(_ context.Context, c *store.ChangePolicy) error {
+			got += fmt.Sprintf("%v: %s replaces %d. ", time.Since(start), c.Doc, c.Base)
+			return store.ErrNotProposed
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)
+		defer cancel()
+		if err, want := m.Run(ctx), "10s: old replaces 2. 20s: old replaces 2. "; got != want {
+			t.Errorf("commits = %q, error = %v; want %q", got, err, want)
+		}
+	})
 }

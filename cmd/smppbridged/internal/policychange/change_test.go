@@ -1,0 +1,90 @@
+package policychange
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
+)
+
+func TestFirstHTTPAccountNeedsAListener(t *testing.T) {
+	smppOnly, withHTTP := &configs.Policy{Accounts: make([]configs.Account, 1)}, &configs.Policy{Accounts: make([]configs.Account, 1)}
+	withHTTP.Accounts[0].Bind.Types = []string{configs.BindHTTP}
+	for name, c := range map[string]struct {
+		listen    string
+		old, next *configs.Policy
+		want      int
+	}{
+		"first HTTP account":    {"", smppOnly, withHTTP, 1},
+		"node has the listener": {":8775", smppOnly, withHTTP, 0},
+		"no HTTP account":       {"", smppOnly, smppOnly, 0},
+		"first CMPP account":    {"", smppOnly, &configs.Policy{Accounts: []configs.Account{{Protocol: configs.ProtocolCMPP}}}, 1},
+		"later change":          {"", withHTTP, withHTTP, 0},
+	} {
+		if got := listenerWarnings(&configs.Node{API: configs.API{Listen: c.listen}}, c.old, c.next); len(got) != c.want {
+			t.Errorf("%s: warnings = %q, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestEffectsOfAChange(t *testing.T) {
+	const doc = `
+signatures: [S]
+templates: [{code: T}]
+routes: [{name: r, qps: 1}]
+queues: [{name: q}]
+dialects: [{name: k, like: kannel}]
+accounts:
+  - {system_id: a, webhook: "https://127.0.0.1/a", dialects: [k], message_id: dec10}
+  - {system_id: b, protocol: cmpp}`
+	// The three parts are the key that needs an admin, the accounts to check for waiting messages, and the warnings.
+	for _, tt := range []struct{ old, next, want, wantBack string }{
+		{"qps: 1", "qps: 2", "routes [a b] []", ""},
+		{"name: r", "name: s", "routes [a b] [route r is removed]", "routes [a b] [route s is removed]"},
+		{"{code: T}", "", " [a b] [template T is removed]", " [a b] []"},
+		{"[S]", "[]", " [a b] []", ""},
+		{"{name: q}", "", "queues [] []", ""},
+		{"name: q", "name: p", "queues [] []", ""},
+		{"1/a", "1/b", "webhook [a] []", ""},
+		{"{name: k, like: kannel}", "", "dialects [] []", ""},
+		{"[k]", "[]", "dialects [a] []", ""},
+		{"[k]", "[j]", "dialects [a] []", ""},
+		{"protocol: cmpp", "", " [b] []", "protocol [b] []"},
+		{"dec10", "hex8", " [a] []", ""},
+		{"dec10", "hex10", " [a] [account a changes its message_id format, so its client can get an id a second time]", ""},
+	} {
+		var a, b configs.Policy
+		if err := errors.Join(yaml.Unmarshal([]byte(doc), &a), yaml.Unmarshal([]byte(strings.Replace(doc, tt.old, tt.next, 1)), &b)); err != nil {
+			t.Fatal(err)
+		}
+		effects := func(old, next *configs.Policy) string {
+			return fmt.Sprint(adminKey(old, next), " ", affectedAccounts(old, next), append(removalWarnings(old, next), idWarnings(old, next)...))
+		}
+		if got, want := effects(&a, &b)+"|"+effects(&b, &a), tt.want+"|"+cmp.Or(tt.wantBack, tt.want); got != want {
+			t.Errorf("%s to %q and back: effects = %q, want %q", tt.old, tt.next, got, want)
+		}
+	}
+}
+
+func TestOnlyAnApprovedTemplateWithATextIsAdded(t *testing.T) {
+	for state, text := range map[provider.AuditState]string{provider.AuditPending: "x", provider.AuditRejected: "x", provider.AuditPassed: ""} {
+		d := draft{old: &configs.Policy{}}
+		if err := d.addTemplate(adminapi.Template{Code: "T", Text: text}, state, nil); adminapi.StatusOf(err) != 409 {
+			t.Errorf("state %s, text %q: error = %v, want status 409", state, text, err)
+		}
+	}
+}
+
+func TestMemberChecksTheCredentialsOfQueues(t *testing.T) {
+	s := &Service{Options: Options{Config: &configs.Node{}}}
+	if answer, err := s.answerCheck(t.Context(), "", []byte(`{"Queues":["absent"]}`)); err != nil || !strings.Contains(string(answer), "absent") {
+		t.Errorf("answer = %s, error = %v; want a fault that names the credentials", answer, err)
+	}
+}
