@@ -78,9 +78,7 @@ func TestResendSendsOnce(t *testing.T) {
 		r.reportFailure(n+1, "101")
 		r.wantResend(again.Options{}, "0 map[copy:1 resent:1] map[]", n, n+1)
 		r.wantResend(again.Options{Copies: true}, "1 map[resent:1] map[]", n, n+1)
-		if r.waiting() != 1 {
-			t.Errorf("receipts in the outbox = %d, want 1 (for the original message)", r.waiting())
-		}
+		wantValue(t, "receipts in the outbox (copies have none)", r.waiting(), 1)
 	})
 }
 
@@ -220,9 +218,7 @@ func TestRedeliver(t *testing.T) {
 		wantValue(t, "time for three receipts at 500 a second", time.Since(began)-state.AcceptTimeout, 6*time.Millisecond)
 		loseFirstResult[*store.Redeliver](r)
 		redeliver(false, "3 map[no_receipt:1]", 3)
-		if second := take(); second != first {
-			t.Errorf("got receipts %s, want %s", second, first)
-		}
+		wantValue(t, "redelivered receipts", take(), first)
 	})
 }
 

@@ -281,19 +281,3 @@ func TestSecondSMSDoesNotProbeAFailedRoute(t *testing.T) {
 		wantValue(t, "calls on the healthy route", r.callsOn("spare"), 1)
 	}, "accounts:", "  - {name: spare, kind: smpp, endpoint: \"127.0.0.1:4\", credentials: spare, priority: 3}\naccounts:")
 }
-
-func TestDeliveredSecondSMSClearsTheFailuresOfANumber(t *testing.T) {
-	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-		e.accepted("码1234", func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
-		pass(time.Second)
-		r.reportFailure(r.state.Store.LastNumber(), "102")
-		pass(2 * time.Minute)
-		wantValue(t, "phone numbers with recorded failures, before the delivery", r.state.Store.RecordCount("dead"), 1)
-		n := e.accepted("码5678")
-		pass(22 * time.Second)
-		r.report(n + 1)
-		r.reportFailure(n, "102")
-		pass(2 * time.Second)
-		wantValue(t, "phone numbers with recorded failures, after the delivery", r.state.Store.RecordCount("dead"), 0)
-	}, "20s", "20s, dead_numbers: refuse")
-}

@@ -18,7 +18,7 @@ const sampleSize = 256 << 10
 
 func TestTextMemory(t *testing.T) {
 	for _, element := range []string{"\n", ",", "a\n", "a,", "1\n", "13512340000\n", "13512340000,"} {
-		file := []byte(memtest.Fill(sampleSize, "13512340000\n", element, "a"))
+		file := []byte(memtest.Fill(memtest.Size(4*sampleSize)/4, "13512340000\n", element, "a"))
 		memtest.Check(t, element, len(file), 150, func() { _, _ = Read(file, Options{}) })
 		memtest.Check(t, element, len(file), 300, func() { _, _ = ReadRecords(file, Options{}) })
 	}
