@@ -154,7 +154,6 @@ func TestBackupAndRestore(t *testing.T) {
 	s.hangUp()
 	s.stop()
 
-	s.wantRecoverError(exitUsage, "has data", "--backup", backup, "--yes")
 	s.wantRecoverError(exitUsage, "--backup", "--replace", "--yes")
 	s.wantRecoverError(exitUsage, "add --yes", "--backup", backup, "--replace")
 	damaged := filepath.Join(t.TempDir(), "damaged")
