@@ -39,7 +39,7 @@ func startIssuer(t *testing.T, up *atomic.Bool) configs.OIDC {
 		case r.Method == http.MethodGet:
 			discovery.ServeHTTP(w, r)
 		case secret != "private" || !strings.Contains(code, oauth2.S256ChallengeFromVerifier(r.FormValue("code_verifier"))):
-			http.Error(w, "no grant for the secret "+secret, http.StatusBadRequest) // The node must not log this text.
+			http.Error(w, "no grant for the secret private", http.StatusBadRequest) // The node must not log this text.
 		default:
 			w.Header().Set("Content-Type", "application/json")
 			fmt.Fprintf(w, `{"access_token":"a","id_token":%q}`, oidctest.SignIDToken(key, "k", "RS256", code))

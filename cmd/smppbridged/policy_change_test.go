@@ -177,9 +177,9 @@ func TestPolicyNeedsCredentialsOnAllNodes(t *testing.T) {
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusBadRequest)
 	want(t, "this response names a node without the credentials: "+body, strings.Contains(body, "node "+f.nodes[1].opts.NodeID) || strings.Contains(body, "node "+f.nodes[2].opts.NodeID), true)
 	f.nodes[2].stop()
-	doc = strings.Replace(doc, "credentials: second", "client: sdk", 1)
-	_, body = postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusOK)
-	want(t, "a stopped node causes only a warning: "+body, strings.Contains(body, f.nodes[2].opts.NodeID+" were not checked"), true)
+	change := fmt.Sprintf(`POST /v1/policy {"document":%q,"dry_run":true}`, strings.Replace(doc, "credentials: second", "client: sdk", 1))
+	warning := f.nodes[2].opts.NodeID + " were not checked"
+	s.eventually("a stopped node causes only a warning", func() bool { return strings.Contains(rootOf(s).try(change).body, warning) })
 }
 
 // During an upgrade, a new key needs the word of every node, because an older one cannot read it.

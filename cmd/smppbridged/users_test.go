@@ -114,7 +114,7 @@ func TestUsersRoles(t *testing.T) {
 	want(t, "the expiry metric is infinite", strings.Contains(metrics, "token_expiry_timestamp_seconds +Inf"), false)
 	view.expect(200, "POST /v1/logout") // A script's token stays valid.
 	view.expect(200, "GET /v1/status")
-	admin.expect(200, "DELETE /v1/users/v", `POST /v1/users {"name":"v","role":"view","token":true}`)
+	admin.expect(200, "DELETE /v1/users/v", `POST /v1/users {"name":"v","role":"view"}`)
 	view.expect(401, "GET /v1/status")
 	file := "GET /v1/trace/file?file=" + admin.expect(202, `POST /v1/trace {"system_id":"slow","unmasked":true}`).field("file")
 	admin.expect(200, "DELETE /v1/trace", file)
@@ -125,7 +125,7 @@ func TestUsersRoles(t *testing.T) {
 	want(t, "this response names the logged-in user as the author: "+pauses, strings.Contains(pauses, `"by": "o"`), true)
 	admin.expect(200, `POST /v1/users/o {"role":"view"}`)
 	operate.expect(403, "POST /v1/resume")
-	admin.expect(200, "DELETE /v1/users?all=true")
+	admin.expect(200, "DELETE /v1/users/v", "DELETE /v1/users?all=true")
 	guest.expect(200, "POST /v1/resume")
 	guest.add("a", "admin", true)
 	admin.expect(401, "GET /v1/status") // The new user does not inherit the token.
