@@ -106,6 +106,20 @@ func TestSecondWayFollowsThePolicy(t *testing.T) {
 	}
 }
 
+func TestSecondSMSUsesUpQuotaAndCaps(t *testing.T) {
+	for old, limit := range map[string]string{
+		"20s":       "20s, daily_quota: 3",
+		"accounts:": "caps: [{name: all, account: shop, per: day, limit: 3}]\naccounts:",
+	} {
+		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+			e.accepted("码1234")
+			pass(22 * time.Second)
+			e.accepted("码2345", to(2))
+			wantValue(t, "status of the fourth SMS with "+limit, e.statusOf("码3456"), smpp.StatusThrottled)
+		}, old, limit)
+	}
+}
+
 func TestSecondWayIsStopped(t *testing.T) {
 	for name, stop := range map[string]func(*rig){
 		"report":          func(r *rig) { r.report(1) },

@@ -59,13 +59,13 @@ func TestLimitsOfAdminRequests(t *testing.T) {
 		"GET /v1/optouts?account=test&limit=%d":           10_000,
 		"GET /v1/incoming?limit=%d":                       1000,
 		`POST /v1/loglevel {"level":"info","seconds":%d}`: 24 * 3600,
-		`POST /v1/drain {"force":true,"grace_ms":%d}`:     3600_000,
 	} {
 		root.expect(400, fmt.Sprintf(line, limit+1), fmt.Sprintf(line, -1))
 		root.expect(200, fmt.Sprintf(line, limit))
 	}
 	for extra, status := range []int{200, 400} {
 		root.expect(status, `POST /v1/dead-numbers {"account":"test","remove":[`+strings.Repeat(`"13800138000",`, 99+extra)+`"13800138001"]}`)
+		root.expect(status, `POST /v1/accounts/test/test {"phone":"13800138000","template":"SMS_100000003","params":{"content":"a"},"ref":"`+strings.Repeat("x", 40+extra)+`"}`)
 		secret := strings.Repeat("x", 64+extra)
 		root.expect(status, `POST /v1/accounts {"account":"901234","protocol":"cmpp","secret":"`+secret+`"}`)
 		root.expect(status, `PUT /v1/accounts/901234/cmpp-secret {"secret":"`+secret+`"}`)

@@ -52,7 +52,8 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
 	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 0")
 	s.eventually("readiness", func() bool { return s.node.ready() == nil })
-	s.bind("test", smpp.Transmitter).mustSubmit("13900000001", "hello")
+	c := s.bind("test", smpp.Transceiver)
+	c.receipt(c.mustSubmit("13900000001", "hello")) // A node that still moves its clients sends no receipt.
 	app.send(plainSMS).is(http.StatusOK, 0)
 	resp, err := http.Get("http://" + s.apiAddr.String() + "/api/sms/openapi.json")
 	if err != nil {
