@@ -35,6 +35,7 @@ func TestHeartbeatsChangeNothing(t *testing.T) {
 					t.Fatal(err)
 				}
 				defer tr.Close()
+				defer tr.CloseStreams() // Close leaves the pooled connections open.
 				pair[i] = tr
 			}
 			handled := false

@@ -124,7 +124,7 @@ func pipelineTo(t *testing.T, answer raft.AppendEntriesResponse) raft.AppendPipe
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() { _ = tr.Close() })
+		t.Cleanup(func() { tr.CloseStreams(); _ = tr.Close() })
 		return tr
 	}
 	from, to := transport(), transport()

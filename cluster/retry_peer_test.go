@@ -19,6 +19,7 @@ func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer from.Close()
+	defer from.CloseStreams() // Close leaves the pooled connections open.
 	addr := raft.ServerAddress(freeAddr(t)) // no listener yet
 	var over atomic.Bool
 	tr := raftTransport{from, newUnreachablePeers(func(id raft.ServerID, term uint64) bool { return id != "n2" || term != 3 || over.Load() }), allSynced, nil}
@@ -140,7 +141,7 @@ func recordingPeer(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() { _ = tr.Close() })
+		t.Cleanup(func() { tr.CloseStreams(); _ = tr.Close() })
 		pair[i] = tr
 	}
 	over := make(chan struct{})
