@@ -17,7 +17,8 @@ PROGRAMS = smppbridged smppctl smppload aliyunsim tencentsim
 export CGO_ENABLED = 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
 # These packages start first, so that the other tests run while they wait.
-SLOWEST = ./cmd/smppbridged ./cmd/internal/e2e/hostile ./cluster ./smpp ./cmd/smppctl ./bridge ./bridge/aliyun ./store ./cmd/smppload
+SLOWEST = ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
+	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 15m
 # The commit that cluster-test upgrades from. It is empty in a copy without that history: then no upgrade is played.
@@ -90,7 +91,7 @@ run: build
 	$(BIN)/smppbridged dev
 
 test: build vet imports
-	GOGC=400 $(GO) test $(if $(LONG),,-short) -p 4 -vet=off -ldflags=-s $(TESTFLAGS) $(SLOWEST) ./...
+	GOGC=400 $(GO) test $(if $(LONG),-p 4,-short -p 8) -vet=off -ldflags=-s $(TESTFLAGS) $(SLOWEST) ./...
 
 race: go-version
 	CGO_ENABLED=1 $(GO) test -race -shuffle=on $(TESTFLAGS) ./...

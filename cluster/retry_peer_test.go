@@ -19,7 +19,7 @@ func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer from.Close()
-	defer from.CloseStreams() // Close leaves the pooled connections open.
+	defer from.CloseStreams()               // Close leaves the pooled connections open.
 	addr := raft.ServerAddress(freeAddr(t)) // no listener yet
 	var over atomic.Bool
 	tr := raftTransport{from, newUnreachablePeers(func(id raft.ServerID, term uint64) bool { return id != "n2" || term != 3 || over.Load() }), allSynced, nil}

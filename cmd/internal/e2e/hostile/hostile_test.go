@@ -102,7 +102,7 @@ func together(name string, cases ...hostileCase) hostileCase {
 	}}
 }
 
-// long marks a case that keeps a processor busy for many seconds. The flag -short skips it.
+// long marks a case that takes many seconds. The flag -short skips it.
 func long(run func(*testing.T, *attackTarget)) func(*testing.T, *attackTarget) {
 	return func(t *testing.T, h *attackTarget) {
 		if testing.Short() {

@@ -15,7 +15,7 @@ func crowdCases() []hostileCase {
 		{"2,000 unbound connections", long(idleUnbound)},
 		{"more than max_unbound", tooManyUnbound},
 		{"150 connections from one address", oneAddress},
-		{"300 stalled handshakes", stalledHandshakes},
+		{"300 stalled handshakes", long(stalledHandshakes)},
 		{"2,000 idle binds", long(idleBound)},
 	}
 }

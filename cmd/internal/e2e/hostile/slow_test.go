@@ -29,7 +29,7 @@ func slowCases() []hostileCase {
 // bufferLimitCases returns test cases that exceed max_buffered. These cases must run last. They
 // leave garbage in the node's heap, which would distort later memory checks.
 func bufferLimitCases() []hostileCase {
-	return []hostileCase{{"unfinished PDUs above max_buffered", exceedBufferLimit}}
+	return []hostileCase{{"unfinished PDUs above max_buffered", long(exceedBufferLimit)}}
 }
 
 // trickle opens 50 connections and sends one byte on each every 100 ms. The node must close the
