@@ -135,7 +135,11 @@ type providersRig struct {
 // The tested provider's route has priority 1. The argument otherRouteKeys holds YAML settings
 // for the other two routes.
 func forEachProvider(t *testing.T, otherRouteKeys string, test func(*testing.T, *providersRig)) {
-	for _, kind := range []string{configs.KindDysmsapi, configs.KindAliyunIntl, configs.KindTencent} {
+	kinds := []string{configs.KindDysmsapi, configs.KindAliyunIntl, configs.KindTencent}
+	if testing.Short() { // The other two also have their own tests under faults.
+		kinds = kinds[:1]
+	}
+	for _, kind := range kinds {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			test(t, prepareProviders(t, kind, otherRouteKeys))

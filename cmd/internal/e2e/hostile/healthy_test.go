@@ -235,6 +235,9 @@ func (p *healthyESME) latencies(from int) []time.Duration {
 
 func (p *healthyESME) p99(from int) time.Duration {
 	list := p.latencies(from)
+	if len(list) == 0 {
+		return 0
+	}
 	return list[min(len(list)*99/100, len(list)-1)]
 }
 
