@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"sync"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -49,15 +50,24 @@ type Console struct {
 	cache     queryCache
 }
 
-// New returns a Console. It parses the embedded templates.
-func New(cfg Config) (*Console, error) {
-	c := &Console{cfg: cfg, mux: http.NewServeMux(), templates: map[string]*template.Template{}}
+// parsedTemplates returns the embedded templates by language code. All consoles of a process share them.
+var parsedTemplates = sync.OnceValues(func() (parsed map[string]*template.Template, err error) {
+	parsed = map[string]*template.Template{}
 	for code, l := range wording.ForConsole() {
-		var err error
-		if c.templates[code], err = template.New("").Funcs(templateFuncs(l)).ParseFS(embedded, "templates/*.html"); err != nil {
-			return nil, fmt.Errorf("load the console: %w", err)
+		if parsed[code], err = template.New("").Funcs(templateFuncs(l)).ParseFS(embedded, "templates/*.html"); err != nil {
+			return nil, err
 		}
 	}
+	return parsed, nil
+})
+
+// New returns a Console.
+func New(cfg Config) (*Console, error) {
+	templates, err := parsedTemplates()
+	if err != nil {
+		return nil, fmt.Errorf("load the console: %w", err)
+	}
+	c := &Console{cfg: cfg, mux: http.NewServeMux(), templates: templates}
 	c.addAssets()
 	c.addPages()
 	c.addFormPages()
