@@ -200,7 +200,7 @@ func TestCARotation(t *testing.T) {
 			index, _ := c.Store(leader).Applied()
 			c.Eventually(fmt.Sprintf("%s: %s to catch up after its restart", step, node), func() bool {
 				has, _ := c.Store(i).Applied()
-				return has >= index
+				return has > index // Only a new entry shows that the leader has its majority again.
 			})
 		}
 	}
