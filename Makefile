@@ -1,5 +1,5 @@
 # make demo    sends four texts through one node and the simulator
-# make test    runs all Go tests; LONG=1 runs the slow ones in their long form
+# make test    runs the Go tests; LONG=1 adds the slowest ones, and runs the long form of others
 # make check   runs the linters and the race detector; use it before a commit
 # make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
 # make monitoring-test  tests the alerts with Prometheus, Alertmanager and real nodes
@@ -91,7 +91,7 @@ run: build
 	$(BIN)/smppbridged dev
 
 test: build vet imports
-	GOGC=400 $(GO) test $(if $(LONG),-p 4,-short -p 8) -vet=off -ldflags=-s $(TESTFLAGS) $(SLOWEST) ./...
+	GOGC=400 $(GO) test $(if $(LONG),,-short) -p 4 -vet=off -ldflags=-s $(TESTFLAGS) $(SLOWEST) ./...
 
 race: go-version
 	CGO_ENABLED=1 $(GO) test -race -shuffle=on $(TESTFLAGS) ./...

@@ -14,6 +14,9 @@ import (
 // the log grows far beyond MaxLogBytes. After the follower has caught up, the log must shrink
 // again.
 func TestCatchUpUnderLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	const limit = 512 << 10
 	grown := make(chan struct{}) // closed when the log is far above its limit

@@ -44,6 +44,9 @@ func foreignMessages() map[string][]message {
 // TestForeignClients runs the third-party clients that are written in Go. They need no
 // installation and no capture.
 func TestForeignClients(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	dev := daemontest.RunDev(t, "--log-level", "debug")
 	d := &daemon{smpp: dev.Addr("SMPP"), ledger: "http://" + dev.Addr("simulator") + "/sim/ledger"}
 	phones := 0

@@ -157,8 +157,12 @@ func (s *stream) send() (to string) {
 // first route recovers. Each message is sent once and gets a receipt.
 func TestOutageOfARoute(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []aliyunsim.OutageKind{aliyunsim.OutageRefuse, aliyunsim.OutageBlackHole, aliyunsim.OutageError500,
-		aliyunsim.OutageHTML502, aliyunsim.OutageEmpty503} {
+	kinds := []aliyunsim.OutageKind{aliyunsim.OutageRefuse, aliyunsim.OutageError500, aliyunsim.OutageBlackHole,
+		aliyunsim.OutageHTML502, aliyunsim.OutageEmpty503}
+	if testing.Short() {
+		kinds = kinds[:2]
+	}
+	for _, kind := range kinds {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
 			r := startFailover(t, false)

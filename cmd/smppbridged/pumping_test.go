@@ -14,6 +14,9 @@ import (
 // Neither half alone exceeds the limit, so the new leader must continue the old leader's
 // message count.
 func TestPumpingAcrossLeaders(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	f := startThree(t, func(o *options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, pumping: pause, dry_run: true,"), 1)

@@ -45,6 +45,9 @@ func sendToPrefix(s *system, prefix string) (id string, poor int) {
 }
 
 func TestQualityMovesTrafficAcrossLeaders(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	updates := make(chan time.Time)
 	f := startThree(t, withoutBatching, withRefusingRoute(t, updates))

@@ -63,6 +63,9 @@ func (p programs) unknownWord(line string) string {
 }
 
 func TestCommandsAndFlagsExist(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	p := programs{t, make(map[string]string)}
 	for line, want := range map[string]string{"smppctl cluster joyn": "joyn", "smppctl status --to 1": "--to"} {
 		if got := p.unknownWord(line); got != want {
