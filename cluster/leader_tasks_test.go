@@ -102,17 +102,17 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 		t.Run(off.String(), func(t *testing.T) {
 			c := clustertest.New(t, 3, func(cfg *cluster.Config) {
 				fastPolling(cfg)
-				// With these long timeouts, n2 and n3 never start an election. So n1 becomes
-				// the first leader.
+				// With these long timeouts, n1 and n2 never start an election. So n3 becomes the
+				// first leader. It starts last, because it can compare only the clocks of running nodes.
 				cfg.HeartbeatTimeout, cfg.ElectionTimeout = waitTimeout, waitTimeout
-				if cfg.NodeID == "n1" {
+				if cfg.NodeID == "n3" {
 					cfg.HeartbeatTimeout, cfg.ElectionTimeout = 500*time.Millisecond, 500*time.Millisecond
 					cfg.Now = func() time.Time { return time.Now().Add(off) }
 				}
 				cfg.LeaderLeaseTimeout = 500 * time.Millisecond
 			})
 			clustertest.Eventually(t, "another node to lead", func() bool {
-				return c.Node(1).IsLeader() || c.Node(2).IsLeader()
+				return c.Node(0).IsLeader() || c.Node(1).IsLeader()
 			})
 			begin := time.Now()
 			number(t, c.Propose(acceptCommand("x", 1, "stamped by a good clock")))
@@ -126,7 +126,7 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 				}
 			}
 			clustertest.Eventually(t, "ClockOffset to show the skew", func() bool {
-				f := c.Node(0).Figures()
+				f := c.Node(2).Figures()
 				return (f.ClockOffset - off).Abs() < time.Minute
 			})
 		})
