@@ -81,8 +81,8 @@ func (s *Spool) take(ctx context.Context, p push) error {
 	go func() { // exits when ctx is cancelled, or after replayTimeout for incoming messages
 		ctx := ctx
 		if len(p.Messages) > 0 {
-			// Only the first commit's result says which messages are new, and the sink records
-			// those. So the sink may wait for it after the provider has its answer.
+			// The sink records a reply for the console only if its commit reports the reply as new.
+			// A replay would report a duplicate, so this commit continues after the provider's answer.
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), replayTimeout)
 			defer cancel()
