@@ -3,6 +3,9 @@
 package memtest
 
 import (
+	"fmt"
+	"os"
+	"os/exec"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -27,12 +30,20 @@ func Fill(size int, head, element, tail string) string {
 	return head + strings.Repeat(element, (size-len(head)-len(tail))/len(element)) + tail
 }
 
+// stopTheWorld is the GODEBUG that pauses the program during a collection. Without it, garbage
+// made during a collection counts as live, and a busy machine adds to the peak.
+const stopTheWorld = "gcstoptheworld=1"
+
 // Check fails the test if the live heap grows by more than multiple times size while parse
-// runs. It measures the whole process, so the test must not call t.Parallel. A busy machine
-// can hide a peak, but cannot add one.
+// runs. It measures the whole process, so the test must not call t.Parallel. If the growth looks
+// too large, Check runs the test again in a new process, where the measurement is slow but exact.
 func Check(t *testing.T, name string, size, multiple int, parse func()) {
 	t.Helper()
-	defer debug.SetGCPercent(debug.SetGCPercent(50)) // Each collection updates the measurement.
+	exact, percent := os.Getenv("GODEBUG") == stopTheWorld, 50
+	if exact {
+		percent = 10
+	}
+	defer debug.SetGCPercent(debug.SetGCPercent(percent)) // Each collection updates the measurement.
 	runtime.GC()
 	before, done := liveHeap(), make(chan struct{})
 	peak := make(chan int)
@@ -51,11 +62,24 @@ func Check(t *testing.T, name string, size, multiple int, parse func()) {
 		close(done)
 		used := <-peak - before
 		t.Logf("%.40q: %d KiB of input, %d KiB of memory", name, size>>10, used>>10)
-		if used > allowance+multiple*size {
+		switch {
+		case used <= allowance+multiple*size:
+		case exact:
 			t.Errorf("%.40q: memory = %d times the input, want at most %d", name, used/size, multiple)
+		case !t.Failed():
+			repeatExactly(t)
 		}
 	}()
 	parse()
+}
+
+// repeatExactly needs a new process, because the runtime reads this setting only at its start.
+func repeatExactly(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", fmt.Sprint("-test.short=", testing.Short()))
+	cmd.Env = append(os.Environ(), "GODEBUG="+stopTheWorld)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("with GODEBUG=%s: %v\n%s", stopTheWorld, err, out)
+	}
 }
 
 func liveHeap() int {
