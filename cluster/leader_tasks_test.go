@@ -247,7 +247,9 @@ func TestDivergedNodeStops(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leads %v", leads), func(t *testing.T) {
-			c := clustertest.New(t, 3, fastPolling)
+			t.Parallel()
+			// The leader gives a comparison up if it takes longer than MarkInterval.
+			c := clustertest.New(t, 3, func(cfg *cluster.Config) { fastPolling(cfg); cfg.MarkInterval = 3 * time.Second })
 			leader := c.Leader()
 			awaitVersion(t, c.Store(leader), store.Version)
 			number(t, c.Propose(acceptCommand("x", 1, "once")))

@@ -43,7 +43,8 @@ func (l *load) lane(lane int) {
 	for seq := uint64(1); ; seq++ {
 		text := fmt.Sprintf("lane %d message %d %s", lane, seq, strings.Repeat("x", l.size))
 		cmd := acceptCommand(fmt.Sprint("lane", lane), seq, text)
-		for !l.try(cmd) {
+		// The timeout grows, or no attempt would succeed on a slow disk.
+		for start := time.Now(); !l.try(cmd, time.Second+time.Since(start)); {
 			select {
 			case <-tick.C:
 			case <-l.ctx.Done():
@@ -56,7 +57,7 @@ func (l *load) lane(lane int) {
 	}
 }
 
-func (l *load) try(cmd store.Command) bool {
+func (l *load) try(cmd store.Command, timeout time.Duration) bool {
 	l.mu.Lock()
 	nodes := slices.Clone(l.nodes)
 	l.mu.Unlock()
@@ -64,7 +65,7 @@ func (l *load) try(cmd store.Command) bool {
 		if !n.IsLeader() {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(l.ctx, time.Second)
+		ctx, cancel := context.WithTimeout(l.ctx, timeout)
 		_, err := n.Propose(ctx, cmd)
 		cancel()
 		return err == nil
@@ -84,11 +85,13 @@ func (l *load) count() int {
 	return len(l.acked)
 }
 
-// The method "more" waits until the leader has acknowledged n further messages.
+// The method "more" waits until the leader has acknowledged n further messages. Each has its own
+// timeout, so that a slow disk does not look like a stall.
 func (l *load) more(t *testing.T, n int) {
 	t.Helper()
-	want := l.count() + n
-	clustertest.Eventually(t, fmt.Sprintf("%d more acknowledgements", n), func() bool { return l.count() >= want })
+	for have, want := l.count(), l.count()+n; have < want; have = l.count() {
+		clustertest.Eventually(t, fmt.Sprintf("%d more acknowledgements", want-have), func() bool { return l.count() > have })
+	}
 }
 
 // stop ends the load. It checks that each store has every acknowledged message and no

@@ -17,6 +17,7 @@ import (
 // counts with the statistics of the simulated provider, and must find no difference.
 func TestReconcileAnswers(t *testing.T) {
 	t.Parallel()
+	awayFromDayEdge(t)
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	for i := range 3 {
@@ -25,9 +26,6 @@ func TestReconcileAnswers(t *testing.T) {
 	c = s.bind("otp", smpp.Transceiver)
 	c.receipt(c.mustSubmit("13900000009", "您的验证码是123456，5分钟内有效，请勿泄露。"))
 	day := s.cluster.Now().In(configs.ChinaTime).Format("20060102")
-	if entries := s.sim.Ledger(); entries[0].Time.In(configs.ChinaTime).Format("20060102") != day {
-		t.Skip("the date changed during the test")
-	}
 
 	doc := decoded[adminapi.Days](s, "/v1/days?from="+day+"&to="+day)
 	if len(doc.Days) != 2 {

@@ -65,17 +65,20 @@ func FreeAddr(t *testing.T) string {
 	return l.Addr().String()
 }
 
-var ports sync.Map // ports that ListenLow has already tried
+var ports sync.Map // the UDP sockets that reserve ports until the process ends
 
 // ListenLow listens on a port below the ephemeral range. The kernel never gives such a port to
 // an outgoing connection. So the port stays free for a node after the listener is closed.
+// A UDP socket with the same number keeps other tests away, also those of other packages.
 func ListenLow() (l net.Listener, err error) {
 	for range 1000 {
-		port := 12_000 + rand.IntN(16_000)
-		if _, given := ports.LoadOrStore(port, struct{}{}); given {
+		addr := fmt.Sprint("127.0.0.1:", 12_000+rand.IntN(16_000))
+		var lock net.PacketConn
+		if lock, err = net.ListenPacket("udp", addr); err != nil {
 			continue
 		}
-		if l, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
+		ports.Store(addr, lock)
+		if l, err = net.Listen("tcp", addr); err == nil {
 			return l, nil
 		}
 	}
