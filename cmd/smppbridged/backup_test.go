@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"smppbridge/smpp"
@@ -23,6 +25,10 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 	for i := range 150 {
 		c.mustSubmit(fmt.Sprint(13900000000+i), "private waiting")
 	}
+	// Only one snapshot is read at a time.
+	first := slowClient{httptest.NewRecorder(), sync.OnceFunc(func() { rootOf(from).expect(429, "GET /v1/cluster/snapshot") })}
+	from.node.admin.server.Handler.ServeHTTP(first, httptest.NewRequest(http.MethodGet, "http://localhost/v1/cluster/snapshot", nil))
+	want(t, "type and staleness of a snapshot", first.Header().Get("Content-Type")+first.Header().Get("Smppbridge-Stale"), "application/octet-stream")
 	backup := from.backUp()
 	intact, err := os.ReadFile(backup)
 	if err != nil {
@@ -81,3 +87,11 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 		t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)
 	}
 }
+
+// A slowClient calls a function before it takes each part of a response.
+type slowClient struct {
+	http.ResponseWriter
+	meanwhile func()
+}
+
+func (c slowClient) Write(b []byte) (int, error) { c.meanwhile(); return c.ResponseWriter.Write(b) }

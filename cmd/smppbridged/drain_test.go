@@ -42,11 +42,15 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	e.Close()
 	s.eventually("the drain is complete", func() bool { return s.node.drainer.Status().Empty })
 	wantAdminAnswer(s, "GET", "/v1/drain", "", 200, `"leader": false`)
+	// While another program holds one of the ports, an undrain fails and leaves both closed.
 	for _, addr := range []net.Addr{s.node.smppAddr, s.node.apiAddr} {
-		if conn, err := net.Dial("tcp", addr.String()); err == nil {
-			conn.Close()
-			t.Errorf("the drained node accepted a connection on %s", addr)
+		taken, err := net.Listen("tcp", addr.String())
+		if err != nil {
+			t.Fatalf("the drained node still has its port: %v", err)
 		}
+		wantAdminAnswer(s, "POST", "/v1/undrain", "", 409, "address already in use")
+		wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
+		taken.Close()
 	}
 
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -142,6 +143,12 @@ func TestPolicyChangeProtectsWaitingMessages(t *testing.T) {
 		want(t, "this response reports 3 waiting messages: "+body, strings.Contains(body, `"waiting": 3`), true)
 	}
 	postPolicy(s, edit("name: sim", "name: renamed"), http.StatusOK)
+	// A single edit moves the account to a route that lacks the template.
+	twoRoutes := regexp.MustCompile(`  - {name: sim(.*)}\n`).ReplaceAll(s.opts.Policy, []byte("$0  - {name: spare$1, only_named: true, templates: [SMS_100000003]}\n"))
+	postPolicy(s, adminapi.PolicyRequest{Document: string(twoRoutes)}, http.StatusOK)
+	const single = `POST /v1/accounts/otp/settings {"settings":{"route":"spare","templates":"SMS_100000003"},"dry_run":true,"end_waiting":%t}`
+	rootOf(s).expect(409, fmt.Sprintf(single, false))
+	rootOf(s).expect(200, fmt.Sprintf(single, true))
 	noAccount.EndWaiting = true
 	_, body := postPolicy(s, noAccount, http.StatusOK)
 	want(t, "this response contains the warning: "+body, strings.Contains(body, "otp: 3"), true)

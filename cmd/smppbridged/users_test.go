@@ -31,8 +31,8 @@ type userClient struct {
 }
 
 type userAnswer struct {
-	code         int
-	body, cookie string
+	code                int
+	body, cookie, stale string
 }
 
 func (a userAnswer) field(name string) string {
@@ -73,7 +73,7 @@ func (c userClient) try(line string) userAnswer {
 	}
 	defer resp.Body.Close()
 	body, _ := io.ReadAll(resp.Body)
-	return userAnswer{resp.StatusCode, string(body), resp.Header.Get("Set-Cookie")}
+	return userAnswer{resp.StatusCode, string(body), resp.Header.Get("Set-Cookie"), resp.Header.Get("Smppbridge-Stale")}
 }
 
 func (c userClient) expect(code int, lines ...string) (last userAnswer) {

@@ -55,7 +55,7 @@ func TestNodeThatMayHaveMissedTheFirstUser(t *testing.T) {
 		}
 	}
 	guest.expect(200, "GET /v1/problems", "GET /nodes")
-	rootOf(c).expect(200, "GET /v1/cluster/snapshot")
+	want(t, "a snapshot without a majority is stale", rootOf(c).expect(200, "GET /v1/cluster/snapshot").stale != "", true)
 	f.awaitStart(a, a.startLater())
 	f.awaitStart(c, started)
 	guest.expect(200, "GET /v1/cluster/snapshot", "GET /v1/policy")
