@@ -12,6 +12,7 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -65,6 +66,27 @@ func requestWith(token string) Request {
 	r := httptest.NewRequest(http.MethodPost, "/v1/users", nil)
 	r.RemoteAddr, r.Header["Authorization"] = "127.0.0.1:1", []string{"Bearer " + token}
 	return Request{r, httptest.NewRecorder()}
+}
+
+// The guard reads its clock after it has checked a password. An admin resets the password just then.
+func TestResetPasswordBeatsARequestWithTheOldOne(t *testing.T) {
+	g, r := newGuard(t, nil), requestWith("")
+	s := g.state.Load()
+	other := &state{store: s.store, cluster: s.cluster, now: time.Now, changing: make(chan struct{}, 1)}
+	set := func(hash string) {
+		_, _ = other.change(t.Context(), func(t *table) error { t.Users["duty"] = user{Role: adminapi.Admin, Password: hash}; return nil })
+	}
+	race := func() {
+		set(daemontest.HashOf(t, "old"))
+		s.now = func() time.Time { s.now = time.Now; set(noPassword); return time.Now() }
+	}
+	race()
+	_, loginErr := g.LogIn(r, adminapi.LoginRequest{Name: "duty", Password: "old"})
+	race()
+	r.Request = r.WithContext(WithCaller(t.Context(), Caller{Name: "duty", LoggedIn: true}))
+	if _, err := g.ChangePassword(r, adminapi.PasswordRequest{Old: "old", New: "twelve chars"}); !errors.Is(err, errPassword) || !errors.Is(loginErr, errPassword) {
+		t.Errorf("errors of the login and of the change = %v and %v, want a wrong password", loginErr, err)
+	}
 }
 
 func TestTokensEndOnTime(t *testing.T) {

@@ -38,3 +38,15 @@ func TestUserInfoCompletesTheIDToken(t *testing.T) {
 		}
 	}
 }
+
+func TestAtMost32OIDCRequestsRunAtOnce(t *testing.T) {
+	h := &OIDCLogin{Failed: func(*http.Request, string) {}}
+	h.Config.Insecure, h.Config.OIDC.Issuer = true, "unused"
+	for others, want := range map[int32]int{31: http.StatusBadRequest, 32: http.StatusServiceUnavailable} {
+		h.requests.Store(others)
+		w := httptest.NewRecorder()
+		if h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/?error=x", nil)); w.Code != want || h.requests.Load() != others {
+			t.Errorf("beside %d requests: status = %d, and %d remain; want status %d", others, w.Code, h.requests.Load(), want)
+		}
+	}
+}

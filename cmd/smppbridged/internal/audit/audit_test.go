@@ -1,7 +1,9 @@
 package audit
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -149,6 +151,23 @@ func TestWithoutMajority(t *testing.T) {
 	list(t, noUsers, "")
 	if _, got := list(t, openLog(c, 1, true), ""); !slices.Equal(got, []string{"POST pause", "POST messages/find phone=138****8000", "GET cluster/snapshot"}) {
 		t.Errorf("another node lists the audit entries %q, want the pause, the search and the snapshot", got)
+	}
+}
+
+// The caller gives up while the entry is being committed. So the entry is stored, but nothing is done.
+func TestEntryWithUnknownResultIsMarkedAsFailed(t *testing.T) {
+	c := startCluster(t, 1)
+	l := openLog(c, 0, true)
+	c.Eventually("an unknown result", func() bool { // A command of the node itself can get in between.
+		ctx, giveUp := context.WithCancel(t.Context())
+		answered := make(chan struct{})
+		defer close(answered)
+		store.ReportSteps(c.Store(0), false, func(*store.StepBatch) error { giveUp(); <-answered; return nil })
+		err := l.Do(httptest.NewRequestWithContext(ctx, http.MethodPost, "/", nil), adminapi.SpecOf("POST /v1/drain"), nil, func() error { return nil })
+		return err != nil && !errors.Is(err, store.ErrNotProposed)
+	})
+	if _, got := list(t, l, ""); !strings.HasSuffix(strings.Join(got, "; "), "POST drain; POST drain 503 Service Unavailable") {
+		t.Errorf("entries = %q, want the request and its failure", got)
 	}
 }
 
