@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
@@ -333,4 +334,25 @@ func TestCopyKeepsAnErasure(t *testing.T) {
 		b.expect(importNoon, "SELECT phone, state, length(steps) FROM messages WHERE number = 1", "erased delivered 0")
 		a.expect(importNoon, "SELECT phone FROM messages WHERE number = 1", life[0].Phone)
 	})
+}
+
+// After a recovery, two journals can have different steps of one message.
+func TestMergeKeepsTheBetterResultInEitherOrder(t *testing.T) {
+	row := func(state string, ended int64, steps, phone, text string) messageRow {
+		return messageRow{state: state, ended: ended, steps: []byte(steps), phone: phone, text: text}
+	}
+	for want, rows := range map[string][2]messageRow{
+		"delivered,1 ended\n2 ended\n,138,hi": {row(StateDelivered, 1, "1 ended\n", "", ""), row(StateFailed, 2, "2 ended\n", "138", "hi")},
+		"failed,1 ended\n2 call\n,138,":       {row(StateFailed, 1, "1 ended\n", "138", ""), row(StateSent, 0, "2 call\n", "138", "")},
+		"waiting,1 call\n2 answer\n,138,":     {row(StateWaiting, 0, "2 answer\n", "138", ""), row(StateSent, 0, "1 call\n", "138", "")},
+		"delivered,,erased,":                  {row(StateDelivered, 1, "", ErasedPhone, ""), row(StateSent, 0, "1 call\n", "", "hi")},
+	} {
+		for i, own := range rows {
+			own.indexed = true
+			own.merge(rows[1-i])
+			if got := fmt.Sprintf("%s,%s,%s,%s", own.state, own.steps, own.phone, own.text); got != want || own.indexed != (own.phone == rows[i].phone) {
+				t.Errorf("row %d after the merge = %q, indexed = %t; want %q, and a new index entry for a new phone", i, got, own.indexed, want)
+			}
+		}
+	}
 }

@@ -1,12 +1,16 @@
 package journal
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/ncruces/go-sqlite3"
 
 	"smppbridge/store"
 )
@@ -136,5 +140,21 @@ func TestFindAndCountAgreeWithAModel(t *testing.T) {
 		if !maps.Equal(got, want) || counts.Total != total || len(counts.Missing) > 0 {
 			t.Fatalf("Count with filter %+v = %+v, want %+v; log: %s", f, counts, want, &r.logged)
 		}
+	}
+}
+
+func TestLimitsOfPagesAndGroups(t *testing.T) {
+	t.Parallel()
+	q := Query{Limit: 10_001}
+	if _, err := q.position(); err != nil || q.Limit != 10_000 {
+		t.Errorf("page size = %d, error = %v; want 10,000", q.Limit, err)
+	}
+	r := newSearchRig(t, t.TempDir())
+	r.check(r.writeDay(searchDay, func(conn *sqlite3.Conn) error {
+		return conn.Exec(`WITH n(i) AS (SELECT 1000000 UNION ALL SELECT i + 1 FROM n LIMIT 200001)
+			INSERT INTO counts SELECT i, '', '', '', '', '', 1, 0, 0, 0, 0, 0, 0, 0 FROM n`)
+	}))
+	if counts, err := r.Count(t.Context(), CountQuery{By: []string{"account"}}); !errors.Is(err, ErrBadQuery) || !strings.Contains(err.Error(), " 200000 ") {
+		t.Errorf("%d groups, error = %v; want a refusal of more than 200,000", len(counts.Groups), err)
 	}
 }

@@ -48,6 +48,11 @@ func TestFilterBySamePhoneTimeAndReceipt(t *testing.T) {
 			t.Errorf("filter %+v: error = %v, want ErrBadQuery", f, err)
 		}
 	}
+	for receipts, want := range map[longOutbox]error{200_000: nil, 200_001: ErrBadQuery} {
+		if _, err := waitingReceipts(receipts+1, "shop"); !errors.Is(err, want) {
+			t.Errorf("%d waiting receipts: error = %v, want %v", receipts, err, want)
+		}
+	}
 }
 
 // A longOutbox has a reply, and then the receipts of the messages 2 and up.
