@@ -63,10 +63,11 @@ func (w *proposerGroup) lane(i int, node *cluster.Node, name string) {
 			if late {
 				w.t.Errorf("%s: a proposal on n%d hung", text, i+1)
 			}
+			settled := w.note(i, text, res, err)
 			if w.down[i].Load() && errors.Is(err, cluster.ErrShutdown) {
 				return
 			}
-			if w.note(i, text, res, err) {
+			if settled {
 				break
 			}
 		}
