@@ -23,6 +23,8 @@ func TestHashSeesWhatIsChanged(t *testing.T) {
 		"deleted":             change(hashDel, bktStates, "key", ""),
 		"another key deleted": change(hashDel, bktStates, "kez", ""),
 		"deleted elsewhere":   change(hashDel, bktMessages, "key", ""),
+		"two changes":         func(x *txn) { change(hashDel, bktStates, "a", "")(x); change(hashDel, bktStates, "b", "")(x) },
+		"in the other order":  func(x *txn) { change(hashDel, bktStates, "b", "")(x); change(hashDel, bktStates, "a", "")(x) },
 		"an entry":            entry(7, 1000, KindClose),
 		"the next entry":      entry(8, 1000, KindClose),
 		"a moment later":      entry(7, 1001, KindClose),
@@ -39,20 +41,5 @@ func TestHashSeesWhatIsChanged(t *testing.T) {
 			t.Errorf("%q and %q have the same hash", name, other)
 		}
 		seen[x.meta.hash] = name
-	}
-}
-
-// The same changes in a different order give a different hash.
-func TestHashDependsOnOrder(t *testing.T) {
-	var hashes [2]uint64
-	for i, keys := range [][2]string{{"a", "b"}, {"b", "a"}} {
-		x := &txn{machine: &machine{}}
-		for _, k := range keys {
-			x.hashChange(hashDel, bktStates, []byte(k), nil)
-		}
-		hashes[i] = x.meta.hash
-	}
-	if hashes[0] == hashes[1] {
-		t.Errorf("hash = %016x for both orders, want different hashes", hashes[0])
 	}
 }

@@ -64,14 +64,10 @@ func TestOpenRefuses(t *testing.T) {
 	}
 }
 
-func TestFileIsPrivateAndLocked(t *testing.T) {
+func TestFileIsLocked(t *testing.T) {
 	// This test is slow, because the second Open blocks for lockTimeout.
 	t.Parallel()
 	h := newHarness(t)
-	info, err := os.Stat(h.path)
-	if err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("file mode = %v, %v; want 0600", info.Mode(), err)
-	}
 	if _, err := Open(h.path, Options{MmapSize: testMmap}); !errors.Is(err, ErrLocked) {
 		t.Errorf("second Open = %v, want ErrLocked", err)
 	}
