@@ -41,8 +41,9 @@ func TestAuditLogAcrossUpgrade(t *testing.T) {
 	}
 	entries := func() string { return strings.Join(auditLines(t, rootOf(s).expect(200, "GET /v1/audit").body), " ") }
 	want(t, "entries", entries(), "[anonymous]|POST resume|| [anonymous]|GET cluster/snapshot||")
-	s.opts.Audit.Retention = 1
+	s.opts.Audit.Retention, s.opts.Cluster.HoldVersion = 1, true
 	s.restart()
+	want(t, "cluster version, which hold_version does not lower", s.store.ClusterVersion(), uint64(store.Version))
 	s.eventually("audit.retention hides the entries", func() bool { return entries() == "" })
 }
 

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"syscall"
@@ -266,15 +264,7 @@ outcomes:
 		want(t, code+": stat", r.State, wants.State)
 		want(t, code+": err", r.Err, wants.Err)
 	}
-	resp, err := http.Get("http://" + s.httpAddr.String() + "/v1/outcomes")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	var shown adminapi.Outcomes
-	if err := json.NewDecoder(resp.Body).Decode(&shown); err != nil {
-		t.Fatal(err)
-	}
+	shown := decoded[adminapi.Outcomes](s, "/v1/outcomes")
 	for _, line := range []adminapi.Outcome{
 		{Code: "isv.NEW", Class: "permanent", Status: "ESME_RINVSERTYP", Stat: "REJECTD", Err: "0B2", Policy: true},
 		{Code: "isv.BLACK_KEY_CONTROL_LIMIT", Class: "permanent", Status: "ESME_RSUBMITFAIL", Stat: "UNDELIV", Err: "0B1", Policy: true},

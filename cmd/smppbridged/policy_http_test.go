@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -69,9 +68,7 @@ func reloadWith(s *system, doc string, follow bool) {
 	s.t.Helper()
 	dir := s.t.TempDir()
 	for name, text := range map[string]string{"policy.yaml": doc, "node.yaml": fmt.Sprintf("policy: {follow: %t}\n", follow)} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			s.t.Fatal(err)
-		}
+		write(s.t, filepath.Join(dir, name), text)
 	}
 	if err := reload(s.t.Context(), s.node, filepath.Join(dir, "node.yaml"), new(slog.LevelVar)); err != nil {
 		s.t.Fatal(err)

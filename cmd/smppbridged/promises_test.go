@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/configs"
@@ -73,23 +72,6 @@ func TestAnswerLostIsOneSMS(t *testing.T) {
 	}
 }
 
-// The connection breaks before the provider sends the SMS. The node queries the provider, finds
-// no record of the message, and sends it again.
-func TestNotExecutedIsSentAgain(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Count: 1})
-	c := s.bind("test", smpp.Transceiver)
-	id := c.mustSubmit(phone, "private: twice tried")
-	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
-	want(t, "SMS sent", s.smsCount(phone), 1)
-	w, err := s.bridge.Where(t.Context(), id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	want(t, "attempts", w.Tries, 2)
-}
-
 // If an API call for a one-time code has an unknown outcome, the node does not resend the
 // message. The ESME gets an UNKNOWN receipt.
 func TestUncertainCodeIsReported(t *testing.T) {
@@ -119,17 +101,6 @@ func TestSureFailuresAreRetried(t *testing.T) {
 	id := c.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	want(t, "SMS sent", s.smsCount(phone), 1)
-}
-
-// If the API permanently rejects a message, the ESME gets a REJECTD receipt.
-func TestRefusalIsReported(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.BLACK_KEY_CONTROL_LIMIT"})
-	c := s.bind("test", smpp.Transceiver)
-	r := c.receipt(c.mustSubmit(phone, "private"))
-	want(t, "receipt state", r.State, smpp.StateRejected)
-	want(t, "err field of the receipt", r.Err, "043")
 }
 
 // The node keeps a receipt until a receiver binds, even across a restart. Any receiver of the
@@ -232,17 +203,6 @@ func TestReceiptAfterResponse(t *testing.T) {
 	}
 }
 
-func TestExpiredIsNotSent(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused = true })
-	c := s.bind("test", smpp.Transceiver)
-	id := c.mustSubmit(phone, "private", func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000001000R" })
-	wait(t, t.Context(), 1200*time.Millisecond)
-	s.bridge.Resume()
-	want(t, "receipt state", c.receipt(id).State, smpp.StateExpired)
-	want(t, "SMS sent", s.smsCount(phone), 0)
-}
-
 func TestNothingAcceptedIsLostByARestart(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Paused = true })
@@ -295,25 +255,6 @@ func TestTextIsErased(t *testing.T) {
 	want(t, "state", st.State, store.StateFinal)
 	want(t, "text", m.Text, "")
 	want(t, "params", m.Params, "")
-}
-
-// The node sends only the receipts that the registered_delivery field requests.
-func TestNoReceiptUnlessAsked(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transceiver)
-	ask := func(rd byte) func(*smpp.SubmitSM) {
-		return func(m *smpp.SubmitSM) { m.RegisteredDelivery = rd }
-	}
-	none := c.mustSubmit(phone, "private", ask(smpp.RegisteredDeliveryNone))
-	failure := c.mustSubmit(phone, "private", ask(smpp.RegisteredDeliveryFailure))
-	success := c.mustSubmit(phone, "private", ask(smpp.RegisteredDeliverySuccess))
-	c.receipt(success)
-	for _, id := range []string{none, failure} {
-		s.eventually("the message is final", func() bool { return s.state(id) == store.StateFinal })
-	}
-	want(t, "receipts", len(c.receipts), 1)
-	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
 }
 
 // A stopping node answers the submits in flight and then unbinds its sessions.

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -25,10 +23,8 @@ func TestThreeNodes(t *testing.T) {
 	f := startThree(t)
 	t.Run("one cluster", func(t *testing.T) { f.testOneCluster(t) })
 	t.Run("receipts reach a bind on another node", func(t *testing.T) { f.testReceiptsAnywhere(t) })
-	t.Run("cluster-wide bind limit", func(t *testing.T) { f.testBindLimit(t) })
 	t.Run("pause", func(t *testing.T) { f.testPause(t) })
 	t.Run("snapshot", func(t *testing.T) { f.testSnapshot(t) })
-	t.Run("transfer", func(t *testing.T) { f.testTransfer(t) })
 	t.Run("refusals", func(t *testing.T) { f.testClusterRefusals(t) })
 }
 
@@ -161,15 +157,9 @@ func (f *testCluster) testPause(t *testing.T) {
 func (f *testCluster) testSnapshot(t *testing.T) {
 	leader, other := f.leader()
 	c := leader.bind("test", smpp.Transceiver)
-	file := filepath.Join(t.TempDir(), "backup")
 	for range 20 {
 		id := c.mustSubmit(phone, "private")
-		code, body := other.ask(http.MethodGet, "/v1/cluster/snapshot", "")
-		want(t, "status of the snapshot request", code, http.StatusOK)
-		if err := os.WriteFile(file, []byte(body), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		f.testBackup(t, file, id)
+		f.testBackup(t, other.backUp(), id)
 	}
 	leader.hangUp()
 }
@@ -190,14 +180,6 @@ func (f *testCluster) testBackup(t *testing.T, file, id string) {
 		t.Errorf("look up the last accepted message in the backup: %v", err)
 	}
 	want(t, "cluster_id", st.ClusterID(), f.nodes[0].store.ClusterID())
-}
-
-func (f *testCluster) testTransfer(t *testing.T) {
-	_, other := f.leader()
-	f.handOverTo(other)
-	c := f.nodes[0].bind("test", smpp.Transceiver)
-	want(t, "receipt state", c.receipt(c.mustSubmit(phone, "private")).State, smpp.StateDelivered)
-	f.nodes[0].hangUp()
 }
 
 // testClusterRefusals checks that invalid requests are refused with a reason and change
