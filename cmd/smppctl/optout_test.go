@@ -19,13 +19,14 @@ func optOutNode(t *testing.T) (srv *httptest.Server, bodies *[]map[string]any) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /v1/optouts", func(w http.ResponseWriter, r *http.Request) {
 		q := r.URL.Query()
-		if q.Get("account") != "shop" {
+		country, known := map[string]string{"shop": "86", "hongkong": "852"}[q.Get("account")]
+		if !known {
 			w.WriteHeader(http.StatusNotFound)
 			return
 		}
 		phone := map[string]string{"": "139****0001", "true": "13900000001"}[q.Get("full")]
 		next := map[string]string{"": "two", "two": ""}[q.Get("after")]
-		fmt.Fprintf(w, `{"account":"shop","optouts":[{"phone":%q,"since":"2026-11-21T20:15:00+08:00","by":"message"}],"next":%q}`, phone, next)
+		fmt.Fprintf(w, `{"account":"shop","optouts":[{"phone":%q,"since":"2026-11-21T20:15:00+08:00","by":"message"}],"next":%q,"country_code":%q}`, phone, next, country)
 	})
 	mux.HandleFunc("POST /v1/optouts", func(w http.ResponseWriter, r *http.Request) {
 		var body map[string]any

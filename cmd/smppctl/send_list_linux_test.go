@@ -135,6 +135,11 @@ func (r *listRig) refusals() {
 	r.write("b.csv", "a,b,n,n\n13800138000,13800138001,x,y\n13800138002,13800138001,z,\n13800138004,13800138001,w,v")
 	r.run("--list b.csv --column 2 --text ${n}", 1, "both named")
 	r.run("--list b.csv --column 2 --text ${4} --dry-run", 0, "line 3 fails: column 4 is empty", "line 4 fails: the number has another text")
+	r.write("b.xlsx", emptyWorkbook(r.T))
+	r.run("--list b.xlsx --sheet May --text hi", 1, `there is no sheet "May"`)
+	r.node.run("account set dedupe country_code=852 --yes")
+	r.write("b.csv", "2027-01-05,6123 4567")
+	r.run("--list b.csv --system-id dedupe --text hi --dry-run", 0, "1 lines, numbers in column 2")
 	// The account "slow" allows only 5 messages per second. All 7 messages must still be
 	// accepted eventually.
 	r.run("--text hi --system-id slow", 0, "7 accepted")
