@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -8,6 +9,7 @@ import (
 
 	"smppbridge/bridge/again"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/statetest"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -125,6 +127,8 @@ func TestSecondWayIsStopped(t *testing.T) {
 		"report":          func(r *rig) { r.report(1) },
 		"account paused":  func(r *rig) { r.halt(BrakeAccount, "shop", BrakeHold) },
 		"template paused": func(r *rig) { r.halt(BrakeTemplate, "SMS_1", BrakeHold) },
+		"account removed": func(r *rig) { r.putPolicy(strings.Replace(secondWayPolicy, "shop", "renamed", 1)) },
+		"dry run":         func(r *rig) { r.putPolicy(strings.Replace(secondWayPolicy, "20s", "20s, dry_run: true", 1)) },
 		"sending paused":  func(r *rig) { r.Pause() },
 		"opt-out":         func(r *rig) { _, _ = r.SetOptOuts(r.t.Context(), "shop", []string{"13900000001"}, true) },
 		"HTTP cancel":     func(r *rig) { r.request("shop", "DELETE messages/0000000001", "", 409, smpp.StatusCancelFail) },
@@ -161,6 +165,31 @@ func TestSecondWayIsStopped(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestSecondWayWaitsForTheFirstCall(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		r.onCall(func(c provider.Call) provider.Answer {
+			time.Sleep(4 * time.Second)
+			return provider.Answer{Kind: store.OutcomeAccepted, BizID: c.OutID}
+		})
+		e.accepted("码1234")
+		pass(3 * time.Second)
+		wantValue(t, "SecondWay commands during the call", statetest.Proposed[*store.SecondWay](r.node), 0)
+		pass(3 * time.Second)
+		wantValue(t, "second SMS after the call", r.callsOn("other"), 1)
+	}, "20s", "1s")
+}
+
+func TestDryRunAccountHasNoSecondSMSToCancel(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		e.accepted("码1234")
+		pass(time.Second)
+		r.putPolicy(replaceOne(t, secondWayPolicy, "20s", "20s, dry_run: true"))
+		pass(time.Second)
+		got, err := r.CancelMany(t.Context(), Selection{Account: "shop"}, true)
+		wantValue(t, "messages to cancel, and error", fmt.Sprint(got.Messages, err), "0 <nil>")
+	})
 }
 
 func TestSecondWayCoversCodesWithAShorterResendAfter(t *testing.T) {
