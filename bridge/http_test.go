@@ -214,3 +214,21 @@ func TestHTTPGetAndCancel(t *testing.T) {
 		r.request("any", "GET"+path, "", 404, 12)
 	})
 }
+
+func TestHTTPGetOfALongSMPPMessage(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		e := r.bind("any", smpp.Transmitter)
+		get := func(n store.Number) string {
+			p := r.request("any", "GET messages/"+n.String(), "", 200, 0).Data.Phones[0]
+			return p.Phone + " " + p.State + " " + p.Reason
+		}
+		first := e.accepted("one ", udh8(1, 2, 1))
+		wantValue(t, "the first part alone", get(first), "13800138000 waiting parts")
+		last := e.accepted("two", udh8(1, 2, 2))
+		wantValue(t, "the first part of the whole", get(first), "13800138000 waiting sending_paused")
+		r.Resume()
+		pass(time.Second)
+		r.reportFailure(r.status(last).Whole, "101")
+		wantValue(t, "the last part after the report", get(last), "13800138000 failed 101")
+	}, func(c *Config) { c.Paused = true })
+}

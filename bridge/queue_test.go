@@ -123,6 +123,8 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 			return applied
 		})
 		f := r.flood(sessions, n)
+		pass(0)
+		f.done.Go(func() { r.post(helloForm, 429, smpp.StatusMsgQFul) })
 		pass(state.AcceptTimeout - time.Second)
 		if got := f.answered(); got != 0 {
 			t.Errorf("responses before the timeout = %d, want 0", got)

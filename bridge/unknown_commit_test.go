@@ -177,20 +177,26 @@ func expectClosedUnanswered(t *testing.T, e *esme) {
 
 // In this test, a newer process has taken over the node id. An ESME then submits to the old
 // process, which cannot tell whether the message was stored. SMPP has no status for an unknown
-// outcome. So the old process must close the session without a response.
+// outcome. So the old process must close the session without a response. The HTTP API answers 504.
 func TestReplacedProcessSendsNoErrorStatus(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		e := r.bind("any", smpp.Transmitter)
-		r.ends = session.ErrSucceeded
-		if _, err := r.node.Apply(&store.NodeUp{Node: "n1", Incarnation: r.state.Incarnation.Load() + 1}); err != nil {
-			t.Fatal(err)
-		}
-		e.submit("hello")
-		expectClosedUnanswered(t, e)
-		// Give Bridge.Run time to return ErrSucceeded (replaced by a newer process) before the
-		// test's cleanup stops the bridge.
-		pass(0)
-	})
+	for _, pdu := range []smpp.PDU{submitSM("hello"), submitMulti("hello", "13800138001"), nil} {
+		inRig(t, func(t *testing.T, r *rig) {
+			e := r.bind("any", smpp.Transmitter)
+			r.ends = session.ErrSucceeded
+			if _, err := r.node.Apply(&store.NodeUp{Node: "n1", Incarnation: r.state.Incarnation.Load() + 1}); err != nil {
+				t.Fatal(err)
+			}
+			if pdu == nil {
+				r.post(helloForm, 504, smpp.StatusUnknownErr)
+			} else {
+				e.Send(pdu)
+				expectClosedUnanswered(t, e)
+			}
+			// Give Bridge.Run time to return ErrSucceeded (replaced by a newer process) before the
+			// test's cleanup stops the bridge.
+			pass(0)
+		})
+	}
 }
 
 // TestPolicyChangedOnTheWay changes the policy between a submit's validation and its commit.
