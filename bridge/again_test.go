@@ -222,6 +222,34 @@ func TestRedeliver(t *testing.T) {
 	})
 }
 
+func TestRedeliverInBatches(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		e := r.bind("any", smpp.Transceiver)
+		var numbers []store.Number
+		for range 101 {
+			numbers = append(numbers, e.accepted("hello", inAnHour))
+		}
+		if _, err := r.CancelMany(t.Context(), Selection{Account: "any"}, false); err != nil {
+			t.Fatal(err)
+		}
+		e.takesExactly(numbers)
+		e.Close()
+		pass(time.Second)
+		r.node.Decide(func(c store.Command) fate {
+			if batch, ok := c.(*store.Redeliver); ok && batch.Items[0].Number == numbers[50] {
+				return refused
+			}
+			return applied
+		})
+		res, err := r.Again.Redeliver(t.Context(), numbers, again.Options{})
+		wantValue(t, "count and failure if the second batch is refused", fmt.Sprint(res.Count, err != nil), "50 true")
+		r.node.Decide(nil)
+		res, err = r.Again.Redeliver(t.Context(), append(numbers, 999), again.Options{})
+		wantValue(t, "result of the repeat", fmt.Sprint(res.Count, res.Skipped, err), "51 map[purged:1 queued:50] <nil>")
+		r.bind("any", smpp.Receiver).takesExactly(numbers)
+	})
+}
+
 func TestResendAndRedeliverNeedTheUpgrade(t *testing.T) {
 	inRigAt(t, store.FirstReleaseVersion, func(t *testing.T, r *rig) {
 		numbers := []store.Number{r.bind("keep", smpp.Transmitter).failed("hello")}
