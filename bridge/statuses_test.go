@@ -52,10 +52,9 @@ func TestTemporaryStatuses(t *testing.T) {
 				e.accepted("hello")
 				e.accepted("hello")
 				r.node.Decide(tt.node)
-				e.submit("hello")
-				if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != tt.want {
-					t.Errorf("response status = %v, want %v", h.Status, tt.want)
-				}
+				began := time.Now()
+				wantValue(t, "response status", e.statusOf("hello"), tt.want)
+				wantValue(t, "response within 2 s of fake time", time.Since(began) <= 2*time.Second, tt.want != smpp.StatusSysErr)
 				if got := r.stored(); got != 2 {
 					t.Errorf("%d messages in the store, want 2", got)
 				}

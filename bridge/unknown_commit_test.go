@@ -222,28 +222,3 @@ func TestPolicyChangedOnTheWay(t *testing.T) {
 		}
 	})
 }
-
-// TestNoRoomIsQueueFull checks that store.ErrFull quickly leads to ESME_RMSGQFUL, so that the
-// client can retry.
-func TestNoRoomIsQueueFull(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		e := r.bind("any", smpp.Transmitter)
-		r.node.Decide(func(cmd store.Command) fate {
-			if _, ok := cmd.(*store.Accept); ok {
-				return noRoom
-			}
-			return applied
-		})
-		began := time.Now()
-		e.submit("hello")
-		if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusMsgQFul {
-			t.Errorf("response status = %v, want ESME_RMSGQFUL", h.Status)
-		}
-		if took := time.Since(began); took > 2*time.Second {
-			t.Errorf("response time = %v, want at most 2 s", took)
-		}
-		if n := r.stored(); n != 0 {
-			t.Errorf("%d messages stored, want none", n)
-		}
-	})
-}
