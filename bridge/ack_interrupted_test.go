@@ -41,12 +41,7 @@ func TestAckWhenAFailedCommitWasApplied(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.silence()
 		e := r.bind("acked", smpp.Transmitter)
-		r.node.Decide(func(cmd store.Command) fate {
-			if _, ok := cmd.(*store.Close); ok {
-				return hidden
-			}
-			return applied
-		})
+		r.node.Decide(first[*store.Close](hidden, 1_000_000))
 		began := time.Now()
 		e.accepted("hello")
 		if took := time.Since(began); took > 5200*time.Millisecond {

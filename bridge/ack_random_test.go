@@ -93,9 +93,7 @@ func TestAckOrReceipt(t *testing.T) {
 					}
 				}()
 				ackOrReceipt(t, e, n)
-				if got := r.waiting(); got != 0 {
-					t.Errorf("receipts in the outbox = %d, want 0", got)
-				}
+				wantValue(t, "receipts in the outbox", r.waiting(), 0)
 			}, statusOf033, func(c *Config) {
 				now := c.Now
 				c.Now = func() time.Time { return now().Add(ahead) }

@@ -154,10 +154,7 @@ func TestAckDeadlineUsesTheStoreClock(t *testing.T) {
 			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 		}
 		e := r.bind("acked", smpp.Transceiver)
-		e.submit("hello")
-		if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusInvDstAdr {
-			t.Errorf("response status = %v, want ESME_RINVDSTADR", h.Status)
-		}
+		wantValue(t, "response status", e.statusOf("hello"), smpp.StatusInvDstAdr)
 		if st := r.status(1); !st.Refused || st.Receipt != 0 {
 			t.Errorf("Refused = %v, Receipt = %d; want true and 0", st.Refused, st.Receipt)
 		}

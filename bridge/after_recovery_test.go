@@ -89,9 +89,7 @@ func TestHeldIsSentOnce(t *testing.T) {
 				r.recover()
 				r.node.Decide(nil)
 				r.jump(24, 10*time.Second)
-				if got := len(r.api.called()); got != tt.soon {
-					t.Errorf("API calls within 4 minutes = %d, want %d", got, tt.soon)
-				}
+				wantValue(t, "API calls within 4 minutes", len(r.api.called()), tt.soon)
 				r.jump(32, 30*time.Second)
 				if got := len(r.api.called()); got != tt.calls || lost.asked.Load() == 0 {
 					t.Errorf("%d calls and %d queries, want %d calls and at least 1 query", got, lost.asked.Load(), tt.calls)
@@ -150,9 +148,7 @@ func TestHeldWithAnAttempt(t *testing.T) {
 				pass(time.Second)
 				r.recover()
 				r.jump(34, 10*time.Second)
-				if got := len(r.api.called()); got != tt.calls {
-					t.Errorf("API calls = %d, want %d", got, tt.calls)
-				}
+				wantValue(t, "API calls", len(r.api.called()), tt.calls)
 				st := r.status(n)
 				// Status.Held must stay set only in the test case "uncertain, shown". There,
 				// the node still polls the API for the final state.

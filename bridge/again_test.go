@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -41,23 +40,11 @@ func (r *rig) wantResend(o again.Options, want string, numbers ...store.Number) 
 	return res
 }
 
-// loseFirstResult loses the result of the next store command of type C. The command takes
-// effect, but its caller is told that the outcome is unknown.
-func loseFirstResult[C store.Command](r *rig) {
-	var done atomic.Bool
-	r.node.Decide(func(c store.Command) fate {
-		if _, ok := c.(C); ok && !done.Swap(true) {
-			return hidden
-		}
-		return applied
-	})
-}
-
 func TestResendSendsOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		n := r.bind("keep", smpp.Transmitter).failed("hello")
 		r.wantResend(again.Options{DryRun: true}, "1 map[] map[]", n)
-		loseFirstResult[*store.Accept](r)
+		r.node.Decide(first[*store.Accept](hidden, 1))
 		// Make commits visible late, so that the concurrent Resend calls cannot see each
 		// other's copies.
 		r.node.ShowLate(time.Second)
@@ -209,16 +196,16 @@ func TestRedeliver(t *testing.T) {
 		take := func() string {
 			return fmt.Sprint(receiver.take(smpp.StatusOK), receiver.take(smpp.StatusOK), receiver.take(smpp.StatusOK))
 		}
-		first := take()
+		original := take()
 		redeliver(true, "3 map[no_receipt:1]", 0)
 		began := time.Now()
 		r.node.Decide(func(store.Command) fate { return refused })
 		res, err := r.Again.Redeliver(t.Context(), numbers, again.Options{})
 		wantValue(t, "a refused Redeliver fails and counts nothing", err != nil && res.Count == 0, true)
 		wantValue(t, "time for three receipts at 500 a second", time.Since(began)-state.AcceptTimeout, 6*time.Millisecond)
-		loseFirstResult[*store.Redeliver](r)
+		r.node.Decide(first[*store.Redeliver](hidden, 1))
 		redeliver(false, "3 map[no_receipt:1]", 3)
-		wantValue(t, "redelivered receipts", take(), first)
+		wantValue(t, "redelivered receipts", take(), original)
 	})
 }
 

@@ -188,9 +188,7 @@ func TestCallWithoutBizIDIsPolledUntilFinal(t *testing.T) {
 				if st := r.status(n); st.State != store.StateFinal || st.Ending != want {
 					t.Errorf("message: State = %v, Ending = %d; want final and %d", st.State, st.Ending, want)
 				}
-				if got := len(r.api.called()); got != 1 {
-					t.Errorf("API calls = %d, want 1", got)
-				}
+				wantValue(t, "API calls", len(r.api.called()), 1)
 				if got := r.api.asked(); got > 100 {
 					t.Errorf("%d queries, want at most 100", got)
 				}
@@ -229,9 +227,7 @@ func TestOutcomeIsOfferedUntilRecorded(t *testing.T) {
 			if st := r.status(n); st.State != store.StateUncertain {
 				t.Errorf("message state = %v, want uncertain", st.State)
 			}
-			if got := len(r.api.called()); got != 1 {
-				t.Errorf("API calls = %d, want 1", got)
-			}
+			wantValue(t, "API calls", len(r.api.called()), 1)
 		})
 	})
 }

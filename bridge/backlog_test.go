@@ -55,12 +55,7 @@ func TestCloseThatFailsKeepsNoWorkers(t *testing.T) {
 		old := e.accepted("知hello", to(0)) // this message expires after one minute
 		pass(70 * time.Second)
 		numbers := e.submits("知hello", 3)
-		r.node.Decide(func(c store.Command) fate {
-			if _, ok := c.(*store.Close); ok {
-				return refused
-			}
-			return applied
-		})
+		r.node.Decide(first[*store.Close](refused, 1_000_000))
 		r.Resume()
 		pass(2 * time.Second)
 		r.node.Decide(nil)

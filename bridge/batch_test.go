@@ -172,9 +172,7 @@ func TestBatchAnsweredAsAWhole(t *testing.T) {
 						t.Errorf("state of message %s = %v, want %v", n, st.State, tt.want)
 					}
 				}
-				if got := len(r.api.called()); got != 1 {
-					t.Errorf("API calls = %d, want 1", got)
-				}
+				wantValue(t, "API calls", len(r.api.called()), 1)
 			})
 		})
 	}

@@ -70,9 +70,7 @@ func TestBudgetWarnsStopsAndRenews(t *testing.T) {
 		}
 		last := sendBacklog(r, e, "hello", 30)[29]
 		wantRecipients(t, r.api, 10)
-		if got := r.metric("budget_used_ratio", "account=shop"); got != 1 {
-			t.Errorf("budget_used_ratio = %v, want 1", got)
-		}
+		wantValue(t, "budget_used_ratio", r.metric("budget_used_ratio", "account=shop"), 1)
 		r.wantLogged(1, "budget nearly spent")
 		r.wantLogged(1, "budget spent")
 		m, st, _ := r.state.Store.Lookup(last)

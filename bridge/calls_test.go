@@ -77,8 +77,6 @@ func TestRetryEndsWithTheValidity(t *testing.T) {
 		if st := r.status(n); st.State != store.StateFinal || st.Ending != store.EndExpired {
 			t.Errorf("one minute after the validity period: State = %v, Ending = %v; want expired", st.State, st.Ending)
 		}
-		if got := len(r.api.called()); got != 1 {
-			t.Errorf("API calls = %d, want 1", got)
-		}
+		wantValue(t, "API calls", len(r.api.called()), 1)
 	}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })
 }

@@ -58,9 +58,7 @@ func TestCaps(t *testing.T) {
 		one, other, codes := r.bind("keep", smpp.Transmitter), r.bind("any", smpp.Transmitter), r.bind("otp", smpp.Transmitter)
 		check := func(e *esme, text, to string, want smpp.Status) {
 			t.Helper()
-			if got := e.statusOf(text, number(to)); got != want {
-				t.Errorf("response status = %v, want %v", got, want)
-			}
+			wantValue(t, "response status", e.statusOf(text, number(to)), want)
 		}
 		check(one, "hello", "447700900001", smpp.StatusOK)
 		check(other, "hello", "447700900002", smpp.StatusOK)

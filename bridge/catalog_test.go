@@ -191,18 +191,12 @@ func TestWithdrawnIsRefused(t *testing.T) {
 	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
 		s.set(r, "a", "SMS_3", provider.AuditWithdrawn)
 		one, two := r.bind("one", smpp.Transmitter), r.bind("two", smpp.Transmitter)
-		one.submit("批甲")
-		if h, _ := one.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusInvDftMsgID {
-			t.Errorf("unexpected response status %v", h.Status)
-		}
+		wantValue(t, "response status", one.statusOf("批甲"), smpp.StatusInvDftMsgID)
 		two.accepted("批甲")
 		one.accepted("知甲")
 		s.set(r, "b", "SMS_3", provider.AuditAbsent)
 		two = r.bind("two", smpp.Transmitter)
-		two.submit("批乙")
-		if h, _ := two.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusInvDftMsgID {
-			t.Errorf("got status %v for a template that no cloud account can send, want ESME_RINVDFTMSGID", h.Status)
-		}
+		wantValue(t, "status for a template that no cloud account can send", two.statusOf("批乙"), smpp.StatusInvDftMsgID)
 		if templates, signatures := r.policy.Load().CountUnsendable(); templates != 1 || signatures != 0 {
 			t.Errorf("%d templates and %d signatures are unsendable, want 1 and 0", templates, signatures)
 		}
@@ -231,9 +225,7 @@ func TestUnreliableCatalogDoesNotBlockSending(t *testing.T) {
 			if got := s.since(); len(got) != 2 || got[0] != "a1" || got[1] != "b1" {
 				t.Errorf("unexpected queries through routes %v", got)
 			}
-			if got := r.metric("catalog_syncs_total", "account=a", "result=denied"); got != 1 {
-				t.Errorf("denied syncs = %v, want 1", got)
-			}
+			wantValue(t, "denied syncs", r.metric("catalog_syncs_total", "account=a", "result=denied"), 1)
 			if !sends(t, r) {
 				t.Error("a denied catalog query blocked sending")
 			}

@@ -52,10 +52,7 @@ func TestDuplicateIsNotCharged(t *testing.T) {
 			}
 		}
 		e.accepted("hello again")
-		e.submit("hello for the third time")
-		if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusThrottled {
-			t.Errorf("third message with a quota of two: got %v, want ESME_RTHROTTLED", h.Status)
-		}
+		wantValue(t, "status with a quota of two", e.statusOf("hello for the third time"), smpp.StatusThrottled)
 		if again := e.accepted("hello"); again != first {
 			t.Errorf("with the quota used up, the duplicate got message_id %s, want %s", again, first)
 		}

@@ -136,9 +136,7 @@ func TestReceiptRemovalIsRepeated(t *testing.T) {
 				e.delivered("hello")
 				e.take(smpp.StatusOK)
 				pass(20 * time.Second)
-				if got := r.waiting(); got != 0 {
-					t.Errorf("receipts in the outbox = %d, want 0", got)
-				}
+				wantValue(t, "receipts in the outbox", r.waiting(), 0)
 				second := e.delivered("again")
 				if got := e.take(smpp.StatusOK).MessageID; got != second.String() {
 					t.Errorf("receipt's message_id = %s, want %s", got, second)
@@ -204,9 +202,7 @@ func TestReceiptsThroughAFullWindow(t *testing.T) {
 				t.Errorf("got %d receipts for %s, want 1", k, id)
 			}
 		}
-		if got := r.waiting(); got != 0 {
-			t.Errorf("receipts in the outbox = %d, want 0", got)
-		}
+		wantValue(t, "receipts in the outbox", r.waiting(), 0)
 	})
 }
 
@@ -254,9 +250,7 @@ func TestReceiptWaitsForTheResponse(t *testing.T) {
 		receiver.Send(&smpp.EnquireLink{})
 		receiver.Expect(smpp.EnquireLinkRespID) // no receipt may arrive before this response
 		want := sender.number().String()
-		if got := receiver.take(smpp.StatusOK).MessageID; got != want {
-			t.Errorf("receipt's message_id = %s, want %s", got, want)
-		}
+		wantValue(t, "receipt's message_id", receiver.take(smpp.StatusOK).MessageID, want)
 	})
 }
 

@@ -85,9 +85,7 @@ func TestDryRunUsesNoRouteOrPhoneLimit(t *testing.T) {
 		if got := r.status(second).State; got != store.StateAccepted {
 			t.Errorf("the second one-time code within a minute has state %v, want accepted", got)
 		}
-		r.api.mu.Lock()
-		r.api.send = func(provider.Call) provider.Answer { return unreachable }
-		r.api.mu.Unlock()
+		r.onCall(func(provider.Call) provider.Answer { return unreachable })
 		other := r.bind("any", smpp.Transmitter)
 		for i := range 8 {
 			other.accepted("hello", to(i))

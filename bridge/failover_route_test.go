@@ -226,9 +226,7 @@ func TestThrottling(t *testing.T) {
 			t.Errorf("rate two seconds later = %v, want about 700", got)
 		}
 		pass(4 * time.Second)
-		if got := rate(); got != 1000 {
-			t.Errorf("rate six seconds later = %v, want 1000", got)
-		}
+		wantValue(t, "rate six seconds later", rate(), 1000)
 		if got := r.circuitOf("a1"); got != "closed" {
 			t.Errorf("circuit of a throttled route = %s, want closed", got)
 		}

@@ -180,9 +180,7 @@ func TestCallFinishesAfterLeadershipIsLost(t *testing.T) {
 		if st := f.at(1).status(m); st.State != store.StateSent {
 			t.Errorf("after node 1 became the leader again: message state = %v, want sent", st.State)
 		}
-		if got := len(f.api.called()); got != 2 {
-			t.Errorf("API calls = %d, want 2", got)
-		}
+		wantValue(t, "API calls", len(f.api.called()), 2)
 	})
 }
 

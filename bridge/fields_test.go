@@ -57,9 +57,7 @@ func TestDataSM(t *testing.T) {
 		}
 		pass(time.Second)
 		r.report(1)
-		if got := e.take(smpp.StatusOK).MessageID; got != id {
-			t.Errorf("receipt's message_id = %s, want %s", got, id)
-		}
+		wantValue(t, "receipt's message_id", e.take(smpp.StatusOK).MessageID, id)
 		e.Send(&smpp.DataSM{DestinationAddr: "13800138000"})
 		if h, _ := e.Expect(smpp.DataSMRespID); h.Status != smpp.StatusInvDftMsgID {
 			t.Errorf("a data_sm without text got status %v, want ESME_RINVDFTMSGID", h.Status)

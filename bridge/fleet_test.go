@@ -26,9 +26,7 @@ func TestFleet(t *testing.T) {
 			t.Errorf("message number = %d, want 2", n)
 		}
 		pass(time.Second)
-		if got := len(f.api.called()); got != 2 {
-			t.Errorf("API calls = %d, want 2", got)
-		}
+		wantValue(t, "API calls", len(f.api.called()), 2)
 		if _, _, err := f.at(3).state.Store.Lookup(n); err == nil {
 			t.Errorf("the node applied the message although its replication is paused")
 		}
@@ -68,9 +66,7 @@ func TestFleetCut(t *testing.T) {
 		}
 		f.at(3).heal()
 		f.at(3).status(n)
-		if got := proposals[*store.Accept](f) - before; got != 1 {
-			t.Errorf("Accept proposals = %d, want 1", got)
-		}
+		wantValue(t, "Accept proposals", proposals[*store.Accept](f)-before, 1)
 		e.Close()
 	})
 }

@@ -58,9 +58,7 @@ func TestIncomingOnAnyNode(t *testing.T) {
 		}
 		receivers["n2"].nothing()
 		pass(time.Second)
-		if got := f.at(1).state.Store.Figures().Incoming; got != 0 {
-			t.Errorf("messages in the outbox = %d, want 0", got)
-		}
+		wantValue(t, "messages in the outbox", f.at(1).state.Store.Figures().Incoming, 0)
 	})
 }
 
@@ -78,9 +76,7 @@ func TestIncomingNeedsThePolicy(t *testing.T) {
 		}
 		f.at(3).release()
 		f.at(3).comes(up("first"))
-		if got := f.at(1).state.Store.Figures().Incoming; got != 1 {
-			t.Errorf("messages in the outbox = %d, want 1", got)
-		}
+		wantValue(t, "messages in the outbox", f.at(1).state.Store.Figures().Incoming, 1)
 	})
 }
 

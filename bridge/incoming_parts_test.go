@@ -96,9 +96,7 @@ func TestIncomingPartsRefused(t *testing.T) {
 		}
 		pass(time.Second)
 		e.nothing()
-		if got := r.state.Store.Figures().Incoming; got != 0 {
-			t.Errorf("messages in the outbox = %d, want 0", got)
-		}
+		wantValue(t, "messages in the outbox", r.state.Store.Figures().Incoming, 0)
 	})
 }
 

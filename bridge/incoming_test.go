@@ -160,9 +160,7 @@ func TestIncomingComesTwice(t *testing.T) {
 		others[3].Phone = "13900001235"
 		others[4].DestCode = "10690002"
 		r.comes(others...)
-		if got := r.state.Store.Figures().Incoming; got != 6 {
-			t.Errorf("messages in the outbox = %d, want 6", got)
-		}
+		wantValue(t, "messages in the outbox", r.state.Store.Figures().Incoming, 6)
 		// The node recognizes duplicates for only 72 h. After this jump, m counts as a new
 		// message.
 		r.jump(2, 30*time.Hour)
@@ -203,9 +201,7 @@ func TestIncomingCommit(t *testing.T) {
 				}
 				r.node.Decide(nil)
 				r.comes(m)
-				if got := r.state.Store.Figures().Incoming; got != 1 {
-					t.Errorf("messages in the outbox = %d, want 1", got)
-				}
+				wantValue(t, "messages in the outbox", r.state.Store.Figures().Incoming, 1)
 			})
 		})
 	}
@@ -223,9 +219,7 @@ func TestIncomingWithoutOwnerIsCountedAndLogged(t *testing.T) {
 			up("回复内容", func(m *provider.IncomingMessage) { m.DestCode = "" }),
 			up("回复内容", func(m *provider.IncomingMessage) { m.Phone = "anonymous" }),
 			up(strings.Repeat("x", 16<<10+1)))
-		if got := r.state.Store.Figures().Incoming; got != 1 {
-			t.Errorf("messages in the outbox = %d, want 1", got)
-		}
+		wantValue(t, "messages in the outbox", r.state.Store.Figures().Incoming, 1)
 		page := metricsPage(t, reg)
 		for _, want := range []string{`incoming_total{result="nobody"} 3`, `incoming_total{result="bad"} 2`, `incoming_total{result="taken"} 1`} {
 			if !strings.Contains(page, "smppbridge_bridge_"+want+"\n") {
@@ -250,9 +244,7 @@ func TestIncomingWaits(t *testing.T) {
 		}
 		r.jump(7, 10*time.Hour)
 		pass(20 * time.Second)
-		if got := r.state.Store.Figures().Incoming; got != 1 {
-			t.Errorf("messages in the outbox = %d, want 1", got)
-		}
+		wantValue(t, "messages in the outbox", r.state.Store.Figures().Incoming, 1)
 		if got := r.bind("bank", smpp.Transceiver).hears(smpp.StatusOK); got != "kept" {
 			t.Errorf("unexpected text %q", got)
 		}
@@ -285,9 +277,7 @@ func TestIncomingRefusals(t *testing.T) {
 				}
 				pass(10 * time.Second)
 				e.nothing()
-				if got := r.state.Store.Figures().Incoming; got != 0 {
-					t.Errorf("messages in the outbox = %d, want 0", got)
-				}
+				wantValue(t, "messages in the outbox", r.state.Store.Figures().Incoming, 0)
 			})
 		})
 	}

@@ -46,9 +46,7 @@ func TestLeadershipTransferDuringACall(t *testing.T) {
 				}
 				// Wait longer than the resend_after setting, so that any resend would show up.
 				pass(10 * time.Minute)
-				if got := len(f.api.called()); got != 1 {
-					t.Errorf("API calls = %d, want 1", got)
-				}
+				wantValue(t, "API calls", len(f.api.called()), 1)
 				if stops {
 					f.at(1).start()
 				}

@@ -137,9 +137,7 @@ func TestSilentReceiverIsServedLast(t *testing.T) {
 			t.Errorf("the unresponsive receiver got %d more receipts, want 0", len(got))
 		}
 		once(t, good.all(), 40)
-		if got := r.waiting(); got != 0 {
-			t.Errorf("receipts in the outbox = %d, want 0", got)
-		}
+		wantValue(t, "receipts in the outbox", r.waiting(), 0)
 	})
 }
 
@@ -182,9 +180,7 @@ func TestSilentReceiverIsProbed(t *testing.T) {
 		from := time.Now()
 		pass(6 * time.Minute) // longer than the maximum backoff
 		once(t, only.since(from), n)
-		if got := r.waiting(); got != 0 {
-			t.Errorf("receipts in the outbox = %d, want 0", got)
-		}
+		wantValue(t, "receipts in the outbox", r.waiting(), 0)
 	})
 }
 
@@ -208,9 +204,7 @@ func TestTemporaryRefusalsBackOff(t *testing.T) {
 		}
 		full.now(takes)
 		pass(6 * time.Minute)
-		if got := r.waiting(); got != 0 {
-			t.Errorf("receipts in the outbox = %d, want 0", got)
-		}
+		wantValue(t, "receipts in the outbox", r.waiting(), 0)
 	})
 }
 

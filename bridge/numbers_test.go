@@ -57,14 +57,12 @@ func TestSegmentsAreCounted(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(numbersPolicy)
 		pass(time.Second)
-		r.api.mu.Lock()
-		r.api.send = func(c provider.Call) provider.Answer {
+		r.onCall(func(c provider.Call) provider.Answer {
 			if strings.Contains(c.Recipients[0].Params, "no") {
 				return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "051", Whole: true}
 			}
 			return provider.Answer{Kind: store.OutcomeAccepted, BizID: "biz^" + c.OutID}
-		}
-		r.api.mu.Unlock()
+		})
 		e := r.bind("any", smpp.Transmitter)
 		e.accepted("家x")
 		e.accepted("哪" + strings.Repeat("x", 100))
@@ -98,10 +96,7 @@ func TestWhyTextsAreRefused(t *testing.T) {
 		} {
 			before := r.metric("unmatched_total", "account=any", "reason="+tt.reason)
 			out.Reset()
-			e.submit(tt.text)
-			if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusInvDftMsgID {
-				t.Errorf("%s: %v", tt.text, h.Status)
-			}
+			wantValue(t, "status of "+tt.text, e.statusOf(tt.text), smpp.StatusInvDftMsgID)
 			if got := r.metric("unmatched_total", "account=any", "reason="+tt.reason) - before; got != 1 {
 				t.Errorf("%s: unmatched_total for reason %s did not increase by 1", tt.text, tt.reason)
 			}

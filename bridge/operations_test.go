@@ -156,9 +156,7 @@ func TestCancelLosesAgainstBegin(t *testing.T) {
 		if h, _ := e.Expect(smpp.CancelSMRespID); h.Status != smpp.StatusCancelFail {
 			t.Errorf("cancel_sm status = %v, want ESME_RCANCELFAIL", h.Status)
 		}
-		if got := len(r.api.called()); got != 1 {
-			t.Errorf("API calls = %d, want 1", got)
-		}
+		wantValue(t, "API calls", len(r.api.called()), 1)
 	})
 }
 
@@ -270,9 +268,7 @@ func TestPartIsCancelledWithItsWhole(t *testing.T) {
 					}
 				}
 				r.jump(2, time.Hour)
-				if got := len(r.api.called()); got != 0 {
-					t.Errorf("API calls = %d, want 0", got)
-				}
+				wantValue(t, "API calls", len(r.api.called()), 0)
 			})
 		})
 	}

@@ -173,9 +173,7 @@ func TestOptOutCommit(t *testing.T) {
 				}
 				r.node.Decide(first[*store.Put](what, 3))
 				r.comes(m)
-				if got := r.state.Store.Figures().Incoming; got != 1 {
-					t.Errorf("messages in the outbox = %d, want 1", got)
-				}
+				wantValue(t, "messages in the outbox", r.state.Store.Figures().Incoming, 1)
 				r.bind("shop", smpp.Transmitter).refused(advert, upPhone)
 			})
 		})

@@ -30,9 +30,7 @@ func TestPartsOverNodes(t *testing.T) {
 			}
 		}
 		pass(time.Second)
-		if got := f.book.Figures().Outbox; got != 0 {
-			t.Errorf("receipts in the outbox = %d, want 0", got)
-		}
+		wantValue(t, "receipts in the outbox", f.book.Figures().Outbox, 0)
 	})
 }
 

@@ -132,10 +132,7 @@ func TestPartsRefused(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
 		for _, tt := range tests {
-			e.submit("", tt.part...)
-			if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != tt.want {
-				t.Errorf("%s: response status = %v, want %v", tt.name, h.Status, tt.want)
-			}
+			wantValue(t, tt.name+": response status", e.statusOf("", tt.part...), tt.want)
 		}
 		e.accepted("hello") // the session is still usable
 		if got := r.stored(); got != 1 {
@@ -181,8 +178,6 @@ func TestPreferredLongMessage(t *testing.T) {
 		prefer := func(m *smpp.SubmitSM) { m.PriorityFlag = 2 }
 		e.accepted("one ", udh8(7, 2, 1), prefer)
 		e.accepted("two", udh8(7, 2, 2), prefer)
-		if got := r.status(3).Action; got != store.ActionPrefer {
-			t.Errorf("Action of the joined message = %d, want %d", got, store.ActionPrefer)
-		}
+		wantValue(t, "Action of the joined message", r.status(3).Action, store.ActionPrefer)
 	}, func(c *Config) { c.Paused = true })
 }

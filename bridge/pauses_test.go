@@ -196,9 +196,7 @@ func TestPauseAndValidity(t *testing.T) {
 			t.Errorf("unexpected receipt: %+v", got)
 		}
 		r.letGo(BrakeAccount, "otp")
-		if got := len(r.api.called()); got != 0 {
-			t.Errorf("API calls = %d, want 0", got)
-		}
+		wantValue(t, "API calls", len(r.api.called()), 0)
 	})
 }
 

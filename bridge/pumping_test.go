@@ -43,7 +43,7 @@ func TestPumpingPausesOnePrefixOfOneAccount(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.setAny("pumping: pause")
 		pass(6 * time.Second)
-		loseFirstResult[*store.Put](r)
+		r.node.Decide(first[*store.Put](hidden, 1))
 		r.floodBlock()
 		r.wantSuspects(1)
 		r.post(helloForm, 400, smpp.StatusSubmitFail)

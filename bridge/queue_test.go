@@ -84,9 +84,7 @@ func TestFloodIsBounded(t *testing.T) {
 		if got := r.Congestion(); got < 95 {
 			t.Errorf("congestion is %d, want nearly 100", got)
 		}
-		if got := f.answered(); got != 0 {
-			t.Errorf("responses before the first commit = %d, want 0", got)
-		}
+		wantValue(t, "responses before the first commit", f.answered(), 0)
 		commit()
 		f.done.Wait()
 		if got := f.statuses[smpp.StatusOK]; got != sessions*n {
@@ -126,9 +124,7 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		pass(0)
 		f.done.Go(func() { r.post(helloForm, 429, smpp.StatusMsgQFul) })
 		pass(state.AcceptTimeout - time.Second)
-		if got := f.answered(); got != 0 {
-			t.Errorf("responses before the timeout = %d, want 0", got)
-		}
+		wantValue(t, "responses before the timeout", f.answered(), 0)
 		pass(2 * time.Second)
 		first := f.answered()
 		if first < sessions+n {
@@ -137,9 +133,7 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		// The remaining submits may need two more timeout periods: one in the queue and one for
 		// the commit.
 		pass(2*state.AcceptTimeout + time.Second)
-		if got := f.answered(); got != sessions*n {
-			t.Errorf("responses = %d, want %d", got, sessions*n)
-		}
+		wantValue(t, "responses", f.answered(), sessions*n)
 		f.done.Wait()
 		if f.statuses[smpp.StatusSysErr] == 0 || f.statuses[smpp.StatusMsgQFul] == 0 || len(f.statuses) != 2 {
 			t.Errorf("responses by status = %v, want ESME_RSYSERR and ESME_RMSGQFUL", f.statuses)

@@ -198,9 +198,7 @@ func TestLaggingNodeProposesABindOnce(t *testing.T) {
 		pass(5 * time.Second)
 		n2.release()
 		pass(2 * time.Second)
-		if got := proposals[*store.BindOpen](f) + proposals[*store.BindClose](f); got != 1 {
-			t.Errorf("BindOpen and BindClose proposals = %d, want 1", got)
-		}
+		wantValue(t, "BindOpen and BindClose proposals", proposals[*store.BindOpen](f)+proposals[*store.BindClose](f), 1)
 	})
 }
 

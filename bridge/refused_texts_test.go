@@ -102,8 +102,6 @@ func TestFloodOfRefusedTextsIsSampled(t *testing.T) {
 		pass(time.Second)
 		one.textRefused(text)
 		r.wantLogged(1, "system_id=one"+line)
-		if got := r.metric("unmatched_total", "account=one", "reason=no_template"); got != 302 {
-			t.Errorf("unmatched_total = %v, want 302", got)
-		}
+		wantValue(t, "unmatched_total", r.metric("unmatched_total", "account=one", "reason=no_template"), 302)
 	})
 }

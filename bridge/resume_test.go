@@ -14,8 +14,6 @@ func TestResumeSendsAtOnce(t *testing.T) {
 		pass(0)
 		r.Resume()
 		pass(0)
-		if got := len(r.api.called()); got != 1 {
-			t.Errorf("API calls = %d, want 1", got)
-		}
+		wantValue(t, "API calls", len(r.api.called()), 1)
 	})
 }

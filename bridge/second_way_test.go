@@ -3,7 +3,6 @@ package bridge
 import (
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -236,13 +235,7 @@ func TestSecondWayIsSentOnceDespiteFailures(t *testing.T) {
 	for _, failure := range []fate{lost, hidden} {
 		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
 			r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
-			var failed atomic.Bool
-			r.node.Decide(func(c store.Command) fate {
-				if _, ok := c.(*store.SecondWay); ok && !failed.Swap(true) {
-					return failure
-				}
-				return applied
-			})
+			r.node.Decide(first[*store.SecondWay](failure, 1))
 			n := e.accepted("码1234")
 			pass(3 * time.Minute)
 			wantValue(t, "calls to the other provider", r.callsOn("other"), 1)

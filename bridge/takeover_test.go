@@ -70,9 +70,7 @@ func TestChurn(t *testing.T) {
 					t.Errorf("400 binds needed %d BindOpen commands, want at most 800", got)
 				}
 				pass(time.Second)
-				if got := r.state.Store.Figures().Binds; got != 0 {
-					t.Errorf("remaining bind records = %d, want 0", got)
-				}
+				wantValue(t, "remaining bind records", r.state.Store.Figures().Binds, 0)
 			})
 		})
 	}

@@ -136,14 +136,12 @@ func TestRefusedMessageWaitsOnlyIfItCanBeSent(t *testing.T) {
 		{"off_hours", "off_hours: count", "推", unknown, 22 * h, 0, "rejected 199"},
 	} {
 		inClass(t, tt.name, tt.keys, tt.at, func(t *testing.T, r *rig, submit submitText) {
-			r.api.mu.Lock()
-			r.api.send = func(c provider.Call) provider.Answer {
+			r.onCall(func(c provider.Call) provider.Answer {
 				if len(r.api.called()) == 1 {
 					return tt.answer
 				}
 				return goesWell(c)
-			}
-			r.api.mu.Unlock()
+			})
 			r.wantAfter(submit(tt.text), tt.wait, tt.want)
 		})
 	}
@@ -201,14 +199,12 @@ func TestWaitingMessagesUseUpTheNextDay(t *testing.T) {
 func TestBatchRefusedAtNightIsSentInTheMorning(t *testing.T) {
 	inClass(t, "batch", "", 22*time.Hour, func(t *testing.T, r *rig, submit submitText) {
 		morning := r.node.Now().Add(10*time.Hour - time.Minute)
-		r.api.mu.Lock()
-		r.api.send = func(c provider.Call) provider.Answer {
+		r.onCall(func(c provider.Call) provider.Answer {
 			if r.node.Now().After(morning) {
 				return goesWell(c)
 			}
 			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Code: "other", Err: "199", Whole: len(c.Recipients) == 1}
-		}
-		r.api.mu.Unlock()
+		})
 		r.Pause()
 		numbers := []store.Number{submit("推", to(1)), submit("推", to(2)), submit("推", to(3))}
 		r.Resume()

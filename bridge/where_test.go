@@ -29,11 +29,9 @@ func TestWaitsFor(t *testing.T) {
 		second := codes.accepted(text)
 		later := notices.accepted("hello", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" }) // in an hour
 		pass(100 * time.Millisecond)
-		r.api.mu.Lock()
-		r.api.send = func(provider.Call) provider.Answer {
+		r.onCall(func(provider.Call) provider.Answer {
 			return provider.Answer{Kind: store.OutcomeRetry, Err: "062", Whole: true, After: 3 * time.Hour}
-		}
-		r.api.mu.Unlock()
+		})
 		pass(100 * time.Millisecond)
 		failed := notices.accepted("hello")
 		pass(100 * time.Millisecond)
@@ -41,9 +39,7 @@ func TestWaitsFor(t *testing.T) {
 		is(second, "accepted", "phone_limit")
 		is(later, "accepted", "schedule")
 		is(failed, "retry", "retry")
-		r.api.mu.Lock()
-		r.api.send = nil
-		r.api.mu.Unlock()
+		r.onCall(nil)
 		pass(2 * time.Minute)
 		is(second, "sent", "")
 		r.skim(time.Hour)
