@@ -141,7 +141,7 @@ func TestSystemdRestartRefusesNoConnection(t *testing.T) {
 	d := newFakeSystemd(t)
 	d.start()
 	d.await("EXTEND_TIMEOUT_USEC=60000000")
-	d.await("READY=1")
+	d.await("STATUS=ready") // A slow node sends READY=1 before it listens.
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 		early := d.dial(d.plain)
 		// The node accepts connections in order. This bind therefore proves that "early" has
@@ -182,7 +182,7 @@ func TestSystemdLeavesNoClientWaiting(t *testing.T) {
 			t.Parallel()
 			d := newFakeSystemd(t)
 			d.start()
-			d.await("READY=1")
+			d.await("STATUS=ready")
 			d.kill()
 			waiting := d.dial(d.plain)
 			tt.change(d)
@@ -227,7 +227,7 @@ func TestSystemdBrokenLogHasMetric(t *testing.T) {
 	r.Close()
 	d.stderr = w
 	d.start()
-	d.await("READY=1")
+	d.await("STATUS=ready")
 	(&system{t: t}).eventually("the metrics report a broken log and lost lines", func() bool {
 		_, text := request(t, http.MethodGet, "http://"+d.admin+"/metrics", "")
 		return strings.Contains(text, "\nsmppbridge_log_broken 1\n") && !strings.Contains(text, "\nsmppbridge_log_lines_lost_total 0\n")
