@@ -16,6 +16,8 @@ func (c *policyCheck) checkRoute(key string, r *Route) {
 		c.addf(key+".name", "%s is already a route", quote(r.Name))
 	case r.Name == RouteDryRun:
 		c.addf(key+".name", "%s is reserved for accounts with dry_run", quote(r.Name))
+	case r.Name == "other" && (r.Kind == KindDysmsapi || r.Kind == KindAliyunIntl) && !c.stored:
+		c.addf(key+".name", "%s is reserved for the metrics of unknown routes; choose another name", quote(r.Name))
 	}
 	c.routes[r.Name] = true
 	c.oneOf(key+".kind", r.Kind, routeKindNames...)

@@ -7,9 +7,11 @@
 # want: caps[2].name: "x" is already a cap
 # want: caps[2].prefix: "+861390000000" is not a prefix
 # want: routes[0].name: "dry-run" is reserved for accounts with dry_run
+# want: routes[1].name: "other" is reserved
 caps:
   - {}
   - {name: x, prefix: "0044", template: SMS_9, account: nobody, per: day, limit: 1}
   - {name: x, prefix: "+861390000000", per: hour, limit: 1}
 routes:
   - name: dry-run
+  - name: other
