@@ -280,7 +280,7 @@ func (r *recoverer) moveAside() error {
 		}
 	}
 	fmt.Fprintln(r.out, "moved aside ", aside, "(contains message texts and phone numbers: delete it when you no longer need it)")
-	return store.SyncDir(r.cfg.DataDir)
+	return errors.Join(store.SyncDir(aside), store.SyncDir(r.cfg.DataDir))
 }
 
 // prepare copies the backup to the given folder and verifies the copy. It then creates the new

@@ -45,6 +45,9 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 	if err != nil {
 		return fmt.Errorf("write the snapshot: %w", err)
 	}
+	if err := store.SyncDir(filepath.Dir(name)); err != nil { // Some file systems cannot sync a directory.
+		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: a power cut soon after this command may remove the backup:", err)
+	}
 	if stale := resp.Header.Get(adminapi.HeaderStale); stale != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the node has lost contact with the majority, so the backup may lack the latest commits:", stale)
 	}

@@ -87,9 +87,9 @@ func TestBackupsRecoveriesAndRewritesAreSynced(t *testing.T) {
 
 	rest := syncs.String()
 	for _, want := range []string{
-		`snapshot.part-\d+ `, `backup/inventory.json.part-\d+ `, `backup \[inventory.json]`,
+		`snapshot.part-\d+ `, `\d+ \[snapshot]`, `backup/inventory.json.part-\d+ `, `backup \[inventory.json]`,
 		`recovering/backup `, `recovering \[state.db]`, `recovering \[raft state.db]`,
-		`data \[journal recovering replaced-\w+]`, `data \[journal raft recovering replaced-\w+]`, `data \[.* state.db]`,
+		`replaced-\w+ \[raft]`, `data \[journal recovering replaced-\w+]`, `data \[journal raft recovering replaced-\w+]`, `data \[.* state.db]`,
 		`\d+ \[backup data days `, `days \[\d+.steps `, `days/day.new `, `days \[.*db `, `days/progress.json.new `, `days \[.* progress.json]`,
 		`days/refused.db.new `, `days \[.* refused.db]`,
 	} {
