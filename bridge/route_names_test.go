@@ -23,7 +23,7 @@ var movedPolicy = strings.Replace(promisePolicy, "{name: main,", "{name: main, a
 // there would find nothing, and the node would send the SMS again. So the node may ask the new
 // account only about API calls made after the move.
 func TestRouteWithAChangedAccountIsNotQueried(t *testing.T) {
-	without := strings.Replace(promisePolicy, "{name: main,", "{name: other,", 1)
+	without := strings.Replace(promisePolicy, "{name: main,", "{name: renamed,", 1)
 	tests := []struct {
 		name    string
 		steps   []string
