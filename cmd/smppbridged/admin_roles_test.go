@@ -161,6 +161,7 @@ func TestEveryAdminOperationRequiresItsRoleAndIsAudited(t *testing.T) {
 		if call.status == refusalsOnly {
 			continue
 		}
+		awaitForks() // The undrain opens the ports again.
 		known := len(s.auditEntries())
 		answer := string(s.expect(call.status, call.role, call.request))
 		if needsAuditEntry(call.request) && len(s.auditEntries()) == known {

@@ -32,6 +32,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	wantAdminAnswer(s, "GET", "/v1/cluster/readiness", "", 200, "drained")
 	s.eventually("the leadership moves in the grace period", func() bool { return !s.cluster.IsLeader() })
 	app.send(plainSMS).is(http.StatusOK, 0)
+	awaitForks()
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
 	_, readiness := s.ask("GET", "/v1/cluster/readiness", "")
 	want(t, "the members see a drain after the undrain", strings.Contains(readiness, "drained"), false)
@@ -44,6 +45,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	wantAdminAnswer(s, "GET", "/v1/drain", "", 200, `"leader": false`)
 	// While another program holds one of the ports, an undrain fails and leaves both closed.
 	for _, addr := range []net.Addr{s.node.smppAddr, s.node.apiAddr} {
+		awaitForks()
 		taken, err := net.Listen("tcp", addr.String())
 		if err != nil {
 			t.Fatalf("the drained node still has its port: %v", err)
@@ -53,6 +55,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 		taken.Close()
 	}
 
+	awaitForks()
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
 	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 0")
 	s.eventually("readiness", func() bool { return s.node.ready() == nil })

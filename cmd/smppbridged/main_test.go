@@ -2,6 +2,10 @@ package main
 
 import (
 	"flag"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -47,4 +51,18 @@ func mustReceive[T any](t *testing.T, ch <-chan T, what string) T {
 func awaitForks() {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
+	// The lock ends during exec, but Linux releases the files only at its end. Until then, the
+	// child does not sleep and has no signal handlers.
+	inExec := regexp.MustCompile(`(?s)State:\s+[RD].*SigCgt:\s+0+\n`)
+	lists, _ := filepath.Glob("/proc/self/task/*/children")
+	for _, list := range lists {
+		children, _ := os.ReadFile(list) // The thread or the child may have ended.
+		for _, pid := range strings.Fields(string(children)) {
+			for ; ; time.Sleep(time.Millisecond) {
+				if status, _ := os.ReadFile("/proc/" + pid + "/status"); !inExec.Match(status) {
+					break
+				}
+			}
+		}
+	}
 }
