@@ -83,8 +83,8 @@ func TestPolicyDocumentIsPlainUTF8AndDecimal(t *testing.T) {
 	}
 }
 
-func TestStoredPolicyKeepsItsNumbers(t *testing.T) {
-	p, err := ParseStoredPolicy("p", []byte(strings.Replace(minimalPolicy, "v: {}", "v: {min: 011, max: 10}", 1)))
+func TestStoredPolicyKeepsItsNumbersAndReservedNames(t *testing.T) {
+	p, err := ParseStoredPolicy("p", []byte(strings.NewReplacer("v: {}", "v: {min: 011, max: 10}", "name: r", "name: other").Replace(minimalPolicy)))
 	if err != nil || p.Templates[0].Vars["v"].Min != 9 {
 		t.Errorf("ParseStoredPolicy = %+v, %v; want a policy in which min is 9 (octal 011)", p, err)
 	}

@@ -58,7 +58,7 @@ func awaitForks() {
 	for _, list := range lists {
 		children, _ := os.ReadFile(list) // The thread or the child may have ended.
 		for _, pid := range strings.Fields(string(children)) {
-			for ; ; time.Sleep(time.Millisecond) {
+			for began := time.Now(); time.Since(began) < waitTimeout; time.Sleep(time.Millisecond) {
 				if status, _ := os.ReadFile("/proc/" + pid + "/status"); !inExec.Match(status) {
 					break
 				}

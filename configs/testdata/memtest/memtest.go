@@ -73,7 +73,7 @@ func Check(t *testing.T, name string, size, multiple int, parse func()) {
 	parse()
 }
 
-// repeatExactly needs a new process, because the runtime reads this setting only at its start.
+// repeatExactly runs the test in a new process, because the runtime reads stopTheWorld only at its start.
 func repeatExactly(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", fmt.Sprint("-test.short=", testing.Short()))
 	cmd.Env = append(os.Environ(), "GODEBUG="+stopTheWorld)
