@@ -36,32 +36,18 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	unasked := errors.Is(err, provider.ErrCannotAsk)
-	if err != nil && !unasked {
+	q := query{DueItem: it, found: found, err: err}
+	k := facts{listing: q.listing(), age: o.node.Age(store.FromMillis(recovered)), callAge: o.node.Age(store.FromMillis(a.Begun))}
+	failed := err != nil && !errors.Is(err, provider.ErrCannotAsk)
+	if failed {
 		o.node.Log.InfoContext(ctx, "cannot query a held message", "message_id", it.Number.String(), "err", err)
+		k.age = o.waited(recovered)
 	}
-	age := o.node.Age(store.FromMillis(recovered))
-	if err != nil && !unasked {
-		age = o.waited(recovered)
-	}
-	item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	switch {
-	case found.Known && found.Final:
-		f.reports = append(f.reports, reportFound(it, a, found))
-	// A BizID shows that the provider accepted the stored attempt. A delivery report may still
-	// arrive.
-	case (own || !found.Known && (err == nil || unasked)) && a.BizID != "":
-		item.Sent, item.DueAt = true, o.node.Now().Add(NextPoll(o.node.Age(store.FromMillis(a.Begun)))).UnixMilli()
-		f.found = append(f.found, item)
-	case unasked && !found.Known:
-		o.decideWithoutQuery(it, age, f)
-	// The OutId is lost, so a delivery report could not be matched to the message. Only queries
-	// can reveal the result.
-	default:
-		o.decideOpen(it, age, reply{err == nil, found.Known}, f)
-	}
+	// A BizID shows that the provider accepted the stored attempt. But if a lost call has sent the
+	// message, its report cannot be matched, and only queries can reveal the result.
+	noLostCall := !found.Known && !failed
+	k.accepted = a.BizID != "" && (own || noLostCall)
+	o.takeStep(&q, a, k, f)
 	return nil
 }
 

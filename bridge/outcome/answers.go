@@ -32,6 +32,18 @@ type queryAnswer struct {
 	listed      bool      // whether any query found the call
 }
 
+// recall records the latest query if a later decision needs it, and adds the earlier queries to k.
+func (q *queryAnswers) recall(it *store.DueItem, k *facts, now time.Time) {
+	switch {
+	case k.accepted || k.batchRefused:
+	case k.listing == listed && k.age < giveUp:
+		q.note(it, true, now)
+	case k.listing == notListed && k.resends && !k.repeatRefused:
+		a := q.note(it, false, now)
+		k.listedBefore, k.missingFor = a.listed, a.last.Sub(a.first)
+	}
+}
+
 // note records an answered query. It returns all that is known about the message's attempt.
 func (q *queryAnswers) note(it *store.DueItem, listed bool, now time.Time) queryAnswer {
 	q.mu.Lock()

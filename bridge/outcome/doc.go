@@ -22,7 +22,8 @@
 //
 //	poll.go            queries the API about accepted messages whose report is overdue
 //	ask_early.go       queries within the first minute if a route gets no pushed reports
-//	resolve.go         queries the API about uncertain calls, and decides whether to send their messages again
+//	resolve.go         queries the API about uncertain calls, and commits the next step of their messages
+//	decide.go          decides that step: ask again, wait for a report, send again, or end as unknown
 //	answers.go         remembers the answers to those queries, and asks before a second SMS (second_way)
 //	querier.go         supports providers whose queries cannot prove that a call was not executed
 //	refused_batch.go   finds out within seconds which messages of a refused batch were not sent

@@ -106,16 +106,14 @@ func (o *Outcomes) resolveBatch(ctx context.Context, b *refusedBatch, f *finding
 	}
 	b.released = b.pattern != patternNone && !asked.Before(b.confirmAt)
 	wait := max(0, min(b.confirmAt.Sub(o.node.Steady()), b.forgetAt.Sub(o.node.Steady())))
-	due := o.node.Now().Add(wait).UnixMilli()
-	f.mu.Lock()
-	defer f.mu.Unlock()
 	for i := range queries {
 		q := &queries[i]
-		if b.pattern == patternNone || q.err != nil || q.found.Known || !f.policy.ClassOf(q.Message).ResendsRefusedBatch() {
-			o.decide(ctx, q, &b.attempt, f)
-			continue
+		k := o.factsOf(ctx, q, &b.attempt)
+		if b.pattern != patternNone && k.listing == notListed {
+			k.batchRefused = f.policy.ClassOf(q.Message).ResendsRefusedBatch()
+			k.batchSure, k.batchWait = b.released, wait
 		}
-		f.found = append(f.found, store.FoundItem{Number: q.Number, Revision: q.Status.Revision, Retry: b.released, DueAt: due})
+		o.takeStep(q, &b.attempt, k, f)
 	}
 	return ctx.Err()
 }

@@ -16,21 +16,10 @@ import (
 	"smppbridge/store"
 )
 
-// An attempt is one API call. It is uncertain if the bridge does not know whether the provider
-// executed it. These constants control the queries about uncertain attempts.
 const (
-	maxResolved  = 64               // maximum number of messages per run of resolveOnce
-	findParallel = 8                // maximum number of concurrent queries
-	giveUp       = 72 * time.Hour   // age at which a message gets the final state "unknown"
-	queryRetry   = 30 * time.Second // backoff after a failed query
-	// Once the provider has confirmed an attempt, the delay between queries is at least
-	// age/foundAgeDivisor.
-	foundAgeDivisor = 4
+	maxResolved  = 64 // maximum number of messages per run of resolveOnce
+	findParallel = 8  // maximum number of concurrent queries
 )
-
-// queryAfter lists the ages at which an uncertain attempt is queried. Further queries follow
-// every two minutes.
-var queryAfter = [...]time.Duration{5 * time.Second, 15 * time.Second, 45 * time.Second, 2 * time.Minute}
 
 // resolve queries the provider about uncertain attempts while this node is the leader. A
 // message is resent only after two successful queries have found no record of the attempt.
@@ -115,9 +104,7 @@ func (o *Outcomes) resolveOne(ctx context.Context, it *store.DueItem, f *finding
 	if q.found, q.err = o.ask(ctx, f.policy, &a, &it.Message); ctx.Err() != nil {
 		return ctx.Err()
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	o.decide(ctx, &q, &a, f)
+	o.takeStep(&q, &a, o.factsOf(ctx, &q, &a), f)
 	return nil
 }
 
@@ -129,27 +116,59 @@ type query struct {
 	err   error
 }
 
-// decide records the next step for a message after its query. The caller must hold f.mu.
-func (o *Outcomes) decide(ctx context.Context, q *query, a *store.Attempt, f *findings) {
-	age := o.node.Age(store.FromMillis(a.Begun))
-	if errors.Is(q.err, provider.ErrCannotAsk) {
-		o.decideWithoutQuery(q.DueItem, age, f)
-		return
-	}
-	if q.err != nil {
-		age = o.waited(a.Begun)
-	}
-	if q.err != nil && !errors.Is(q.err, errUnresponsive) {
-		o.node.Log.InfoContext(ctx, "cannot query an uncertain attempt", "message_id", q.Number.String(), "err", q.err)
-	}
+// listing classifies the provider's answer.
+func (q *query) listing() listing {
 	switch {
-	case q.err == nil && q.found.Known && q.found.Final:
+	case q.found.Known && q.found.Final:
+		return listedFinal
+	case q.found.Known:
+		return listed
+	case errors.Is(q.err, provider.ErrCannotAsk):
+		return cannotAsk
+	case q.err != nil:
+		return queryFailed
+	}
+	return notListed
+}
+
+// factsOf returns what a query has shown about the attempt a.
+func (o *Outcomes) factsOf(ctx context.Context, q *query, a *store.Attempt) facts {
+	k := facts{listing: q.listing(), callAge: o.node.Age(store.FromMillis(a.Begun))}
+	k.age = k.callAge
+	k.accepted = k.listing == listed && a.BizID != ""
+	if k.listing == queryFailed {
+		k.age = o.waited(a.Begun)
+		if !errors.Is(q.err, errUnresponsive) {
+			o.node.Log.InfoContext(ctx, "cannot query an uncertain attempt", "message_id", q.Number.String(), "err", q.err)
+		}
+	}
+	return k
+}
+
+// takeStep completes the facts from the policy and from earlier queries, and adds the decided step
+// to f.
+func (o *Outcomes) takeStep(q *query, a *store.Attempt, k facts, f *findings) {
+	class := f.policy.ClassOf(q.Message)
+	k.resends = class.OnUncertain == "resend"
+	k.resendAfter = class.ResendAfter.Std()
+	k.unknownAfter = unknownAfter(f.policy, q.DueItem)
+	k.repeatRefused = q.Status.Earlier != 0 && q.Status.Earlier == q.Status.Attempt
+	o.answers.recall(q.DueItem, &k, o.node.Steady())
+
+	next, wait := decide(k)
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch next {
+	case takeResult:
 		f.reports = append(f.reports, reportFound(q.DueItem, a, q.found))
-	case q.err == nil && q.found.Known && a.BizID != "":
+	case endUnknown:
+		f.ending = append(f.ending, store.CloseItem{
+			Number: q.Number, Revision: q.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
+	case askAgain, awaitReport, resend:
 		f.found = append(f.found, store.FoundItem{
-			Number: q.Number, Revision: q.Status.Revision, Sent: true, DueAt: o.node.Now().Add(NextPoll(age)).UnixMilli()})
-	default:
-		o.decideOpen(q.DueItem, age, reply{q.err == nil, q.found.Known}, f)
+			Number: q.Number, Revision: q.Status.Revision, Sent: next == awaitReport, Retry: next == resend,
+			DueAt: o.node.Now().Add(wait).UnixMilli()})
 	}
 }
 
@@ -176,76 +195,10 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 	if o.routes.policyChanged(pol) {
 		return provider.Found{}, errNotRecorded
 	}
-	return found, err
-}
-
-// A reply says whether a query succeeded, and whether the provider has a record of the attempt.
-type reply struct{ answered, known bool }
-
-// decideOpen handles a query that gave no final status. If the provider has a record of the
-// attempt, the message is not resent, and queries continue until the status is final. A
-// delivery report cannot replace these queries. Some reports name only the provider's ID
-// (BizId), and the bridge never received that ID. All other cases go to decideUnknown. The
-// caller must hold f.mu.
-func (o *Outcomes) decideOpen(it *store.DueItem, age time.Duration, api reply, f *findings) {
-	if api.known && age < giveUp {
-		o.answers.note(it, true, o.node.Steady())
-		item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
-		item.DueAt = o.node.Now().Add(max(nextQuery(age, 0, true), age/foundAgeDivisor)).UnixMilli()
-		f.found = append(f.found, item)
-		return
+	if err != nil {
+		return provider.Found{}, err
 	}
-	o.decideUnknown(it, age, api.answered && !api.known, f)
-}
-
-// decideUnknown resends a message, gives it the final state "unknown", or schedules another
-// query. The parameter "asked" is true if a successful query found no record of the attempt.
-// The caller must hold f.mu.
-func (o *Outcomes) decideUnknown(it *store.DueItem, age time.Duration, asked bool, f *findings) {
-	class := f.policy.ClassOf(it.Message)
-	item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
-	maxAge := class.ResendAfter.Std()
-	if class.OnUncertain != "resend" {
-		maxAge = unknownAfter(f.policy, it)
-	}
-	// The provider has refused the repeat of this attempt (see store.OutcomeRepeatRefused).
-	refused := it.Status.Earlier != 0 && it.Status.Earlier == it.Status.Attempt
-	resends, gap := class.OnUncertain == "resend" && !refused, time.Duration(0)
-	if refused {
-		maxAge = max(maxAge, queryAfter[len(queryAfter)-1])
-	}
-	if asked && resends {
-		a := o.answers.note(it, false, o.node.Steady())
-		resends, gap = !a.listed, min(queryAfter[0], maxAge/4)-a.last.Sub(a.first)
-	}
-	switch {
-	case asked && age >= maxAge && resends && gap > 0: // one query is not enough
-		item.DueAt = o.node.Now().Add(gap).UnixMilli()
-		f.found = append(f.found, item)
-	case asked && age >= maxAge && resends:
-		item.Retry, item.DueAt = true, o.node.Now().UnixMilli()
-		f.found = append(f.found, item)
-	case asked && age >= maxAge, age >= giveUp:
-		f.ending = append(f.ending, store.CloseItem{
-			Number: it.Number, Revision: it.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
-	default:
-		item.DueAt = o.node.Now().Add(nextQuery(age, maxAge, asked)).UnixMilli()
-		f.found = append(f.found, item)
-	}
-}
-
-// decideWithoutQuery handles an uncertain attempt whose route does not support queries. The
-// message is not resent, because the attempt may have succeeded. The bridge waits for a late
-// response or a delivery report. At the age given by unknownAfter, the message gets the final
-// state "unknown". The caller must hold f.mu.
-func (o *Outcomes) decideWithoutQuery(it *store.DueItem, age time.Duration, f *findings) {
-	if left := unknownAfter(f.policy, it) - age; left > 0 {
-		f.found = append(f.found, store.FoundItem{
-			Number: it.Number, Revision: it.Status.Revision, DueAt: o.node.Now().Add(left).UnixMilli()})
-		return
-	}
-	f.ending = append(f.ending, store.CloseItem{
-		Number: it.Number, Revision: it.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
+	return found, nil
 }
 
 // secondWayMargin gives the leader time to resend a one-time code through another provider
@@ -263,27 +216,6 @@ func unknownAfter(p *policy.Policy, it *store.DueItem) time.Duration {
 		return max(class.ResendAfter.Std(), a.SecondWay.Std()+secondWayMargin)
 	}
 	return class.ResendAfter.Std()
-}
-
-// nextQuery returns how long to wait before the next query about an attempt of this age.
-func nextQuery(age, maxAge time.Duration, asked bool) time.Duration {
-	if !asked {
-		if age < 2*time.Minute && maxAge > 0 { // a one-time code with a short resend_after cannot wait long
-			return min(queryRetry, max(maxAge/4, queryAfter[0]))
-		}
-		return queryRetry
-	}
-	next := queryAfter[len(queryAfter)-1]
-	for _, q := range queryAfter {
-		if q > age {
-			next = q - age
-			break
-		}
-	}
-	if left := maxAge - age; left > 0 {
-		next = min(next, left)
-	}
-	return next
 }
 
 func (o *Outcomes) commitFindings(ctx context.Context, f *findings) error {
