@@ -51,7 +51,7 @@ func TestConsoleFindsMessages(t *testing.T) {
 	user.browse(200, "/messages/export.csv?same_phone="+id).shows(id, "139****5678", "!"+other)
 	user.browse(200, "/messages/"+id).shows("Delivered after", "reached your phone", "BizId", "still waits", "has not collected", "!data-refresh", "!"+phone,
 		"route sim, attempt 1", "No other message was accepted")
-	user.with("Accept-Language", "zh").browse(200, "/messages/"+id).shows("后送达", "可以告诉客户")
+	user.with("Accept-Language", "zh").browse(200, "/messages/"+id).shows("已送达，用时", "客服话术")
 	user.with("Accept-Language", "zh").browse(400, "/messages?slower=x").shows("请输入时长")
 	user.browse(404, "/messages/00000fffff").shows("No message found")
 

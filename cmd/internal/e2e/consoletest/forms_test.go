@@ -210,7 +210,7 @@ func TestOperatorSendsATestAndEndsAnOptOut(t *testing.T) {
 		if second := eval[string](b, "location.href"); second != first || !strings.HasSuffix(first, "/messages/0000000001") {
 			t.Errorf("two clicks lead to %s and %s, want the first message twice", first, second)
 		}
-		b.see("h1", b.say("Delivered after", "后送达"))
+		b.see("h1", b.say("Delivered after", "已送达，用时"))
 
 		for _, phone := range []string{customerPhone, "13800138009"} { // Only the first has a message.
 			n.ctl("optout", "add", phone, "--account", "otp")
@@ -220,7 +220,7 @@ func TestOperatorSendsATestAndEndsAnOptOut(t *testing.T) {
 			b.openPanel(end)
 			b.fits()
 			b.follow(confirmButton, end)
-			b.follow("main :is(a, button)", b.say("Back to the phone", "返回该号码"))
+			b.follow("main :is(a, button)", b.say("Back to the phone", "返回号码查询"))
 			b.see("#blocks", b.say("has not opted out", "未退订"))
 		}
 	})

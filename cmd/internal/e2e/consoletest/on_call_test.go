@@ -55,7 +55,7 @@ func TestPhoneFindsExplainsExportsAndSeesCosts(t *testing.T) {
 	b.search(customerPhone)
 	b.fits()
 	b.follow("#messages a", "")
-	b.see("h1", "56 秒后送达")
+	b.see("h1", "已送达，用时 56 秒")
 	b.fits()
 
 	b.follow("nav a", "概览")
@@ -66,7 +66,7 @@ func TestPhoneFindsExplainsExportsAndSeesCosts(t *testing.T) {
 		t.Error("the export of the failed messages is empty")
 	}
 	b.follow("#messages a", "")
-	b.see("h1", "运营商未登记该签名")
+	b.see("h1", "签名未在运营商报备")
 	b.see("#summary", "下一步")
 	b.fits()
 

@@ -78,6 +78,6 @@ func TestScreenshots(t *testing.T) {
 	b.search(customerPhone)
 	b.follow("#messages a", "")
 	b.follow("header button", "中文")
-	b.see("h1", "56 秒后送达")
+	b.see("h1", "已送达，用时 56 秒")
 	save("message.png")
 }

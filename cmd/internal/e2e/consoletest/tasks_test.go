@@ -20,7 +20,7 @@ func TestSupportExplainsADelay(t *testing.T) {
 		b.inspect()
 
 		b.follow("#messages a", "")
-		b.see("h1", b.say("Delivered after 56 seconds", "56 秒后送达"))
+		b.see("h1", b.say("Delivered after 56 seconds", "已送达，用时 56 秒"))
 		b.see("h1 + p", b.say("49 seconds in the bridge: this phone had reached its limit", "49 秒：该手机的短信数量已达上限"))
 		b.see("#customer", b.say("came later", "稍晚到达"))
 		b.inspect()
@@ -40,7 +40,7 @@ func TestShiftLeaderOpensTheErrorsBehindAFallingRate(t *testing.T) {
 		b.inspect()
 
 		b.follow("nav a", b.say("Overview", "概览"))
-		reason := b.say("not registered with the carrier", "运营商未登记该签名")
+		reason := b.say("not registered with the carrier", "签名未在运营商报备")
 		b.see("#reasons tbody tr:first-child", reason)
 		b.follow("#reasons tbody tr:first-child a", fmt.Sprint(signatureErrors))
 		b.see("h1", fmt.Sprint(signatureErrors))
@@ -77,7 +77,7 @@ func TestOperatorPausesAndResumesAnAccount(t *testing.T) {
 		b.follow(confirmButton, b.say("Resume", "恢复"))
 		b.see("summary", b.say("Pause…", "暂停…"))
 		b.open(message)
-		b.see("h1", b.say("Delivered after", "后送达"))
+		b.see("h1", b.say("Delivered after", "已送达，用时"))
 
 		b.follow("nav a", b.say("Audit", "操作记录"))
 		b.see("main table", "wrong amounts")

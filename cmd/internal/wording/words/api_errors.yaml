@@ -8,7 +8,7 @@ api_error.same_phone: ["same_phone names no message", "本节点没有该短信�
 api_error.period: ["is later than", "开始时间晚于结束时间，请修改。"]
 api_error.page: ["the previous page", "翻页链接无效，请回到第一页。"]
 api_error.too_many: ["a shorter period", "结果过多，请缩短时间范围。"]
-api_error.receipts: ["too many to search", "待领取的回执过多，请指定账号。"]
+api_error.receipts: ["too many to search", "待推送的回执过多，请指定账号。"]
 api_error.shared_id: ["several accounts have a message", "多个账号有此编号的短信，请指定账号。"]
 api_error.short_id: ["give the whole message_id", "请输入完整的 message_id。"]
 api_error.no_journal: ["this node has no journal", "本节点未保存短信记录，请使用其他节点或启用 journal.enabled。"]

@@ -1,6 +1,6 @@
 audit.count: ["{1} actions since {2}", "自 {2} 起共 {1} 条操作记录"]
 audit.count.one: ["1 action since {2}", "自 {2} 起共 1 条操作记录"]
-audit.hint: ["Changes, logins and access to private data, newest first.", "修改、登录及查看隐私数据的记录，最新的在前。"]
+audit.hint: ["Changes, logins and access to private data, newest first.", "修改、登录及查看隐私数据的记录，按时间倒序。"]
 audit.incomplete: ["Entries may be missing: {1}", "记录可能不完整：{1}"]
 audit.bad_time: ["Enter a time such as today, 10:00, 2026-01-05 or 7d.", "请输入时间，例如 today、10:00、2026-01-05 或 7d。"]
 audit.since: ["Since", "起始时间"]

@@ -23,7 +23,7 @@ init.other_port: ["For smppctl:  export {1}={2}", "使用 smppctl 之前：  exp
 
 init.no_key: ["name the file with the AccessKey: --key-file AccessKey.csv", "请指定 AccessKey 文件：--key-file AccessKey.csv"]
 init.bad_key_file: ["cannot read an AccessKey from --key-file: {1}", "无法从 --key-file 读取 AccessKey：{1}"]
-init.wrong_id: ["Alibaba Cloud does not know this AccessKey ID, or the key is disabled. Check it in the RAM console.\n{1}", "阿里云不认识该 AccessKey ID，或该密钥已被禁用。请在 RAM 控制台检查。\n{1}"]
+init.wrong_id: ["Alibaba Cloud does not know this AccessKey ID, or the key is disabled. Check it in the RAM console.\n{1}", "该 AccessKey ID 不存在或已被禁用，请在阿里云 RAM 控制台核对。\n{1}"]
 init.wrong_secret: ["the AccessKey secret is wrong. Download or copy the key again.\n{1}", "AccessKey Secret 有误，请重新下载或复制。\n{1}"]
 init.wrong_clock: ["this machine's clock is wrong. Start chrony, or run: timedatectl set-ntp true\n{1}", "本机时钟不准。请启动 chrony，或运行：timedatectl set-ntp true\n{1}"]
 init.no_answer: ["cannot use the SMS API at {2}. Check the firewall and the security group. Behind a proxy, set HTTPS_PROXY.\n{1}", "无法使用 {2} 的短信 API。请检查防火墙和安全组；如需代理，请设置 HTTPS_PROXY。\n{1}"]

@@ -6,7 +6,7 @@ overview.updated: ["Updated {1}, then every 10 s.", "{1} 更新，每 10 秒刷�
 overview.stop: ["Stop", "停止刷新"]
 overview.stopped: ["Updated {1}. Updates are off.", "{1} 更新，已停止刷新。"]
 overview.resume: ["Turn them on", "恢复刷新"]
-overview.accounts: ["Accounts, worst first", "账号，问题在前"]
+overview.accounts: ["Accounts, worst first", "账号（异常优先）"]
 overview.no_accounts: ["The accounts are not available: {1}", "无法获取账号：{1}"]
 overview.all_accounts: ["All {1} accounts", "全部 {1} 个账号"]
 overview.all_accounts.one: ["List of accounts", "账号列表"]

@@ -5,7 +5,7 @@ phone.replies_kept: ["Replies are listed for 7 days. Their texts go to the accou
 phone.received: ["Received", "收到时间"]
 phone.reply: ["Reply", "回复"]
 phone.reply.opt_out: ["Opt-out", "退订"]
-phone.reply.opt_in: ["End of the opt-out", "恢复订阅"]
+phone.reply.opt_in: ["End of the opt-out", "取消退订"]
 phone.reply.other: ["Other text", "其他内容"]
 phone.owner: ["Passed to", "转交账号"]
 phone.no_owner: ["no account", "无对应账号"]

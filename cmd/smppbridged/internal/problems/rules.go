@@ -29,13 +29,13 @@ var (
 		name: "NodeBehind", kind: adminapi.KindNode, wait: 5 * time.Minute,
 		limit: 10000,
 		en:    "Node {object} is {count} log entries behind",
-		zh:    "节点 {object} 落后 {count} 条日志",
+		zh:    "节点 {object} 有 {count} 条日志待同步",
 	}
 	receiptsWait = &rule{
 		name: "ReceiptsWait", kind: adminapi.KindAccount, wait: 10 * time.Minute,
 		limit: 6 * 3600,
 		en:    "{object} does not collect its receipts: the oldest has waited {hours} hours",
-		zh:    "{object} 未领取回执：最久已等待 {hours} 小时",
+		zh:    "{object} 未接收回执：最久已等待 {hours} 小时",
 	}
 	pauseRules = []*rule{{
 		name: "Braked", kind: adminapi.KindAccount, wait: time.Hour,
@@ -222,7 +222,7 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, []*rule{{
 	name: "UncertainMessages", kind: adminapi.KindCluster, wait: 10 * time.Minute,
 	value: gauge("bridge_uncertain_messages"), limit: 100,
 	en: "It is unknown whether {count} messages were sent",
-	zh: "{count} 条短信无法确认是否已发出",
+	zh: "{count} 条短信待核实，可能已发出",
 }, {
 	name: "NoReports", kind: adminapi.KindCluster, serious: true, wait: 5 * time.Minute,
 	value: increase("bridge_outcomes_total", 15, with("outcome", "accepted")),
