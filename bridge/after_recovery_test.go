@@ -64,6 +64,8 @@ func TestHeldIsSentOnce(t *testing.T) {
 	}{
 		{"sent by a lost node", "any", "hellothere", row(lostOne, "SMS_2", hello, delivered), 0, 0, store.StateFinal, store.EndDelivered},
 		{"never sent", "any", "hellothere", row("", "", "", provider.Found{}), 0, 1, store.StateSent, 0},
+		{"listed without an OutID", "any", "hellothere", row("", "SMS_2", hello, delivered), 0, 0, store.StateFinal, store.EndUnknown},
+		{"another template without an OutID", "any", "hellothere", row("", "SMS_9", hello, delivered), 0, 1, store.StateSent, 0},
 		{"another text", "any", "hello you", row(lostOne, "SMS_2", hello, delivered), 0, 1, store.StateSent, 0},
 		{"another template", "any", "hellothere", row(lostOne, "SMS_9", hello, delivered), 0, 1, store.StateSent, 0},
 		{"OutID of another cluster", "any", "hellothere", row("abc-1-7", "SMS_2", hello, delivered), 0, 1, store.StateSent, 0},

@@ -152,8 +152,9 @@ func New(cfg Config) (*Bridge, error) {
 	b.courier.OnIncoming = cfg.OnIncoming
 	b.sessions.DeliverTo(b.courier)
 	b.webhooks = webhook.NewPoster(b.state, b.policy, &b.sessions.Tally, cfg.Registerer)
+	byBizID, _ := cfg.Sender.(provider.BizIDFinder)
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,
-		QuerierOf: cfg.QuerierOf, AskEarly: cfg.AskEarly, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
+		ByBizID: byBizID, QuerierOf: cfg.QuerierOf, AskEarly: cfg.AskEarly, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
 	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
 	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes,
 		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Registerer: cfg.Registerer})

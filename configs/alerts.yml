@@ -473,6 +473,13 @@ groups:
           summary: The API calls of {{ $value }} messages have an unknown outcome.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#uncertain-messages'
 
+      - alert: SmppbridgeOutIdsMissing
+        expr: sum(increase(smppbridge_bridge_out_id_missing_total[1h])) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: Alibaba Cloud lists SMS without their OutIds, so uncertain messages end as UNKNOWN.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#out-ids-missing'
+
   - name: smppbridge-report
     rules:
       - alert: SmppbridgeNoReports

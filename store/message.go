@@ -290,6 +290,8 @@ type Attempt struct {
 	Begun   int64 // Unix ms
 	BizID   string
 	Members []Member
+
+	Template string // the provider's code of the call's template, or "" if it is unknown
 }
 
 // A Member is one message of an Attempt.

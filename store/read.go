@@ -59,7 +59,7 @@ func (s *Store) Attempt(id AttemptID) (Attempt, error) {
 			return fmt.Errorf("attempt %d: %w", id, err)
 		}
 		cluster := string(bktMeta.find(tx).Get([]byte(metaCluster)))
-		a = Attempt{ID: id, OutID: outID(cluster, r.epoch, id), Route: r.route, Begun: r.begun, BizID: r.bizID}
+		a = Attempt{ID: id, OutID: outID(cluster, r.epoch, id), Route: r.route, Begun: r.begun, BizID: r.bizID, Template: r.template}
 		a.Members = make([]Member, len(r.members))
 		for i := range r.members {
 			a.Members[i] = Member{Number: r.members[i].number, Phone: r.members[i].phone}

@@ -75,20 +75,25 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalo
 
 // pages reads a list page by page. It returns an error if it gets fewer items than the API's
 // TotalCount. With an incomplete list, the caller would assume that the missing items were
-// deleted.
+// deleted. Without TotalCount (a negative total), the list ends at the first short page.
 func pages(ctx context.Context, action string, page func(number int) (items int, total int64, err error)) error {
-	seen := int64(0)
+	seen, total := int64(0), int64(-1)
 	for n := 1; n <= maxListPages; n++ {
 		if err := pause(ctx, listEvery); err != nil {
 			return err
 		}
-		items, total, err := page(n)
+		items, count, err := page(n)
 		if err != nil {
 			return err
 		}
 		seen += int64(items)
+		if count >= 0 {
+			total = count
+		}
 		switch {
-		case seen >= total:
+		case total < 0 && seen == 0: // The answer may have a form that this client cannot read.
+			return &callError{action: action, code: codeBadAnswer, detail: "neither items nor TotalCount"}
+		case total < 0 && items < listPageSize, total >= 0 && seen >= total:
 			return nil
 		case items == 0:
 			return &callError{action: action, code: codeBadAnswer, detail: "fewer items than TotalCount"}
@@ -122,15 +127,13 @@ func denied(err error) error {
 func (r *route) templatePage(ctx context.Context, n int) (items []*templateItem, total int64, err error) {
 	page := dysms.QuerySmsTemplateListRequest{PageIndex: new(int32(n)), PageSize: tea.Int32(listPageSize)}
 	body, err := queryBody(ctx, r, templateListAction, sdkcodec.QuerySmsTemplateList(&page), sdkcodec.TemplateListBody)
-	total = counted(body.TotalCount)
-	return body.SmsTemplateList, total, cmp.Or(err, requireTotalCount(templateListAction, total))
+	return body.SmsTemplateList, counted(body.TotalCount), err
 }
 
 func (r *route) signPage(ctx context.Context, n int) (items []*signItem, total int64, err error) {
 	page := dysms.QuerySmsSignListRequest{PageIndex: new(int32(n)), PageSize: tea.Int32(listPageSize)}
 	body, err := queryBody(ctx, r, signListAction, sdkcodec.QuerySmsSignList(&page), sdkcodec.SignListBody)
-	total = counted(body.TotalCount)
-	return body.SmsSignList, total, cmp.Or(err, requireTotalCount(signListAction, total))
+	return body.SmsSignList, counted(body.TotalCount), err
 }
 
 // counted returns the TotalCount of an answer, or -1 if it is missing.
@@ -139,13 +142,6 @@ func counted(total *int64) int64 {
 		return -1
 	}
 	return *total
-}
-
-func requireTotalCount(action string, total int64) error {
-	if total < 0 {
-		return &callError{action: action, code: codeBadAnswer, detail: "no TotalCount"}
-	}
-	return nil
 }
 
 func templateFrom(it *templateItem) provider.CatalogTemplate {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
+	"strings"
 	"testing"
 
 	"smppbridge/bridge/aliyun"
@@ -104,12 +106,13 @@ func TestCatalogFails(t *testing.T) {
 	}
 }
 
-// Client.Catalog must fail if the API returns an incomplete list or omits TotalCount.
+// Client.Catalog must fail if the API returns an incomplete list.
 func TestIncompleteCatalogFails(t *testing.T) {
 	const one = `{"TemplateCode":"SMS_1","AuditStatus":"AUDIT_STATE_PASS"}`
 	for name, pages := range map[string][]string{
 		"ends early":  {`{"Code":"OK","TotalCount":3,"SmsTemplateList":[` + one + `]}`, `{"Code":"OK","TotalCount":3}`},
-		"no count":    {`{"Code":"OK","SmsTemplateList":[` + one + `]}`},
+		"no list":     {`{"Code":"OK"}`},
+		"count once":  {`{"Code":"OK","TotalCount":3,"SmsTemplateList":[` + one + `]}`, `{"Code":"OK"}`},
 		"no code":     {`{"TotalCount":1,"SmsTemplateList":[` + one + `]}`},
 		"null inside": {`{"Code":"OK","TotalCount":2,"SmsTemplateList":[null]}`, `{"Code":"OK","TotalCount":2,"SmsTemplateList":[]}`},
 	} {
@@ -132,5 +135,28 @@ func TestIncompleteCatalogFails(t *testing.T) {
 			t.Errorf("%s: Catalog = %+v, %v after %d requests; want an error after %d requests", name, got, err, asked, len(pages))
 		}
 		srv.Close()
+	}
+}
+
+func TestListWithoutTotalCountEndsAtAShortPage(t *testing.T) {
+	for _, count := range []int{1, 50, 51} {
+		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			page, _ := strconv.Atoi(r.FormValue("PageIndex"))
+			var items []string
+			for i := (page - 1) * 50; i < min(page*50, count); i++ {
+				items = append(items, fmt.Sprintf(`{"TemplateCode":"SMS_%d","SignName":"sign %[1]d"}`, i))
+			}
+			fmt.Fprintf(w, `{"Code":"OK","SmsTemplateList":[%s],"SmsSignList":[%[1]s]}`, strings.Join(items, ","))
+		}))
+		t.Cleanup(srv.Close)
+		keys, _ := aliyun.Static("key", "secret", "")
+		client, err := aliyun.New(aliyun.Config{Routes: []aliyun.Route{{Name: "main", Endpoint: srv.Listener.Addr().String(), Plain: true, Credentials: keys}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := client.Catalog(t.Context(), "main")
+		if err != nil || len(got.Templates) != count || len(got.Signatures) != count {
+			t.Errorf("got %d templates, %d signatures and %v; want %d of each", len(got.Templates), len(got.Signatures), err, count)
+		}
 	}
 }

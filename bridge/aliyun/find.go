@@ -43,41 +43,72 @@ type sendDetail = dysms.QuerySendDetailsResponseBodySmsSendDetailDTOsSmsSendDeta
 //
 // Find reports that a call was not found only after it has read all result pages. Even then,
 // the call may appear later, because Alibaba Cloud does not document how soon calls are listed.
+// Found.WithoutOutID has the rows of that time that name no call.
 func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun time.Time) (provider.Found, error) {
+	call, now := wanted{outID: outID}, c.searchNow()
+	if !c.uniqueOutIDs && !undated(begun, now) {
+		call.after = begun.Add(-listedWithin)
+	}
+	var unnamed []provider.SentSMS
+	found, err := c.find(ctx, routeName, detailQuery{phone: phone}, sendDays(begun, now), func(row *sendDetail) bool {
+		if row != nil && tea.StringValue(row.OutId) == "" && mayDateFrom(row, begun, now) {
+			unnamed = append(unnamed, sentFrom(row))
+		}
+		return call.matches(row)
+	})
+	if err == nil && !found.Known && unnamed != nil {
+		found.WithoutOutID = &unnamed
+	}
+	return found, err
+}
+
+// FindBizID implements provider.BizIDFinder. The rows do not repeat the BizId, and a call sends one
+// SMS to a phone. So several rows show that the API has ignored the BizId, and prove nothing.
+func (c *Client) FindBizID(ctx context.Context, routeName, bizID, phone string, begun time.Time) (provider.Found, error) {
+	var rows []*sendDetail
+	now := c.searchNow()
+	_, err := c.find(ctx, routeName, detailQuery{phone: phone, bizID: bizID}, sendDays(begun, now), func(row *sendDetail) bool {
+		rows = append(rows, row)
+		return false
+	})
+	if err != nil || len(rows) != 1 || rows[0] == nil || !mayDateFrom(rows[0], begun, now) {
+		return provider.Found{}, err
+	}
+	return foundFrom(rows[0]), nil
+}
+
+// mayDateFrom reports whether the time of a row fits a call. An unknown time fits.
+func mayDateFrom(row *sendDetail, begun, now time.Time) bool {
+	sent := parseTime(tea.StringValue(row.SendDate))
+	return sent.IsZero() || undated(begun, now) || sent.Sub(begun).Abs() <= listedWithin
+}
+
+// A detailQuery selects the rows of QuerySendDetails.
+type detailQuery struct {
+	phone string
+	bizID string // optional
+}
+
+// find searches the given days for the first row that matches.
+func (c *Client) find(ctx context.Context, routeName string, q detailQuery, days []sendDay, matches func(*sendDetail) bool) (provider.Found, error) {
 	r := c.route(routeName)
 	if r == nil {
 		c.metrics.finds.WithLabelValues(codeOther, findError).Inc()
 		return provider.Found{}, &callError{action: queryAction, code: codeNoRoute}
 	}
-	call, now := wanted{outID: outID}, c.searchNow()
-	if !c.uniqueOutIDs && !undated(begun, now) {
-		call.after = begun.Add(-listedWithin)
-	}
-	detail, err := r.find(ctx, phone, call, sendDays(begun, now))
-	result := findUnknown
-	switch {
-	case err != nil:
-		result = findError
-	case detail != nil:
-		result = findKnown
-	}
-	c.metrics.finds.WithLabelValues(r.Name, result).Inc()
-	if err != nil || detail == nil {
-		return provider.Found{}, err
-	}
-	return foundFrom(detail), nil
-}
-
-// find searches the given days for an API call. It returns nil and no error if the call is not
-// listed.
-func (r *route) find(ctx context.Context, phone string, call wanted, days []sendDay) (*sendDetail, error) {
 	for _, day := range days {
-		detail, err := r.findOn(ctx, day, bareNumber(phone), call.matches)
-		if detail != nil || err != nil {
-			return detail, err
+		detail, err := r.findOn(ctx, day, q, matches)
+		if err != nil {
+			c.metrics.finds.WithLabelValues(r.Name, findError).Inc()
+			return provider.Found{}, err
+		}
+		if detail != nil {
+			c.metrics.finds.WithLabelValues(r.Name, findKnown).Inc()
+			return foundFrom(detail), nil
 		}
 	}
-	return nil, nil
+	c.metrics.finds.WithLabelValues(r.Name, findUnknown).Inc()
+	return provider.Found{}, nil
 }
 
 // The type wanted identifies the API call to search for.
@@ -98,13 +129,13 @@ func (w wanted) matches(row *sendDetail) bool {
 }
 
 // findOn searches one day, page by page, for the first row that matches.
-func (r *route) findOn(ctx context.Context, day sendDay, phone string, matches func(*sendDetail) bool) (*sendDetail, error) {
+func (r *route) findOn(ctx context.Context, day sendDay, q detailQuery, matches func(*sendDetail) bool) (*sendDetail, error) {
 	seen := 0
 	for number := 1; number <= maxFindPages; number++ {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		page, err := r.queryDetails(ctx, phone, day.date, number)
+		page, err := r.queryDetails(ctx, q, day.date, number)
 		if number == 1 && day.notBegun(err) {
 			return nil, nil
 		}
@@ -136,17 +167,20 @@ type detailPage struct {
 }
 
 // queryDetails fetches one page. An answer without TotalCount is an error, not an empty list.
-func (r *route) queryDetails(ctx context.Context, phone, day string, number int) (detailPage, error) {
-	params := sdkcodec.QuerySendDetails(&dysms.QuerySendDetailsRequest{
-		PhoneNumber: &phone, SendDate: &day, PageSize: tea.Int64(findPageSize), CurrentPage: new(int64(number)),
-	})
-	body, err := queryBody(ctx, r, queryAction, params, sdkcodec.DetailsBody)
+func (r *route) queryDetails(ctx context.Context, q detailQuery, day string, number int) (detailPage, error) {
+	request := dysms.QuerySendDetailsRequest{
+		PhoneNumber: new(bareNumber(q.phone)), SendDate: &day, PageSize: tea.Int64(findPageSize), CurrentPage: new(int64(number)),
+	}
+	if q.bizID != "" {
+		request.BizId = &q.bizID
+	}
+	body, err := queryBody(ctx, r, queryAction, sdkcodec.QuerySendDetails(&request), sdkcodec.DetailsBody)
 	if err != nil {
 		return detailPage{}, err
 	}
 	total, err := strconv.Atoi(tea.StringValue(body.TotalCount))
 	if err != nil || total < 0 {
-		return detailPage{}, &callError{action: queryAction, code: codeBadAnswer}
+		return detailPage{}, &callError{action: queryAction, code: codeBadAnswer, detail: "no TotalCount"}
 	}
 	if body.SmsSendDetailDTOs == nil {
 		return detailPage{total: total}, nil

@@ -266,3 +266,41 @@ func TestParseTime(t *testing.T) {
 		}
 	}
 }
+
+func TestRowsWithoutOutID(t *testing.T) {
+	begun := time.Date(2026, 3, 4, 12, 0, 0, 0, beijing)
+	row := func(date, outID string) string {
+		return fmt.Sprintf(`{"SendDate":%q,"SendStatus":3,"TemplateCode":"SMS_1","OutId":%q}`, date, outID)
+	}
+	near := row("2026-03-04 12:00:01", "")
+	tests := []struct {
+		name    string
+		rows    []string
+		unnamed int  // rows that Find returns as possible matches
+		byBizID bool // whether FindBizID takes the answer as the call's row
+	}{
+		{"no row", nil, 0, false},
+		{"at that time", []string{near}, 1, true},
+		{"by a clock that is behind", []string{row("2026-03-04 11:46:00", "")}, 1, true},
+		{"without a time", []string{row("", "")}, 1, true},
+		{"an hour before", []string{row("2026-03-04 11:00:00", "")}, 0, false},
+		{"an hour later", []string{row("2026-03-04 13:00:00", "")}, 0, false},
+		{"several", []string{near, near, row("2026-03-04 12:00:01", "sb-1-76")}, 2, false},
+		{"beside the call's own row", []string{near, row("2026-03-04 12:00:01", "sb-1-77")}, 0, false},
+	}
+	for _, tt := range tests {
+		d := &detailServer{days: map[string][]string{"20260304": tt.rows}}
+		c := newClient(t, nil, plainRoute(t, serve(t, d.handle).URL))
+		got, err := c.Find(t.Context(), "main", "sb-1-77", testPhone, begun)
+		unnamed := 0
+		if got.WithoutOutID != nil {
+			unnamed = len(*got.WithoutOutID)
+		}
+		if err != nil || unnamed != tt.unnamed {
+			t.Errorf("%s: Find has %d rows without an OutId (%v), want %d", tt.name, unnamed, err, tt.unnamed)
+		}
+		if got, err = c.FindBizID(t.Context(), "main", "1^0", testPhone, begun); err != nil || got.Known != tt.byBizID {
+			t.Errorf("%s: FindBizID = %+v, %v; want Known = %v", tt.name, got, err, tt.byBizID)
+		}
+	}
+}

@@ -122,7 +122,7 @@ func queryPairs(ctx context.Context, c *Client, sdk *dysms.Client) []requestPair
 	totals := new(dysms.QuerySendStatisticsRequest).SetStartDate(day).SetEndDate(day).SetIsGlobe(1).SetTemplateType(0).
 		SetPageIndex(1).SetPageSize(50)
 	return []requestPair{
-		{func() { r.queryDetails(ctx, testPhone, day, 2) }, func() { sdk.QuerySendDetails(details) }},
+		{func() { r.queryDetails(ctx, detailQuery{phone: testPhone}, day, 2) }, func() { sdk.QuerySendDetails(details) }},
 		{func() { r.templatePage(ctx, 3) }, func() { sdk.QuerySmsTemplateList(templates) }},
 		{func() { r.signPage(ctx, 4) }, func() { sdk.QuerySmsSignList(signs) }},
 		{func() { c.Totals(ctx, "main", time.Date(2026, 3, 4, 0, 0, 0, 0, beijing)) }, func() { sdk.QuerySendStatistics(totals) }},

@@ -45,16 +45,13 @@ func (c *Client) Sent(ctx context.Context, routeName, phone string, from, to tim
 func (r *route) sent(ctx context.Context, phone string, first time.Time, days []sendDay) ([]provider.SentSMS, error) {
 	var sent []provider.SentSMS
 	for _, day := range days {
-		_, err := r.findOn(ctx, day, bareNumber(phone), func(row *sendDetail) bool {
+		_, err := r.findOn(ctx, day, detailQuery{phone: phone}, func(row *sendDetail) bool {
 			if row == nil {
 				return false
 			}
 			at := parseTime(tea.StringValue(row.SendDate))
 			if at.IsZero() || at.After(first) {
-				sent = append(sent, provider.SentSMS{
-					OutID: tea.StringValue(row.OutId), Template: tea.StringValue(row.TemplateCode),
-					Content: tea.StringValue(row.Content), Found: foundFrom(row),
-				})
+				sent = append(sent, sentFrom(row))
 			}
 			return false
 		})
@@ -63,6 +60,13 @@ func (r *route) sent(ctx context.Context, phone string, first time.Time, days []
 		}
 	}
 	return sent, nil
+}
+
+func sentFrom(row *sendDetail) provider.SentSMS {
+	return provider.SentSMS{
+		OutID: tea.StringValue(row.OutId), Template: tea.StringValue(row.TemplateCode),
+		Content: tea.StringValue(row.Content), Found: foundFrom(row),
+	}
 }
 
 // ErrorCode returns the API error code of a failed query, such as "SignatureDoesNotMatch". It

@@ -44,6 +44,14 @@ func (t *Table) Find(ctx context.Context, route, outID, phone string, begun time
 	return provider.Found{}, provider.ErrCannotAsk
 }
 
+// FindBizID implements provider.BizIDFinder.
+func (t *Table) FindBizID(ctx context.Context, route, bizID, phone string, begun time.Time) (provider.Found, error) {
+	if s, ok := t.of(route).Client.(provider.BizIDFinder); ok {
+		return s.FindBizID(ctx, route, bizID, phone, begun)
+	}
+	return provider.Found{}, provider.ErrCannotAsk
+}
+
 // Sent implements provider.Sender.
 func (t *Table) Sent(ctx context.Context, route, phone string, from, to time.Time) ([]provider.SentSMS, error) {
 	if s, ok := t.senderOf(route); ok {

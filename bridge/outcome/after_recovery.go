@@ -91,6 +91,9 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 				return found, own, err
 			case s.OutID == a.OutID:
 				own = true
+			case !found.Known && s.Found.Known && mayBeCall(s, m.TemplateCode):
+				found.WithoutOutID = &sent
+				continue
 			case !lost || !carries(s, &m):
 				continue
 			}

@@ -30,22 +30,14 @@ type queryAnswer struct {
 	attempt     store.AttemptID
 	first, last time.Time // times of the first and the latest answered query
 	listed      bool      // whether any query found the call
+	mayBeListed bool      // whether any query found a fitting row without an OutId
 }
 
-// recall records the latest query if a later decision needs it, and adds the earlier queries to k.
+// recall records an answered query, and adds the earlier queries about the same attempt to k.
 func (q *queryAnswers) recall(it *store.DueItem, k *facts, now time.Time) {
-	switch {
-	case k.accepted || k.batchRefused:
-	case k.listing == listed && k.age < giveUp:
-		q.note(it, true, now)
-	case k.listing == notListed && k.resends && !k.repeatRefused:
-		a := q.note(it, false, now)
-		k.listedBefore, k.missingFor = a.listed, a.last.Sub(a.first)
+	if k.accepted || k.listing != listed && k.listing != notListed {
+		return
 	}
-}
-
-// note records an answered query. It returns all that is known about the message's attempt.
-func (q *queryAnswers) note(it *store.DueItem, listed bool, now time.Time) queryAnswer {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if now.Sub(q.pruned) > answersKept {
@@ -56,9 +48,11 @@ func (q *queryAnswers) note(it *store.DueItem, listed bool, now time.Time) query
 	if !ok || a.attempt != it.Status.Attempt {
 		a = queryAnswer{attempt: it.Status.Attempt, first: now}
 	}
-	a.last, a.listed = now, a.listed || listed
+	a.last = now
+	a.listed = a.listed || k.listing == listed
+	a.mayBeListed = a.mayBeListed || k.mayBeListed
 	q.all[it.Number] = a
-	return a
+	k.listedBefore, k.mayBeListed, k.missingFor = a.listed, a.mayBeListed, a.last.Sub(a.first)
 }
 
 // Executed reports whether a delivery report or a query has shown that the provider executed an

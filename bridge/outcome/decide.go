@@ -38,6 +38,7 @@ type facts struct {
 	callAge  time.Duration // the time since the attempt
 
 	listedBefore bool          // an earlier query has found the attempt
+	mayBeListed  bool          // a query has found a row without an OutId whose template and time fit
 	missingFor   time.Duration // the time between the first and the latest answered query
 
 	batchRefused bool          // the pattern of a refused batch shows that the message was not sent
@@ -65,7 +66,8 @@ const (
 // code decides to send an uncertain message again.
 func decide(k facts) (step, time.Duration) {
 	limit := k.limit()
-	mayResend := k.resends && !k.repeatRefused && !k.listedBefore
+	noTrace := !k.listedBefore && !k.mayBeListed
+	mayResend := k.resends && !k.repeatRefused && noTrace
 	secondQueryIn := min(queryAfter[0], limit/4) - k.missingFor
 
 	switch {
@@ -89,9 +91,9 @@ func decide(k facts) (step, time.Duration) {
 		return endUnknown, 0
 
 	// From here on, the provider has answered that it does not know the attempt.
-	case k.batchRefused && k.batchSure:
+	case k.batchRefused && noTrace && k.batchSure:
 		return resend, k.batchWait
-	case k.batchRefused:
+	case k.batchRefused && noTrace:
 		return askAgain, k.batchWait
 	case k.age < min(limit, giveUp):
 		return askAgain, nextQuery(k.age, limit, true)
@@ -106,7 +108,7 @@ func decide(k facts) (step, time.Duration) {
 // limit returns the age at which a message that the provider does not list is resent, or ends.
 func (k facts) limit() time.Duration {
 	limit := k.unknownAfter
-	if k.resends {
+	if k.resends && !k.mayBeListed {
 		limit = k.resendAfter
 	}
 	if k.repeatRefused {

@@ -73,6 +73,11 @@ func TestDecide(t *testing.T) {
 		{"missing for three days", facts{listing: notListed, resends: true, resendAfter: 100 * h, age: giveUp, missingFor: m}, endUnknown, 0},
 		{"missing, but listed before", facts{listing: notListed, resends: true, age: due, missingFor: m, listedBefore: true}, endUnknown, 0},
 
+		{"a row without an OutId, young", facts{listing: notListed, resends: true, age: due, missingFor: m, mayBeListed: true}, askAgain, late - due},
+		{"a row without an OutId, old", facts{listing: notListed, resends: true, age: late, missingFor: m, mayBeListed: true}, endUnknown, 0},
+		{"refused batch, a row without an OutId", facts{listing: notListed, batchRefused: true, batchSure: true, mayBeListed: true}, askAgain, 5 * s},
+		{"refused batch, listed before", facts{listing: notListed, batchRefused: true, batchSure: true, listedBefore: true}, askAgain, 5 * s},
+
 		{"on_uncertain: report, young", facts{listing: notListed, age: due, missingFor: m}, askAgain, 2 * m},
 		{"on_uncertain: report, old", facts{listing: notListed, age: late, missingFor: m}, endUnknown, 0},
 

@@ -25,6 +25,7 @@
 //	resolve.go         queries the API about uncertain calls, and commits the next step of their messages
 //	decide.go          decides that step: ask again, wait for a report, send again, or end as unknown
 //	answers.go         remembers the answers to those queries, and asks before a second SMS (second_way)
+//	no_out_id.go       handles a provider that lists SMS without their OutIds
 //	querier.go         supports providers whose queries cannot prove that a call was not executed
 //	refused_batch.go   finds out within seconds which messages of a refused batch were not sent
 //	reference_call.go  uses an accepted call to check that the API's query results are up to date
@@ -46,6 +47,7 @@
 //     passed. If the class has "on_uncertain: report", the message is never sent again.
 //   - Messages of a refused batch are sent again sooner, but only with evidence that the API
 //     did not send them.
+//   - No message is sent again if the API lists an SMS without an OutId that may be this message.
 //   - If a message may have been sent but cannot be queried, it ends as unknown (err 099). It
 //     is not sent again.
 //   - A report can arrive before the answer to its call. It is then kept for up to 72 hours,

@@ -20,6 +20,7 @@ const (
 type outcomeMetrics struct {
 	reports    *prometheus.CounterVec
 	unresolved prometheus.Counter
+	noOutID    prometheus.Counter
 	polls      *prometheus.CounterVec
 	ages       *prometheus.CounterVec
 }
@@ -32,6 +33,9 @@ func newOutcomeMetrics(reg prometheus.Registerer) *outcomeMetrics {
 		unresolved: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unresolved_total",
 			Help: "Messages that got the state UNKNOWN because the result of their API call could not be determined."}),
+		noOutID: f.NewCounter(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_out_id_missing_total",
+			Help: "Messages that got the state UNKNOWN because the API lists a fitting SMS without an OutId."}),
 		polls: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_polls_total",
 			Help: "Messages polled because their delivery report was missing, by result."}, []string{"result"}),

@@ -29,6 +29,8 @@ type Options struct {
 	Node   *state.Node
 	Policy *policy.Current
 	Sender provider.Sender
+	// ByBizID is optional. It finds the calls that Sender lists without their OutIds.
+	ByBizID provider.BizIDFinder
 	// QuerierOf is optional. It returns the Querier that looks up the status of a route's
 	// messages. For a route without a Querier, Sender does the lookups.
 	QuerierOf func(route string) provider.Querier
@@ -47,6 +49,7 @@ type Outcomes struct {
 	node    *state.Node
 	policy  *policy.Current
 	sender  provider.Sender
+	byBizID provider.BizIDFinder // may be nil
 	queries *queryBudget
 	metrics *outcomeMetrics
 
@@ -68,7 +71,7 @@ func NewOutcomes(o Options) *Outcomes {
 		o.QuerierOf = func(string) provider.Querier { return nil }
 	}
 	return &Outcomes{
-		node: o.Node, policy: o.Policy, sender: o.Sender, querierOf: o.QuerierOf,
+		node: o.Node, policy: o.Policy, sender: o.Sender, byBizID: o.ByBizID, querierOf: o.QuerierOf,
 		queries: newQueries(o.Node.Steady), metrics: newOutcomeMetrics(o.Registerer),
 		attempts:   attemptFinder{node: o.Node},
 		reaper:     reaper{node: o.Node, retention: o.Retention, expire: o.Expire},

@@ -220,7 +220,7 @@ func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, gro
 			found, err := q.Query(ctx, newQuery(pol, a, &group[0].Message, p.outcomes.callTime(a)))
 			return map[string]provider.Found{a.OutID: found}, err
 		}
-		found, err := p.outcomes.sender.Find(ctx, a.Route, a.OutID, key.phone, p.outcomes.callTime(a))
+		found, err := p.outcomes.findAttempt(ctx, pol, a, key.phone)
 		return map[string]provider.Found{a.OutID: found}, err
 	}
 	for i := range group {
@@ -231,6 +231,11 @@ func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, gro
 	for i := range sent {
 		if sent[i].OutID != "" {
 			found[sent[i].OutID] = sent[i].Found
+		}
+	}
+	for i := 0; i < len(group) && err == nil; i++ {
+		if a := &group[i].attempt; !found[a.OutID].Known {
+			found[a.OutID], err = p.outcomes.findAmong(ctx, pol, a, key.phone, sent)
 		}
 	}
 	return found, err

@@ -167,9 +167,13 @@ func (o *Outcomes) askMembers(ctx context.Context, pol *policy.Policy, a *store.
 	}
 	err = g.Wait()
 	for _, q := range queries {
-		if q.err == nil && q.found.Known {
+		switch {
+		case q.err != nil:
+		case q.found.Known:
 			count.addKnown(q.found.Ending)
-		} else if q.err == nil {
+		case q.found.WithoutOutID != nil: // it may have been sent, so the batch may not be refused whole
+			count.addKnown(store.EndUnknown)
+		default:
 			count.missing++
 		}
 	}

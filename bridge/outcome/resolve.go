@@ -57,6 +57,7 @@ type findings struct {
 	found   []store.FoundItem
 	reports []store.DeliveryReport
 	ending  []store.CloseItem
+	noOutID int // how many of these endings have a row without an OutId as their cause
 }
 
 func (o *Outcomes) resolveOnce(ctx context.Context, batches refusedBatches) (more bool, err error) {
@@ -88,6 +89,7 @@ func (o *Outcomes) resolveOnce(ctx context.Context, batches refusedBatches) (mor
 		return false, err
 	}
 	o.metrics.unresolved.Add(float64(len(f.ending)))
+	o.metrics.noOutID.Add(float64(f.noOutID))
 	return len(items) == maxResolved, nil
 }
 
@@ -153,6 +155,7 @@ func (o *Outcomes) takeStep(q *query, a *store.Attempt, k facts, f *findings) {
 	k.resendAfter = class.ResendAfter.Std()
 	k.unknownAfter = unknownAfter(f.policy, q.DueItem)
 	k.repeatRefused = q.Status.Earlier != 0 && q.Status.Earlier == q.Status.Attempt
+	k.mayBeListed = q.found.WithoutOutID != nil
 	o.answers.recall(q.DueItem, &k, o.node.Steady())
 
 	next, wait := decide(k)
@@ -163,6 +166,9 @@ func (o *Outcomes) takeStep(q *query, a *store.Attempt, k facts, f *findings) {
 	case takeResult:
 		f.reports = append(f.reports, reportFound(q.DueItem, a, q.found))
 	case endUnknown:
+		if k.mayBeListed {
+			f.noOutID++
+		}
 		f.ending = append(f.ending, store.CloseItem{
 			Number: q.Number, Revision: q.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
 	case askAgain, awaitReport, resend:
@@ -187,7 +193,7 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 	if q := o.querierOf(a.Route); q != nil {
 		found, err = requireKnown(q.Query(ctx, o.withOtherCalls(newQuery(pol, a, m, o.callTime(a)), pol, a, m.Phone)))
 	} else {
-		found, err = o.sender.Find(ctx, a.Route, a.OutID, m.Phone, o.callTime(a))
+		found, err = o.findAttempt(ctx, pol, a, m.Phone)
 	}
 	if ctx.Err() == nil {
 		o.queries.noteResult(a.Route, err, o.node.Steady().Sub(began))

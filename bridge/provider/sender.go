@@ -169,6 +169,16 @@ type Found struct {
 	// printable ASCII characters.
 	Code   string
 	DoneAt time.Time
+	// WithoutOutID is set if Known is false, but the provider lists SMS of that time without an
+	// OutId. One of them may be the call. The pointer keeps Found comparable.
+	WithoutOutID *[]SentSMS
+}
+
+// A BizIDFinder is a Sender that can also find a call by the provider's id. The bridge uses it if
+// the provider lists SMS without their OutIds.
+type BizIDFinder interface {
+	// FindBizID is like Sender.Find, but identifies the call by Answer.BizID.
+	FindBizID(ctx context.Context, route, bizID, phone string, begun time.Time) (Found, error)
 }
 
 // A SentSMS is an SMS in the API's list of sent messages.

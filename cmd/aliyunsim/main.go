@@ -45,6 +45,7 @@ type options struct {
 	qps         int
 	ledgerLimit int
 	noLimits    bool
+	noOutIDs    bool
 	tls         bool
 	filing      aliyunsim.FilingConfig
 
@@ -79,6 +80,7 @@ func command() *cobra.Command {
 	f.IntVar(&o.qps, "qps", -1, "calls per second for each API and account (negative: no limit, 0: Alibaba Cloud's quotas)")
 	f.IntVar(&o.ledgerLimit, "ledger-limit", 1<<20, "maximum number of messages in the ledger (0: no limit)")
 	f.BoolVar(&o.noLimits, "no-limits", false, "disable the rate limits per phone number")
+	f.BoolVar(&o.noOutIDs, "no-out-ids", false, "leave the OutId out of QuerySendDetails and of delivery reports")
 	f.BoolVar(&o.international, "international", false, "simulate Alibaba Cloud's international site (Dysmsapi 2018-05-01)")
 	f.BoolVar(&o.tls, "tls", false, "serve HTTPS with a self-signed certificate")
 	f.BoolVar(&o.filing.Approve, "approve", false, "approve filed templates and signatures at once, without waiting for PUT /sim/audit")
@@ -141,6 +143,7 @@ func (o options) config() (aliyunsim.Config, error) {
 	cfg.Reports.Timeout, cfg.Incoming.Timeout, cfg.SkipURLCheck = o.pushTimeout, o.pushTimeout, o.noURLCheck
 	cfg.Seed, cfg.TLS, cfg.LedgerLimit, cfg.Limits.Off = o.seed, o.tls, o.ledgerLimit, o.noLimits
 	cfg.NightCode, cfg.Filing, cfg.International = o.nightCode, o.filing, o.international
+	cfg.NoOutIDs = o.noOutIDs
 	if cfg.QPS = map[string]int{"*": o.qps}; o.qps == 0 {
 		cfg.QPS = nil
 	}

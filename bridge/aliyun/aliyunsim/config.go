@@ -44,6 +44,11 @@ type Config struct {
 	// Otherwise it sends nothing. The behaviour of the real API is unknown.
 	Partial bool
 
+	// NoOutIDs leaves the OutId out of all rows of QuerySendDetails and all delivery reports.
+	NoOutIDs bool
+	// NoBatchOutIDs does the same, but only for the messages of SendBatchSms.
+	NoBatchOutIDs bool
+
 	// NightCode is the error code that rejects marketing messages between 20:00 and 8:00
 	// (UTC+8). If it is empty, marketing messages are accepted at any time.
 	NightCode string

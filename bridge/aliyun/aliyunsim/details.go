@@ -51,6 +51,9 @@ func (s *Server) querySendDetails(c *call) (answer, *apiError) {
 		if i > 0 {
 			b = append(b, ',')
 		}
+		if s.hidesOutID(&rows[i]) {
+			rows[i].outID = "" // rows holds copies
+		}
 		b = appendDetail(b, &rows[i], now)
 	}
 	b = append(b, `]},"Code":"OK"}`...)

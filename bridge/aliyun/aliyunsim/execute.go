@@ -31,7 +31,7 @@ func (s *Server) execute(c *call, list []checked, outID string, biz int64, now t
 			r.errCode = cmp.Or(f.errCode, m.outcome.ErrCode, codeDelivered)
 			r.state = s.firstState(&r, f)
 		}
-		rep := report{noOutID: f.noOutID}
+		rep := report{noOutID: f.noOutID || s.hidesOutID(&r)}
 		rep.record, rep.seq = s.ledger.add(r)
 		if r.state == StateNone || r.state == StateLost {
 			continue
@@ -45,6 +45,11 @@ func (s *Server) execute(c *call, list []checked, outID string, biz int64, now t
 	if len(early.reports) > 0 {
 		s.pusher.post(context.WithoutCancel(c.r.Context()), early)
 	}
+}
+
+// hidesOutID reports whether the row and the report of a message lack its OutId.
+func (s *Server) hidesOutID(r *record) bool {
+	return s.cfg.NoOutIDs || s.cfg.NoBatchOutIDs && r.api == "SendBatchSms"
 }
 
 // firstState returns the initial state of a report.

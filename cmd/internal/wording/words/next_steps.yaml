@@ -37,6 +37,7 @@ next.ApiThrottles: ["Lower the route's qps to the quota of the cloud account.", 
 next.CallsRejected: ["Open the failed messages. Each has its reason and the next step.", "请打开失败的短信，查看原因和下一步。"]
 next.UpstreamUnbound: ["The leader's log says why the bind fails. Check the address and the password with the centre's operator.", "连接失败的原因见主节点日志。请与短信中心核对地址和密码。"]
 next.UncertainMessages: ["The leader is looking them up, so do not send them again. If the number grows, check the routes.", "主节点正在查询这些短信，请勿重发。如果数量持续增加，请检查通道。"]
+next.OutIdsMissing: ["These messages were probably sent. Look them up in Alibaba Cloud's console before you send them again.", "这些短信很可能已经发出。重发之前，请先在阿里云控制台查询发送记录。"]
 next.NoReports: ["Check the report queue or the report URL in the provider's console.", "请在服务商控制台检查状态报告的队列或推送地址。"]
 next.ReceiptsRefused: ["Tell the client's team. When the client works again, send the receipts again from the list of messages.", "请通知客户端团队。客户端恢复后，可在短信列表中重发回执。"]
 next.WebhookKeyMissing: ["Choose “Create a key” in the settings of {1}, and give the key to the client's team.", "请在 {1} 的“设置…”中生成签名密钥，并交给客户端团队。"]

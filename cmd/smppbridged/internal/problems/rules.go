@@ -224,6 +224,11 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, []*rule{{
 	en: "It is unknown whether {count} messages were sent",
 	zh: "{count} 条短信待核实，可能已发出",
 }, {
+	name: "OutIdsMissing", kind: adminapi.KindCluster,
+	value: increase("bridge_out_id_missing_total", 60),
+	en:    "Alibaba Cloud lists SMS without their OutIds, so uncertain messages ended as UNKNOWN: {count} in the last hour",
+	zh:    "阿里云的发送记录缺少 OutId，无法确认短信是否已发出：最近 1 小时有 {count} 条以“结果未知”结束，未重发",
+}, {
 	name: "NoReports", kind: adminapi.KindCluster, serious: true, wait: 5 * time.Minute,
 	value: increase("bridge_outcomes_total", 15, with("outcome", "accepted")),
 	base:  increase("bridge_reports_total", 15), test: aboveWithoutBase, limit: 0.1 * 15 * 60,

@@ -1,0 +1,47 @@
+package outcome
+
+import (
+	"context"
+	"slices"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// The bridge recognises its calls in the provider's list by their OutIds. No document promises
+// that every row has one. So a missing OutId must never look like a call that was not executed:
+//
+//   - If the call's BizId is known, the provider is asked again with that id.
+//   - Otherwise, a row whose template and time fit the call may be the call. The message is then
+//     not sent again (see facts.mayBeListed).
+
+// findAttempt asks the Sender about the SMS of an attempt to one phone. The result's WithoutOutID
+// is set only if such a row fits the attempt.
+func (o *Outcomes) findAttempt(ctx context.Context, pol *policy.Policy, a *store.Attempt, phone string) (provider.Found, error) {
+	found, err := o.sender.Find(ctx, a.Route, a.OutID, phone, o.callTime(a))
+	if err != nil || found.WithoutOutID == nil {
+		return found, err
+	}
+	return o.findAmong(ctx, pol, a, phone, *found.WithoutOutID)
+}
+
+// findAmong looks for an attempt that none of the given rows names.
+func (o *Outcomes) findAmong(ctx context.Context, pol *policy.Policy, a *store.Attempt, phone string, rows []provider.SentSMS) (provider.Found, error) {
+	if !slices.ContainsFunc(rows, func(s provider.SentSMS) bool { return mayBeCall(&s, a.Template) }) {
+		return provider.Found{}, nil
+	}
+	if a.BizID != "" && o.byBizID != nil {
+		o.queries.spend(a.Route, queryQPS(pol, a.Route))
+		if found, err := o.byBizID.FindBizID(ctx, a.Route, a.BizID, phone, o.callTime(a)); err != nil || found.Known {
+			return found, err
+		}
+	}
+	return provider.Found{WithoutOutID: &rows}, nil
+}
+
+// mayBeCall reports whether a row lacks an OutId, and can stem from a call with the given
+// template. An unknown template fits every other.
+func mayBeCall(s *provider.SentSMS, template string) bool {
+	return s.OutID == "" && (s.Template == "" || template == "" || s.Template == template)
+}
