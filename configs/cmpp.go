@@ -11,6 +11,7 @@ const ProtocolCMPP = "cmpp"
 const (
 	cmppAccountMax = 6   // width of Source_Addr in CMPP_CONNECT
 	cmppGroupMax   = 100 // most numbers in a CMPP_SUBMIT
+	cmppWindow     = 16  // the standard's window, W (CMPP 3.0, 7.1)
 )
 
 // CMPP configures the listener for CMPP 2.0 and 3.0.
@@ -18,11 +19,35 @@ type CMPP struct {
 	Listen string `yaml:"listen"` // address for CMPP 2.0 and 3.0, usually with port 7890; the limits and the proxy of "smpp" apply; empty = no listener
 }
 
+// defaultDeliverWindow returns the default of session.deliver_window. With a webhook, that key
+// limits the POSTs instead.
+func (a *Account) defaultDeliverWindow() int {
+	if a.Protocol == ProtocolCMPP && a.Webhook == "" {
+		return cmppWindow
+	}
+	return 100
+}
+
+// completeWindows corrects the default that an account got before its protocol was decoded.
+func (c *checker) completeWindows(p *Policy) {
+	for i := range p.Accounts {
+		if _, written := c.lines[fmt.Sprintf("accounts[%d].session.deliver_window", i)]; !written {
+			p.Accounts[i].Session.DeliverWindow = p.Accounts[i].defaultDeliverWindow()
+		}
+	}
+}
+
 // checkProtocol refuses the settings that CMPP cannot honour.
 func (c *policyCheck) checkProtocol(key string, a *Account) {
 	c.optional(key+".protocol", a.Protocol, "smpp", ProtocolCMPP)
 	if a.Protocol != ProtocolCMPP {
+		if a.CMPPVersion != 0 {
+			c.addf(key+".cmpp_version", "needs protocol: cmpp")
+		}
 		return
+	}
+	if !slices.Contains([]int{0, 2, 3}, a.CMPPVersion) {
+		c.addf(key+".cmpp_version", "%d is no version of CMPP; allowed: 2 or 3", a.CMPPVersion)
 	}
 	if len(a.SystemID) > cmppAccountMax {
 		c.addf(key+".system_id", "%s has %d octets; CMPP allows %d", quote(a.SystemID), len(a.SystemID), cmppAccountMax)

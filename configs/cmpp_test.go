@@ -14,6 +14,9 @@ func TestCMPPAccount(t *testing.T) {
 		{old: "cmpp", new: "sgip", fault: "protocol"},
 		{old: "cmpp", new: "smpp", fault: "password_hash"},
 		{old: "cmpp", new: "cmpp, message_id: dec10", fault: "message_id"},
+		{old: "cmpp", new: "cmpp, cmpp_version: 2"},
+		{old: "cmpp", new: "cmpp, cmpp_version: 30", fault: "allowed: 2 or 3"},
+		{old: "cmpp", new: "smpp, cmpp_version: 3", fault: "needs protocol: cmpp"},
 		{old: "cmpp", new: "cmpp, error_body: none", fault: "error_body"},
 		{old: "cmpp", new: "cmpp, vendor_tlvs: true", fault: "vendor_tlvs"},
 		{old: "cmpp", new: "cmpp, receipt: {text: false}", fault: "receipt.text"},
@@ -33,6 +36,24 @@ func TestCMPPAccount(t *testing.T) {
 			if w := strings.Join(p.Warnings(), "\n"); (w == "") != (c.warning == "") || !strings.Contains(w, c.warning) {
 				t.Errorf("%s: warnings = %q, want %q", entry, w, c.warning)
 			}
+		}
+	}
+}
+
+func TestCMPPDeliverWindow(t *testing.T) {
+	t.Parallel()
+	for keys, want := range map[string]int{
+		"binds: 1":                       16,
+		"session: {window: 5}":           16,
+		"session: {deliver_window: 100}": 100,
+		`bind: {types: [transmitter]}, webhook: "https://example.com/sms"`: 100,
+	} {
+		p, err := ParsePolicy("p", []byte("accounts: [{system_id: a, protocol: cmpp, "+keys+"}]\nroutes: [{name: main}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := p.Accounts[0].Session.DeliverWindow; got != want {
+			t.Errorf("%s: deliver_window = %d, want %d", keys, got, want)
 		}
 	}
 }

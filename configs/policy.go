@@ -42,6 +42,8 @@ type Account struct {
 	// protocol of the account's binds: smpp or cmpp; a CMPP account needs a secret from `smppctl key cmpp`, and a
 	// password_hash only for HTTP; empty = smpp
 	Protocol string `yaml:"protocol" since:"5"`
+	// CMPP version of the account's clients, 2 or 3, for clients that name a wrong one at the login; 0 = the version that the client names
+	CMPPVersion int `yaml:"cmpp_version" since:"6"`
 
 	Binds      int     `yaml:"binds"`       // maximum number of bound sessions in the whole cluster; default 10
 	Rate       float64 `yaml:"rate"`        // rate limit in messages per second; 0 = unlimited
@@ -111,7 +113,7 @@ type AccountBind struct {
 // Session holds the windows and timers of an account's sessions.
 type Session struct {
 	Window          int      `yaml:"window"`           // the node stops reading from a session that has this many unanswered requests; default 1000
-	DeliverWindow   int      `yaml:"deliver_window"`   // maximum number of unanswered deliver_sm per session; default 100
+	DeliverWindow   int      `yaml:"deliver_window"`   // maximum number of unanswered deliver_sm per session; default 100, but 16 for CMPP
 	EnquireLink     Duration `yaml:"enquire_link"`     // idle time before the node sends enquire_link; 0 = the node's setting
 	ResponseTimeout Duration `yaml:"response_timeout"` // timeout for responses to deliver_sm and enquire_link; 0 = the node's setting
 }

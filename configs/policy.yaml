@@ -17,6 +17,8 @@ accounts:
     # protocol of the account's binds: smpp or cmpp; a CMPP account needs a secret from `smppctl key cmpp`, and a
     # password_hash only for HTTP; empty = smpp
     protocol: ""
+    # CMPP version of the account's clients, 2 or 3, for clients that name a wrong one at the login; 0 = the version that the client names
+    cmpp_version: 0
 
     # maximum number of bound sessions in the whole cluster; default 10
     binds: 4
@@ -59,7 +61,7 @@ accounts:
     session:
       # the node stops reading from a session that has this many unanswered requests; default 1000
       window: 1000
-      # maximum number of unanswered deliver_sm per session; default 100
+      # maximum number of unanswered deliver_sm per session; default 100, but 16 for CMPP
       deliver_window: 100
       # idle time before the node sends enquire_link; 0 = the node's setting
       enquire_link: 0s

@@ -137,7 +137,7 @@ func (a *Account) setDefaults() {
 	a.Binds = cmp.Or(a.Binds, 10)
 	a.Bind.TLS = cmp.Or(a.Bind.TLS, "any")
 	a.Session.Window = cmp.Or(a.Session.Window, 1000)
-	a.Session.DeliverWindow = cmp.Or(a.Session.DeliverWindow, 100)
+	a.Session.DeliverWindow = cmp.Or(a.Session.DeliverWindow, a.defaultDeliverWindow())
 	a.Ack = cmp.Or(a.Ack, "stored")
 	a.AckWithin = cmp.Or(a.AckWithin, Duration(5*time.Second))
 	a.Priority = cmp.Or(a.Priority, "prefer")

@@ -43,6 +43,9 @@ type Options struct {
 	EnquireLink     time.Duration // idle time before the server sends enquire_link
 	ResponseTimeout time.Duration // timeout for the ESME's response to a request
 	ErrorBody       ErrorBody     // body of the response to a failed submit_sm, data_sm or submit_multi
+	// NoUnbind makes a drain or a move close the connection without sending unbind. Some clients
+	// never connect again after an unbind.
+	NoUnbind bool
 }
 
 func (o Options) withDefaults(cfg *Config) Options {

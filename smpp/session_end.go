@@ -12,7 +12,7 @@ type endReason uint8
 const (
 	endNone         endReason = iota
 	endUnbind                 // the ESME sent unbind
-	endDrained                // the server sent unbind
+	endDrained                // a drain or a move ended the session
 	endPeerClosed             // the connection broke or was closed
 	endRefused                // the bind was refused
 	endBindTimeout            // the ESME did not bind in time
@@ -118,7 +118,7 @@ func (s *Session) unbindIfIdleLocked() {
 	if s.move.started {
 		defer s.move.advanceLocked(s)
 	}
-	if !s.draining || s.unbound || s.state != stateBound || s.inflight > 0 || s.delivering > 0 {
+	if !s.drainedLocked() || s.unbound || s.opts.NoUnbind {
 		return
 	}
 	s.unbound = true
@@ -127,6 +127,19 @@ func (s *Session) unbindIfIdleLocked() {
 			s.endAfterUnbind(err)
 		}
 	})
+}
+
+// drainedLocked reports whether the session is draining and idle.
+func (s *Session) drainedLocked() bool {
+	return s.draining && s.state == stateBound && s.inflight == 0 && s.delivering == 0
+}
+
+// closeIfDrainedLocked ends a drained session with Options.NoUnbind. It waits until the reader
+// wants more input, so that the requests that have already arrived get their refusals.
+func (s *Session) closeIfDrainedLocked() {
+	if s.opts.NoUnbind && s.drainedLocked() && inCall(s.reads.n.Load()) {
+		s.finishLocked(endDrained, nil)
+	}
 }
 
 // linger discards input until the ESME closes the connection or lingerTimeout passes. The

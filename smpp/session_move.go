@@ -54,7 +54,8 @@ func (m *move) tickLocked(s *Session, elapsed time.Duration) {
 		return
 	}
 	if m.waited += elapsed; s.delivering == 0 && (s.inflight == 0 || m.waited >= moveIdleWait) {
-		s.draining, m.started, m.holding = true, true, true
+		s.draining, m.started = true, true
+		m.holding = !s.opts.NoUnbind // Without an unbind, the ESME reads a refusal.
 		s.room.Signal()
 	}
 }

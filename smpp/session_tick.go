@@ -35,6 +35,7 @@ func (s *Session) tick(elapsed time.Duration) {
 		s.timers.waited = 0
 		s.tickReadLocked(elapsed)
 		s.move.tickLocked(s, elapsed)
+		s.closeIfDrainedLocked()
 	case stateUnbinding:
 		if s.overLocked(elapsed, s.opts.ResponseTimeout) {
 			s.timers.unbindOver = true

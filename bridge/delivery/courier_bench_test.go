@@ -31,7 +31,7 @@ func BenchmarkMailbox(b *testing.B) {
 				if t := m.decide(p, c.node.Now()); t != deliverNow {
 					b.Fatalf("decision is %d, want deliverNow", t)
 				}
-				if p.pinned(nil) || form.deliverSM(p) == nil {
+				if p.pinned(nil) || form.deliverSM(p, 0) == nil {
 					b.Fatal("pinned returned true, or deliverSM returned nil")
 				}
 				delete(m.known, e.Seq)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -21,7 +22,7 @@ func (c *Courier) forms(account string) forms {
 	if a := c.policy.Load().Accounts[account]; a != nil {
 		receipt := newReceiptForm(a, c.node.Upgrading())
 		if a.Protocol == configs.ProtocolCMPP {
-			return cmppForms(a.ReceiptZone)
+			return cmppForms(a)
 		}
 		escape := a.Incoming.GSMEscape || c.node.Upgrading()
 		return forms{receipt: receipt, incoming: incomingForm{alphabet: a.Alphabet, payload: a.Incoming.Long == longPayload, escape: escape}}
@@ -30,8 +31,11 @@ func (c *Courier) forms(account string) forms {
 }
 
 // cmppForms returns the formats that the layer of a CMPP connection converts.
-func cmppForms(zone *time.Location) forms {
-	return forms{receipt: receiptForm{text: true, tlvs: true, zone: zone}, incoming: incomingForm{ucs2: true}}
+func cmppForms(a *policy.Account) forms {
+	return forms{
+		receipt:  receiptForm{text: true, tlvs: true, zone: a.ReceiptZone},
+		incoming: incomingForm{ucs2: true, window: a.Session.DeliverWindow},
+	}
 }
 
 // forSession adapts the formats to a session's SMPP version. SMPP 3.3 has no TLVs. So a 3.3
@@ -43,13 +47,12 @@ func (f forms) forSession(speaks33 bool) forms {
 	return f
 }
 
-// deliverSM builds the next deliver_sm for p. For a long incoming message, it builds the next
-// part.
-func (f forms) deliverSM(p *pending) *smpp.DeliverSM {
+// deliverSM builds the deliver_sm for p. For a long incoming message, it builds the given part.
+func (f forms) deliverSM(p *pending, part int) *smpp.DeliverSM {
 	if !p.Incoming {
 		return f.receipt.deliverSM(&p.Receipt)
 	}
-	m, of := f.incoming.deliverSM(&p.Receipt, p.part)
+	m, of := f.incoming.deliverSM(&p.Receipt, part)
 	p.parts = of
 	return m
 }
@@ -88,7 +91,29 @@ func (p *pending) pinned(receivers []*receiver) bool {
 // restart makes delivery start again at the first part.
 func (p *pending) restart() { p.part, p.receiver = 0, nil }
 
-// noteAccepted handles a deliver_sm_resp with ESME_ROK for p, or for one of its parts.
+// A batch is the deliver_sm of one entry that were sent together. Only a long incoming message for
+// a CMPP client has several. One failure repeats all of them, because a client that joins the parts
+// may report its result in only one response.
+type batch struct {
+	size, answered int
+	failure        *deliverResult // the first one, or nil
+}
+
+// add records a result. After the last one, it returns the result of the whole batch.
+func (b *batch) add(r deliverResult) (_ deliverResult, complete bool) {
+	if b.failure == nil && !r.accepted() {
+		b.failure = new(r)
+	}
+	if b.answered++; b.answered < b.size {
+		return r, false
+	}
+	if b.failure != nil {
+		r, b.failure = *b.failure, nil
+	}
+	return r, true
+}
+
+// noteAccepted handles ESME_ROK for p, or for a batch of its parts.
 func (m *mailbox) noteAccepted(p *pending, to *receiver, now time.Time) {
 	lag := now.Sub(store.FromMillis(p.QueuedAt))
 	if !p.Incoming {
@@ -96,8 +121,8 @@ func (m *mailbox) noteAccepted(p *pending, to *receiver, now time.Time) {
 		m.finish(p)
 		return
 	}
-	m.courier.metrics.deliveries.WithLabelValues("delivered").Inc()
-	if p.part++; p.part < p.parts {
+	m.courier.metrics.deliveries.WithLabelValues("delivered").Add(float64(p.batch.size))
+	if p.part += p.batch.size; p.part < p.parts {
 		p.receiver, p.tries = to, 0
 		m.hold(p)
 		return

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -80,7 +81,7 @@ type replyNote struct{ phone, choice string }
 func (c *Courier) policyOf(ctx context.Context, messages []provider.IncomingMessage) (*policy.Policy, error) {
 	pol, ok := c.policy.LoadLatest()
 	for i := range messages {
-		ok = ok && pol.IncomingOwners.Find(messages[i].DestCode, messages[i].SignName) != nil
+		ok = ok && !needsSentSMS(pol, &messages[i])
 	}
 	if ok {
 		return pol, nil
@@ -95,6 +96,12 @@ func (c *Courier) policyOf(ctx context.Context, messages []provider.IncomingMess
 		return nil, errPolicyBehind
 	}
 	return pol, nil
+}
+
+// needsSentSMS reports whether the owner or the address of m depends on the SMS that it answers.
+func needsSentSMS(pol *policy.Policy, m *provider.IncomingMessage) bool {
+	owner := pol.IncomingOwners.Find(m.DestCode, m.SignName)
+	return owner == nil || owner.Protocol == configs.ProtocolCMPP
 }
 
 // commitIncoming commits cmd through Raft, and counts each message's result in the metrics.
@@ -135,7 +142,9 @@ func incomingItem(to *policy.Assignment, m *provider.IncomingMessage) store.Inco
 	}
 	if a := to.Owner; a != nil {
 		it.Account, it.Source = a.SystemID, addressFor(a, it.Source.Addr)
-		if m.DestCode == "" || len(m.DestCode) > maxIncomingAddr {
+		// A CMPP client chooses the application by the Src_Id that it has sent.
+		bySource := a.Protocol == configs.ProtocolCMPP && a.Webhook == "" && to.Source.Addr != ""
+		if bySource || m.DestCode == "" || len(m.DestCode) > maxIncomingAddr {
 			it.Dest = to.Source
 		}
 	}

@@ -17,6 +17,8 @@ type incomingForm struct {
 	payload  bool          // whether long messages use message_payload instead of parts
 	escape   bool          // whether the GSM escape character (0x1B) is allowed
 	ucs2     bool          // whether all texts use UCS-2
+	// window is the number of parts that are sent without waiting for a response. 0 means one.
+	window int
 }
 
 // deliverSM builds part n of an incoming message, where the first part is 0. It also returns

@@ -72,6 +72,7 @@ type pending struct {
 	submitter       submitter
 	refusal         smpp.Status // the ESME's permanent error, or 0
 	receiver        *receiver   // the bind that must get the next deliver_sm, or nil (see pinned)
+	batch           batch       // the deliver_sm that were sent last
 
 	// The following fields track an incoming message with several parts.
 	part  int // number of parts that the ESME has accepted
@@ -96,6 +97,8 @@ type deliverResult struct {
 	// stripped is true for a receipt that lost its TLVs because of the bind's SMPP version.
 	stripped bool
 }
+
+func (r *deliverResult) accepted() bool { return r.err == nil && r.status == smpp.StatusOK }
 
 func newMailbox(c *Courier, account string) *mailbox {
 	return &mailbox{
@@ -178,8 +181,10 @@ func (m *mailbox) takeResponses() {
 		r.to.noteResponse(r.err)
 		m.courier.tallyFailure(r, now)
 		p := r.entry
+		r, complete := p.batch.add(r)
 		switch {
-		case r.err == nil && r.status == smpp.StatusOK:
+		case !complete:
+		case r.accepted():
 			m.noteAccepted(p, r.to, now)
 		case r.missedTLVs():
 			m.repeatWithTLVs(p, r.to)

@@ -136,22 +136,33 @@ func (m *mailbox) offer(receivers []*receiver, form forms, p *pending) offerResu
 	return full
 }
 
-// send queues a deliver_sm for p, without waiting for the response. It returns false if the
+// send queues a batch for p, without waiting for the response. It returns false if the
 // receiver has no room, or is closing.
 func (m *mailbox) send(to *receiver, form forms, p *pending) bool {
 	if to.fullIn == m.round {
 		return false
 	}
 	stripped := !p.Incoming && form.receipt.tlvs && to.Speaks33() && !to.needsTLVs
-	err := to.DeliverSM(form.forSession(to.Speaks33()).deliverSM(p), func(st smpp.Status, err error) {
-		m.addResponse(deliverResult{p, to, st, err, stripped})
-	})
+	done := func(st smpp.Status, err error) { m.addResponse(deliverResult{p, to, st, err, stripped}) }
+	form = form.forSession(to.Speaks33())
+	first := form.deliverSM(p, p.part)
+	// Some CMPP clients answer the parts only after joining them. So wait for room for all.
+	together := min(p.parts-p.part, form.incoming.window)
+	if together > 1 && to.inFlight+together > form.incoming.window {
+		to.fullIn = m.round
+		return false
+	}
+	err := to.DeliverSM(first, done)
 	var se *smpp.StatusError
 	switch {
 	case err == nil:
-		to.inFlight++
-		m.inFlight++
-		p.stage = unanswered
+		sent := 1
+		for sent < together && to.DeliverSM(form.deliverSM(p, p.part+sent), done) == nil {
+			sent++
+		}
+		to.inFlight += sent
+		m.inFlight += sent
+		p.stage, p.batch = unanswered, batch{size: sent}
 		return true
 	case errors.As(err, &se): // an encoding error, which another receiver would get too
 		m.discard(p, se.Status)

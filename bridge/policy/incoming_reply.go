@@ -45,14 +45,39 @@ func (c *Current) Assign(p *Policy, m *provider.IncomingMessage, at time.Time) (
 		if out, says := to.Owner.OptOutRule.Match(m.Text); says {
 			choose(to.Owner.SystemID, out)
 		}
-		return to, nil
+		if !to.Owner.repliesToSrcID() {
+			return to, nil
+		}
 	}
 	sent, err := c.node.Store.SentTo(phone, replyLookBack)
 	if err != nil {
 		return to, err
 	}
-	to.reply(p, answerable(sent, m.SignName, at), m.Text, choose)
+	sent = answerable(sent, m.SignName, at)
+	if to.Owner == nil {
+		to.reply(p, sent, m.Text, choose)
+	}
+	if to.Owner != nil && to.Owner.repliesToSrcID() {
+		to.Source = p.answeredSource(to.Owner, sent, m)
+	}
 	return to, nil
+}
+
+// repliesToSrcID reports whether the account's replies go to a CMPP client.
+func (a *Account) repliesToSrcID() bool { return a.Protocol == configs.ProtocolCMPP && a.Webhook == "" }
+
+// answeredSource returns the source of the owner's SMS that m answers, if there is one. An SMS from
+// the very number that the phone wrote to wins over newer ones.
+func (p *Policy) answeredSource(owner *Account, sent []store.SentMessage, m *provider.IncomingMessage) store.Address {
+	sent = slices.DeleteFunc(sent, func(s store.SentMessage) bool { return s.Message.Account != owner.SystemID })
+	for i := range sent {
+		if source := sent[i].Message.Source; m.DestCode != "" && source.Addr == m.DestCode {
+			return source
+		}
+	}
+	var own Assignment
+	own.reply(p, sent, m.Text, func(string, bool) {})
+	return own.Source
 }
 
 // reply assigns an incoming text to the sender of one of the given messages. It passes each

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -45,5 +46,12 @@ func (r *Registry) startCMPP(acct *policy.Account, s *smpp.Session, conn layer.C
 	o := r.optionsOf(acct)
 	o.EnquireLink = cmp.Or(acct.Session.EnquireLink.Std(), cmppEnquireLink)
 	o.ResponseTimeout = cmp.Or(acct.Session.ResponseTimeout.Std(), cmppResponseTimeout)
+	o.NoUnbind = true // After a TERMINATE, Huawei's SMProxy never connects again.
 	return o
+}
+
+// hasOtherCMPPVersion reports whether s uses another version than the account's cmpp_version.
+func hasOtherCMPPVersion(acct *policy.Account, s *smpp.Session) bool {
+	conn := layer.Of(s)
+	return conn != nil && acct.CMPPVersion != 0 && conn.CMPPVersion() != fmt.Sprintf("%d.0", acct.CMPPVersion)
 }

@@ -171,17 +171,25 @@ func (r *Registry) UsePolicy(p *policy.Policy) {
 }
 
 // recheck unbinds a session if the current policy no longer allows its account, address, bind
-// type or TLS state. Pending requests are answered first. A new password or a lower bind limit
-// does not end a session.
+// type, TLS state or CMPP version. Pending requests are answered first. A new password or a lower
+// bind limit does not end a session.
 func (r *Registry) recheck(s *Session) {
 	var err error = policy.RefusedUnknown
-	if acct := r.policy.Load().Accounts[s.Account]; acct != nil {
+	acct := r.policy.Load().Accounts[s.Account]
+	if acct != nil {
 		err = acct.Access.Check(policy.NewPeer(s.Session))
 	}
-	if err != nil {
-		r.node.Log.Info("session not allowed by the new policy", "system_id", s.Account, "session", s.ID(), "reason", policy.RefusalReason(err))
-		s.Drain()
+	var reason string
+	switch {
+	case err != nil:
+		reason = policy.RefusalReason(err)
+	case hasOtherCMPPVersion(acct, s.Session):
+		reason = "cmpp_version"
+	default:
+		return
 	}
+	r.node.Log.Info("session not allowed by the new policy", "system_id", s.Account, "session", s.ID(), "reason", reason)
+	s.Drain()
 }
 
 // Closed removes a session that has ended. It implements smpp.Backend. The session's

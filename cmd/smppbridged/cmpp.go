@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/accountkey"
+	"smppbridge/cmd/internal/cmpp"
 	"smppbridge/cmd/smppbridged/internal/cmpplayer"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -21,16 +22,21 @@ func (n *node) listenCMPP(proxy smpp.Proxies) (net.Listener, error) {
 		return nil, err
 	}
 	n.cmppAddr = l.Addr()
-	return cmpplayer.NewListener(smpp.NewListener(l, smpp.Transport{Proxy: proxy}), func(systemID string) (smpp.BindType, *time.Location) {
-		switch a := bridge.CMPPAccount(n.bridge, systemID); {
-		case a == nil: // The bridge refuses the login.
-			return smpp.Transceiver, configs.ChinaTime
-		case len(a.Bind.Types) > 0 && !slices.Contains(a.Bind.Types, smpp.Transceiver.String()):
-			return smpp.Transmitter, a.ReceiptZone
-		default:
-			return smpp.Transceiver, a.ReceiptZone
-		}
-	}), nil
+	return cmpplayer.NewListener(smpp.NewListener(l, smpp.Transport{Proxy: proxy}), n.cmppAccount), nil
+}
+
+func (n *node) cmppAccount(systemID string) cmpplayer.Account {
+	settings := cmpplayer.Account{BindType: smpp.Transceiver, Zone: configs.ChinaTime}
+	a := bridge.CMPPAccount(n.bridge, systemID)
+	if a == nil { // The bridge refuses the login.
+		return settings
+	}
+	settings.Zone, settings.Window = a.ReceiptZone, a.Session.DeliverWindow
+	settings.Version = cmpp.Version(a.CMPPVersion << 4)
+	if len(a.Bind.Types) > 0 && !slices.Contains(a.Bind.Types, smpp.Transceiver.String()) {
+		settings.BindType = smpp.Transmitter
+	}
+	return settings
 }
 
 // The flag --cmpp of the dev command adds this account to the end of the built-in policy.

@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -377,7 +376,7 @@ func TestCMPPRefusalsAndQuirks(t *testing.T) {
 	want(t, "Stat", c.report(c.accepts(old), 0, phone).Stat, "DELIVRD")
 	s.shows("/v1/accounts/a", `"query"`, `"unknown_command"`, `"valid_time"`)
 	c.submit(cmpp.Raw(body(cmpp.V3, old)))
-	s.shows("/v1/accounts/a", "logged in with CMPP 2.0, but sends the SUBMIT of 3.0")
+	s.shows("/v1/accounts/a", "logged in with CMPP 2.0, but sends the SUBMIT of 3.0; set cmpp_version to 3")
 
 	// SMProxy does not answer ACTIVE_TEST, but sends its own.
 	quiet := s.login(cmpp.V2, "quiet")
@@ -441,7 +440,7 @@ func TestCMPPSurvivesKilledLeaderAndDrain(t *testing.T) {
 	for err == nil {
 		_, err = c.take()
 	}
-	want(t, "the drained node sends TERMINATE", errors.Is(err, cmpp.ErrTerminated), true)
+	want(t, "the end of the drained connection", err, io.EOF)
 	moved := third.login(cmpp.V3, "a")
 	moved.reports = c.reports
 	for i, group := range groups {

@@ -120,6 +120,7 @@ var settingNames = []struct{ name, key, usage string }{
 	{"template", "templates", "the `TemplateCodes` that the account may use (default: all)"},
 	{"sign", "sign_name", "the `signature` for texts without one (default: the policy's only signature)"},
 	{"alphabet", "default_alphabet", "the `alphabet` of data_coding 0: gsm (default), ascii, latin1, utf8 or gbk"},
+	{"cmpp-version", "cmpp_version", "the `version` of a CMPP client that names a wrong one: 2 or 3"},
 }
 
 // settingValues has the fixed values of settings, for completion.
@@ -128,6 +129,7 @@ var settingValues = map[string]string{
 	"bind.types": "transmitter receiver transceiver http", "bind.tls": "any required certificate", "budget.stop": "non_urgent all none",
 	"ack": "stored submitted", "priority_flag": "prefer ignore", "message_id": "hex10 hex8 dec10", "error_body": "usual none empty",
 	"quality": "off prefer", "pumping": "off alert pause", "dead_numbers": "off refuse", "receipt.parts": "each last", "incoming.long": "parts payload",
+	"cmpp_version": "2 3",
 }
 
 func settingKey(name string) string {

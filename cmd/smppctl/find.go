@@ -36,6 +36,7 @@ func newFind() *cobra.Command {
 		Short: "Search the journal for messages, or export them",
 		Long: `List the messages that match all flags, newest first. You can send the command to any node.
 VALUE is a phone number, its last four digits, a message_id, a BizId or the ref of an HTTP request.
+Write a Msg_Id of CMPP as cmpp:ID, as for smppctl where.
 A table shows the newest 100, and on a narrow terminal fewer columns.
 The formats csv and jsonl export all matches, with more columns.
 Gaps in the journal are reported on standard error.` + timesHelp,

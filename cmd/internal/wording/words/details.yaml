@@ -47,6 +47,7 @@ detail.cure.ton: ["if the account sends only to the mainland, set ton_1: nationa
 detail.cure.valid: ["the text is valid {1}", "内容是有效的 {1} 编码"]
 detail.cure.valid_matches: ["the text is valid {1} and then matches {2}", "内容是有效的 {1} 编码，按此解码后与模板 {2} 匹配"]
 detail.cure.alphabet: ["set default_alphabet to {1}", "请将 default_alphabet 设为 {1}"]
+detail.cure.cmpp_version: ["set cmpp_version to {1}", "请将 cmpp_version 设为 {1}"]
 detail.cure.data_coding: ["the client must send data_coding {1}", "客户端应将 data_coding 设为 {1}"]
 detail.cure.not_allowed: ["{1} matches, but is not among the account's templates", "内容与模板 {1} 匹配，但该账号无权使用此模板"]
 detail.cure.not_in_policy: ["{1} is approved and matches, but is not in the policy", "模板 {1} 已审核通过且与内容匹配，但尚未加入策略"]

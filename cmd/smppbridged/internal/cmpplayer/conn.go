@@ -2,8 +2,8 @@
 //
 // The layer wraps a connection. It turns each CMPP PDU that is read into one SMPP PDU (read.go),
 // and each SMPP PDU that is written into one CMPP PDU (write.go). Windows, timers, limits and
-// receipts therefore exist only once. The bridge reaches the layer through the interface in
-// bridge/internal/layer.
+// receipts therefore exist only once. The exception is the reports for the refused numbers of a
+// group (rejected.go). The bridge reaches the layer through the interface in bridge/internal/layer.
 package cmpplayer
 
 import (
@@ -20,8 +20,16 @@ import (
 	"smppbridge/smpp"
 )
 
-// Accounts returns the bind type that an account may use, and the time zone of its reports.
-type Accounts func(systemID string) (smpp.BindType, *time.Location)
+// An Account holds the settings of an account that the layer needs.
+type Account struct {
+	BindType smpp.BindType
+	Zone     *time.Location // of the times in reports
+	Version  cmpp.Version   // replaces the version that a CONNECT names, unless it is 0
+	Window   int            // limits the unanswered reports that the layer makes itself
+}
+
+// Accounts returns the settings of an account, also of an unknown one.
+type Accounts func(systemID string) Account
 
 // NewListener adds the layer to the connections of l.
 func NewListener(l net.Listener, accounts Accounts) net.Listener { return &listener{l, accounts} }
@@ -54,17 +62,17 @@ type conn struct {
 	partial []byte // the beginning of an SMPP PDU
 	out     []byte // reused for the translated PDUs
 
-	mu       sync.Mutex // guards the following fields
-	version  cmpp.Version
-	login    *cmpp.Connect // the first CONNECT, or nil
-	bindType smpp.BindType
-	proof    [16]byte // the server's authenticator
+	mu      sync.Mutex // guards the following fields
+	version cmpp.Version
+	login   *cmpp.Connect // the first CONNECT, or nil
+	account Account       // as of the login
+	proof   [16]byte      // the server's authenticator
 	// Clients repeat sequence numbers, and start at 0. So each request gets a new number for SMPP.
 	lastSeq  uint32
 	requests map[uint32]*request // unanswered requests by that number
 	newest   map[uint32]*request // the newest unwritten SUBMIT by the client's number
 	held     map[*request]bool   // answered SUBMITs that wait for an earlier one
-	ownSeq   uint32              // the last sequence number of a DELIVER that SMPP knows nothing of
+	rejected rejections
 }
 
 // A request is a CMPP request whose response has not been written.
@@ -75,6 +83,8 @@ type request struct {
 	reports bool     // the refused numbers of a group get reports
 	source  string   // the Src_Id for these reports
 	answer  cmpp.Raw // the body of a QUERY's response
+
+	failed []smpp.Unsuccess // the refused numbers of an accepted group
 
 	// Some clients give all parts of a text one sequence number, and match the responses by their
 	// order. These fields queue the SUBMITs that have the same number.

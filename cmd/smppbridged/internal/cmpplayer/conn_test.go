@@ -28,7 +28,7 @@ func (w *wire) Write(p []byte) (int, error) { return w.out.Write(p) }
 // translate returns the layer, and the SMPP PDUs that it makes of the input.
 func translate(t *testing.T, input []byte) (c *conn, w *wire, pdus []smpp.Header) {
 	w = &wire{in: iotest.OneByteReader(bytes.NewReader(input))}
-	c = newConn(w, func(string) (smpp.BindType, *time.Location) { return smpp.Transceiver, time.UTC })
+	c = newConn(w, func(string) Account { return Account{BindType: smpp.Transceiver, Zone: time.UTC, Window: 2} })
 	for frames := smpp.NewReader(c, smpp.MaxPDU); ; {
 		h, _, err := frames.Next()
 		if errors.Is(err, io.EOF) || errors.Is(err, smpp.ErrFrame) || errors.Is(err, io.ErrUnexpectedEOF) {

@@ -1,6 +1,7 @@
 package cmpplayer
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -66,14 +67,15 @@ func (c *conn) toSMPP(b []byte, h cmpp.Header, body []byte) []byte {
 		copy(answer[:19], body)
 		p, r.answer = &smpp.EnquireLink{}, cmpp.Raw(answer)
 	case cmpp.DeliverID | cmpp.Resp:
-		if h.Sequence <= maxSeq {
+		if h.Sequence > maxSeq {
+			return smpp.AppendHeader(b, smpp.DeliverSMRespID, deliverStatus(body), h.Sequence)
+		}
+		if !c.rejected.answered() {
 			return b
 		}
-		return smpp.AppendHeader(b, smpp.DeliverSMRespID, deliverStatus(body), h.Sequence)
+		p = &smpp.EnquireLink{} // Its response lets the session's writer send the next report.
 	case cmpp.ActiveTestID | cmpp.Resp:
 		return smpp.AppendHeader(b, smpp.EnquireLinkRespID, smpp.StatusOK, h.Sequence)
-	case cmpp.TerminateID | cmpp.Resp:
-		return smpp.AppendHeader(b, smpp.UnbindRespID, smpp.StatusOK, h.Sequence)
 	default:
 		c.ignore("unknown_command", fmt.Sprintf("the command %#08x is not supported", uint32(h.Command)))
 		// The server counts this as an unexpected response. It proves that the client is alive.
@@ -93,26 +95,31 @@ func (c *conn) connect(r *request, body []byte) smpp.PDU {
 	}
 	c.login = new(cmpp.Connect)
 	err := cmpp.Decode(body, c.version, c.login)
-	if c.login.Version >= cmpp.V3 {
+	c.account = c.accounts(c.login.Account)
+	version := cmp.Or(c.account.Version, c.login.Version)
+	if version >= cmpp.V3 {
 		c.version = cmpp.V3
 	}
 	switch {
 	case err != nil:
 		r.result = cmpp.StatusMalformed
 		return refused
-	case c.login.Version > cmpp.V3|0x0F:
+	case version > cmpp.V3|0x0F:
 		r.result = cmpp.StatusVersion
 		return refused
 	}
-	c.bindType, _ = c.accounts(c.login.Account)
-	return &smpp.Bind{Type: c.bindType, SystemID: c.login.Account, InterfaceVersion: 0x34}
+	return &smpp.Bind{Type: c.account.BindType, SystemID: c.login.Account, InterfaceVersion: 0x34}
 }
 
 // submit returns a submit_sm, or a submit_multi for a group. A SUBMIT that the layer refuses also
 // becomes a submit_multi. The bridge then calls Refusal, and records the refusal like any other.
 func (c *conn) submit(r *request, body []byte) smpp.PDU {
 	var s cmpp.Submit
-	if r.result, r.refusal = c.decodeSubmit(&s, body); r.refusal == nil {
+	r.result, r.refusal = c.decodeSubmit(&s, body)
+	if isUCS2WithClass(s.Format) {
+		s.Format = cmpp.FormatUCS2
+	}
+	if r.refusal == nil {
 		r.result, r.refusal = c.checkSubmit(&s)
 	}
 	m := smpp.SubmitSM{SourceAddr: s.Source, DataCoding: s.Format, ScheduleDeliveryTime: s.SendAt, ShortMessage: s.Text}
@@ -137,7 +144,7 @@ func (c *conn) submit(r *request, body []byte) smpp.PDU {
 		m.DestinationAddr = s.Numbers[0]
 		return &m
 	}
-	if s.Registered == 1 && c.bindType == smpp.Transceiver {
+	if s.Registered == 1 && c.account.BindType == smpp.Transceiver {
 		r.reports, r.source = true, strings.Clone(s.Source) // The clone frees the body.
 	}
 	multi := &smpp.SubmitMulti{Message: m, Destinations: make([]smpp.Destination, max(1, len(s.Numbers)))}
@@ -145,6 +152,13 @@ func (c *conn) submit(r *request, body []byte) smpp.PDU {
 		multi.Destinations[i].Addr = number[:min(len(number), maxNumber)]
 	}
 	return multi
+}
+
+// isUCS2WithClass reports whether a Msg_Fmt is UCS-2 with a message class, such as 24 for a flash
+// SMS (3GPP TS 23.038, 4). Clients also write 9. As in SMPP, the class is ignored.
+func isUCS2WithClass(format byte) bool {
+	const classBits = 0x03
+	return format == 9 || format&^classBits == 24
 }
 
 func refuse(result uint32, st smpp.Status, format string, args ...any) (uint32, error) {
@@ -161,7 +175,8 @@ func (c *conn) decodeSubmit(s *cmpp.Submit, body []byte) (uint32, error) {
 	}
 	other := cmpp.V2 + cmpp.V3 - c.version
 	if cmpp.Decode(body, other, s) == nil && len(s.Numbers) > 0 {
-		return refuse(cmpp.ResultLength, smpp.StatusInvCmdLen, "the client logged in with CMPP %s, but sends the SUBMIT of %s", c.version, other)
+		const mismatch = "the client logged in with CMPP %s, but sends the SUBMIT of %s; set cmpp_version to %d"
+		return refuse(cmpp.ResultLength, smpp.StatusInvCmdLen, mismatch, c.version, other, byte(other>>4))
 	}
 	*s = cmpp.Submit{}
 	if err == nil || count == 0 {

@@ -61,8 +61,6 @@ func (c *conn) toCMPP(b []byte, h smpp.Header, body []byte) ([]byte, error) {
 		return c.deliver(b, h.Sequence, body)
 	case smpp.EnquireLinkID:
 		return cmpp.Append(b, c.version, cmpp.Header{Command: cmpp.ActiveTestID, Sequence: h.Sequence}, nil), nil
-	case smpp.UnbindID:
-		return cmpp.Append(b, c.version, cmpp.Header{Command: cmpp.TerminateID, Sequence: h.Sequence}, nil), nil
 	}
 	r := c.requests[h.Sequence]
 	if r == nil { // CMPP has no generic_nack.
@@ -73,6 +71,10 @@ func (c *conn) toCMPP(b []byte, h smpp.Header, body []byte) ([]byte, error) {
 	switch r.Command {
 	case cmpp.SubmitID:
 		return c.answerSubmit(b, r, h, body)
+	case cmpp.DeliverID | cmpp.Resp:
+		return c.sendRejected(b, c.account.Window), nil
+	case cmpp.TerminateID:
+		b = c.sendRejected(b, noWindow)
 	case cmpp.ConnectID:
 		resp := &cmpp.ConnectResp{Status: cmp.Or(r.result, connectStatus(h.Status)), Version: c.version}
 		if resp.Status == 0 {
@@ -136,18 +138,18 @@ func (c *conn) answerSubmit(b []byte, r *request, h smpp.Header, body []byte) ([
 	if err != nil {
 		return b, err
 	}
-	resp.Result, r.id = cmp.Or(r.result, resp.Result), resp.ID
+	resp.Result, r.id, r.failed = cmp.Or(r.result, resp.Result), resp.ID, failed
 	if r.waits {
-		r.out, c.held[r] = c.reject(c.respond(nil, r, &resp), r, failed), true
+		r.out, c.held[r] = c.respond(nil, r, &resp), true
 		if len(c.held) > maxHeld {
 			return b, errHeld
 		}
 		return b, nil
 	}
-	b = c.reject(c.respond(b, r, &resp), r, failed)
+	b = c.reject(c.respond(b, r, &resp), r)
 	for c.held[r.next] {
 		r = r.next
-		b = append(b, r.out...)
+		b = c.reject(append(b, r.out...), r)
 		delete(c.held, r)
 	}
 	if r.next == nil {
@@ -173,25 +175,6 @@ func readResponse(h smpp.Header, body []byte) (resp cmpp.Response, failed []smpp
 	}
 	n, bad := store.ParseNumber(id)
 	return cmpp.Response{ID: cmpp.NewMsgID(n, 0)}, failed, cmp.Or(err, bad)
-}
-
-// reject appends a report for each refused number of an accepted group. The bridge has put the
-// number's position into the NPI. These reports are not stored, so they are never repeated.
-func (c *conn) reject(b []byte, r *request, failed []smpp.Unsuccess) []byte {
-	if !r.reports || len(failed) == 0 {
-		return b
-	}
-	_, zone := c.accounts(c.login.Account)
-	now := time.Now().In(zone).Format(reportTime)
-	for _, f := range failed {
-		report := &cmpp.Report{ID: r.id, Stat: smpp.StateRejected.String(), Submitted: now, Done: now, Phone: f.Addr}
-		if c.version == cmpp.V3 {
-			report.ID += cmpp.MsgID(f.NPI)
-		}
-		c.ownSeq = c.ownSeq%maxSeq + 1
-		b = c.appendDeliver(b, c.ownSeq, &cmpp.Deliver{Dest: r.source, Phone: f.Addr, Report: report})
-	}
-	return b
 }
 
 // deliver appends the DELIVER for a receipt or an incoming message.

@@ -15,9 +15,9 @@ import (
 
 // These are the settings that the forms offer. All others need the policy editor or smppctl.
 var (
-	newAccountKeys = []string{"sign_name", "rate", "bind.from", "templates"}
+	newAccountKeys = []string{"cmpp_version", "sign_name", "rate", "bind.from", "templates"}
 	settingKeys    = []string{"rate", "burst", "daily_quota", "binds", "budget.day", "budget.month",
-		"bind.from", "bind.types", "default_alphabet", "ton_1", "sign_name", "templates", "webhook"}
+		"bind.from", "bind.types", "cmpp_version", "default_alphabet", "ton_1", "sign_name", "templates", "webhook"}
 )
 
 // A settingField is the input for one key of an account.
@@ -59,6 +59,7 @@ func (f *accountForm) fill(r *request, keys []string, values, was adminapi.Setti
 	}
 	choices := map[string][]option{
 		"bind.types":       named("bind.types", "transceiver", "transmitter", "receiver", configs.BindHTTP),
+		"cmpp_version":     named("cmpp_version", "", "2", "3"),
 		"default_alphabet": named("default_alphabet", "", "ascii", "latin1", "utf8", "gbk"),
 		"ton_1":            named("ton_1", "", configs.TON1National, configs.TON1International),
 		"sign_name":        named("sign_name", append([]string{""}, signatures...)...),
@@ -135,6 +136,8 @@ func addAccount(r *request) error {
 	req := adminapi.NewAccount{Account: f.Account, Protocol: f.Protocol, Mainland: &f.Mainland, Settings: postedSettings(r, "set.", newAccountKeys)}
 	if f.Protocol == configs.ProtocolCMPP {
 		req.Secret = strings.TrimSpace(r.PostFormValue("secret"))
+	} else {
+		delete(req.Settings, "cmpp_version") // The form hides this field.
 	}
 	done, err := adminapi.AddAccount.Call(r.Context(), changing{r}, req, nil)
 	if err != nil {
@@ -166,7 +169,10 @@ func (f *accountForm) showSettings(r *request, values, was adminapi.Settings) er
 	if values == nil {
 		values, was = current.Settings, current.Settings
 	}
-	if err := f.fill(r, settingKeys, values, was, current.Signatures); err != nil {
+	keys := slices.DeleteFunc(slices.Clone(settingKeys), func(key string) bool {
+		return key == "cmpp_version" && current.Settings["protocol"] != configs.ProtocolCMPP
+	})
+	if err := f.fill(r, keys, values, was, current.Signatures); err != nil {
 		return err
 	}
 	f.URL, f.Key = accountURL(f.Account), missingKey(r, f.Account)

@@ -3,13 +3,32 @@ package lookup
 import (
 	"fmt"
 	"net/http"
+	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/cmpp"
+	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
+
+// cutMsgID returns the Msg_Id in an id such as "cmpp:128".
+func cutMsgID(id string) (text string, ok bool) {
+	text, ok = strings.CutPrefix(strings.ToLower(strings.TrimSpace(textfile.Fold(id))), "cmpp:")
+	return strings.TrimSpace(text), ok
+}
+
+// journalID converts the id of a search if it names a Msg_Id. An unknown Msg_Id stays as it is, and
+// finds nothing.
+func (m Messages) journalID(id string) string {
+	if text, ok := cutMsgID(id); ok {
+		if converted, err := m.fromMsgID(text); err == nil {
+			return converted
+		}
+	}
+	return id
+}
 
 // fromMsgID converts a Msg_Id of CMPP to a message_id. For a later position of a group it returns
 // the reference of that number's message. Only the store knows the positions, so a purged group
@@ -24,8 +43,14 @@ func (m Messages) fromMsgID(text string) (string, error) {
 		return head.String(), nil
 	}
 	members, err := m.Store.Group(head)
-	if err != nil || len(members) == 0 {
-		return head.String(), err
+	if err != nil {
+		return "", err
+	}
+	if len(members) == 0 {
+		if _, _, err := m.Store.Lookup(head); err != nil {
+			return head.String(), nil
+		}
+		members = []store.Number{head} // Only one number was accepted.
 	}
 	for _, n := range members {
 		message, _, _ := m.Store.Lookup(n) // A message that was just purged has no position.

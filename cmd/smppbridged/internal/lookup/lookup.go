@@ -37,6 +37,7 @@ func (m Messages) Find(ctx context.Context, q journal.Query) (journal.Page, erro
 	if q.After == "" {
 		behind = m.syncWithLeader(ctx)
 	}
+	q.ID = m.journalID(q.ID)
 	page, err := m.Journal.Find(ctx, q)
 	page.Missing = append(page.Missing, behind...)
 	page.KeptFrom = m.keptFrom(page.Since)
@@ -49,6 +50,7 @@ func (m Messages) Count(ctx context.Context, q journal.CountQuery) (journal.Coun
 		return journal.Counts{}, ErrNoJournal
 	}
 	behind := m.syncWithLeader(ctx)
+	q.ID = m.journalID(q.ID)
 	counts, err := m.Journal.Count(ctx, q)
 	counts.Missing = append(counts.Missing, behind...)
 	counts.KeptFrom = m.keptFrom(counts.Since)

@@ -23,7 +23,7 @@ import (
 // If several messages have the message_id, Where returns the newest. A [journal.Record.Ref]
 // selects exactly one message. The prefix "cmpp:" marks a Msg_Id.
 func (m Messages) Where(ctx context.Context, messageID string, wait bool) (adminapi.Message, error) {
-	if text, ok := strings.CutPrefix(messageID, "cmpp:"); ok {
+	if text, ok := cutMsgID(messageID); ok {
 		var err error
 		if messageID, err = m.fromMsgID(text); err != nil {
 			return adminapi.Message{}, err
