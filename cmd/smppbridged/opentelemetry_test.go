@@ -81,9 +81,8 @@ func TestSpansOnThreeNodes(t *testing.T) {
 	follower.eventually("the cluster version is raised", func() bool { return follower.store.ClusterVersion() == store.Version })
 	c, app := follower.bind("test", smpp.Transceiver), newApplication(follower, "test")
 
-	c.mustSubmit("13900000001", "private", tlv(traceparent("1")))
-	_, pdu := c.take()
-	_, echoed := pdu.(*smpp.DeliverSM).TLVs.Get(0x1404)
+	receipt := c.receipt(c.mustSubmit("13900000001", "private", tlv(traceparent("1"))))
+	_, echoed := receipt.pdu.TLVs.Get(0x1404)
 	want(t, "the receipt contains the traceparent TLV", echoed, false)
 	c.receipt(c.mustSubmit("13900000002", "private", tlv("private")))
 	id := app.send(smsWithRef, "traceparent: "+traceparent("2")).id()

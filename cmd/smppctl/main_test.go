@@ -5,6 +5,7 @@ import (
 	"flag"
 	"log"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,7 +18,8 @@ func TestMain(m *testing.M) {
 	testscript.Main(isolated{m}, map[string]func(){"smppctl": main})
 }
 
-// An isolated test run has neither the caller's settings nor the token of `smppctl login`.
+// An isolated test run has neither the caller's settings nor the token of `smppctl login`. It
+// does not reach a node that runs on this machine at the default address.
 // TestMain cannot remove them itself, because it also runs in each smppctl that a test starts.
 type isolated struct{ *testing.M }
 
@@ -32,6 +34,7 @@ func (m isolated) Run() int {
 	}
 	defer os.RemoveAll(empty)
 	os.Setenv("XDG_CONFIG_HOME", empty)
+	os.Setenv(httpEnv, filepath.Join(empty, "no-node.sock"))
 	_ = flag.Set("test.parallel", "6") // The tests with a node mostly wait. The -parallel flag overrides this.
 	return m.M.Run()
 }
@@ -50,6 +53,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		Setup: func(env *testscript.Env) error {
+			env.Setenv(httpEnv, os.Getenv(httpEnv))
 			if err := os.WriteFile(env.WorkDir+"/policy.yaml", examples, 0o600); err != nil {
 				return err
 			}
