@@ -2,9 +2,14 @@ package bridge
 
 import (
 	"context"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/prometheus/common/expfmt"
 
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
@@ -115,7 +120,7 @@ func (z *freezer) Propose(ctx context.Context, c store.Command) (store.Result, e
 // that the call was never made, and sends the message. The old leader must not make its call
 // when it resumes.
 func TestFrozenLeaderDoesNotCall(t *testing.T) {
-	z := &freezer{}
+	z, frozenMetrics := &freezer{}, prometheus.NewRegistry()
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var calls, late atomic.Int32
 		f.api.send = func(c provider.Call) provider.Answer { // Like a real Sender, this fake starts no API call after the deadline c.Before.
@@ -142,9 +147,15 @@ func TestFrozenLeaderDoesNotCall(t *testing.T) {
 		if st := f.at(2).status(n); st.State != store.StateSent {
 			t.Errorf("message state = %v, want sent", st.State)
 		}
+		const lateRounds = "smppbridge_bridge_late_rounds_total"
+		text, err := testutil.CollectAndFormat(frozenMetrics, expfmt.TypeTextPlain, lateRounds)
+		if err != nil || !strings.HasSuffix(string(text), lateRounds+" 1\n") {
+			t.Errorf("metric = %q, error = %v; want one late round", text, err)
+		}
 	}, func(c *Config) {
 		c.Session.EnquireLink = 1000 * time.Hour
 		if c.NodeID == "n1" {
+			c.Registerer = frozenMetrics
 			z.Cluster, z.woken = c.Cluster, make(chan struct{}) // the channel must be created in the synctest bubble
 			c.Cluster = z
 		}

@@ -92,7 +92,7 @@ type Config struct {
 	ClientTLS *tls.Config
 
 	HeartbeatTimeout   time.Duration // time without a heartbeat before a follower starts an election
-	ElectionTimeout    time.Duration // time after which a candidate retries an election
+	ElectionTimeout    time.Duration // time after which a candidate retries an election; slow votes lengthen it
 	LeaderLeaseTimeout time.Duration // time without a majority after which a leader steps down
 
 	// MaxLogBytes bounds the size of the Raft log (see the package comment). SegmentBytes is

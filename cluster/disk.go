@@ -12,7 +12,7 @@ import (
 // grows by much less than DefaultMinFreeBytes in this time.
 const diskInterval = time.Second
 
-// watchDisk keeps diskFree up to date until stop is closed.
+// watchDisk follows the disk's free space and speed until stop is closed.
 func (n *Node) watchDisk(stop <-chan struct{}) {
 	tick := time.NewTicker(diskInterval)
 	defer tick.Stop()
@@ -22,6 +22,7 @@ func (n *Node) watchDisk(stop <-chan struct{}) {
 			return
 		case <-tick.C:
 			n.measureDisk()
+			n.reloadTimeouts(nil)
 		}
 	}
 }

@@ -62,8 +62,8 @@
 //   - compact.go, retain_log.go: deleting old log entries, unless a follower needs them
 //   - recover.go: recovery after the majority is lost
 //
-// retry_peer.go, pipeline.go and heartbeat.go work around bugs of raft 1.7.3. heartbeat.go also
-// speeds up the election after a leader has crashed.
+// retry_peer.go, pipeline.go and heartbeat.go work around bugs of raft 1.7.3. timeouts.go speeds
+// up the election after a leader has crashed, and gives slow disks the time to vote.
 //
 // # Invariants
 //

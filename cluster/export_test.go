@@ -39,6 +39,15 @@ func (c *Config) BeforeAppend(f func()) {
 	}
 }
 
+// BeforeStableWrite makes the node call f before it stores its term or a part of its vote.
+func (c *Config) BeforeStableWrite(f func()) {
+	c.step = func(place string) {
+		if place == "stable" {
+			f()
+		}
+	}
+}
+
 // BreakLog makes all further appends to n's log fail.
 func (n *Node) BreakLog() error { return n.wal.WAL.Close() }
 

@@ -35,6 +35,7 @@ type Figures struct {
 	AppendedEntries uint64
 	AppendedBytes   uint64
 	AppendTime      time.Duration
+	SyncTime        time.Duration // gauge: typical duration of the latest syncs of the log
 
 	Batches      uint64 // number of store transactions
 	BatchEntries uint64
@@ -85,6 +86,7 @@ func (n *Node) Figures() Figures {
 		AppendedEntries: log.Entries,
 		AppendedBytes:   log.Bytes,
 		AppendTime:      log.Time,
+		SyncTime:        log.SyncTime,
 
 		Batches:      n.fsm.commits.Load(),
 		BatchEntries: n.fsm.entries.Load(),

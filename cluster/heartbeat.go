@@ -1,10 +1,6 @@
 package cluster
 
-import (
-	"time"
-
-	"github.com/hashicorp/raft"
-)
+import "github.com/hashicorp/raft"
 
 // SetHeartbeatHandler implements raft.Transport. It works around a race in hashicorp/raft 1.7.3
 // (issue 695).
@@ -35,49 +31,4 @@ func (n *Node) raftState() (term uint64, follows bool) {
 		return 0, false
 	}
 	return r.CurrentTerm(), r.State() == raft.Follower
-}
-
-// connectionLost implements mesh.Options.Lost.
-func (n *Node) connectionLost(node string) {
-	if node == n.viewLeader().leader {
-		select {
-		case n.lostLeader <- node:
-		default:
-		}
-	}
-}
-
-// hurryElections shortens the heartbeat timeout when the leader's connection has ended, because
-// the leader's process has then probably died. A leader that is only slow keeps its connections,
-// and gets the full timeout. The short timeout is the leader's lease, the least that Raft allows.
-// The method returns when the node stops.
-func (n *Node) hurryElections() {
-	for {
-		var lost string
-		select {
-		case lost = <-n.lostLeader:
-		case <-n.stop:
-			return
-		}
-		normal := n.raft.ReloadableConfig()
-		short := normal
-		short.HeartbeatTimeout = n.cfg.LeaderLeaseTimeout
-		_ = n.raft.ReloadConfig(short) // Config.validate has checked both values.
-		n.awaitOtherLeader(lost, time.After(2*normal.HeartbeatTimeout))
-		_ = n.raft.ReloadConfig(normal)
-	}
-}
-
-// awaitOtherLeader waits for a leader other than the lost one. Having no leader is not enough: a
-// request that is still queued can bring the lost one back.
-func (n *Node) awaitOtherLeader(lost string, limit <-chan time.Time) {
-	for seen := n.viewLeader(); seen.leader == "" || seen.leader == lost; seen = n.viewLeader() {
-		select {
-		case <-seen.leaderChanged:
-		case <-limit:
-			return
-		case <-n.stop:
-			return
-		}
-	}
 }

@@ -43,6 +43,7 @@ type Node struct {
 	running atomic.Pointer[raft.Raft]
 
 	lostLeader chan string // gives hurryElections the leader whose connection has ended (capacity 1)
+	timeouts   timeouts
 
 	known     *knownLeader
 	syncs     *syncRounds
@@ -156,7 +157,7 @@ func (n *Node) transport() raft.Transport {
 	inner := raftTransport{n.trans, newUnreachablePeers(n.retryAbandoned), n.wal.Synced, n.raftState}
 	gate := voteGate{inner, n.dataGuard, make(chan raft.RPC)}
 	n.wg.Go(func() { gate.pass(n.stop) })
-	return gate
+	return voteTimer{gate, n}
 }
 
 // replicates reports whether this node is the leader and has followers. Such a leader writes

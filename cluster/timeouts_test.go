@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -53,4 +54,25 @@ func handTo(t *testing.T, via *cluster.Node, id string) {
 		}
 		return err == nil
 	})
+}
+
+// A vote that takes longer than the election timeout must still elect a leader.
+func TestElectionOnSlowDisks(t *testing.T) {
+	t.Parallel()
+	const timeout = 150 * time.Millisecond
+	for name, slow := range map[string][]string{"the voter": {"n2"}, "both": {"n1", "n2"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := clustertest.New(t, 2, func(cfg *cluster.Config) {
+				firstLeads(cfg)
+				if cfg.NodeID == "n1" {
+					cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = timeout, timeout, timeout
+				}
+				if slices.Contains(slow, cfg.NodeID) {
+					cfg.BeforeStableWrite(func() { time.Sleep(2 * timeout) })
+				}
+			})
+			clustertest.Eventually(t, "n1 to win an election", func() bool { return c.Node(0).Figures().Reigns > 0 })
+		})
+	}
 }

@@ -138,6 +138,21 @@ groups:
           summary: A transaction of the state file takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-slow'
 
+      - alert: SmppbridgeDiskSlow
+        expr: smppbridge_cluster_sync_seconds > 0.1
+        for: 30s
+        labels: {severity: warn}
+        annotations:
+          summary: A sync takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-slow'
+
+      - alert: SmppbridgeLeaderTooSlow
+        expr: increase(smppbridge_bridge_late_rounds_total[5m]) > 1
+        labels: {severity: page}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} accepts messages, but its commits are too slow for sending."
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#leader-too-slow'
+
       - alert: SmppbridgeStateFileLarge
         expr: smppbridge_store_file_bytes > 32 * 1024 * 1024 * 1024
         for: 10m

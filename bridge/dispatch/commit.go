@@ -53,6 +53,9 @@ func (l *leadership) begin(ctx context.Context, dr *roundPlan) (time.Duration, e
 		l.abandon(dr.calls)
 		return 0, fmt.Errorf("begin %d attempts: %w", len(dr.calls), err)
 	}
+	if time.Now().After(before) {
+		l.metrics.late.Inc() // The provider's client refuses these calls, and they are repeated.
+	}
 	l.updatePace(dr.calls, begun.Attempts)
 	waiting := postponed(dr.calls, begun.Attempts)
 	// A store with a lagging clock may allow none of the calls. This default delay then

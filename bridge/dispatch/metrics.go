@@ -18,6 +18,7 @@ type dispatchMetrics struct {
 	outcomes *prometheus.CounterVec
 	limited  *prometheus.CounterVec
 	rounds   prometheus.Counter
+	late     prometheus.Counter
 	batches  prometheus.Histogram
 	segments *prometheus.CounterVec
 	cost     *prometheus.CounterVec
@@ -40,6 +41,9 @@ func newDispatchMetrics(reg prometheus.Registerer) *dispatchMetrics {
 		rounds: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_dispatch_rounds_total",
 			Help: "Rounds in which the dispatcher looked for messages to send."}),
+		late: f.NewCounter(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_late_rounds_total",
+			Help: "Rounds whose calls were not made, because the cluster needed over two seconds to record them."}),
 		batches: f.NewHistogram(prometheus.HistogramOpts{
 			Name: "smppbridge_bridge_call_messages", Help: "Number of messages per API call.",
 			Buckets: []float64{1, 2, 5, 10, 20, 50, 100}}),

@@ -19,6 +19,7 @@
 //   - age.go: closing and deleting files by age
 //   - segments.go: preparing segment files, so that an append needs one short sync
 //   - stable.go: the node's term and votes
+//   - sync_time.go: how long a sync takes at present
 //   - walrepair.go: repair after a crash during the switch to a new segment
 //   - fault.go: stopping after a failed write
 //   - logger.go, logger_repeats.go: log output of the Raft libraries

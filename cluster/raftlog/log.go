@@ -39,7 +39,7 @@ type Options struct {
 	Held func(first, cut uint64) (index uint64, ok bool)
 
 	// Step is a test hook for simulating crashes. It is called with BeforeAppend, BeforeCut or
-	// AfterCut, and may be nil.
+	// AfterCut, and with "stable" before a write of the term or a vote. It may be nil.
 	Step func(place string)
 }
 
@@ -70,6 +70,7 @@ type Log struct {
 	bytes      atomic.Uint64
 	appendTime atomic.Int64 // in nanoseconds
 	cuts       atomic.Uint64
+	syncs      syncTimes
 	writing    atomic.Pointer[time.Time] // start of the current write, or nil
 }
 
@@ -155,6 +156,7 @@ func (l *Log) write(es []*raft.Log) error {
 		return l.opts.Fault.Fail(l.appendError(err))
 	}
 	l.appendTime.Add(int64(time.Since(begin)))
+	l.syncs.note(begin, 1)
 	var size int64
 	for _, e := range es {
 		size += int64(len(e.Data))
@@ -229,12 +231,14 @@ type Figures struct {
 	Bytes   uint64        // total size of the appended entries
 	Time    time.Duration // total duration of the appends
 	Cuts    uint64        // number of times that old entries were deleted
+
+	SyncTime time.Duration // typical duration of the latest syncs, or 0 after two idle minutes
 }
 
 // Figures returns the current values of the log's counters.
 func (l *Log) Figures() Figures {
 	return Figures{
 		Appends: l.appends.Load(), Entries: l.entries.Load(), Bytes: l.bytes.Load(),
-		Time: time.Duration(l.appendTime.Load()), Cuts: l.cuts.Load(),
+		Time: time.Duration(l.appendTime.Load()), Cuts: l.cuts.Load(), SyncTime: l.syncs.median(),
 	}
 }

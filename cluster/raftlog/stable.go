@@ -2,29 +2,31 @@ package raftlog
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
 
 // Set implements raft.StableStore: it writes the node's votes.
 func (l *Log) Set(key, value []byte) error {
-	if err := l.opts.Fault.Get(); err != nil {
-		return err
-	}
-	if err := l.WAL.Set(key, value); err != nil {
-		return l.opts.Fault.Fail(fmt.Errorf("write raft's stable store: %w", err))
-	}
-	return nil
+	return l.writeStable(func() error { return l.WAL.Set(key, value) })
 }
 
 // SetUint64 implements raft.StableStore: it writes the node's term.
 func (l *Log) SetUint64(key []byte, value uint64) error {
+	return l.writeStable(func() error { return l.WAL.SetUint64(key, value) })
+}
+
+func (l *Log) writeStable(write func() error) error {
 	if err := l.opts.Fault.Get(); err != nil {
 		return err
 	}
-	if err := l.WAL.SetUint64(key, value); err != nil {
+	began := time.Now()
+	l.opts.Step("stable")
+	if err := write(); err != nil {
 		return l.opts.Fault.Fail(fmt.Errorf("write raft's stable store: %w", err))
 	}
+	l.syncs.note(began, syncsPerStableWrite)
 	return nil
 }
 

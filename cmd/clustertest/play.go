@@ -161,10 +161,10 @@ func (p *player) drop(ctx context.Context) {
 	}
 }
 
-// findTools checks for mkfs.ext4 and mount, and optionally installs them.
+// findTools checks for mkfs.ext4, mount and strace, and optionally installs them.
 func findTools(ctx context.Context, install bool) error {
 	missing := false
-	for _, name := range []string{"mkfs.ext4", "mount"} {
+	for _, name := range []string{"mkfs.ext4", "mount", "strace"} {
 		if _, err := os.Stat(filepath.Join("/usr/sbin", name)); err == nil {
 			continue
 		}
@@ -176,10 +176,10 @@ func findTools(ctx context.Context, install bool) error {
 		return nil
 	}
 	if !install {
-		return errors.New("mkfs.ext4 and mount are needed (Debian's e2fsprogs and mount); --install installs them")
+		return errors.New("mkfs.ext4, mount and strace are needed (Debian's e2fsprogs, mount and strace); --install installs them")
 	}
 	if err := tool(ctx, "apt-get", "update", "-q"); err != nil {
 		return err
 	}
-	return tool(ctx, "apt-get", "install", "-qy", "--no-install-recommends", "e2fsprogs", "mount")
+	return tool(ctx, "apt-get", "install", "-qy", "--no-install-recommends", "e2fsprogs", "mount", "strace")
 }

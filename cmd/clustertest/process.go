@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -28,6 +29,7 @@ type process struct {
 	cmd     *exec.Cmd     // the running daemon, or nil (guarded by mu)
 	exited  chan struct{} // closed when cmd has exited (guarded by mu)
 	env     []string      // additional environment variables (guarded by mu)
+	wrapper []string      // a command that runs the program (guarded by mu)
 	wanted  bool          // whether the daemon should be running (guarded by mu)
 	asked   bool          // whether cmd is expected to exit (guarded by mu)
 	endings []ending      // unexpected exits (guarded by mu)
@@ -58,8 +60,16 @@ func (p *process) setEnv(env ...string) {
 	p.env = env
 }
 
+// setWrapper sets a command that runs the program. It applies from the next start.
+func (p *process) setWrapper(command []string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.wrapper = command
+}
+
 func (p *process) startLocked() error {
-	cmd := exec.Command(p.args[0], p.args[1:]...)
+	args := slices.Concat(p.wrapper, p.args)
+	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = append(os.Environ(), p.env...)
 	cmd.Stdout, cmd.Stderr = p.log, p.log
 	// A separate process group keeps the terminal's Ctrl-C from reaching the daemon.

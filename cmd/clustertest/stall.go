@@ -21,7 +21,7 @@ const stalled = 400 * time.Millisecond
 // timer fires and how long a disk sync takes. On a shared machine, each can take seconds.
 type probe struct {
 	mu    sync.Mutex
-	worst time.Duration // longest stall since the last probe.take (guarded by mu)
+	worst time.Duration // longest stall since the last probe.reset (guarded by mu)
 	since time.Time     // start of the current measurement (guarded by mu)
 }
 
@@ -62,14 +62,19 @@ func (p *probe) end() {
 	p.worst = max(p.worst, time.Since(p.since)-probeEvery)
 }
 
-// take returns the longest stall since the last call, including a stall in progress.
-func (p *probe) take() time.Duration {
+// peek returns the longest stall since the last reset, including a stall in progress.
+func (p *probe) peek() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	worst := p.worst
-	if !p.since.IsZero() {
-		worst = max(worst, time.Since(p.since)-probeEvery)
+	if p.since.IsZero() {
+		return p.worst
 	}
+	return max(p.worst, time.Since(p.since)-probeEvery)
+}
+
+// reset forgets the stalls that have ended.
+func (p *probe) reset() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.worst = 0
-	return worst
 }

@@ -30,6 +30,7 @@ var metricHelp = map[string]string{
 	"cluster_elections_won_total":  "Number of times that this node became the leader.",
 	"cluster_log_append_seconds":   "Time spent appending to the log.",
 	"cluster_log_append_bytes":     "Bytes appended to the log.",
+	"cluster_sync_seconds":         "Median duration of the last five syncs of the Raft log, or 0 after two idle minutes.",
 	"store_apply_seconds":          "Time spent in transactions of the state file.",
 	"store_apply_entries":          "Log entries applied.",
 	"store_file_bytes":             "Size of the state file.",
@@ -91,6 +92,7 @@ func (f *clusterCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge("cluster_applied_index", float64(c.Applied))
 	gauge("cluster_log_bytes", float64(c.LogBytes))
 	gauge("cluster_disk_free_bytes", float64(c.DiskFree))
+	gauge("cluster_sync_seconds", c.SyncTime.Seconds())
 	gauge("cluster_waiting_proposals", float64(c.Waiting))
 	gauge("cluster_clock_wrong", bit(c.ClockWrong))
 	gauge("cluster_clock_offset_seconds", c.ClockOffset.Seconds())

@@ -5,6 +5,8 @@ next.NodeBehind: ["A node that was down catches up by itself. Otherwise check th
 next.ReceiptsWait: ["Ask the client's team to bind as a receiver or to repair their webhook, before the receipts expire.", "请在回执过期前，通知客户端团队建立接收连接或修复 Webhook。"]
 next.Braked: ["If the pause is no longer needed, resume. The waiting messages are then sent.", "如果不再需要暂停，请恢复发送，等待中的短信随后会发出。"]
 next.DiskFull: ["Free some space, and start the node if it has stopped. Do not delete files in its data directory.", "请释放磁盘空间；如果节点已停止，请重新启动。不要删除数据目录中的文件。"]
+next.DiskSlow: ["Find the program or the limit that slows the disk. If this node leads, run smppctl cluster transfer.", "请查找拖慢磁盘的程序或云盘限速。如果该节点是主节点，请运行 smppctl cluster transfer。"]
+next.LeaderTooSlow: ["Move the leadership with smppctl cluster transfer, or give the node a faster disk. Messages wait until then.", "请用 smppctl cluster transfer 切换主节点，或为该节点更换更快的磁盘。在此之前短信会一直等待。"]
 next.DiskNearlyFull: ["Free some space, or shorten journal.retention. Do not delete files in the data directory.", "请释放磁盘空间，或缩短 journal.retention。不要删除数据目录中的文件。"]
 next.OutOfTouch: ["Open /readyz on {1}, which names the cause. Check the network between the nodes.", "请打开 {1} 的 /readyz 查看原因，并检查节点间的网络。"]
 next.ClockWrong: ["Repair the time synchronisation of {1}. No restart is needed.", "请修复 {1} 的时间同步，无需重启。"]

@@ -112,6 +112,8 @@ func TestConditions(t *testing.T) {
 	for _, c := range []struct{ name, series, want string }{
 		{"free disk", "b cluster_disk_free_bytes 6e9", ""},
 		{"full disks", "a cluster_disk_free_bytes 1e9; b cluster_disk_free_bytes 0", "DiskFull:b DiskNearlyFull:a"},
+		{"slow disk", "a cluster_sync_seconds .2; b cluster_sync_seconds .1", "DiskSlow:a"},
+		{"late rounds", "a bridge_late_rounds_total 1; b bridge_late_rounds_total 2", "LeaderTooSlow:b"},
 		{"throttled", throttled + "b bridge_submits_total 5 account=x status=ESME_ROK", "AccountThrottled:x"},
 		{"throttled on one node only", throttled + "b bridge_submits_total 6 account=x status=ESME_ROK", ""},
 		{"two failures", failed, ""},

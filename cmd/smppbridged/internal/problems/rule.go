@@ -132,5 +132,5 @@ func (r *rule) found(object string, value float64, start time.Time) finding {
 func sentence(format, object string, value float64) string {
 	whole := func(v float64) string { return fmt.Sprint(int64(v)) }
 	return strings.NewReplacer("{object}", object, "{count}", whole(value), "{percent}", fmt.Sprintf("%.1f", 100*value),
-		"{minutes}", whole(value/60), "{hours}", whole(value/3600), "{MiB}", whole(value/(1<<20))).Replace(format)
+		"{ms}", whole(1000*value), "{minutes}", whole(value/60), "{hours}", whole(value/3600), "{MiB}", whole(value/(1<<20))).Replace(format)
 }

@@ -88,6 +88,16 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, []*rule{{
 	en: "The disk of node {object} has only {MiB} MiB left",
 	zh: "节点 {object} 的磁盘仅剩 {MiB} MiB",
 }, {
+	name: "DiskSlow", kind: adminapi.KindNode, wait: 30 * time.Second,
+	value: gauge("cluster_sync_seconds"), limit: 0.1,
+	en: "The disk of node {object} is slow: a sync takes {ms} ms",
+	zh: "节点 {object} 的磁盘过慢：每次落盘需要 {ms} 毫秒",
+}, {
+	name: "LeaderTooSlow", kind: adminapi.KindNode, serious: true,
+	value: increase("bridge_late_rounds_total", 5), limit: 1,
+	en: "Node {object} accepts messages but cannot send them, because a disk or the network between the nodes is too slow",
+	zh: "节点 {object} 能受理短信，但无法发送：磁盘或节点之间的网络过慢",
+}, {
 	name: "OutOfTouch", kind: adminapi.KindNode, serious: true, wait: 30 * time.Second,
 	value: gauge("cluster_in_touch"), test: below, limit: 1,
 	en: "Node {object} has no contact with a leader",

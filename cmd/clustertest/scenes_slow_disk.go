@@ -1,0 +1,89 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// While a sync takes slowSync, a leader must be elected within slowElection.
+const (
+	slowSync     = 200 * time.Millisecond
+	slowElection = 10 * time.Second
+)
+
+// slowDiskElection kills the leader while one survivor has a slow disk.
+func slowDiskElection(ctx context.Context, r *round) error {
+	slow, err := r.follower(ctx)
+	if err != nil {
+		return err
+	}
+	if err := restartWithSyncs(ctx, r, slowSync, slow); err != nil {
+		return err
+	}
+	leader, err := r.cluster.leader(ctx)
+	if err != nil {
+		return err
+	}
+	r.beginFault(r.cluster.nodes...)
+	leader.proc.kill()
+	killed := time.Now()
+	if _, err := r.cluster.leader(ctx, leader); err != nil {
+		return err
+	}
+	if took := time.Since(killed); took > slowElection && r.cluster.lab.probe.peek() < stalled {
+		return fmt.Errorf("the election took %v, want %v at most", took.Round(time.Millisecond), slowElection)
+	}
+	return errors.Join(leader.proc.start(), restartWithSyncs(ctx, r, 0, slow))
+}
+
+// slowColdStart starts all nodes on slow disks. They must elect a leader, and list the problem.
+func slowColdStart(ctx context.Context, r *round) error {
+	if err := restartWithSyncs(ctx, r, slowSync, r.cluster.nodes...); err != nil {
+		return err
+	}
+	if err := awaitProblem(ctx, r.cluster.nodes[0], "SmppbridgeDiskSlow"); err != nil {
+		return err
+	}
+	return restartWithSyncs(ctx, r, 0, r.cluster.nodes...)
+}
+
+func awaitProblem(ctx context.Context, n *node, name string) error {
+	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
+	defer cancel()
+	return until(ctx, func() error {
+		list, err := adminapi.ListProblems.Call(ctx, n.admin, adminapi.Empty{}, nil)
+		if err == nil && !slices.ContainsFunc(list.Problems, func(p adminapi.Problem) bool { return p.Name == name }) {
+			return fmt.Errorf("%s does not list the problem %s", n.id, name)
+		}
+		return err
+	})
+}
+
+// restartWithSyncs kills nodes and starts them under strace, which delays each sync. With -D, the
+// daemon stays a child of this process. A delay of 0 starts the nodes as usual.
+func restartWithSyncs(ctx context.Context, r *round, delay time.Duration, nodes ...*node) error {
+	var strace []string
+	if delay > 0 {
+		inject := fmt.Sprintf("inject=fsync,fdatasync:delay_exit=%d", delay.Microseconds())
+		strace = []string{"strace", "-D", "-f", "--seccomp-bpf", "-qq", "-o", os.DevNull, "-e", "trace=fsync,fdatasync", "-e", inject}
+	}
+	r.beginFault(nodes...)
+	for _, n := range nodes {
+		n.proc.kill()
+	}
+	for _, n := range nodes {
+		n.proc.setWrapper(strace)
+		if err := n.proc.start(); err != nil {
+			return err
+		}
+	}
+	return r.cluster.awaitReady(ctx, nodes...)
+}
