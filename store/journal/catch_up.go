@@ -31,11 +31,19 @@ const (
 type catchUp struct {
 	running sync.WaitGroup
 
-	mu     sync.Mutex
-	closed bool // guarded by mu
+	mu      sync.Mutex
+	closed  bool      // guarded by mu
+	lastUse time.Time // when a search last asked for an import; guarded by mu
 	// Each import that a poll starts advances pauseUntil by pauseFactor times the import's
 	// duration. The field is guarded by mu.
 	pauseUntil time.Time
+}
+
+// inUse reports whether a search has recently asked for an import.
+func (c *catchUp) inUse() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return time.Since(c.lastUse) < searchMemory
 }
 
 // await prepares a search, and reports whether the journal has caught up.
@@ -43,10 +51,15 @@ func (c *catchUp) await(ctx context.Context, j *Journal, personal bool) bool {
 	switch size, _ := j.steps.waiting(j.progress.record.Load().File); {
 	case size > maxAwaited:
 		return false
-	case personal && size >= importBytes/4 && j.behind() < (searchWait-briefWait).Seconds():
+	case personal && size >= importBytes/4 && c.keptUp(j):
 		return c.wait(ctx, j, briefWait)
 	}
 	return c.wait(ctx, j, searchWait)
+}
+
+// keptUp reports whether the import is close enough behind for an answer after briefWait.
+func (c *catchUp) keptUp(j *Journal) bool {
+	return c.inUse() && j.behind() < (searchWait-briefWait).Seconds()
 }
 
 // behind returns the age of the oldest step that waits for its import, in seconds. It returns 0
@@ -69,6 +82,7 @@ func (c *catchUp) wait(ctx context.Context, j *Journal, limit time.Duration) boo
 	defer cancel()
 	done := make(chan bool, 1)
 	c.mu.Lock()
+	c.lastUse = time.Now()
 	if c.closed {
 		done <- false
 	} else {

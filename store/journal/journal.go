@@ -155,6 +155,9 @@ func (j *Journal) Run(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		case <-filled:
+			if !j.catchUp.inUse() {
+				sleep(ctx, gatherFor)
+			}
 			j.burst.yield(ctx, firstPause)
 		}
 	}

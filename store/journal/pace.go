@@ -15,6 +15,11 @@ const (
 	// within one interval, and their rows are written only once.
 	importEvery = time.Minute
 	importBytes = 512 << 10
+	// At thousands of messages a second, importBytes arrive within a message's life, and each row
+	// would be written about three times. So while no search needs them, steps gather for
+	// gatherFor longer. The first search waits for their import, and ends that for searchMemory.
+	gatherFor    = 1500 * time.Millisecond
+	searchMemory = time.Minute
 
 	// Traffic is a burst if it exceeds ratePerProcessor, in messages per second, by more than
 	// the messages of burstSlack. On two processors, that is a little above Alibaba Cloud's
@@ -76,9 +81,14 @@ func (m *burstMeter) yield(ctx context.Context, limit time.Duration) {
 		if pause <= 0 {
 			return
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
+		sleep(ctx, pause)
+	}
+}
+
+// sleep returns after d, or when ctx ends.
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
 	}
 }

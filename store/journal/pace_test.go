@@ -33,6 +33,8 @@ func TestImportKeepsUpButYieldsToABurst(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- r.Run(ctx) }()
+		_, err := r.Find(ctx, Query{})
+		r.must(err)
 		r.accept(5000, 2*time.Second)
 		if behind := r.behind(); behind > 0.5 || r.burst.left() > 0 {
 			t.Errorf("at 5,000 messages a second: %v s behind, burst for %v; want at most 0.5 s and no burst", behind, r.burst.left())
@@ -58,6 +60,34 @@ func TestImportKeepsUpButYieldsToABurst(t *testing.T) {
 		}
 		if time.Sleep(burstMemory); r.behind() != 0 {
 			t.Errorf("after the burst: %v s behind, want 0", r.behind())
+		}
+		cancel()
+		r.must(<-done)
+	})
+}
+
+func TestStepsGatherUntilASearchNeedsThem(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		r := newImportRig(t, func(c *Config) { c.Now = time.Now })
+		ctx, cancel := context.WithCancel(t.Context())
+		done := make(chan error)
+		go func() { done <- r.Run(ctx) }()
+		if r.accept(5000, time.Second); r.behind() < 1 {
+			t.Errorf("without a search: %v s behind, want no import yet", r.behind())
+		}
+		// The first search outwaits a slow import, because it would miss more than a later search.
+		hold, err := r.Hold(ctx)
+		r.must(err)
+		time.AfterFunc(2*briefWait, hold.Release)
+		if page, err := r.Find(ctx, Query{Filter: Filter{Phone: "13800138000"}}); err != nil || page.Behind != 0 {
+			t.Errorf("first search: behind = %v, error = %v; want no lag", page.Behind, err)
+		}
+		time.Sleep(searchMemory)
+		r.accept(5000, time.Second)
+		gathered := r.behind()
+		if time.Sleep(gatherFor); gathered < 1 || r.behind() != 0 {
+			t.Errorf("long after the search: %v s behind, and later %v s; want 1 s and then 0", gathered, r.behind())
 		}
 		cancel()
 		r.must(<-done)

@@ -20,10 +20,11 @@ const selectStoredRow = "SELECT " + storedColumns + " FROM messages WHERE number
 // row is written only once. It also maintains the totals in the tables "counts" and "minutes".
 // Reading a row subtracts its old values from the totals. Writing the row adds its new values.
 type rowWriter struct {
-	conn                          *sqlite3.Conn
-	cfg                           *Config
-	load, insert, replace, update *sqlite3.Stmt
-	refs                          refWriter
+	conn                    *sqlite3.Conn
+	cfg                     *Config
+	load                    *sqlite3.Stmt
+	insert, replace, update rowStatement
+	refs                    refWriter
 
 	highest int64 // highest message number in the database
 	rows    map[store.Number]*messageRow
@@ -38,9 +39,9 @@ func newRowWriter(conn *sqlite3.Conn, cfg *Config) (*rowWriter, error) {
 	w.load, _, errs[0] = conn.Prepare(selectStoredRow)
 	// OR FAIL is faster than the default, OR ABORT, because SQLite keeps no undo data for each
 	// statement. That data is not needed, because any error rolls back the whole transaction.
-	w.insert, _, errs[1] = conn.Prepare("INSERT OR FAIL INTO messages (" + storedColumns + ") VALUES " + marks(storedCount))
-	w.replace, _, errs[2] = conn.Prepare("REPLACE INTO messages (" + storedColumns + ") VALUES " + marks(storedCount))
-	w.update, _, errs[3] = conn.Prepare("UPDATE OR FAIL messages SET (" + updatedColumns + ") = " + marks(storedCount-2) + " WHERE number = ?")
+	w.insert.Stmt, _, errs[1] = conn.Prepare("INSERT OR FAIL INTO messages (" + storedColumns + ") VALUES " + marks(storedCount))
+	w.replace.Stmt, _, errs[2] = conn.Prepare("REPLACE INTO messages (" + storedColumns + ") VALUES " + marks(storedCount))
+	w.update.Stmt, _, errs[3] = conn.Prepare("UPDATE OR FAIL messages SET (" + updatedColumns + ") = " + marks(storedCount-2) + " WHERE number = ?")
 	w.highest, errs[4] = selectInt(conn, "SELECT max(number) FROM messages")
 	return w, errors.Join(errs[:]...)
 }
@@ -101,15 +102,35 @@ func (w *rowWriter) write(r *messageRow) (err error) {
 	}
 	w.counts.add(r, 1)
 	w.minutes.add(r, 1)
-	fields := r.fields()
 	if r.indexed {
-		return execFields(w.update, fields[:storedCount-1]...)
+		return w.update.exec(r, storedCount-1)
 	}
 	if r.number <= w.highest {
-		return execFields(w.replace, fields[:]...)
+		return w.replace.exec(r, storedCount)
 	}
 	w.highest = r.number
-	return execFields(w.insert, fields[:]...)
+	return w.insert.exec(r, storedCount)
+}
+
+// A rowStatement writes one row after another. Binding a text is expensive, and neighbouring rows
+// share most texts. So it binds only the texts that differ from the last row's.
+type rowStatement struct {
+	*sqlite3.Stmt
+	last *messageRow
+}
+
+// exec runs the statement with the first fields of r. The caller must not change r afterwards.
+func (s *rowStatement) exec(r *messageRow, count int) error {
+	fields := r.fields()
+	if s.last != nil {
+		for i, bound := range s.last.fields() {
+			if text, ok := bound.(*string); ok && *text == *fields[i].(*string) {
+				fields[i] = nil
+			}
+		}
+	}
+	s.last = r
+	return execFields(s.Stmt, fields[:count]...)
 }
 
 // load reads r from the database. The statement s must be prepared from selectStoredRow.
@@ -146,7 +167,7 @@ func (r *messageRow) scan(s *sqlite3.Stmt) {
 	}
 }
 
-// bindFields binds the values that fields point to.
+// bindFields binds the values that fields point to. A nil field keeps its binding.
 func bindFields(s *sqlite3.Stmt, fields ...any) (err error) {
 	for i := 0; i < len(fields) && err == nil; i++ {
 		switch field := fields[i].(type) {
