@@ -14,12 +14,15 @@ import (
 	"regexp"
 	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
+	"sync"
 	"testing"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
@@ -55,6 +58,7 @@ func BenchmarkLargeBinds(b *testing.B) {
 				reportTimes(b, "bind", func() { n.bindAll(conns, size.accounts) })
 				time.Sleep(time.Second) // Give the idle sessions time to free their buffers.
 				b.ReportMetric((liveMemory()-before)/1024/float64(size.binds), "KiB/bind")
+				reportCollection(b)
 				const idle = 3 * time.Second
 				b.ReportMetric(100*processorTime(b, func() { time.Sleep(idle) }).Seconds()/idle.Seconds(), "%cpu-idle")
 				reportTimes(b, "scrape", func() { loadConsolePage(b, n.admin.server.Handler, "/metrics") })
@@ -62,6 +66,36 @@ func BenchmarkLargeBinds(b *testing.B) {
 			}
 		})
 	}
+}
+
+// BenchmarkLargeOptOuts measures the memory of opt-outs, and their cost for the garbage collector.
+func BenchmarkLargeOptOuts(b *testing.B) {
+	const optOuts, perRequest = 500_000, 10_000
+	for b.Loop() {
+		n := startLargeNode(b)
+		before := liveMemory()
+		for first := 0; first < optOuts; first += perRequest {
+			request := adminapi.OptOutRequest{Account: "test"}
+			for i := range perRequest {
+				request.Add = append(request.Add, fmt.Sprint(13_900_000_000+int64(first+i)))
+			}
+			if w := n.post("/v1/optouts", request); w.Code != http.StatusOK {
+				b.Fatalf("status = %d, response = %.300s; want 200", w.Code, w.Body)
+			}
+		}
+		b.ReportMetric((liveMemory()-before)/(1<<20), "MiB")
+		reportCollection(b)
+	}
+}
+
+// reportCollection reports the collector's processor time for each GiB that the node allocates.
+func reportCollection(b *testing.B) {
+	took := processorTime(b, runtime.GC)
+	heap := []metrics.Sample{{Name: "/gc/heap/goal:bytes"}, {Name: "/gc/heap/live:bytes"}}
+	metrics.Read(heap)
+	growth := float64(heap[0].Value.Uint64() - heap[1].Value.Uint64())
+	b.ReportMetric(growth/(1<<20), "growth-MiB")
+	b.ReportMetric(took.Seconds()*(1<<30)/growth, "gc-cpu-s/GiB")
 }
 
 // reportTimes reports the elapsed time and the processor time of f.
@@ -86,7 +120,10 @@ type largeNode struct {
 	endpoint string // address of the simulator
 }
 
+var tuneCollector = sync.OnceFunc(service.TuneCollector)
+
 func startLargeNode(b *testing.B) largeNode {
+	tuneCollector()
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
 	sim, err := startSimulator(b.Context(), anyPort, log)
@@ -118,13 +155,18 @@ func (n largeNode) largePolicy(accounts int) []byte {
 	return doc
 }
 
-func (n largeNode) applyDocument(doc []byte) {
-	body, err := json.Marshal(adminapi.PolicyRequest{Document: string(doc)})
+func (n largeNode) post(path string, request any) *httptest.ResponseRecorder {
+	body, err := json.Marshal(request)
 	benchMust(n.b, err)
-	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, "/v1/policy", bytes.NewReader(body))
+	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, path, bytes.NewReader(body))
 	r.Host, r.RemoteAddr = "127.0.0.1", "127.0.0.1:1"
 	r.Header.Set("Content-Type", "application/json")
 	n.admin.server.Handler.ServeHTTP(w, r)
+	return w
+}
+
+func (n largeNode) applyDocument(doc []byte) {
+	w := n.post("/v1/policy", adminapi.PolicyRequest{Document: string(doc)})
 	var change adminapi.PolicyChange
 	if err := json.Unmarshal(w.Body.Bytes(), &change); err != nil || change.Nodes["dev"] != adminapi.PolicyInForce {
 		n.b.Fatalf("nodes = %v, response = %.300s; want the policy in force", change.Nodes, w.Body)

@@ -19,6 +19,7 @@ var (
 	largeMessages = flag.Int("large.messages", 1_000_000, "number of unfinished messages in BenchmarkLargeStart")
 	largeDir      = flag.String("large.dir", "", "keep the data of BenchmarkLargeStart in this directory for later runs")
 	largeBin      = flag.String("large.bin", "../../bin", "directory with the programs smppbridged and smppload")
+	largeWrap     = flag.String("large.wrap", "", "command that runs smppbridged, such as systemd-run --scope -p MemoryMax=512M")
 )
 
 // BenchmarkLargeStart restarts a node that holds many unfinished messages. As soon as the node
@@ -42,40 +43,82 @@ func BenchmarkLargeStart(b *testing.B) {
 			}
 		})
 	}
-	run("waiting", (*stateFiller).acceptAll)
-	run("sent", (*stateFiller).sendAll)
+	run("waiting", func(f *stateFiller) { f.accept(*largeMessages) })
+	run("sent", func(f *stateFiller) { f.send(*largeMessages, 1) })
+}
+
+// BenchmarkLargeMemory sends 100,000 one-time codes through a node that holds the records of limits
+// per phone of a day at 30 codes a second.
+func BenchmarkLargeMemory(b *testing.B) {
+	const records, perMessage = 2_700_000, 100
+	for b.Loop() {
+		dir := b.TempDir()
+		startAndKill(b, dir)
+		fillOnce(b, dir, "limits", func(f *stateFiller) { f.send(records/perMessage, perMessage) })
+		d := startLargeDaemon(b, dir)
+		d.sendCodes(100_000, "--binds", "9", "--window", "200", "--rate", "1000")
+		d.reportMemory()
+		d.kill()
+	}
 }
 
 // startAndKill starts a node, submits one SMS, waits for the receipt, and kills the node.
 func startAndKill(b *testing.B, dir string) {
-	daemon := exec.CommandContext(b.Context(), filepath.Join(*largeBin, "smppbridged"),
+	began := time.Now()
+	d := startLargeDaemon(b, dir)
+	d.sendCodes(1, "--binds", "1")
+	b.ReportMetric(time.Since(began).Seconds(), "s-receipt")
+	d.reportMemory()
+	d.kill()
+}
+
+// A largeDaemon is a process of the program in -large.bin.
+type largeDaemon struct {
+	*exec.Cmd
+	b    *testing.B
+	addr string // of its SMPP listener
+}
+
+func startLargeDaemon(b *testing.B, dir string) largeDaemon {
+	args := append(strings.Fields(*largeWrap), filepath.Join(*largeBin, "smppbridged"),
 		"dev", "--data", dir, "--smpp", "127.0.0.1:0", "--http", "127.0.0.1:0", "--api", "", "--log-level", "error")
-	daemon.Stderr = os.Stderr
-	out, err := daemon.StdoutPipe()
+	d := largeDaemon{Cmd: exec.CommandContext(b.Context(), args[0], args[1:]...), b: b}
+	d.Stderr = os.Stderr
+	out, err := d.StdoutPipe()
 	benchMust(b, err)
 	began := time.Now()
-	benchMust(b, daemon.Start())
-	var addr string
-	_, err = fmt.Fscanf(bufio.NewReader(out), "SMPP %s", &addr)
+	benchMust(b, d.Start())
+	_, err = fmt.Fscanf(bufio.NewReader(out), "SMPP %s", &d.addr)
 	benchMust(b, err)
 	b.ReportMetric(time.Since(began).Seconds(), "s-ready")
-	if report, err := exec.Command(filepath.Join(*largeBin, "smppload"), "--addr", addr, "--system-id", "otp", "--password", "secret",
-		"--binds", "1", "--messages", "1", "--registered", "--first", fmt.Sprint(daemon.Process.Pid*1000),
-		"--text", "您的验证码是{code}，5分钟内有效，请勿泄露。").CombinedOutput(); err != nil {
-		b.Fatalf("smppload: %v\n%s", err, report)
+	return d
+}
+
+// sendCodes returns when each code has its receipt.
+func (d largeDaemon) sendCodes(count int, flags ...string) {
+	flags = append(flags, "--addr", d.addr, "--system-id", "otp", "--password", "secret", "--registered", "--receipts-within", "10m",
+		"--messages", fmt.Sprint(count), "--duration", "0", "--first", fmt.Sprint(d.Process.Pid*1000),
+		"--text", "您的验证码是{code}，5分钟内有效，请勿泄露。")
+	if report, err := exec.Command(filepath.Join(*largeBin, "smppload"), flags...).CombinedOutput(); err != nil {
+		d.b.Fatalf("smppload: %v\n%s", err, report)
 	}
-	b.ReportMetric(time.Since(began).Seconds(), "s-receipt")
-	// /proc exists only on Linux. On other systems, the benchmark omits the memory use.
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", daemon.Process.Pid))
+}
+
+// reportMemory reports the resident memory without the pages of files. It needs the /proc of Linux.
+func (d largeDaemon) reportMemory() {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", d.Process.Pid))
 	if _, rest, ok := strings.Cut(string(status), "RssAnon:"); ok {
 		var kib float64
 		_, err := fmt.Sscan(rest, &kib)
-		benchMust(b, err)
-		b.ReportMetric(kib/1024, "MiB")
+		benchMust(d.b, err)
+		d.b.ReportMetric(kib/1024, "MiB")
 	}
-	benchMust(b, daemon.Process.Kill())
-	_ = daemon.Wait() // Wait always returns an error for a killed process.
-	b.ReportMetric((daemon.ProcessState.UserTime() + daemon.ProcessState.SystemTime()).Seconds(), "cpu-s")
+}
+
+func (d largeDaemon) kill() {
+	benchMust(d.b, d.Process.Kill())
+	_ = d.Wait() // Wait always returns an error for a killed process.
+	d.b.ReportMetric((d.ProcessState.UserTime() + d.ProcessState.SystemTime()).Seconds(), "cpu-s")
 }
 
 // A stateFiller applies commands to the state file of a stopped node.
@@ -107,13 +150,13 @@ func (f *stateFiller) apply(c store.Command) store.Result {
 	return results[0]
 }
 
-// acceptAll fills the store with unsent messages. The flag -large.messages sets their number.
-func (f *stateFiller) acceptAll() {
-	for n := int(f.store.Figures().Messages[store.StateAccepted]); n < *largeMessages; {
+// accept fills the store with unsent messages.
+func (f *stateFiller) accept(messages int) {
+	for n := int(f.store.Figures().Messages[store.StateAccepted]); n < messages; {
 		index, _ := f.store.Applied()
 		c := &store.Accept{Token: store.Token{Node: "filler", Incarnation: 1, Seq: index, Lowest: index}, Charges: [][]store.Charge{nil}}
 		expires := time.Now().Add(24 * time.Hour).UnixMilli()
-		for c.Messages = make([]store.Submission, 0, fillerBatch); len(c.Messages) < fillerBatch; n++ {
+		for c.Messages = make([]store.Submission, 0, fillerBatch); len(c.Messages) < fillerBatch && n < messages; n++ {
 			phone := fmt.Sprint(13_900_000_000 + int64(n))
 			c.Messages = append(c.Messages, store.Submission{Message: store.Message{
 				Account: "test", Source: store.Address{Addr: "1069"}, Dest: store.Address{Addr: phone}, Phone: phone,
@@ -125,9 +168,10 @@ func (f *stateFiller) acceptAll() {
 	}
 }
 
-// sendAll records a successful API call for each waiting message.
-func (f *stateFiller) sendAll() {
-	f.acceptAll()
+// send fills the store with messages that the API has accepted. Each leaves the given number of
+// records of limits per phone.
+func (f *stateFiller) send(messages, records int) {
+	f.accept(messages)
 	later := time.Now().Add(24 * time.Hour).UnixMilli()
 	rules := []store.Rule{{Kind: store.RuleRolling, Limit: 10, Period: (24 * time.Hour).Milliseconds()}}
 	for {
@@ -138,7 +182,11 @@ func (f *stateFiller) sendAll() {
 		begin, finish := &store.Begin{}, &store.Finish{}
 		for i := range items {
 			m := &items[i].Message
-			begin.Charges = append(begin.Charges, []store.Charge{{Key: store.PhoneKeyPrefix + m.Phone + "/" + m.SignName, Amount: 1, Rules: rules}})
+			charges := make([]store.Charge, records)
+			for j := range charges {
+				charges[j] = store.Charge{Key: fmt.Sprint(store.PhoneKeyPrefix, m.Phone, "/", m.SignName, j), Amount: 1, Rules: rules}
+			}
+			begin.Charges = append(begin.Charges, charges)
 			begin.Attempts = append(begin.Attempts, store.BeginAttempt{
 				Route: "simulator", Template: m.TemplateCode, CallBy: later, Charges: -1,
 				Members: []store.BeginMember{{Number: items[i].Number, Revision: items[i].Status.Revision, Phone: m.Phone, Segments: 1, Charges: i}},

@@ -31,7 +31,6 @@ import (
 	"log"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -59,11 +58,7 @@ func (e usageError) Unwrap() error { return e.error }
 
 func main() {
 	syscall.Umask(0o077) // Make all new files private, including those that libraries create.
-	if os.Getenv("GOGC") == "" {
-		// The live heap is small, and most allocations are short-lived. With the default GOGC,
-		// the collector would use a third of the CPU time at full load.
-		debug.SetGCPercent(300)
-	}
+	service.TuneCollector()
 	_ = service.RaiseTimerSlack() // An error costs only some processor time at a low load.
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()

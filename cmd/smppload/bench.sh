@@ -7,14 +7,15 @@
 #
 # Read from the environment:
 #   OLD             a checkout of another version: bench_old.sh compares it with this one, and nothing else is measured
-#   BENCH_PARTS     parts to measure (accepts latency http end-to-end search snapshot away failover)
+#   BENCH_PARTS     parts to measure (accepts latency http end-to-end sustained search snapshot away failover)
 #   BENCH_RUNS      runs of each measurement (3)
 #   BENCH_SECONDS   length of an accept run (10)
 #   BENCH_RATE      messages per second for the latency of one node (20000)
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_HTTP_RATE the same for the HTTP API of one node (10000)
 #   BENCH_MESSAGES  messages of an end-to-end run (50000)
-#   BENCH_SEARCH_RATE  messages per second during the search (5000)
+#   BENCH_SUSTAINED messages at full load for the sustained rate (150000)
+#   BENCH_SEARCH_RATE  messages per second during the search, and for the CPU time with the import (5000)
 #   BENCH_SEARCH_AFTER seconds of that load before the first search (10)
 #   BENCH_STATE     messages in the state that is streamed to an emptied node (3200000:
 #                   with fewer messages, the node catches up from the Raft log)
@@ -30,13 +31,14 @@ set -euo pipefail
 old=${OLD:+$(realpath -m -- "$OLD")}
 cd "$(dirname "$0")/../.."
 
-parts=${BENCH_PARTS:-accepts latency http end-to-end search snapshot away failover}
+parts=${BENCH_PARTS:-accepts latency http end-to-end sustained search snapshot away failover}
 runs=${BENCH_RUNS:-3}
 seconds=${BENCH_SECONDS:-10}
 rate=${BENCH_RATE:-20000}
 rate3=${BENCH_3RATE:-10000}
 http_rate=${BENCH_HTTP_RATE:-10000}
 messages=${BENCH_MESSAGES:-50000}
+sustained_messages=${BENCH_SUSTAINED:-150000}
 search_rate=${BENCH_SEARCH_RATE:-5000}
 search_after=${BENCH_SEARCH_AFTER:-10}
 state=${BENCH_STATE:-3200000}
@@ -272,6 +274,32 @@ end_to_end() {
 	anew=
 }
 
+# imported reports whether the journal has every step. The search that it makes starts the import.
+imported() {
+	curl -fs -H 'Content-Type: application/json' -d '{"limit": 1}' -o "$work/page.json" "http://$(http_of 1)/v1/messages/find" &&
+		! grep -q behind_seconds "$work/page.json"
+}
+
+# until_imported NAME MESSAGES FLAG... sends messages with receipts through a new node, until its journal
+# has imported them all. It records the rate, and the node's CPU time for a message.
+until_imported() {
+	local began
+	start_node --http "$(http_of 1)"
+	load warm-up --messages 9 --duration 0 --dest-prefix 139 # the first bind checks a password hash
+	began=$(date +%s%3N)
+	load "$1" --messages "$2" --duration 0 --registered --receipts-within 10m "${@:3}"
+	await 600 imported
+	echo $((1000 * $2 / ($(date +%s%3N) - began))) >>"$work/$1.imported_per_second"
+	echo $((1000000 * ($(node_ticks) - ticks_before) / $(getconf CLK_TCK) / $2)) >>"$work/$1.node_us"
+	stop_server
+}
+
+# sustained NAME measures the rate that a node can keep up, and the cost of a message at a steady rate.
+sustained() {
+	until_imported "$1-full" "$sustained_messages"
+	until_imported "$1-steady" $((10 * search_rate)) --rate "$search_rate"
+}
+
 # search_under_load NAME sends messages with receipts at a steady rate. Five times, it runs
 # `smppctl find` for the phone of a message that was due 2 s before. It records the median and the
 # longest time, and how many of the messages were not found.
@@ -314,6 +342,7 @@ if wanted accepts; then accepts; fi
 if wanted latency; then latencies; fi
 if wanted http; then http_accepts; fi
 if wanted end-to-end; then end_to_end; fi
+if wanted sustained; then for _ in $(seq "$runs"); do sustained sustained; done; fi
 if wanted search; then for _ in $(seq "$runs"); do search_under_load searched; done; fi
 if wanted snapshot; then snapshots; fi
 if wanted away; then absences; fi
@@ -337,6 +366,7 @@ row "HTTP accepts with a ref, 200 connections" http ok_per_second
 row "  when $http_rate/s are offered" http-at-rate ok_per_second
 row "end to end with receipts, batchable" batched completed_per_second
 row "end to end with receipts, one call each" single completed_per_second
+row "sustained: batchable, and in the journal" sustained-full imported_per_second
 cat <<END
 
 | milliseconds                                 |       p50 |       p99 |     p99.9 | gen. late |
@@ -366,6 +396,9 @@ END
 if [ -e "$work/single.completed_per_second" ]; then
 	awk -v node="$(median single completed_per_second)" -v sdk="$(median sdk ok_per_second)" -v spread="$(spread sdk ok_per_second)" \
 		'BEGIN { printf "The SDK alone against the same simulator: %.0f calls/s (%s); the node, one call each: %.0f%% of it.\n", sdk, spread, 100 * node / sdk }'
+fi
+if [ -e "$work/sustained-steady.node_us" ]; then
+	echo "A message at $search_rate/s, with its receipt and its import: $(median sustained-steady node_us) us of the node's CPU time."
 fi
 if [ -e "$work/searched.missed" ]; then
 	echo "find --phone at $search_rate/s, for a message of 2 s ago: $(median searched find_ms) ms, longest" \

@@ -10,9 +10,10 @@
 #   BENCH_RATE      messages per second for latency, one node (10000)
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_CODES     one-time codes of the end-to-end run with one call per message (15000)
-#   BENCH_PARTS     "search" measures only the search under load
-#   BENCH_SEARCH_RATE, BENCH_SEARCH_AFTER, BENCH_MESSAGES, BENCH_PORT, BENCH_DIR, BENCH_STOLEN
+#   BENCH_PARTS     parts to measure (search sustained memory end-to-end); "memory" is measured once
+#   BENCH_SUSTAINED, BENCH_SEARCH_RATE, BENCH_SEARCH_AFTER, BENCH_MESSAGES, BENCH_PORT, BENCH_DIR, BENCH_STOLEN
 
+parts=${BENCH_PARTS:-search sustained memory end-to-end}
 runs=${BENCH_RUNS:-5}
 seconds=${BENCH_SECONDS:-2}
 rate=${BENCH_RATE:-10000}
@@ -70,6 +71,18 @@ searches() {
 		"$(last "$name" missed) not-found $(last "$name" p99_ms) p99-ms" >>"$work/$build.txt"
 }
 
+# with_import writes the figures that include the journal's import.
+with_import() {
+	sustained "$build"
+	echo "BenchmarkSustained 1 $(last "$build-full" imported_per_second) messages/s" >>"$work/$build.txt"
+	echo "BenchmarkSustained/rate=$search_rate 1 $(last "$build-steady" node_us) node-cpu-us/message" >>"$work/$build.txt"
+}
+
+# after_a_day writes the memory of a node that holds a day's records of limits per phone.
+after_a_day() {
+	go test -run '^$' -bench LargeMemory -benchtime 1x ./cmd/smppbridged -large.bin "$nodes" | grep ^Benchmark >>"$work/$build.txt"
+}
+
 # memory writes the node's peak resident memory, and its resident memory 3 s after the load.
 memory() {
 	sleep 3
@@ -82,6 +95,7 @@ memory() {
 echo "building $old" >&2
 mkdir "$work/old-bin" # not in OLD's own folder: its bin/ may be in use
 (cd "$old" && CGO_ENABLED=0 go build -trimpath -o "$work/old-bin/" ./cmd/smppbridged ./cmd/smppctl) || fail "OLD: $old does not build"
+cp "$bin/smppload" "$work/old-bin/"
 benchstat=$(go tool -n benchstat) # built now, so that an error shows before the runs
 
 for run in $(seq "$runs"); do
@@ -92,7 +106,9 @@ for run in $(seq "$runs"); do
 		nodes=$bin
 		[ "$build" = new ] || nodes=$work/old-bin
 		if wanted search; then searches; fi
-		[ "$parts" != search ] || continue
+		if wanted sustained; then with_import; fi
+		if wanted memory && [ "$run" = 1 ]; then after_a_day; fi
+		wanted end-to-end || continue
 		start_node --paused
 		measure OneNode "$rate"
 		stop_server
