@@ -577,6 +577,7 @@ groups:
         expr: >-
           sum by (queue) (increase(smppbridge_aliyun_queue_requests_total{result="failed"}[15m])) > 0
           unless on (queue) sum by (queue) (increase(smppbridge_aliyun_queue_requests_total{request="receive",result="ok"}[15m])) > 0
+          or max by (queue) (smppbridge_aliyun_queue_failing) > 0
         for: 10m
         labels: {severity: page}
         annotations:

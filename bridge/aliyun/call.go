@@ -98,7 +98,7 @@ func (r *route) query(ctx context.Context, action string, params acs.Params) (re
 	if r.site != nil {
 		code = cmp.Or(r.site.Equivalent(got.code), code)
 	}
-	return reply{}, &callError{action, code, got.status, got.detail}
+	return reply{}, &callError{action, code, got.status, got.detail, got.answeredCode()}
 }
 
 // queryBody makes a query and decodes the response into T, a response type of Alibaba Cloud's

@@ -23,6 +23,14 @@ type failure struct {
 	requestID string // the API's RequestId, or ""
 }
 
+// answeredCode returns the code if it is the API's and looks like a code, and otherwise "".
+func (f failure) answeredCode() string {
+	if f.code == codeOther || foreignCode(f.code) != f.code || !codeShape.MatchString(f.code) {
+		return ""
+	}
+	return f.code
+}
+
 // foreignCode sanitizes an error code that a server returned. If the code equals one of this
 // package's internal codes, the result is codeOther. Without this check, a server could answer
 // "unreachable". The client would then wrongly conclude that the request was never sent.

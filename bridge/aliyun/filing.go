@@ -86,13 +86,15 @@ func (c *Client) Template(ctx context.Context, route, code string) (TemplateDeta
 	var out struct {
 		TemplateName, TemplateContent string
 		TemplateStatus, OrderID       scalar
+		IntlType                      scalar // of a template for abroad: 0 notice, 1 promotion, 2 one-time code
 		AuditInfo                     struct{ RejectInfo string }
 	}
 	if err := c.callJSON(ctx, route, "GetSmsTemplate", map[string]string{"TemplateCode": code}, &out); err != nil {
 		return TemplateDetails{}, err
 	}
 	return TemplateDetails{provider.CatalogTemplate{Code: code, Name: out.TemplateName, Text: out.TemplateContent,
-		State: out.TemplateStatus.auditState(), Reason: out.AuditInfo.RejectInfo}, cleanID(string(out.OrderID))}, nil
+		State: out.TemplateStatus.auditState(), Reason: out.AuditInfo.RejectInfo, CodeAbroad: out.IntlType == "2"},
+		cleanID(string(out.OrderID))}, nil
 }
 
 // A SignApplication asks Alibaba Cloud to approve a signature, which is the sender's name in an

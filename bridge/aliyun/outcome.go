@@ -166,6 +166,7 @@ type callError struct {
 	code   string
 	status int
 	detail string
+	said   string // the API's whole code, which Error leaves out; see AnsweredCode
 }
 
 // Error returns a text that is safe to log.

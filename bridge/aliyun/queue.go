@@ -190,7 +190,8 @@ func (q *Queues) readUntil(ctx context.Context, changed <-chan struct{}, readers
 	}
 	cancel()
 	receivers.Wait()
+	q.metrics.failing.Reset()
 	for _, r := range readers {
-		r.client.client.CloseIdleConnections()
+		r.closeConnections()
 	}
 }

@@ -28,6 +28,7 @@ const (
 type queueMetrics struct {
 	messages *prometheus.CounterVec
 	requests *prometheus.CounterVec
+	failing  *prometheus.GaugeVec
 }
 
 // newQueueMetrics registers the counters; reg may be nil.
@@ -41,8 +42,12 @@ func newQueueMetrics(reg prometheus.Registerer) (*queueMetrics, error) {
 			Name: "smppbridge_aliyun_queue_requests_total",
 			Help: "Receive, delete and token requests for message queues, by result.",
 		}, []string{"queue", "kind", "request", "result"}),
+		failing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "smppbridge_aliyun_queue_failing",
+			Help: "1 if this node reads the message queue, and its latest try has failed.",
+		}, []string{"queue", "kind"}),
 	}
-	return m, errors.Join(register(reg, &m.messages), register(reg, &m.requests))
+	return m, errors.Join(register(reg, &m.messages), register(reg, &m.requests), register(reg, &m.failing))
 }
 
 // add initializes the counters of a queue to 0.
@@ -55,6 +60,15 @@ func (m *queueMetrics) add(queue, kind string) {
 			m.requests.WithLabelValues(queue, kind, request, result)
 		}
 	}
+}
+
+// polled records whether a poll got an answer from the queue.
+func (m *queueMetrics) polled(r *queueReader, err error) {
+	failing := 0.0
+	if err != nil {
+		failing = 1
+	}
+	m.failing.WithLabelValues(r.name, r.kind).Set(failing)
 }
 
 func (m *queueMetrics) count(r *queueReader, result string, n int) {

@@ -110,10 +110,13 @@ func (r *queueReader) logStateChange(ctx context.Context, err error) {
 func (r *queueReader) poll(ctx context.Context, sink provider.Sink) (received int, err error) {
 	keys, err := r.token.keys(ctx)
 	if err != nil {
+		r.metrics.polled(r, err)
 		return 0, err
 	}
+	// A long poll of an empty queue takes 30 s to succeed, so a repair shows within that time.
 	list, err := r.client.receive(ctx, keys)
 	if ctx.Err() == nil {
+		r.metrics.polled(r, err)
 		r.metrics.request(r, requestReceive, err)
 	}
 	if err != nil || len(list) == 0 {

@@ -77,3 +77,16 @@ func ErrorCode(err error) string {
 	}
 	return ""
 }
+
+// AnsweredCode returns the whole code with which Alibaba Cloud has refused a query or a request
+// for a queue, such as "InvalidAccessKeyId.AccessPolicyDenied". ErrorCode gives only its family.
+// The result is "" if no such answer came. It is meant for a terminal, not for a log.
+func AnsweredCode(err error) string {
+	if e, ok := errors.AsType[*callError](err); ok {
+		return e.said
+	}
+	if e, ok := errors.AsType[*refusal](err); ok {
+		return e.code
+	}
+	return ""
+}

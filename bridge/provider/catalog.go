@@ -23,6 +23,9 @@ type CatalogTemplate struct {
 	Text   string     `json:"text,omitempty"` // may be omitted to shrink a large catalog
 	State  AuditState `json:"state"`
 	Reason string     `json:"reason,omitempty"` // Alibaba Cloud's reason for a rejection
+	// CodeAbroad marks a one-time code for numbers abroad. Only a query about the single template
+	// tells this; the list does not.
+	CodeAbroad bool `json:"-"`
 }
 
 // A CatalogSignature is an SMS signature in an Alibaba Cloud account.

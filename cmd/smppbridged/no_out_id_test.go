@@ -45,9 +45,12 @@ func TestNothingIsDoubledWithoutOutIDs(t *testing.T) {
 	}
 	want(t, "err of the refused member", client.receipt(ids[7]).Err, "043")
 	want(t, "SMS sent", len(sim.Ledger()), 9)
-	s.eventually("the problem is listed", func() bool {
-		return slices.ContainsFunc(decoded[adminapi.Problems](s, "/v1/problems").Problems, func(p adminapi.Problem) bool {
-			return p.Name == "SmppbridgeOutIdsMissing"
-		})
+	s.awaitProblem("SmppbridgeOutIdsMissing")
+}
+
+func (s *system) awaitProblem(name string) {
+	s.t.Helper()
+	s.eventually(name+" is listed", func() bool {
+		return slices.ContainsFunc(decoded[adminapi.Problems](s, "/v1/problems").Problems, func(p adminapi.Problem) bool { return p.Name == name })
 	})
 }

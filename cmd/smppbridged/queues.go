@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"smppbridge/bridge/aliyun"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 )
 
@@ -24,10 +25,7 @@ func (n *node) setQueues(p *configs.Policy) error {
 		if creds == nil {
 			return fmt.Errorf("queue %s: the node's configuration has no credentials %q", q.Name, q.Credentials)
 		}
-		list = append(list, aliyun.Queue{
-			Name: q.Name, Endpoint: q.Endpoint, TokenEndpoint: q.TokenEndpoint, Plain: q.Plain, Credentials: creds,
-			Reports: q.Reports, Incoming: q.Incoming, Receivers: q.Receivers,
-		})
+		list = append(list, nodefiles.AliyunQueue(q, creds))
 	}
 	if err := n.queues.Set(list); err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/tencent"
 	"smppbridge/bridge/upstream"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -49,7 +50,7 @@ func newDysmsapiKind(n *node) (k kinds.Kind, err error) {
 		SetRoutes: func(list []configs.Route) error {
 			routes := make([]aliyun.Route, len(list))
 			for i, r := range list {
-				routes[i] = aliyunRoute(&r, n.opts.Credentials[r.Credentials])
+				routes[i] = nodefiles.AliyunRoute(&r, n.opts.Credentials[r.Credentials])
 			}
 			return n.sender.SetRoutes(routes)
 		},
@@ -69,7 +70,7 @@ func newAliyunIntlKind(n *node) (k kinds.Kind, err error) {
 			routes := make([]aliyunintl.Route, len(list))
 			var validity []string
 			for i, r := range list {
-				routes[i] = aliyunintl.Route{Route: aliyunRoute(&r, n.opts.Credentials[r.Credentials]), SenderID: r.AliyunIntl.SenderID}
+				routes[i] = aliyunintl.Route{Route: nodefiles.AliyunRoute(&r, n.opts.Credentials[r.Credentials]), SenderID: r.AliyunIntl.SenderID}
 				if r.AliyunIntl.SendValidity {
 					validity = append(validity, r.Name)
 				}
@@ -78,11 +79,6 @@ func newAliyunIntlKind(n *node) (k kinds.Kind, err error) {
 			return n.aliyunIntl.SetRoutes(routes)
 		},
 	}, nil
-}
-
-func aliyunRoute(r *configs.Route, keys aliyun.Credentials) aliyun.Route {
-	return aliyun.Route{Name: r.Name, Endpoint: r.Endpoint, Plain: r.Plain, Credentials: keys, Workers: r.Workers, Timeout: r.Timeout.Std(),
-		SDK: r.Client == configs.ClientSDK}
 }
 
 func newSMPPKind(n *node) (k kinds.Kind, err error) {

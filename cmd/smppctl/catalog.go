@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
 )
 
@@ -133,7 +134,7 @@ func newPull() *cobra.Command {
 		Long: `Print the templates and signatures that Alibaba Cloud has approved and that the policy lacks.
 The output is YAML that you can copy into the policy.
 
-The API does not report which values a variable accepts, so you must add "vars" yourself.
+The output has no "vars". To check values, add them by the rules that Alibaba Cloud's console shows.
 A template that is not valid in a policy is printed as a comment, with the reason.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runPull(cmd, f) },
@@ -195,6 +196,7 @@ func quoted(s string) string {
 // names in the map "known". Each written name is added to that map.
 func pull(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
 	var signs, templates []string
+	approved := approvedSignatures(c.Catalog)
 	for _, s := range c.Signatures {
 		if s.State == bridge.AuditPassed && !known[s.Name] {
 			signs = append(signs, "  - "+scalar(s.Name)+"\n")
@@ -203,7 +205,7 @@ func pull(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
 	}
 	for i := range c.Templates {
 		if t := &c.Templates[i]; t.State == bridge.AuditPassed && !known[t.Code] {
-			templates = append(templates, templateYAML(t))
+			templates = append(templates, templateYAML(t, approved))
 			known[t.Code] = true
 		}
 	}
@@ -215,33 +217,48 @@ func pull(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
 	}
 }
 
-// templateYAML formats a template as a policy entry.
-func templateYAML(t *bridge.CatalogTemplate) string {
+// templateYAML formats a template as a policy entry. If a policy with the given signatures cannot
+// hold the entry, it becomes a comment.
+func templateYAML(t *bridge.CatalogTemplate, signatures []string) string {
 	var b strings.Builder
 	if t.Name != "" {
 		fmt.Fprintf(&b, "  # %s\n", oneLine(t.Name))
 	}
-	class, comment := t.Type, ""
-	if _, ok := configs.BuiltinClasses()[class]; !ok {
-		class, comment = configs.ClassNotice, " # type in the account: "+cmp.Or(t.Type, "nothing")
+	class, numbers := policytext.TemplateClass(t)
+	if numbers == "" && class != t.Type {
+		class += " # type in the account: " + cmp.Or(t.Type, "nothing")
+	}
+	lines := []string{"- code: " + oneLine(t.Code), "  text: " + scalar(t.Text), "  class: " + class}
+	if numbers != "" {
+		lines = append(lines, "  numbers: "+numbers)
 	}
 	prefix := "  "
-	if fault := templateProblem(t); fault != "" {
+	if fault := templateProblem(t, signatures); fault != "" {
 		fmt.Fprintf(&b, "  # needs editing: %s\n", strings.ReplaceAll(fault, "\n", "; "))
 		prefix = "  # "
 	}
-	fmt.Fprintf(&b, "%s- code: %s\n%s  text: %s\n%s  class: %s%s\n", prefix, t.Code, prefix, scalar(t.Text), prefix, class, comment)
+	for _, line := range lines {
+		b.WriteString(prefix + line + "\n")
+	}
 	return b.String()
 }
 
 // templateProblem returns the reason why a policy cannot use the template. It returns "" if the
 // template is valid.
-func templateProblem(t *bridge.CatalogTemplate) string {
+func templateProblem(t *bridge.CatalogTemplate, signatures []string) string {
 	if t.Text == "" {
 		return "its text was not stored, because the account has too many templates"
 	}
 	if _, err := template.New([]template.Template{{Code: t.Code, Text: t.Text}}, nil); err != nil {
 		return err.Error()
+	}
+	alone := configs.Policy{Signatures: signatures, Classes: configs.BuiltinClasses(),
+		Templates: []configs.Template{{Code: t.Code, Text: t.Text, Class: configs.ClassNotice}}}
+	faults, _ := errors.AsType[configs.Faults](alone.Validate())
+	for _, f := range faults {
+		if key, ok := strings.CutPrefix(f.Key, "templates[0]."); ok {
+			return key + ": " + f.Msg
+		}
 	}
 	return ""
 }

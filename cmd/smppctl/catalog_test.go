@@ -83,7 +83,7 @@ func TestTemplatePull(t *testing.T) {
 	if got := p.Templates[0]; got.Code != "SMS_3" || got.Text != "\"促销\"：${what}\n拒收请回复R" || got.Class != "promotion" {
 		t.Errorf("unexpected template in the output: %+v", got)
 	}
-	if got := p.Templates[1]; got.Code != "SMS_5" || got.Class != "international" {
+	if got := p.Templates[1]; got.Code != "SMS_5" || got.Class != "otp" || got.Numbers != "international" {
 		t.Errorf("unexpected template in the output: %+v", got)
 	}
 	if err := os.WriteFile(policy, []byte(out), 0o600); err != nil {

@@ -45,6 +45,9 @@ func newDoctor() *cobra.Command {
 			}
 			o := doctorOptions(cmp.Or(append(args, config, serviceConfig)...))
 			o.Offline, o.Timeout, o.Node = flags.Offline, flags.Timeout, flags.Node
+			if !asJSON {
+				o.Words = terminalLanguage(cmd)
+			}
 			findings := doctor.Run(cmd.Context(), o)
 			if err := cmp.Or(cmd.Context().Err(), printChecks(cmd, findings, asJSON)); err != nil {
 				return err

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -23,6 +22,7 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
@@ -74,7 +74,7 @@ func newInit() *cobra.Command {
 	f.Var((*nonEmpty)(&s.keyFile), "key-file", "file with the AccessKey, such as AccessKey.csv from Alibaba Cloud's console")
 	f.Var((*nonEmpty)(&s.dir), "dir", "folder for the files and the data of a node without systemd")
 	f.Var((*nonEmpty)(&s.listen), "listen", "address for SMPP clients (default 0.0.0.0:2775)")
-	f.StringVar(&s.sign, "sign", "", "signature for texts that have none (default: the first approved one)")
+	f.StringVar(&s.sign, "sign", "", "signature for texts that have none (default: the first that the carriers have registered)")
 	f.StringVar(&s.queue, "queue", "", "name of the SmsReport queue in Alibaba Cloud's console (default: none)")
 	f.BoolVar(&s.mainlandOnly, "mainland", false, "the account sends only to the mainland (default: true unless a template goes abroad)")
 	f.BoolVar(&s.yes, "yes", false, "ask no questions")
@@ -137,6 +137,8 @@ func (s *firstSetup) run() error {
 	if err != nil {
 		return s.fail("bad_policy", err)
 	}
+	s.sayLeftOut(catalog, p)
+	s.tryQueues(keys, p)
 	files, err := folder.Files(keyFile, doc)
 	if err != nil {
 		return err
@@ -153,9 +155,6 @@ func (s *firstSetup) run() error {
 		return err
 	}
 	s.say("wrote", strings.Join(names, ", "), folder.Dir)
-	if left := countApproved(catalog) - len(p.Templates); left > 0 {
-		s.say("left_out", left)
-	}
 	s.checkMachine(folder)
 	s.sayNextSteps(folder, password)
 	return nil
@@ -227,18 +226,23 @@ func (s *firstSetup) checkKey(keys aliyun.Keys) (c provider.Catalog, err error) 
 	if err != nil {
 		return c, err
 	}
-	if c, err = client.Catalog(ctx, firstRoute); err == nil {
-		_, err = client.Sent(ctx, firstRoute, doctor.ProbePhone, time.Now(), time.Now())
-	}
-	if err != nil {
+	if c, err = client.Catalog(ctx, firstRoute); err != nil {
 		return c, s.apiError(err)
 	}
-	signs := approvedSignatures(c)
+	_, err = client.Sent(ctx, firstRoute, doctor.ProbePhone, time.Now(), time.Now())
+	if aliyun.ErrorCode(err) == httpcall.BadAnswer { // A node never takes this for "not sent".
+		s.say("details_incomplete", err)
+	} else if err != nil {
+		return c, s.apiError(err)
+	}
+	markCodesAbroad(ctx, client, c.Templates)
+	s.rankSignatures(ctx, client, c)
+	signs := s.signNames()
 	if len(signs) == 0 || countApproved(c) == 0 {
 		return c, s.fail("nothing_approved", len(signs), countApproved(c))
 	}
-	for i, name := range signs[:min(len(signs), 3)] {
-		signs[i] += s.registrationNote(ctx, client, name)
+	for i, sign := range s.signs {
+		signs[i] += s.registrationNote(sign)
 	}
 	s.say("key_works", countApproved(c), firstThree(signs))
 	return c, nil
@@ -248,33 +252,12 @@ type fixedKeys aliyun.Keys
 
 func (k fixedKeys) Keys() (aliyun.Keys, error) { return aliyun.Keys(k), nil }
 
-// registrationNote says which carriers still block a signature.
-func (s *firstSetup) registrationNote(ctx context.Context, client *aliyun.Client, name string) string {
-	list, err := client.Registrations(ctx, firstRoute, name)
-	if doctor.IsDenied(err) {
-		return translate(s.cmd, "init.registration_denied")
-	}
-	var lacking []string
-	for _, r := range list {
-		if r.State != provider.RegistrationDone && r.State != provider.RegistrationUnverified {
-			lacking = append(lacking, translate(s.cmd, "init.carrier."+r.Carrier))
-		}
-	}
-	switch {
-	case len(lacking) > 0:
-		return translate(s.cmd, "init.not_registered", strings.Join(lacking, ", "))
-	case len(list) == 3:
-		return translate(s.cmd, "init.registered")
-	}
-	return ""
-}
-
 var queryAction = regexp.MustCompile(`Query\w+`)
 
 // apiError adds the cure to an error of the SMS API.
 func (s *firstSetup) apiError(err error) error {
 	var named interface{ Fault() string }
-	switch code := aliyun.ErrorCode(err); {
+	switch cure := doctor.Cure(err); {
 	case doctor.IsDenied(err):
 		actions := make([]string, len(nodeActions))
 		for i, a := range nodeActions {
@@ -283,12 +266,8 @@ func (s *firstSetup) apiError(err error) error {
 		list, _ := json.Marshal(actions) // Strings always encode.
 		return s.fail("denied", "dysms:"+queryAction.FindString(err.Error()),
 			fmt.Sprintf(`{"Version": "1", "Statement": [{"Effect": "Allow", "Resource": "*", "Action": %s}]}`, list))
-	case strings.HasPrefix(code, "InvalidAccessKeyId"):
-		return s.fail("wrong_id", err)
-	case code == "SignatureDoesNotMatch":
-		return s.fail("wrong_secret", err)
-	case strings.HasPrefix(code, "InvalidTimeStamp"):
-		return s.fail("wrong_clock", err)
+	case cure != "":
+		return fmt.Errorf("%s\n%s", translate(s.cmd, cure), doctor.Describe(err))
 	case errors.As(err, &named) && named.Fault() != "":
 		return fmt.Errorf("%w\n%s", err, translate(s.cmd, "fault."+named.Fault()))
 	}
@@ -297,7 +276,7 @@ func (s *firstSetup) apiError(err error) error {
 
 func (s *firstSetup) askQuestions(c provider.Catalog) error {
 	s.systemID = s.ask("account", s.systemID)
-	signs := approvedSignatures(c)
+	signs := s.signNames()
 	if s.sign = cmp.Or(s.sign, signs[0]); len(signs) > 1 {
 		s.sign = s.ask("sign", s.sign, firstThree(signs))
 	}

@@ -22,7 +22,7 @@ import (
 
 // policyHead is the start of a new policy. The approved SMS signatures (sender names) and
 // templates are appended to it.
-const policyHead = `# Alibaba Cloud does not report which values a variable accepts. Add "vars" to the templates.
+const policyHead = `# To check the values of variables, add "vars" to the templates. Alibaba Cloud's console shows their rules.
 accounts:
   - system_id: %s
     password_hash: %s
@@ -36,13 +36,15 @@ routes:
 
 const firstRoute = "mainland"
 
-// A firstPolicy holds the choices for a new policy. Only "smppctl init" makes the last three.
+// A firstPolicy holds the choices for a new policy. Only "smppctl init" makes those of the second group.
 type firstPolicy struct {
 	endpoint, systemID string
 	plain              bool
 
 	sign, queue  string
 	mainlandOnly bool
+
+	signs []rankedSignature // the approved signatures; the best default comes first
 }
 
 func (f *firstPolicy) addFlags(cmd *cobra.Command) {
@@ -123,6 +125,10 @@ func (f *initFlags) catalog(ctx context.Context) (c provider.Catalog, err error)
 		if err == nil {
 			c, err = client.Catalog(ctx, firstRoute)
 		}
+		if err == nil {
+			markCodesAbroad(ctx, client, c.Templates)
+			f.rankSignatures(ctx, client, c)
+		}
 		return err
 	}
 	if f.config != "" {
@@ -137,8 +143,7 @@ func (f *initFlags) catalog(ctx context.Context) (c provider.Catalog, err error)
 }
 
 func (f *firstPolicy) document(c provider.Catalog, hash string) ([]byte, error) {
-	sign := slices.IndexFunc(c.Signatures, func(s provider.CatalogSignature) bool { return s.State == provider.AuditPassed })
-	if sign < 0 || countApproved(c) == 0 {
+	if len(f.signs) == 0 || countApproved(c) == 0 {
 		return nil, errors.New("the Alibaba Cloud account needs at least one approved signature and one approved template")
 	}
 	var b bytes.Buffer
@@ -146,7 +151,7 @@ func (f *firstPolicy) document(c provider.Catalog, hash string) ([]byte, error) 
 	if f.mainlandOnly {
 		ton = "    ton_1: national # all numbers are in the mainland, also if the client marks them as international\n"
 	}
-	fmt.Fprintf(&b, policyHead, scalar(f.systemID), scalar(hash), scalar(cmp.Or(f.sign, c.Signatures[sign].Name)), ton, scalar(f.endpoint))
+	fmt.Fprintf(&b, policyHead, scalar(f.systemID), scalar(hash), scalar(cmp.Or(f.sign, f.signs[0].name)), ton, scalar(f.endpoint))
 	if f.plain {
 		b.WriteString("    plain: true\n")
 	}

@@ -157,7 +157,12 @@ func (s *Server) receiveMessages(c *call) (answer, *apiError) {
 	if err != nil || most < 1 || most > mnsMaxBatch || wait < 0 || wait > mnsWait {
 		return mnsRefusal(c, http.StatusBadRequest, "InvalidArgument"), nil
 	}
-	list := s.takeWithin(c.r.Context(), c.queue, most, time.Duration(wait)*time.Second)
+	var list []mnsMessage
+	if c.get("peekonly") == "true" {
+		list = c.queue.peek(most)
+	} else {
+		list = s.takeWithin(c.r.Context(), c.queue, most, time.Duration(wait)*time.Second)
+	}
 	if len(list) == 0 {
 		return mnsRefusal(c, http.StatusNotFound, "MessageNotExist"), nil
 	}

@@ -119,6 +119,19 @@ func (q *mnsQueue) take(most int) (list []mnsMessage, next time.Time, changed <-
 	return list, next, q.changed
 }
 
+// peek returns visible messages, up to the given limit, and leaves them visible.
+func (q *mnsQueue) peek(most int) (list []mnsMessage) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, item := range q.order.items {
+		if m := *item.it; len(list) < most && !m.gone && !m.next.After(time.Now()) {
+			m.handle = ""
+			list = append(list, m)
+		}
+	}
+	return list
+}
+
 // errReceiptHandle means that a handle is unknown or has expired.
 var errReceiptHandle = errors.New("the receipt handle is not valid")
 

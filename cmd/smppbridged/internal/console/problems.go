@@ -71,7 +71,7 @@ func problemURL(p adminapi.Problem) string {
 		return "/templates"
 	case "PolicyTrialUndone":
 		return "/policy"
-	case "MessagesWait", "UncertainMessages", "OutIdsMissing", "NoReports", "Braked":
+	case "MessagesWait", "UncertainMessages", "OutIdsMissing", "NoReports", "QueueFails", "Braked":
 		return "/routes"
 	}
 	return "/accounts"

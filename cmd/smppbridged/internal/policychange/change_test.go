@@ -76,7 +76,7 @@ accounts:
 func TestOnlyAnApprovedTemplateWithATextIsAdded(t *testing.T) {
 	for state, text := range map[provider.AuditState]string{provider.AuditPending: "x", provider.AuditRejected: "x", provider.AuditPassed: ""} {
 		d := draft{old: &configs.Policy{}}
-		if err := d.addTemplate(adminapi.Template{Code: "T", Text: text}, state, nil); adminapi.StatusOf(err) != 409 {
+		if err := d.addTemplate(adminapi.Template{Code: "T", Text: text}, "", state, nil); adminapi.StatusOf(err) != 409 {
 			t.Errorf("state %s, text %q: error = %v, want status 409", state, text, err)
 		}
 	}

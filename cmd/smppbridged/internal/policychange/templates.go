@@ -28,11 +28,9 @@ func (s *Service) AddTemplate(ctx context.Context, req adminapi.NewTemplate) (ad
 		approved, cloudAccounts := s.approval(code)
 		t, known := adminapi.TemplateOf(d.old, code)
 		if !known {
-			t = adminapi.Template{Code: code, Text: approved.Text, Class: approved.Type}
-			if _, builtin := configs.BuiltinClasses()[t.Class]; !builtin {
-				t.Class = configs.ClassNotice
-			}
-			if err := d.addTemplate(t, approved.State, cloudAccounts); err != nil {
+			class, numbers := policytext.TemplateClass(&approved)
+			t = adminapi.Template{Code: code, Text: approved.Text, Class: class}
+			if err := d.addTemplate(t, numbers, approved.State, cloudAccounts); err != nil {
 				return err
 			}
 		}
@@ -74,7 +72,7 @@ func (s *Service) approval(code string) (found provider.CatalogTemplate, cloudAc
 	return found, cloudAccounts
 }
 
-func (d *draft) addTemplate(t adminapi.Template, state provider.AuditState, cloudAccounts []string) error {
+func (d *draft) addTemplate(t adminapi.Template, numbers string, state provider.AuditState, cloudAccounts []string) error {
 	switch {
 	case state == "":
 		return Refuse(http.StatusNotFound, "template", "no_template", shorten(t.Code))
@@ -83,7 +81,11 @@ func (d *draft) addTemplate(t adminapi.Template, state provider.AuditState, clou
 	case t.Text == "":
 		return Refuse(http.StatusConflict, "template", "template_text", t.Code)
 	}
-	d.keep(policytext.Append(d.text, policytext.Path{"templates"}, "code: "+policytext.Quote(t.Code)+"\ntext: "+strconv.Quote(t.Text)+"\nclass: "+t.Class))
+	entry := "code: " + policytext.Quote(t.Code) + "\ntext: " + strconv.Quote(t.Text) + "\nclass: " + t.Class
+	if numbers != "" {
+		entry += "\nnumbers: " + numbers
+	}
+	d.keep(policytext.Append(d.text, policytext.Path{"templates"}, entry))
 	hasIt := func(r *configs.Route) bool {
 		return r.Kind == configs.KindDysmsapi && slices.Contains(cloudAccounts, r.Account)
 	}

@@ -245,6 +245,11 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, []*rule{{
 	en: "Messages are sent, but no delivery report comes back",
 	zh: "短信已发出，但没有收到任何状态报告",
 }, {
+	name: "QueueFails", kind: adminapi.KindCluster, serious: true, wait: 10 * time.Minute,
+	value: gauge("aliyun_queue_failing"),
+	en:    "A message queue of Alibaba Cloud cannot be read",
+	zh:    "无法读取阿里云的消息队列",
+}, {
 	name: "ReceiptsRefused", kind: adminapi.KindCluster, wait: 15 * time.Minute,
 	value: increase("bridge_receipts_total", 15, with("result", "refused|expired")),
 	base:  increase("bridge_receipts_total", 15), test: shareAbove, limit: 0.05,

@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"context"
-	"slices"
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyunintl"
@@ -14,8 +13,7 @@ import (
 // is sent.
 func (p *probe) checkAliyunIntl(ctx context.Context) {
 	p.checkHTTP(ctx, failClockOffset)
-	failed := slices.ContainsFunc(p.findings, func(f Finding) bool { return f.Result == Fail })
-	if failed || p.keys == nil || !p.awaitKey(ctx) {
+	if p.failed() || p.keys == nil || !p.awaitKey(ctx) {
 		return
 	}
 	client, err := aliyunintl.New(aliyun.Config{

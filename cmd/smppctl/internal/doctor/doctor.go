@@ -6,10 +6,12 @@
 //	policy.go     the policy in force, the approved templates, and how reports arrive
 //	machine.go    ports, disk and file limit
 //	endpoints.go  DNS, connections, clock and AccessKeys
+//	cures.go      the advice for Alibaba Cloud's refusals
 //	providers.go  connections and clock for Tencent Cloud and the international site (aliyun_intl.go)
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -18,9 +20,11 @@ import (
 	"net/http"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
 
@@ -41,15 +45,20 @@ type Finding struct {
 
 // Options describes the node and its machine.
 type Options struct {
-	File    string          // the node's configuration file
-	Offline bool            // skips the checks of DNS and endpoints
-	Timeout time.Duration   // time limit of each network request
-	User    *user.User      // the service's OS user, or nil for unknown
-	Node    adminapi.Client // access token and CA certificate for the admin API
+	File    string            // the node's configuration file
+	Offline bool              // skips the checks of DNS and endpoints
+	Timeout time.Duration     // time limit of each network request
+	User    *user.User        // the service's OS user, or nil for unknown
+	Node    adminapi.Client   // access token and CA certificate for the admin API
+	Words   *wording.Language // for the findings that have keys; nil means English
 
 	LookupHost   func(ctx context.Context, host string) ([]string, error)
 	FreeBytes    func(dir string) (int64, error)
 	Synchronized func() bool // whether NTP has synchronised the clock
+}
+
+func (o *Options) text(key string, args ...any) string {
+	return cmp.Or(o.Words, wording.Languages()[wording.English]).Text(key, args...)
 }
 
 // A report collects findings.
@@ -61,6 +70,10 @@ func (r *report) ok(check, format string, args ...any) {
 
 func (r *report) add(result, check, text, advice string) {
 	r.findings = append(r.findings, Finding{check, result, text, advice})
+}
+
+func (r *report) failed() bool {
+	return slices.ContainsFunc(r.findings, func(f Finding) bool { return f.Result == Fail })
 }
 
 type doctor struct {

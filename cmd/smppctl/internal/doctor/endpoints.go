@@ -114,13 +114,41 @@ func (p *probe) run(ctx context.Context) {
 		p.checkHTTP(ctx, tencentClockOffset)
 	case configs.KindAliyunIntl:
 		p.checkAliyunIntl(ctx)
+	case adminapi.KindQueue:
+		p.checkConnection(ctx, target)
+		p.checkQueue(ctx)
 	default:
 		p.checkConnection(ctx, target)
 	}
 }
 
-// checkConnection checks that an SMPP server or a message queue accepts TCP connections. No
-// request is sent, to avoid disturbing a running node. An SMPP bind could replace the node's
+// checkQueue tries a queue's name and permission, if this probe is for its token endpoint.
+func (p *probe) checkQueue(ctx context.Context) {
+	if p.policy == nil || p.keys == nil || p.failed() {
+		return
+	}
+	for i := range p.policy.Queues {
+		q := &p.policy.Queues[i]
+		if p.Name != "tokens of queue "+q.Name || !p.awaitKey(ctx) {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(ctx, 2*p.Timeout) // two requests
+		err := TryQueue(ctx, q, p.keys)
+		cancel()
+		if err == nil {
+			p.ok(p.text("doctor.queue"), "%s", p.text("doctor.queue_ok", q.Name))
+			continue
+		}
+		result, cure := Fail, QueueCure(err)
+		if cure == "cure.later" {
+			result = Warn
+		}
+		p.add(result, p.text("doctor.queue"), q.Name+": "+err.Error(), p.text(cure))
+	}
+}
+
+// checkConnection checks that an SMPP server or a message queue accepts TCP connections. It
+// sends no request, to avoid disturbing a running node. An SMPP bind could replace the node's
 // session, and reading a queue would delay delivery reports.
 func (p *probe) checkConnection(ctx context.Context, target *url.URL) {
 	addr := net.JoinHostPort(target.Hostname(), cmp.Or(target.Port(), p.defaultPort(target.Scheme)))
@@ -221,11 +249,11 @@ func (p *probe) awaitKey(ctx context.Context) bool {
 
 func (p *probe) reportQuery(action string, err error) {
 	result, advice := Fail, ""
-	switch code := aliyun.ErrorCode(err); {
+	switch code, cure := aliyun.ErrorCode(err), Cure(err); {
 	case err == nil:
 		p.ok("keys", "%s: the API accepts credentials.%s", p.Name, p.Credentials)
 		return
-	case strings.HasPrefix(code, "InvalidAccessKeyId"):
+	case cure == "cure.wrong_id":
 		advice = "Correct the AccessKey ID of credentials." + p.Credentials + ", or enable the key in the RAM console."
 	case code == "SignatureDoesNotMatch":
 		advice = "Correct the AccessKey secret of credentials." + p.Credentials + ". If it is right, a gateway changes the request: it must keep the Host header."
@@ -233,10 +261,12 @@ func (p *probe) reportQuery(action string, err error) {
 		advice = "Grant dysms:" + action + " in the RAM console. The node needs it when an answer or a report is lost."
 	case strings.HasPrefix(code, "Throttling"):
 		result, advice = Warn, "Run this command again later."
+	case cure != "":
+		advice = p.text(cure)
 	default:
 		advice = "Run this command again. If the error stays, check the endpoint, and the account in Alibaba Cloud's SMS console."
 	}
-	p.add(result, "keys", p.Name+": "+err.Error(), advice)
+	p.add(result, "keys", p.Name+": "+Describe(err), advice)
 }
 
 // IsDenied reports whether a query failed because the AccessKey lacks a permission.

@@ -77,7 +77,11 @@ func (p *probe) checkTemplates(ctx context.Context, client *aliyun.Client) {
 	}
 	catalog, err := client.Catalog(ctx, p.Name)
 	if err != nil {
-		p.add(Warn, "templates", p.Name+": "+err.Error(), "Grant dysms:QuerySmsTemplateList and dysms:QuerySmsSignList in the RAM console.")
+		advice := "Grant dysms:QuerySmsTemplateList and dysms:QuerySmsSignList in the RAM console."
+		if cure := Cure(err); cure != "" && !IsDenied(err) {
+			advice = p.text(cure)
+		}
+		p.add(Warn, "templates", p.Name+": "+Describe(err), advice)
 		return
 	}
 	approved := map[string]string{}

@@ -1,0 +1,56 @@
+package aliyun
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+)
+
+// mnsNoQueue is the error code for a queue that does not exist.
+const mnsNoQueue = "QueueNotExist"
+
+// TryQueue checks that the AccessKey gets the credentials of the queues that cfg names, and that
+// these queues exist. It takes no message from them, so it does not disturb a node.
+func (c *Client) TryQueue(ctx context.Context, cfg Queue) error {
+	readers, err := c.queueReaders(cfg)
+	if err != nil {
+		return err
+	}
+	for _, r := range readers {
+		if err := r.try(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// queueReaders returns readers that neither log nor count.
+func (c *Client) queueReaders(cfg Queue) ([]*queueReader, error) {
+	queues, err := NewQueues(nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	return queues.newReaders(cfg)
+}
+
+func (r *queueReader) try(ctx context.Context) error {
+	defer r.closeConnections()
+	keys, err := r.token.keys(ctx)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, mnsTimeout)
+	defer cancel()
+	target := *r.client.url
+	target.RawQuery = "numOfMessages=1&peekonly=true"
+	// Other errors prove nothing: the credentials may allow a node to receive, but not to peek.
+	if _, err := r.client.do(ctx, http.MethodGet, &target, nil, keys); AnsweredCode(err) == mnsNoQueue {
+		return fmt.Errorf("PeekMessage: %w", err)
+	}
+	return nil
+}
+
+func (r *queueReader) closeConnections() {
+	r.token.client.CloseIdleConnections()
+	r.client.client.CloseIdleConnections()
+}

@@ -1,0 +1,88 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/httpcall"
+	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/configs"
+)
+
+// cures maps the beginnings of Alibaba Cloud's codes to keys in words/doctor.yaml. The first match
+// counts.
+var cures = [...]struct{ prefix, key string }{
+	{"InvalidAccessKeyId.AccessPolicyDenied", "cure.other_address"},
+	{"InvalidAccessKeyId.NotFound", "cure.wrong_id"},
+	{"InvalidAccessKeyId.Inactive", "cure.wrong_id"},
+	{"InvalidAccessKeyId.", "cure.refused"},
+	{"InvalidAccessKeyId", "cure.wrong_id"},
+	{"SignatureDoesNotMatch", "cure.wrong_secret"},
+	{"InvalidTimeStamp", "cure.wrong_clock"},
+	{"isv.DENY_IP_RANGE", "cure.other_region"},
+	{"isv.PRODUCT_UN", "cure.not_opened"},
+	{"isv.ACCOUNT_NOT_EXISTS", "cure.not_opened"},
+	{"isv.AMOUNT_NOT_ENOUGH", "cure.no_balance"},
+	{"isv.OUT_OF_SERVICE", "cure.no_balance"},
+	{"isp.RAM_PERMISSION_DENY", "cure.denied"},
+	{"NoPermission", "cure.denied"},
+	{"Forbidden", "cure.denied"},
+	{"Throttling", "cure.later"},
+	{"isp.SYSTEM_ERROR", "cure.later"},
+	{"InternalError", "cure.later"},
+	{"ServiceUnavailable", "cure.later"},
+}
+
+// Cure returns the key of the advice for a failed query. It returns "" if no answer came. Only
+// then may the network be at fault.
+func Cure(err error) string {
+	if code := aliyun.AnsweredCode(err); code != "" {
+		return cureOfCode(code)
+	}
+	switch aliyun.ErrorCode(err) {
+	case httpcall.BadAnswer, "server_error", "other":
+		return "cure.odd_answer"
+	}
+	return ""
+}
+
+func cureOfCode(code string) string {
+	for _, c := range cures {
+		if strings.HasPrefix(code, c.prefix) {
+			return c.key
+		}
+	}
+	return "cure.refused"
+}
+
+// Describe returns the text of a query's error, with the API's whole code.
+func Describe(err error) string {
+	family, whole := aliyun.ErrorCode(err), aliyun.AnsweredCode(err)
+	if family == "" || whole == "" {
+		return err.Error()
+	}
+	return strings.Replace(err.Error(), ": "+family, ": "+whole, 1)
+}
+
+// QueueCure returns the key of the advice for an error of TryQueue.
+func QueueCure(err error) string {
+	switch cure := Cure(err); cure {
+	case "cure.denied": // A queue of another account is denied too.
+		return "cure.queue_denied"
+	case "cure.refused":
+		return "cure.queue_name"
+	default:
+		return cmp.Or(cure, "cure.queue_no_answer")
+	}
+}
+
+// TryQueue checks that a node could read a queue. It takes no message.
+func TryQueue(ctx context.Context, q *configs.Queue, keys aliyun.Credentials) error {
+	client, err := aliyun.New(aliyun.Config{})
+	if err != nil {
+		return err
+	}
+	return client.TryQueue(ctx, nodefiles.AliyunQueue(q, keys))
+}
