@@ -177,6 +177,7 @@ func New(cfg Config) (*Bridge, error) {
 
 func policyHooks(b *Bridge) policy.Hooks {
 	hooks := policy.Hooks{Before: b.cfg.OnPolicy, Missing: b.catalogs.Missing, Approved: b.catalogs.Approved, After: b.usePolicy}
+	hooks.Problem = func(e refusal.Event) { b.sessions.Tally.Add(e) }
 	if b.cfg.Unmatched != nil {
 		hooks.Unmatched = b.cfg.Unmatched.Add
 	}

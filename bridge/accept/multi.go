@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/internal/layer"
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/session"
 	"smppbridge/bridge/state"
 	"smppbridge/smpp"
@@ -80,29 +81,24 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 			return false
 		}
 	}
-	var content store.Message
-	if err := a.policy.MaySubmitMulti(acct, &content, &m.pdu.Message, sub.at); err != nil {
+	list, err := a.policy.NewMulti(acct, m.pdu, sub.at)
+	if err != nil {
 		a.refuse(sub, err)
 		return false
 	}
-	content.Shape = acct.ShapeFor(sub.session.ShortIDs)
-	sub.message.Shape = content.Shape
-	a.setPartsTimeout(&content, acct)
+	sub.message.Shape = acct.ShapeFor(sub.session.ShortIDs)
 	n := len(m.pdu.Destinations)
 	m.messages, m.destinations, m.refusals = make([]store.Message, 0, n), make([]int, 0, n), make([]error, n)
 	m.caps = make([]uint64, 0, n)
-	for _, d := range m.pdu.Destinations { // Learn the client's phone number format from all destinations before parsing any of them.
-		acct.LearnTON(store.Address{TON: d.TON, Addr: d.Addr}, content.TemplateCode)
-	}
-	seen := make(map[string]bool, n)
 	for i := range m.pdu.Destinations {
-		msg := content
-		caps, err := a.decideDestination(sub, &msg, i, seen)
+		var msg store.Message
+		caps, err := decideDestination(list, &msg, &m.pdu.Destinations[i])
 		if err != nil {
 			m.refusals[i] = err
 			continue
 		}
-		msg.Grouped = len(m.messages) > 0
+		msg.Shape, msg.Grouped = sub.message.Shape, len(m.messages) > 0
+		a.setPartsTimeout(&msg, acct)
 		m.messages, m.destinations, m.caps = append(m.messages, msg), append(m.destinations, i), append(m.caps, caps)
 	}
 	if len(m.messages) == 0 {
@@ -119,15 +115,12 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 	return true
 }
 
-// decideDestination checks destination i and stores it in msg. The map "seen" holds the phone
-// numbers of the earlier destinations.
-func (a *Acceptor) decideDestination(sub *submission, msg *store.Message, i int, seen map[string]bool) (caps uint64, err error) {
-	d := &sub.multi.pdu.Destinations[i]
+// decideDestination checks one destination, and overwrites msg with its message.
+func decideDestination(list *policy.List, msg *store.Message, d *smpp.Destination) (caps uint64, err error) {
 	if d.List != "" {
 		return 0, &smpp.StatusError{Status: smpp.StatusCntSubDL, Err: errList}
 	}
-	to := store.Address{TON: d.TON, NPI: d.NPI, Addr: d.Addr}
-	return a.policy.MaySubmitTo(sub.account, msg, to, sub.multi.pdu.Message.ScheduleDeliveryTime, seen)
+	return list.MaySubmitAddress(msg, store.Address{TON: d.TON, NPI: d.NPI, Addr: d.Addr})
 }
 
 // answerMulti responds to a submit_multi, given the store's result for each of its messages.

@@ -150,6 +150,8 @@ func problemFinding(p Problem, now time.Time) string {
 		return fmt.Sprintf("%s to the webhook failed, most recently %v ago%s. The bridge posts such events again.", counted(p.Count, "POST"), ago, inBrackets(p.Detail))
 	case refusal.OpIgnored:
 		return fmt.Sprintf("The bridge ignored the client's input %s, most recently %v ago%s.", counted(p.Count, "time"), ago, inBrackets(p.Detail))
+	case refusal.OpFallback:
+		return fmt.Sprintf("Sent by the fallback template: %s; %s", counted(p.Count, "message"), p.Detail)
 	case refusal.OpBind:
 		return fmt.Sprintf("The bridge refused %s: %s. The last attempt came from %s, %v ago.", counted(p.Count, "bind"), p.Detail, p.Address, ago)
 	case refusal.OpHTTP:

@@ -33,6 +33,10 @@ func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, be
 	switch answer.Kind {
 	case store.OutcomeAccepted:
 		l.metrics.countSegments(c)
+		for i := range c.members {
+			p := &c.members[i]
+			l.current.ReportSent(p.routes.Account, p.template, &p.Message)
+		}
 	case store.OutcomeRejected, store.OutcomeRetry:
 		c.refund()
 	}

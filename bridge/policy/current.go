@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/billing"
+	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
@@ -37,6 +38,8 @@ type Hooks struct {
 	// Unmatched receives texts that match no template. n is the message's number, or 0 if the
 	// submit was refused. The callback is optional and must not block.
 	Unmatched func(account, text string, n store.Number)
+	// Problem optionally receives events for the report on an account. It must not block.
+	Problem func(refusal.Event)
 }
 
 // Current holds this node's current policy and the list of paused accounts, routes, etc. It

@@ -19,9 +19,6 @@ const (
 	errCodeNoTemplate = "031" // the policy lacks the message's account, template or route
 )
 
-// errRepeated is the error for a destination that appears twice in a submit_multi.
-var errRepeated = errors.New("destination is named twice")
-
 // MaySubmit decides whether to accept a submit_sm. It checks the fields, the template, the
 // phone number, the opt-out list, the budget and any pauses. It overwrites msg with the message
 // to store.
@@ -38,7 +35,7 @@ func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, no
 	if err = c.checkPause(PauseTemplate, msg.TemplateCode); err != nil {
 		return 0, err
 	}
-	if err = c.checkOptOut(a, msg.Class, msg.Phone); err != nil {
+	if err = c.checkOptOut(a, msg, a.namesTemplate(m)); err != nil {
 		return 0, err
 	}
 	if err = c.destinationError(a, msg); err != nil {
@@ -67,7 +64,7 @@ func (c *Current) destinationError(a *Account, msg *store.Message) error {
 // MaySubmitDraft is like [Current.MaySubmit], but checks a [Draft], which is a message from
 // outside SMPP. It changes no metrics, so it can also be used for dry runs.
 func (c *Current) MaySubmitDraft(a *Account, msg *store.Message, d *Draft, now time.Time) (caps uint64, err error) {
-	if err = a.fillDraft(msg, d, now); err != nil {
+	if err = a.fillDraft(msg, d, a.destinationOf(d.Dest), now); err != nil {
 		return 0, err
 	}
 	if err = a.setDestination(msg, d.Dest, d.schedule()); err != nil {
@@ -76,98 +73,11 @@ func (c *Current) MaySubmitDraft(a *Account, msg *store.Message, d *Draft, now t
 	d.setRef(msg, now)
 	inheritDigest(msg, d.Original)
 	if err = cmp.Or(c.pauseError(PauseAccount, a.SystemID), c.pauseError(PauseTemplate, msg.TemplateCode),
-		c.optOutError(a, msg.Class, msg.Phone), c.destinationError(a, msg), a.checkBudget(msg, now)); err != nil {
+		c.optOutError(a, msg, d.TemplateCode != ""), c.destinationError(a, msg), a.checkBudget(msg, now)); err != nil {
 		return 0, err
 	}
 	return a.capsOf(msg), nil
 }
-
-// MaySubmitMulti checks all fields of a submit_multi except the destinations, and fills the
-// given store.Message. [Current.MaySubmitTo] checks each destination.
-func (c *Current) MaySubmitMulti(a *Account, content *store.Message, m *smpp.SubmitSM, now time.Time) error {
-	if err := c.checkPause(PauseAccount, a.SystemID); err != nil {
-		return err
-	}
-	if m.ESMClass&esmMode == esmTransaction {
-		return &smpp.StatusError{Status: smpp.StatusInvEsmClass, Err: errTransaction}
-	}
-	if err := a.fillContent(content, m, now); err != nil {
-		return err
-	}
-	if err := a.checkBudget(content, now); err != nil {
-		return err
-	}
-	return c.checkPause(PauseTemplate, content.TemplateCode)
-}
-
-// MaySubmitTo checks one destination of a submit_multi and sets it in msg. It returns the caps
-// that apply.
-//
-// The map "seen" holds the phone numbers of the earlier destinations. A repeated number is
-// refused, because the phone would get the SMS twice. Different spellings of a number count as
-// the same number.
-func (c *Current) MaySubmitTo(a *Account, msg *store.Message, to store.Address, scheduled string, seen map[string]bool) (caps uint64, err error) {
-	if err = a.fillDestination(msg, to, scheduled); err != nil {
-		return 0, err
-	}
-	if seen[msg.Phone] {
-		return 0, refusal.RepeatedNumber.Because(errRepeated)
-	}
-	seen[msg.Phone] = true
-	if err = c.checkOptOut(a, msg.Class, msg.Phone); err != nil {
-		return 0, err
-	}
-	if err = c.destinationError(a, msg); err != nil {
-		return 0, err
-	}
-	return a.capsOf(msg), nil
-}
-
-// A List checks one Draft for several destinations, in the same way as a submit_multi.
-type List struct {
-	current *Current
-	account *Account
-	draft   *Draft
-	now     time.Time
-	content store.Message
-	err     error           // error in the draft, returned for every destination
-	seen    map[string]bool // phone numbers of the destinations that were already checked
-}
-
-// NewList checks all fields of d except Dest. Any error is returned later, by
-// [List.MaySubmitTo].
-func (c *Current) NewList(a *Account, d *Draft, now time.Time) *List {
-	l := &List{current: c, account: a, draft: d, now: now, seen: make(map[string]bool)}
-	if l.err = c.checkPause(PauseAccount, a.SystemID); l.err != nil {
-		return l
-	}
-	if l.err = a.fillDraft(&l.content, d, now); l.err != nil {
-		c.ReportRefusedText(a.SystemID, l.err)
-		return l
-	}
-	l.err = cmp.Or(c.checkPause(PauseTemplate, l.content.TemplateCode), a.checkBudget(&l.content, now))
-	return l
-}
-
-// MaySubmitTo overwrites msg with the message for one destination. It returns the caps that
-// apply to that message.
-func (l *List) MaySubmitTo(msg *store.Message, to string) (caps uint64, err error) {
-	if l.err != nil {
-		return 0, l.err
-	}
-	if len(to) > maxAddress {
-		return 0, &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errBadNumber}
-	}
-	*msg = l.content
-	if caps, err = l.current.MaySubmitTo(l.account, msg, store.Address{Addr: to}, l.draft.schedule(), l.seen); err != nil {
-		return 0, err
-	}
-	l.draft.setRef(msg, l.now)
-	return caps, nil
-}
-
-// maxAddress is the maximum length of a destination, as in a data_sm (SMPP 3.4, 4.7.1).
-const maxAddress = 64
 
 // An End is the final state of a message that must not be sent.
 type End struct {
@@ -185,6 +95,7 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	if m.Expires != 0 && now.UnixMilli() >= m.Expires {
 		return nil, RouteChoice{}, expired(s)
 	}
+	matchedNow := m.TemplateCode == ""
 	t, routes, err := p.TemplateAndRoutes(m)
 	if err != nil {
 		c.ReportRefusedText(m.Account, err)
@@ -199,12 +110,28 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	// Check the opt-out list again, because the recipient may have opted out after the submit.
 	// Also, the check needs the template's class. For a long message, that class was unknown at
 	// submit time.
-	if c.checkOptOut(routes.Account, t.Class, m.Phone) != nil {
+	if c.optedOutBeforeSend(routes.Account, t, m, s, matchedNow) {
+		c.metrics.optRefused.Inc()
 		return nil, RouteChoice{}, &End{store.EndRejected, errCodeOptedOut}
 	}
 	pauses := c.paused.Load()
 	routes.paused = pauses.Has(PauseTemplate, t.Code) || pauses.PrefixMode(routes.Account, m) != ""
 	return t, routes, nil
+}
+
+// optedOutBeforeSend reports whether an opt-out stops an accepted message with template t.
+// matchedNow is true for a long message whose client has named no template.
+func (c *Current) optedOutBeforeSend(a *Account, t *Template, m *store.Message, s *store.Status, matchedNow bool) bool {
+	if a.OptOutRule.classes[t.Class] {
+		_, out := c.optOutOf(a.SystemID, t.Class, m.Phone)
+		return out
+	}
+	optOut, stops := c.fallbackOptOut(a, m)
+	// A template that the client has named is no fallback. The store does not record this, but only
+	// such a message passes its submit although the phone has already opted out.
+	mayBeNamed := !matchedNow && (a.VendorTLVs || len(a.DefaultMsgIDs) > 0 || m.Origin.Session == 0)
+	named := mayBeNamed && optOut.At <= s.AcceptedAt
+	return stops && !named
 }
 
 // expired returns the final state of an expired message. It keeps the error code of the last

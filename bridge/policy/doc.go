@@ -28,6 +28,7 @@
 //	vendor_tlvs.go   Does the ESME specify the template, the parameters or the SMS signature (sender name)?
 //	message.go       Which template does the text match?
 //	fallback.go      If no template matches, is the fallback template allowed?
+//	destination.go   Does the text have another template for this destination?
 //	validity.go      When does the message expire? Can it wait until a limit resets?
 //	missing.go       Does an Alibaba Cloud account have this template and signature?
 //	phone.go         How must the phone number be formatted for the API?
@@ -43,6 +44,7 @@
 //
 //	policy.go          compiles the policy document, together with account.go
 //	current.go         puts each new policy version into force
+//	list.go            checks one text for several destinations
 //	bind.go            checks binds
 //	routes.go          selects the routes and sending hours of a due message
 //	waits.go           provides the data that explains why a message waits
@@ -60,8 +62,8 @@
 //  3. Write a check that returns a *smpp.StatusError. When you choose the status, consider how
 //     clients react. They resubmit after ESME_RTHROTTLED, and give up after ESME_RINVDSTADR. If
 //     the status does not identify the rule, add a reason to package refusal.
-//  4. Call the check in MaySubmit. For submit_multi, call a check of the text in
-//     [Current.MaySubmitMulti], and a check of the phone number in [Current.MaySubmitTo].
+//  4. Call the check in MaySubmit. For lists, call a check of the text in [Current.NewList] and
+//     [Current.NewMulti], and a check of the phone number in List.check.
 //  5. If the result can change while a message waits, call the check in MaySend too. If the
 //     check fails there, return an [End] with the error code for the receipt.
 //

@@ -129,6 +129,8 @@ func (x *Explainer) Explain(text string, n int) Explanation {
 	for _, c := range found.Candidates {
 		if c.Code == a.FallbackTemplate && e.Why != "" {
 			c.Why = fallbackRemark(e.Refusal)
+		} else if e.Match != nil && c.Code == e.Match.Template {
+			c.Why = ""
 		}
 		e.Candidates = append(e.Candidates, Candidate{Template: c.Code, Text: c.Template, Difference: c.Why})
 	}
@@ -160,7 +162,7 @@ func (x *Explainer) Account() *Account { return &x.account }
 // pauses, opt-outs and limits.
 func (x *Explainer) Preview(d *Draft, now time.Time) (*store.Message, *Template, error) {
 	var msg store.Message
-	err := x.account.fillDraft(&msg, d, now)
+	err := x.account.fillDraft(&msg, d, x.account.destinationOf(d.Dest), now)
 	if err == nil {
 		err = x.account.setDestination(&msg, d.Dest, "")
 	}

@@ -3,6 +3,7 @@ package policy
 import (
 	"slices"
 
+	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -16,37 +17,94 @@ func (a *Account) MatchText(text string) (template.Match, error) {
 
 // matchOrFallBack returns the template that matches the text. If none matches, it uses the
 // account's fallback template, such as "${content}". But the fallback is refused for a text
-// that resembles a promotion or a one-time code (see bypassesRules). This check also applies if
+// that resembles a promotion or a one-time code (see bypassedRules). This check also applies if
 // the text matches the fallback template directly.
 func (a *Account) matchOrFallBack(text string, opts template.Options) (template.Match, error) {
-	match, err := a.TemplateSet.Match(text, opts)
+	return unlessSure(a.TemplateSet, func(set *template.Set) (template.Match, error) { return a.matchIn(set, text, opts) })
+}
+
+// unlessSure returns the result of try. A wording that the recogniser is not sure about must not
+// cost a message, so a refusal counts only if the sure wordings alone also lead to one.
+func unlessSure[T any](set *template.Set, try func(*template.Set) (T, error)) (T, error) {
+	result, err := try(set)
+	if err == nil {
+		return result, nil
+	}
+	if sure, err := try(set.Sure()); err == nil {
+		return sure, nil
+	}
+	return result, err
+}
+
+// matchIn is matchOrFallBack for one level of the recogniser.
+func (a *Account) matchIn(set *template.Set, text string, opts template.Options) (template.Match, error) {
+	match, err := set.Match(text, opts)
 	if a.fallback == nil || err == nil && match.Code != a.fallback.Code {
 		return match, err
 	}
 	if err != nil {
-		match, err = a.TemplateSet.Fill(a.fallback.Code, text, opts)
+		match, err = set.Fill(a.fallback.Code, text, opts)
 	}
 	if err != nil || a.FallbackAnyText {
 		return match, err
 	}
-	// Compare the text with all templates of the policy, including those that the account is
-	// not allowed to use.
-	if like := a.TemplateSet.Nearest(text, template.Options{Fallback: a.fallback.Code}); a.bypassesRules(like) {
+	if like := a.resemblance(set, text); a.bypassedRules(like) != "" {
 		return template.Match{}, &template.NoMatch{Reason: template.FallbackRefused, Code: like.Code}
 	}
 	return match, nil
 }
 
-// bypassesRules reports whether sending a text with the fallback template would bypass the
-// rules of the text's real class. For example, a promotion would be sent regardless of opt-outs
-// and sending hours. A one-time code would not expire quickly.
-func (a *Account) bypassesRules(like template.Resemblance) bool {
+// resemblance compares a text with all templates of the policy, including those that the account
+// is not allowed to use.
+func (a *Account) resemblance(set *template.Set, text string) template.Resemblance {
+	return set.Nearest(text, template.Options{Fallback: a.fallback.Code})
+}
+
+// bypassedRules returns the class whose rules a text would bypass with the fallback template, or
+// "". A promotion would be sent regardless of opt-outs and sending hours. A one-time code would
+// not expire quickly.
+func (a *Account) bypassedRules(like template.Resemblance) (class string) {
 	promotion, code := like.OptOut, like.OneTimeCode
 	if nearest := a.templateByCode[like.Code]; like.Close {
 		promotion = promotion || a.isPromotion(nearest)
 		code = code || like.HasCode && nearest.Class == configs.ClassOTP
 	}
-	return promotion && !a.isPromotion(a.fallback) || code && a.fallback.Class != configs.ClassOTP
+	switch {
+	case code && a.fallback.Class != configs.ClassOTP:
+		return configs.ClassOTP
+	case promotion && !a.isPromotion(a.fallback):
+		return configs.ClassPromotion
+	}
+	return ""
+}
+
+// fallbackOptOut returns the opt-out that stops m, if m goes by the fallback template and may have
+// an opt-out notice. Such a text is not refused for other phones, because it can be a notice.
+func (c *Current) fallbackOptOut(a *Account, m *store.Message) (r store.Record, stops bool) {
+	byFallback := a.fallback != nil && m.TemplateCode == a.fallback.Code
+	if !byFallback || a.FallbackAnyText || !a.HeedsOptOuts() || a.isPromotion(a.fallback) {
+		return r, false
+	}
+	r, out := c.optOutOf(a.SystemID, configs.ClassPromotion, m.Phone)
+	return r, out && a.resemblance(a.TemplateSet, m.Text).OptOut
+}
+
+// ReportSent passes a message that a provider has accepted to Hooks.Problem, if its text needs a
+// template of its own.
+func (c *Current) ReportSent(a *Account, t *Template, m *store.Message) {
+	if t != a.fallback || c.hooks.Problem == nil {
+		return
+	}
+	if class := a.bypassedRules(a.resemblance(a.TemplateSet, m.Text)); class != "" {
+		c.hooks.Problem(refusal.Event{Account: a.SystemID, Operation: refusal.OpFallback, Reason: class,
+			Detail: fallbackAdvice[class], At: c.node.Now()})
+	}
+}
+
+// fallbackAdvice is the detail of such an event. cmd/internal/wording/words/account.yaml repeats it.
+var fallbackAdvice = map[string]string{
+	configs.ClassOTP:       "the texts look like one-time codes. Give them a template of their own, so that they are sent first and expire soon.",
+	configs.ClassPromotion: "the texts look like advertisements. Give them a template of their own, so that opt-outs and sending hours apply.",
 }
 
 // isPromotion reports whether a template is an advertisement or is subject to opt-outs.

@@ -16,6 +16,8 @@ templates:
   - {code: SMS_3, class: notice, text: "您有一张${amount}元账单，请及时缴费。"}
   - {code: SMS_4, class: notice, text: "${content}", vars: {content: {kind: free}}}
   - {code: SMS_5, class: promotion, text: "会员您好：${content}", vars: {content: {kind: free}}}
+  - {code: SMS_6, class: notice, text: "您的快递已到${place}。"}
+  - {code: SMS_7, class: promotion, text: "新书上架，不想接收回复9"}
 routes:
   - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1"}
 accounts:
@@ -23,6 +25,7 @@ accounts:
   - {system_id: listed, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_4, templates: [SMS_1, SMS_2, SMS_3]}
   - {system_id: notices, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_4, templates: [SMS_3]}
   - {system_id: adverts, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_5, templates: [SMS_2]}
+  - {system_id: parcels, password_hash: "HASH", sign_name: 测试, templates: [SMS_6, SMS_7]}
   - {system_id: lax, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_4, fallback_any_text: true}
 `
 
@@ -64,6 +67,30 @@ func TestFallbackIsNoWayAroundRules(t *testing.T) {
 	checkVerdicts(t, "adverts", "SMS_5", promotions...)
 	checkVerdicts(t, "adverts", "fallback_refused", codes...)
 	checkVerdicts(t, "lax", "SMS_4", append(codes, promotions...)...)
+}
+
+// TestDoubtfulWordingCostsNoMessage has texts that only the recogniser's wider level objects to.
+func TestDoubtfulWordingCostsNoMessage(t *testing.T) {
+	checkVerdicts(t, "all", "SMS_4", "您的挂号已成功，确认码 583920，请于周三就诊。", "您的登陆码是4821，请勿泄露。",
+		"Your order code is 58392011.", "Use 482913 to verify your account.", "告警：端口异常，如需屏蔽请回复1",
+		"同意签收回复1，拒收回复2。", "全场五折 BK退订", "全场五折【测试】拒收回复2", "Unsubscribe: reply NO")
+	// An ordinary template keeps a last value that ends like a notice, or that has a marked address.
+	for _, account := range []string{"all", "parcels"} {
+		checkVerdicts(t, account, "SMS_6", "您的快递已到东门，签收回复1，拒收回复2", "您的快递已到东门。如需屏蔽请回复1")
+		checkVerdicts(t, account, "SMS_7", "新书上架,不想接收回复9", "新书上架，退订回T")
+	}
+	checkVerdicts(t, "parcels", "SMS_6", "您的快递已到*li@example.com*。", "您的快递已到li***@example.com。")
+	checkVerdicts(t, "parcels", "no_template", "您的快递已到东门，退订回T")
+	// Where both levels send a text, the wider one chooses the template.
+	checkVerdicts(t, "lax", "SMS_4", "您的快递已到东门，签收回复1，拒收回复2")
+
+	var msg store.Message
+	const text, want = "您的快递已到东门，拒收回复2", `{"place":"东门，拒收回复2"}`
+	for _, named := range []string{"", "SMS_6"} {
+		if _, err := compile1(t, fallbackPolicy, "parcels").fillFromText(&msg, text, namedContent{code: named}); err != nil || msg.Params != want {
+			t.Errorf("template %q: Params = %s, err = %v; want %s", named, msg.Params, err, want)
+		}
+	}
 }
 
 // The provider rejects full-width digits in a one-time code, so the bridge must convert these

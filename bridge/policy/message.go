@@ -34,7 +34,8 @@ func (a *Account) NewMessage(m *smpp.SubmitSM, now time.Time) (msg store.Message
 
 // fillMessage overwrites msg with the content of a submit_sm.
 func (a *Account) fillMessage(msg *store.Message, m *smpp.SubmitSM, now time.Time) error {
-	if err := a.fillContent(msg, m, now); err != nil {
+	to := store.Address{TON: m.DestAddrTON, NPI: m.DestAddrNPI, Addr: m.DestinationAddr}
+	if err := a.fillContent(msg, m, a.destinationOf(to), now); err != nil {
 		return err
 	}
 	// With the option "ack: submitted", the submit_sm_resp is delayed until the SMS API has
@@ -43,12 +44,11 @@ func (a *Account) fillMessage(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 	if a.Ack == AckSubmitted && msg.SendAt == 0 && msg.Segment.Total == 0 {
 		msg.AnswerBy = now.Add(a.AckWithin.Std()).UnixMilli()
 	}
-	to := store.Address{TON: m.DestAddrTON, NPI: m.DestAddrNPI, Addr: m.DestinationAddr}
 	return a.fillDestination(msg, to, m.ScheduleDeliveryTime)
 }
 
-// fillContent sets the fields of msg that do not depend on the destination.
-func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, now time.Time) error {
+// fillContent sets all fields of msg except those of the destination.
+func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, to destination, now time.Time) error {
 	if err := checkFields(m, a.Ack == AckSubmitted); err != nil {
 		return err
 	}
@@ -56,6 +56,7 @@ func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 	if err != nil {
 		return err
 	}
+	named.to = to
 	*msg = store.Message{
 		Account:            a.SystemID,
 		Source:             store.Address{TON: m.SourceAddrTON, NPI: m.SourceAddrNPI, Addr: m.SourceAddr},
@@ -195,9 +196,9 @@ func (a *Account) findTemplate(text string, n namedContent) (template.Match, err
 		opts.Sign = n.sign
 	}
 	if n.code != "" {
-		return a.TemplateSet.Named(n.code, text, opts)
+		return unlessSure(a.TemplateSet, func(set *template.Set) (template.Match, error) { return set.Named(n.code, text, opts) })
 	}
-	return a.matchOrFallBack(text, opts)
+	return a.matchFor(n.to, text, opts)
 }
 
 // setTimes sets the send time and the expiry time of msg. The ESME can shorten the configured
@@ -255,7 +256,7 @@ func (a *Account) MatchJoined(m *store.Message) (*Template, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.fillFromText(m, text, namedContent{code: m.TemplateCode, sign: m.SignName})
+	return a.fillFromText(m, text, namedContent{code: m.TemplateCode, sign: m.SignName, to: a.storedDestination(m)})
 }
 
 // A Draft is a send request from a source other than SMPP. It always holds a complete message.
@@ -288,11 +289,11 @@ type Draft struct {
 }
 
 // fillDraft overwrites msg with the content and the times of a draft. It sets no destination.
-func (a *Account) fillDraft(msg *store.Message, d *Draft, now time.Time) (err error) {
+func (a *Account) fillDraft(msg *store.Message, d *Draft, to destination, now time.Time) (err error) {
 	*msg = store.Message{Account: a.SystemID, Source: d.Source, ServiceType: d.ServiceType, DataCoding: d.DataCoding,
 		Wants: d.Wants, Resends: d.Resends, KeepText: a.KeepTexts, PolicyVersion: a.Version, Shape: a.Shape}
 	var t *Template
-	switch n := (namedContent{code: d.TemplateCode, sign: d.SignName}); {
+	switch n := (namedContent{code: d.TemplateCode, sign: d.SignName, to: to}); {
 	case n.code != "" && !a.MayUseTemplate(n.code):
 		err = &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errTemplateCode}
 	case n.sign != "" && !a.mayUseSignature(n.sign):

@@ -94,9 +94,10 @@ func (o *OptOutRule) Match(text string) (out, says bool) {
 func OptOutKey(account, phone string) string { return account + "\x00" + phone }
 
 // checkOptOut refuses a message if the phone number has opted out of the message's class. The
-// status is ESME_RINVDSTADR, which clients do not retry.
-func (c *Current) checkOptOut(a *Account, class, phone string) error {
-	err := c.optOutError(a, class, phone)
+// status is ESME_RINVDSTADR, which clients do not retry. named is true if the client has named
+// the template.
+func (c *Current) checkOptOut(a *Account, m *store.Message, named bool) error {
+	err := c.optOutError(a, m, named)
 	if err != nil {
 		c.metrics.optRefused.Inc()
 	}
@@ -104,8 +105,14 @@ func (c *Current) checkOptOut(a *Account, class, phone string) error {
 }
 
 // optOutError is like checkOptOut, but does not update the metrics.
-func (c *Current) optOutError(a *Account, class, phone string) error {
-	if !a.OptOutRule.classes[class] || !c.optedOut(a.SystemID, class, phone) {
+func (c *Current) optOutError(a *Account, m *store.Message, named bool) error {
+	out := false
+	if a.OptOutRule.classes[m.Class] {
+		_, out = c.optOutOf(a.SystemID, m.Class, m.Phone)
+	} else if !named {
+		_, out = c.fallbackOptOut(a, m)
+	}
+	if !out {
 		return nil
 	}
 	return refusal.OptedOut.Because(errOptedOut)

@@ -17,13 +17,16 @@ const AllAccounts = ""
 // HeedsOptOuts reports whether opt-outs apply to at least one of the account's message classes.
 func (a *Account) HeedsOptOuts() bool { return len(a.OptOutRule.classes) > 0 }
 
-// optedOut reports whether an opt-out blocks an account's message to a phone number. The caller
+// optOutOf returns the opt-out that blocks an account's message to a phone number. The caller
 // must first check that the account applies opt-outs to this class of message.
-func (c *Current) optedOut(account, class, phone string) bool {
-	if r, _ := c.node.Store.Record(SpaceOptOut, OptOutKey(account, phone)); isOut(r.Value) {
-		return true
+func (c *Current) optOutOf(account, class, phone string) (r store.Record, out bool) {
+	if r, _ = c.node.Store.Record(SpaceOptOut, OptOutKey(account, phone)); isOut(r.Value) {
+		return r, true
 	}
-	return class != configs.ClassOTP && c.SharedOptOut(account, phone)
+	if class == configs.ClassOTP || !c.SharedOptOut(account, phone) {
+		return store.Record{}, false
+	}
+	return c.node.Store.Record(SpaceOptOut, OptOutKey(AllAccounts, phone))
 }
 
 // SharedOptOut reports whether a phone number has opted out of [AllAccounts]. It returns false

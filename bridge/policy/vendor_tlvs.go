@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -41,6 +42,17 @@ type namedContent struct {
 	code   string  // TemplateCode (default: found by matching the text)
 	sign   string  // SignName (default: from the text or the account's sign_name)
 	params *string // unparsed parameters (default: extracted from the text)
+
+	to destination // helps to find the template if the ESME names none
+}
+
+// namesTemplate reports whether m specifies its template.
+func (a *Account) namesTemplate(m *smpp.SubmitSM) bool {
+	if m.SMDefaultMsgID != 0 || !a.VendorTLVs {
+		return m.SMDefaultMsgID != 0
+	}
+	_, named := m.TLVs.Get(tagTemplateCode)
+	return named
 }
 
 // readNamedContent reads the template, signature and parameters that m specifies. There are two
@@ -101,7 +113,7 @@ func (a *Account) fillFromParams(msg *store.Message, n namedContent) (*Template,
 	if err != nil {
 		return nil, err
 	}
-	params, err := a.TemplateSet.Params(n.code, values)
+	params, err := unlessSure(a.TemplateSet, func(set *template.Set) (string, error) { return set.Params(n.code, values) })
 	if err != nil {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: err}
 	}

@@ -17,6 +17,9 @@ const (
 	OpDeliver = "deliver_sm"
 	OpWebhook = "webhook"
 	OpIgnored = "ignored" // a command or a field that has no effect
+	// OpFallback is a text that was sent by the fallback template, although it looks like a
+	// one-time code or a promotion. The reason is the name of that class.
+	OpFallback = "fallback"
 )
 
 // The reasons why a deliver_sm fails.

@@ -10,20 +10,33 @@ import (
 // hasURL reports whether the value v contains a URL or an IP address. Alibaba Cloud's API
 // rejects both in template variables (isv.PARAM_NOT_SUPPORT_URL). Variables of the kind Free
 // are exempt, and so are e-mail addresses. Kinds that allow neither dots nor colons need no check.
-func (r VarRule) hasURL(v string) bool {
+func (r VarRule) hasURL(v string) bool { return r.hasURLAt(v, false) }
+
+// hasURLAt is hasURL for one of the recogniser's two levels (see sure.go).
+func (r VarRule) hasURLAt(v string, sureOnly bool) bool {
 	switch r.Kind {
-	case Free, Digits, Alnum, Phone, emailAddress:
+	case Free, Digits, Alnum, Phone:
 		return false
+	case emailAddress:
+		if !sureOnly {
+			return false
+		}
 	}
-	return HasURL(v)
+	return findURL(v, sureOnly)
 }
 
 // HasURL reports whether v contains a web address or an IP address. E-mail addresses are
 // ignored, also masked ones such as li***@example.com.
-func HasURL(v string) bool {
+func HasURL(v string) bool { return findURL(v, false) }
+
+// findURL implements HasURL. With sureOnly, it knows neither masked addresses nor products.
+func findURL(v string, sureOnly bool) bool {
+	if sureOnly {
+		v = strings.ReplaceAll(v, "*", " ")
+	}
 	for i := 0; i < len(v); i++ {
-		if (v[i] == '.' || v[i] == ':') && urlAt(v, i) {
-			end, ok := emailAround(v, i)
+		if (v[i] == '.' || v[i] == ':') && urlAt(v, i, sureOnly) {
+			end, ok := emailAround(v, i, sureOnly)
 			if !ok {
 				return true
 			}
@@ -36,7 +49,7 @@ func HasURL(v string) bool {
 // emailAround returns the end offset of the e-mail address that contains v[i]. It returns false
 // if there is no such address. An address followed by a path or a query counts as a URL, not as
 // an e-mail address.
-func emailAround(v string, i int) (end int, ok bool) {
+func emailAround(v string, i int, sureOnly bool) (end int, ok bool) {
 	start, end := i, i
 	for start > 0 && emailAddress.hasASCII(v[start-1]) {
 		start--
@@ -48,7 +61,7 @@ func emailAround(v string, i int) (end int, ok bool) {
 		return 0, false
 	}
 	address := strings.TrimRight(v[start:end], ".")
-	if c, _ := utf8.DecodeLastRuneInString(v[:start]); strings.ContainsRune("＊•●…#×", c) {
+	if c, _ := utf8.DecodeLastRuneInString(v[:start]); !sureOnly && strings.ContainsRune("＊•●…#×", c) {
 		address = "*" + address
 	}
 	return end, isEmail(address)
@@ -95,7 +108,7 @@ func refusedRune(c rune) bool {
 // urlAt reports whether the dot or colon at v[i] belongs to a URL, a host name or an IP
 // address. It recognises "://", "www.", IPv4 addresses, common top-level domains and short
 // links. The API's own rule is not documented.
-func urlAt(v string, i int) bool {
+func urlAt(v string, i int, sureOnly bool) bool {
 	if v[i] == ':' {
 		return i+2 < len(v) && v[i+1] == '/' && v[i+2] == '/'
 	}
@@ -111,7 +124,7 @@ func urlAt(v string, i int) bool {
 		label++
 	}
 	if label >= 2 {
-		return endsHost(rest[:label], rest[label:]) && !endsWithProduct(v[:i+1+label])
+		return endsHost(rest[:label], rest[label:]) && (sureOnly || !endsWithProduct(v[:i+1+label]))
 	}
 	return Digits.hasASCII(v[i-1]) && threeNumbers(rest)
 }

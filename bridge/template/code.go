@@ -88,6 +88,9 @@ const (
 	afterEnglishName = `(?: ?\([^)]{1,12}\))?(?: (?:for|to) [^,:]{1,60}?(?: is|:)| is|是|为)?` + codeOpening + `(?:[A-Z]-)?`
 	beforeName       = codeNumber + `[ ,)\]】]*(?:是|为|為|\()[^,。]{0,20}`
 
+	// validForMinutes is also a sure wording (see sure.go), so it must not match more texts.
+	validForMinutes = `((分钟|秒)(内?有效|后失效)|有效期为?\d+(分钟|秒))([,。.! ]*([请切]勿|[如若]?非本人操作,?)[^,。]{0,10})*[.。!]*$`
+
 	maxCodeCandidates = 8
 )
 
@@ -120,7 +123,7 @@ var (
 			also: regexp.MustCompile(`(?i)(not|n't|never) (share|disclose|give|tell)|(valid for|expires in) \S+ (min|sec)`)},
 		// A number that is valid for minutes is a one-time code, whatever the text calls it.
 		{hint: validityHint, wording: regexp.MustCompile(`(` + codeDigits + `|\$\{code\})`),
-			also: regexp.MustCompile(`((分钟|秒)(内?有效|后失效)|有效期为?\d+(分钟|秒))([,。.! ]*([请切]勿|[如若]?非本人操作,?)[^,。]{0,10})*[.。!]*$`)},
+			also: regexp.MustCompile(validForMinutes)},
 	}
 
 	// codeValue matches a value that could be a one-time code, with or without its wording.

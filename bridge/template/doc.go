@@ -58,7 +58,8 @@
 // # What a text is
 //
 // Matching, drafting, lint and the fallback share one rule for each question: [FindOptOut]
-// (optout.go), [FindCode] (code.go), [HasURL] (chars.go) and [Hotlines] (hotline.go).
+// (optout.go), [FindCode] (code.go), [HasURL] (chars.go) and [Hotlines] (hotline.go). Only
+// the wordings about which these rules are sure can cost a message: see [Set.Sure] (sure.go).
 //
 // # Alibaba Cloud's rules
 //

@@ -46,7 +46,7 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 	}
 	e.Body = r.body
 	normal := normalize(r.body, new(scratch))
-	normal.cutEnding()
+	normal.cutEnding(s.sureOnly())
 	for _, i := range s.bySimilarity(r.body, e.Match)[:min(max(n, 0), len(s.byRank))] {
 		t := &s.templates[i]
 		c := Candidate{Code: t.Code, Template: t.Text}
@@ -67,7 +67,7 @@ func (s *Set) Difference(code, text string, opts Options) string {
 		return "the template is not known"
 	}
 	normal := normalize(s.read(text, opts.Allowed, 0).body, new(scratch))
-	normal.cutEnding()
+	normal.cutEnding(s.sureOnly())
 	return s.mismatchReason(&s.templates[i], &normal, nil, Shape)
 }
 

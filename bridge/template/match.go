@@ -109,7 +109,7 @@ func (m *search) run(r strippedText, opts Options) (Match, *NoMatch) {
 	if m.best == before || s.templates[s.byRank[m.best]].Code == opts.Fallback {
 		work := m.work()
 		work.text = normalize(r.body, work)
-		work.text.cutEnding()
+		work.text.cutEnding(s.sureOnly())
 		m.text = work.text.text
 		m.visit(normal)
 		if m.best == before && work.text.optOut && s.optOutVerbs {

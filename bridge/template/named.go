@@ -20,7 +20,12 @@ func (s *Set) Named(code, text string, opts Options) (Match, error) {
 		return Match{}, &NoMatch{Reason: UnknownTemplate}
 	}
 	t := &s.templates[i]
-	match, miss := s.match(text, opts, t)
+	match, miss := s.matchOnly(i, text, opts)
+	if miss != nil {
+		if sure, sureMiss := s.Sure().matchOnly(i, text, opts); sureMiss == nil {
+			return sure, nil
+		}
+	}
 	switch {
 	case miss == nil:
 		return match, nil
@@ -35,6 +40,11 @@ func (s *Set) Named(code, text string, opts Options) (Match, error) {
 		return Match{SignName: sign, Code: t.Code, Params: t.params(nil), Index: int(i)}, nil
 	}
 	return Match{}, &NoMatch{Reason: NoTemplate, Code: t.Code}
+}
+
+// matchOnly compares a text with template number i.
+func (s *Set) matchOnly(i int32, text string, opts Options) (Match, *NoMatch) {
+	return s.match(text, opts, &s.templates[i])
 }
 
 // LongestText returns an upper bound on the size of any text that Match, Named or Fill accepts.

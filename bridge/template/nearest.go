@@ -38,6 +38,10 @@ func (s *Set) Nearest(text string, opts Options) (r Resemblance) {
 			best, r.Code, r.Close = l.score(), s.templates[s.byRank[rank]].Code, l.close()
 		}
 	})
+	if s.sureOnly() {
+		r.recogniseSure(body, work)
+		return r
+	}
 	_, _, r.OptOut = FindOptOut(body)
 	_, _, r.OneTimeCode = FindCode(body)
 	r.HasCode = r.OneTimeCode || codeValue.MatchString(strings.Map(textfile.HalfWidth, body))

@@ -72,12 +72,21 @@ func fold(c rune) rune {
 
 // cutEnding removes the full stops and exclamation marks at the end of the text. It also
 // removes a final opt-out notice and the punctuation before the notice.
-func (n *normalText) cutEnding() {
+func (n *normalText) cutEnding(sureOnly bool) {
 	n.cutStops()
-	if from, to, ok := n.lastOptOut(max(0, len(n.text)-maxOptOutBytes)); ok && to == len(n.text) {
+	if from, found := n.finalOptOut(sureOnly); found {
 		n.text, n.optOut = strings.TrimRight(n.text[:from], ".,;!"), true
 		n.ending = n.raw[n.endBefore(len(n.text)):n.endBefore(from)]
 	}
+}
+
+// finalOptOut returns the start of the opt-out notice that ends n.text.
+func (n *normalText) finalOptOut(sureOnly bool) (from int, found bool) {
+	if sureOnly {
+		return n.finalSureOptOut()
+	}
+	from, to, found := n.lastOptOut(max(0, len(n.text)-maxOptOutBytes))
+	return from, found && to == len(n.text)
 }
 
 // cutStops removes the full stops and exclamation marks at the end of the text.
@@ -134,13 +143,13 @@ type spelling struct {
 }
 
 // normalForm returns a copy of the pattern with normalized literals.
-func (p *pattern) normalForm(work *scratch) *pattern {
+func (p *pattern) normalForm(work *scratch, sureOnly bool) *pattern {
 	literals, spellings := make([]string, len(p.literals)), make([]spelling, len(p.literals))
 	var n normalText
 	for i, literal := range p.literals {
 		n = normalize(literal, work)
 		if i == len(p.rules) {
-			n.cutEnding()
+			n.cutEnding(sureOnly)
 		}
 		literals[i] = n.text
 		written := n.original(0, len(n.text))
@@ -150,6 +159,8 @@ func (p *pattern) normalForm(work *scratch) *pattern {
 	normal.best, normal.ranks = p.best, p.ranks
 	normal.exact, normal.normal, normal.spellings, normal.optOut = p, normal, spellings, n.optOut
 	normal.ending = n.ending
-	normal.optOutVerb = !n.optOut && containsAny(strings.Join(literals[max(0, len(literals)-2):], "\n"), optOutVerbs...)
+	if !sureOnly && !n.optOut {
+		normal.optOutVerb = containsAny(strings.Join(literals[max(0, len(literals)-2):], "\n"), optOutVerbs...)
+	}
 	return normal
 }

@@ -106,7 +106,7 @@ func (s *Set) splitAgain(p *pattern, text string, out *values) {
 	work := s.scratch.Get().(*scratch)
 	defer s.scratch.Put(work)
 	work.text = normalize(text, work)
-	work.text.cutEnding()
+	work.text.cutEnding(s.sureOnly())
 	var other values
 	if _, variable := s.splitNormal(p.normal, &work.text, &other); variable == fitsAll && !p.looksWrong(&other) {
 		*out = other

@@ -101,8 +101,7 @@ func cutStop(text string) string { return strings.TrimSuffix(strings.TrimSuffix(
 // "reply R to unsubscribe". It reports whether there was such a signature. Such texts come from
 // gateways that append the notice after the client's signature.
 func (s *Set) cutBeforeNotice(r *strippedText) bool {
-	const usualNoticeBytes = 36
-	from := max(0, len(r.body)-usualNoticeBytes)
+	from := max(0, len(r.body)-sureNoticeBytes)
 	for i := range signatureBrackets {
 		b := &signatureBrackets[i]
 		if b.round {
@@ -119,7 +118,7 @@ func (s *Set) cutBeforeNotice(r *strippedText) bool {
 			continue
 		}
 		notice := normalize(r.body[at:], new(scratch))
-		if notice.cutEnding(); notice.optOut && notice.text == "" {
+		if notice.cutEnding(s.sureOnly()); notice.optOut && notice.text == "" {
 			if r.body = rest + notice.raw; r.sign < 0 {
 				r.sign = n
 			}

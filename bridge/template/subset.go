@@ -13,6 +13,8 @@ type Subset struct {
 	set   *Set
 	ranks sortedSet // allowed indexes in Set.byRank, or nil for all templates
 	signs sortedSet // allowed indexes in Set.signNames, or nil for all signatures
+	// keep optionally restricts the templates further. See Set.Narrow.
+	keep func(code string) bool
 }
 
 // Subset compiles the templates and signatures that an account may use. A nil slice allows all,
@@ -50,14 +52,31 @@ func (s *Set) Subset(codes, signs []string) (*Subset, error) {
 	return sub, nil
 }
 
+// Narrow returns the part of sub whose templates pass the test keep. sub may be nil. The test runs
+// during a search, so Narrow is cheap enough for a single text.
+func (s *Set) Narrow(sub *Subset, keep func(code string) bool) *Subset {
+	narrow := Subset{set: s}
+	if sub != nil {
+		narrow = *sub
+	}
+	narrow.keep = keep
+	return &narrow
+}
+
+// keeps reports whether the template with the given rank passes the test of Set.Narrow.
+func (sub *Subset) keeps(rank int32) bool {
+	return sub.keep == nil || sub.keep(sub.set.templates[sub.set.byRank[rank]].Code)
+}
+
 // HasTemplate reports whether the account may use the given template code. This check is for
 // clients that select a template by its code.
 func (sub *Subset) HasTemplate(code string) bool {
 	i, ok := sub.set.byCode[code]
-	if !ok || sub.ranks == nil {
-		return ok
+	if !ok {
+		return false
 	}
-	return sub.ranks.has(sub.set.templates[i].rank)
+	rank := sub.set.templates[i].rank
+	return (sub.ranks == nil || sub.ranks.has(rank)) && sub.keeps(rank)
 }
 
 // HasSignature reports whether the account may use the signature of that name.
@@ -67,7 +86,7 @@ func (sub *Subset) HasSignature(name string) bool {
 }
 
 // belongsTo reports whether the subset was compiled from s. It returns true for a nil subset.
-func (sub *Subset) belongsTo(s *Set) bool { return sub == nil || sub.set == s }
+func (sub *Subset) belongsTo(s *Set) bool { return sub == nil || sub.set == s || sub.set == s.base }
 
 func (sub *Subset) hasSign(n int32) bool {
 	return sub == nil || sub.signs == nil || sub.signs.has(n)
@@ -77,21 +96,23 @@ func (sub *Subset) hasSign(n int32) bool {
 // index in Set.byRank. The ranks must be in ascending order. The result is -1 if no allowed
 // rank is below limit.
 func (sub *Subset) first(ranks []int32, limit int32) int32 {
-	if sub == nil || sub.ranks == nil {
+	if sub == nil || sub.ranks == nil && sub.keep == nil {
 		if ranks[0] < limit {
 			return ranks[0]
 		}
 		return -1
 	}
 	short, long := sortedSet(ranks), sub.ranks
-	if len(short) > len(long) {
+	if long == nil {
+		long = short
+	} else if len(short) > len(long) {
 		short, long = long, short
 	}
 	for _, rank := range short {
 		if rank >= limit {
 			break
 		}
-		if long.has(rank) {
+		if long.has(rank) && sub.keeps(rank) {
 			return rank
 		}
 	}

@@ -30,6 +30,9 @@ type Set struct {
 	words       func() *wordIndex // builds the word index on first use
 	scratch     sync.Pool         // holds *scratch values
 
+	sure func() *Set // compiles the result of Set.Sure on first use
+	base *Set        // in that result, the Set from which it was compiled
+
 	anyCharacter, simplifiedOnly bool
 	optOutVerbs                  bool // true if pattern.optOutVerb is set for any template
 }
@@ -90,6 +93,7 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 	}
 	s.rank()
 	s.buildIndexes()
+	s.sure = sync.OnceValue(s.compileSure)
 	return s, nil
 }
 
@@ -99,7 +103,7 @@ func (s *Set) buildIndexes() {
 	exact, work := s.patterns(), new(scratch)
 	normal := make([]*pattern, len(exact))
 	for i, p := range exact {
-		p.normal = p.normalForm(work)
+		p.normal = p.normalForm(work, s.sureOnly())
 		normal[i], s.optOutVerbs = p.normal, s.optOutVerbs || p.normal.optOutVerb
 	}
 	s.index, s.normalIndex = newIndex(exact), newIndex(normal)

@@ -231,9 +231,15 @@ func (l *linter) checkOverlaps() {
 	} else {
 		list, omitted = l.set.OverlapsWithin(l.users.lists)
 	}
+	numbers := make(map[string]string)
+	for _, t := range l.policy.Templates {
+		numbers[t.Code] = cmp.Or(t.Numbers, l.policy.Classes[t.Class].Numbers, configs.NumbersMainland)
+	}
 	for _, o := range list {
+		winsEverywhere := numbers[o.Winner] == configs.NumbersAny || numbers[o.Winner] == numbers[o.Loser]
 		switch who := l.users.names(o.Winner, o.Loser); {
-		case o.Hidden:
+		case !winsEverywhere && numbers[o.Loser] != configs.NumbersAny: // The phone chooses between them.
+		case o.Hidden && winsEverywhere:
 			l.warn(o.Loser, "never sent for %s: %s wins for all its texts, such as %q", cmp.Or(who, "anybody"), o.Winner, o.Text)
 		case o.ByCode:
 			l.warn(o.Loser, "overlaps %s, for %s: %q fits both, and %s is sent because its code is the lower one", o.Winner, cmp.Or(who, "all"), o.Text, o.Winner)

@@ -71,3 +71,18 @@ func BenchmarkLint(b *testing.B) {
 		}
 	}
 }
+
+func TestLintAllowsOneTextForBothSides(t *testing.T) {
+	path := writeLargePolicy(t, 1, [2]string{"您的订单${a}已发货。", "您的订单${a}已发货。"}, true)
+	doc, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	abroad := strings.Replace(string(doc), "SMS_1, class: notice", "SMS_1, class: international", 1)
+	if err := os.WriteFile(path, []byte(abroad), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := runCommand(t, "", "template", "lint", "--policy", path); err != nil || strings.Contains(out, "never sent") {
+		t.Errorf("want no warning; error = %v, output:\n%s", err, out)
+	}
+}

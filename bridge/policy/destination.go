@@ -1,0 +1,66 @@
+package policy
+
+import (
+	"strings"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/template"
+	"smppbridge/store"
+)
+
+// A destination is the phone for which a template is chosen. Alibaba Cloud approves a text for the
+// mainland and for abroad separately, so one text can have two templates. The zero value is an
+// unknown destination, which has no effect on the choice.
+type destination struct {
+	phone    string
+	mainland bool
+}
+
+// destinationOf returns the destination of an address. It is unknown if the country is in doubt,
+// because a template for abroad could then take a code to a stranger.
+func (a *Account) destinationOf(to store.Address) destination {
+	habitUnknown := a.TON1 == "" && a.formOf(to) == formAmbiguous && a.evidence.reading() == 0
+	phone, mainland, err := a.readAddress(to)
+	if err != nil || habitUnknown {
+		return destination{}
+	}
+	// Numbers in North America have 11 digits too, so this is a mistyped number.
+	if strings.HasPrefix(phone, "1") && len(phone) != 11 {
+		return destination{}
+	}
+	return destination{phone, mainland}
+}
+
+// storedDestination is like destinationOf, for an accepted message. The account's habit may have
+// become known since the submit, so the stored country must agree.
+func (a *Account) storedDestination(m *store.Message) destination {
+	d := a.destinationOf(m.Dest)
+	mainland, certain := storedAsMainland(m)
+	if d.phone != m.Phone || certain && provider.IsMainlandMobile(m.Phone) && mainland != d.mainland {
+		return destination{}
+	}
+	return d
+}
+
+// allows reports whether t may go to d. t may be nil.
+func (d destination) allows(t *Template) bool {
+	return d.phone == "" || t == nil || t.AllowedNumbers.check(d.phone, d.mainland) == nil
+}
+
+// matchFor is like matchOrFallBack, but prefers the templates that may go to d. If the text has
+// none of these, the result is its template for the other side, and the number is refused later.
+func (a *Account) matchFor(d destination, text string, opts template.Options) (template.Match, error) {
+	match, err := a.matchOrFallBack(text, opts)
+	best := a.templateByCode[match.Code]
+	if err != nil || d.allows(best) {
+		return match, err
+	}
+	opts.Allowed = a.TemplateSet.Narrow(opts.Allowed, func(code string) bool { return d.allows(a.templateByCode[code]) })
+	other, err := a.matchOrFallBack(text, opts)
+	t := a.templateByCode[other.Code]
+	hasOwnTemplate := !isCatchAll(best.Text)
+	if err != nil || !d.allows(t) || t == a.fallback && hasOwnTemplate {
+		return match, nil
+	}
+	return other, nil
+}

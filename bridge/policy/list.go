@@ -1,0 +1,154 @@
+package policy
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"smppbridge/bridge/refusal"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// errRepeated is the error for a destination that appears twice in a list.
+var errRepeated = errors.New("destination is named twice")
+
+// maxAddress is the maximum length of a destination, as in a data_sm (SMPP 3.4, 4.7.1).
+const maxAddress = 64
+
+// A List checks one text for several destinations. The text comes from a Draft or a submit_multi.
+type List struct {
+	current  *Current
+	account  *Account
+	draft    *Draft // an empty Draft for a submit_multi
+	now      time.Time
+	schedule string
+	named    bool // the client has named the template
+
+	// fill checks all fields except the destination, and overwrites msg with them.
+	fill    func(msg *store.Message, to destination) error
+	content store.Message   // the result of fill for an unknown destination
+	err     error           // its error
+	seen    map[string]bool // phone numbers of the destinations that were already checked
+}
+
+// NewList checks all fields of d except Dest. Any error is returned later, by
+// [List.MaySubmitTo].
+func (c *Current) NewList(a *Account, d *Draft, now time.Time) *List {
+	l := &List{current: c, account: a, draft: d, now: now, schedule: d.schedule(), named: d.TemplateCode != "", seen: make(map[string]bool)}
+	l.fill = func(msg *store.Message, to destination) error {
+		if err := c.checkPause(PauseAccount, a.SystemID); err != nil {
+			return err
+		}
+		if err := a.fillDraft(msg, d, to, now); err != nil {
+			return err
+		}
+		return cmp.Or(c.checkPause(PauseTemplate, msg.TemplateCode), a.checkBudget(msg, now))
+	}
+	if l.err = l.fill(&l.content, destination{}); l.err != nil {
+		c.ReportRefusedText(a.SystemID, l.err)
+	}
+	return l
+}
+
+// NewMulti checks all fields of a submit_multi except the destinations. An error refuses the whole
+// request. [List.MaySubmitAddress] checks each destination.
+func (c *Current) NewMulti(a *Account, m *smpp.SubmitMulti, now time.Time) (*List, error) {
+	l := &List{current: c, account: a, draft: new(Draft), now: now, schedule: m.Message.ScheduleDeliveryTime,
+		named: a.namesTemplate(&m.Message), seen: make(map[string]bool, len(m.Destinations))}
+	l.fill = func(msg *store.Message, to destination) error { return c.fillMulti(a, msg, &m.Message, to, now) }
+	hasContent := func(d smpp.Destination) bool {
+		return l.contentFor(new(store.Message), store.Address{TON: d.TON, Addr: d.Addr}) == nil
+	}
+	if l.err = l.fill(&l.content, destination{}); l.err != nil && !slices.ContainsFunc(m.Destinations, hasContent) {
+		return nil, l.err
+	}
+	// Learn the client's phone number format from all destinations before parsing any of them.
+	for _, d := range m.Destinations {
+		a.LearnTON(store.Address{TON: d.TON, Addr: d.Addr}, l.content.TemplateCode)
+	}
+	return l, nil
+}
+
+func (c *Current) fillMulti(a *Account, content *store.Message, m *smpp.SubmitSM, to destination, now time.Time) error {
+	if err := c.checkPause(PauseAccount, a.SystemID); err != nil {
+		return err
+	}
+	if m.ESMClass&esmMode == esmTransaction {
+		return &smpp.StatusError{Status: smpp.StatusInvEsmClass, Err: errTransaction}
+	}
+	if err := a.fillContent(content, m, to, now); err != nil {
+		return err
+	}
+	if err := a.checkBudget(content, now); err != nil {
+		return err
+	}
+	return c.checkPause(PauseTemplate, content.TemplateCode)
+}
+
+// MaySubmitTo overwrites msg with the message for one destination. It returns the caps that
+// apply to that message.
+func (l *List) MaySubmitTo(msg *store.Message, to string) (caps uint64, err error) {
+	if len(to) > maxAddress {
+		return 0, cmp.Or[error](l.err, &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errBadNumber})
+	}
+	return l.MaySubmitAddress(msg, store.Address{Addr: to})
+}
+
+// MaySubmitAddress is like MaySubmitTo, for an SMPP address.
+func (l *List) MaySubmitAddress(msg *store.Message, to store.Address) (caps uint64, err error) {
+	if err = l.contentFor(msg, to); err != nil {
+		return 0, err
+	}
+	if caps, err = l.check(msg, to); err != nil {
+		return 0, err
+	}
+	l.draft.setRef(msg, l.now)
+	return caps, nil
+}
+
+// contentFor overwrites msg with the content for one destination. The text is matched again if its
+// template may not go there.
+func (l *List) contentFor(msg *store.Message, to store.Address) error {
+	d := l.account.destinationOf(to)
+	if l.named || d.allows(l.account.templateByCode[l.content.TemplateCode]) {
+		*msg = l.content
+		return l.err
+	}
+	return l.fill(msg, d)
+}
+
+// check checks one destination and sets it in msg. A repeated number is refused, because the phone
+// would get the SMS twice. Different spellings of a number count as the same number.
+func (l *List) check(msg *store.Message, to store.Address) (caps uint64, err error) {
+	c, a := l.current, l.account
+	if err = a.fillDestination(msg, to, l.schedule); err != nil {
+		return 0, err
+	}
+	if l.seen[msg.Phone] {
+		return 0, refusal.RepeatedNumber.Because(errRepeated)
+	}
+	l.seen[msg.Phone] = true
+	if err = c.checkOptOut(a, msg, l.named); err != nil {
+		return 0, err
+	}
+	if err = c.destinationError(a, msg); err != nil {
+		return 0, err
+	}
+	return a.capsOf(msg), nil
+}
+
+// MaySubmitMulti checks all fields of a submit_multi except the destinations, and fills the
+// given store.Message. [Current.MaySubmitTo] checks each destination. Unlike [Current.NewMulti],
+// this pair uses one template for all destinations.
+func (c *Current) MaySubmitMulti(a *Account, content *store.Message, m *smpp.SubmitSM, now time.Time) error {
+	return c.fillMulti(a, content, m, destination{}, now)
+}
+
+// MaySubmitTo checks one destination of a submit_multi and sets it in msg. It returns the caps
+// that apply. The map "seen" holds the phone numbers of the earlier destinations.
+func (c *Current) MaySubmitTo(a *Account, msg *store.Message, to store.Address, scheduled string, seen map[string]bool) (caps uint64, err error) {
+	l := List{current: c, account: a, schedule: scheduled, seen: seen}
+	return l.check(msg, to)
+}
