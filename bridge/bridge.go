@@ -70,6 +70,8 @@ type Config struct {
 	HandOver func(ctx context.Context, node string) error
 	// OnIncoming is optional; see delivery.Courier.
 	OnIncoming func(account, phone, choice string)
+	// BeforeLeading is optional. A new leader sends nothing until it returns.
+	BeforeLeading func(ctx context.Context)
 	// Leading lists additional functions to run while this node is the leader. Each function
 	// must run until its context ends, and then return.
 	Leading []func(ctx context.Context) error
@@ -225,6 +227,12 @@ func (b *Bridge) Run(ctx context.Context) error {
 // lead runs the leader's tasks until ctx ends. The cluster calls it each time this node becomes
 // the leader.
 func (b *Bridge) lead(ctx context.Context) error {
+	if b.cfg.BeforeLeading != nil {
+		b.cfg.BeforeLeading(ctx)
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	if err := b.outcomes.PrepareLead(ctx); err != nil {
 		return err
 	}

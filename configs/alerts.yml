@@ -42,6 +42,22 @@ groups:
           summary: Member {{ $labels.member }} does not answer the others.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-missing'
 
+      - alert: SmppbridgeMemberUnfit
+        expr: smppbridge_member_unfit == 1
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: An AccessKey of node {{ or $labels.node $labels.instance }} cannot send ({{ $labels.reason }}).
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-unfit'
+
+      - alert: SmppbridgeMemberDiffers
+        expr: smppbridge_member_differs == 1
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: Node {{ or $labels.node $labels.instance }} differs from the other members in {{ $labels.setting }}.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-differs'
+
       - alert: SmppbridgeOutOfTouch
         expr: smppbridge_cluster_in_touch == 0
         for: 30s
@@ -292,11 +308,11 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#answers-are-late'
 
       - alert: SmppbridgeCertificateExpires
-        expr: min(smppbridge_smpp_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        expr: min by (instance, node) (smppbridge_smpp_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         for: 1h
         labels: {severity: warn}
         annotations:
-          summary: The certificate of SMPP over TLS expires within two weeks.
+          summary: The certificate of SMPP over TLS on {{ or $labels.node $labels.instance }} expires within two weeks.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeAdminOpen
@@ -315,19 +331,19 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#token-expires'
 
       - alert: SmppbridgeAdminCertificateExpires
-        expr: min(smppbridge_admin_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        expr: min by (instance, node) (smppbridge_admin_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
         for: 1h
         labels: {severity: warn}
         annotations:
-          summary: The certificate of the admin listener expires within two weeks.
+          summary: The certificate of the admin listener on {{ or $labels.node $labels.instance }} expires within two weeks.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeHTTPCertificateExpires
-        expr: min(smppbridge_api_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        expr: min by (instance, node) (smppbridge_api_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
         for: 1h
         labels: {severity: warn}
         annotations:
-          summary: The certificate of the HTTP API expires within two weeks.
+          summary: The certificate of the HTTP API on {{ or $labels.node $labels.instance }} expires within two weeks.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeConnectionsRefused

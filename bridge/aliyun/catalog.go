@@ -49,15 +49,7 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalo
 		return len(items), total, err
 	})
 	if err == nil {
-		err = pages(ctx, signListAction, func(n int) (int, int64, error) {
-			items, total, err := r.signPage(ctx, n)
-			for _, it := range items {
-				if it != nil {
-					out.Signatures = append(out.Signatures, signFrom(it))
-				}
-			}
-			return len(items), total, err
-		})
+		out.Signatures, err = r.signatures(ctx)
 	}
 	if err != nil {
 		return provider.Catalog{}, denied(err)
@@ -71,6 +63,30 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalo
 	})
 	out.Signatures = slices.Compact(out.Signatures)
 	return out, nil
+}
+
+// Signatures returns the SMS signatures of a route's Alibaba Cloud account, in the API's order. Its
+// errors are those of [Client.Catalog].
+func (c *Client) Signatures(ctx context.Context, routeName string) ([]provider.CatalogSignature, error) {
+	r := c.route(routeName)
+	if r == nil {
+		return nil, &callError{action: signListAction, code: codeNoRoute}
+	}
+	list, err := r.signatures(ctx)
+	return list, denied(err)
+}
+
+func (r *route) signatures(ctx context.Context) (list []provider.CatalogSignature, err error) {
+	err = pages(ctx, signListAction, func(n int) (int, int64, error) {
+		items, total, err := r.signPage(ctx, n)
+		for _, it := range items {
+			if it != nil {
+				list = append(list, signFrom(it))
+			}
+		}
+		return len(items), total, err
+	})
+	return list, err
 }
 
 // pages reads a list page by page. It returns an error if it gets fewer items than the API's

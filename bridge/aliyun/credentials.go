@@ -65,6 +65,14 @@ func (Keys) LogValue() slog.Value { return slog.StringValue(hiddenKeys) }
 // MarshalText hides the keys from encoders.
 func (Keys) MarshalText() ([]byte, error) { return []byte(hiddenKeys), nil }
 
+// Equal reports whether k and other hold the same AccessKey, or both hold none.
+func (k Keys) Equal(other Keys) bool {
+	if k.reveal == nil || other.reveal == nil {
+		return k.reveal == nil && other.reveal == nil
+	}
+	return *k.reveal() == *other.reveal()
+}
+
 func (k Keys) signingKey() acs.Key {
 	key := k.reveal()
 	return acs.Key{ID: key.id, Secret: key.secret, Token: key.token}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/upstream"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"
 )
@@ -59,6 +60,11 @@ func TestExpiringCertificatesAreNamed(t *testing.T) {
 		}
 		if !strings.Contains(s.logs.String(), want) {
 			t.Errorf("the log does not contain %q", want)
+		}
+	}
+	for _, name := range []string{"CertificateExpires", "ClusterCertificateExpires"} {
+		if list := decoded[adminapi.Problems](s, "/v1/problems"); !listsProblem(list, name, "n1") {
+			t.Errorf("problems = %+v, want %s", list.Problems, name)
 		}
 	}
 	writeCertificates(t, in("smpp"), 90)

@@ -29,6 +29,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/cmd/smppbridged/internal/drain"
+	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/cmd/smppbridged/internal/problems"
@@ -116,6 +117,7 @@ type node struct {
 	refused    *refused.Log
 	unmatched  *unmatched.Recorder
 	problems   *problems.Monitor
+	fitness    *fitness.Monitor
 	audit      *audit.Log
 
 	queues *aliyun.Queues
@@ -256,6 +258,7 @@ func (n *node) openStore(context.Context) error {
 
 func (n *node) startBridge(start context.Context) error {
 	n.refused, n.unmatched = n.newRefusedLog(), newUnmatchedRecorder(n)
+	n.fitness = newFitnessMonitor(n)
 	trials := newTrialMonitor(n)
 	n.registry.MustRegister(trials.Metric())
 	reconcile := func(ctx context.Context) error { return n.reconciler.Run(ctx) } // n.reconciler is set below
@@ -265,7 +268,7 @@ func (n *node) startBridge(start context.Context) error {
 		Store:   n.store,
 		Sender:  n.kinds, QuerierOf: n.kinds.QuerierOf,
 		Catalog: n.kinds, AskEarly: true,
-		Leading: []func(context.Context) error{n.leadKinds, reconcile, trials.Run, newNotifier(n).Lead},
+		Leading: []func(context.Context) error{n.leadKinds, reconcile, trials.Run, newNotifier(n).Lead, n.fitness.Lead},
 		Session: smpp.Options{
 			EnquireLink:     n.opts.SMPP.EnquireLink.Std(),
 			ResponseTimeout: n.opts.SMPP.ResponseTimeout.Std(),
@@ -283,13 +286,15 @@ func (n *node) startBridge(start context.Context) error {
 		Log:        n.log,
 		Registerer: n.registry,
 		Now:        n.cluster.Now, // the clock that also timestamps the Raft log
+
+		BeforeLeading: n.fitness.BeforeLeading,
 	})
 	if err != nil {
 		return err
 	}
 	n.bridge, n.reconciler = b, bridge.NewReconciler(b, n.sender, n.registry)
 	n.accounts = bridge.NewAccountReporter(b, n.allNodes(), n.journal)
-	n.policies = policychange.New(policychange.Options{Config: &n.opts.Node, Cluster: n.cluster, Store: n.store, Bridge: b, Trials: trials, Log: n.log})
+	n.policies = policychange.New(policychange.Options{Config: &n.opts.Node, Cluster: n.cluster, Store: n.store, Bridge: b, Trials: trials, Fitness: n.fitness, Log: n.log})
 	n.upstream.Deliver(b)
 	n.cluster.Answer(subjectPause, n.answerPause)
 	n.cluster.Answer(subjectRoutes, n.answerRoutes)
@@ -308,6 +313,7 @@ func (n *node) runBridge() {
 	stopOthers := n.runBesideBridge()
 	n.undo.add("bridge", bridgeWithin, background(func(ctx context.Context) {
 		defer stopOthers()
+		defer background(n.fitness.Run).wait()
 		if err := n.bridge.Run(ctx); err != nil {
 			n.fail("bridge", err)
 		}

@@ -80,6 +80,7 @@ func runJoin(cmd *cobra.Command, f joinFlags, id, addr string) error {
 	if _, err := adminapi.AddMember.Call(ctx, f.node, adminapi.MemberRequest{Node: id, Addr: addr}, nil); err != nil {
 		return err
 	}
+	defer warnOfTwoVoters(cmd, countOthers(memberIDs(ctx, f.node), id)+1)
 	if f.noWait {
 		fmt.Fprintf(out, "%s is a member; it gets a vote when it has caught up\n", id)
 		return nil
@@ -145,6 +146,7 @@ Empty its data_dir before you join it again.`,
 			}
 			out := cmd.OutOrStdout()
 			_, err = fmt.Fprintln(out, args[0], terminalOrPipe(out, "was removed from the cluster", "is no member any more"))
+			warnOfTwoVoters(cmd, countOthers(memberIDs(cmd.Context(), node), args[0]))
 			return err
 		},
 	}
@@ -193,11 +195,13 @@ Empty the node's data_dir before you join it again.
 For maintenance, just stop the node. It stays a member and catches up when it starts again.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			members := memberIDs(cmd.Context(), node) // Afterwards the node is gone.
 			answer, err := adminapi.LeaveCluster.Call(cmd.Context(), node, adminapi.Empty{}, nil)
 			if err != nil {
 				return err
 			}
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), answer.Left, "has left")
+			warnOfTwoVoters(cmd, countOthers(members, answer.Left))
 			return err
 		},
 	}

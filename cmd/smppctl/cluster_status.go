@@ -28,6 +28,9 @@ The cluster version rises when all members support a higher one. Each recovery r
 starts a new lineage. Nodes with different lineages belong to different clusters, even if the clusters
 have the same name.
 
+Warnings go to standard error and change no exit code. They name a cluster of two, and each member
+whose AccessKey cannot send or whose settings differ.
+
 Exit codes with --check:
   0  healthy: there is a leader, and all members are ready, vote and are up to date
   1  unknown: the node did not respond
@@ -46,8 +49,13 @@ Exit codes with --check:
 
 func runClusterStatus(cmd *cobra.Command, node adminapi.Client, asJSON, check bool) error {
 	if asJSON {
-		if err := show(cmd, showFlags{node, true}, adminapi.GetCluster, nil, nil); err != nil || !check {
+		if err := show(cmd, showFlags{node, true}, adminapi.GetCluster, nil, nil); err != nil {
 			return err
+		}
+		if !check {
+			warnOfTwoVoters(cmd, len(memberIDs(cmd.Context(), node)))
+			warnOfOddMembers(cmd, node)
+			return nil
 		}
 	}
 	c, err := adminapi.GetCluster.Call(cmd.Context(), node, adminapi.Empty{}, nil)
@@ -59,6 +67,8 @@ func runClusterStatus(cmd *cobra.Command, node adminapi.Client, asJSON, check bo
 			return err
 		}
 	}
+	warnOfTwoVoters(cmd, len(c.Members))
+	warnOfOddMembers(cmd, node)
 	if !check {
 		warnAboutSilentMembers(cmd.ErrOrStderr(), &c)
 		return nil

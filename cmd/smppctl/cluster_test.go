@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -193,8 +194,8 @@ func TestClusterCommands(t *testing.T) {
 			if out != tt.out || err != tt.err {
 				t.Errorf("output = %q, error = %q; want %q and %q", out, err, tt.out, tt.err)
 			}
-			if n.requests[0] != tt.asked {
-				t.Errorf("the node received %s, want %s", n.requests[0], tt.asked)
+			if !slices.Contains(n.requests, tt.asked) {
+				t.Errorf("the node received %q, want %s", n.requests, tt.asked)
 			}
 		})
 	}

@@ -34,7 +34,10 @@ SMPP and the HTTP API, and unbinds its sessions. Submits that are under way are 
 The node keeps its vote. It stays drained until "smppctl undrain" or a restart, even if this
 command is interrupted or times out.`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd.Context(), cmd.OutOrStdout()) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			warnOfTwoVoters(cmd, len(memberIDs(cmd.Context(), f.node)))
+			return f.run(cmd.Context(), cmd.OutOrStdout())
+		},
 	}
 	httpFlag(cmd, &f.node)
 	cmd.Flags().DurationVar(&f.grace, "grace", 10*time.Second, "time for load balancers to notice that /readyz fails")

@@ -22,19 +22,23 @@ func newProblems() *cobra.Command {
 It needs neither Prometheus nor a leader.
 
 The runbook explains each ALERT. A problem is "pending" until it has lasted long enough for
-Prometheus to raise the alert. Some alerts, such as those for latency and certificates, are
-evaluated only by Prometheus.`,
+Prometheus to raise the alert. Some alerts, such as those for latency, are evaluated only by
+Prometheus.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if _, err := wording.For(lang); err != nil {
 				return err
 			}
-			return show(cmd, f, adminapi.ListProblems, func(_ io.Writer, a *adminapi.Problems) error {
+			err := show(cmd, f, adminapi.ListProblems, func(_ io.Writer, a *adminapi.Problems) error {
 				if err := printClusterProblems(cmd, a); err != nil {
 					return err
 				}
 				return printRunbookLinks(cmd, f.node, a.Problems)
 			}, nil)
+			if err == nil {
+				warnOfTwoVoters(cmd, len(memberIDs(cmd.Context(), f.node)))
+			}
+			return err
 		},
 	}
 	langFlag(cmd, &lang)

@@ -63,6 +63,9 @@ var innerCapital = regexp.MustCompile(`\B[A-Z]`)
 // Runbook returns the problem's section of the runbook, as a link relative to the manual's root.
 func (p Problem) Runbook() string {
 	name := strings.TrimPrefix(p.Name, "Smppbridge")
+	if name == "AdminCertificateExpires" || name == "HTTPCertificateExpires" {
+		name = "CertificateExpires" // The three listeners share a section.
+	}
 	return "configs/RUNBOOK.md#" + strings.ToLower(innerCapital.ReplaceAllString(name, "-$0"))
 }
 

@@ -20,6 +20,7 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/cmd/smppbridged/internal/trial"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -41,6 +42,7 @@ type Options struct {
 	Store   *store.Store
 	Bridge  *bridge.Bridge
 	Trials  *trial.Monitor
+	Fitness *fitness.Monitor
 	Log     *slog.Logger
 }
 

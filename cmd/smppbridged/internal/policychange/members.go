@@ -14,6 +14,7 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -29,6 +30,8 @@ const (
 type checkRequest struct {
 	Routes []routeCredentials
 	Queues []string
+
+	Fitness *fitness.Request `json:",omitempty"`
 }
 
 type routeCredentials struct{ Kind, Credentials string }
@@ -37,6 +40,8 @@ type checkAnswer struct {
 	Fault   string // error text about missing credentials, or ""
 	Follows string // the member's policy file, set only with policy.follow
 	Version uint64 // the highest cluster version of the member's program; 0 before version 5
+
+	Fitness *fitness.Report `json:",omitempty"` // nil before version 6
 }
 
 // checkMembers asks each cluster member whether it has the credentials that the new policy
@@ -136,7 +141,13 @@ func askMember(ctx context.Context, c *cluster.Node, member string, req checkReq
 	return a, err
 }
 
-func (s *Service) answerCheck(_ context.Context, _ string, request []byte) ([]byte, error) {
+// AskFitness asks a member for its report. The report is nil if the member's program is too old.
+func AskFitness(ctx context.Context, c *cluster.Node, member string, req fitness.Request) (*fitness.Report, error) {
+	a, err := askMember(ctx, c, member, checkRequest{Fitness: &req})
+	return a.Fitness, err
+}
+
+func (s *Service) answerCheck(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	var req checkRequest
 	if err := json.Unmarshal(request, &req); err != nil {
 		return nil, err
@@ -154,6 +165,9 @@ func (s *Service) answerCheck(_ context.Context, _ string, request []byte) ([]by
 	}
 	if s.Config.Policy.Follow {
 		a.Follows = s.Config.Policy.File
+	}
+	if req.Fitness != nil {
+		a.Fitness = s.Fitness.Answer(ctx, *req.Fitness)
 	}
 	return json.Marshal(a)
 }

@@ -14,5 +14,6 @@
 //	state.go           finds problems in the member list and the replicated state
 //	rule.go            defines the Go types that describe a rule
 //	rules.go           lists all rules with their conditions and descriptions
+//	members.go         lists the rules about one member's keys, settings and certificates
 //	account_causes.go  names the errors of provider accounts
 package problems

@@ -238,7 +238,7 @@ func (m *Monitor) sorted(recovered bool) []adminapi.Problem {
 	kinds := []string{adminapi.KindCluster, adminapi.KindNode, adminapi.KindRoute, adminapi.KindTemplate, adminapi.KindAccount}
 	slices.SortFunc(list, func(a, b adminapi.Problem) int {
 		return cmp.Or(cmp.Compare(a.Severity, b.Severity), slices.Index(kinds, a.Kind)-slices.Index(kinds, b.Kind),
-			cmp.Compare(a.Name, b.Name), cmp.Compare(a.Object, b.Object))
+			cmp.Compare(a.Name, b.Name), cmp.Compare(a.Object, b.Object), cmp.Compare(a.English, b.English))
 	})
 	return list
 }

@@ -16,6 +16,8 @@ import (
 type rule struct {
 	name    string // the alert's name without the prefix "Smppbridge"
 	variant string // distinguishes the conditions of one alert
+	// separate lists this variant beside the other variants that hold for the same object.
+	separate bool
 	// kind is the type of the affected object. The kinds "route", "account" and "template" also
 	// name the metric label that identifies the object.
 	kind    string
@@ -50,6 +52,7 @@ type measure struct {
 	metric  string        // metric name without the prefix "smppbridge_"
 	window  time.Duration // period for measuring an increase, or 0 for a gauge
 	filters []filter
+	until   bool // the gauge is a Unix time, and the value is the number of seconds until then
 }
 
 type filter struct {
@@ -58,10 +61,14 @@ type filter struct {
 	matches bool
 }
 
-func gauge(metric string, filters ...filter) measure { return measure{metric, 0, filters} }
+func gauge(metric string, filters ...filter) measure {
+	return measure{metric: metric, filters: filters}
+}
+
+func timeUntil(metric string) measure { return measure{metric: metric, until: true} }
 
 func increase(metric string, minutes time.Duration, filters ...filter) measure {
-	return measure{metric, minutes * time.Minute, filters}
+	return measure{metric: metric, window: minutes * time.Minute, filters: filters}
 }
 
 func with(label, pattern string) filter {
@@ -112,7 +119,12 @@ type finding struct {
 	hidden bool
 }
 
-func (f finding) key() problemKey { return problemKey{f.rule.name, f.Kind, f.Object} }
+func (f finding) key() problemKey {
+	if f.rule.separate {
+		return problemKey{f.rule.id(), f.Kind, f.Object}
+	}
+	return problemKey{f.rule.name, f.Kind, f.Object}
+}
 
 // The method "found" builds the finding for an object that meets the rule's condition. The
 // argument "start" is when the problem began, or zero if that is unknown.

@@ -77,7 +77,7 @@ var (
 
 // metricRules are evaluated on the metrics of all cluster members. Rules with the same name are
 // alternative conditions of one alert. The alert shows the text of the first rule that matches.
-var metricRules = slices.Concat(accountCauses, connectionCauses, []*rule{{
+var metricRules = slices.Concat(accountCauses, connectionCauses, memberRules, []*rule{{
 	name: "DiskFull", kind: adminapi.KindNode, serious: true, keep: 10 * time.Minute,
 	value: gauge("cluster_disk_free_bytes"), test: below, limit: 256 << 20,
 	en: "The disk of node {object} is full",

@@ -15,10 +15,9 @@ import (
 // package. MemberMissing needs no rule, because the rule NodeDown already reports a missing
 // cluster member.
 const leftToPrometheus = `MemberMissing
-LeadershipUnstable ClockOff VersionsMixed ClusterCertificateExpires ProposalsUnknown ApplySlow
+LeadershipUnstable ClockOff VersionsMixed ProposalsUnknown ApplySlow
 StateFileLarge MessageLogDrops AcceptSlow SubmitsUnsettled BindsRefused SessionsReplaced AnswersLate
-CertificateExpires AdminTokenExpires AdminCertificateExpires HTTPCertificateExpires
-ConnectionsRefused SessionsCut HTTPConnectionsDropped HTTPAccessRefused HTTPSlow HTTPErrors ApiSlow
+AdminTokenExpires ConnectionsRefused SessionsCut HTTPConnectionsDropped HTTPAccessRefused HTTPSlow HTTPErrors ApiSlow
 CallbackSlow PushesNotCommitted CallbackRefused WebhookEventsWait ReportsOnlyOnRequest
 ReconcileDiffers IncomingLost JournalsDiffer JournalImportStuck`
 
@@ -89,6 +88,7 @@ func compareWithAlert(t *testing.T, r *rule, a alert) {
 	}
 	limit, special := map[float64]string{
 		0: "", 1: "", 0.15: "> 15", 90: "> 0.1", 6 * 3600: "> 6 * 3600", 256 << 20: "< 256 * 1024 * 1024", 5 << 30: "< 5 * 1024 * 1024 * 1024",
+		14 * 86400: "< 14 * 86400",
 	}[r.limit]
 	if !special {
 		limit = fmt.Sprint("> ", r.limit)
@@ -100,7 +100,7 @@ func compareWithAlert(t *testing.T, r *rule, a alert) {
 			parts = append(parts, fmt.Sprintf("[%.0fm]", m.window.Minutes()))
 		}
 		for _, f := range m.filters {
-			if strings.HasPrefix(r.next, "RouteStopped.") || slices.Contains(connectionCauses, r) { // These rules select only some of the alert's codes.
+			if strings.HasPrefix(r.next, "RouteStopped.") || slices.Contains(connectionCauses, r) || r.separate { // These rules select only some of the alert's codes.
 				continue
 			}
 			parts = append(parts, f.label, fmt.Sprintf("%q", strings.TrimSuffix(strings.TrimPrefix(f.pattern.String(), "^(?:"), ")$")))

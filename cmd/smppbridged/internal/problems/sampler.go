@@ -104,7 +104,11 @@ func (s *sampler) refresh() error {
 			if s.series[m] == nil {
 				s.series[m] = &series{past: []sample{{}}} // counters start at 0
 			}
-			s.series[m].add(sample{now, s.sumByObject(byName[m.metric], m.filters, r.kind)}, m.window)
+			values := s.sumByObject(byName[m.metric], m.filters, r.kind)
+			if m.until {
+				countDown(values, now)
+			}
+			s.series[m].add(sample{now, values}, m.window)
 		}
 	}
 	s.expires = now.Add(min(time.Duration(count/1000)*reusePer1000Series, maxReuse))
@@ -124,6 +128,14 @@ func (s *sampler) sumByObject(metrics []*dto.Metric, filters []filter, kind stri
 		sums[object] += m.GetGauge().GetValue() + m.GetCounter().GetValue()
 	}
 	return sums
+}
+
+// countDown replaces Unix times with the seconds until then. It drops the time 0, which means never.
+func countDown(times map[string]float64, now time.Time) {
+	maps.DeleteFunc(times, func(_ string, at float64) bool { return at == 0 })
+	for object := range times {
+		times[object] -= float64(now.Unix())
+	}
 }
 
 func label(m *dto.Metric, name string) string {

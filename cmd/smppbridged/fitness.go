@@ -1,0 +1,30 @@
+package main
+
+import (
+	"context"
+
+	"smppbridge/cmd/smppbridged/internal/fitness"
+	"smppbridge/cmd/smppbridged/internal/policychange"
+)
+
+func newFitnessMonitor(n *node) *fitness.Monitor {
+	return fitness.New(fitness.Options{
+		Config: &n.opts.Node, CallbackSecret: n.opts.CallbackSecret, Credentials: n.opts.Credentials,
+		API: n.sender, Cluster: n.cluster, Policy: n.policyInUse.Load, MayLead: n.mayLead,
+		Log: n.log, Registerer: n.registry,
+		Ask: func(ctx context.Context, member string, req fitness.Request) (*fitness.Report, error) {
+			return policychange.AskFitness(ctx, n.cluster, member, req)
+		},
+	})
+}
+
+// mayLead reports whether this node would keep the leadership. A node hands it over again if it
+// drains, stops, cannot use the policy or has a wrong clock.
+func (n *node) mayLead() bool {
+	select {
+	case <-n.ending:
+		return false
+	default:
+		return n.ready() == nil && n.cluster.ClockFault() == nil
+	}
+}

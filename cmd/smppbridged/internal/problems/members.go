@@ -1,0 +1,43 @@
+package problems
+
+import (
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// memberRules name the mistakes in one member's setup. Package fitness measures them.
+var memberRules = []*rule{
+	memberUnfit("key_refused", "Alibaba Cloud refuses the AccessKey of node {object}", "阿里云拒绝了节点 {object} 的 AccessKey"),
+	memberUnfit("key_missing", "Node {object} cannot load its AccessKey", "节点 {object} 无法获取 AccessKey"),
+	memberUnfit("no_signature", "The AccessKey of node {object} belongs to a cloud account that has none of the policy's signatures",
+		"节点 {object} 的 AccessKey 所属的云账号没有策略中的任何签名"),
+
+	memberDiffers("callback_secret", "Node {object} has another callback secret than the other members, so it refuses pushed reports",
+		"节点 {object} 的回调密钥与其他成员不同，会拒收推送的状态报告"),
+	memberDiffers("smpp_tls", "Node {object} differs from the other members in whether SMPP over TLS is on", "节点 {object} 是否启用 SMPP over TLS 与其他成员不一致"),
+	memberDiffers("cmpp", "Node {object} differs from the other members in whether CMPP is on", "节点 {object} 是否启用 CMPP 与其他成员不一致"),
+	memberDiffers("api", "Node {object} differs from the other members in whether the HTTP API is on", "节点 {object} 是否启用 HTTP 接口与其他成员不一致"),
+
+	expires("ClusterCertificateExpires", "cluster", "The cluster certificate", "集群证书"),
+	expires("CertificateExpires", "smpp", "The SMPP certificate", " SMPP 证书"),
+	expires("AdminCertificateExpires", "admin", "The certificate of the admin listener", "管理端口证书"),
+	expires("HTTPCertificateExpires", "api", "The certificate of the HTTP API", " HTTP 接口证书"),
+}
+
+func memberUnfit(reason, en, zh string) *rule {
+	return &rule{name: "MemberUnfit", variant: reason, separate: true, kind: adminapi.KindNode, wait: 5 * time.Minute,
+		value: gauge("member_unfit", with("reason", reason)), en: en, zh: zh}
+}
+
+func memberDiffers(setting, en, zh string) *rule {
+	return &rule{name: "MemberDiffers", variant: setting, separate: true, kind: adminapi.KindNode, wait: 15 * time.Minute,
+		value: gauge("member_differs", with("setting", setting)), en: en, zh: zh}
+}
+
+func expires(name, listener, en, zh string) *rule {
+	return &rule{name: name, kind: adminapi.KindNode, serious: listener == "cluster", wait: time.Hour, next: "CertificateExpires",
+		value: timeUntil(listener + "_certificate_expiry_timestamp_seconds"), test: below, limit: 14 * 86400,
+		en: en + " of node {object} is valid for only {hours} more hours",
+		zh: "节点 {object} 的" + zh + "有效期仅剩 {hours} 小时"}
+}
