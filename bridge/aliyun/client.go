@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -25,6 +26,7 @@ type Client struct {
 	log     *slog.Logger
 	now     func() time.Time
 	dated   func(time.Time)
+	dial    dialFunc
 	metrics *callMetrics
 
 	site         *Site
@@ -60,11 +62,13 @@ type Config struct {
 	// Site adapts the Client to Alibaba Cloud's international site. It is nil for the China
 	// site.
 	Site *Site
+	// Dial is optional. It makes the TCP connections to the API.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // New returns a Client without contacting the API. It fails if a route is invalid.
 func New(cfg Config) (*Client, error) {
-	c := &Client{log: cfg.Log, now: cfg.Now, dated: cfg.Dated, corrected: cfg.Corrected, uniqueOutIDs: cfg.UniqueOutIDs, site: cfg.Site}
+	c := &Client{log: cfg.Log, now: cfg.Now, dial: cfg.Dial, dated: cfg.Dated, corrected: cfg.Corrected, uniqueOutIDs: cfg.UniqueOutIDs, site: cfg.Site}
 	c.table.Store(builtin)
 	if c.log == nil {
 		c.log = slog.New(slog.DiscardHandler)
@@ -92,7 +96,7 @@ func (c *Client) SetRoutes(routes []Route) error {
 		if _, twice := next[cfg.Name]; twice {
 			return fmt.Errorf("aliyun: route %q is named twice", cfg.Name)
 		}
-		r, err := newRoute(cfg, c.now)
+		r, err := newRoute(cfg, c.now, c.dial)
 		if err != nil {
 			return fmt.Errorf("aliyun: route %q: %w", cfg.Name, err)
 		}

@@ -72,7 +72,7 @@ func (r *route) head(ctx context.Context, conf *tls.Config) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	client := httpcall.New(httpcall.Config{Proxy: proxy, TLS: conf, Timeout: r.Timeout, ConnectTimeout: r.ConnectTimeout})
+	client := httpcall.New(httpcall.Config{Proxy: proxy, Dial: r.dial, TLS: conf, Timeout: r.Timeout, ConnectTimeout: r.ConnectTimeout})
 	defer client.CloseIdleConnections()
 	resp, err := client.RoundTrip(req)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"time"
 
@@ -38,11 +39,14 @@ type Route struct {
 	ConnectTimeout time.Duration
 }
 
+type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
 // A route is a validated Route with its connections.
 type route struct {
 	Route
 	url  *url.URL
 	http *httpcall.Client
+	dial dialFunc      // copied from Config.Dial
 	busy chan struct{} // semaphore that limits concurrent calls of Send
 
 	corrected func() time.Time // copied from Config.Corrected
@@ -51,7 +55,7 @@ type route struct {
 }
 
 // newRoute validates cfg and returns a route. It opens no connection.
-func newRoute(cfg Route, now func() time.Time) (*route, error) {
+func newRoute(cfg Route, now func() time.Time, dial dialFunc) (*route, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
@@ -61,10 +65,10 @@ func newRoute(cfg Route, now func() time.Time) (*route, error) {
 		return nil, err
 	}
 	client := httpcall.New(httpcall.Config{
-		Proxy: proxy, Now: now, Timeout: cfg.Timeout,
+		Proxy: proxy, Dial: dial, Now: now, Timeout: cfg.Timeout,
 		ConnectTimeout: (cfg.ConnectTimeout + time.Second - 1).Truncate(time.Second),
 	})
-	return &route{Route: cfg, url: target, http: client, busy: make(chan struct{}, cfg.Workers)}, nil
+	return &route{Route: cfg, url: target, http: client, dial: dial, busy: make(chan struct{}, cfg.Workers)}, nil
 }
 
 // reuseConnections passes the connections of each old route to the new route with the same

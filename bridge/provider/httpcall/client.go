@@ -52,6 +52,8 @@ type Config struct {
 	ConnectTimeout time.Duration
 	Now            func() time.Time // clock for write deadlines and the age of connections (default: time.Now)
 	TLS            *tls.Config      // optional
+	// Dial makes the TCP connections (default: a net.Dialer).
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // A Client sends requests and reuses its connections. It is safe for concurrent use.
@@ -78,9 +80,12 @@ func New(cfg Config) *Client {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+	if cfg.Dial == nil {
+		cfg.Dial = new(net.Dialer).DialContext
+	}
 	cfg.ConnectTimeout = cmp.Or(cfg.ConnectTimeout, connectTimeout)
 	c := &Client{cfg: cfg, pools: map[endpoint]*pool{}, addresses: &addresses{
-		lookup: net.DefaultResolver.LookupNetIP, dial: new(net.Dialer).DialContext,
+		lookup: net.DefaultResolver.LookupNetIP, dial: cfg.Dial,
 		kept: map[question][]netip.Addr{}, ranks: map[netip.Addr]int{},
 	}}
 	// A writeGuard stops a request by closing its connection. With HTTP/2, that would also abort
