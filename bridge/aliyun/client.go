@@ -144,13 +144,22 @@ func (c *Client) route(name string) *route { return (*c.routes.Load())[name] }
 // SendBatchSms for several. Cancelling ctx does not interrupt a call that has started, because
 // an interrupted call would have an unknown outcome.
 func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
+	return c.sendAs(ctx, call, c.requestFor)
+}
+
+// SendBatch is like Send on the China site, but uses SendBatchSms also for one recipient.
+func (c *Client) SendBatch(ctx context.Context, call provider.Call) provider.Answer {
+	return c.sendAs(ctx, call, newBatch)
+}
+
+func (c *Client) sendAs(ctx context.Context, call provider.Call, build func(provider.Call) (request, error)) provider.Answer {
 	r := c.route(call.Route)
 	if r == nil {
 		// A new policy removed the route after the call was prepared.
 		c.metrics.count(codeOther, codeNoRoute)
 		return c.answer(call, failure{code: codeNoRoute})
 	}
-	a := c.send(ctx, r, call)
+	a := c.send(ctx, r, call, build)
 	c.metrics.count(r.Name, a.Code)
 	return a
 }
@@ -166,8 +175,8 @@ func (c *Client) answer(call provider.Call, f failure) provider.Answer {
 	return c.table.Load().answer(e, c.now())
 }
 
-func (c *Client) send(ctx context.Context, r *route, call provider.Call) provider.Answer {
-	request, err := c.requestFor(call)
+func (c *Client) send(ctx context.Context, r *route, call provider.Call, build func(provider.Call) (request, error)) provider.Answer {
+	request, err := build(call)
 	if err != nil {
 		return c.answer(call, failure{code: codeUnsupported, detail: err.Error()})
 	}

@@ -323,7 +323,7 @@ func TestSetRoutes(t *testing.T) {
 }
 
 func TestRouteDefaults(t *testing.T) {
-	r, err := newRoute(Route{Name: "main", Endpoint: "dysmsapi.aliyuncs.com", Credentials: testKeys(t)}, time.Now)
+	r, err := newRoute(Route{Name: "main", Endpoint: "dysmsapi.aliyuncs.com", Credentials: testKeys(t)}, time.Now, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -47,6 +47,7 @@ type Queues struct {
 	log     *slog.Logger
 	now     func() time.Time
 	metrics *queueMetrics
+	dial    dialFunc // optional
 
 	mu      sync.Mutex
 	readers []*queueReader // guarded by mu
@@ -114,10 +115,10 @@ func (q *Queues) newReaders(cfg Queue) (list []*queueReader, err error) {
 			name: cfg.Name, kind: of.kind, receivers: cfg.Receivers, now: q.now, metrics: q.metrics,
 			log: q.log.With("queue", cfg.Name, "kind", of.kind),
 			client: &queueClient{
-				url: service.JoinPath("queues", of.queue, "messages"), client: newServiceClient(proxy), now: q.now,
+				url: service.JoinPath("queues", of.queue, "messages"), client: dialServiceClient(proxy, q.dial), now: q.now,
 			},
 			token: &queueToken{
-				url: tokens, client: newServiceClient(tokenProxy), credentials: cfg.Credentials, kind: of.kind, queue: of.queue, now: q.now,
+				url: tokens, client: dialServiceClient(tokenProxy, q.dial), credentials: cfg.Credentials, kind: of.kind, queue: of.queue, now: q.now,
 			},
 		}
 		r.token.fetched = func(err error) { r.metrics.request(r, requestToken, err) }

@@ -51,10 +51,14 @@ type queueClient struct {
 
 // receive waits up to mnsWait for messages. An empty queue is not an error.
 func (c *queueClient) receive(ctx context.Context, keys Keys) ([]queueMessage, error) {
-	ctx, cancel := context.WithTimeout(ctx, mnsWait+mnsTimeout)
+	return c.receiveWithin(ctx, keys, mnsWait)
+}
+
+func (c *queueClient) receiveWithin(ctx context.Context, keys Keys, wait time.Duration) ([]queueMessage, error) {
+	ctx, cancel := context.WithTimeout(ctx, wait+mnsTimeout)
 	defer cancel()
 	target := *c.url
-	target.RawQuery = "numOfMessages=" + strconv.Itoa(mnsMaxBatch) + "&waitseconds=" + strconv.Itoa(int(mnsWait.Seconds()))
+	target.RawQuery = "numOfMessages=" + strconv.Itoa(mnsMaxBatch) + "&waitseconds=" + strconv.Itoa(int(wait.Seconds()))
 	body, err := c.do(ctx, http.MethodGet, &target, nil, keys)
 	if ref := new(refusal); errors.As(err, &ref) && ref.code == mnsEmpty {
 		return nil, nil

@@ -4,6 +4,10 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
+	"time"
+
+	"smppbridge/bridge/provider"
 )
 
 // mnsNoQueue is the error code for a queue that does not exist.
@@ -24,12 +28,51 @@ func (c *Client) TryQueue(ctx context.Context, cfg Queue) error {
 	return nil
 }
 
+// FindReport searches the queue cfg.Reports for a delivery report. It returns nil if none matches
+// among the first 320 messages, or within about 10 s. It deletes nothing, but each message that it
+// sees stays hidden from a node for the queue's visibility timeout.
+func (c *Client) FindReport(ctx context.Context, cfg Queue, matches func(provider.IncomingReport) bool) (*provider.IncomingReport, error) {
+	const (
+		maxPolls, maxEmptyPolls = 20, 5
+		wait                    = 2 * time.Second
+	)
+	cfg.Incoming = ""
+	readers, err := c.queueReaders(cfg)
+	if err != nil {
+		return nil, err
+	}
+	r := readers[0]
+	defer r.closeConnections()
+	for polls, empty := 0, 0; polls < maxPolls && empty < maxEmptyPolls; polls++ {
+		keys, err := r.token.keys(ctx)
+		if err != nil {
+			return nil, err
+		}
+		list, err := r.client.receiveWithin(ctx, keys, wait)
+		if err != nil {
+			return nil, err
+		}
+		if len(list) == 0 {
+			empty++
+		}
+		var batch queueBatch
+		for i := range list {
+			batch.add(r, list[i].MessageBody)
+		}
+		if i := slices.IndexFunc(batch.reports, matches); i >= 0 {
+			return &batch.reports[i], nil
+		}
+	}
+	return nil, nil
+}
+
 // queueReaders returns readers that neither log nor count.
 func (c *Client) queueReaders(cfg Queue) ([]*queueReader, error) {
 	queues, err := NewQueues(nil, nil)
 	if err != nil {
 		return nil, err
 	}
+	queues.dial = c.dial
 	return queues.newReaders(cfg)
 }
 

@@ -23,17 +23,22 @@ const doctorTimeout = 5 * time.Second
 
 const doctorHelp = `Check configuration, clock, ports, certificates, keys, DNS, endpoints, disk and file limit.
 Compare the policy file with the policy in force, and the templates with their approved texts.
-Each problem comes with advice. The node may be running or not. No SMS is sent.
+Each problem comes with advice. The node may be running or not. Only --send sends an SMS.
 
 FILE defaults to ` + serviceConfig + `. If CREDENTIALS_DIRECTORY is not set,
 the command looks for the service's secrets beside FILE. Use sudo for access to the secrets.
 
-The command exits with 1 if a check fails. Warnings do not change the exit code.`
+The command exits with 1 if a check fails. Warnings do not change the exit code.
+
+With --send PHONE, the command instead tries what the bridge assumes about Alibaba Cloud. It asks
+first, sends at most three real SMS, and takes about two minutes. It exits with 1 if an assumption
+is refuted. It writes ` + transcriptFile + `, without private data, and uploads nothing.`
 
 func newDoctor() *cobra.Command {
 	var flags doctor.Options
 	var asJSON bool
 	var config string
+	var trial sendTrial
 	cmd := &cobra.Command{
 		Use:   "doctor [FILE]",
 		Short: "Check whether a node can work on this machine, and say what to do",
@@ -47,6 +52,13 @@ func newDoctor() *cobra.Command {
 			o.Offline, o.Timeout, o.Node = flags.Offline, flags.Timeout, flags.Node
 			if !asJSON {
 				o.Words = terminalLanguage(cmd)
+			}
+			if trial.phone != "" {
+				trial.prompter, trial.asJSON = newPrompter(cmd), asJSON
+				return trial.run(o)
+			}
+			if i := slices.IndexFunc(trialFlags, cmd.Flags().Changed); i >= 0 {
+				return errors.New(translate(cmd, "trial.needs_send", trialFlags[i]))
 			}
 			findings := doctor.Run(cmd.Context(), o)
 			if err := cmp.Or(cmd.Context().Err(), printChecks(cmd, findings, asJSON)); err != nil {
@@ -62,6 +74,7 @@ func newDoctor() *cobra.Command {
 	cmd.Flags().BoolVar(&flags.Offline, "offline", false, "skip DNS and all requests to providers")
 	cmd.Flags().DurationVar(&flags.Timeout, "timeout", doctorTimeout, "time limit of each network request")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the findings as JSON")
+	trial.addFlags(cmd)
 	credentialFlags(cmd, &flags.Node)
 	return terminalLangFlag(cmd)
 }

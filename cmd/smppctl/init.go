@@ -326,6 +326,11 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	if addr := folder.Node.HTTP.Listen; addr != adminapi.DefaultAddr {
 		s.say("other_port", httpEnv, addr)
 	}
+	if folder.Service {
+		s.say("try", "sudo smppctl doctor --send PHONE")
+	} else {
+		s.say("try", shellWord(os.Args[0])+" doctor --send PHONE "+shellWord(folder.Path(setup.ConfigFile)))
+	}
 }
 
 // daemonProgram returns the name of smppbridged, in the folder from which the user called smppctl.

@@ -10,7 +10,8 @@
 //   - A Failure tells whether the server may have received the request. It contains no data from
 //     the request or the response, so it is safe to log (failure.go).
 //
-// proxy.go reads the proxy from the environment. The caller signs requests and decodes responses.
+// proxy.go reads the proxy from the environment, and observe.go shows the requests to a diagnosis.
+// The caller signs requests and decodes responses.
 package httpcall
 
 import (
@@ -149,7 +150,7 @@ func mayBeResent(req *http.Request) bool {
 	return req.Method != http.MethodPost || hasKey || hasXKey
 }
 
-func (c *Client) exchange(ctx context.Context, req *http.Request, writeBy time.Time) (Response, *Failure) {
+func (c *Client) send(ctx context.Context, req *http.Request, writeBy time.Time, x *Exchange) (Response, *Failure) {
 	wait := c.cfg.ConnectTimeout
 	if !writeBy.IsZero() {
 		now := c.cfg.Now()
@@ -163,10 +164,11 @@ func (c *Client) exchange(ctx context.Context, req *http.Request, writeBy time.T
 	if f != nil {
 		return Response{}, f
 	}
+	x.Reused = conn.used
 	call, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
 	defer cancel()
 	conn.guard.begin(call.Done(), writeBy)
-	response, f := conn.roundTrip(req.WithContext(call))
+	response, f := conn.roundTrip(req.WithContext(call), x)
 	if f = conn.guard.judge(f); f == nil {
 		conn.used = true
 		p.release(conn)
@@ -192,12 +194,13 @@ func (c *Client) pool(u *url.URL) *pool {
 }
 
 // roundTrip returns the status and the header even if it cannot read the body.
-func (c *conn) roundTrip(req *http.Request) (Response, *Failure) {
+func (c *conn) roundTrip(req *http.Request, x *Exchange) (Response, *Failure) {
 	resp, err := c.http.RoundTrip(req)
 	if err != nil {
 		return Response{}, classify(err)
 	}
 	defer resp.Body.Close()
+	x.Closes = resp.Close
 	out := Response{Status: resp.StatusCode, Header: resp.Header}
 	if out.Status/100 == 3 && out.Header.Get("Location") != "" {
 		return out, &Failure{Code: Redirected, fault: fault.ForeignAnswer}

@@ -23,6 +23,7 @@ init.start: ["Start:  {1}", "启动：  {1}"]
 init.open: ["Then open {1} and choose \"Send a test\".", "然后打开 {1} 并选择“发送测试短信”。"]
 init.other_port: ["For smppctl:  export {1}={2}", "使用 smppctl 之前：  export {1}={2}"]
 
+init.try: ["To check in two minutes, with at most three SMS, that your cloud account behaves as the bridge assumes:\n  {1}", "建议花两分钟验证云账号的实际行为是否符合网关的假设（最多发送 3 条短信，PHONE 换成你的手机号）：\n  {1}"]
 init.no_key: ["name the file with the AccessKey: --key-file AccessKey.csv", "请指定 AccessKey 文件：--key-file AccessKey.csv"]
 init.bad_key_file: ["cannot read an AccessKey from --key-file: {1}", "无法从 --key-file 读取 AccessKey：{1}"]
 init.no_answer: ["cannot use the SMS API at {2}. Check the firewall and the security group. Behind a proxy, set HTTPS_PROXY.\n{1}", "无法使用 {2} 的短信 API。请检查防火墙和安全组；如需代理，请设置 HTTPS_PROXY。\n{1}"]

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
 )
 
@@ -79,6 +80,17 @@ func TestOnlyAnApprovedTemplateWithATextIsAdded(t *testing.T) {
 		if err := d.addTemplate(adminapi.Template{Code: "T", Text: text}, "", state, nil); adminapi.StatusOf(err) != 409 {
 			t.Errorf("state %s, text %q: error = %v, want status 409", state, text, err)
 		}
+	}
+}
+
+func TestAddedCodeForAbroadKeepsItsNumbers(t *testing.T) {
+	approved := provider.CatalogTemplate{Type: configs.ClassInternational, Text: "Your verification code is ${code}."}
+	class, numbers := policytext.TemplateClass(&approved)
+	d := draft{old: &configs.Policy{}, text: "templates:\n  - {code: SMS_1, text: a, class: notice}\n"}
+	err := d.addTemplate(adminapi.Template{Code: "SMS_2", Text: approved.Text, Class: class}, numbers, provider.AuditPassed, nil)
+	p, parseErr := configs.ParsePolicy("new", []byte(d.text))
+	if err != nil || parseErr != nil || p.Templates[1].Class != configs.ClassOTP || p.Templates[1].Numbers != configs.NumbersInternational {
+		t.Errorf("errors = %v, %v; policy:\n%s", err, parseErr, d.text)
 	}
 }
 

@@ -39,7 +39,7 @@ var cures = [...]struct{ prefix, key string }{
 // then may the network be at fault.
 func Cure(err error) string {
 	if code := aliyun.AnsweredCode(err); code != "" {
-		return cureOfCode(code)
+		return CureOfCode(code)
 	}
 	switch aliyun.ErrorCode(err) {
 	case httpcall.BadAnswer, "server_error", "other":
@@ -48,7 +48,8 @@ func Cure(err error) string {
 	return ""
 }
 
-func cureOfCode(code string) string {
+// CureOfCode is like Cure, for a code of the API.
+func CureOfCode(code string) string {
 	for _, c := range cures {
 		if strings.HasPrefix(code, c.prefix) {
 			return c.key

@@ -6,6 +6,7 @@
 //	policy.go     the policy in force, the approved templates, and how reports arrive
 //	machine.go    ports, disk and file limit
 //	endpoints.go  DNS, connections, clock and AccessKeys
+//	node.go       opens the policy and the keys for "doctor --send" (package assumptions)
 //	cures.go      the advice for Alibaba Cloud's refusals
 //	providers.go  connections and clock for Tencent Cloud and the international site (aliyun_intl.go)
 package doctor

@@ -48,17 +48,8 @@ func (d *doctor) checkEndpoints(ctx context.Context, endpoints []adminapi.Endpoi
 		d.add(Warn, "endpoint", "no routes are known, so none were checked", "Run this command again when the node has a valid policy.")
 		return
 	}
-	var fetching, probing sync.WaitGroup
-	defer fetching.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	for _, chain := range chains {
-		for _, keys := range chain {
-			if role, ok := keys.(*aliyun.Temporary); ok {
-				fetching.Go(func() { _ = role.Run(ctx) }) // errors are reported later by role.Keys
-			}
-		}
-	}
+	defer renewKeys(ctx, chains)()
+	var probing sync.WaitGroup
 	probes := make([]probe, len(endpoints))
 	for i, e := range endpoints {
 		probes[i] = probe{Options: d.Options, Endpoint: e, keys: chains[e.Credentials][e.Credentials], policy: d.policy}
@@ -67,6 +58,23 @@ func (d *doctor) checkEndpoints(ctx context.Context, endpoints []adminapi.Endpoi
 	probing.Wait()
 	for i := range probes {
 		d.findings = append(d.findings, probes[i].findings...)
+	}
+}
+
+// renewKeys fetches the temporary keys of RAM roles in the background, until stop is called.
+func renewKeys(ctx context.Context, chains map[string]keyChain) (stop func()) {
+	var fetching sync.WaitGroup
+	ctx, cancel := context.WithCancel(ctx)
+	for _, chain := range chains {
+		for _, keys := range chain {
+			if role, ok := keys.(*aliyun.Temporary); ok {
+				fetching.Go(func() { _ = role.Run(ctx) }) // errors are reported later by role.Keys
+			}
+		}
+	}
+	return func() {
+		cancel()
+		fetching.Wait()
 	}
 }
 

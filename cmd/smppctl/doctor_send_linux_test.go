@@ -1,0 +1,89 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppctl/internal/assumptions"
+	"smppbridge/cmd/smppctl/internal/doctor"
+	"smppbridge/configs"
+)
+
+func TestTrialPhone(t *testing.T) {
+	for typed, want := range map[string]string{
+		"13912345678": "13912345678", "+86 139-1234-5678": "13912345678", "8613912345678": "13912345678", "１３９１２３４５６７８": "13912345678",
+		"+852 9123 4567": "85291234567", "0085291234567": "85291234567",
+		"1391234567": "", "85291234567": "", "+861391234567": "", "+13912345678": "", "13912345678,13912345679": "", "139abcdefgh": "",
+	} {
+		if got := trialPhone(typed); got != want {
+			t.Errorf("trialPhone(%q) = %q, want %q", typed, got, want)
+		}
+	}
+}
+
+// The package assumptions tests the run itself, in fake time. This is what comes before it.
+func TestDoctorSendAsksFirst(t *testing.T) {
+	var calls atomic.Int64
+	sim := oldShop(aliyunsim.Template{Code: "SMS_0", Content: "您的验证码是${code}。", Type: aliyunsim.TypeCode})
+	out, dir, err := initAgainst(t, sim, func(http.ResponseWriter, *http.Request) bool { calls.Add(1); return false }, "--queue", shopQueue)
+	must(err)
+	config := dir + "/smppbridged.yaml"
+	wantParts(t, out, "doctor --send PHONE "+config)
+	t.Chdir(t.TempDir())
+	calls.Store(0)
+	for _, c := range []struct{ flags, typed, want string }{
+		{"--send 13912345678", "", "answer yes"},
+		{"--send 13912345678", "\n\nno\n", "answer yes"},
+		{"--send 13912345678 --lang zh", "SMS_9\n", "如 SMS_1, SMS_0"},
+		{"--send 1391234567 --yes", "", "mainland mobile number"},
+		{"--send +85291234567 --yes", "", "no template"},
+		{"--send 13912345678 --yes --route other", "", "needs a route"},
+		{`--send 13912345678 --yes --params {"code":1}`, "", "exactly these variables: order"},
+		{"--send 13912345678 --yes --params order=1", "", "JSON object"},
+		{"--send 13912345678 --yes --offline", "", "offline"},
+		{"--send 13912345678 --yes --dry-run", "", "<nil>"},
+		{"--template SMS_1", "", "needs --send"},
+	} {
+		_, err := runCommand(t, c.typed, append([]string{"doctor", config}, strings.Fields(c.flags)...)...)
+		if _, statErr := os.Stat(transcriptFile); !strings.Contains(fmt.Sprint(err), c.want) || statErr == nil || calls.Load() > 0 {
+			t.Errorf("%+v: error = %v, %d calls, transcript: %v", c, err, calls.Load(), statErr)
+		}
+	}
+
+	cmd := newDoctor()
+	var printed strings.Builder
+	cmd.SetContext(t.Context())
+	cmd.SetOut(&printed)
+	node := doctor.Open(t.Context(), doctorOptions(config))
+	defer node.Close()
+	s := sendTrial{phone: "+8613912345678", params: `{"order":17}`, yes: true, prompter: newPrompter(cmd)}
+	o, err := s.plan(node)
+	must(err)
+	got := fmt.Sprintln(o.Phone, o.Sign, o.Template, o.Params, o.IsCode, o.ResendAfter, o.Queue.Reports, o.NodeReads)
+	if want := "13912345678 青禾书店 SMS_1 map[order:17] false 5m0s " + shopQueue + " false\n"; got != want {
+		t.Errorf("plan = %s, want %s", got, want)
+	}
+	results := []assumptions.Result{
+		{Assumption: "send", Verdict: assumptions.Holds},
+		{Assumption: "listed", Verdict: assumptions.Refuted, Why: "no_row", Detail: "300"},
+		{Assumption: "out_id", Verdict: assumptions.NotTried, Why: "depends"},
+	}
+	must(s.print(results))
+	wantParts(t, strings.Join(strings.Fields(printed.String()), " "), "holds the key may send by SendSms refuted Query", "(no row after 300 s) ->", "on_uncertain: report", "not tried its row")
+	if s.summary(results) == nil || s.summary(results[:1]) != nil {
+		t.Error("only a refuted assumption must be an error")
+	}
+}
+
+// The advice for a refuted assumption names these settings.
+func TestSafeSettingsAreValid(t *testing.T) {
+	const doc = "sync: {every: 0}\nclasses: {notice: {batch: 1, on_uncertain: report}, otp: {on_uncertain: resend, resend_after: 20s}}"
+	if _, err := configs.ParsePolicy("advice", []byte(doc)); err != nil {
+		t.Error(err)
+	}
+}
