@@ -48,15 +48,21 @@ type pipeline struct {
 	once       sync.Once
 	closed     chan struct{} // closed by Close
 
-	// These fields hold the indexes last sent to the follower, and the time of sending. Only
-	// AppendEntries uses them.
+	// These fields hold the indexes last sent to the follower, the time of sending, and the number
+	// of requests skipped since. Only AppendEntries uses them.
 	last, commit uint64
 	told         time.Time
+	skipped      int
 }
 
 // resendInterval is how often an idle leader resends an unchanged commit index. Resending
 // reveals a broken connection before the next entry has to be sent.
 const resendInterval = 100 * time.Millisecond
+
+// maxQuickSkips is more than an idle leader skips in resendInterval. During a leadership transfer,
+// Raft repeats a request without a pause until the follower has answered. Further skips therefore
+// wait, or that loop would occupy a processor.
+const maxQuickSkips = 2 * int(resendInterval/commitNotice)
 
 // AppendEntries implements raft.AppendPipeline. Raft calls it every few milliseconds
 // (commitNotice), even if nothing has changed. An unchanged request is sent at most once per
@@ -67,9 +73,12 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	last, now := args.PrevLogEntry+uint64(len(args.Entries)), time.Now()
 	known := len(args.Entries) == 0 && last == p.last && args.LeaderCommitIndex == p.commit
 	if known && now.Sub(p.told) < resendInterval {
+		if p.skipped++; p.skipped > maxQuickSkips {
+			time.Sleep(time.Millisecond)
+		}
 		return nil, nil
 	}
-	p.last, p.commit, p.told = last, args.LeaderCommitIndex, now
+	p.last, p.commit, p.told, p.skipped = last, args.LeaderCommitIndex, now, 0
 	return p.AppendPipeline.AppendEntries(args, resp)
 }
 

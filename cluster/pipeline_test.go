@@ -104,6 +104,19 @@ func TestPipelineSkipsRedundantRequests(t *testing.T) {
 	})
 }
 
+// During a leadership transfer, Raft repeats a request in a loop until the follower has answered.
+func TestPipelineSlowsALoopOfRedundantRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sent := new(sentPipeline)
+		p := &pipeline{AppendPipeline: sent, safeCommit: raftTransport{synced: allSynced}.safeCommit}
+		for turns := 0; len(sent.reqs) < 2; turns++ {
+			if _, err := p.AppendEntries(&raft.AppendEntriesRequest{PrevLogEntry: 7}, &raft.AppendEntriesResponse{}); err != nil || turns > 1000 {
+				t.Fatalf("after %d turns: %v; want the loop to wait", turns, err)
+			}
+		}
+	})
+}
+
 // A sentPipeline records requests instead of sending them.
 type sentPipeline struct {
 	raft.AppendPipeline
