@@ -109,6 +109,10 @@ func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.
 // The store keeps the old message's session, its addresses, and the fields that are copied into
 // the receipt.
 func replacement(a *policy.Account, m *storedMessage, r *smpp.ReplaceSM, now time.Time) (store.Message, error) {
+	schedule := r.ScheduleDeliveryTime
+	if sendAt := store.FromMillis(m.SendAt); schedule == "" && sendAt.After(now) {
+		schedule = smpp.FormatTime(sendAt) // The class's validity counts from the schedule.
+	}
 	msg, err := a.NewMessage(&smpp.SubmitSM{
 		ServiceType:   m.ServiceType,
 		SourceAddrTON: m.Source.TON, SourceAddrNPI: m.Source.NPI, SourceAddr: m.Source.Addr,
@@ -116,7 +120,7 @@ func replacement(a *policy.Account, m *storedMessage, r *smpp.ReplaceSM, now tim
 		// changed.
 		DestinationAddr: "+" + a.InternationalNumber(&m.Message),
 		ESMClass:        m.ESMClass &^ smpp.ESMClassUDHI, ProtocolID: m.ProtocolID, PriorityFlag: m.Priority,
-		ScheduleDeliveryTime: r.ScheduleDeliveryTime, ValidityPeriod: r.ValidityPeriod,
+		ScheduleDeliveryTime: schedule, ValidityPeriod: r.ValidityPeriod,
 		RegisteredDelivery: r.RegisteredDelivery, DataCoding: m.DataCoding,
 		SMDefaultMsgID: r.SMDefaultMsgID, ShortMessage: r.ShortMessage, TLVs: r.TLVs,
 	}, now)

@@ -26,3 +26,18 @@ func TestReplaceByDefaultMsgID(t *testing.T) {
 		}
 	})
 }
+
+// The validity of a scheduled message counts from its schedule, also after a replace_sm without one.
+func TestReplaceKeepsTheValidityOfAScheduledMessage(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(fieldPolicy)
+		pass(time.Second)
+		e := r.bind("named", smpp.Transmitter)
+		n := e.accepted("张三，余额5元。", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000002000000000R" })
+		e.refuses("a new text", &smpp.ReplaceSM{MessageID: n.String(), SMDefaultMsgID: 1}, smpp.StatusOK)
+		r.jump(1, 48*time.Hour+time.Minute)
+		if calls := r.api.called(); len(calls) != 1 {
+			t.Errorf("API calls = %+v, want one at the schedule", calls)
+		}
+	})
+}
