@@ -2,9 +2,11 @@ package tencent
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/url"
 	"strings"
 	"sync/atomic"
@@ -27,6 +29,8 @@ type Config struct {
 	// Corrected returns the correct time if the node's clock is known to be wrong. Otherwise it
 	// returns the zero time.
 	Corrected func() time.Time
+	// Dial makes the TCP connections to the API (default: a net.Dialer).
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // A Client calls Tencent Cloud's SMS API for all routes with "kind: tencent". It is safe for
@@ -122,7 +126,7 @@ func (c *Client) prepareRoute(cfg *configs.Route) (*route, error) {
 	for code, rule := range rules {
 		c.calls.WithLabelValues(s.name, string(rule.class), code)
 	}
-	return &route{s, httpcall.New(httpcall.Config{Proxy: proxy, Timeout: s.timeout})}, nil
+	return &route{s, httpcall.New(httpcall.Config{Proxy: proxy, Dial: c.cfg.Dial, Timeout: s.timeout})}, nil
 }
 
 func (c *Client) route(name string) *route { return (*c.routes.Load())[name] }
