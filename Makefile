@@ -1,6 +1,7 @@
 # make demo    sends four texts through one node and the simulator
 # make test    runs the Go tests; LONG=1 adds the slowest ones, and runs the long form of others
 # make check   runs the linters and the race detector; use it before a commit
+# make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
 # make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
 # make monitoring-test  tests the alerts with Prometheus, Alertmanager and real nodes
 # make console-test  tests the web console in Chromium; it needs npm and a Chinese font
@@ -27,7 +28,7 @@ RELEASED_DAEMON = $(RELEASED:%=$(BIN)/smppbridged-%)
 AXE_VERSION = 4.14.1
 AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
 
-.PHONY: go-version install package package-test build test race check fmt vet staticcheck imports demo run interop cluster-test monitoring-test console-test bench fuzz clean
+.PHONY: go-version install package package-test build test simulate race check fmt vet staticcheck imports demo run interop cluster-test monitoring-test console-test bench fuzz clean
 
 build: go-version
 	@mkdir -p $(BIN)
@@ -92,6 +93,11 @@ run: build
 
 test: build vet imports
 	GOGC=400 $(GO) test $(if $(LONG),,-short) -p 4 -vet=off -ldflags=-s $(TESTFLAGS) $(SLOWEST) ./...
+
+SEEDS ?= 30
+FROM ?= 1
+simulate: go-version
+	$(GO) test -count=1 -v -timeout 0 -run '^TestSimulation$$' ./cmd/smppbridged/internal/simulation -seeds $(SEEDS) -from $(FROM)
 
 race: go-version
 	CGO_ENABLED=1 $(GO) test -race -shuffle=on $(TESTFLAGS) ./...

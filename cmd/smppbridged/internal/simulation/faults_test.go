@@ -1,0 +1,168 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+)
+
+// disturbNodes injects one fault of the nodes after the other, so a majority always survives.
+func (s *simulation) disturbNodes(ctx context.Context, d *dice) {
+	faults := map[feature]func(*dice, int){
+		kills: s.killNode, restarts: s.restartNode, cuts: s.cutLinks, transfers: s.transfer,
+		clockSteps: s.stepClock, drains: s.drainNode, newMember: s.replaceMember,
+	}
+	kinds := []feature{kills, kills, kills, cuts, cuts, restarts, transfers, clockSteps, drains, newMember}
+	kinds = slices.DeleteFunc(kinds, func(f feature) bool { return !s.has(f) })
+	for len(kinds) > 0 && sleep(ctx, d.duration(500*ms, pick(d, 2*sec, 10*sec))) {
+		kind, victim := pick(d, kinds...), d.number(0, 2)
+		if nodes := s.members(); d.percent(70) {
+			victim = slices.Index(nodes[:], s.leader())
+		}
+		// The fault strikes while these messages are between their steps.
+		s.traffic.burst(d)
+		time.Sleep(d.duration(0, pick(d, 4*s.latency, 4*s.latency, 8*s.latency+100*ms)))
+		faults[kind](d, victim)
+	}
+	<-ctx.Done()
+}
+
+// noteFault records the beginning of a fault, and returns a function that records its end.
+func (s *simulation) noteFault(kind feature, format string, args ...any) (end func()) {
+	f := &fault{span{s.now(), never}, kind, fmt.Sprintf(format, args...)}
+	s.log.Warn("FAULT " + f.what)
+	s.locked(func() { s.faults = append(s.faults, f) })
+	return func() {
+		if kind != outages {
+			s.awaitRecovery()
+		}
+		s.locked(func() { f.to = s.now() })
+	}
+}
+
+// awaitRecovery waits until all nodes have been ready for half a second, under one leader.
+func (s *simulation) awaitRecovery() {
+	var since moment
+	var leader *node
+	var why error
+	recovered := func() bool {
+		for _, n := range s.members() {
+			ctx, cancel := context.WithTimeout(context.Background(), 250*ms)
+			err := n.ready()
+			if err == nil {
+				err = n.cluster.Sync(ctx)
+			}
+			cancel()
+			if err != nil || leader != s.leader() {
+				since, leader, why = s.now(), s.leader(), err
+			}
+		}
+		return s.now()-since >= 500*ms
+	}
+	if !await(time.Minute, 100*ms, recovered) {
+		panic(fmt.Sprintf("at %v, the cluster has not recovered for a minute: %v", s.now(), why))
+	}
+}
+
+func (s *simulation) killNode(d *dice, i int) {
+	n := s.nodes[i]
+	defer s.noteFault(kills, "%s is killed", n.id())()
+	if d.percent(30) { // The machine loses power, so its peers see no connection end.
+		s.net.cut(s.linksOf(i)...)
+	}
+	n.kill()
+	time.Sleep(d.duration(0, 4*sec))
+	s.net.heal()
+	s.setNode(i, s.startNode(n.machine))
+}
+
+func (s *simulation) restartNode(d *dice, i int) {
+	n := s.nodes[i]
+	defer s.noteFault(restarts, "%s restarts", n.id())()
+	n.stop()
+	time.Sleep(d.duration(0, 2*sec))
+	s.setNode(i, s.startNode(n.machine))
+}
+
+// linksOf returns the two links from a node, and then the two links to it.
+func (s *simulation) linksOf(i int) []link {
+	a, b, c := s.nodes[i].id(), s.nodes[(i+1)%3].id(), s.nodes[(i+2)%3].id()
+	return []link{{a, b}, {a, c}, {b, a}, {c, a}}
+}
+
+func (s *simulation) cutLinks(d *dice, i int) {
+	all := s.linksOf(i)
+	links := pick(d, all, all, all[:2], all[2:], all[:1], all[2:3], all[1:3])
+	defer s.noteFault(cuts, "the links %v are cut", links)()
+	s.net.cut(links...)
+	time.Sleep(d.duration(300*ms, pick(d, 3*sec, 3*sec, 12*sec)))
+	s.net.heal()
+}
+
+func (s *simulation) transfer(_ *dice, i int) {
+	defer s.noteFault(transfers, "the leadership is transferred")()
+	_ = s.nodes[i].cluster.Transfer(context.Background(), "") // It may fail, like any command of an operator.
+}
+
+func (s *simulation) stepClock(d *dice, i int) {
+	n, step := s.nodes[i], pick(d, 5*sec, 10*time.Minute, 2*day)*time.Duration(pick(d, -1, 1))
+	defer s.noteFault(clockSteps, "the clock of %s is off by %v", n.id(), step)()
+	n.skew.Store(int64(step))
+	time.Sleep(d.duration(sec, 5*sec))
+	n.skew.Store(0)
+}
+
+func (s *simulation) drainNode(d *dice, i int) {
+	n := s.nodes[i]
+	defer s.noteFault(drains, "%s is drained", n.id())()
+	if n.drainer.Start(context.Background(), d.duration(0, sec), false) != nil {
+		return
+	}
+	if !await(time.Minute, 100*ms, func() bool { return n.drainer.Status().Empty }) {
+		s.t.Errorf("at %v, the drain has not ended: %+v", s.now(), n.drainer.Status())
+	}
+	check(n.drainer.Undo())
+}
+
+// replaceMember follows the manual's steps for a dead node.
+func (s *simulation) replaceMember(_ *dice, i int) {
+	old, survivor := s.nodes[i], s.nodes[(i+1)%3]
+	number := 1 + max(s.nodes[0].number, s.nodes[1].number, s.nodes[2].number)
+	defer s.noteFault(newMember, "%s dies, and n%d replaces it", old.id(), number)()
+	old.kill()
+	n := s.startNode(s.newMachine(number))
+	s.setNode(i, n)
+	insist(func(ctx context.Context) error { return survivor.cluster.Join(ctx, n.id(), n.addr(clusterPort)) })
+	insist(func(ctx context.Context) error { return survivor.cluster.Remove(ctx, old.id()) })
+}
+
+// beginBlackout ends all nodes while they have work.
+func (s *simulation) beginBlackout(d *dice) (recovered func()) {
+	s.traffic.burst(d)
+	time.Sleep(d.duration(0, 200*ms))
+	recovered = s.noteFault(blackout, "all nodes are down")
+	if d.percent(30) {
+		s.stopAll()
+		return recovered
+	}
+	for _, n := range s.nodes {
+		n.kill()
+	}
+	return recovered
+}
+
+func (s *simulation) stopAll() {
+	var stopping sync.WaitGroup
+	for _, n := range s.nodes {
+		stopping.Go(n.stop)
+	}
+	stopping.Wait()
+}
+
+func (s *simulation) startAll() {
+	for i, n := range s.nodes {
+		s.setNode(i, s.startNode(n.machine))
+	}
+}

@@ -1,0 +1,163 @@
+package simulation
+
+import "slices"
+
+// checkCalls checks that nothing forbade a call at its time.
+func (j *judge) checkCalls(m *message) {
+	_, optedOut := j.optedOut(m)
+	for _, c := range m.calls {
+		decided := span{c.at - j.callLag(c), c.at}
+		paused := slices.ContainsFunc(j.pauses, func(p *pause) bool {
+			return (p.concerns(j, m) || p.name == c.route) && p.certain.contains(decided)
+		})
+		switch {
+		case c.at < m.sendAt:
+			j.offence(m, "call %s comes before the schedule", c.outID)
+		case decided.from > j.expiry(m).to:
+			j.offence(m, "call %s comes after the validity", c.outID)
+		case !m.repeated() && decided.from > m.ended():
+			j.offence(m, "call %s comes after the result", c.outID)
+		case paused:
+			j.offence(m, "call %s comes during a pause", c.outID)
+		case optedOut.contains(decided):
+			j.offence(m, "call %s comes after an opt-out", c.outID)
+		case !slices.Contains(j.routesOf(j.accountOf(m)), c.route):
+			j.offence(m, "call %s takes a route that the account does not have", c.outID)
+		case len(c.members) > j.classOf(m).batch || c.members[0].account != m.account:
+			j.offence(m, "call %s is a batch that the policy does not allow", c.outID)
+		}
+		if newer := j.supersededBy(m, decided.from); newer != nil {
+			j.offence(m, "with newest_only, call %s comes after that of the newer %s", c.outID, j.story(newer))
+		}
+	}
+}
+
+// series returns the other messages that newest_only compares with m.
+func (j *judge) series(m *message) []*message {
+	if !j.classOf(m).newestOnly {
+		return nil
+	}
+	return filter(j.messages, func(o *message) bool {
+		return o != m && o.account == m.account && o.class == m.class && o.phone == m.phone
+	})
+}
+
+// supersededBy returns a message that is certainly newer than m, and that the provider had sent
+// by the given moment.
+func (j *judge) supersededBy(m *message, by moment) *message {
+	for _, o := range j.series(m) {
+		if m.repeated() || o.submitted() <= m.firstAnswer() {
+			continue
+		}
+		for _, c := range o.sent() {
+			findable := !c.atTencent() || c.answer == answerOK && !j.crashed(span{c.at, c.at + callTimeout})
+			if findable && c.at-j.callLag(c) > m.due() && c.at < by && by < c.at+retention {
+				return o
+			}
+		}
+	}
+	return nil
+}
+
+// checkSentOnce checks promise 3. No world exceeds its limits: no process freezes, no gateway
+// holds a request, and the queries show each call within resend_after.
+func (j *judge) checkSentOnce(m *message) {
+	sent, allowed := m.sent(), 1
+	if j.mayBeNew(m) {
+		allowed = len(m.submits)
+	}
+	if j.hasSecondWay(m) {
+		allowed *= 2
+	}
+	if len(sent) > allowed {
+		j.offence(m, "the message is sent %d times", len(sent))
+	}
+	if j.mayBeNew(m) {
+		return
+	}
+	for i, c := range m.calls {
+		// A second SMS takes the other provider, so the next call to this one is a repetition.
+		next := slices.IndexFunc(m.calls[i+1:], func(o *call) bool { return o.atTencent() == c.atTencent() })
+		if next >= 0 && !(j.hasSecondWay(m) && j.mayHaveChangedProvider(m)) {
+			j.checkRepetition(m, c, m.calls[i+1+next])
+		}
+	}
+}
+
+// mayHaveChangedProvider reports whether the first SMS can have been repeated through the provider
+// of the second SMS. That needs an uncertain call at Alibaba Cloud, perhaps one that was never made.
+func (j *judge) mayHaveChangedProvider(m *message) bool {
+	lost := func(c *call) bool { _, sent := c.sms[m]; return m.uncertain(c) && !sent && !c.atTencent() }
+	return count(m.calls, (*call).atTencent) > 1 && (slices.ContainsFunc(m.calls, lost) || j.crashed(span{m.due(), m.ended()}))
+}
+
+func (j *judge) checkRepetition(m *message, first, next *call) {
+	if _, sent := first.sms[m]; sent {
+		j.offence(m, "call %s repeats the executed call %s", next.outID, first.outID)
+		return
+	}
+	between := span{first.at, next.at}
+	if first.answer == answerIllegal && len(first.members) == 1 && !j.disturbed(between) {
+		j.offence(m, "call %s repeats a call that was refused for good", next.outID)
+	}
+	if !m.uncertain(first) {
+		return
+	}
+	asked := count(j.queries, func(q query) bool { return q.phone == m.phone && q.route == first.route && between.contains(at(q.at)) })
+	switch {
+	case first.atTencent():
+		j.offence(m, "the uncertain call %s is repeated, although Tencent Cloud cannot deny it", first.outID)
+	case !j.anyVersion(between, func(s *settings) bool { return s.classes[m.class].resend }):
+		j.offence(m, "the uncertain call %s is repeated despite on_uncertain: report", first.outID)
+	case len(first.members) > 1 && first.answer != answerLost:
+		// A batch with an error is repeated as soon as the queries show what was sent.
+	case next.at < first.at+j.classOf(m).resendAfter-j.callLag(first):
+		j.offence(m, "the uncertain call %s is repeated before resend_after", first.outID)
+	case asked < 2:
+		j.offence(m, "the uncertain call %s is repeated after %d answered queries", first.outID, asked)
+	}
+}
+
+// checkSecondSMS checks that a code gets a second SMS if its report is late, and only then.
+func (j *judge) checkSecondSMS(m *message) {
+	sent := m.sent()
+	if !j.hasSecondWay(m) || len(sent) == 0 || m.repeated() {
+		return
+	}
+	first, delay := sent[0], j.accountOf(m).secondWay
+	plain := first == m.calls[0] && !j.crashed(span{m.due(), first.at}) // No earlier call has started the delay.
+	i := slices.IndexFunc(m.calls, func(c *call) bool { return c.at > first.at && c.atTencent() != first.atTencent() })
+	if !plain {
+		return
+	}
+	reported := never
+	if r := first.sms[m].report; r != nil && r.taken != 0 && first.answer == answerOK && !j.disturbed(span{first.at, r.taken}) {
+		reported = r.taken
+	}
+	if i < 0 {
+		if due := first.at + delay; j.needsSecondSMS(m, first, span{due, due + 5*sec}) {
+			j.offence(m, "a code without a report gets no second SMS")
+		}
+		return
+	}
+	second := m.calls[i]
+	earliest, decided := first.at+delay-j.callLag(first), second.at-j.callLag(second)
+	switch {
+	case second.at < earliest:
+		j.offence(m, "the second SMS comes before second_way")
+	case reported < earliest-sec, reported < decided-sec && first.sms[m].delivered:
+		j.offence(m, "a second SMS follows the report")
+	case slices.ContainsFunc(m.cancels, func(x *exchange) bool { return x.tooLate() && x.sent > first.at && x.answered < decided }):
+		j.offence(m, "a second SMS follows a cancel")
+	}
+}
+
+// needsSecondSMS reports whether nothing can have prevented the second SMS in the period.
+func (j *judge) needsSecondSMS(m *message, first *call, period span) bool {
+	report := first.sms[m].report // If it was lost, a query may have found the result.
+	if first.atTencent() || report == nil || min(report.offered-sec, j.expiry(m).from) < period.to {
+		return false
+	}
+	life := span{m.submitted(), period.to}
+	return !j.mayWait(m, life) && !j.mayDelete(m, life, "") && len(m.cancels) == 0 && !j.quotaMayBeUsed(m, period)
+}

@@ -1,0 +1,276 @@
+package simulation
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"smppbridge/smpp"
+)
+
+// checkLimits checks promise 5. It counts only what has certainly counted. The functions whose
+// names have "May" count all that can have counted, and tell whether a limit explains a refusal.
+func (j *judge) checkLimits() {
+	for account := range j.first.accounts {
+		accepted := filter(j.messages, func(m *message) bool { return m.account == account && m.accepted() })
+		for _, m := range accepted {
+			j.checkRate(m, accepted)
+			j.checkWindow(m, accepted)
+			j.checkQuota(m, accepted)
+		}
+	}
+	for _, m := range j.messages {
+		j.checkPhoneLimit(m)
+	}
+	for route := range routeAddrs {
+		j.checkQPS(filter(j.calls, func(c *call) bool { return c.route == route }))
+	}
+}
+
+// admission returns the period in which an accepted message was counted.
+func (m *message) admission() span {
+	period := span{m.submitted(), m.firstAnswer()}
+	if len(m.calls) > 0 {
+		period.to = min(period.to, m.calls[0].at)
+	}
+	return period
+}
+
+// tokens returns what an account's rate allows in a period.
+func (a *accountKeys) tokens(period time.Duration) int {
+	return a.burst + int(period*time.Duration(a.rate)/sec)
+}
+
+func (j *judge) checkRate(last *message, accepted []*message) {
+	a := j.accountOf(last)
+	if a.rate == 0 {
+		return
+	}
+	for _, first := range accepted {
+		period := span{first.submitted(), last.admission().to}
+		n := count(accepted, func(m *message) bool { return period.contains(m.admission()) })
+		if n > 0 && n > a.tokens(period.to-period.from+ms) {
+			j.offence(last, "%d messages are accepted since %v, which exceeds the rate", n, period.from)
+			return
+		}
+	}
+}
+
+func (j *judge) checkWindow(last *message, accepted []*message) {
+	if j.accountOf(last).window == 0 {
+		return
+	}
+	now := last.admission().to
+	open := count(accepted, func(m *message) bool { return m.admission().to <= now && now < j.earliestEnd(m) })
+	if now < j.earliestEnd(last) && !j.anyVersion(last.admission(), func(s *settings) bool { return open <= s.accounts[last.account].window }) {
+		j.offence(last, "%d messages are open at %v, which exceeds the window", open, now)
+	}
+}
+
+// earliestEnd returns a moment before which the message cannot have become final.
+func (j *judge) earliestEnd(m *message) moment {
+	end := m.due()
+	if len(m.sent()) > 0 {
+		c := m.calls[0]
+		end = c.at
+		if report := c.sms[m].report; report != nil && !c.atTencent() {
+			end = report.offered
+			if i := slices.IndexFunc(j.queries, func(q query) bool { return q.phone == m.phone && q.at > c.at }); i >= 0 {
+				end = min(end, j.queries[i].at)
+			}
+			if len(m.calls) > 1 {
+				end = min(end, m.calls[1].at)
+			}
+		}
+		if !m.repeated() {
+			return end
+		}
+	}
+	if m.repeated() && !slices.ContainsFunc(m.results, func(r *result) bool { return r.state != smpp.StateUndeliverable }) {
+		return end
+	}
+	if j.mayDelete(m, span{m.submitted(), never}, "") {
+		return m.submitted()
+	}
+	return min(end, m.due())
+}
+
+// dayOf returns the day in UTC+8 that contains the moment.
+func (j *judge) dayOf(t moment) span { return j.calendarPeriod(t, day) }
+
+func (j *judge) calendarPeriod(t moment, length time.Duration) span {
+	const china = 8 * time.Hour
+	from := j.start.Add(t + china).Truncate(length).Sub(j.start.Add(china))
+	return span{from, from + length - 1}
+}
+
+func (j *judge) checkQuota(last *message, accepted []*message) {
+	period := span{j.dayOf(last.submitted()).from, last.admission().to}
+	if j.accountOf(last).quota == 0 || !j.dayOf(last.submitted()).contains(period) {
+		return
+	}
+	used := 0
+	for _, m := range accepted {
+		if !period.contains(m.admission()) {
+			continue
+		}
+		used++
+		if sent := m.sent(); j.hasSecondWay(m) && len(sent) == 2 && sent[1].at <= last.submitted() {
+			used++
+		}
+	}
+	if !j.anyVersion(last.admission(), func(s *settings) bool { return used <= s.accounts[last.account].quota }) {
+		j.offence(last, "%d messages are accepted on one day, which exceeds the quota", used)
+	}
+}
+
+// mayHaveCounted returns how many of the account's submits can have counted in the period.
+func (j *judge) mayHaveCounted(account int, period span) (n int) {
+	for _, m := range j.messages {
+		if m.account == account {
+			n += j.mayCount(m, func(x *exchange) bool { return x.span().overlaps(period) })
+		}
+	}
+	return n
+}
+
+// mayCount returns how often the selected submits of a message can have counted.
+func (j *judge) mayCount(m *message, selects func(*exchange) bool) int {
+	n := count(m.submits, func(x *exchange) bool {
+		return selects(x) && (!x.refused() || j.accountOf(m).ack && j.mayFailEarly(m, x))
+	})
+	if !j.mayBeNew(m) {
+		n = min(n, m.parts)
+	}
+	return n
+}
+
+// need returns how much room a request can need. A list or a long text may be refused as a whole.
+func (m *message) need() int { return max(m.parts, len(m.group)) }
+
+// refusalPeriod returns when the limit was checked. The refusal of one part can stand for all.
+func (m *message) refusalPeriod(x *exchange) span {
+	if m.parts > 1 {
+		return span{m.submitted(), x.answered}
+	}
+	return x.span()
+}
+
+func (j *judge) rateMayBeUsed(m *message, x *exchange) bool {
+	a, checked := j.accountOf(m), m.refusalPeriod(x)
+	if a.rate == 0 {
+		return false
+	}
+	for _, first := range j.messages {
+		for _, y := range first.submits {
+			since := min(y.span().to, checked.from)
+			if first.account == m.account && j.mayHaveCounted(m.account, span{since, checked.to})+m.need() > a.tokens(checked.from-since-2*ms) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (j *judge) quotaMayBeUsed(m *message, checked span) bool {
+	if j.accountOf(m).quota == 0 {
+		return false
+	}
+	if m.parts > 1 {
+		checked.from = m.submitted()
+	}
+	period := span{j.dayOf(checked.from - sec).from, checked.to}
+	used := j.mayHaveCounted(m.account, period)
+	for _, o := range j.messages {
+		if o.account == m.account && j.hasSecondWay(o) && !o.refused() && period.overlaps(span{o.due() + j.accountOf(o).secondWay, o.ended()}) {
+			used += len(o.submits)
+		}
+	}
+	return j.anyVersion(checked, func(s *settings) bool { return used+m.need() > s.accounts[m.account].quota })
+}
+
+func (j *judge) windowMayBeFull(m *message, x *exchange) bool {
+	checked, open := m.refusalPeriod(x), 0
+	for _, o := range j.messages {
+		if o.account == m.account && (o.ended() >= checked.from || j.mayBeNew(o) || o.parts > 1 && !o.accepted()) {
+			open += j.mayCount(o, func(y *exchange) bool { return y.sent <= checked.to && (!y.refused() || y.answered >= checked.from) })
+		}
+	}
+	return j.anyVersion(checked, func(s *settings) bool {
+		window := s.accounts[m.account].window
+		return window > 0 && open+m.need() > window
+	})
+}
+
+// sharingPhoneLimit returns the messages that count for the same limit as m, including m.
+func (j *judge) sharingPhoneLimit(m *message) []*message {
+	return filter(j.messages, func(o *message) bool {
+		return o.phone == m.phone && o.class == m.class && j.accountOf(o).sign == j.accountOf(m).sign
+	})
+}
+
+// phonePeriod returns the beginning of the class's period that contains the moment.
+func (j *judge) phonePeriod(k *classKeys, t moment) moment {
+	if k.phonePeriod == day {
+		return t - day
+	}
+	return j.calendarPeriod(t, k.phonePeriod).from
+}
+
+func (j *judge) checkPhoneLimit(m *message) {
+	k := j.classOf(m)
+	if k.phoneLimit == 0 || len(m.sent()) == 0 {
+		return
+	}
+	now, n := m.sent()[0].at, 0
+	for _, o := range j.sharingPhoneLimit(m) {
+		for _, c := range o.sent() {
+			// A second SMS does not count.
+			mayBeSecond := j.hasSecondWay(o) && (c != o.calls[0] || j.crashed(span{o.due(), c.at}))
+			if !mayBeSecond && c.at <= now && c.at-j.callLag(c) >= j.phonePeriod(k, now) {
+				n++
+			}
+		}
+	}
+	if n > k.phoneLimit {
+		j.offence(m, "the phone gets %d SMS, which exceeds its limit", n)
+	}
+}
+
+func (j *judge) mayHitPhoneLimit(m *message, life span) bool {
+	k := j.classOf(m)
+	if slices.ContainsFunc(m.calls, func(c *call) bool { return c.answer == answerPhoneLimit }) {
+		return true
+	}
+	if k.phoneLimit == 0 {
+		return false
+	}
+	// A call within a second of a period's edge counts in both periods.
+	period, n := span{j.phonePeriod(k, m.due()-sec) - sec, life.to + 3*sec}, 0
+	for _, o := range j.sharingPhoneLimit(m) {
+		counted := count(o.calls, func(c *call) bool {
+			refunded := c.answer != answerOK && !o.uncertain(c) && len(c.members) == 1 && c.answer != answerIllegal && c.at+callTimeout < m.due()
+			return period.overlaps(at(c.at)) && (!refunded || j.disturbed(span{c.at, c.at + callTimeout}))
+		})
+		unmade := !o.refused() && period.overlaps(span{o.due(), o.ended()}) && j.disturbed(span{o.due(), min(o.ended(), life.to)})
+		if unmade {
+			counted = max(counted, 1)
+		}
+		n += counted
+	}
+	return n >= k.phoneLimit
+}
+
+func (j *judge) checkQPS(calls []*call) {
+	qps := time.Duration(j.first.qps)
+	slices.SortFunc(calls, func(a, b *call) int { return cmp.Compare(a.at, b.at) })
+	for i, first := range calls {
+		from := first.at - j.callLag(first)
+		for n, last := range calls[i:] {
+			if allowed := max(1, qps/10) + (last.at-from)*qps/sec; n+1 > int(allowed) {
+				j.offence(last.members[0], "route %s has %d calls since %v, which exceeds its qps", last.route, n+1, first.at)
+				return
+			}
+		}
+	}
+}

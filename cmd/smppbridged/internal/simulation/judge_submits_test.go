@@ -1,0 +1,184 @@
+package simulation
+
+import (
+	"slices"
+
+	"smppbridge/smpp"
+)
+
+// checkSubmits checks promise 2, and demands a cause for each refusal and each missing answer.
+func (j *judge) checkSubmits(m *message) {
+	for _, x := range m.submits {
+		switch {
+		case x.ok():
+			j.checkAcceptance(m, x)
+		case x.refused():
+			if !j.mayRefuse(m, x) {
+				j.offence(m, "a submit is refused with %v without a cause", x.status)
+			}
+		case !x.vanished && !j.disturbed(span{x.sent, x.broken}):
+			j.offence(m, "a submit gets no answer from undisturbed nodes")
+		}
+	}
+	if !m.refused() {
+		return
+	}
+	if len(m.sent()) > 0 || len(m.calls) > 0 && !j.accountOf(m).ack {
+		j.offence(m, "a refused message is sent")
+	}
+	if m.parts == 1 && len(m.results) > 0 {
+		j.offence(m, "a refused message has a result")
+	}
+}
+
+func (j *judge) checkAcceptance(m *message, x *exchange) {
+	if m.garbled {
+		j.offence(m, "a text without a template is accepted")
+	}
+	if m.parts > 1 || m.repeated() || j.disturbed(x.span()) {
+		return // A part has no template yet, a repetition gets the first answer, and a node may lag.
+	}
+	if _, certain := j.optedOut(m); certain.contains(x.span()) {
+		j.offence(m, "a promotion is accepted after an opt-out")
+	}
+	for _, p := range j.pauses {
+		if p.refuse && p.concerns(j, m) && p.certain.contains(x.span()) {
+			j.offence(m, "a message is accepted during a pause that refuses")
+		}
+	}
+	early := x.answered < x.sent+ackWithin-10*ms && len(m.calls) > 0 && x.answered < m.calls[0].at
+	if j.accountOf(m).ack && !j.accountOf(m).webhook && len(m.group) == 1 && m.sendAt == 0 && early {
+		j.offence(m, "with ack: submitted, the response does not wait for the provider")
+	}
+}
+
+func (j *judge) mayRefuse(m *message, x *exchange) bool {
+	period := x.span()
+	if j.accountOf(m).ack && j.mayFailEarly(m, x) {
+		return true
+	}
+	switch x.status {
+	case smpp.StatusSysErr:
+		return j.disturbed(period)
+	case smpp.StatusInvDftMsgID:
+		return m.garbled
+	case smpp.StatusInvDstAdr:
+		possible, _ := j.optedOut(m)
+		return possible.overlaps(period) || possible.from < x.sent && j.disturbed(period)
+	case smpp.StatusInvExpiry:
+		return m.expires != 0 && m.expires <= x.answered
+	case smpp.StatusMsgQFul:
+		return j.windowMayBeFull(m, x)
+	case smpp.StatusThrottled:
+		stopping := slices.ContainsFunc(j.faults, func(f *fault) bool {
+			return slices.Contains([]feature{restarts, drains, blackout}, f.kind) && f.overlaps(period)
+		})
+		paused := slices.ContainsFunc(j.pauses, func(p *pause) bool {
+			return p.refuse && p.concerns(j, m) && (p.possible.overlaps(period) || p.possible.from < x.sent && j.disturbed(period))
+		})
+		return stopping || paused || j.rateMayBeUsed(m, x) || j.quotaMayBeUsed(m, period)
+	}
+	return false
+}
+
+// mayFailEarly reports whether a failure can have become the status, as "ack: submitted" demands.
+func (j *judge) mayFailEarly(m *message, x *exchange) bool {
+	life := span{m.submitted(), x.answered}
+	switch x.status {
+	case smpp.StatusInvExpiry:
+		return j.mayExpire(m, life)
+	case smpp.StatusInvDstAdr:
+		return m.refusedWith(answerIllegal)
+	case smpp.StatusThrottled:
+		return j.mayHitPhoneLimit(m, life)
+	case smpp.StatusSubmitFail:
+		return j.mayReject(m, life, "") || j.mayDelete(m, life, "")
+	}
+	return false
+}
+
+// checkChanges checks the answers to cancel_sm and replace_sm against the provider's records.
+func (j *judge) checkChanges(m *message) {
+	waits := func(x *exchange) bool {
+		possible, _ := j.optedOut(m)
+		swept := slices.ContainsFunc(j.sweeps, func(w *sweep) bool { return w.account == m.account && w.from <= x.answered })
+		return m.accepted() && x.answered < m.sendAt && !j.disturbed(x.span()) && possible.from == never && !swept
+	}
+	for _, x := range m.cancels {
+		if x.ok() && m.accepted() && len(m.sent()) > 0 {
+			j.offence(m, "a cancelled message is sent")
+		}
+		if x.refused() && waits(x) {
+			j.offence(m, "a waiting message cannot be cancelled")
+		}
+	}
+	x := m.replace
+	if x == nil {
+		return
+	}
+	if x.refused() && waits(x) && len(m.cancels) == 0 {
+		j.offence(m, "a waiting message cannot be replaced")
+	}
+	for _, c := range m.sent() {
+		if x.ok() && c.tokens[m] != m.newToken && !j.hasSecondWay(m) {
+			j.offence(m, "a replaced text is sent")
+		}
+		if x.status == smpp.StatusReplaceFail && c.tokens[m] == m.newToken {
+			j.offence(m, "the text of a refused replace_sm is sent")
+		}
+	}
+}
+
+// checkIDs checks that a message_id belongs to one request, and that a repetition gets the first id.
+func (j *judge) checkIDs() {
+	type key struct {
+		account int
+		id      string
+	}
+	owners := map[key]*message{}
+	for _, m := range j.messages {
+		ids := m.ids()
+		for _, id := range ids {
+			k := key{m.account, id}
+			if other := owners[k]; other != nil && other != m.group[0] {
+				j.offence(m, "the id %s also belongs to this %s", id, j.story(other))
+			}
+			owners[k] = m.group[0]
+		}
+		if m.parts > 1 && len(ids) < count(m.submits, (*exchange).ok) {
+			j.offence(m, "two parts have one id")
+		}
+		if len(ids) > len(m.submits) || len(ids) > m.parts && !j.mayBeNew(m) {
+			j.offence(m, "a message is accepted more than once, as %v", ids)
+		}
+	}
+}
+
+// ids returns the message_ids in the message's responses and results.
+func (m *message) ids() (ids []string) {
+	for _, x := range m.submits {
+		if x.ok() && x.id != "" {
+			ids = append(ids, x.id)
+		}
+	}
+	for _, r := range m.results {
+		ids = append(ids, r.id)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// mayBeNew reports whether a repetition can have become a new message: the original has failed,
+// or the repetition was committed after the dedupe window.
+func (j *judge) mayBeNew(m *message) bool {
+	if !m.repeated() {
+		return false
+	}
+	a, last := j.accountOf(m), m.submits[len(m.submits)-1]
+	if !a.webhook && last.span().to > m.submitted()+a.dedupe && j.crashed(span{last.sent, last.sent + a.dedupe}) {
+		return true
+	}
+	anyFailed := slices.ContainsFunc(m.results, func(r *result) bool { return failed(r.state) })
+	failedSilently := a.ack && count(m.submits, (*exchange).ok) < len(m.submits)
+	return anyFailed && j.earliestEnd(m) <= max(last.span().to, m.submits[0].span().to) || failedSilently
+}

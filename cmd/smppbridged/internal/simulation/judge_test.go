@@ -1,0 +1,203 @@
+package simulation
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"smppbridge/smpp"
+)
+
+// A judge checks a history against the manual's promises. It is strict in both directions: a
+// message must not be sent against a rule, and must not be refused or ended without a cause.
+//
+// Clients and providers see each step a little later than the nodes make it. So a rule demands
+// only what is certain, and accepts as a cause whatever is possible.
+type judge struct {
+	*world
+	*history
+	errorf   func(format string, args ...any)
+	offended map[*message]bool
+}
+
+// maxOffences keeps the output short, because one fault often hits many messages.
+const maxOffences = 3
+
+func newJudge(s *simulation) *judge {
+	return &judge{world: s.world, history: &s.history, errorf: s.t.Errorf, offended: map[*message]bool{}}
+}
+
+func (j *judge) run() {
+	for _, m := range j.messages {
+		j.checkSubmits(m)
+		j.checkChanges(m)
+		j.checkCalls(m)
+		j.checkSentOnce(m)
+		j.checkSecondSMS(m)
+		j.checkReceipts(m)
+		j.checkTruth(m)
+	}
+	j.checkIDs()
+	j.checkReplies()
+	j.checkLimits()
+	if len(j.calls) < 10 {
+		j.errorf("only %d calls for %d messages: the world tests nothing", len(j.calls), len(j.messages))
+	}
+}
+
+// offence reports a broken rule with the history of its message.
+func (j *judge) offence(m *message, format string, args ...any) {
+	if !j.offended[m] && len(j.offended) < maxOffences {
+		j.offended[m] = true
+		j.errorf("%s\n%s", fmt.Sprintf(format, args...), j.story(m))
+	}
+}
+
+func (j *judge) accountOf(m *message) *accountKeys { return &j.first.accounts[m.account] }
+func (j *judge) classOf(m *message) *classKeys     { return &j.first.classes[m.class] }
+
+// anyVersion reports whether a policy that can have been in force in the period passes the test.
+func (j *judge) anyVersion(period span, test func(*settings) bool) bool {
+	return slices.ContainsFunc(j.versions, func(v *version) bool { return v.overlaps(period) && test(&v.settings) })
+}
+
+// disturbed reports whether the nodes had any fault in the period.
+func (j *judge) disturbed(period span) bool {
+	return slices.ContainsFunc(j.faults, func(f *fault) bool { return f.kind != outages && f.overlaps(period) })
+}
+
+// crashed reports whether a node exited or was unreachable in the period. Only then can a
+// committed call stay unmade, or its answer be forgotten (promise 3, the first limit).
+func (j *judge) crashed(period span) bool {
+	return slices.ContainsFunc(j.faults, func(f *fault) bool {
+		return slices.Contains([]feature{kills, restarts, cuts, newMember, blackout}, f.kind) && f.overlaps(period)
+	})
+}
+
+// callLag returns how long before its arrival a call can have been decided. The manual allows 3 s.
+// Undisturbed nodes need only a commit and a connection.
+func (j *judge) callLag(c *call) time.Duration {
+	if j.disturbed(span{c.at - 3*sec, c.at}) {
+		return 3 * sec
+	}
+	return 400 * ms
+}
+
+// firstAnswer returns the latest moment at which the whole message can have been accepted.
+func (m *message) firstAnswer() moment {
+	first, last := never, moment(0)
+	for _, x := range m.submits {
+		if x.ok() {
+			first = min(first, x.answered)
+		}
+		last = max(last, x.span().to)
+	}
+	if m.parts > 1 {
+		return last
+	}
+	return first
+}
+
+// accepted reports whether the client knows that the whole message was accepted.
+func (m *message) accepted() bool {
+	if m.parts > 1 {
+		return count(m.submits, (*exchange).ok) == m.parts
+	}
+	return slices.ContainsFunc(m.submits, (*exchange).ok)
+}
+
+// refused reports whether the client knows that the message was not accepted, or not as a whole.
+func (m *message) refused() bool {
+	return len(m.submits)-count(m.submits, (*exchange).refused) < m.parts
+}
+
+// repeated reports whether the client has submitted the message more than once.
+func (m *message) repeated() bool { return len(m.submits) > m.parts }
+
+// due returns the earliest moment at which the message can have been sent.
+func (m *message) due() moment { return max(m.submitted(), m.sendAt) }
+
+// ended returns the latest moment at which the message can have become final.
+func (m *message) ended() moment {
+	if len(m.results) == 0 {
+		return never
+	}
+	if m.repeated() {
+		return m.results[len(m.results)-1].at
+	}
+	return m.results[0].at
+}
+
+// expiry returns the earliest and the latest end of the message's validity.
+func (j *judge) expiry(m *message) span {
+	validity, own := j.classOf(m).validity, cmp.Or(m.expires, never)
+	last := m.submits[len(m.submits)-1].span().to
+	return span{min(m.due()+validity, own), min(max(last, m.firstAnswer(), m.sendAt)+validity, own)}
+}
+
+// sent returns the calls that have sent an SMS for the message.
+func (m *message) sent() []*call {
+	return filter(m.calls, func(c *call) bool { _, sent := c.sms[m]; return sent })
+}
+
+// unusable reports whether the answer leaves open what the provider did.
+func (c *call) unusable() bool {
+	definite := []string{answerOK, answerIllegal, answerPhoneLimit, answerArrears, answerThrottled, answerTooFast, answerBlocked}
+	return !slices.Contains(definite, c.answer)
+}
+
+// refusedBatch reports whether the provider has refused a batch without naming the member.
+func (c *call) refusedBatch() bool {
+	return len(c.members) > 1 && slices.Contains([]string{answerIllegal, answerPhoneLimit, answerArrears}, c.answer)
+}
+
+// uncertain reports whether the nodes cannot tell from the answer whether the call has sent m.
+func (m *message) uncertain(c *call) bool {
+	if c.answer == answerBlocked {
+		return slices.ContainsFunc(m.calls, func(o *call) bool { return o.answer == answerBlocked && o.at < c.at })
+	}
+	return c.unusable()
+}
+
+func (c *call) atTencent() bool { return c.route == tencentRoute }
+
+// hasSecondWay reports whether the message may get a second SMS.
+func (j *judge) hasSecondWay(m *message) bool { return m.class == otp && j.accountOf(m).secondWay > 0 }
+
+func (p *pause) concerns(j *judge, m *message) bool {
+	return p.name == j.accountOf(m).name || p.name == templates[m.class].code
+}
+
+// optedOut returns the periods in which the phone has possibly, and certainly, opted out of m.
+func (j *judge) optedOut(m *message) (possible, certain span) {
+	possible, certain = at(never), at(never)
+	for _, r := range j.replies {
+		if m.class != promotion || r.phone != m.phone || r.account != m.account {
+			continue
+		}
+		taken := cmp.Or(r.taken, never-sec) + sec
+		switch r.text {
+		case optOutWord:
+			possible.from, certain.from = r.offered, taken
+		case optInWord:
+			possible.to, certain.to = taken, r.offered
+		}
+	}
+	return possible, certain
+}
+
+func failed(s smpp.MessageState) bool {
+	return s.Final() && s != smpp.StateDelivered && s != smpp.StateUnknown
+}
+
+func filter[T any](list []T, keep func(T) bool) (kept []T) {
+	for _, item := range list {
+		if keep(item) {
+			kept = append(kept, item)
+		}
+	}
+	return kept
+}
+
+func count[T any](list []T, test func(T) bool) int { return len(filter(list, test)) }

@@ -1,0 +1,95 @@
+package simulation
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+var (
+	seeds   = flag.Uint64("seeds", 0, "run this many seeds instead of the fixed ones")
+	from    = flag.Uint64("from", 1, "the first of these seeds")
+	oneSeed = flag.Uint64("seed", 0, "run one seed in this process")
+	logFile = flag.String("log", "", "with -seed: write the nodes' logs to this file")
+)
+
+// fixedSeeds run in every test of the project. TestFixedSeedsCoverTheFeatures guards their choice.
+var fixedSeeds = []uint64{1, 2, 3, 4}
+
+// TestSimulation runs each seed in a process of its own, and stops at the first failure. A panic or
+// a leaked goroutine then still names its seed, and yamux's pool of timers serves only one bubble.
+func TestSimulation(t *testing.T) {
+	if *oneSeed != 0 {
+		dir := dataDir(t)
+		synctest.Test(t, func(t *testing.T) { simulate(t, drawWorld(*oneSeed), dir) })
+		return
+	}
+	list := fixedSeeds
+	if *seeds > 0 {
+		list = nil
+		for i := range *seeds {
+			list = append(list, *from+i)
+		}
+	}
+	g, ctx := errgroup.WithContext(t.Context())
+	g.SetLimit(runtime.GOMAXPROCS(0))
+	for _, seed := range list {
+		dir := dataDir(t)
+		g.Go(func() error {
+			defer os.RemoveAll(dir)
+			return runSeed(ctx, t, seed, dir)
+		})
+		if ctx.Err() != nil {
+			break
+		}
+	}
+	if err := g.Wait(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestFixedSeedsCoverTheFeatures(t *testing.T) {
+	for _, c := range chances {
+		if !slices.ContainsFunc(fixedSeeds, func(seed uint64) bool { return drawWorld(seed).has(c.feature) }) {
+			t.Errorf("no fixed seed has %s", c.feature)
+		}
+	}
+}
+
+func runSeed(ctx context.Context, t *testing.T, seed uint64, dir string) error {
+	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.timeout=5m", fmt.Sprint("-seed=", seed))
+	// Fake time moves only when all goroutines wait, so further processors would mostly spin.
+	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=800", dirVariable+"="+dir)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("seed %d: %w\n%s\nthe world:\n%s\nrepeat it with: make simulate FROM=%d SEEDS=1", seed, err, out, drawWorld(seed), seed)
+	}
+	used := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	t.Logf("seed %d passed in %v of processor time", seed, used.Round(10*time.Millisecond))
+	return nil
+}
+
+// dirVariable passes a seed's folder to its process, so that the folder is removed after a crash too.
+const dirVariable = "SMPPBRIDGE_SIMULATION_DIR"
+
+// dataDir returns a folder for the nodes' files. It prefers memory, where a sync costs nothing.
+func dataDir(t *testing.T) string {
+	if dir := os.Getenv(dirVariable); dir != "" {
+		return dir
+	}
+	dir, err := os.MkdirTemp("/dev/shm", "smppbridge-simulation-")
+	if err != nil {
+		return t.TempDir()
+	}
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	return dir
+}

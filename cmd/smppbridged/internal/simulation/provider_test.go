@@ -1,0 +1,400 @@
+package simulation
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/tencent/tencentsim"
+)
+
+// These are the routes. The first two lead to different accounts at Alibaba Cloud.
+const (
+	mainRoute    = "main"
+	secondRoute  = "spare"
+	tencentRoute = "tencent"
+)
+
+var routeAddrs = map[string]string{mainRoute: "127.0.2.1:1", secondRoute: "127.0.2.2:1", tencentRoute: "127.0.2.3:1"}
+
+const (
+	aliyunAddr      = "127.0.2.4:1" // the simulators, behind the gateways
+	tencentAddr     = "127.0.2.5:1"
+	providerSecret  = "sim-secret"
+	tencentTemplate = 1000001
+)
+
+// The last digits of a phone decide how the providers treat it.
+const (
+	goodSuffix    = "00"
+	illegalSuffix = "44" // Alibaba Cloud refuses the call
+	offSuffix     = "55" // Tencent Cloud's carrier fails
+)
+
+// These are the answers to a call that the judge tells apart. Any other answer is unusable.
+const (
+	answerOK         = "OK"
+	answerLost       = "no answer"
+	answerBlocked    = "a filter's 403 page"
+	answerIllegal    = "isv.MOBILE_NUMBER_ILLEGAL"
+	answerPhoneLimit = "isv.BUSINESS_LIMIT_CONTROL"
+	answerArrears    = "isv.AMOUNT_NOT_ENOUGH"
+	answerThrottled  = "Throttling.User"
+	answerTooFast    = "RequestLimitExceeded"
+)
+
+// providers are the two simulated clouds. A gateway in front of each route records the calls, and
+// loses requests and answers.
+type providers struct {
+	*simulation
+	dice     *dice
+	aliyun   *aliyunsim.Server
+	tencent  *tencentsim.Server
+	gateways map[string]http.Handler
+	closers  map[string]func()
+	outage   map[string]string // by route: the answer to all calls; guarded by simulation.mu
+}
+
+func (s *simulation) startProviders(ctx context.Context) *providers {
+	p := &providers{simulation: s, dice: newDice(s.seed, "providers"), closers: map[string]func(){}, outage: map[string]string{}}
+	p.aliyun = must(aliyunsim.New(p.aliyunConfig()))
+	p.tencent = tencentsim.New(p.tencentConfig())
+	check(os.WriteFile(s.tencentKeyFile(), []byte("sim-key\n"+providerSecret+"\n"), 0o600))
+	http.DefaultTransport = p // tencentsim pushes with it.
+	s.actors.Go(func() { check(p.aliyun.Run(ctx, s.outside.listen(aliyunAddr))) })
+
+	toTencent := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: tencentAddr})
+	toTencent.Transport = s.transport
+	toTencent.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
+	p.gateways = map[string]http.Handler{
+		mainRoute:    p.gateway(mainRoute, p.aliyun.Handler()),
+		secondRoute:  p.gateway(secondRoute, p.aliyun.Handler()),
+		tencentRoute: p.gateway(tencentRoute, toTencent),
+	}
+	for route := range p.gateways {
+		p.open(route)
+	}
+	return p
+}
+
+func (s *simulation) tencentKeyFile() string { return filepath.Join(s.dir, "tencent.key") }
+
+func (p *providers) open(route string) {
+	p.closers[route] = serveHTTP(p.outside, routeAddrs[route], p.gateways[route])
+}
+
+// runTencent is separate, because that simulator would spend the days of a blackout polling.
+func (p *providers) runTencent(ctx context.Context) {
+	check(p.tencent.Run(ctx, p.outside.listen(tencentAddr)))
+}
+
+func (p *providers) aliyunConfig() aliyunsim.Config {
+	cfg := aliyunsim.Config{
+		ReportURL: "http://balancer/callback/" + callbackSecret + "/smsreport", IncomingURL: "http://balancer/callback/" + callbackSecret + "/smsup",
+		SkipURLCheck: true, Transport: p, Seed: p.seed, DetailLag: p.listLag, Partial: p.has(partialBatches),
+		Limits:   aliyunsim.Limits{Off: !p.has(providerLimits)},
+		Reports:  aliyunsim.ReportConfig{Delay: 200 * ms, Jitter: 2 * sec, Window: 200 * ms},
+		Outcomes: map[string]aliyunsim.Outcome{illegalSuffix: {Code: answerIllegal}},
+	}
+	for _, name := range []string{mainRoute, secondRoute} {
+		a := aliyunsim.Account{Name: name, Keys: []aliyunsim.Key{{ID: name, Secret: providerSecret}}}
+		for _, sign := range signs {
+			a.Signs = append(a.Signs, aliyunsim.Sign{Name: sign})
+		}
+		for c, t := range templates {
+			a.Templates = append(a.Templates, aliyunsim.Template{Code: t.code, Content: t.text, Type: aliyunsim.TemplateType(c)})
+		}
+		cfg.Accounts = append(cfg.Accounts, a)
+	}
+	return cfg
+}
+
+func (p *providers) tencentConfig() tencentsim.Config {
+	cfg := tencentsim.DevConfig()
+	cfg.CallbackURL = "http://balancer/callback/" + callbackSecret + "/tencent"
+	cfg.Seed, cfg.NoLimits, cfg.QueryContext = p.seed, true, p.dice.percent(50)
+	cfg.Templates = []tencentsim.Template{{ID: tencentTemplate, Type: "otp", Text: strings.Replace(templates[otp].text, "${code}", "{1}", 1)}}
+	cfg.Signatures = []tencentsim.Signature{{Name: signs[0]}, {Name: signs[1]}}
+	cfg.Undeliverable = map[string]string{}
+	for serial := range maxPhones {
+		cfg.Undeliverable["+86"+phoneNumber(serial, offSuffix)] = "UNDELIV"
+	}
+	return cfg
+}
+
+// setFaults turns the simulators' own faults on or off.
+func (p *providers) setFaults(on bool) {
+	both, aliyun := aliyunsim.Faults{}, aliyunsim.Faults{{Kind: aliyunsim.FaultReportFail, Probability: 0.2}}
+	if on && p.has(refusedCalls) {
+		both = append(both, aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Probability: 0.04})
+		aliyun = append(aliyun, aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: answerArrears, Probability: 0.04})
+	}
+	if on && p.has(lostCalls) {
+		both = append(both,
+			aliyunsim.Fault{Kind: aliyunsim.FaultError500, Probability: 0.02, Executed: true},
+			aliyunsim.Fault{Kind: aliyunsim.FaultHTML502, Probability: 0.02})
+		aliyun = append(aliyun, aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Probability: 0.02, Executed: true})
+	}
+	if on && p.has(failedQueries) {
+		aliyun = append(aliyun, aliyunsim.Fault{Kind: aliyunsim.FaultError500, Action: "QuerySendDetails", Probability: 0.25})
+	}
+	if on && p.has(oddReports) {
+		both = append(both,
+			aliyunsim.Fault{Kind: aliyunsim.FaultReportLate, Probability: 0.3, DelayMS: 3000, JitterMS: 17000},
+			aliyunsim.Fault{Kind: aliyunsim.FaultReportDuplicate, Probability: 0.1, JitterMS: 3000},
+			aliyunsim.Fault{Kind: aliyunsim.FaultReportEarly, Probability: 0.1},
+			aliyunsim.Fault{Kind: aliyunsim.FaultReportNoOutID, Probability: 0.2})
+	}
+	if on && p.has(oddReports) && !p.has(partialBatches) { // The manual's limit: a refused batch must be listed within seconds.
+		aliyun = append(aliyun, aliyunsim.Fault{Kind: aliyunsim.FaultReportUnlisted, Probability: 0.2, DelayMS: 4500})
+	}
+	if on && p.has(lostReports) {
+		both = append(both, aliyunsim.Fault{Kind: aliyunsim.FaultReportLose, Probability: 0.15})
+	}
+	check(p.aliyun.SetFaults(append(aliyun, both...)))
+	check(p.tencent.SetFaults(both))
+}
+
+// fail makes a route unusable for a time.
+func (p *providers) fail(ctx context.Context, d *dice) {
+	const closed = "refused connections"
+	route, how := pick(d, mainRoute, mainRoute, mainRoute, tencentRoute), pick(d, closed, answerLost, answerBlocked)
+	defer p.noteFault(outages, "route %s has only %s", route, how)()
+	if how == closed {
+		p.closers[route]()
+		defer p.open(route)
+	} else {
+		p.locked(func() { p.outage[route] = how })
+		defer p.locked(func() { delete(p.outage, route) })
+	}
+	sleep(ctx, d.duration(sec, 7*sec))
+}
+
+func (p *providers) gateway(route string, api http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(r.Body)
+		if err != nil {
+			return
+		}
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		req := readRequest(route, r, body)
+		var c *call
+		var outage string
+		p.locked(func() { c, outage = p.noteCall(route, &req), p.outage[route] })
+		loses := func() bool { return c != nil && p.stormy() && p.has(lostCalls) && p.dice.percent(6) }
+
+		if outage == answerBlocked {
+			p.noteAnswer(c, answerBlocked)
+			http.Error(w, "<html>Forbidden</html>", http.StatusForbidden)
+			return
+		}
+		if outage == answerLost || loses() {
+			p.lose(r)
+		}
+		time.Sleep(p.dice.duration(0, 30*ms))
+		answer := httptest.NewRecorder()
+		api.ServeHTTP(answer, r.WithContext(context.WithoutCancel(r.Context())))
+		code := codeOf(answer.Body.Bytes())
+		if req.queried != "" && code == answerOK {
+			p.locked(func() { p.queries = append(p.queries, query{p.now(), route, req.queried}) })
+		}
+		if loses() {
+			p.lose(r)
+		}
+		if !sleep(r.Context(), p.dice.duration(5*ms, pick(p.dice, 50*ms, 50*ms, 600*ms))) {
+			return
+		}
+		p.noteAnswer(c, code)
+		maps.Copy(w.Header(), answer.Header())
+		w.WriteHeader(answer.Code)
+		w.Write(answer.Body.Bytes())
+	})
+}
+
+// lose ends a request without an answer, at once or when the node gives up.
+func (p *providers) lose(r *http.Request) {
+	if p.dice.percent(50) {
+		<-r.Context().Done()
+	}
+	panic(http.ErrAbortHandler)
+}
+
+// A request is the content of a call or a query.
+type request struct {
+	outID, template       string
+	phones, signs, tokens []string
+	queried               string // the phone of a QuerySendDetails
+}
+
+func readRequest(route string, r *http.Request, body []byte) request {
+	if route == tencentRoute {
+		return readTencentRequest(r, body)
+	}
+	form := must(url.ParseQuery(r.URL.RawQuery + "&" + string(body)))
+	req := request{outID: form.Get("OutId"), template: form.Get("TemplateCode")}
+	var params []struct{ Code string }
+	switch r.Header.Get("x-acs-action") {
+	case "QuerySendDetails":
+		req.queried = form.Get("PhoneNumber")
+	case "SendSms":
+		req.phones, req.signs = []string{form.Get("PhoneNumbers")}, []string{form.Get("SignName")}
+		check(json.Unmarshal([]byte("["+form.Get("TemplateParam")+"]"), &params))
+	case "SendBatchSms":
+		check(json.Unmarshal([]byte(form.Get("PhoneNumberJson")), &req.phones))
+		check(json.Unmarshal([]byte(form.Get("SignNameJson")), &req.signs))
+		check(json.Unmarshal([]byte(form.Get("TemplateParamJson")), &params))
+	}
+	for _, p := range params {
+		req.tokens = append(req.tokens, p.Code)
+	}
+	return req
+}
+
+func readTencentRequest(r *http.Request, body []byte) request {
+	if r.Header.Get("X-TC-Action") != "SendSms" {
+		return request{}
+	}
+	var sent struct {
+		SessionContext, SignName, TemplateID string
+		PhoneNumberSet, TemplateParamSet     []string
+	}
+	check(json.Unmarshal(body, &sent))
+	req := request{outID: sent.SessionContext, template: sent.TemplateID, phones: sent.PhoneNumberSet, signs: []string{sent.SignName}, tokens: sent.TemplateParamSet}
+	if sent.TemplateID == fmt.Sprint(tencentTemplate) {
+		req.template = templates[otp].code
+	}
+	return req
+}
+
+// codeOf returns the code in an answer of either provider.
+func codeOf(body []byte) string {
+	type status struct{ Code string }
+	var answer struct {
+		status
+		Response struct {
+			Error         status
+			SendStatusSet []status
+		}
+	}
+	if json.Unmarshal(body, &answer) != nil {
+		return "an unreadable page"
+	}
+	for _, s := range answer.Response.SendStatusSet {
+		return strings.Replace(s.Code, "Ok", answerOK, 1)
+	}
+	return answer.Code + answer.Response.Error.Code
+}
+
+// bare returns a mainland number without its country code.
+func bare(phone string) string { return phone[max(0, len(phone)-11):] }
+
+// noteCall records a request to send. It returns nil for other requests.
+func (p *providers) noteCall(route string, req *request) *call {
+	if len(req.phones) == 0 {
+		return nil
+	}
+	c := &call{at: p.now(), route: route, outID: req.outID, answer: answerLost, sms: map[*message]sms{}, tokens: map[*message]string{}}
+	for i, phone := range req.phones {
+		m := p.byToken[recipient{req.tokens[i], bare(phone)}]
+		if m == nil {
+			p.t.Errorf("at %v, call %s has the text %s for %s, which no client has submitted", c.at, c.outID, req.tokens[i], phone)
+			continue
+		}
+		if req.template != templates[m.class].code || req.signs[i] != p.first.accounts[m.account].sign {
+			p.t.Errorf("call %s has template %s and signature %s for this %s", c.outID, req.template, req.signs[i], p.story(m))
+		}
+		c.members, c.tokens[m], m.calls = append(c.members, m), req.tokens[i], append(m.calls, c)
+	}
+	p.calls = append(p.calls, c)
+	return c
+}
+
+func (p *providers) noteAnswer(c *call, answer string) {
+	if c != nil {
+		p.locked(func() { c.answer = answer })
+	}
+}
+
+// readLedgers adds the SMS that the providers have sent to their calls.
+func (p *providers) readLedgers() {
+	byOutID := map[string]*call{}
+	for _, c := range p.calls {
+		if byOutID[c.outID] != nil {
+			p.t.Errorf("two calls have the OutId %s; the second has this %s", c.outID, p.story(c.members[0]))
+		}
+		byOutID[c.outID] = c
+	}
+	add := func(outID, phone string, s sms) {
+		c := byOutID[outID]
+		for _, m := range c.members {
+			if m.phone == bare(phone) {
+				c.sms[m] = s
+			}
+		}
+	}
+	for _, e := range p.aliyun.Ledger() {
+		add(e.OutID, e.Phone, sms{e.ErrCode == "DELIVERED", p.reports[reportKey{e.BizID, e.Phone}]})
+	}
+	for _, e := range p.tencent.Ledger() {
+		add(e.SessionContext, e.Phone, sms{e.Code == "DELIVRD", p.reports[reportKey{e.SerialNo, bare(e.Phone)}]})
+	}
+}
+
+// RoundTrip is the manual's load balancer for pushes: it repeats a failed push on another node.
+func (p *providers) RoundTrip(r *http.Request) (*http.Response, error) {
+	body := must(io.ReadAll(r.Body))
+	pushes := p.notePushes(body)
+	nodes, first := p.members(), p.dice.number(0, 2)
+	for i := range nodes {
+		ctx, cancel := context.WithTimeout(r.Context(), 300*ms)
+		addr := nodes[(first+i)%len(nodes)].addr(callbackPort)
+		status, answer := p.fetch(must(http.NewRequestWithContext(ctx, r.Method, "http://"+addr+r.URL.Path, bytes.NewReader(body))))
+		cancel()
+		if status == http.StatusOK {
+			p.locked(func() {
+				for _, push := range pushes {
+					push.taken = cmp.Or(push.taken, p.now())
+				}
+			})
+			return &http.Response{StatusCode: status, Body: io.NopCloser(bytes.NewReader(answer))}, nil
+		}
+	}
+	return nil, errRefused
+}
+
+func (p *providers) notePushes(body []byte) (pushes []*push) {
+	var entries []struct {
+		Phone       string `json:"phone_number"`
+		BizID       string `json:"biz_id"`
+		Dest        string `json:"dest_code"`
+		Sid, Mobile string // Tencent Cloud's names
+	}
+	check(json.Unmarshal(body, &entries))
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, e := range entries {
+		if r := p.replyTo(e.Dest); r != nil {
+			pushes = append(pushes, &r.push)
+			continue
+		}
+		key := reportKey{e.BizID + e.Sid, e.Phone + e.Mobile}
+		if p.reports[key] == nil {
+			p.reports[key] = &push{offered: p.now()}
+		}
+		pushes = append(pushes, p.reports[key])
+	}
+	return pushes
+}

@@ -1,0 +1,297 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/bridge"
+	"smppbridge/store"
+)
+
+// A simulation is one run of a world.
+type simulation struct {
+	*world
+	t         *testing.T
+	dir       string
+	log       *slog.Logger
+	net       *network
+	outside   *process // the clients and the providers
+	transport *http.Transport
+	providers *providers
+	traffic   *traffic
+	storm     atomic.Bool // faults are being injected
+	calmSince moment
+	actors    sync.WaitGroup // the goroutines that outlive a blackout
+	dying     sync.WaitGroup // the remains of killed nodes
+
+	mu    sync.Mutex // guards the fields below, and all records of the history
+	nodes [3]*node
+	history
+}
+
+func simulate(t *testing.T, w *world, dir string) {
+	time.Sleep(time.Until(w.start)) // A bubble begins in the year 2000.
+	s := &simulation{world: w, t: t, dir: dir, net: newNetwork()}
+	s.byToken, s.reports = map[recipient]*message{}, map[reportKey]*push{}
+	s.outside = s.net.newProcess("outside")
+	s.transport = &http.Transport{DialContext: s.outside.dialContext, MaxIdleConnsPerHost: 16}
+	defer s.openLog()()
+	ctx, cancel := context.WithCancel(context.Background())
+	s.providers, s.traffic = s.startProviders(ctx), newTraffic(s)
+	s.found()
+
+	d, length := newDice(w.seed, "faults"), stormLength
+	if s.has(blackout) {
+		length /= 2
+		var recovered func()
+		s.withClients(func() {
+			s.runStorm(d, length)
+			recovered = s.beginBlackout(d)
+		})
+		time.Sleep(pick(d, 3*sec, 10*time.Minute, day, 2*day))
+		s.startAll()
+		recovered()
+	}
+	s.withClients(func() {
+		s.runStorm(d, length)
+		s.resumeAll()
+		s.settle(!s.has(longCalm))
+	})
+	if !s.settled(false) { // Idle nodes cost more than a restart.
+		recovered := s.noteFault(blackout, "all nodes rest until the missing reports are queried")
+		s.rest(2 * time.Minute)
+		recovered()
+		s.withClients(func() { s.settle(false) })
+	}
+	s.locked(s.checkTextsErased)
+	s.checkNothingStays()
+
+	cancel()
+	s.actors.Wait()
+	s.outside.kill()
+	s.dying.Wait()
+	time.Sleep(time.Minute) // Timeouts end. The bubble then fails if a goroutine is left.
+	s.providers.readLedgers()
+	newJudge(s).run()
+	t.Log(s.summary())
+}
+
+// found starts the cluster, and gives it its first policy.
+func (s *simulation) found() {
+	for i := range s.nodes {
+		s.setNode(i, s.startNode(s.newMachine(i+1)))
+	}
+	s.putPolicy(s.first)
+	s.awaitRecovery()
+	if a := &s.first.accounts[0]; a.webhook {
+		must(bridge.NewAccountKey(context.Background(), s.nodes[0].bridge, a.name))
+	}
+}
+
+func (s *simulation) newMachine(number int) *machine {
+	return &machine{number: number, dir: filepath.Join(s.dir, fmt.Sprint("n", number))}
+}
+
+// withClients runs the actors that poll while f runs.
+func (s *simulation) withClients(f func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { s.providers.runTencent(ctx) })
+	running.Go(func() { s.traffic.runClients(ctx) })
+	f()
+	cancel()
+	running.Wait()
+}
+
+// runStorm runs traffic, faults and operators together.
+func (s *simulation) runStorm(d *dice, length time.Duration) {
+	time.Sleep(500 * ms) // The clients bind.
+	ctx, cancel := context.WithTimeout(context.Background(), length)
+	defer cancel()
+	s.storm.Store(true)
+	s.providers.setFaults(true)
+	var running sync.WaitGroup
+	running.Go(func() { s.traffic.run(ctx) })
+	running.Go(func() { s.operate(ctx) })
+	running.Go(func() {
+		d := newDice(s.seed, "outages")
+		for s.has(outages) && sleep(ctx, d.duration(8*sec, 30*sec)) {
+			s.providers.fail(ctx, d)
+		}
+	})
+	s.disturbNodes(ctx, d)
+	running.Wait()
+	s.providers.setFaults(false)
+	s.storm.Store(false)
+	s.calmSince = s.now()
+}
+
+// settleWithin covers the query for a lost report after 2 minutes, and the next after 10.
+const settleWithin = 12 * time.Minute
+
+// settle waits until the nodes have no work left.
+func (s *simulation) settle(exceptTimeouts bool) {
+	if !await(settleWithin, sec, func() bool { return s.settled(exceptTimeouts) }) {
+		s.t.Errorf("%v after the last fault, work is left: %+v", settleWithin, s.leader().store.Figures())
+	}
+}
+
+// settled reports whether every message is final and every receipt is delivered. The exception
+// is for messages that only wait for a report or a missing part.
+func (s *simulation) settled(exceptTimeouts bool) bool {
+	f := s.leader().store.Figures()
+	open := f.Messages
+	open[store.StateFinal] = 0
+	if exceptTimeouts && s.now() > s.calmSince+10*sec {
+		open[store.StateSent], open[store.StatePart], open[store.StateJoined] = 0, 0, 0
+	}
+	return slices.Max(open[:]) == 0 && f.Outbox+f.Incoming == 0 && s.traffic.idle()
+}
+
+// rest lets time pass with all nodes stopped, which costs no processor time.
+func (s *simulation) rest(d time.Duration) {
+	s.stopAll()
+	time.Sleep(d)
+	s.startAll()
+}
+
+// checkTextsErased checks the part of promise 7 that only the state can show.
+func (s *simulation) checkTextsErased() {
+	for _, m := range s.messages {
+		base := 16
+		if s.first.accounts[m.account].idFormat == "dec10" {
+			base = 10
+		}
+		for _, id := range m.ids() {
+			stored, status, err := s.nodes[0].store.Lookup(store.Number(must(strconv.ParseUint(id, base, 64))))
+			if err == nil && status.State == store.StateFinal && stored.Text+stored.Params != "" {
+				s.t.Errorf("the state still has the text of this final %s", s.story(m))
+				return
+			}
+		}
+	}
+}
+
+// checkNothingStays lets the retention pass. The nodes must then purge all messages, and agree.
+func (s *simulation) checkNothingStays() {
+	s.rest(2 * retention)
+	var left []string
+	clean := func() bool {
+		left = nil
+		index, hash := s.leader().store.Marked()
+		for _, n := range s.members() {
+			f := n.store.Figures()
+			if i, h := n.store.Marked(); i != index || h != hash {
+				left = append(left, fmt.Sprintf("%s has the hash %x at %d, and the leader %x at %d", n.id(), h, i, hash, index))
+			}
+			if slices.Max(f.Messages[:])+slices.Max(f.Due[:]) > 0 || f.Outbox+f.Incoming+f.OpenAttempts+f.Binds > 0 {
+				left = append(left, fmt.Sprintf("%s has %+v", n.id(), f))
+			}
+		}
+		return len(left) == 0
+	}
+	if !await(time.Minute, sec, clean) {
+		s.t.Errorf("after the retention: %q", left)
+	}
+	s.stopAll()
+}
+
+// await polls a condition, and returns false if the time is over first.
+func await(limit, every time.Duration, done func() bool) bool {
+	for until := time.Now().Add(limit); !done(); time.Sleep(every) {
+		if time.Now().After(until) {
+			return false
+		}
+	}
+	return true
+}
+
+func (s *simulation) now() moment  { return time.Since(s.start) }
+func (s *simulation) stormy() bool { return s.storm.Load() }
+
+func (s *simulation) locked(f func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f()
+}
+
+func (s *simulation) setNode(i int, n *node) { s.locked(func() { s.nodes[i] = n }) }
+
+func (s *simulation) members() (nodes [3]*node) {
+	s.locked(func() { nodes = s.nodes })
+	return nodes
+}
+
+// leader returns the leader, or the first node if there is none.
+func (s *simulation) leader() *node {
+	nodes := s.members()
+	i := slices.IndexFunc(nodes[:], func(n *node) bool { return !n.ended.Load() && n.cluster.IsLeader() })
+	return nodes[max(i, 0)]
+}
+
+// anyNode returns a node for a client. It prefers a ready one, as a load balancer does.
+func (s *simulation) anyNode(d *dice) *node {
+	nodes, first := s.members(), d.number(0, 2)
+	for i := range nodes {
+		if n := nodes[(first+i)%len(nodes)]; n.ready() == nil {
+			return n
+		}
+	}
+	return nodes[first]
+}
+
+// fetch makes an HTTP request. The status is 0 if there is no whole answer.
+func (s *simulation) fetch(r *http.Request) (status int, body []byte) {
+	resp, err := s.transport.RoundTrip(r)
+	if err != nil {
+		return 0, nil
+	}
+	defer resp.Body.Close()
+	if body, err = io.ReadAll(resp.Body); err != nil {
+		return 0, nil
+	}
+	return resp.StatusCode, body
+}
+
+func (s *simulation) logger(node string) *slog.Logger { return s.log.With("at", node) }
+
+func (s *simulation) openLog() (closeLog func()) {
+	out, closeLog := io.Writer(privacyCheck{s.t}), func() {}
+	if *logFile != "" {
+		file := must(os.Create(*logFile))
+		out, closeLog = io.MultiWriter(out, file), func() { file.Close() }
+	}
+	sinceStart := func(_ []string, a slog.Attr) slog.Attr {
+		if a.Key == slog.TimeKey {
+			return slog.Duration(a.Key, s.now().Round(ms))
+		}
+		return a
+	}
+	s.log = slog.New(slog.NewTextHandler(out, &slog.HandlerOptions{Level: slog.LevelDebug, ReplaceAttr: sinceStart}))
+	return closeLog
+}
+
+// private matches the simulation's phones, texts and keys.
+var private = regexp.MustCompile(phonePrefix + `\d{6}|您的|` + providerSecret)
+
+// A privacyCheck reads the lines of the log for promise 7.
+type privacyCheck struct{ t *testing.T }
+
+func (c privacyCheck) Write(line []byte) (int, error) {
+	if private.Match(line) {
+		c.t.Errorf("private data in the log: %s", line)
+	}
+	return len(line), nil
+}

@@ -1,0 +1,360 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/smpp"
+)
+
+const (
+	phonePrefix = "13900"
+	maxPhones   = 4000
+	sharedCount = 5 // the first phones, which all accounts use
+)
+
+func phoneNumber(serial int, suffix string) string {
+	return fmt.Sprintf("%s%04d%s", phonePrefix, serial%maxPhones, suffix)
+}
+
+// A client is an account's application. Its methods record their exchanges in the messages, and
+// return when they have an answer or have lost the connection.
+type client interface {
+	submit(d *dice, m *message) // submits the message's whole group
+	cancel(d *dice, m *message)
+	lookUp(d *dice, m *message)
+}
+
+// traffic is the work of all applications and phones.
+type traffic struct {
+	*simulation
+	dice    *dice
+	clients []client
+	serial  atomic.Int64 // the last number used in a text, a phone or a dest_code
+	active  atomic.Int64 // running stories
+}
+
+func newTraffic(s *simulation) *traffic {
+	t := &traffic{simulation: s, dice: newDice(s.seed, "traffic")}
+	t.serial.Store(sharedCount)
+	for i, a := range s.first.accounts {
+		if a.webhook {
+			t.clients = append(t.clients, newWebClient(s, i))
+		} else {
+			t.clients = append(t.clients, &esme{simulation: s, account: i})
+		}
+	}
+	return t
+}
+
+// runClients keeps the ESMEs bound until ctx ends.
+func (t *traffic) runClients(ctx context.Context) {
+	var running sync.WaitGroup
+	for _, c := range t.clients {
+		if e, ok := c.(*esme); ok {
+			running.Go(func() { e.run(ctx) })
+		}
+	}
+	running.Wait()
+}
+
+func (t *traffic) run(ctx context.Context) {
+	d := t.dice
+	for sleep(ctx, d.duration(0, 600*ms)) {
+		switch n := d.number(0, 99); {
+		case n < 12:
+			t.burst(d)
+		case n < 18 && t.has(replies):
+			t.begin(d, t.replyToAccount)
+		case n < 22 && t.has(optOuts):
+			t.begin(d, t.optOut)
+		default:
+			t.begin(d, func(d *dice) { t.send(d, t.draw(d, t.anyAccount(d), pick(d, otp, otp, notice, promotion))) })
+		}
+	}
+}
+
+// burst submits many messages at once. Most share an account and a class, so they fill batches
+// and reach limits.
+func (t *traffic) burst(d *dice) {
+	account, c := t.anyAccount(d), pick(d, otp, notice, notice, promotion)
+	for range d.number(4, 12) {
+		t.begin(d, func(d *dice) {
+			own := account
+			if d.percent(30) {
+				own = t.anyAccount(d)
+			}
+			t.send(d, t.draw(d, own, c))
+		})
+	}
+}
+
+// begin runs a story in a goroutine with dice of its own.
+func (t *traffic) begin(d *dice, story func(*dice)) {
+	own := newDice(uint64(d.number(0, 1<<30)), "story")
+	t.active.Add(1)
+	t.actors.Go(func() {
+		defer t.active.Add(-1)
+		story(own)
+	})
+}
+
+func (t *traffic) idle() bool             { return t.active.Load() == 0 }
+func (t *traffic) anyAccount(d *dice) int { return d.number(0, len(t.clients)-1) }
+func (t *traffic) newToken() string       { return fmt.Sprint(100000 + t.serial.Add(1)) }
+
+func (t *traffic) anyPhone(d *dice) string {
+	if t.has(sharedPhones) && d.percent(25) {
+		return phoneNumber(d.number(0, sharedCount-1), goodSuffix)
+	}
+	suffix := pick(d, goodSuffix, goodSuffix, offSuffix)
+	if t.has(badPhones) && d.percent(7) {
+		suffix = illegalSuffix
+	}
+	return phoneNumber(int(t.serial.Add(1)), suffix)
+}
+
+func (t *traffic) draw(d *dice, account int, c class) *message {
+	keys := &t.first.accounts[account]
+	m := &message{recipient: recipient{t.newToken(), t.anyPhone(d)}, account: account, class: c, receipts: 1, parts: 1}
+	m.source, m.group = "95"+m.token, []*message{m}
+	now := t.now().Truncate(sec) // The HTTP API has whole seconds.
+	if t.has(schedules) && d.percent(20) {
+		m.sendAt = now + time.Duration(d.number(2, 6))*sec
+	}
+	if d.percent(20) {
+		m.expires = max(now, m.sendAt) + time.Duration(d.number(3, 10))*sec
+	}
+	switch n := d.number(0, 99); {
+	case n < 12 && t.has(parts) && !keys.webhook:
+		m.parts = d.number(2, 3)
+	case n >= 12 && n < 22 && t.has(groups):
+		for range d.number(1, 2) {
+			member := *m
+			member.phone = t.anyPhone(d)
+			if !slices.ContainsFunc(m.group, func(o *message) bool { return o.phone == member.phone }) {
+				m.group = append(m.group, &member)
+			}
+		}
+		for _, member := range m.group {
+			member.group = m.group
+		}
+	case n >= 22 && n < 32 && !keys.webhook && keys.window == 0:
+		m.receipts = byte(pick(d, 0, 2, 3))
+	case n == 32:
+		m.garbled = true
+	}
+	return m
+}
+
+func (m *message) text(token string) string {
+	if m.garbled {
+		return "没有这个模板" + token
+	}
+	return strings.Replace(templates[m.class].text, "${code}", token, 1)
+}
+
+// noteSubmit adds a new exchange to each message of the group. The caller holds simulation.mu.
+func (s *simulation) noteSubmit(m *message, node string) (list []*exchange) {
+	for _, member := range m.group {
+		if len(member.submits) == 0 {
+			s.messages, s.byToken[member.recipient] = append(s.messages, member), member
+		}
+		e := &exchange{sent: s.now(), node: node}
+		member.submits, list = append(member.submits, e), append(list, e)
+	}
+	return list
+}
+
+// send submits a message, and then does one of the things that applications do.
+func (t *traffic) send(d *dice, m *message) {
+	c, keys := t.clients[m.account], &t.first.accounts[m.account]
+	repeatable := t.has(repeats) && (keys.dedupe > 0 || keys.webhook) && m.parts == 1 && m.receipts == 1
+	began := t.now()
+	repeat := func() {
+		if t.now() < began+4*sec { // well within dedupe
+			c.submit(d, m)
+		}
+	}
+	if repeatable && d.percent(20) { // An impatient client submits twice, perhaps at the same instant.
+		var both sync.WaitGroup
+		both.Go(func() { c.submit(d, m) })
+		time.Sleep(pick(d, 0, d.duration(0, 50*ms), d.duration(0, 3*sec)))
+		repeat()
+		both.Wait()
+		return
+	}
+	c.submit(d, m)
+	if len(m.submits) == 0 {
+		return // The client had no connection.
+	}
+	if repeatable && m.submits[0].answered == 0 {
+		time.Sleep(500 * ms)
+		repeat()
+		return
+	}
+	if !m.submits[0].ok() {
+		return
+	}
+	t.followUp(d, m, repeatable)
+}
+
+func (t *traffic) followUp(d *dice, m *message, repeatable bool) {
+	c := t.clients[m.account]
+	// A change comes at any time, or it races with the dispatcher.
+	due := max(m.sendAt-t.now(), 0)
+	change := pick(d, d.duration(0, due+2*sec), d.duration(0, due), due+d.duration(0, 60*ms)-d.duration(0, 6*t.latency))
+	chance := 7
+	if m.sendAt != 0 {
+		chance = 35
+	}
+	e, smppClient := c.(*esme)
+	switch {
+	case m.receipts != 1:
+		for range 8 {
+			time.Sleep(5 * sec)
+			if c.lookUp(d, m); t.hasEnded(m) {
+				return
+			}
+		}
+	case t.has(cancels) && d.percent(chance):
+		time.Sleep(change)
+		c.cancel(d, m)
+	case t.has(replaces) && d.percent(chance) && smppClient && m.parts == 1 && len(m.group) == 1:
+		time.Sleep(change)
+		e.replace(d, m, t.newToken())
+	case d.percent(8):
+		time.Sleep(d.duration(0, 4*sec))
+		c.lookUp(d, m)
+	case repeatable && len(m.group) == 1 && m.sendAt+m.expires == 0 && d.percent(30):
+		t.sendAgain(d, m)
+	case t.has(replies) && m.phone >= phoneNumber(sharedCount, goodSuffix) && d.percent(8):
+		if t.awaitResult(m) == smpp.StateDelivered { // The phone has heard only from this account.
+			t.receive(&reply{phone: m.phone, text: "好的", dest: "1070" + t.newToken(), account: m.account}, d)
+		}
+	}
+}
+
+func (t *traffic) hasEnded(m *message) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.ContainsFunc(m.lookups, func(e *exchange) bool { return e.ok() && e.state.Final() })
+}
+
+// awaitResult returns the state of the message's receipt, or 0 if it does not come soon.
+func (t *traffic) awaitResult(m *message) (state smpp.MessageState) {
+	await(8*sec, 500*ms, func() bool {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		if len(m.results) > 0 {
+			state = m.results[0].state
+		}
+		return state != 0
+	})
+	return state
+}
+
+// sendAgain repeats a message that has failed, or whose dedupe window is over. That is a new message.
+func (t *traffic) sendAgain(d *dice, m *message) {
+	keys, state := &t.first.accounts[m.account], t.awaitResult(m)
+	if state == 0 || state == smpp.StateUnknown || keys.secondWay > 0 {
+		return
+	}
+	if state == smpp.StateDelivered {
+		if keys.webhook { // A ref is remembered for a day.
+			return
+		}
+		time.Sleep(m.submits[0].answered + keys.dedupe + sec - t.now())
+	}
+	if t.stormy() {
+		again := &message{recipient: m.recipient, account: m.account, class: m.class, source: m.source, receipts: 1, parts: 1, previous: m}
+		again.group = []*message{again}
+		t.clients[m.account].submit(d, again)
+	}
+}
+
+func (t *traffic) replyToAccount(d *dice) {
+	account, token := t.anyAccount(d), t.newToken()
+	t.receive(&reply{phone: t.anyPhone(d), text: "收到" + token, dest: destCode(account) + token, account: account}, d)
+}
+
+// These replies end and resume an account's promotions.
+const (
+	optOutWord = "TD"
+	optInWord  = "START"
+)
+
+// optOut lets a phone opt out, and perhaps in again, while promotions to it come and wait.
+func (t *traffic) optOut(d *dice) {
+	account, phone := t.anyAccount(d), phoneNumber(int(t.serial.Add(1)), goodSuffix)
+	promote := func(account int, c class, delay time.Duration) {
+		m := t.draw(d, account, c)
+		m.phone, m.group, m.expires, m.sendAt = phone, []*message{m}, 0, 0
+		if delay > 0 {
+			m.sendAt = t.now().Truncate(sec) + delay
+		}
+		t.clients[account].submit(d, m)
+	}
+	promote(account, promotion, 4*sec)
+	for _, word := range []string{optOutWord, optInWord} {
+		r := &reply{phone: phone, text: word, dest: destCode(account) + t.newToken(), account: account}
+		t.receive(r, d)
+		time.Sleep(2 * sec)
+		promote(account, promotion, 0)
+		promote(t.anyAccount(d), pick(d, otp, notice, promotion), 0)
+		time.Sleep(3 * sec)
+		var taken bool
+		if t.locked(func() { taken = r.taken != 0 }); !taken || !t.stormy() {
+			return
+		}
+	}
+}
+
+// receive passes a reply to the provider, which may push it twice.
+func (t *traffic) receive(r *reply, d *dice) {
+	t.locked(func() {
+		r.offered = t.now()
+		t.replies = append(t.replies, r)
+	})
+	pushed := must(t.providers.aliyun.Receive(aliyunsim.SmsUp{Phone: r.phone, Content: r.text, DestCode: r.dest}))
+	if d.percent(30) {
+		time.Sleep(d.duration(0, 500*ms))
+		must(t.providers.aliyun.Receive(pushed...))
+	}
+}
+
+func (h *history) replyTo(dest string) *reply {
+	if i := slices.IndexFunc(h.replies, func(r *reply) bool { return r.dest == dest }); i >= 0 {
+		return h.replies[i]
+	}
+	return nil
+}
+
+// noteReply records the arrival of a reply at a client. The caller holds simulation.mu.
+func (s *simulation) noteReply(d delivery, phone, dest, text string) {
+	r := s.replyTo(dest)
+	if r == nil || r.phone != bare(phone) || r.text != text {
+		s.t.Errorf("at %v, account %d gets %q from %s to %s, which no phone has sent", d.at, d.account, text, phone, dest)
+		return
+	}
+	r.deliveries = append(r.deliveries, d)
+}
+
+// noteResult records a message's result. The caller holds simulation.mu.
+func (s *simulation) noteResult(r *result, source, phone string) {
+	m := s.byToken[recipient{strings.TrimPrefix(source, "95"), bare(phone)}]
+	if m == nil {
+		s.t.Errorf("a result from %s to %s belongs to no message: %+v", source, phone, *r)
+		return
+	}
+	if m.previous != nil && m.previous.submits[0].id == r.id {
+		m = m.previous
+	}
+	m.results = append(m.results, r)
+}
