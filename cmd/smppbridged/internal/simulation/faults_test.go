@@ -11,10 +11,10 @@ import (
 // disturbNodes injects one fault of the nodes after the other, so a majority always survives.
 func (s *simulation) disturbNodes(ctx context.Context, d *dice) {
 	faults := map[feature]func(*dice, int){
-		kills: s.killNode, restarts: s.restartNode, cuts: s.cutLinks, transfers: s.transfer,
+		kills: s.killNode, restarts: s.restartNode, freezes: s.freezeNode, cuts: s.cutLinks, transfers: s.transfer,
 		clockSteps: s.stepClock, drains: s.drainNode, newMember: s.replaceMember,
 	}
-	kinds := []feature{kills, kills, kills, cuts, cuts, restarts, transfers, clockSteps, drains, newMember}
+	kinds := []feature{kills, kills, kills, cuts, cuts, freezes, restarts, transfers, clockSteps, drains, newMember}
 	kinds = slices.DeleteFunc(kinds, func(f feature) bool { return !s.has(f) })
 	for len(kinds) > 0 && sleep(ctx, d.duration(500*ms, pick(d, 2*sec, 10*sec))) {
 		kind, victim := pick(d, kinds...), d.number(0, 2)
@@ -84,6 +84,20 @@ func (s *simulation) restartNode(d *dice, i int) {
 	n.stop()
 	time.Sleep(d.duration(0, 2*sec))
 	s.setNode(i, s.startNode(n.machine))
+}
+
+// freezeNode suspends a node between a commit and what follows it. The others then lose the node.
+func (s *simulation) freezeNode(d *dice, i int) {
+	n, thaw := s.nodes[i], make(chan struct{})
+	defer s.noteFault(freezes, "%s is frozen", n.id())()
+	n.thaw.Store(&thaw)
+	n.frozenAtCall.Store(d.percent(50))
+	time.Sleep(8*s.latency + 100*ms)
+	s.net.cut(s.linksOf(i)...)
+	time.Sleep(pick(d, d.duration(sec, 5*sec), 14*sec))
+	n.thaw.Store(nil)
+	close(thaw)
+	s.net.heal()
 }
 
 // linksOf returns the two links from a node, and then the two links to it.

@@ -59,8 +59,9 @@ func (j *judge) supersededBy(m *message, by moment) *message {
 	return nil
 }
 
-// checkSentOnce checks promise 3. No world exceeds its limits: no process freezes, no gateway
-// holds a request, and the queries show each call within resend_after.
+// checkSentOnce checks promise 3. No world exceeds its limits: no process freezes after its
+// last look at the clock, no gateway holds a request,
+// and the queries show each call within resend_after.
 func (j *judge) checkSentOnce(m *message) {
 	sent, allowed := m.sent(), 1
 	if j.mayBeNew(m) {

@@ -198,6 +198,9 @@ func (j *judge) windowMayBeFull(m *message, x *exchange) bool {
 	}
 	return j.anyVersion(checked, func(s *settings) bool {
 		window := s.accounts[m.account].window
+		if m.parts > 1 && count(m.submits, (*exchange).ok) < m.parts-1 { // After a refused part, the rest gets only half.
+			window /= 2
+		}
 		return window > 0 && open+m.need() > window
 	})
 }

@@ -104,7 +104,7 @@ func (j *judge) checkState(m *message, state smpp.MessageState, err string, seen
 	case !several && slices.ContainsFunc(delivered, func(c *call) bool { return failed(state) || knowable(c) }):
 		j.offence(m, "the result is %v, but an SMS was delivered", state)
 	case state == smpp.StateUnknown:
-		if !j.mayEndUnknown(m, life) {
+		if known := slices.ContainsFunc(sent, knowable) && !several && !j.hasSecondWay(m); known || !j.mayEndUnknown(m, life) {
 			j.offence(m, "the message ends as UNKNOWN without a cause")
 		}
 	case len(sent) > len(delivered) && (state == smpp.StateUndeliverable || state == stateFailed):
@@ -137,7 +137,7 @@ func (j *judge) mayEndUnknown(m *message, life span) bool {
 		_, sent := c.sms[m]
 		return (m.uncertain(c) || c.refusedBatch()) && (!sent || c.atTencent())
 	})
-	crashed := j.crashed(life) // A call may have been committed, but not made.
+	crashed := j.mayForget(m, span{m.due(), life.to}) // A call may have been committed, but not made.
 	if len(open) == 0 && !crashed {
 		return false
 	}
@@ -171,8 +171,20 @@ func (j *judge) mayWait(m *message, period span) bool {
 		return (p.concerns(j, m) || p.name == mainRoute) && p.possible.overlaps(period)
 	})
 	heldBack := slices.ContainsFunc(j.series(m), func(o *message) bool { return period.overlaps(span{o.submitted(), o.ended()}) })
-	slowRoutes := j.first.qps < 100
-	return paused || heldBack || slowRoutes || j.disturbed(span{period.from - 3*sec, period.to}) || j.circuitMayBeOpen(period)
+	queued := j.first.qps < 100 && !j.passedOver(m, period)
+	return paused || heldBack || queued || j.disturbed(span{period.from - 3*sec, period.to}) || j.circuitMayBeOpen(period)
+}
+
+// passedOver reports whether another account had many turns in the period, and m's account none.
+func (j *judge) passedOver(m *message, period span) bool {
+	period = span{max(period.from, m.sendAt, min(m.firstAnswer(), period.to)) + sec, period.to - sec}
+	var turns [len(j.first.accounts)]int
+	for _, c := range j.calls {
+		if first := c.members[0]; period.contains(at(c.at)) && (first.class == otp) == (m.class == otp) && !c.atTencent() {
+			turns[first.account]++
+		}
+	}
+	return m.parts == 1 && turns[m.account] == 0 && slices.Max(turns[:]) > 5
 }
 
 // circuitMayBeOpen reports whether a route has failed so recently that it may still rest.

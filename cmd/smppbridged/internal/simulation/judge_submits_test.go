@@ -129,6 +129,21 @@ func (j *judge) checkChanges(m *message) {
 	}
 }
 
+// forgetAmbiguousIDs handles a repeated list that was new for some numbers. The response has the
+// id of these numbers, while the others keep their first id.
+func (j *judge) forgetAmbiguousIDs() {
+	partlyNew := func(m *message) bool {
+		return j.mayBeNew(m) || m.repeated() && count(m.submits, (*exchange).ok) < len(m.submits)
+	}
+	for _, m := range j.messages {
+		if slices.ContainsFunc(m.group, func(o *message) bool { return o != m && partlyNew(o) }) {
+			for _, x := range m.submits {
+				x.id = ""
+			}
+		}
+	}
+}
+
 // checkIDs checks that a message_id belongs to one request, and that a repetition gets the first id.
 func (j *judge) checkIDs() {
 	type key struct {

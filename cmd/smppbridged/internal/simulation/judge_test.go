@@ -29,6 +29,7 @@ func newJudge(s *simulation) *judge {
 }
 
 func (j *judge) run() {
+	j.forgetAmbiguousIDs()
 	for _, m := range j.messages {
 		j.checkSubmits(m)
 		j.checkChanges(m)
@@ -71,7 +72,17 @@ func (j *judge) disturbed(period span) bool {
 // committed call stay unmade, or its answer be forgotten (promise 3, the first limit).
 func (j *judge) crashed(period span) bool {
 	return slices.ContainsFunc(j.faults, func(f *fault) bool {
-		return slices.Contains([]feature{kills, restarts, cuts, newMember, blackout}, f.kind) && f.overlaps(period)
+		return slices.Contains([]feature{kills, restarts, freezes, cuts, newMember, blackout}, f.kind) && f.overlaps(period)
+	})
+}
+
+// mayForget reports whether a node can have failed to tell the next leader about a call: it has
+// exited, was unreachable for about resend_after, or has caught up by a snapshot.
+func (j *judge) mayForget(m *message, period span) bool {
+	return slices.ContainsFunc(j.faults, func(f *fault) bool {
+		exits := slices.Contains([]feature{kills, restarts, newMember, blackout}, f.kind)
+		long := f.to-f.from > j.classOf(m).resendAfter-sec || j.has(shortLog)
+		return f.overlaps(period) && (exits || long && (f.kind == cuts || f.kind == freezes))
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/httpapi"
 	"smppbridge/bridge/kinds"
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/tencent"
 	"smppbridge/cluster"
 	"smppbridge/cmd/smppbridged/internal/drain"
@@ -61,6 +62,9 @@ type node struct {
 	bridge  *bridge.Bridge
 	server  *smpp.Server
 	serving atomic.Bool
+
+	thaw         atomic.Pointer[chan struct{}] // set while the node is frozen, and closed afterwards
+	frozenAtCall atomic.Bool                   // the node freezes before its calls, instead of after its commits
 
 	ended   atomic.Bool // the node was killed or told to stop
 	cancel  context.CancelFunc
@@ -117,7 +121,8 @@ func (n *node) run(ctx context.Context, client *aliyun.Client) {
 	}
 	log, table := n.sim.logger(n.id()), n.kinds(client)
 	n.bridge = must(bridge.New(bridge.Config{
-		NodeID: n.id(), Cluster: n.cluster, Store: n.store, Sender: table, QuerierOf: table.QuerierOf, AskEarly: true,
+		NodeID: n.id(), Cluster: freezingCluster{n.cluster, n}, Store: n.store, Sender: freezingSender{table, n},
+		QuerierOf: table.QuerierOf, AskEarly: true,
 		StatusOf: func(err string) smpp.Status { return smpp.Status(client.Outcomes().StatusOfErr(err)) },
 		OnPolicy: func(p *configs.Policy) error { return table.SetRoutes(p.Routes) },
 		HandOver: n.cluster.Transfer, DialWebhook: n.process.dialContext, Retention: retention, Log: log, Now: n.cluster.Now,
@@ -172,6 +177,42 @@ func (n *node) kinds(client *aliyun.Client) *kinds.Table {
 		kinds.Kind{Name: configs.KindDysmsapi, Client: client, HasCredentials: func(string) bool { return true }, SetRoutes: setRoutes},
 		kinds.Kind{Name: configs.KindTencent, Client: other, HasCredentials: other.HasCredentials, SetRoutes: other.SetRoutes, Callback: other.Callback},
 	)
+}
+
+// A freezingCluster and a freezingSender are the places at which a node can freeze.
+type (
+	freezingCluster struct {
+		*cluster.Node
+		node *node
+	}
+	freezingSender struct {
+		*kinds.Table
+		node *node
+	}
+)
+
+func (c freezingCluster) Propose(ctx context.Context, cmd store.Command) (store.Result, error) {
+	result, err := c.Node.Propose(ctx, cmd)
+	if !c.node.frozenAtCall.Load() {
+		c.node.awaitThaw()
+	}
+	return result, err
+}
+
+// Send ignores an end of the leadership, because a node that thaws has not heard of it yet.
+func (s freezingSender) Send(ctx context.Context, c provider.Call) provider.Answer {
+	if s.node.awaitThaw() {
+		ctx = context.WithoutCancel(ctx)
+	}
+	return s.Table.Send(ctx, c)
+}
+
+func (n *node) awaitThaw() (waited bool) {
+	thaw := n.thaw.Load()
+	if thaw != nil {
+		<-*thaw
+	}
+	return thaw != nil
 }
 
 // ready is the node's answer to /readyz.

@@ -128,6 +128,9 @@ func (t *traffic) draw(d *dice, account int, c class) *message {
 	if t.has(schedules) && d.percent(20) {
 		m.sendAt = now + time.Duration(d.number(2, 6))*sec
 	}
+	if m.sendAt != 0 && t.has(longCalm) && d.percent(15) { // beyond the retention and the class's validity
+		m.sendAt += retention + 15*sec
+	}
 	if d.percent(20) {
 		m.expires = max(now, m.sendAt) + time.Duration(d.number(3, 10))*sec
 	}
@@ -260,22 +263,24 @@ func (t *traffic) awaitResult(m *message) (state smpp.MessageState) {
 	return state
 }
 
-// sendAgain repeats a message that has failed, or whose dedupe window is over. That is a new message.
+// sendAgain repeats a message that has failed, whose dedupe window is over, or in another account.
+// Each of these is a new message.
 func (t *traffic) sendAgain(d *dice, m *message) {
 	keys, state := &t.first.accounts[m.account], t.awaitResult(m)
 	if state == 0 || state == smpp.StateUnknown || keys.secondWay > 0 {
 		return
 	}
-	if state == smpp.StateDelivered {
+	account := pick(d, m.account, t.anyAccount(d))
+	if state == smpp.StateDelivered && account == m.account {
 		if keys.webhook { // A ref is remembered for a day.
 			return
 		}
 		time.Sleep(m.submits[0].answered + keys.dedupe + sec - t.now())
 	}
 	if t.stormy() {
-		again := &message{recipient: m.recipient, account: m.account, class: m.class, source: m.source, receipts: 1, parts: 1, previous: m}
+		again := &message{recipient: m.recipient, account: account, class: m.class, source: m.source, receipts: 1, parts: 1, previous: m}
 		again.group = []*message{again}
-		t.clients[m.account].submit(d, again)
+		t.clients[account].submit(d, again)
 	}
 }
 
@@ -353,7 +358,7 @@ func (s *simulation) noteResult(r *result, source, phone string) {
 		s.t.Errorf("a result from %s to %s belongs to no message: %+v", source, phone, *r)
 		return
 	}
-	if m.previous != nil && m.previous.submits[0].id == r.id {
+	if m.previous != nil && m.previous.submits[0].id == r.id && m.previous.account == r.account {
 		m = m.previous
 	}
 	m.results = append(m.results, r)

@@ -72,6 +72,7 @@ const (
 	// Faults of the nodes.
 	kills      feature = "kills"
 	restarts   feature = "restarts"
+	freezes    feature = "freezes"
 	cuts       feature = "cuts"
 	transfers  feature = "transfers"
 	clockSteps feature = "clock steps"
@@ -109,7 +110,7 @@ var chances = []struct {
 }{
 	{parts, 70}, {groups, 70}, {schedules, 80}, {cancels, 80}, {replaces, 70}, {repeats, 85}, {replies, 60}, {optOuts, 60},
 	{sharedPhones, 85}, {badPhones, 70},
-	{kills, 65}, {restarts, 30}, {cuts, 60}, {transfers, 50}, {clockSteps, 30}, {drains, 25}, {newMember, 15}, {blackout, 20}, {shortLog, 25},
+	{kills, 65}, {restarts, 30}, {freezes, 35}, {cuts, 60}, {transfers, 50}, {clockSteps, 30}, {drains, 25}, {newMember, 15}, {blackout, 20}, {shortLog, 25},
 	{longCalm, 20},
 	{vanishing, 60}, {unanswered, 60},
 	{lostCalls, 80}, {refusedCalls, 60}, {failedQueries, 50}, {oddReports, 85}, {lostReports, 25}, {outages, 40}, {partialBatches, 50},
