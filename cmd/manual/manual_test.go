@@ -224,6 +224,7 @@ func TestSearch(t *testing.T) {
 		{"zh", "ｄａｉｌｙ＿ｑｕｏｔａ", "zh/keys.md#policy.accounts.daily_quota"},
 		{"zh", "状态报告", "zh/words.md"},
 		{"zh", "什么是签名模板", "zh/words.md"},
+		{"zh", "钉钉", "zh/monitoring.md#a-chat-group"},
 		{"en", "err038每分钟", ""},
 		{"en", "038每分钟", "zh/support.md#errors-in-receipts"},
 		{"zh", "blindly", "en/words.md"},
@@ -276,7 +277,6 @@ func TestChinesePagesFollowTheirSources(t *testing.T) {
 			z, ok := translated[s.anchor]
 			delete(translated, s.anchor)
 			switch blocks := codeBlock.FindAllString(s.markdown, -1); {
-			case !ok && name == "zh/runbook.md": // Only the serious problems are translated.
 			case !ok || z.level != s.level:
 				t.Errorf("%s lacks the section %q. Its heading begins with: %s <a id=%q></a>", name, s.title, strings.Repeat("#", s.level), s.anchor)
 			case !slices.Equal(codeBlock.FindAllString(z.markdown, -1), blocks):
