@@ -3,6 +3,7 @@
 # make check   runs the linters and the race detector; use it before a commit
 # make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
 # make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
+# make setup-test  tests "smppctl cluster add" in network namespaces (root)
 # make monitoring-test  tests the alerts with Prometheus, Alertmanager and real nodes
 # make console-test  tests the web console in Chromium; it needs npm and a Chinese font
 # make interop runs third-party ESMEs against a node; INTEROPFLAGS=--install installs them (Debian, root)
@@ -28,7 +29,7 @@ RELEASED_DAEMON = $(RELEASED:%=$(BIN)/smppbridged-%)
 AXE_VERSION = 4.14.1
 AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
 
-.PHONY: go-version install package package-test build test simulate race check fmt vet staticcheck imports demo run interop cluster-test monitoring-test console-test bench fuzz clean
+.PHONY: go-version install package package-test build test simulate race check fmt vet staticcheck imports demo run interop cluster-test setup-test monitoring-test console-test bench fuzz clean
 
 build: go-version
 	@mkdir -p $(BIN)
@@ -73,6 +74,9 @@ interop: build
 # kill -9, power loss, frozen processes, partitions, loss, full disks, changes of members: CLUSTERTESTFLAGS="--rounds 2"
 cluster-test: build $(RELEASED_DAEMON)
 	$(GO) run ./cmd/clustertest --daemon $(BIN)/smppbridged --ctl $(BIN)/smppctl --released '$(RELEASED_DAEMON)' $(CLUSTERTESTFLAGS)
+
+setup-test: build
+	$(GO) test -count=1 -parallel 4 -exec $(abspath cmd/internal/e2e/setuptest/run.sh) ./cmd/internal/e2e/setuptest -bin $(abspath $(BIN)) $(SETUPTESTFLAGS)
 
 monitoring-test: build
 	$(GO) test -count=1 -v -parallel 5 -exec $(abspath cmd/internal/e2e/monitoringtest/run.sh) ./cmd/internal/e2e/monitoringtest -bin $(abspath $(BIN))

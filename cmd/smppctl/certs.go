@@ -241,7 +241,7 @@ func (t *certsTask) printNextSteps(out io.Writer, ca *certs.Authority, files []o
 		fmt.Fprintf(&b, "  cluster:\n    tls: {cert_file: %s.crt, key_file: %s.key, ca_file: ca.crt}\n", n.id, n.id)
 	}
 	b.WriteString("\nUnder systemd, pass the key with LoadCredential and write key_file: $CREDENTIALS_DIRECTORY/cluster_key.\n" +
-		"See \"Install under systemd\" in the manual's cluster.md.\n")
+		"See \"With your own certificates\" in the manual's cluster.md.\n")
 	_, err := io.WriteString(out, b.String())
 	return err
 }

@@ -20,9 +20,9 @@ func newCluster() *cobra.Command {
 		Long: `Show and manage the members of a cluster.
 
 You can send these commands to any member, which forwards changes to the leader.
-The exception is "leave": send it to the node that should leave.`,
+Send "leave" to the node that should leave, and run "add" on a member's own machine.`,
 	}
-	cmd.AddCommand(newClusterStatus(), newClusterJoin(), newClusterRemove(), newClusterTransfer(), newClusterLeave(), newClusterSnapshot(), newClusterCerts())
+	cmd.AddCommand(newClusterStatus(), newClusterAdd(), newClusterJoin(), newClusterRemove(), newClusterTransfer(), newClusterLeave(), newClusterSnapshot(), newClusterCerts())
 	return cmd
 }
 

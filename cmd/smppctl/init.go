@@ -38,6 +38,9 @@ signatures and templates, and writes the configuration, the policy and the secre
 The files go to /etc/smppbridge, for the systemd service. With --dir, they and the node's data go to
 that folder, and the node needs neither root nor systemd. Files that you have edited are never replaced.
 
+With --join, the node becomes a member of a cluster, and gets its files from "smppctl cluster add".
+The command reads that command's token from standard input, and waits for one hour at most.
+
 Each question has a flag. With --yes, the other questions get their default answers.`
 
 // nodeActions lists the RAM actions that a node uses.
@@ -48,6 +51,7 @@ var nodeActions = []string{"SendSms", "SendBatchSms", "QuerySendDetails", "Query
 type firstSetup struct {
 	firstPolicy
 	keyFile, dir, listen, lang string
+	join                       bool
 	yes, dryRun                bool
 	prompter
 }
@@ -66,6 +70,9 @@ func newInit() *cobra.Command {
 				return err
 			}
 			s.prompter = newPrompter(cmd)
+			if s.join {
+				return s.explain(s.runJoin())
+			}
 			return s.explain(s.run())
 		},
 	}
@@ -77,6 +84,7 @@ func newInit() *cobra.Command {
 	f.StringVar(&s.sign, "sign", "", "signature for texts that have none (default: the first that the carriers have registered)")
 	f.StringVar(&s.queue, "queue", "", "name of the SmsReport queue in Alibaba Cloud's console (default: none)")
 	f.BoolVar(&s.mainlandOnly, "mainland", false, "the account sends only to the mainland (default: true unless a template goes abroad)")
+	f.BoolVar(&s.join, "join", false, "get the files from \"smppctl cluster add\" on a member")
 	f.BoolVar(&s.yes, "yes", false, "ask no questions")
 	f.BoolVar(&s.dryRun, "dry-run", false, "check the key and the folder, but write nothing")
 	langFlag(cmd, &s.lang)
@@ -172,7 +180,7 @@ func (s *firstSetup) explain(err error) error {
 }
 
 func (s *firstSetup) openFolder() (*setup.Folder, error) {
-	o := setup.Options{Dir: filepath.Dir(serviceConfig), Service: s.dir == "", Listen: s.listen, Host: "0.0.0.0"}
+	o := setup.Options{Dir: filepath.Dir(serviceConfig), Service: s.dir == "", Listen: s.listen, Host: "0.0.0.0", Join: s.join}
 	if !o.Service {
 		if s.plain {
 			o.Host = "127.0.0.1"

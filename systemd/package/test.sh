@@ -1,6 +1,6 @@
 #!/bin/bash
 # Tests the .deb under a real systemd. It changes the system, so "make package-test" runs it in a
-# throwaway Debian machine. The current folder has the package, aliyunsim and test_binds.pl.
+# throwaway Debian machine. The current folder has the package, aliyunsim and the files test_*.
 # If it also has the released daemon and unit, the test upgrades an installation by hand.
 set -Eeuo pipefail
 trap 'echo "FAIL in line $LINENO: $BASH_COMMAND"; journalctl -u smppbridged -o cat | grep -v \"session\" | tail -n 25' ERR
@@ -112,6 +112,8 @@ systemctl start systemd-journald.service
 step "stop closes the port"
 systemctl stop smppbridged
 port_closed
+
+. ./test_cluster.sh
 
 step "removal stops the node and keeps the data"
 systemctl start smppbridged

@@ -13,6 +13,7 @@ var notParsers = map[string]string{
 	"bridge/tencent/tencentsim":        "a simulator",
 	"cmd/interop":                      "a test tool",
 	"cmd/internal/nodefiles":           "reads one secret from 4 KiB",
+	"cmd/smppctl/internal/enroll":      "reads only from a peer that has proved the operator's token",
 	"cmd/smppctl/internal/setup":       "only checks the mode of a file",
 	"cmd/smppload":                     "a test tool",
 	"bridge/catalog":                   "reads its own record",

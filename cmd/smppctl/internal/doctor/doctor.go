@@ -53,6 +53,8 @@ type Options struct {
 	Node    adminapi.Client   // access token and CA certificate for the admin API
 	Words   *wording.Language // for the findings that have keys; nil means English
 
+	Endpoints []adminapi.Endpoint // to check for a node that has no policy yet
+
 	LookupHost   func(ctx context.Context, host string) ([]string, error)
 	FreeBytes    func(dir string) (int64, error)
 	Synchronized func() bool // whether NTP has synchronised the clock
@@ -94,7 +96,7 @@ func Run(ctx context.Context, o Options) []Finding {
 	if !d.checkConfiguration() {
 		return d.findings
 	}
-	endpoints := d.checkPolicy()
+	endpoints := append(d.checkPolicy(), o.Endpoints...)
 	d.checkNode(ctx)
 	if len(d.running.Endpoints) > 0 {
 		endpoints = d.running.Endpoints

@@ -1,4 +1,11 @@
-// Package setup writes the first files of a node, for "smppctl init".
+// Package setup writes the first files of a node, for "smppctl init" and "smppctl cluster add".
+//
+//	folder.go   checks a new node's folder, and writes its files
+//	member.go   gives a running node the certificate and the address of a cluster
+//	bundle.go   turns a member's files into those of a new node
+//	join.go     fits these files to the new machine
+//	editor.go   changes keys of a configuration
+//	service.go  systemd's drop-ins and commands
 package setup
 
 import (
@@ -17,6 +24,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
+	"smppbridge/store"
 )
 
 // These are the names of a node's files.
@@ -37,7 +45,7 @@ var packaged = []string{
 
 // A Conflict is something in the folder that must not be replaced.
 type Conflict struct {
-	Kind string // "policy", "data", "key" or "config"
+	Kind string // "policy", "data", "key", "config", "join_data" or "join_file"
 	Path string
 }
 
@@ -50,6 +58,7 @@ type Options struct {
 	Group   int    // the service's group, which may read the configuration and the policy
 	Listen  string // the SMPP listener; empty = Host and the standard port
 	Host    string
+	Join    bool // a member sends the files
 }
 
 // A Folder is the place of a new node's files.
@@ -57,11 +66,16 @@ type Folder struct {
 	Options
 	Node   *configs.Node // the configuration, with resolved paths
 	config []byte        // nil if the folder has an edited configuration, which stays
+
+	rejoins bool // the folder has the files of an earlier join
 }
 
 // Open checks that a node can be set up in a folder. It writes nothing.
 func Open(o Options) (*Folder, error) {
 	f := &Folder{Options: o}
+	if o.Join {
+		return f, f.openToJoin()
+	}
 	if edited, err := f.edited(PolicyFile); err != nil {
 		return nil, err
 	} else if edited != nil {
@@ -228,17 +242,30 @@ func (f *Folder) Write(files []File) error {
 }
 
 func (f *Folder) write(file File) error {
-	temp, err := os.CreateTemp(f.Dir, "."+file.Name)
+	if f.Service && !file.secret {
+		return replaceFile(f.Path(file.Name), file.content, permissions{0o640, -1, f.Group})
+	}
+	return replaceFile(f.Path(file.Name), file.content, permissions{0o600, -1, -1})
+}
+
+// permissions holds a file's mode and owners. With -1, the file belongs to this process's user or group.
+type permissions struct {
+	mode        fs.FileMode
+	user, group int
+}
+
+func replaceFile(path string, content []byte, p permissions) error {
+	temp, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path))
 	if err != nil {
 		return err
 	}
 	defer os.Remove(temp.Name())
-	_, err = temp.Write(file.content)
-	if err == nil && f.Service && !file.secret {
-		err = errors.Join(temp.Chown(-1, f.Group), temp.Chmod(0o640))
-	}
-	if err := errors.Join(err, temp.Sync(), temp.Close()); err != nil {
+	_, err = temp.Write(content)
+	if err := errors.Join(err, temp.Chown(p.user, p.group), temp.Chmod(p.mode), temp.Sync(), temp.Close()); err != nil {
 		return err
 	}
-	return os.Rename(temp.Name(), f.Path(file.Name))
+	if err := os.Rename(temp.Name(), path); err != nil {
+		return err
+	}
+	return store.SyncDir(filepath.Dir(path))
 }

@@ -1,0 +1,250 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppctl/internal/enroll"
+	"smppbridge/cmd/smppctl/internal/setup"
+)
+
+const (
+	installWithin = 5 * time.Minute // includes the start of the service
+	explainAfter  = 5 * time.Second // a shorter wait needs no explanation
+)
+
+// An event is news from one new machine.
+type event struct {
+	newNode
+	conn     *enroll.Conn
+	reply    enroll.Reply
+	err      error
+	otherKey bool // the machine answers, but not to its token
+}
+
+// transfer prints the tokens, and returns when all machines have written their files. If one fails
+// its checks, the others lose their connections and write nothing.
+func (a *clusterAdd) transfer(ctx context.Context, offers map[newNode]enroll.Offer) error {
+	if len(offers) == 0 {
+		return nil
+	}
+	talking, hangUp := context.WithCancel(context.WithoutCancel(ctx))
+	defer hangUp()
+	events := make(chan event, 3*len(offers)) // all that talk can send
+	a.say("tokens")
+	for _, n := range a.nodes {
+		if offer, needed := offers[n]; needed {
+			host, port, _ := net.SplitHostPort(n.addr)
+			number, _ := strconv.Atoi(port) // withPort has checked it.
+			token := enroll.NewToken(number)
+			fmt.Fprintf(a.cmd.OutOrStdout(), "  %s  %s\n", host, token.Text())
+			go talk(talking, n, token, offer, events) // ends with this function
+		}
+	}
+	if a.within == time.Hour {
+		a.say("waiting_hour")
+	} else {
+		a.say("waiting", a.within.String())
+	}
+	checking, cancel := context.WithTimeout(ctx, a.within)
+	defer cancel()
+	passed, err := a.collect(checking, offers, events, func(e event) { a.say("passed", e.id) })
+	if err != nil {
+		return a.fail("nothing_written", err)
+	}
+	finishAfterInterrupt(ctx) // The member must get the certificate that the others are writing.
+	for _, e := range passed {
+		_ = e.conn.Send(enroll.Commit{}) // A broken connection also fails in talk.
+	}
+	installing, cancel := context.WithTimeout(talking, installWithin)
+	defer cancel()
+	_, err = a.collect(installing, offers, events, func(e event) {
+		if !e.reply.Started {
+			a.say("start_there", e.id)
+		}
+	})
+	if err != nil {
+		return a.fail("repeat", err)
+	}
+	return nil
+}
+
+// talk dials a machine until it proves its token. It sends the offer, and reports the two replies.
+func talk(ctx context.Context, n newNode, token enroll.Token, offer enroll.Offer, events chan<- event) {
+	conn, err := token.Dial(ctx, n.addr)
+	for told := false; err != nil; conn, err = token.Dial(ctx, n.addr) {
+		if errors.Is(err, enroll.ErrOtherKey) && !told {
+			told = true
+			events <- event{newNode: n, otherKey: true}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(votePollInterval):
+		}
+	}
+	defer conn.Close()
+	_ = conn.Send(offer) // A broken connection also fails below.
+	for range 2 {
+		e := event{newNode: n, conn: conn}
+		e.err = conn.Receive(ctx, &e.reply)
+		events <- e
+	}
+}
+
+// collect waits for one good reply from each machine.
+func (a *clusterAdd) collect(ctx context.Context, from map[newNode]enroll.Offer, events <-chan event, each func(event)) (good []event, err error) {
+	for len(good) < len(from) {
+		select {
+		case <-ctx.Done():
+			var missing []string
+			for _, n := range a.nodes {
+				if _, asked := from[n]; asked && !slices.ContainsFunc(good, func(e event) bool { return e.newNode == n }) {
+					missing = append(missing, n.addr)
+				}
+			}
+			return nil, a.fail("no_reply", strings.Join(missing, ", "))
+		case e := <-events:
+			switch {
+			case e.otherKey:
+				a.say("other_token", e.addr)
+			case e.err != nil:
+				return nil, a.fail("lost", e.id, e.err)
+			case e.reply.Error != "":
+				return nil, errors.Join(printChecks(a.cmd, e.reply.Findings, false), fmt.Errorf("%s: %s", e.id, e.reply.Error))
+			default:
+				good = append(good, e)
+				each(e)
+			}
+		}
+	}
+	return good, nil
+}
+
+// restartMember restarts the node that ran alone, and waits until it has recorded its new address.
+func (a *clusterAdd) restartMember(ctx context.Context) error {
+	if !a.member.Service {
+		a.say("restart", daemonProgram()+" run --config "+shellWord(a.member.File))
+	} else if err := setup.Systemctl(ctx, "restart"); err != nil {
+		return fmt.Errorf("%w\n%s", err, translate(a.cmd, "cluster.see_log"))
+	}
+	return a.await(ctx, func() error {
+		c, err := adminapi.GetCluster.Call(ctx, a.node, adminapi.Empty{}, nil)
+		if err != nil {
+			return a.fail("not_restarted")
+		}
+		return a.usesNewAddress(ctx, &c)
+	})
+}
+
+// usesNewAddress returns nil if the member runs with the address and the certificate of a cluster.
+func (a *clusterAdd) usesNewAddress(ctx context.Context, c *adminapi.Cluster) error {
+	own, self := a.member.Node.Cluster, c.Member(c.Node)
+	recorded := self != nil && self.Leader && self.Addr == cmp.Or(own.Advertise, own.Listen)
+	if !recorded || !enroll.Answers(ctx, nodefiles.ReachableAddr(own.Listen), a.member.Shared) {
+		return a.fail("not_restarted")
+	}
+	return nil
+}
+
+// joinAll waits until all new nodes run, and only then joins them. Otherwise the cluster could be
+// left with two voters.
+func (a *clusterAdd) joinAll(ctx context.Context) error {
+	err := a.await(ctx, func() error {
+		for _, n := range a.nodes {
+			if !enroll.Answers(ctx, n.addr, a.member.Shared) {
+				return a.fail("not_started", n.id, n.addr)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for _, n := range a.nodes {
+		if err := a.join(ctx, n); err != nil {
+			return err
+		}
+	}
+	var members []adminapi.Readiness
+	for _, n := range a.nodes {
+		if err := a.await(ctx, func() (err error) { members, err = a.hasVote(ctx, n); return err }); err != nil {
+			return err
+		}
+		a.say("vote", n.id)
+	}
+	all := len(members)
+	answering := len(slices.DeleteFunc(members, func(r adminapi.Readiness) bool { return r.Ready == noResponse }))
+	if majority := all/2 + 1; answering > majority {
+		a.say("survives")
+	}
+	warnOfTwoVoters(a.cmd, all)
+	return nil
+}
+
+// join repeats the call until its outcome is known.
+func (a *clusterAdd) join(ctx context.Context, n newNode) error {
+	var refusal error
+	err := a.await(ctx, func() error {
+		_, err := adminapi.AddMember.Call(ctx, a.node, adminapi.MemberRequest{Node: n.id, Addr: n.addr}, nil)
+		if adminapi.HasStatus(err, http.StatusConflict) {
+			refusal = a.fail("repeat", err)
+			return nil
+		}
+		return err
+	})
+	return cmp.Or(err, refusal)
+}
+
+// hasVote succeeds if the node votes and accepts messages. It returns the state of all members.
+func (a *clusterAdd) hasVote(ctx context.Context, n newNode) ([]adminapi.Readiness, error) {
+	members, err := adminapi.ListReadiness.Call(ctx, a.node, adminapi.Empty{}, nil)
+	if err != nil {
+		return nil, err
+	}
+	c, err := adminapi.GetCluster.Call(ctx, a.node, adminapi.Empty{}, nil)
+	if err != nil {
+		return nil, err
+	}
+	state := noResponse
+	if i := slices.IndexFunc(members, func(r adminapi.Readiness) bool { return r.Node == n.id }); i >= 0 {
+		state = members[i].Ready
+	}
+	if m := c.Member(n.id); m == nil || m.Addr != n.addr || !m.Voter || state != "ready" {
+		return nil, a.fail("no_vote", n.id, state)
+	}
+	return members, nil
+}
+
+// await calls done until it succeeds. It prints each lasting reason for the wait.
+func (a *clusterAdd) await(ctx context.Context, done func() error) error {
+	var reason error
+	for printed, since := "", time.Now(); ; {
+		err := done()
+		if err == nil {
+			return nil
+		}
+		if reason == nil || ctx.Err() == nil {
+			reason = err
+		}
+		if reason.Error() != printed && time.Since(since) >= explainAfter {
+			printed, since = reason.Error(), time.Now()
+			a.say("still_waiting", reason)
+		}
+		select {
+		case <-ctx.Done():
+			return a.fail("repeat", reason)
+		case <-time.After(votePollInterval):
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package setup
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+const dropInDir = "/etc/systemd/system/smppbridged.service.d"
+
+// dropInText has the unit's placeholder, so that the service starts without a file that it no longer needs.
+const dropInText = `# smppctl wrote this file.
+[Service]
+LoadCredential=%[1]s:%[2]s
+SetCredential=%[1]s:missing
+`
+
+// HasSystemd reports whether systemd manages this machine.
+func HasSystemd() bool {
+	_, err := os.Stat("/run/systemd/system")
+	return err == nil
+}
+
+// Systemctl runs a command of systemctl on the service, after a reload of the units.
+func Systemctl(ctx context.Context, command ...string) error {
+	for _, args := range [][]string{{"daemon-reload"}, append(command, "smppbridged")} {
+		if out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput(); err != nil {
+			return fmt.Errorf("systemctl %s: %w: %s", strings.Join(args, " "), err, bytes.TrimSpace(out))
+		}
+	}
+	return nil
+}
+
+// ServiceRuns reports whether the service is active.
+func ServiceRuns(ctx context.Context) bool {
+	return HasSystemd() && exec.CommandContext(ctx, "systemctl", "is-active", "--quiet", "smppbridged").Run() == nil
+}
+
+// passCredentials writes a drop-in for each secret among the files that the unit does not pass.
+func passCredentials(dir string, files []File) error {
+	for _, file := range files {
+		if inUnit := file.Name == KeyFile || file.Name == secretFile; inUnit || !file.secret {
+			continue
+		}
+		if err := os.MkdirAll(dropInDir, 0o755); err != nil {
+			return err
+		}
+		text := fmt.Appendf(nil, dropInText, file.Name, filepath.Join(dir, file.Name))
+		if err := replaceFile(filepath.Join(dropInDir, "smppctl-"+file.Name+".conf"), text, permissions{0o644, -1, -1}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
