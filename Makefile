@@ -1,5 +1,7 @@
 # make demo    sends four texts through one node and the simulator
 # make test    runs the Go tests; LONG=1 adds the slowest ones, and runs the long form of others
+#              PKG=./bridge/outcome tests only that package
+# make released  compares names, data and behaviour with the releases; it needs the git history
 # make check   runs the linters and the race detector; use it before a commit
 # make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
 # make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
@@ -23,13 +25,18 @@ SLOWEST = ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge ./cmd/internal/e2e/
 	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 15m
+RELEASES := $(shell awk '/^[0-9a-f]/ { print $$1 }' cmd/internal/e2e/releasedtest/releases.txt)
 # The commit that cluster-test upgrades from. It is empty in a copy without that history: then no upgrade is played.
-RELEASED ?= $(shell git rev-parse --quiet --verify --short 'bb5631d^{commit}' 2>/dev/null)
-RELEASED_DAEMON = $(RELEASED:%=$(BIN)/smppbridged-%)
+RELEASED ?= $(shell git cat-file -e '$(firstword $(RELEASES))^{commit}' 2>/dev/null && echo $(firstword $(RELEASES)))
+RELEASED_DAEMON = $(RELEASED:%=$(BIN)/released/%/smppbridged)
+# These tests read what releases wrote, or prove that the lists of routes and metrics describe the code.
+RELEASED_TESTS = -run '^Test(Released(Files|Admin)|Golden|Metrics$$)|OpenAPI' \
+	./store ./store/journal ./bridge/httpapi ./cmd/internal/adminapi ./cmd/smppbridged
+GOTEST = GOGC=400 $(GO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
 AXE_VERSION = 4.14.1
 AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
 
-.PHONY: go-version install package package-test build test simulate race check fmt vet staticcheck imports demo run interop cluster-test setup-test monitoring-test console-test bench fuzz clean
+.PHONY: go-version install package package-test build test released history simulate race check fmt vet staticcheck imports demo run interop cluster-test setup-test monitoring-test console-test bench fuzz clean
 
 build: go-version
 	@mkdir -p $(BIN)
@@ -88,15 +95,28 @@ console-test: build $(AXE)
 $(AXE):
 	npm install --prefix $(BIN)/axe-$(AXE_VERSION) --no-save --ignore-scripts --no-audit --no-fund axe-core@$(AXE_VERSION)
 
-$(BIN)/smppbridged-%:
+# RELEASEDFLAGS="-run Behaviour -seed 2" plays only the traffic, and mixes it differently.
+released: history build $(RELEASES:%=$(BIN)/released/%/smppbridged)
+	@out=$$($(GOTEST) -count=1 -v -parallel 6 ./cmd/internal/e2e/releasedtest -bin $(abspath $(BIN)) $(RELEASEDFLAGS) 2>&1); status=$$?; \
+		printf '%s\n' "$$out" | grep -vE '^=== |^ +--- PASS'; exit $$status
+	$(if $(RELEASEDFLAGS),,$(GOTEST) -short $(RELEASED_TESTS))
+
+history:
+	@for commit in $(RELEASES); do git cat-file -e "$$commit^{commit}" 2>/dev/null || { \
+		echo "make released needs the git history, but this copy lacks the release $$commit."; \
+		echo "Use a full clone, or run: git fetch --unshallow"; exit 1; }; done
+
+# This builds all programs of a release. The folder gets its name only when it is complete.
+$(BIN)/released/%/smppbridged:
 	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive $* | tar -x -C "$$dir" \
-		&& $(GO) build -C "$$dir" -trimpath -o $(abspath $@) ./cmd/smppbridged
+		&& $(GO) build -C "$$dir" -o $(abspath $(@D)).new/ $$(cd "$$dir" && ls -d $(addprefix ./cmd/,$(PROGRAMS)) 2>/dev/null)
+	rm -rf $(@D) && mv $(@D).new $(@D)
 
 run: build
 	$(BIN)/smppbridged dev
 
-test: build vet imports
-	GOGC=400 $(GO) test $(if $(LONG),,-short) -p 4 -vet=off -ldflags=-s $(TESTFLAGS) $(SLOWEST) ./...
+test: $(if $(PKG),go-version,build vet imports)
+	$(GOTEST) $(if $(LONG),,-short) $(or $(PKG),$(SLOWEST) ./...)
 
 SEEDS ?= 30
 FROM ?= 1
