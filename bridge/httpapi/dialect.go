@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -48,6 +49,9 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	defer cancel()
 	q := d.Read(r, body, h.Now())
 	if q.Password == "" && q.Fault != nil && q.Fault.Code == smpp.StatusInvOptParStream { // The login may be in the unreadable part.
+		if h.mayUse(q.Account, d) {
+			h.note(Caller{Account: q.Account}, refusal.OpHTTP, "dialect", faultDetail(q.Fault).Error())
+		}
 		return Sent{}, &Error{Code: q.Fault.Code, Message: q.Fault.Message}
 	}
 	login := r.Clone(r.Context())
@@ -62,7 +66,7 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	if c.Done != nil {
 		defer c.Done()
 	}
-	if a := h.Policy.Load().Accounts[c.Account]; a == nil || !slices.Contains(a.Dialects, d.Name) {
+	if !h.mayUse(c.Account, d) {
 		h.note(c, refusal.OpHTTP, "dialect", "the account's key dialects does not list "+d.Name)
 		return Sent{}, errWrongLogin
 	}
@@ -71,7 +75,7 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	send.identify(c, r)
 	switch {
 	case q.Fault != nil:
-		return Sent{}, h.refuseMalformed(client, &send, &Error{Code: q.Fault.Code, Message: q.Fault.Message})
+		return Sent{}, h.refuseMalformed(client, &send, &Error{Code: q.Fault.Code, Message: q.Fault.Message}, faultDetail(q.Fault))
 	case q.Nothing:
 		return Sent{}, nil
 	case q.Callback:
@@ -79,6 +83,16 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	}
 	return h.submit(ctx, client, &send)
 }
+
+// mayUse reports whether an account lists the dialect.
+func (h *handler) mayUse(account string, d *dialect.Dialect) bool {
+	a := h.Policy.Load().Accounts[account]
+	return a != nil && slices.Contains(a.Dialects, d.Name)
+}
+
+// faultDetail describes a fault for the operator, because many callers show no answer. A dialect's
+// fault never quotes the request.
+func faultDetail(f *dialect.Fault) error { return errors.New("field " + f.Message) }
 
 // errWrongLogin equals the answer to a wrong password, so it does not confirm a guessed one.
 var errWrongLogin error = &Error{Code: smpp.StatusInvPaswd, Message: "the account, password or signature is wrong"}

@@ -3,9 +3,8 @@
 //
 //	types.go     defines the requests and answers
 //	handler.go   routes, reads and authenticates a request
-//	body.go      decodes JSON and forms strictly
+//	body.go      refuses irregular JSON and forms
 //	fields.go    checks the fields of a send request
-//	numbers.go   reads JSON numbers, and the phone numbers of a form
 //	send.go      submits the messages and builds the answer
 //	dialect.go   serves the send URLs of other gateways
 //	messages.go  answers GET and DELETE

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/accept"
+	"smppbridge/bridge/httpapi/internal/field"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/ref"
 	"smppbridge/smpp"
@@ -46,7 +47,7 @@ func checkNames(f fields) *Error {
 		switch name {
 		case "phone", "content", "template", "params", "sign", "ref", "send_at", "ttl":
 		default:
-			if v.kind != kindNull {
+			if v.Kind != field.Null {
 				unknown = append(unknown, name)
 			}
 		}
@@ -57,15 +58,14 @@ func checkNames(f fields) *Error {
 	return nil
 }
 
-func (q *request) setPhones(v value) *Error {
+func (q *request) setPhones(v field.Value) *Error {
 	var phones []string
-	var items []value
 	switch {
-	case v.kind == kindText && v.text != "":
-		phones = strings.SplitN(v.phone(), ",", accept.MaxDrafts+1)
-	case v.kind == kindList && json.Unmarshal([]byte(v.text), &items) == nil:
-		for _, item := range items {
-			phones = append(phones, item.phone())
+	case v.Kind == field.Text && v.Text != "":
+		phones = strings.SplitN(v.Phone(), ",", accept.MaxDrafts+1)
+	case v.Kind == field.List:
+		for item := range v.Items {
+			phones = append(phones, item.Phone())
 		}
 	default:
 		return &Error{Code: smpp.StatusInvDstAdr, Message: "phone: a number or a list of numbers is required"}
@@ -76,7 +76,7 @@ func (q *request) setPhones(v value) *Error {
 	for i := range phones {
 		phones[i] = strings.TrimSpace(phones[i])
 	}
-	q.phones, q.list = phones, v.kind == kindList || len(phones) > 1
+	q.phones, q.list = phones, v.Kind == field.List || len(phones) > 1
 	return nil
 }
 
@@ -86,16 +86,16 @@ const badExponent = "the exponent of a number must be between -64 and 64"
 // missing field.
 func (q *request) setContent(f fields) *Error {
 	for _, name := range [...]string{"content", "template", "sign"} {
-		if k := f[name].kind; k != kindText && k != kindNull {
+		if k := f[name].Kind; k != field.Text && k != field.Null {
 			return badField(name, "must be a string")
 		}
 	}
-	d, params := &q.draft, f["params"].text
-	text, ok := f["content"].plain()
+	d, params := &q.draft, f["params"].Text
+	text, ok := f["content"].Plain()
 	if !ok {
 		return badField("content", badExponent)
 	}
-	d.Text, d.TemplateCode, d.SignName = text, f["template"].text, f["sign"].text
+	d.Text, d.TemplateCode, d.SignName = text, f["template"].Text, f["sign"].Text
 	if err := q.setParams(params); err != nil {
 		return err
 	}
@@ -121,16 +121,16 @@ func (q *request) setParams(text string) *Error {
 	case "", "null", "[]": // PHP encodes an empty map as []
 		return nil
 	}
-	members, err := decodeObject([]byte(text))
-	if err != nil {
+	members, valid := decodeObject(text)
+	if !valid {
 		return badField("params", "must be a JSON object with distinct names and valid Unicode")
 	}
 	for name, v := range members {
-		switch v.kind {
-		case kindNull:
-		case kindText:
+		switch v.Kind {
+		case field.Null:
+		case field.Text:
 			var ok bool
-			if q.params[name], ok = v.plain(); !ok {
+			if q.params[name], ok = v.Plain(); !ok {
 				return badField("params", badExponent)
 			}
 		default:
@@ -140,11 +140,11 @@ func (q *request) setParams(text string) *Error {
 	return nil
 }
 
-func (q *request) setRef(v value) *Error {
-	if v.kind != kindNull && (v.kind != kindText || !ref.Valid(v.text)) {
+func (q *request) setRef(v field.Value) *Error {
+	if v.Kind != field.Null && (v.Kind != field.Text || !ref.Valid(v.Text)) {
 		return badField("ref", "must have 1 to 64 letters, digits, '-', '_' or ':'")
 	}
-	q.draft.Ref = v.text
+	q.draft.Ref = v.Text
 	return nil
 }
 
@@ -179,11 +179,11 @@ func parseTime(s string) (t time.Time, ok bool) {
 	return t, false
 }
 
-func (q *request) setSendAt(v value) *Error {
-	if v.kind == kindNull {
+func (q *request) setSendAt(v field.Value) *Error {
+	if v.Kind == field.Null {
 		return nil
 	}
-	at, ok := parseTime(v.text)
+	at, ok := parseTime(v.Text)
 	switch {
 	case !ok:
 		return &Error{Code: smpp.StatusInvSched, Message: "send_at: must be a time with its zone, such as 2026-01-05T20:00:00+08:00"}
@@ -194,12 +194,12 @@ func (q *request) setSendAt(v value) *Error {
 	return nil
 }
 
-func (q *request) setTTL(v value) *Error {
-	if v.kind == kindNull {
+func (q *request) setTTL(v field.Value) *Error {
+	if v.Kind == field.Null {
 		return nil
 	}
 	// Some JSON libraries write 120 as 120.0.
-	text, _ := v.plain()
+	text, _ := v.Plain()
 	seconds, err := strconv.ParseUint(strings.TrimSuffix(text, ".0"), 10, 64)
 	if errors.Is(err, strconv.ErrSyntax) || seconds == 0 {
 		return &Error{Code: smpp.StatusInvExpiry, Message: "ttl: must be a whole number of seconds, at least 1"}

@@ -27,7 +27,7 @@ func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []by
 	client := accept.Client{Account: c.Account, From: c.From, Traceparent: r.Header.Get("Traceparent")}
 	q, bad := decodeRequest(body, r.Header.Get("Content-Type"))
 	if bad = cmp.Or(bad, checkQuery(r)); bad != nil {
-		return Answer[any]{}, h.refuseMalformed(client, &q, bad)
+		return Answer[any]{}, h.refuseMalformed(client, &q, bad, errMalformed)
 	}
 	q.identify(c, r)
 	switch sent, err := h.submit(ctx, client, &q); {
@@ -40,13 +40,14 @@ func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []by
 	}
 }
 
-// refuseMalformed records a refusal for each number of a malformed request, and returns bad.
-func (h *handler) refuseMalformed(client accept.Client, q *request, bad *Error) error {
+// refuseMalformed records a refusal with the given detail for each number of a malformed request,
+// and returns bad.
+func (h *handler) refuseMalformed(client accept.Client, q *request, bad *Error, detail error) error {
 	if q.phones == nil {
 		q.phones = []string{""}
 	}
 	for _, phone := range q.phones {
-		h.Acceptor.Refused(client, phone, &smpp.StatusError{Status: bad.Code, Err: errMalformed})
+		h.Acceptor.Refused(client, phone, &smpp.StatusError{Status: bad.Code, Err: detail})
 	}
 	return bad
 }

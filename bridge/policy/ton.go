@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/internal/nanp"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -47,19 +48,10 @@ func (a *Account) formOf(to store.Address) tonForm {
 		return 0
 	case hasCode:
 		return formInternational
-	case fitsNorthAmerica(local):
+	case nanp.Fits(local):
 		return formAmbiguous
 	}
 	return formNational
-}
-
-// fitsNorthAmerica reports whether a mainland mobile number is also valid in the North American
-// Numbering Plan. It checks the plan's rules, because a list of area codes would become
-// outdated. A new American number would then be mistaken for a Chinese one.
-func fitsNorthAmerica(digits string) bool {
-	area, exchange := digits[1:4], digits[4:7]
-	reserved := area[1] == '9' || area[1:] == "11" || area[:2] == "37" || area[:2] == "96"
-	return !reserved && exchange[0] >= '2'
 }
 
 // readAddress is like readPhone, but uses the account's interpretation of TON 1. The

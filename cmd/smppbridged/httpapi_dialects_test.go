@@ -77,6 +77,7 @@ func TestDialects(t *testing.T) {
 	}
 	want(t, "id after a repeated deferred request", newApplication(s, "old").send(plainSMSTo(`"13800138009"`)).id(), "0000000007")
 
+	s.shows("/v1/accounts/old", "field sendTime: is not supported", "field body: is not a valid JSON object")
 	for account, finding := range map[string]string{"old": "does not call", "test": "does not list kannel"} {
 		_, text := s.admin(http.MethodGet, "/v1/accounts/"+account)
 		want(t, account+" has the finding: "+finding, strings.Contains(text, finding), true)

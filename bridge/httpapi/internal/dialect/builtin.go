@@ -28,6 +28,7 @@ func builtin(like string) *Dialect {
 	case "kannel":
 		d.Fields.Account, d.Fields.Phone, d.Fields.Content = "username", "to", "text"
 		d.separators, d.prepare, d.content = " \t\r\n,;", kannelFields, kannelContent
+		d.firstWins = true // Callers append a dlr-url whose "&to=" is not escaped.
 		d.Answer.OK, d.wrongLogin = "0: Accepted for delivery", "Authorization failed for sendsms"
 		d.statuses = map[int]int{200: 202, 401: 403, 409: 400, 413: 400, 429: 503}
 	case "jasmin":
@@ -54,7 +55,7 @@ func kannelFields(f *form, r *http.Request, body []byte) {
 	if r.Method == http.MethodPost && r.Header.Get(prefix+"To") != "" {
 		for header, values := range r.Header {
 			if name, ok := strings.CutPrefix(header, prefix); ok {
-				f.add(strings.ToLower(name), value{octets: values[0], twice: len(values) > 1})
+				f.set(strings.ToLower(name), values[0])
 			}
 		}
 		f.set("text", string(body))
@@ -83,7 +84,8 @@ func kannelContent(d *Dialect, f *form, q *Request, now time.Time) {
 	if f.get("udh").octets != "" {
 		f.refuse(smpp.StatusInvOptParamVal, "udh", "is not supported; send the whole text in one request")
 	}
-	q.Draft.Text = f.textIn(d.Fields.Content, kannelDecoder(f, name))
+	decode := kannelDecoder(f, name)
+	q.Draft.Text = f.toUTF8(d.Fields.Content, f.get(d.Fields.Content), decode)
 	q.Draft.TTL = minutes(f, "validity", smpp.StatusInvExpiry)
 	if delay := minutes(f, "deferred", smpp.StatusInvSched); delay > 0 {
 		q.Draft.SendAt, q.Draft.Schedule = now.Add(delay), delay.String()
@@ -92,20 +94,20 @@ func kannelContent(d *Dialect, f *form, q *Request, now time.Time) {
 }
 
 // kannelDecoder returns the decoder for a value of the field "charset".
-func kannelDecoder(f *form, name string) func(string) string {
+func kannelDecoder(f *form, name string) func(value) string {
 	if name == "" {
-		return f.charset.Decode
+		return f.decode
 	}
 	if c, ok := charset.Named(name); ok {
-		return c.Decode
+		return func(v value) string { return v.in(c) }
 	}
 	e, err := htmlindex.Get(strings.NewReplacer("ucs-2be", "utf-16be", "ucs2be", "utf-16be", "utf16", "utf-16").Replace(strings.ToLower(name)))
 	if err != nil {
 		f.refuse(smpp.StatusInvDCS, "charset", "is unknown")
-		return f.charset.Decode
+		return f.decode
 	}
-	return func(octets string) string {
-		text, _, _ := transform.String(xunicode.BOMOverride(e.NewDecoder()), octets) // Invalid octets become U+FFFD.
+	return func(v value) string {
+		text, _, _ := transform.String(xunicode.BOMOverride(e.NewDecoder()), v.octets) // Invalid octets become U+FFFD.
 		return text
 	}
 }

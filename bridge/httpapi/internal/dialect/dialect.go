@@ -4,7 +4,7 @@
 //
 //	dialect.go  turns fields into a message
 //	builtin.go  has the rules of Kannel, Jasmin and Alertmanager
-//	form.go     reads the fields of a query, a form or a JSON object
+//	form.go     holds the fields, and converts them to UTF-8
 //	answer.go   writes the answer
 //
 // A query holds a password, a number and a text. So no error of this package quotes a request.
@@ -20,8 +20,8 @@ import (
 	"time"
 
 	"smppbridge/bridge/accept"
+	"smppbridge/bridge/httpapi/internal/field"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/provider"
 	"smppbridge/bridge/ref"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -33,6 +33,7 @@ type Dialect struct {
 	Methods []string // the HTTP methods that send
 
 	separators string // characters between two numbers
+	firstWins  bool   // the first value of a repeated field counts
 	// prepare changes the fields before they are read. It may be nil.
 	prepare func(f *form, r *http.Request, body []byte)
 	// content reads the text and all fields that only this gateway has.
@@ -82,15 +83,15 @@ type Fault struct {
 
 // Read translates a request.
 func (d *Dialect) Read(r *http.Request, body []byte, now time.Time) (q Request) {
-	f := newForm(r, d.Charset)
+	f := d.newForm(r)
 	if d.prepare != nil {
 		d.prepare(f, r, body)
 	} else {
 		f.addBody(body)
 	}
-	q.Account, q.Password = d.Account, f.text(d.Fields.Password)
+	q.Account, q.Password = d.Account, f.literal(d.Fields.Password)
 	if q.Account == "" {
-		q.Account = f.text(d.Fields.Account)
+		q.Account = f.literal(d.Fields.Account)
 	}
 	if account, password, ok := r.BasicAuth(); ok && q.Password == "" {
 		q.Account, q.Password = cmp.Or(d.Account, account), password
@@ -101,7 +102,7 @@ func (d *Dialect) Read(r *http.Request, body []byte, now time.Time) (q Request) 
 		f.refuse(smpp.StatusInvDftMsgID, d.Fields.Content, "a text is required")
 	}
 	if d.Fields.Ref != "" {
-		q.Draft.Ref = validRef(f.text(d.Fields.Ref))
+		q.Draft.Ref = validRef(f.literal(d.Fields.Ref))
 	}
 	for _, name := range d.Empty {
 		if strings.TrimSpace(f.get(name).octets) != "" {
@@ -112,23 +113,16 @@ func (d *Dialect) Read(r *http.Request, body []byte, now time.Time) (q Request) 
 	return q
 }
 
-// minInternational is the length from which a number can include a country code.
-const minInternational = 10
-
 func (d *Dialect) phones(f *form) (phones []string) {
 	name := d.Fields.Phone
-	plus := f.get(name).plus
-	for phone := range strings.FieldsFuncSeq(f.text(name), func(r rune) bool { return strings.ContainsRune(d.separators, r) }) {
-		switch phone = strings.TrimSpace(phone); {
-		case phone == "":
-			continue
-		case len(phones) == accept.MaxDrafts:
+	v := f.get(name)
+	if v.sent.Format != field.Multipart {
+		v.octets = v.sent.PhoneList()
+	}
+	for phone := range v.sent.SplitPhones(f.toUTF8(name, v, f.decode), d.separators) {
+		if len(phones) == accept.MaxDrafts {
 			f.refuse(smpp.StatusInvNumDests, name, "a list must have 1 to 200 numbers")
 			return nil
-		// An unescaped "+" arrives as a blank. Without the "+", the account's country code could
-		// be put before a number that has one.
-		case plus && len(phone) >= minInternational && phone[0] > '0' && !provider.IsMainlandMobile(phone):
-			phone = "+" + phone
 		}
 		phones = append(phones, phone)
 	}

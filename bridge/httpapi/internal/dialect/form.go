@@ -3,48 +3,107 @@ package dialect
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
-	"io"
-	"mime/multipart"
+	"errors"
 	"net/http"
-	"regexp"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"smppbridge/bridge/httpapi/internal/charset"
+	"smppbridge/bridge/httpapi/internal/field"
 	"smppbridge/smpp"
 )
 
 // A form holds the fields of a request. A field is checked only when it is read, so nothing in an
 // unknown field can cause a refusal.
 type form struct {
-	values  map[string]value
-	charset charset.Charset
-	fault   *Fault // the first fault
+	values    map[string]value
+	charset   charset.Charset
+	firstWins bool   // a repeated field is ignored, even with another value
+	fault     *Fault // the first fault
 }
 
 type value struct {
-	octets  string
-	decoded bool // the octets come from JSON, so they are UTF-8 whatever the charset is
-	plus    bool // the value began with an unescaped "+"
-	twice   bool
-	nested  bool // a JSON object, or a list that has more than strings and numbers
+	sent    field.Value
+	octets  string // the items of a JSON list are joined with commas
+	decoded bool   // the octets are UTF-8, whatever the charset is
+	marked  bool   // the body began with a byte order mark
+	twice   bool   // the field came again with another value
+	nested  bool   // a JSON object, or a list that has more than strings and numbers
+}
+
+// in converts v from a charset. A byte order mark overrides the charset, unless the mark is wrong.
+func (v value) in(c charset.Charset) string {
+	marked := v.marked || strings.HasPrefix(v.octets, field.BOM)
+	if marked && utf8.ValidString(v.octets) {
+		return v.octets
+	}
+	return c.Decode(v.octets)
 }
 
 // newForm returns a form with the fields of the query. A Chinese charset in Content-Type replaces
 // the dialect's. UTF-8 there does not, because libraries add it by default.
-func newForm(r *http.Request, name string) *form {
-	f := &form{values: make(map[string]value)}
-	f.charset, _ = charset.Named(name)
-	f.charset = f.declared(r.Header.Get("Content-Type"))
-	f.addPairs(r.URL.RawQuery)
+func (d *Dialect) newForm(r *http.Request) *form {
+	own, _ := charset.Named(d.Charset)
+	declared, _ := charset.Of(r.Header.Get("Content-Type")) // An unknown charset is the zero value.
+	f := &form{values: make(map[string]value), charset: cmp.Or(declared, own), firstWins: d.firstWins}
+	field.ReadPairs(r.URL.RawQuery, func(name string, v field.Value) { f.add(name, v, false) })
 	return f
 }
 
-func (f *form) declared(contentType string) charset.Charset {
-	c, _ := charset.Of(contentType) // An unknown charset is the zero value.
-	return cmp.Or(c, f.charset)
+func (f *form) addBody(body []byte) {
+	body, marked := field.TrimBody(body)
+	declared := f.charset
+	if marked && utf8.Valid(body) {
+		declared = charset.Charset{}
+	}
+	err := field.ReadBody(bytes.TrimRight(body, "\r\n"), declared, func(name string, v field.Value) { f.add(name, v, marked) })
+	for _, unreadable := range []error{field.ErrObject, field.ErrMultipart} {
+		if errors.Is(err, unreadable) {
+			f.refuse(smpp.StatusInvOptParStream, "body", unreadable.Error())
+		}
+	}
+}
+
+func (f *form) add(name string, sent field.Value, marked bool) {
+	v := value{sent: sent, octets: sent.Text, marked: marked}
+	if sent.Format == field.JSON {
+		v.octets, v.nested = flatten(sent)
+		v.decoded = true
+	}
+	if own, _ := charset.Of(sent.ContentType); own != (charset.Charset{}) {
+		v.marked = false
+		if own != f.charset {
+			v.octets, v.decoded = v.in(own), true
+		}
+	}
+	first, repeated := f.values[name]
+	if repeated {
+		differs := v.octets != first.octets || v.nested != first.nested
+		first.twice = first.twice || differs && !f.firstWins
+		v = first
+	}
+	f.values[name] = v
+}
+
+// flatten joins the items of a JSON list with commas, as for several numbers.
+func flatten(sent field.Value) (text string, nested bool) {
+	var items []string
+	for item := range sent.Items {
+		plain, _ := item.Plain() // A huge exponent stays as it is.
+		switch {
+		case item.Kind == field.List, item.Kind == field.Object:
+			plain, nested = "", true
+		case item.Kind == field.Bool && plain == "false": // an empty field
+			plain = ""
+		}
+		items = append(items, plain)
+	}
+	return strings.Join(items, ","), nested
+}
+
+// set replaces a field.
+func (f *form) set(name, octets string) {
+	f.values[name] = value{sent: field.Value{Kind: field.Text, Text: octets}, octets: octets}
 }
 
 func (f *form) refuse(code smpp.Status, name, problem string) {
@@ -63,130 +122,29 @@ func (f *form) get(name string) value {
 	return v
 }
 
-func (f *form) text(name string) string { return f.textIn(name, f.charset.Decode) }
+func (f *form) text(name string) string { return f.toUTF8(name, f.get(name), f.decode) }
 
-// textIn returns a field in UTF-8. Decoders and many clients write U+FFFD for a damaged character,
-// so that character is refused.
-func (f *form) textIn(name string, decode func(string) string) string {
-	v := f.get(name)
+// literal is like text, but leaves a JSON number as it was written. A password 12e34 is no amount.
+func (f *form) literal(name string) string {
+	if v := f.values[name]; v.sent.Format == field.JSON && v.sent.Kind == field.Text {
+		v.octets = v.sent.Text
+		f.values[name] = v
+	}
+	return f.text(name)
+}
+
+func (f *form) decode(v value) string { return v.in(f.charset) }
+
+// toUTF8 converts the value of a field. Decoders and many clients write U+FFFD for a damaged
+// character, so that character is refused.
+func (f *form) toUTF8(name string, v value, decode func(value) string) string {
 	text := v.octets
 	if !v.decoded {
-		text = decode(text)
+		text = decode(v)
 	}
 	if strings.ContainsRune(text, utf8.RuneError) {
 		f.refuse(smpp.StatusInvOptParStream, name, "is in another charset, or has a damaged character")
 		return ""
 	}
-	return strings.TrimPrefix(text, "\uFEFF")
-}
-
-func (f *form) set(name, octets string) { f.values[name] = value{octets: octets} }
-
-func (f *form) add(name string, v value) {
-	if _, ok := f.values[name]; ok {
-		v.twice = true
-	}
-	f.values[name] = v
-}
-
-// addBody detects the format from the first bytes, because many callers send a wrong Content-Type.
-func (f *form) addBody(body []byte) {
-	switch start := bytes.TrimLeft(bytes.TrimPrefix(body, []byte("\uFEFF")), " \t\r\n"); {
-	case bytes.HasPrefix(start, []byte("{")):
-		if !f.addObject(start) {
-			f.refuse(smpp.StatusInvOptParStream, "body", "is not a valid JSON object")
-		}
-	case bytes.HasPrefix(start, []byte("--")):
-		if !f.addParts(start) {
-			f.refuse(smpp.StatusInvOptParStream, "body", "is not a valid multipart form")
-		}
-	default:
-		f.addPairs(strings.TrimRight(string(start), "\r\n"))
-	}
-}
-
-var escapes = regexp.MustCompile(`\+|%[0-9A-Fa-f]{2}`)
-
-// addPairs reads a query or a urlencoded form. Like the old gateways, it keeps a ";", and a "%"
-// that begins no escape.
-func (f *form) addPairs(pairs string) {
-	unescape := func(escape string) string {
-		if octet, err := strconv.ParseUint(escape[1:], 16, 8); err == nil {
-			return string([]byte{byte(octet)})
-		}
-		return " "
-	}
-	for pair := range strings.SplitSeq(pairs, "&") {
-		name, text, _ := strings.Cut(pair, "=")
-		f.add(escapes.ReplaceAllStringFunc(name, unescape), value{octets: escapes.ReplaceAllStringFunc(text, unescape), plus: strings.HasPrefix(text, "+")})
-	}
-}
-
-func (f *form) addObject(body []byte) (ok bool) {
-	// Convert first, because the second octet of a GBK character can look like a backslash.
-	body = []byte(f.charset.Decode(string(body)))
-	if !json.Valid(body) {
-		return false
-	}
-	decoder := json.NewDecoder(bytes.NewReader(body))
-	decoder.UseNumber()
-	_, _ = decoder.Token() // the opening brace
-	for decoder.More() {
-		var member any
-		token, err := decoder.Token()
-		name, isName := token.(string)
-		if err != nil || !isName || decoder.Decode(&member) != nil {
-			return false
-		}
-		f.add(name, jsonValue(member))
-	}
-	return true
-}
-
-// jsonValue joins the items of a list with commas, as for several numbers.
-func jsonValue(member any) value {
-	list, isList := member.([]any)
-	if !isList {
-		list = []any{member}
-	}
-	v, items := value{decoded: true}, make([]string, len(list))
-	for i, item := range list {
-		switch item := item.(type) {
-		case nil:
-		case string:
-			items[i] = item
-		case json.Number:
-			items[i] = item.String()
-		case bool:
-			if item { // false is an empty field
-				items[i] = "true"
-			}
-		default:
-			v.nested = true
-		}
-	}
-	v.octets = strings.Join(items, ",")
-	return v
-}
-
-// addParts reads a multipart form, whose first line is the boundary.
-func (f *form) addParts(body []byte) (ok bool) {
-	line, _, _ := bytes.Cut(body[len("--"):], []byte("\n"))
-	boundary := strings.TrimSpace(string(line))
-	parts := multipart.NewReader(bytes.NewReader(body), boundary)
-	for {
-		part, err := parts.NextPart()
-		if err != nil { // Package multipart takes some truncated forms for complete.
-			return err == io.EOF && bytes.HasSuffix(bytes.TrimSpace(body), []byte("--"+boundary+"--"))
-		}
-		octets, err := io.ReadAll(part)
-		if err != nil {
-			return false
-		}
-		v := value{octets: string(octets)}
-		if c := f.declared(part.Header.Get("Content-Type")); c != f.charset {
-			v = value{octets: c.Decode(v.octets), decoded: true}
-		}
-		f.add(part.FormName(), v)
-	}
+	return strings.TrimPrefix(text, field.BOM)
 }
