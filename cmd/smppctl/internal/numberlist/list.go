@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/cmd/internal/spreadsheet"
 	"smppbridge/cmd/smppctl/internal/xlsx"
 	"smppbridge/configs/textfile"
 )
@@ -44,7 +45,6 @@ var (
 	countryCode   = regexp.MustCompile(`^(?:\+|00)?([1-9]\d{0,2})$`)
 	unixTime      = regexp.MustCompile(`^1\d{9}$`)
 	lostValue     = regexp.MustCompile(`^(?:#N/A|#[A-Z/0]+[!?])`) // a formula error in a spreadsheet
-	totalLabel    = regexp.MustCompile(`(?i)^(?:合计|总计|小计|合計|總計|共|total\b|sum\b)`)
 )
 
 // Read returns the phone numbers in a text or .xlsx file. An empty file, or one with only a
@@ -181,7 +181,7 @@ func (t table) collect(columns []int) (*List, error) {
 	for _, r := range t {
 		before := len(list.Numbers)
 		label := before == 0 || slices.Equal(r.fields, header)
-		total := totalLabel.MatchString(cmp.Or(r.fields...))
+		total := spreadsheet.IsTotal(cmp.Or(r.fields...))
 		for _, column := range columns {
 			field, c := r.at(column)
 			// A number in a "total" row is probably a sum, not a phone number.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/cmd/internal/spreadsheet"
 	"smppbridge/cmd/smppctl/internal/xlsx"
 	"smppbridge/configs/textfile"
 )
@@ -41,6 +42,8 @@ var (
 	textFormula = regexp.MustCompile(`^="([^"]*)"$`) // matches ="0123", which some programs write for text cells
 	roundedID   = regexp.MustCompile(`^\d[.,]\d+[eE]\+\d\d$|^\dE\+\d\d$`)
 	longInteger = regexp.MustCompile(`^\d{16,}$`)
+	// dayZero matches the date 0 as spreadsheets write it into CSV.
+	dayZero = regexp.MustCompile(`^(?:1900[-/.年]0?1[-/.月]0?0|1899[-/.年]12[-/.月]3[01]|0?1/0?0/1900|12/3[01]/1899)(?:$|[日 T])`)
 )
 
 // ReadRecords reads a file of recipients. Unlike [Read], it does not stop at an invalid line,
@@ -112,8 +115,10 @@ func (r Record) Value(column int) (string, error) {
 	switch {
 	case column > len(r.Values) || r.Values[column-1] == "":
 		return "", fmt.Errorf("column %d is empty", column)
-	case r.Values[column-1] == unknownFormat:
-		return "", fmt.Errorf("column %d: %w", column, xlsx.ErrFormat)
+	case cellMarks[r.Values[column-1]] != nil:
+		return "", fmt.Errorf("column %d: %w", column, cellMarks[r.Values[column-1]])
+	case dayZero.MatchString(r.Values[column-1]):
+		return "", fmt.Errorf("column %d: %w", column, xlsx.ErrNoDate)
 	case lostValue.MatchString(r.Values[column-1]), strings.HasPrefix(r.Values[column-1], "####"):
 		return "", fmt.Errorf("column %d holds a spreadsheet error", column)
 	case roundedID.MatchString(r.Values[column-1]):
@@ -227,7 +232,7 @@ func (list *Records) add(r *Record, country string) {
 	first := cmp.Or(r.stored...)
 	comment := strings.HasPrefix(first, "# ") || list.Column == 1 && strings.HasPrefix(r.stored[0], "#") && !lostValue.MatchString(first)
 	switch width := len(list.Header); {
-	case comment, slices.Equal(r.Values, list.Header), totalLabel.MatchString(first) && !c.certain:
+	case comment, slices.Equal(r.Values, list.Header), spreadsheet.IsTotal(first) && !c.certain:
 		list.Skipped = append(list.Skipped, r.Line)
 		return
 	case width > 0 && len(r.Values) > width && cmp.Or(r.Values[width:]...) != "":
@@ -243,6 +248,9 @@ func (list *Records) add(r *Record, country string) {
 		if c.index < len(r.Values) {
 			r.Values[c.index] = c.text
 		}
+	}
+	if i := list.Column - 1; r.Err != nil && i < len(r.Values) {
+		r.Err = cmp.Or(cellMarks[r.Values[i]], r.Err)
 	}
 	list.Lines = append(list.Lines, *r)
 }

@@ -1,6 +1,7 @@
 package numberlist
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -144,20 +145,20 @@ func sheetRecord(row xlsx.Row) Record {
 	shown := make([]string, len(stored))
 	var spanned []spannedCell
 	for i, c := range row.Cells {
-		if c.Stored == "" {
+		if c.Stored == "" && !c.Uncomputed {
 			continue
 		}
 		text, err := c.Shown()
 		switch {
 		case err != nil:
-			text = unknownFormat
+			text = markOf(err)
 		case c.Numeric && longInteger.MatchString(c.Stored):
 			// A numeric cell keeps only 15 digits, so the spreadsheet has rounded this value.
 			// Writing the value with an exponent makes Record.Value report an error.
 			value, _ := strconv.ParseFloat(c.Stored, 64)
 			text = strconv.FormatFloat(value, 'E', 5, 64)
 		}
-		if c.Spanned {
+		if c.Spanned || c.Stored == "" {
 			spanned = append(spanned, spannedCell{i, strings.TrimSpace(text)})
 		} else {
 			shown[i] = text
@@ -168,13 +169,23 @@ func sheetRecord(row xlsx.Row) Record {
 	return r
 }
 
-// A spannedCell is a later column of a merged cell. It gets its text only after the header is
-// found, or a title across the table would look like a header.
+// A spannedCell is a later column of a merged cell, or a formula without a result. It gets its text
+// only after the header is found, or a title across the table would look like a header.
 type spannedCell struct {
 	index int
 	text  string
 }
 
-// unknownFormat stands for a cell that cannot be displayed. It has the shape of a spreadsheet's
+// cellMarks stand for the cells that cannot be displayed. They have the shape of a spreadsheet's
 // error, so the line also fails when it comes back from a file of failed lines.
-const unknownFormat = "#FORMAT!"
+var cellMarks = map[string]error{"#FORMAT!": xlsx.ErrFormat, "#UNCOMPUTED!": xlsx.ErrUncomputed, "#DATE!": xlsx.ErrNoDate}
+
+// markOf returns the mark for an error of Cell.Shown.
+func markOf(err error) string {
+	for mark, cause := range cellMarks {
+		if errors.Is(err, cause) {
+			return mark
+		}
+	}
+	return "#VALUE!"
+}

@@ -1,6 +1,7 @@
 package xlsx
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -14,6 +15,9 @@ const (
 	chinese, english = 0x04, 0x09 // languages in a Windows locale
 )
 
+// ErrNoDate means that a cell in the format of a date has no day. Excel displays it as 1900/1/0.
+var ErrNoDate = errors.New("the date is 0, which a formula gives for an empty cell; enter the date")
+
 func epoch(date1904 bool) time.Time {
 	if date1904 {
 		return time.Date(1904, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -25,6 +29,9 @@ func epoch(date1904 bool) time.Time {
 func (s *section) date(days float64, date1904 bool) (string, error) {
 	if days < 0 || days >= lastDay+1 {
 		return "########", nil
+	}
+	if days < 1 && s.showsDate() {
+		return "", ErrNoDate
 	}
 	step := 1000.0 // Excel rounds to the displayed part of a second, and cuts off larger units
 	for _, t := range s.tokens {
@@ -69,7 +76,7 @@ func (s *section) date(days float64, date1904 bool) (string, error) {
 			}
 		case code[0] == 'd':
 			text = s.datePart(at.Day(), width)
-		case s.nextUnit(i, -1) == 'h' || s.nextUnit(i, 1) == 's':
+		case s.isMinute(i):
 			text = s.datePart(at.Minute(), width)
 		default:
 			text = s.datePart(int(at.Month()), width)
@@ -79,8 +86,23 @@ func (s *section) date(days float64, date1904 bool) (string, error) {
 	return b.String(), nil
 }
 
-// nextUnit returns the letter of the nearest code before or after token i. It tells minutes from
-// months, which both have the code "m".
+// showsDate reports whether the section displays more than a time of day.
+func (s *section) showsDate() bool {
+	for i, t := range s.tokens {
+		switch {
+		case strings.HasPrefix(t.code, "y"), strings.HasPrefix(t.code, "d"), strings.HasPrefix(t.code, "aaa"):
+			return true
+		case strings.HasPrefix(t.code, "m") && !s.isMinute(i):
+			return true
+		}
+	}
+	return false
+}
+
+// isMinute reports whether the code "m" of token i stands for minutes, and not for a month.
+func (s *section) isMinute(i int) bool { return s.nextUnit(i, -1) == 'h' || s.nextUnit(i, 1) == 's' }
+
+// nextUnit returns the letter of the nearest code before or after token i.
 func (s *section) nextUnit(i, direction int) byte {
 	for i += direction; i >= 0 && i < len(s.tokens); i += direction {
 		if code := strings.TrimPrefix(s.tokens[i].code, "["); code != "" && strings.Contains("ymdhs", code[:1]) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 )
 
 // ErrFormat means that this package does not know how Excel displays a cell.
@@ -46,6 +47,7 @@ type section struct {
 	numerals *numerals // set by [DBNum1] and [DBNum2]
 	language int       // the low bits of a Windows locale, or 0
 	isDate   bool
+	colour   string
 }
 
 // A token is either a code in lower case, such as "0" or "yyyy", or a literal text.
@@ -61,8 +63,12 @@ var (
 )
 
 // Shown returns the text that a wide enough cell displays. As an exception, a whole number never
-// gets an exponent. Spaces that only align the text are left out.
+// gets an exponent, and a number that only its colour shows as negative gets a minus. Spaces that
+// only align the text are left out.
 func (c Cell) Shown() (string, error) {
+	if c.Uncomputed {
+		return "", ErrUncomputed
+	}
 	f := c.format
 	if f == nil {
 		f = &format{numbers: []section{{tokens: []token{{code: "general"}}}}}
@@ -87,10 +93,36 @@ func (c Cell) Shown() (string, error) {
 		return s.date(value, f.date1904)
 	}
 	text, isZero := s.number(math.Abs(value))
-	if signed && value < 0 && !isZero {
+	if value < 0 && !isZero && (signed || text != "" && f.onlyColourIsSign(s, value)) {
 		text = "-" + text
 	}
 	return text, nil
+}
+
+// onlyColourIsSign reports whether a negative value's section differs from that for its amount by
+// its colour, and has no sign, bracket or word of its own.
+func (f *format) onlyColourIsSign(negative *section, value float64) bool {
+	var positive section
+	if s, _ := f.choose(-value); s != nil {
+		positive = *s
+	}
+	usual := positive.literals()
+	isMark := func(r rune) bool {
+		isUnit := unicode.Is(unicode.Sc, r) || r == '元'
+		return !isUnit && !unicode.IsSpace(r) && !strings.ContainsRune(usual, r)
+	}
+	return negative.colour != positive.colour && !strings.ContainsFunc(negative.literals(), isMark)
+}
+
+// literals returns the fixed texts of the section.
+func (s *section) literals() string {
+	var b strings.Builder
+	for _, t := range s.tokens {
+		if t.code == "" {
+			b.WriteString(t.text)
+		}
+	}
+	return b.String()
 }
 
 // choose returns the section for a value, and whether a minus sign must be added.
@@ -190,6 +222,7 @@ func (s *section) addBracket(word string) bool {
 		s.numerals = chineseNumerals[code]
 		return s.numerals != nil
 	}
+	s.colour = code
 	return true
 }
 

@@ -1,6 +1,7 @@
 package xlsx
 
 import (
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -24,10 +25,11 @@ type Sheet struct {
 	// HiddenColumns has the hidden columns, counted from 1. Rows fills it.
 	HiddenColumns map[int]bool
 
-	book    *Workbook
-	path    string
-	content []byte
-	used    cost
+	book     *Workbook
+	path     string
+	content  []byte
+	used     cost
+	formulas formulas
 }
 
 // A Row is a line of a sheet that has at least one value.
@@ -45,7 +47,9 @@ type Cell struct {
 	Numeric bool
 	// Spanned marks the second and later columns of a merged cell.
 	Spanned bool
-	format  *format
+	// Uncomputed marks a formula without a result. Stored is then "0" or empty.
+	Uncomputed bool
+	format     *format
 }
 
 // A cost measures what a file omits: it has no empty cells, and stores a repeated text once.
@@ -88,6 +92,7 @@ func (s *Sheet) readRows(yield func(Row) bool) error {
 	if err := s.load(); err != nil {
 		return err
 	}
+	s.formulas = s.newFormulas()
 	var row Row
 	column := 0
 	for d := newDecoder(s.content); ; {
@@ -161,9 +166,16 @@ func position(name string) (column, line int) {
 }
 
 func (s *Sheet) addCell(row *Row, column int, d *xml.Decoder, tag xml.StartElement) error {
-	text, err := readText(d)
-	if err != nil || text == "" {
+	text, formula, err := readText(d)
+	if err = cmp.Or(err, s.noteArray(formula)); err != nil {
 		return err
+	}
+	uncomputed := s.formulas.isPlaceholder(text, attr(tag, "t"), formula != nil, column, row.Line)
+	switch {
+	case uncomputed && (text != "" || len(row.Cells) > 0): // Empty formulas alone make no row.
+		return s.put(row, column, Cell{Stored: text, Uncomputed: true})
+	case text == "":
+		return nil
 	}
 	c := Cell{Stored: text}
 	if style, _ := strconv.Atoi(attr(tag, "s")); style >= 0 && style < len(s.book.formats) { // the default is 0

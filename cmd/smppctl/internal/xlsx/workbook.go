@@ -3,6 +3,8 @@
 // is written to disk, and errors contain no cell's value.
 //
 //	workbook.go  Open reads the list of sheets, the shared texts and the formats
+//	file_type.go recognises the files of spreadsheets, also those that it cannot read
+//	formula.go   recognises formulas that no spreadsheet has computed
 //	sheet.go     reads the rows of a sheet
 //	merged.go    repeats the value of a merged cell
 //	format.go    parses a number format, and chooses its section
@@ -29,30 +31,23 @@ import (
 // MaxUnpacked limits the total size of the parts that are read. They stay in memory.
 const MaxUnpacked = 512 << 20
 
-// These are the first bytes of .xlsx and .xls files.
-const xlsxMagic, xlsMagic = "PK\x03\x04", "\xD0\xCF\x11\xE0"
-
-// IsWorkbook reports whether data begins like an .xlsx or .xls file.
-func IsWorkbook(data []byte) bool {
-	return bytes.HasPrefix(data, []byte(xlsxMagic)) || bytes.HasPrefix(data, []byte(xlsMagic))
-}
-
 // A Workbook is an open .xlsx file.
 type Workbook struct {
 	Sheets []*Sheet // at least one
 
-	parts    map[string]*zip.File // the parts that are not read yet, by lower-case path
-	texts    []string             // the shared texts
-	formats  []*format            // by the index of a cell's style
-	date1904 bool
-	unpacked int  // bytes read so far
-	used     cost // sum over all sheets
+	parts       map[string]*zip.File // the parts that are not read yet, by lower-case path
+	texts       []string             // the shared texts
+	formats     []*format            // by the index of a cell's style
+	date1904    bool
+	recalculate bool // the file asks the spreadsheet to compute all formulas
+	unpacked    int  // bytes read so far
+	used        cost // sum over all sheets
 }
 
 // Open reads everything but the sheets' cells.
 func Open(data []byte) (*Workbook, error) {
-	if bytes.HasPrefix(data, []byte(xlsMagic)) {
-		return nil, errors.New("this is an .xls file or has a password; save it as .xlsx or CSV without a password")
+	if err := CheckFileType(data); err != nil {
+		return nil, err
 	}
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -61,6 +56,9 @@ func Open(data []byte) (*Workbook, error) {
 	w := &Workbook{parts: map[string]*zip.File{}}
 	for _, f := range archive.File {
 		w.parts[partName("", f.Name)] = f
+	}
+	if err := w.checkArchiveType(); err != nil {
+		return nil, err
 	}
 	if err := w.readIndex(); err != nil {
 		return nil, fmt.Errorf("read as .xlsx: %w", err)
@@ -98,6 +96,8 @@ func (w *Workbook) readIndex() error {
 			switch tag.Name.Local {
 			case "workbookPr":
 				w.date1904 = w.date1904 || isTrue(attr(tag, "date1904"))
+			case "calcPr":
+				w.recalculate = isTrue(attr(tag, "fullCalcOnLoad"))
 			case "sheet":
 				hidden := cmp.Or(attr(tag, "state"), "visible") != "visible"
 				w.Sheets = append(w.Sheets, &Sheet{Name: attr(tag, "name"), Hidden: hidden, book: w, path: links[attr(tag, "id")]})
@@ -108,7 +108,7 @@ func (w *Workbook) readIndex() error {
 			if tag.Name.Local != "si" {
 				return nil
 			}
-			text, err := readText(d)
+			text, _, err := readText(d)
 			w.texts = append(w.texts, text)
 			return err
 		}),
@@ -226,21 +226,24 @@ func isTrue(s string) bool { return s == "1" || s == "true" }
 var escapedRune = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 
 // readText reads to the end of the current cell or shared text, and returns its value. It
-// leaves out formulas and phonetic guides.
-func readText(d *xml.Decoder) (string, error) {
+// leaves out formulas and phonetic guides. The result "formula" is the tag of a formula, or nil.
+func readText(d *xml.Decoder) (_ string, formula *xml.StartElement, _ error) {
 	var text []byte
 	inValue, inGuide := false, false
 	for depth := 1; depth > 0; {
 		token, err := d.Token()
 		if err != nil {
-			return "", errDamaged
+			return "", nil, errDamaged
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
 			depth++
 			inValue, inGuide = t.Name.Local == "v" || t.Name.Local == "t", inGuide || t.Name.Local == "rPh"
-			if t.Name.Local == "is" { // some programs also write the text as <v>
+			switch t.Name.Local {
+			case "is": // some programs also write the text as <v>
 				text = nil
+			case "f":
+				formula = new(t)
 			}
 		case xml.EndElement:
 			depth--
@@ -252,10 +255,10 @@ func readText(d *xml.Decoder) (string, error) {
 		}
 	}
 	if !bytes.Contains(text, []byte("_x")) {
-		return string(text), nil
+		return string(text), formula, nil
 	}
 	return escapedRune.ReplaceAllStringFunc(string(text), func(s string) string {
 		code, _ := strconv.ParseUint(s[2:6], 16, 16) // the pattern has four digits
 		return string(rune(code))
-	}), nil
+	}), formula, nil
 }

@@ -82,16 +82,16 @@ func (c *conversion) readStore(path string, content []byte) error {
 	return nil
 }
 
-// unpickle decodes a Python pickle. It replaces every error with errStore, because the pickle
-// library's errors can quote passwords from the file.
+// unpickle decodes a Python pickle. It replaces the pickle library's errors with errStore,
+// because they can quote passwords from the file.
 func unpickle(body []byte) (root any, err error) {
 	defer func() {
 		if recover() != nil { // the library panics on some damaged files
 			err = errStore
 		}
 	}()
-	if !withinLimits(body) {
-		return nil, errStore
+	if err := checkLimits(body); err != nil {
+		return nil, err
 	}
 	u := pickle.NewUnpickler(bytes.NewReader(body))
 	u.FindClass = func(_, name string) (any, error) { return &pyObject{class: name}, nil }

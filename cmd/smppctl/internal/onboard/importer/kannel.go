@@ -88,7 +88,7 @@ func (c *conversion) convertKannelUser(s *section, types []string, smscID string
 // kannelRoutes returns the routes that a Kannel user may use. smscID is the smsc-id that Kannel
 // assigns to the user's messages, or "" if there is none.
 func (c *conversion) kannelRoutes(user *section, smscID string) []string {
-	var named, general, all []string
+	var named, preferred, general, all []string
 	for _, r := range c.routes {
 		lists := func(key string) bool {
 			return c.step(len(r.source.use(key))) && slices.Contains(splitList(r.source.use(key)), smscID)
@@ -96,7 +96,9 @@ func (c *conversion) kannelRoutes(user *section, smscID string) []string {
 		all = append(all, r.Name)
 		switch {
 		case lists("denied-smsc-id"), r.source.use("allowed-smsc-id") != "" && !lists("allowed-smsc-id"):
-		case lists("preferred-smsc-id"), lists("allowed-smsc-id"), lists("smsc-id"):
+		case lists("preferred-smsc-id"):
+			named, preferred = append(named, r.Name), append(preferred, r.Name)
+		case lists("allowed-smsc-id"), lists("smsc-id"):
 			named = append(named, r.Name)
 		default:
 			general = append(general, r.Name)
@@ -104,6 +106,7 @@ func (c *conversion) kannelRoutes(user *section, smscID string) []string {
 	}
 	switch {
 	case len(named) > 0:
+		c.noteSpares(user, named, preferred, general)
 		return named
 	case smscID != "" && len(general) > 0:
 		c.note(Wider, user.at, "%s: its message centre is not imported, so it uses the other routes", user.label())
@@ -114,6 +117,19 @@ func (c *conversion) kannelRoutes(user *section, smscID string) []string {
 		}
 	}
 	return general
+}
+
+// noteSpares reports the message centres that Kannel uses when the user's first choice is down. The
+// import cannot rank them, because a route's priority applies to all accounts.
+func (c *conversion) noteSpares(user *section, named, preferred, general []string) {
+	if len(general) > 0 {
+		c.note(Action, user.at, "%s: Kannel could also send through %s; to keep a spare, add it to the account's routes, with a higher number in its priority",
+			user.label(), strings.Join(general, ", "))
+	}
+	if len(preferred) > 0 && len(preferred) < len(named) {
+		c.note(Action, user.at, "%s: Kannel preferred %s; give the account's other routes a higher number in their priority",
+			user.label(), strings.Join(preferred, ", "))
+	}
 }
 
 func (c *conversion) convertSMSC(s *section) {

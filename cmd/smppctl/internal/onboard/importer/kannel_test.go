@@ -79,6 +79,12 @@ func TestKannelRoutes(t *testing.T) {
 	check(t, err)
 }
 
+func TestKannelSpareCentresAreReported(t *testing.T) {
+	const first = webUser + "default-smsc=a" + smsc + "smsc-id=main|preferred-smsc-id=a"
+	importFiles(t, "k", first+smsc+"smsc-id=spare"+smsc+"smsc-id=other|denied-smsc-id=a").wantNotes(t, Action, "could also send through spare;")
+	importFiles(t, "k", first+smsc+"smsc-id=spare|allowed-smsc-id=a").wantNotes(t, Action, "Kannel preferred main;")
+}
+
 func TestKannelPrefixesBecomeCountries(t *testing.T) {
 	want(t, "countries", "[+86 +852]", importFiles(t, "k", smsc+"allowed-prefix=86;+86;00852").policy.Routes[0].Countries)
 	for _, setting := range []string{"+852;138", "+86|denied-prefix=+8"} {

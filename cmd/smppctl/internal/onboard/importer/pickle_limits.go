@@ -3,6 +3,7 @@ package importer
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"strings"
 )
 
@@ -10,8 +11,13 @@ const (
 	maxOpcodes = 2_000_000
 	maxMarks   = 200_000 // the pickle library allocates a new stack for each MARK opcode
 
+	maxNumber = 1024 // bytes; the time for converting a number grows with the square of its length
+
 	opMark, opStop, opFrame = '(', '.', 0x95
+	numberOpcodes           = "FIL\x8b"
 )
+
+var errLongNumber = errors.New("the Jasmin store file is damaged: it has a number of more than 1,000 digits")
 
 // These tables list the pickle opcodes that have an argument.
 var (
@@ -23,20 +29,25 @@ var (
 	lineOpcodes = []string{1: "FILPSVgp", 2: "ci"}
 )
 
-// withinLimits reports whether data in Python's pickle format can be loaded with bounded
-// memory. The pickle library trusts each length field and allocates that many bytes in advance.
-// So one corrupt byte could cost gigabytes.
-func withinLimits(body []byte) bool {
+// checkLimits returns an error unless data in Python's pickle format can be loaded with bounded
+// memory and time. The pickle library trusts each length field and allocates that many bytes in
+// advance. So one corrupt byte could cost gigabytes.
+func checkLimits(body []byte) error {
 	for opcodes, marks := 0, 0; len(body) > 0 && opcodes < maxOpcodes && marks < maxMarks; opcodes++ {
 		switch body[0] {
 		case opStop:
-			return true
+			return nil
 		case opMark:
 			marks++
 		}
-		body = skipArgument(body[0], body[1:])
+		rest := skipArgument(body[0], body[1:])
+		isNumber := strings.IndexByte(numberOpcodes, body[0]) >= 0
+		if isNumber && len(rest) > 0 && len(body)-len(rest) > maxNumber {
+			return errLongNumber
+		}
+		body = rest
 	}
-	return false
+	return errStore
 }
 
 // skipArgument returns the bytes after the opcode's argument, or nil if the argument is incomplete.

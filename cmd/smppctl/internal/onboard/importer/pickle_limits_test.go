@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"errors"
 	"runtime"
 	"strings"
 	"testing"
@@ -19,6 +20,20 @@ func TestDamagedStoreNeedsLittleMemory(t *testing.T) {
 		runtime.ReadMemStats(&after)
 		if used := (after.TotalAlloc - before.TotalAlloc) >> 20; err == nil || used > 32 {
 			t.Errorf("%.12q: error = %v, allocated = %d MiB; want an error and at most 32 MiB", body, err, used)
+		}
+	}
+}
+
+func TestLongNumberInStoreIsRefused(t *testing.T) {
+	digits := strings.Repeat("1", 1<<16)
+	for body, want := range map[string]error{
+		"L" + digits + "L\n":            errLongNumber,
+		"\x8b\x00\x00\x01\x00" + digits: errLongNumber,
+		"L" + digits[:300] + "L\n":      nil,
+		"V" + digits + "\n":             nil,
+	} {
+		if _, err := unpickle([]byte(body + ".")); !errors.Is(err, want) {
+			t.Errorf("%.12q: error = %v, want %v", body, err, want)
 		}
 	}
 }

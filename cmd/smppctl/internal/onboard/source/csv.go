@@ -14,6 +14,9 @@ import (
 // does not occur in SMS texts, so no line is split.
 const noDelimiter = '\x1f'
 
+// wideComma is the comma of Chinese texts. People also type it between cells.
+const wideComma = '，'
+
 func (r *reader) newCSV(in io.Reader, delimiter rune) *csv.Reader {
 	c := csv.NewReader(in)
 	c.Comma, c.FieldsPerRecord, c.LazyQuotes = delimiter, -1, true
@@ -34,8 +37,7 @@ func (r *reader) findDelimiter() (delimiter rune, certain bool) {
 	}
 	delimiter = noDelimiter
 	for _, d := range "\t;|," {
-		rows, _ := r.newCSV(strings.NewReader(strings.Join(lines, "\n")), d).ReadAll() // With LazyQuotes, parsing cannot fail.
-		rows = slices.DeleteFunc(rows, func(row []string) bool { return filledCells(row) == 0 })
+		rows := r.splitLines(lines, d)
 		width, regular, data := commonWidth(rows), 0, 0
 		if len(rows) > 1 && len(rows[0]) == 1 && isTextHeader(rows[0][0]) && !isASCII(rows[0][0]) {
 			certain = true
@@ -61,7 +63,31 @@ func (r *reader) findDelimiter() (delimiter rune, certain bool) {
 			delimiter = d
 		}
 	}
+	if !certain && r.hasWideHeader(r.splitLines(lines, wideComma)) {
+		return wideComma, true
+	}
 	return delimiter, certain
+}
+
+// splitLines returns the rows that are not empty.
+func (r *reader) splitLines(lines []string, delimiter rune) [][]string {
+	rows, _ := r.newCSV(strings.NewReader(strings.Join(lines, "\n")), delimiter).ReadAll() // With LazyQuotes, parsing cannot fail.
+	return slices.DeleteFunc(rows, func(row []string) bool { return filledCells(row) == 0 })
+}
+
+// hasWideHeader reports whether a header proves that wideComma separates the cells. It has only
+// labels, and names the text column. It is the first row with several cells, or data follows it.
+func (r *reader) hasWideHeader(rows [][]string) bool {
+	isName, _ := columnName(r.opts.Column)
+	first := slices.IndexFunc(rows, func(row []string) bool { return filledCells(row) > 1 })
+	for i, row := range rows[:min(len(rows), maxTitles+1)] {
+		isHeader := filledCells(row) > 1 && slices.ContainsFunc(row, isName) && !slices.ContainsFunc(row, isValue)
+		dataFollows := i+1 < len(rows) && isDataRow(rows[i+1])
+		if isHeader && (i == first || dataFollows) {
+			return true
+		}
+	}
+	return false
 }
 
 func isSuccessor(cell, previous string) bool {
@@ -79,7 +105,9 @@ func (r *reader) readCSV() error {
 		return err
 	}
 	t.delimiter = string(delimiter)
-	if t.header == nil && delimiter != '\t' {
+	if delimiter == wideComma { // Nearly every text has it too, and nobody types quotes.
+		t.spilled, t.after = true, t.width-1-t.column
+	} else if t.header == nil && delimiter != '\t' {
 		first, after, spilled := t.findSpill(sample)
 		if spilled && r.opts.Column == "" {
 			t.column, t.after, t.spilled = first, after, true

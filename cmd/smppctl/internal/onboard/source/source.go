@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"smppbridge/cmd/smppctl/internal/xlsx"
 )
 
 // headSize is the number of bytes that are read to detect the format and the encoding. It is
@@ -149,6 +151,9 @@ func (r *reader) read() error {
 		return r.readWorkbook()
 	}
 	if actual := binaryFormat(r.head); actual != "" {
+		if err := xlsx.CheckFileType([]byte(r.head)); err != nil {
+			return err
+		}
 		return fmt.Errorf("the file's format is %s, not %s; omit --from", actual, format)
 	}
 	r.prepareLines()
@@ -175,7 +180,7 @@ func binaryFormat(head string) string {
 	switch {
 	case hasPrefix(head, "\xa1\xb2\xc3\xd4", "\xd4\xc3\xb2\xa1", "\xa1\xb2\x3c\x4d", "\x4d\x3c\xb2\xa1"), isPcapng(head):
 		return "pcap"
-	case hasPrefix(head, "PK\x03\x04", "\xd0\xcf\x11\xe0"):
+	case xlsx.IsWorkbook([]byte(head)):
 		return "xlsx"
 	}
 	return ""

@@ -32,6 +32,7 @@ const (
 	skipSnapped   = "truncated packets (capture with -s 0)"
 	skipNotTCP    = "packets without a readable TCP header"
 	skipTitle     = "titles and repeated headers"
+	skipTotal     = "rows of totals"
 	skipWide      = "rows with too many cells"
 	skipSheet     = "other sheets (choose one with --sheet)"
 )

@@ -60,12 +60,8 @@ func filledCells(row []string) (n int) {
 // "column" gives the name or number of the text column. If the argument is empty, findTable
 // picks the most likely column.
 func findTable(rows [][]string, column string) (table, error) {
-	number, err := strconv.Atoi(column)
-	byName := column != "" && err != nil
-	isName := isTextHeader
-	if byName {
-		isName = func(cell string) bool { return strings.EqualFold(cleanCell(cell), cleanCell(column)) }
-	}
+	number, _ := strconv.Atoi(column) // 0 for a name
+	isName, byName := columnName(column)
 	t := table{start: findHeader(rows, isName) + 1, width: commonWidth(rows)}
 	if t.start > 0 {
 		t.header = rows[t.start-1]
@@ -95,6 +91,21 @@ func findTable(rows [][]string, column string) (table, error) {
 	return t, nil
 }
 
+// columnName returns the test for the header of the text column, and whether the user has named it.
+func columnName(column string) (isName func(cell string) bool, byName bool) {
+	if _, err := strconv.Atoi(column); column == "" || err == nil {
+		return isTextHeader, false
+	}
+	return func(cell string) bool { return strings.EqualFold(cleanCell(cell), cleanCell(column)) }, true
+}
+
+// isValue reports whether a cell is too long for a label, or has a sentence or a number.
+func isValue(cell string) bool {
+	return len(cell) > 30 || strings.ContainsAny(cell, "，。！") || hasDigit(cell[:max(0, len(cell)-1)])
+}
+
+func hasDigit(cell string) bool { return strings.ContainsFunc(cell, unicode.IsDigit) }
+
 // findHeader returns the index of the header row, or -1. It first looks for a row that contains
 // the name of the text column. If there is none, it looks for a row of short labels above the
 // data.
@@ -106,10 +117,6 @@ func findHeader(rows [][]string, isName func(string) bool) int {
 	})
 	if named >= 0 {
 		return named
-	}
-	hasDigit := func(cell string) bool { return strings.ContainsFunc(cell, unicode.IsDigit) }
-	isValue := func(cell string) bool {
-		return len(cell) > 30 || strings.ContainsAny(cell, "，。！") || hasDigit(cell[:max(0, len(cell)-1)])
 	}
 	for i, row := range rows {
 		if filledCells(row) < max(2, (commonWidth(rows)+1)/2) {
@@ -198,6 +205,8 @@ func (r *reader) readRow(t table, row []string) {
 		row[t.column] = strings.Join(row[t.column:], t.delimiter)
 	}
 	switch {
+	case t.isTotal(row):
+		r.skip(skipTotal)
 	case t.column >= len(row) || row[t.column] == "NULL" || row[t.column] == `\N`:
 		r.skip(skipEmpty)
 	case slices.Equal(row, t.header):
@@ -217,6 +226,20 @@ func (r *reader) readRow(t table, row []string) {
 		}
 		r.emitRow(spreadsheet.Unescape(text), phone)
 	}
+}
+
+// isTotal reports whether a row has totals. A name or a text can begin like a total's label, so
+// the label or the text must be a mere count.
+func (t table) isTotal(row []string) bool {
+	first := slices.IndexFunc(row, func(cell string) bool { return !isBlank(cell) })
+	if first < 0 {
+		return false
+	}
+	label := cleanCell(row[first])
+	if !spreadsheet.IsTotal(label) || slices.ContainsFunc(row, mobileCell.MatchString) {
+		return false
+	}
+	return spreadsheet.IsCount(label) || t.column >= len(row) || spreadsheet.IsCount(cleanCell(row[t.column]))
 }
 
 func readSample(next func() []string) (rows [][]string) {

@@ -73,7 +73,9 @@ func (r *reader) sheetRows(sheet *xlsx.Sheet) (next func() []string, stop func()
 			r.err = cmp.Or(r.err, err)
 			values := make([]string, len(row.Cells))
 			for i, c := range row.Cells {
-				values[i] = c.Stored
+				if !c.Uncomputed {
+					values[i] = c.Stored
+				}
 			}
 			if filledCells(values) > 0 {
 				return values
