@@ -3,7 +3,9 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"net"
 	"net/http"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -50,7 +52,9 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	q := d.Read(r, body, h.Now())
 	if q.Password == "" && q.Fault != nil && q.Fault.Code == smpp.StatusInvOptParStream { // The login may be in the unreadable part.
 		if h.mayUse(q.Account, d) {
-			h.note(Caller{Account: q.Account}, refusal.OpHTTP, "dialect", faultDetail(q.Fault).Error())
+			peer, _ := netip.ParseAddrPort(r.RemoteAddr) // The listener has only TCP addresses.
+			c := Caller{Account: q.Account, From: net.TCPAddrFromAddrPort(peer)}
+			h.note(c, refusal.OpHTTP, "dialect", faultDetail(q.Fault).Error())
 		}
 		return Sent{}, &Error{Code: q.Fault.Code, Message: q.Fault.Message}
 	}
