@@ -122,6 +122,12 @@ func (b *Bridge) checkPause(x *Brake) error {
 // ReleaseBrake ends the pause of an account, a template or a route. It returns false if there
 // was no such pause.
 func (b *Bridge) ReleaseBrake(ctx context.Context, kind, name string) (was bool, err error) {
+	wasLimited := false
+	if kind == policy.PauseAccount {
+		if wasLimited, err = b.ReleaseBrake(ctx, policy.PauseLimited, name); err != nil {
+			return false, err
+		}
+	}
 	was, err = b.state.PutRecord(ctx, store.PutItem{Space: policy.SpacePause, Key: kind + "/" + name})
 	if err != nil {
 		return false, fmt.Errorf("resume %s %s: %w", kind, name, err)
@@ -129,5 +135,5 @@ func (b *Bridge) ReleaseBrake(ctx context.Context, kind, name string) (was bool,
 	if was {
 		b.state.Log.InfoContext(ctx, "resumed", "kind", kind, "name", Brake{Kind: kind, Name: name}.Masked().Name)
 	}
-	return was, nil
+	return was || wasLimited, nil
 }

@@ -15,6 +15,8 @@ type OIDC struct {
 	ClientSecretFile string             `yaml:"client_secret_file"` // file of mode 0600 that holds the client secret
 	Claim            string             `yaml:"claim"`              // claim of the ID token that lists the groups; default groups
 	Roles            *map[string]string `yaml:"roles"`              // role of each group: view, operate or admin
+
+	Accounts *map[string][]string `yaml:"accounts"` // accounts to which a group of roles is limited; a group without an entry sees all accounts
 }
 
 // Audit configures the audit log of the admin listener.
@@ -30,6 +32,9 @@ func (h *HTTP) Proxies() []netip.Prefix { return orZero(h.Proxy).Networks() }
 
 // RoleOf returns the role of a group, or "" if the group is not listed.
 func (o *OIDC) RoleOf(group string) string { return orZero(o.Roles)[group] }
+
+// AccountsOf returns the accounts to which a group is limited, or nil.
+func (o *OIDC) AccountsOf(group string) []string { return orZero(o.Accounts)[group] }
 
 func orZero[T any](p *T) (v T) {
 	if p != nil {
@@ -48,6 +53,9 @@ func (h *HTTP) dropEmpty() {
 	}
 	if len(orZero(h.OIDC.Roles)) == 0 {
 		h.OIDC.Roles = nil
+	}
+	if len(orZero(h.OIDC.Accounts)) == 0 {
+		h.OIDC.Accounts = nil
 	}
 }
 
@@ -82,6 +90,16 @@ func (o *OIDC) check(c *checker) {
 	for _, group := range slices.Sorted(maps.Keys(orZero(o.Roles))) {
 		if role := o.RoleOf(group); !slices.Contains([]string{"view", "operate", "admin"}, role) {
 			c.addf("http.oidc.roles", "%s is not a role; allowed: view, operate, admin", quote(role))
+		}
+	}
+	for _, group := range slices.Sorted(maps.Keys(orZero(o.Accounts))) {
+		switch accounts := o.AccountsOf(group); {
+		case o.RoleOf(group) == "":
+			c.addf("http.oidc.accounts", "%s is not a group of http.oidc.roles", quote(group))
+		case o.RoleOf(group) == "admin":
+			c.addf("http.oidc.accounts", "%s has the role admin, which cannot be limited", quote(group))
+		case len(accounts) == 0 || slices.Contains(accounts, ""):
+			c.addf("http.oidc.accounts", "%s has an empty list or name; allowed: such as [shop]", quote(group))
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 )
 
 func TestHTTPIsComparable(t *testing.T) {
-	n, err := ParseNode("n.yaml", []byte("http: {names: [], proxy: {from: []}, oidc: {roles: {}}}"))
+	n, err := ParseNode("n.yaml", []byte("http: {names: [], proxy: {from: []}, oidc: {roles: {}, accounts: {}}}"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -17,6 +17,7 @@ func TestHTTPIsComparable(t *testing.T) {
 
 func TestInvalidAdminKeys(t *testing.T) {
 	const oidc = "http:\n oidc:\n  issuer: https://id.example.com\n  "
+	const groups = oidc + "roles: {ops: view, it: admin}\n  accounts: "
 	for doc, key := range map[string]string{
 		"http: {names: ['sms.example.com:443']}":          "http.names",
 		"http: {names: sms.example.com}":                  "http.names",
@@ -30,6 +31,12 @@ func TestInvalidAdminKeys(t *testing.T) {
 		oidc + "claim: ''":                                "http.oidc.claim",
 		oidc + "roles: {}":                                "http.oidc.roles",
 		oidc + "roles: {ops: root}":                       "http.oidc.roles",
+		groups + "{other: [a]}":                           "http.oidc.accounts",
+		groups + "{it: [a]}":                              "http.oidc.accounts",
+		groups + "{ops: []}":                              "http.oidc.accounts",
+		groups + "{ops: }":                                "http.oidc.accounts",
+		groups + "{ops: ['']}":                            "http.oidc.accounts",
+		groups + "{ops: [~]}":                             "http.oidc.accounts",
 		"audit: {retention: 23h}":                         "audit.retention",
 		"audit: {retention: 90000h}":                      "audit.retention",
 	} {

@@ -91,6 +91,8 @@ http:
     claim: groups
     # role of each group: view, operate or admin
     roles: {}
+    # accounts to which a group of roles is limited; a group without an entry sees all accounts
+    accounts: {}
 
 # The audit log of the admin listener.
 audit:

@@ -29,6 +29,10 @@ const (
 	PauseRoute    = "route"
 	PausePrefix   = "prefix" // a phone number prefix of one account (see PrefixName)
 
+	// PauseLimited is the kind under which a pause with Pause.Limited is stored and ended. With a
+	// record of its own, a limited user can neither replace nor end another user's pause.
+	PauseLimited = "limited_account"
+
 	PauseHold   = "hold"   // submits are accepted, but messages are not sent
 	PauseRefuse = "refuse" // new submits are refused, and messages accepted earlier are not sent
 )
@@ -46,6 +50,9 @@ type Pause struct {
 	Reason  string    `json:"reason,omitempty"`
 	At      time.Time `json:"at"`
 	Waiting int       `json:"waiting,omitempty"` // number of waiting messages of a paused account
+	// Limited marks the pause of an account by a user who is limited to some accounts. Another
+	// pause of the account hides it. It needs cluster version 6.
+	Limited bool `json:"limited,omitempty"`
 }
 
 // A pauseRecord is the JSON form in which a pause is stored.
@@ -135,13 +142,17 @@ func (c *Current) LoadPauses() (*Pauses, error) {
 	next.prefixes = map[string][]pausedPrefix{}
 	for i := range records {
 		x := parsePause(&records[i])
+		if next.Has(x.Kind, x.Name) { // The key of a limited pause follows that of the other one.
+			continue
+		}
 		next.List = append(next.List, x)
-		next.modes[records[i].Key] = x.Mode
+		next.modes[x.Kind+"/"+x.Name] = x.Mode
 		if x.Kind == PausePrefix {
 			account, digits := SplitPrefixName(x.Name)
 			next.prefixes[account] = append(next.prefixes[account], pausedPrefix{digits, x.Mode})
 		}
 	}
+	slices.SortFunc(next.List, func(a, b Pause) int { return cmp.Or(strings.Compare(a.Kind, b.Kind), strings.Compare(a.Name, b.Name)) })
 	c.pausesVersion = version
 	if cur != nil && slices.Equal(cur.List, next.List) { // the registry change did not affect the pauses
 		return cur, nil
@@ -158,13 +169,21 @@ func parsePause(r *store.Record) Pause {
 		v.Mode = PauseHold
 	}
 	kind, name, _ := strings.Cut(r.Key, "/")
-	return Pause{Kind: kind, Name: name, Mode: v.Mode, By: v.By, Reason: v.Reason, At: store.FromMillis(cmp.Or(v.At, r.At)).UTC()}
+	x := Pause{Kind: kind, Name: name, Mode: v.Mode, By: v.By, Reason: v.Reason, At: store.FromMillis(cmp.Or(v.At, r.At)).UTC()}
+	if kind == PauseLimited {
+		x.Kind, x.Limited = PauseAccount, true
+	}
+	return x
 }
 
 // PutItem returns the pause's record for the registry.
 func (x *Pause) PutItem() (store.PutItem, error) {
 	value, err := json.Marshal(pauseRecord{Mode: x.Mode, By: x.By, Reason: x.Reason, At: x.At.UnixMilli()})
-	return store.PutItem{Space: SpacePause, Key: x.Kind + "/" + x.Name, Value: value}, err
+	kind := x.Kind
+	if x.Limited && kind == PauseAccount {
+		kind = PauseLimited
+	}
+	return store.PutItem{Space: SpacePause, Key: kind + "/" + x.Name, Value: value}, err
 }
 
 // FollowPauses keeps the pauses up to date, until ctx ends.

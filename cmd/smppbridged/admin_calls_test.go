@@ -40,6 +40,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `GET /v1/days`},
 	{"view", 200, `GET /v1/accounts`},
 	{"view", 200, `GET /v1/accounts/otp`},
+	{"view", 200, `GET /v1/accounts/otp/client`},
 	{"view", 200, `GET /v1/binds`},
 	{"admin", 404, `GET /v1/unmatched?account=otp`},
 	{"view", 200, `GET /v1/journal`},

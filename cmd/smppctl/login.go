@@ -72,6 +72,9 @@ func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_
 	case err == nil:
 		node.Tokens.Value = token
 		_, err = adminapi.GetStatus.Raw(p.cmd.Context(), node, adminapi.Empty{}, nil)
+		if adminapi.HasStatus(err, http.StatusForbidden) { // The user may be limited to some accounts.
+			_, err = adminapi.ListNames.Raw(p.cmd.Context(), node, adminapi.Empty{}, nil)
+		}
 		return token, err
 	case paste:
 		return "", err

@@ -1,10 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,6 +18,8 @@ import (
 
 const expiresUsage = "validity of the token, such as 90d (default: one year)"
 
+const accountUsage = "limit the user to this account; repeat the flag for more accounts"
+
 // userCommands builds the subcommands of "user".
 type userCommands struct{ node adminapi.Client }
 
@@ -23,7 +28,8 @@ func newUser() *cobra.Command {
 		Use:   "user",
 		Short: "Manage the users of the admin listener",
 		Long: `Manage the users of the admin listener. Changes apply to all nodes. The roles are view, operate
-and admin. Once a user exists, requests need a login. Only root on a node's own machine is exempt.`,
+and admin. Once a user exists, requests need a login. Only root on a node's own machine is exempt.
+With --account, a user with the role view or operate sees only these accounts and their messages.`,
 	}
 	var u userCommands
 	for _, sub := range []*cobra.Command{u.add(), u.list(), u.role(), u.token(), u.password(), u.remove()} {
@@ -51,6 +57,7 @@ func (u *userCommands) add() *cobra.Command {
 	cmd.Flags().StringVar(&req.Role, "role", "", "view, operate or admin; the first user must be an admin")
 	cmd.Flags().BoolVar(&req.Token, "token", false, "create a token for scripts instead of a password")
 	cmd.Flags().Var((*validity)(&req.Expires), "expires", expiresUsage)
+	cmd.Flags().StringArrayVar(&req.Accounts, "account", nil, accountUsage)
 	must(cmd.MarkFlagRequired("role"))
 	return cmd
 }
@@ -67,6 +74,9 @@ func printUser(cmd *cobra.Command, user adminapi.User, err error) error {
 		return err
 	}
 	line := user.Name + ": " + user.Role
+	if user.Accounts != nil {
+		line += " (only " + strings.Join(user.Accounts, " ") + ")"
+	}
 	if token, err := adminapi.ParseToken(user.Secret); err == nil {
 		line = adminapi.TokenHeader + token
 	} else if user.Secret != "" {
@@ -92,26 +102,43 @@ func (u *userCommands) list() *cobra.Command {
 
 func printUsers(out io.Writer, all *adminapi.Users) error {
 	table := newTable(out)
-	table.rowf("NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)")
+	header := "NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)"
+	anyLimited := slices.ContainsFunc(all.Users, func(u adminapi.User) bool { return u.Accounts != nil })
+	if anyLimited {
+		header += "\tACCOUNTS"
+	}
+	table.rowf("%s", header)
 	for _, user := range all.Users {
 		login, expires := "password", "-"
 		if user.Token {
 			login, expires = "token", inChina(user.Expires).Format(time.DateTime)
 		}
-		table.rowf("%s\t%s\t%s\t%s", user.Name, user.Role, login, expires)
+		if anyLimited {
+			table.rowf("%s\t%s\t%s\t%s\t%s", user.Name, user.Role, login, expires, cmp.Or(strings.Join(user.Accounts, " "), "(all)"))
+		} else {
+			table.rowf("%s\t%s\t%s\t%s", user.Name, user.Role, login, expires)
+		}
 	}
 	return table.Flush()
 }
 
 func (u *userCommands) role() *cobra.Command {
-	return &cobra.Command{
+	var change adminapi.UserChange
+	cmd := &cobra.Command{
 		Use:   "role NAME ROLE",
 		Short: "Change a user's role to view, operate or admin",
-		Args:  cobra.ExactArgs(2),
+		Long: `Change a user's role to view, operate or admin. --account replaces the user's list of accounts,
+and --all-accounts removes the limit. Without these flags, the list stays.`,
+		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return u.change(cmd, args[0], adminapi.UserChange{Role: args[1]})
+			change.Role = args[1]
+			return u.change(cmd, args[0], change)
 		},
 	}
+	cmd.Flags().StringArrayVar(&change.Accounts, "account", nil, accountUsage)
+	cmd.Flags().BoolVar(&change.AllAccounts, "all-accounts", false, "let the user see all accounts")
+	cmd.MarkFlagsMutuallyExclusive("account", "all-accounts")
+	return cmd
 }
 
 func (u *userCommands) token() *cobra.Command {

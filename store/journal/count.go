@@ -23,7 +23,7 @@ const maxGroups = 200_000
 // A phone number can be erased from the journal for privacy. Its messages are still counted, so
 // that bills stay correct. But they no longer match a filter by phone number or id.
 func (j *Journal) Count(ctx context.Context, q CountQuery) (_ Counts, err error) {
-	c := groupCounter{by: append([]string{}, q.By...), level: minutesLevel(q), groups: map[string]*groupSums{}}
+	c := groupCounter{by: append([]string{}, q.By...), level: minutesLevel(q, ScopeOf(ctx)), groups: map[string]*groupSums{}}
 	for i, name := range q.By {
 		if sql, _ := groupColumn(name, 0); sql == "" || slices.Contains(q.By[:i], name) {
 			return Counts{}, fmt.Errorf("%w: the columns to count by are account, template, sign, class, route, err, code, "+

@@ -15,11 +15,11 @@ const noLevel = -1
 // minutesLevel chooses the rows of the "minutes" table that q reads. The table holds sums per
 // minute at three levels of detail: in total, by template and by account. The result is the
 // least detailed level that can answer q, or noLevel.
-func minutesLevel(q CountQuery) int {
+func minutesLevel(q CountQuery, scope Scope) int {
 	if q.Filter != (Filter{Account: q.Account, Template: q.Template, State: q.State, Err: q.Err, Since: q.Since, Before: q.Before}) {
 		return noLevel
 	}
-	account, template := q.Account != "", q.Template != ""
+	account, template := q.Account != "" || scope != nil, q.Template != ""
 	for _, name := range q.By {
 		switch column, _ := groupColumn(name, 0); {
 		case column == "system_id":

@@ -192,7 +192,7 @@ func (s *search) rowsWithID(ctx context.Context, spellings []formattedID) (rows 
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b foundRow) int { return b.AcceptedAt.Compare(a.AcceptedAt) })
-	return rows, nil
+	return withinScope(ctx, rows), nil
 }
 
 // The method "each" visits a day's rows that have this message_id. Short id formats wrap

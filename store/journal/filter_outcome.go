@@ -33,12 +33,16 @@ func (s *search) addSlower(duration string) error {
 
 // addReceipt limits the search to messages whose receipt is in the state f.Receipt. A
 // concatenated message matches if one of its parts matches.
-func (s *search) addReceipt(f Filter) error {
+func (s *search) addReceipt(f Filter, scope Scope) error {
 	const owners = "number IN (SELECT iif(whole, whole, number) FROM messages WHERE "
 	switch result := strings.ToLower(f.Receipt); result {
 	case "":
 	case "waiting":
-		numbers, err := waitingReceipts(s.journal.cfg.Outboxes, f.Account)
+		outboxes := s.journal.cfg.Outboxes
+		if outboxes != nil && scope != nil {
+			outboxes = scopedOutboxes{outboxes, scope}
+		}
+		numbers, err := waitingReceipts(outboxes, f.Account)
 		s.details = s.details.and(owners+"number IN (SELECT value FROM json_each(?)))", "["+joinNumbers(numbers)+"]")
 		return err
 	case store.ReceiptDelivered.String(), store.ReceiptRefused.String(), store.ReceiptExpired.String():

@@ -46,6 +46,7 @@ func (j *Journal) Steps(ctx context.Context, q StepsQuery) (t Timeline, err erro
 	var rows []foundRow
 	if q.Number != 0 {
 		rows, err = s.rowsOf(ctx, []Day{DayOf(q.AcceptedAt)}, q.Number)
+		rows = withinScope(ctx, rows)
 	} else {
 		rows, err = s.rowsWithID(ctx, exactIDs(q.MessageID))
 	}

@@ -74,7 +74,7 @@ type search struct {
 // database with a delay. If catchUp is true, newSearch waits up to searchWait for these events.
 func newSearch(ctx context.Context, j *Journal, f Filter, catchUp bool) (*search, error) {
 	s := &search{journal: j, since: f.Since, before: f.Before, state: strings.ToLower(f.State), personal: f.Phone+f.SamePhone+f.ID+f.Ref != ""}
-	s.bulk = !s.personal
+	s.bulk, s.keys = !s.personal, ScopeOf(ctx).condition()
 	switch {
 	case !slices.Contains([]string{"", StateOpen, StateWaiting, StateSent, StateDelivered, StateFailed, StateUnknown, StateCancelled}, s.state):
 		return nil, fmt.Errorf("%w: state must be waiting, sent, delivered, failed, unknown, cancelled or open", ErrBadQuery)
@@ -86,7 +86,7 @@ func newSearch(ctx context.Context, j *Journal, f Filter, catchUp bool) (*search
 	if s.state == StateFailed && strings.EqualFold(f.Code, "cancelled") {
 		s.state = StateCancelled // the filter asks for them
 	}
-	err := cmp.Or(s.addColumns(f), s.addSlower(f.Slower), s.addReceipt(f), s.addRef(f.Ref))
+	err := cmp.Or(s.addColumns(f), s.addSlower(f.Slower), s.addReceipt(f, ScopeOf(ctx)), s.addRef(f.Ref))
 	if err != nil {
 		return nil, err
 	}

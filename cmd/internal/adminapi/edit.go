@@ -112,6 +112,17 @@ type AccountSettings struct {
 	Signatures []string `json:"signatures"` // the signatures that the account may use
 }
 
+// ClientSetup is the response to GET /v1/accounts/{id}/client. It has no secrets.
+type ClientSetup struct {
+	Protocols []string `json:"protocols"` // the account's ways to connect: smpp, cmpp or http
+	// Addresses has this node's listeners for these protocols, as in [PolicyEdit].
+	Addresses  map[string]string `json:"addresses"`
+	SignName   string            `json:"sign_name,omitempty"` // for texts without a signature
+	Signatures []string          `json:"signatures"`
+	Templates  []Template        `json:"templates"`
+	DryRun     bool              `json:"dry_run,omitempty"`
+}
+
 // Settings maps keys of an account, such as "rate" or "bind.from", to values as people type them.
 // Commas separate the entries of a list. An empty value removes the key, so its default applies.
 type Settings map[string]string

@@ -46,6 +46,7 @@ var parameters = map[string]struct{ kind, description string }{
 func TestOpenAPIIsCurrent(t *testing.T) {
 	doc := openapitest.New(huma.Info{Title: "smppbridge admin API", Version: "1", Description: "The API that smppctl uses. " +
 		"x-role is the lowest role that can call an operation: none, view, operate or admin. " +
+		"A user who is limited to some accounts cannot call an operation whose x-limited is closed. " +
 		"While the cluster has no users, no operation requires a login."})
 	schemas := huma.NewMapRegistry("#/components/schemas/", schemaName)
 	schemas.RegisterTypeAlias(reflect.TypeFor[billing.Amount](), reflect.TypeFor[float64]())
@@ -90,6 +91,7 @@ func describe(t *testing.T, op *adminapi.Spec, schemas huma.Registry) *huma.Oper
 	}
 	o.Summary, o.Description, _ = strings.Cut(op.Summary, ". ")
 	if op.Role != adminapi.None {
+		o.Extensions["x-limited"] = op.Limited.String()
 		o.Security = []map[string][]string{{"token": {}}, {"cookie": {}}}
 	}
 	if op.In != nil {

@@ -22,13 +22,13 @@ var (
 	GetManual = download(Spec{Pattern: "GET /manual/", ID: "getManual", Role: None, From: Always,
 		Media: "text/html", Summary: "Read the manual"})
 	GetOpenAPI = define[Empty, map[string]any](Spec{Pattern: "GET /v1/openapi.json", ID: "getOpenAPI", Role: View, From: Always,
-		Summary: "Get this document"})
+		Limited: NoAccount, Summary: "Get this document"})
 	GetStatus = define[Empty, Status](Spec{Pattern: "GET /v1/status", ID: "getStatus", Role: View,
 		Summary: "Get a summary of the node's state"})
 	GetSetup = define[Empty, Setup](Spec{Pattern: "GET /v1/setup", ID: "getSetup", Role: View, From: Always, Diagnostic: true,
 		Summary: "Get the node's listeners and endpoints"})
 	ListNames = define[Empty, Names](Spec{Pattern: "GET /v1/names", ID: "listNames", Role: View,
-		Summary: "List the names of accounts, templates, routes and nodes"})
+		Limited: Filtered, Summary: "List the names of accounts, templates, routes and nodes"})
 	GetLogLevel = define[Empty, LogLevel](Spec{Pattern: "GET /v1/loglevel", ID: "getLogLevel", Role: View, From: Always,
 		Summary: "Get the node's log level"})
 	SetLogLevel = define[LogLevelRequest, LogLevel](Spec{Pattern: "POST /v1/loglevel", ID: "setLogLevel", Role: Admin, From: Always,
@@ -41,21 +41,21 @@ var (
 // These operations are about messages.
 var (
 	GetMessage = define[Empty, Message](Spec{Pattern: "GET /v1/messages/{id}", ID: "getMessage", Role: View,
-		Query: "wait explain", Answers: map[int]any{404: MessageNotFound{}}, Summary: "Get the state and steps of a message"})
+		Limited: Filtered, Query: "wait explain", Answers: map[int]any{404: MessageNotFound{}}, Summary: "Get the state and steps of a message"})
 	FindMessages = define[FindRequest, journal.Page](Spec{Pattern: "POST /v1/messages/find", ID: "findMessages", Role: View, Audit: Searches, Timeout: NoTimeout,
-		Summary: `Search the journal. "unmasked" requires the role operate.`})
+		Limited: Filtered, Summary: `Search the journal. "unmasked" requires the role operate.`})
 	CountMessages = define[CountRequest, journal.Counts](Spec{Pattern: "POST /v1/messages/count", ID: "countMessages", Role: View, Audit: Searches, Timeout: NoTimeout,
-		Summary: "Count messages in the journal"})
+		Limited: Filtered, Summary: "Count messages in the journal"})
 	FindRefused = define[refused.Query, refused.Page](Spec{Pattern: "POST /v1/messages/refused", ID: "findRefused", Role: View, Audit: Searches, Timeout: NoTimeout,
-		Summary: `Search the refused submits. "unmasked" requires the role operate.`})
+		Limited: Filtered, Summary: `Search the refused submits. "unmasked" requires the role operate.`})
 	ResendMessages = define[AgainRequest, Again](Spec{Pattern: "POST /v1/messages/resend", ID: "resendMessages", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
-		Summary: "Send messages again. At least one filter is required."})
+		Limited: Filtered, Summary: "Send messages again. At least one filter is required."})
 	RedeliverReceipts = define[AgainRequest, Again](Spec{Pattern: "POST /v1/messages/redeliver", ID: "redeliverReceipts", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
-		Summary: "Deliver receipts again. At least one filter is required."})
+		Limited: Filtered, Summary: "Deliver receipts again. At least one filter is required."})
 	ForgetPhone = define[forget.Request, forget.Result](Spec{Pattern: "POST /v1/messages/forget", ID: "forgetPhone", Role: Admin, Audit: UnlessDryRun, Timeout: NoTimeout,
 		Required: "phone", Summary: "Erase a phone number from the journal"})
 	CancelMessages = define[CancelRequest, bridge.Cancelled](Spec{Pattern: "POST /v1/cancel", ID: "cancelMessages", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
-		Summary: "Cancel waiting messages"})
+		Limited: AccountInBody, Summary: "Cancel waiting messages"})
 	ListUncertain = define[Empty, Uncertain](Spec{Pattern: "GET /v1/uncertain", ID: "listUncertain", Role: View,
 		Query: "limit after", Summary: "List the messages whose API call has an unknown outcome"})
 	ListIncoming = define[Empty, Incoming](Spec{Pattern: "GET /v1/incoming", ID: "listIncoming", Role: View,
@@ -73,9 +73,11 @@ var (
 // These operations are about accounts.
 var (
 	ListAccounts = define[Empty, accounts.Report](Spec{Pattern: "GET /v1/accounts", ID: "listAccounts", Role: View,
-		Summary: "List the accounts with their usage"})
+		Limited: Filtered, Summary: "List the accounts with their usage"})
 	GetAccount = define[Empty, accounts.Report](Spec{Pattern: "GET /v1/accounts/{id}", ID: "getAccount", Role: View,
-		Query: "brief", Summary: "Get the usage of one account"})
+		Limited: AccountInPath, Query: "brief", Summary: "Get the usage of one account"})
+	GetClientSetup = define[Empty, ClientSetup](Spec{Pattern: "GET /v1/accounts/{id}/client", ID: "getClientSetup", Role: View,
+		Limited: AccountInPath, Summary: "Get the addresses, signatures and templates for an account's client"})
 	CreateAccountKey = define[Empty, AccountKey](Spec{Pattern: "POST /v1/accounts/{id}/keys", ID: "createAccountKey", Role: Admin,
 		Summary: "Create a key for an account"})
 	DisableAccountKeys = define[Empty, AccountKey](Spec{Pattern: "DELETE /v1/accounts/{id}/keys", ID: "disableAccountKeys", Role: Admin,
@@ -83,44 +85,44 @@ var (
 	SetCMPPSecret = define[CMPPSecret, AccountKey](Spec{Pattern: "PUT /v1/accounts/{id}/cmpp-secret", ID: "setCMPPSecret", Role: Admin,
 		Summary: "Set the secret of a CMPP account"})
 	ListBinds = define[Empty, accounts.Binds](Spec{Pattern: "GET /v1/binds", ID: "listBinds", Role: View,
-		Query: "account", Summary: "List the binds on all nodes"})
+		Limited: Filtered, Query: "account", Summary: "List the binds on all nodes"})
 	ListUnmatchedTexts = define[Empty, UnmatchedTexts](Spec{Pattern: "GET /v1/unmatched", ID: "listUnmatchedTexts", Role: Admin, Audit: Each, Timeout: time.Minute,
 		Query: "account", Summary: "Get a sample of the texts that matched no template"})
 	ListOptOuts = define[Empty, OptOuts](Spec{Pattern: "GET /v1/optouts", ID: "listOptOuts", Role: View,
-		Query: "account! limit after full", Summary: "List an account's opt-outs"})
+		Limited: AccountInQuery, Query: "account! limit after full", Summary: "List an account's opt-outs"})
 	ChangeOptOuts = define[OptOutRequest, OptOutsChanged](Spec{Pattern: "POST /v1/optouts", ID: "changeOptOuts", Role: Operate, MaxBody: 4 << 20,
-		BadBody:  "the body must be a JSON object with account, and either add or remove",
+		Limited: AccountInBody, BadBody: "the body must be a JSON object with account, and either add or remove",
 		Required: "account", Summary: "Add or remove opt-outs"})
 	ListDeadNumbers = define[Empty, DeadNumbers](Spec{Pattern: "GET /v1/dead-numbers", ID: "listDeadNumbers", Role: View,
-		Query: "account! limit after full", Summary: "List an account's dead numbers"})
+		Limited: AccountInQuery, Query: "account! limit after full", Summary: "List an account's dead numbers"})
 	RemoveDeadNumbers = define[DeadNumbersRequest, DeadNumbersRemoved](Spec{Pattern: "POST /v1/dead-numbers", ID: "removeDeadNumbers", Role: Operate,
-		BadBody: `the body must be a JSON object with "account", and 1 to 100 phone numbers in "remove"`,
+		Limited: AccountInBody, BadBody: `the body must be a JSON object with "account", and 1 to 100 phone numbers in "remove"`,
 		Summary: "Remove dead numbers"})
 	ListBlocks = define[BlocksRequest, Blocks](Spec{Pattern: "POST /v1/phones/blocks", ID: "listBlocks", Role: View, Audit: Searches,
-		Summary: "List the opt-outs and dead numbers of one phone, for all accounts"})
+		Limited: Filtered, Summary: "List the opt-outs and dead numbers of one phone, for all accounts"})
 	Unblock = define[UnblockRequest, Blocks](Spec{Pattern: "POST /v1/phones/unblock", ID: "unblock", Role: Operate,
-		Required: "account kind", Summary: "End an opt-out or a dead number of one phone"})
+		Limited: AccountInBody, Required: "account kind", Summary: "End an opt-out or a dead number of one phone"})
 	SendTest = define[TestMessage, TestSent](Spec{Pattern: "POST /v1/accounts/{id}/test", ID: "sendTest", Role: Operate, MaxBody: 64 << 10, Timeout: time.Minute,
-		Required: "phone template ref", Answers: map[int]any{409: EditRefusal{}},
+		Limited: AccountInPath, Required: "phone template ref", Answers: map[int]any{409: EditRefusal{}},
 		Summary: "Send one message for an account. Its client gets no receipt and no webhook event."})
 )
 
 // These operations are about sending.
 var (
 	ListProblems = define[Empty, Problems](Spec{Pattern: "GET /v1/problems", ID: "listProblems", Role: View, From: Opened,
-		Summary: "List the current problems of the cluster"})
+		Limited: Filtered, Summary: "List the current problems of the cluster"})
 	ListOutcomes = define[Empty, Outcomes](Spec{Pattern: "GET /v1/outcomes", ID: "listOutcomes", Role: View,
-		Summary: "List how the provider's result codes are handled"})
+		Limited: NoAccount, Summary: "List how the provider's result codes are handled"})
 	ListRoutes = define[Empty, Routes](Spec{Pattern: "GET /v1/routes", ID: "listRoutes", Role: View,
 		Summary: "Get the state of the routes"})
 	ListTemplates = define[Empty, Templates](Spec{Pattern: "GET /v1/templates", ID: "listTemplates", Role: View,
-		Summary: "List the templates of the policy"})
+		Limited: Filtered, Summary: "List the templates of the policy"})
 	GetTemplate = define[Empty, Template](Spec{Pattern: "GET /v1/templates/{code}", ID: "getTemplate", Role: View,
-		Summary: "Get one template and its accounts"})
+		Limited: Filtered, Summary: "Get one template and its accounts"})
 	GetCatalog = define[Empty, Catalogs](Spec{Pattern: "GET /v1/catalog", ID: "getCatalog", Role: View,
 		Summary: "List the provider's signatures and templates"})
 	ExplainText = define[ExplainRequest, Explanation](Spec{Pattern: "POST /v1/explain", ID: "explainText", Role: View, Audit: Never, MaxBody: 64 << 10,
-		BadBody: "the body must be a JSON object of at most 64 KiB with text or messages, and optionally account, template, sign_name and candidates",
+		Limited: AccountInBody, BadBody: "the body must be a JSON object of at most 64 KiB with text or messages, and optionally account, template, sign_name and candidates",
 		Answers: map[int]any{200: Preview{}}, Summary: "Match a text to templates, or preview messages"})
 	// PreviewMessages is ExplainText for a request with Messages.
 	PreviewMessages = Operation[ExplainRequest, Preview](ExplainText)
@@ -129,12 +131,12 @@ var (
 	Resume = define[Empty, Paused](Spec{Pattern: "POST /v1/resume", ID: "resume", Role: Operate, Urgent: true,
 		Answers: map[int]any{502: Paused{}}, Summary: "End the pause of all sending"})
 	ListBrakes = define[Empty, Brakes](Spec{Pattern: "GET /v1/brakes", ID: "listBrakes", Role: View,
-		Summary: "List the pauses"})
+		Limited: Filtered, Summary: "List the pauses"})
 	SetBrake = define[BrakeRequest, ChangedBrake](Spec{Pattern: "POST /v1/brakes", ID: "setBrake", Role: Operate,
-		BadBody:  "the body must be a JSON object with the fields kind, name, mode, by, reason",
+		Limited: Filtered, BadBody: "the body must be a JSON object with the fields kind, name, mode, by, reason",
 		Required: "kind name", Summary: "Pause a part of the traffic"})
 	ReleaseBrake = define[Empty, ChangedBrake](Spec{Pattern: "DELETE /v1/brakes/{kind}/{name}", ID: "releaseBrake", Role: Operate,
-		Query: "expect", Summary: "Resume a part of the traffic"})
+		Limited: Filtered, Query: "expect", Summary: "Resume a part of the traffic"})
 )
 
 // These operations are about traces and profiles.
@@ -189,9 +191,9 @@ var (
 	LogIn = define[LoginRequest, Login](Spec{Pattern: "POST /v1/login", ID: "logIn", Role: None, From: Always, Audit: Never, Secret: true,
 		Required: "name password", Summary: "Log in. The response also sets the cookie."})
 	LogOut = define[Empty, Empty](Spec{Pattern: "POST /v1/logout", ID: "logOut", Role: View, From: Always, Secret: true,
-		Summary: "End the login"})
+		Limited: NoAccount, Summary: "End the login"})
 	ChangePassword = define[PasswordRequest, Empty](Spec{Pattern: "POST /v1/password", ID: "changePassword", Role: View, From: Always, Secret: true,
-		Required: "old new", Summary: "Change your own password"})
+		Limited: NoAccount, Required: "old new", Summary: "Change your own password"})
 	ListUsers = define[Empty, Users](Spec{Pattern: "GET /v1/users", ID: "listUsers", Role: Admin, From: Always, AwaitsUsers: true,
 		Summary: "List the users"})
 	AddUser = define[UserRequest, User](Spec{Pattern: "POST /v1/users", ID: "addUser", Role: Admin, From: Always, AwaitsUsers: true, Secret: true,

@@ -24,6 +24,8 @@ type Spec struct {
 	Role    Role   // the lowest role; a handler can require a higher one for some requests
 	// Unmasked is the lowest role that may set the field unmasked or the parameter full (default: Operate).
 	Unmasked Role
+	// Limited says whether a user who is limited to some accounts may call the operation.
+	Limited Reach
 
 	From Stage
 	// Diagnostic operations help to examine a starting node. They work before a joining node has
@@ -111,7 +113,7 @@ func Specs() []*Spec { return slices.Clone(specs) }
 // admin. The empty pattern means that no route matches, and any user may see that 404 or 405.
 func SpecOf(pattern string) *Spec {
 	if pattern == "" {
-		return &Spec{Role: View, Audit: Never}
+		return &Spec{Role: View, Audit: Never, Limited: NoAccount}
 	}
 	if i := slices.IndexFunc(specs, func(s *Spec) bool { return s.Pattern == pattern }); i >= 0 {
 		return specs[i]

@@ -17,6 +17,8 @@ type Login struct {
 	Role    string    `json:"role"`
 	Token   string    `json:"token"`
 	Expires time.Time `json:"expires"`
+
+	Accounts []string `json:"accounts,omitempty"` // see [User]
 }
 
 // PasswordRequest is the body of POST /v1/password. The response is an empty JSON object.
@@ -31,6 +33,8 @@ type UserRequest struct {
 	Role    string `json:"role"`
 	Token   bool   `json:"token,omitempty"`   // create an access token instead of a password
 	Expires string `json:"expires,omitempty"` // lifetime of the token, such as 2160h (default: one year)
+
+	Accounts []string `json:"accounts,omitzero"` // see [User]; an empty list is refused
 }
 
 // UserChange is the body of POST /v1/users/{name}. The response is a [User].
@@ -39,6 +43,11 @@ type UserChange struct {
 	Password bool   `json:"password,omitempty"` // create a new random password
 	Token    bool   `json:"token,omitempty"`    // create a new token
 	Expires  string `json:"expires,omitempty"`  // lifetime of the token, such as 2160h (default: one year)
+
+	// Accounts replaces the user's list of accounts, and AllAccounts removes it. Without both, the
+	// list stays. An empty list is refused.
+	Accounts    []string `json:"accounts,omitzero"`
+	AllAccounts bool     `json:"all_accounts,omitempty"`
 }
 
 // A User is a person or script with access to the admin listener.
@@ -47,6 +56,8 @@ type User struct {
 	Role    string    `json:"role"`
 	Token   bool      `json:"token"`            // whether the user has a token instead of a password
 	Expires time.Time `json:"expires,omitzero"` // expiry time of the newest token
+	// Accounts limits the user to these accounts. It is absent for a user who sees all accounts.
+	Accounts []string `json:"accounts,omitempty"`
 	// Secret is a newly created password or token. Later responses do not include it.
 	Secret string `json:"secret,omitempty"`
 }

@@ -3,6 +3,7 @@ package refused
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -73,6 +74,8 @@ type Loss struct {
 type search struct {
 	Query
 	Cursor cursor `json:"cursor"`
+	// Scope needs cluster version 6, because older nodes ignore it.
+	Scope journal.Scope `json:"scope,omitzero"`
 }
 
 // A cursor is a position in the sorted records of all nodes.
@@ -98,7 +101,8 @@ func (it item) Key() string {
 	return fmt.Sprintf("%014d-%014d-%s", it.Record.At.UnixMilli(), it.ID, it.Record.Node)
 }
 
-// Find searches the refused submits of all nodes. All its errors wrap journal.ErrBadQuery.
+// Find searches the refused submits of all nodes. It obeys [journal.WithScope]. All its errors wrap
+// journal.ErrBadQuery.
 func (l *Log) Find(ctx context.Context, q Query) (Page, error) {
 	s, err := newSearch(q, l.opts.Now())
 	if err != nil {
@@ -107,6 +111,7 @@ func (l *Log) Find(ctx context.Context, q Query) (Page, error) {
 	if q.Unmasked {
 		l.opts.Log.WarnContext(ctx, "refused submits requested with unmasked phone numbers", "remote", q.Remote, "system_id", q.Account)
 	}
+	s.Scope = journal.ScopeOf(ctx)
 	items, unanswered := l.lists.Collect(ctx, s)
 	page := Page{Refused: []Record{}, Since: s.Since, Lost: []Loss{}, Unanswered: unanswered}
 	var records []item
@@ -239,7 +244,9 @@ func (l *Log) findLocal(ctx context.Context, s search) (items []item, err error)
 		}
 		const losses = "SELECT system_id, until FROM lost WHERE until >= ?1 AND (?2 = '' OR system_id IN (?2, ?3))"
 		return l.file.query(losses, []any{s.Since, s.Account, allAccounts}, func(row *sqlite3.Stmt) bool {
-			items = append(items, item{Loss: &Loss{node, row.ColumnText(0), time.UnixMilli(row.ColumnInt64(1)).UTC()}})
+			if account := row.ColumnText(0); account == allAccounts || s.Scope.Has(account) {
+				items = append(items, item{Loss: &Loss{node, account, time.UnixMilli(row.ColumnInt64(1)).UTC()}})
+			}
 			return true
 		})
 	})
@@ -256,6 +263,8 @@ func (s *search) statement(node string) (sql string, args []any, err error) {
 	}
 	phone, err := s.phoneCondition()
 	and(s.Account != "", "system_id = ?", s.Account)
+	scope, _ := json.Marshal(s.Scope) // Encoding strings cannot fail.
+	and(s.Scope != nil, "system_id IN (SELECT value FROM json_each(?))", string(scope))
 	and(phone != "", phone)
 	and(s.Reason != "", "reason = ?", s.Reason)
 	and(s.Reason == "", "reason <> ?", ReasonReply)

@@ -31,7 +31,7 @@ func keyPaths(t *testing.T, name, text string) (paths []string) {
 			case i%2 == 1:
 				key := n.Content[i-1].Value
 				paths = append(paths, prefix+key)
-				walk(child, prefix+key+".", namedEntries[key])
+				walk(child, prefix+key+".", namedEntries[key] || namedEntries[prefix+key])
 			}
 		}
 	}
@@ -45,6 +45,7 @@ func keyPaths(t *testing.T, name, text string) (paths []string) {
 
 var namedEntries = map[string]bool{
 	"credentials": true, "classes": true, "vars": true, "outcomes": true, "default_msg_ids": true, "roles": true,
+	"http.oidc.accounts": true,
 }
 
 // referenceKeys returns the key paths in policy.yaml and smppbridged.yaml. For a path a.b.c, it

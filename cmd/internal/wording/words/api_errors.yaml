@@ -15,6 +15,8 @@ api_error.no_journal: ["this node has no journal", "本节点未保存短信记�
 api_error.name: ["not in the policy in force", "当前策略中没有该名称，请核对。"]
 api_error.pause: ["invalid pause", "无法暂停，请检查对象和方式，或缩短原因。"]
 api_error.role: ["this request needs the role", "您的角色无权执行此操作，请联系管理员。"]
+api_error.limited: ["is limited to these accounts", "您的权限仅限部分账号，无法查看或操作该对象。"]
+api_error.central_pause: ["an operator of all accounts has set this pause", "此暂停须由不限账号的操作员修改或解除。"]
 api_error.majority: ["a majority", "多数节点不可用，请查看“节点”页。"]
 api_error.leader: ["cannot reach the leader", "本节点无法连接主节点，请打开其他节点的控制台。"]
 api_error.trace: ["a trace is running", "已有抓包正在进行，请等待其结束。"]

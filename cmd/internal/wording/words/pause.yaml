@@ -12,6 +12,7 @@ pause.at: ["Paused at {1}.", "已于 {1} 暂停。"]
 pause.mode.hold: ["New messages are accepted and wait.", "新短信照常受理，暂不发送。"]
 pause.mode.refuse: ["New messages are refused.", "新短信将被拒绝。"]
 pause.reason: ["Reason: {1}", "原因：{1}"]
+pause.central: ["Only an operator of all accounts can end this pause.", "此暂停须由不限账号的操作员解除。"]
 pause.unknown: ["Pauses are not shown: {1}", "无法显示暂停状态：{1}"]
 
 resume.label: ["Resume…", "恢复…"]

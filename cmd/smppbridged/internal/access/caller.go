@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store/journal"
 )
 
 // These are the names of callers without a login. A user's name cannot begin with a bracket, so
@@ -24,6 +25,8 @@ type Caller struct {
 	Address   string // the client's IP address, or adminapi.SocketName
 	LoggedIn  bool   // whether the request has a valid login token
 	Encrypted bool   // whether the client reached this node or a trusted proxy over TLS
+	// Accounts is nil unless the user is limited to these accounts.
+	Accounts journal.Scope
 }
 
 // NameOr returns the caller's login name. For a caller without a login, it returns the
@@ -38,9 +41,9 @@ func (c Caller) NameOr(claimed string) string {
 
 type callerKey struct{}
 
-// WithCaller returns a context that holds c.
+// WithCaller returns a context that holds c. Searches with it find only the messages of c's accounts.
 func WithCaller(ctx context.Context, c Caller) context.Context {
-	return context.WithValue(ctx, callerKey{}, c)
+	return context.WithValue(journal.WithScope(ctx, c.Accounts), callerKey{}, c)
 }
 
 // CallerOf returns the caller in a request's context. If the context has no caller, the result

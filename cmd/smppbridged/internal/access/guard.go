@@ -34,6 +34,8 @@ type Auditor interface {
 type Guard struct {
 	// Audit is optional. Set it before the first request.
 	Audit Auditor
+	// HasAccount reports whether the policy has an account. Set it before the first request.
+	HasAccount func(systemID string) bool
 
 	proxies  apiaccess.Proxies
 	insecure bool
@@ -105,7 +107,7 @@ func (g *Guard) Wrap(mux *http.ServeMux, next http.Handler) http.Handler {
 		if c.LoggedIn {
 			w.Header().Set("Cache-Control", "no-store")
 		}
-		if err := c.Require(op.Role); err != nil {
+		if err := c.Permit(op); err != nil {
 			g.AuditRefusal(r, c, op)
 			adminapi.WriteError(w, err)
 			return
@@ -155,6 +157,7 @@ func (g *Guard) identify(r *http.Request, op *adminapi.Spec) (Caller, error) {
 		return c, errNoLogin
 	}
 	c.Name, c.Role, c.LoggedIn = k.Name, role, true
+	c.Accounts = t.accountsOf(k)
 	return c, nil
 }
 

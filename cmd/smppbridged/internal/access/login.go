@@ -78,15 +78,16 @@ func (g *Guard) verify(r *http.Request, name, password string) (string, error) {
 }
 
 // LogInExternal logs in a user that an identity provider has authenticated. It issues a login
-// token and stores the token in a cookie. Pass any error to [adminapi.WriteError].
-func (g *Guard) LogInExternal(w http.ResponseWriter, r *http.Request, name string, role adminapi.Role) (adminapi.Login, error) {
+// token and stores the token in a cookie. Unless accounts is nil, the login is limited to them.
+// Pass any error to [adminapi.WriteError].
+func (g *Guard) LogInExternal(w http.ResponseWriter, r *http.Request, name string, role adminapi.Role, accounts []string) (adminapi.Login, error) {
 	if err := g.available(r); err != nil {
 		return adminapi.Login{}, err
 	}
 	if role == adminapi.None || !validExternalName(name) {
 		return adminapi.Login{}, adminapi.Refuse(http.StatusForbidden, "the identity provider sent no usable name or role")
 	}
-	return g.issue(w, r, token{Name: name, External: role}, func(t *table) error {
+	return g.issue(w, r, token{Name: name, External: role, Accounts: accounts}, func(t *table) error {
 		if len(t.Users) == 0 {
 			return adminapi.Refuse(http.StatusConflict, "OpenID Connect needs a local admin; run `smppctl user add` first")
 		}
@@ -129,7 +130,7 @@ func (g *Guard) issue(w http.ResponseWriter, r *http.Request, k token, check fun
 	}
 	setCookie(w, r, secret, int(loginValidity.Seconds()))
 	role := cmp.Or(k.External, t.Users[k.Name].Role)
-	return adminapi.Login{Name: k.Name, Role: role.String(), Token: secret, Expires: time.Unix(k.Expires, 0).UTC()}, nil
+	return adminapi.Login{Name: k.Name, Role: role.String(), Token: secret, Expires: time.Unix(k.Expires, 0).UTC(), Accounts: t.accountsOf(k)}, nil
 }
 
 func setCookie(w http.ResponseWriter, r *http.Request, secret string, maxAge int) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -98,7 +99,7 @@ func TestTokensEndOnTime(t *testing.T) {
 	brief, _ := g.AddUser(r, adminapi.UserRequest{Name: "brief", Role: "view", Token: true, Expires: "1s"})
 	duty, _ := g.AddUser(r, adminapi.UserRequest{Name: "duty", Role: "operate"})
 	login, err := g.LogIn(r, adminapi.LoginRequest{Name: "duty", Password: duty.Secret})
-	if want := (adminapi.Login{Name: "duty", Role: "operate", Token: login.Token, Expires: time.Unix(1e9+12*3600, 0).UTC()}); login != want {
+	if want := (adminapi.Login{Name: "duty", Role: "operate", Token: login.Token, Expires: time.Unix(1e9+12*3600, 0).UTC()}); !reflect.DeepEqual(login, want) {
 		t.Fatalf("login = %+v, %v; want %+v", login, err, want)
 	}
 	if first := g.firstExpiry(); first != 1e9+1 || cron.Expires.Unix() != 1e9+365*86400 || len(duty.Secret) != 16 {

@@ -46,7 +46,7 @@ type OIDCLogin struct {
 	Config configs.HTTP
 	Log    *slog.Logger
 	// LogIn issues a session token for the user and stores it in a cookie.
-	LogIn func(w http.ResponseWriter, r *http.Request, name string, role adminapi.Role) (adminapi.Login, error)
+	LogIn func(w http.ResponseWriter, r *http.Request, name string, role adminapi.Role, accounts []string) (adminapi.Login, error)
 	// Failed records a failed login. The name comes from a valid ID token, and is empty without
 	// one.
 	Failed func(r *http.Request, name string)
@@ -137,7 +137,7 @@ func (h *OIDCLogin) finish(w http.ResponseWriter, r *http.Request) (name string,
 		http.Error(w, fmt.Sprintf("None of the groups in your claim %q is listed in http.oidc.roles. Ask an administrator.", h.Config.OIDC.Claim), http.StatusForbidden)
 		return claims.name(), false
 	}
-	login, err := h.LogIn(w, r, claims.name(), role)
+	login, err := h.LogIn(w, r, claims.name(), role, claims.accounts(h.Config.OIDC, role))
 	if err != nil {
 		adminapi.WriteError(w, err)
 		return claims.name(), false

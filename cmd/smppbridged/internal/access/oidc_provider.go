@@ -120,15 +120,38 @@ func (c claims) name() string {
 // role returns the highest role among the user's groups. The ID token can give the groups as a
 // list or as a single string.
 func (c claims) role(cfg configs.OIDC) (highest adminapi.Role) {
+	for _, group := range c.groups(cfg) {
+		role, _ := adminapi.ParseRole(cfg.RoleOf(group)) // A group without a configured role gives adminapi.None.
+		highest = max(highest, role)
+	}
+	return highest
+}
+
+// accounts returns the accounts of the user's groups that give the role. It returns nil if one of
+// these groups is not limited.
+func (c claims) accounts(cfg configs.OIDC, role adminapi.Role) (list []string) {
+	for _, group := range c.groups(cfg) {
+		if cfg.RoleOf(group) != role.String() {
+			continue
+		}
+		accounts := cfg.AccountsOf(group)
+		if accounts == nil {
+			return nil
+		}
+		list = append(list, accounts...)
+	}
+	return sortedSet(list)
+}
+
+func (c claims) groups(cfg configs.OIDC) (names []string) {
 	groups, ok := c[cfg.Claim].([]any)
 	if !ok {
 		groups = []any{c[cfg.Claim]}
 	}
 	for _, group := range groups {
 		if name, ok := group.(string); ok {
-			role, _ := adminapi.ParseRole(cfg.RoleOf(name)) // A group without a configured role gives adminapi.None.
-			highest = max(highest, role)
+			names = append(names, name)
 		}
 	}
-	return highest
+	return names
 }

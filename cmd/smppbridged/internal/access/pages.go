@@ -30,7 +30,7 @@ func (g *Guard) Exposed(r *http.Request) bool {
 func Authorize(mux *http.ServeMux, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, pattern := mux.Handler(r)
-		if err := CallerOf(r.Context()).Require(adminapi.SpecOf(pattern).Role); err != nil && pattern != "" {
+		if err := CallerOf(r.Context()).Permit(adminapi.SpecOf(pattern)); err != nil && pattern != "" {
 			adminapi.WriteError(w, err)
 			return
 		}

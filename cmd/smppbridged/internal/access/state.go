@@ -127,6 +127,9 @@ func (s *state) change(ctx context.Context, edit func(*table) error) (*table, er
 		if err := t.check(); err != nil {
 			return nil, err
 		}
+		if t.hasLimits() && s.store.ClusterVersion() < limitedVersion {
+			return nil, errLimitTooOld
+		}
 		if done, err := s.commit(ctx, t, old); done || err != nil {
 			return t, err
 		}

@@ -39,6 +39,8 @@ type user struct {
 	// Password is an argon2id hash. It is empty for a script, which logs in with a token.
 	Password string `json:"password,omitempty"`
 	Expires  int64  `json:"expires,omitempty"` // expiry time of a script's newest token, in Unix seconds
+	// Accounts is nil for a user who sees all accounts.
+	Accounts []string `json:"accounts,omitzero"`
 }
 
 type token struct {
@@ -46,6 +48,7 @@ type token struct {
 	Name     string        `json:"name"`
 	Expires  int64         `json:"expires"`            // expiry time in Unix seconds
 	External adminapi.Role `json:"external,omitempty"` // role from an identity provider, or None for a local user
+	Accounts []string      `json:"accounts,omitzero"`  // the limit of such an external login, or nil
 }
 
 func newToken() string { return "smppb_" + rand.Text() }
@@ -88,7 +91,7 @@ func (t *table) addToken(k token) {
 		}
 	}
 	if len(own) >= maxTokensPerName {
-		t.revoke(func(old token) bool { return old == own[0] })
+		t.revoke(func(old token) bool { return old.Hash == own[0].Hash })
 	}
 	t.Tokens = append(t.Tokens, k)
 }
@@ -124,12 +127,21 @@ type update struct {
 	secret   string        // the new password or token
 	password string        // hash of the new password
 	validity time.Duration // how long the new token is valid
+
+	accounts    []string
+	allAccounts bool
 }
 
 func (t *table) update(name string, change update, now time.Time) error {
 	u := t.Users[name]
 	if change.role != adminapi.None {
 		u.Role = change.role
+	}
+	if change.accounts != nil || change.allAccounts {
+		u.Accounts = change.accounts
+	}
+	if u.Role == adminapi.Admin && u.Accounts != nil {
+		return errLimitedAdmin
 	}
 	switch {
 	case change.password != "" && u.Expires != 0, change.validity != 0 && u.Password != "":
@@ -152,7 +164,7 @@ func (t *table) update(name string, change update, now time.Time) error {
 
 func (t *table) describe(name string) adminapi.User {
 	u := t.Users[name]
-	doc := adminapi.User{Name: name, Role: u.Role.String(), Token: u.Expires != 0}
+	doc := adminapi.User{Name: name, Role: u.Role.String(), Token: u.Expires != 0, Accounts: u.Accounts}
 	if doc.Token {
 		doc.Expires = time.Unix(u.Expires, 0).UTC()
 	}

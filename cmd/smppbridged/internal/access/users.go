@@ -52,7 +52,8 @@ func (g *Guard) AddUser(r Request, req adminapi.UserRequest) (out adminapi.User,
 	if _, err := adminapi.ParseRole(req.Role); err != nil {
 		return out, adminapi.WithStatus(http.StatusBadRequest, err)
 	}
-	return g.putUser(r, req.Name, adminapi.UserChange{Role: req.Role, Password: !req.Token, Token: req.Token, Expires: req.Expires}, true)
+	change := adminapi.UserChange{Role: req.Role, Password: !req.Token, Token: req.Token, Expires: req.Expires, Accounts: req.Accounts}
+	return g.putUser(r, req.Name, change, true)
 }
 
 // ChangeUser serves [adminapi.ChangeUser].
@@ -72,6 +73,9 @@ func (g *Guard) putUser(r Request, name string, req adminapi.UserChange, isNew b
 		case !exists && !isNew:
 			return errNoUser
 		}
+		if err := g.checkAccounts(change.accounts, t.Users[name].Accounts); err != nil {
+			return err
+		}
 		return t.update(name, change, g.state.Load().now())
 	})
 	if err != nil {
@@ -90,6 +94,10 @@ func newUpdate(req adminapi.UserChange) (u update, err error) {
 			return u, adminapi.WithStatus(http.StatusBadRequest, err)
 		}
 	}
+	if u.accounts, err = readAccounts(req); err != nil {
+		return u, err
+	}
+	u.allAccounts = req.AllAccounts
 	switch {
 	case req.Token && req.Password:
 		return u, adminapi.Refuse(http.StatusBadRequest, "request either a password or a token")

@@ -27,7 +27,9 @@ const (
 )
 
 func (s *Server) accounts(r request, _ empty) (accounts.Report, error) {
-	return s.Accounts.All(r.Context()), nil
+	report := s.Accounts.All(r.Context())
+	report.Accounts = own(r, report.Accounts, func(a accounts.Account) string { return a.SystemID })
+	return report, nil
 }
 
 func (s *Server) account(r request, _ empty) (accounts.Report, error) {
@@ -36,11 +38,15 @@ func (s *Server) account(r request, _ empty) (accounts.Report, error) {
 		one = s.Accounts.OneWithoutMessages
 	}
 	report, err := one(r.Context(), r.PathValue("id"))
+	if r.Caller().IsLimited() {
+		s.hideSharedCaps(report)
+	}
 	return report, adminapi.WithStatus(http.StatusNotFound, err)
 }
 
 func (s *Server) binds(r request, _ empty) (accounts.Binds, error) {
 	binds, err := s.Accounts.Binds(r.Context(), r.Query("account"))
+	binds.Binds = own(r, binds.Binds, func(b accounts.Bind) string { return b.Account })
 	return binds, adminapi.WithStatus(http.StatusNotFound, err)
 }
 

@@ -5,9 +5,11 @@
 //	node.go      health, status, settings and the log level
 //	messages.go  searches, repeats, cancellations and the journal
 //	accounts.go  accounts, their keys and their lists of phone numbers
+//	client.go    what an account's client needs to connect
 //	edit.go      changes of single accounts and templates in the policy
 //	phones.go    test messages, and the opt-outs and dead numbers of one phone
 //	sending.go   pauses, routes, templates, the policy and the daily counts
+//	limited.go   what users who are limited to some accounts see and do
 //	trace.go     PDU traces
 //	cluster.go   members, leadership and drains
 //	snapshot.go  backups
@@ -137,6 +139,7 @@ func (s *Server) Routes() *http.ServeMux {
 
 	handle(m, adminapi.ListAccounts, s.accounts)
 	handle(m, adminapi.GetAccount, s.account)
+	handle(m, adminapi.GetClientSetup, s.clientSetup)
 	handle(m, adminapi.CreateAccountKey, s.createKey)
 	handle(m, adminapi.DisableAccountKeys, s.disableKeys)
 	handle(m, adminapi.SetCMPPSecret, s.setCMPPSecret)
@@ -158,8 +161,8 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.Pause, s.setPaused(true))
 	handle(m, adminapi.Resume, s.setPaused(false))
 	handle(m, adminapi.ListBrakes, s.brakes)
-	handle(m, adminapi.SetBrake, s.setBrake)
-	handle(m, adminapi.ReleaseBrake, s.releaseBrake)
+	handle(m, adminapi.SetBrake, s.setBrake, s.permitPause)
+	handle(m, adminapi.ReleaseBrake, s.releaseBrake, s.permitResume)
 	handle(m, adminapi.ListRoutes, s.routes)
 	handle(m, adminapi.ListOutcomes, s.outcomes)
 	handle(m, adminapi.ListTemplates, s.templates)
@@ -194,6 +197,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.Undrain, s.undrain)
 
 	g := s.Guard
+	g.HasAccount = func(id string) bool { return s.accountNamed(id) != nil }
 	oidc := &access.OIDCLogin{Config: s.Config.HTTP, Log: s.Log, LogIn: g.LogInExternal, Failed: g.ExternalLoginFailed}
 	m.plain(adminapi.LogInWithOIDC, oidc.ServeHTTP)
 	users := router{server: s, mux: m.mux, admit: g.AdmitSecrets}
@@ -228,6 +232,10 @@ func handle[In, Out any](m router, op adminapi.Operation[In, Out], serve func(re
 		if err != nil {
 			return err
 		}
+		if err := r.PermitAccount(op.Spec, in); err != nil {
+			m.server.Audit.Refused(r.Request, op.Spec, in)
+			return err
+		}
 		if audit.Unmasked(r.Request, op.Spec, in) {
 			err = r.Caller().Require(cmp.Or(op.Unmasked, adminapi.Operate))
 		}
@@ -251,6 +259,7 @@ func handle[In, Out any](m router, op adminapi.Operation[In, Out], serve func(re
 // download registers a function that writes its own response. After its first write, the
 // function must not return an error. A permit works as in handle.
 func (m router) download(op *adminapi.Spec, serve func(request) error, permits ...func(request) error) {
+	permits = slices.Insert(permits, 0, func(r request) error { return r.PermitAccount(op, empty{}) })
 	m.register(op, func(r request) error {
 		for _, permit := range permits {
 			if err := permit(r); err != nil {

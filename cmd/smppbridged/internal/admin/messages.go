@@ -38,6 +38,9 @@ func (s *Server) where(r request, _ empty) (adminapi.Message, error) {
 	if r.Caller().Role < adminapi.ListAudit.Role {
 		m.Operator = "" // The name comes from the audit log.
 	}
+	if r.Caller().IsLimited() {
+		hideOperations(&m)
+	}
 	return searched(m, err)
 }
 

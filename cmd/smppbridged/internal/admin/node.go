@@ -66,13 +66,18 @@ func (s *Server) setup(request, empty) (adminapi.Setup, error) {
 	}, nil
 }
 
-func (s *Server) names(request, empty) (adminapi.Names, error) {
+func (s *Server) names(r request, _ empty) (adminapi.Names, error) {
+	p := s.policyOf(r)
+	names := adminapi.NamesOf(p)
+	names["signature"] = p.Signatures
+	if r.Caller().IsLimited() {
+		return names, nil
+	}
 	var nodes []string
 	for _, m := range s.Cluster.Members() {
 		nodes = append(nodes, m.ID)
 	}
-	names := adminapi.NamesOf(s.Policy())
-	names["node"], names["signature"] = nodes, s.Policy().Signatures
+	names["node"] = nodes
 	return names, nil
 }
 
@@ -106,7 +111,11 @@ func (s *Server) resetLogLevel(r request, _ empty) (adminapi.LogLevel, error) {
 }
 
 func (s *Server) problems(r request, _ empty) (adminapi.Problems, error) {
-	return s.Problems.List(r.Context())
+	list, err := s.Problems.List(r.Context())
+	if r.Caller().IsLimited() {
+		list.Problems, list.Recovered = ownProblems(r, list.Problems), ownProblems(r, list.Recovered)
+	}
+	return list, err
 }
 
 func (s *Server) audit(r request, _ empty) (adminapi.Audit, error) {

@@ -50,14 +50,14 @@ func (s *Server) sendTest(r request, req adminapi.TestMessage) (out adminapi.Tes
 	return out, nil
 }
 
-// blocks lists the opt-outs and dead numbers of one phone, for all accounts.
+// blocks lists the opt-outs and dead numbers of one phone, for all accounts of the caller.
 func (s *Server) blocks(r request, req adminapi.BlocksRequest) (adminapi.Blocks, error) {
 	out := adminapi.Blocks{Blocks: []adminapi.Block{}}
 	typed, err := s.phoneOf(r, req)
 	if err != nil {
 		return out, err
 	}
-	accounts, now := s.Policy().Accounts, s.Cluster.Now()
+	accounts, now := s.policyOf(r).Accounts, s.Cluster.Now()
 	for i := range accounts {
 		a := &accounts[i]
 		phone, err := policy.NormalizePhone(typed, 0, a.CountryCode)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -55,6 +56,9 @@ func (s *Server) brakes(r request, _ empty) (out adminapi.Brakes, err error) {
 		return out, err
 	}
 	list, err := s.Bridge.Brakes()
+	if r.Caller().IsLimited() {
+		list = s.ownPauses(r, list)
+	}
 	if r.Caller().Role < adminapi.Operate {
 		MaskPauses(list)
 	}
@@ -71,7 +75,8 @@ func MaskPauses(list []bridge.Brake) {
 func (s *Server) setBrake(r request, req adminapi.BrakeRequest) (adminapi.ChangedBrake, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), commitWithin)
 	defer cancel()
-	err := s.Bridge.SetBrake(ctx, bridge.Brake{Kind: req.Kind, Name: req.Name, Mode: req.Mode, By: r.Caller().NameOr(req.By), Reason: req.Reason})
+	c := r.Caller()
+	err := s.Bridge.SetBrake(ctx, bridge.Brake{Kind: req.Kind, Name: req.Name, Mode: req.Mode, By: c.NameOr(req.By), Reason: req.Reason, Limited: c.IsLimited()})
 	return adminapi.ChangedBrake{Kind: req.Kind, Name: req.Name, Mode: req.Mode}, err
 }
 
@@ -85,7 +90,11 @@ func (s *Server) releaseBrake(r request, _ empty) (adminapi.ChangedBrake, error)
 			return out, err
 		}
 	}
-	was, err := s.Bridge.ReleaseBrake(ctx, out.Kind, out.Name)
+	kind := out.Kind
+	if r.Caller().IsLimited() {
+		kind = policy.PauseLimited
+	}
+	was, err := s.Bridge.ReleaseBrake(ctx, kind, out.Name)
 	if err == nil && !was && expect == "" {
 		return out, adminapi.Refuse(http.StatusNotFound, "%s %s is not paused", out.Kind, out.Name)
 	}
@@ -123,12 +132,12 @@ func (s *Server) outcomes(request, empty) (adminapi.Outcomes, error) {
 	return adminapi.Outcomes{Outcomes: list}, nil
 }
 
-func (s *Server) templates(request, empty) (adminapi.Templates, error) {
-	return adminapi.TemplatesOf(s.Policy()), nil
+func (s *Server) templates(r request, _ empty) (adminapi.Templates, error) {
+	return adminapi.TemplatesOf(s.policyOf(r)), nil
 }
 
 func (s *Server) template(r request, _ empty) (adminapi.Template, error) {
-	t, found := adminapi.TemplateOf(s.Policy(), r.PathValue("code"))
+	t, found := adminapi.TemplateOf(s.policyOf(r), r.PathValue("code"))
 	if !found {
 		return t, adminapi.Refuse(http.StatusNotFound, "the policy has no such template")
 	}
@@ -141,7 +150,7 @@ func (s *Server) catalog(request, empty) (adminapi.Catalogs, error) {
 }
 
 // explain returns an Explanation of a text, or a Preview of messages.
-func (s *Server) explain(_ request, req adminapi.ExplainRequest) (any, error) {
+func (s *Server) explain(r request, req adminapi.ExplainRequest) (any, error) {
 	switch x, err := s.Bridge.Explainer(req.Account, req.SignName); {
 	case err != nil:
 		return nil, err
@@ -151,6 +160,11 @@ func (s *Server) explain(_ request, req adminapi.ExplainRequest) (any, error) {
 		return nil, adminapi.Refuse(http.StatusNotFound, "the account has no such template")
 	case req.Messages != nil:
 		return previewMessages(x, &req), nil
+	case r.Caller().IsLimited():
+		e := x.Explain(req.Text, maxCandidates)
+		e.Candidates = slices.DeleteFunc(e.Candidates, func(c policy.Candidate) bool { return !x.Account().MayUseTemplate(c.Template) })
+		e.Candidates = e.Candidates[:min(len(e.Candidates), max(req.Candidates, 0))]
+		return e, nil
 	default:
 		return x.Explain(req.Text, min(req.Candidates, maxCandidates)), nil
 	}

@@ -26,7 +26,7 @@ var (
 	recordedFields = strings.Fields(`
 		kind name mode role token password expires
 		node addr force grace_ms level seconds
-		version base first for end_waiting protocol mainland step accounts
+		version base first for end_waiting protocol mainland step accounts all_accounts
 		account system_id any_system_id template route class sign state err code id ref
 		same_phone slower receipt since before phone mistyped number add remove
 		now ended_by copies bad_numbers by steps limit dry_run unmasked settings`)

@@ -87,13 +87,17 @@ func (f *accountForm) fill(r *request, keys []string, values, was adminapi.Setti
 }
 
 // templateChoices lists the templates of the policy.
-func templateChoices(r *request) (list []option, err error) {
+func templateChoices(r *request) ([]option, error) {
 	all, err := adminapi.ListTemplates.Call(r.Context(), r, adminapi.Empty{}, nil)
+	return templateOptions(r, all.Templates), err
+}
+
+func templateOptions(r *request, templates []adminapi.Template) (list []option) {
 	approvals, _ := templateApprovals(r) // The list is usable without the names.
-	for _, t := range all.Templates {
+	for _, t := range templates {
 		list = append(list, option{Value: t.Code, Label: strings.TrimSpace(t.Code + " " + templateName(approvals[t.Code])), Text: t.Text})
 	}
-	return list, err
+	return list
 }
 
 // postedSettings reads the fields whose names are the prefix and a key.

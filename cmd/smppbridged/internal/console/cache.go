@@ -1,6 +1,7 @@
 package console
 
 import (
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,8 +16,14 @@ const (
 
 type queryKey struct {
 	role       adminapi.Role
+	accounts   string // of a limited user
 	path, body string
 	maxAge     time.Duration
+}
+
+// cacheKey returns the key under which users with the same rights share a result.
+func (r *request) cacheKey(path, body string, maxAge time.Duration) queryKey {
+	return queryKey{r.caller.Role, fmt.Sprintf("%q", r.caller.Accounts), path, body, maxAge}
 }
 
 type cachedQuery struct {
@@ -26,8 +33,8 @@ type cachedQuery struct {
 	size   int // bytes in the query and its result (guarded by queryCache.mu)
 }
 
-// A queryCache holds results of admin API queries. Console users with the same role share the
-// results. Errors are not cached.
+// A queryCache holds results of admin API queries. Console users with the same role and the same
+// accounts share the results. Errors are not cached.
 type queryCache struct {
 	slowAt atomic.Int64 // when a count last took longer than slowCount, in Unix ns
 

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"sync"
 	"time"
 
@@ -45,17 +46,19 @@ type Config struct {
 type Console struct {
 	cfg       Config
 	mux       *http.ServeMux
-	templates map[string]*template.Template // keyed by language code
-	assets    map[string]string             // URL of each asset, keyed by file extension
+	templates map[audience]*template.Template
+	assets    map[string]string // URL of each asset, keyed by file extension
 	cache     queryCache
 }
 
-// parsedTemplates returns the embedded templates by language code. All consoles of a process share them.
-var parsedTemplates = sync.OnceValues(func() (parsed map[string]*template.Template, err error) {
-	parsed = map[string]*template.Template{}
+// parsedTemplates returns the embedded templates. All consoles of a process share them.
+var parsedTemplates = sync.OnceValues(func() (parsed map[audience]*template.Template, err error) {
+	parsed = map[audience]*template.Template{}
 	for code, l := range wording.ForConsole() {
-		if parsed[code], err = template.New("").Funcs(templateFuncs(l)).ParseFS(embedded, "templates/*.html"); err != nil {
-			return nil, err
+		for _, a := range []audience{{code, false}, {code, true}} {
+			if parsed[a], err = template.New("").Funcs(templateFuncs(l, a)).ParseFS(embedded, "templates/*.html"); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return parsed, nil
@@ -107,7 +110,7 @@ func (c *Console) handle(pattern string, need adminapi.Role, serve func(*request
 }
 
 // admit identifies the user and stores the result in r.caller. It returns an error if the user
-// lacks the needed role.
+// lacks the needed role, or is limited to other pages.
 func (r *request) admit(need adminapi.Role) (err error) {
 	if need == adminapi.None {
 		r.caller = r.console.cfg.Guard.Visitor(r.Request)
@@ -115,6 +118,10 @@ func (r *request) admit(need adminapi.Role) (err error) {
 	}
 	if r.caller, err = r.console.cfg.Guard.Identify(r.Request, need); err != nil {
 		return &statusError{Status: adminapi.StatusOf(err), Text: r.words.APIError(adminapi.StatusOf(err), err.Error())}
+	}
+	if r.caller.IsLimited() && !slices.Contains(limitedPages, r.Pattern) {
+		r.console.cfg.Guard.AuditRefusal(r.Request, r.caller, &adminapi.Spec{Pattern: r.Pattern, Role: need})
+		return r.refuse(http.StatusForbidden, "error.limited")
 	}
 	if r.caller.Role < need {
 		r.console.cfg.Guard.AuditRefusal(r.Request, r.caller, &adminapi.Spec{Pattern: r.Pattern, Role: need})

@@ -36,24 +36,29 @@ func overviewPage(r *request) error {
 	}
 	v := overviewView{Updated: wording.FormatClock(r.now), Stopped: r.FormValue("updates") == "off", Problems: r.problems()}
 	v.StopURL, v.ResumeURL = "/"+linkWith(when.parameters(), "updates", "off"), "/?"+when.parameters().Encode()
-	if v.Nodes, err = r.nodeTable(v.Problems); err != nil {
-		return err
+	accountRows := maxRankedRows
+	if !r.caller.IsLimited() {
+		if v.Nodes, err = r.nodeTable(v.Problems); err != nil {
+			return err
+		}
+		v.FirstSteps, v.Routes, accountRows = r.firstSteps(), r.routeTable(v.Problems), overviewRows
+		v.Routes.Rows = v.Routes.Rows[:min(len(v.Routes.Rows), overviewRows)]
 	}
-	v.FirstSteps, v.CanOperate = r.firstSteps(), r.canOperate()
-	v.Routes = r.routeTable(v.Problems)
-	v.Routes.Rows = v.Routes.Rows[:min(len(v.Routes.Rows), overviewRows)]
+	v.CanOperate = r.canOperate()
 	v.Traffic = r.traffic(when, journal.Filter{})
 	v.Traffic.markFigures(v.Problems)
 	var problems []adminapi.Problem
 	for _, p := range v.Problems.Rows {
 		problems = append(problems, p.Problem)
 	}
-	v.Accounts, v.AccountsError = newAccountsTable(r, v.Traffic.Filter, problems, "", overviewRows)
+	v.Accounts, v.AccountsError = newAccountsTable(r, v.Traffic.Filter, problems, "", accountRows)
 	switch {
 	case len(v.Problems.Rows) > 0:
 		v.Answer = r.t("overview.problems", len(v.Problems.Rows))
 	case v.Problems.Failed || v.Problems.Unanswered != "" || v.Nodes.Up < v.Nodes.Total || v.Routes.Unknown:
 		v.Answer = r.t("overview.unknown")
+	case r.caller.IsLimited():
+		v.Answer = r.t("overview.own_well")
 	case v.FirstSteps.Remaining > 0:
 		v.Answer = r.t("steps.heading", v.FirstSteps.Remaining)
 	default:

@@ -17,12 +17,17 @@ type pausePanel struct {
 	panel
 	// CanRefuse lets the user choose whether new messages wait or are refused during the pause.
 	CanRefuse bool
+	Withheld  bool // a limited user may not set or end this pause
 }
 
 // newPausePanel returns the form that pauses the named account, template or route. If pause is
 // not nil, the form ends that pause instead.
 func newPausePanel(r *request, kind, name string, pause *policy.Pause) pausePanel {
 	p := panel{Hidden: map[string]string{"kind": kind, "name": name}, Allowed: r.canOperate()}
+	othersPause := pause != nil && !pause.Limited
+	if r.caller.IsLimited() && (kind != policy.PauseAccount || othersPause) {
+		return pausePanel{panel: p, Withheld: true}
+	}
 	if pause != nil {
 		p.URL, p.Label, p.Effect, p.Button = "/resume", r.t("resume.label"), r.t("resume.effect", name), r.t("resume.button", name)
 		return pausePanel{panel: p}

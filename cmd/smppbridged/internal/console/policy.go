@@ -53,7 +53,7 @@ func policyPage(r *request) error {
 	}
 	if i+1 < len(versions) && view.Allowed {
 		view.Previous = versions[i+1].Version
-		key := queryKey{role: r.caller.Role, path: fmt.Sprint("diff of version ", view.Selected), maxAge: time.Hour}
+		key := r.cacheKey(fmt.Sprint("diff of version ", view.Selected), "", time.Hour)
 		diff, err := r.console.cache.get(key, r.now, func() ([]byte, error) { return comparePolicies(r, view.Previous, view.Selected) })
 		if err != nil {
 			return err

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"smppbridge/bridge/provider"
-	"smppbridge/cmd/internal/adminapi"
 )
 
 // A registrationRow shows whether one SMS signature (sender name) is registered with each
@@ -19,7 +18,7 @@ type registrationRow struct {
 
 // registrationRows lists the approved signatures. Signatures with failed registrations come first.
 func registrationRows(r *request) (rows []registrationRow, omitted int, err error) {
-	catalogs, err := adminapi.GetCatalog.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
+	catalogs, err := r.catalogs()
 	for _, c := range catalogs.Accounts {
 		// Only Alibaba Cloud lists registrations, and its accounts have an empty Kind.
 		if c.Kind != "" {

@@ -52,7 +52,7 @@ type layoutView struct {
 // render sends a page. If it returns an error, nothing has been sent.
 func (r *request) render(p page) error {
 	var content, whole bytes.Buffer
-	templates := r.console.templates[r.words.Code]
+	templates := r.console.templates[r.audience()]
 	if err := templates.ExecuteTemplate(&content, p.Template, p.View); err != nil {
 		return err
 	}
@@ -75,7 +75,9 @@ func (r *request) navigation() (links []navLink) {
 		return nil
 	}
 	for _, section := range []string{"", "messages", "statistics", "accounts", "templates", "routes", "nodes", "policy", "audit"} {
-		links = append(links, navLink{Name: cmp.Or(section, "overview"), URL: "/" + section, Current: section == r.section()})
+		if r.audience().offers("/" + section) {
+			links = append(links, navLink{Name: cmp.Or(section, "overview"), URL: "/" + section, Current: section == r.section()})
+		}
 	}
 	return r.countProblems(links)
 }
@@ -116,7 +118,7 @@ func localPath(path string) string {
 	return path
 }
 
-func templateFuncs(l *wording.Language) template.FuncMap {
+func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 	return template.FuncMap{
 		"t":        l.Text,
 		"word":     l.Word,
@@ -127,6 +129,9 @@ func templateFuncs(l *wording.Language) template.FuncMap {
 		"dateTime": wording.FormatDateTime,
 		"segment":  adminapi.Segment,
 		"traceURL": func(file string) string { return adminapi.GetTraceFile.Path(url.Values{"file": {file}}) },
+
+		"limited": func() bool { return a.limited },
+		"offered": a.offers,
 
 		"stateText":          l.StateText,
 		"detail":             l.Detail,

@@ -60,7 +60,7 @@ func (r changing) Exchange(ctx context.Context, op *adminapi.Spec, path string, 
 	return r.request.Exchange(ctx, op, path, body)
 }
 
-// A shared request caches its results for up to maxAge. All users with the same role share them.
+// A shared request caches its results for up to maxAge. All users with the same rights share them.
 // Callers should round any timestamps in the query, so that later queries hit the cache. Do not
 // share audited queries, because a cache hit writes no audit entry.
 type shared struct {
@@ -74,7 +74,7 @@ func (r shared) Exchange(ctx context.Context, op *adminapi.Spec, path string, bo
 	if err != nil {
 		return nil, err
 	}
-	key := queryKey{r.caller.Role, path, string(encoded), r.maxAge}
+	key := r.cacheKey(path, string(encoded), r.maxAge)
 	result, err := r.console.cache.get(key, r.now, func() ([]byte, error) {
 		// Other viewers wait for this result, so the query continues if this viewer disconnects.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sharedQueryWithin)

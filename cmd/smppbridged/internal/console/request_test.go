@@ -60,9 +60,10 @@ func requestWith(t *testing.T, form string, answers map[string]string, status in
 
 func TestFailedFormSaysIfItMayBeApplied(t *testing.T) {
 	answers := map[string]string{
-		"/v1/accounts/a": `{"accounts":[{"system_id":"a"}]}`,
-		"/v1/templates":  `{"templates":[{"code":"T"}],"template":{}}`,
-		"/v1/explain":    `{"messages":[{}]}`,
+		"/v1/accounts/a":        `{"accounts":[{"system_id":"a"}]}`,
+		"/v1/templates":         `{"templates":[{"code":"T"}],"template":{}}`,
+		"/v1/accounts/a/client": `{"templates":[{"code":"T"}]}`,
+		"/v1/explain":           `{"messages":[{}]}`,
 	}
 	for i, c := range []struct {
 		serve func(*request) error

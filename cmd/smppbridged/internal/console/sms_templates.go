@@ -41,6 +41,7 @@ func templatesPage(r *request) error {
 	if v.Signatures, v.MoreSignatures, err = registrationRows(r); err != nil {
 		return err
 	}
+	v.Explain.Accounts = r.caller.Accounts
 	v.Search = strings.TrimSpace(r.FormValue("name"))
 	if v.Unused, err = newUnusedTemplates(r, list.Templates, v.Search); err != nil {
 		return err
@@ -59,9 +60,17 @@ type templateApproval struct {
 	CloudAccount string
 }
 
+// catalogs returns the lists of the provider accounts. A limited user gets none.
+func (r *request) catalogs() (adminapi.Catalogs, error) {
+	if r.caller.IsLimited() {
+		return adminapi.Catalogs{}, nil
+	}
+	return adminapi.GetCatalog.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
+}
+
 // templateApprovals returns the approvals by TemplateCode.
 func templateApprovals(r *request) (map[string][]templateApproval, error) {
-	catalogs, err := adminapi.GetCatalog.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
+	catalogs, err := r.catalogs()
 	approvals := map[string][]templateApproval{}
 	for _, c := range catalogs.Accounts {
 		for code, state := range c.Lacking.Templates {
@@ -137,6 +146,7 @@ func templatePage(r *request) error {
 	v.Approvals, v.Problems = approvals[code], r.problems().about(adminapi.KindTemplate, code)
 	v.Today, v.Traffic = newShareChart(r, code), r.traffic(when, journal.Filter{Template: code})
 	v.Literals, v.Variables = templateVariable.Split(v.Text, -1), append(templateVariable.FindAllString(v.Text, -1), "")
+	v.Explain.Accounts = r.caller.Accounts
 	if len(v.Accounts) == 1 {
 		v.Explain.Account = v.Accounts[0]
 	} else if len(v.Accounts) > maxTemplateAccounts {
@@ -156,6 +166,7 @@ func templatePage(r *request) error {
 
 type explainView struct {
 	Text, Account string
+	Accounts      []string // the choices of a limited user
 	Heading       string
 	Result        adminapi.Explanation
 }
@@ -165,6 +176,7 @@ type explainView struct {
 func explainPage(r *request) error {
 	// Browsers send each line break of a textarea as CR LF.
 	v := explainView{Text: strings.ReplaceAll(r.PostFormValue("text"), "\r\n", "\n"), Account: strings.TrimSpace(r.PostFormValue("account"))}
+	v.Accounts = r.caller.Accounts
 	var err error
 	v.Result, err = adminapi.ExplainText.Call(r.Context(), r, adminapi.ExplainRequest{Text: v.Text, Account: v.Account, Candidates: adminapi.DefaultCandidates}, nil)
 	switch match := v.Result.Match; {

@@ -18,7 +18,7 @@ type unusedTemplates struct {
 }
 
 func newUnusedTemplates(r *request, inPolicy []adminapi.Template, search string) (unusedTemplates, error) {
-	catalogs, err := adminapi.GetCatalog.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
+	catalogs, err := r.catalogs()
 	u, seen := unusedTemplates{Allowed: r.canOperate()}, map[string]bool{}
 	for _, t := range inPolicy {
 		seen[t.Code] = true

@@ -70,21 +70,27 @@ func (v *testView) chooseAccount(r *request) error {
 }
 
 func (v *testView) chooseTemplate(r *request) error {
-	account, err := settingsOf(r, v.Account)
+	account, err := clientSetupOf(r, v.Account)
 	if err != nil {
 		return err
 	}
-	v.Signatures, v.DryRun = account.Signatures, account.Settings["dry_run"] == "true"
-	v.Sign = cmp.Or(r.PostFormValue("sign"), account.Settings["sign_name"])
-	own := account.Settings.List("templates")
-	v.Templates, err = templateChoices(r)
-	v.Templates = slices.DeleteFunc(v.Templates, func(c option) bool { return len(own) > 0 && !slices.Contains(own, c.Value) })
+	v.Signatures, v.DryRun = account.Signatures, account.DryRun
+	v.Sign = cmp.Or(r.PostFormValue("sign"), account.SignName)
+	v.Templates = templateOptions(r, account.Templates)
 	for _, t := range v.Templates {
 		if t.Value == r.FormValue("template") || len(v.Templates) == 1 && r.Method != http.MethodPost {
 			v.Template, v.Text = t.Value, t.Text
 		}
 	}
-	return err
+	return nil
+}
+
+func clientSetupOf(r *request, id string) (adminapi.ClientSetup, error) {
+	setup, err := adminapi.GetClientSetup.Call(r.Context(), r, adminapi.Empty{}, nil, id)
+	if statusOf(err) == http.StatusNotFound {
+		err = r.refuse(http.StatusNotFound, "account.unknown", id)
+	}
+	return setup, err
 }
 
 // preview reads the template's values. After a POST, it also gets the text and the price.

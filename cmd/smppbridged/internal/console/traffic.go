@@ -52,7 +52,7 @@ type failureReason struct {
 // links to a list of those messages. To keep the count and the list consistent, the period
 // never ends in the future.
 func (r *request) lastHour(f journal.Filter) journal.Filter {
-	end, err := r.console.cache.get(queryKey{path: "end of the last hour", maxAge: r.countsAge(everyMinute)}, r.now,
+	end, err := r.console.cache.get(r.cacheKey("end of the last hour", "", r.countsAge(everyMinute)), r.now,
 		r.now.Truncate(time.Millisecond).MarshalText)
 	if err != nil || f.Before.UnmarshalText(end) != nil {
 		f.Before = r.now

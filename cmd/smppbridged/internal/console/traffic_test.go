@@ -66,7 +66,7 @@ func trafficOf(t *testing.T, r *request) traffic {
 func trafficHTML(t *testing.T, r *request) string {
 	var out strings.Builder
 	for _, block := range []string{"traffic", "reasons"} {
-		if err := r.console.templates[r.words.Code].ExecuteTemplate(&out, block, trafficOf(t, r)); err != nil {
+		if err := r.console.templates[r.audience()].ExecuteTemplate(&out, block, trafficOf(t, r)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -1,6 +1,7 @@
 package lookup
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strings"
@@ -21,9 +22,9 @@ func cutMsgID(id string) (text string, ok bool) {
 
 // journalID converts the id of a search if it names a Msg_Id. An unknown Msg_Id stays as it is, and
 // finds nothing.
-func (m Messages) journalID(id string) string {
+func (m Messages) journalID(ctx context.Context, id string) string {
 	if text, ok := cutMsgID(id); ok {
-		if converted, err := m.fromMsgID(text); err == nil {
+		if converted, err := m.fromMsgID(ctx, text); err == nil {
 			return converted
 		}
 	}
@@ -33,7 +34,7 @@ func (m Messages) journalID(id string) string {
 // fromMsgID converts a Msg_Id of CMPP to a message_id. For a later position of a group it returns
 // the reference of that number's message. Only the store knows the positions, so a purged group
 // gives its message_id.
-func (m Messages) fromMsgID(text string) (string, error) {
+func (m Messages) fromMsgID(ctx context.Context, text string) (string, error) {
 	id, err := cmpp.ParseMsgID(text)
 	if err != nil {
 		return "", adminapi.WithStatus(http.StatusBadRequest, err)
@@ -41,6 +42,9 @@ func (m Messages) fromMsgID(text string) (string, error) {
 	head := id.Number()
 	if id.Position() == 0 || m.Journal == nil {
 		return head.String(), nil
+	}
+	if first, _, err := m.Store.Lookup(head); err == nil && !journal.ScopeOf(ctx).Has(first.Account) {
+		return head.String(), nil // The positions of another account's group stay unknown.
 	}
 	members, err := m.Store.Group(head)
 	if err != nil {

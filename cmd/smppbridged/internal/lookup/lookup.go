@@ -1,6 +1,8 @@
 // Package lookup finds messages in a node's store and in its journal. The store holds the
 // current state of recent messages. The journal is a history of each message's events
 // ("steps"). This history remains after the store has purged the message.
+//
+// All methods obey [journal.WithScope].
 package lookup
 
 import (
@@ -37,7 +39,7 @@ func (m Messages) Find(ctx context.Context, q journal.Query) (journal.Page, erro
 	if q.After == "" {
 		behind = m.syncWithLeader(ctx)
 	}
-	q.ID = m.journalID(q.ID)
+	q.ID = m.journalID(ctx, q.ID)
 	page, err := m.Journal.Find(ctx, q)
 	page.Missing = append(page.Missing, behind...)
 	page.KeptFrom = m.keptFrom(page.Since)
@@ -50,7 +52,7 @@ func (m Messages) Count(ctx context.Context, q journal.CountQuery) (journal.Coun
 		return journal.Counts{}, ErrNoJournal
 	}
 	behind := m.syncWithLeader(ctx)
-	q.ID = m.journalID(q.ID)
+	q.ID = m.journalID(ctx, q.ID)
 	counts, err := m.Journal.Count(ctx, q)
 	counts.Missing = append(counts.Missing, behind...)
 	counts.KeptFrom = m.keptFrom(counts.Since)

@@ -25,14 +25,14 @@ import (
 func (m Messages) Where(ctx context.Context, messageID string, wait bool) (adminapi.Message, error) {
 	if text, ok := cutMsgID(messageID); ok {
 		var err error
-		if messageID, err = m.fromMsgID(text); err != nil {
+		if messageID, err = m.fromMsgID(ctx, text); err != nil {
 			return adminapi.Message{}, err
 		}
 	}
 	if journal.IsRef(messageID) && m.Journal != nil {
 		return m.whereRef(ctx, messageID, wait)
 	}
-	where, stateErr := m.Bridge.Where(ctx, messageID)
+	where, stateErr := m.stateOf(ctx, messageID)
 	switch {
 	case errors.Is(stateErr, strconv.ErrSyntax), m.Journal == nil && stateErr != nil:
 		return adminapi.Message{}, stateErr
@@ -42,10 +42,26 @@ func (m Messages) Where(ctx context.Context, messageID string, wait bool) (admin
 	}
 	q := journal.StepsQuery{MessageID: messageID, AcceptedAt: where.AcceptedAt, Wait: wait}
 	var phone string
-	if q.Number, phone = m.identify(where); q.Number != 0 && m.Journal.Hides(phone, where.AcceptedAt) {
+	if q.Number, phone = m.identify(ctx, where); q.Number != 0 && m.Journal.Hides(phone, where.AcceptedAt) {
 		return adminapi.Message{}, fmt.Errorf("message_id: %w", store.ErrNotFound)
 	}
 	return m.addSteps(ctx, q, where, stateErr)
+}
+
+// unusedID is a valid message_id that no message has.
+const unusedID = "fffffffffffffff"
+
+// stateOf is like Bridge.Where, but obeys [journal.WithScope].
+func (m Messages) stateOf(ctx context.Context, messageID string) (bridge.Where, error) {
+	where, err := m.Bridge.Where(ctx, messageID)
+	if err != nil || journal.ScopeOf(ctx).Has(where.SystemID) {
+		return where, err
+	}
+	if older, _ := m.identify(ctx, where); older != 0 { // Another id format has given the same id.
+		return m.Bridge.WhereNumber(ctx, older)
+	}
+	// The error must not differ from that for an unknown id, also on a node without a leader.
+	return m.Bridge.Where(ctx, unusedID)
 }
 
 // whereRef finds a message by its [journal.Record.Ref]. The journal confirms that the message
@@ -94,14 +110,14 @@ func (m Messages) addSteps(ctx context.Context, q journal.StepsQuery, where brid
 }
 
 // identify returns a message's store.Number and its unmasked phone number. The store.Number is
-// 0 if the message is not in the store.
-func (m Messages) identify(w bridge.Where) (newest store.Number, phone string) {
+// 0 if the message is not in the store, or not in the scope.
+func (m Messages) identify(ctx context.Context, w bridge.Where) (newest store.Number, phone string) {
 	for shape := range store.ShapeDec10 + 1 {
 		n, err := shape.Parse(w.MessageID, m.Store.LastNumber())
 		if err != nil || n < newest {
 			continue
 		}
-		if message, _, err := m.Store.Lookup(n); err == nil && message.Shape == shape {
+		if message, _, err := m.Store.Lookup(n); err == nil && message.Shape == shape && journal.ScopeOf(ctx).Has(message.Account) {
 			newest, phone = n, message.Phone
 		}
 	}

@@ -1,0 +1,97 @@
+package access
+
+import (
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+const (
+	limitedVersion     = 6 // An older node would ignore the lists of accounts, and erase them.
+	maxAccountsPerUser = 100
+)
+
+var (
+	errLimitedAdmin = adminapi.Refuse(http.StatusBadRequest, "an admin cannot be limited to accounts; to make a limited user an admin, add --all-accounts")
+	errLimitTooOld  = adminapi.Refuse(http.StatusConflict, "users and logins that are limited to accounts need cluster version 6; upgrade all members, and remove cluster.hold_version if it is set")
+)
+
+// IsLimited reports whether the caller is limited to some accounts.
+func (c Caller) IsLimited() bool { return c.Accounts != nil }
+
+// Permit returns an error with the status 403 unless the caller may call op.
+func (c Caller) Permit(op *adminapi.Spec) error {
+	if c.IsLimited() && op.Limited == adminapi.Closed && op.Role != adminapi.None {
+		return c.Refuse("this request")
+	}
+	return c.Require(op.Role)
+}
+
+// PermitAccount returns an error with the status 403 if a limited caller's request names another
+// account, or lacks a required one. The argument "in" is the decoded body.
+func (r Request) PermitAccount(op *adminapi.Spec, in any) error {
+	c := r.Caller()
+	if !c.IsLimited() || op.Limited == adminapi.NoAccount || op.Role == adminapi.None {
+		return nil
+	}
+	account := op.AccountOf(r.Request, in)
+	switch {
+	case account == "" && op.Limited == adminapi.Filtered, c.Accounts.Has(account):
+		return nil
+	case account == "":
+		return c.Refuse("a request that names no account")
+	}
+	return c.Refuse("a request for another account")
+}
+
+// Refuse returns the error for something that a limited caller may not do.
+func (c Caller) Refuse(what string) error {
+	return adminapi.Refuse(http.StatusForbidden, "%s is not allowed, because %s is limited to these accounts: %s", what, c.Name, strings.Join(c.Accounts, ", "))
+}
+
+// accountsOf returns the accounts to which a token is limited, or nil.
+func (t *table) accountsOf(k token) []string {
+	if k.External != adminapi.None {
+		return k.Accounts
+	}
+	return t.Users[k.Name].Accounts
+}
+
+// hasLimits reports whether any user or login is limited.
+func (t *table) hasLimits() bool {
+	users := slices.Collect(maps.Values(t.Users))
+	return slices.ContainsFunc(users, func(u user) bool { return u.Accounts != nil }) ||
+		slices.ContainsFunc(t.Tokens, func(k token) bool { return k.Accounts != nil })
+}
+
+// readAccounts returns the sorted accounts of a request, or nil if it has no list.
+func readAccounts(req adminapi.UserChange) ([]string, error) {
+	list := sortedSet(req.Accounts)
+	switch {
+	case req.Accounts == nil:
+		return nil, nil
+	case req.AllAccounts:
+		return nil, adminapi.Refuse(http.StatusBadRequest, "give either accounts or all_accounts")
+	case len(list) == 0 || list[0] == "":
+		return nil, adminapi.Refuse(http.StatusBadRequest, "the list of accounts or one of its names is empty; only --all-accounts lifts a limit")
+	case len(list) > maxAccountsPerUser:
+		return nil, adminapi.Refuse(http.StatusBadRequest, "a user can be limited to at most %d accounts", maxAccountsPerUser)
+	}
+	return list, nil
+}
+
+func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+
+// checkAccounts refuses a misspelt name. A removed account may stay in a user's list, because the
+// journal still has its messages.
+func (g *Guard) checkAccounts(list, before []string) error {
+	for _, name := range list {
+		if !slices.Contains(before, name) && !g.HasAccount(name) {
+			return adminapi.Refuse(http.StatusBadRequest, "the account %.40q is not in the policy in force; smppctl accounts lists the accounts", name)
+		}
+	}
+	return nil
+}
