@@ -30,7 +30,8 @@ var partScripts = []struct {
 	total         uint8
 	script, want  string
 }{
-	{"throttled first part", "rated", 2, "z1 1s z2 a1- 1s a2 1s b1 1s b2", "b1b2 z1z2"},
+	{"throttled first part", "rated", 2, "z1 z2 a1- 1s a2 1s b1 b2", "b1b2 z1z2"},
+	{"throttled text, repeated whole", "rated", 3, "z1 z2 z3 500ms a1- 600ms a2- a3- a1 a2 a3", "a1a2a3 z1z2z3"},
 	{"first part refused by the policy", "any", 2, "a1! a2 b1 b2 c1 c2", "b1b2 c1c2"},
 	{"first part not committed", "any", 2, "a1? a2 b1 b2", "b1b2"},
 	{"refused on another bind", "any", 2, "a1! other a2 b1 other b2", "b1b2"},

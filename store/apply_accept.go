@@ -19,14 +19,13 @@ func (t *txn) accept(kind Kind, body []byte) (Result, error) {
 	result := &AcceptResult{Items: make([]AcceptItem, r.n)}
 	sets := t.resolve(r.charges)
 	counted := openSets(r.charges)
-	refuseUntil, limit := 0, -1 // the end of a Whole that exceeds a limit, and that limit
+	var whole wholeVerdict
 	for i := range result.Items {
 		if len(r.whole) > 0 && int(r.whole[0].First) == i {
 			w := r.whole[0]
 			if r.whole = r.whole[1:]; w.Charges >= 0 {
-				if limit = t.overLimit(*r, int(w.Count), &sets[w.Charges]); limit >= 0 {
-					refuseUntil = i + int(w.Count)
-				}
+				shared := &sets[w.Charges]
+				whole = wholeVerdict{end: i + int(w.Count), shared: shared, limit: t.overLimit(*r, int(w.Count), shared)}
 			}
 		}
 		raw, index := r.next()
@@ -46,12 +45,16 @@ func (t *txn) accept(kind Kind, body []byte) (Result, error) {
 		if v.flags&flagGrouped == 0 {
 			t.multi.end(t)
 		}
-		if i < refuseUntil {
-			result.Items[i] = t.refuseMember(raw, &v, limit)
-		} else if r.request != nil {
+		if i < whole.end {
+			set = whole.chargesOfMember(t, set)
+		}
+		if r.request != nil {
 			result.Items[i] = t.acceptRequest(r.request, raw, &v, set, open)
 		} else {
 			result.Items[i] = t.acceptMessage(raw, &v, set, open)
+		}
+		if i < whole.end && whole.limit >= 0 && result.Items[i].Code == AcceptOverLimit {
+			result.Items[i] = AcceptItem{Code: AcceptWholeOverLimit, Limit: uint8(whole.limit)}
 		}
 		t.multi.add(&result.Items[i])
 	}

@@ -77,7 +77,7 @@
 // accepted and refused parts of each reference number (partsHistory). The code in
 // parts_match.go uses this record to decide which long message a new part belongs to. The code
 // in parts_accept.go enforces the account's limit on open messages and the timeout for missing
-// parts.
+// parts. parts_rate.go lets the first part pay the rate for the whole message.
 //
 // A message is a duplicate if a recent message has the same Digest. A duplicate is not stored
 // and does not count against any limit. Accept returns the number of the original message

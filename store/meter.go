@@ -13,6 +13,9 @@ type Charge struct {
 	Rules []Rule
 }
 
+// isRate reports whether the charge counts against a token bucket.
+func (c *Charge) isRate() bool { return len(c.Rules) > 0 && c.Rules[0].Kind == RuleBucket }
+
 // A RuleKind says how a meter counts.
 type RuleKind uint8
 
@@ -31,6 +34,9 @@ const (
 	// RuleLevel counts unfinished messages. The meter's key must come from OpenKey. Each charge
 	// must have the amount 1, because the store subtracts 1 when a message becomes final.
 	RuleLevel RuleKind = 4
+
+	// storedDebt replaces RuleBucket in the record of a meter whose bucket has a debt.
+	storedDebt RuleKind = 5
 )
 
 // A Rule limits a meter. Each Raft command carries its own rules, so that Apply does not need

@@ -90,7 +90,7 @@ func (m *meter) add(t *txn, c *Charge) {
 		switch r.Kind {
 		case RuleBucket:
 			x.bucket = x.bucket.refilled(r, now)
-			x.bucket.level -= uint64(c.Amount) * uint64(r.period())
+			x.bucket.take(c.Amount)
 		case RuleWindow:
 			x.addWindows(r, c.Amount, now)
 		case RuleRolling:
@@ -176,12 +176,20 @@ func (m *machine) meter(key string) *meter {
 func (m *meter) walk(c *codec) {
 	for i := range length(c, &m.rules, 2) {
 		x := &m.rules[i]
-		c.octet((*uint8)(&x.kind))
-		switch x.kind {
+		kind := x.kind
+		if x.bucket.debt > 0 {
+			kind = storedDebt
+		}
+		c.octet((*uint8)(&kind))
+		if !c.writes {
+			x.kind = kind
+		}
+		switch kind {
 		case RuleBucket:
-			c.time(&x.bucket.at)
-			c.within(&x.bucket.period, maxPeriod)
-			c.uint64(&x.bucket.level)
+			x.bucket.walk(c, &x.bucket.level)
+		case storedDebt:
+			x.kind = RuleBucket
+			x.bucket.walk(c, &x.bucket.debt)
 		case RuleLevel:
 			c.uint64(&x.level)
 		case RuleWindow, RuleRolling:
@@ -195,6 +203,13 @@ func (m *meter) walk(c *codec) {
 			c.check(false, "rule kind")
 		}
 	}
+}
+
+// walk encodes or decodes a bucket with its level or its debt. The other one is 0.
+func (b *bucket) walk(c *codec, tokens *uint64) {
+	c.time(&b.at)
+	c.within(&b.period, maxPeriod)
+	c.uint64(tokens)
 }
 
 func (m *meter) encode(b []byte) []byte {

@@ -23,6 +23,8 @@ type partSubmission struct {
 	message Message
 	charges *chargeSet // limits that apply to the part, or nil
 	counted bool
+	// throttled is true once the rate has refused the part. See seenPart.throttled.
+	throttled bool
 }
 
 // apply finds the long message that the part belongs to, and accepts or refuses the part. It
@@ -55,7 +57,9 @@ func (s *partSubmission) apply() AcceptItem {
 		item = s.admit(x)
 		n = item.Number
 	}
-	if x.add(p, n); n != 0 || h.until != 0 || s.mayNoteRefusal() {
+	x.add(p, n)
+	x.part(p.seq).throttled = s.throttled
+	if n != 0 || h.until != 0 || s.mayNoteRefusal() {
 		h.save(t, i, p.timeout)
 	}
 	return item
@@ -101,9 +105,11 @@ func (s *partSubmission) admit(x *longMessage) AcceptItem {
 	t, m := s.t, &s.message
 	if s.charges != nil {
 		if limit, _ := s.limits(x).room(t.at); limit >= 0 {
+			byRate := s.charges.throttles || s.charges.charges[limit].isRate()
+			s.throttled = byRate && t.meta.clusterVersion >= TextRateVersion
 			return AcceptItem{Code: AcceptOverLimit, Limit: uint8(limit)}
 		}
-		s.charges.add(t)
+		s.charge(x)
 	}
 	n := t.number(m.Shape)
 	t.put(bktMessages, key8(uint64(n)), s.raw)
@@ -120,6 +126,7 @@ func (s *partSubmission) admit(x *longMessage) AcceptItem {
 	t.create(n, s.raw, &s.view, status)
 	if x.joined = t.keepOrJoin(partsKey(m, x.set), set); x.joined {
 		x.set = 0
+		s.returnAllowance()
 	} else if x.set != n {
 		was, _ := t.status(x.set)
 		_, first := t.message(x.set)
@@ -149,6 +156,8 @@ func (s *partSubmission) deadline(expires int64) int64 {
 // If all earlier parts of x were refused, x might never be completed, and further parts would
 // waste their slots. So a further part is accepted only while the window is at most half full.
 // A retry of a refused part may use the whole window.
+//
+// parts_rate.go has the rules for the rate.
 func (s *partSubmission) limits(x *longMessage) *chargeSet {
 	damaged := x.part(s.message.Segment.Seq) == nil && slices.ContainsFunc(x.parts, func(p seenPart) bool { return p.refused })
 	if x.set == 0 && !damaged {
@@ -159,6 +168,8 @@ func (s *partSubmission) limits(x *longMessage) *chargeSet {
 		charges[i].Rules = slices.Clone(c.Rules)
 		for j := range c.Rules {
 			switch r := &charges[i].Rules[j]; {
+			case r.Kind == RuleBucket && s.followsThrottled(x):
+				r.Limit, r.Burst = 0, 0
 			case r.Kind != RuleLevel:
 			case x.set != 0:
 				r.Limit = math.MaxUint32
@@ -167,7 +178,7 @@ func (s *partSubmission) limits(x *longMessage) *chargeSet {
 			}
 		}
 	}
-	return &chargeSet{charges: charges, counters: s.charges.counters}
+	return &chargeSet{charges: charges, counters: s.charges.counters, ratePassed: s.charges.ratePassed || s.isPaid(x)}
 }
 
 // mayNoteRefusal reports whether a new partsHistory record may be created for a refused part.

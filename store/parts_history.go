@@ -55,6 +55,22 @@ type seenPart struct {
 	digest  uint64 // hash of the content (0 matches no part)
 	number  Number // message number, or 0 if the part was not accepted
 	refused bool
+	// throttled is true if the rate has refused the part. It needs TextRateVersion.
+	throttled bool
+}
+
+// walkRefusal encodes or decodes the fields refused and throttled as one octet.
+func (p *seenPart) walkRefusal(c *codec) {
+	const refused, throttled = 1, 2
+	var octet uint8
+	if p.throttled {
+		octet = throttled
+	} else if p.refused {
+		octet = refused
+	}
+	c.octet(&octet)
+	c.check(octet <= throttled, "refusal of a part")
+	p.refused, p.throttled = octet >= refused, octet == throttled
 }
 
 // PartDigest returns the digest by which a repeated part is recognised. It is never 0.
@@ -96,7 +112,7 @@ func (h *partsHistory) walk(c *codec) {
 			c.octet(&p.seq)
 			c.uint64(&p.digest)
 			c.number(&p.number)
-			c.bool(&p.refused)
+			p.walkRefusal(c)
 		}
 	}
 }

@@ -36,16 +36,10 @@ func walkRequest(c *codec, r **Request, sets [][]Charge) {
 // acceptRequest is like acceptMessage, for a message with a Request. It keeps the request's
 // record among the digests of bktRecent.
 func (t *txn) acceptRequest(r *Request, raw []byte, v *messageView, set *chargeSet, counted bool) AcceptItem {
-	key := digestKey(v.account, r.Digest)
-	var earlier recentMessage
-	if found := t.recent.Newest(key); found != nil && found.until > t.at {
-		earlier = *found
+	if n := t.repeatedRequest(r, v); n != 0 {
+		return AcceptItem{Code: AcceptDuplicate, Number: t.head(n)}
 	}
-	// A stale policy must refuse all messages of a list, because the node looks only at the first.
-	current := v.policy == 0 || v.policy == t.meta.policy
-	if current && earlier.number != 0 && (r.Signed && r.Until <= earlier.until || !r.Signed && !t.maySendAnew(earlier.number)) {
-		return AcceptItem{Code: AcceptDuplicate, Number: t.head(earlier.number)}
-	}
+	earlier := t.earlierTry(r, v)
 	item := t.acceptMessage(raw, v, set, counted)
 	if item.Code != AcceptOK && item.Code != AcceptDuplicate || r.Until <= t.at {
 		return item
@@ -59,11 +53,30 @@ func (t *txn) acceptRequest(r *Request, raw []byte, v *messageView, set *chargeS
 	if earlier.number != 0 {
 		t.del(bktRecent, requestKey(earlier.until, earlier.number, r.Digest))
 	}
-	t.recent.Set(key, recentMessage{number: n, until: r.Until})
+	t.recent.Set(digestKey(v.account, r.Digest), recentMessage{number: n, until: r.Until})
 	record := append(t.arena.empty(len(r.Digest)+3+len(v.account)), r.Digest[:]...)
 	t.put(bktRecent, requestKey(r.Until, n, r.Digest), appendBytes(record, v.account, maxString))
 	t.noted++
 	return item
+}
+
+// earlierTry returns the store's record of r, or the zero value.
+func (t *txn) earlierTry(r *Request, v *messageView) recentMessage {
+	if found := t.recent.Newest(digestKey(v.account, r.Digest)); found != nil && found.until > t.at {
+		return *found
+	}
+	return recentMessage{}
+}
+
+// repeatedRequest returns the message of the request that r repeats, or 0.
+func (t *txn) repeatedRequest(r *Request, v *messageView) Number {
+	earlier := t.earlierTry(r, v)
+	// A stale policy must refuse all messages of a list, because the node looks only at the first.
+	current := v.policy == 0 || v.policy == t.meta.policy
+	if current && earlier.number != 0 && (r.Signed && r.Until <= earlier.until || !r.Signed && !t.maySendAnew(earlier.number)) {
+		return earlier.number
+	}
+	return 0
 }
 
 // maySendAnew reports whether message n has certainly failed, and no operator has resent it.

@@ -149,6 +149,15 @@ type bucket struct {
 	at     int64 // time of the last update of level
 	period int64 // the Rule.Period by which level is currently scaled
 	level  uint64
+	debt   uint64 // tokens that were taken from the empty bucket, scaled like level
+}
+
+// take removes tokens from a refilled bucket. Missing tokens become a debt.
+func (b *bucket) take(tokens uint32) {
+	cost := uint64(tokens) * uint64(b.period)
+	paid := min(cost, b.level)
+	b.level -= paid
+	b.debt += cost - paid
 }
 
 // refilled returns b, refilled up to now at the rate of r. Refilling in two steps gives the
@@ -160,15 +169,15 @@ func (b bucket) refilled(r *Rule, now int64) bucket {
 	}
 	if b.period != r.period() {
 		b.level = scale(b.level, uint64(r.period()), uint64(b.period))
+		b.debt = scale(b.debt, uint64(r.period()), uint64(b.period))
 		b.period = r.period()
 	}
 	b.level = min(b.level, full)
 	if dt := uint64(max(now-b.at, 0)); r.Limit > 0 && dt > 0 {
-		if dt > (full-b.level)/uint64(r.Limit) {
-			b.level = full
-		} else {
-			b.level += dt * uint64(r.Limit)
-		}
+		gain := scale(dt, uint64(r.Limit), 1)
+		repaid := min(gain, b.debt)
+		b.debt -= repaid
+		b.level += min(gain-repaid, full-b.level)
 	}
 	b.at = max(b.at, now)
 	return b
@@ -195,7 +204,7 @@ func (b bucket) room(r *Rule, amount uint32, now int64) int64 {
 	case amount > r.Burst || r.Limit == 0:
 		return never
 	}
-	short := cost - b.level
+	short := cost - b.level + b.debt
 	wait := (short-1)/uint64(r.Limit) + 1
 	return min(now+int64(min(wait, maxTime)), never)
 }

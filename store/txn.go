@@ -253,6 +253,11 @@ func (t *txn) counter(key string) counter {
 type chargeSet struct {
 	charges  []Charge
 	counters []counter
+	// ratePassed is true if the rate has already admitted the message's text or Whole. The rate is
+	// then not checked, but it can still be charged.
+	ratePassed bool
+	// throttles is true in the set that refuses the members of a Whole that exceeds a rate.
+	throttles bool
 }
 
 // resolve looks up the counters for a command's charge sets.
@@ -272,6 +277,9 @@ func (t *txn) resolve(sets [][]Charge) []chargeSet {
 func (s *chargeSet) room(now int64) (limit int, at int64) {
 	limit, at = -1, now
 	for i, c := range s.counters {
+		if s.ratePassed && s.charges[i].isRate() {
+			continue
+		}
 		if fits := c.room(&s.charges[i], now); fits > now {
 			if limit < 0 {
 				limit = i
