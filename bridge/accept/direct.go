@@ -27,11 +27,13 @@ type Result struct {
 }
 
 // direct holds messages that were submitted without an SMPP session. Once the struct is in the
-// batcher's queue, only its results field may be modified.
+// batcher's queue, only results and refusal may be modified.
 type direct struct {
 	client   Client // set only by SubmitList
+	whole    int    // number of leading messages that pass their shared limits together
 	messages []directMessage
 	results  []Result    // one result for each requested message
+	refusal  error       // the result if a shared limit has refused these leading messages
 	size     int         // estimated encoded size of the messages, in bytes
 	done     chan commit // buffered channel for the result of the commit
 }
@@ -154,6 +156,10 @@ func (q *batcher) commitDirect(s *submission, timeout <-chan struct{}) commit {
 // appendDirect adds the messages of s.direct to cmd. Their Origin names no session, so their
 // receipts do not wait for a submit_sm_resp.
 func (s *submission) appendDirect(cmd *store.Accept, sets map[chargeKey]int) {
+	if d := s.direct; d.whole > 0 {
+		set := chargeSet(cmd, sets, chargeKey{s.account, d.sharedCaps()})
+		cmd.Whole = append(cmd.Whole, store.Whole{First: uint32(len(cmd.Messages)), Count: uint32(d.whole), Charges: set})
+	}
 	for _, m := range s.direct.messages {
 		m.Origin = store.Origin{Node: cmd.Token.Node, Incarnation: cmd.Token.Incarnation}
 		var set int
@@ -174,6 +180,10 @@ func (a *Acceptor) fillResults(s *submission, items []store.AcceptItem) {
 		m := &s.direct.messages[i]
 		r := &s.direct.results[m.result]
 		switch {
+		case item.Code == store.AcceptWholeOverLimit:
+			if s.direct.refusal == nil {
+				s.direct.refusal = a.listError(s, item.Limit)
+			}
 		case item.Code != store.AcceptOverLimit:
 			r.Number, r.Shape, r.Duplicate = item.Number, m.Shape, item.Code == store.AcceptDuplicate
 		case !m.probe:

@@ -24,9 +24,25 @@ var errRefReused = errors.New("ref is in use for another text, template or time"
 // SubmitList returns the same errors as [Acceptor.Submit]. If ctx ends during the commit, the
 // error is [ErrUnsettled].
 func (a *Acceptor) SubmitList(ctx context.Context, c Client, d policy.Draft, to []string) ([]Result, error) {
+	return a.submitList(ctx, c, d, to, false)
+}
+
+// SubmitWhole is like SubmitList, for a caller whose answer has one result for all numbers. If a
+// limit that all numbers share has no room for all, every Result has an error. A number that is
+// refused for its own sake does not stop the others.
+//
+// Before store.TextRateVersion, SubmitWhole equals SubmitList.
+func (a *Acceptor) SubmitWhole(ctx context.Context, c Client, d policy.Draft, to []string) ([]Result, error) {
+	return a.submitList(ctx, c, d, to, a.node.Store.ClusterVersion() >= store.TextRateVersion)
+}
+
+func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to []string, whole bool) ([]Result, error) {
 	sub, err := a.submitDirect(ctx, c.Account, ctx.Done(), func(s *submission) {
 		s.direct.client = c
 		s.decideList(a.policy, d, to)
+		if whole {
+			s.direct.makeWhole()
+		}
 	})
 	if err != nil {
 		if !errors.Is(err, ErrUnsettled) {
@@ -39,11 +55,15 @@ func (a *Acceptor) SubmitList(ctx context.Context, c Client, d policy.Draft, to 
 	if err := a.compareOriginals(ctx, sub.direct); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnsettled, err)
 	}
-	for i, r := range sub.direct.results {
+	for i := range sub.direct.results {
+		r := &sub.direct.results[i]
+		if r.Err == nil && sub.direct.refusal != nil {
+			*r = Result{Err: sub.direct.refusal, OverLimit: true}
+		}
 		if r.Err != nil {
 			a.Refused(c, to[i], r.Err)
 		} else {
-			a.countAccepted(sub, r)
+			a.countAccepted(sub, *r)
 		}
 	}
 	return sub.direct.results, nil

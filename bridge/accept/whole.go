@@ -10,9 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// This file has the rules for the groups of CMPP. Its response has one result for all numbers, so
-// a limit that all numbers share must admit all of them or none. A number that is refused for its
-// own sake does not stop the others: the connection's layer sends a report for it.
+// This file has the rules for the groups of CMPP and the lists of HTTP dialects. Their answer has
+// one result for all numbers, so a limit that all numbers share must admit all of them or none. A
+// number that is refused for its own sake does not stop the others. In CMPP, the connection's layer
+// sends a report for it.
 
 var errUpgrading = errors.New("groups need cluster version 5")
 
@@ -61,4 +62,43 @@ func (m *multi) forgetRepeats() {
 			m.refusals[i] = nil
 		}
 	}
+}
+
+// makeWhole lets the messages of a list pass their shared limits together. Probes are never
+// accepted, so they move behind these messages.
+func (d *direct) makeWhole() {
+	var messages, probes []directMessage
+	for _, m := range d.messages {
+		if m.probe {
+			probes = append(probes, m)
+		} else {
+			messages = append(messages, m)
+		}
+	}
+	d.whole, d.messages = len(messages), append(messages, probes...)
+	for i := range d.messages {
+		d.messages[i].Grouped = i > 0
+	}
+}
+
+// sharedCaps returns the caps that apply to all messages of a whole list.
+func (d *direct) sharedCaps() uint64 {
+	caps := d.messages[0].caps
+	for i := range d.whole {
+		caps &= d.messages[i].caps
+	}
+	return caps
+}
+
+// listError returns the error for a whole list that the given shared limit has refused. The error
+// is a lasting one if waiting cannot help. A rate admits a list of any size when its bucket is full.
+func (a *Acceptor) listError(s *submission, limit uint8) error {
+	n, caps := s.direct.whole, s.direct.sharedCaps()
+	for i, c := range s.account.ChargesWithCaps(caps) {
+		if rule := c.Rules[0]; rule.Kind != store.RuleBucket && n > int(rule.Limit) {
+			over := a.policy.OverLimitError(s.account, caps, uint8(i))
+			return refusal.ListTooLarge.Because(fmt.Errorf("a group of %d numbers can never fit: %s", n, refusal.Detail(over)))
+		}
+	}
+	return a.policy.OverLimitError(s.account, caps, limit)
 }

@@ -85,7 +85,7 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	case q.Callback:
 		h.note(c, refusal.OpIgnored, "dlr_url", "the client expects callbacks, but the bridge does not call a dlr-url")
 	}
-	return h.submit(ctx, client, &send)
+	return h.submit(ctx, client, &send, h.Acceptor.SubmitWhole)
 }
 
 // mayUse reports whether an account lists the dialect.

@@ -30,7 +30,7 @@ func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []by
 		return Answer[any]{}, h.refuseMalformed(client, &q, bad, errMalformed)
 	}
 	q.identify(c, r)
-	switch sent, err := h.submit(ctx, client, &q); {
+	switch sent, err := h.submit(ctx, client, &q, h.Acceptor.SubmitList); {
 	case err != nil:
 		return Answer[any]{}, err
 	case len(sent.Refused) == 0:
@@ -52,9 +52,12 @@ func (h *handler) refuseMalformed(client accept.Client, q *request, bad *Error, 
 	return bad
 }
 
+// A submitFunc is accept.Acceptor.SubmitList or SubmitWhole.
+type submitFunc func(context.Context, accept.Client, policy.Draft, []string) ([]accept.Result, error)
+
 // submit returns an error unless at least one number is accepted.
-func (h *handler) submit(ctx context.Context, client accept.Client, q *request) (Sent, error) {
-	results, err := h.Acceptor.SubmitList(ctx, client, q.draft, q.phones)
+func (h *handler) submit(ctx context.Context, client accept.Client, q *request, submit submitFunc) (Sent, error) {
+	results, err := submit(ctx, client, q.draft, q.phones)
 	if err != nil {
 		return Sent{}, commitError(err)
 	}

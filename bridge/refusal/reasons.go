@@ -29,6 +29,7 @@ var (
 	DeadNumber       = Reason{"dead_number", smpp.StatusInvDstAdr, "The number was reported as nonexistent on three different days."}
 	PrefixPaused     = Reason{"prefix_paused", smpp.StatusSubmitFail, "The prefix of the number is paused for the account."}
 	RepeatedNumber   = Reason{"repeated_number", smpp.StatusInvDstAdr, "The request names the same number twice."}
+	ListTooLarge     = Reason{"list_too_large", smpp.StatusInvNumDests, "The list is larger than a whole window, quota or cap, so that limit must be raised."}
 	RefReused        = Reason{"ref_reused", smpp.StatusReplaceFail, "The number already has another text or time with this ref."}
 	NumberNotAllowed = Reason{"number_not_allowed", smpp.StatusInvDstAdr, "The number has a missing or extra digit, or the template must not be sent to its country."}
 	Withdrawn        = Reason{"template_withdrawn", smpp.StatusInvDftMsgID, "The provider does not have the template or the signature."}
@@ -57,7 +58,7 @@ var badField = Reason{"bad_field", smpp.StatusInvOptParamVal, "A field of the re
 func All() []Reason {
 	named := []Reason{
 		Rate, DailyQuota, Cap, Budget, AccountPaused, TemplatePaused, Draining, Window,
-		OptedOut, DeadNumber, PrefixPaused, RepeatedNumber, RefReused, NumberNotAllowed, Withdrawn, AccountRemoved, SendFailed,
+		OptedOut, DeadNumber, PrefixPaused, RepeatedNumber, ListTooLarge, RefReused, NumberNotAllowed, Withdrawn, AccountRemoved, SendFailed,
 	}
 	return slices.Concat(named, byStatus, []Reason{badField})
 }

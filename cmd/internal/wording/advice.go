@@ -43,7 +43,7 @@ var failureAdvice = []advice{
 	{"quota", "quota", "daily_quota cap budget"},
 	{"paused", "paused", "account_paused template_paused prefix_paused"},
 	{"account_removed", "our_side", "account_removed"},
-	{"client", "our_side", "ref_reused bad_coding bad_schedule bad_validity wrong_bind bad_field"},
+	{"client", "our_side", "list_too_large ref_reused bad_coding bad_schedule bad_validity wrong_bind bad_field"},
 	{"repeated_number", "tell_us", "repeated_number"},
 	{"temporary", "again", "021 022 024 062 094 096 097 098 112 rate window draining overloaded unavailable"},
 	{"superseded", "superseded", "093"},
