@@ -92,7 +92,7 @@ func NewServer(cfg Config, b Backend) *Server {
 // Drain ends all sessions gracefully and stops accepting connections. During the drain, a bind
 // request gets ESME_RSYSERR and a submit_sm gets ESME_RTHROTTLED. These statuses make clients
 // retry. When all submits and deliver_sm of a session are answered, the server sends unbind. It
-// closes the session when unbind_resp arrives or the response timeout expires.
+// closes the session when unbind_resp arrives, or after one second.
 //
 // Drain returns nil when all sessions have ended. If ctx ends first, Drain closes the remaining
 // sessions, waits for them and returns ctx's error.

@@ -121,12 +121,31 @@ func (s *Session) unbindIfIdleLocked() {
 	if !s.drainedLocked() || s.unbound || s.opts.NoUnbind {
 		return
 	}
-	s.unbound = true
+	s.unbound, s.timers.unboundAt = true, s.timers.clock
 	s.requestLocked(&Unbind{}, func(_ Status, err error) {
 		if errors.Is(err, ErrTimeout) {
 			s.endAfterUnbind(err)
 		}
 	})
+}
+
+// unbindWait is how long a drain waits for unbind_resp. Some clients never send it, and a node that
+// restarts keeps its port closed until the last session has ended.
+const unbindWait = time.Second
+
+// closeIfUnbindIgnoredLocked ends a drained session whose unbind has no response after unbindWait.
+// A move alone keeps waiting, because it still accepts submits.
+func (s *Session) closeIfUnbindIgnoredLocked() {
+	t := &s.timers
+	owesNothing := s.drainedLocked() && len(s.move.held) == 0 && !s.move.probing
+	if !s.unbound || !s.move.revoked || !owesNothing || t.clock-t.unboundAt < unbindWait {
+		return
+	}
+	s.finishLocked(endDrained, ErrTimeout)
+	// Lingering protects responses that the ESME may not have read yet.
+	if t.clock >= t.unreadUntil {
+		t.waited = lingerTimeout
+	}
 }
 
 // drainedLocked reports whether the session is draining and idle.

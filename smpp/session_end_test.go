@@ -5,6 +5,8 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -86,5 +88,35 @@ func TestHealthCheckIsAnsweredAndCounted(t *testing.T) {
 	e.Close()
 	if err := checkMetric(reg, "smppbridge_smpp_session_ends_total{reason=health_check}", "1"); err != nil {
 		t.Error(err)
+	}
+}
+
+// The fake clock makes the durations exact.
+func TestDrainWaitsBrieflyForUnbindResp(t *testing.T) {
+	for submits, most := range []time.Duration{1500 * time.Millisecond, 3500 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			l := smpptest.NewListener()
+			srv := smpp.NewServer(smpp.Config{}, newBackend())
+			defer serve(t, srv, l)()
+			conn, err := l.Dial()
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			e := smpptest.New(t, conn)
+			e.MustBind(smpp.Transmitter, "test", "secret")
+			for range submits {
+				e.Send(hello)
+				e.Expect(smpp.SubmitSMRespID)
+			}
+			go func() { _, _ = io.Copy(io.Discard, conn) }() // ends when the connection is closed
+			began := time.Now()
+			if err := srv.Drain(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if took := time.Since(began); took < time.Second || took > most {
+				t.Errorf("after %d submits, Drain took %v; want 1s to %v", submits, took, most)
+			}
+		})
 	}
 }

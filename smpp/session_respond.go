@@ -77,6 +77,7 @@ func (s *Session) answeredLocked(start int, mark uint64) {
 	}
 	s.traceSent(s.out[start:])
 	s.outMark = max(s.outMark, mark)
+	s.timers.unreadUntil = s.timers.clock + s.opts.ResponseTimeout
 	s.queuedLocked()
 	s.unbindIfIdleLocked()
 }

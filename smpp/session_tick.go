@@ -13,6 +13,8 @@ type timers struct {
 	lastInputAt  time.Duration // clock value at the last input from the ESME
 	probesSent   int           // number of enquire_links sent since lastInputAt
 	lastProbeAt  time.Duration // clock value at the last enquire_link
+	unboundAt    time.Duration // clock value at the server's unbind
+	unreadUntil  time.Duration // clock value until which the ESME may wait for the last submit's response
 
 	reads, writes uint32        // values of Session.reads and Session.writes at the last tick
 	waited        time.Duration // time spent waiting for the bind, the unbind or the close
@@ -36,6 +38,7 @@ func (s *Session) tick(elapsed time.Duration) {
 		s.tickReadLocked(elapsed)
 		s.move.tickLocked(s, elapsed)
 		s.closeIfDrainedLocked()
+		s.closeIfUnbindIgnoredLocked()
 	case stateUnbinding:
 		if s.overLocked(elapsed, s.opts.ResponseTimeout) {
 			s.timers.unbindOver = true
