@@ -41,7 +41,7 @@ func alphabetOf(dataCoding byte, defaultAlphabet Alphabet) (Alphabet, error) {
 // gsmAlphabet returns the alphabet for a GSM data_coding with a message class. These values are
 // 0x10 to 0x1F and 0xF0 to 0xFF (3GPP TS 23.038, 4). It returns false for 8-bit data and for
 // GSM's other coding groups. Here the default alphabet is always GSM 7-bit, whatever the
-// account uses for data_coding 0. The message class (such as flash SMS) is ignored, because
+// account uses for data_coding 0 (but see EffectiveCoding). The message class (such as flash SMS) is ignored, because
 // Alibaba Cloud's API has no such feature.
 func gsmAlphabet(dataCoding byte) (a Alphabet, ok bool) {
 	switch dataCoding >> 4 {
@@ -56,4 +56,20 @@ func gsmAlphabet(dataCoding byte) (a Alphabet, ok bool) {
 		return AlphabetGSM7, dataCoding&0x04 == 0
 	}
 	return 0, false
+}
+
+// EffectiveCoding returns the data_coding by which a client's text is decoded. The default
+// alphabet with a message class, such as 0x11, counts as data_coding 0, because some clients
+// always send a class. Kannel writes real GSM 7-bit there, whatever it writes for 0. So a text with
+// an octet that only GSM 7-bit uses for a character keeps its data_coding.
+func EffectiveCoding(dataCoding byte, octets string) byte {
+	if a, ok := gsmAlphabet(dataCoding); !ok || a != AlphabetGSM7 {
+		return dataCoding
+	}
+	for _, c := range []byte(octets) {
+		if c < ' ' && c != '\t' && c != '\r' && c != '\n' {
+			return dataCoding
+		}
+	}
+	return DataCodingDefault
 }

@@ -42,7 +42,7 @@ func (e *curableError) Unwrap() error { return e.error }
 func withOctets(err error, dataCoding uint8, octets string, isPart bool) error {
 	switch smpp.StatusOf(err, smpp.StatusOK) {
 	case smpp.StatusInvDCS, smpp.StatusInvDftMsgID, smpp.StatusInvMsgLen:
-		return &curableError{error: err, octets: octets, dataCoding: dataCoding, isPart: isPart}
+		return &curableError{error: err, octets: octets, dataCoding: smpp.EffectiveCoding(dataCoding, octets), isPart: isPart}
 	}
 	return err
 }

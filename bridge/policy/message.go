@@ -138,7 +138,7 @@ func (a *Account) fillWhole(msg *store.Message, payload string, n namedContent) 
 		t, err = a.fillFromParams(msg, n)
 	} else {
 		var text string
-		if text, err = smpp.DecodeText(msg.DataCoding, a.Alphabet, payload); err != nil {
+		if text, err = smpp.DecodeText(smpp.EffectiveCoding(msg.DataCoding, payload), a.Alphabet, payload); err != nil {
 			return nil, err
 		}
 		t, err = a.fillFromText(msg, text, n)
@@ -159,7 +159,7 @@ func (a *Account) fillPart(msg *store.Message, payload string, n namedContent) e
 		return &smpp.StatusError{Status: smpp.StatusInvMsgLen, Err: errLongPart}
 	}
 	// Refuse the part now if decoding would fail after the parts are joined.
-	if err := smpp.CheckPart(msg.DataCoding, a.Alphabet, payload); err != nil {
+	if err := smpp.CheckPart(smpp.EffectiveCoding(msg.DataCoding, payload), a.Alphabet, payload); err != nil {
 		return err
 	}
 	msg.Text, msg.TemplateCode, msg.SignName = payload, n.code, n.sign
@@ -252,7 +252,7 @@ func wantedReceipts(registeredDelivery uint8) store.Wants {
 // MatchJoined decodes the joined octets of a long message and finds its template. It fills m with
 // template, signature and parameters.
 func (a *Account) MatchJoined(m *store.Message) (*Template, error) {
-	text, err := smpp.DecodeText(m.DataCoding, a.Alphabet, m.Text)
+	text, err := smpp.DecodeText(smpp.EffectiveCoding(m.DataCoding, m.Text), a.Alphabet, m.Text)
 	if err != nil {
 		return nil, err
 	}

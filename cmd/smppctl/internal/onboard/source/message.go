@@ -99,6 +99,7 @@ func (r *reader) dropParts() {
 // decodeMessage converts a message body to UTF-8. If neither data_coding nor the options
 // specify an encoding, it detects the encoding.
 func (r *reader) decodeMessage(dataCoding byte, octets string) (string, bool) {
+	dataCoding = smpp.EffectiveCoding(dataCoding, octets)
 	zero, chosen := alphabets[r.opts.Alphabet]
 	isBinary := dataCoding == 2 || dataCoding == 4
 	if isBinary || dataCoding == smpp.DataCodingDefault && !chosen {
