@@ -120,10 +120,10 @@ func testStarting(t *testing.T, s *system) {
 // testStopping checks that /healthz succeeds and /readyz fails while the node drains its
 // sessions.
 func testStopping(t *testing.T, s *system) {
-	c := s.bind("test", smpp.Transceiver)
+	c, release := s.holdDrain()
 	stopped := make(chan struct{})
 	go func() { defer close(stopped); s.stop() }()
-	h, _ := c.Expect(smpp.UnbindID) // The node keeps draining until it gets the unbind_resp.
+	c.Expect(smpp.UnbindID)
 	code, body := s.admin(http.MethodGet, "/readyz")
 	if code != http.StatusServiceUnavailable || !strings.Contains(body, "draining") {
 		t.Errorf("/readyz while draining = %d %s, want 503 and draining", code, body)
@@ -131,7 +131,7 @@ func testStopping(t *testing.T, s *system) {
 	code, _ = s.admin(http.MethodGet, "/healthz")
 	want(t, "/healthz status while draining", code, http.StatusOK)
 	want(t, "the field \"ready\" of /v1/status", decoded[statusDoc](s, "/v1/status").Ready, "draining")
-	c.Respond(h.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
+	release()
 	<-stopped
 	code, _ = s.admin(http.MethodGet, "/healthz")
 	want(t, "/healthz status of a stopped node (0 means no response)", code, 0)

@@ -77,14 +77,23 @@ func verySlow(o *options) {
 	o.DrainTime, o.SMPP.ResponseTimeout = configs.Duration(10*time.Minute), configs.Duration(10*time.Minute)
 }
 
+// holdDrain leaves a receipt unanswered, so that a stopping node keeps draining until release is
+// called. The session idle gets its unbind when the drain begins.
+func (s *system) holdDrain() (idle *client, release func()) {
+	c := s.bind("test", smpp.Transceiver)
+	c.mustSubmit("+8613912345678", "hold the drain")
+	c.Expect(smpp.DeliverSMID)
+	return s.bind("test", smpp.Transmitter), func() { c.Close() }
+}
+
 // After a second SIGTERM, the node stops waiting for its SMPP sessions.
 func TestSecondSignalShortensShutdown(t *testing.T) {
 	s := startSystem(t, verySlow)
-	c := s.bind("test", smpp.Transceiver)
+	c, _ := s.holdDrain()
 	var stopped atomic.Bool
 	done := make(chan struct{})
 	go func() { defer close(done); s.stop(); stopped.Store(true) }()
-	c.Expect(smpp.UnbindID) // The ESME does not respond, so the node keeps waiting.
+	c.Expect(smpp.UnbindID)
 	if stopped.Load() {
 		t.Fatal("the node stopped without waiting for the session")
 	}
@@ -103,9 +112,9 @@ func TestSecondSignalShortensShutdown(t *testing.T) {
 func TestFatalErrorShortensTheDrain(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, verySlow)
-	c := s.bind("test", smpp.Transceiver)
+	c, _ := s.holdDrain()
 	s.fail("cluster", store.ErrDiverged)
-	c.Expect(smpp.UnbindID) // The ESME does not respond.
+	c.Expect(smpp.UnbindID)
 	mustReceive(t, s.done, "shutdown after a fatal error")
 	want(t, "exit code", exitCode(s.err), exitData)
 	// The node's exit error is expected. Disable the cleanup function, which would report it as
