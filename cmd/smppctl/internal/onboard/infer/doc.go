@@ -16,6 +16,7 @@
 //   - layout.go: choosing the fixed text, which never has a customer's values
 //   - words.go: moving the border of a variable out of a Chinese word
 //   - wording.go: choosing the message class of a draft, and the text that the class allows
+//   - doubt.go: warning if that class may be wrong
 //   - variable.go: choosing the names, kinds and attributes of variables
 //   - infer.go: selecting drafts, and counting the texts that each draft matches
 package infer

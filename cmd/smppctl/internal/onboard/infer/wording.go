@@ -27,9 +27,6 @@ func cutOptOut(text string) (before string, found bool) {
 	return text[:from], true
 }
 
-// secretBefore matches words that come before one-time codes, and also before lasting secrets.
-var secretBefore = regexp.MustCompile(`(?i)(密码|口令|激活码|授权码|\b(pin|password|code))( is|[是为])?[:： ]*$`)
-
 // draft converts a layout of the cluster to a proposed template.
 func (c cluster) draft(l layout) *drafts.Draft {
 	d, code := &drafts.Draft{Class: drafts.Notice}, l.codeSlot()
@@ -56,15 +53,15 @@ func (c cluster) draft(l layout) *drafts.Draft {
 				v.Name += strconv.Itoa(uses[v.Name])
 			}
 		}
-		if d.Class == drafts.Notice && code < 0 && s.token == number && !s.private && secretBefore.MatchString(l.fixed[i]) && most(s.values, codeValue) {
-			d.Notes = append(d.Notes, "may give a one-time code in ${"+v.Name+"}: if so, set the class otp")
-		}
 		if v.Kind == template.Free.String() {
 			d.Notes = append(d.Notes, "has web or IP addresses in ${"+v.Name+"}: Alibaba Cloud usually refuses to send such values")
 		}
 		d.Text, d.Variables = d.Text+l.fixed[i]+"${"+v.Name+"}", append(d.Variables, v)
 	}
 	d.Text = acceptedMarks.Replace(d.Text + l.fixed[len(l.slots)] + c.ending)
+	if note := l.classDoubt(d); note != "" {
+		d.Notes = append(d.Notes, note)
+	}
 	switch {
 	case d.Class == drafts.OTP:
 		keepOnlyCode(d)
