@@ -69,7 +69,7 @@ type Config struct {
 	// policy, for example because credentials are missing. If HandOver is nil or fails, this
 	// node stays the leader.
 	HandOver func(ctx context.Context, node string) error
-	// DialWebhook is optional; see webhook.Poster.
+	// DialWebhook is optional; see webhook.Poster.DialWith.
 	DialWebhook func(ctx context.Context, network, address string) (net.Conn, error)
 	// OnIncoming is optional; see delivery.Courier.
 	OnIncoming func(account, phone, choice string)
@@ -157,7 +157,9 @@ func New(cfg Config) (*Bridge, error) {
 	b.courier.OnIncoming = cfg.OnIncoming
 	b.sessions.DeliverTo(b.courier)
 	b.webhooks = webhook.NewPoster(b.state, b.policy, &b.sessions.Tally, cfg.Registerer)
-	b.webhooks.Dial = cfg.DialWebhook
+	if cfg.DialWebhook != nil {
+		b.webhooks.DialWith(cfg.DialWebhook)
+	}
 	byBizID, _ := cfg.Sender.(provider.BizIDFinder)
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,
 		ByBizID: byBizID, QuerierOf: cfg.QuerierOf, AskEarly: cfg.AskEarly, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})

@@ -50,24 +50,22 @@ type failure struct {
 	busy           bool          // retryAfter applies to all events, not only to this one
 }
 
-func newClient(dial func(ctx context.Context, network, address string) (net.Conn, error)) *http.Client {
+func newClient() *http.Client {
 	return &http.Client{
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		// If a request times out while the Transport is connecting, the Transport keeps trying
 		// in the background. So dialing and the TLS handshake need their own timeouts.
 		Transport: &http.Transport{
-			Proxy: httpcall.Proxy, DialContext: dial, TLSHandshakeTimeout: postTimeout,
+			Proxy: httpcall.Proxy, DialContext: (&net.Dialer{Timeout: postTimeout}).DialContext, TLSHandshakeTimeout: postTimeout,
 			MaxIdleConns: 1000, MaxIdleConnsPerHost: 1000, IdleConnTimeout: 30 * time.Second,
 			MaxResponseHeaderBytes: maxResponse, DisableCompression: true,
 		},
 	}
 }
 
-func (p *Poster) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	if p.Dial != nil {
-		return p.Dial(ctx, network, address)
-	}
-	return (&net.Dialer{Timeout: postTimeout}).DialContext(ctx, network, address)
+// DialWith replaces the function that makes the TCP connections to the webhooks. Call it before Lead.
+func (p *Poster) DialWith(dial func(ctx context.Context, network, address string) (net.Conn, error)) {
+	p.client.Transport.(*http.Transport).DialContext = dial
 }
 
 // post sends one receipt or incoming message to a webhook. It returns nil if the server has

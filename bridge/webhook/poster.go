@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"context"
-	"net"
 	"net/http"
 	"sync"
 	"time"
@@ -20,9 +19,6 @@ const scanInterval = 20 * time.Millisecond
 
 // A Poster posts events (receipts and incoming messages) to the webhooks of all accounts.
 type Poster struct {
-	// Dial is optional. It makes the TCP connections to the webhooks. Set it before Lead.
-	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-
 	node    *state.Node
 	policy  *policy.Current
 	tally   *refusal.Tally
@@ -32,8 +28,7 @@ type Poster struct {
 
 // NewPoster returns a Poster that counts failed POSTs in tally. The Registerer can be nil.
 func NewPoster(node *state.Node, current *policy.Current, tally *refusal.Tally, reg prometheus.Registerer) *Poster {
-	p := &Poster{node: node, policy: current, tally: tally, metrics: newMetrics(reg)}
-	p.client = newClient(p.dial)
+	p := &Poster{node: node, policy: current, tally: tally, client: newClient(), metrics: newMetrics(reg)}
 	if reg != nil {
 		reg.MustRegister(newGauges(p))
 	}
