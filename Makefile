@@ -5,11 +5,12 @@
 # make check   runs the linters and the race detector; use it before a commit
 # make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
 # make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
-# make setup-test  tests "smppctl cluster add" in network namespaces (root)
+# make setup-test  tests "smppctl cluster add" in network namespaces, and the image with podman (root)
 # make monitoring-test  tests the alerts with Prometheus, Alertmanager and real nodes
 # make console-test  tests the web console in Chromium; it needs npm and a Chinese font
 # make interop runs third-party ESMEs against a node; INTEROPFLAGS=--install installs them (Debian, root)
 # make package builds .deb, .rpm and tarballs in bin/dist
+# make image   builds the container image smppbridge:latest with podman or docker; ENGINE=docker chooses
 # make install installs below DESTDIR and PREFIX
 GO ?= go
 PREFIX ?= /usr/local
@@ -36,7 +37,7 @@ GOTEST = GOGC=400 $(GO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
 AXE_VERSION = 4.14.1
 AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
 
-.PHONY: go-version install package package-test build test released history simulate race check fmt vet staticcheck imports demo run interop cluster-test setup-test monitoring-test console-test bench fuzz clean
+.PHONY: go-version install package image package-test build test released history simulate race check fmt vet staticcheck imports demo run interop cluster-test setup-test monitoring-test console-test bench fuzz clean
 
 build: go-version
 	@mkdir -p $(BIN)
@@ -59,6 +60,9 @@ endif
 
 package: build
 	GO='$(GO)' systemd/package/build.sh $(ARCHS)
+
+image: go-version
+	GO='$(GO)' ENGINE='$(ENGINE)' systemd/package/image.sh
 
 # "BOX FOLDER COMMAND" must run COMMAND as root in a throwaway Debian 12 with systemd, in a copy of FOLDER.
 package-test: package $(RELEASED_DAEMON)

@@ -8,6 +8,9 @@ import (
 	"slices"
 )
 
+// LoginRequired is the value of http.login that closes the admin listener until a user exists.
+const LoginRequired = "required"
+
 // OIDC configures logins to the admin listener through an OpenID Connect provider.
 type OIDC struct {
 	Issuer           string             `yaml:"issuer"`             // URL of the provider; empty = no OpenID Connect
@@ -67,6 +70,9 @@ func (h *HTTP) check(c *checker) {
 			c.addf("http.names", "%s is not a host name; allowed: such as sms.example.com, without a port", quote(name))
 		}
 	}
+	if h.Login != "" {
+		c.oneOf("http.login", h.Login, LoginRequired)
+	}
 	h.OIDC.check(c)
 }
 
@@ -106,7 +112,9 @@ func (o *OIDC) check(c *checker) {
 
 func (h *HTTP) warnings() (w []string) {
 	if h.Listen != "" && !isLoopback(h.Listen) {
-		w = append(w, "http.listen: the admin listener is not on loopback: anyone who reaches "+h.Listen+" can read the whole state, with every text and number, change the policy, pause sending, and remove members from the cluster, unless the cluster has users (smppctl user add)")
+		if h.Login != LoginRequired {
+			w = append(w, "http.listen: the admin listener is not on loopback: anyone who reaches "+h.Listen+" can read the whole state, with every text and number, change the policy, pause sending, and remove members from the cluster, unless the cluster has users (smppctl user add)")
+		}
 		if h.Insecure && !h.TLS.Used() {
 			w = append(w, "http.insecure: passwords and tokens cross the network unencrypted to "+h.Listen+"; use it only on an isolated network")
 		}

@@ -85,6 +85,7 @@ type HTTP struct {
 	TLS      HTTPTLS    `yaml:"tls"`      // if these files are set, the listener accepts only HTTPS
 	Proxy    *HTTPProxy `yaml:"proxy"`    // HTTP proxies in front of the listener
 	Insecure bool       `yaml:"insecure"` // accept passwords and tokens over plain HTTP from other hosts; default false
+	Login    string     `yaml:"login"`    // "required" = while there are no users, admit only admin.sock and the paths that need no login; empty = no login until the first user exists
 	OIDC     OIDC       `yaml:"oidc"`     // logins through an OpenID Connect provider
 }
 

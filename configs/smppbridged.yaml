@@ -79,6 +79,9 @@ http:
     from: []
   # accept passwords and tokens over plain HTTP from other hosts; default false
   insecure: false
+  # "required" = while there are no users, admit only admin.sock and the paths that need no login; empty =
+  # no login until the first user exists
+  login: ""
   # logins through an OpenID Connect provider
   oidc:
     # URL of the provider; empty = no OpenID Connect

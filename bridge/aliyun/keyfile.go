@@ -45,6 +45,15 @@ func FromFile(path string) (Credentials, error) {
 	return newKeyFile(path, parseKeys)
 }
 
+// ParseKeys reads an AccessKey from the content of a file, in the formats of [FromFile].
+func ParseKeys(content []byte) (Keys, error) {
+	keys, err := parseKeys(string(content))
+	if err != nil {
+		return Keys{}, fmt.Errorf("key file: %w", err)
+	}
+	return keys, nil
+}
+
 // newKeyFile loads the file at path. The parse function extracts the AccessKey from the file's
 // contents.
 func newKeyFile(path string, parse func(string) (Keys, error)) (Credentials, error) {

@@ -56,8 +56,8 @@ func devCMPPHelp(ctx context.Context, n *node) string {
 	_ = n.cluster.Sync(ctx) // SetCMPPSecret below reports an unavailable cluster.
 	if len(accountkey.CMPPSecrets(n.store, devCMPPAccount, time.Now())) == 0 {
 		if err := bridge.SetCMPPSecret(ctx, n.bridge, devCMPPAccount, "secret", false); err != nil {
-			return fmt.Sprintf("CMPP      %s   (no secret is set: %v)\n", n.cmppAddr, err)
+			return fmt.Sprintf("CMPP      %s   (no secret is set: %v)\n", localAddr(n.cmppAddr), err)
 		}
 	}
-	return fmt.Sprintf("CMPP      %s   (2.0 and 3.0; account %s, secret secret)\n", n.cmppAddr, devCMPPAccount)
+	return fmt.Sprintf("CMPP      %s   (2.0 and 3.0; account %s, secret secret)\n", localAddr(n.cmppAddr), devCMPPAccount)
 }

@@ -215,14 +215,14 @@ func startSimulator(ctx context.Context, listen string, log *slog.Logger) (*simu
 			log.Error("simulator", "err", err)
 		}
 	}()
-	return &simulator{Server: srv, addr: l.Addr().String(), stop: func() { cancel(); <-done }}, nil
+	return &simulator{Server: srv, addr: localAddr(l.Addr()), stop: func() { cancel(); <-done }}, nil
 }
 
 func printDevHelp(ctx context.Context, out io.Writer, n *node, sim, fingerprint string) {
-	host, port, _ := net.SplitHostPort(n.smppAddr.String())
+	host, port, _ := net.SplitHostPort(localAddr(n.smppAddr))
 	secure := ""
 	if n.smppTLSAddr != nil {
-		secure = fmt.Sprintf("SMPP/TLS  %s   (certificate with SHA-256 %s)\n", n.smppTLSAddr, fingerprint)
+		secure = fmt.Sprintf("SMPP/TLS  %s   (certificate with SHA-256 %s)\n", localAddr(n.smppTLSAddr), fingerprint)
 	}
 	fmt.Fprintf(out, `SMPP      %[1]s   (accounts test, otp, slow, bank, legacy, vendor, strict, dedupe; password secret)
 %[7]sHTTP      http://%[2]s   (/metrics /readyz /v1/status /v1/messages/{message_id})
@@ -232,5 +232,14 @@ faults    http://%[3]s/sim/faults   (PUT a list such as [{"kind":"report_fail"}]
 send      SMPP_PASSWORD=secret smppctl send --addr %[4]s --account test --phone 13800138000 --text 'hello'
           or bind any ESME to host %[5]s, port %[6]s; Ctrl-C stops the node
 %[8]sready
-`, n.smppAddr, n.httpAddr, sim, n.smppAddr, host, port, secure+devCMPPHelp(ctx, n), devAPIHelp(ctx, n))
+`, localAddr(n.smppAddr), localAddr(n.httpAddr), sim, localAddr(n.smppAddr), host, port, secure+devCMPPHelp(ctx, n), devAPIHelp(ctx, n))
+}
+
+// localAddr returns the address at which this machine's clients reach a listener.
+func localAddr(listener net.Addr) string {
+	host, port, _ := net.SplitHostPort(listener.String())
+	if net.ParseIP(host).IsUnspecified() {
+		host = "127.0.0.1"
+	}
+	return net.JoinHostPort(host, port)
 }

@@ -21,7 +21,7 @@ func devAPIHelp(ctx context.Context, n *node) string {
 key       %[3]s   (signs the webhooks and requests of %[2]s)
 curl      curl -u %[2]s:secret http://%[1]s/api/sms/send -d phone=13800138000 -d content=hello
           applications use this address, not the admin listener that serves the metrics
-`, n.apiAddr, devWebAccount, devKey(ctx, n))
+`, localAddr(n.apiAddr), devWebAccount, devKey(ctx, n))
 }
 
 // devKey returns the key that signs the webhooks and requests of devWebAccount. It creates a

@@ -51,7 +51,7 @@ var nodeActions = []string{"SendSms", "SendBatchSms", "QuerySendDetails", "Query
 type firstSetup struct {
 	firstPolicy
 	keyFile, dir, listen, lang string
-	join                       bool
+	join, console              bool
 	yes, dryRun                bool
 	prompter
 }
@@ -78,12 +78,13 @@ func newInit() *cobra.Command {
 	}
 	s.addFlags(cmd)
 	f := cmd.Flags()
-	f.Var((*nonEmpty)(&s.keyFile), "key-file", "file with the AccessKey, such as AccessKey.csv from Alibaba Cloud's console")
+	f.Var((*nonEmpty)(&s.keyFile), "key-file", "file with the AccessKey, such as AccessKey.csv from Alibaba Cloud's console; - for standard input")
 	f.Var((*nonEmpty)(&s.dir), "dir", "folder for the files and the data of a node without systemd")
 	f.Var((*nonEmpty)(&s.listen), "listen", "address for SMPP clients (default 0.0.0.0:2775)")
 	f.StringVar(&s.sign, "sign", "", "signature for texts that have none (default: the first that the carriers have registered)")
 	f.StringVar(&s.queue, "queue", "", "name of the SmsReport queue in Alibaba Cloud's console (default: none)")
 	f.BoolVar(&s.mainlandOnly, "mainland", false, "the account sends only to the mainland (default: true unless a template goes abroad)")
+	f.BoolVar(&s.console, "console", false, "open the web console to other hosts, with a self-signed certificate and only for users with a login")
 	f.BoolVar(&s.join, "join", false, "get the files from \"smppctl cluster add\" on a member")
 	f.BoolVar(&s.yes, "yes", false, "ask no questions")
 	f.BoolVar(&s.dryRun, "dry-run", false, "check the key and the folder, but write nothing")
@@ -121,6 +122,10 @@ func (s *firstSetup) run() error {
 	if err != nil {
 		return err
 	}
+	certificate, err := s.consoleFiles(folder)
+	if err != nil {
+		return err
+	}
 	keyFile, keys, err := s.readKey(folder)
 	if err != nil {
 		return err
@@ -151,6 +156,7 @@ func (s *firstSetup) run() error {
 	if err != nil {
 		return err
 	}
+	files = append(certificate, files...)
 	var names []string
 	for _, f := range files {
 		names = append(names, f.Name)
@@ -182,7 +188,7 @@ func (s *firstSetup) explain(err error) error {
 func (s *firstSetup) openFolder() (*setup.Folder, error) {
 	o := setup.Options{Dir: filepath.Dir(serviceConfig), Service: s.dir == "", Listen: s.listen, Host: "0.0.0.0", Join: s.join}
 	if !o.Service {
-		if s.plain {
+		if s.plain && !s.console {
 			o.Host = "127.0.0.1"
 		}
 		var err error
@@ -212,14 +218,19 @@ func (s *firstSetup) readKey(folder *setup.Folder) (content []byte, keys aliyun.
 	} else if s.keyFile = s.ask("key-file", s.keyFile); s.keyFile == "" {
 		return nil, keys, s.fail("no_key")
 	}
-	file, err := os.Open(s.keyFile)
-	if err != nil {
-		// The path is not repeated, because a user may have pasted the key itself.
-		return nil, keys, s.fail("bad_key_file", errors.Unwrap(err))
+	in := s.cmd.InOrStdin()
+	if s.keyFile != "-" {
+		file, err := os.Open(s.keyFile)
+		if err != nil {
+			// The path is not repeated, because a user may have pasted the key itself.
+			return nil, keys, s.fail("bad_key_file", errors.Unwrap(err))
+		}
+		defer file.Close()
+		in = file
 	}
-	defer file.Close()
-	if content, err = io.ReadAll(io.LimitReader(file, maxKeyFile)); err == nil {
-		keys, err = setup.ReadKey(content)
+	// Unlike a node, init accepts a file that others can read, such as a fresh download.
+	if content, err = io.ReadAll(io.LimitReader(in, maxKeyFile)); err == nil {
+		keys, err = aliyun.ParseKeys(content)
 	}
 	if err != nil {
 		return nil, keys, s.fail("bad_key_file", err)
@@ -329,6 +340,10 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 		s.say("start", "systemctl enable --now smppbridged")
 	} else {
 		s.say("start", daemonProgram()+" run --config "+shellWord(folder.Path(setup.ConfigFile)))
+	}
+	if s.console {
+		s.sayConsole(folder)
+		return
 	}
 	s.say("open", "http://"+folder.Node.HTTP.Listen+"/")
 	if addr := folder.Node.HTTP.Listen; addr != adminapi.DefaultAddr {

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/enroll"
@@ -22,7 +21,7 @@ const joinWithin = time.Hour
 
 // runJoin is "smppctl init --join". It gets the node's files from "smppctl cluster add".
 func (s *firstSetup) runJoin() error {
-	for _, flag := range []string{"key-file", "endpoint", "plain", "account", "sign", "queue", "mainland"} {
+	for _, flag := range []string{"key-file", "endpoint", "plain", "account", "sign", "queue", "mainland", "console"} {
 		if s.cmd.Flags().Changed(flag) {
 			return s.fail("join.flag", flag)
 		}
@@ -123,7 +122,7 @@ func (s *firstSetup) checkOffer(ctx context.Context, folder *setup.Folder, offer
 
 // install writes the files, and starts the service if there is one.
 func (s *firstSetup) install(ctx context.Context, folder *setup.Folder, files []setup.File) (started bool, err error) {
-	if err := folder.Install(files); err != nil {
+	if err := folder.Write(files); err != nil {
 		return false, err
 	}
 	var names []string
@@ -134,9 +133,7 @@ func (s *firstSetup) install(ctx context.Context, folder *setup.Folder, files []
 	if addr := folder.Node.SMPP.Listen; addr != "" {
 		s.say("join.clients", nodefiles.ReachableAddr(addr))
 	}
-	if addr := folder.Node.HTTP.Listen; addr != adminapi.DefaultAddr && !folder.Service {
-		s.say("other_port", httpEnv, shellWord(filepath.Join(folder.Node.DataDir, adminapi.SocketName)))
-	}
+	s.saySocket(folder)
 	if !folder.Service || !setup.HasSystemd() {
 		s.say("start", daemonProgram()+" run --config "+shellWord(folder.Path(setup.ConfigFile)))
 		return false, nil

@@ -47,6 +47,7 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
+	_ "golang.org/x/crypto/x509roots/fallback" // for a system without root certificates, such as the image
 
 	"smppbridge/cmd/internal/buildinfo"
 )

@@ -22,11 +22,15 @@ const statusDetailsTimeout = 5 * time.Second
 func newStatus() *cobra.Command {
 	var node adminapi.Client
 	var style styleFlags
+	var ready bool
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Summarize the node, the cluster, the backlog and today's messages",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if ready {
+				return printReady(cmd, node, style.json)
+			}
 			if !style.wantsText(cmd) {
 				return show(cmd, showFlags{node, true}, adminapi.GetStatus, nil, nil)
 			}
@@ -39,7 +43,16 @@ func newStatus() *cobra.Command {
 	}
 	httpFlag(cmd, &node)
 	style.add(cmd)
+	cmd.Flags().BoolVar(&ready, "ready", false, "only ask /readyz: exit with 0 if the node accepts messages, and otherwise with 1")
 	return terminalLangFlag(cmd)
+}
+
+// printReady fails unless the node accepts messages. It needs no login.
+func printReady(cmd *cobra.Command, node adminapi.Client, asJSON bool) error {
+	return show(cmd, showFlags{node, asJSON}, adminapi.GetReady, func(out io.Writer, h *adminapi.Health) error {
+		_, err := fmt.Fprintln(out, h.Status)
+		return err
+	}, nil)
 }
 
 // printStatus prints a ten-line summary of the node and the cluster. Three of the lines need a

@@ -21,6 +21,7 @@ for ARCH; do
 	CGO_ENABLED=0 GOOS=linux GOARCH=$ARCH "$GO" build -trimpath -ldflags=-s -o "bin/$ARCH/" ./cmd/smppbridged ./cmd/smppctl
 	rm -rf bin/stage
 	systemd/package/install.sh "bin/$ARCH" bin/stage bin
+	GO=$GO CGO_ENABLED=0 GOOS=linux GOARCH=$ARCH systemd/package/licenses.sh bin/stage/share/smppbridge/licenses
 	find bin/stage -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
 	for format in deb rpm; do
 		"$GO" run $nfpm package --config systemd/package/nfpm.yaml --packager $format --target bin/dist/

@@ -54,6 +54,7 @@ step "install, and follow the first page"
 apt-get install -qy ./smppbridge_*.deb >install.log
 grep "smppbridged dev" install.log
 grep -q "Node down" /usr/share/smppbridge/configs/RUNBOOK.md
+ls /usr/share/smppbridge/licenses/{go,github.com/hashicorp/raft}/LICENSE
 ls /usr/share/man/man1/smppctl-send.1.gz /usr/share/bash-completion/completions/smppctl
 [ "$(stat -c %a:%G $etc/policy.yaml)" = 640:smppbridge ]
 smppbridged dev >dev.log 2>&1 &

@@ -44,6 +44,7 @@ login.name: ["Name", "用户名"]
 login.password: ["Password", "密码"]
 login.oidc: ["Log in with single sign-on", "使用单点登录"]
 login.wrong: ["The name or password is wrong. After several wrong passwords, you must wait before the next try.", "用户名或密码错误。多次输错后，需稍等再试。"]
+login.closed: ["There are no users yet. Run this command on the node, or in its container. It prints the password.", "尚未创建用户。请在节点上（或其容器内）运行以下命令，它会给出密码。"]
 login.plain: ["A login from another host needs HTTPS. Set http.tls in the node's configuration.", "从其他主机登录需要 HTTPS。请在节点配置中设置 http.tls。"]
 
 error.400: ["The input is not valid", "输入有误"]

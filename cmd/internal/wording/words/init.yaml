@@ -21,6 +21,7 @@ init.client: ["Your client binds to {1} as {2}, password {3} (shown only now).",
 init.no_queue: ["Without a queue, a receipt takes 10 s or more. The queue needs no public address and no certificate.", "不使用队列时，回执至少需要 10 秒。队列不需要公网地址，也不需要证书。"]
 init.start: ["Start:  {1}", "启动：  {1}"]
 init.open: ["Then open {1} and choose \"Send a test\".", "然后打开 {1} 并选择“发送测试短信”。"]
+init.console: ["Then add a user:  smppctl user add admin --role admin\nLog in at https://127.0.0.1:{1}/, or at this machine's IP address. The browser warns of the self-signed certificate {2}.", "然后添加用户：  smppctl user add admin --role admin\n登录地址为 https://127.0.0.1:{1}/，也可使用本机的 IP 地址。证书 {2} 是自签名的，浏览器会给出警告。"]
 init.other_port: ["For smppctl:  export {1}={2}", "使用 smppctl 之前：  export {1}={2}"]
 
 init.try: ["To check in two minutes, with at most three SMS, that your cloud account behaves as the bridge assumes:\n  {1}", "建议花两分钟验证云账号的实际行为是否符合网关的假设（最多发送 3 条短信，PHONE 换成你的手机号）：\n  {1}"]
@@ -53,5 +54,6 @@ init.not_installed: ["the package is not installed: the group smppbridge is miss
 init.needs_root: ["{1}; run this command with sudo, or set up a node in a folder of yours with --dir", "{1}；请用 sudo 运行，或用 --dir 在自己的目录中创建节点"]
 init.conflict.policy: ["{1} exists and is not the package's example, so nothing was written. Add an account with smppctl account add, or move the file away.", "{1} 已存在且不是软件包自带的示例，未写入任何文件。如需添加账号，请用 smppctl account add；否则请先移走该文件。"]
 init.conflict.data: ["a node has already run in {1}, and it keeps its own policy. Add an account with smppctl account add.", "{1} 中已有节点运行过，它会继续使用自己保存的策略。如需添加账号，请用 smppctl account add。"]
+init.conflict.console: ["{1} was edited, so --console does not change it. Set http.listen, http.tls and http.login there, or move the file away.", "{1} 已被修改，--console 不会改动它。请在其中设置 http.listen、http.tls 和 http.login，或先移走该文件。"]
 init.conflict.key: ["{1} differs from --key-file, so nothing was written. Omit --key-file to use that key, or move the file away.", "{1} 与 --key-file 的内容不同，未写入任何文件。如要使用它，请去掉 --key-file；否则请先移走该文件。"]
 init.conflict.config: ["{1} was edited, and it names another key, policy file or address. Move the file away, or print a policy for it with smppctl policy init --config.", "{1} 已被修改，且指定了其他的密钥、策略文件或地址。请先移走该文件，或用 smppctl policy init --config 为它生成策略。"]

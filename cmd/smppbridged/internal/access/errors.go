@@ -11,6 +11,7 @@ var ErrOtherSite = adminapi.Refuse(http.StatusForbidden, "requests from a page o
 
 var (
 	errNoLogin  = adminapi.Refuse(http.StatusUnauthorized, "no valid login: run `smppctl login`, or send a valid token")
+	errClosed   = adminapi.Refuse(http.StatusUnauthorized, "there are no users yet: run `smppctl user add NAME --role admin` on the node, then `smppctl login`")
 	errPassword = adminapi.Refuse(http.StatusUnauthorized, "the name or password is wrong")
 	errLocked   = adminapi.Refuse(http.StatusUnauthorized, "too many wrong passwords; try again later")
 	errPlain    = adminapi.Refuse(http.StatusForbidden, "passwords and tokens are not accepted over plain HTTP from other hosts; see http.tls in the node's configuration")

@@ -39,6 +39,7 @@ type Guard struct {
 
 	proxies  apiaccess.Proxies
 	insecure bool
+	required bool // http.login: without users, nobody gets a role on the TCP port
 	starting func() error
 	logins   *session.Logins
 	sites    http.CrossOriginProtection
@@ -57,6 +58,7 @@ func NewGuard(cfg configs.HTTP, starting func() error, reg prometheus.Registerer
 		Name: "smppbridge_admin_token_expiry_timestamp_seconds",
 		Help: "Earliest expiry of a script's token in Unix time, or +Inf if there is no such token. Replaced tokens are ignored.",
 	}, g.firstExpiry)
+	g.required = cfg.Login == configs.LoginRequired
 	host, _, _ := net.SplitHostPort(cfg.Listen)
 	local := strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 	g.reachable.Store(!local || cfg.Proxy != nil && len(cfg.Proxy.From) > 0)
@@ -84,9 +86,14 @@ func (g *Guard) Attach(st *store.Store, c Cluster, now func() time.Time, joining
 func (g *Guard) CaughtUp() { g.caughtUp.Store(true) }
 
 // Open reports whether other hosts can use the listener without a login.
-func (g *Guard) Open() bool {
+func (g *Guard) Open() bool { return !g.required && g.reachable.Load() && g.hasNoUsers() }
+
+// Closed reports whether a login is required, although no user exists yet.
+func (g *Guard) Closed() bool { return g.required && g.hasNoUsers() }
+
+func (g *Guard) hasNoUsers() bool {
 	s := g.state.Load()
-	if s == nil || !g.reachable.Load() {
+	if s == nil {
 		return false
 	}
 	t, err := s.local()
@@ -135,6 +142,8 @@ func (g *Guard) identify(r *http.Request, op *adminapi.Spec) (Caller, error) {
 		return c, nil
 	case err != nil:
 		return c, err
+	case len(t.Users) == 0 && g.required:
+		return c, errClosed
 	case len(t.Users) == 0 && g.crossSite(r):
 		return c, ErrOtherSite
 	case len(t.Users) == 0 && g.awaitsUsers(op):

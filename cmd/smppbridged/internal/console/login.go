@@ -19,6 +19,7 @@ var preferenceValues = map[string][]string{"lang": {"en", "zh"}, "theme": {"ligh
 type loginView struct {
 	Name, Next, Error string
 	OIDC              bool
+	Closed            bool // no user exists yet
 }
 
 func loginPage(r *request) error {
@@ -34,6 +35,7 @@ func renderLogin(r *request, status int, problem string) error {
 		return r.refuse(http.StatusForbidden, "login.plain")
 	}
 	view := loginView{Name: r.PostFormValue("name"), Next: localPath(r.FormValue("next")), Error: problem, OIDC: r.console.cfg.OIDC}
+	view.Closed = r.console.cfg.Guard.Closed()
 	return r.render(page{Template: "login.html", Title: r.t("login.title"), Status: status, View: view})
 }
 

@@ -4,6 +4,7 @@
 //	member.go   gives a running node the certificate and the address of a cluster
 //	bundle.go   turns a member's files into those of a new node
 //	join.go     fits these files to the new machine
+//	console.go  opens the admin listener to other hosts
 //	editor.go   changes keys of a configuration
 //	service.go  systemd's drop-ins and commands
 package setup
@@ -21,7 +22,6 @@ import (
 	"slices"
 	"strconv"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
 	"smppbridge/store"
@@ -45,7 +45,7 @@ var packaged = []string{
 
 // A Conflict is something in the folder that must not be replaced.
 type Conflict struct {
-	Kind string // "policy", "data", "key", "config", "join_data" or "join_file"
+	Kind string // "policy", "data", "key", "config", "console", "join_data" or "join_file"
 	Path string
 }
 
@@ -178,25 +178,6 @@ func isTaken(addr string) bool {
 	return err != nil
 }
 
-// ReadKey reads an AccessKey in any format that a node reads. Unlike a node, it accepts a file that
-// others can read, such as a fresh download.
-func ReadKey(content []byte) (aliyun.Keys, error) {
-	private, err := os.CreateTemp("", "smppctl-key")
-	if err != nil {
-		return aliyun.Keys{}, err
-	}
-	defer os.Remove(private.Name())
-	_, err = private.Write(content)
-	if err := errors.Join(err, private.Close()); err != nil {
-		return aliyun.Keys{}, err
-	}
-	source, err := aliyun.FromFile(private.Name())
-	if err != nil {
-		return aliyun.Keys{}, err
-	}
-	return source.Keys()
-}
-
 // A File is a file that is to be written.
 type File struct {
 	Name    string
@@ -228,10 +209,15 @@ func (f *Folder) Files(keyFile, policy []byte) (files []File, err error) {
 	return append(files, File{PolicyFile, policy, false}), nil
 }
 
-// Write writes the files. Each one is either whole or unchanged after a crash.
+// Write writes the files, and passes their secrets to the service. Each one is either whole or unchanged after a crash.
 func (f *Folder) Write(files []File) error {
 	if err := os.MkdirAll(f.Dir, 0o755); err != nil {
 		return err
+	}
+	if f.Service {
+		if err := passCredentials(f.Dir, files); err != nil {
+			return err
+		}
 	}
 	for _, file := range files {
 		if err := f.write(file); err != nil {

@@ -181,13 +181,3 @@ func (f *Folder) Rehearse(files []File, check func(dir string)) error {
 	check(dir)
 	return nil
 }
-
-// Install writes the files of Adopt. Under systemd, it first adds their secrets to the unit.
-func (f *Folder) Install(files []File) error {
-	if f.Service {
-		if err := passCredentials(f.Dir, files); err != nil {
-			return err
-		}
-	}
-	return f.Write(files)
-}

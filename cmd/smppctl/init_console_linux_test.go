@@ -1,0 +1,41 @@
+package main
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/configs"
+)
+
+func TestInitConsoleWithTheKeyOnStandardInput(t *testing.T) {
+	t.Parallel()
+	args, dir := initArgs(t, bookshop(t), "Secret0123")
+	i := slices.Index(args, "--key-file") + 1
+	key, err := os.ReadFile(args[i])
+	must(err)
+	args[i] = "-"
+	for range 2 { // The second run repeats one that was interrupted before its last file.
+		out, err := runCommand(t, string(key), append(args, "--console")...)
+		if err != nil || !strings.Contains(out, "smppctl user add") || !strings.Contains(out, "https://") {
+			t.Fatalf("output = %s, error = %v; want the way to a login", out, err)
+		}
+		n, err := configs.LoadNode(dir + "/smppbridged.yaml")
+		must(err)
+		if _, err := nodefiles.Check(n); err != nil || n.HTTP.Login != "required" || !n.HTTP.TLS.Used() || !strings.HasPrefix(n.HTTP.Listen, "0.0.0.0:") {
+			t.Errorf("http = %+v, %v; want TLS and a login on all addresses", n.HTTP, err)
+		}
+		must(os.Remove(dir + "/policy.yaml"))
+	}
+}
+
+func TestStatusReady(t *testing.T) {
+	for answer, want := range map[string]int{`200 {"status":"ready"}`: 0, `503 {"status":"not ready","error":"starting"}`: 1} {
+		_, addr := newClusterNode(t, map[string][]string{"/readyz": {answer}, "/v1/status": {"200 {}"}})
+		if out, err := runCommand(t, "", "status", "--ready", "--http", addr); exitCode(err) != want {
+			t.Errorf("%s: output = %q, error = %v; want the exit code %d", answer, out, err, want)
+		}
+	}
+}
