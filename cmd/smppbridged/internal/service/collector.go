@@ -14,8 +14,10 @@ const (
 	// percentages below. With less, the collector's fixed costs show at full load.
 	minGrowth = 96 << 20
 	// A collection costs as much as the memory with pointers that it must read. Records of limits
-	// have none, but binds and opt-outs do. The heap may grow by this multiple of such memory.
-	growthPerScanned = 3
+	// have none, but binds and opt-outs do. The first cheapScan bytes cost little. For each
+	// further byte, the heap may grow by growthPerScanned bytes.
+	cheapScan        = 48 << 20
+	growthPerScanned = 4
 
 	minGCPercent = 25
 	maxGCPercent = 300
@@ -52,7 +54,8 @@ func paceCollector(was int) {
 }
 
 func gcPercent(live, scanned uint64) int {
-	growth := max(minGrowth, growthPerScanned*scanned)
+	costly := max(scanned, cheapScan) - cheapScan
+	growth := max(minGrowth, growthPerScanned*costly)
 	percent := 100 * growth / max(live, 1)
 	return int(min(max(percent, minGCPercent), maxGCPercent))
 }

@@ -18,7 +18,7 @@ func TestGCPercent(t *testing.T) {
 		{"small heap", 20, 10, 300},
 		{"records of limits", 192, 10, 50},
 		{"very many records", 2000, 10, 25},
-		{"records and some binds", 600, 100, 50},
+		{"records and some binds", 600, 123, 50},
 		{"binds or opt-outs", 1000, 1000, 300},
 	} {
 		if got := gcPercent(tt.liveMiB<<20, tt.scannedMiB<<20); got != tt.want {
