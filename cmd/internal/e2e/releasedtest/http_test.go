@@ -24,6 +24,7 @@ const (
 	formBody      = "a form with a ref"
 	multipartBody = "a multipart form"
 	kannel        = "the dialect kannel"
+	kannelList    = "the dialect kannel, with a list of phones"
 	jasmin        = "the dialect jasmin"
 	ownDialect    = "a dialect in GBK"
 )
@@ -49,8 +50,11 @@ func (a apiClient) sendRequest(c *testCase) (method, path, media, body string) {
 	const send, form = "/api/sms/send", "application/x-www-form-urlencoded"
 	fields := map[string]any{"phone": c.to, "content": c.text}
 	switch c.form {
-	case kannel:
+	case kannel, kannelList:
 		query := url.Values{"username": {a.account}, "password": {password}, "to": {c.to}, "text": {c.text}, "from": {source}}
+		if c.form == kannelList {
+			query.Set("to", c.to+" "+c.secondPhone())
+		}
 		return "GET", "/cgi-bin/sendsms?" + query.Encode(), "", ""
 	case jasmin:
 		return "POST", "/send", form, url.Values{"username": {a.account}, "password": {password}, "to": {c.to}, "content": {c.text}}.Encode()

@@ -31,6 +31,13 @@ var intended = []difference{
 		},
 	},
 	{
+		reason:  "a dialect's caller sees one answer, so its list passes a limit whole or not at all",
+		last:    "f47a028e",
+		kind:    notSent,
+		upgrade: "whole or not at all",
+		applies: func(o outcome) bool { return o.overLimit },
+	},
+	{
 		reason:  "a CMPP client chooses the application by a reply's Dest_Id, so that is the Src_Id of its SMS",
 		last:    "f47a028e",
 		kind:    otherReply,

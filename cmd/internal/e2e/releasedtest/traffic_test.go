@@ -71,6 +71,8 @@ var accounts = []account{
 	{name: "dialects", protocol: dialect, keys: httpKeys + ", dialects: [kannel, jasmin, his]", cases: mixed},
 	{name: "900002", protocol: cmpp2, keys: "protocol: cmpp", alphabet: smpp.AlphabetGBK, cases: mixed},
 	{name: "900003", protocol: cmpp3, keys: fallback + ", protocol: cmpp", alphabet: smpp.AlphabetGBK, cases: mixed},
+
+	{name: "lists", protocol: dialect, keys: httpKeys + ", dialects: [kannel], rate: 0.01, burst: 61", cases: lists},
 }
 
 const dialectKeys = `dialects:
@@ -106,6 +108,7 @@ type testCase struct {
 	failure   string // the provider's refusal (isv.*), or the carrier's code
 	cancelled bool   // the message is scheduled, and is cancelled while it waits
 	reply     string // what the phone answers
+	overLimit bool   // a limit has room for only some of its phones
 	repeated  bool   // the client submits it again at the end
 }
 
@@ -223,6 +226,14 @@ func everyEnding(texts []string, optedOut bool) func(*traffic) {
 				c.ending, c.optedOut, c.form = ending, optedOut, pick(g, whole, whole, whole, udh8)
 			}
 		}
+	}
+}
+
+// lists sends to two phones at a time. The rate has room for only half of the last list.
+func lists(g *traffic) {
+	for i := range 31 {
+		c := g.add(orderText)
+		c.form, c.overLimit = kannelList, i == 30
 	}
 }
 
