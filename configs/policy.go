@@ -25,6 +25,8 @@ type Policy struct {
 	// appears when it is first used
 	IdleMetrics bool `yaml:"idle_metrics"`
 
+	Currency string `yaml:"currency" since:"6"` // currency of costs and budgets in the console, such as CNY or ¥; empty = none is shown
+
 	Reconcile string `yaml:"reconcile"` // time of day (UTC+8) after which the previous day's message counts are compared with Alibaba Cloud's statistics; empty = never
 
 	Traces Traces `yaml:"traces"` // sampling of OpenTelemetry traces; the nodes also need traces.endpoint

@@ -604,6 +604,9 @@ strict_lockout: false
 # when it is first used
 idle_metrics: false
 
+# currency of costs and budgets in the console, such as CNY or ¥; empty = none is shown
+currency: ""
+
 # time of day (UTC+8) after which the previous day's message counts are compared with Alibaba Cloud's statistics; empty
 # = never
 #

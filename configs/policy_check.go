@@ -76,6 +76,7 @@ func (p *Policy) check(c *checker) {
 	pc.checkCaps()
 	pc.checkDialects()
 	pc.checkReconcile()
+	pc.checkCurrency()
 	p.Traces.check(c)
 	for _, code := range sortedKeys(p.Outcomes) {
 		pc.checkOutcome("outcomes."+code, code)

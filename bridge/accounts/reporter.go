@@ -144,6 +144,7 @@ func (r *Reporter) summarize(ctx context.Context, accounts []*policy.Account, on
 	asking.Go(func() { all, report.Unanswered = r.problems.Collect(ctx, only) })
 	report.warn("limits, binds and outboxes may be out of date", r.opts.Node.CatchUp(ctx))
 	asking.Wait()
+	report.RefusedSince = r.recentStart()
 	pauses, err := r.accountPauses()
 	report.warn("pauses may be out of date", err)
 	problems, usages := mergeProblems(all), r.usages(accounts)
@@ -171,6 +172,18 @@ func (r *Reporter) summarize(ctx context.Context, accounts []*policy.Account, on
 		report.Accounts[i] = a
 	}
 	return report
+}
+
+// recentStart returns the latest start of a node in the last 24 hours, or the zero time.
+func (r *Reporter) recentStart() (latest time.Time) {
+	dayAgo := r.opts.Node.Now().Add(-24 * time.Hour)
+	for _, incarnation := range r.opts.Node.Store.Nodes() {
+		started := time.UnixMicro(int64(incarnation)).UTC().Truncate(time.Second) // See state.Node.Announce.
+		if started.After(dayAgo) && started.After(latest) {
+			latest = started
+		}
+	}
+	return latest
 }
 
 // accountPauses maps the system_id of each paused account to its pause. The map is usable even

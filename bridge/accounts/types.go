@@ -14,6 +14,9 @@ type Report struct {
 	// Unanswered lists the nodes that did not respond. Their data is missing from the report.
 	Unanswered []gather.Unanswered `json:"unanswered"`
 	Warnings   []string            `json:"warnings,omitempty"` // other reasons why the report is incomplete
+	// RefusedSince is the latest start of a node, if that was in the last 24 hours. A node's counts
+	// of refusals and problems begin at its start.
+	RefusedSince time.Time `json:"refused_since,omitzero"`
 }
 
 // An Account is the state of one ESME account.

@@ -38,6 +38,7 @@ func (n *node) startAdmin(context.Context) error {
 	pages, err := console.New(console.Config{
 		API: access.Authorize(mux, mux), Guard: a.guard, OIDC: cfg.OIDC.Issuer != "", Texts: n.opts.Journal.Texts,
 		Node: n.opts.NodeID, Version: buildinfo.Version(), Log: n.log, Now: time.Now,
+		Currency: func() string { return a.api.Policy().Currency },
 	})
 	if err != nil {
 		return err

@@ -105,7 +105,7 @@ func TestConsoleSendsAgain(t *testing.T) {
 	c.receipts = nil
 	c.receipt(id)
 
-	user.browse(200, "/messages?state=failed&err=033").shows("1 message failed: the provider rejected the phone number", "Send 1 message", `class="full bad"`)
+	user.browse(200, "/messages?state=failed&err=033").shows("1 message failed: the provider rejected the phone number", "Send 1 message", `class="badge bad"`)
 	counted := user.browse(200, "/messages/resend", "same_phone", id, "state", "failed")
 	counted.submit(400, "Send 1 message", "confirm", "2")
 	counted.submit(200, "Send 1 message", "confirm", "1", "ended_by", "2020-01-01T00:00:00Z").shows("0 messages are queued")

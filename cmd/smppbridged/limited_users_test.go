@@ -250,6 +250,7 @@ func TestAnotherAccountsMessageDoesNotExist(t *testing.T) {
 		want(t, line, c.expect(200, line).field("messages"), "[]")
 	}
 	s.wantNoMark("", c.expect(200, `POST /v1/explain {"account":"test","text":"您的验证","candidates":9}`).body)
+	c.browse(200, "/").shows("Your accounts", "Template SMS_100000003 is paused")
 	want(t, "the account's own cap is shown", strings.Contains(c.expect(200, "GET /v1/accounts/test").body, "only-test"), true)
 
 	// The decimal id of the marked account's tenth message is also a hexadecimal id.

@@ -22,4 +22,8 @@ type Readiness struct {
 	Node    string `json:"node"`
 	Ready   string `json:"ready"` // "ready", or the reason why the member is not ready
 	Applied uint64 `json:"applied"`
+
+	// These fields are absent for a member that does not answer, or that runs an older release.
+	Version  string `json:"version,omitempty"`   // of the program
+	DiskFree int64  `json:"disk_free,omitempty"` // bytes in the data directory
 }

@@ -69,6 +69,23 @@ var waitAdvice = []advice{
 	{"temporary", "automatic", "retry queue"},
 }
 
+// testAdvice replaces the next steps that involve a customer, because a test message has none. Its
+// causes are values of advice.staff.
+var testAdvice = []advice{
+	{staff: "test.delivered", causes: "delivered"},
+	{staff: "test.unreported", causes: "sent sent_late unconfirmed unknown"},
+	{staff: "test.number", causes: "number dead_number"},
+	{staff: "test.phone", causes: "reach carrier opted_out opted_out_remotely blocked expired"},
+	{staff: "test.again", causes: "fixed superseded expired_paused"},
+}
+
+func (a advice) forTest() advice {
+	if i := slices.IndexFunc(testAdvice, func(row advice) bool { return row.covers(a.staff) }); i >= 0 {
+		return testAdvice[i]
+	}
+	return a
+}
+
 func (a advice) covers(cause string) bool { return slices.Contains(strings.Fields(a.causes), cause) }
 
 // findAdvice returns the first row that covers one of the causes. The default is the last row.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/ref"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
@@ -39,6 +40,23 @@ func TestCustomerIsToldToRetryOnlyAfterTemporaryRefusals(t *testing.T) {
 	note := wordingFor(t, "en").RefusalNote(refusedFor("send_failed", "message 7 ended with err 043"), "")
 	if !strings.Contains(note, "unblock") {
 		t.Errorf("note = %q; want the advice for err 043", note)
+	}
+}
+
+func TestTestMessageHasNoCustomer(t *testing.T) {
+	now := time.Now()
+	records := []journal.Record{{State: "delivered"}, {State: "unknown"}, {State: "sent"}, {State: "sent", AcceptedAt: now}, {State: "failed", Err: "107", Code: "X"}}
+	for _, code := range wordingFor(t, "en").ErrCodes() {
+		records = append(records, journal.Record{State: "failed", Err: code})
+	}
+	for _, m := range records {
+		for _, live := range []adminapi.Message{{}, {CauseEnded: true}, {WaitedFor: []string{"account_paused"}}, {Where: bridge.Where{State: "uncertain"}}} {
+			m.ClientRef = ref.ForTest("1")
+			s := wordingFor(t, "en").Summarize(m, live, now)
+			if s.Customer != "" || s.NextStep == "" || strings.Contains(s.NextStep, "customer") {
+				t.Errorf("a test in the state %s %s: next step %q, for the customer %q", m.State, m.Err, s.NextStep, s.Customer)
+			}
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -66,6 +67,9 @@ func (l *Language) Summarize(m journal.Record, live adminapi.Message, now time.T
 	}
 	if live.ReceiptWaits {
 		s.Details = append(s.Details, l.Text("message.receipt_waits", m.Account))
+	}
+	if ref.IsTest(cmp.Or(m.ClientRef, live.ClientRef)) {
+		s.NextStep, s.Customer = l.nextStep(advice.forTest(), m.Account), ""
 	}
 	return s
 }

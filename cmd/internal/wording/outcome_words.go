@@ -80,6 +80,17 @@ func (l *Language) StateText(m journal.Record) string {
 	return l.Word("state."+m.State, m.State)
 }
 
+// Cause returns the text that follows the badge with StateText in a list, or "".
+func (l *Language) Cause(m journal.Record) string {
+	switch m.State {
+	case journal.StateSent:
+		return l.Text("state.or_unconfirmed")
+	case journal.StateFailed, journal.StateUnknown:
+		return l.failureClause(m)
+	}
+	return ""
+}
+
 // Outcome describes the state of a message. For the states "failed" and "unknown", it adds the
 // reason.
 func (l *Language) Outcome(m journal.Record) string {

@@ -22,7 +22,7 @@ var layoutScript string
 
 const (
 	phoneWidth   = 390
-	desktopWidth = 1280
+	desktopWidth = 1366
 )
 
 // inspect checks the layout of the current page at several screen widths. It also checks

@@ -24,6 +24,7 @@ type node struct {
 	*daemontest.Dev
 	t    *testing.T
 	home string
+	data string
 }
 
 // startNode runs a node until the test ends. The flags override the default addresses.
@@ -36,7 +37,7 @@ func startNode(t *testing.T, data string, flags ...string) *node {
 			t.Logf("node: %v\n%s", err, d.Log.Tail())
 		}
 	})
-	return &node{d, t, t.TempDir()}
+	return &node{d, t, t.TempDir(), data}
 }
 
 // startCluster starts the nodes n1, n2 and n3, and waits until all of them are ready.

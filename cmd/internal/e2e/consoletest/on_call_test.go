@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -79,7 +80,9 @@ func TestPhoneFindsExplainsExportsAndSeesCosts(t *testing.T) {
 		t.Fatalf("bill = %v, export = %v; want two accounts", bill, file)
 	}
 	for account, row := range bill {
-		b.see("#statistics tbody tr:has(a[href*='account="+account+"']) td:first-of-type", row["cost"])
+		cost, err := strconv.ParseFloat(row["cost"], 64)
+		must(t, err)
+		b.see("#statistics tbody tr:has(a[href*='account="+account+"']) td:first-of-type", fmt.Sprintf("%.2f", cost+1e-9)) // A half rounds up.
 		for column, want := range row {
 			if got := file[account][column]; got != want && column != "month" {
 				t.Errorf("%s of %s: export = %q, bill = %q", column, account, got, want)

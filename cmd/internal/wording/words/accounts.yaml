@@ -11,6 +11,9 @@ accounts.troubled: ["{1} accounts of {2} need attention", "{2} 个账号中有 {
 accounts.troubled.one: ["1 account of {2} needs attention", "{2} 个账号中有 1 个需要处理"]
 accounts.name: ["Account", "账号"]
 accounts.refused: ["Refused, 24 h", "24 小时拒绝数"]
+accounts.refused_since: ["A node started at {1}. “Refused, 24 h” counts its refusals only from then.", "有节点于 {1} 启动，“24 小时拒绝数”不含该节点此前的拒绝。"]
+accounts.connected: ["Connected", "在线连接"]
+accounts.not_connected: ["no session", "未连接"]
 accounts.outbox: ["Receipts waiting", "待推送回执"]
 
 account.blocked: ["at a limit", "已达限额"]

@@ -42,6 +42,13 @@ staff.wait_limit: ["Wait. Earlier messages to this phone number are sent first, 
 staff.parts: ["If the wait continues, ask the application's team whether it submitted all parts.", "如果持续等待，请向业务系统确认是否提交了全部分段。"]
 staff.wait: ["Wait. The bridge sends the message automatically, unless it expires first.", "请等待。只要短信未过期，网关会自动发送。"]
 
+# These steps apply only to test messages.
+staff.test.delivered: ["The test has passed: the account, the template and the route work.", "测试通过，账号、模板和通道均正常。"]
+staff.test.unreported: ["Look at the phone. If the SMS is there but no result follows, check that delivery reports reach the bridge.", "请查看手机。如果已收到短信但一直没有结果，请检查网关能否收到状态报告。"]
+staff.test.number: ["Check the phone number, and send another test.", "请核对手机号，然后重新测试。"]
+staff.test.phone: ["The cause is this phone or its number. Send a test to another phone.", "问题出在该手机或号码上，请换一个号码测试。"]
+staff.test.again: ["Send another test when no pause is in force.", "请确认当前没有暂停，然后重新测试。"]
+
 # The end of the sentence for the customer.
 customer.advice.number: ["Please check that we have your correct number.", "请核对您预留的手机号。"]
 customer.advice.country: ["Please check that we have your correct number. If it is correct, we cannot currently send this message to your country or region.", "请核对您预留的手机号。如果无误，则我方目前无法向您所在的国家或地区发送此短信。"]

@@ -6,6 +6,8 @@ nodes.no_majority: ["This node reaches no majority. Start the other nodes, or op
 nodes.node: ["Node", "节点"]
 nodes.state: ["State", "状态"]
 nodes.sessions: ["Sessions", "会话"]
+nodes.version: ["Version", "版本"]
+nodes.disk: ["Free disk", "磁盘剩余"]
 nodes.behind: ["Entries behind", "待同步日志数"]
 nodes.up: ["up", "正常"]
 nodes.leads: ["up, leads", "正常，主节点"]

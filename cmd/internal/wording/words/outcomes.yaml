@@ -2,6 +2,7 @@
 state.waiting: ["waiting", "等待发送"]
 state.sent: ["sent", "已发出"]
 state.sent_or_unconfirmed: ["sent or possibly sent, no report yet", "已发出或可能已发出，尚无状态报告"]
+state.or_unconfirmed: ["or possibly sent, no report yet", "也可能待核实，尚无状态报告"]
 state.open: ["waiting or sent", "等待发送或已发出"]
 state.delivered: ["delivered", "已送达"]
 state.dry_run: ["dry run, not sent", "试运行，未发送"]

@@ -76,13 +76,14 @@ func hideOperations(m *adminapi.Message) {
 	}
 }
 
-// ownProblems returns the problems of a limited caller's accounts.
-func ownProblems(r request, list []adminapi.Problem) []adminapi.Problem {
-	return own(r, list, func(p adminapi.Problem) string {
-		if p.Kind != adminapi.KindAccount {
-			return ""
-		}
-		return p.Object
+// ownProblems returns the problems of a limited caller's accounts, and those that stop their
+// templates. A template's delivered share is left out, because it counts other accounts' messages.
+func (s *Server) ownProblems(r request, list []adminapi.Problem) []adminapi.Problem {
+	names := adminapi.NamesOf(s.policyOf(r))
+	return slices.DeleteFunc(slices.Clone(list), func(p adminapi.Problem) bool {
+		stopsTemplate := p.Kind == adminapi.KindTemplate && (p.Name == "SmppbridgeBraked" || p.Name == "SmppbridgeTemplateBlocked")
+		concerns := p.Kind == adminapi.KindAccount || stopsTemplate
+		return !concerns || !slices.Contains(names[p.Kind], p.Object)
 	})
 }
 

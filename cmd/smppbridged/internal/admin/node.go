@@ -113,7 +113,7 @@ func (s *Server) resetLogLevel(r request, _ empty) (adminapi.LogLevel, error) {
 func (s *Server) problems(r request, _ empty) (adminapi.Problems, error) {
 	list, err := s.Problems.List(r.Context())
 	if r.Caller().IsLimited() {
-		list.Problems, list.Recovered = ownProblems(r, list.Problems), ownProblems(r, list.Recovered)
+		list.Problems, list.Recovered = s.ownProblems(r, list.Problems), s.ownProblems(r, list.Recovered)
 	}
 	return list, err
 }

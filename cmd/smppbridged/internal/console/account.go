@@ -30,7 +30,9 @@ type accountView struct {
 	Cancel, Record panel
 	Recording      *smpptrace.Status
 	Forms          []link
-	OldSessions    int // the number of sessions that use an old password
+	Client         clientView
+	CountedSince   string // the period of Refusals and Faults
+	OldSessions    int    // the number of sessions that use an old password
 }
 
 type refusalRow struct {
@@ -63,6 +65,11 @@ func accountPage(r *request) error {
 	// Replace two of the standard figures with the account's waiting receipts and refused
 	// submits.
 	v.Traffic.Figures[2], v.Traffic.Figures[3] = accountFigures(r, a, v.Problems)
+	v.Client, v.CountedSince = newClientView(r, id), r.t("account.day")
+	if !report.RefusedSince.IsZero() {
+		v.CountedSince = r.t("account.since_start", wording.MinuteOnDay(report.RefusedSince, r.now))
+		v.Traffic.Figures[3].Note = v.CountedSince
+	}
 	for _, p := range a.Problems {
 		if p.Operation == refusal.OpSubmit {
 			v.Refusals = append(v.Refusals, refusalRow{p, refusedURL(r, id, p.Reason)})

@@ -28,7 +28,7 @@ func limitRows(r *request, a *accounts.Account) (rows []limitRow) {
 	addBudget := func(key string, u billing.Usage) {
 		if u.Budget > 0 {
 			row := newLimitRow(r.t(key), uint64(max(u.Spent, 0)), uint64(u.Budget))
-			row.Used, row.Limit = u.Spent.String(), u.Budget.String()
+			row.Used, row.Limit = r.currency().Total(u.Spent), r.currency().Price(u.Budget)
 			rows = append(rows, row)
 		}
 	}

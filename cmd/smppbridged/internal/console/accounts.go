@@ -2,6 +2,7 @@ package console
 
 import (
 	"strings"
+	"time"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/cluster/gather"
@@ -21,6 +22,7 @@ func accountsPage(r *request) error {
 	if err != nil {
 		return err
 	}
+	table.addConnections(r)
 	v := accountsView{table, problems, r.linkTo("/accounts/new/form", "add.label")}
 	return r.render(page{Template: "accounts.html", Title: r.t("nav.accounts"), Refresh: everyMinute, View: v})
 }
@@ -28,7 +30,9 @@ func accountsPage(r *request) error {
 // An accountsTable is the data for the HTML template "accounts-table".
 type accountsTable struct {
 	ranking
-	Unanswered []gather.Unanswered
+	Unanswered   []gather.Unanswered
+	RefusedSince time.Time
+	Connections  map[string]*connections // by account; nil omits the column
 }
 
 // accountSummaries is the subset of accounts.Report that the table needs. With thousands of
@@ -40,8 +44,10 @@ type accountSummaries struct {
 		Pause    *policy.Pause `json:"pause"`
 		Outbox   int           `json:"outbox"`
 		Refused  int           `json:"refused"`
+		HTTP     bool          `json:"http"`
 	} `json:"accounts"`
-	Unanswered []gather.Unanswered `json:"unanswered"`
+	Unanswered   []gather.Unanswered `json:"unanswered"`
+	RefusedSince time.Time           `json:"refused_since"`
 }
 
 // newAccountsTable lists the accounts whose names contain the search text. Accounts with
@@ -53,9 +59,9 @@ func newAccountsTable(r *request, period journal.Filter, problems []adminapi.Pro
 	if err != nil {
 		return accountsTable{}, err
 	}
-	table := accountsTable{ranking{Search: search}, report.Unanswered}
+	table := accountsTable{ranking: ranking{Search: search}, Unanswered: report.Unanswered, RefusedSince: report.RefusedSince}
 	for _, a := range report.Accounts {
-		table.Rows = append(table.Rows, &rankedRow{Name: a.SystemID, Status: accountStatus(a.Pause, a.Blocked), Refused: a.Refused, Outbox: a.Outbox})
+		table.Rows = append(table.Rows, &rankedRow{Name: a.SystemID, Status: accountStatus(a.Pause, a.Blocked), Refused: a.Refused, Outbox: a.Outbox, HTTP: a.HTTP})
 	}
 	table.rank(r, adminapi.KindAccount, period, problems, limit)
 	return table, nil

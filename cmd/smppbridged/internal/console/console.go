@@ -40,6 +40,8 @@ type Config struct {
 	Version string
 	Log     *slog.Logger
 	Now     func() time.Time
+	// Currency returns the currency of the policy in use. It may be nil.
+	Currency func() string
 }
 
 // A Console serves the web interface of one node.

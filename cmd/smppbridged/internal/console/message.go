@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/quality"
+	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
@@ -20,7 +21,7 @@ const (
 
 type messageView struct {
 	journal.Record
-	TemplateName           string
+	TemplateName, Colour   string
 	Summary                wording.Summary
 	Spans                  []timeSpan
 	Timeline               []timelineEntry
@@ -29,6 +30,7 @@ type messageView struct {
 	Others                 []messageRow
 	Redeliver              *againPanel
 	URL, OthersURL, Day    string
+	IsTest                 bool
 	Unmasked, CanOperate   bool
 	KeepsTexts, CodeMasked bool
 }
@@ -49,6 +51,7 @@ func messagePage(r *request) error {
 	v.Notes = append(v.Notes, lagNotes(r, live.Behind)...)
 	v.Spans, v.Timeline = timeSpans(r, v.Record), messageTimeline(r, v.Record)
 	v.Summary, v.Choices = r.words.Summarize(v.Record, live, r.now), live.Choices
+	v.Colour, v.IsTest = stateColour(v.Record), ref.IsTest(v.ClientRef)
 	approvals, _ := templateApprovals(r) // on error, the page omits the template's name
 	v.TemplateName = templateName(approvals[v.Template])
 	if v.KeepsTexts = r.console.cfg.Texts; v.Text != "" {
@@ -64,9 +67,12 @@ func messagePage(r *request) error {
 	}
 	if v.Number != 0 {
 		v.addOthers(r)
+	}
+	hasCustomer := v.Number != 0 && !v.IsTest
+	if hasCustomer {
 		v.noteLaterRefusal(r)
 	}
-	if v.Number != 0 && !open {
+	if hasCustomer && !open {
 		offer := offerAgain(r, actionRedeliver, journal.Filter{ID: v.Ref()}, len(missing) == 0)
 		offer.Label, v.Redeliver = r.t("message.redeliver"), &offer
 	}

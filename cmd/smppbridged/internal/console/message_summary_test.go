@@ -58,8 +58,8 @@ func TestDryRunAndCancellationAreNamed(t *testing.T) {
 	m := journal.Record{AcceptedAt: at, State: journal.StateDelivered, Route: configs.RouteDryRun, Seconds: 0.1, Steps: []journal.Event{
 		{At: at, Step: "call"}, {At: at, Step: "answer", Outcome: "accepted"}, {At: at, Step: "ended", State: journal.StateDelivered},
 	}}
-	if row := newMessageList(r, journal.Page{Messages: []journal.Record{m}}).Rows[0]; row.Outcome != "dry run, not sent" || row.Took != "–" {
-		t.Errorf("state = %q, delivery time = %q; want a dry run without a time", row.Outcome, row.Took)
+	if row := newMessageList(r, journal.Page{Messages: []journal.Record{m}}).Rows[0]; english.StateText(row.Record) != "dry run, not sent" || row.Took != "–" {
+		t.Errorf("state = %q, delivery time = %q; want a dry run without a time", english.StateText(row.Record), row.Took)
 	}
 	for _, e := range messageTimeline(r, m) {
 		if !strings.Contains(e.Title, "Dry run") && !strings.Contains(e.Title, "simulated") {

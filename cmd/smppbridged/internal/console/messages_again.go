@@ -54,7 +54,7 @@ func (p *againPanel) count(r *request, action string, f journal.Filter) error {
 	if err != nil {
 		return err
 	}
-	p.Effect, p.Button = r.t("again."+action+".effect", counted.Count, counted.Cost), r.t("again."+action+".button", counted.Count)
+	p.Effect, p.Button = r.t("again."+action+".effect", counted.Count, r.currency().Total(counted.Cost)), r.t("again."+action+".button", counted.Count)
 	p.Hidden = map[string]string{"ended_by": counted.EndedBy.Format(time.RFC3339Nano)}
 	p.Notes, p.Nothing = againNotes(r, counted), counted.Count == 0
 	if action == actionResend {

@@ -27,9 +27,9 @@ type messageList struct {
 
 type messageRow struct {
 	journal.Record
-	URL, Outcome, Colour, Took string
-	TemplateName               string
-	Late, CanReveal            bool
+	URL, Cause, Colour, Took string
+	TemplateName             string
+	Late, CanReveal          bool
 }
 
 func findMessages(r *request, q journal.Query) (journal.Page, error) {
@@ -44,22 +44,28 @@ func newMessageList(r *request, found journal.Page) messageList {
 	// An error is ignored, because the list is usable without the names of the templates.
 	approvals, _ := templateApprovals(r)
 	for _, m := range found.Messages {
-		row := messageRow{Record: m, URL: messageURL(m), Outcome: r.words.Outcome(m), Took: "–"}
+		row := messageRow{Record: m, URL: messageURL(m), Cause: r.words.Cause(m), Colour: stateColour(m), Took: "–"}
 		row.CanReveal = r.console.cfg.Texts && r.canOperate()
 		row.TemplateName = templateName(approvals[m.Template])
-		switch m.State {
-		case journal.StateDelivered:
-			if took := wording.DeliveryTime(m); !wording.IsDryRun(m) {
-				row.Took, row.Late = r.words.ShortDuration(took), took > wording.LateDelivery
-			}
-		case journal.StateFailed:
-			row.Colour = "bad"
-		case journal.StateUnknown:
-			row.Colour = "warn"
+		if took := wording.DeliveryTime(m); m.State == journal.StateDelivered && !wording.IsDryRun(m) {
+			row.Took, row.Late = r.words.ShortDuration(took), took > wording.LateDelivery
 		}
 		list.Rows = append(list.Rows, row)
 	}
 	return list
+}
+
+// stateColour returns the CSS class for the badge of a message's state.
+func stateColour(m journal.Record) string {
+	switch m.State {
+	case journal.StateFailed:
+		return "bad"
+	case journal.StateUnknown:
+		return "warn"
+	case journal.StateDelivered:
+		return ""
+	}
+	return "open"
 }
 
 // addRefused adds the refused submits that match q to the list. If some results may be missing,

@@ -2,8 +2,8 @@ package console
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -15,20 +15,21 @@ import (
 type nodeTable struct {
 	Rows       []nodeRow // nodes with the most serious problems come first
 	Up, Total  int
-	SpareVotes int // how many more voters can fail while the cluster keeps its majority
+	Detailed   bool // the rows have Program and Disk
+	SpareVotes int  // how many more voters can fail while the cluster keeps its majority
 }
 
 type nodeRow struct {
 	adminapi.Member
 	State, Class     string
 	Sessions, Behind string
+	Program, Disk    string
 	rank             int
 }
 
 type nodesView struct {
 	Table    nodeTable
 	Problems problemList
-	Search   string // text that the listed node names must contain
 }
 
 func nodesPage(r *request) error {
@@ -37,15 +38,20 @@ func nodesPage(r *request) error {
 	if err != nil {
 		return err
 	}
-	table.Rows = slices.DeleteFunc(table.Rows, func(n nodeRow) bool { return !r.wantsName(n.ID) })
-	view := nodesView{table, list.under("/nodes"), r.FormValue("name")}
+	table.addDetails(r)
+	view := nodesView{table, list.under("/nodes")}
 	return r.render(page{Template: "nodes.html", Title: r.t("nav.nodes"), Refresh: statusInterval, View: view})
 }
 
-// wantsName reports whether name contains the text that the user typed into the page's search
-// field.
-func (r *request) wantsName(name string) bool {
-	return strings.Contains(strings.ToLower(name), strings.ToLower(strings.TrimSpace(r.FormValue("name"))))
+// addDetails asks each node for its version and its disk. A silent or older node leaves them empty.
+func (t *nodeTable) addDetails(r *request) {
+	answers, _ := adminapi.ListReadiness.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil) // The table is usable without them.
+	t.Detailed = true
+	for _, a := range answers {
+		if i := slices.IndexFunc(t.Rows, func(row nodeRow) bool { return row.ID == a.Node }); i >= 0 && a.Version != "" {
+			t.Rows[i].Program, t.Rows[i].Disk = a.Version, fmt.Sprintf("%.1f GB", float64(a.DiskFree)/1e9)
+		}
+	}
 }
 
 // nodeTable lists the cluster's members. It works without a majority, because it reads only

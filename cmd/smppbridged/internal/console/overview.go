@@ -52,6 +52,9 @@ func overviewPage(r *request) error {
 		problems = append(problems, p.Problem)
 	}
 	v.Accounts, v.AccountsError = newAccountsTable(r, v.Traffic.Filter, problems, "", accountRows)
+	if r.caller.IsLimited() {
+		v.Accounts.addConnections(r)
+	}
 	switch {
 	case len(v.Problems.Rows) > 0:
 		v.Answer = r.t("overview.problems", len(v.Problems.Rows))

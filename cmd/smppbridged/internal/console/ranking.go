@@ -12,10 +12,14 @@ import (
 // maxRankedRows is the maximum number of rows in a list of accounts or templates.
 const maxRankedRows = 100
 
+// A list of at most shortList rows has no search field.
+const shortList = 20
+
 // A ranking lists accounts or templates. Rows with the most serious problems come first.
 type ranking struct {
 	Rows       []*rankedRow
 	Search     string // optional text that the listed names must contain
+	Long       bool   // the list needs a search field
 	Total      int    // number of rows before filtering by Search
 	Matches    int    // number of rows after filtering, but before truncation
 	Troubled   int    // number of rows with a problem, before filtering
@@ -31,6 +35,7 @@ type rankedRow struct {
 	tally
 
 	Refused, Outbox int    // only for an account
+	HTTP            bool   // only for an account
 	Title, Text     string // only for a template
 }
 
@@ -57,6 +62,7 @@ func (k *ranking) rank(r *request, kind string, period journal.Filter, problems 
 		k.Troubled += min(row.severity(), 1)
 	}
 	k.Total, k.Missing, k.CountError = len(k.Rows), counts.Missing, err
+	k.Long = k.Total > shortList
 	if search := strings.ToLower(k.Search); search != "" {
 		k.Rows = slices.DeleteFunc(k.Rows, func(row *rankedRow) bool {
 			return !strings.Contains(strings.ToLower(row.Name+"\n"+row.Title), search)

@@ -127,6 +127,7 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"percent":  formatPercent,
 		"clock":    wording.FormatClock,
 		"dateTime": wording.FormatDateTime,
+		"protocol": protocolName,
 		"segment":  adminapi.Segment,
 		"traceURL": func(file string) string { return adminapi.GetTraceFile.Path(url.Values{"file": {file}}) },
 

@@ -2,6 +2,7 @@ package console
 
 import (
 	"slices"
+	"strings"
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/dispatch"
@@ -33,12 +34,14 @@ type routesView struct {
 	Problems problemList
 	Panels   []panel
 	Search   string // text that the listed route names must contain
+	Long     bool   // the list needs a search field
 	More     int    // number of omitted routes
 }
 
 func routesPage(r *request) error {
 	list := r.problems()
 	view := routesView{Table: r.routeTable(list), Problems: list.under("/routes"), Search: r.FormValue("name")}
+	view.Long = view.Table.Total > shortList
 	rows := slices.DeleteFunc(view.Table.Rows, func(x routeRow) bool { return !r.wantsName(x.Name) })
 	view.More = max(len(rows)-maxShownRoutes, 0)
 	view.Table.Rows = rows[:len(rows)-view.More]
@@ -46,6 +49,12 @@ func routesPage(r *request) error {
 		view.Panels = append(view.Panels, r.routePanel(row))
 	}
 	return r.render(page{Template: "routes.html", Title: r.t("nav.routes"), Refresh: statusInterval, View: view})
+}
+
+// wantsName reports whether name contains the text that the user typed into the page's search
+// field.
+func (r *request) wantsName(name string) bool {
+	return strings.Contains(strings.ToLower(name), strings.ToLower(strings.TrimSpace(r.FormValue("name"))))
 }
 
 func (r *request) routeTable(list problemList) routeTable {

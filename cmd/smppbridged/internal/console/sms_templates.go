@@ -51,6 +51,7 @@ func templatesPage(r *request) error {
 		v.Rows = append(v.Rows, &rankedRow{Name: t.Code, Text: t.Text, Title: templateName(own), Status: templateStatus(pauses[t.Code], own)})
 	}
 	v.rank(r, adminapi.KindTemplate, r.lastHour(journal.Filter{}), v.Problems.plain(), maxRankedRows)
+	v.Long = v.Total+len(v.Unused.Rows) > shortList
 	return r.render(page{Template: "sms_templates.html", Title: r.t("nav.templates"), Refresh: everyMinute, View: v})
 }
 

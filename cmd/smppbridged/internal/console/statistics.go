@@ -28,11 +28,13 @@ type statisticsView struct {
 	Total     statisticsRow
 	Notes     []string
 	ExportURL string
+	Currency  currency
 }
 
 type statisticsRow struct {
 	tally
 	Name, URL string
+	Currency  currency
 }
 
 // statisticsURL returns the page Statistics for the account or template of f.
@@ -71,6 +73,7 @@ func statisticsPage(r *request) error {
 		return err
 	}
 	query := r.URL.Query()
+	v.Currency = r.currency()
 	for _, by := range groupings {
 		v.Groupings = append(v.Groupings, choice{r.t("statistics.by." + by), linkWith(query, "by", by), by == v.By})
 	}
@@ -88,7 +91,7 @@ func statisticsPage(r *request) error {
 	for _, g := range counts.Groups[:len(counts.Groups)-v.More] {
 		v.Rows = append(v.Rows, v.row(r, f, g))
 	}
-	v.Total = statisticsRow{tally: tally{f, counts.Total}, Name: r.t("statistics.total")}
+	v.Total = statisticsRow{tally: tally{f, counts.Total}, Name: r.t("statistics.total"), Currency: v.Currency}
 	v.ExportURL = "/statistics/export.csv?" + query.Encode()
 	return r.render(page{Template: "statistics.html", Title: r.t("nav.statistics"), View: v})
 }
@@ -96,7 +99,7 @@ func statisticsPage(r *request) error {
 // row links an account to its templates, and a template to its accounts.
 func (v *statisticsView) row(r *request, f journal.Filter, g journal.Group) statisticsRow {
 	name := g.Key[v.By]
-	row := statisticsRow{tally: tally{Sums: g.Sums}, Name: cmp.Or(name, "–")}
+	row := statisticsRow{tally: tally{Sums: g.Sums}, Name: cmp.Or(name, "–"), Currency: v.Currency}
 	switch {
 	case v.By == "carrier":
 		row.Name = r.words.Word("statistics.carrier."+name, row.Name)

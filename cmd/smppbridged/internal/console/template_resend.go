@@ -33,7 +33,7 @@ func templateResendPage(r *request) error {
 	v := newTemplateResendView(r, q.Filter, answer, "template.resend.possible")
 	if answer.Count > 0 {
 		v.Panel = &panel{
-			Label: r.t("template.resend"), Effect: r.t("template.resend.effect", answer.Segments, answer.Cost), Button: r.t("template.resend.button", answer.Count),
+			Label: r.t("template.resend"), Effect: r.t("template.resend.effect", answer.Segments, r.currency().Total(answer.Cost)), Button: r.t("template.resend.button", answer.Count),
 			URL: templateURL(v.Code) + "/resend", Count: int64(answer.Count), Danger: true, Allowed: true,
 			Hidden: map[string]string{"since": v.Since, "err": v.Err, "ended_by": answer.EndedBy.UTC().Format(time.RFC3339Nano)},
 		}

@@ -23,6 +23,7 @@ type testView struct {
 	Variables  []string
 	Signatures []string
 	DryRun     bool
+	Currency   currency
 	Preview    *adminapi.MessagePreview
 	Fault      formFault
 }
@@ -36,7 +37,7 @@ func testURL(account, template string) string {
 }
 
 func testPage(r *request) error {
-	v := testView{Account: r.FormValue("account")}
+	v := testView{Account: r.FormValue("account"), Currency: r.currency()}
 	err := v.chooseAccount(r)
 	if err == nil && v.Account != "" {
 		err = v.chooseTemplate(r)

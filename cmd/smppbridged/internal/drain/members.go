@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/store"
 )
 
@@ -26,6 +27,7 @@ const (
 func (d *Drainer) answerReady(context.Context, string, []byte) ([]byte, error) {
 	r := adminapi.Readiness{Node: d.cfg.Cluster.ID(), Ready: ready}
 	r.Applied, _ = d.cfg.Store.Applied()
+	r.Version, r.DiskFree = buildinfo.Version(), d.cfg.Cluster.Figures().DiskFree
 	if d.claimed.Load() {
 		r.Ready = ErrDrained.Error()
 	} else if err := d.cfg.Ready(); err != nil {
