@@ -61,6 +61,7 @@ func TestPhoneChoosesAmongEqualTemplates(t *testing.T) {
 		r.bind("home", smpp.Transmitter).refused("甲x", "+85291230005")
 
 		// A pause of one side's template leaves the other side alone.
+		pass(5 * time.Second) // The pause would hold back the messages above.
 		if err := r.SetBrake(t.Context(), Brake{Kind: "template", Name: "SMS_1", Mode: BrakeRefuse}); err != nil {
 			t.Fatal(err)
 		}
