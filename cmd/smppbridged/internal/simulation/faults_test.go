@@ -94,7 +94,7 @@ func (s *simulation) freezeNode(d *dice, i int) {
 	n.frozenAtCall.Store(d.percent(50))
 	time.Sleep(8*s.latency + 100*ms)
 	s.net.cut(s.linksOf(i)...)
-	time.Sleep(pick(d, d.duration(sec, 5*sec), 14*sec))
+	time.Sleep(pick(d, d.duration(sec, 5*sec), 5*sec, 14*sec))
 	n.thaw.Store(nil)
 	close(thaw)
 	s.net.heal()
@@ -111,7 +111,7 @@ func (s *simulation) cutLinks(d *dice, i int) {
 	links := pick(d, all, all, all[:2], all[2:], all[:1], all[2:3], all[1:3])
 	defer s.noteFault(cuts, "the links %v are cut", links)()
 	s.net.cut(links...)
-	time.Sleep(d.duration(300*ms, pick(d, 3*sec, 3*sec, 12*sec)))
+	time.Sleep(pick(d, d.duration(300*ms, 3*sec), d.duration(300*ms, 3*sec), d.duration(8*sec, 11*sec)))
 	s.net.heal()
 }
 

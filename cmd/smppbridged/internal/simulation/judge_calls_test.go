@@ -1,6 +1,10 @@
 package simulation
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
 
 // checkCalls checks that nothing forbade a call at its time.
 func (j *judge) checkCalls(m *message) {
@@ -29,6 +33,21 @@ func (j *judge) checkCalls(m *message) {
 		if newer := j.supersededBy(m, decided.from); newer != nil {
 			j.offence(m, "with newest_only, call %s comes after that of the newer %s", c.outID, j.story(newer))
 		}
+	}
+}
+
+// checkDeadlines checks that each call is written within 3 s of its OutId's commit. OutIds end in a
+// hexadecimal number that grows with each commit, so a later one shows that a call was committed.
+func (j *judge) checkDeadlines() {
+	calls := slices.SortedFunc(slices.Values(j.calls), func(a, b *call) int {
+		return cmp.Or(len(b.outID)-len(a.outID), strings.Compare(b.outID, a.outID))
+	})
+	committed := never - 4*sec
+	for _, c := range calls {
+		if c.at > committed+3*sec+outsideLatency {
+			j.offence(c.members[0], "call %s comes over 3 s after its commit, which was before %v", c.outID, committed)
+		}
+		committed = min(committed, c.at)
 	}
 }
 
@@ -100,6 +119,12 @@ func (j *judge) checkRepetition(m *message, first, next *call) {
 	between := span{first.at, next.at}
 	if first.answer == answerIllegal && len(first.members) == 1 && !j.disturbed(between) {
 		j.offence(m, "call %s repeats a call that was refused for good", next.outID)
+	}
+	wasRepetition := slices.ContainsFunc(m.calls, func(c *call) bool {
+		return c.at < first.at && m.uncertain(c) && len(c.members) == 1 && !c.atTencent()
+	})
+	if wasRepetition && first.answer == answerPhoneLimit && len(first.members) == 1 && !j.disturbed(between) {
+		j.offence(m, "call %s follows a repetition that the limit per phone has refused", next.outID)
 	}
 	if !m.uncertain(first) {
 		return

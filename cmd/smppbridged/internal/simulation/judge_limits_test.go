@@ -16,7 +16,7 @@ func (j *judge) checkLimits() {
 		for _, m := range accepted {
 			j.checkRate(m, accepted)
 			j.checkWindow(m, accepted)
-			j.checkQuota(m, accepted)
+			j.checkQuota(m)
 		}
 	}
 	for _, m := range j.messages {
@@ -104,17 +104,28 @@ func (j *judge) calendarPeriod(t moment, length time.Duration) span {
 	return span{from, from + length - 1}
 }
 
-func (j *judge) checkQuota(last *message, accepted []*message) {
+// acceptedBy returns how many submits of the message were certainly accepted by the given moment.
+func (m *message) acceptedBy(t moment) int {
+	if m.parts > 1 {
+		return count(m.submits, func(x *exchange) bool { return x.ok() && x.answered <= t })
+	}
+	if m.admission().to <= t {
+		return 1
+	}
+	return 0
+}
+
+func (j *judge) checkQuota(last *message) {
 	period := span{j.dayOf(last.submitted()).from, last.admission().to}
 	if j.accountOf(last).quota == 0 || !j.dayOf(last.submitted()).contains(period) {
 		return
 	}
 	used := 0
-	for _, m := range accepted {
-		if !period.contains(m.admission()) {
+	for _, m := range j.messages {
+		if m.account != last.account || m.submitted() < period.from {
 			continue
 		}
-		used++
+		used += m.acceptedBy(period.to)
 		if sent := m.sent(); j.hasSecondWay(m) && len(sent) == 2 && sent[1].at <= last.submitted() {
 			used++
 		}
@@ -252,7 +263,8 @@ func (j *judge) mayHitPhoneLimit(m *message, life span) bool {
 	period, n := span{j.phonePeriod(k, m.due()-sec) - sec, life.to + 3*sec}, 0
 	for _, o := range j.sharingPhoneLimit(m) {
 		counted := count(o.calls, func(c *call) bool {
-			refunded := c.answer != answerOK && !o.uncertain(c) && len(c.members) == 1 && c.answer != answerIllegal && c.at+callTimeout < m.due()
+			retried := c.answer != answerOK && c.answer != answerIllegal && !o.uncertain(c) && !c.refusedBatch()
+			refunded := retried && (o == m || c.at+callTimeout < m.due())
 			return period.overlaps(at(c.at)) && (!refunded || j.disturbed(span{c.at, c.at + callTimeout}))
 		})
 		unmade := !o.refused() && period.overlaps(span{o.due(), o.ended()}) && j.disturbed(span{o.due(), min(o.ended(), life.to)})

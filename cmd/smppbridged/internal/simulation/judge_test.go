@@ -39,6 +39,7 @@ func (j *judge) run() {
 		j.checkReceipts(m)
 		j.checkTruth(m)
 	}
+	j.checkDeadlines()
 	j.checkIDs()
 	j.checkReplies()
 	j.checkLimits()

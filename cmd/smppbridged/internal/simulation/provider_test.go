@@ -41,6 +41,7 @@ const (
 const (
 	goodSuffix    = "00"
 	illegalSuffix = "44" // Alibaba Cloud refuses the call
+	unluckySuffix = "66" // many calls are lost or throttled
 	offSuffix     = "55" // Tencent Cloud's carrier fails
 )
 
@@ -139,7 +140,9 @@ func (p *providers) tencentConfig() tencentsim.Config {
 func (p *providers) setFaults(on bool) {
 	both, aliyun := aliyunsim.Faults{}, aliyunsim.Faults{{Kind: aliyunsim.FaultReportFail, Probability: 0.2}}
 	if on && p.has(refusedCalls) {
-		both = append(both, aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Probability: 0.04})
+		both = append(both,
+			aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Probability: 0.04},
+			aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Probability: 0.3, Suffix: unluckySuffix})
 		aliyun = append(aliyun, aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: answerArrears, Probability: 0.04})
 	}
 	if on && p.has(lostCalls) {
@@ -157,9 +160,8 @@ func (p *providers) setFaults(on bool) {
 			aliyunsim.Fault{Kind: aliyunsim.FaultReportDuplicate, Probability: 0.1, JitterMS: 3000},
 			aliyunsim.Fault{Kind: aliyunsim.FaultReportEarly, Probability: 0.1},
 			aliyunsim.Fault{Kind: aliyunsim.FaultReportNoOutID, Probability: 0.2})
-	}
-	if on && p.has(oddReports) && !p.has(partialBatches) { // The manual's limit: a refused batch must be listed within seconds.
-		aliyun = append(aliyun, aliyunsim.Fault{Kind: aliyunsim.FaultReportUnlisted, Probability: 0.2, DelayMS: 4500})
+		// The manual's limit for a refused batch allows only a few seconds.
+		aliyun = append(aliyun, aliyunsim.Fault{Kind: aliyunsim.FaultReportUnlisted, Probability: 0.3, DelayMS: 3500})
 	}
 	if on && p.has(lostReports) {
 		both = append(both, aliyunsim.Fault{Kind: aliyunsim.FaultReportLose, Probability: 0.15})
@@ -180,7 +182,7 @@ func (p *providers) fail(ctx context.Context, d *dice) {
 		p.locked(func() { p.outage[route] = how })
 		defer p.locked(func() { delete(p.outage, route) })
 	}
-	sleep(ctx, d.duration(sec, 7*sec))
+	sleep(ctx, pick(d, d.duration(sec, 4*sec), 8*sec))
 }
 
 func (p *providers) gateway(route string, api http.Handler) http.Handler {
@@ -194,7 +196,11 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 		var c *call
 		var outage string
 		p.locked(func() { c, outage = p.noteCall(route, &req), p.outage[route] })
-		loses := func() bool { return c != nil && p.stormy() && p.has(lostCalls) && p.dice.percent(6) }
+		risk := 6
+		if c != nil && strings.HasSuffix(req.phones[0], unluckySuffix) {
+			risk = 25
+		}
+		loses := func() bool { return c != nil && p.stormy() && p.has(lostCalls) && p.dice.percent(risk) }
 
 		if outage == answerBlocked {
 			p.noteAnswer(c, answerBlocked)

@@ -66,6 +66,7 @@ func (t *traffic) runClients(ctx context.Context) {
 
 func (t *traffic) run(ctx context.Context) {
 	d := t.dice
+	t.fillWindows(d)
 	for sleep(ctx, d.duration(0, 600*ms)) {
 		switch n := d.number(0, 99); {
 		case n < 12:
@@ -74,9 +75,32 @@ func (t *traffic) run(ctx context.Context) {
 			t.begin(d, t.replyToAccount)
 		case n < 22 && t.has(optOuts):
 			t.begin(d, t.optOut)
+		case n >= 22 && n < 37 && t.has(sharedPhones):
+			t.begin(d, t.pester)
 		default:
 			t.begin(d, func(d *dice) { t.send(d, t.draw(d, t.anyAccount(d), pick(d, otp, otp, notice, promotion))) })
 		}
+	}
+}
+
+// fillWindows exceeds each window while it is empty, so that the judge knows its exact content.
+func (t *traffic) fillWindows(d *dice) {
+	for account, keys := range t.first.accounts {
+		for i := 0; keys.window > 0 && i < keys.window+2; i++ {
+			m := t.plain(account, notice, phoneNumber(int(t.serial.Add(1)), goodSuffix))
+			m.sendAt = t.now().Truncate(sec) + ackWithin + 3*sec
+			t.begin(d, func(d *dice) { t.clients[account].submit(d, m) })
+		}
+	}
+}
+
+// pester sends several messages to one phone, as for a user whose code does not arrive.
+func (t *traffic) pester(d *dice) {
+	account, c, phone := t.anyAccount(d), pick(d, otp, otp, notice), phoneNumber(int(t.serial.Add(1)), unluckySuffix)
+	for range d.number(2, 3) {
+		m := t.plain(account, c, phone)
+		t.begin(d, func(d *dice) { t.send(d, m) })
+		time.Sleep(d.duration(0, 1500*ms))
 	}
 }
 
@@ -120,10 +144,14 @@ func (t *traffic) anyPhone(d *dice) string {
 	return phoneNumber(int(t.serial.Add(1)), suffix)
 }
 
-func (t *traffic) draw(d *dice, account int, c class) *message {
-	keys := &t.first.accounts[account]
-	m := &message{recipient: recipient{t.newToken(), t.anyPhone(d)}, account: account, class: c, receipts: 1, parts: 1}
+func (t *traffic) plain(account int, c class, phone string) *message {
+	m := &message{recipient: recipient{t.newToken(), phone}, account: account, class: c, receipts: 1, parts: 1}
 	m.source, m.group = "95"+m.token, []*message{m}
+	return m
+}
+
+func (t *traffic) draw(d *dice, account int, c class) *message {
+	keys, m := &t.first.accounts[account], t.plain(account, c, t.anyPhone(d))
 	now := t.now().Truncate(sec) // The HTTP API has whole seconds.
 	if t.has(schedules) && d.percent(20) {
 		m.sendAt = now + time.Duration(d.number(2, 6))*sec
@@ -216,6 +244,8 @@ func (t *traffic) followUp(d *dice, m *message, repeatable bool) {
 	chance := 7
 	if m.sendAt != 0 {
 		chance = 35
+	} else if m.class == otp && t.first.accounts[m.account].secondWay > 0 { // A cancel prevents the second SMS.
+		chance = 20
 	}
 	e, smppClient := c.(*esme)
 	switch {
@@ -299,8 +329,7 @@ const (
 func (t *traffic) optOut(d *dice) {
 	account, phone := t.anyAccount(d), phoneNumber(int(t.serial.Add(1)), goodSuffix)
 	promote := func(account int, c class, delay time.Duration) {
-		m := t.draw(d, account, c)
-		m.phone, m.group, m.expires, m.sendAt = phone, []*message{m}, 0, 0
+		m := t.plain(account, c, phone)
 		if delay > 0 {
 			m.sendAt = t.now().Truncate(sec) + delay
 		}
