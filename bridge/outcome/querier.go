@@ -28,7 +28,8 @@ func (o *Outcomes) withOtherCalls(q provider.Query, pol *policy.Policy, a *store
 		return q
 	}
 	ids, err := o.node.Store.AttemptsTo(provider.BareNumber(phone), maxCalls)
-	complete := err == nil && len(ids) < maxCalls
+	mayBePurged := o.node.Age(store.FromMillis(a.Begun)) > o.reaper.retention/2
+	complete := err == nil && len(ids) < maxCalls && !mayBePurged
 	var others []provider.OtherCall
 	for _, id := range ids {
 		other, err := o.node.Store.Attempt(id)

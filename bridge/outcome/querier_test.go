@@ -31,7 +31,7 @@ func newCallRig(t *testing.T, now time.Time, q provider.Querier) callRig {
 	t.Cleanup(func() { _ = st.Close() })
 	clock := func() time.Time { return now }
 	node := state.NewNode(state.Options{Store: st, Cluster: &statetest.Cluster{Store: st}, Now: clock, Steady: clock})
-	return callRig{NewOutcomes(Options{Node: node, QuerierOf: func(string) provider.Querier { return q }}), t}
+	return callRig{NewOutcomes(Options{Node: node, Retention: time.Hour, QuerierOf: func(string) provider.Querier { return q }}), t}
 }
 
 func (r callRig) apply(c store.Command) store.Result {
@@ -127,6 +127,18 @@ func TestAnotherCallIsNotTakenForALostOne(t *testing.T) {
 		lost := begin(m, call{route: "r", sent: tt.sent})
 		if found, err := r.ask(t.Context(), pol, &lost, &m); found.Known != tt.found {
 			t.Errorf("%+v: ask = %+v, %v", tt, found, err)
+		}
+	}
+}
+
+// After an outage, the other calls to the phone may be purged, and their records would be left over.
+func TestAnOldCallHasUnknownNeighbours(t *testing.T) {
+	t.Parallel()
+	r := newCallRig(t, time.Now(), nil)
+	for age, want := range map[time.Duration]int{time.Minute: 0, 59 * time.Minute: 1} {
+		a := store.Attempt{ID: 1, Begun: r.node.Now().Add(-age).UnixMilli()}
+		if got := len(*r.withOtherCalls(provider.Query{}, &policy.Policy{}, &a, "13900000001").Others); got != want {
+			t.Errorf("a call of age %v has %d other calls, want %d", age, got, want)
 		}
 	}
 }
