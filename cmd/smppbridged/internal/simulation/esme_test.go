@@ -161,7 +161,11 @@ func (e *esme) takeDeliveryLocked(d *dice, s *session, h smpp.Header, m *smpp.De
 	if state, _ := m.TLVs.Get(smpp.TagMessageState); state != string([]byte{byte(r.State)}) {
 		e.t.Errorf("the receipt %q has the message_state %x", m.ShortMessage, state)
 	}
-	e.noteResult(&result{arrival, r.MessageID, r.State, r.Err}, m.DestinationAddr, m.SourceAddr)
+	got := &result{delivery: arrival, id: r.MessageID, state: r.State, err: r.Err}
+	for _, request := range s.pending {
+		got.overtakes = append(got.overtakes, request.exchanges...)
+	}
+	e.noteResult(got, m.DestinationAddr, m.SourceAddr)
 }
 
 // request writes a PDU on any bind, and returns a function that waits for the response. The

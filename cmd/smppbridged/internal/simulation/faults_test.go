@@ -18,7 +18,7 @@ func (s *simulation) disturbNodes(ctx context.Context, d *dice) {
 	kinds = slices.DeleteFunc(kinds, func(f feature) bool { return !s.has(f) })
 	for len(kinds) > 0 && sleep(ctx, d.duration(500*ms, pick(d, 2*sec, 10*sec))) {
 		kind, victim := pick(d, kinds...), d.number(0, 2)
-		if nodes := s.members(); d.percent(70) {
+		if nodes := s.members(); d.percent(50) {
 			victim = slices.Index(nodes[:], s.leader())
 		}
 		// The fault strikes while these messages are between their steps.
@@ -111,7 +111,7 @@ func (s *simulation) cutLinks(d *dice, i int) {
 	links := pick(d, all, all, all[:2], all[2:], all[:1], all[2:3], all[1:3])
 	defer s.noteFault(cuts, "the links %v are cut", links)()
 	s.net.cut(links...)
-	time.Sleep(pick(d, d.duration(300*ms, 3*sec), d.duration(300*ms, 3*sec), d.duration(8*sec, 11*sec)))
+	time.Sleep(pick(d, d.duration(300*ms, 2*sec), d.duration(300*ms, 2*sec), d.duration(4*sec, 7*sec), d.duration(8*sec, 10*sec)))
 	s.net.heal()
 }
 

@@ -94,9 +94,10 @@ type delivery struct {
 // A result is a receipt or a webhook's sms.result.
 type result struct {
 	delivery
-	id    string
-	state smpp.MessageState
-	err   string
+	id        string
+	state     smpp.MessageState
+	err       string
+	overtakes []*exchange // the requests that were unanswered on the same connection
 }
 
 // A call is a request to send, as a provider saw it.

@@ -29,7 +29,8 @@ func (j *judge) checkReceipts(m *message) {
 			continue
 		}
 		own := filter(m.results, func(r *result) bool { return r.id == x.id || x.id == "" })
-		if len(own) > 0 && own[0].at < x.answered && !m.repeated() && !j.accountOf(m).webhook {
+		early := len(own) > 0 && (own[0].at < x.answered || slices.Contains(own[0].overtakes, x))
+		if early && !m.repeated() && !j.accountOf(m).webhook {
 			j.offence(m, "a receipt comes before its submit_sm_resp")
 		}
 		if j.needsReceipt(m) && !slices.ContainsFunc(own, func(r *result) bool { return r.acknowledged }) {

@@ -166,7 +166,7 @@ func (c *webClient) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if e := &event.Data; event.Type == "sms.received" {
 			c.noteReply(arrival, e.Phone, e.To, e.Content)
 		} else {
-			c.noteResult(&result{arrival, e.ID, stateOf(e.State, e.Reason), e.Reason}, e.Ref, e.Phone)
+			c.noteResult(&result{delivery: arrival, id: e.ID, state: stateOf(e.State, e.Reason), err: e.Reason}, e.Ref, e.Phone)
 		}
 	})
 	if !fails {

@@ -218,7 +218,7 @@ func drawAccount(d *dice, i int) accountKeys {
 		ack:       d.percent(30),
 		webhook:   i == 0 && d.percent(70),
 		dedupe:    sometimes(d, 50, 15*sec),
-		secondWay: sometimes(d, 35, pick(d, 3*sec, 6*sec)),
+		secondWay: sometimes(d, 45, pick(d, 3*sec, 6*sec)),
 		rate:      sometimes(d, 25, d.number(2, 4)),
 		burst:     d.number(4, 7),
 		window:    sometimes(d, 25, d.number(8, 20)),
