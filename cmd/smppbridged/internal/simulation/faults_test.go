@@ -14,7 +14,7 @@ func (s *simulation) disturbNodes(ctx context.Context, d *dice) {
 		kills: s.killNode, restarts: s.restartNode, freezes: s.freezeNode, cuts: s.cutLinks, transfers: s.transfer,
 		clockSteps: s.stepClock, drains: s.drainNode, newMember: s.replaceMember,
 	}
-	kinds := []feature{kills, kills, kills, cuts, cuts, freezes, restarts, transfers, clockSteps, drains, newMember}
+	kinds := []feature{kills, kills, kills, cuts, cuts, freezes, freezes, restarts, transfers, clockSteps, drains, newMember}
 	kinds = slices.DeleteFunc(kinds, func(f feature) bool { return !s.has(f) })
 	for len(kinds) > 0 && sleep(ctx, d.duration(500*ms, pick(d, 2*sec, 10*sec))) {
 		kind, victim := pick(d, kinds...), d.number(0, 2)
@@ -91,7 +91,7 @@ func (s *simulation) freezeNode(d *dice, i int) {
 	n, thaw := s.nodes[i], make(chan struct{})
 	defer s.noteFault(freezes, "%s is frozen", n.id())()
 	n.thaw.Store(&thaw)
-	n.frozenAtCall.Store(d.percent(50))
+	n.frozenAtCall.Store(d.percent(80) && n.cluster.IsLeader())
 	time.Sleep(8*s.latency + 100*ms)
 	s.net.cut(s.linksOf(i)...)
 	time.Sleep(pick(d, d.duration(sec, 5*sec), 5*sec, 14*sec))

@@ -278,7 +278,10 @@ func readTencentRequest(r *http.Request, body []byte) request {
 		PhoneNumberSet, TemplateParamSet     []string
 	}
 	check(json.Unmarshal(body, &sent))
-	req := request{outID: sent.SessionContext, template: sent.TemplateID, phones: sent.PhoneNumberSet, signs: []string{sent.SignName}, tokens: sent.TemplateParamSet}
+	req := request{
+		outID: sent.SessionContext, template: sent.TemplateID,
+		phones: sent.PhoneNumberSet, signs: []string{sent.SignName}, tokens: sent.TemplateParamSet,
+	}
 	if sent.TemplateID == fmt.Sprint(tencentTemplate) {
 		req.template = templates[otp].code
 	}

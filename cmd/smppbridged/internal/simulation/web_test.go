@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -121,7 +122,15 @@ func (c *webClient) cancel(d *dice, m *message) {
 		}
 		return list
 	}
-	c.request(d, http.MethodDelete, c.path(d, m), nil, note, func(*answer, []*exchange) {})
+	c.request(d, http.MethodDelete, c.path(d, m), nil, note, func(a *answer, exchanges []*exchange) {
+		// A list is cancelled for the numbers that still wait, and the answer tells which.
+		for _, p := range a.Data.Phones {
+			i := slices.IndexFunc(m.group, func(member *message) bool { return member.phone == p.Phone })
+			if len(m.group) > 1 && stateOf(p.State, p.Reason) != smpp.StateDeleted {
+				exchanges[i].status = smpp.StatusCancelFail
+			}
+		}
+	})
 }
 
 func (c *webClient) lookUp(d *dice, m *message) {

@@ -108,13 +108,17 @@ var chances = []struct {
 	feature
 	percent int
 }{
-	{parts, 70}, {groups, 70}, {schedules, 80}, {cancels, 80}, {replaces, 70}, {repeats, 85}, {replies, 60}, {optOuts, 60},
-	{sharedPhones, 85}, {badPhones, 70},
-	{kills, 65}, {restarts, 30}, {freezes, 35}, {cuts, 60}, {transfers, 50}, {clockSteps, 30}, {drains, 25}, {newMember, 15}, {blackout, 20}, {shortLog, 25},
-	{longCalm, 20},
+	{parts, 70}, {groups, 70}, {schedules, 80}, {cancels, 80}, {replaces, 70},
+	{repeats, 85}, {replies, 60}, {optOuts, 60}, {sharedPhones, 85}, {badPhones, 70},
+
+	{kills, 65}, {restarts, 30}, {freezes, 50}, {cuts, 60}, {transfers, 50}, {clockSteps, 30},
+	{drains, 25}, {newMember, 15}, {blackout, 20}, {shortLog, 25}, {longCalm, 20},
+
 	{vanishing, 60}, {unanswered, 60},
-	{lostCalls, 80}, {refusedCalls, 60}, {failedQueries, 50}, {oddReports, 85}, {lostReports, 25}, {outages, 40}, {partialBatches, 50},
-	{providerLimits, 25},
+
+	{lostCalls, 80}, {refusedCalls, 60}, {failedQueries, 50}, {oddReports, 85},
+	{lostReports, 25}, {outages, 40}, {partialBatches, 50}, {providerLimits, 25},
+
 	{policyChanges, 50}, {pauses, 50}, {massCancels, 25}, {spareRoute, 35},
 }
 
