@@ -259,8 +259,12 @@ func (c *Courier) answerWritten(_ context.Context, _ string, request []byte) ([]
 
 // writtenBySession returns 1 if the response with this mark is written. It also returns the
 // mark up to which all responses are written. All responses of an ended session count as
-// written, because the session writes nothing more.
+// written, because the session writes nothing more. The responses of a test bind never count as
+// written, so that only this node delivers its receipts.
 func (c *Courier) writtenBySession(b sessionRef, mark uint64) (said byte, upTo uint64) {
+	if b.incarnation == c.node.Incarnation.Load() && c.tests.holdsOtherNodes(b.session) {
+		return 0, 0
+	}
 	s, ok := c.sessions.Find(b.session)
 	if !ok || b.incarnation != c.node.Incarnation.Load() {
 		return 1, 1<<64 - 1

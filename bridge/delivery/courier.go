@@ -48,6 +48,7 @@ type Courier struct {
 	// A receipt must not reach the ESME before the submit_sm_resp. So remoteNodes tracks which
 	// responses the other nodes have sent.
 	remoteNodes remoteNodes
+	tests       *testBinds
 }
 
 // NewCourier makes a Courier for the sessions of a registry.
@@ -59,6 +60,7 @@ func NewCourier(node *state.Node, current *policy.Current, sessions *session.Reg
 		wake:      make(chan struct{}, 1),
 	}
 	c.remoteNodes = remoteNodes{courier: c, nodes: make(map[string]*remoteNode)}
+	c.tests = newTestBinds(c)
 	node.Cluster.Answer(subjectInFlight, c.answerInFlight)
 	node.Cluster.Answer(subjectWritten, c.answerWritten)
 	return c
@@ -66,6 +68,10 @@ func NewCourier(node *state.Node, current *policy.Current, sessions *session.Reg
 
 // Join adds a receiver.
 func (c *Courier) Join(s *session.Session) {
+	if s.Client.SystemType() == session.TestSystemType {
+		c.tests.join(s)
+		return
+	}
 	c.mu.Lock()
 	box := c.mailboxes[s.Account]
 	if box == nil {
@@ -82,6 +88,7 @@ func (c *Courier) Join(s *session.Session) {
 // receiver. The account's mailbox keeps running, because it must still remove acknowledged
 // receipts from the outbox.
 func (c *Courier) Leave(s *session.Session) {
+	c.tests.leave(s)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if box := c.mailboxes[s.Account]; box != nil {
@@ -109,6 +116,7 @@ func (c *Courier) Run(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return c.notify(ctx, changed) })
 	g.Go(func() error { return c.watchContact(ctx) })
+	g.Go(func() error { return c.tests.run(ctx) })
 	for {
 		for _, box := range c.newMailboxes() {
 			g.Go(func() error { return box.run(ctx) })

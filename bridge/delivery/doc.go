@@ -28,7 +28,8 @@
 //	outbox.go    removes answered entries from the outbox in batches
 //	idle.go      stops the timer of a mailbox that has nothing to do
 //
-// receiver_list.go holds an account's receivers on this node.
+// receiver_list.go holds an account's receivers on this node. test_binds.go serves the binds of
+// "smppctl send", which get only the receipts of their own messages.
 //
 // incoming.go puts incoming messages into the outbox. They follow the same steps, but do not
 // wait for a submit_sm_resp. An incoming message that belongs to no account stays in a special

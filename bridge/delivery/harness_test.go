@@ -226,12 +226,16 @@ type esme struct {
 // bindReceiver returns the connection of a new receiver, and its reader.
 func (r *rig) bindReceiver(account string, version byte) (net.Conn, *smpp.Reader) {
 	r.t.Helper()
+	return r.bind(&smpp.Bind{Type: smpp.Receiver, SystemID: account, Password: rigPassword, InterfaceVersion: version})
+}
+
+func (r *rig) bind(bind *smpp.Bind) (net.Conn, *smpp.Reader) {
+	r.t.Helper()
 	conn, err := r.listener.Dial()
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	r.t.Cleanup(func() { conn.Close() })
-	bind := &smpp.Bind{Type: smpp.Receiver, SystemID: account, Password: rigPassword, InterfaceVersion: version}
 	if _, err := conn.Write(smpp.Append(nil, smpp.StatusOK, 1, bind)); err != nil {
 		r.t.Fatal(err)
 	}

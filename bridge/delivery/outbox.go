@@ -108,7 +108,7 @@ func (m *mailbox) addEntry(e *store.Receipt) {
 	r := &m.reading
 	old := e.Seq <= r.top || e.QueuedAt <= m.ownership.since // another node may have owned the entry before
 	r.top = max(r.top, e.Seq)
-	if !m.ownership.owns(e) || m.known[e.Seq] != nil {
+	if !m.ownership.owns(e) || m.known[e.Seq] != nil || m.courier.tests.claim(e) != nil {
 		return
 	}
 	if old && m.tookOver {

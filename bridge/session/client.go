@@ -9,6 +9,10 @@ import (
 // maxEndedSessions is the maximum number of endedSession records per account.
 const maxEndedSessions = 256
 
+// TestSystemType is the system_type of a bind that tests an account. Such a bind gets only the
+// receipts of its own messages, and does not count as a receiver of the account.
+const TestSystemType = "smppctl-test"
+
 // A Client identifies the program that opened a session. It consists of the IP address and some
 // fields of the bind request. A program's transmitter and receiver have the same Client, even
 // after a reconnect.

@@ -55,7 +55,9 @@ type Session struct {
 func (s *Session) SuspendReceiving(on bool) { s.suspended.Store(on) }
 
 // The receives method returns the value that the bind record's Receives flag should have.
-func (s *Session) receives() bool { return s.CanReceive() && !s.suspended.Load() }
+func (s *Session) receives() bool {
+	return s.CanReceive() && !s.suspended.Load() && s.Client.systemType != TestSystemType
+}
 
 // Receivers is the component that delivers receipts and incoming messages. The Registry tells
 // it which sessions can receive.

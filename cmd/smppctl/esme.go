@@ -1,11 +1,16 @@
 package main
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
+	"net"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,15 +21,20 @@ import (
 	"github.com/fiorix/go-smpp/smpp/pdu/pdutext"
 	"github.com/fiorix/go-smpp/smpp/pdu/pdutlv"
 
+	"smppbridge/bridge/session"
 	"smppbridge/smpp"
 )
 
-// An esme is an SMPP client that is bound as a transceiver. It uses the third-party library
-// go-smpp, so `smppctl send` tests the node with an independent SMPP implementation.
+// An esme is an SMPP client that is bound as a transceiver. It uses the PDUs of the third-party
+// library go-smpp, so `smppctl send` tests the node with an independent encoder. It cannot use that
+// library's client, which acknowledges every deliver_sm.
 type esme struct {
-	tc       *gosmpp.Transceiver
-	receipts chan receipt
-	lost     chan error // receives one error when the connection is lost
+	conn net.Conn
+	in   *bufio.Reader
+	stop func() bool // ends the watch of the context
+
+	own      []string  // the message_ids of this session's submits
+	receipts []receipt // receipts for these messages that await has not seen yet
 
 	textRefused bool // set when a receipt suggests that the node refused the text
 }
@@ -33,24 +43,35 @@ type esme struct {
 // tells the user whether the node accepted the message.
 const responseTimeout = time.Minute
 
-// bindESME connects and binds. The client never reconnects, because it could miss receipts
-// between two connections.
+// bindESME connects and binds. The end of ctx interrupts all later reads. The client never
+// reconnects, because it could miss receipts between two connections.
 func bindESME(ctx context.Context, addr, systemID, password string) (*esme, error) {
-	e := &esme{receipts: make(chan receipt, 1024), lost: make(chan error, 1)}
-	e.tc = &gosmpp.Transceiver{Addr: addr, User: systemID, Passwd: password, RespTimeout: responseTimeout, Handler: e.handle}
-	status := e.tc.Bind()
-	select {
-	case s := <-status:
-		if s.Status() != gosmpp.Connected {
-			e.close()
-			return nil, fmt.Errorf("bind to %s: %w; %s", addr, s.Error(), bindAdvice(s.Error(), systemID))
-		}
-	case <-ctx.Done():
-		e.close()
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return nil, fmt.Errorf("bind to %s: %w; %s", addr, err, bindAdvice(err, systemID))
+	}
+	e := &esme{conn: conn, in: bufio.NewReader(conn)}
+	e.stop = context.AfterFunc(ctx, e.interrupt)
+	bind := pdu.NewBindTransceiver()
+	setFields(bind, map[pdufield.Name]any{
+		pdufield.SystemID: systemID, pdufield.Password: password,
+		pdufield.SystemType: session.TestSystemType, pdufield.InterfaceVersion: 0x34,
+	})
+	if _, err = e.call(bind); err == nil {
+		return e, nil
+	}
+	e.stop()
+	conn.Close()
+	if ctx.Err() != nil {
 		return nil, fmt.Errorf("bind to %s: %w", addr, ctx.Err())
 	}
-	go e.watch(status)
-	return e, nil
+	return nil, fmt.Errorf("bind to %s: %w; %s", addr, err, bindAdvice(err, systemID))
+}
+
+func setFields(p pdu.Body, values map[pdufield.Name]any) {
+	for name, value := range values {
+		must(p.Fields().Set(name, value))
+	}
 }
 
 // bindAdvice returns the next step after a failed bind.
@@ -64,18 +85,75 @@ func bindAdvice(err error, systemID string) string {
 	return "for the reason, run smppctl accounts " + systemID
 }
 
-// watch waits until the connection ends. Then it closes the client and sends the error to
-// e.lost.
-func (e *esme) watch(status <-chan gosmpp.ConnStatus) {
-	s, ok := <-status
-	e.close()
-	if ok && s.Error() != nil {
-		e.lost <- s.Error()
+// interrupt ends a waiting read. The error is ignored, because a closed connection has no such read.
+func (e *esme) interrupt() { _ = e.conn.SetReadDeadline(time.Now()) }
+
+// close unbinds. It ignores errors, which only mean that the connection is already closed.
+func (e *esme) close() {
+	e.stop()
+	if e.conn.SetDeadline(time.Now().Add(time.Second)) == nil {
+		_, _ = e.call(pdu.NewUnbind())
+	}
+	e.conn.Close()
+}
+
+func (e *esme) write(p pdu.Body) error {
+	var b bytes.Buffer
+	if err := p.SerializeTo(&b); err != nil {
+		return err
+	}
+	_, err := e.conn.Write(b.Bytes())
+	return err
+}
+
+// call sends a request and returns its response. A refusal gives a pdu.Status as the error.
+func (e *esme) call(request pdu.Body) (pdu.Body, error) {
+	const responseBit = 0x80000000
+	if err := e.write(request); err != nil {
+		return nil, err
+	}
+	defer time.AfterFunc(responseTimeout, e.interrupt).Stop()
+	for {
+		p, err := e.next()
+		if err != nil {
+			return nil, err
+		}
+		switch h := p.Header(); {
+		case h.ID&responseBit == 0:
+		case h.Status != 0:
+			return nil, h.Status
+		case h.ID == request.Header().ID|responseBit: // Only one request is open at a time.
+			return p, nil
+		}
 	}
 }
 
-// close unbinds. It ignores the error, which only means that the connection is already closed.
-func (e *esme) close() { _ = e.tc.Close() }
+// next reads one PDU, and answers it if it is a request.
+func (e *esme) next() (pdu.Body, error) {
+	p, err := pdu.Decode(e.in)
+	if err != nil {
+		return nil, err
+	}
+	switch h := p.Header(); h.ID {
+	case pdu.EnquireLinkID:
+		err = e.write(pdu.NewEnquireLinkRespSeq(h.Seq))
+	case pdu.UnbindID:
+		resp := pdu.NewUnbindResp()
+		resp.Header().Seq = h.Seq
+		err = errors.Join(errors.New("the node has unbound"), e.write(resp))
+	case pdu.DeliverSMID:
+		resp := pdu.NewDeliverSMRespSeq(h.Seq)
+		if r := parseReceipt(p); r.id != "" && slices.Contains(e.own, r.id) {
+			e.receipts = append(e.receipts, r)
+		} else { // An older node offers the entries of the account's client too. It must keep them.
+			resp.Header().Status = tryLater
+		}
+		err = e.write(resp)
+	}
+	return p, err
+}
+
+const tryLater pdu.Status = 0x64 // ESME_RX_T_APPN
 
 // newMessage builds the message and encodes its text. It assumes that the node decodes
 // data_coding 0 as GSM 7-bit. This assumption is wrong if the account sets "default_alphabet"
@@ -103,40 +181,58 @@ func newMessage(f sendFlags) (*gosmpp.ShortMessage, error) {
 	return m, nil
 }
 
-// These are the maximum lengths, in octets, of a message that needs no splitting. They equal
-// 160 unpacked GSM 7-bit characters and 70 UCS-2 characters.
+// These are the maximum lengths, in octets, of a message that needs no splitting, and of a part. A
+// single message has 160 unpacked GSM 7-bit characters or 70 UCS-2 characters.
 const (
-	singleGSM  = 160
-	singleUCS2 = 140
+	singleGSM, partGSM   = 160, 152
+	singleUCS2, partUCS2 = 140, 132
 )
 
-// submit sends the message, in parts if necessary, and prints the responses. It returns the
-// message_ids.
-func (e *esme) submit(out io.Writer, m *gosmpp.ShortMessage) ([]string, error) {
-	single := singleGSM
-	if m.Text.Type() == pdutext.UCS2Type {
-		single = singleUCS2
+// splitText returns the short_message of each submit_sm. Parts have a header with a 16-bit reference.
+func splitText(text pdutext.Codec) [][]byte {
+	octets, single, size := text.Encode(), singleGSM, partGSM
+	if text.Type() == pdutext.UCS2Type {
+		single, size = singleUCS2, partUCS2
 	}
-	octets := len(m.Text.Encode())
-	fmt.Fprintf(out, "submit_sm       data_coding=%d octets=%d\n", m.Text.Type(), octets)
-	if octets <= single {
-		if _, err := e.tc.Submit(m); err != nil {
-			return nil, refusalError(out, err)
+	if len(octets) <= single {
+		return [][]byte{octets}
+	}
+	parts, ref := slices.Collect(slices.Chunk(octets, size)), rand.Uint32()
+	for i, part := range parts {
+		parts[i] = append([]byte{6, 8, 4, byte(ref >> 8), byte(ref), byte(len(parts)), byte(i + 1)}, part...)
+	}
+	return parts
+}
+
+// submit sends the message, in parts if necessary, and prints the responses.
+func (e *esme) submit(out io.Writer, m *gosmpp.ShortMessage) error {
+	fmt.Fprintf(out, "submit_sm       data_coding=%d octets=%d\n", m.Text.Type(), len(m.Text.Encode()))
+	parts := splitText(m.Text)
+	for i, part := range parts {
+		esmClass, label := uint8(0), ""
+		if len(parts) > 1 {
+			esmClass, label = smpp.ESMClassUDHI, fmt.Sprintf(" part=%d", i+1)
 		}
-		return []string{m.RespID()}, printID(out, m.RespID(), "")
-	}
-	parts, err := e.tc.SubmitLongMsg(m)
-	ids := make([]string, len(parts))
-	for i := range parts {
-		ids[i] = parts[i].RespID()
-		if err := printID(out, ids[i], fmt.Sprintf(" part=%d", i+1)); err != nil {
-			return nil, err
+		p := pdu.NewSubmitSM(nil)
+		setFields(p, map[pdufield.Name]any{
+			pdufield.SourceAddr: m.Src, pdufield.DestinationAddr: m.Dst, pdufield.ShortMessage: pdutext.Raw(part),
+			pdufield.ESMClass: esmClass, pdufield.RegisteredDelivery: uint8(m.Register),
+		})
+		must(p.Fields().Set(pdufield.DataCoding, uint8(m.Text.Type()))) // The text has set it to 0.
+		resp, err := e.call(p)
+		if err != nil {
+			return refusalError(out, err)
+		}
+		id := resp.Fields()[pdufield.MessageID]
+		if id == nil {
+			return errors.New("submit: the response has no message_id")
+		}
+		e.own = append(e.own, id.String())
+		if err := printID(out, id.String(), label); err != nil {
+			return err
 		}
 	}
-	if err != nil {
-		return nil, refusalError(out, err)
-	}
-	return ids, nil
+	return nil
 }
 
 func printID(out io.Writer, id, part string) error {
@@ -167,9 +263,6 @@ const statDelivered = "DELIVRD"
 func (r receipt) final() bool { return r.stat != "ENROUTE" && r.stat != "ACCEPTD" }
 
 func (r receipt) String() string {
-	if r.id == "" {
-		return "not a receipt"
-	}
 	return fmt.Sprintf("id=%s stat=%s err=%s", r.id, r.stat, r.err)
 }
 
@@ -179,18 +272,16 @@ var receiptField = regexp.MustCompile(`(?i)\b(id|stat|err):(\S+)`)
 // receiptText matches the start of a receipt's last field, which quotes the original message.
 var receiptText = regexp.MustCompile(`(?i) text:`)
 
-// handle parses each deliver_sm and sends the result to e.receipts. The library sends the
-// deliver_sm_resp after handle returns.
-func (e *esme) handle(p pdu.Body) {
-	if p.Header().ID == pdu.DeliverSMID {
-		e.receipts <- parseReceipt(p)
-	}
-}
+// messageType has the bits of esm_class that mark a receipt (SMPP 3.4, 5.2.12).
+const messageType = 0x3C
 
 // parseReceipt reads the fields from the receipt's text. Some accounts get receipts without
 // text, so the TLVs serve as a fallback.
 func parseReceipt(p pdu.Body) receipt {
 	var r receipt
+	if class := p.Fields()[pdufield.ESMClass]; class == nil || class.Bytes()[0]&messageType == 0 {
+		return r // A phone's reply can quote a receipt.
+	}
 	if sm := p.Fields()[pdufield.ShortMessage]; sm != nil {
 		head := receiptText.Split(sm.String(), 2)[0]
 		for _, m := range receiptField.FindAllStringSubmatch(head, -1) {

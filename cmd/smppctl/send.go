@@ -37,8 +37,8 @@ If the text is refused, the command queries the node's admin listener (--http) f
 The exit code is 0 only if every part was delivered (DELIVRD). With --wait 0s, the command requests
 no receipt and succeeds when the message is accepted.
 
-Use a separate account for this command. A receipt can go to any bind of its account, so the command
-could consume receipts that another ESME is waiting for.
+You can use the account of a client. The command takes only the receipts of its own message, and
+the client keeps its receipts and replies.
 
 The password is read from ` + passwordEnv + ` or from --password-file, never from an argument.`,
 		Args: cobra.NoArgs,
@@ -87,16 +87,13 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 		return err
 	}
 	defer e.close()
-	// A submit takes no context. The only way to interrupt a submit is to close the SMPP
-	// client.
-	defer context.AfterFunc(ctx, e.close)()
 	fmt.Fprintf(out, "bound to %s as %s\n", f.addr, f.systemID)
-	ids, err := e.submit(out, message)
+	err = e.submit(out, message)
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("wait for submit_sm_resp: %w; the message may have been accepted, so check with smppctl find", context.Cause(ctx))
 	}
 	if err == nil && f.wait != 0 {
-		err = e.await(ctx, out, ids)
+		err = e.await(ctx, out)
 	}
 	if (refusesText(err) || e.textRefused) && explainRefusal(cmd, f) {
 		return err
@@ -123,51 +120,47 @@ func (f sendFlags) password() (string, error) {
 
 var errNotDelivered = errors.New("not delivered")
 
-const acknowledgeWithin = 50 * time.Millisecond
-
 // await waits for a final receipt for each message_id. It returns errNotDelivered if any of
-// these receipts has a stat other than DELIVRD. It also prints receipts for other messages of
-// the account, but they do not affect the result.
-func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
-	// go-smpp writes the deliver_sm_resp after it has passed on the receipt, and does not report
-	// that write. An immediate unbind could overtake it, and the node would repeat the receipt.
-	defer time.Sleep(acknowledgeWithin)
-	open := make(map[string]bool, len(ids))
-	for _, id := range ids {
+// these receipts has a stat other than DELIVRD.
+func (e *esme) await(ctx context.Context, out io.Writer) error {
+	open := make(map[string]bool, len(e.own))
+	for _, id := range e.own {
 		open[id] = true
 	}
 	var bad []string
 	var failedID string
 	for len(open) > 0 {
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("no receipt for %d of %d message_ids: %w; %s", len(open), len(ids), context.Cause(ctx), suggestWhere(ids[0]))
-		case err := <-e.lost:
-			if len(e.receipts) > 0 { // First handle the receipts that arrived before the error.
-				e.lost <- err
-				continue
+		if len(e.receipts) == 0 {
+			if _, err := e.next(); err != nil {
+				return e.missingReceipts(ctx, len(open), err)
 			}
-			return fmt.Errorf("connection lost: no receipt for %d of %d message_ids: %w; %s", len(open), len(ids), err, suggestWhere(ids[0]))
-		case r := <-e.receipts:
-			note := ""
-			if !open[r.id] {
-				note = " (of another message)"
-			}
-			fmt.Fprintf(out, "deliver_sm      %s%s\n", r, note)
-			if !open[r.id] || !r.final() {
-				continue
-			}
-			delete(open, r.id)
-			if r.stat != statDelivered {
-				bad, failedID = append(bad, r.stat), r.id
-				e.textRefused = e.textRefused || r.refusesText()
-			}
+			continue
+		}
+		r := e.receipts[0]
+		e.receipts = e.receipts[1:]
+		fmt.Fprintf(out, "deliver_sm      %s\n", r)
+		if !open[r.id] || !r.final() {
+			continue
+		}
+		delete(open, r.id)
+		if r.stat != statDelivered {
+			bad, failedID = append(bad, r.stat), r.id
+			e.textRefused = e.textRefused || r.refusesText()
 		}
 	}
 	if len(bad) > 0 {
 		return fmt.Errorf("%w: %s; smppctl where %s shows the reason", errNotDelivered, strings.Join(bad, ", "), failedID)
 	}
 	return nil
+}
+
+// missingReceipts explains why the wait for receipts has ended.
+func (e *esme) missingReceipts(ctx context.Context, missing int, readErr error) error {
+	what, where := fmt.Sprintf("no receipt for %d of %d message_ids", missing, len(e.own)), suggestWhere(e.own[0])
+	if ctx.Err() != nil {
+		return fmt.Errorf("%s: %w; %s", what, context.Cause(ctx), where)
+	}
+	return fmt.Errorf("connection lost: %s: %w; %s", what, readErr, where)
 }
 
 func suggestWhere(messageID string) string {

@@ -41,6 +41,7 @@ func sendCMPP(cmd *cobra.Command, f sendFlags, secret string) error {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	s := cmppSession{Client: cmpp.NewClient(conn, version), out: cmd.OutOrStdout(), open: make(map[cmpp.MsgID]bool)}
+	s.Owns = func(d *cmpp.Deliver) bool { return d.Report != nil && s.open[d.Report.ID] }
 	if err = s.Login(f.systemID, secret); err != nil {
 		return fmt.Errorf("connect to %s: %w; check --addr and --account, and run smppctl accounts %s", f.addr, err, f.systemID)
 	}
@@ -118,7 +119,7 @@ func (s *cmppSession) exchange(submits []cmpp.Submit, account string) error {
 	return s.failure
 }
 
-// next returns a response, or prints a DELIVER and returns nil.
+// next returns a response, or handles a DELIVER and returns nil.
 func (s *cmppSession) next() (*cmpp.Response, error) {
 	_, body, err := s.Next()
 	d, ok := body.(*cmpp.Deliver)
@@ -126,19 +127,16 @@ func (s *cmppSession) next() (*cmpp.Response, error) {
 	case !ok:
 		resp, _ := body.(*cmpp.Response)
 		return resp, err
-	case d.Report == nil:
-		fmt.Fprintln(s.out, "DELIVER      not a report")
+	case !s.Owns(d):
 		return nil, err
 	}
-	r, note := d.Report, " (of another message)"
-	if s.open[r.ID] {
-		delete(s.open, r.ID)
-		if note = ""; r.Stat != statDelivered {
-			s.failure = fmt.Errorf("%w: %s; smppctl where cmpp:%d shows the reason", errNotDelivered, r.Stat, r.ID)
-			s.textRefused = receipt{err: fmt.Sprintf("%03d", r.Err)}.refusesText()
-		}
+	r := d.Report
+	delete(s.open, r.ID)
+	if r.Stat != statDelivered {
+		s.failure = fmt.Errorf("%w: %s; smppctl where cmpp:%d shows the reason", errNotDelivered, r.Stat, r.ID)
+		s.textRefused = receipt{err: fmt.Sprintf("%03d", r.Err)}.refusesText()
 	}
-	fmt.Fprintf(s.out, "DELIVER      Msg_Id=%d Stat=%s err=%03d%s\n", r.ID, r.Stat, r.Err, note)
+	fmt.Fprintf(s.out, "DELIVER      Msg_Id=%d Stat=%s err=%03d\n", r.ID, r.Stat, r.Err)
 	return nil, err
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -24,8 +25,8 @@ type fakeSMSC struct {
 	hangUp  bool // close the connection after the submit_sm_resp
 
 	mu   sync.Mutex
-	got  []submitted // guarded by mu
-	acks int         // number of deliver_sm_resp PDUs received, guarded by mu
+	got  []submitted  // guarded by mu
+	acks []pdu.Status // the status of each deliver_sm_resp, guarded by mu
 }
 
 // submitted holds the fields of a received submit_sm.
@@ -71,7 +72,7 @@ func (c *fakeSMSC) handle(conn smpptest.Conn, p pdu.Body) {
 			}
 		}
 	case pdu.DeliverSMRespID:
-		c.acks++
+		c.acks = append(c.acks, p.Header().Status)
 	case pdu.UnbindID:
 		resp := pdu.NewUnbindResp()
 		resp.Header().Seq = p.Header().Seq
@@ -191,6 +192,23 @@ func TestSend(t *testing.T) {
 				t.Errorf("unexpected submit_sm %+v", got)
 			}
 		})
+	}
+}
+
+// An older node offers a client's receipts and replies to every bind of the account.
+func TestSendLeavesOtherEntries(t *testing.T) {
+	c := startSMSC(t, &fakeSMSC{receipt: func(id string) []pdu.Body {
+		reply := deliverSM(3, "id:"+id+" stat:UNDELIV").(frame)
+		reply.octets[16+7] = 0 // esm_class
+		return []pdu.Body{textReceipt("old", "DELIVRD"), reply, textReceipt(id, "DELIVRD")}
+	}})
+	if _, err := c.send(t, "--text", "hello"); err != nil {
+		t.Fatal(err)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if want := []pdu.Status{0x64, 0x64, 0}; !slices.Equal(c.acks, want) {
+		t.Errorf("statuses of the deliver_sm_resp = %d, want %d", c.acks, want)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -136,7 +137,8 @@ func (b *bind) answeredLocked(h *smpp.Header, body []byte) {
 	b.unanswered--
 }
 
-// deliveredLocked records and acknowledges a receipt or an incoming message.
+// deliveredLocked records a deliver_sm. It acknowledges only the receipts of this load test. All
+// others belong to another client of the account, so they get a temporary error.
 func (b *bind) deliveredLocked(h *smpp.Header, body []byte) {
 	if b.kind == smpp.Transmitter {
 		b.batch.stray++
@@ -148,19 +150,31 @@ func (b *bind) deliveredLocked(h *smpp.Header, body []byte) {
 		b.replyLocked(smpp.DeliverSMRespID, smpp.StatusOf(err, smpp.StatusSysErr), h.Sequence)
 		return
 	}
-	b.replyLocked(smpp.DeliverSMRespID, smpp.StatusOK, h.Sequence)
+	status := smpp.StatusXTAppn
+	if b.recordDeliveredLocked() {
+		status = smpp.StatusOK
+	}
+	b.replyLocked(smpp.DeliverSMRespID, status, h.Sequence)
+}
+
+// recordDeliveredLocked adds b.deliv to the batch, and reports whether it belongs to this load test.
+func (b *bind) recordDeliveredLocked() (own bool) {
 	if b.deliv.ESMClass&smpp.ESMClassReceipt == 0 {
 		b.batch.incoming++
-		return
+		return false
 	}
 	r, ok := readReceipt(&b.deliv)
 	if !ok {
 		b.batch.stray++
-		return
+		return false
 	}
 	r.conn, r.after = b.batch.conn, len(b.batch.answers)
 	r.phone, r.validAddrs = b.run.texts.phoneIn(&b.deliv)
 	b.batch.receipts = append(b.batch.receipts, r)
+	if r.validAddrs && b.run.texts.hasUsed(r.phone) { // The response may be lost, or on its way.
+		return true
+	}
+	return slices.ContainsFunc(b.batch.answers, func(a answer) bool { return a.id == r.id }) || b.run.ledger.hasAccepted(r.id)
 }
 
 // readReceipt returns the message_id and the state of a receipt. It prefers the TLVs, because

@@ -148,6 +148,14 @@ func (l *ledger) record(b *batch) {
 	l.closeCompleteLocked()
 }
 
+// hasAccepted reports whether a submit_sm_resp had this id.
+func (l *ledger) hasAccepted(id messageID) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	k, _ := l.matches.find(id)
+	return *k&^receiptMark != 0
+}
+
 // answersLocked records b.answers[from:to].
 func (l *ledger) answersLocked(b *batch, from, to int) {
 	var ok uint64

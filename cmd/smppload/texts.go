@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	"smppbridge/smpp"
 )
 
-// A textSet holds the encoded message texts of a load test. It is read-only after newTexts
-// returns.
+// A textSet holds the encoded message texts of a load test. After newTexts returns, only
+// the field "used" changes.
 type textSet struct {
 	messages []*message
 	first    int64 // number of the run's first message
@@ -23,6 +24,8 @@ type textSet struct {
 	source string
 	prefix string
 	phones uint64 // number of different destinations
+	// used is greater than each submitted message number. It grows in steps, to be written rarely.
+	used atomic.Int64
 }
 
 // newTexts encodes all texts of o. Messages are numbered consecutively, starting at the
@@ -93,6 +96,10 @@ func (t *textSet) maxPartCount() int {
 
 // appendTo appends the submit_sm that p identifies, with sequence_number seq.
 func (t *textSet) appendTo(b []byte, seq uint32, p submitKey) []byte {
+	const step = 256
+	for t.used.Load() <= p.number() {
+		t.used.Add(step)
+	}
 	start := len(b)
 	b = t.forMessage(p.number()).parts[p.part()].appendTo(b, seq, t.first+p.number())
 	if p.isResubmit() && !t.noTLVs {
@@ -104,6 +111,12 @@ func (t *textSet) appendTo(b []byte, seq uint32, p submitKey) []byte {
 // phoneOf returns the destination phone number of a submit_sm, without the digits of
 // --dest-prefix.
 func (t *textSet) phoneOf(p submitKey) uint64 { return uint64(t.first+p.number()) % t.phones }
+
+// hasUsed reports whether this load test may have sent to a result of phoneIn.
+func (t *textSet) hasUsed(phone uint64) bool {
+	number := (phone + t.phones - uint64(t.first)%t.phones) % t.phones
+	return number < uint64(t.used.Load())
+}
 
 // phoneIn returns the phone number in a receipt, without the digits of --dest-prefix. It
 // returns false if the receipt's addresses cannot belong to this load test. A correct receipt

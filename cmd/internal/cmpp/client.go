@@ -12,12 +12,19 @@ import (
 // ErrTerminated is returned by Client.Next after a TERMINATE or its response.
 var ErrTerminated = errors.New("the session was terminated")
 
+// TestTimestamp is the Timestamp of a login that tests an account. It is no date, so no other client
+// sends it. The session gets only the reports of its own messages.
+const TestTimestamp = 4_000_000_000
+
 // A Client is one CMPP connection. It is not safe for concurrent use.
 type Client struct {
 	net.Conn
 	Version Version
 	In      *bufio.Reader
-	seq     uint32
+	// Owns is set in a session that tests another client's account. A DELIVER that it does not own
+	// gets a temporary error, so the gateway keeps it.
+	Owns func(*Deliver) bool
+	seq  uint32
 }
 
 // NewClient returns a Client that has not logged in.
@@ -33,6 +40,9 @@ func (e LoginError) Error() string { return fmt.Sprintf("CONNECT_RESP has the St
 // Login sends a CONNECT, and checks the response and its authenticator.
 func (c *Client) Login(account, secret string) error {
 	now, _ := strconv.ParseUint(time.Now().Format("0102150405"), 10, 32)
+	if c.Owns != nil {
+		now = TestTimestamp
+	}
 	m := &Connect{Account: account, Authenticator: Authenticator(account, secret, uint32(now)), Version: c.Version, Timestamp: uint32(now)}
 	if _, err := c.Request(ConnectID, m); err != nil {
 		return err
@@ -83,7 +93,11 @@ func (c *Client) Next() (seq uint32, _ Body, _ error) {
 			if err := Decode(body, c.Version, m); err != nil {
 				return 0, nil, err
 			}
-			return h.Sequence, m, c.Send(answer, &Response{ID: m.ID})
+			resp := &Response{ID: m.ID}
+			if c.Owns != nil && !c.Owns(m) {
+				resp.Result = ResultLater
+			}
+			return h.Sequence, m, c.Send(answer, resp)
 		case ActiveTestID:
 			if err := c.Send(answer, Raw("\x00")); err != nil {
 				return 0, nil, err

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/session"
 	"smppbridge/cmd/internal/cmpp"
 	"smppbridge/smpp"
 )
@@ -108,7 +109,11 @@ func (c *conn) connect(r *request, body []byte) smpp.PDU {
 		r.result = cmpp.StatusVersion
 		return refused
 	}
-	return &smpp.Bind{Type: c.account.BindType, SystemID: c.login.Account, InterfaceVersion: 0x34}
+	bind := &smpp.Bind{Type: c.account.BindType, SystemID: c.login.Account, InterfaceVersion: 0x34}
+	if c.login.Timestamp == cmpp.TestTimestamp {
+		bind.SystemType = session.TestSystemType
+	}
+	return bind
 }
 
 // submit returns a submit_sm, or a submit_multi for a group. A SUBMIT that the layer refuses also
