@@ -91,6 +91,12 @@ func CMPPSecrets(s *store.Store, account string, now time.Time) []Key {
 	return load(s, spaceCMPP, account, now).keys()
 }
 
+// CMPPVersion returns a number that changes with the account's CMPP secret, and reveals nothing about it.
+func CMPPVersion(s *store.Store, account string) int64 {
+	r, _ := s.Record(spaceCMPP, account) // An account without a secret has the version 0.
+	return r.At
+}
+
 func (r keyRing) keys() (keys []Key) {
 	for _, k := range r.Keys {
 		keys = append(keys, k.Key)

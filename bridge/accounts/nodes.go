@@ -3,8 +3,10 @@ package accounts
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"smppbridge/bridge/internal/layer"
+	"smppbridge/cluster/gather"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -36,6 +38,31 @@ func (r *Reporter) localBinds(_ context.Context, account string) (binds []Bind, 
 		binds = append(binds, b)
 	}
 	return binds, nil
+}
+
+// A passwordUse is the last use of an old password on one node.
+type passwordUse struct{ At time.Time }
+
+// Key implements gather.Item. A node has at most one item.
+func (passwordUse) Key() string { return "last" }
+
+func (r *Reporter) localPasswordUses(_ context.Context, account string) ([]passwordUse, error) {
+	a := r.opts.Policy.Load().Accounts[account]
+	if a == nil {
+		return nil, nil
+	}
+	return []passwordUse{{r.opts.Sessions.OldPasswordUsed(a)}}, nil
+}
+
+// oldPasswordUsed returns the last use of an account's old password on any node.
+func (r *Reporter) oldPasswordUsed(ctx context.Context, account string) (last time.Time, _ []gather.Unanswered) {
+	uses, unanswered := r.passwordUses.Collect(ctx, account)
+	for _, u := range uses {
+		if u.At.After(last) {
+			last = u.At.UTC()
+		}
+	}
+	return last, unanswered
 }
 
 // localProblems returns an account's problems on this node, such as refused binds and submits.

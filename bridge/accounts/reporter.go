@@ -36,6 +36,8 @@ type Reporter struct {
 	opts     Options
 	binds    *gather.List[string, Bind]
 	problems *gather.List[string, Problem]
+
+	passwordUses *gather.List[string, passwordUse]
 }
 
 // NewReporter returns a Reporter and registers its handlers for queries from other nodes.
@@ -43,6 +45,7 @@ func NewReporter(o Options) *Reporter {
 	r := &Reporter{opts: o}
 	r.binds = gather.NewList(o.Nodes, "binds", r.localBinds)
 	r.problems = gather.NewList(o.Nodes, "problems", r.localProblems)
+	r.passwordUses = gather.NewList(o.Nodes, "old-password", r.localPasswordUses)
 	return r
 }
 
@@ -106,15 +109,24 @@ func (r *Reporter) details(ctx context.Context, systemID string, withMessages bo
 	var binds Binds
 	var asking sync.WaitGroup
 	asking.Go(func() { binds = r.collectBinds(ctx, systemID) })
+	var used time.Time
+	var silent []gather.Unanswered
+	if acct.OldPasswordHash != "" {
+		asking.Go(func() { used, silent = r.oldPasswordUsed(ctx, systemID) })
+	}
 	report := r.summarize(ctx, []*policy.Account{acct}, systemID)
 	asking.Wait()
-	for _, u := range binds.Unanswered {
+	for _, u := range slices.Concat(binds.Unanswered, silent) {
 		if !slices.ContainsFunc(report.Unanswered, func(v gather.Unanswered) bool { return v.Node == u.Node }) {
 			report.Unanswered = append(report.Unanswered, u)
 		}
 	}
 	a := &report.Accounts[0]
 	a.Binds, a.OldPassword = binds.Binds, acct.OldPasswordHash != ""
+	a.OldPasswordUsed = used
+	if a.Budget != nil {
+		a.Unpriced = billing.Unpriced(r.opts.Policy.Load().Doc, acct.Templates)
+	}
 	oldest, err := r.opts.Node.Store.Outbox(systemID, 0, 1)
 	report.warn("the age of the outbox is unknown", err)
 	if len(oldest) > 0 {

@@ -48,6 +48,10 @@ type Account struct {
 	OutboxSince time.Time `json:"outbox_since,omitzero"` // when the oldest waiting receipt or incoming message was queued
 	Messages    *Messages `json:"messages,omitempty"`
 	OldPassword bool      `json:"old_password,omitempty"` // whether an old password still works
+	// OldPasswordUsed is the last bind or HTTP request with that password, since each node's start.
+	OldPasswordUsed time.Time `json:"old_password_used,omitzero"`
+	// Unpriced has the account's classes that have no price, and that its budget does not count.
+	Unpriced []string `json:"unpriced,omitempty"`
 }
 
 // A Limit describes one sending limit and its current usage. For a rate limit, the Limit field

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -37,6 +38,8 @@ type Accounts struct {
 	source  provider.CatalogSource // nil disables the sync
 	metrics *syncMetrics
 	known   atomic.Pointer[knownCatalogs]
+
+	refreshing sync.Mutex // keeps operators' requests within the API's rate limit
 }
 
 // knownCatalogs holds the catalogs that this node has read from its store. It is immutable, and

@@ -58,7 +58,7 @@ func (a *Accounts) syncDue(ctx context.Context, pol *policy.Policy, s *syncSched
 	}
 	for _, account := range catalogAccounts(pol.Doc) {
 		if ctx.Err() == nil && a.isDue(pol, account, s) {
-			a.syncAccount(ctx, pol.Doc, account)
+			_ = a.syncAccount(ctx, pol.Doc, account) // It logs its error.
 			s.tried[account] = a.node.Steady()
 		}
 	}
@@ -86,7 +86,7 @@ func (a *Accounts) isDue(pol *policy.Policy, account string, s *syncSchedule) bo
 // syncAccount fetches and stores the catalog of one account. It updates the metrics and logs
 // failures. A missing permission is logged only at info level, because messages can be sent
 // without a catalog.
-func (a *Accounts) syncAccount(ctx context.Context, doc *configs.Policy, account string) {
+func (a *Accounts) syncAccount(ctx context.Context, doc *configs.Policy, account string) error {
 	syncing, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
 	found, err := a.fetch(syncing, doc, account)
@@ -103,6 +103,34 @@ func (a *Accounts) syncAccount(ctx context.Context, doc *configs.Policy, account
 	default:
 		a.metrics.count(account, syncFailed)
 		a.node.Log.WarnContext(ctx, "templates and signatures not synced", "account", account, "err", err)
+	}
+	return err
+}
+
+// Refresh fetches the catalogs of the Alibaba Cloud accounts at once, and waits until this node uses
+// them. Any node can call it.
+func (a *Accounts) Refresh(ctx context.Context, current *policy.Current) error {
+	doc := current.Load().Doc
+	if a.source == nil || doc == nil {
+		return nil
+	}
+	a.refreshing.Lock()
+	defer a.refreshing.Unlock()
+	var failures error
+	for _, account := range aliyunAccounts(doc) {
+		failures = errors.Join(failures, a.syncAccount(ctx, doc, account))
+	}
+	if err := a.node.CatchUp(ctx); err != nil {
+		return errors.Join(failures, err)
+	}
+	const poll = 10 * time.Millisecond
+	for {
+		if done, err := current.RecheckMissing(); done || err != nil {
+			return errors.Join(failures, err)
+		}
+		if !state.Sleep(ctx, poll) {
+			return ctx.Err()
+		}
 	}
 }
 

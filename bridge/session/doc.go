@@ -10,7 +10,7 @@
 //	bind.go         runs the checks, cheapest first: account, address, bind type, TLS, password, bind limit
 //	lockout.go      slows down password guessing, per address and per account
 //	password.go     verifies a few passwords at a time, and caches the results
-//	old_password.go shows in metrics whether clients still use an old_password_hash
+//	old_password.go shows whether clients still use an old_password_hash
 //	logins.go       applies the same lockout to the logins of operators
 //	records.go      records the bind in the replicated state; if the account is at its bind limit, it waits for a free slot
 //	probe.go        closes the account's dead sessions on all nodes while a bind waits at the limit

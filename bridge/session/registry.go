@@ -90,6 +90,7 @@ type Registry struct {
 	records   *bindRecords
 	metrics   *metrics
 	sessions  sync.Map // maps a session id (uint64) to its *Session
+	lastUses  sync.Map // maps an accountPassword to the time.Time of its last use
 }
 
 // NewRegistry makes a Registry without sessions. DeliverTo must be called before the first bind.
@@ -161,6 +162,7 @@ func (r *Registry) All() (sessions []*Session) {
 // passwords from the cache.
 func (r *Registry) UsePolicy(p *policy.Policy) {
 	r.passwords.retain(p)
+	r.forgetUses(p)
 	for name, a := range p.Accounts {
 		if a.OldPasswordHash != "" { // Create the counter at 0. Otherwise Prometheus would not see the first use of the old password as an increase.
 			r.metrics.oldPassword.WithLabelValues(name)

@@ -11,17 +11,19 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/bridge/accounts"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
 
 func newAccount() *cobra.Command {
-	cmd := &cobra.Command{Use: "account", Short: "Add an account, or change its password or settings"}
-	cmd.AddCommand(newAccountAdd(), newAccountPassword(), newAccountSet())
+	cmd := &cobra.Command{Use: "account", Short: "List, add, change or remove accounts"}
+	cmd.AddCommand(newAccountList(), newAccountAdd(), newAccountPassword(), newAccountSet(), newAccountRemove())
 	return cmd
 }
 
@@ -34,11 +36,15 @@ type editFlags struct {
 }
 
 func (f *editFlags) add(cmd *cobra.Command) {
-	httpFlag(cmd, &f.node)
-	langFlag(cmd, &f.lang)
+	f.addNodeFlags(cmd)
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "ask no question")
 	cmd.Flags().BoolVar(&f.DryRun, "dry-run", false, "check and show the difference, but change nothing")
 	cmd.Flags().StringVar(&f.Reason, "reason", "", "reason for the change, shown in the history")
+}
+
+func (f *editFlags) addNodeFlags(cmd *cobra.Command) {
+	httpFlag(cmd, &f.node)
+	langFlag(cmd, &f.lang)
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		_, err := wording.For(languageOf(cmd))
 		return err
@@ -82,6 +88,7 @@ func (f *editFlags) report(cmd *cobra.Command, done adminapi.PolicyEdit, lines .
 	for _, w := range done.Warnings {
 		cmd.PrintErrln(words.Text("edit.warning", words.Detail(w)))
 	}
+	printTodos(cmd, done.PolicyChange)
 	for _, node := range slices.Sorted(maps.Keys(done.Nodes)) {
 		switch state := done.Nodes[node]; state {
 		case adminapi.PolicyNotReached:
@@ -91,6 +98,13 @@ func (f *editFlags) report(cmd *cobra.Command, done adminapi.PolicyEdit, lines .
 		}
 	}
 	return err
+}
+
+// printTodos says what a change of the policy still needs.
+func printTodos(cmd *cobra.Command, change adminapi.PolicyChange) {
+	for _, todo := range wording.Languages()[languageOf(cmd)].Todos(change) {
+		cmd.PrintErrln(strings.TrimSpace(todo.Sentence + "\n" + todo.Lines))
+	}
 }
 
 // askYesOrNo asks on standard error, so that a script can capture the result. An empty answer
@@ -118,7 +132,7 @@ var settingNames = []struct{ name, key, usage string }{
 	{"quota", "daily_quota", "allow `N` messages per day (default: no limit)"},
 	{"from", "bind.from", "the client's `addresses` or networks (default: any)"},
 	{"template", "templates", "the `TemplateCodes` that the account may use (default: all)"},
-	{"sign", "sign_name", "the `signature` for texts without one (default: the policy's only signature)"},
+	{"sign", "sign_name", "the `signature` for texts without one, or none (default: the one that the other accounts use)"},
 	{"alphabet", "default_alphabet", "the `alphabet` of data_coding 0: gsm (default), ascii, latin1, utf8 or gbk"},
 	{"cmpp-version", "cmpp_version", "the `version` of a CMPP client that names a wrong one: 2 or 3"},
 }
@@ -175,9 +189,9 @@ func completeSettings(cmd *cobra.Command, args []string, prefix string) (list []
 
 type accountAddFlags struct {
 	editFlags
-	protocol            string
-	mainland, ownSecret bool
-	settings            map[string]*[]string
+	protocol                         string
+	mainland, ownSecret, ownPassword bool
+	settings                         map[string]*[]string
 }
 
 func newAccountAdd() *cobra.Command {
@@ -185,11 +199,13 @@ func newAccountAdd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NAME",
 		Short: "Add an account, and print its password once",
-		Long: `Add an account to the policy in force, and print its random password once.
+		Long: `Add an account to the policy in force, and print its random password once. With --password, the
+account gets the password that its client already has.
 
 For SMPP, the command asks whether the account sends only to the mainland. If so, it writes
 "ton_1: national", so that mainland numbers with TON 1 and without 86 are accepted. With --yes, the
-answer is yes unless a template of the account goes abroad.
+answer is yes unless a template of the account goes abroad. On a terminal, the command also asks for
+the signature if there are several.
 
 A CMPP account needs the role admin. It gets a random secret, or with --secret the client's old one.`,
 		Example: "  smppctl account add crm --rate 50 --from 10.0.0.7\n  smppctl account add 901234 --protocol cmpp --from 10.0.0.8 --secret",
@@ -203,6 +219,8 @@ A CMPP account needs the role admin. It gets a random secret, or with --secret t
 	must(cmd.RegisterFlagCompletionFunc("protocol", cobra.FixedCompletions(adminapi.Protocols(), cobra.ShellCompDirectiveNoFileComp)))
 	cmd.Flags().BoolVar(&f.mainland, "mainland", false, "answer the question: --mainland or --mainland=false")
 	cmd.Flags().BoolVar(&f.ownSecret, "secret", false, "read the secret of a CMPP account from standard input")
+	cmd.Flags().BoolVar(&f.ownPassword, "password", false, "read the client's existing password from standard input")
+	cmd.MarkFlagsMutuallyExclusive("password", "secret")
 	for _, s := range settingNames {
 		f.settings[s.key] = cmd.Flags().StringArray(s.name, nil, s.usage)
 		must(cmd.RegisterFlagCompletionFunc(s.name, func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
@@ -229,20 +247,33 @@ func (f *accountAddFlags) run(cmd *cobra.Command, id string) (err error) {
 			return err
 		}
 	}
-	if cmd.Flags().Changed("mainland") {
-		req.Mainland = &f.mainland
-	} else if req.Protocol == adminapi.ProtocolSMPP && !f.yes && !f.DryRun {
-		if req.Mainland, err = f.askMainland(cmd, req); err != nil {
+	if f.ownPassword {
+		if req.Password, err = existingPassword(cmd); err != nil {
 			return err
 		}
+	}
+	if req.Settings["sign_name"] == noSignature {
+		req.Settings["sign_name"] = ""
+	}
+	if cmd.Flags().Changed("mainland") {
+		req.Mainland = &f.mainland
+	}
+	note, err := f.complete(cmd, &req)
+	if err != nil {
+		return err
 	}
 	done, err := adminapi.AddAccount.Call(cmd.Context(), f.node, req, nil)
 	if err != nil {
 		return f.explain(cmd, err, f.DryRun)
 	}
+	if note != "" && !f.DryRun {
+		defer cmd.PrintErrln(note) // after the result
+	}
 	lines := []string{translate(cmd, "edit.added", id, done.Password)}
 	if f.ownSecret {
 		lines[0] = translate(cmd, "edit.added_own_secret", id)
+	} else if f.ownPassword && done.Password == "" {
+		lines[0] = translate(cmd, "edit.added_own_password", id)
 	} else if req.Protocol == configs.ProtocolCMPP {
 		lines[0] = translate(cmd, "edit.added_secret", id, done.Password)
 	}
@@ -252,25 +283,15 @@ func (f *accountAddFlags) run(cmd *cobra.Command, id string) (err error) {
 	return f.report(cmd, done, append(lines, translate(cmd, "edit.client."+req.Protocol))...)
 }
 
-// askMainland asks only if the account can be added.
-func (f *accountAddFlags) askMainland(cmd *cobra.Command, req adminapi.NewAccount) (*bool, error) {
-	req.DryRun = true
-	plan, err := adminapi.AddAccount.Call(cmd.Context(), f.node, req, nil)
-	if err != nil {
-		return nil, f.explain(cmd, err, true)
-	}
-	answer, err := askYesOrNo(cmd, translate(cmd, "edit.mainland", req.Account), plan.Mainland)
-	return &answer, err
-}
-
 func newAccountPassword() *cobra.Command {
 	var f editFlags
-	var finish, again bool
+	var finish, again, existing bool
 	cmd := &cobra.Command{
 		Use:   "password SYSTEM_ID",
 		Short: "Change an account's password without an outage",
 		Long: `Make a new password and print it once. The old one works until you repeat the command with --finish.
-"smppctl accounts SYSTEM_ID" names the sessions that still use it. --finish asks if there are any.`,
+"smppctl accounts SYSTEM_ID" names the sessions that still use it, and its last use. --finish asks if
+there are such sessions, or if a client has used it in the last ten minutes.`,
 		Example: "  smppctl account password crm\n  smppctl account password crm --finish",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -283,12 +304,20 @@ func newAccountPassword() *cobra.Command {
 					return err
 				}
 			}
+			if existing {
+				var err error
+				if req.Password, err = existingPassword(cmd); err != nil {
+					return err
+				}
+			}
 			done, err := adminapi.ChangeAccountPassword.Call(cmd.Context(), f.node, req, nil, id)
 			switch {
 			case err != nil:
 				return f.explain(cmd, err, f.DryRun)
 			case finish:
 				return f.report(cmd, done, translate(cmd, "edit.old_ended", id))
+			case existing && done.Password == "":
+				return f.report(cmd, done, translate(cmd, "edit.own_password"), translate(cmd, "edit.old_works", id))
 			}
 			return f.report(cmd, done, translate(cmd, "edit.new_password", done.Password), translate(cmd, "edit.old_works", id))
 		},
@@ -296,13 +325,19 @@ func newAccountPassword() *cobra.Command {
 	f.add(cmd)
 	cmd.Flags().BoolVar(&finish, "finish", false, "end the old password")
 	cmd.Flags().BoolVar(&again, "again", false, "replace a new password that was lost; the old one keeps working")
+	cmd.Flags().BoolVar(&existing, "password", false, "read the new password from standard input, instead of making one")
 	cmd.MarkFlagsMutuallyExclusive("finish", "again")
+	cmd.MarkFlagsMutuallyExclusive("finish", "password")
 	return cmd
 }
 
-// confirmFinish asks if a session uses the old password, or if a node cannot tell.
+func (f *editFlags) briefReport(cmd *cobra.Command, id string) (accounts.Report, error) {
+	return adminapi.GetAccount.Call(cmd.Context(), f.node, adminapi.Empty{}, url.Values{"brief": {"true"}}, id)
+}
+
+// confirmFinish asks if a client uses the old password, or if a node cannot tell.
 func (f *editFlags) confirmFinish(cmd *cobra.Command, id string) error {
-	report, err := adminapi.GetAccount.Call(cmd.Context(), f.node, adminapi.Empty{}, url.Values{"brief": {"true"}}, id)
+	report, err := f.briefReport(cmd, id)
 	if adminapi.HasStatus(err, http.StatusNotFound) || err == nil && !report.Accounts[0].OldPassword {
 		return nil // The edit gives the error.
 	} else if err != nil {
@@ -317,7 +352,12 @@ func (f *editFlags) confirmFinish(cmd *cobra.Command, id string) error {
 	if warnOfUnanswered(cmd, report.Unanswered); len(old) > 0 {
 		cmd.PrintErrln(translate(cmd, "edit.old_sessions", len(old)), f.words(cmd).Names(old))
 	}
-	if len(old)+len(report.Unanswered) == 0 || f.yes || f.DryRun {
+	lastUse, recent := f.words(cmd).OldPasswordUse(&report.Accounts[0], time.Now())
+	if lastUse != "" {
+		cmd.PrintErrln(lastUse)
+	}
+	mayBeInUse := recent || len(old) > 0 || len(report.Unanswered) > 0
+	if !mayBeInUse || f.yes || f.DryRun {
 		return nil
 	}
 	if yes, err := askYesOrNo(cmd, translate(cmd, "edit.finish_anyway"), false); yes || err != nil {

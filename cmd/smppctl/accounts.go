@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -97,6 +98,12 @@ func addAccountDetails(table *textTable, a *accounts.Account) {
 	table.rowf("Account %s: %s", a.SystemID, table.words.Line(state))
 	for _, finding := range a.Findings {
 		table.rowf("- %s", table.words.Line(finding))
+	}
+	if lastUse, _ := table.words.OldPasswordUse(a, time.Now()); lastUse != "" {
+		table.rowf("- %s", lastUse)
+	}
+	if len(a.Unpriced) > 0 {
+		table.rowf("- %s", table.words.Text("limit.unpriced", table.words.Names(a.Unpriced)))
 	}
 	table.rowf("")
 	addLimitRows(table, a)

@@ -25,7 +25,7 @@ func newAuditLog() *cobra.Command {
 		Use:   "audit",
 		Short: "List changes, logins and views of unmasked phone numbers",
 		Long: `List the audit log of the cluster, oldest first. Times are UTC+8. A name in brackets was not logged in.
-A failed action has a second entry, with its HTTP status.`,
+A failed action has a second entry, with its HTTP status. A terminal shows only that one.`,
 		Example: "  smppctl audit --since yesterday --user duty1",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -79,6 +79,13 @@ func writeAuditTable(out io.Writer, entries []adminapi.AuditEntry) error {
 	}
 	table, terminal := newTable(out), isTerminal(out)
 	table.rowf("AT (UTC+8)\tBY\tADDRESS\tNODE\tACTION\tTARGET\tFAILED\tREASON")
+	if terminal {
+		var actions []adminapi.AuditEntry
+		for _, e := range entries {
+			actions = append(adminapi.WithoutAttempt(actions, e), e)
+		}
+		entries = actions
+	}
 	for _, e := range entries {
 		if terminal {
 			e.Action, e.Target = words.AuditAction(e.Action), e.ReadableTarget()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -109,7 +110,8 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	// A table gets a later column only if it has something to say there.
 	later := laterColumns()
 	later[0].csvOnly = counts.Total.Cancelled == 0
-	if counts.Total.FreeSegments > 0 && slices.ContainsFunc(figures, func(c column[groupRow]) bool { return c.name == "cost" && !c.csvOnly }) {
+	tableHasCost := slices.ContainsFunc(figures, func(c column[groupRow]) bool { return c.name == "cost" && !c.csvOnly })
+	if counts.Total.FreeSegments > 0 && tableHasCost {
 		later[1].csvOnly, later[2].csvOnly = false, false
 	}
 	out := newExport(cmd.OutOrStdout(), f.format, append(f.columns(cmd, counts.By, figures), later...))
@@ -119,6 +121,9 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	if f.format == formatTable {
 		cmd.PrintErrln(translate(cmd, "smppctl.accepted", periodText(cmd, counts.Since, query.Before)))
 	}
+	if showsCost := tableHasCost || f.format != formatTable; showsCost && counts.Total.Cost+counts.Total.FreeCost > 0 {
+		f.warnOfUnpriced(cmd, query.Filter)
+	}
 	if counts.Total.Accepted == 0 {
 		warnOfUnknownNames(cmd)
 	}
@@ -126,6 +131,17 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	warnOfGaps(cmd, counts.Missing)
 	warnOfLag(cmd, counts.Behind)
 	return counts.Total, nil
+}
+
+// warnOfUnpriced names the classes that make a cost too low.
+func (f *countFlags) warnOfUnpriced(cmd *cobra.Command, messages journal.Filter) {
+	classes, err := adminapi.UnpricedClasses(cmd.Context(), f.node, messages)
+	switch {
+	case err != nil:
+		cmd.PrintErrln(translate(cmd, "statistics.unpriced_unknown", err))
+	case len(classes) > 0:
+		cmd.PrintErrln(translate(cmd, "statistics.unpriced", strings.Join(classes, ", ")))
+	}
 }
 
 // A groupRow is one output row with the statistics of a group of messages.

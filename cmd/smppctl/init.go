@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -41,7 +40,8 @@ that folder, and the node needs neither root nor systemd. Files that you have ed
 With --join, the node becomes a member of a cluster, and gets its files from "smppctl cluster add".
 The command reads that command's token from standard input, and waits for one hour at most.
 
-Each question has a flag. With --yes, the other questions get their default answers.`
+Each question has a flag. With --yes, the other questions get their default answers. Only a terminal
+gets the questions about the price and the password.`
 
 // nodeActions lists the RAM actions that a node uses.
 var nodeActions = []string{"SendSms", "SendBatchSms", "QuerySendDetails", "QuerySendStatistics", "QuerySmsTemplateList",
@@ -53,11 +53,13 @@ type firstSetup struct {
 	keyFile, dir, listen, lang string
 	join, console              bool
 	yes, dryRun                bool
+	laterChoices
+	inputEnded bool
 	prompter
 }
 
 func newInit() *cobra.Command {
-	var s firstSetup
+	s := firstSetup{firstPolicy: firstPolicy{forNode: true}}
 	cmd := &cobra.Command{
 		Use:   "init",
 		Short: "Set up a node from an AccessKey, without an editor",
@@ -77,6 +79,7 @@ func newInit() *cobra.Command {
 		},
 	}
 	s.addFlags(cmd)
+	s.addLaterFlags(cmd)
 	f := cmd.Flags()
 	f.Var((*nonEmpty)(&s.keyFile), "key-file", "file with the AccessKey, such as AccessKey.csv from Alibaba Cloud's console; - for standard input")
 	f.Var((*nonEmpty)(&s.dir), "dir", "folder for the files and the data of a node without systemd")
@@ -88,6 +91,9 @@ func newInit() *cobra.Command {
 	f.BoolVar(&s.join, "join", false, "get the files from \"smppctl cluster add\" on a member")
 	f.BoolVar(&s.yes, "yes", false, "ask no questions")
 	f.BoolVar(&s.dryRun, "dry-run", false, "check the key and the folder, but write nothing")
+	for _, flag := range []string{"price", "password", "api", "cmpp"} { // A member's files decide these.
+		cmd.MarkFlagsMutuallyExclusive("join", flag)
+	}
 	langFlag(cmd, &s.lang)
 	return cmd
 }
@@ -108,7 +114,7 @@ func (s *firstSetup) ask(flag, value string, args ...any) string {
 	}
 	out := s.cmd.OutOrStdout()
 	fmt.Fprint(out, translate(s.cmd, "init.ask."+flag, append([]any{value}, args...)...))
-	if answered := s.lines.Scan(); !answered || !s.terminal {
+	if s.inputEnded = !s.lines.Scan(); s.inputEnded || !s.terminal {
 		fmt.Fprintln(out)
 	}
 	return cmp.Or(strings.TrimSpace(s.lines.Text()), value)
@@ -134,10 +140,13 @@ func (s *firstSetup) run() error {
 	if err != nil {
 		return err
 	}
-	if err := s.askQuestions(catalog); err != nil {
+	if err := s.askQuestions(folder, catalog); err != nil {
 		return err
 	}
-	password := rand.Text()[:maxSMPPPassword]
+	password, err := s.choosePassword()
+	if err != nil {
+		return err
+	}
 	hash, err := policytext.HashPassword(password)
 	if err != nil {
 		return fmt.Errorf("hash password: %w", err)
@@ -187,6 +196,7 @@ func (s *firstSetup) explain(err error) error {
 
 func (s *firstSetup) openFolder() (*setup.Folder, error) {
 	o := setup.Options{Dir: filepath.Dir(serviceConfig), Service: s.dir == "", Listen: s.listen, Host: "0.0.0.0", Join: s.join}
+	o.API, o.CMPP = s.api, s.cmpp
 	if !o.Service {
 		if s.plain && !s.console {
 			o.Host = "127.0.0.1"
@@ -212,12 +222,22 @@ func (s *firstSetup) openFolder() (*setup.Folder, error) {
 
 // readKey returns the content of the AccessKey's file, and the key in it.
 func (s *firstSetup) readKey(folder *setup.Folder) (content []byte, keys aliyun.Keys, err error) {
-	const maxKeyFile = 64 << 10
 	if _, err := os.Stat(folder.Path(setup.KeyFile)); err == nil && s.keyFile == "" {
 		s.keyFile = folder.Path(setup.KeyFile)
-	} else if s.keyFile = s.ask("key-file", s.keyFile); s.keyFile == "" {
-		return nil, keys, s.fail("no_key")
+		return s.readKeyFile()
 	}
+	err = s.askUntilValid(func(answer string) (err error) {
+		if s.keyFile = answer; answer == "" {
+			return s.fail("no_key")
+		}
+		content, keys, err = s.readKeyFile()
+		return err
+	}, "key-file", s.keyFile)
+	return content, keys, err
+}
+
+func (s *firstSetup) readKeyFile() (content []byte, keys aliyun.Keys, err error) {
+	const maxKeyFile = 64 << 10
 	in := s.cmd.InOrStdin()
 	if s.keyFile != "-" {
 		file, err := os.Open(s.keyFile)
@@ -293,34 +313,66 @@ func (s *firstSetup) apiError(err error) error {
 	return s.fail("no_answer", err, s.endpoint)
 }
 
-func (s *firstSetup) askQuestions(c provider.Catalog) error {
-	s.systemID = s.ask("account", s.systemID)
-	signs := s.signNames()
-	if s.sign = cmp.Or(s.sign, signs[0]); len(signs) > 1 {
-		s.sign = s.ask("sign", s.sign, firstThree(signs))
+func (s *firstSetup) askQuestions(folder *setup.Folder, c provider.Catalog) error {
+	err := s.askUntilValid(func(answer string) error {
+		s.systemID = answer
+		return s.checkPolicyWith(folder, c, "account")
+	}, "account", s.systemID)
+	if err != nil {
+		return err
 	}
-	if s.sign = strings.Trim(s.sign, "【】"); !slices.Contains(signs, s.sign) {
-		return s.fail("unknown_sign", s.sign, firstThree(signs))
+	if err := s.askSign(); err != nil {
+		return err
 	}
-	if !s.cmd.Flags().Changed("mainland") {
-		proposed := "yes"
-		if slices.ContainsFunc(c.Templates, func(t provider.CatalogTemplate) bool {
-			return t.State == provider.AuditPassed && t.Type == configs.ClassInternational
-		}) {
-			proposed = "no"
+	if err := s.askMainland(c); err != nil {
+		return err
+	}
+	err = s.askUntilValid(func(answer string) error {
+		if s.queue = answer; answer == "none" {
+			s.queue = ""
 		}
-		switch strings.ToLower(s.ask("mainland", proposed)) {
+		return s.checkPolicyWith(folder, c, "queue")
+	}, "queue", s.queue)
+	if err != nil {
+		return err
+	}
+	return s.askOnTerminal(s.acceptPrice, "price", cmp.Or(s.price, "none"))
+}
+
+func (s *firstSetup) askSign() error {
+	signs := s.signNames()
+	accept := func(answer string) error {
+		if s.sign = strings.Trim(answer, "【】"); !slices.Contains(signs, s.sign) {
+			return s.fail("unknown_sign", s.sign, firstThree(signs))
+		}
+		return nil
+	}
+	if len(signs) == 1 {
+		return accept(cmp.Or(s.sign, signs[0]))
+	}
+	return s.askUntilValid(accept, "sign", cmp.Or(s.sign, signs[0]), firstThree(signs))
+}
+
+func (s *firstSetup) askMainland(c provider.Catalog) error {
+	if s.cmd.Flags().Changed("mainland") {
+		return nil
+	}
+	proposed := "yes"
+	if slices.ContainsFunc(c.Templates, func(t provider.CatalogTemplate) bool {
+		return t.State == provider.AuditPassed && t.Type == configs.ClassInternational
+	}) {
+		proposed = "no"
+	}
+	return s.askUntilValid(func(answer string) error {
+		switch strings.ToLower(answer) {
 		case "yes", "y", "是":
 			s.mainlandOnly = true
 		case "no", "n", "否":
 		default:
 			return s.fail("yes_or_no")
 		}
-	}
-	if s.queue = s.ask("queue", s.queue); s.queue == "none" {
-		s.queue = ""
-	}
-	return nil
+		return nil
+	}, "mainland", proposed)
 }
 
 // checkMachine prints what "smppctl doctor" finds wrong with the new node's machine.
@@ -332,7 +384,11 @@ func (s *firstSetup) checkMachine(folder *setup.Folder) {
 }
 
 func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
-	s.say("client", nodefiles.ReachableAddr(folder.Node.SMPP.Listen), s.systemID, password)
+	if addr := nodefiles.ReachableAddr(folder.Node.SMPP.Listen); s.ownPassword {
+		s.say("client_own", addr, s.systemID)
+	} else {
+		s.say("client", addr, s.systemID, password)
+	}
 	if s.queue == "" {
 		s.say("no_queue")
 	}
@@ -343,6 +399,7 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	}
 	if s.console {
 		s.sayConsole(folder)
+		s.sayLaterSteps(folder)
 		return
 	}
 	s.say("open", "http://"+folder.Node.HTTP.Listen+"/")
@@ -354,6 +411,7 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	} else {
 		s.say("try", shellWord(os.Args[0])+" doctor --send PHONE "+shellWord(folder.Path(setup.ConfigFile)))
 	}
+	s.sayLaterSteps(folder)
 }
 
 // daemonProgram returns the name of smppbridged, in the folder from which the user called smppctl.

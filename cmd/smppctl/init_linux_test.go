@@ -133,6 +133,8 @@ func TestFirstDay(t *testing.T) {
 		}
 	}
 
+	edited, err = os.ReadFile(dir + "/policy.yaml") // The version line has changed.
+	n.check(err)
 	n.check(os.WriteFile(dir+"/policy.yaml", []byte(strings.Replace(string(edited), "5分钟", "3分钟", 1)), 0o600))
 	n.run("policy apply --yes " + dir + "/policy.yaml")
 	wantParts(t, n.run(doctor), "is in force as version 3", "SMS_480010001 differs from the approved text", "5分钟")

@@ -92,7 +92,7 @@ func newRoot() *cobra.Command {
 	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
 		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newDeadNumbers(), newIncoming(), newCluster(), newVersion())
 	root.AddCommand(newFind(), newCount(), newCompare(), newBill(), newAuditLog(), newJournal(), newDrain(), newUndrain())
-	root.AddCommand(newAccount(), newAccounts(), newBinds(), newKey())
+	root.AddCommand(newAccount(), newAccounts(), newSignature(), newPrice(), newNotify(), newBinds(), newKey())
 	root.AddCommand(newResend(), newRedeliver(), newForget())
 	root.InitDefaultCompletionCmd()
 	root.AddCommand(newInit(), newDoctor(), newTop(), newProblems(), newLogLevel())

@@ -37,7 +37,7 @@ func newPolicyApply() *cobra.Command {
 nodes. You can send the command to any node. The diff shows a number in place of each password hash.
 
 If the file begins with the version line of "policy show", that version must still be in force.
-The command then updates the line.
+The command then updates the line. Without that line, it warns of each earlier change that the file undoes.
 
 Exit codes:
   0  The policy was applied, or there was nothing to change.
@@ -132,6 +132,7 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 	}
 	fmt.Fprint(out, plan.Diff)
 	printWarnings(cmd, plan.Warnings)
+	printTodos(cmd, plan)
 	if f.dryRun {
 		if isTerminal(out) {
 			fmt.Fprintln(out, "dry run: nothing was applied")

@@ -28,8 +28,7 @@ accounts:
     password_hash: %s
     sign_name: %s # for texts without a signature
 %sclasses:
-  otp: {newest_only: true} # a code that is late never follows a newer one
-routes:
+%sroutes:
   - name: mainland
     endpoint: %s
 `
@@ -41,8 +40,9 @@ type firstPolicy struct {
 	endpoint, systemID string
 	plain              bool
 
-	sign, queue  string
-	mainlandOnly bool
+	forNode            bool // the policy is a node's first, and does not go into git
+	sign, queue, price string
+	mainlandOnly       bool
 
 	signs []rankedSignature // the approved signatures; the best default comes first
 }
@@ -147,11 +147,14 @@ func (f *firstPolicy) document(c provider.Catalog, hash string) ([]byte, error) 
 		return nil, errors.New("the Alibaba Cloud account needs at least one approved signature and one approved template")
 	}
 	var b bytes.Buffer
+	if f.forNode { // With this line, a later "policy apply" of the file cannot undo other changes.
+		b.WriteString(policytext.VersionLine(1) + "\n")
+	}
 	var ton string
 	if f.mainlandOnly {
 		ton = "    ton_1: national # all numbers are in the mainland, also if the client marks them as international\n"
 	}
-	fmt.Fprintf(&b, policyHead, scalar(f.systemID), scalar(hash), scalar(cmp.Or(f.sign, f.signs[0].name)), ton, scalar(f.endpoint))
+	fmt.Fprintf(&b, policyHead, scalar(f.systemID), scalar(hash), scalar(cmp.Or(f.sign, f.signs[0].name)), ton, f.classLines(), scalar(f.endpoint))
 	if f.plain {
 		b.WriteString("    plain: true\n")
 	}

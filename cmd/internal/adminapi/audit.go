@@ -2,6 +2,7 @@ package adminapi
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,6 +36,28 @@ var (
 	pauseTarget = regexp.MustCompile(`^kind=(\w+) name=`)
 	timestamp   = regexp.MustCompile(`\d{4}-\d\d-\d\dT\S+`)
 )
+
+// IsSecond reports whether e records the failure of an action that already has an entry. Failed
+// logins, refusals for the role and the node's own changes have only one entry.
+func (e AuditEntry) IsSecond() bool {
+	isRequest := e.Action != "login" && e.Action != "apply policy file" && e.By != "[trial]"
+	return isRequest && e.Failed != "" && !strings.HasPrefix(e.Failed, "403")
+}
+
+// WithoutAttempt removes the first entry of the action whose failure e records, if the list has it.
+// That entry was written before the action, so people take it for a success.
+func WithoutAttempt(list []AuditEntry, e AuditEntry) []AuditEntry {
+	if !e.IsSecond() {
+		return list
+	}
+	for i, first := range slices.Backward(list) {
+		sameCaller := first.By == e.By && first.Address == e.Address && first.Node == e.Node
+		if sameCaller && first.Failed == "" && first.Action == e.Action && first.Target == e.Target {
+			return slices.Delete(list, i, i+1)
+		}
+	}
+	return list
+}
 
 // ReadableTarget returns Target for display. Times are converted to UTC+8. The target of a pause
 // is shortened, for example to "account=shop".

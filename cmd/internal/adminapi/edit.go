@@ -39,6 +39,7 @@ type NewAccount struct {
 	Account  string `json:"account"`
 	Protocol string `json:"protocol,omitempty"` // default: smpp
 	Secret   string `json:"secret,omitempty"`   // for CMPP (default: a random one)
+	Password string `json:"password,omitempty"` // for SMPP and HTTP (default: a random one)
 	// Mainland writes "ton_1: national" for an SMPP account. The default is true, unless a template
 	// of the account goes abroad.
 	Mainland *bool    `json:"mainland,omitempty"`
@@ -49,8 +50,14 @@ type NewAccount struct {
 // AccountChange is the body of POST /v1/accounts/{id}/settings.
 type AccountChange struct {
 	Settings Settings `json:"settings"`
+	// Was has the values that the user saw. If another user has changed such a key meanwhile, two
+	// changes of a list are combined, and other changes are refused.
+	Was Settings `json:"was,omitempty"`
 	EditOptions
 }
+
+// AccountRemoval is the body of POST /v1/accounts/{id}/remove.
+type AccountRemoval struct{ EditOptions }
 
 // These are the values of AccountPassword.Step.
 const (
@@ -61,7 +68,8 @@ const (
 
 // AccountPassword is the body of POST /v1/accounts/{id}/password.
 type AccountPassword struct {
-	Step string `json:"step"`
+	Step     string `json:"step"`
+	Password string `json:"password,omitempty"` // the new password (default: a random one)
 	EditOptions
 }
 
@@ -69,6 +77,13 @@ type AccountPassword struct {
 type NewTemplate struct {
 	Template string   `json:"template"`           // an approved TemplateCode
 	Accounts []string `json:"accounts,omitempty"` // the accounts whose lists of templates get it
+	EditOptions
+}
+
+// NewSignature is the body of POST /v1/signatures.
+type NewSignature struct {
+	Signature string   `json:"signature"`          // an approved SignName
+	Accounts  []string `json:"accounts,omitempty"` // the accounts whose lists of signatures get it
 	EditOptions
 }
 
@@ -82,10 +97,16 @@ type PolicyEdit struct {
 	// These fields are for a new account. Addresses has this node's listeners by protocol.
 	Addresses map[string]string `json:"addresses,omitempty"`
 	Mainland  bool              `json:"mainland,omitempty"`
+	// Signatures has the choices for sign_name. UsualSign is the one that all other accounts use.
+	Signatures []string `json:"signatures,omitempty"`
+	UsualSign  string   `json:"usual_sign,omitempty"`
 
 	// These fields are for a new template. Name is its name at the provider.
 	Template *Template `json:"template,omitempty"`
 	Name     string    `json:"name,omitempty"`
+
+	// A new signature has a Name too. These accounts may use it.
+	Accounts []string `json:"accounts,omitempty"`
 }
 
 // An EditRefusal is the response to a refused edit.
@@ -110,6 +131,8 @@ type AccountSettings struct {
 	Version    uint64   `json:"version"`    // of the policy
 	Settings   Settings `json:"settings"`   // only the keys that the document has
 	Signatures []string `json:"signatures"` // the signatures that the account may use
+	// SecretVersion changes with the account's CMPP secret.
+	SecretVersion int64 `json:"secret_version,omitempty"`
 }
 
 // ClientSetup is the response to GET /v1/accounts/{id}/client. It has no secrets.

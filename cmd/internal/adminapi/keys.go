@@ -15,4 +15,7 @@ type CMPPSecret struct {
 	Secret string `json:"secret,omitempty"`
 	// Now ends the earlier secrets at once. Otherwise they stay valid for 24 hours.
 	Now bool `json:"now,omitempty"`
+	// Base is optional. If it differs from the secret_version of the account's settings, the request
+	// is refused.
+	Base *int64 `json:"base,omitempty"`
 }

@@ -29,6 +29,8 @@ var (
 		Summary: "Get the node's listeners and endpoints"})
 	ListNames = define[Empty, Names](Spec{Pattern: "GET /v1/names", ID: "listNames", Role: View,
 		Limited: Filtered, Summary: "List the names of accounts, templates, routes and nodes"})
+	TestNotification = define[Empty, Empty](Spec{Pattern: "POST /v1/notifications", ID: "testNotification", Role: Operate, Timeout: time.Minute,
+		Answers: map[int]any{409: EditRefusal{}, 502: EditRefusal{}}, Summary: "Post a test to the chat group"})
 	GetLogLevel = define[Empty, LogLevel](Spec{Pattern: "GET /v1/loglevel", ID: "getLogLevel", Role: View, From: Always,
 		Summary: "Get the node's log level"})
 	SetLogLevel = define[LogLevelRequest, LogLevel](Spec{Pattern: "POST /v1/loglevel", ID: "setLogLevel", Role: Admin, From: Always,
@@ -228,13 +230,21 @@ var (
 // These operations edit the policy document in force. They keep its other lines.
 var (
 	AddAccount = defineEdit[NewAccount](Spec{Pattern: "POST /v1/accounts", ID: "addAccount",
-		Required: "account", Summary: "Add an account with a random password. CMPP or a webhook requires the role admin."})
+		Required: "account", Summary: "Add an account. CMPP or a webhook requires the role admin."})
 	GetAccountSettings = define[Empty, AccountSettings](Spec{Pattern: "GET /v1/accounts/{id}/settings", ID: "getAccountSettings", Role: Operate,
 		Summary: "Get the keys that the policy sets for an account"})
 	ChangeAccount = defineEdit[AccountChange](Spec{Pattern: "POST /v1/accounts/{id}/settings", ID: "changeAccount",
 		Required: "settings", Summary: "Set keys of an account. A change of the webhook requires the role admin."})
 	ChangeAccountPassword = defineEdit[AccountPassword](Spec{Pattern: "POST /v1/accounts/{id}/password", ID: "changeAccountPassword",
 		Required: "step", Summary: `Change an account's password. "step" is begin, again or finish.`})
+	RemoveAccount = defineEdit[AccountRemoval](Spec{Pattern: "POST /v1/accounts/{id}/remove", ID: "removeAccount",
+		Summary: "Remove an account. An account with a webhook or a dialect requires the role admin."})
+	AddSignature = defineEdit[NewSignature](Spec{Pattern: "POST /v1/signatures", ID: "addSignature",
+		Required: "signature", Summary: "Add a signature that Alibaba Cloud has approved"})
+	GetPrices = define[Empty, Prices](Spec{Pattern: "GET /v1/prices", ID: "getPrices", Role: View,
+		Summary: "Get the prices of the classes"})
+	SetPrices = defineEdit[PriceChange](Spec{Pattern: "POST /v1/prices", ID: "setPrices",
+		Required: "prices", Summary: "Set the prices of classes"})
 	AddTemplate = defineEdit[NewTemplate](Spec{Pattern: "POST /v1/templates", ID: "addTemplate",
 		Required: "template", Summary: "Add a template that Alibaba Cloud has approved"})
 )

@@ -54,6 +54,10 @@ type PolicyChange struct {
 	Nodes    map[string]string `json:"nodes,omitempty"` // whether each node uses the new policy (empty in a dry run)
 	// Follows has the policy file of each node with policy.follow.
 	Follows map[string]string `json:"follows,omitempty"`
+	// ClosedPorts has the lines of the node's configuration that accounts now need, by protocol.
+	ClosedPorts map[string]string `json:"closed_ports,omitempty"`
+	// Unpriced has the classes that have templates but no price, if other classes have one.
+	Unpriced []string `json:"unpriced,omitempty"`
 }
 
 // These are the values in PolicyChange.Nodes.

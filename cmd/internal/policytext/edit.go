@@ -78,6 +78,18 @@ func Remove(text string, path Path) (string, error) {
 	})
 }
 
+// RemoveEntry deletes the entry with a name from the list of a key.
+func RemoveEntry(text string, path Path, name string) (string, error) {
+	return edit(text, path, func(e *editor, parent *yaml.Node, rest Path) {
+		list := Field(parent, rest...)
+		if list == nil || entryNamed(list, name) == nil {
+			e.fault = fmt.Errorf("%s has no entry %q", rest[0], name)
+			return
+		}
+		e.remove(list, slices.Index(list.Content, entryNamed(list, name)), 1)
+	})
+}
+
 // edit follows the path through its mappings, and calls change with the last one and the remaining
 // steps. The function change edits both the text and the tree. The result is valid only if the new
 // text gives that tree.
@@ -164,9 +176,12 @@ func keyIndex(mapping *yaml.Node, key string) int {
 	return -1
 }
 
+// nameKeys are the keys that name the entries of lists.
+var nameKeys = []string{"system_id", "code", "name"}
+
 func entryNamed(list *yaml.Node, name string) *yaml.Node {
 	for _, entry := range list.Content {
-		for _, key := range []string{"system_id", "code", "name"} {
+		for _, key := range nameKeys {
 			if i := keyIndex(entry, key); i >= 0 && entry.Content[i+1].Value == name {
 				return entry
 			}

@@ -49,6 +49,7 @@ limit.window: ["Open messages", "未完成短信"]
 limit.cap: ["Cap “{1}”", "总量限制“{1}”"]
 limit.day: ["Cost today", "今日费用"]
 limit.month: ["Cost this month", "本月费用"]
+limit.unpriced: ["The budget does not count these classes, because they have no price: {1}.", "以下类别没有单价，不计入预算：{1}。"]
 
 cancel.label: ["Cancel waiting…", "撤销待发短信…"]
 cancel.none: ["No message of {1} is waiting.", "{1} 没有等待中的短信。"]

@@ -167,7 +167,6 @@ line.doctor.cannot_compare_with: ["cannot compare {1} with the policy in force: 
 line.doctor.in_force_as: ["{1} is in force as version {2}", "{1} 已生效（版本 {2}）"]
 line.doctor.differs_from_version: ["{1} differs from version {2}, which is in force", "{1} 与生效的版本 {2} 不同"]
 line.doctor.reload_node_systemctl: ["Reload the node: systemctl reload smppbridged", "请重新加载节点：systemctl reload smppbridged"]
-line.doctor.node_reads_file: ["The node reads the file only at its first start. Run `smppctl policy diff {1}`. Save the output of `policy show` there, or run `policy apply`, which undoes the changes that the file lacks.", "节点只在首次启动时读取该文件。请运行 `smppctl policy diff {1}` 查看差异，再用 `policy show` 的输出覆盖该文件。也可以运行 `policy apply`，但文件中没有的修改（如后来添加的账号）会丢失。"]
 line.doctor.route_reports_arrive: ["route {1}: reports arrive by push or queue", "通道 {1}：状态报告通过推送或队列到达"]
 line.doctor.route_reports_come: ["route {1}: reports come only by asking, so receipts are late", "通道 {1}：状态报告只能靠查询获得，回执较慢"]
 line.doctor.route_without_pushes: ["route {1}: without pushes, reports come only by asking; the SmsReport queue is faster, and needs no public address and no certificate", "通道 {1}：没有推送时，状态报告只能靠查询获得；SmsReport 队列更快，且不需要公网地址和证书"]

@@ -9,11 +9,13 @@ import (
 	"strconv"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/accountkey"
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/store"
 )
 
@@ -71,6 +73,18 @@ func (s *Server) setCMPPSecret(r request, in adminapi.CMPPSecret) (adminapi.Acco
 	case in.Secret == "":
 		in.Secret = rand.Text()[:created]
 		out.Key = in.Secret
+	}
+	s.secrets.Lock()
+	defer s.secrets.Unlock()
+	if in.Base != nil {
+		ctx, cancel := context.WithTimeout(r.Context(), commitWithin)
+		defer cancel()
+		if err := s.Cluster.Sync(ctx); err != nil {
+			return out, err
+		}
+		if *in.Base != accountkey.CMPPVersion(s.Store, out.SystemID) {
+			return out, policychange.Refuse(http.StatusConflict, "", "secret_changed", out.SystemID)
+		}
 	}
 	return out, bridge.SetCMPPSecret(r.Context(), s.Bridge, out.SystemID, in.Secret, !in.Now)
 }

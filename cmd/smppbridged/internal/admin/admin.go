@@ -6,7 +6,7 @@
 //	messages.go  searches, repeats, cancellations and the journal
 //	accounts.go  accounts, their keys and their lists of phone numbers
 //	client.go    what an account's client needs to connect
-//	edit.go      changes of single accounts and templates in the policy
+//	edit.go      changes of single accounts, templates, signatures and prices in the policy
 //	phones.go    test messages, and the opt-outs and dead numbers of one phone
 //	sending.go   pauses, routes, templates, the policy and the daily counts
 //	limited.go   what users who are limited to some accounts see and do
@@ -102,6 +102,7 @@ type Server struct {
 	// cannot reuse freed pages and grows.
 	snapshots sync.Mutex
 	cursors   access.Cursors
+	secrets   sync.Mutex // held from the check of a CMPP secret's version to its change
 }
 
 // Routes returns the handlers of all operations. Call it once. The handlers do not check an
@@ -121,6 +122,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.GetLogLevel, s.logLevel)
 	handle(m, adminapi.SetLogLevel, s.setLogLevel)
 	handle(m, adminapi.ResetLogLevel, s.resetLogLevel)
+	handle(m, adminapi.TestNotification, s.testNotification)
 	handle(m, adminapi.ListProblems, s.problems)
 	handle(m, adminapi.ListAudit, s.audit)
 
@@ -156,7 +158,11 @@ func (s *Server) Routes() *http.ServeMux {
 	handleEdit(m, adminapi.AddAccount, s.addAccount)
 	handleEdit(m, adminapi.ChangeAccount, s.changeAccount)
 	handleEdit(m, adminapi.ChangeAccountPassword, s.changeAccountPassword)
+	handleEdit(m, adminapi.RemoveAccount, s.removeAccount)
 	handleEdit(m, adminapi.AddTemplate, s.addTemplate)
+	handleEdit(m, adminapi.AddSignature, s.addSignature)
+	handle(m, adminapi.GetPrices, s.prices)
+	handleEdit(m, adminapi.SetPrices, s.setPrices)
 
 	handle(m, adminapi.Pause, s.setPaused(true))
 	handle(m, adminapi.Resume, s.setPaused(false))

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"net"
 	"net/http"
 	"strings"
@@ -33,6 +34,9 @@ func handleEdit[In any, P interface {
 
 func (s *Server) addAccount(r request, req adminapi.NewAccount) (out adminapi.PolicyEdit, err error) {
 	isCMPP := req.Protocol == configs.ProtocolCMPP
+	if isCMPP {
+		req.Secret = cmp.Or(req.Secret, req.Password)
+	}
 	if req.Secret != "" && !isCMPP || len(req.Secret) > maxCMPPSecret {
 		return out, policychange.Refuse(http.StatusBadRequest, "secret", "secret")
 	}
@@ -97,4 +101,20 @@ func (s *Server) changeAccountPassword(r request, req adminapi.AccountPassword) 
 
 func (s *Server) addTemplate(r request, req adminapi.NewTemplate) (adminapi.PolicyEdit, error) {
 	return s.Policies.AddTemplate(r.Context(), req)
+}
+
+func (s *Server) removeAccount(r request, req adminapi.AccountRemoval) (adminapi.PolicyEdit, error) {
+	return s.Policies.RemoveAccount(r.Context(), r.PathValue("id"), req)
+}
+
+func (s *Server) addSignature(r request, req adminapi.NewSignature) (adminapi.PolicyEdit, error) {
+	return s.Policies.AddSignature(r.Context(), req)
+}
+
+func (s *Server) prices(r request, _ empty) (adminapi.Prices, error) {
+	return s.Policies.Prices(r.Context()), nil
+}
+
+func (s *Server) setPrices(r request, req adminapi.PriceChange) (adminapi.PolicyEdit, error) {
+	return s.Policies.SetPrices(r.Context(), req)
 }

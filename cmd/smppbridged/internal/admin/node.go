@@ -9,6 +9,8 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/buildinfo"
+	"smppbridge/cmd/smppbridged/internal/notify"
+	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/store"
 )
 
@@ -79,6 +81,16 @@ func (s *Server) names(r request, _ empty) (adminapi.Names, error) {
 	}
 	names["node"] = nodes
 	return names, nil
+}
+
+func (s *Server) testNotification(r request, _ empty) (empty, error) {
+	if s.Config.Notify.URLFile == "" {
+		return empty{}, policychange.Refuse(http.StatusConflict, "", "no_robot")
+	}
+	if err := notify.Test(r.Context(), s.Config.Notify, s.Config.NodeID); err != nil {
+		return empty{}, policychange.Refuse(http.StatusBadGateway, "", "robot_failed", err.Error())
+	}
+	return empty{}, nil
 }
 
 func (s *Server) logLevel(r request, _ empty) (adminapi.LogLevel, error) {

@@ -13,17 +13,20 @@ import (
 
 // excused says why an entry omits a field or a parameter.
 var excused = map[string]string{
-	"applyPolicy document":  "it has password hashes, and the policy's history keeps it",
-	"setCMPPSecret secret":  "a password",
-	"changePassword old":    "a password",
-	"changePassword new":    "a password",
-	"addAccount secret":     "a password",
-	"sendTest params":       "the text of a message",
-	"findMessages after":    "each page has its own entry",
-	"findRefused after":     "each page has its own entry",
-	"listIncoming after":    "each page has its own entry",
-	"listOptOuts after":     "the cursor contains a phone number",
-	"listDeadNumbers after": "the cursor contains a phone number",
+	"applyPolicy document":           "it has password hashes, and the policy's history keeps it",
+	"setCMPPSecret secret":           "a password",
+	"changePassword old":             "a password",
+	"changePassword new":             "a password",
+	"addAccount secret":              "a password",
+	"addAccount password":            "a password",
+	"changeAccountPassword password": "a password",
+	"changeAccount was":              "the policy's history keeps the old values",
+	"sendTest params":                "the text of a message",
+	"findMessages after":             "each page has its own entry",
+	"findRefused after":              "each page has its own entry",
+	"listIncoming after":             "each page has its own entry",
+	"listOptOuts after":              "the cursor contains a phone number",
+	"listDeadNumbers after":          "the cursor contains a phone number",
 }
 
 func TestEachFieldIsRecordedOrExcused(t *testing.T) {

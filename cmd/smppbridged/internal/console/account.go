@@ -33,6 +33,8 @@ type accountView struct {
 	Client         clientView
 	CountedSince   string // the period of Refusals and Faults
 	OldSessions    int    // the number of sessions that use an old password
+	OldUse         string // says when that password was last used
+	Unpriced       string // the classes that the budget does not count
 }
 
 type refusalRow struct {
@@ -83,7 +85,8 @@ func accountPage(r *request) error {
 		v.Pause.Effect += " " + r.t("account.waiting", v.Cancel.Count)
 	}
 	v.Forms = []link{r.linkTo(accountURL(id)+"/settings", "settings.label"), r.linkTo(accountURL(id)+"/password", "password.label"), r.linkTo(testURL(id, ""), "test.label")}
-	v.OldSessions = len(oldSessions(a))
+	v.OldSessions, v.Unpriced = len(oldSessions(a)), r.words.Names(a.Unpriced)
+	v.OldUse, _ = r.words.OldPasswordUse(a, r.now)
 	v.Record, v.Recording = recordPanel(r, id), latestRecording(r, id)
 	if n, err := strconv.Atoi(r.FormValue("cancelled")); err == nil {
 		v.Done = r.t("cancel.done", n)

@@ -117,7 +117,11 @@ func newAccountPage(r *request) error {
 	if err != nil {
 		f.Fault = r.faultOf(err)
 	}
-	return f.showNew(r, nil)
+	var values adminapi.Settings
+	if plan.UsualSign != "" {
+		values = adminapi.Settings{"sign_name": plan.UsualSign}
+	}
+	return f.showNew(r, values)
 }
 
 func (f *accountForm) showNew(r *request, values adminapi.Settings) error {
@@ -138,6 +142,7 @@ func (f *accountForm) showNew(r *request, values adminapi.Settings) error {
 func addAccount(r *request) error {
 	f := accountForm{Account: strings.TrimSpace(r.PostFormValue("account")), Protocol: r.PostFormValue("protocol"), Mainland: r.PostFormValue("mainland") == "yes"}
 	req := adminapi.NewAccount{Account: f.Account, Protocol: f.Protocol, Mainland: &f.Mainland, Settings: postedSettings(r, "set.", newAccountKeys)}
+	req.Password = r.PostFormValue("password")
 	if f.Protocol == configs.ProtocolCMPP {
 		req.Secret = strings.TrimSpace(r.PostFormValue("secret"))
 	} else {
@@ -173,6 +178,9 @@ func (f *accountForm) showSettings(r *request, values, was adminapi.Settings) er
 	if values == nil {
 		values, was = current.Settings, current.Settings
 	}
+	if f.Fault.Status == http.StatusConflict && f.Fault.Field != "" { // The fault shows the other user's value.
+		was[f.Fault.Field] = current.Settings[f.Fault.Field]
+	}
 	keys := slices.DeleteFunc(slices.Clone(settingKeys), func(key string) bool {
 		return key == "cmpp_version" && current.Settings["protocol"] != configs.ProtocolCMPP
 	})
@@ -191,10 +199,11 @@ func settingsOf(r *request, id string) (adminapi.AccountSettings, error) {
 	return s, err
 }
 
-// changeSettings sends only the fields that the user has changed. So it undoes nobody else's change.
+// changeSettings sends only the fields that the user has changed, with the values that the user saw.
+// So it undoes nobody else's change.
 func changeSettings(r *request) error {
 	id, values, was := r.PathValue("id"), postedSettings(r, "set.", settingKeys), postedSettings(r, "was.", settingKeys)
-	req := adminapi.AccountChange{Settings: maps.Clone(values), EditOptions: r.editOptions()}
+	req := adminapi.AccountChange{Settings: maps.Clone(values), Was: was, EditOptions: r.editOptions()}
 	maps.DeleteFunc(req.Settings, func(key, value string) bool {
 		return value == was[key] || (key == "templates" || key == "bind.types") &&
 			slices.Equal(slices.Sorted(slices.Values(values.List(key))), slices.Sorted(slices.Values(was.List(key))))

@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"smppbridge/bridge/accounts"
@@ -18,6 +19,10 @@ type passwordView struct {
 	Old          []accounts.Bind // the sessions that use it
 	Unanswered   []gather.Unanswered
 	Panels       []panel
+	LastUse      string // of the old password
+
+	Version       uint64 // of the policy
+	SecretVersion int64
 }
 
 func passwordPage(r *request) error { return showPassword(r, formFault{}) }
@@ -35,6 +40,9 @@ func showPassword(r *request, fault formFault) error {
 	a := &report.Accounts[0]
 	v := passwordView{Account: id, URL: accountURL(id), Fault: fault, CMPP: settings.Settings["protocol"] == configs.ProtocolCMPP,
 		Unfinished: a.OldPassword, Old: oldSessions(a), Unanswered: report.Unanswered}
+	v.Version, v.SecretVersion = settings.Version, settings.SecretVersion
+	var recent bool
+	v.LastUse, recent = r.words.OldPasswordUse(a, r.now)
 	// With "base", a reload of the result cannot replace the password that it has shown.
 	step := func(name, effect string) panel {
 		return panel{Label: r.t("password."+name) + "…", Effect: effect, Button: r.t("password." + name), URL: v.URL + "/password",
@@ -45,6 +53,9 @@ func showPassword(r *request, fault formFault) error {
 		finish := step(adminapi.PasswordFinish, r.t("password.finish_effect"))
 		if finish.Danger = len(v.Old) > 0; finish.Danger {
 			finish.Effect += " " + r.t("edit.old_sessions", len(v.Old))
+		}
+		if recent {
+			finish.Danger, finish.Effect = true, finish.Effect+" "+v.LastUse
 		}
 		v.Panels = []panel{finish, step(adminapi.PasswordAgain, r.t("password.again_effect"))}
 	case !v.CMPP:
@@ -68,22 +79,29 @@ func oldSessions(a *accounts.Account) (old []accounts.Bind) {
 
 func changePassword(r *request) error {
 	id, req := r.PathValue("id"), adminapi.AccountPassword{Step: r.PostFormValue("step"), EditOptions: r.editOptions()}
+	req.Password = r.PostFormValue("password")
 	done, err := adminapi.ChangeAccountPassword.Call(r.Context(), changing{r}, req, nil, id)
 	if err != nil {
 		return showPassword(r, r.editFault(err))
 	}
 	v := doneView{PolicyEdit: done, Heading: r.t("password.ended", id), Links: []link{r.linkTo(accountURL(id), "done.account")}}
-	if done.Password != "" {
-		v.Heading, v.Lead, v.Facts = r.t("password.done", id), r.t("password.next"), []fact{{r.t("password.new"), done.Password, true}}
+	if req.Step != adminapi.PasswordFinish {
+		v.Heading, v.Lead = r.t("password.done", id), r.t("password.next")
 		v.Links = []link{r.linkTo(accountURL(id)+"/password", "password.who")}
+	}
+	if done.Password != "" {
+		v.Facts = []fact{{r.t("password.new"), done.Password, true}}
 	}
 	return r.showDone(v)
 }
 
-// changeSecret replaces the secret of a CMPP account.
+// changeSecret replaces the secret of a CMPP account. With "base", a reload of the result is refused.
 func changeSecret(r *request) error {
-	id := r.PathValue("id")
-	made, err := adminapi.SetCMPPSecret.Call(r.Context(), r, adminapi.CMPPSecret{Secret: strings.TrimSpace(r.PostFormValue("secret"))}, nil, id)
+	id, req := r.PathValue("id"), adminapi.CMPPSecret{Secret: strings.TrimSpace(r.PostFormValue("secret"))}
+	if base, err := strconv.ParseInt(r.PostFormValue("base"), 10, 64); err == nil {
+		req.Base = &base
+	}
+	made, err := adminapi.SetCMPPSecret.Call(r.Context(), r, req, nil, id)
 	if err != nil {
 		return showPassword(r, r.faultOf(err))
 	}

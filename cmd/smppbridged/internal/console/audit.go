@@ -56,8 +56,11 @@ func auditPage(r *request) error {
 // not 0, only entries with a lower sequence number are added. The page keeps the newest
 // auditRows entries.
 func (v *auditView) add(entries []adminapi.AuditEntry, below uint64) {
-	v.Total += len(entries)
 	for _, e := range entries {
+		if !e.IsSecond() {
+			v.Total++
+		}
+		v.Entries = adminapi.WithoutAttempt(v.Entries, e)
 		if below == 0 || e.Seq < below {
 			v.Entries = append(v.Entries, e)
 		}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 // addFormPages registers the forms for daily changes.
@@ -19,10 +20,16 @@ func (c *Console) addFormPages() {
 	c.handle("POST /accounts/{id}/settings", adminapi.Operate, changeSettings)
 	c.handle("GET /accounts/{id}/password", adminapi.Operate, passwordPage)
 	c.handle("POST /accounts/{id}/password", adminapi.Operate, changePassword)
+	c.handle("GET /accounts/{id}/remove", adminapi.Operate, removalPage)
+	c.handle("POST /accounts/{id}/remove", adminapi.Operate, removeAccount)
 	c.handle("POST /accounts/{id}/secret", adminapi.Admin, changeSecret)
 	c.handle("POST /accounts/{id}/key", adminapi.Admin, createFirstKey)
 	c.handle("GET /templates/{code}/add", adminapi.Operate, newTemplatePage)
 	c.handle("POST /templates/{code}/add", adminapi.Operate, addTemplate)
+	c.handle("GET /signatures/add", adminapi.Operate, newSignaturePage)
+	c.handle("POST /signatures/add", adminapi.Operate, addSignature)
+	c.handle("GET /statistics/prices", adminapi.Operate, pricesPage)
+	c.handle("POST /statistics/prices", adminapi.Operate, setPrices)
 	c.handle("GET /test", adminapi.Operate, testPage)
 	c.handle("POST /test", adminapi.Operate, testPage)
 	c.handle("POST /messages/unblock", adminapi.Operate, unblockPhone)
@@ -82,6 +89,7 @@ type doneView struct {
 	Lead    string // stands above the facts
 	Facts   []fact
 	Notes   []string
+	Todos   []wording.Todo
 	Changes policyDiff
 	Links   []link
 	Panels  []panel
@@ -96,6 +104,7 @@ type fact struct {
 
 func (r *request) showDone(v doneView) error {
 	maps.DeleteFunc(v.Nodes, func(_, state string) bool { return state == adminapi.PolicyInForce })
+	v.Todos = r.words.Todos(v.PolicyChange)
 	if v.Diff != "" {
 		v.Changes = parsePolicyDiff(v.Diff)
 		v.Panels = append(v.Panels, *policyUndoPanel(r, adminapi.PolicyVersion{Version: v.Version}))

@@ -29,6 +29,8 @@ type statisticsView struct {
 	Notes     []string
 	ExportURL string
 	Currency  currency
+	Unpriced  string // names the classes whose messages have no price
+	Prices    link
 }
 
 type statisticsRow struct {
@@ -62,6 +64,13 @@ func (v *statisticsView) count(r *request) (f journal.Filter, counts journal.Cou
 	f = v.Period.limit(journal.Filter{Account: r.FormValue("account"), Template: r.FormValue("template")})
 	counts, err = adminapi.CountMessages.Call(r.Context(), r, journal.CountQuery{Filter: f, By: []string{v.By}}, nil)
 	v.Notes = append(missingRecordNotes(r, counts.Missing), countNotes(r, counts)...)
+	if err != nil || counts.Total.Segments == 0 {
+		return f, counts, err
+	}
+	unpriced, err := adminapi.UnpricedClasses(r.Context(), r, f)
+	if len(unpriced) > 0 {
+		v.Unpriced = r.t("statistics.unpriced", r.words.Names(unpriced))
+	}
 	return f, counts, err
 }
 
@@ -92,6 +101,7 @@ func statisticsPage(r *request) error {
 		v.Rows = append(v.Rows, v.row(r, f, g))
 	}
 	v.Total = statisticsRow{tally: tally{f, counts.Total}, Name: r.t("statistics.total"), Currency: v.Currency}
+	v.Prices = r.linkTo("/statistics/prices", "prices.label")
 	v.ExportURL = "/statistics/export.csv?" + query.Encode()
 	return r.render(page{Template: "statistics.html", Title: r.t("nav.statistics"), View: v})
 }
@@ -136,6 +146,9 @@ func exportStatistics(r *request) error {
 	}
 	for _, note := range v.Notes {
 		write(note)
+	}
+	if v.Unpriced != "" && counts.Total.Cost > 0 { // Without any price, the column shows that it is unused.
+		write(spreadsheet.Text(v.Unpriced))
 	}
 	return nil
 }

@@ -74,11 +74,26 @@ type Notifier struct {
 // New returns a Notifier.
 func New(o Options) *Notifier {
 	return &Notifier{
-		opts: o, words: wording.Languages()[cmp.Or(o.Config.Language, "zh")],
+		opts: o, words: languageOf(o.Config),
 		post: func(ctx context.Context, text string) error { return post(ctx, o.Config, text) },
 		failing: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "smppbridge_notify_failing", Help: "1 if the last post to the chat group failed. Leader only."}),
 	}
+}
+
+func languageOf(cfg configs.Notify) *wording.Language {
+	return wording.Languages()[cmp.Or(cfg.Language, "zh")]
+}
+
+// heading begins each post. Its first word can serve as the robot's keyword.
+func heading(words *wording.Language, node string) string {
+	return "smppbridge · " + words.Text("frame.node", node)
+}
+
+// Test posts a test from any node.
+func Test(ctx context.Context, cfg configs.Notify, node string) error {
+	words := languageOf(cfg)
+	return post(ctx, cfg, heading(words, node)+"\n\n"+words.Text("notify.test"))
 }
 
 // A term holds what one leader knows about the group.
@@ -206,9 +221,9 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 	return changes
 }
 
-// text returns the post for the changes. Its first word can serve as the robot's keyword.
+// text returns the post for the changes.
 func (t *term) text(changes []change) string {
-	text := "smppbridge · " + t.words.Text("frame.node", t.opts.Node)
+	text := heading(t.words, t.opts.Node)
 	if t.failed > 0 {
 		text += "\n\n" + t.words.Text("notify.again")
 	}

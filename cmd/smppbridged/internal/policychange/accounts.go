@@ -14,6 +14,9 @@ import (
 	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
+	"smppbridge/bridge/accountkey"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
@@ -26,8 +29,7 @@ const (
 	httpPassword = 24
 )
 
-// AddAccount adds an account with a random password. A CMPP account gets none, and the caller must
-// store its secret.
+// AddAccount adds an account. A CMPP account gets no password, and the caller must store its secret.
 func (s *Service) AddAccount(ctx context.Context, req adminapi.NewAccount) (adminapi.PolicyEdit, error) {
 	id, protocol := strings.TrimSpace(req.Account), cmp.Or(req.Protocol, adminapi.ProtocolSMPP)
 	return s.edit(ctx, req.EditOptions, "account add "+shorten(id), func(d *draft) error {
@@ -38,6 +40,10 @@ func (s *Service) AddAccount(ctx context.Context, req adminapi.NewAccount) (admi
 			return Refuse(http.StatusConflict, "system_id", "account_exists", id)
 		}
 		settings := adminapi.Settings{}
+		if d.answer.Signatures = req.Settings.List("signatures"); len(d.answer.Signatures) == 0 {
+			d.answer.Signatures = d.old.Signatures
+		}
+		d.answer.UsualSign = usualSignature(d.old, d.answer.Signatures)
 		if len(d.old.Signatures) == 1 {
 			settings["sign_name"] = d.old.Signatures[0]
 		}
@@ -59,7 +65,7 @@ func (s *Service) AddAccount(ctx context.Context, req adminapi.NewAccount) (admi
 		// The new entry is built apart, because each edit reads its whole document.
 		entry := draft{text: "system_id: " + policytext.Quote(id) + "\n"}
 		if protocol != configs.ProtocolCMPP {
-			hash, err := d.newPassword(settings.List("bind.types"))
+			hash, err := d.newPassword(req.Password, settings.List("bind.types"))
 			if err != nil {
 				return err
 			}
@@ -86,20 +92,39 @@ func (s *Service) Settings(ctx context.Context, id string) (adminapi.AccountSett
 	s.newestVersion(ctx)
 	cur := s.Store.Policy()
 	root := policytext.Root(policytext.Text(cur.Doc))
-	out := adminapi.AccountSettings{Version: cur.Version, Settings: adminapi.Settings{}, Signatures: []string{}}
+	out := adminapi.AccountSettings{Version: cur.Version, Signatures: []string{}}
 	entry := policytext.Field(root, "accounts", id)
 	if entry == nil {
 		return out, Refuse(http.StatusNotFound, "", "no_account", shorten(id))
 	}
-	for key := range adminapi.SettingTypes() {
-		if values := policytext.Values(entry, strings.Split(key, ".")...); len(values) > 0 {
-			out.Settings[key] = strings.Join(values, ", ")
-		}
-	}
+	out.Settings, out.SecretVersion = settingsOf(entry), accountkey.CMPPVersion(s.Store, id)
 	if out.Signatures = policytext.Values(entry, "signatures"); len(out.Signatures) == 0 {
 		out.Signatures = policytext.Values(root, "signatures")
 	}
 	return out, nil
+}
+
+func settingsOf(account *yaml.Node) adminapi.Settings {
+	settings := adminapi.Settings{}
+	for key := range adminapi.SettingTypes() {
+		if values := policytext.Values(account, strings.Split(key, ".")...); len(values) > 0 {
+			settings[key] = strings.Join(values, ", ")
+		}
+	}
+	return settings
+}
+
+// RemoveAccount removes an account.
+func (s *Service) RemoveAccount(ctx context.Context, id string, req adminapi.AccountRemoval) (adminapi.PolicyEdit, error) {
+	out, err := s.edit(ctx, req.EditOptions, "account remove "+shorten(id), func(d *draft) error {
+		if _, err := d.account(id); err != nil {
+			return err
+		}
+		d.keep(policytext.RemoveEntry(d.text, policytext.Path{"accounts"}, id))
+		return nil
+	})
+	out.Warnings = slices.DeleteFunc(out.Warnings, func(w string) bool { return w == "account "+id+" is removed" })
+	return out, err
 }
 
 // ChangeAccount sets keys of an account.
@@ -110,11 +135,16 @@ func (s *Service) ChangeAccount(ctx context.Context, id string, req adminapi.Acc
 			return err
 		}
 		path := policytext.Path{"accounts", id}
+		settings, err := mergeSettings(req.Was, req.Settings, settingsOf(policytext.Field(policytext.Root(d.text), path...)))
+		if err != nil {
+			return err
+		}
+		d.setsBudget = settings["budget.day"] != "" || settings["budget.month"] != ""
 		// A burst without a rate is invalid.
-		if rate, ok := req.Settings["rate"]; ok && strings.Trim(textfile.Fold(rate), "0. ") == "" {
+		if rate, ok := settings["rate"]; ok && strings.Trim(textfile.Fold(rate), "0. ") == "" {
 			d.keep(policytext.Remove(d.text, append(path, "burst")))
 		}
-		return d.set(path, req.Settings)
+		return d.set(path, settings)
 	})
 }
 
@@ -145,7 +175,7 @@ func (s *Service) ChangePassword(ctx context.Context, id string, req adminapi.Ac
 			d.keep(policytext.Remove(d.text, oldHash))
 			return nil
 		}
-		hash, err := d.newPassword(a.Bind.Types)
+		hash, err := d.newPassword(req.Password, a.Bind.Types)
 		if err == nil {
 			d.keep(policytext.Set(d.text, policytext.Path{"accounts", id, "password_hash"}, hash))
 		}
@@ -162,8 +192,19 @@ func (d *draft) account(id string) (*configs.Account, error) {
 	return nil, Refuse(http.StatusNotFound, "", "no_account", shorten(id))
 }
 
-// newPassword puts a random password into the answer, and returns its hash as YAML.
-func (d *draft) newPassword(bindTypes []string) (string, error) {
+// newPassword returns the hash of a client's existing password as YAML. Without such a password, it
+// puts a random one into the answer.
+func (d *draft) newPassword(existing string, bindTypes []string) (string, error) {
+	if existing == "" {
+		d.answer.Password = randomPassword(bindTypes)
+	} else if !policytext.IsPassword(existing) {
+		return "", Refuse(http.StatusBadRequest, "password", "password")
+	}
+	hash, err := policytext.HashPassword(cmp.Or(existing, d.answer.Password))
+	return policytext.Quote(hash), err
+}
+
+func randomPassword(bindTypes []string) string {
 	length, text := smppPassword, ""
 	if slices.Equal(bindTypes, []string{configs.BindHTTP}) {
 		length = httpPassword
@@ -171,9 +212,7 @@ func (d *draft) newPassword(bindTypes []string) (string, error) {
 	for len(text) < length { // A person who types the password would take I and O for digits.
 		text += strings.NewReplacer("I", "", "O", "").Replace(rand.Text())
 	}
-	d.answer.Password = text[:length]
-	hash, err := policytext.HashPassword(d.answer.Password)
-	return policytext.Quote(hash), err
+	return text[:length]
 }
 
 // set writes the settings into the account at path.
@@ -198,18 +237,23 @@ var (
 	freeText = regexp.MustCompile(`^(webhook|sign_name|signatures|routes?|opt_out\..*)$`)
 )
 
+// foldSetting replaces full-width characters, and in lists the spaces between entries.
+func foldSetting(key, value string, t reflect.Type) string {
+	if !freeText.MatchString(key) {
+		if value = textfile.Fold(value); t.Kind() == reflect.Slice {
+			value = strings.Join(strings.Fields(value), ",")
+		}
+	}
+	return strings.TrimSpace(value)
+}
+
 // settingAsYAML converts a typed value. It returns "" if the key must be removed.
 func settingAsYAML(settings adminapi.Settings, key string) (string, error) {
 	t, value := adminapi.SettingTypes()[key], settings[key]
 	if t == nil {
 		return "", Refuse(http.StatusBadRequest, "", "no_setting", shorten(key), strings.Join(slices.Sorted(maps.Keys(adminapi.SettingTypes())), ", "))
 	}
-	if !freeText.MatchString(key) {
-		if value = textfile.Fold(value); t.Kind() == reflect.Slice {
-			value = strings.Join(strings.Fields(value), ",")
-		}
-	}
-	if value = strings.TrimSpace(value); value == "" {
+	if value = foldSetting(key, value, t); value == "" {
 		return "", nil
 	}
 	switch t.Kind() {

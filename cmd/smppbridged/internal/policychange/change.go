@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/billing"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
@@ -143,6 +144,10 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	}
 	p.answer.Warnings = append(p.answer.Warnings, slices.Concat(members, removalWarnings(old, next), idWarnings(old, next),
 		listenerWarnings(s.Config, old, next), textWarnings(s.Bridge.Catalogs(), old, next), waiting)...)
+	if req.Base == nil { // The author may not know the version in force.
+		p.answer.Warnings = append(p.answer.Warnings, undoneChanges(s.Store, doc)...)
+	}
+	p.answer.ClosedPorts, p.answer.Unpriced = closedPorts(s.Config, old, next), billing.Unpriced(next, nil)
 	p.answer.Diff = cmp.Or(policytext.Diff(policytext.Text(cur.Doc), policytext.Text(doc), old, next), "Only the encoding, the line ends or the version line differ.\n")
 	p.command.PutPolicy = store.PutPolicy{Base: cur.Version, Doc: doc, Author: OperatorPrefix + caller.Name}
 	p.command.Reason = req.Reason

@@ -1,13 +1,17 @@
 // Package policychange reads, checks and commits versions of the policy.
 //
 //	change.go    checks and commits a new policy, or a return to an earlier version
-//	edit.go      edits single keys of the policy in force, for accounts.go and templates.go
+//	edit.go      edits single keys of the policy in force, for accounts.go, templates.go,
+//	             signatures.go and prices.go
+//	merge.go     combines two users' changes of an account's settings
+//	undone.go    names the earlier changes that a document would undo
 //	first.go     applies a change to only one account first, as a trial
 //	waiting.go   counts the waiting messages that could not be sent after a change
 //	warnings.go  names the risks of a change
 //	members.go   checks the credentials of all nodes, and waits until they load the new policy
 //	history.go   reads the stored versions
 //	follower.go  applies the node's policy file or directory at startup and on SIGHUP
+//	seen_file.go remembers the followed file across a restart
 //	watch.go     applies the file when it changes
 //
 // The later change wins. So the file replaces an operator's policy only if the file has changed.

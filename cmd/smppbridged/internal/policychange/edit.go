@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/billing"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
@@ -26,6 +27,8 @@ type draft struct {
 	text   string
 	answer adminapi.PolicyEdit
 	err    error // the first fault of the editor
+
+	setsBudget bool // so the answer must name the classes without a price
 }
 
 func (d *draft) keep(text string, err error) { d.text, d.err = text, cmp.Or(d.err, err) }
@@ -79,6 +82,9 @@ func (s *Service) editVersion(ctx context.Context, cur store.Policy, o adminapi.
 		known[w] = true
 	}
 	d.answer.Warnings = slices.DeleteFunc(d.answer.Warnings, func(w string) bool { return known[w] })
+	if slices.Equal(d.answer.Unpriced, billing.Unpriced(d.old, nil)) && !d.setsBudget {
+		d.answer.Unpriced = nil
+	}
 	if o.DryRun {
 		d.answer.Password = ""
 	} else if len(d.answer.Follows) > 0 {

@@ -39,33 +39,48 @@ type Follower struct {
 // Seed runs at startup. The argument doc is the content of the policy file. If the cluster has
 // no policy yet, Seed applies doc.
 //
-// With policy.follow set, Seed also replaces a policy that came from this node's file. So edits
-// to the file take effect at a restart. Seed never replaces a policy from another node, because
-// that policy may be newer than this node's file.
+// With policy.follow set, Seed also applies a file that has changed while the node was stopped. An
+// unchanged file replaces only a policy that came from this node's file.
 func (f *Follower) Seed(ctx context.Context, doc []byte) error {
 	if err := f.Cluster.Sync(ctx); err != nil {
 		return err
 	}
 	cur := f.Store.Policy()
-	f.handled, f.version = doc, cur.Version
 	switch {
 	case doc == nil, policytext.Same(cur.Doc, doc):
 	case cur.Version == 0:
 		return f.replace(ctx, cur, doc)
-	case !f.Config.Policy.Follow, byOperator(cur):
+	case !f.Config.Policy.Follow:
 		f.warnIfIgnored(doc)
-	case cur.Author != f.Config.NodeID:
-		f.Log.Warn("the policy in force comes from another node and differs from this node's file; send SIGHUP to apply the file",
-			"version", cur.Version, "node", cur.Author)
 	default:
+		return f.follow(ctx, cur, doc)
+	}
+	f.markHandled(doc, cur.Version)
+	return nil
+}
+
+// follow is the part of Seed for a followed file that differs from the policy in force.
+func (f *Follower) follow(ctx context.Context, cur store.Policy, doc []byte) error {
+	switch changed, err := f.changedWhileStopped(cur, doc); {
+	case err != nil:
+		return err
+	case changed, cur.Author == f.Config.NodeID:
 		err := f.replace(ctx, cur, doc)
 		if !errors.Is(err, errWaiting) && !errors.Is(err, errNewKey) {
 			return err
 		}
 		f.Log.WarnContext(ctx, "the changed policy file is not applied", "err", err)
-		// Make the file look changed, so that Poll tries again to apply it.
-		f.handled = cur.Doc
+		f.Blocked.Set(1)
+		// Make the file look changed, so that Poll and Reload try again to apply it.
+		f.handled, f.version = cur.Doc, cur.Version
+		return nil
+	case byOperator(cur):
+		f.warnIfIgnored(doc)
+	default:
+		f.Log.Warn("the policy in force comes from another node and differs from this node's file; send SIGHUP to apply the file",
+			"version", cur.Version, "node", cur.Author)
 	}
+	f.markHandled(doc, cur.Version)
 	return nil
 }
 
@@ -100,7 +115,7 @@ func (f *Follower) reload(ctx context.Context) error {
 	}
 	switch cur := f.Store.Policy(); {
 	case policytext.Same(cur.Doc, doc):
-		f.handled, f.version = doc, cur.Version
+		f.markHandled(doc, cur.Version)
 	case byOperator(cur) && policytext.Same(f.handled, doc):
 		f.warnIfIgnored(doc)
 	default:
@@ -129,13 +144,17 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 			return err
 		}
 	}
+	undone := undoneChanges(f.Store, doc)
 	if err := f.Commit(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: f.Config.NodeID}); err != nil {
 		return fmt.Errorf("apply the policy file: %w", err)
 	}
-	f.handled, f.version = doc, cur.Version+1
+	f.markHandled(doc, cur.Version+1)
 	f.Log.InfoContext(ctx, "policy file applied", "version", f.version)
 	if byOperator(cur) {
 		f.Log.WarnContext(ctx, "the changed policy file has replaced an operator's version", "version", cur.Version, "by", cur.Author)
+	}
+	for _, change := range undone {
+		f.Log.WarnContext(ctx, "the changed policy file lacks an earlier change", "change", change)
 	}
 	return nil
 }
@@ -158,9 +177,19 @@ func (f *Follower) warnIfIgnored(doc []byte) {
 	advice := slog.String("to_apply", "smppctl policy apply "+cfg.File)
 	if old := f.earlierVersion(doc, cur.Version); old != 0 {
 		advice = slog.String("outdated", fmt.Sprintf("the file equals version %d; update it from smppctl policy show", old))
+	} else if f.isOutdated(doc, cur) {
+		advice = slog.String("outdated", "the file lacks later changes; repeat your edit in the output of smppctl policy show, and apply that")
 	}
 	f.Log.Warn("the policy file differs from the policy in force and is not applied",
 		"reason", reason, "version", cur.Version, "to_compare", "smppctl policy diff "+cfg.File, advice)
+}
+
+// isOutdated reports whether applying doc would be refused, or would undo a change.
+func (f *Follower) isOutdated(doc []byte, cur store.Policy) bool {
+	if _, base := policytext.CutVersionLine(string(doc)); base != nil {
+		return *base != cur.Version
+	}
+	return len(undoneChanges(f.Store, doc)) > 0
 }
 
 // earlierVersion searches the policy history for doc. It returns the version number, or 0.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
@@ -17,6 +18,8 @@ import (
 // maxTemplateAccounts limits the time of AddTemplate, which reads the document again for each account.
 const maxTemplateAccounts = 50
 
+const askWithin = 45 * time.Second // timeout for fetching the catalogs
+
 // AddTemplate adds a template that Alibaba Cloud has approved, and lets accounts use it. If the
 // policy already has the template, only the accounts change.
 func (s *Service) AddTemplate(ctx context.Context, req adminapi.NewTemplate) (adminapi.PolicyEdit, error) {
@@ -24,6 +27,15 @@ func (s *Service) AddTemplate(ctx context.Context, req adminapi.NewTemplate) (ad
 		return adminapi.PolicyEdit{}, Refuse(http.StatusBadRequest, "accounts", "many_accounts", strconv.Itoa(maxTemplateAccounts))
 	}
 	code := strings.TrimSpace(textfile.Fold(req.Template))
+	isApproved := func() bool {
+		t, _ := s.approval(code)
+		return t.State.Passed()
+	}
+	if _, known := adminapi.TemplateOf(policytext.Parse(s.Store.Policy().Doc), code); !known {
+		if err := s.askProvider(ctx, code, isApproved); err != nil {
+			return adminapi.PolicyEdit{}, err
+		}
+	}
 	return s.edit(ctx, req.EditOptions, "template add "+shorten(code), func(d *draft) error {
 		approved, cloudAccounts := s.approval(code)
 		t, known := adminapi.TemplateOf(d.old, code)
@@ -52,6 +64,20 @@ func (s *Service) AddTemplate(ctx context.Context, req adminapi.NewTemplate) (ad
 		d.answer.Template, d.answer.Name = &t, approved.Name
 		return nil
 	})
+}
+
+// askProvider fetches the catalogs again, unless they have the approval of a template or signature.
+// It fails if a refusal would rest on an old catalog.
+func (s *Service) askProvider(ctx context.Context, name string, isApproved func() bool) error {
+	if isApproved() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	if err := s.Bridge.RefreshCatalogs(ctx); err != nil && !isApproved() {
+		return Refuse(http.StatusConflict, "", "not_asked", shorten(name), err.Error())
+	}
+	return nil
 }
 
 // approval returns a template as Alibaba Cloud lists it, and the cloud accounts that may send it.

@@ -1,12 +1,15 @@
 package policychange
 
 import (
+	"cmp"
 	"fmt"
+	"net"
 	"reflect"
 	"slices"
 
 	"smppbridge/bridge/catalog"
 	"smppbridge/bridge/counterpart"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/trial"
 	"smppbridge/configs"
 )
@@ -30,16 +33,39 @@ func listenerWarnings(node *configs.Node, old, next *configs.Policy) (warnings [
 	isFirst := func(uses func(configs.Account) bool) bool {
 		return !slices.ContainsFunc(old.Accounts, uses) && slices.ContainsFunc(next.Accounts, uses)
 	}
-	usesHTTP := func(a configs.Account) bool {
-		return len(a.Dialects) > 0 || slices.Contains(a.Bind.Types, configs.BindHTTP)
-	}
 	if node.API.Listen == "" && isFirst(usesHTTP) {
 		warnings = append(warnings, "an account has the bind type http, but this node has no api.listen: set it in smppbridged.yaml, and restart the node")
 	}
-	if node.CMPP.Listen == "" && isFirst(func(a configs.Account) bool { return a.Protocol == configs.ProtocolCMPP }) {
+	if node.CMPP.Listen == "" && isFirst(usesCMPP) {
 		warnings = append(warnings, "an account has the protocol cmpp, but this node has no cmpp.listen: set it in smppbridged.yaml, and restart the node")
 	}
 	return warnings
+}
+
+func usesHTTP(a configs.Account) bool {
+	return len(a.Dialects) > 0 || slices.Contains(a.Bind.Types, configs.BindHTTP)
+}
+
+func usesCMPP(a configs.Account) bool { return a.Protocol == configs.ProtocolCMPP }
+
+// closedPorts returns the lines of the configuration that open the listeners which further accounts need.
+func closedPorts(node *configs.Node, old, next *configs.Policy) map[string]string {
+	gains := func(uses func(configs.Account) bool) bool {
+		had := map[string]bool{}
+		for _, a := range old.Accounts {
+			had[a.SystemID] = uses(a)
+		}
+		return slices.ContainsFunc(next.Accounts, func(a configs.Account) bool { return uses(a) && !had[a.SystemID] })
+	}
+	lines := map[string]string{}
+	if node.API.Listen == "" && gains(usesHTTP) {
+		lines[adminapi.ProtocolHTTP] = "api:\n  listen: 127.0.0.1:8775" // Other machines need TLS.
+	}
+	if node.CMPP.Listen == "" && gains(usesCMPP) {
+		host, _, _ := net.SplitHostPort(node.SMPP.Listen) // Without this listener, the host is empty.
+		lines[configs.ProtocolCMPP] = fmt.Sprintf("cmpp:\n  listen: %q", net.JoinHostPort(cmp.Or(host, "0.0.0.0"), "7890"))
+	}
+	return lines
 }
 
 func policyNames(p *configs.Policy) map[string]bool {

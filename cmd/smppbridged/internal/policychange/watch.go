@@ -101,7 +101,7 @@ func (f *Follower) applyWatched(ctx context.Context) error {
 	case version == 0:
 		return f.replace(ctx, cur, w.doc)
 	default:
-		f.handled, f.version = w.doc, version
+		f.markHandled(w.doc, version)
 		f.Log.InfoContext(ctx, "the changed policy file was already applied", "version", version)
 		return nil
 	}

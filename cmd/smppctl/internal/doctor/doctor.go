@@ -3,6 +3,7 @@
 //
 //	doctor.go     runs the checks and queries the running node
 //	files.go      configuration, policy, secrets and certificates
+//	prices.go     the classes without a price
 //	policy.go     the policy in force, the approved templates, and how reports arrive
 //	machine.go    ports, disk and file limit
 //	endpoints.go  DNS, connections, clock and AccessKeys
@@ -102,6 +103,7 @@ func Run(ctx context.Context, o Options) []Finding {
 		endpoints = d.running.Endpoints
 	}
 	d.comparePolicy(ctx)
+	d.checkPrices(ctx)
 	d.checkReports()
 	d.checkPorts()
 	d.checkCertificates()

@@ -122,7 +122,7 @@ func (d *doctor) checkPolicy() []adminapi.Endpoint {
 	d.ok("policy", "%s is valid", file)
 	d.policy, d.document = p, content
 	for _, w := range p.Warnings() {
-		d.add(Warn, "policy", w, "Change this key in "+file+", unless the setting is intended.")
+		d.add(Warn, "policy", w, d.changeAdvice())
 	}
 	return adminapi.EndpointsOf(p)
 }

@@ -2,8 +2,12 @@ package doctor
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -38,8 +42,17 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 		d.add(Warn, "policy", fmt.Sprintf("%s differs from version %d, which is in force", file, version), "Reload the node: systemctl reload smppbridged")
 	default:
 		d.add(Warn, "policy", fmt.Sprintf("%s differs from version %d, which is in force", file, version),
-			fmt.Sprintf("The node reads the file only at its first start. Run `smppctl policy diff %s`. Save the output of `policy show` there, or run `policy apply`, which undoes the changes that the file lacks.", file))
+			d.text("doctor.update_file", file))
 	}
+}
+
+// changeAdvice says how to change a key of the policy without undoing other changes.
+func (d *doctor) changeAdvice() string {
+	_, err := os.Stat(filepath.Join(d.cfg.DataDir, "state.db"))
+	if d.cfg.Policy.Follow || errors.Is(err, fs.ErrNotExist) {
+		return "Change this key in " + d.cfg.Policy.File + ", unless the setting is intended."
+	}
+	return d.text("doctor.change_in_force")
 }
 
 // checkReports says how the delivery reports of Alibaba Cloud's routes arrive.

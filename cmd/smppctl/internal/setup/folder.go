@@ -21,6 +21,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
@@ -59,6 +60,8 @@ type Options struct {
 	Listen  string // the SMPP listener; empty = Host and the standard port
 	Host    string
 	Join    bool // a member sends the files
+
+	API, CMPP string // further listeners; empty = closed
 }
 
 // A Folder is the place of a new node's files.
@@ -89,6 +92,7 @@ func Open(o Options) (*Folder, error) {
 		if f.config, err = f.newConfig(); err != nil {
 			return nil, err
 		}
+		f.config = append(f.config, f.furtherListeners()...)
 		config = f.config
 	}
 	if f.Node, err = configs.ParseNode(f.Path(ConfigFile), config); err != nil {
@@ -97,7 +101,9 @@ func Open(o Options) (*Folder, error) {
 	key := f.Node.Credentials[configs.DefaultCredential]
 	f.Node.ResolveFiles(o.Dir)
 	usesKey := key.Source == "file" && slices.Contains([]string{KeyFile, f.Path(KeyFile), "$CREDENTIALS_DIRECTORY/" + KeyFile}, key.File)
-	if !usesKey || f.Node.Policy.File != f.Path(PolicyFile) || o.Listen != "" && o.Listen != f.Node.SMPP.Listen {
+	differs := func(wanted, configured string) bool { return wanted != "" && wanted != configured }
+	otherAddress := differs(o.Listen, f.Node.SMPP.Listen) || differs(o.API, f.Node.API.Listen) || differs(o.CMPP, f.Node.CMPP.Listen)
+	if !usesKey || f.Node.Policy.File != f.Path(PolicyFile) || otherAddress {
 		return nil, &Conflict{"config", f.Path(ConfigFile)}
 	}
 	// A node that has run keeps its stored policy, so the new password would not work.
@@ -155,7 +161,8 @@ func (f *Folder) newConfig() ([]byte, error) {
 	free := func(host string) (addr string) {
 		for range 100 {
 			addr = net.JoinHostPort(host, strconv.Itoa(next))
-			if next++; !isTaken(addr) {
+			wanted := f.isWanted(next)
+			if next++; !wanted && !isTaken(addr) {
 				break
 			}
 		}
@@ -168,6 +175,22 @@ func (f *Folder) newConfig() ([]byte, error) {
 	}
 	others := fmt.Sprintf("http:\n  listen: %s\ncluster:\n  listen: %s\n", free("127.0.0.1"), free("127.0.0.1"))
 	return fmt.Appendf(nil, configText, f.Path("data"), listen, others, "  listen: "+free("127.0.0.1")+"\n"), nil
+}
+
+func (f *Folder) furtherListeners() (lines string) {
+	if f.API != "" {
+		lines += fmt.Sprintf("api:\n  listen: %q\n", f.API)
+	}
+	if f.CMPP != "" {
+		lines += fmt.Sprintf("cmpp:\n  listen: %q\n", f.CMPP)
+	}
+	return lines
+}
+
+// isWanted reports whether one of the further listeners has the port.
+func (f *Folder) isWanted(port int) bool {
+	suffix := ":" + strconv.Itoa(port)
+	return strings.HasSuffix(f.API, suffix) || strings.HasSuffix(f.CMPP, suffix)
 }
 
 func isTaken(addr string) bool {

@@ -1,0 +1,59 @@
+package wording
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"smppbridge/bridge/accounts"
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// oldPasswordInUseFor is the time after a login in which the old password counts as in use.
+const oldPasswordInUseFor = 10 * time.Minute
+
+// OldPasswordUse says when an account's old password was last used, and whether that was a moment
+// ago. The sentence is empty if no node has seen a use.
+func (l *Language) OldPasswordUse(a *accounts.Account, now time.Time) (sentence string, recent bool) {
+	if a.OldPasswordUsed.IsZero() {
+		return "", false
+	}
+	age := max(now.Sub(a.OldPasswordUsed), 0)
+	return l.Text("edit.old_used", FormatDateTime(a.OldPasswordUsed), l.Duration(age)), age < oldPasswordInUseFor
+}
+
+// RemovalEffects says what the removal of an account would interrupt.
+func (l *Language) RemovalEffects(a *accounts.Account) (sentences []string) {
+	if a.Bound > 0 {
+		sentences = append(sentences, l.Text("edit.remove_sessions", a.Bound))
+	}
+	if a.Outbox > 0 {
+		sentences = append(sentences, l.Text("edit.remove_outbox", a.Outbox))
+	}
+	return sentences
+}
+
+// SignatureUsers names the accounts that may use a new signature.
+func (l *Language) SignatureUsers(done adminapi.PolicyEdit) string {
+	if len(done.Accounts) == 0 {
+		return l.Text("edit.signature_unused")
+	}
+	return l.Text("edit.signature_accounts", l.Names(done.Accounts))
+}
+
+// A Todo is something that a change of the policy still needs.
+type Todo struct {
+	Sentence string
+	Lines    string // for the node's configuration, or ""
+}
+
+// Todos lists the ports to open and the prices to set after a change of the policy.
+func (l *Language) Todos(c adminapi.PolicyChange) (list []Todo) {
+	for _, protocol := range slices.Sorted(maps.Keys(c.ClosedPorts)) {
+		list = append(list, Todo{l.Text("edit.open_port." + protocol), c.ClosedPorts[protocol]})
+	}
+	if len(c.Unpriced) > 0 {
+		list = append(list, Todo{Sentence: l.Text("edit.unpriced", l.Names(c.Unpriced))})
+	}
+	return list
+}

@@ -1,0 +1,36 @@
+package console
+
+import "smppbridge/cmd/internal/adminapi"
+
+type removalView struct {
+	Account, URL string
+	Effects      []string
+	Base         uint64
+	Fault        formFault
+}
+
+func removalPage(r *request) error { return showRemoval(r, formFault{}) }
+
+func showRemoval(r *request, fault formFault) error {
+	id := r.PathValue("id")
+	settings, err := settingsOf(r, id)
+	if err != nil {
+		return err
+	}
+	report, err := accountReport(r, id)
+	if err != nil {
+		return err
+	}
+	v := removalView{Account: id, URL: accountURL(id), Effects: r.words.RemovalEffects(&report.Accounts[0]), Base: settings.Version, Fault: fault}
+	return r.render(page{Template: "account_remove.html", Title: r.t("remove.title", id), Status: fault.Status, View: v})
+}
+
+func removeAccount(r *request) error {
+	id, req := r.PathValue("id"), adminapi.AccountRemoval{EditOptions: r.editOptions()}
+	req.EndWaiting = r.PostFormValue("end_waiting") != ""
+	done, err := adminapi.RemoveAccount.Call(r.Context(), changing{r}, req, nil, id)
+	if err != nil {
+		return showRemoval(r, r.editFault(err))
+	}
+	return r.showDone(doneView{PolicyEdit: done, Heading: r.t("remove.done", id), Links: []link{r.linkTo("/accounts", "nav.accounts")}})
+}

@@ -1,0 +1,60 @@
+package policychange
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/store"
+)
+
+// seenName is a file in the data directory. It has the digest of the followed policy file that the
+// node has last seen, and the policy version at that time.
+const seenName = "followed_policy"
+
+func digestOf(doc []byte) string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(policytext.Text(doc))))
+}
+
+// markHandled notes that doc needs no further action, also after a restart.
+func (f *Follower) markHandled(doc []byte, version uint64) {
+	f.handled, f.version = doc, version
+	if !f.Config.Policy.Follow || doc == nil {
+		return
+	}
+	// A crash can lose this write. changedWhileStopped then finds the file in the history.
+	path := filepath.Join(f.Config.DataDir, seenName)
+	if err := os.WriteFile(path, fmt.Appendln(nil, digestOf(doc), version), 0o600); err != nil {
+		f.Log.Warn("cannot record the followed policy file", "err", err)
+	}
+}
+
+// changedWhileStopped reports whether the followed file has new content that no node has applied.
+func (f *Follower) changedWhileStopped(cur store.Policy, doc []byte) (bool, error) {
+	var digest string
+	record, _ := os.ReadFile(filepath.Join(f.Config.DataDir, seenName)) // A missing record fails the scan.
+	if _, err := fmt.Sscan(string(record), &digest, &f.version); err != nil {
+		return f.looksEdited(cur, doc), nil
+	}
+	if digest == digestOf(doc) {
+		return false, nil
+	}
+	applied, err := f.appliedMeanwhile(cur, doc)
+	return applied == 0, err
+}
+
+// looksEdited decides for a node that has no record, as after an upgrade. The file must be newer
+// than the operator's version, and differ from all versions since the first.
+func (f *Follower) looksEdited(cur store.Policy, doc []byte) bool {
+	if !byOperator(cur) || cur.Version > store.KeptPolicies || f.earlierVersion(doc, cur.Version) != 0 {
+		return false
+	}
+	first, err := f.Store.PolicyVersion(1)
+	if err != nil || first.Author != f.Config.NodeID { // A node that has just joined can have any file.
+		return false
+	}
+	info, err := os.Stat(f.Config.Policy.File)
+	return err == nil && info.ModTime().After(store.FromMillis(cur.At))
+}

@@ -1,0 +1,115 @@
+package policychange
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/configs"
+)
+
+// AddSignature adds a signature that Alibaba Cloud has approved, and lets accounts use it. If the
+// policy already has the signature, only the accounts change.
+func (s *Service) AddSignature(ctx context.Context, req adminapi.NewSignature) (adminapi.PolicyEdit, error) {
+	if len(req.Accounts) > maxTemplateAccounts {
+		return adminapi.PolicyEdit{}, Refuse(http.StatusBadRequest, "accounts", "many_accounts", strconv.Itoa(maxTemplateAccounts))
+	}
+	name := strings.Trim(req.Signature, "【】 \t\u3000")
+	isApproved := func() bool {
+		state, _ := s.signatureApproval(name)
+		return state.Passed()
+	}
+	if !slices.Contains(policytext.Parse(s.Store.Policy().Doc).Signatures, name) {
+		if err := s.askProvider(ctx, name, isApproved); err != nil {
+			return adminapi.PolicyEdit{}, err
+		}
+	}
+	return s.edit(ctx, req.EditOptions, "signature add "+shorten(name), func(d *draft) error {
+		if !slices.Contains(d.old.Signatures, name) {
+			state, cloudAccounts := s.signatureApproval(name)
+			if err := d.addSignature(name, state, cloudAccounts); err != nil {
+				return err
+			}
+		}
+		for _, id := range req.Accounts {
+			if _, err := d.account(id); err != nil {
+				return err
+			}
+		}
+		for i := range d.old.Accounts {
+			switch a := &d.old.Accounts[i]; {
+			case len(a.Signatures) == 0 || slices.Contains(a.Signatures, name):
+				d.answer.Accounts = append(d.answer.Accounts, a.SystemID)
+			case slices.Contains(req.Accounts, a.SystemID):
+				d.answer.Accounts = append(d.answer.Accounts, a.SystemID)
+				d.keep(policytext.Append(d.text, policytext.Path{"accounts", a.SystemID, "signatures"}, policytext.Quote(name)))
+			}
+		}
+		d.answer.Name = name
+		return nil
+	})
+}
+
+// signatureApproval returns the state of a signature at Alibaba Cloud, and the cloud accounts that may use it.
+func (s *Service) signatureApproval(name string) (state provider.AuditState, cloudAccounts []string) {
+	for _, c := range s.Bridge.Catalogs() {
+		for _, sign := range c.Signatures {
+			if c.Kind != "" || sign.Name != name {
+				continue
+			}
+			if !state.Passed() {
+				state = sign.State
+			}
+			if sign.State.Passed() {
+				cloudAccounts = append(cloudAccounts, c.Account)
+			}
+		}
+	}
+	return state, cloudAccounts
+}
+
+func (d *draft) addSignature(name string, state provider.AuditState, cloudAccounts []string) error {
+	switch {
+	case state == "":
+		return Refuse(http.StatusNotFound, "signature", "no_signature", shorten(name))
+	case !state.Passed():
+		return Refuse(http.StatusConflict, "signature", "template_"+string(state), name)
+	}
+	d.keep(policytext.Append(d.text, policytext.Path{"signatures"}, policytext.Quote(name)))
+	var able []configs.Route
+	for _, r := range d.old.Routes {
+		if r.Kind == configs.KindDysmsapi && slices.Contains(cloudAccounts, r.Account) {
+			able = append(able, r)
+		}
+	}
+	if slices.ContainsFunc(able, func(r configs.Route) bool { return len(r.Signatures) == 0 }) {
+		return nil
+	}
+	for _, r := range able {
+		d.keep(policytext.Append(d.text, policytext.Path{"routes", r.Name, "signatures"}, policytext.Quote(name)))
+	}
+	return nil
+}
+
+// usualSignature returns the only signature that can be meant: the only allowed one, or the one that
+// all other accounts use. It returns "" if there is a choice.
+func usualSignature(p *configs.Policy, allowed []string) (name string) {
+	if len(allowed) == 1 {
+		return allowed[0]
+	}
+	for i := range p.Accounts {
+		switch used := p.Accounts[i].SignName; {
+		case !slices.Contains(allowed, used):
+		case name != "" && name != used:
+			return ""
+		default:
+			name = used
+		}
+	}
+	return name
+}

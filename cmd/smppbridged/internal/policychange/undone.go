@@ -1,0 +1,86 @@
+package policychange
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/store"
+)
+
+const (
+	maxHistoryBytes = 32 << 20 // limits the time for which undoneChanges reads old versions
+	maxUndoneKeys   = 5        // named in one warning
+)
+
+// editReason matches the reasons that [Service.edit] stores.
+var editReason = regexp.MustCompile(`^(account (add|set|password|remove)|template add|signature add|price set) `)
+
+// undoneChanges returns a warning for each stored version whose change doc would undo, newest first.
+// No file has seen the change of a form or command, so any other value undoes it. The change of a
+// whole document is undone only by a return to an earlier value. The warnings show no values,
+// because these can be secret.
+func undoneChanges(s *store.Store, doc []byte) (warnings []string) {
+	cur := s.Policy()
+	next, after := policytext.Keys(policytext.Text(doc)), policytext.Keys(policytext.Text(cur.Doc))
+	open := differingKeys(after, next)
+	setBy := map[string]store.Policy{} // the version that gave each open key its value
+	undone, versions := map[uint64][]string{}, map[uint64]store.Policy{}
+	for version, budget := cur, maxHistoryBytes; len(open) > 0 && budget > 0 && version.Version > 1; budget -= len(version.Doc) {
+		earlier, err := s.PolicyVersion(version.Version - 1)
+		if err != nil { // The history ends here.
+			break
+		}
+		before := policytext.Keys(policytext.Text(earlier.Doc))
+		open = slices.DeleteFunc(open, func(key string) bool {
+			if before[key] == after[key] {
+				return false
+			}
+			if _, known := setBy[key]; !known {
+				setBy[key] = version
+			}
+			by := setBy[key]
+			if before[key] != next[key] && !editReason.MatchString(by.Reason) {
+				return false
+			}
+			undone[by.Version], versions[by.Version] = append(undone[by.Version], key), by
+			return true
+		})
+		version, after = earlier, before
+	}
+	for _, number := range slices.Backward(slices.Sorted(maps.Keys(undone))) {
+		warnings = append(warnings, undoWarning(versions[number], undone[number]))
+	}
+	return warnings
+}
+
+func differingKeys(a, b map[string]string) (keys []string) {
+	for key := range a {
+		if a[key] != b[key] {
+			keys = append(keys, key)
+		}
+	}
+	for key := range b {
+		if a[key] == "" {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+func undoWarning(p store.Policy, keys []string) string {
+	slices.Sort(keys)
+	named := strings.Join(keys[:min(len(keys), maxUndoneKeys)], ", ")
+	if more := len(keys) - maxUndoneKeys; more > 0 {
+		named += fmt.Sprintf(" and %d more keys", more)
+	}
+	what := ""
+	if editReason.MatchString(p.Reason) {
+		command, _, _ := strings.Cut(p.Reason, ": ") // The operator's own words can have a phone number.
+		what = " (" + command + ")"
+	}
+	return fmt.Sprintf("this undoes a change of version %d by %s%s: %s", p.Version, describe(p).By, what, named)
+}

@@ -1,0 +1,81 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+)
+
+// noSignature is the answer, and the value of --sign, for an account whose texts all have a signature.
+const noSignature = "none"
+
+// complete fills in what the flags leave open, and returns a note about a signature that nobody has
+// chosen. It asks only if the account can be added. A script's piped answer is always meant for the
+// question about the mainland.
+func (f *accountAddFlags) complete(cmd *cobra.Command, req *adminapi.NewAccount) (note string, err error) {
+	p, mayAsk := newPrompter(cmd), !f.yes && !f.DryRun
+	_, hasSign := req.Settings["sign_name"]
+	askMainland := mayAsk && req.Mainland == nil && req.Protocol == adminapi.ProtocolSMPP
+	askSign := mayAsk && p.terminal && !hasSign
+	if hasSign && !askMainland {
+		return "", nil
+	}
+	probe := *req
+	probe.DryRun = true
+	plan, err := adminapi.AddAccount.Call(cmd.Context(), f.node, probe, nil)
+	switch {
+	case err != nil && (askMainland || askSign):
+		return "", f.explain(cmd, err, true)
+	case err != nil:
+		return "", nil // The real request gives the error, and is audited.
+	case askMainland:
+		answer, err := askYesOrNo(cmd, translate(cmd, "edit.mainland", req.Account), plan.Mainland)
+		if err != nil {
+			return "", err
+		}
+		req.Mainland = &answer
+	}
+	switch {
+	case hasSign || len(plan.Signatures) < 2:
+		return "", nil
+	case askSign:
+		req.Settings["sign_name"], err = askSignature(p, plan)
+		return "", err
+	case plan.UsualSign == "":
+		return translate(cmd, "edit.warning", translate(cmd, "edit.no_sign", req.Account, f.words(cmd).Names(plan.Signatures))), nil
+	}
+	req.Settings["sign_name"] = plan.UsualSign
+	return translate(cmd, "edit.took_sign", plan.UsualSign), nil
+}
+
+// askSignature asks until the answer is one of the choices. It returns "" for no signature.
+func askSignature(p prompter, plan adminapi.PolicyEdit) (string, error) {
+	proposed := cmp.Or(plan.UsualSign, plan.Signatures[0])
+	for {
+		p.cmd.PrintErr(translate(p.cmd, "edit.ask_sign", strings.Join(plan.Signatures, ", "), proposed))
+		if !p.lines.Scan() {
+			return "", errors.New(translate(p.cmd, "edit.not_answered"))
+		}
+		switch answer := cmp.Or(strings.Trim(p.lines.Text(), "【】 \t"), proposed); {
+		case slices.Contains(plan.Signatures, answer):
+			return answer, nil
+		case answer == noSignature:
+			return "", nil
+		}
+	}
+}
+
+// existingPassword reads the password that a client already has.
+func existingPassword(cmd *cobra.Command) (string, error) {
+	password, err := inputPassword(cmd)
+	if err == nil && !policytext.IsPassword(password) {
+		err = errors.New(translate(cmd, "edit.password"))
+	}
+	return password, err
+}

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+func newAccountList() *cobra.Command {
+	cmd := newAccounts()
+	cmd.Use, cmd.Short = "list [SYSTEM_ID]", `The same as "smppctl accounts"`
+	return cmd
+}
+
+func newAccountRemove() *cobra.Command {
+	var f editFlags
+	cmd := &cobra.Command{
+		Use:   "remove SYSTEM_ID",
+		Short: "Remove an account",
+		Long: `Remove an account from the policy in force, after a question. Its sessions end, and its records stay.
+"smppctl policy rollback" brings it back.`,
+		Example: "  smppctl account remove crm",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			id, req := args[0], adminapi.AccountRemoval{EditOptions: f.EditOptions}
+			if !f.yes && !f.DryRun {
+				if err := f.confirmRemoval(cmd, id, req); err != nil {
+					return err
+				}
+			}
+			done, err := adminapi.RemoveAccount.Call(cmd.Context(), f.node, req, nil, id)
+			if err != nil {
+				return f.explain(cmd, err, f.DryRun)
+			}
+			return f.report(cmd, done, translate(cmd, "edit.removed", id))
+		},
+
+		ValidArgsFunction: firstArgument(completeName("account")),
+	}
+	f.add(cmd)
+	cmd.Flags().BoolVar(&f.EndWaiting, "end-waiting", false, "remove the account even if its waiting messages end undelivered")
+	return cmd
+}
+
+// confirmRemoval asks only if the account can be removed.
+func (f *editFlags) confirmRemoval(cmd *cobra.Command, id string, req adminapi.AccountRemoval) error {
+	req.DryRun = true
+	if _, err := adminapi.RemoveAccount.Call(cmd.Context(), f.node, req, nil, id); err != nil {
+		return f.explain(cmd, err, true)
+	}
+	report, err := f.briefReport(cmd, id)
+	if err != nil {
+		return err
+	}
+	for _, effect := range f.words(cmd).RemovalEffects(&report.Accounts[0]) {
+		cmd.PrintErrln(effect)
+	}
+	if yes, err := askYesOrNo(cmd, translate(cmd, "edit.remove", id), false); yes || err != nil {
+		return err
+	}
+	return errors.New(translate(cmd, "edit.not_confirmed"))
+}

@@ -1,0 +1,36 @@
+package doctor
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"smppbridge/bridge/billing"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store/journal"
+)
+
+// checkPrices names the classes that bills and budgets do not count.
+func (d *doctor) checkPrices(ctx context.Context) {
+	const recent = 31 * 24 * time.Hour
+	if d.policy == nil {
+		return
+	}
+	forgotten := billing.Unpriced(d.policy, nil)
+	if len(forgotten) > 0 {
+		d.add(Warn, "prices", d.text("doctor.unpriced", strings.Join(forgotten, ", ")), d.text("doctor.set_prices"))
+		return
+	}
+	if d.running.DataDir == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+	defer cancel()
+	// A node without a journal has no bills, so an error needs no finding.
+	sent, _ := adminapi.UnpricedClasses(ctx, d.adminClient(), journal.Filter{Since: time.Now().Add(-recent)})
+	sent = slices.DeleteFunc(sent, func(class string) bool { return d.policy.Classes[class].Cost > 0 })
+	if len(sent) > 0 { // A policy without any price is no fault.
+		d.ok("prices", "%s", d.text("doctor.no_prices", strings.Join(sent, ", ")))
+	}
+}

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"errors"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+func newPrice() *cobra.Command {
+	cmd := &cobra.Command{Use: "price", Short: "List or set the prices that bills and budgets use"}
+	cmd.AddCommand(newPriceList(), newPriceSet())
+	return cmd
+}
+
+func newPriceList() *cobra.Command {
+	var f showFlags
+	return f.add(&cobra.Command{
+		Use:   "list",
+		Short: "List the price of one segment in each class",
+		Args:  cobra.NoArgs,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return show(cmd, f, adminapi.GetPrices, printPrices, nil) },
+	})
+}
+
+func printPrices(out io.Writer, prices *adminapi.Prices) error {
+	table := newTable(out)
+	table.rowf("CLASS\tPRICE\tTEMPLATES")
+	for _, c := range prices.Classes {
+		price := "-"
+		if c.Price != 0 {
+			price = strconv.FormatFloat(c.Price, 'f', -1, 64)
+		}
+		table.rowf("%s\t%s\t%d", c.Class, price, c.Templates)
+	}
+	return table.Flush()
+}
+
+func newPriceSet() *cobra.Command {
+	var f editFlags
+	cmd := &cobra.Command{
+		Use:   "set CLASS=PRICE...",
+		Short: "Set the price of one segment in classes",
+		Long: `Set the "cost" of classes in the policy in force. An empty value removes a price.
+Messages keep the price that was in force when they were accepted.`,
+		Example: "  smppctl price set otp=0.045 notice=0.045 promotion=0.055",
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			req := adminapi.PriceChange{Prices: map[string]string{}, EditOptions: f.EditOptions}
+			for _, pair := range args {
+				class, price, ok := strings.Cut(pair, "=")
+				if _, repeated := req.Prices[class]; !ok || repeated {
+					return errors.New(translate(cmd, "edit.price_pair"))
+				}
+				req.Prices[class] = price
+			}
+			done, err := adminapi.SetPrices.Call(cmd.Context(), f.node, req, nil)
+			if err != nil {
+				return f.explain(cmd, err, f.DryRun)
+			}
+			return f.report(cmd, done, "")
+		},
+
+		ValidArgsFunction: cobra.NoFileCompletions,
+	}
+	f.add(cmd)
+	return cmd
+}

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+func newSignature() *cobra.Command {
+	var f editFlags
+	var accounts []string
+	add := &cobra.Command{
+		Use:   "add NAME",
+		Short: "Add an approved signature to the policy in force",
+		Long: `Add a signature that Alibaba Cloud has approved to the policy in force.
+Accounts without a list of signatures can use it at once. Name the other accounts with --account.
+"smppctl account set SYSTEM_ID sign=NAME" makes it the signature for texts without one.`,
+		Example: "  smppctl signature add 青禾体检",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			req := adminapi.NewSignature{Signature: args[0], Accounts: accounts, EditOptions: f.EditOptions}
+			done, err := adminapi.AddSignature.Call(cmd.Context(), f.node, req, nil)
+			if err != nil {
+				return f.explain(cmd, err, f.DryRun)
+			}
+			return f.report(cmd, done, translate(cmd, "edit.signature_added", oneLine(done.Name)), f.words(cmd).SignatureUsers(done))
+		},
+
+		ValidArgsFunction: cobra.NoFileCompletions,
+	}
+	f.add(add)
+	add.Flags().StringArrayVar(&accounts, "account", nil, "an `account` that may use the signature; can be repeated")
+	cmd := &cobra.Command{Use: "signature", Short: "Add an approved signature"}
+	cmd.AddCommand(add)
+	return cmd
+}
