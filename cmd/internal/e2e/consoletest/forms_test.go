@@ -120,7 +120,7 @@ func TestOperatorAddsAnAccountAndChangesItsPassword(t *testing.T) {
 		n.changes(0, []string{"old_password_hash"}, func() { b.confirm(b.say("Make a new password", "生成新密码")) })
 		password := b.secret()
 		b.fits()
-		b.follow("main a", b.say("See who", "查看谁"))
+		b.follow("main a", b.say("See who", "查看仍使用旧密码"))
 		b.see("#password", b.say("1 session still uses", "仍有 1 个会话使用旧密码"))
 		finish := b.say("End the old password", "停用旧密码")
 		b.openPanel(finish)
