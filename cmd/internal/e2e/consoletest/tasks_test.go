@@ -32,7 +32,7 @@ func TestShiftLeaderOpensTheErrorsBehindAFallingRate(t *testing.T) {
 		b.open(startNodeWithPast(t).console())
 		b.see("#problems .red", failingTemplate)
 		b.see(".figs", b.say("usual", "平时"))
-		b.openPanel(b.say("table", "表格"))
+		b.openPanel(b.say("table", "数据表"))
 		b.inspect()
 		b.follow("#problems .red a", failingTemplate)
 		b.see("h1", "%")

@@ -26,7 +26,7 @@ func TestUpdatesKeepAnOpenPanelAndShowTheirAge(t *testing.T) {
 		eval[int](b, `fetch = realFetch; update()`)
 		b.see("#policy-versions", "too early")
 		b.see("details[open]", b.say("Undo version 2", "撤回第 2 版"))
-		b.see("#stale", b.say("The part that you are using", "您正在使用的区域"))
+		b.see("#stale", b.say("The part that you are using", "当前操作区域"))
 
 		run(b, chromedp.KeyEvent("\x1b"))
 		b.see("details:not([open]) > summary:focus", "")

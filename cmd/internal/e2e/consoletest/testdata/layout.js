@@ -31,8 +31,8 @@
     const range = new Range(), text = JSON.stringify(node.data.trim().slice(0, 40))
     range.selectNode(node)
     for (const box of range.getClientRects()) {
-      // An open panel covers the page on purpose.
-      lines.push({...visiblePart(box, element, text), node, text, panel: element.closest('.act > form')})
+      // An open panel, and the notice about a held update, cover the page on purpose.
+      lines.push({...visiblePart(box, element, text), node, text, panel: element.closest('.act > form, #stale.held')})
     }
   }
 
