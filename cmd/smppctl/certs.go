@@ -46,6 +46,10 @@ To replace the CA without downtime:
      Copy each node's .crt and .key from NEW to that node.
   4. Wait for the same log message again. Copy NEW/ca.crt to every node as its ca_file.
 
+After "smppctl cluster add", the old CA is cluster_ca.crt beside the configuration. To keep using that
+command, create one certificate for the NODE smppbridge-shared in step 1. In step 3, copy it to every
+node as cluster.crt and cluster_key. If systemd passes the key, restart the nodes one by one.
+
 After step 4, certificates of the old CA cannot open new connections. Existing connections stay open.
 If a key was stolen, restart the nodes one by one to close them.`
 

@@ -399,11 +399,10 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	}
 	if s.console {
 		s.sayConsole(folder)
-		s.sayLaterSteps(folder)
-		return
+	} else {
+		s.say("open", "http://"+folder.Node.HTTP.Listen+"/")
 	}
-	s.say("open", "http://"+folder.Node.HTTP.Listen+"/")
-	if addr := folder.Node.HTTP.Listen; addr != adminapi.DefaultAddr {
+	if addr := folder.Node.HTTP.Listen; addr != adminapi.DefaultAddr && !s.console {
 		s.say("other_port", httpEnv, addr)
 	}
 	if folder.Service {

@@ -102,7 +102,7 @@ func (s *firstSetup) checkOffer(ctx context.Context, folder *setup.Folder, offer
 	var findings []doctor.Finding
 	err = folder.Rehearse(files, func(dir string) {
 		o := doctorOptions(filepath.Join(dir, setup.ConfigFile))
-		o.Endpoints = offer.Endpoints
+		o.Endpoints, o.Words = offer.Endpoints, terminalLanguage(s.cmd)
 		for _, f := range doctor.Run(ctx, o) {
 			f.Text, f.Advice = strings.ReplaceAll(f.Text, dir, folder.Dir), strings.ReplaceAll(f.Advice, dir, folder.Dir)
 			if f.Result != doctor.OK {

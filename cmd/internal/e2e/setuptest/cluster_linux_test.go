@@ -188,5 +188,19 @@ func TestAnInterruptedAddIsRepeated(t *testing.T) {
 	add.exits(0)
 	n1.ctl("", "cluster", "status", "--check").exits(0)
 
+	// n2 gets a new disk. The cluster keeps dialling its address meanwhile.
+	n2.daemon.kill()
+	if err := os.RemoveAll(n2.dir + "/data"); err != nil {
+		t.Fatal(err)
+	}
+	s.eventually("a degraded cluster", func() bool { return n1.ctl("", "cluster", "status", "--check").wait() == 2 })
+	add = n1.add("n2=" + n2.host)
+	if said := n2.join(n2.token(add)).exits(0).out.String(); strings.Contains(said, "does not have this token") {
+		t.Errorf("the cluster's own connections count as wrong tokens:\n%s", said)
+	}
+	n2.startNode()
+	add.exits(0)
+	n1.ctl("", "cluster", "status", "--check").exits(0)
+
 	n3.ctl("", "cluster", "leave").exits(0).says("Two voters")
 }

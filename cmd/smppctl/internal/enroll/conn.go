@@ -85,7 +85,7 @@ func dial(ctx context.Context, addr string, config *tls.Config) (*Conn, error) {
 
 // Accept returns the first connection that proves the token, and closes l. Handshakes run side by
 // side, so a silent or foreign client neither delays the member nor uses up the token. The first
-// failed handshake is passed to refused.
+// connection with another token is passed to refused.
 func (t Token) Accept(ctx context.Context, l net.Listener, refused func(from net.Addr)) (*Conn, error) {
 	defer l.Close()
 	config, err := t.config()
@@ -106,7 +106,7 @@ func (t Token) Accept(ctx context.Context, l net.Listener, refused func(from net
 				return
 			case <-ctx.Done():
 			}
-		} else if limited.Err() == nil && err != io.EOF {
+		} else if limited.Err() == nil && c.ConnectionState().ServerName == serverName {
 			first.Do(func() { refused(c.RemoteAddr()) })
 		}
 		_ = c.Close()

@@ -37,6 +37,10 @@ var (
 	tokenShape = regexp.MustCompile(`\b(\d{1,5})-([A-Z2-7]{52})\b`)
 )
 
+// serverName tells a connection with a token from others. A cluster keeps dialling the address of a
+// dead node.
+const serverName = "smppbridge-join"
+
 // A Token admits one transfer to one machine.
 type Token struct {
 	Port   int // the new node's cluster port
@@ -77,7 +81,9 @@ func (t Token) config() (*tls.Config, error) {
 		return nil, err
 	}
 	leaf, err := x509.ParseCertificate(der)
-	return pinned(tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}), err
+	config := pinned(tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf})
+	config.ServerName = serverName
+	return config, err
 }
 
 // pinned returns a configuration for either side. It accepts only a peer that has the same key.
