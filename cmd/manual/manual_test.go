@@ -225,6 +225,7 @@ func TestSearch(t *testing.T) {
 		{"zh", "状态报告", "zh/words.md"},
 		{"zh", "什么是签名模板", "zh/words.md"},
 		{"zh", "钉钉", "zh/monitoring.md#a-chat-group"},
+		{"zh", "乱码", "zh/smpp.md#alphabets"},
 		{"en", "err038每分钟", ""},
 		{"en", "038每分钟", "zh/support.md#errors-in-receipts"},
 		{"zh", "blindly", "en/words.md"},
