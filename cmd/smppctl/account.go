@@ -373,10 +373,10 @@ func newAccountSet() *cobra.Command {
 		Short: "Change the limits and other settings of an account",
 		Long: `Change keys of an account in the policy in force. The other lines of the policy stay as they are.
 
-KEY is any key of an account, such as rate, daily_quota, budget.month, bind.from, default_alphabet,
+KEY is a key of an account, such as rate, daily_quota, budget.month, bind.from, default_alphabet,
 templates or webhook. The flags of "account add" work as short names: quota, from, template, sign and
 alphabet. Commas separate the entries of a list, and the new list replaces the old one. An empty
-value restores the default.`,
+value restores the default. For system_id, password hashes and default_msg_ids, edit the policy.`,
 		Example: "  smppctl account set crm rate=80 from=10.0.0.7,10.0.1.0/24\n  smppctl account set crm quota=",
 		Args:    cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
