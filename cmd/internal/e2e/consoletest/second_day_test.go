@@ -20,7 +20,7 @@ func TestOperatorKeepsAPasswordAndRemovesTheAccount(t *testing.T) {
 		b.fill("#existing [name=password]", "lis2010")
 		b.follow("#existing button", b.say("Use this password", "使用该密码"))
 		must(t, n.client("lis", "lis2010", "13800138002").Run())
-		b.follow("main a", b.say("See who", "查看谁"))
+		b.follow("main a", b.say("See who", "查看仍使用旧密码"))
 		b.see("#password", b.say("was last used", "最近一次使用"))
 
 		b.open(n.console() + "/accounts/lis/settings")
