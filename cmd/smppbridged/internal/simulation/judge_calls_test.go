@@ -105,10 +105,10 @@ func (j *judge) checkSentOnce(m *message) {
 }
 
 // mayHaveChangedProvider reports whether the first SMS can have been repeated through the provider
-// of the second SMS. That needs an uncertain call at Alibaba Cloud, perhaps one that was never made.
+// of the second SMS. That needs a lost call at Alibaba Cloud, or a call that was never made.
 func (j *judge) mayHaveChangedProvider(m *message) bool {
 	lost := func(c *call) bool { _, sent := c.sms[m]; return m.uncertain(c) && !sent && !c.atTencent() }
-	return count(m.calls, (*call).atTencent) > 1 && (slices.ContainsFunc(m.calls, lost) || j.crashed(span{m.due(), m.ended()}))
+	return count(m.calls, (*call).atTencent) > 1 && slices.ContainsFunc(m.calls, lost) || j.crashed(span{m.due(), m.ended()})
 }
 
 func (j *judge) checkRepetition(m *message, first, next *call) {
