@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 )
@@ -36,6 +37,15 @@ func TestStatusReady(t *testing.T) {
 		_, addr := newClusterNode(t, map[string][]string{"/readyz": {answer}, "/v1/status": {"200 {}"}})
 		if out, err := runCommand(t, "", "status", "--ready", "--http", addr); exitCode(err) != want {
 			t.Errorf("%s: output = %q, error = %v; want the exit code %d", answer, out, err, want)
+		}
+	}
+}
+
+func TestInitJoinRefusesTheFlagsOfAFirstNode(t *testing.T) {
+	for flag, want := range map[string]string{"--console": "omit --console", "--account=crm": "omit --account", "--yes": "no whole token"} {
+		_, err := runCommand(t, "", "init", "--join", "--dir", t.TempDir(), "--listen", daemontest.FreeAddr(t), flag)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: error = %v, want %q", flag, err, want)
 		}
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/enroll"
@@ -21,10 +23,14 @@ const joinWithin = time.Hour
 
 // runJoin is "smppctl init --join". It gets the node's files from "smppctl cluster add".
 func (s *firstSetup) runJoin() error {
-	for _, flag := range []string{"key-file", "endpoint", "plain", "account", "sign", "queue", "mainland", "console"} {
-		if s.cmd.Flags().Changed(flag) {
-			return s.fail("join.flag", flag)
+	needless := ""
+	s.cmd.Flags().Visit(func(f *pflag.Flag) {
+		if !slices.Contains([]string{"join", "dir", "listen", "yes", "dry-run", "lang"}, f.Name) {
+			needless = f.Name
 		}
+	})
+	if needless != "" {
+		return s.fail("join.flag", needless)
 	}
 	folder, err := s.openFolder()
 	if err != nil {
