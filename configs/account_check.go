@@ -65,7 +65,7 @@ func (c *policyCheck) checkAccount(key string, a *Account) {
 
 func (c *policyCheck) checkDelivery(key string, a *Account) {
 	c.optional(key+".quality", a.Quality, "off", QualityPrefer)
-	c.durationOrZero(key+".second_way", "off", a.SecondWay, Duration(time.Second), Duration(10*time.Minute))
+	c.durationOrZero(key+".second_way", term("off"), a.SecondWay, Duration(time.Second), Duration(10*time.Minute))
 	c.optional(key+".pumping", a.Pumping, "off", PumpingAlert, PumpingPause)
 	c.optional(key+".dead_numbers", a.DeadNumbers, "off", DeadNumbersRefuse)
 }
@@ -111,13 +111,13 @@ func (c *policyCheck) checkSession(key string, s *Session) {
 	c.between(key+".window", s.Window, 1, 100_000)
 	c.between(key+".deliver_window", s.DeliverWindow, 1, 10_000)
 	const hour, minTimer = Duration(time.Hour), Duration(100 * time.Millisecond)
-	c.durationOrZero(key+".enquire_link", "the node's", s.EnquireLink, minTimer, hour)
-	c.durationOrZero(key+".response_timeout", "the node's", s.ResponseTimeout, minTimer, hour)
+	c.durationOrZero(key+".enquire_link", term("the node's"), s.EnquireLink, minTimer, hour)
+	c.durationOrZero(key+".response_timeout", term("the node's"), s.ResponseTimeout, minTimer, hour)
 }
 
 // durationOrZero checks that value is 0 or lies between lo and hi. The parameter "zero" is the
 // meaning of 0 in the error message, for example "off".
-func (c *checker) durationOrZero(key, zero string, value, lo, hi Duration) {
+func (c *checker) durationOrZero(key string, zero error, value, lo, hi Duration) {
 	if value != 0 && (value < lo || value > hi) {
 		c.addf(key, "%s is out of range; allowed: 0s (%s), or %s to %s", value, zero, lo, hi)
 	}
@@ -129,9 +129,9 @@ func (c *policyCheck) checkQuirks(key string, a *Account) {
 	c.oneOf(key+".default_alphabet", a.DefaultAlphabet, "gsm", "ascii", "latin1", "utf8", "gbk")
 	c.oneOf(key+".ack", a.Ack, "stored", "submitted")
 	c.durationBetween(key+".ack_within", a.AckWithin, Duration(time.Second), Duration(time.Minute))
-	c.durationOrZero(key+".dedupe", "off", a.Dedupe, Duration(time.Second), Duration(24*time.Hour))
-	c.durationOrZero(key+".parts_timeout", "5m", a.PartsTimeout, Duration(time.Minute), Duration(24*time.Hour))
-	c.durationOrZero(key+".learn", "off", a.Learn, Duration(time.Minute), Duration(35*24*time.Hour))
+	c.durationOrZero(key+".dedupe", term("off"), a.Dedupe, Duration(time.Second), Duration(24*time.Hour))
+	c.durationOrZero(key+".parts_timeout", term("5m"), a.PartsTimeout, Duration(time.Minute), Duration(24*time.Hour))
+	c.durationOrZero(key+".learn", term("off"), a.Learn, Duration(time.Minute), Duration(35*24*time.Hour))
 	c.oneOf(key+".priority_flag", a.Priority, "prefer", "ignore")
 	c.oneOf(key+".message_id", a.MessageID, "hex10", "hex8", "dec10")
 	c.oneOf(key+".error_body", a.ErrorBody, "usual", "none", "empty")
@@ -161,8 +161,8 @@ func (c *policyCheck) checkDefaultMsgIDs(key string, a *Account) {
 // checkReferences checks the templates and SMS signatures (sender names) that an account refers
 // to.
 func (c *policyCheck) checkReferences(key string, a *Account) {
-	c.list(key+".templates", a.Templates, "template", func(code string) bool { return c.templates[code] != nil })
-	c.list(key+".signatures", a.Signatures, "signature", func(s string) bool { return c.signatures[s] })
+	c.list(key+".templates", a.Templates, term("template"), func(code string) bool { return c.templates[code] != nil })
+	c.list(key+".signatures", a.Signatures, term("signature"), func(s string) bool { return c.signatures[s] })
 	switch {
 	case a.SignName == "":
 	case !c.signatures[a.SignName]:
@@ -184,7 +184,7 @@ func (c *policyCheck) checkReferences(key string, a *Account) {
 }
 
 // The list method reports an error for each unknown or repeated item.
-func (c *policyCheck) list(key string, items []string, what string, known func(string) bool) {
+func (c *policyCheck) list(key string, items []string, what error, known func(string) bool) {
 	seen := map[string]bool{}
 	for i, item := range items {
 		at := fmt.Sprintf("%s[%d]", key, i)

@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+
+	"smppbridge/configs/textfile"
 )
 
 // LoginRequired is the value of http.login that closes the admin listener until a user exists.
@@ -110,13 +112,13 @@ func (o *OIDC) check(c *checker) {
 	}
 }
 
-func (h *HTTP) warnings() (w []string) {
+func (h *HTTP) warnings() (w []error) {
 	if h.Listen != "" && !isLoopback(h.Listen) {
 		if h.Login != LoginRequired {
-			w = append(w, "http.listen: the admin listener is not on loopback: anyone who reaches "+h.Listen+" can read the whole state, with every text and number, change the policy, pause sending, and remove members from the cluster, unless the cluster has users (smppctl user add)")
+			w = append(w, textfile.Errorf("http.listen: the admin listener is not on loopback: anyone who reaches %s can read the whole state, with every text and number, change the policy, pause sending, and remove members from the cluster, unless the cluster has users (smppctl user add)", h.Listen))
 		}
 		if h.Insecure && !h.TLS.Used() {
-			w = append(w, "http.insecure: passwords and tokens cross the network unencrypted to "+h.Listen+"; use it only on an isolated network")
+			w = append(w, textfile.Errorf("http.insecure: passwords and tokens cross the network unencrypted to %s; use it only on an isolated network", h.Listen))
 		}
 	}
 	return append(w, orZero(h.Proxy).warnings("http.proxy.from")...)

@@ -4,6 +4,8 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+
+	"smppbridge/configs/textfile"
 )
 
 // BindHTTP is a value for an account's bind.types list. It lets the account use the HTTP API.
@@ -51,23 +53,23 @@ func (t HTTPTLS) check(c *checker, key string) {
 	}
 }
 
-func (a *API) warnings() (w []string) {
+func (a *API) warnings() (w []error) {
 	switch {
 	case a.Listen == "":
 		return nil
 	case a.TLS.Used() || isLoopback(a.Listen):
 	case a.Insecure:
-		w = append(w, "api.insecure: passwords, texts and numbers cross the network unencrypted to "+a.Listen+"; use it only on an isolated network")
+		w = append(w, textfile.Errorf("api.insecure: passwords, texts and numbers cross the network unencrypted to %s; use it only on an isolated network", a.Listen))
 	case len(a.Proxy.From) == 0:
-		w = append(w, "api.listen: requests from other machines are refused; set api.tls, api.proxy.from or api.insecure")
+		w = append(w, textfile.Errorf("api.listen: requests from other machines are refused; set api.tls, api.proxy.from or api.insecure"))
 	}
 	return append(w, a.Proxy.warnings("api.proxy.from")...)
 }
 
-func (p HTTPProxy) warnings(key string) (w []string) {
+func (p HTTPProxy) warnings(key string) (w []error) {
 	for _, from := range p.Networks() {
 		if from.Bits() == 0 {
-			w = append(w, key+": "+from.String()+": every client can claim any source address")
+			w = append(w, textfile.Errorf("%s: %s: every client can claim any source address", key, from))
 		}
 	}
 	return w

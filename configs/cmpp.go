@@ -3,6 +3,8 @@ package configs
 import (
 	"fmt"
 	"slices"
+
+	"smppbridge/configs/textfile"
 )
 
 // ProtocolCMPP is the value of the account key "protocol" for clients of China Mobile's CMPP.
@@ -76,21 +78,21 @@ func (c *policyCheck) checkProtocol(key string, a *Account) {
 	}
 }
 
-func cmppWarnings(p *Policy) (w []string) {
+func cmppWarnings(p *Policy) (w []error) {
 	for i := range p.Accounts {
 		a := &p.Accounts[i]
 		if a.Protocol != ProtocolCMPP {
 			continue
 		}
 		if len(a.Bind.From) == 0 {
-			w = append(w, fmt.Sprintf("accounts[%d].bind.from: a recorded CMPP login can be replayed; list the addresses of the clients", i))
+			w = append(w, textfile.Errorf("accounts[%d].bind.from: a recorded CMPP login can be replayed; list the addresses of the clients", i))
 		}
 		const small = "accounts[%d].%s: a CMPP submit can have %d numbers, but one with more than %d is refused"
 		if a.Rate > 0 && a.Burst < cmppGroupMax {
-			w = append(w, fmt.Sprintf(small, i, "burst", cmppGroupMax, a.Burst))
+			w = append(w, textfile.Errorf(small, i, "burst", cmppGroupMax, a.Burst))
 		}
 		if a.Window > 0 && a.Window < cmppGroupMax {
-			w = append(w, fmt.Sprintf(small, i, "window", cmppGroupMax, a.Window))
+			w = append(w, textfile.Errorf(small, i, "window", cmppGroupMax, a.Window))
 		}
 	}
 	return w

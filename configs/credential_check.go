@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"smppbridge/configs/textfile"
 )
 
 // credentialSources lists the allowed values of a credential's "source" setting.
@@ -62,7 +64,7 @@ func (cred *Credential) checkUse(c *checker, key string) {
 		case k.value == "" && slices.Contains(strings.Fields(k.neededBy), cred.Source):
 			c.addf(key+"."+k.name, "is missing; source: %s needs one", cred.Source)
 		case k.value != "" && !slices.Contains(users, cred.Source):
-			c.addf(key+"."+k.name, "is not used by source: %s; remove it, or use source: %s", cred.Source, strings.Join(users, " or "))
+			c.addf(key+"."+k.name, "is not used by source: %s; remove it, or use source: %s", cred.Source, alternatives(users))
 		}
 	}
 	if cred.RoleDuration != 0 && !slices.Contains(strings.Fields(roles), cred.Source) {
@@ -72,9 +74,13 @@ func (cred *Credential) checkUse(c *checker, key string) {
 
 // checkRole checks the format of the role settings.
 func (cred *Credential) checkRole(c *checker, key string) {
-	for _, arn := range []struct{ name, value, noun, kind string }{
-		{"role_arn", cred.RoleARN, "role", "role"},
-		{"oidc_provider_arn", cred.ProviderARN, "provider", "oidc-provider"},
+	for _, arn := range []struct {
+		name, value string
+		noun        error
+		kind        string
+	}{
+		{"role_arn", cred.RoleARN, term("role"), "role"},
+		{"oidc_provider_arn", cred.ProviderARN, term("provider"), "oidc-provider"},
 	} {
 		if arn.value != "" && (!arnShape.MatchString(arn.value) || !strings.Contains(arn.value, ":"+arn.kind+"/")) {
 			c.addf(key+"."+arn.name, "%s "+arnRule, quote(arn.value), arn.noun, arn.kind)
@@ -137,4 +143,12 @@ func (n *Node) checkBase(c *checker, name string) {
 		}
 		at = next
 	}
+}
+
+// alternatives joins names with "or".
+func alternatives(names []string) error {
+	if len(names) < 2 {
+		return textfile.Errorf("%s", strings.Join(names, ""))
+	}
+	return textfile.Errorf("%s or %v", names[0], alternatives(names[1:]))
 }

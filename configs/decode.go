@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"smppbridge/configs/textfile"
 )
 
 // maxDocument is the maximum size of a YAML document in bytes. The size is limited because a
@@ -44,7 +46,7 @@ const emptyDocument = "the document is empty"
 type defaulter interface{ setDefaults() }
 
 // A hinter gives advice about common wrong keys.
-type hinter interface{ hint(key string) string }
+type hinter interface{ hint(key string) term }
 
 // decode decodes the document b into a struct pointer. It does not stop at the first error. The
 // checker records all errors and the line number of every key.
@@ -100,13 +102,13 @@ var (
 // syntax records a YAML syntax error. YAML reads an unquoted password that begins with * as an
 // alias. The recorded error therefore never shows the name of an alias.
 func (c *checker) syntax(b []byte, err error) {
-	msg, line := "cannot be read", 0
+	msg, line := term("cannot be read"), 0
 	if m := unknownName.FindStringSubmatch(err.Error()); m != nil {
 		before, _, _ := bytes.Cut(b, []byte("*"+m[1]))
-		line, msg = 1+bytes.Count(before, []byte("\n")), aliasRule
+		line, msg = 1+bytes.Count(before, []byte("\n")), term(aliasRule)
 	} else if m := syntaxLine.FindStringSubmatch(err.Error()); m != nil {
 		line, _ = strconv.Atoi(m[1]) // 0 for an error without a line number
-		msg = m[2]
+		msg = term(m[2])
 	}
 	c.lines[""], c.notYAML = line, true
 	c.addf("", "not YAML: %s", msg)
@@ -222,19 +224,19 @@ func (c *checker) pairs(key string, n *yaml.Node, f func(name string, val *yaml.
 	for i := 0; i+1 < len(n.Content) && !c.full(); i += 2 {
 		k, val := n.Content[i], n.Content[i+1]
 		if k.Kind != yaml.ScalarNode || k.Tag == "!!merge" {
-			c.addAt(k.Line, key, "a key must be plain text; merge keys (<<) are not supported")
+			c.addAt(k.Line, key, term("a key must be plain text; merge keys (<<) are not supported"))
 			continue
 		}
 		if !keyShape.MatchString(k.Value) {
 			// Inside {…}, YAML splits an unquoted password hash at its commas and reads the
 			// pieces as keys. An invalid key can therefore be secret, and the error must not
 			// show it.
-			c.addAt(k.Line, key, "a key here, not shown, is not made of letters, digits, \".\", \"_\" and \"-\"; a value with commas needs quotes inside {}")
+			c.addAt(k.Line, key, term("a key here, not shown, is not made of letters, digits, \".\", \"_\" and \"-\"; a value with commas needs quotes inside {}"))
 			continue
 		}
 		at := join(key, k.Value)
 		if first, ok := seen[k.Value]; ok {
-			c.addAt(k.Line, at, fmt.Sprintf("repeated; it is already in line %d", first))
+			c.addAt(k.Line, at, textfile.Errorf("repeated; it is already in line %d", first))
 			continue
 		}
 		seen[k.Value], c.lines[at] = k.Line, k.Line
@@ -245,16 +247,16 @@ func (c *checker) pairs(key string, n *yaml.Node, f func(name string, val *yaml.
 // scalar decodes a string, number, boolean or duration. It checks the type strictly, because
 // the YAML package would read 1.5 as 1 and "on" as true.
 func (c *checker) scalar(key string, n *yaml.Node, v reflect.Value) {
-	want, tags := "text", []string(nil)
+	want, tags := term("text"), []string(nil)
 	switch {
 	case v.Type() == reflect.TypeFor[Duration]():
-		want = "a duration such as 30s, 5m or 48h"
+		want = term("a duration such as 30s, 5m or 48h")
 	case v.Kind() == reflect.Bool:
-		want, tags = "true or false", []string{"!!bool"}
+		want, tags = term("true or false"), []string{"!!bool"}
 	case v.Kind() == reflect.Int:
-		want, tags = "a whole number", []string{"!!int"}
+		want, tags = term("a whole number"), []string{"!!int"}
 	case v.Kind() == reflect.Float64:
-		want, tags = "a number", []string{"!!int", "!!float"}
+		want, tags = term("a number"), []string{"!!int", "!!float"}
 	}
 	if slices.Contains(tags, "!!int") {
 		n = c.decimal(n)
@@ -300,14 +302,14 @@ func sortedKeys[V any](m map[string]V) []string {
 
 func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.Tag == "!!null" }
 
-func kindOf(n *yaml.Node) string {
+func kindOf(n *yaml.Node) term {
 	switch n.Kind {
 	case yaml.MappingNode:
-		return "keys with values"
+		return term("keys with values")
 	case yaml.SequenceNode:
-		return "a list"
+		return term("a list")
 	default:
-		return "a single value"
+		return term("a single value")
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"smppbridge/configs/textfile"
 )
 
 // A Dialect lets HTTP callers of another gateway send without a change. It renames the fields of
@@ -92,7 +94,7 @@ func (c *policyCheck) checkDialects() {
 	}
 	for i := 0; i < len(c.Accounts) && !c.full(); i++ {
 		key, a := fmt.Sprintf("accounts[%d].dialects", i), &c.Accounts[i]
-		c.list(key, a.Dialects, "dialect", func(name string) bool { return names[name] })
+		c.list(key, a.Dialects, term("dialect"), func(name string) bool { return names[name] })
 		if len(a.Dialects) > 0 && len(a.Bind.Types) > 0 && !slices.Contains(a.Bind.Types, BindHTTP) {
 			c.addf(key, "needs HTTP; add http to bind.types")
 		}
@@ -113,11 +115,11 @@ func (c *policyCheck) checkAnswer(key string, a *DialectAnswer) {
 	}
 }
 
-func dialectWarnings(p *Policy) (w []string) {
+func dialectWarnings(p *Policy) (w []error) {
 	for i := range p.Accounts {
 		a := &p.Accounts[i]
 		if a.Dedupe == 0 && len(a.Dialects) > 0 && slices.ContainsFunc(p.Dialects, func(d Dialect) bool { return d.Fields.Ref == "" && slices.Contains(a.Dialects, d.Name) }) {
-			w = append(w, fmt.Sprintf("accounts[%d].dedupe: %s has a dialect without a ref, so a request that is repeated after a timeout sends a second SMS; set dedupe: 60s", i, quote(a.SystemID)))
+			w = append(w, textfile.Errorf("accounts[%d].dedupe: %s has a dialect without a ref, so a request that is repeated after a timeout sends a second SMS; set dedupe: 60s", i, quote(a.SystemID)))
 		}
 	}
 	return w

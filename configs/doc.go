@@ -19,7 +19,8 @@
 // resolves paths. The policy is replicated, and all nodes must read it in the same way. The
 // result of [ParseStoredPolicy] therefore depends only on the document.
 //
-// Errors and warnings of this package never contain a password hash or a secret.
+// Errors and warnings of this package never contain a password hash or a secret. They keep their
+// formats for translation, so make them with textfile.Errorf, and their fixed parts with term.
 //
 // # Files
 //

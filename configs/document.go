@@ -2,7 +2,6 @@ package configs
 
 import (
 	"bytes"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -105,8 +104,8 @@ func (c *checker) nameLookalikes() {
 	for i, rest := 0, c.text; len(rest) > 0 && len(causes) < maxFaults; i++ {
 		length := lineLength(rest)
 		line := string(bytes.Trim(rest[:length], "\r\n"))
-		if name := c.syntaxCause(line); name != "" {
-			causes = append(causes, Fault{File: c.file, Line: i + 1, Msg: name})
+		if cause := c.syntaxCause(line); cause != nil {
+			causes = append(causes, newFault(c.file, i+1, "", cause))
 		}
 		if rest = rest[length:]; line != "" {
 			line = strings.Trim(freeText.ReplaceAllString(line, ""), " ")
@@ -114,8 +113,8 @@ func (c *checker) nameLookalikes() {
 		if line == "" {
 			continue
 		}
-		if name := lookalike(line); name != "" && (c.faulty[""] || errorLines[i+1] || errorLines[previous]) {
-			causes = append(causes, Fault{File: c.file, Line: i + 1, Msg: name})
+		if cause := lookalike(line); cause != nil && (c.faulty[""] || errorLines[i+1] || errorLines[previous]) {
+			causes = append(causes, newFault(c.file, i+1, "", cause))
 		}
 		previous = i + 1
 	}
@@ -124,47 +123,47 @@ func (c *checker) nameLookalikes() {
 
 // syntaxCause names a character of the line that can explain the document's syntax error. The
 // parser gives either no cause or no line for these characters.
-func (c *checker) syntaxCause(line string) string {
+func (c *checker) syntaxCause(line string) error {
 	if !c.notYAML {
-		return ""
+		return nil
 	}
 	if indent := line[:len(line)-len(strings.TrimLeft(line, " \t-"))]; strings.Contains(indent, "\t") {
-		return "a tab indents this line; replace it with spaces"
+		return term("a tab indents this line; replace it with spaces")
 	}
 	for _, r := range line {
 		switch {
 		case r == '\v', r == '\f', r == '\u0085', r == '\u2028', r == '\u2029':
-			return fmt.Sprintf(`a word processor's line break (%U) is in this line; remove it, or write \n inside double quotes`, r)
+			return textfile.Errorf(`a word processor's line break (%U) is in this line; remove it, or write \n inside double quotes`, r)
 		case unicode.IsControl(r) && r != '\t', r == 0xFFFE, r == 0xFFFF:
-			return fmt.Sprintf("a control character (%U) is in this line; remove it", r)
+			return textfile.Errorf("a control character (%U) is in this line; remove it", r)
 		}
 	}
-	return ""
+	return nil
 }
 
-// lookalike checks the first non-ASCII character of a line. It returns an error message if that
+// lookalike checks the first non-ASCII character of a line. It returns an error if that
 // character is invisible or resembles an ASCII character. Later characters are not checked,
 // because full-width punctuation is normal in Chinese text.
-func lookalike(line string) string {
+func lookalike(line string) error {
 	const format = "%s is in this line; replace it with %s"
 	for _, c := range line {
 		switch folded := textfile.Fold(string(c)); {
 		case c < utf8.RuneSelf:
 		case folded == string(c):
-			return ""
+			return nil
 		case folded == "":
-			return fmt.Sprintf("an invisible character (%U) is in this line; remove it", c)
+			return textfile.Errorf("an invisible character (%U) is in this line; remove it", c)
 		case folded == ":":
-			return fmt.Sprintf(format, "a full-width colon (：)", `":", and put a space before a value`)
+			return textfile.Errorf(format, term("a full-width colon (：)"), term(`":", and put a space before a value`))
 		case folded == ",":
-			return fmt.Sprintf(format, "a full-width comma", `","`)
+			return textfile.Errorf(format, term("a full-width comma"), term(`","`))
 		case c == '\u3000':
-			return fmt.Sprintf(format, "a full-width space (U+3000)", "ordinary spaces")
+			return textfile.Errorf(format, term("a full-width space (U+3000)"), term("ordinary spaces"))
 		case folded == " ":
-			return fmt.Sprintf(format, "a non-breaking or typographic space", "an ordinary space")
+			return textfile.Errorf(format, term("a non-breaking or typographic space"), term("an ordinary space"))
 		default:
-			return fmt.Sprintf(format, "a full-width or typographic character", "its ASCII form")
+			return textfile.Errorf(format, term("a full-width or typographic character"), term("its ASCII form"))
 		}
 	}
-	return ""
+	return nil
 }

@@ -1,11 +1,12 @@
 package configs
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"smppbridge/configs/textfile"
 )
 
 // A Duration is a time.Duration that is written as "90s", "5m" or "48h" in YAML.
@@ -31,7 +32,7 @@ func (d Duration) String() string {
 func (d *Duration) UnmarshalYAML(n *yaml.Node) error {
 	v, err := time.ParseDuration(n.Value)
 	if err != nil || n.Kind != yaml.ScalarNode {
-		return fmt.Errorf("line %d: not a duration", n.Line)
+		return textfile.Errorf("line %d: not a duration", n.Line)
 	}
 	*d = Duration(v)
 	return nil

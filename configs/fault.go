@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"smppbridge/configs/textfile"
 )
 
 // A Fault is one error in a YAML document, such as a node configuration or a policy.
@@ -17,7 +19,32 @@ type Fault struct {
 	// document.
 	Key string
 	Msg string // describes the problem and the allowed values
+
+	cause error // Msg with its format and arguments, or nil
 }
+
+// newFault returns a fault whose message is the text of cause.
+func newFault(file string, line int, key string, cause error) Fault {
+	f := Fault{File: file, Line: line, Key: key, Msg: cause.Error(), cause: cause}
+	if len(f.Msg) > maxMsg {
+		f.Msg, f.cause = strings.ToValidUTF8(f.Msg[:maxMsg], "")+"…", nil
+	}
+	return f
+}
+
+// Unwrap returns Msg as an error. See [textfile.Errorf] for translating it.
+func (f Fault) Unwrap() error {
+	if f.cause == nil {
+		return term(f.Msg)
+	}
+	return f.cause
+}
+
+// A term is a fixed part of a message. It can be translated like a result of [textfile.Errorf].
+type term string
+
+func (t term) Error() string                       { return string(t) }
+func (t term) Phrase() (format string, args []any) { return string(t), nil }
 
 // Error returns "file:line: key: message" and omits the unknown parts.
 func (f Fault) Error() string {
@@ -90,17 +117,14 @@ func (c *checker) addf(key, format string, args ...any) {
 	}
 	c.faulty[key] = true
 	if !c.full() {
-		c.addAt(c.line(key), key, fmt.Sprintf(format, args...))
+		c.addAt(c.line(key), key, textfile.Errorf(format, args...))
 	}
 }
 
 // addAt records an error at the given line, even if key already has an error.
-func (c *checker) addAt(line int, key, msg string) {
-	if len(msg) > maxMsg {
-		msg = strings.ToValidUTF8(msg[:maxMsg], "") + "…"
-	}
+func (c *checker) addAt(line int, key string, cause error) {
 	if !c.full() {
-		c.faults = append(c.faults, Fault{File: c.file, Line: line, Key: key, Msg: msg})
+		c.faults = append(c.faults, newFault(c.file, line, key, cause))
 	}
 }
 

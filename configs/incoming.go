@@ -81,7 +81,7 @@ func (c *policyCheck) checkOptOut(key string, o *OptOut) {
 	seen := map[string]bool{}
 	c.optWords(key+".words", o.Words, seen)
 	c.optWords(key+".in", o.In, seen)
-	c.list(key+".classes", o.Classes, "class", func(name string) bool { return slices.Contains(sortedKeys(c.Classes), name) })
+	c.list(key+".classes", o.Classes, term("class"), func(name string) bool { return slices.Contains(sortedKeys(c.Classes), name) })
 }
 
 // optWords checks opt-out or opt-in words. It ignores case when it looks for duplicates.

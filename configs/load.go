@@ -1,8 +1,6 @@
 package configs
 
 import (
-	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -10,6 +8,7 @@ import (
 	"strings"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 // ParseNode parses and validates a node configuration. The first argument is the file name for
@@ -130,12 +129,12 @@ func LoadPolicy(path string) (*Policy, error) {
 func readDocument(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("open configuration: %w", err)
+		return nil, textfile.Errorf("open configuration: %w", err)
 	}
 	defer f.Close()
 	b, err := io.ReadAll(io.LimitReader(f, maxDocument+1))
 	if err != nil {
-		return nil, fmt.Errorf("read configuration: %w", err)
+		return nil, textfile.Errorf("read configuration: %w", err)
 	}
 	return b, nil
 }
@@ -210,7 +209,7 @@ func (c *checker) path(key, file, dir string) string {
 }
 
 // errSecret is returned for a file that holds an invalid secret.
-var errSecret = errors.New("the secret in it " + secretRule)
+var errSecret = textfile.Errorf("the secret in it " + secretRule)
 
 // maxSecretFile is the maximum number of bytes read from the callback's secret file.
 const maxSecretFile = 1 << 10
@@ -224,11 +223,11 @@ func (cb Callback) ReadSecret() (string, error) {
 	}
 	text, err := credfile.ReadPrivate(cb.SecretFile, maxSecretFile)
 	if err != nil {
-		return "", fmt.Errorf("read callback secret: %s: %w", cb.SecretFile, err)
+		return "", textfile.Errorf("read callback secret: %s: %w", cb.SecretFile, err)
 	}
 	secret := secretIn(text)
 	if !secretShape.MatchString(secret) {
-		return "", fmt.Errorf("read callback secret: %s: %w", cb.SecretFile, errSecret)
+		return "", textfile.Errorf("read callback secret: %s: %w", cb.SecretFile, errSecret)
 	}
 	return secret, nil
 }

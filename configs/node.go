@@ -241,10 +241,10 @@ func (n *Node) complete() {
 	}
 }
 
-func (c *Credential) hint(key string) string {
+func (c *Credential) hint(key string) term {
 	switch key {
 	case "access_key_id", "access_key_secret", "access_key", "secret":
-		return "keys do not belong in the configuration; use source: file, or another source"
+		return term("keys do not belong in the configuration; use source: file, or another source")
 	}
 	return ""
 }

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"smppbridge/configs/textfile"
 )
 
 var (
@@ -73,7 +75,7 @@ func (n *Node) checkCallback(c *checker) {
 	case cb.Secret != "" && cb.SecretFile != "":
 		c.addf("callback.secret", "is set together with callback.secret_file; allowed: one of the two")
 	case cb.Secret != "" && !secretShape.MatchString(cb.Secret):
-		c.addf("callback.secret", "%s", secretRule)
+		c.addf("callback.secret", secretRule)
 	case cb.Listen != "" && cb.Secret == "" && cb.SecretFile == "":
 		c.addf("callback.secret", "is missing; the listener has no other authentication. Set callback.secret_file or callback.secret, or listen: \"\"")
 	}
@@ -136,21 +138,24 @@ func (n *Node) isOptionalListener(key string) bool {
 }
 
 // Warnings returns one sentence for each setting that is valid but risky.
-func (n *Node) Warnings() []string {
+func (n *Node) Warnings() []string { return texts(n.WarningErrors()) }
+
+// WarningErrors is like [Node.Warnings]. See [textfile.Errorf] for translating the results.
+func (n *Node) WarningErrors() []error {
 	w := append(n.API.warnings(), n.HTTP.warnings()...)
 	if a := n.Callback.Listen; a != "" && !isLoopback(a) {
-		w = append(w, "callback.listen: reports and their secret cross the network in plain HTTP to "+a+": put a TLS proxy in front of it")
+		w = append(w, textfile.Errorf("callback.listen: reports and their secret cross the network in plain HTTP to %s: put a TLS proxy in front of it", a))
 	}
 	if cl := n.Cluster; cl.Insecure && !(isLoopback(cl.Listen) && (cl.Advertise == "" || isLoopback(cl.Advertise))) {
-		w = append(w, "cluster.insecure: texts and numbers cross the network unencrypted, and anyone who reaches "+cl.Listen+" can read and write the state; use it only on an isolated network")
+		w = append(w, textfile.Errorf("cluster.insecure: texts and numbers cross the network unencrypted, and anyone who reaches %s can read and write the state; use it only on an isolated network", cl.Listen))
 	}
 	for _, from := range n.SMPP.Proxy.Networks() {
 		if from.Bits() == 0 {
-			w = append(w, "smpp.proxy.from: "+from.String()+": every client can claim any source address")
+			w = append(w, textfile.Errorf("%s: %s: every client can claim any source address", "smpp.proxy.from", from))
 		}
 	}
 	if n.Callback.Listen == "" {
-		w = append(w, "callback.listen: no reports can be pushed to this node")
+		w = append(w, textfile.Errorf("callback.listen: no reports can be pushed to this node"))
 	}
 	return w
 }

@@ -2,7 +2,6 @@ package configs
 
 import (
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -10,6 +9,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // These bounds prevent overflows in rate limiters and counters. No realistic policy reaches
@@ -72,7 +73,7 @@ func (p *Policy) check(c *checker) {
 	}
 	pc.checkAccountRoutes()
 	pc.checkQueues()
-	pc.durationOrZero("sync.every", "never", p.Sync.Every, Duration(time.Minute), Duration(24*time.Hour))
+	pc.durationOrZero("sync.every", term("never"), p.Sync.Every, Duration(time.Minute), Duration(24*time.Hour))
 	pc.checkCaps()
 	pc.checkDialects()
 	pc.checkReconcile()
@@ -223,16 +224,16 @@ func variables(text string) (map[string]bool, error) {
 		name, rest, closed := strings.Cut(after, "}")
 		switch {
 		case !closed || !varShape.MatchString(name):
-			return names, fmt.Errorf("variable %d is not of the form ${name}; allowed in a name: letters, digits and \"_\"", len(names)+1)
+			return names, textfile.Errorf("variable %d is not of the form ${name}; allowed in a name: letters, digits and \"_\"", len(names)+1)
 		case names[name]:
-			return names, fmt.Errorf("variable ${%s} appears twice; allowed: once", name)
+			return names, textfile.Errorf("variable ${%s} appears twice; allowed: once", name)
 		}
 		names[name], text = true, rest
 	}
 }
 
 // errHash is the error for an invalid password hash. It does not show the hash.
-var errHash = errors.New("not an argon2id hash; use the output of `smppctl hash-password`")
+var errHash = textfile.Errorf("not an argon2id hash; use the output of `smppctl hash-password`")
 
 var hashShape = regexp.MustCompile(`^\$argon2id\$v=19\$m=(\d{1,7}),t=(\d{1,3}),p=(\d{1,3})\$([A-Za-z0-9+/]{11,86})\$([A-Za-z0-9+/]{22,86})$`)
 
@@ -252,7 +253,7 @@ func checkHash(hash string) error {
 	rounds, _ := strconv.Atoi(m[2])
 	threads, _ := strconv.Atoi(m[3])
 	if memory < 8*threads || memory > 256<<10 || rounds < 1 || rounds > 16 || threads < 1 || threads > 16 {
-		return errors.New("an argon2id hash with parameters out of range; allowed: m up to 262144 (KiB), t and p 1 to 16")
+		return textfile.Errorf("an argon2id hash with parameters out of range; allowed: m up to 262144 (KiB), t and p 1 to 16")
 	}
 	return nil
 }

@@ -221,17 +221,17 @@ func (p *Policy) complete() {
 	}
 }
 
-func (a *Account) hint(key string) string {
+func (a *Account) hint(key string) term {
 	if key == "password" {
-		return "passwords are not written in a policy; use password_hash with the output of `smppctl hash-password`"
+		return term("passwords are not written in a policy; use password_hash with the output of `smppctl hash-password`")
 	}
 	return ""
 }
 
-func (r *Route) hint(key string) string {
+func (r *Route) hint(key string) term {
 	switch key {
 	case "access_key_id", "access_key_secret", "access_key", "secret", "secret_id", "secret_key", "system_id", "password":
-		return "keys do not belong in a policy; set credentials to the name of an entry in the node configuration"
+		return term("keys do not belong in a policy; set credentials to the name of an entry in the node configuration")
 	}
 	return ""
 }

@@ -2,7 +2,6 @@ package configs
 
 import (
 	"bytes"
-	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -10,6 +9,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"smppbridge/configs/textfile"
 )
 
 // A PolicySource is the content of a policy file, or of the *.yaml files in a directory.
@@ -57,7 +58,7 @@ func readPolicyDirectory(shownDir, dir string) (PolicySource, error) {
 	s, size, marks := PolicySource{dir: shownDir}, 0, 0
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return s, fmt.Errorf("open configuration: %w", err)
+		return s, textfile.Errorf("open configuration: %w", err)
 	}
 	for _, e := range entries {
 		if e.IsDir() || strings.HasPrefix(e.Name(), ".") || filepath.Ext(e.Name()) != ".yaml" {
@@ -68,10 +69,10 @@ func readPolicyDirectory(shownDir, dir string) (PolicySource, error) {
 			return s, err
 		}
 		if size += len(b); size > maxDocument {
-			return s, Faults{{File: shownDir, Msg: fmt.Sprintf("the files are too large; allowed: %d bytes in total", maxDocument)}}
+			return s, Faults{newFault(shownDir, 0, "", textfile.Errorf("the files are too large; allowed: %d bytes in total", maxDocument))}
 		}
 		if marks += countMarks(b); marks > maxMarks {
-			return s, Faults{{File: shownDir, Msg: fmt.Sprintf(tooManyMarks, maxMarks)}}
+			return s, Faults{newFault(shownDir, 0, "", textfile.Errorf(tooManyMarks, maxMarks))}
 		}
 		s.Files, s.contents = append(s.Files, filepath.Join(shownDir, e.Name())), append(s.contents, b)
 	}
@@ -101,7 +102,7 @@ func (s PolicySource) Document() ([]byte, error) {
 	enc := yaml.NewEncoder(&b)
 	enc.SetIndent(2)
 	if err := enc.Encode(j.root); err != nil {
-		return nil, fmt.Errorf("join the files in %s: %w", s.dir, err)
+		return nil, textfile.Errorf("join the files in %s: %w", s.dir, err)
 	}
 	err := enc.Close()
 	return b.Bytes(), err
@@ -169,7 +170,7 @@ func prepareForJoin(n *yaml.Node, offset int) {
 // merged tree.
 func (j *policyJoin) check(dir string) error {
 	if len(j.files) == 0 {
-		return Faults{{File: dir, Msg: "the directory has no *.yaml file with content"}}
+		return Faults{newFault(dir, 0, "", term("the directory has no *.yaml file with content"))}
 	}
 	whole := newChecker(dir)
 	if !slices.ContainsFunc(j.files, func(c *checker) bool { return len(c.faults) > 0 }) {
@@ -182,7 +183,7 @@ func (j *policyJoin) check(dir string) error {
 	var faults Faults
 	for _, f := range whole.faults {
 		if i, _ := slices.BinarySearch(j.offsets, f.Line); i > 0 {
-			j.files[i-1].addAt(f.Line-j.offsets[i-1], f.Key, f.Msg)
+			j.files[i-1].addAt(f.Line-j.offsets[i-1], f.Key, f.Unwrap())
 		} else { // no file sets this key, so the error names the directory
 			faults = append(faults, f)
 		}

@@ -6,10 +6,22 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"smppbridge/configs/textfile"
 )
 
 // Warnings returns one line for each setting that is valid but probably a mistake.
-func (p *Policy) Warnings() []string {
+func (p *Policy) Warnings() []string { return texts(p.WarningErrors()) }
+
+func texts(warnings []error) (lines []string) {
+	for _, w := range warnings {
+		lines = append(lines, w.Error())
+	}
+	return lines
+}
+
+// WarningErrors is like [Policy.Warnings]. See [textfile.Errorf] for translating the results.
+func (p *Policy) WarningErrors() []error {
 	promotions := map[string]bool{}
 	classOf := make(map[string]string, len(p.Templates))
 	for i := range p.Templates {
@@ -22,17 +34,17 @@ func (p *Policy) Warnings() []string {
 		class := p.Classes[name]
 		hours, _ := ParseHours(class.Hours) // This cannot fail in a valid policy.
 		if promotions[name] && !hours.within(PromotionHours()) {
-			w = append(w, fmt.Sprintf(`classes.%s.hours: Alibaba Cloud takes promotions only from 8:00 to 20:00 (UTC+8); set hours: "08:00-20:00", or a part of these hours`, name))
+			w = append(w, textfile.Errorf(`classes.%s.hours: Alibaba Cloud takes promotions only from 8:00 to 20:00 (UTC+8); set hours: "08:00-20:00", or a part of these hours`, name))
 		}
 		const tooShort = "%s.validity: %v is too short to wait for the hours %s of class %s; messages submitted outside them may end unsent"
 		if !class.ExtendsValidity() && class.Validity.Std() <= hours.pause() {
-			w = append(w, fmt.Sprintf(tooShort, "classes."+name, class.Validity, class.Hours, name))
+			w = append(w, textfile.Errorf(tooShort, "classes."+name, class.Validity, class.Hours, name))
 		}
 		inClass := func(code string) bool { return classOf[code] == name }
 		for i := range p.Accounts {
 			a := &p.Accounts[i]
 			if a.Validity > 0 && a.Validity.Std() <= hours.pause() && (len(a.Templates) == 0 || slices.ContainsFunc(a.Templates, inClass)) {
-				w = append(w, fmt.Sprintf(tooShort, fmt.Sprintf("accounts[%d]", i), a.Validity, class.Hours, name))
+				w = append(w, textfile.Errorf(tooShort, fmt.Sprintf("accounts[%d]", i), a.Validity, class.Hours, name))
 			}
 		}
 	}
@@ -49,10 +61,10 @@ var (
 
 // textWarnings finds texts and signatures that a word processor or another provider's syntax
 // has changed. Such a text is valid, but matches no message.
-func textWarnings(p *Policy) (w []string) {
+func textWarnings(p *Policy) (w []error) {
 	quotes := func(key, value string) {
 		if curlyQuoted.MatchString(strings.TrimSpace(value)) {
-			w = append(w, key+`: the curly quotes around the value are part of it; replace them with straight quotes (")`)
+			w = append(w, textfile.Errorf("%s: the curly quotes around the value are part of it; replace them with straight quotes (\")", key))
 		}
 	}
 	for i, name := range p.Signatures {
@@ -64,7 +76,7 @@ func textWarnings(p *Policy) (w []string) {
 			key := fmt.Sprintf("templates[%d].%s", i, field[0])
 			quotes(key, field[1])
 			if found := almostVariable.FindString(variable.ReplaceAllString(field[1], "\n")); found != "" {
-				w = append(w, fmt.Sprintf("%s: %s is fixed text; write a variable as ${name}", key, quote(strings.TrimSpace(found))))
+				w = append(w, textfile.Errorf("%s: %s is fixed text; write a variable as ${name}", key, quote(strings.TrimSpace(found))))
 			}
 		}
 	}

@@ -14,7 +14,7 @@ func (q *Queue) setDefaults() {
 	q.Receivers = cmp.Or(q.Receivers, 8)
 }
 
-func (q *Queue) hint(key string) string {
+func (q *Queue) hint(key string) term {
 	if key == "queue" {
 		return "name the queues in reports and incoming"
 	}

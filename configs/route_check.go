@@ -61,8 +61,8 @@ func (c *policyCheck) checkShare(key string, r *Route) {
 	if r.Percent != nil {
 		c.between(key+".percent", *r.Percent, 0, 100)
 	}
-	c.list(key+".templates", r.Templates, "template", func(code string) bool { return c.templates[code] != nil })
-	c.list(key+".signatures", r.Signatures, "signature", func(s string) bool { return c.signatures[s] })
+	c.list(key+".templates", r.Templates, term("template"), func(code string) bool { return c.templates[code] != nil })
+	c.list(key+".signatures", r.Signatures, term("signature"), func(s string) bool { return c.signatures[s] })
 }
 
 // MaxPriority is the highest priority value of a route.
@@ -86,7 +86,7 @@ func (c *policyCheck) checkAccountRoutes() {
 		if a.Route != "" && len(a.Routes) > 0 {
 			c.addf(key+".routes", "is set together with route; list all routes here, and remove route")
 		}
-		c.list(key+".routes", a.Routes, "route", func(name string) bool { return c.routes[name] })
+		c.list(key+".routes", a.Routes, term("route"), func(name string) bool { return c.routes[name] })
 		if a.Route == "" && len(a.Routes) == 0 && len(c.Routes) > 0 && !common {
 			c.addf(key+".routes", "must be named: all routes of this policy are only_named")
 		}

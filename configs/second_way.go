@@ -1,17 +1,18 @@
 package configs
 
 import (
-	"fmt"
 	"slices"
+
+	"smppbridge/configs/textfile"
 )
 
 // secondWayWarnings warns about accounts that set second_way but have only one provider. That
 // option resends a one-time code through a second provider.
-func secondWayWarnings(p *Policy) (w []string) {
+func secondWayWarnings(p *Policy) (w []error) {
 	for i := range p.Accounts {
 		a := &p.Accounts[i]
 		if a.SecondWay > 0 && countProviders(p.Routes, a) < 2 {
-			w = append(w, fmt.Sprintf("accounts[%d].second_way: has no effect, because the account needs routes of two providers", i))
+			w = append(w, textfile.Errorf("accounts[%d].second_way: has no effect, because the account needs routes of two providers", i))
 		}
 	}
 	return w

@@ -1,10 +1,11 @@
 package configs
 
 import (
-	"fmt"
 	"strings"
 	"time"
 	_ "time/tzdata" // containers often have no time zone database
+
+	"smppbridge/configs/textfile"
 )
 
 // ChinaTime is the default time zone of the dates in receipts.
@@ -27,7 +28,7 @@ func (r Receipt) Location() (*time.Location, error) {
 	}
 	zone, err := time.LoadLocation(r.TimeZone)
 	if err != nil {
-		return nil, fmt.Errorf("%.40q is not known; want an offset such as +08:00, a name such as Asia/Shanghai, or Local", r.TimeZone)
+		return nil, textfile.Errorf("%.40q is not known; want an offset such as +08:00, a name such as Asia/Shanghai, or Local", r.TimeZone)
 	}
 	return zone, nil
 }

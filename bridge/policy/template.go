@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -121,7 +122,7 @@ func (p *Policy) addTemplates(doc *configs.Policy) error {
 		for name, v := range t.Vars {
 			rule, err := template.ParseRule(v.Kind, v.Min, v.Max)
 			if err != nil {
-				return fmt.Errorf("template %s: variable %s: %w", t.Code, name, err)
+				return textfile.Errorf("template %s: variable %s: %w", t.Code, name, err)
 			}
 			rules[name] = rule
 		}
@@ -144,7 +145,7 @@ func (p *Policy) addTemplates(doc *configs.Policy) error {
 	}
 	set, err := template.New(list, doc.Signatures, options...)
 	if err != nil {
-		return fmt.Errorf("compile templates: %w", err)
+		return textfile.Errorf("compile templates: %w", err)
 	}
 	p.templateSet, p.maxText = set, set.LongestText()
 	return nil

@@ -1,10 +1,11 @@
 package template
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+
+	"smppbridge/configs/textfile"
 )
 
 // attributes maps each attribute to its allowed characters and lengths. An attribute is the
@@ -57,7 +58,7 @@ func ParseRule(kind string, least, most int) (VarRule, error) {
 		r.Max = most
 	}
 	if r.Min < limits.Min || r.Max > limits.Max || r.Min > r.Max {
-		return r, fmt.Errorf("%s takes %d to %d characters: keep min and max within them, or use a general kind", kind, limits.Min, limits.Max)
+		return r, textfile.Errorf("%s takes %d to %d characters: keep min and max within them, or use a general kind", kind, limits.Min, limits.Max)
 	}
 	return r, nil
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // A Kind is the set of characters that are allowed in a variable's value.
@@ -81,7 +83,7 @@ func ParseKind(s string) (Kind, error) {
 	if r, ok := attributes[s]; ok {
 		return r.Kind, nil
 	}
-	return Any, fmt.Errorf("unknown kind %q (one of %s, or an attribute such as numberCaptcha)",
+	return Any, textfile.Errorf("unknown kind %q (one of %s, or an attribute such as numberCaptcha)",
 		s, strings.Join(kindNames[:generalKinds], ", "))
 }
 
@@ -129,13 +131,13 @@ func (r VarRule) withDefaults() (VarRule, error) {
 	}
 	switch {
 	case r.Kind >= kinds:
-		return r, fmt.Errorf("unknown kind %d", r.Kind)
+		return r, textfile.Errorf("unknown kind %d", r.Kind)
 	case r.Min < 0:
-		return r, fmt.Errorf("min %d is negative", r.Min)
+		return r, textfile.Errorf("min %d is negative", r.Min)
 	case r.Max < r.Min:
-		return r, fmt.Errorf("max %d is less than min %d", r.Max, r.Min)
+		return r, textfile.Errorf("max %d is less than min %d", r.Max, r.Min)
 	case r.Max > maxValueLength:
-		return r, fmt.Errorf("max %d is more than %d", r.Max, maxValueLength)
+		return r, textfile.Errorf("max %d is more than %d", r.Max, maxValueLength)
 	}
 	return r, nil
 }

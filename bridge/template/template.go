@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"smppbridge/configs/textfile"
 )
 
 // A Template is an SMS template that the provider has approved.
@@ -85,7 +87,7 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 			if code == "" {
 				code = fmt.Sprintf("number %d", i+1)
 			}
-			faults = append(faults, fmt.Errorf("template %s: %w", code, err))
+			faults = append(faults, textfile.Errorf("template %s: %w", code, err))
 		}
 	}
 	if len(faults) > 0 {
@@ -113,7 +115,7 @@ func (s *Set) buildIndexes() {
 // addSignature adds one signature. It ignores duplicates.
 func (s *Set) addSignature(name string) error {
 	if name == "" || strings.TrimSpace(name) != name || strings.Contains(name, openBracket) || strings.Contains(name, closeBracket) {
-		return fmt.Errorf("signature %q: want the bare name, without brackets or spaces around it", name)
+		return textfile.Errorf("signature %q: want the bare name, without brackets or spaces around it", name)
 	}
 	if _, ok := s.signs[name]; !ok {
 		s.signs[name] = int32(len(s.signNames))
@@ -126,12 +128,12 @@ func (s *Set) addSignature(name string) error {
 func (s *Set) addTemplate(t Template) error {
 	var faults []error
 	if t.Code == "" {
-		faults = append(faults, errors.New("code is empty"))
+		faults = append(faults, textfile.Errorf("code is empty"))
 	} else if _, ok := s.byCode[t.Code]; ok {
-		faults = append(faults, errors.New("code is used twice"))
+		faults = append(faults, textfile.Errorf("code is used twice"))
 	}
 	if s.read(t.Text, nil, front|back).sign >= 0 {
-		faults = append(faults, errors.New("text carries a signature 【…】 and would never match: remove the signature, which is sent separately"))
+		faults = append(faults, textfile.Errorf("text carries a signature 【…】 and would never match: remove the signature, which is sent separately"))
 	}
 	literals, names, err := parse(t.Text)
 	if err != nil {

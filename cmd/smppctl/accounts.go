@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/store/journal/refused"
 )
 
 const accountsHelp = `List all accounts, or explain one: why it is throttled, and what its client does wrong.
@@ -62,14 +63,18 @@ func printAccounts(cmd *cobra.Command, report *accounts.Report, detailed bool) e
 	return err
 }
 
-func accountState(out io.Writer, a *accounts.Account) string {
+func accountState(table *textTable, a *accounts.Account) string {
 	switch {
-	case len(a.Blocked) > 0 && !isTerminal(out):
+	case len(a.Blocked) > 0 && !isTerminal(table.out):
 		return "blocked by " + strings.Join(a.Blocked, ", ")
 	case slices.Contains(a.Blocked, refusal.AccountPaused.Name):
 		return "paused, refuses submits"
 	case len(a.Blocked) > 0:
-		return "at a limit (" + strings.Join(a.Blocked, ", ") + ")"
+		var names []string
+		for _, name := range a.Blocked {
+			names = append(names, table.words.Word("limit.short."+name, name))
+		}
+		return "at a limit (" + strings.Join(names, ", ") + ")"
 	case a.Pause != nil:
 		return "paused"
 	case a.DryRun:
@@ -86,24 +91,47 @@ func addAccountRow(table *textTable, a *accounts.Account) {
 	for _, l := range a.Limits {
 		used[l.Name] = fmt.Sprintf("%d of %d", l.Used, l.Limit)
 	}
-	table.rowf("%s\t%s\t%d of %d\t%s\t%s\t%s\t%d\t%d\t%s", a.SystemID, table.words.Line(accountState(table.out, a)), a.Bound, a.BindLimit, rate,
-		or(used[refusal.DailyQuota.Name], "-"), or(used[refusal.Window.Name], "-"), a.Outbox, a.Refused, or(a.Problem, "-"))
+	table.rowf("%s\t%s\t%d of %d\t%s\t%s\t%s\t%d\t%d\t%s", a.SystemID, table.words.Line(accountState(table, a)), a.Bound, a.BindLimit, rate,
+		or(used[refusal.DailyQuota.Name], "-"), or(used[refusal.Window.Name], "-"), a.Outbox, a.Refused, or(problemCell(table.words, a), "-"))
+}
+
+// problemCell names the account's most frequent problem. English has its operation and reason.
+func problemCell(words *wording.Language, a *accounts.Account) string {
+	operation, reason, _ := strings.Cut(a.Problem, " ")
+	switch {
+	case words.Code == english, a.Problem == "":
+		return a.Problem
+	case operation == refusal.OpSubmit:
+		return words.Word("refusal."+reason, reason)
+	}
+	return words.Word("fault."+operation, operation) + " (" + reason + ")"
+}
+
+// translateFinding omits the details that only repeat the reason, as the console does.
+func translateFinding(words *wording.Language, a *accounts.Account, finding string) string {
+	for _, p := range a.Problems {
+		submit := refused.Record{Submit: refusal.Submit{Reason: p.Reason, Detail: p.Detail}}
+		if words.Code != english && words.RefusalDetail(submit) == "" {
+			finding = strings.Replace(finding, " ("+p.Detail+")", "", 1)
+		}
+	}
+	return words.Line(finding)
 }
 
 func addAccountDetails(table *textTable, a *accounts.Account) {
-	state := accountState(table.out, a)
+	state := accountState(table, a)
 	if state == "ok" {
 		state = terminalOrPipe(table.out, "no limit or pause blocks it", state)
 	}
 	table.rowf("Account %s: %s", a.SystemID, table.words.Line(state))
 	for _, finding := range a.Findings {
-		table.rowf("- %s", table.words.Line(finding))
+		table.rowf("- %s", translateFinding(table.words, a, finding))
 	}
 	if lastUse, _ := table.words.OldPasswordUse(a, time.Now()); lastUse != "" {
 		table.rowf("- %s", lastUse)
 	}
 	if len(a.Unpriced) > 0 {
-		table.rowf("- %s", table.words.Text("limit.unpriced", table.words.Names(a.Unpriced)))
+		table.rowf("- %s", table.words.Text("limit.unpriced", table.words.ClassNames(a.Unpriced)))
 	}
 	table.rowf("")
 	addLimitRows(table, a)
@@ -139,7 +167,7 @@ func addLimitRows(table *textTable, a *accounts.Account) {
 	table.rowf("LIMIT\tSIZE\tUSED\tREMAINING\tRESETS (UTC+8)")
 	table.rowf("binds\t%d\t%d\t%d\t-", a.BindLimit, a.Bound, max(a.BindLimit-a.Bound, 0))
 	for _, l := range a.Limits {
-		name, resets := strings.TrimSpace(l.Name+" "+l.Cap), or(timeCell(l.Resets), "-")
+		name, resets := strings.TrimSpace(table.words.Word("limit.short."+l.Name, l.Name)+" "+l.Cap), or(timeCell(l.Resets), "-")
 		if l.Name == refusal.Rate.Name {
 			name, resets = "rate (burst)", fmt.Sprintf("refills at %g/s", a.Rate)
 		}

@@ -114,7 +114,11 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	if counts.Total.FreeSegments > 0 && tableHasCost {
 		later[1].csvOnly, later[2].csvOnly = false, false
 	}
-	out := newExport(cmd.OutOrStdout(), f.format, append(f.columns(cmd, counts.By, figures), later...))
+	columns := append(f.columns(cmd, counts.By, figures), later...)
+	if f.format.isTerminalTable(cmd) && words.Code != english {
+		translateColumns(words, columns)
+	}
+	out := newExport(cmd.OutOrStdout(), f.format, columns)
 	if err := cmp.Or(out.write(rows), out.close()); err != nil {
 		return journal.Sums{}, err
 	}
@@ -131,6 +135,23 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	warnOfGaps(cmd, counts.Missing)
 	warnOfLag(cmd, counts.Behind)
 	return counts.Total, nil
+}
+
+// translateColumns translates a table for a terminal. Files and pipes keep the names for scripts.
+func translateColumns(words *wording.Language, columns []column[groupRow]) {
+	for i, c := range columns {
+		columns[i].name = words.Word("export."+c.name, c.name)
+		columns[i].cell = func(r *groupRow) string {
+			switch cell := c.cell(r); {
+			case cell == "(total)":
+				return words.Text("export.total")
+			case c.name == "class":
+				return words.ClassName(cell)
+			default:
+				return cell
+			}
+		}
+	}
 }
 
 // warnOfUnpriced names the classes that make a cost too low.

@@ -101,7 +101,7 @@ func printChecks(cmd *cobra.Command, findings []doctor.Finding, asJSON bool) err
 			f.Result, lines = strings.ToUpper(f.Result), append(lines, "-> "+words.Line(f.Advice))
 		}
 		for _, line := range lines {
-			table.rowf("%s\t%s\t%s", words.Line(f.Result), words.Line(f.Check), line)
+			table.rowf("%s\t%s\t%s", words.Line(f.Result), words.Word("doctor.check."+f.Check, words.Line(f.Check)), line)
 			f.Result, f.Check = "", ""
 		}
 	}

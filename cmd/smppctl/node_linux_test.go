@@ -162,6 +162,14 @@ func (n *devNode) eventually(args, want string) (out string) {
 // given lines.
 func (n *devNode) onTerminal(args string, typed ...string) string {
 	n.t.Helper()
+	out, err := n.tryOnTerminal(args, typed...)
+	n.check(err)
+	return out
+}
+
+// tryOnTerminal is like onTerminal, for a command that may fail.
+func (n *devNode) tryOnTerminal(args string, typed ...string) (string, error) {
+	n.t.Helper()
 	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	n.check(err)
 	defer screen.Close()
@@ -181,6 +189,5 @@ func (n *devNode) onTerminal(args string, typed ...string) string {
 	n.check(cmd.Start())
 	n.check(terminal.Close())
 	out, _ := io.ReadAll(screen) // The error is expected: Linux returns EIO after the program exits.
-	n.check(cmd.Wait())
-	return string(out)
+	return string(out), cmd.Wait()
 }

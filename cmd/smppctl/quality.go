@@ -26,9 +26,10 @@ func printDecisions(out io.Writer, heading string, decisions ...quality.Decision
 	return table.Flush()
 }
 
-func printChoices(out io.Writer, choices []quality.Choice) error {
+func printChoices(out io.Writer, words *wording.Language, choices []quality.Choice) error {
 	for _, c := range choices {
-		if err := printDecisions(out, "Call at "+timeCell(c.At)+": "+wording.Languages()[english].Text("quality.why."+c.Why, c.Route, c.Preferred), c.Decision); err != nil {
+		heading := words.Text("where.call_at", timeCell(c.At), words.Text("quality.why."+c.Why, c.Route, c.Preferred))
+		if err := printDecisions(out, heading, c.Decision); err != nil {
 			return err
 		}
 	}

@@ -53,22 +53,22 @@ func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
 	if err != nil {
 		return err
 	}
-	table := newTable(out)
+	table, words := newTable(out), wording.Languages()[lang] // summaryLines has checked lang.
 	for _, line := range lines {
 		table.rowf("%s", line)
 	}
 	if !m.AsOf.IsZero() {
-		table.rowf("This node cannot reach the leader. It shows the state of %s.", timeCell(m.AsOf))
+		table.rowf("%s", words.Text("where.as_of", timeCell(m.AsOf)))
 	}
 	table.rowf("")
-	for _, fact := range messageFacts(m) {
+	for _, fact := range messageFacts(words, m) {
 		if fact[1] != "" {
-			table.rowf("%s\t%s", fact[0], fact[1])
+			table.rowf("%s\t%s", words.Word("where.fact."+fact[0], fact[0]), fact[1])
 		}
 	}
 	table.rowf("")
 	if len(m.Steps) == 0 {
-		table.rowf("This node has no steps of the message.")
+		table.rowf("%s", words.Text("where.no_steps"))
 	}
 	var heading string
 	for _, e := range m.Steps {
@@ -80,18 +80,19 @@ func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
 		if e.Step == store.StepEnded.String() && m.IsCancelled() {
 			e.Why = "cancelled by " + wording.Canceller(m)
 		}
-		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), e.Step, or(consoleTerms.Replace(wording.Step(&e)), "-"))
+		name, details := words.StepCells(m, &e)
+		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), name, or(consoleTerms.Replace(details), "-"))
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	return printChoices(out, m.Choices)
+	return printChoices(out, words, m.Choices)
 }
 
 // messageFacts returns details of a message as name-value pairs. It omits details that the
 // message's history (m.Steps) already shows.
-func messageFacts(m *adminapi.Message) [][2]string {
-	facts := [][2]string{{"account", m.SystemID}, {"ref", m.ClientRef}, {"template", m.Template}, {"class", m.Class}, {"part of", m.PartOf},
+func messageFacts(words *wording.Language, m *adminapi.Message) [][2]string {
+	facts := [][2]string{{"account", m.SystemID}, {"ref", m.ClientRef}, {"template", m.Template}, {"class", words.ClassName(m.Class)}, {"part of", m.PartOf},
 		{"second SMS", m.SecondSMS}, {"second SMS of", m.SecondOf}}
 	if len(m.Steps) == 0 || len(m.Missing) > 0 || m.Behind > 0 {
 		facts = append(facts, [][2]string{{"accepted", timeCell(m.AcceptedAt)}, {"route", m.Route}, {"OutId", m.OutID}, {"BizId", m.BizID}}...)
@@ -100,6 +101,14 @@ func messageFacts(m *adminapi.Message) [][2]string {
 		return facts
 	}
 	for _, w := range *m.Waits {
+		if words.Code != english { // The summary has the sentence.
+			details := slices.DeleteFunc([]string{w.Reason, w.Route, w.Code}, func(s string) bool { return s == "" })
+			if !w.Until.IsZero() {
+				details = append(details, words.Text("where.until")+" "+timeCell(w.Until))
+			}
+			facts = append(facts, [2]string{"waits for", strings.Join(details, ", ")})
+			continue
+		}
 		reason := w.Reason
 		for _, detail := range [][2]string{{", route ", w.Route}, {", code ", w.Code}, {", until ", timeCell(w.Until)}} {
 			if detail[1] != "" {

@@ -3,10 +3,11 @@ package adminapi
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"reflect"
 	"strings"
+
+	"smppbridge/configs/textfile"
 )
 
 // A Refusal is an error that the node answers with a certain HTTP status.
@@ -19,9 +20,15 @@ type Refusal struct {
 func (r *Refusal) Error() string { return r.Err.Error() }
 func (r *Refusal) Unwrap() error { return r.Err }
 
+// A TranslatedError is the response to a refused request of the console, if its page is not English.
+type TranslatedError struct {
+	Error       string `json:"error"`
+	Translation string `json:"translation"`
+}
+
 // Refuse is like fmt.Errorf, but returns a *Refusal.
 func Refuse(status int, format string, args ...any) error {
-	return WithStatus(status, fmt.Errorf(format, args...))
+	return WithStatus(status, textfile.Errorf(format, args...))
 }
 
 // WithStatus wraps err in a *Refusal. It returns nil if err is nil.

@@ -14,18 +14,18 @@ import (
 // passwordHash matches a password hash anywhere in a document, even in a comment.
 var passwordHash = regexp.MustCompile(`\$argon2[A-Za-z0-9+/$=,]*`)
 
-// diffWithheld is shown instead of a diff that could reveal a password hash.
-const diffWithheld = "The difference is not shown, because a password_hash is written with escapes or on several lines.\n"
+// DiffWithheld is shown instead of a diff that could reveal a password hash.
+const DiffWithheld = "The difference is not shown, because a password_hash is written with escapes or on several lines.\n"
 
 // Diff returns a unified diff of two policy documents. It replaces each distinct password hash
 // with a placeholder such as "(hidden hash 1)". The diff therefore shows that a password has
 // changed, but does not reveal the hash. Webhook URLs are hidden in the same way.
 func Diff(oldText, nextText string, old, next *configs.Policy) string {
 	if !hashesArePlain(oldText, old) || !hashesArePlain(nextText, next) {
-		return diffWithheld
+		return DiffWithheld
 	}
 	if !webhooksArePlain(oldText, old) || !webhooksArePlain(nextText, next) {
-		return strings.Replace(diffWithheld, "password_hash", "webhook", 1)
+		return strings.Replace(DiffWithheld, "password_hash", "webhook", 1)
 	}
 	urls := webhookHider(slices.Concat(old.Accounts, next.Accounts))
 	numbers := make(map[string]int)

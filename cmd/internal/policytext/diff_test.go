@@ -16,7 +16,7 @@ func TestPolicyDiffHidesHashes(t *testing.T) {
 		"h: " + head + "SECRET2":                             "+h: (hidden hash 2)",
 		"h: '" + head + "SECRET2' # was " + head + "SECRET0": "'(hidden hash 2)' # was (hidden hash 3)",
 		"h: >-\n  " + head + "SECRET2":                       "+  (hidden hash 2)",
-		"h: \"" + head + "\\\n  SECRET2\"":                   diffWithheld,
+		"h: \"" + head + "\\\n  SECRET2\"":                   DiffWithheld,
 	} {
 		got := Diff("h: "+head+"SECRET1", text, withHash(head+"SECRET1"), withHash(head+"SECRET2"))
 		if !strings.Contains(got, shown) || strings.Contains(got, "SECRET") {

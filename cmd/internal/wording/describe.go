@@ -115,6 +115,35 @@ func Step(e *journal.Event) string {
 		labelled("biz_id", e.BizID), labelled("done at", dateTime(e.DoneAt)), labelled("due at", dateTime(e.NextAt)))
 }
 
+// StepCells returns the name and the details of a step, for a table.
+func (l *Language) StepCells(m *adminapi.Message, e *journal.Event) (name, details string) {
+	if l.Code == English {
+		return e.Step, Step(e)
+	}
+	name = l.Word("step."+e.Step, e.Step)
+	if key := "step." + e.Step + "." + cmp.Or(e.Why, e.Outcome, e.State); l.Word(key, "") != "" {
+		name = l.Text(key, m.SystemID)
+	}
+	if e.Step == store.StepEnded.String() && m.IsCancelled() {
+		name = l.Text("step.ended.cancelled")
+	}
+	if m.Route == configs.RouteDryRun {
+		name = l.Word("step.dry_run."+e.Step, name)
+	}
+	var errCode, segments string
+	if e.Err != "000" {
+		errCode = e.Err
+	}
+	if e.Segments > 1 {
+		segments = fmt.Sprint(e.Segments)
+	}
+	field := func(key, value string) string { return labelled(l.Text(key), value) }
+	return name, list(e.Code, field("where.err", errCode), labelled("command_status", e.Status), field("where.part", e.Part),
+		field("where.node", e.Node), field("step.other_sms", e.OtherSMS), field("where.fact.route", e.Route),
+		field("where.segments", segments), labelled("out_id", e.OutID), labelled("request_id", e.RequestID),
+		labelled("biz_id", e.BizID), field("where.done_at", dateTime(e.DoneAt)), field("where.due_at", dateTime(e.NextAt)))
+}
+
 // list joins the items that are not empty.
 func list(items ...string) string {
 	return strings.Join(slices.DeleteFunc(items, func(s string) bool { return s == "" }), ", ")

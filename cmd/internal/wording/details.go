@@ -59,6 +59,16 @@ func (l *Language) Detail(text string) string {
 	return text
 }
 
+// Mismatch is like [Language.Detail], for the reason why a text does not match a template. A refused
+// value of a variable, which is given as `code = "123": why`, gets a sentence before it.
+func (l *Language) Mismatch(why string) string {
+	name, _, isValue := strings.Cut(why, ` = "`)
+	if l.Code == English || !isValue || strings.Contains(name, " ") {
+		return l.Detail(why)
+	}
+	return l.Text("api_status.original", l.Text("explain.value", name), l.Detail(why))
+}
+
 // cureIn returns the end of a refusal's detail, from the first part that names a cure.
 func cureIn(detail string) string {
 	for rest, more := detail, true; more; _, rest, more = strings.Cut(rest, "; ") {

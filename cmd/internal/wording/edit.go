@@ -24,14 +24,14 @@ func (l *Language) EditError(status int, r adminapi.EditRefusal) string {
 	}
 	switch {
 	case r.Version != 0:
-		return l.Text("policy.conflict", r.By, r.Version)
+		return l.Text("policy.conflict", l.Author(r.By), r.Version)
 	case r.Waiting > 0:
 		return l.Text("edit.waiting", r.Waiting)
 	case r.Cause == "refused" && len(args) == 2:
 		submit := refused.Record{Submit: refusal.Submit{Reason: r.Args[0], Detail: r.Args[1]}}
 		return strings.TrimSpace(l.Text("edit.refused", strings.TrimSuffix(l.RefusalSentence(submit), "."), l.RefusalDetail(submit)))
 	case r.Cause == "invalid" && len(args) == 2 && l.Code != English:
-		// The checks of the policy speak English, so the sentence gives the rule of the setting.
+		// The policy's check is English for smppctl, so the sentence also gives the rule of the setting.
 		rule := l.Word("edit.rule."+r.Field, l.Text("api_status.400"))
 		return l.Text("edit.invalid", args[0], l.Text("api_status.original", rule, args[1]))
 	case l.Word("edit."+r.Cause, "") != "":

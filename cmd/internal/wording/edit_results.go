@@ -53,7 +53,7 @@ func (l *Language) Todos(c adminapi.PolicyChange) (list []Todo) {
 		list = append(list, Todo{l.Text("edit.open_port." + protocol), c.ClosedPorts[protocol]})
 	}
 	if len(c.Unpriced) > 0 {
-		list = append(list, Todo{Sentence: l.Text("edit.unpriced", l.Names(c.Unpriced))})
+		list = append(list, Todo{Sentence: l.Text("edit.unpriced", l.ClassNames(c.Unpriced))})
 	}
 	return list
 }

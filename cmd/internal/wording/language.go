@@ -6,6 +6,10 @@
 //
 //	nodes.down: ["{1} nodes are down", "{1} 个节点已停止"]
 //	nodes.down.one: ["1 node is down", "1 个节点已停止"]
+//
+// The errors and warnings about a policy are many, and package configs cannot use keys. They keep
+// their format and arguments instead, and phrases/NAME.yaml has the Chinese for each format. A test
+// finds the formats in the sources, and prints each line that these files lack.
 package wording
 
 import (
@@ -19,7 +23,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-//go:embed words
+//go:embed words phrases
 var files embed.FS
 
 // English is the code of the default language.
@@ -62,18 +66,20 @@ var Languages = sync.OnceValue(func() map[string]*Language {
 	return languages
 })
 
-// readWords parses the embedded files as one document, so that a repeated key is an error.
-func readWords() (pairs map[string][2]string) {
+func readWords() map[string][2]string { return readTable[[2]string]("words/*.yaml") }
+
+// readTable parses embedded files as one document, so that a repeated key is an error.
+func readTable[V any](pattern string) (table map[string]V) {
 	var all []byte
-	names, _ := fs.Glob(files, "words/*.yaml") // a valid pattern gives no error
+	names, _ := fs.Glob(files, pattern) // a valid pattern gives no error
 	for _, name := range names {
 		text, _ := files.ReadFile(name) // embedded files are always readable
 		all = append(all, text...)
 	}
-	if err := yaml.Unmarshal(all, &pairs); err != nil {
+	if err := yaml.Unmarshal(all, &table); err != nil {
 		panic(err) // Every test of this package reads the same files.
 	}
-	return pairs
+	return table
 }
 
 // Text translates a key and inserts the arguments. Arguments of type int and int64 get thousands

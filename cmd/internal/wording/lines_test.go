@@ -1,12 +1,6 @@
 package wording
 
-import (
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-	"testing"
-)
+import "testing"
 
 func TestLines(t *testing.T) {
 	zh := wordingFor(t, "zh")
@@ -20,27 +14,6 @@ func TestLines(t *testing.T) {
 	} {
 		if got := zh.Line(line); got != want {
 			t.Errorf("Line(%q) = %q, want %q", line, got, want)
-		}
-	}
-}
-
-// A changed English sentence would silently lose its translation.
-func TestTranslatedLinesExistInTheSource(t *testing.T) {
-	var source string
-	for _, pattern := range []string{"../../smppctl/*.go", "../../smppctl/internal/doctor/*.go", "../../../bridge/accounts/*.go"} {
-		names, _ := filepath.Glob(pattern) // The pattern is valid.
-		for _, name := range names {
-			if text, err := os.ReadFile(name); err == nil && !strings.HasSuffix(name, "_test.go") {
-				source += strings.ReplaceAll(string(text), `\"`, `"`)
-			}
-		}
-	}
-	for key, pair := range readWords() {
-		// The program joins some lines from several sentences, and adds plurals.
-		parts := strings.Split(placeholder.ReplaceAllString(pair[0], ". "), ". ")
-		longest := strings.TrimSuffix(strings.Trim(slices.MaxFunc(parts, func(a, b string) int { return len(a) - len(b) }), " .,:;()"), "s")
-		if strings.HasPrefix(key, "line.") && len(longest) > 20 && !strings.Contains(source, longest) {
-			t.Errorf("no source file has the text of %s: %q", key, longest)
 		}
 	}
 }

@@ -38,6 +38,11 @@ fault.fallback.otp: ["the texts look like one-time codes. Give them a template o
 fault.fallback.promotion: ["the texts look like advertisements. Give them a template of their own, so that opt-outs and sending hours apply.", "内容像是推广短信。请为其单独申请模板，以便遵守退订和发送时段。"]
 fault.webhook: ["Webhook failed", "Webhook 调用失败"]
 
+limit.short.rate: ["rate", "速率"]
+limit.short.daily_quota: ["daily_quota", "每日配额"]
+limit.short.window: ["window", "未完成短信"]
+limit.short.cap: ["cap", "总量限制"]
+limit.short.budget: ["budget", "预算"]
 limit.title: ["Limits", "限额"]
 limit.name: ["Limit", "限额项"]
 limit.used: ["Used", "已用"]

@@ -1,4 +1,11 @@
 # The cures for Alibaba Cloud's refusals, in "smppctl init" and "smppctl doctor".
+doctor.check.prices: ["prices", "单价"]
+doctor.cannot.listen: ["Cannot listen.", "无法监听该地址。"]
+doctor.cannot.file: ["Cannot use the file.", "无法使用该文件。"]
+doctor.cannot.resolve: ["Cannot resolve the name.", "无法解析域名。"]
+doctor.cannot.connect: ["Cannot reach the endpoint.", "无法连接服务地址。"]
+doctor.cannot.keys: ["Cannot get the keys.", "无法获取密钥。"]
+doctor.cannot.query: ["The query failed.", "查询未成功。"]
 cure.wrong_id: ["Alibaba Cloud does not know this AccessKey ID, or the key is disabled. Check it in the RAM console.", "阿里云不认识该 AccessKey ID，或该密钥已被禁用。请在 RAM 控制台检查。"]
 cure.wrong_secret: ["The AccessKey secret is wrong. Download or copy the key again.", "AccessKey Secret 有误，请重新下载或复制。"]
 cure.wrong_clock: ["This machine's clock is wrong. Start chrony, or run: timedatectl set-ntp true", "本机时钟不准。请启动 chrony，或运行：timedatectl set-ntp true"]

@@ -85,7 +85,7 @@ func accountPage(r *request) error {
 		v.Pause.Effect += " " + r.t("account.waiting", v.Cancel.Count)
 	}
 	v.Forms = []link{r.linkTo(accountURL(id)+"/settings", "settings.label"), r.linkTo(accountURL(id)+"/password", "password.label"), r.linkTo(testURL(id, ""), "test.label")}
-	v.OldSessions, v.Unpriced = len(oldSessions(a)), r.words.Names(a.Unpriced)
+	v.OldSessions, v.Unpriced = len(oldSessions(a)), r.words.ClassNames(a.Unpriced)
 	v.OldUse, _ = r.words.OldPasswordUse(a, r.now)
 	v.Record, v.Recording = recordPanel(r, id), latestRecording(r, id)
 	if n, err := strconv.Atoi(r.FormValue("cancelled")); err == nil {

@@ -57,7 +57,9 @@ func (r *request) faultOf(err error) (f formFault) {
 	if !ok {
 		return formFault{Text: r.t("error.log"), Status: http.StatusInternalServerError}
 	}
-	if f.Status, f.Text = e.Status, e.Text; json.Unmarshal(e.Body, &f.EditRefusal) == nil {
+	f.Status, f.Text = e.Status, e.Text
+	_ = json.Unmarshal(e.Body, &f.EditRefusal) // Invalid JSON leaves the zero value.
+	if hasDetails := f.Cause != "" || f.Version != 0 || f.Waiting > 0; hasDetails {
 		f.Text = r.words.EditError(e.Status, f.EditRefusal)
 	}
 	return f

@@ -172,7 +172,7 @@ func newFilterForm(r *request, f journal.Filter, phone string) filterForm {
 		form.Errs = append(form.Errs, f.Err)
 	}
 	slices.Sort(form.Errs)
-	texts := map[string]string{"same_phone": phone, "receipt": r.words.Word("messages.receipt."+f.Receipt, "")}
+	texts := map[string]string{"same_phone": phone, "receipt": r.words.Word("messages.receipt."+f.Receipt, ""), "class": r.words.ClassName(f.Class)}
 	for _, name := range []string{"same_phone", "id", "route", "class", "sign", "code", "slower", "receipt"} {
 		without := f
 		field := filterFields(&without)[name]

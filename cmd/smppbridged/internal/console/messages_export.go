@@ -15,7 +15,7 @@ import (
 
 const (
 	exportPageSize = 2000
-	exportHeader   = "accepted (UTC+8),message_id,account,phone,template,state,err,code,meaning,sign,class,route,segments,cost,ref"
+	exportColumns  = "accepted_at message_id account phone template state err code meaning sign class route segments cost ref"
 )
 
 // exportMessages streams all messages that match the request's filter as CSV, with masked phone
@@ -35,7 +35,7 @@ func exportMessages(r *request) error {
 	// Write errors are ignored. A disconnected client also makes the next findMessages fail,
 	// which ends the export.
 	write := func(line string) { _, _ = io.WriteString(r.w, line) }
-	write(spreadsheet.BOM + spreadsheet.Line(strings.Split(exportHeader, ",")))
+	write(spreadsheet.BOM + spreadsheet.Line(r.exportHeader(exportColumns)))
 	var gaps []journal.Gap
 	lag := lagNotes(r, found.Behind)
 	for {
@@ -56,12 +56,36 @@ func exportMessages(r *request) error {
 	return nil
 }
 
+// exportHeader returns the headings for columns that are separated by spaces.
+func (r *request) exportHeader(columns string) (headings []string) {
+	for column := range strings.FieldsSeq(columns) {
+		headings = append(headings, r.t("export."+column))
+	}
+	return headings
+}
+
+// exportValue translates a name that the bridge has chosen. An English file keeps the names that
+// smppctl prints.
+func (r *request) exportValue(column, value string) string {
+	switch {
+	case r.words.Code == wording.English:
+	case column == "class":
+		return r.words.ClassName(value)
+	case column == "state":
+		return r.words.Word("state."+value, value)
+	case column == "carrier":
+		return r.words.Word("statistics.carrier."+value, value)
+	}
+	return value
+}
+
 func exportCells(r *request, m journal.Record) []string {
 	var meaning string
 	if m.Reason != "" {
 		meaning = r.words.ErrText(wording.FailureOf(m))
 	}
-	texts := []string{m.MessageID, m.Account, m.Phone, m.Template, m.State, m.Err, m.Code, meaning, m.Sign, m.Class, m.Route}
+	state, class := r.exportValue("state", m.State), r.exportValue("class", m.Class)
+	texts := []string{m.MessageID, m.Account, m.Phone, m.Template, state, m.Err, m.Code, meaning, m.Sign, class, m.Route}
 	for i, text := range texts {
 		texts[i] = spreadsheet.Text(text)
 	}

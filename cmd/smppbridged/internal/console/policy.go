@@ -111,8 +111,9 @@ func comparePolicies(r *request, from, to uint64) ([]byte, error) {
 }
 
 type policyDiff struct {
-	Lines   []policyDiffLine
-	Omitted int // number of lines beyond maxDiffLines
+	Lines    []policyDiffLine
+	Withheld bool // see policytext.DiffWithheld
+	Omitted  int  // number of lines beyond maxDiffLines
 }
 
 type policyDiffLine struct {
@@ -121,6 +122,9 @@ type policyDiffLine struct {
 }
 
 func parsePolicyDiff(unified string) (d policyDiff) {
+	if unified == policytext.DiffWithheld {
+		return policyDiff{Withheld: true, Lines: []policyDiffLine{{}}} // One line, because there is a change.
+	}
 	var old, next int // current line numbers in the old and the new document
 	for line := range strings.Lines(strings.TrimPrefix(unified, "--- old\n+++ new\n")) {
 		l := policyDiffLine{Text: strings.TrimSuffix(line[1:], "\n")}

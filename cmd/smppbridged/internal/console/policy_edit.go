@@ -60,14 +60,14 @@ var faultyLine = regexp.MustCompile(`\bdocument:(\d+): `)
 // document, so an error does not lose the user's edits.
 func (f *policyForm) edit(r *request, err error) error {
 	if conflict := policyRefusalOf(err); conflict.Version != 0 {
-		f.Conflict, err = true, r.refuse(http.StatusConflict, "policy.conflict", conflict.By, conflict.Version)
+		f.Conflict, err = true, r.refuse(http.StatusConflict, "policy.conflict", r.words.Author(conflict.By), conflict.Version)
 	}
 	if err != nil {
 		if f.Version != 0 { // A rollback has no document to edit.
 			return err
 		}
 		f.Error = err.Error()
-		if m := faultyLine.FindStringSubmatch(f.Error); m != nil {
+		if m := faultyLine.FindStringSubmatch(policyRefusalOf(err).Error); m != nil {
 			f.Line = m[1]
 		}
 	}

@@ -135,6 +135,10 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"offered": a.offers,
 
 		"stateText":          l.StateText,
+		"mismatch":           l.Mismatch,
+		"className":          l.ClassName,
+		"author":             l.Author,
+		"changeReason":       l.ChangeReason,
 		"detail":             l.Detail,
 		"refusalSentence":    l.RefusalSentence,
 		"refusalDetail":      l.RefusalDetail,

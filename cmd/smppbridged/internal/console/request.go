@@ -90,7 +90,8 @@ func (r shared) Exchange(ctx context.Context, op *adminapi.Spec, path string, bo
 
 // exchange returns the raw response of the admin API.
 func (r *request) exchange(ctx context.Context, method, path string, body []byte) ([]byte, error) {
-	in, err := http.NewRequestWithContext(access.WithCaller(ctx, r.caller), method, path, bytes.NewReader(body))
+	ctx = wording.NewContext(access.WithCaller(ctx, r.caller), r.words)
+	in, err := http.NewRequestWithContext(ctx, method, path, bytes.NewReader(body))
 	if err != nil {
 		return nil, r.refuse(http.StatusBadRequest, "error.form")
 	}
@@ -108,10 +109,13 @@ func (r *request) exchange(ctx context.Context, method, path string, body []byte
 }
 
 func (r *request) apiRefusal(status int, body []byte) error {
-	var refusal adminapi.Error
+	var refusal adminapi.TranslatedError
 	// Some error bodies are not JSON, such as the 404 of http.ServeMux. For those, the error
 	// text is the name of the HTTP status.
 	_ = json.Unmarshal(body, &refusal)
+	if refusal.Translation != "" {
+		return &statusError{status, refusal.Translation, body}
+	}
 	return &statusError{status, r.words.APIError(status, cmp.Or(refusal.Error, http.StatusText(status))), body}
 }
 

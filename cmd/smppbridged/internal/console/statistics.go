@@ -69,7 +69,7 @@ func (v *statisticsView) count(r *request) (f journal.Filter, counts journal.Cou
 	}
 	unpriced, err := adminapi.UnpricedClasses(r.Context(), r, f)
 	if len(unpriced) > 0 {
-		v.Unpriced = r.t("statistics.unpriced", r.words.Names(unpriced))
+		v.Unpriced = r.t("statistics.unpriced", r.words.ClassNames(unpriced))
 	}
 	return f, counts, err
 }
@@ -111,6 +111,8 @@ func (v *statisticsView) row(r *request, f journal.Filter, g journal.Group) stat
 	name := g.Key[v.By]
 	row := statisticsRow{tally: tally{Sums: g.Sums}, Name: cmp.Or(name, "–"), Currency: v.Currency}
 	switch {
+	case v.By == "class":
+		row.Name = r.words.ClassName(row.Name)
 	case v.By == "carrier":
 		row.Name = r.words.Word("statistics.carrier."+name, row.Name)
 	case name != "" && (v.By == "account" || v.By == "template"):
@@ -135,9 +137,9 @@ func exportStatistics(r *request) error {
 	r.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="%s_%s_%s.csv"`, v.By, v.Period.From, v.Period.To))
 	write := func(cells ...string) { _, _ = io.WriteString(r.w, spreadsheet.Line(cells)) } // fails only if the client has disconnected
 	_, _ = io.WriteString(r.w, spreadsheet.BOM)
-	write(strings.Fields(v.By + " accepted delivered share failed unknown segments cost cancelled free_segments free_cost")...)
+	write(r.exportHeader(v.By + " accepted delivered share failed unknown segments cost cancelled free_segments free_cost")...)
 	for _, g := range counts.Groups {
-		cells := []string{spreadsheet.Text(g.Key[v.By])}
+		cells := []string{spreadsheet.Text(r.exportValue(v.By, g.Key[v.By]))}
 		share := strings.TrimPrefix(deliveredShare(g.Sums), "–")
 		for _, figure := range []any{g.Accepted, g.Delivered, share, g.Failed, g.Unknown, g.Segments, g.Cost, g.Cancelled, g.FreeSegments, g.FreeCost} {
 			cells = append(cells, fmt.Sprint(figure))

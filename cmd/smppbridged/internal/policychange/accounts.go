@@ -19,6 +19,7 @@ import (
 	"smppbridge/bridge/accountkey"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -123,7 +124,8 @@ func (s *Service) RemoveAccount(ctx context.Context, id string, req adminapi.Acc
 		d.keep(policytext.RemoveEntry(d.text, policytext.Path{"accounts"}, id))
 		return nil
 	})
-	out.Warnings = slices.DeleteFunc(out.Warnings, func(w string) bool { return w == "account "+id+" is removed" })
+	expected := wording.FromContext(ctx).Explain(accountRemoved(id))
+	out.Warnings = slices.DeleteFunc(out.Warnings, func(w string) bool { return w == expected })
 	return out, err
 }
 

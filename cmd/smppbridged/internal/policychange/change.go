@@ -20,6 +20,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/cmd/smppbridged/internal/trial"
@@ -70,14 +71,31 @@ func conflictWith(body adminapi.PolicyRefusal) error {
 
 // A plan is a policy change that has been validated but not yet committed.
 type plan struct {
-	command store.ChangePolicy
-	answer  adminapi.PolicyChange // an empty Diff means no change
+	command  store.ChangePolicy
+	answer   adminapi.PolicyChange // an empty Diff means no change
+	warnings []error
 }
 
 // Apply validates a policy change for the authenticated user in ctx. It then commits the new
 // policy and waits until all reachable nodes use that policy. A dry run stops after the
-// validation.
+// validation. Warnings and refusals use the language of ctx.
 func (s *Service) Apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {
+	answer, err := s.apply(ctx, req)
+	return answer, withTranslation(wording.FromContext(ctx), err)
+}
+
+// withTranslation adds a translation to the response of a refusal. The error itself stays English,
+// for the audit log.
+func withTranslation(words *wording.Language, err error) error {
+	refusal, ok := errors.AsType[*adminapi.Refusal](err)
+	if !ok || refusal.Body != nil || words.Code == wording.English {
+		return err
+	}
+	body := adminapi.TranslatedError{Error: err.Error(), Translation: words.Explain(err)}
+	return &adminapi.Refusal{Status: refusal.Status, Err: err, Body: body}
+}
+
+func (s *Service) apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {
 	switch {
 	case (strings.TrimSpace(req.Document) == "") == (req.Version == 0):
 		return adminapi.PolicyChange{}, adminapi.Refuse(http.StatusBadRequest, "give either a document that is not empty, or a version")
@@ -88,6 +106,7 @@ func (s *Service) Apply(ctx context.Context, req adminapi.PolicyRequest) (admina
 		return adminapi.PolicyChange{}, err
 	}
 	p, err := s.check(ctx, req)
+	p.answer.Warnings = wording.FromContext(ctx).ExplainEach(p.warnings)
 	if err != nil || req.DryRun {
 		return p.answer, err
 	}
@@ -120,8 +139,9 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 		return p, err
 	}
 	cur, caller := s.Store.Policy(), access.CallerOf(ctx)
-	old := policytext.Parse(cur.Doc)
-	p.answer = adminapi.PolicyChange{Version: cur.Version, Warnings: append([]string{}, next.Warnings()...), Follows: map[string]string{}}
+	old, words := policytext.Parse(cur.Doc), wording.FromContext(ctx)
+	p.answer = adminapi.PolicyChange{Version: cur.Version, Follows: map[string]string{}}
+	p.warnings = next.WarningErrors()
 	switch key := adminKey(old, next); {
 	case changesNothing(cur, req, doc):
 		// This case must come before the check of req.Base. Otherwise repeating a successful
@@ -142,20 +162,20 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	if err != nil {
 		return p, err
 	}
-	p.answer.Warnings = append(p.answer.Warnings, slices.Concat(members, removalWarnings(old, next), idWarnings(old, next),
+	p.warnings = append(p.warnings, slices.Concat(members, removalWarnings(old, next), idWarnings(old, next),
 		listenerWarnings(s.Config, old, next), textWarnings(s.Bridge.Catalogs(), old, next), waiting)...)
 	if req.Base == nil { // The author may not know the version in force.
-		p.answer.Warnings = append(p.answer.Warnings, undoneChanges(s.Store, doc)...)
+		p.warnings = append(p.warnings, undoneChanges(words, s.Store, doc)...)
 	}
 	p.answer.ClosedPorts, p.answer.Unpriced = closedPorts(s.Config, old, next), billing.Unpriced(next, nil)
-	p.answer.Diff = cmp.Or(policytext.Diff(policytext.Text(cur.Doc), policytext.Text(doc), old, next), "Only the encoding, the line ends or the version line differ.\n")
+	p.answer.Diff = cmp.Or(policytext.Diff(policytext.Text(cur.Doc), policytext.Text(doc), old, next), words.Text("policy.diff_encoding")+"\n")
 	p.command.PutPolicy = store.PutPolicy{Base: cur.Version, Doc: doc, Author: OperatorPrefix + caller.Name}
 	p.command.Reason = req.Reason
 	if req.Version != 0 {
 		p.command.Reason = strings.TrimSuffix(fmt.Sprintf("rollback to %d: %s", req.Version, req.Reason), ": ")
-		p.answer.Warnings = append(p.answer.Warnings, s.rollbackWarnings(req.Version, next, doc)...)
+		p.warnings = append(p.warnings, s.rollbackWarnings(words, req.Version, next, doc)...)
 	}
-	return s.withTrial(p, cur, req)
+	return s.withTrial(words, p, cur, req)
 }
 
 // The document method returns the requested policy and the bytes to store. A policy that was

@@ -75,10 +75,10 @@ func (s *Service) editVersion(ctx context.Context, cur store.Policy, o adminapi.
 	d.answer.PolicyChange, err = s.Apply(ctx, adminapi.PolicyRequest{
 		Document: d.text, Base: &cur.Version, Reason: o.Reason, EndWaiting: o.EndWaiting, DryRun: o.DryRun})
 	if err != nil {
-		return none, nameField(err)
+		return none, nameField(wording.FromContext(ctx), err)
 	}
 	known := map[string]bool{} // The edit has not caused these warnings.
-	for _, w := range d.old.Warnings() {
+	for _, w := range wording.FromContext(ctx).ExplainEach(d.old.WarningErrors()) {
 		known[w] = true
 	}
 	d.answer.Warnings = slices.DeleteFunc(d.answer.Warnings, func(w string) bool { return known[w] })
@@ -104,15 +104,21 @@ var accountKey = regexp.MustCompile(`^accounts\[\d+\]\.(\w+(?:\.[a-z_]+)?)`)
 
 // nameField turns the first fault in an account into a refusal of that setting. The line number
 // would not help, because the user has not seen the document.
-func nameField(err error) error {
+func nameField(words *wording.Language, err error) error {
 	faults, _ := errors.AsType[configs.Faults](err)
 	if len(faults) == 0 {
 		return err
 	}
-	if m := accountKey.FindStringSubmatch(faults[0].Key); m != nil {
-		return Refuse(http.StatusBadRequest, m[1], "invalid", m[1], faults[0].Msg)
+	field, name := "", faults[0].Key
+	if m := accountKey.FindStringSubmatch(name); m != nil {
+		field, name = m[1], m[1]
 	}
-	return Refuse(http.StatusBadRequest, "", "invalid", faults[0].Key, faults[0].Msg)
+	err = Refuse(http.StatusBadRequest, field, "invalid", name, faults[0].Msg)
+	if words.Code == wording.English {
+		return err
+	}
+	body := adminapi.EditRefusal{Cause: "invalid", Args: []string{name, words.Explain(faults[0].Unwrap())}, Field: field}
+	return &adminapi.Refusal{Status: http.StatusBadRequest, Err: err, Body: body}
 }
 
 // shorten limits a name from a request, for an error or the history.

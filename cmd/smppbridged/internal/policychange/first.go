@@ -10,7 +10,9 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/trial"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
@@ -34,13 +36,13 @@ func changesNothing(cur store.Policy, req adminapi.PolicyRequest, doc []byte) bo
 // withTrial turns the validated change p into a trial, if req.First names a trial account. The
 // diff in the response still covers all accounts. The operator must see the whole change now,
 // because a successful trial applies it automatically.
-func (s *Service) withTrial(p plan, cur store.Policy, req adminapi.PolicyRequest) (plan, error) {
+func (s *Service) withTrial(words *wording.Language, p plan, cur store.Policy, req adminapi.PolicyRequest) (plan, error) {
 	if req.First == "" && req.For == "" {
 		if len(cur.Trial) > 0 {
-			p.answer.Warnings = append(p.answer.Warnings, "this change ends the running trial: nothing more is applied or undone automatically")
+			p.warnings = append(p.warnings, textfile.Errorf("this change ends the running trial: nothing more is applied or undone automatically"))
 		}
 		if bytes.Equal(cur.Doc, p.command.Doc) {
-			p.answer.Diff = "The document stays the same.\n"
+			p.answer.Diff = words.Text("policy.diff_same") + "\n"
 		}
 		return p, nil
 	}

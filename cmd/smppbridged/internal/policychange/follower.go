@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -144,7 +145,7 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 			return err
 		}
 	}
-	undone := undoneChanges(f.Store, doc)
+	undone := undoneChanges(wording.Languages()[wording.English], f.Store, doc)
 	if err := f.Commit(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: f.Config.NodeID}); err != nil {
 		return fmt.Errorf("apply the policy file: %w", err)
 	}
@@ -189,7 +190,7 @@ func (f *Follower) isOutdated(doc []byte, cur store.Policy) bool {
 	if _, base := policytext.CutVersionLine(string(doc)); base != nil {
 		return *base != cur.Version
 	}
-	return len(undoneChanges(f.Store, doc)) > 0
+	return len(undoneChanges(wording.Languages()[wording.English], f.Store, doc)) > 0
 }
 
 // earlierVersion searches the policy history for doc. It returns the version number, or 0.

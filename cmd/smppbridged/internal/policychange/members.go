@@ -1,21 +1,22 @@
 package policychange
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"reflect"
 	"strconv"
-	"strings"
 	"time"
 
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
@@ -30,6 +31,8 @@ const (
 type checkRequest struct {
 	Routes []routeCredentials
 	Queues []string
+
+	Language string `json:",omitempty"` // of checkAnswer.Fault; the default is English
 
 	Fitness *fitness.Request `json:",omitempty"`
 }
@@ -47,46 +50,46 @@ type checkAnswer struct {
 // checkMembers asks each cluster member whether it has the credentials that the new policy
 // needs, and can read its keys. A missing credential or an unknown key is an error. The
 // files that members follow are added to follows.
-func (s *Service) checkMembers(ctx context.Context, next *configs.Policy, follows map[string]string) (warnings []string, err error) {
-	var req checkRequest
+func (s *Service) checkMembers(ctx context.Context, next *configs.Policy, follows map[string]string) (warnings []error, err error) {
+	req := checkRequest{Language: wording.FromContext(ctx).Code}
 	for _, r := range next.Routes {
 		req.Routes = append(req.Routes, routeCredentials{r.Kind, r.Credentials})
 	}
 	for _, q := range next.Queues {
 		req.Queues = append(req.Queues, q.Credentials)
 	}
-	var faults []string
+	var faults []error
 	allAnswered := true // Nodes of the first release cannot answer a checkRequest.
 	key, since := newestKey(reflect.ValueOf(next))
 	for _, m := range s.Cluster.Members() {
 		switch a, err := askMember(ctx, s.Cluster, m.ID, req); {
 		case since > max(a.Version, s.Store.ClusterVersion()):
-			faults = append(faults, unknownKey(m.ID, key).Error())
+			faults = append(faults, unknownKey(m.ID, key))
 		case err != nil:
 			allAnswered = false
-			warnings = append(warnings, fmt.Sprintf("the credentials of node %s were not checked: %v", m.ID, err))
+			warnings = append(warnings, textfile.Errorf("the credentials of node %s were not checked: %v", m.ID, err))
 		case a.Fault != "":
-			faults = append(faults, fmt.Sprintf("node %s: %s", m.ID, a.Fault))
+			faults = append(faults, textfile.Errorf("node %s: %s", m.ID, a.Fault))
 		case a.Follows != "":
 			follows[m.ID] = a.Follows
-			warnings = append(warnings, fmt.Sprintf("node %s follows %s: that file needs the change too", m.ID, a.Follows))
+			warnings = append(warnings, textfile.Errorf("node %s follows %s: that file needs the change too", m.ID, a.Follows))
 		}
 	}
 	if faults != nil {
-		return nil, adminapi.Refuse(http.StatusBadRequest, "%s", strings.Join(faults, "\n"))
+		return nil, adminapi.WithStatus(http.StatusBadRequest, errors.Join(faults...))
 	}
 	switch {
 	case s.upgraded():
 	case allAnswered:
-		warnings = append(warnings, "all nodes can use new policy keys, but you must remove such keys before a downgrade")
+		warnings = append(warnings, textfile.Errorf("all nodes can use new policy keys, but you must remove such keys before a downgrade"))
 	default:
-		warnings = append(warnings, "the upgrade of the cluster is not complete: older nodes cannot use a policy with new keys")
+		warnings = append(warnings, textfile.Errorf("the upgrade of the cluster is not complete: older nodes cannot use a policy with new keys"))
 	}
 	return warnings, nil
 }
 
 // errNewKey means that a policy file was refused, because an older node could not read it.
-var errNewKey = errors.New("upgrade that node first, or remove the key")
+var errNewKey = textfile.Errorf("upgrade that node first, or remove the key")
 
 // checkKeys returns errNewKey if another member may not know a key of doc.
 func (f *Follower) checkKeys(ctx context.Context, doc []byte) error {
@@ -103,7 +106,7 @@ func (f *Follower) checkKeys(ctx context.Context, doc []byte) error {
 }
 
 func unknownKey(member, key string) error {
-	return fmt.Errorf("node %s may not know the key %s: %w", member, key, errNewKey)
+	return textfile.Errorf("node %s may not know the key %s: %w", member, key, errNewKey)
 }
 
 // newestKey returns the key in v that needs the highest cluster version, and that version. The
@@ -161,7 +164,8 @@ func (s *Service) answerCheck(ctx context.Context, _ string, request []byte) ([]
 	}
 	a := checkAnswer{Version: store.Version}
 	if err := s.Config.CheckPolicy(&p); err != nil {
-		a.Fault = err.Error()
+		languages := wording.Languages()
+		a.Fault = cmp.Or(languages[req.Language], languages[wording.English]).Explain(err)
 	}
 	if s.Config.Policy.Follow {
 		a.Follows = s.Config.Policy.File

@@ -1,13 +1,15 @@
 package policychange
 
 import (
-	"fmt"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
@@ -23,7 +25,7 @@ var editReason = regexp.MustCompile(`^(account (add|set|password|remove)|templat
 // No file has seen the change of a form or command, so any other value undoes it. The change of a
 // whole document is undone only by a return to an earlier value. The warnings show no values,
 // because these can be secret.
-func undoneChanges(s *store.Store, doc []byte) (warnings []string) {
+func undoneChanges(words *wording.Language, s *store.Store, doc []byte) (warnings []error) {
 	cur := s.Policy()
 	next, after := policytext.Keys(policytext.Text(doc)), policytext.Keys(policytext.Text(cur.Doc))
 	open := differingKeys(after, next)
@@ -52,7 +54,7 @@ func undoneChanges(s *store.Store, doc []byte) (warnings []string) {
 		version, after = earlier, before
 	}
 	for _, number := range slices.Backward(slices.Sorted(maps.Keys(undone))) {
-		warnings = append(warnings, undoWarning(versions[number], undone[number]))
+		warnings = append(warnings, undoWarning(words, versions[number], undone[number]))
 	}
 	return warnings
 }
@@ -71,16 +73,16 @@ func differingKeys(a, b map[string]string) (keys []string) {
 	return keys
 }
 
-func undoWarning(p store.Policy, keys []string) string {
+func undoWarning(words *wording.Language, p store.Policy, keys []string) error {
 	slices.Sort(keys)
-	named := strings.Join(keys[:min(len(keys), maxUndoneKeys)], ", ")
+	named := errors.New(strings.Join(keys[:min(len(keys), maxUndoneKeys)], ", "))
 	if more := len(keys) - maxUndoneKeys; more > 0 {
-		named += fmt.Sprintf(" and %d more keys", more)
+		named = textfile.Errorf("%s and %d more keys", named, more)
 	}
 	what := ""
 	if editReason.MatchString(p.Reason) {
 		command, _, _ := strings.Cut(p.Reason, ": ") // The operator's own words can have a phone number.
-		what = " (" + command + ")"
+		what = " (" + words.ChangeReason(command) + ")"
 	}
-	return fmt.Sprintf("this undoes a change of version %d by %s%s: %s", p.Version, describe(p).By, what, named)
+	return textfile.Errorf("this undoes a change of version %d by %s%s: %s", p.Version, words.Author(describe(p).By), what, named)
 }

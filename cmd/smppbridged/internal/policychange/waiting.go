@@ -10,6 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
@@ -18,7 +19,7 @@ const waitingPage = 1000 // maximum number of messages in one read transaction
 // checkWaiting refuses a policy change that removes the account, template or route of an unsent
 // message. With --end-waiting, the argument "allowed" is true, and checkWaiting only returns a
 // warning.
-func (s *Service) checkWaiting(ctx context.Context, old, next *configs.Policy, allowed bool) (warnings []string, err error) {
+func (s *Service) checkWaiting(ctx context.Context, old, next *configs.Policy, allowed bool) (warnings []error, err error) {
 	ends, err := policy.EndsMessage(old, next)
 	if err != nil {
 		return nil, err
@@ -37,11 +38,11 @@ func (s *Service) checkWaiting(ctx context.Context, old, next *configs.Policy, a
 	if total == 0 {
 		return nil, nil
 	}
-	text := fmt.Sprintf("%d waiting messages would lose their account, template or route and end undelivered (%s)", total, strings.Join(counts, ", "))
+	warning := textfile.Errorf("%d waiting messages would lose their account, template or route and end undelivered (%s)", total, strings.Join(counts, ", "))
 	if allowed {
-		return []string{text}, nil
+		return []error{warning}, nil
 	}
-	return nil, conflictWith(adminapi.PolicyRefusal{Error: text + "; wait until they are sent, or use --end-waiting", Waiting: total})
+	return nil, conflictWith(adminapi.PolicyRefusal{Error: warning.Error() + "; wait until they are sent, or use --end-waiting", Waiting: total})
 }
 
 // affectedAccounts returns the accounts that the policy change can affect.

@@ -3,6 +3,7 @@ package policychange
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net"
 	"reflect"
 	"slices"
@@ -10,34 +11,53 @@ import (
 	"smppbridge/bridge/catalog"
 	"smppbridge/bridge/counterpart"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/trial"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // removalWarnings returns a warning for each account, template and route that the new policy
 // removes.
-func removalWarnings(old, next *configs.Policy) (warnings []string) {
-	kept := policyNames(next)
-	for name := range policyNames(old) {
-		if !kept[name] {
-			warnings = append(warnings, name+" is removed")
-		}
+func removalWarnings(old, next *configs.Policy) (warnings []error) {
+	account := func(a configs.Account) string { return a.SystemID }
+	for _, name := range removedNames(old.Accounts, next.Accounts, account) {
+		warnings = append(warnings, accountRemoved(name))
 	}
-	slices.Sort(warnings)
+	for _, name := range removedNames(old.Routes, next.Routes, func(r configs.Route) string { return r.Name }) {
+		warnings = append(warnings, textfile.Errorf("route %s is removed", name))
+	}
+	for _, code := range removedNames(old.Templates, next.Templates, func(t configs.Template) string { return t.Code }) {
+		warnings = append(warnings, textfile.Errorf("template %s is removed", code))
+	}
 	return warnings
+}
+
+func accountRemoved(id string) error { return textfile.Errorf("account %s is removed", id) }
+
+// removedNames returns the sorted names that only the old list has.
+func removedNames[T any](old, next []T, name func(T) string) []string {
+	removed := make(map[string]bool, len(old))
+	for _, entry := range old {
+		removed[name(entry)] = true
+	}
+	for _, entry := range next {
+		delete(removed, name(entry))
+	}
+	return slices.Sorted(maps.Keys(removed))
 }
 
 // listenerWarnings warns when a policy adds its first HTTP or CMPP account, but this node lacks the
 // listener.
-func listenerWarnings(node *configs.Node, old, next *configs.Policy) (warnings []string) {
+func listenerWarnings(node *configs.Node, old, next *configs.Policy) (warnings []error) {
 	isFirst := func(uses func(configs.Account) bool) bool {
 		return !slices.ContainsFunc(old.Accounts, uses) && slices.ContainsFunc(next.Accounts, uses)
 	}
 	if node.API.Listen == "" && isFirst(usesHTTP) {
-		warnings = append(warnings, "an account has the bind type http, but this node has no api.listen: set it in smppbridged.yaml, and restart the node")
+		warnings = append(warnings, textfile.Errorf("an account has the bind type http, but this node has no api.listen: set it in smppbridged.yaml, and restart the node"))
 	}
 	if node.CMPP.Listen == "" && isFirst(usesCMPP) {
-		warnings = append(warnings, "an account has the protocol cmpp, but this node has no cmpp.listen: set it in smppbridged.yaml, and restart the node")
+		warnings = append(warnings, textfile.Errorf("an account has the protocol cmpp, but this node has no cmpp.listen: set it in smppbridged.yaml, and restart the node"))
 	}
 	return warnings
 }
@@ -68,23 +88,9 @@ func closedPorts(node *configs.Node, old, next *configs.Policy) map[string]strin
 	return lines
 }
 
-func policyNames(p *configs.Policy) map[string]bool {
-	names := make(map[string]bool)
-	for _, a := range p.Accounts {
-		names["account "+a.SystemID] = true
-	}
-	for _, t := range p.Templates {
-		names["template "+t.Code] = true
-	}
-	for _, r := range p.Routes {
-		names["route "+r.Name] = true
-	}
-	return names
-}
-
 // idWarnings warns about each account whose id format changes between ten decimal and ten
 // hexadecimal digits. The new ids can equal earlier ones.
-func idWarnings(old, next *configs.Policy) (warnings []string) {
+func idWarnings(old, next *configs.Policy) (warnings []error) {
 	before := make(map[string]string, len(old.Accounts))
 	for i := range old.Accounts {
 		before[old.Accounts[i].SystemID] = old.Accounts[i].MessageID
@@ -92,7 +98,7 @@ func idWarnings(old, next *configs.Policy) (warnings []string) {
 	for i := range next.Accounts {
 		a := &next.Accounts[i]
 		if was := before[a.SystemID]; was == "dec10" && a.MessageID == "hex10" || was == "hex10" && a.MessageID == "dec10" {
-			warnings = append(warnings, "account "+a.SystemID+" changes its message_id format, so its client can get an id a second time")
+			warnings = append(warnings, textfile.Errorf("account %s changes its message_id format, so its client can get an id a second time", a.SystemID))
 		}
 	}
 	return warnings
@@ -100,7 +106,7 @@ func idWarnings(old, next *configs.Policy) (warnings []string) {
 
 // textWarnings returns a warning for each edited template whose text differs from the approved
 // text. The provider sends the approved text, whatever the policy says.
-func textWarnings(catalogs []catalog.Status, old, next *configs.Policy) (warnings []string) {
+func textWarnings(catalogs []catalog.Status, old, next *configs.Policy) (warnings []error) {
 	before := make(map[string]string, len(old.Templates))
 	for i := range old.Templates {
 		before[old.Templates[i].Code] = old.Templates[i].Approved()
@@ -113,7 +119,7 @@ func textWarnings(catalogs []catalog.Status, old, next *configs.Policy) (warning
 		for i := range next.Templates {
 			t := &next.Templates[i]
 			if text := approved[counterpart.ID(c.Kind, t)]; t.Approved() != before[t.Code] && counterpart.Differs(c.Kind, t, text) {
-				warnings = append(warnings, fmt.Sprintf("template %s has another approved text in the cloud account %s: %q", t.Code, c.Account, text))
+				warnings = append(warnings, textfile.Errorf("template %s has another approved text in the cloud account %s: %q", t.Code, c.Account, text))
 			}
 		}
 	}
@@ -121,12 +127,12 @@ func textWarnings(catalogs []catalog.Status, old, next *configs.Policy) (warning
 }
 
 // rollbackWarnings returns the risks of restoring an older version, whose stored bytes are doc.
-func (s *Service) rollbackWarnings(version uint64, restored *configs.Policy, doc []byte) (warnings []string) {
+func (s *Service) rollbackWarnings(words *wording.Language, version uint64, restored *configs.Policy, doc []byte) (warnings []error) {
 	if after, err := s.Store.PolicyVersion(version + 1); err == nil && trial.UndoneBy(after) {
-		warnings = append(warnings, "this restores a version that failed its trial ("+after.Reason+")")
+		warnings = append(warnings, textfile.Errorf("this restores a version that failed its trial (%s)", words.ChangeReason(after.Reason)))
 	}
 	if asFile, err := configs.ParsePolicy(fmt.Sprintf("version %d", version), doc); err == nil && !reflect.DeepEqual(asFile, restored) {
-		warnings = append(warnings, "the first release stored this version, so its numbers with leading zeros are octal: 0200 is 128")
+		warnings = append(warnings, textfile.Errorf("the first release stored this version, so its numbers with leading zeros are octal: 0200 is 128"))
 	}
 	return warnings
 }

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/store"
 )
 
@@ -39,12 +41,17 @@ func TestJudge(t *testing.T) {
 		{0, 50, 0, 5 * time.Minute, "a gap", undone},
 	} {
 		trial := adminapi.Trial{
-			Until: time.Unix(1e9, 0), Incomplete: tc.incomplete,
+			Until: time.Unix(1e9, 0), Incomplete: tc.incomplete, Account: "crm", Unanswered: []string{"n2"},
 			Current: adminapi.TrialResults{Failures: tc.failures, Results: tc.results},
 			Usual:   adminapi.TrialResults{Failures: tc.usualPercent, Results: 100},
 		}
-		if got, _ := judge(&trial, trial.Until.Add(tc.afterEnd)); got != tc.want {
+		got, why := judge(&trial, trial.Until.Add(tc.afterEnd))
+		if got != tc.want {
 			t.Errorf("unexpected verdict %s in the case %+v", got, tc)
+		}
+		chinese := wording.Languages()["zh"].ChangeReason(historyReason(&trial, got, why))
+		if got != running && strings.ContainsAny(chinese, "aeiou") {
+			t.Errorf("the history has English in %q; update words/history.yaml", chinese)
 		}
 	}
 }

@@ -128,10 +128,7 @@ func (m *Monitor) check(ctx context.Context) error {
 		}
 		doc, level = before.Doc, slog.LevelWarn
 	}
-	reason := fmt.Sprintf("trial of version %d with %s %s: %s", t.Version, t.Account, v, why)
-	if len(t.Unanswered) > 0 {
-		reason += "; refused submits not counted on " + strings.Join(t.Unanswered, ", ")
-	}
+	reason := historyReason(t, v, why)
 	ctx, cancel := context.WithTimeout(ctx, commitWithin)
 	defer cancel()
 	// If the commit fails and the trial is still running, the next check tries again.
@@ -141,4 +138,13 @@ func (m *Monitor) check(ctx context.Context) error {
 	}
 	m.Log.Log(ctx, level, "policy trial ended", "version", t.Version+1, "system_id", t.Account, "reason", reason)
 	return nil
+}
+
+// historyReason returns the reason of the policy version that ends a trial.
+func historyReason(t *adminapi.Trial, v verdict, why string) string {
+	reason := fmt.Sprintf("trial of version %d with %s %s: %s", t.Version, t.Account, v, why)
+	if len(t.Unanswered) > 0 {
+		reason += "; refused submits not counted on " + strings.Join(t.Unanswered, ", ")
+	}
+	return reason
 }

@@ -3,10 +3,10 @@ package trial
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
+
+	"smppbridge/configs/textfile"
 )
 
 const (
@@ -29,11 +29,11 @@ type Plan struct {
 func NewPlan(account, duration string, document []byte) (p Plan, err error) {
 	p = Plan{account, defaultDuration, document}
 	if account == "" {
-		return p, errors.New(`"for" needs "first"`)
+		return p, textfile.Errorf(`"for" needs "first"`)
 	}
 	if duration != "" {
 		if p.For, err = time.ParseDuration(duration); err != nil || p.For < time.Second || p.For > maxDuration {
-			return p, fmt.Errorf(`"for" must be a duration from 1s to %.0fh, such as 30m`, maxDuration.Hours())
+			return p, textfile.Errorf(`"for" must be a duration from 1s to %.0fh, such as 30m`, maxDuration.Hours())
 		}
 	}
 	return p, nil
@@ -48,7 +48,7 @@ func (p Plan) Encode() []byte {
 func decodePlan(b []byte) (p Plan, err error) {
 	b, p.Document, _ = bytes.Cut(b, []byte("\n"))
 	if err := json.Unmarshal(b, &p); err != nil {
-		return p, fmt.Errorf("read the trial: %w", err)
+		return p, textfile.Errorf("read the trial: %w", err)
 	}
 	return p, nil
 }

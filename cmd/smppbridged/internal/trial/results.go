@@ -2,10 +2,10 @@ package trial
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
 
@@ -15,7 +15,7 @@ const usualPeriod = 24 * time.Hour
 
 // ErrNoJournal means that the node keeps no message history (journal), so it cannot count the
 // results of a trial.
-var ErrNoJournal = errors.New("a trial needs the journal, but journal.enabled is false")
+var ErrNoJournal = textfile.Errorf("a trial needs the journal, but journal.enabled is false")
 
 // A baseline holds the account's results for the day before a trial. They are cached, because
 // counting a whole day is slow.

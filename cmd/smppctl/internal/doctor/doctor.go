@@ -61,8 +61,19 @@ type Options struct {
 	Synchronized func() bool // whether NTP has synchronised the clock
 }
 
-func (o *Options) text(key string, args ...any) string {
-	return cmp.Or(o.Words, wording.Languages()[wording.English]).Text(key, args...)
+func (o *Options) words() *wording.Language {
+	return cmp.Or(o.Words, wording.Languages()[wording.English])
+}
+
+func (o *Options) text(key string, args ...any) string { return o.words().Text(key, args...) }
+
+// cannot returns the text of an error of the system or of a provider. Other languages than English
+// get the sentence "doctor.cannot.WHAT" before it.
+func (o *Options) cannot(what, errText string) string {
+	if o.words().Code == wording.English {
+		return errText
+	}
+	return o.text("api_status.original", o.text("doctor.cannot."+what), errText)
 }
 
 // A report collects findings.

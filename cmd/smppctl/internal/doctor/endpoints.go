@@ -88,7 +88,7 @@ func (r *report) checkDNS(ctx context.Context, o Options, name, host string) boo
 	began := time.Now()
 	addrs, err := o.LookupHost(ctx, host)
 	if err != nil {
-		r.add(Fail, "dns", name+": "+err.Error(), "Check the spelling of "+host+", and the name servers in /etc/resolv.conf.")
+		r.add(Fail, "dns", name+": "+o.cannot("resolve", err.Error()), "Check the spelling of "+host+", and the name servers in /etc/resolv.conf.")
 		return false
 	}
 	if took := time.Since(began); took >= o.Timeout {
@@ -220,7 +220,7 @@ func (p *probe) failEndpoint(err error) {
 	if errors.As(err, &named) {
 		advice = wording.Languages()[wording.English].Word("fault."+named.Fault(), advice)
 	}
-	p.add(Fail, "endpoint", p.Name+": "+strings.TrimSuffix(text, ". "+advice), advice)
+	p.add(Fail, "endpoint", p.Name+": "+p.cannot("connect", strings.TrimSuffix(text, ". "+advice)), advice)
 }
 
 func (p *probe) checkClock(offset, limit time.Duration) {
@@ -249,7 +249,7 @@ func (p *probe) awaitKey(ctx context.Context) bool {
 		select {
 		case <-time.After(100 * time.Millisecond):
 		case <-ctx.Done():
-			p.add(Fail, "keys", p.Name+": "+err.Error(), "Check the role of credentials."+p.Credentials+" and its trust policy in the RAM console.")
+			p.add(Fail, "keys", p.Name+": "+p.cannot("keys", err.Error()), "Check the role of credentials."+p.Credentials+" and its trust policy in the RAM console.")
 			return false
 		}
 	}
@@ -274,7 +274,7 @@ func (p *probe) reportQuery(action string, err error) {
 	default:
 		advice = "Run this command again. If the error stays, check the endpoint, and the account in Alibaba Cloud's SMS console."
 	}
-	p.add(result, "keys", p.Name+": "+Describe(err), advice)
+	p.add(result, "keys", p.Name+": "+p.cannot("query", Describe(err)), advice)
 }
 
 // IsDenied reports whether a query failed because the AccessKey lacks a permission.

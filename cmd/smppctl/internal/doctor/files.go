@@ -30,11 +30,11 @@ func (d *doctor) checkConfiguration() bool {
 		return false
 	}
 	if d.cfg, err = configs.ParseNode(d.File, content); err != nil {
-		d.add(Fail, "configuration", err.Error(), "Correct these lines. The other checks need a valid configuration.")
+		d.add(Fail, "configuration", d.words().Explain(err), "Correct these lines. The other checks need a valid configuration.")
 		return false
 	}
 	d.ok("configuration", "%s is valid", d.File)
-	for _, w := range d.cfg.Warnings() {
+	for _, w := range d.words().ExplainEach(d.cfg.WarningErrors()) {
 		d.add(Warn, "configuration", w, "Change this key in "+d.File+", unless the setting is intended.")
 	}
 	d.checkServiceAccess()
@@ -60,7 +60,7 @@ func (d *doctor) failFile(check string, err error, advice string) {
 	case errors.Is(err, credfile.ErrOpen):
 		advice = "Run chmod 0600 on the file."
 	}
-	d.add(Fail, check, err.Error(), advice)
+	d.add(Fail, check, d.cannot("file", err.Error()), advice)
 }
 
 // checkServiceAccess warns if the systemd service's user cannot read a configured file. Paths
@@ -116,12 +116,12 @@ func (d *doctor) checkPolicy() []adminapi.Endpoint {
 		p, content, err = nodefiles.CheckPolicy(d.cfg, file, content)
 	}
 	if err != nil {
-		d.add(Fail, "policy", err.Error(), "Correct the file. The node does not start with an invalid policy file.")
+		d.add(Fail, "policy", d.words().Explain(err), "Correct the file. The node does not start with an invalid policy file.")
 		return nil
 	}
 	d.ok("policy", "%s is valid", file)
 	d.policy, d.document = p, content
-	for _, w := range p.Warnings() {
+	for _, w := range d.words().ExplainEach(p.WarningErrors()) {
 		d.add(Warn, "policy", w, d.changeAdvice())
 	}
 	return adminapi.EndpointsOf(p)
@@ -230,7 +230,7 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 		case loginErr != nil:
 			d.failFile("keys", loginErr, "Write system_id and password on two lines into "+base.File+", with mode 0600.")
 		case err != nil && (base.File == "" || base.Source == "oidc"):
-			d.add(Warn, "keys", err.Error(), "Run this command with the service's environment variables, or use `source: file`.")
+			d.add(Warn, "keys", d.cannot("keys", err.Error()), "Run this command with the service's environment variables, or use `source: file`.")
 		case err != nil:
 			d.failFile("keys", err, "Save the AccessKey of a RAM user in "+base.File+", with mode 0600.")
 		default:

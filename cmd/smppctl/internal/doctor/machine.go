@@ -59,7 +59,7 @@ func (d *doctor) checkFreePort(key, addr string) {
 	case errors.Is(err, fs.ErrPermission):
 		advice = "Use a port above 1023."
 	}
-	d.add(Fail, "ports", key+": "+err.Error(), advice)
+	d.add(Fail, "ports", key+": "+d.cannot("listen", err.Error()), advice)
 }
 
 // checkDisk checks that data_dir is usable and has enough free space. If the directory does not

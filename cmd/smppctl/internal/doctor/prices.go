@@ -3,7 +3,6 @@ package doctor
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"smppbridge/bridge/billing"
@@ -19,7 +18,7 @@ func (d *doctor) checkPrices(ctx context.Context) {
 	}
 	forgotten := billing.Unpriced(d.policy, nil)
 	if len(forgotten) > 0 {
-		d.add(Warn, "prices", d.text("doctor.unpriced", strings.Join(forgotten, ", ")), d.text("doctor.set_prices"))
+		d.add(Warn, "prices", d.text("doctor.unpriced", d.words().ClassNames(forgotten)), d.text("doctor.set_prices"))
 		return
 	}
 	if d.running.DataDir == "" {
@@ -31,6 +30,6 @@ func (d *doctor) checkPrices(ctx context.Context) {
 	sent, _ := adminapi.UnpricedClasses(ctx, d.adminClient(), journal.Filter{Since: time.Now().Add(-recent)})
 	sent = slices.DeleteFunc(sent, func(class string) bool { return d.policy.Classes[class].Cost > 0 })
 	if len(sent) > 0 { // A policy without any price is no fault.
-		d.ok("prices", "%s", d.text("doctor.no_prices", strings.Join(sent, ", ")))
+		d.ok("prices", "%s", d.text("doctor.no_prices", d.words().ClassNames(sent)))
 	}
 }

@@ -1,0 +1,199 @@
+package wording
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"smppbridge/configs"
+)
+
+// phraseSources lists the code that checks a policy. In the strict files, every error must keep its
+// format. The other files also have errors that concern the node and not the document.
+var phraseSources = []struct {
+	pattern string
+	strict  bool
+}{
+	{"configs/*.go", true},
+	{"bridge/template/attribute.go", true},
+	{"bridge/template/kind.go", true},
+	{"bridge/template/parse.go", true},
+	{"bridge/template/template.go", true},
+	{"bridge/policy/template.go", false},
+	{"cmd/smppbridged/internal/policychange/*.go", false},
+	{"cmd/smppbridged/internal/trial/mix.go", true},
+	{"cmd/smppbridged/internal/trial/plan.go", true},
+	{"cmd/smppbridged/internal/trial/results.go", false},
+}
+
+// formatIndex has the position of the format among the arguments of each function that keeps it.
+var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1}
+
+var (
+	verb    = regexp.MustCompile(`%([.\d]*)(?:\[(\d)\])?([a-zA-Z%])`)
+	hasWord = regexp.MustCompile(`[a-z]{2}`)
+)
+
+func TestEachFormatHasItsChinese(t *testing.T) {
+	formats := formatsInSources(t)
+	for _, format := range slices.Sorted(maps.Keys(formats)) {
+		chinese, ok := chinesePhrases()[format]
+		switch {
+		case !ok:
+			t.Errorf("%s: translate this line, and add it to cmd/internal/wording/phrases/policy.yaml:\n%s: '中文'",
+				formats[format], "'"+strings.ReplaceAll(format, "'", "''")+"'")
+		case !maps.Equal(verbsOf(format), verbsOf(chinese)):
+			t.Errorf("%q must use the same arguments as %q; reorder them as in %%[2]s", chinese, format)
+		}
+	}
+	ofLibrary := readTable[string]("phrases/yaml_parser.yaml")
+	for format := range chinesePhrases() {
+		if formats[format] == "" && ofLibrary[format] == "" {
+			t.Errorf("no source has this format; remove it from cmd/internal/wording/phrases: %s", format)
+		}
+	}
+}
+
+// verbsOf returns the verb of each argument.
+func verbsOf(format string) map[int]string {
+	verbs, index := map[int]string{}, 0
+	for _, m := range verb.FindAllStringSubmatch(format, -1) {
+		if m[3] == "%" {
+			continue
+		}
+		if index++; m[2] != "" {
+			index, _ = strconv.Atoi(m[2])
+		}
+		verbs[index] = m[1] + m[3]
+	}
+	return verbs
+}
+
+// formatsInSources returns each format that has words, with its place.
+func formatsInSources(t *testing.T) map[string]string {
+	formats, positions := map[string]string{}, token.NewFileSet()
+	for _, source := range phraseSources {
+		files := parseSources(t, positions, source.pattern)
+		constants := constantsOf(files)
+		for _, file := range files {
+			for n := range ast.Preorder(file) {
+				call, ok := n.(*ast.CallExpr)
+				if !ok {
+					continue
+				}
+				name, place := types.ExprString(call.Fun), positions.Position(call.Pos()).String()
+				if source.strict && (name == "fmt.Errorf" || name == "errors.New") {
+					t.Errorf("%s: use textfile.Errorf, so that the error can be translated", place)
+				}
+				if strings.HasSuffix(name, ".addf") {
+					name = "addf"
+				}
+				if i, ok := formatIndex[name]; ok {
+					format := valueOf(call.Args[i], constants)
+					if hasWord.MatchString(verb.ReplaceAllString(format, "")) {
+						formats[format] = place
+					}
+				}
+			}
+		}
+	}
+	return formats
+}
+
+func parseSources(t *testing.T, positions *token.FileSet, pattern string) (files []*ast.File) {
+	names, _ := filepath.Glob("../../../" + pattern) // The patterns are valid.
+	for _, name := range names {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, file)
+	}
+	if len(files) == 0 {
+		t.Fatalf("found no sources for %s", pattern)
+	}
+	return files
+}
+
+// constantsOf returns the declared values of the names in the files.
+func constantsOf(files []*ast.File) map[string][]ast.Expr {
+	values := map[string][]ast.Expr{}
+	for _, file := range files {
+		for n := range ast.Preorder(file) {
+			if spec, ok := n.(*ast.ValueSpec); ok && len(spec.Values) == 1 {
+				values[spec.Names[0].Name] = append(values[spec.Names[0].Name], spec.Values[0])
+			}
+		}
+	}
+	return values
+}
+
+// valueOf returns the text of a constant expression, or "". Of several constants with one name, it
+// takes the nearest.
+func valueOf(e ast.Expr, constants map[string][]ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		text, _ := strconv.Unquote(e.Value)
+		return text
+	case *ast.BinaryExpr:
+		return valueOf(e.X, constants) + valueOf(e.Y, constants)
+	case *ast.Ident:
+		distance := func(v ast.Expr) int { return int(max(v.Pos()-e.Pos(), e.Pos()-v.Pos())) }
+		if list := constants[e.Name]; list != nil {
+			return valueOf(slices.MinFunc(list, func(a, b ast.Expr) int { return distance(a) - distance(b) }), constants)
+		}
+	}
+	return ""
+}
+
+func TestExplain(t *testing.T) {
+	for document, want := range map[string]string{
+		"accounts: 5":         "策略 第 1 行：accounts：此处是单个值，应为列表",
+		"a: b: c":             "策略：YAML 格式有误：此处不能有冒号；请检查缩进，或给含冒号的值加引号",
+		"reconcile: a list%d": `策略 第 1 行：reconcile："a list%d" 不是有效的时刻，应在 00:00 至 23:59 之间`,
+	} {
+		_, err := configs.ParsePolicy("document", []byte(document))
+		if got := wordingFor(t, "zh").Explain(err); got != want {
+			t.Errorf("error for %q = %q, want %q", document, got, want)
+		}
+		if got := wordingFor(t, "en").Explain(err); got != err.Error() {
+			t.Errorf("English error for %q = %q, want %q", document, got, err)
+		}
+	}
+}
+
+// These documents reach nearly all checks, so they also show English in the arguments.
+func TestBadDocumentsAreExplainedInChinese(t *testing.T) {
+	names, _ := filepath.Glob("../../../configs/testdata/bad/*.yaml") // The pattern is valid.
+	quoted := regexp.MustCompile("\"[^\"]*\"|`[^`]*`")
+	sentence := regexp.MustCompile(`\b[a-z]+ [a-z]+ [a-z]+\b|\b(a|the|is|not|or|of) \w`)
+	var faults int
+	for _, name := range names {
+		_, err := configs.LoadPolicy(name)
+		if strings.HasPrefix(filepath.Base(name), "node") {
+			_, err = configs.LoadStoppedNode(name)
+		}
+		if err == nil {
+			continue
+		}
+		for line := range strings.Lines(wordingFor(t, "zh").Explain(err)) {
+			if faults++; sentence.MatchString(quoted.ReplaceAllString(line, "")) {
+				t.Errorf("English in %s", line)
+			}
+		}
+	}
+	if faults < 100 {
+		t.Errorf("found only %d faults", faults)
+	}
+}
