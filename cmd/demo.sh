@@ -21,7 +21,7 @@ done
 
 submit() { # TITLE ACCOUNT PHONE TEXT
 	printf '\n== %s, from account %s\n%s\n' "$1" "$2" "$4"
-	SMPP_PASSWORD=secret "$bin/smppctl" send --addr "$smpp" --account "$2" --from 10690000 --phone "$3" --text "$4" 2>&1
+	SMPP_PASSWORD=secret "$bin/smppctl" send --addr "$smpp" --http "$http" --account "$2" --from 10690000 --phone "$3" --text "$4" 2>&1
 }
 
 submit 'a one-time code' otp 13800138001 '您的验证码是471153，5分钟内有效，请勿泄露。'

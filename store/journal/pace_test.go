@@ -73,6 +73,7 @@ func TestStepsGatherUntilASearchNeedsThem(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- r.Run(ctx) }()
+		synctest.Wait() // Run begins with an import.
 		if r.accept(5000, time.Second); r.behind() < 1 {
 			t.Errorf("without a search: %v s behind, want no import yet", r.behind())
 		}
