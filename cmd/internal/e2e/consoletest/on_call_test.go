@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/internal/wording"
 )
 
 func onAPhone(t *testing.T) *browser {
@@ -84,7 +86,8 @@ func TestPhoneFindsExplainsExportsAndSeesCosts(t *testing.T) {
 		must(t, err)
 		b.see("#statistics tbody tr:has(a[href*='account="+account+"']) td:first-of-type", fmt.Sprintf("%.2f", cost+1e-9)) // A half rounds up.
 		for column, want := range row {
-			if got := file[account][column]; got != want && column != "month" {
+			heading := wording.Languages()["zh"].Text("export." + column)
+			if got := file[account][heading]; got != want && column != "month" {
 				t.Errorf("%s of %s: export = %q, bill = %q", column, account, got, want)
 			}
 		}
