@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -62,6 +63,9 @@ func (s *simulation) awaitRecovery() {
 		return s.now()-since >= 500*ms
 	}
 	if !await(time.Minute, 100*ms, recovered) {
+		for _, n := range s.members() {
+			why = errors.Join(why, fmt.Errorf("%s: serving: %t, leader: %q, obstacle: %v", n.id(), n.serving.Load(), n.cluster.LeaderID(), n.cluster.Ready()))
+		}
 		panic(fmt.Sprintf("at %v, the cluster has not recovered for a minute: %v", s.now(), why))
 	}
 }
