@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,6 +36,13 @@ const (
 	tencentAddr     = "127.0.2.5:1"
 	providerSecret  = "sim-secret"
 	tencentTemplate = 1000001
+)
+
+// A failed push of a reply is repeated for half of the retention, because the SMS that it answers
+// may decide its owner. The real repetitions, too, end before the shortest retention that a node allows.
+const (
+	replyRetry   = 5 * sec
+	replyRetries = int(retention / 2 / replyRetry)
 )
 
 // The last digits of a phone decide how the providers treat it.
@@ -108,6 +116,7 @@ func (p *providers) aliyunConfig() aliyunsim.Config {
 		SkipURLCheck: true, Transport: p, Seed: p.seed, DetailLag: p.listLag, Partial: p.has(partialBatches),
 		Limits:   aliyunsim.Limits{Off: !p.has(providerLimits)},
 		Reports:  aliyunsim.ReportConfig{Delay: 200 * ms, Jitter: 2 * sec, Window: 200 * ms},
+		Incoming: aliyunsim.IncomingConfig{Retries: slices.Repeat([]time.Duration{replyRetry}, replyRetries)},
 		Outcomes: map[string]aliyunsim.Outcome{illegalSuffix: {Code: answerIllegal}},
 	}
 	for _, name := range []string{mainRoute, secondRoute} {

@@ -157,7 +157,14 @@ func (s *simulation) settled(exceptTimeouts bool) bool {
 	if exceptTimeouts && s.now() > s.calmSince+10*sec {
 		open[store.StateSent], open[store.StatePart], open[store.StateJoined] = 0, 0, 0
 	}
-	return slices.Max(open[:]) == 0 && f.Outbox+f.Incoming == 0 && s.traffic.idle()
+	return slices.Max(open[:]) == 0 && f.Outbox+f.Incoming == 0 && s.traffic.idle() && !s.replyMayCome()
+}
+
+// replyMayCome reports whether the provider may still repeat the push of a reply.
+func (s *simulation) replyMayCome() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(s.replies, func(r *reply) bool { return r.taken == 0 && s.now() < r.offered+retention })
 }
 
 // rest lets time pass with all nodes stopped, which costs no processor time.
