@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -19,46 +18,45 @@ const (
 	slowElection = 10 * time.Second
 )
 
-// slowDiskElection kills the leader while one survivor has a slow disk.
-func slowDiskElection(ctx context.Context, r *round) error {
-	slow, err := r.follower(ctx)
-	if err != nil {
-		return err
-	}
-	if err := restartWithSyncs(ctx, r, slowSync, slow); err != nil {
-		return err
-	}
-	leader, err := r.cluster.leader(ctx)
-	if err != nil {
-		return err
-	}
+// slowDiskElection kills the leader, and gives one survivor a slow disk. Both happen at once,
+// because a slow follower would fall far behind a leader under this load.
+func slowDiskElection(ctx context.Context, r *round, leader *node) error {
+	slow := without(r.cluster.nodes, leader)[r.random.IntN(len(r.cluster.nodes)-1)]
 	r.beginFault(r.cluster.nodes...)
 	leader.proc.kill()
-	killed := time.Now()
+	if err := restartWithSyncs(slowSync, slow); err != nil {
+		return err
+	}
+	if err := eventually(ctx, func() error { _, err := slow.clusterStatus(ctx); return err }); err != nil {
+		return err
+	}
+	started := time.Now()
 	if _, err := r.cluster.leader(ctx, leader); err != nil {
 		return err
 	}
-	if took := time.Since(killed); took > slowElection && r.cluster.lab.probe.peek() < stalled {
+	if took := time.Since(started); took > slowElection && r.cluster.lab.probe.peek() < stalled {
 		return fmt.Errorf("the election took %v, want %v at most", took.Round(time.Millisecond), slowElection)
 	}
-	return errors.Join(leader.proc.start(), restartWithSyncs(ctx, r, 0, slow))
+	return restartWithSyncs(0, slow, leader)
 }
 
 // slowColdStart starts all nodes on slow disks. They must elect a leader, and list the problem.
 func slowColdStart(ctx context.Context, r *round) error {
-	if err := restartWithSyncs(ctx, r, slowSync, r.cluster.nodes...); err != nil {
+	r.beginFault(r.cluster.nodes...)
+	if err := restartWithSyncs(slowSync, r.cluster.nodes...); err != nil {
+		return err
+	}
+	if _, err := r.cluster.leader(ctx); err != nil {
 		return err
 	}
 	if err := awaitProblem(ctx, r.cluster.nodes[0], "SmppbridgeDiskSlow"); err != nil {
 		return err
 	}
-	return restartWithSyncs(ctx, r, 0, r.cluster.nodes...)
+	return restartWithSyncs(0, r.cluster.nodes...)
 }
 
 func awaitProblem(ctx context.Context, n *node, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
-	defer cancel()
-	return until(ctx, func() error {
+	return eventually(ctx, func() error {
 		list, err := adminapi.ListProblems.Call(ctx, n.admin, adminapi.Empty{}, nil)
 		if err == nil && !slices.ContainsFunc(list.Problems, func(p adminapi.Problem) bool { return p.Name == name }) {
 			return fmt.Errorf("%s does not list the problem %s", n.id, name)
@@ -69,13 +67,12 @@ func awaitProblem(ctx context.Context, n *node, name string) error {
 
 // restartWithSyncs kills nodes and starts them under strace, which delays each sync. With -D, the
 // daemon stays a child of this process. A delay of 0 starts the nodes as usual.
-func restartWithSyncs(ctx context.Context, r *round, delay time.Duration, nodes ...*node) error {
+func restartWithSyncs(delay time.Duration, nodes ...*node) error {
 	var strace []string
 	if delay > 0 {
 		inject := fmt.Sprintf("inject=fsync,fdatasync:delay_exit=%d", delay.Microseconds())
 		strace = []string{"strace", "-D", "-f", "--seccomp-bpf", "-qq", "-o", os.DevNull, "-e", "trace=fsync,fdatasync", "-e", inject}
 	}
-	r.beginFault(nodes...)
 	for _, n := range nodes {
 		n.proc.kill()
 	}
@@ -85,5 +82,5 @@ func restartWithSyncs(ctx context.Context, r *round, delay time.Duration, nodes 
 			return err
 		}
 	}
-	return r.cluster.awaitReady(ctx, nodes...)
+	return nil
 }
