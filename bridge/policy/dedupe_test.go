@@ -71,6 +71,26 @@ func TestDigest(t *testing.T) {
 	}
 }
 
+// With "ack: submitted", a repetition waits for the provider once its schedule has passed, although
+// the original did not. It is still a duplicate.
+func TestDigestSurvivesTheSchedule(t *testing.T) {
+	acct := compile1(t, fieldPolicy, "once")
+	acct.Ack = AckSubmitted
+	m := submitSM("hello")
+	m.ScheduleDeliveryTime = smpp.FormatTime(fieldNow.Add(5 * time.Second))
+	first, err := acct.NewMessage(m, fieldNow)
+	if err != nil || first.AnswerBy != 0 {
+		t.Fatalf("the original: AnswerBy = %d, err = %v; want neither", first.AnswerBy, err)
+	}
+	again, err := acct.NewMessage(m, fieldNow.Add(10*time.Second))
+	if err != nil || again.AnswerBy == 0 {
+		t.Fatalf("the repetition: AnswerBy = %d, err = %v; want it to wait", again.AnswerBy, err)
+	}
+	if again.Digest != first.Digest {
+		t.Error("the digest changed")
+	}
+}
+
 // Instead of a text, a submit_sm can carry three vendor TLVs: a template code, template
 // parameters and an SMS signature (sender name). Changing any of the three must change the
 // digest.

@@ -41,10 +41,15 @@ func (a *Account) fillMessage(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 	// With the option "ack: submitted", the submit_sm_resp is delayed until the SMS API has
 	// answered. Scheduled messages and parts of long messages are exempt, because they are not
 	// sent immediately.
-	if a.Ack == AckSubmitted && msg.SendAt == 0 && msg.Segment.Total == 0 {
+	if a.Ack == AckSubmitted && msg.Segment.Total == 0 {
 		msg.AnswerBy = now.Add(a.AckWithin.Std()).UnixMilli()
 	}
-	return a.fillDestination(msg, to, m.ScheduleDeliveryTime)
+	err := a.fillDestination(msg, to, m.ScheduleDeliveryTime)
+	// The digest covers AnswerBy, and must stay the same when the schedule has passed.
+	if msg.SendAt != 0 {
+		msg.AnswerBy = 0
+	}
+	return err
 }
 
 // fillContent sets all fields of msg except those of the destination.
