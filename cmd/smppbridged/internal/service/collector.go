@@ -16,8 +16,8 @@ const (
 	// A collection costs as much as the memory with pointers that it must read. Records of limits
 	// have none, but binds and opt-outs do. The first cheapScan bytes cost little. For each
 	// further byte, the heap may grow by growthPerScanned bytes.
-	cheapScan        = 48 << 20
-	growthPerScanned = 4
+	cheapScan        = 72 << 20
+	growthPerScanned = 7
 
 	minGCPercent = 25
 	maxGCPercent = 300

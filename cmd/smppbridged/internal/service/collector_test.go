@@ -18,8 +18,8 @@ func TestGCPercent(t *testing.T) {
 		{"small heap", 20, 10, 300},
 		{"records of limits", 192, 10, 50},
 		{"very many records", 2000, 10, 25},
-		{"records and some binds", 600, 123, 50},
-		{"binds or opt-outs", 1000, 1000, 300},
+		{"records and some binds", 700, 122, 50},
+		{"50,000 binds", 575, 340, 300},
 	} {
 		if got := gcPercent(tt.liveMiB<<20, tt.scannedMiB<<20); got != tt.want {
 			t.Errorf("%s: gcPercent = %d, want %d", tt.name, got, tt.want)
