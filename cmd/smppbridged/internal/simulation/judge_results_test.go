@@ -160,9 +160,19 @@ func (j *judge) mayExpire(m *message, life span) bool {
 	if m.parts > 1 && !m.accepted() { // A part is missing, or may be.
 		return life.to >= min(m.submitted()+partsTimeout, j.expiry(m).from) || slices.ContainsFunc(m.submits, (*exchange).refused)
 	}
+	if m.partsMayBeLate() && life.to >= min(m.submitted()+partsTimeout, j.expiry(m).from) {
+		return true
+	}
 	expiry := j.expiry(m)
 	waiting := span{m.submitted(), min(expiry.to, life.to)}
 	return life.to >= expiry.from && (j.mayWait(m, waiting) || j.mayHitPhoneLimit(m, waiting) || len(m.calls) > 0)
+}
+
+// partsMayBeLate reports whether parts, which the client sends in any order, may have arrived too far
+// apart to be joined. The manual allows 10 s at the default parts_timeout, which is a thirtieth.
+func (m *message) partsMayBeLate() bool {
+	late := func(e *exchange) bool { return e.answered-m.submitted() >= partsTimeout/30 }
+	return m.parts > 1 && slices.ContainsFunc(m.submits, late)
 }
 
 // mayWait reports whether anything can have kept the message from its call in the period. The
