@@ -102,12 +102,13 @@ func (u *userCommands) list() *cobra.Command {
 
 func printUsers(out io.Writer, all *adminapi.Users) error {
 	table := newTable(out)
-	header := "NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)"
+	const header = "NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)"
 	anyLimited := slices.ContainsFunc(all.Users, func(u adminapi.User) bool { return u.Accounts != nil })
 	if anyLimited {
-		header += "\tACCOUNTS"
+		table.rowf(header + "\tACCOUNTS")
+	} else {
+		table.rowf(header)
 	}
-	table.rowf("%s", header)
 	for _, user := range all.Users {
 		login, expires := "password", "-"
 		if user.Token {
