@@ -38,13 +38,22 @@ type markedSite struct {
 }
 
 func startMarkedSite(t *testing.T) *markedSite {
-	s := &markedSite{system: startSystem(t, func(o *options) {
+	return fillWithMarks(startSystem(t, withMarkedAccount(t)))
+}
+
+func withMarkedAccount(t *testing.T) func(*options) {
+	return func(o *options) {
 		o.Journal.Texts, o.API.Listen = true, "127.0.0.1:0"
 		o.Policy = bytes.ReplaceAll(o.Policy, []byte("sign_name: 阿里云测试,"), []byte("sign_name: 阿里云测试, signatures: [阿里云测试],"))
 		o.Policy = fmt.Appendf(o.Policy, `  - {system_id: %s, password_hash: %q, sign_name: 速通银行, templates: [SMS_100000001], message_id: dec10}
 caps: [{name: zzmark-and-all, per: day, limit: 1000}, {name: only-test, account: test, per: day, limit: 1000}]
 `, markedAccount, hashOf(t, password))
-	})}
+	}
+}
+
+// fillWithMarks needs a node with the option withMarkedAccount.
+func fillWithMarks(node *system) *markedSite {
+	s, t := &markedSite{system: node}, node.t
 	s.root = rootOf(s.system)
 	own, other := s.bind("test", smpp.Transceiver), s.bind(markedAccount, smpp.Transmitter)
 	s.own = own.mustSubmit(phone, "private")
