@@ -40,8 +40,9 @@ func (s *Server) account(r request, _ empty) (accounts.Report, error) {
 		one = s.Accounts.OneWithoutMessages
 	}
 	report, err := one(r.Context(), r.PathValue("id"))
-	if r.Caller().IsLimited() {
+	if err == nil && r.Caller().IsLimited() {
 		s.hideSharedCaps(report)
+		s.templatesOf(r).maskAccount(&report.Accounts[0])
 	}
 	return report, adminapi.WithStatus(http.StatusNotFound, err)
 }
@@ -135,7 +136,11 @@ func (s *Server) optOuts(r request, _ empty) (out adminapi.OptOuts, err error) {
 	if err != nil {
 		return out, err
 	}
-	list, next, err := s.Bridge.OptOuts(q.account, q.after, q.limit)
+	read := s.Bridge.OptOuts
+	if r.Caller().IsLimited() {
+		read = s.ownOptOuts
+	}
+	list, next, err := read(q.account, q.after, q.limit)
 	if err != nil {
 		return out, err
 	}

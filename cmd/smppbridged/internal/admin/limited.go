@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"net/http"
+	"regexp"
 	"slices"
 
 	"smppbridge/bridge"
@@ -24,7 +25,13 @@ func (s *Server) policyOf(r request) *configs.Policy {
 	if !r.Caller().IsLimited() {
 		return p
 	}
-	return usedBy(p, own(r, p.Accounts, func(a configs.Account) string { return a.SystemID }))
+	list := own(r, p.Accounts, func(a configs.Account) string { return a.SystemID })
+	for i, a := range list {
+		if len(a.Templates) > 0 && a.FallbackTemplate != "" { // The list need not have the fallback template.
+			list[i].Templates = append(slices.Clone(a.Templates), a.FallbackTemplate)
+		}
+	}
+	return usedBy(p, list)
 }
 
 // usedBy returns a policy that has only the accounts, and the templates and signatures that they
@@ -43,6 +50,76 @@ func usedBy(p *configs.Policy, list []configs.Account) *configs.Policy {
 		}
 	}
 	return part
+}
+
+// knownTemplates is the set of the template codes that a limited caller may know.
+type knownTemplates map[string]bool
+
+func (s *Server) templatesOf(r request) knownTemplates {
+	known := knownTemplates{}
+	for _, t := range s.policyOf(r).Templates {
+		known[t.Code] = true
+	}
+	return known
+}
+
+var templateCode = regexp.MustCompile(`SMS_[0-9A-Z_]+`)
+
+// mask hides all other codes in the reason for a refusal. A refused text can match the template of
+// another account.
+func (known knownTemplates) mask(reason string) string {
+	return templateCode.ReplaceAllStringFunc(reason, func(code string) string {
+		if known[code] {
+			return code
+		}
+		return "SMS_***"
+	})
+}
+
+// maskAccount applies mask to the refusals in an account's report.
+func (known knownTemplates) maskAccount(a *accounts.Account) {
+	for i, p := range a.Problems {
+		a.Problems[i].Detail = known.mask(p.Detail)
+	}
+	for i, finding := range a.Findings {
+		a.Findings[i] = known.mask(finding)
+	}
+}
+
+// explainOwn is like x.Explain, but knows only the templates of a limited caller.
+func (s *Server) explainOwn(r request, x *policy.Explainer, text string, candidates int) policy.Explanation {
+	known := s.templatesOf(r)
+	hidden := len(s.Policy().Templates) - len(known)
+	e := x.Explain(text, candidates+hidden)
+	e.Candidates = slices.DeleteFunc(e.Candidates, func(c policy.Candidate) bool { return !known[c.Template] })
+	e.Candidates = e.Candidates[:min(len(e.Candidates), candidates)]
+	e.Why = known.mask(e.Why)
+	if e.Refusal != nil {
+		e.Refusal.Template = known.mask(e.Refusal.Template)
+	}
+	return e
+}
+
+// ownOptOuts is like Bridge.OptOuts, but leaves out the opt-outs for all accounts. Their phones
+// can be the customers of any account.
+func (s *Server) ownOptOuts(account, after string, limit int) (list []bridge.OptOut, next string, err error) {
+	const spare = 100 // for the entries that are left out
+	isShared := func(o bridge.OptOut) bool {
+		record, _ := s.Store.Record(policy.SpaceOptOut, policy.OptOutKey(account, o.Phone))
+		out, _, _ := policy.ParseOptOutChoice(record.Value)
+		return !out
+	}
+	for more := true; more; more = after != "" {
+		var page []bridge.OptOut
+		if page, after, err = s.Bridge.OptOuts(account, after, limit+spare); err != nil {
+			return nil, "", err
+		}
+		list = append(list, slices.DeleteFunc(page, isShared)...)
+		if len(list) > limit {
+			return list[:limit], list[limit-1].Phone, nil
+		}
+	}
+	return list, "", nil
 }
 
 // hideSharedCaps removes the caps for all accounts, because their use counts other accounts'
@@ -76,26 +153,34 @@ func hideOperations(m *adminapi.Message) {
 	}
 }
 
-// ownProblems returns the problems of a limited caller's accounts, and those that stop their
-// templates. A template's delivered share is left out, because it counts other accounts' messages.
+// ownProblems returns the problems of a limited caller's accounts, those that stop their templates,
+// and a pause of all sending. A template's figures are left out, because they count other accounts'
+// messages.
 func (s *Server) ownProblems(r request, list []adminapi.Problem) []adminapi.Problem {
-	names := adminapi.NamesOf(s.policyOf(r))
-	return slices.DeleteFunc(slices.Clone(list), func(p adminapi.Problem) bool {
-		stopsTemplate := p.Kind == adminapi.KindTemplate && (p.Name == "SmppbridgeBraked" || p.Name == "SmppbridgeTemplateBlocked")
-		concerns := p.Kind == adminapi.KindAccount || stopsTemplate
-		return !concerns || !slices.Contains(names[p.Kind], p.Object)
-	})
+	kept, names := []adminapi.Problem{}, adminapi.NamesOf(s.policyOf(r))
+	for _, p := range list {
+		isOwn, isPause := slices.Contains(names[p.Kind], p.Object), p.Name == "SmppbridgeBraked"
+		stops := isPause || p.Name == "SmppbridgeTemplateBlocked"
+		switch {
+		case p.Kind == adminapi.KindAccount && isOwn:
+			kept = append(kept, p)
+		case p.Kind == adminapi.KindTemplate && isOwn && stops, p.Kind == adminapi.KindCluster && isPause:
+			p.Value = 0
+			kept = append(kept, p)
+		}
+	}
+	return kept
 }
 
 // ownPauses returns the pauses of a limited caller's accounts, and of their prefixes and templates.
 func (s *Server) ownPauses(r request, list []bridge.Brake) []bridge.Brake {
-	kept, scope, templates := []bridge.Brake{}, r.Caller().Accounts, adminapi.NamesOf(s.policyOf(r))["template"]
+	kept, scope, templates := []bridge.Brake{}, r.Caller().Accounts, s.templatesOf(r)
 	for _, p := range list {
 		prefixOwner, _ := policy.SplitPrefixName(p.Name)
 		switch {
 		case p.Kind == policy.PauseAccount && scope.Has(p.Name), p.Kind == policy.PausePrefix && scope.Has(prefixOwner):
 			kept = append(kept, p)
-		case p.Kind == policy.PauseTemplate && slices.Contains(templates, p.Name):
+		case p.Kind == policy.PauseTemplate && templates[p.Name]:
 			p.By, p.Reason = "", "" // The reason can be about another account.
 			kept = append(kept, p)
 		}

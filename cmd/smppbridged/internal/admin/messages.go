@@ -64,6 +64,12 @@ func (s *Server) count(r request, q adminapi.CountRequest) (journal.Counts, erro
 func (s *Server) findRefused(r request, q refused.Query) (out refused.Page, err error) {
 	q.Remote = r.RemoteAddr
 	out, err = s.Messages.Refused(r.Context(), s.Refused, q)
+	if r.Caller().IsLimited() {
+		known := s.templatesOf(r)
+		for i, record := range out.Refused {
+			out.Refused[i].Detail = known.mask(record.Detail)
+		}
+	}
 	return out, adminapi.WithStatus(http.StatusBadRequest, err)
 }
 

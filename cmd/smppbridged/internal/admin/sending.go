@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -159,12 +158,16 @@ func (s *Server) explain(r request, req adminapi.ExplainRequest) (any, error) {
 	case req.Template != "" && !x.Account().MayUseTemplate(req.Template):
 		return nil, adminapi.Refuse(http.StatusNotFound, "the account has no such template")
 	case req.Messages != nil:
-		return previewMessages(x, &req), nil
+		preview := previewMessages(x, &req)
+		if r.Caller().IsLimited() {
+			known := s.templatesOf(r)
+			for i, m := range preview.Messages {
+				preview.Messages[i].Refused = known.mask(m.Refused)
+			}
+		}
+		return preview, nil
 	case r.Caller().IsLimited():
-		e := x.Explain(req.Text, maxCandidates)
-		e.Candidates = slices.DeleteFunc(e.Candidates, func(c policy.Candidate) bool { return !x.Account().MayUseTemplate(c.Template) })
-		e.Candidates = e.Candidates[:min(len(e.Candidates), max(req.Candidates, 0))]
-		return e, nil
+		return s.explainOwn(r, x, req.Text, min(max(req.Candidates, 0), maxCandidates)), nil
 	default:
 		return x.Explain(req.Text, min(req.Candidates, maxCandidates)), nil
 	}

@@ -30,7 +30,7 @@ type messageView struct {
 	Others                 []messageRow
 	Redeliver              *againPanel
 	URL, OthersURL, Day    string
-	IsTest                 bool
+	IsTest, TemplateGone   bool
 	Unmasked, CanOperate   bool
 	KeepsTexts, CodeMasked bool
 }
@@ -54,9 +54,10 @@ func messagePage(r *request) error {
 	v.Colour, v.IsTest = stateColour(v.Record), ref.IsTest(v.ClientRef)
 	approvals, _ := templateApprovals(r) // on error, the page omits the template's name
 	v.TemplateName = templateName(approvals[v.Template])
+	t, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, cmp.Or(v.Template, "-"))
+	v.TemplateGone = statusOf(err) == http.StatusNotFound
 	if v.KeepsTexts = r.console.cfg.Texts; v.Text != "" {
 		// Without the template, more words are masked.
-		t, _ := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, cmp.Or(v.Template, "-"))
 		text := maskCodes(v.Text, v.Class, t.Text)
 		v.Text, v.CodeMasked = text, text != v.Text
 	}

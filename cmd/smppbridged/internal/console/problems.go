@@ -24,7 +24,7 @@ type problemRow struct {
 	Sentence, NextStep, URL string
 	Start, End              string
 	Serious                 bool
-	Here                    bool // whether URL is the page that shows the problem
+	Here                    bool // URL is the page that shows the problem, or is closed to the user
 }
 
 // problems returns the problems of the cluster. A failed query only sets problemList.Failed, so
@@ -52,7 +52,7 @@ func (r *request) problemRow(p adminapi.Problem) problemRow {
 	row := problemRow{Problem: p, URL: problemURL(p), Serious: p.Severity == adminapi.SeveritySerious,
 		Start: wording.MinuteOnDay(p.Since, r.now), End: wording.MinuteOnDay(p.RecoveredAt, r.now)}
 	row.Sentence, row.NextStep = p.In(r.words.Code)
-	row.Here = row.URL == r.URL.EscapedPath()
+	row.Here = row.URL == r.URL.EscapedPath() || !r.audience().offers(row.URL)
 	return row
 }
 

@@ -1,0 +1,140 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+)
+
+// The tests in this file are about things that several accounts share.
+
+const labText = "您的检验报告已出，请到窗口领取。"
+
+// startDepartments starts a node with the accounts "lab" and "desk". Both may use SMS_200, and
+// "desk" has a fallback template that is not in its list. 150 other templates resemble markedText.
+func startDepartments(t *testing.T) *markedSite {
+	s := &markedSite{marks: []string{"SMS_100000001", "SMS_9"}, system: startSystem(t, func(o *options) {
+		templates := fmt.Sprintf("\ntemplates:\n  - {code: SMS_200, class: notice, text: %s}\n", labText)
+		for i := range 150 {
+			templates += fmt.Sprintf("  - {code: SMS_9%d, class: otp, text: \"您的验证码是${code}，%d天内有效，请勿泄露。\"}\n", i, i)
+		}
+		o.Policy = bytes.Replace(o.Policy, []byte("\ntemplates:\n"), []byte(templates), 1)
+		o.Policy = fmt.Appendf(o.Policy, `  - {system_id: lab, password_hash: %[1]q, sign_name: 阿里云测试, templates: [SMS_200]}
+  - {system_id: desk, password_hash: %[1]q, sign_name: 阿里云测试, templates: [SMS_200], fallback_template: SMS_100000003}
+sync: {every: 0}
+`, hashOf(t, password))
+	})}
+	s.root = rootOf(s.system)
+	s.root.add("boss", "admin", true)
+	return s
+}
+
+func TestRefusalsNameNoTemplateOfAnotherAccount(t *testing.T) {
+	t.Parallel()
+	s := startDepartments(t)
+	s.bind("lab", smpp.Transmitter).submit(phone, markedText)
+	s.bind("desk", smpp.Transmitter).submit(phone, markedText)
+	limited, owner := s.user("li", "view", "lab", "desk"), s.user("wang", "view", "lab", "desk", "otp")
+	for _, line := range []string{
+		"POST /v1/messages/refused {}", "GET /v1/accounts/lab", "GET /v1/accounts/desk", "GET /accounts/lab/refused",
+		`POST /v1/explain {"account":"desk","text":"` + markedText + `"}`,
+		`POST /v1/explain {"account":"desk","messages":[{"phone":"` + phone + `","text":"` + markedText + `"}]}`,
+	} {
+		want(t, "the template's owner sees its code in "+line, strings.Contains(owner.expect(200, line).body, "SMS_100000001"), true)
+		answer := limited.expect(200, line).body
+		s.wantNoMark(line, answer)
+		want(t, "the cause stays in "+line, strings.Contains(answer, "SMS_***"), true)
+	}
+	limited.with("Accept-Language", "zh").browse(200, "/accounts/lab/refused").shows("内容与模板 SMS_*** 匹配")
+
+	var e adminapi.Explanation
+	_ = json.Unmarshal([]byte(limited.expect(200, `POST /v1/explain {"account":"lab","candidates":1,"text":"`+markedText+`"}`).body), &e)
+	want(t, "candidates, although many hidden templates are more similar", len(e.Candidates), 1)
+}
+
+func TestLimitedUserSeesTheFallbackTemplate(t *testing.T) {
+	t.Parallel()
+	s := startDepartments(t)
+	c := s.user("li", "operate", "desk")
+	s.root.expect(200, `POST /v1/brakes {"kind":"template","name":"SMS_100000003"}`)
+	id := s.bind("desk", smpp.Transmitter).mustSubmit(phone, "private")
+	s.importAll()
+	c.browse(200, "/").shows("Template SMS_100000003 is paused")
+	c.browse(200, "/templates/SMS_100000003")
+	const link = `href="/templates/SMS_100000003"`
+	want(t, "the message links to its template", strings.Contains(c.expect(200, "GET /messages/"+id).body, link), true)
+	want(t, "a client may name the template", strings.Contains(c.expect(200, "GET /v1/accounts/desk/client").body, "SMS_100000003"), false)
+
+	doc, _ := json.Marshal(strings.Replace(string(s.opts.Policy), ", fallback_template: SMS_100000003", "", 1))
+	s.root.expect(200, fmt.Sprintf(`POST /v1/policy {"document":%s,"base":1}`, doc))
+	s.eventually("the account has lost the template", func() bool { return c.try("GET /v1/templates/SMS_100000003").code == 404 })
+	page := s.user("wang", "view", "desk").expect(200, "GET /messages/"+id).body // Another role has another cache.
+	want(t, "the message names its template", strings.Contains(page, "SMS_100000003"), true)
+	want(t, "the message links to a page that is gone", strings.Contains(page, link), false)
+}
+
+// An opt-out without an owner applies to all accounts, but its phone can be any account's customer.
+func TestLimitedUserListsOnlyOwnOptOuts(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, func(o *options) {
+		o.Policy = bytes.Replace(o.Policy, []byte("binds: 5,"), []byte("binds: 5, opt_out: {classes: [notice]},"), 1)
+	})
+	site := &markedSite{system: s, root: rootOf(s)}
+	site.root.add("boss", "admin", true)
+	s.sim.SetIncomingURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+	if _, err := s.sim.Receive(aliyunsim.SmsUp{Phone: markedPhone, Content: "TD"}); err != nil {
+		t.Fatal(err)
+	}
+	const list = "GET /v1/optouts?account=test&full=true"
+	s.eventually("the opt-out", func() bool { return strings.Contains(site.root.try(list).body, markedPhone) })
+	c := site.user("li", "operate", "test")
+	c.expect(200, `POST /v1/optouts {"account":"test","add":["13600000000","13900000000"]}`)
+	var pages []string
+	for after, more := "", true; more; more = after != "" {
+		var page adminapi.OptOuts
+		_ = json.Unmarshal([]byte(c.expect(200, list+"&limit=1&after="+after).body), &page)
+		for _, o := range page.OptOuts {
+			pages = append(pages, o.Phone)
+		}
+		pages, after = append(pages, "|"), page.Next
+	}
+	want(t, "pages", strings.Join(pages, " "), "13600000000 | 13900000000 |")
+	blocks := c.expect(200, `POST /v1/phones/blocks {"phone":"`+markedPhone+`"}`).body
+	want(t, "a search for the phone explains its refusals", strings.Contains(blocks, adminapi.BlockOptOut), true)
+}
+
+func TestLimitedUserSeesThatAllSendingIsPaused(t *testing.T) {
+	t.Parallel()
+	s := startDepartments(t)
+	s.root.expect(200, "POST /v1/pause", `POST /v1/brakes {"kind":"route","name":"sim"}`)
+	c := s.user("li", "view", "lab")
+	c.browse(200, "/").shows("All sending is paused", "!no known problems", "!Route sim")
+	want(t, "the problem links to the routes", strings.Contains(c.expect(200, "GET /").body, `href="/routes"`), false)
+}
+
+func TestProblemOfATemplateCountsNoOtherMessages(t *testing.T) {
+	t.Parallel()
+	s := startDepartments(t) // The simulator does not know SMS_200.
+	c := s.user("li", "view", "lab")
+	c.expect(200, "GET /v1/problems") // The node samples its counters.
+	other := s.bind("desk", smpp.Transceiver)
+	other.receipt(other.mustSubmit(phone, labText))
+	value := func(c userClient) float64 {
+		var list adminapi.Problems
+		_ = json.Unmarshal([]byte(c.expect(200, "GET /v1/problems").body), &list)
+		for _, p := range list.Problems {
+			if p.Name == "SmppbridgeTemplateBlocked" {
+				return p.Value
+			}
+		}
+		return -1
+	}
+	s.eventually("the problem counts the message", func() bool { return value(s.root) > 0 })
+	want(t, "the value for a limited user", value(c), 0.0)
+}
