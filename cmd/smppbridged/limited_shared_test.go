@@ -2,14 +2,18 @@ package main
 
 import (
 	"bytes"
+	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 // The tests in this file are about things that several accounts share.
@@ -107,6 +111,26 @@ func TestLimitedUserListsOnlyOwnOptOuts(t *testing.T) {
 	want(t, "pages", strings.Join(pages, " "), "13600000000 | 13900000000 |")
 	blocks := c.expect(200, `POST /v1/phones/blocks {"phone":"`+markedPhone+`"}`).body
 	want(t, "a search for the phone explains its refusals", strings.Contains(blocks, adminapi.BlockOptOut), true)
+}
+
+// A group can outlive its first message, which otherwise tells whose group it is.
+func TestAnotherAccountsGroupDoesNotExist(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, func(o *options) { o.API.Listen = "127.0.0.1:0" })
+	site := &markedSite{system: s, root: rootOf(s)}
+	site.root.expect(200, `POST /v1/brakes {"kind":"prefix","name":"slow:+86137"}`, "GET /v1/brakes")
+	overHTTP := userAt(t, s.apiAddr.String()).with("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("slow:"+password)))
+	overHTTP.expect(200, `POST /api/sms/send {"phone":"`+phone+`,`+markedPhone+`","content":"private"}`)
+	s.eventually("the purge of the first message", func() bool {
+		_, _ = s.cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}) // The loop repeats it.
+		_, _, err := s.store.Lookup(1)
+		return errors.Is(err, store.ErrNotFound)
+	})
+	site.root.add("boss", "admin", true)
+	const ofGroup, unknown = "GET /v1/messages/cmpp:133", "GET /v1/messages/cmpp:12805" // position 5 of the messages 1 and 100
+	want(t, "the owner finds the group", strings.Contains(site.user("wang", "view", "slow").expect(404, ofGroup).body, "the group"), true)
+	c := site.user("li", "view", "test")
+	want(t, "error", c.expect(404, ofGroup).field("error"), c.expect(404, unknown).field("error"))
 }
 
 func TestLimitedUserSeesThatAllSendingIsPaused(t *testing.T) {

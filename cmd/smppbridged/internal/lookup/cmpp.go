@@ -43,9 +43,6 @@ func (m Messages) fromMsgID(ctx context.Context, text string) (string, error) {
 	if id.Position() == 0 || m.Journal == nil {
 		return head.String(), nil
 	}
-	if first, _, err := m.Store.Lookup(head); err == nil && !journal.ScopeOf(ctx).Has(first.Account) {
-		return head.String(), nil // The positions of another account's group stay unknown.
-	}
 	members, err := m.Store.Group(head)
 	if err != nil {
 		return "", err
@@ -58,6 +55,9 @@ func (m Messages) fromMsgID(ctx context.Context, text string) (string, error) {
 	}
 	for _, n := range members {
 		message, _, _ := m.Store.Lookup(n) // A message that was just purged has no position.
+		if !journal.ScopeOf(ctx).Has(message.Account) {
+			return head.String(), nil // The positions of another account's group stay unknown.
+		}
 		if v, _ := smpp.TLVs(message.Echo).Get(smpp.TagUserMessageReference); v == string([]byte{0, byte(id.Position())}) {
 			return (&journal.Record{MessageID: head.String(), Number: n}).Ref(), nil
 		}
