@@ -19,6 +19,7 @@ const replaceTries = 5
 var (
 	errHasRef         = errors.New("a message with a ref cannot be replaced")
 	errReplacedByPart = errors.New("the new text is only a part of a long message")
+	errEndsEarlier    = errors.New("validity_period is over before the message may be sent")
 )
 
 // replaceSM handles a replace_sm (SMPP 3.4, 4.10). It changes the text, times and
@@ -104,7 +105,7 @@ func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.
 // replacement builds a message from the new text and the other fields of the old message. It
 // treats the result like a new submit. If the replace_sm omits the schedule or the validity,
 // the old value stays (SMPP 3.4, 4.10.1). The policy can still shorten the validity, for
-// example if the new text has a one-time code.
+// example if the new text has a one-time code. The policy's validity moves with a later schedule.
 //
 // The store keeps the old message's session, its addresses, and the fields that are copied into
 // the receipt.
@@ -133,8 +134,20 @@ func replacement(a *policy.Account, m *storedMessage, r *smpp.ReplaceSM, now tim
 	if r.ScheduleDeliveryTime == "" {
 		msg.SendAt = m.SendAt
 	}
-	if r.ValidityPeriod == "" && m.Expires != 0 && (msg.Expires == 0 || m.Expires < msg.Expires) {
+	oldEndsFirst := m.Expires != 0 && (msg.Expires == 0 || m.Expires < msg.Expires)
+	if r.ValidityPeriod == "" && oldEndsFirst && !m.validityMovesTo(&msg) {
 		msg.Expires = m.Expires
 	}
+	if msg.Expires != 0 && msg.Expires <= msg.SendAt {
+		return store.Message{}, &smpp.StatusError{Status: smpp.StatusInvExpiry, Err: errEndsEarlier}
+	}
 	return msg, nil
+}
+
+// validityMovesTo reports whether the replacement r postpones m, and m had all the validity that
+// the policy gives r. A shorter validity may be the client's own.
+func (m *storedMessage) validityMovesTo(r *store.Message) bool {
+	const rounding = 1000 // ms; the times of SMPP have whole seconds
+	due := max(m.SendAt, m.status.AcceptedAt)
+	return r.SendAt > due && r.Expires != 0 && m.Expires-due+rounding >= r.Expires-r.SendAt
 }
