@@ -59,6 +59,28 @@ func TestFollowedFileAfterAnUpgrade(t *testing.T) {
 	}
 }
 
+// The followed file has changed, but the cluster has had its content. So a restart undoes no later change.
+func TestRestartDoesNotApplyAFollowedFileAgain(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, func(o *options) { o.Node.Policy.Follow = true })
+	restartWith := func(file string) int {
+		s.stop()
+		s.opts.Policy = []byte(file)
+		s.start()
+		return int(s.store.Policy().Version)
+	}
+	first := string(s.opts.Policy)
+	applied := first + "# applied by a command\n"
+	postPolicy(s, adminapi.PolicyRequest{Document: applied}, http.StatusOK)
+	setBinds(s, "test", 9)
+	want(t, "version with a file that was applied", restartWith(applied), 3)
+
+	shown := decoded[adminapi.PolicyDocument](s, "/v1/policy").Document
+	setBinds(s, "test", 10)
+	want(t, "version with a file from policy show", restartWith(shown), 4)
+	want(t, "version with a file that returns to an older policy", restartWith(first), 5)
+}
+
 func TestOldPasswordIsSeenOnEveryNode(t *testing.T) {
 	t.Parallel()
 	nodes := startThree(t).nodes

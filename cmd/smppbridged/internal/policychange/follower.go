@@ -62,10 +62,8 @@ func (f *Follower) Seed(ctx context.Context, doc []byte) error {
 
 // follow is the part of Seed for a followed file that differs from the policy in force.
 func (f *Follower) follow(ctx context.Context, cur store.Policy, doc []byte) error {
-	switch changed, err := f.changedWhileStopped(cur, doc); {
-	case err != nil:
-		return err
-	case changed, cur.Author == f.Config.NodeID:
+	switch {
+	case f.changedWhileStopped(cur, doc), cur.Author == f.Config.NodeID:
 		err := f.replace(ctx, cur, doc)
 		if !errors.Is(err, errWaiting) && !errors.Is(err, errNewKey) {
 			return err

@@ -31,18 +31,15 @@ func (f *Follower) markHandled(doc []byte, version uint64) {
 	}
 }
 
-// changedWhileStopped reports whether the followed file has new content that no node has applied.
-func (f *Follower) changedWhileStopped(cur store.Policy, doc []byte) (bool, error) {
+// changedWhileStopped reports whether the followed file has new content that the cluster has not had
+// since the record. An operator may have applied the file, or copied a version into it.
+func (f *Follower) changedWhileStopped(cur store.Policy, doc []byte) bool {
 	var digest string
 	record, _ := os.ReadFile(filepath.Join(f.Config.DataDir, seenName)) // A missing record fails the scan.
 	if _, err := fmt.Sscan(string(record), &digest, &f.version); err != nil {
-		return f.looksEdited(cur, doc), nil
+		return f.looksEdited(cur, doc)
 	}
-	if digest == digestOf(doc) {
-		return false, nil
-	}
-	applied, err := f.appliedMeanwhile(cur, doc)
-	return applied == 0, err
+	return digest != digestOf(doc) && f.earlierVersion(doc, cur.Version) < f.version
 }
 
 // looksEdited decides for a node that has no record, as after an upgrade. The file must be newer
