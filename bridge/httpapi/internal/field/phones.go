@@ -79,6 +79,7 @@ func (v Value) SplitPhones(list, separators string) iter.Seq[string] {
 		p := plusRule{
 			beginsWithPlus: strings.HasPrefix(v.urlencoded, "+"),
 			escapesCommas:  strings.Contains(strings.ToUpper(v.urlencoded), "%2C"),
+			escapesPlus:    strings.Contains(strings.ToUpper(v.urlencoded), "%2B"),
 		}
 		rest := list
 		for piece := range strings.FieldsFuncSeq(list, isSeparator) {
@@ -105,6 +106,7 @@ func (v Value) SplitPhones(list, separators string) iter.Seq[string] {
 type plusRule struct {
 	beginsWithPlus bool
 	escapesCommas  bool
+	escapesPlus    bool   // so an unescaped "+" is a blank
 	first          string // the first number, once it is read
 }
 
@@ -121,7 +123,7 @@ func (p *plusRule) needsPlus(gap, phone string) bool {
 	blanks := gap[len(strings.TrimRight(gap, " "+string(rawPlus))):]
 	isFirst := p.first == "" && gap == blanks
 	onlySeparates := !isFirst && (len(gap) == 1 || p.escapesCommas)
-	if onlySeparates || !strings.ContainsRune(blanks, rawPlus) {
+	if p.escapesPlus || onlySeparates || !strings.ContainsRune(blanks, rawPlus) {
 		return false
 	}
 	digits := bareDigits(phone)
