@@ -29,5 +29,5 @@
 //	*_check.go          validation, by section
 //	policy_warnings.go  valid settings that are probably mistakes
 //	route_kinds.go      the kinds of routes and their credential sources
-//	load.go, fault.go   the entry points and their errors
+//	load.go, fault*.go  the entry points and their errors
 package configs

@@ -99,13 +99,13 @@ func (c *checker) nameLookalikes() {
 	for _, f := range c.faults {
 		errorLines[f.Line] = true
 	}
-	var causes Faults
+	var found Faults
 	previous := 0
-	for i, rest := 0, c.text; len(rest) > 0 && len(causes) < maxFaults; i++ {
+	for i, rest := 0, c.text; len(rest) > 0 && len(found) < maxFaults; i++ {
 		length := lineLength(rest)
 		line := string(bytes.Trim(rest[:length], "\r\n"))
 		if cause := c.syntaxCause(line); cause != nil {
-			causes = append(causes, newFault(c.file, i+1, "", cause))
+			found = append(found, c.newFault(i+1, "", cause))
 		}
 		if rest = rest[length:]; line != "" {
 			line = strings.Trim(freeText.ReplaceAllString(line, ""), " ")
@@ -114,11 +114,11 @@ func (c *checker) nameLookalikes() {
 			continue
 		}
 		if cause := lookalike(line); cause != nil && (c.faulty[""] || errorLines[i+1] || errorLines[previous]) {
-			causes = append(causes, newFault(c.file, i+1, "", cause))
+			found = append(found, c.newFault(i+1, "", cause))
 		}
 		previous = i + 1
 	}
-	c.faults = slices.Concat(causes, c.faults)
+	c.faults = slices.Concat(found, c.faults)
 }
 
 // syntaxCause names a character of the line that can explain the document's syntax error. The

@@ -19,32 +19,7 @@ type Fault struct {
 	// document.
 	Key string
 	Msg string // describes the problem and the allowed values
-
-	cause error // Msg with its format and arguments, or nil
 }
-
-// newFault returns a fault whose message is the text of cause.
-func newFault(file string, line int, key string, cause error) Fault {
-	f := Fault{File: file, Line: line, Key: key, Msg: cause.Error(), cause: cause}
-	if len(f.Msg) > maxMsg {
-		f.Msg, f.cause = strings.ToValidUTF8(f.Msg[:maxMsg], "")+"…", nil
-	}
-	return f
-}
-
-// Unwrap returns Msg as an error. See [textfile.Errorf] for translating it.
-func (f Fault) Unwrap() error {
-	if f.cause == nil {
-		return term(f.Msg)
-	}
-	return f.cause
-}
-
-// A term is a fixed part of a message. It can be translated like a result of [textfile.Errorf].
-type term string
-
-func (t term) Error() string                       { return string(t) }
-func (t term) Phrase() (format string, args []any) { return string(t), nil }
 
 // Error returns "file:line: key: message" and omits the unknown parts.
 func (f Fault) Error() string {
@@ -96,6 +71,7 @@ type checker struct {
 	lines  map[string]int  // line of each key in the document
 	faulty map[string]bool // keys that have an error
 	faults Faults
+	causes causes
 
 	structs map[reflect.Type]map[string]int // cached results of fieldsByKey
 
@@ -106,7 +82,7 @@ type checker struct {
 }
 
 func newChecker(file string) *checker {
-	return &checker{file: file, lines: map[string]int{}, faulty: map[string]bool{}, structs: map[reflect.Type]map[string]int{}}
+	return &checker{file: file, lines: map[string]int{}, faulty: map[string]bool{}, causes: causes{}, structs: map[reflect.Type]map[string]int{}}
 }
 
 // addf records an error for key. It keeps only the first error of each key, because later
@@ -116,16 +92,37 @@ func (c *checker) addf(key, format string, args ...any) {
 		return
 	}
 	c.faulty[key] = true
-	if !c.full() {
-		c.addAt(c.line(key), key, textfile.Errorf(format, args...))
+	if c.full() {
+		return
 	}
+	for i, arg := range args {
+		if text, ok := arg.(string); ok {
+			args[i] = shortened(text) // The cause must not keep a long list of names in memory.
+		}
+	}
+	c.addAt(c.line(key), key, textfile.Errorf(format, args...))
 }
 
 // addAt records an error at the given line, even if key already has an error.
 func (c *checker) addAt(line int, key string, cause error) {
 	if !c.full() {
-		c.faults = append(c.faults, newFault(c.file, line, key, cause))
+		c.faults = append(c.faults, c.newFault(line, key, cause))
 	}
+}
+
+// newFault returns a fault whose message is the text of cause.
+func (c *checker) newFault(line int, key string, cause error) Fault {
+	msg := shortened(cause.Error())
+	c.causes[msg] = cause
+	return Fault{File: c.file, Line: line, Key: key, Msg: msg}
+}
+
+// shortened cuts a text that is longer than maxMsg.
+func shortened(text string) string {
+	if len(text) <= maxMsg {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxMsg], "") + "…"
 }
 
 // full reports whether further errors are dropped. A loop over a long list should then stop.
@@ -153,7 +150,7 @@ func (c *checker) err() error {
 	}
 	c.nameLookalikes()
 	slices.SortStableFunc(c.faults, func(a, b Fault) int { return a.Line - b.Line })
-	return c.faults
+	return c.causes.keepBeside(c.faults)
 }
 
 // oneOf reports an error unless value is one of the allowed values.

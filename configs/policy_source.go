@@ -2,6 +2,7 @@ package configs
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -69,10 +70,10 @@ func readPolicyDirectory(shownDir, dir string) (PolicySource, error) {
 			return s, err
 		}
 		if size += len(b); size > maxDocument {
-			return s, Faults{newFault(shownDir, 0, "", textfile.Errorf("the files are too large; allowed: %d bytes in total", maxDocument))}
+			return s, onlyFault(shownDir, textfile.Errorf("the files are too large; allowed: %d bytes in total", maxDocument))
 		}
 		if marks += countMarks(b); marks > maxMarks {
-			return s, Faults{newFault(shownDir, 0, "", textfile.Errorf(tooManyMarks, maxMarks))}
+			return s, onlyFault(shownDir, textfile.Errorf(tooManyMarks, maxMarks))
 		}
 		s.Files, s.contents = append(s.Files, filepath.Join(shownDir, e.Name())), append(s.contents, b)
 	}
@@ -170,7 +171,7 @@ func prepareForJoin(n *yaml.Node, offset int) {
 // merged tree.
 func (j *policyJoin) check(dir string) error {
 	if len(j.files) == 0 {
-		return Faults{newFault(dir, 0, "", term("the directory has no *.yaml file with content"))}
+		return onlyFault(dir, term("the directory has no *.yaml file with content"))
 	}
 	whole := newChecker(dir)
 	if !slices.ContainsFunc(j.files, func(c *checker) bool { return len(c.faults) > 0 }) {
@@ -183,7 +184,7 @@ func (j *policyJoin) check(dir string) error {
 	var faults Faults
 	for _, f := range whole.faults {
 		if i, _ := slices.BinarySearch(j.offsets, f.Line); i > 0 {
-			j.files[i-1].addAt(f.Line-j.offsets[i-1], f.Key, f.Unwrap())
+			j.files[i-1].addAt(f.Line-j.offsets[i-1], f.Key, whole.causes[f.Msg])
 		} else { // no file sets this key, so the error names the directory
 			faults = append(faults, f)
 		}
@@ -191,10 +192,11 @@ func (j *policyJoin) check(dir string) error {
 	for _, c := range j.files {
 		if c.err() != nil {
 			faults = append(faults, c.faults...)
+			maps.Copy(whole.causes, c.causes)
 		}
 	}
 	if faults == nil {
 		return nil
 	}
-	return faults
+	return whole.causes.keepBeside(faults)
 }

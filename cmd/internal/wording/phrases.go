@@ -76,7 +76,7 @@ func (l *Language) explainPhrase(err error, p phrased) string {
 
 func (l *Language) explainFaults(faults configs.Faults) string {
 	var lines []string
-	for _, f := range faults[:min(len(faults), maxFaults)] {
+	for i, f := range faults[:min(len(faults), maxFaults)] {
 		var parts []string
 		if name := l.Word("document."+f.File, f.File); f.Line > 0 && name != "" {
 			parts = append(parts, l.Text("document_line", name, fmt.Sprint(f.Line)))
@@ -86,7 +86,7 @@ func (l *Language) explainFaults(faults configs.Faults) string {
 		if f.Key != "" {
 			parts = append(parts, f.Key)
 		}
-		lines = append(lines, strings.Join(append(parts, l.Explain(f.Unwrap())), "："))
+		lines = append(lines, strings.Join(append(parts, l.Explain(faults.Cause(i))), "："))
 	}
 	if more := len(faults) - maxFaults; more > 0 {
 		lines = append(lines, l.Text("document_more", more))

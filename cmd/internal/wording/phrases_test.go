@@ -1,11 +1,13 @@
 package wording
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -195,5 +197,22 @@ func TestBadDocumentsAreExplainedInChinese(t *testing.T) {
 	}
 	if faults < 100 {
 		t.Errorf("found only %d faults", faults)
+	}
+}
+
+func TestLongFaultsAndDirectoriesAreExplainedInChinese(t *testing.T) {
+	dir, routes := t.TempDir(), "routes:\n"
+	for i := range 100 {
+		routes += fmt.Sprintf("  - {name: r%031d, kind: dysmsapi}\n", i)
+	}
+	for name, text := range map[string]string{"a.yaml": routes, "b.yaml": "accounts: [{system_id: shop, route: none}]"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, err := configs.LoadPolicy(dir)
+	const want = `b.yaml 第 1 行：accounts[0].route：没有通道 "none"，现有通道：r000`
+	if got := wordingFor(t, "zh").Explain(err); !strings.Contains(got, want) || !strings.Contains(got, "…") {
+		t.Errorf("error = %s\nwant a shortened one with %s", got, want)
 	}
 }

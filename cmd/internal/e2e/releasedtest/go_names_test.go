@@ -113,7 +113,40 @@ func breakingChanges(old, now *apidiff.Module) (changes []string) {
 			}
 		}
 	}
+	return append(changes, closedStructs(old, now)...)
+}
+
+// closedStructs names the structs that had only exported fields, and now have an unexported one.
+// apidiff allows that, but other packages can no longer convert such a struct or list all its
+// values, and two values that look equal can differ.
+func closedStructs(old, now *apidiff.Module) (changes []string) {
+	before := structsOf(old)
+	for name, s := range structsOf(now) {
+		if before[name] != nil && !hasUnexportedField(before[name]) && hasUnexportedField(s) {
+			changes = append(changes, name+": has gained an unexported field")
+		}
+	}
 	return changes
+}
+
+func structsOf(m *apidiff.Module) map[string]*types.Struct {
+	structs := map[string]*types.Struct{}
+	for _, p := range m.Packages {
+		for _, name := range p.Scope().Names() {
+			declared, isType := p.Scope().Lookup(name).(*types.TypeName)
+			if !isType || !declared.Exported() {
+				continue
+			}
+			if s, ok := declared.Type().Underlying().(*types.Struct); ok {
+				structs[p.Path()+"."+name] = s
+			}
+		}
+	}
+	return structs
+}
+
+func hasUnexportedField(s *types.Struct) bool {
+	return slices.ContainsFunc(slices.Collect(s.Fields()), func(f *types.Var) bool { return !f.Exported() })
 }
 
 // movedTypes maps old types to the types of other packages that their names are now aliases of.

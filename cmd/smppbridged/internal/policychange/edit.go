@@ -117,7 +117,7 @@ func nameField(words *wording.Language, err error) error {
 	if words.Code == wording.English {
 		return err
 	}
-	body := adminapi.EditRefusal{Cause: "invalid", Args: []string{name, words.Explain(faults[0].Unwrap())}, Field: field}
+	body := adminapi.EditRefusal{Cause: "invalid", Args: []string{name, words.Explain(faults.Cause(0))}, Field: field}
 	return &adminapi.Refusal{Status: http.StatusBadRequest, Err: err, Body: body}
 }
 
