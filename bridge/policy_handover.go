@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/state"
+	"smppbridge/configs/textfile"
 )
 
 // subjectPolicy identifies a request that asks whether a node can use the current policy. The
@@ -79,10 +80,10 @@ func (b *Bridge) answerPolicy(_ context.Context, _ string, request []byte) ([]by
 // Ready returns nil if this node can accept messages. Otherwise the error gives the reason.
 func (b *Bridge) Ready() error {
 	if err := b.policy.WhyUnusable(); err != nil {
-		return fmt.Errorf("the policy is not usable on this node: %w", err)
+		return textfile.Errorf("the policy is not usable on this node: %w", err)
 	}
 	if p := b.policy.Load(); p == nil || len(p.Accounts) == 0 {
-		return errors.New("no policy with accounts yet")
+		return textfile.Errorf("no policy with accounts yet")
 	}
 	return nil
 }

@@ -2,7 +2,7 @@ package cluster
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"sync"
 	"time"
 )
@@ -261,18 +261,18 @@ func (c *checkedClock) status() clockStatus {
 func (s clockStatus) fault() error {
 	switch {
 	case s.doubted && s.ahead.Abs() > maxJump:
-		return fmt.Errorf("this node's clock is %s the last known time, and no other source confirms it yet", aheadOf(s.ahead))
+		return phrasef("this node's clock is %s the last known time, and no other source confirms it yet", aheadOf(s.ahead))
 	case s.source != "":
-		return fmt.Errorf("this node's clock is %s %s, whose time the node uses instead", aheadOf(s.ahead), s.source)
+		return phrasef("this node's clock is %s %s, whose time the node uses instead", aheadOf(s.ahead), errors.New(s.source))
 	case s.aheadOfAPI.Abs() > maxJump:
-		return fmt.Errorf("this node's clock is %s %s", aheadOf(s.aheadOfAPI), sourceAPI)
+		return phrasef("this node's clock is %s %s", aheadOf(s.aheadOfAPI), phrasef(sourceAPI))
 	}
 	return nil
 }
 
-func aheadOf(d time.Duration) string {
+func aheadOf(d time.Duration) error {
 	if d < 0 {
-		return d.Abs().Round(time.Second).String() + " behind"
+		return phrasef("%v behind", d.Abs().Round(time.Second))
 	}
-	return d.Round(time.Second).String() + " ahead of"
+	return phrasef("%v ahead of", d.Round(time.Second))
 }

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"smppbridge/store"
@@ -44,10 +43,10 @@ func (n *Node) ClockFault() error {
 		return err
 	}
 	if view := n.compareWithVoters(); view.outvoted {
-		return fmt.Errorf("this node's clock is %s %s", aheadOf(view.offset), sourceVoters)
+		return phrasef("this node's clock is %s %s", aheadOf(view.offset), phrasef(sourceVoters))
 	}
 	if lead := n.stateLead(); lead > maxJump {
-		return fmt.Errorf("the time of the stored state is %s this node's clock", aheadOf(lead))
+		return phrasef("the time of the stored state is %s this node's clock", aheadOf(lead))
 	}
 	return nil
 }

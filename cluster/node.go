@@ -285,7 +285,7 @@ func (n *Node) Ready() error {
 		return ErrDiskFull
 	}
 	if waited := n.queue.stuck(); waited > stuckAfter {
-		return fmt.Errorf("a proposal has waited %v", waited.Round(time.Millisecond))
+		return phrasef("a proposal has waited %v", waited.Round(time.Millisecond))
 	}
 	r := n.lead.current()
 	if r == nil {
@@ -295,7 +295,7 @@ func (n *Node) Ready() error {
 	case <-r.ready:
 		return n.queue.room(true)
 	default:
-		return errors.New("the new leader is still applying earlier commands")
+		return phrasef("the new leader is still applying earlier commands")
 	}
 }
 
@@ -314,13 +314,13 @@ func (n *Node) whyNotFollowing() error {
 	}
 	switch leader := n.LeaderID(); {
 	case len(servers) == 0:
-		return fmt.Errorf("node %s belongs to no cluster yet: it waits to be joined", n.cfg.NodeID)
+		return phrasef("node %s belongs to no cluster yet: it waits to be joined", n.cfg.NodeID)
 	case !member:
-		return fmt.Errorf("node %s is not a member of the cluster, which has %d members", n.cfg.NodeID, len(servers))
+		return phrasef("node %s is not a member of the cluster, which has %d members", n.cfg.NodeID, len(servers))
 	case leader == "":
-		return n.reach.explain(errors.New("no node leads"))
+		return n.reach.explain(phrasef("no node leads"))
 	case !n.InTouch():
-		return n.reach.explain(fmt.Errorf("%s leads, but does not answer this node", leader))
+		return n.reach.explain(phrasef("%s leads, but does not answer this node", leader))
 	}
 	return n.queue.room(true)
 }

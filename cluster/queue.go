@@ -196,7 +196,7 @@ func (q *queue) room(accept bool) error {
 	if entries < factor*q.cfg.MaxWaiting && size < factor*q.cfg.MaxWaitingBytes {
 		return nil
 	}
-	return fmt.Errorf("%w: %d proposals with a total of %d bytes", ErrBacklog, entries, size)
+	return phrasef("%w: %d proposals with a total of %d bytes", ErrBacklog, entries, size)
 }
 
 func (q *queue) notLeading() error {

@@ -12,7 +12,7 @@ import (
 // how to fix the fault. Despite such a fault, the node may be ready to serve clients.
 func (n *Node) AddressFault() error {
 	if l, ok := n.reach.find(func(l link) bool { return l.steady && l.advertisedErr != "" }); ok {
-		return fmt.Errorf("%s cannot reach this node at %s (%s): check cluster.advertise, name resolution and firewalls",
+		return phrasef("%s cannot reach this node at %s (%s): check cluster.advertise, name resolution and firewalls",
 			l.node, n.Addr(), l.advertisedErr)
 	}
 	recorded, moved := n.reach.moved()
@@ -22,7 +22,7 @@ func (n *Node) AddressFault() error {
 	if others, _ := n.otherVoters(); !moved || len(others) == 0 {
 		return nil
 	}
-	return fmt.Errorf("this node advertises %s, but the cluster knows it at %s: if it has moved, it must be joined again "+
+	return phrasef("this node advertises %s, but the cluster knows it at %s: if it has moved, it must be joined again "+
 		"with `smppctl cluster join %s %s` at another member", n.Addr(), recorded, n.cfg.NodeID, n.Addr())
 }
 
@@ -36,7 +36,7 @@ func (r *reachability) explain(symptom error) error {
 	}
 	for _, l := range r.links() {
 		if l.undialled() {
-			err = fmt.Errorf("%w; this node cannot reach %s at %s (%s)", err, l.node, r.node.mesh.AddrOf(l.node), dialFailure(l.err))
+			err = phrasef("%w; this node cannot reach %s at %s (%s)", err, l.node, r.node.mesh.AddrOf(l.node), dialFailure(l.err))
 		}
 	}
 	return err

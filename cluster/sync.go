@@ -26,17 +26,17 @@ func (n *Node) Sync(ctx context.Context) error {
 		select {
 		case <-r.done:
 		case <-ctx.Done():
-			return fmt.Errorf("sync: %w", ctx.Err())
+			return phrasef("sync: %w", ctx.Err())
 		case <-n.queue.stopping:
-			return fmt.Errorf("sync: %w", ErrShutdown)
+			return phrasef("sync: %w", ErrShutdown)
 		case <-n.fault.Done():
-			return fmt.Errorf("sync: %w", n.fault.Get())
+			return phrasef("sync: %w", n.fault.Get())
 		}
 		if r.err == nil {
 			return nil
 		}
 		if !n.awaitLeader(ctx, r.seen, time.Now().Add(n.cfg.EnqueueTimeout)) && ctx.Err() != nil {
-			return fmt.Errorf("sync: %w: %w", ctx.Err(), r.err)
+			return phrasef("sync: %w: %w", ctx.Err(), r.err)
 		}
 	}
 }

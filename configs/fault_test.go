@@ -15,7 +15,7 @@ func TestFaultsArePlainValues(t *testing.T) {
 		File     string
 		Line     int
 		Key, Msg string
-	}{"policy.yaml", 1, "accounts", "a single value stands here; expected: a list"})
+	}{"policy.yaml", 1, "accounts", "a single value; want a list"})
 	if faults, _ := err.(Faults); len(faults) == 0 || faults[0] != want {
 		t.Errorf("error = %#v, want the first fault %#v", err, want)
 	}

@@ -75,26 +75,34 @@ func (k Kind) hasForm() bool {
 	return k == nationalPhone || k == trackingNumber || k == emailAddress || k == decimal
 }
 
-// formatProblem explains why v does not have the format that the kind requires. It returns ""
+// These are the results of formatProblem.
+var (
+	errPhoneForm    = textfile.Errorf("phone_number2 takes 5 to 13 digits, and hyphens")
+	errTrackingForm = textfile.Errorf("a tracking_number with letters must begin with a letter")
+	errAmountForm   = textfile.Errorf("is not an amount such as 1234.50 or 1,234.50")
+	errEmailForm    = textfile.Errorf("is not an e-mail address")
+)
+
+// formatProblem explains why v does not have the format that the kind requires. It returns nil
 // if the format is valid.
-func (k Kind) formatProblem(v string) string {
+func (k Kind) formatProblem(v string) error {
 	switch k {
 	case nationalPhone:
 		if digits := len(v) - strings.Count(v, "-"); digits < 5 || digits > 13 || strings.Trim(v, "0123456789-") != "" {
-			return "phone_number2 takes 5 to 13 digits, and hyphens"
+			return errPhoneForm
 		}
 	case trackingNumber:
 		if strings.Trim(v, "0123456789") != "" && !isLetter(v[0]) {
-			return "a tracking_number with letters must begin with a letter"
+			return errTrackingForm
 		}
 	case decimal:
 		if !plainAmount.MatchString(v) {
-			return "is not an amount such as 1234.50 or 1,234.50"
+			return errAmountForm
 		}
 	case emailAddress:
 		if !isEmail(v) {
-			return "is not an e-mail address"
+			return errEmailForm
 		}
 	}
-	return ""
+	return nil
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // An Explanation says why an SMS text did or did not match a template. It contains parts of the
@@ -51,7 +53,7 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 		t := &s.templates[i]
 		c := Candidate{Code: t.Code, Template: t.Text}
 		if e.Match == nil || e.Match.Code != t.Code {
-			c.Why = s.mismatchReason(t, &normal, opts.Allowed, func(part string) string { return part })
+			c.Why = textOf(s.mismatchReason(t, &normal, opts.Allowed, unmasked))
 		}
 		e.Candidates = append(e.Candidates, c)
 	}
@@ -62,13 +64,32 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 // template code. It returns "" if the template matches. Quotations from the text are masked
 // with [Shape], so they reveal no words or numbers.
 func (s *Set) Difference(code, text string, opts Options) string {
+	return textOf(s.compare(code, text, opts, nil, Shape))
+}
+
+// Mismatch returns the field Why of the template's [Candidate] as an error that can be translated
+// (see [textfile.Errorf]), or nil. The error contains parts of the text and must not be logged.
+func (s *Set) Mismatch(code, text string, opts Options) error {
+	return s.compare(code, text, opts, opts.Allowed, unmasked)
+}
+
+func (s *Set) compare(code, text string, opts Options, allowed *Subset, show func(string) string) error {
 	i, ok := s.byCode[code]
 	if !ok || !opts.Allowed.belongsTo(s) {
-		return "the template is not known"
+		return textfile.Errorf("the template is not known")
 	}
 	normal := normalize(s.read(text, opts.Allowed, 0).body, new(scratch))
 	normal.cutEnding(s.sureOnly())
-	return s.mismatchReason(&s.templates[i], &normal, nil, Shape)
+	return s.mismatchReason(&s.templates[i], &normal, allowed, show)
+}
+
+func unmasked(part string) string { return part }
+
+func textOf(mismatch error) string {
+	if mismatch == nil {
+		return ""
+	}
+	return mismatch.Error()
 }
 
 // bySimilarity returns the indexes of all templates, from most to least similar. If a template
@@ -112,11 +133,11 @@ func (e Explanation) String() string {
 	return b.String()
 }
 
-// mismatchReason explains why a template does not match a text. It returns "" if the template
+// mismatchReason explains why a template does not match a text. It returns nil if the template
 // matches. Each quotation from the text passes through show(), which can mask it.
-func (s *Set) mismatchReason(t *compiled, n *normalText, allowed *Subset, show func(string) string) string {
+func (s *Set) mismatchReason(t *compiled, n *normalText, allowed *Subset, show func(string) string) error {
 	if allowed.first([]int32{t.rank}, t.rank+1) < 0 {
-		return "the account may not use it"
+		return textfile.Errorf("the account may not use it")
 	}
 	p := t.pattern
 	var found values
@@ -128,78 +149,78 @@ func (s *Set) mismatchReason(t *compiled, n *normalText, allowed *Subset, show f
 	}
 	switch bad {
 	case fitsAll:
-		return ""
+		return nil
 	case fitsNothing:
 		return p.normal.literalMismatch(t.names, n, show)
 	}
 	rule, v := p.rules[bad], found[bad]
 	switch {
 	case !rule.acceptsAnyWidth(v):
-		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.mismatchReason(v, show))
-	case rule.Kind.formatProblem(v) != "":
-		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.Kind.formatProblem(v))
+		return textfile.Errorf("%s = %q: %s", t.names[bad], show(v), rule.mismatchReason(v, show))
+	case rule.Kind.formatProblem(v) != nil:
+		return textfile.Errorf("%s = %q: %s", t.names[bad], show(v), rule.Kind.formatProblem(v))
 	case rule.hasURL(v):
-		return fmt.Sprintf("%s = %q: holds a URL or an IP address, which the API rejects in variables", t.names[bad], show(v))
+		return textfile.Errorf("%s = %q: holds a URL or an IP address, which the API rejects in variables", t.names[bad], show(v))
 	}
-	return fmt.Sprintf("%s = %q: holds traditional Chinese characters, which the API rejects in variables", t.names[bad], show(v))
+	return textfile.Errorf("%s = %q: holds traditional Chinese characters, which the API rejects in variables", t.names[bad], show(v))
 }
 
 // literalMismatch describes the first difference between a normalized text and the fixed parts
 // of a normalized pattern.
-func (p *pattern) literalMismatch(names []string, n *normalText, show func(string) string) string {
+func (p *pattern) literalMismatch(names []string, n *normalText, show func(string) string) error {
 	prefix, written := p.prefix(), p.exact.literals
 	if same := commonPrefix(n.text, prefix); same != prefix || len(p.rules) == 0 && same != n.text {
 		first := normalize(written[0], new(scratch))
 		at := len(trimPartialRune(commonPrefix(n.text, first.text)))
 		inText, inTemplate := n.offsets[at], first.offsets[at]
-		return fmt.Sprintf("at character %d the template has %s, but the text has %s", utf8.RuneCountInString(n.raw[:inText])+1,
-			excerpt(written[0][inTemplate:], "nothing"), excerpt(show(n.raw[inText:]), "nothing"))
+		return textfile.Errorf("at character %d the template has %s, but the text has %s", utf8.RuneCountInString(n.raw[:inText])+1,
+			excerpt(written[0][inTemplate:]), excerpt(show(n.raw[inText:])))
 	}
 	rest := n.text[len(prefix):]
 	for i := 1; i < len(p.rules); i++ {
 		var found bool
 		if _, rest, found = strings.Cut(rest, p.literals[i]); !found {
-			return fmt.Sprintf("%q does not follow ${%s}", written[i], names[i-1])
+			return textfile.Errorf("%q does not follow ${%s}", written[i], names[i-1])
 		}
 	}
 	switch {
 	case !strings.HasSuffix(rest, p.suffix()):
-		return fmt.Sprintf("the text does not end with %q after ${%s}", p.exact.suffix(), names[len(names)-1])
+		return textfile.Errorf("the text does not end with %q after ${%s}", p.exact.suffix(), names[len(names)-1])
 	case p.optOut && !n.optOut:
-		return "the text lacks the template's opt-out notice"
+		return textfile.Errorf("the text lacks the template's opt-out notice")
 	case n.optOut && !p.optOut:
-		return "the text ends with an opt-out notice, and the template does not"
+		return textfile.Errorf("the text ends with an opt-out notice, and the template does not")
 	}
-	return "the text does not show where its values begin and end"
+	return textfile.Errorf("the text does not show where its values begin and end")
 }
 
 // mismatchReason explains why v breaks the rule.
-func (r VarRule) mismatchReason(v string, show func(string) string) string {
+func (r VarRule) mismatchReason(v string, show func(string) string) error {
 	for i := 0; i < len(v); {
 		c, size := utf8.DecodeRuneInString(v[i:])
 		if r.Kind == Any && refusedRune(c) {
-			return fmt.Sprintf("the API rejects %q in variables", c)
+			return textfile.Errorf("the API rejects %q in variables", c)
 		}
 		if !r.Kind.has(c, size) {
-			return fmt.Sprintf("%q is not of kind %s", cmp.Or(show(v[i:i+size]), " "), r.Kind)
+			return textfile.Errorf("%q is not of kind %s", cmp.Or(show(v[i:i+size]), " "), r.Kind)
 		}
 		i += size
 	}
-	return fmt.Sprintf("%d characters long, not %d to %d", utf8.RuneCountInString(v), r.Min, r.Max)
+	return textfile.Errorf("%d characters long, not %d to %d", utf8.RuneCountInString(v), r.Min, r.Max)
 }
 
 // excerpt quotes the first characters of s.
-func excerpt(s, empty string) string {
+func excerpt(s string) error {
 	if s == "" {
-		return empty
+		return textfile.Errorf("nothing")
 	}
 	n := 0
 	for i := range s {
 		if n++; n > 12 {
-			return fmt.Sprintf("%q…", s[:i])
+			return textfile.Errorf("%q…", s[:i])
 		}
 	}
-	return fmt.Sprintf("%q", s)
+	return textfile.Errorf("%q", s)
 }
 
 // trimPartialRune removes an incomplete UTF-8 sequence from the end of s.

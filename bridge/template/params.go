@@ -22,7 +22,7 @@ func (s *Set) Params(code string, values map[string]string) (string, error) {
 		switch {
 		case !ok:
 			return "", &NoMatch{Reason: MissingVariable, Code: t.Code, Variable: name}
-		case !rule.accepts(v) && !rule.badCharacter(v), rule.Kind.formatProblem(v) != "":
+		case !rule.accepts(v) && !rule.badCharacter(v), rule.Kind.formatProblem(v) != nil:
 			return "", &NoMatch{Reason: VariableRefused, Code: t.Code, Variable: name}
 		case !rule.accepts(v) || s.hasForbidden(rule, v):
 			return "", &NoMatch{Reason: BadCharacter, Code: t.Code, Variable: name}

@@ -130,7 +130,7 @@ func (s *Set) checkContent(p *pattern, v *values) (reason Reason, variable int) 
 		if s.hasForbidden(rule, v[i]) {
 			return BadCharacter, i
 		}
-		if rule.Kind.hasForm() && rule.Kind.formatProblem(v[i]) != "" {
+		if rule.Kind.hasForm() && rule.Kind.formatProblem(v[i]) != nil {
 			return VariableRefused, i
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"path/filepath"
 
@@ -17,6 +16,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/cmd/smppbridged/internal/problems"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 	"smppbridge/smpp/smpptrace"
 )
 
@@ -55,18 +55,15 @@ func (n *node) markStarted() {
 // starting returns an error that describes the progress of startup.
 func (n *node) starting() error {
 	if waits := n.waits.Load(); waits != nil {
-		return fmt.Errorf("starting: %s", *waits)
+		return textfile.Errorf("starting: %s", *waits)
 	}
-	return errors.New("starting")
+	return textfile.Errorf("starting")
 }
 
-// warning describes problems that do not affect readiness, such as a wrong clock. It returns ""
+// warning describes problems that do not affect readiness, such as a wrong clock. It returns nil
 // if there are none.
-func (n *node) warning() string {
-	if err := errors.Join(n.cluster.AddressFault(), n.cluster.ClockFault(), n.expiry.fault()); err != nil {
-		return err.Error()
-	}
-	return ""
+func (n *node) warning() error {
+	return errors.Join(n.cluster.AddressFault(), n.cluster.ClockFault(), n.expiry.fault())
 }
 
 func (n *node) ready() error {
@@ -74,7 +71,7 @@ func (n *node) ready() error {
 	case !n.up.Load():
 		return n.starting()
 	case n.draining.Load():
-		return errors.New("draining")
+		return textfile.Errorf("draining")
 	}
 	if err := n.cluster.Ready(); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/cluster"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
@@ -40,7 +41,7 @@ func (n *node) await(ctx context.Context, what string, try func(context.Context)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		reason := fmt.Sprintf("waiting for %s: %v", what, err)
+		reason := textfile.Errorf("waiting for %v: %v", errors.New(what), err)
 		n.waits.Store(&reason)
 		if time.Since(logged) >= awaitLogEvery {
 			logged = time.Now()
@@ -50,7 +51,7 @@ func (n *node) await(ctx context.Context, what string, try func(context.Context)
 				// from systemd, so that clients try another node.
 				n.systemd.listeners.CloseInherited()
 			}
-			n.systemd.ready(reason)
+			n.systemd.ready(reason.Error())
 		}
 		if n.alone() && time.Since(began) > aloneWithin {
 			return fmt.Errorf("%s: %w", what, err)
@@ -80,13 +81,13 @@ func (n *node) awaitMembership(ctx context.Context) error {
 		err := n.cluster.Ready()
 		switch {
 		case err != nil && !member && !errors.Is(err, cluster.ErrRemoved):
-			return fmt.Errorf("%w: to add this node, run `smppctl cluster join %s %s` on a member", err, n.opts.NodeID, n.cluster.Addr())
+			return textfile.Errorf("%w: to add this node, run `smppctl cluster join %s %s` on a member", err, n.opts.NodeID, n.cluster.Addr())
 		case err != nil && !errors.Is(err, store.ErrFull):
 			// The condition above excludes ErrFull. A node with a full store must still start,
 			// so that it can send its backlog.
 			return err
 		case !voter:
-			return errors.New("this node has no vote yet: it is catching up with the other members")
+			return textfile.Errorf("this node has no vote yet: it is catching up with the other members")
 		}
 		ctx, cancel := context.WithTimeout(ctx, syncWithin)
 		defer cancel()

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/certs"
 )
 
@@ -64,7 +65,7 @@ func (w *expiryWatch) warnings() []string {
 // fault returns the warnings as one error, or nil if there are none.
 func (w *expiryWatch) fault() error {
 	if warnings := w.warnings(); len(warnings) > 0 {
-		return errors.New(strings.Join(warnings, "; "))
+		return wording.WithHeading("nodes.certificates", errors.New(strings.Join(warnings, "; ")))
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -241,6 +242,7 @@ func TestClockWrongAtAStart(t *testing.T) {
 	scheduled := c.mustSubmit("13900139001", "hello", scheduledIn(6*time.Hour))
 	c.receipt(c.mustSubmit("13900139002", "hello"))
 	awaitClockWarning(s, "ahead of the SMS API")
+	userAt(t, s.httpAddr.String()).with(adminapi.LanguageHeader, "zh").browse(http.StatusOK, "/readyz").shows("本节点的时钟比短信服务商快 ")
 	for to, offset := range map[string]time.Duration{"13900139003": 8 * time.Hour, "13900139004": -tenYears} {
 		awaitRightTime(s)
 		s.hangUp()

@@ -26,7 +26,9 @@ func TestPolicyPagesInChinese(t *testing.T) {
 	chinese.browse(200, "/accounts/test/settings").submit(200, "保存", "set.rate", "7")
 	chinese.browse(200, "/policy").shows("修改账号 test 的设置", "[节点 n1 的策略文件]", "!account set")
 	english.browse(200, "/policy").shows("account set test rate", "[file on n1]")
-	english.browse(200, "/audit").shows("!策略中没有账号") // The audit log stays English.
+	// The audit log has only the status of a refusal, because its text can quote private data.
+	english.browse(200, "/audit").shows("Change the policy", "failed: 400 Bad Request", "!has no account", "!策略中没有账号")
+	chinese.browse(200, "/audit").shows("修改策略", "失败：输入有误（400）", "!Bad Request", "!策略中没有账号")
 
 	chinese.browse(200, "/messages/export.csv").shows("受理时间 (UTC+8),短信编号,账号")
 	chinese.browse(200, "/statistics/export.csv?by=class").shows("类别,受理,送达")

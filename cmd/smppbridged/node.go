@@ -82,7 +82,7 @@ type node struct {
 	up       atomic.Bool // true after all components have started
 	opened   atomic.Bool // true after the store and the cluster port have been opened
 	draining atomic.Bool
-	waits    atomic.Pointer[string] // reason why startup is waiting, or nil
+	waits    atomic.Pointer[error] // reason why startup is waiting, or nil
 	systemd  *systemdUnit
 
 	logLevel    *loglevel.Handler

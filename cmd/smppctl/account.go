@@ -349,7 +349,7 @@ func (f *editFlags) confirmFinish(cmd *cobra.Command, id string) error {
 			old = append(old, b.Address)
 		}
 	}
-	if warnOfUnanswered(cmd, report.Unanswered); len(old) > 0 {
+	if warnOfUnanswered(cmd, f.words(cmd), report.Unanswered); len(old) > 0 {
 		cmd.PrintErrln(translate(cmd, "edit.old_sessions", len(old)), f.words(cmd).Names(old))
 	}
 	lastUse, recent := f.words(cmd).OldPasswordUse(&report.Accounts[0], time.Now())

@@ -36,6 +36,7 @@ func newAccounts() *cobra.Command {
 		Long:  accountsHelp,
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			f.node.Language = terminalLanguage(cmd).Code
 			op := adminapi.ListAccounts
 			if len(args) == 1 {
 				op = adminapi.GetAccount
@@ -56,9 +57,9 @@ func printAccounts(cmd *cobra.Command, report *accounts.Report, detailed bool) e
 		add(table, &report.Accounts[i])
 	}
 	err := table.Flush()
-	warnOfUnanswered(cmd, report.Unanswered)
+	warnOfUnanswered(cmd, table.words, report.Unanswered)
 	for _, w := range report.Warnings {
-		cmd.PrintErrln("smppctl: warning:", w)
+		cmd.PrintErrln(table.words.Text("smppctl.warning", table.words.ReportWarning(w)))
 	}
 	return err
 }

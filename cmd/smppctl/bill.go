@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -57,7 +56,7 @@ func parseMonth(s string, now time.Time) (time.Time, error) {
 			return start, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf(`--month %q: want "this", "last", or a month such as 2026-01`, s)
+	return time.Time{}, textfile.Errorf(`--month %q: want "this", "last", or a month such as 2026-01`, s)
 }
 
 func runBill(cmd *cobra.Command, f countFlags, month journal.Filter) error {
@@ -75,6 +74,7 @@ func runBill(cmd *cobra.Command, f countFlags, month journal.Filter) error {
 		}
 	}
 	words := terminalLanguage(cmd)
+	f.node.Language = words.Code
 	must(cmd.Flag("lang").Value.Set(words.Code)) // for the notes of f.print
 	total, err := f.print(cmd, query, figures)
 	if err != nil {

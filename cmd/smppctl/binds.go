@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 func newBinds() *cobra.Command {
@@ -21,7 +22,7 @@ PENDING is the number of the client's requests without a response, and the sessi
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return show(cmd, f, adminapi.ListBinds, func(out io.Writer, a *accounts.Binds) error {
-				defer warnOfUnanswered(cmd, a.Unanswered)
+				defer warnOfUnanswered(cmd, wording.Languages()[english], a.Unanswered)
 				table := newTable(out)
 				addBindRows(table, a.Binds)
 				return table.Flush()
@@ -53,12 +54,12 @@ func addBindRows(table *textTable, binds []accounts.Bind) {
 }
 
 // warnOfUnanswered prints a warning to standard error for each node that did not respond.
-func warnOfUnanswered(cmd *cobra.Command, nodes []gather.Unanswered) {
+func warnOfUnanswered(cmd *cobra.Command, words *wording.Language, nodes []gather.Unanswered) {
 	for _, u := range nodes {
-		cmd.PrintErrln(unansweredWarning(u))
+		cmd.PrintErrln(unansweredWarning(words, u))
 	}
 }
 
-func unansweredWarning(u gather.Unanswered) string {
-	return "smppctl: warning: node " + u.Node + " did not answer, so its data is missing: " + u.Error
+func unansweredWarning(words *wording.Language, u gather.Unanswered) string {
+	return words.Text("smppctl.unanswered", u.Node, u.Error)
 }

@@ -22,7 +22,7 @@ const chinesePolicy = `
 classes: {notice: {cost: 0.045}}
 signatures: [速通银行]
 templates:
-  - {code: SMS_100000001, class: otp, text: "您的验证码是${code}，5分钟内有效，请勿泄露。"}
+  - {code: SMS_100000001, class: otp, text: "您的验证码是${code}，5分钟内有效，请勿泄露。", vars: {code: {kind: digits, max: 6}}}
   - {code: SMS_100000003, class: notice, text: "${content}", phone_limit: false, vars: {content: {kind: free, max: 1000}}}
 routes: [{name: sim, kind: dysmsapi, endpoint: ENDPOINT, plain: true}]
 caps: [{name: c1, account: capped, limit: 1, per: day}]
@@ -68,6 +68,7 @@ func TestChineseHasNoEnglishSentence(t *testing.T) {
 		"13800130001", "13800130004", "13800130005", "13800130006", "13800130007", "13800130009")
 	r.readPages()
 	r.postForms()
+	r.readWhileNotReady()
 	r.readDoctorWithoutNode()
 }
 
@@ -145,6 +146,15 @@ func (r *chineseReader) readCommand(args string) {
 	r.judge("smppctl "+args, out+notes.String())
 }
 
+func (r *chineseReader) readWhileNotReady() {
+	r.run("drain --force --grace 0s")
+	commands := []string{"status", "doctor --offline " + r.dir + "/node.yaml",
+		"where 999", "accounts nobody", "bill --month 上月", "status --http " + r.dir + "/none.sock"}
+	for _, args := range commands {
+		r.readCommand(args)
+	}
+}
+
 func (r *chineseReader) readDoctorWithoutNode() {
 	stopped := fmt.Sprintf(chineseConfig, r.dir+"/data", r.addrs["SMPP"], daemontest.FreeAddr(r.t))
 	r.write("stopped.yaml", stopped)
@@ -201,6 +211,9 @@ func (r *chineseReader) postForms() {
 		{"/messages", "q=13800130004"},
 		{"/messages", "q=你好"},
 		{"/templates", "account=codes&text=您的验证码是1234，请勿泄露。"},
+		{"/templates", "account=codes&text=您的验证码是1二3，5分钟内有效，请勿泄露。"},
+		{"/templates", "account=codes&text=您的验证码是1234567，5分钟内有效，请勿泄露。"},
+		{"/test", "account=codes&template=SMS_100000001&phone=13800138000&var.code=1234567"},
 		{"/test", "account=codes&phone=13800138000&text=你好&step=check"},
 		{"/test", "account=shop&phone=13800138000&text=你好&step=check"},
 		{"/policy/edit", "base=" + version + "&document=" + url.QueryEscape(r.policy+"\t名称：1")},

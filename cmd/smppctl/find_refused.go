@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -68,7 +69,7 @@ type refusedWarnings map[string]string
 
 func (w refusedWarnings) add(page *refused.Page) {
 	for _, u := range page.Unanswered {
-		w[u.Node] = unansweredWarning(u)
+		w[u.Node] = unansweredWarning(wording.Languages()[english], u)
 	}
 	for _, l := range page.Lost {
 		w[l.Node+"/"+l.Account] = fmt.Sprintf("smppctl: warning: node %s lacks some refused submits of %s until %s (UTC+8)",

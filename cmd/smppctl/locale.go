@@ -44,6 +44,15 @@ func terminalLangFlag(cmd *cobra.Command) *cobra.Command {
 		}
 		return err
 	}
+	return translateErrors(cmd)
+}
+
+// translateErrors gives the known errors of a command in its terminalLanguage.
+func translateErrors(cmd *cobra.Command) *cobra.Command {
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return terminalLanguage(cmd).Translate(run(cmd, args))
+	}
 	return cmd
 }
 

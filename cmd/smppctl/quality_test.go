@@ -7,6 +7,7 @@ import (
 
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 func TestRoutesAndWhereExplainShares(t *testing.T) {
@@ -21,5 +22,13 @@ func TestRoutesAndWhereExplainShares(t *testing.T) {
 		if got := strings.Count(text, part); err != nil || got != want {
 			t.Errorf("the output contains %q %d times (error: %v), want %d times:\n%s", part, got, err, want, &out)
 		}
+	}
+
+	out.Reset()
+	err = printChoices(&out, wording.Languages()["zh"], []quality.Choice{choice})
+	text = strings.Join(strings.Fields(out.String()), " ")
+	const want = "统计时段 (UTC+8) bank SMS_1 中国移动 a 40.0% 送达率较低 80 / 100 0 4.0 秒"
+	if err != nil || !strings.Contains(text, want) {
+		t.Errorf("the Chinese output lacks %q (error: %v):\n%s", want, err, &out)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge/dispatch"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 func newRoutes() *cobra.Command {
@@ -77,7 +78,7 @@ func printRoutes(out io.Writer, a *adminapi.Routes) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	return printDecisions(out, "Shares by measured quality:", a.Quality...)
+	return printDecisions(out, wording.Languages()[english], "Shares by measured quality:", a.Quality...)
 }
 
 // warnOfFaults prints why the last call of a route failed on its way, and the cure.

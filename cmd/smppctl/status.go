@@ -58,6 +58,7 @@ func printReady(cmd *cobra.Command, node adminapi.Client, asJSON bool) error {
 // printStatus prints a ten-line summary of the node and the cluster. Three of the lines need a
 // request of their own. If such a request fails, its line shows the error.
 func printStatus(ctx context.Context, out io.Writer, node adminapi.Client, words *wording.Language) error {
+	node.Language = words.Code
 	s, err := adminapi.GetStatus.Call(ctx, node, adminapi.Empty{}, nil)
 	if err != nil {
 		return err
@@ -66,9 +67,9 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client, words
 	defer cancel()
 	var pauses, routes, today string
 	var requests sync.WaitGroup
-	requests.Go(func() { pauses = pausesSummary(ctx, node) })
-	requests.Go(func() { routes = routesSummary(ctx, node) })
-	requests.Go(func() { today = todaySummary(ctx, node) })
+	requests.Go(func() { pauses = pausesSummary(ctx, node, words) })
+	requests.Go(func() { routes = routesSummary(ctx, node, words) })
+	requests.Go(func() { today = todaySummary(ctx, node, words) })
 	requests.Wait()
 
 	table, m := newTable(out), s.Messages
@@ -78,7 +79,7 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client, words
 	table.rowf("cluster\tleader %s, %d of %d members reachable", or(s.Leader, "MISSING"), s.Cluster.Heard, s.Cluster.Members)
 	table.rowf("binds\t%d in the cluster; this node: %s, TLS %s", len(s.Binds), s.SMPP, s.SMPPTLS)
 	table.rowf("routes\t%s", routes)
-	table.rowf("paused\t%s", words.Line(pauses))
+	table.rowf("paused\t%s", pauses)
 	table.rowf("backlog\t%d waiting%s, %d sent without a report yet, %d uncertain",
 		m["accepted"]+m["retry"]+m["part"], oldestNote(s.Store.OldestSend), m["sending"]+m["sent"], m["uncertain"])
 	table.rowf("outbox\t%s, %s%s", noun("receipt").countFor(out, int(s.Outbox)), noun("incoming message").countFor(out, int(s.Store.Incoming)),
@@ -99,7 +100,7 @@ func warnOfSeriousProblems(cmd *cobra.Command, node adminapi.Client) {
 		}
 	}
 	if len(serious) > 0 {
-		cmd.PrintErrln(words.Text("smppctl.serious", firstThree(serious)))
+		cmd.PrintErrln(words.Text("smppctl.serious", firstThreeIn(words, serious)))
 	}
 }
 
@@ -132,42 +133,42 @@ func oldestNote(dueAt int64) string {
 	return fmt.Sprintf(" (oldest %s)", age)
 }
 
-func pausesSummary(ctx context.Context, node adminapi.Client) string {
+func pausesSummary(ctx context.Context, node adminapi.Client, words *wording.Language) string {
 	a, err := adminapi.ListBrakes.Call(ctx, node, adminapi.Empty{}, nil)
 	if err != nil {
-		return "unknown: " + err.Error()
+		return words.Text("smppctl.unknown", words.CallError(err))
 	}
 	var paused []string
 	if a.Paused {
-		paused = append(paused, "ALL SENDING while this node leads")
+		paused = append(paused, words.Line("ALL SENDING while this node leads"))
 	}
 	for _, b := range a.Brakes {
-		paused = append(paused, b.Kind+" "+b.Name)
+		paused = append(paused, words.Line(b.Kind+" "+b.Name))
 	}
-	return or(firstThree(paused), "nothing")
+	return or(firstThreeIn(words, paused), words.Line("nothing"))
 }
 
-func routesSummary(ctx context.Context, node adminapi.Client) string {
+func routesSummary(ctx context.Context, node adminapi.Client, words *wording.Language) string {
 	a, err := adminapi.ListRoutes.Call(ctx, node, adminapi.Empty{}, nil)
 	if err != nil {
-		return "unknown: " + err.Error()
+		return words.Text("smppctl.unknown", words.CallError(err))
 	}
 	var unused []string
 	for _, r := range a.Routes {
 		if r.Stopped {
-			unused = append(unused, r.Name+" is paused")
+			unused = append(unused, words.Line(r.Name+" is paused"))
 		} else if r.Circuit != "closed" {
-			unused = append(unused, r.Name+" fails with "+or(r.Code, "errors"))
+			unused = append(unused, words.Line(r.Name+" fails with "+or(r.Code, "errors")))
 		}
 	}
-	return strings.TrimSuffix(fmt.Sprintf("%d of %d in use; %s", len(a.Routes)-len(unused), len(a.Routes), firstThree(unused)), "; ")
+	return strings.TrimSuffix(fmt.Sprintf("%d of %d in use; %s", len(a.Routes)-len(unused), len(a.Routes), firstThreeIn(words, unused)), "; ")
 }
 
-func todaySummary(ctx context.Context, node adminapi.Client) string {
+func todaySummary(ctx context.Context, node adminapi.Client, words *wording.Language) string {
 	query := journal.CountQuery{Filter: journal.Filter{Since: journal.DayOf(time.Now()).Start()}}
 	a, err := adminapi.CountMessages.Call(ctx, node, query, nil)
 	if err != nil {
-		return "unknown: " + journalError(err).Error()
+		return words.Text("smppctl.unknown", words.CallError(journalError(err)))
 	}
 	line := fmt.Sprintf("%d accepted, %d delivered, %d failed, %d unknown", a.Total.Accepted, a.Total.Delivered, a.Total.Failed, a.Total.Unknown)
 	if len(a.Missing) > 0 {
@@ -179,9 +180,12 @@ func todaySummary(ctx context.Context, node adminapi.Client) string {
 	return line
 }
 
-func firstThree(items []string) string {
+func firstThree(items []string) string { return firstThreeIn(wording.Languages()[english], items) }
+
+func firstThreeIn(words *wording.Language, items []string) string {
+	separator := words.Text("smppctl.separator")
 	if len(items) > 3 {
-		return fmt.Sprintf("%s and %d more", strings.Join(items[:3], ", "), len(items)-3)
+		return words.Text("edit.more", strings.Join(items[:3], separator), fmt.Sprint(len(items)-3))
 	}
-	return strings.Join(items, ", ")
+	return strings.Join(items, separator)
 }

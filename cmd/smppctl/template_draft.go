@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/infer"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
@@ -126,7 +127,7 @@ func namesSameFile(a, b string) bool {
 func (f *draftFlags) read(cmd *cobra.Command, paths []string, corpus *infer.Corpus) error {
 	if f.source.Format == fromNode {
 		sample, err := adminapi.ListUnmatchedTexts.Call(cmd.Context(), f.node, adminapi.Empty{}, url.Values{"account": {f.account}})
-		warnOfUnanswered(cmd, sample.Unanswered)
+		warnOfUnanswered(cmd, wording.Languages()[english], sample.Unanswered)
 		for _, text := range sample.Texts {
 			corpus.Add(text)
 		}

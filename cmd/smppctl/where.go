@@ -15,6 +15,7 @@ import (
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
 
@@ -40,6 +41,7 @@ id formats. The text then lists them in the form MESSAGE_ID.NUMBER, which select
 JSON describes the newest request, and has the other messages in same_id.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			f.node.Language = terminalLanguage(cmd).Code
 			if strings.HasPrefix(args[0], "cmpp:") {
 				return f.show(cmd, args[0])
 			}
@@ -50,10 +52,10 @@ JSON describes the newest request, and has the other messages in same_id.`,
 	f.style.add(cmd)
 	cmd.Flags().Var((*nonEmpty)(&f.account), "account", "only a message of this account")
 	langFlag(cmd, &f.lang)
-	return cmd
+	return translateErrors(cmd)
 }
 
-var errNoSuchID = errors.New("no recent message has this id; for a phone number, use smppctl find --phone")
+var errNoSuchID = textfile.Errorf("no recent message has this id; for a phone number, use smppctl find --phone")
 
 func (f *whereFlags) showID(cmd *cobra.Command, id string) error {
 	if f.account != "" {
@@ -161,7 +163,7 @@ func (f *whereFlags) withRef(cmd *cobra.Command, name string) []journal.Record {
 // message_id matches. If the node cannot search, it prefers syntaxErr to the error of the search.
 func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr error) error {
 	if strings.TrimSpace(id) == "" {
-		return cmp.Or(syntaxErr, errors.New("the message_id is empty"))
+		return cmp.Or(syntaxErr, textfile.Errorf("the message_id is empty"))
 	}
 	query := journal.Query{Filter: journal.Filter{ID: id, Account: f.account}, Limit: findPage}
 	page, err := adminapi.FindMessages.Call(cmd.Context(), f.node, query, nil)
@@ -188,7 +190,7 @@ func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr erro
 		warnOfLag(cmd, page.Behind)
 		return errNoSuchID
 	case len(ids) > 1:
-		err := fmt.Errorf("several messages match this id, as a decimal or a hexadecimal number or as a ref; choose one message_id: %s", firstThree(ids))
+		err := textfile.Errorf("several messages match this id, as a decimal or a hexadecimal number or as a ref; choose one message_id: %s", firstThree(ids))
 		if f.style.wantsText(cmd) {
 			err = errors.Join(printSameID(cmd, page.Messages), err)
 		}

@@ -27,6 +27,8 @@ type Client struct {
 	CAFile string // PEM file of the trusted CAs (default: the system's CAs)
 	Tokens Tokens
 	HTTP   *http.Client // default: a client built from Addr and CAFile
+	// Language is the optional value of [LanguageHeader]. Leave it empty if a program reads the responses.
+	Language string
 
 	secret bool // whether the request or its response contains a secret
 }
@@ -71,6 +73,9 @@ func (c Client) do(ctx context.Context, method, path string, body any) (*http.Re
 	if err != nil {
 		return nil, fmt.Errorf("contact the node: %w", err)
 	}
+	if c.Language != "" {
+		req.Header.Set(LanguageHeader, c.Language)
+	}
 	resp, err := c.send(req)
 	if err != nil {
 		return nil, err
@@ -94,6 +99,15 @@ type statusError struct {
 func HasStatus(err error, code int) bool {
 	var refusal statusError
 	return errors.As(err, &refusal) && refusal.code == code
+}
+
+// AnswerIn returns the HTTP status of a node's refusal, and the node's translation of it, if any.
+// The status is 0 for other errors.
+func AnswerIn(err error) (status int, translation string) {
+	refusal, _ := errors.AsType[statusError](err)
+	var body TranslatedError
+	_ = json.Unmarshal([]byte(refusal.body), &body) // A body that is not JSON has no translation.
+	return refusal.code, body.Translation
 }
 
 // reason formats the JSON of an [Error] as a suffix for an error message.

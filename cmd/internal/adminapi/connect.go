@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 // These are the default addresses of a node's admin API.
@@ -87,7 +88,7 @@ func (c Client) send(req *http.Request) (*http.Response, error) {
 	}
 	resp, err := client.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("contact the node: %w%s", err, connectionAdvice(err))
+		return nil, textfile.Errorf("contact the node: %w%s", err, connectionAdvice(err))
 	}
 	return resp, nil
 }
@@ -120,20 +121,20 @@ func (c Client) httpClient() (http.Client, error) {
 
 // connectionAdvice returns advice for the operator after a failed connection. The text is
 // appended to the error.
-func connectionAdvice(err error) string {
+func connectionAdvice(err error) error {
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, os.ErrNotExist):
-		return "; check that it is running and that --http is its admin listener"
+		return textfile.Errorf("; check that it is running and that --http is its admin listener")
 	case errors.Is(err, os.ErrPermission):
-		return "; use sudo"
+		return textfile.Errorf("; use sudo")
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return "; name the CA's certificate with --ca-file"
+		return textfile.Errorf("; name the CA's certificate with --ca-file")
 	case errors.As(err, new(x509.HostnameError)):
-		return "; use one of the certificate's names in --http"
+		return textfile.Errorf("; use one of the certificate's names in --http")
 	case errors.Is(err, http.ErrSchemeMismatch):
-		return "; set http.tls on the node, or remove https:// from --http"
+		return textfile.Errorf("; set http.tls on the node, or remove https:// from --http")
 	}
-	return ""
+	return textfile.Errorf("")
 }
 
 // refusalAdvice returns advice for the operator after a refused request. The text is appended

@@ -20,7 +20,11 @@ type Refusal struct {
 func (r *Refusal) Error() string { return r.Err.Error() }
 func (r *Refusal) Unwrap() error { return r.Err }
 
-// A TranslatedError is the response to a refused request of the console, if its page is not English.
+// LanguageHeader asks a node for sentences in a language, such as "zh". Accept-Language has no such
+// effect, because some HTTP libraries send it for programs that compare the English texts.
+const LanguageHeader = "Smppbridge-Language"
+
+// A TranslatedError is the response to a refused request, if the caller does not read English.
 type TranslatedError struct {
 	Error       string `json:"error"`
 	Translation string `json:"translation"`

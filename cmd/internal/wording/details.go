@@ -53,20 +53,18 @@ func (l *Language) Detail(text string) string {
 	}
 	for _, separator := range []string{"; ", ": "} {
 		if before, after, ok := strings.Cut(text, separator); ok {
-			return l.Detail(before) + separator + l.Detail(after)
+			return joinParts(before, l.Detail(before), separator, l.Detail(after))
 		}
 	}
 	return text
 }
 
-// Mismatch is like [Language.Detail], for the reason why a text does not match a template. A refused
-// value of a variable, which is given as `code = "123": why`, gets a sentence before it.
-func (l *Language) Mismatch(why string) string {
-	name, _, isValue := strings.Cut(why, ` = "`)
-	if l.Code == English || !isValue || strings.Contains(name, " ") {
-		return l.Detail(why)
+// joinParts joins two parts of a text again. A first part that was translated gets Chinese punctuation.
+func joinParts(original, first, separator, second string) string {
+	if first != original {
+		separator = strings.NewReplacer("; ", "；", ": ", "：", ", ", "，").Replace(separator)
 	}
-	return l.Text("api_status.original", l.Text("explain.value", name), l.Detail(why))
+	return first + separator + second
 }
 
 // cureIn returns the end of a refusal's detail, from the first part that names a cure.

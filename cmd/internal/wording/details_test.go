@@ -12,12 +12,9 @@ func TestRefusalDetailsAreTranslated(t *testing.T) {
 		"daily_quota is 1":                  "每日配额为 1 条",
 		"cap day is 5 per hour":             "总量限制“day”为每小时 5 条",
 		"data_coding 0x04 is not supported": "不支持 data_coding 0x04",
-		"accept 2 messages: a new error":    "受理 2 条短信: a new error",
-		`"元" does not follow ${amount}`:     `${amount} 之后没有 "元"`,
+		"accept 2 messages: a new error":    "受理 2 条短信：a new error",
 
-		`at character 6 the template has "是", but the text has "为"`: `第 6 个字符处，模板为 "是"，而原文为 "为"`,
-
-		"variable_refused: template A, variable day; nearest permitted template B": "取值不符合变量规则: 模板 A，变量 day; 最接近的可用模板为 B",
+		"variable_refused: template A, variable day; nearest permitted template B": "取值不符合变量规则：模板 A，变量 day；最接近的可用模板为 B",
 	} {
 		r := refusedFor("bad_field", detail)
 		if zh.RefusalDetail(r) != want || en.RefusalDetail(r) != detail {

@@ -13,6 +13,14 @@ func (l *Language) ClassName(class string) string {
 	return l.Word("unused.class."+class, class)
 }
 
+// CarrierName returns the name of a carrier. English keeps the names that the API uses.
+func (l *Language) CarrierName(carrier string) string {
+	if l.Code == English {
+		return carrier
+	}
+	return l.Word("statistics.carrier."+carrier, carrier)
+}
+
 // ClassNames is like [Language.Names], for classes.
 func (l *Language) ClassNames(classes []string) string {
 	var names []string

@@ -7,7 +7,7 @@
 //	nodes.down: ["{1} nodes are down", "{1} 个节点已停止"]
 //	nodes.down.one: ["1 node is down", "1 个节点已停止"]
 //
-// The errors and warnings about a policy are many, and package configs cannot use keys. They keep
+// Packages outside cmd, such as configs and cluster, cannot use keys. Their errors and warnings keep
 // their format and arguments instead, and phrases/NAME.yaml has the Chinese for each format. A test
 // finds the formats in the sources, and prints each line that these files lack.
 package wording

@@ -70,7 +70,7 @@ func (l *Language) Line(text string) string {
 	}
 	for _, separator := range []string{"; ", ": ", ", "} {
 		if before, after, ok := strings.Cut(text, separator); ok {
-			return l.Phrase(before) + separator + l.Phrase(after)
+			return joinParts(before, l.Phrase(before), separator, l.Phrase(after))
 		}
 	}
 	return text

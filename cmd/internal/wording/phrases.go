@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -20,33 +21,64 @@ type phrased interface {
 	Phrase() (format string, args []any)
 }
 
-// Explain translates an error or a warning about a policy or a node's configuration. It looks up
-// the error's format in phrases/*.yaml. Parts without a known format stay English.
+// Explain translates an error or a warning about a document or a node. It looks up the error's
+// format in phrases/*.yaml. An unknown error, such as one of the system, stays English and is
+// marked as a technical detail.
 func (l *Language) Explain(err error) string {
 	if l.Code == English {
 		return err.Error()
 	}
+	if text, known := l.explain(err); known {
+		return text
+	}
+	return l.Text("api_status.original", "", err.Error())
+}
+
+func (l *Language) explain(err error) (text string, known bool) {
 	switch e := err.(type) {
 	case configs.Faults:
-		return l.explainFaults(e)
+		return l.explainFaults(e), true
 	case phrased:
-		return l.explainPhrase(err, e)
-	case interface{ Unwrap() []error }:
-		return strings.Join(l.ExplainEach(e.Unwrap()), "\n")
+		return l.explainPhrase(e)
+	case headed:
+		return l.Text("api_status.original", l.Text(e.key), err.Error()), true
+	}
+	if text, known = chinesePhrases()[err.Error()]; known {
+		return text, true
+	}
+	if joined, ok := err.(interface{ Unwrap() []error }); ok && errors.Join(joined.Unwrap()...).Error() == err.Error() {
+		isKnown := func(part error) bool { _, known := l.explain(part); return known }
+		return strings.Join(l.ExplainEach(joined.Unwrap()), "\n"), slices.ContainsFunc(joined.Unwrap(), isKnown)
 	}
 	inner := errors.Unwrap(err)
 	if inner == nil {
-		return err.Error()
+		return "", false
 	}
 	place, isPrefix := strings.CutSuffix(err.Error(), inner.Error())
-	if !isPrefix {
-		return err.Error()
-	}
 	if name, ok := strings.CutSuffix(place, ": "); ok {
-		place = l.Word("document."+name, name) + "："
+		place = l.documentName(name) + "："
 	}
-	return place + l.Explain(inner)
+	text, known = l.explain(inner)
+	return place + text, known && isPrefix
 }
+
+// documentName translates the names that a node gives to a policy without a file.
+func (l *Language) documentName(name string) string {
+	if number, ok := strings.CutPrefix(strings.TrimPrefix(name, "policy "), "version "); ok {
+		return l.Text("document_version", number)
+	}
+	return l.Word("document."+name, name)
+}
+
+// A headed error is the result of [WithHeading].
+type headed struct {
+	error
+	key string
+}
+
+// WithHeading returns an error with the text of err. [Language.Explain] puts the sentence with the
+// given key before that text.
+func WithHeading(key string, err error) error { return headed{err, key} }
 
 // ExplainEach calls [Language.Explain] for each error. The result is never nil.
 func (l *Language) ExplainEach(list []error) []string {
@@ -57,12 +89,12 @@ func (l *Language) ExplainEach(list []error) []string {
 	return lines
 }
 
-func (l *Language) explainPhrase(err error, p phrased) string {
+func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 	format, args := p.Phrase()
 	if chinese, ok := chinesePhrases()[format]; ok {
 		format = chinese
 	} else if len(args) == 0 {
-		return err.Error()
+		return format, !strings.Contains(format, " ") // Only a sentence needs a translation.
 	}
 	translated := make([]any, len(args))
 	for i, arg := range args {
@@ -71,14 +103,14 @@ func (l *Language) explainPhrase(err error, p phrased) string {
 			translated[i] = errors.New(l.Explain(inner))
 		}
 	}
-	return fmt.Errorf(format, translated...).Error() // Only Errorf knows %w.
+	return fmt.Errorf(format, translated...).Error(), true // Only Errorf knows %w.
 }
 
 func (l *Language) explainFaults(faults configs.Faults) string {
 	var lines []string
 	for i, f := range faults[:min(len(faults), maxFaults)] {
 		var parts []string
-		if name := l.Word("document."+f.File, f.File); f.Line > 0 && name != "" {
+		if name := l.documentName(f.File); f.Line > 0 && name != "" {
 			parts = append(parts, l.Text("document_line", name, fmt.Sprint(f.Line)))
 		} else if name != "" {
 			parts = append(parts, name)

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"context"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -15,17 +16,19 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cluster"
 	"smppbridge/configs"
 )
 
-// phraseSources lists the code that checks a policy. In the strict files, every error must keep its
-// format. The other files also have errors that concern the node and not the document.
+// phraseSources lists the code with translatable errors. In the strict files, every error must keep its
+// format. The other files also have errors that only the log shows.
 var phraseSources = []struct {
 	pattern string
 	strict  bool
 }{
 	{"configs/*.go", true},
 	{"bridge/template/attribute.go", true},
+	{"bridge/template/explain.go", true},
 	{"bridge/template/kind.go", true},
 	{"bridge/template/parse.go", true},
 	{"bridge/template/template.go", true},
@@ -34,10 +37,19 @@ var phraseSources = []struct {
 	{"cmd/smppbridged/internal/trial/mix.go", true},
 	{"cmd/smppbridged/internal/trial/plan.go", true},
 	{"cmd/smppbridged/internal/trial/results.go", false},
+	{"cluster/*.go", false},
+	{"bridge/policy_handover.go", false},
+	{"bridge/accounts/reporter.go", false},
+	{"cmd/smppbridged/*.go", false},
+	{"cmd/smppbridged/internal/access/guard.go", false},
+	{"cmd/smppbridged/internal/drain/drain.go", false},
+	{"cmd/internal/adminapi/connect.go", false},
+	{"cmd/smppctl/bill.go", false},
+	{"cmd/smppctl/where.go", false},
 }
 
 // formatIndex has the position of the format among the arguments of each function that keeps it.
-var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1}
+var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1, "phrasef": 0, "n.await": 1, "report.warn": 0}
 
 var (
 	verb    = regexp.MustCompile(`%([.\d]*)(?:\[(\d)\])?([a-zA-Z%])`)
@@ -50,16 +62,33 @@ func TestEachFormatHasItsChinese(t *testing.T) {
 		chinese, ok := chinesePhrases()[format]
 		switch {
 		case !ok:
-			t.Errorf("%s: translate this line, and add it to cmd/internal/wording/phrases/policy.yaml:\n%s: '中文'",
+			t.Errorf("%s: translate this line, and add it to a file in cmd/internal/wording/phrases:\n%s: '中文'",
 				formats[format], "'"+strings.ReplaceAll(format, "'", "''")+"'")
 		case !maps.Equal(verbsOf(format), verbsOf(chinese)):
 			t.Errorf("%q must use the same arguments as %q; reorder them as in %%[2]s", chinese, format)
 		}
 	}
-	ofLibrary := readTable[string]("phrases/yaml_parser.yaml")
+	others := readTable[string]("phrases/yaml_parser.yaml")
+	maps.Copy(others, readTable[string]("phrases/sentinels.yaml"))
 	for format := range chinesePhrases() {
-		if formats[format] == "" && ofLibrary[format] == "" {
+		if formats[format] == "" && others[format] == "" {
 			t.Errorf("no source has this format; remove it from cmd/internal/wording/phrases: %s", format)
+		}
+	}
+}
+
+func TestSentinelsHaveTheirChinese(t *testing.T) {
+	var texts []string
+	for _, err := range []error{context.DeadlineExceeded, cluster.ErrNotLeader, cluster.ErrShutdown, cluster.ErrBacklog, cluster.ErrDiskFull,
+		cluster.ErrLeft, cluster.ErrRemoved, cluster.ErrOutdated} {
+		texts = append(texts, err.Error())
+		if got := wordingFor(t, "zh").Explain(err); strings.Contains(got, "技术详情") {
+			t.Errorf("phrases/sentinels.yaml lacks %q", err)
+		}
+	}
+	for text := range readTable[string]("phrases/sentinels.yaml") {
+		if !slices.Contains(texts, text) {
+			t.Errorf("no error has the text %q; remove it from phrases/sentinels.yaml", text)
 		}
 	}
 }
@@ -100,7 +129,7 @@ func formatsInSources(t *testing.T) map[string]string {
 				}
 				if i, ok := formatIndex[name]; ok {
 					format := valueOf(call.Args[i], constants)
-					if hasWord.MatchString(verb.ReplaceAllString(format, "")) {
+					if hasWord.MatchString(verb.ReplaceAllString(format, "")) || chinesePhrases()[format] != "" {
 						formats[format] = place
 					}
 				}

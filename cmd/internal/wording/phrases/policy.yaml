@@ -304,5 +304,5 @@
 'all nodes can use new policy keys, but you must remove such keys before a downgrade': '所有节点都能使用新的配置项，但降级之前须先删除这些配置项'
 'the upgrade of the cluster is not complete: older nodes cannot use a policy with new keys': '集群尚未升级完毕，旧版本的节点无法使用含有新配置项的策略'
 '%d waiting messages would lose their account, template or route and end undelivered (%s)': '%d 条等待中的短信将失去账号、模板或通道，不会再发送（%s）'
-'this undoes a change of version %d by %s%s: %s': '这会撤销 %[2]s 在第 %[1]d 版中所做的修改%[3]s：%[4]s'
+'this undoes a change of version %d by %s%s: %s': '这会撤回 %[2]s 在第 %[1]d 版中所做的修改%[3]s：%[4]s'
 '%s and %d more keys': '%s，另有 %d 项'

@@ -18,13 +18,14 @@ api_error.role: ["this request needs the role", "您的角色无权执行此操�
 api_error.limited: ["is limited to these accounts", "您的权限仅限部分账号，无法查看或操作该对象。"]
 api_error.central_pause: ["an operator of all accounts has set this pause", "此暂停须由不限账号的操作员修改或解除。"]
 api_error.majority: ["a majority", "多数节点不可用，请查看“节点”页。"]
-api_error.leader: ["cannot reach the leader", "本节点无法连接主节点，请打开其他节点的控制台。"]
+api_error.leader: ["cannot reach the leader", "本节点无法连接主节点，请改用其他节点。"]
 api_error.trace: ["a trace is running", "已有抓包正在进行，请等待其结束。"]
 api_error.no_trace: ["no such trace", "抓包文件不存在，请重新抓包。"]
 api_error.resend: ["is safe to repeat", "操作中途停止，可以放心重试。"]
 
 # An error without a known phrase gets the sentence of its HTTP status.
 api_status.400: ["Correct the input and try again.", "输入有误，请修改后重试。"]
+api_status.401: ["Run smppctl login, or use sudo on a node.", "尚未登录或登录已失效。请运行 smppctl login，或在节点上使用 sudo。"]
 api_status.403: ["Ask an administrator for access.", "无权执行此操作，请联系管理员。"]
 api_status.404: ["Check the name or the id.", "对象不存在，请核对名称或编号。"]
 api_status.409: ["Reload the page and check the current state.", "当前状态下无法执行，请刷新页面后核对。"]

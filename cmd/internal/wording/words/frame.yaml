@@ -48,6 +48,7 @@ login.closed: ["There are no users yet. Run this command on the node, or in its 
 login.plain: ["A login from another host needs HTTPS. Set http.tls in the node's configuration.", "从其他主机登录需要 HTTPS。请在节点配置中设置 http.tls。"]
 
 error.400: ["The input is not valid", "输入有误"]
+error.401: ["Not logged in", "未通过身份验证"]
 error.403: ["Not allowed", "无权限"]
 error.404: ["Not found", "未找到"]
 error.409: ["This is not possible in the current state", "当前状态下无法执行"]

@@ -26,4 +26,5 @@ history.cause.the leader has no journal: ["the leader has no journal", "主节�
 document.document: ["document", "策略"]
 document.policy during the trial: ["policy during the trial", "试用期间的策略"]
 document_line: ["{1}:{2}", "{1} 第 {2} 行"]
+document_version: ["version {1}", "策略第 {1} 版"]
 document_more: ["and {1} more", "另有至少 {1} 处错误"]

@@ -31,7 +31,7 @@ init.api: ["The HTTP API listens on {1}. Callers on other machines need api.tls 
 init.cmpp: ["CMPP listens on {1}. Add its account with: smppctl account add NAME --protocol cmpp", "CMPP 监听 {1}。添加账号：smppctl account add 账号 --protocol cmpp"]
 init.texts: ["Texts are not kept, so old messages cannot be resent. To keep them, codes included, add this line to {1}:  journal: {texts: true}", "默认不保存短信内容，因此无法重发较早的短信。如需保存（含验证码），请在 {1} 中加一行：  journal: {texts: true}"]
 
-init.try: ["To check in two minutes, with at most three SMS, that your cloud account behaves as the bridge assumes:\n  {1}", "建议花两分钟验证云账号的实际行为是否符合网关的假设（最多发送 3 条短信，PHONE 换成你的手机号）：\n  {1}"]
+init.try: ["To check in two minutes, with at most three SMS, that your cloud account behaves as the bridge assumes:\n  {1}", "建议花两分钟验证云账号的实际行为是否符合网关的假设（最多发送 3 条短信，PHONE 换成您的手机号）：\n  {1}"]
 init.join.token: ["Token from smppctl cluster add (not shown)", "请粘贴 smppctl cluster add 给出的令牌（不回显）"]
 init.join.waiting: ["Waiting on port {1} for smppctl cluster add…", "正在端口 {1} 等待 smppctl cluster add 连接……"]
 init.join.refused: ["{1} has connected, but does not have this token. Check that the token is this machine's, and from the command that is running now.", "{1} 已连接，但令牌不符。请确认粘贴的是本机的令牌，并且来自当前正在运行的命令。"]

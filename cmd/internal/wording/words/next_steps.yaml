@@ -1,7 +1,7 @@
 # The next step for each problem, by the name of its alert. {1} is the node, route, account or template.
 next.NodeDown: ["Start the service smppbridged on {1}; its log says why it stopped. No accepted message is lost.", "请在 {1} 上启动 smppbridged 服务，停止原因见其日志。已受理的短信不会丢失。"]
 next.NoLeader: ["Start the nodes that are down. On a single node, the log names the cause, such as a full disk.", "请启动已停止的节点。单节点部署时，原因（如磁盘已满）见日志。"]
-next.NodeBehind: ["A node that was down catches up by itself. Otherwise check the speed of its disk.", "刚恢复的节点会自行追上。否则请检查其磁盘速度。"]
+next.NodeBehind: ["A node that was down catches up by itself. Otherwise check the speed of its disk.", "刚恢复的节点会自动同步数据。否则请检查其磁盘速度。"]
 next.ReceiptsWait: ["Ask the client's team to bind as a receiver or to repair their webhook, before the receipts expire.", "请在回执过期前，通知客户端团队建立接收连接或修复 Webhook。"]
 next.Braked: ["If the pause is no longer needed, resume. The waiting messages are then sent.", "如果不再需要暂停，请恢复发送，等待中的短信随后会发出。"]
 next.DiskFull: ["Free some space, and start the node if it has stopped. Do not delete files in its data directory.", "请释放磁盘空间；如果节点已停止，请重新启动。不要删除数据目录中的文件。"]
@@ -47,7 +47,7 @@ next.NoReports: ["Check the report queue or the report URL in the provider's con
 next.QueueFails: ["Check the queue's name in the policy, and that the key has the permission dysms:QueryTokenForMnsQueue. The leader's log names the queue and the cause.", "请检查策略中的队列名称，并确认密钥拥有 dysms:QueryTokenForMnsQueue 权限。具体的队列和原因见主节点日志。"]
 next.ReceiptsRefused: ["Tell the client's team. When the client works again, send the receipts again from the list of messages.", "请通知客户端团队。客户端恢复后，可在短信列表中重发回执。"]
 next.WebhookKeyMissing: ["Choose “Create a key” in the settings of {1}, and give the key to the client's team.", "请在 {1} 的“设置…”中生成签名密钥，并交给客户端团队。"]
-next.NumbersAmbiguous: ["If the client writes 86 before mainland numbers, set ton_1: international. Otherwise set ton_1: national.", "如果客户端在大陆号码前加 86，请设置 ton_1: international；否则设置 ton_1: national。"]
+next.NumbersAmbiguous: ["If the client writes 86 before mainland numbers, set ton_1: international. Otherwise set ton_1: national.", "如果客户端在内地号码前加 86，请设置 ton_1: international；否则设置 ton_1: national。"]
 next.CapReached: ["If the traffic is an attack, pause the account. Otherwise raise the cap in the policy.", "如果是恶意流量，请暂停该账号；否则请在策略中调高上限。"]
 next.Pumping: ["If the traffic is not expected, protect the form that triggers it. If it is, resume the prefix in case it is paused.", "如果不是正常业务，请加固触发短信的页面；如果是正常业务且号段已被暂停，请恢复该号段。"]
 next.BudgetSpent: ["If the traffic is expected, raise the budget. Otherwise cancel the waiting messages.", "如果发送量正常，请调高预算；否则请撤销等待中的短信。"]

@@ -14,6 +14,7 @@ policy.on_trial: ["Policy version {1} is on trial for account {2}", "策略第 {
 policy.trial_plan: ["All other accounts get the change at {1}. It is undone instead if {2} has too many failures or too few results.", "其他账号将于 {1} 应用此修改。若 {2} 失败过多或结果过少，将自动撤回。"]
 policy.trial_unknown: ["The state of the trial is not available: {1}", "无法获取试用状态：{1}"]
 policy.incomplete: ["The counts may be too low: {1}", "统计可能不完整：{1}"]
+policy.trial_gap: ["this node's journal lacks a part of the trial", "本节点缺少试用期间的部分短信记录。"]
 policy.unanswered: ["Node {1} does not answer. Its refused messages are not counted.", "节点 {1} 无响应，未计入其拒绝的短信。"]
 policy.fails_trial: ["Failures of {1} in the trial", "{1} 试用期间失败率"]
 policy.fails_usual: ["Usual failures of {1}", "{1} 平时失败率"]

@@ -2,7 +2,6 @@ package access
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"net"
 	"net/http"
@@ -16,7 +15,9 @@ import (
 	apiaccess "smppbridge/bridge/httpapi/access"
 	"smppbridge/bridge/session"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
@@ -106,8 +107,12 @@ func (g *Guard) Wrap(mux *http.ServeMux, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, pattern := mux.Handler(r)
 		op := adminapi.SpecOf(pattern)
+		words := wording.Preferred(r.Header.Get(adminapi.LanguageHeader))
 		c, err := g.identify(r, op)
 		if err != nil {
+			if adminapi.StatusOf(err) == http.StatusServiceUnavailable {
+				err = words.WithTranslation(err)
+			}
 			adminapi.WriteError(w, err)
 			return
 		}
@@ -119,7 +124,7 @@ func (g *Guard) Wrap(mux *http.ServeMux, next http.Handler) http.Handler {
 			adminapi.WriteError(w, err)
 			return
 		}
-		next.ServeHTTP(w, r.WithContext(WithCaller(r.Context(), c)))
+		next.ServeHTTP(w, r.WithContext(wording.NewContext(WithCaller(r.Context(), c), words)))
 	})
 }
 
@@ -147,7 +152,7 @@ func (g *Guard) identify(r *http.Request, op *adminapi.Spec) (Caller, error) {
 	case len(t.Users) == 0 && g.crossSite(r):
 		return c, ErrOtherSite
 	case len(t.Users) == 0 && g.awaitsUsers(op):
-		return c, fmt.Errorf("%w (meanwhile, only %s answers this request)", g.starting(), adminapi.SocketName)
+		return c, textfile.Errorf("%w (meanwhile, only %s answers this request)", g.starting(), adminapi.SocketName)
 	case len(t.Users) == 0 && op.Role == adminapi.View && !g.caughtUp.Load():
 		c.Role = adminapi.View // A handler or a page shows more to a higher role.
 		return c, nil

@@ -90,7 +90,7 @@ type Server struct {
 	Eraser        *forget.Eraser  // nil if the journal is disabled
 	SMPP, SMPPTLS string          // the listeners' addresses
 	CMPP, API     string
-	Warning       func() string // describes problems that do not affect readiness
+	Warning       func() error // describes problems that do not affect readiness
 	// SetPaused pauses or resumes sending on all members.
 	SetPaused func(ctx context.Context, paused bool) (notReached []string)
 	// AskRoutes returns the leader's adminapi.Routes as JSON.
@@ -293,7 +293,7 @@ func (m router) register(op *adminapi.Spec, serve func(request) error) {
 			err = serve(r)
 		}
 		if err != nil {
-			adminapi.WriteError(w, err)
+			adminapi.WriteError(w, m.server.withReadiness(r, err))
 		}
 	})
 }

@@ -14,9 +14,9 @@ import (
 
 const membersWithin = 30 * time.Second // timeout of a membership change
 
-func (s *Server) clusterStatus(request, empty) (adminapi.Cluster, error) {
+func (s *Server) clusterStatus(r request, _ empty) (adminapi.Cluster, error) {
 	c := adminapi.Cluster{
-		Node: s.Config.NodeID, Addr: s.Cluster.Addr(), Ready: s.readyText(),
+		Node: s.Config.NodeID, Addr: s.Cluster.Addr(), Ready: textOf(r, s.Ready(), "ready"),
 		ClusterID: s.Store.ClusterID(), Epoch: s.Store.Epoch(), Lineage: s.Store.Lineage().String(), Version: s.Store.ClusterVersion(), Supported: store.Version,
 		Leader: s.Cluster.LeaderID(), Term: s.Cluster.Figures().Term, InTouch: s.Cluster.InTouch(),
 		Members: []adminapi.Member{},

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/buildinfo"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/notify"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/store"
@@ -19,22 +20,35 @@ const maxLogLevelSeconds = 24 * 60 * 60
 func health(request, empty) (adminapi.Health, error) { return adminapi.Health{Status: "ok"}, nil }
 
 // ready succeeds if a message would be accepted now.
-func (s *Server) ready(request, empty) (out adminapi.Health, err error) {
+func (s *Server) ready(r request, _ empty) (out adminapi.Health, err error) {
 	if err := s.Ready(); err != nil {
 		return out, &adminapi.Refusal{Status: http.StatusServiceUnavailable, Err: err, Body: adminapi.Health{Status: "not ready", Error: err.Error()}}
 	}
-	return adminapi.Health{Status: "ready", Warning: s.Warning()}, nil
+	return adminapi.Health{Status: "ready", Warning: textOf(r, s.Warning(), "")}, nil
 }
 
-// readyText returns "ready", or the reason why the node is not ready.
-func (s *Server) readyText() string {
-	if err := s.Ready(); err != nil {
-		return err.Error()
+// textOf returns err in the language of the request, or ifNil.
+func textOf(r request, err error, ifNil string) string {
+	if err == nil {
+		return ifNil
 	}
-	return "ready"
+	return wording.FromContext(r.Context()).Explain(err)
 }
 
-func (s *Server) status(request, empty) (adminapi.Status, error) {
+// withReadiness tells a caller who does not read English why the node is not ready, because the
+// error then rarely has a translation.
+func (s *Server) withReadiness(r request, err error) error {
+	words := wording.FromContext(r.Context())
+	if words.Code == wording.English || adminapi.StatusOf(err) != http.StatusServiceUnavailable {
+		return err
+	}
+	if reason := s.Ready(); reason != nil {
+		return words.WhileNotReady(err, reason)
+	}
+	return err
+}
+
+func (s *Server) status(r request, _ empty) (adminapi.Status, error) {
 	f := s.Store.Figures()
 	states := make(map[string]uint64)
 	for state := store.StateAccepted; state <= store.StateJoined; state++ {
@@ -43,8 +57,8 @@ func (s *Server) status(request, empty) (adminapi.Status, error) {
 	return adminapi.Status{
 		Node:          s.Config.NodeID,
 		Version:       buildinfo.Version(),
-		Ready:         s.readyText(),
-		Warning:       s.Warning(),
+		Ready:         textOf(r, s.Ready(), "ready"),
+		Warning:       textOf(r, s.Warning(), ""),
 		SMPP:          s.SMPP,
 		SMPPTLS:       s.SMPPTLS,
 		Leader:        s.Cluster.LeaderID(),

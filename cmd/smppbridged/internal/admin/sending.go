@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
@@ -167,9 +168,11 @@ func (s *Server) explain(r request, req adminapi.ExplainRequest) (any, error) {
 		}
 		return preview, nil
 	case r.Caller().IsLimited():
-		return s.explainOwn(r, x, req.Text, min(max(req.Candidates, 0), maxCandidates)), nil
+		e := s.explainOwn(r, x, req.Text, min(max(req.Candidates, 0), maxCandidates))
+		return wording.FromContext(r.Context()).Explanation(x, req.Text, e), nil
 	default:
-		return x.Explain(req.Text, min(req.Candidates, maxCandidates)), nil
+		e := x.Explain(req.Text, min(req.Candidates, maxCandidates))
+		return wording.FromContext(r.Context()).Explanation(x, req.Text, e), nil
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/store"
 )
 
@@ -66,9 +67,9 @@ func (l *Log) catchUp(ctx context.Context) (warning string) {
 	l.flush(ctx)
 	switch r := l.replica.Load(); {
 	case r.store.ClusterVersion() < store.AuditVersion:
-		return "the audit log begins when all nodes are upgraded and cluster.hold_version is off"
+		return wording.FromContext(ctx).Text("audit.not_begun")
 	case r.cluster.Sync(ctx) != nil:
-		return "this node cannot reach a majority, so the newest entries may be missing"
+		return wording.FromContext(ctx).Text("audit.no_majority")
 	}
 	return ""
 }

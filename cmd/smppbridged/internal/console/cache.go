@@ -17,13 +17,14 @@ const (
 type queryKey struct {
 	role       adminapi.Role
 	accounts   string // of a limited user
+	language   string
 	path, body string
 	maxAge     time.Duration
 }
 
-// cacheKey returns the key under which users with the same rights share a result.
+// cacheKey returns the key under which users with the same rights and language share a result.
 func (r *request) cacheKey(path, body string, maxAge time.Duration) queryKey {
-	return queryKey{r.caller.Role, fmt.Sprintf("%q", r.caller.Accounts), path, body, maxAge}
+	return queryKey{r.caller.Role, fmt.Sprintf("%q", r.caller.Accounts), r.words.Code, path, body, maxAge}
 }
 
 type cachedQuery struct {

@@ -119,6 +119,9 @@ func (r *request) admit(need adminapi.Role) (err error) {
 		return nil
 	}
 	if r.caller, err = r.console.cfg.Guard.Identify(r.Request, need); err != nil {
+		if adminapi.StatusOf(err) == http.StatusServiceUnavailable {
+			return &statusError{Status: http.StatusServiceUnavailable, Text: r.words.Explain(err)}
+		}
 		return &statusError{Status: adminapi.StatusOf(err), Text: r.words.APIError(adminapi.StatusOf(err), err.Error())}
 	}
 	if r.caller.IsLimited() && !slices.Contains(limitedPages, r.Pattern) {

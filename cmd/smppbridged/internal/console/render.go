@@ -135,7 +135,9 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"offered": a.offers,
 
 		"stateText":          l.StateText,
-		"mismatch":           l.Mismatch,
+		"reportWarning":      l.ReportWarning,
+		"auditFailure":       l.AuditFailure,
+		"carrierName":        l.CarrierName,
 		"className":          l.ClassName,
 		"author":             l.Author,
 		"changeReason":       l.ChangeReason,

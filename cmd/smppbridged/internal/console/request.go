@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -60,7 +59,7 @@ func (r changing) Exchange(ctx context.Context, op *adminapi.Spec, path string, 
 	return r.request.Exchange(ctx, op, path, body)
 }
 
-// A shared request caches its results for up to maxAge. All users with the same rights share them.
+// A shared request caches its results for up to maxAge. All users with the same rights and language share them.
 // Callers should round any timestamps in the query, so that later queries hit the cache. Do not
 // share audited queries, because a cache hit writes no audit entry.
 type shared struct {
@@ -75,17 +74,12 @@ func (r shared) Exchange(ctx context.Context, op *adminapi.Spec, path string, bo
 		return nil, err
 	}
 	key := r.cacheKey(path, string(encoded), r.maxAge)
-	result, err := r.console.cache.get(key, r.now, func() ([]byte, error) {
+	return r.console.cache.get(key, r.now, func() ([]byte, error) {
 		// Other viewers wait for this result, so the query continues if this viewer disconnects.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sharedQueryWithin)
 		defer cancel()
 		return r.exchange(ctx, op.Method(), path, encoded)
 	})
-	if e, ok := errors.AsType[*statusError](err); ok && e.Body != nil {
-		// The error may be in another user's language, so translate it again.
-		return nil, r.apiRefusal(e.Status, e.Body)
-	}
-	return result, err
 }
 
 // exchange returns the raw response of the admin API.

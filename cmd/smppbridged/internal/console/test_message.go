@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs/textfile"
 )
@@ -115,10 +116,27 @@ func (v *testView) preview(r *request) error {
 		v.Preview = m
 		return nil
 	}
-	why, place, _ := strings.Cut(m.Refused, ": ")
-	if why = r.words.Word("test.why."+why, r.words.Detail(why)); place != "" {
+	reason, place, _ := strings.Cut(m.Refused, ": ")
+	why := r.words.Word("test.why."+reason, r.words.Detail(reason))
+	if place != "" {
 		why = r.t("test.because", why, r.words.Detail(place))
 	}
 	v.Fault = formFault{Text: r.t("test.refused", why), Status: http.StatusBadRequest}
+	if reason == template.VariableRefused.String() || reason == template.BadCharacter.String() {
+		v.Fault.Text = strings.TrimSpace(v.Fault.Text + "\n" + v.brokenRule(r))
+	}
 	return nil
+}
+
+// brokenRule says which rule a value breaks. It returns "" if that is unknown.
+func (v *testView) brokenRule(r *request) string {
+	text := templateVariable.ReplaceAllStringFunc(v.Text, func(variable string) string { return v.Params[strings.Trim(variable, "${}")] })
+	req := adminapi.ExplainRequest{Account: v.Account, SignName: v.Sign, Text: text, Candidates: adminapi.DefaultCandidates}
+	e, _ := adminapi.ExplainText.Call(r.Context(), r, req, nil) // After an error, there are no candidates.
+	for _, c := range e.Candidates {
+		if c.Template == v.Template {
+			return c.Difference
+		}
+	}
+	return ""
 }

@@ -21,13 +21,14 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
 
 var (
 	// ErrDrained is the reason why a draining or drained node is not ready.
-	ErrDrained = errors.New("drained by an operator")
+	ErrDrained = textfile.Errorf("drained by an operator")
 	// ErrLastNode is returned by Start if the clients would have no node to move to.
 	ErrLastNode = errors.New("no other node accepts messages")
 )

@@ -81,18 +81,10 @@ type plan struct {
 // validation. Warnings and refusals use the language of ctx.
 func (s *Service) Apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {
 	answer, err := s.apply(ctx, req)
-	return answer, withTranslation(wording.FromContext(ctx), err)
-}
-
-// withTranslation adds a translation to the response of a refusal. The error itself stays English,
-// for the audit log.
-func withTranslation(words *wording.Language, err error) error {
-	refusal, ok := errors.AsType[*adminapi.Refusal](err)
-	if !ok || refusal.Body != nil || words.Code == wording.English {
-		return err
+	if _, isRefusal := errors.AsType[*adminapi.Refusal](err); isRefusal {
+		err = wording.FromContext(ctx).WithTranslation(err)
 	}
-	body := adminapi.TranslatedError{Error: err.Error(), Translation: words.Explain(err)}
-	return &adminapi.Refusal{Status: refusal.Status, Err: err, Body: body}
+	return answer, err
 }
 
 func (s *Service) apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {

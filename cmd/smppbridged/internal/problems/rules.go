@@ -126,7 +126,7 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, memberRules, []
 	name: "PolicyTrialUndone", kind: adminapi.KindCluster,
 	value: gauge("policy_trial_undone"),
 	en:    "A policy change failed its trial and was undone",
-	zh:    "策略变更未通过试用，已自动撤销",
+	zh:    "策略变更未通过试用，已自动撤回",
 }, {
 	name: "NodeDrained", kind: adminapi.KindNode, wait: 30 * time.Minute,
 	value: gauge("drained"),

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
@@ -100,7 +101,7 @@ func (m *Monitor) current(ctx context.Context) (*adminapi.Trial, []byte, error) 
 	ctx, cancel := context.WithTimeout(ctx, countWithin)
 	defer cancel()
 	if err := m.count(ctx, t); err != nil {
-		t.Incomplete = err.Error()
+		t.Incomplete = wording.FromContext(ctx).Explain(err)
 	}
 	return t, plan.Document, nil
 }

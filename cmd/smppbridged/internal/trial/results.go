@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
@@ -46,7 +47,7 @@ func (m *Monitor) count(ctx context.Context, t *adminapi.Trial) error {
 		return err
 	}
 	if !complete {
-		t.Incomplete = "this node's journal lacks a part of the trial"
+		t.Incomplete = wording.FromContext(ctx).Text("policy.trial_gap")
 	}
 	refusedBefore, _ := m.Refused.Count(ctx, t.Account, dayBefore, t.Since)
 	refused, unanswered := m.Refused.Count(ctx, t.Account, t.Since, t.Until)

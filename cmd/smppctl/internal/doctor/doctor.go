@@ -136,6 +136,7 @@ func Run(ctx context.Context, o Options) []Finding {
 // admin socket, which needs no login.
 func (d *doctor) adminClient() adminapi.Client {
 	node := d.Node
+	node.Language = d.words().Code
 	node.Addr, node.Socket = d.cfg.HTTP.Listen, filepath.Join(d.cfg.DataDir, adminapi.SocketName)
 	if host, port, _ := net.SplitHostPort(node.Addr); host == "" || net.ParseIP(host).IsUnspecified() {
 		node.Addr = net.JoinHostPort("127.0.0.1", port)
@@ -155,11 +156,11 @@ func (d *doctor) checkNode(ctx context.Context) {
 	status, err := adminapi.GetStatus.Call(ctx, node, adminapi.Empty{}, nil)
 	if err != nil {
 		if adminapi.HasStatus(err, http.StatusUnauthorized) || errors.As(err, new(*tls.CertificateVerificationError)) {
-			d.add(Warn, "node", "a node is running, but its state is unknown: "+err.Error(), "Run: sudo smppctl doctor")
+			d.add(Warn, "node", "a node is running, but its state is unknown: "+d.words().CallError(err), "Run: sudo smppctl doctor")
 			d.running = adminapi.Setup{DataDir: d.cfg.DataDir, Listeners: adminapi.ListenersOf(d.cfg)}
 			return
 		}
-		status.Ready = err.Error()
+		status.Ready = d.words().CallError(err)
 	}
 	if d.running, err = adminapi.GetSetup.Call(ctx, node, adminapi.Empty{}, nil); err != nil && status.Node != "" {
 		// Older releases have no /v1/setup. Assume that such a node uses the configuration in

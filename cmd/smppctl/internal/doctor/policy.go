@@ -35,7 +35,7 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 	switch {
 	case d.document == nil:
 	case err != nil:
-		d.add(Warn, "policy", fmt.Sprintf("cannot compare %s with the policy in force: %v", file, err), "Run: sudo smppctl doctor")
+		d.add(Warn, "policy", fmt.Sprintf("cannot compare %s with the policy in force: %v", file, d.words().CallError(err)), "Run: sudo smppctl doctor")
 	case policytext.Same(d.document, []byte(inForce.Document)):
 		d.ok("policy", "%s is in force as version %d", file, version)
 	case d.cfg.Policy.Follow:

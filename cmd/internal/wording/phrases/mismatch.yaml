@@ -1,0 +1,22 @@
+# Why a text does not match a template.
+'the template is not known': '没有该模板'
+'the account may not use it': '该账号不能使用此模板'
+'at character %d the template has %s, but the text has %s': '第 %d 个字符处，模板为 %s，而原文为 %s'
+'nothing': '空'
+'%q does not follow ${%s}': '${%[2]s} 之后没有 %[1]q'
+'the text does not end with %q after ${%s}': '原文在 ${%[2]s} 之后未以 %[1]q 结尾'
+'the text lacks the template''s opt-out notice': '原文缺少模板中的退订提示'
+'the text ends with an opt-out notice, and the template does not': '原文以退订提示结尾，而模板没有'
+'the text does not show where its values begin and end': '无法从原文确定各变量的起止位置'
+
+# Why a variable refuses its value.
+'%s = %q: %s': '变量 %s 的取值 %q 不符合规则：%s'
+'%s = %q: holds a URL or an IP address, which the API rejects in variables': '变量 %s 的取值 %q 含有网址或 IP 地址，服务商不允许'
+'%s = %q: holds traditional Chinese characters, which the API rejects in variables': '变量 %s 的取值 %q 含有繁体字，服务商不允许'
+'the API rejects %q in variables': '服务商不允许变量含有 %q'
+'%q is not of kind %s': '%[2]s 类型的变量不能含有 %[1]q'
+'%d characters long, not %d to %d': '有 %d 个字符，应为 %d 至 %d 个'
+'phone_number2 takes 5 to 13 digits, and hyphens': '电话号码（phone_number2）应为 5 至 13 位数字，可带连字符'
+'a tracking_number with letters must begin with a letter': '含字母的快递单号（tracking_number）须以字母开头'
+'is not an amount such as 1234.50 or 1,234.50': '不是有效的金额，应形如 1234.50 或 1,234.50'
+'is not an e-mail address': '不是有效的邮箱地址'
