@@ -24,7 +24,7 @@ func TestGoNames(t *testing.T) {
 	list := releases(t)
 	t.Parallel()
 	tree := exportData(t, root)
-	for _, old := range list {
+	for i, old := range list {
 		released := old.cached(t, "go-names", func() []byte {
 			dir := t.TempDir()
 			archive := filepath.Join(dir, "source.tar")
@@ -32,7 +32,12 @@ func TestGoNames(t *testing.T) {
 			output(t, exec.Command("tar", "-x", "-f", archive, "-C", dir))
 			return exportData(t, dir)
 		})
-		for _, change := range breakingChanges(module(t, released), module(t, tree)) {
+		before, now := module(t, released), module(t, tree)
+		changes := breakingChanges(before, now)
+		if i == len(list)-1 { // The newest release has itself closed some structs of the earlier ones.
+			changes = append(changes, closedStructs(before, now)...)
+		}
+		for _, change := range changes {
 			t.Errorf("a Go name of %s is gone or changed: %s", old.commit, change)
 		}
 	}
@@ -113,7 +118,7 @@ func breakingChanges(old, now *apidiff.Module) (changes []string) {
 			}
 		}
 	}
-	return append(changes, closedStructs(old, now)...)
+	return changes
 }
 
 // closedStructs names the structs that had only exported fields, and now have an unexported one.
