@@ -16,7 +16,7 @@ func (l *Language) WithTranslation(err error) error { return l.refusal(err, l.Ex
 // translation begins with the reason for that.
 func (l *Language) WhileNotReady(err, reason error) error {
 	if err.Error() == reason.Error() {
-		return l.refusal(err, l.Text("nodes.not_ready", l.Explain(reason), ""))
+		return l.WithTranslation(err)
 	}
 	return l.refusal(err, l.Text("nodes.not_ready", l.Explain(reason), l.APIError(adminapi.StatusOf(err), err.Error())))
 }
