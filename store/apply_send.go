@@ -180,6 +180,10 @@ func (t *txn) outcome(o *Outcome) bool {
 	return moved > 0 || recorded && current > 0
 }
 
+// refundVersion is the cluster version from which a rejected call does not count against the limits
+// per phone.
+const refundVersion = 6
+
 // applyOutcome updates the status of one message of a finished API call.
 func (t *txn) applyOutcome(o *Outcome, a *attemptRecord, m *memberRecord, was *Status) {
 	next := *was
@@ -188,6 +192,9 @@ func (t *txn) applyOutcome(o *Outcome, a *attemptRecord, m *memberRecord, was *S
 		next.State, next.Action, next.DueAt = StateSent, ActionReport, o.DueAt
 		t.book(a, m, &next)
 	case OutcomeRejected:
+		if t.meta.clusterVersion >= refundVersion {
+			t.refundMember(a, m)
+		}
 		t.steps.answer(m.number, o, &Status{State: StateFinal, AcceptedAt: was.AcceptedAt})
 		t.final(m.number, was, end{ending: o.Ending, err: o.Err, code: o.Code, answers: true})
 		return

@@ -210,6 +210,21 @@ func (h *harness) phoneBegin(n Number, rules ...Rule) BegunMember {
 	return r.Attempts[0].Members[0]
 }
 
+func TestRejectedCallLeavesThePhoneLimitUnused(t *testing.T) {
+	daily := Rule{Kind: RuleRolling, Limit: 1, Period: 24 * 3_600_000}
+	for version, want := range map[uint64]bool{refundVersion - 1: false, refundVersion: true} {
+		h := newHarness(t)
+		h.apply(&Raise{Version: version})
+		n := h.accept(message("shop"), message("bank"))
+		h.phoneBegin(n[0], daily)
+		h.finish(Outcome{Attempt: 1, Kind: OutcomeRejected, Ending: EndRejected, Err: "038"})
+		h.restart()
+		if got := h.phoneBegin(n[1], daily).Granted; got != want {
+			t.Errorf("at cluster version %d, the next message is granted: %t, want %t", version, got, want)
+		}
+	}
+}
+
 func TestPhoneLimitPostpones(t *testing.T) {
 	minute := Rule{Kind: RuleWindow, Limit: 1, Period: 60_000, Offset: utc8, Guard: 1000}
 	h := newHarness(t)

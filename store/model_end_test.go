@@ -23,6 +23,9 @@ func (m *model) finish(o Outcome) bool {
 			m.set(n, StateSent, ActionReport, o.DueAt)
 			m.sent(n, o.Attempt)
 		case OutcomeRejected:
+			if m.version >= refundVersion {
+				m.refundCharge(o.Attempt, n)
+			}
 			if x.Booked {
 				m.countFinal(m.day(o.Attempt), o.Ending)
 			}
