@@ -199,7 +199,7 @@ func (e *esme) submit(d *dice, m *message) {
 	note := func(node string) []*exchange { return e.noteSubmit(m, node) }
 	switch {
 	case m.parts > 1:
-		e.submitParts(d, m, sm, note)
+		e.submitParts(d, m, sm)
 	case len(m.group) > 1:
 		multi := &smpp.SubmitMulti{Message: sm}
 		for _, member := range m.group {
@@ -212,7 +212,7 @@ func (e *esme) submit(d *dice, m *message) {
 }
 
 // submitParts sends the parts in any order and over any binds. Rarely it forgets one.
-func (e *esme) submitParts(d *dice, m *message, whole smpp.SubmitSM, note func(string) []*exchange) {
+func (e *esme) submitParts(d *dice, m *message, whole smpp.SubmitSM) {
 	reference, first, count := byte(d.number(0, 255)), pick(d, 0, 0, 1), m.parts
 	if d.percent(2) {
 		count--
@@ -224,7 +224,11 @@ func (e *esme) submitParts(d *dice, m *message, whole smpp.SubmitSM, note func(s
 		part.ESMClass = smpp.ESMClassUDHI
 		header := string([]byte{5, 0, 3, reference, byte(m.parts), byte(i + 1)})
 		part.ShortMessage = header + whole.ShortMessage[2*(characters*i/m.parts):2*(characters*(i+1)/m.parts)]
-		defer e.request(d, m, &part, note)()
+		defer e.request(d, m, &part, func(node string) []*exchange {
+			list := e.noteSubmit(m, node)
+			list[0].part = i + 1
+			return list
+		})()
 		time.Sleep(pick(d, 0, d.duration(0, 200*ms)))
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"smppbridge/cluster"
 )
 
 // disturbNodes injects one fault of the nodes after the other, so a majority always survives.
@@ -154,6 +156,13 @@ func (s *simulation) replaceMember(_ *dice, i int) {
 	s.setNode(i, n)
 	insist(func(ctx context.Context) error { return survivor.cluster.Join(ctx, n.id(), n.addr(clusterPort)) })
 	insist(func(ctx context.Context) error { return survivor.cluster.Remove(ctx, old.id()) })
+	// Until the new member votes, the cluster survives no further fault.
+	allVote := func() bool {
+		return count(survivor.cluster.Members(), func(m cluster.Member) bool { return m.Voter }) == len(s.nodes)
+	}
+	if !await(time.Minute, 100*ms, allVote) {
+		s.t.Errorf("at %v, %s has not become a voter: %+v", s.now(), n.id(), survivor.cluster.Members())
+	}
 }
 
 // beginBlackout ends all nodes while they have work.

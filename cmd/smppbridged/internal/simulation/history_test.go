@@ -70,6 +70,7 @@ type exchange struct {
 	broken   moment // when the connection ended without an answer
 	vanished bool   // the client itself ended it
 	node     string
+	part     int // the number of a long text's part
 	status   smpp.Status
 	id       string
 	state    smpp.MessageState // the answer to a lookup
@@ -179,7 +180,7 @@ func (h *history) story(m *message) string {
 	}
 	exchanges := func(what string, list ...*exchange) {
 		for i, e := range list {
-			add(e.sent, "%s %d goes to %s", what, i+1, e.node)
+			add(e.sent, "%s %d goes to %s %s", what, i+1, e.node, sometimesText(e.part > 0, fmt.Sprint("with part ", e.part)))
 			add(e.answered, "%s %d is answered: %v %s %s", what, i+1, e.status, e.id, sometimesText(e.state != 0, e.state.String()))
 			add(e.broken, "%s %d loses its connection %s", what, i+1, sometimesText(e.vanished, "by the client's fault"))
 		}

@@ -97,7 +97,7 @@ func (j *judge) checkSentOnce(m *message) {
 	}
 	for i, c := range m.calls {
 		// A second SMS takes the other provider, so the next call to this one is a repetition.
-		next := slices.IndexFunc(m.calls[i+1:], func(o *call) bool { return o.atTencent() == c.atTencent() })
+		next := slices.IndexFunc(m.calls[i+1:], func(o *call) bool { return !j.hasSecondWay(m) || o.atTencent() == c.atTencent() })
 		if next >= 0 && !(j.hasSecondWay(m) && j.mayHaveChangedProvider(m)) {
 			j.checkRepetition(m, c, m.calls[i+1+next])
 		}

@@ -152,7 +152,8 @@ func (j *judge) mayEndUnknown(m *message, life span) bool {
 	if life.to < earliest+j.classOf(m).resendAfter {
 		return false
 	}
-	neverRepeated := j.hasSecondWay(m) && (crashed || len(m.calls) > 1 || open[0].atTencent())
+	lostAtTencent := crashed && j.mayUseTencent(m) || slices.ContainsFunc(open, (*call).atTencent)
+	neverRepeated := lostAtTencent || j.hasSecondWay(m) && len(m.calls) > 1
 	return neverRepeated || j.anyVersion(life, func(s *settings) bool { return !s.classes[m.class].resend })
 }
 
@@ -168,11 +169,14 @@ func (j *judge) mayExpire(m *message, life span) bool {
 	return life.to >= expiry.from && (j.mayWait(m, waiting) || j.mayHitPhoneLimit(m, waiting) || len(m.calls) > 0)
 }
 
-// partsMayBeLate reports whether parts, which the client sends in any order, may have arrived too far
-// apart to be joined. The manual allows 10 s at the default parts_timeout, which is a thirtieth.
+// partsMayBeLate reports whether the parts may have arrived too far apart to be joined. The manual
+// allows a minute, or 10 s if they are out of order.
 func (m *message) partsMayBeLate() bool {
-	late := func(e *exchange) bool { return e.answered-m.submitted() >= partsTimeout/30 }
-	return m.parts > 1 && slices.ContainsFunc(m.submits, late)
+	soon := m.submitted() + 10*sec
+	return m.parts > 1 && slices.ContainsFunc(m.submits, func(x *exchange) bool {
+		inOrder := slices.ContainsFunc(m.submits, func(o *exchange) bool { return o.part == x.part-1 && o.answered < soon })
+		return x.answered >= m.submitted()+time.Minute || x.answered >= soon && !inOrder
+	})
 }
 
 // mayWait reports whether anything can have kept the message from its call in the period. The

@@ -177,6 +177,11 @@ func (c *call) atTencent() bool { return c.route == tencentRoute }
 // hasSecondWay reports whether the message may get a second SMS.
 func (j *judge) hasSecondWay(m *message) bool { return m.class == otp && j.accountOf(m).secondWay > 0 }
 
+// mayUseTencent reports whether the message has a route to Tencent Cloud, which knows only the code's template.
+func (j *judge) mayUseTencent(m *message) bool {
+	return m.class == otp && slices.Contains(j.routesOf(j.accountOf(m)), tencentRoute)
+}
+
 func (p *pause) concerns(j *judge, m *message) bool {
 	return p.name == j.accountOf(m).name || p.name == templates[m.class].code
 }

@@ -70,8 +70,8 @@ func simulate(t *testing.T, w *world, dir string) {
 		s.settle(!s.has(longCalm))
 	})
 	if !s.settled(false) { // Idle nodes cost more than a restart.
-		recovered := s.noteFault(blackout, "all nodes rest until the missing reports are queried")
-		s.rest(2 * time.Minute)
+		recovered := s.noteFault(blackout, "all nodes rest until the missing reports and parts are overdue")
+		s.rest(partsTimeout)
 		recovered()
 		s.withClients(func() { s.settle(false) })
 	}

@@ -101,6 +101,7 @@ const (
 	pauses        feature = "pauses"
 	massCancels   feature = "mass cancels"
 	spareRoute    feature = "a spare route"
+	spareProvider feature = "a spare provider" // accounts without second_way have Tencent Cloud too
 )
 
 // chances lists the percentage of the worlds that have each feature.
@@ -119,7 +120,7 @@ var chances = []struct {
 	{lostCalls, 80}, {refusedCalls, 60}, {failedQueries, 50}, {oddReports, 85},
 	{lostReports, 25}, {outages, 40}, {partialBatches, 50}, {providerLimits, 25},
 
-	{policyChanges, 50}, {pauses, 50}, {massCancels, 25}, {spareRoute, 35},
+	{policyChanges, 50}, {pauses, 50}, {massCancels, 25}, {spareRoute, 35}, {spareProvider, 35},
 }
 
 // A world is all that a seed decides before the nodes start.
@@ -184,7 +185,7 @@ var signs = [...]string{"速通银行", "速通商城"}
 const (
 	stormLength  = 40 * sec // how long traffic and faults last
 	retention    = time.Minute
-	partsTimeout = time.Minute
+	partsTimeout = 5 * time.Minute // the default
 	ackWithin    = 3 * sec
 	callTimeout  = 2 * sec
 	password     = "secret"
@@ -301,7 +302,7 @@ func (w *world) policy(s *settings) string {
 		a := &s.accounts[i]
 		line("- {system_id: %s, sign_name: %s, routes: [%s], message_id: %s, dedupe: %v, second_way: %v,",
 			a.name, a.sign, strings.Join(w.routesOf(a), ", "), a.idFormat, a.dedupe, a.secondWay)
-		line("  window: %d, daily_quota: %d, parts_timeout: %v, session: {response_timeout: 3s},", a.window, a.quota, partsTimeout)
+		line("  window: %d, daily_quota: %d, session: {response_timeout: 3s},", a.window, a.quota)
 		if a.rate > 0 {
 			line("  rate: %d, burst: %d,", a.rate, a.burst)
 		}
@@ -321,7 +322,7 @@ func (w *world) routesOf(a *accountKeys) []string {
 	if w.has(spareRoute) {
 		routes = append(routes, secondRoute)
 	}
-	if a.secondWay > 0 {
+	if a.secondWay > 0 || w.has(spareProvider) {
 		routes = append(routes, tencentRoute)
 	}
 	return routes
