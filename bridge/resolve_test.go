@@ -40,6 +40,30 @@ func TestResolvedIsNotAskedAgain(t *testing.T) {
 	})
 }
 
+// A search of many days is slow, and reads the most likely day first. Its answer tells what the
+// provider listed when the search began, so it cannot show that a call is missing after resend_after.
+func TestSlowQueryCountsFromItsBeginning(t *testing.T) {
+	for account, text := range map[string]string{"any": "hello", "otp": "您的验证码是1234。"} {
+		inRig(t, func(t *testing.T, r *rig) {
+			start := time.Now()
+			r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} }
+			r.api.find = func(string) (provider.Found, error) {
+				if age := time.Since(start); age > 290*time.Second {
+					return provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000", DoneAt: r.node.Now()}, nil
+				} else if age > 3*time.Minute {
+					time.Sleep(5*time.Minute + time.Second - age)
+				}
+				return provider.Found{}, nil
+			}
+			n := r.bind(account, smpp.Transmitter).accepted(text)
+			pass(7 * time.Minute)
+			if calls, got := len(r.api.called()), r.status(n).Ending; calls != 1 || got != store.EndDelivered {
+				t.Errorf("%s: %d calls, and the ending %v; want 1 call and a delivery", account, calls, got)
+			}
+		})
+	}
+}
+
 // One route has many sends with an unknown outcome, and does not answer status queries. This
 // backlog must not delay the status queries on another route. When the first route responds
 // again, its messages must get their final states.

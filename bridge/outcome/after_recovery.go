@@ -32,11 +32,12 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 	if err != nil {
 		return fmt.Errorf("held message %s: %w", it.Number, err)
 	}
+	began := o.node.Steady()
 	found, own, err := o.findHeld(ctx, it, a)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	q := query{DueItem: it, found: found, err: err}
+	q := query{DueItem: it, began: began, found: found, err: err}
 	k := facts{listing: q.listing(), age: o.node.Age(store.FromMillis(recovered)), callAge: o.node.Age(store.FromMillis(a.Begun))}
 	failed := err != nil && !errors.Is(err, provider.ErrCannotAsk)
 	if failed {

@@ -28,7 +28,7 @@ type queryAnswers struct {
 
 type queryAnswer struct {
 	attempt     store.AttemptID
-	first, last time.Time // times of the first and the latest answered query
+	first, last time.Time // when the first and the latest answered query began
 	listed      bool      // whether any query found the call
 	mayBeListed bool      // whether any query found a fitting row without an OutId
 }

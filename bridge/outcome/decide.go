@@ -31,7 +31,8 @@ const (
 type facts struct {
 	listing listing
 	// The age counts from the attempt, or from the recovery if the message is held. After a failed
-	// query, it excludes the time during which the cluster was down.
+	// query, it excludes the time during which the cluster was down. If the attempt is not listed,
+	// it ends at the query's beginning.
 	age time.Duration
 
 	accepted bool          // the provider's id of the call is stored, so a delivery report can match

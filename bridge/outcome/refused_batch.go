@@ -151,7 +151,8 @@ func (o *Outcomes) askMembers(ctx context.Context, pol *policy.Policy, a *store.
 		case st.Attempt != a.ID || st.State == store.StateRetry: // an earlier round has scheduled a retry
 			count.missing++
 		case st.State == store.StateUncertain && !st.Held:
-			queries = append(queries, query{DueItem: &store.DueItem{Number: member.Number, Message: m, Status: st}})
+			it := &store.DueItem{Number: member.Number, Message: m, Status: st}
+			queries = append(queries, query{DueItem: it, began: o.node.Steady()})
 		default:
 			count.addKnown(st.Ending)
 		}

@@ -102,7 +102,7 @@ func (o *Outcomes) resolveOne(ctx context.Context, it *store.DueItem, f *finding
 	if it.Status.Held {
 		return o.decideHeld(ctx, it, &a, f)
 	}
-	q := query{DueItem: it}
+	q := query{DueItem: it, began: o.node.Steady()}
 	if q.found, q.err = o.ask(ctx, f.policy, &a, &it.Message); ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -114,6 +114,7 @@ func (o *Outcomes) resolveOne(ctx context.Context, it *store.DueItem, f *finding
 // message.
 type query struct {
 	*store.DueItem
+	began time.Time // on the monotonic clock
 	found provider.Found
 	err   error
 }
@@ -156,7 +157,11 @@ func (o *Outcomes) takeStep(q *query, a *store.Attempt, k facts, f *findings) {
 	k.unknownAfter = unknownAfter(f.policy, q.DueItem)
 	k.repeatRefused = q.Status.Earlier != 0 && q.Status.Earlier == q.Status.Attempt
 	k.mayBeListed = q.found.WithoutOutID != nil
-	o.answers.recall(q.DueItem, &k, o.node.Steady())
+	o.answers.recall(q.DueItem, &k, q.began)
+	if k.listing == notListed {
+		// A search can take long, and the provider may have listed the call meanwhile.
+		k.age -= o.node.Steady().Sub(q.began)
+	}
 
 	next, wait := decide(k)
 
