@@ -20,8 +20,12 @@ import (
 //   - A receipt is never in flight on two sessions at once.
 //   - A receipt never arrives before its submit_sm_resp was read.
 func TestReceiptsUnderRandomEvents(t *testing.T) {
+	runs := uint64(randomRuns)
+	if testing.Short() { // The simulation checks the same promises.
+		runs = 1
+	}
 	for _, outages := range []bool{false, true} {
-		for seed := range uint64(randomRuns) {
+		for seed := range runs {
 			t.Run(fmt.Sprintf("outages=%v/%d", outages, seed), func(t *testing.T) {
 				inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 					c := &chaos{l: l, f: f, rnd: rand.New(rand.NewPCG(seed, 4)), outages: outages, receivers: make(map[*terminal]bool)}

@@ -194,12 +194,13 @@ func (s *system) smsCount(phone string) (n int) {
 // eventually waits until ok returns true, or fails the test after a timeout.
 func (s *system) eventually(what string, ok func() bool) {
 	s.t.Helper()
-	deadline := time.Now().Add(waitTimeout)
-	for !ok() {
-		if time.Now().After(deadline) {
+	for began := time.Now(); !ok(); {
+		waited := time.Since(began)
+		if waited > waitTimeout {
 			s.t.Fatalf("timed out after %v waiting for: %s", waitTimeout, what)
 		}
-		wait(s.t, s.t.Context(), 5*time.Millisecond)
+		// A long wait polls less often, because ok can be as dear as a request to three nodes.
+		wait(s.t, s.t.Context(), min(5*time.Millisecond+waited/20, 100*time.Millisecond))
 	}
 }
 

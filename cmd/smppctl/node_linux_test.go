@@ -149,7 +149,7 @@ func (n *devNode) runWithNotes(args string) string {
 // message appears in search results only after a short delay.
 func (n *devNode) eventually(args, want string) (out string) {
 	n.t.Helper()
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); <-time.After(200 * time.Millisecond) {
 		if out = n.run(args); strings.Contains(oneLine(out), want) {
 			return out
 		}

@@ -13,7 +13,9 @@
 package wording
 
 import (
+	"bytes"
 	"embed"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"strconv"
@@ -66,20 +68,39 @@ var Languages = sync.OnceValue(func() map[string]*Language {
 	return languages
 })
 
-func readWords() map[string][2]string { return readTable[[2]string]("words/*.yaml") }
+// readWords reads each line's pair as JSON. Nearly every command needs the words, and the YAML parser
+// would take a third of its time. A test checks that both give the same result.
+func readWords() map[string][2]string {
+	pairs := map[string][2]string{}
+	for line := range bytes.Lines(readFiles("words/*.yaml")) {
+		key, _, found := bytes.Cut(line, []byte(`: ["`))
+		if !found || line[0] == '#' {
+			continue
+		}
+		var pair [2]string
+		if err := json.Unmarshal(line[len(key)+1:], &pair); err != nil {
+			panic(fmt.Errorf("word %s: %w", key, err)) // Every test of this package reads the same files.
+		}
+		pairs[string(bytes.Trim(key, `"`))] = pair
+	}
+	return pairs
+}
 
 // readTable parses embedded files as one document, so that a repeated key is an error.
 func readTable[V any](pattern string) (table map[string]V) {
-	var all []byte
+	if err := yaml.Unmarshal(readFiles(pattern), &table); err != nil {
+		panic(err) // Every test of this package reads the same files.
+	}
+	return table
+}
+
+func readFiles(pattern string) (all []byte) {
 	names, _ := fs.Glob(files, pattern) // a valid pattern gives no error
 	for _, name := range names {
 		text, _ := files.ReadFile(name) // embedded files are always readable
 		all = append(all, text...)
 	}
-	if err := yaml.Unmarshal(all, &table); err != nil {
-		panic(err) // Every test of this package reads the same files.
-	}
-	return table
+	return all
 }
 
 // Text translates a key and inserts the arguments. Arguments of type int and int64 get thousands

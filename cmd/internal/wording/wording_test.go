@@ -36,6 +36,18 @@ func TestTranslatedErrorPhrasesExistInTheSource(t *testing.T) {
 	}
 }
 
+func TestWordsAreReadAsYAMLReadsThem(t *testing.T) {
+	got, want := readWords(), readTable[[2]string]("words/*.yaml")
+	for key, pair := range want {
+		if got[key] != pair {
+			t.Errorf("%s = %q, want %q; write it on one line, with double quotes", key, got[key], pair)
+		}
+	}
+	if len(got) != len(want) {
+		t.Errorf("got %d words, want %d", len(got), len(want))
+	}
+}
+
 func TestWordFilesAreConsistent(t *testing.T) {
 	placeholders := func(s string) []string {
 		return slices.Compact(slices.Sorted(slices.Values(placeholder.FindAllString(s, -1))))
