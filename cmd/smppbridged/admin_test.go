@@ -87,7 +87,7 @@ func TestReadyOnlyWhenReady(t *testing.T) {
 // fail.
 //
 // The second node exits after two seconds. On a busy machine, that can happen before the test
-// has sent all its requests. The test therefore tolerates refused connections.
+// has sent all its requests. The test therefore tolerates refused and closed connections.
 func testStarting(t *testing.T, s *system) {
 	opts := s.opts
 	opts.HTTP.Listen = freeAddr(t)
@@ -106,7 +106,7 @@ func testStarting(t *testing.T, s *system) {
 		"GET /v1/messages/0000000001": http.StatusServiceUnavailable, "POST /v1/pause": http.StatusServiceUnavailable,
 	} {
 		method, path, _ := strings.Cut(path, " ")
-		if code, body := request(t, method, url+path, ""); code != want && !strings.Contains(body, "connection refused") {
+		if code, body := request(t, method, url+path, ""); code != want && code != 0 {
 			t.Errorf("%s during startup: response = %d %s, want status %d", path, code, body, want)
 		}
 	}

@@ -89,5 +89,7 @@ func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {
 	other.eventually("the group hears of the recovery", func() bool { return group.posts("恢复】") > 0 })
 	want(t, "posts", group.posts(""), 2)
 	want(t, "severity after the recovery", severity(), "")
-	userAt(t, leader.httpAddr.String()).browse(200, "/routes").shows("!Top up the account")
+	leader.eventually("the former leader's page has no problem", func() bool {
+		return !strings.Contains(userAt(t, leader.httpAddr.String()).browse(200, "/routes").html, "Top up the account")
+	})
 }

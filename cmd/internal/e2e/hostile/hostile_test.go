@@ -117,9 +117,8 @@ const (
 	maxP99Latency = 100 * time.Millisecond // 99th percentile of submit latency (checked only with -judge)
 	maxLatency    = 10 * time.Second       // latency of any submit (raised on a busy machine)
 	minSamples    = 150                    // submits by the healthy session per group of cases
-	// The goroutine count may grow by this much, because the node keeps idle HTTP connections
-	// to the simulator.
-	idleGoroutines = 90
+	// The node starts some goroutines at their first use, such as an account's delivery.
+	lateGoroutines = 30
 	maxHeapGrowth  = 48.0 // maximum memory growth over the whole test, in MiB
 )
 
@@ -138,6 +137,7 @@ func TestHostile(t *testing.T) {
 	h.healthy, h.stall = startHealthyESME(t, h.addr), daemontest.WatchStalls(t)
 	quiet := h.baselineLatency(t)
 	base := h.settle(t)
+	before, _ := h.busyGoroutines(t)
 	t.Logf("before the attacks: p99 latency %v; node: %s", quiet.Round(time.Millisecond), base)
 	cases := 0
 	for _, g := range hostileGroups() {
@@ -162,8 +162,8 @@ func TestHostile(t *testing.T) {
 	if grown, most := end.memory()-base.memory(), memoryLimit(maxHeapGrowth); grown > most {
 		t.Errorf("memory growth at the end = %.0f MiB, want at most %.0f", grown, most)
 	}
-	if end.goroutines > base.goroutines+idleGoroutines {
-		t.Errorf("goroutine leak: %.0f at the end, %.0f at the start", end.goroutines, base.goroutines)
+	if after, stacks := h.busyGoroutines(t); after > before+lateGoroutines {
+		t.Errorf("goroutine leak: %d at the end, %d at the start\n%s", after, before, stacks)
 	}
 	h.stop(t)
 	h.checkLog(t)

@@ -163,6 +163,26 @@ func (h *attackTarget) settle(t *testing.T) usage {
 	return u
 }
 
+// busyGoroutines counts the node's goroutines, except those of idle HTTP connections. The number of
+// such connections to and from the simulator depends on the machine's speed.
+func (h *attackTarget) busyGoroutines(t *testing.T) (n int, stacks string) {
+	t.Helper()
+	body, err := h.get("/debug/pprof/goroutine?debug=1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, stacks, _ = strings.Cut(string(body), "\n") // The first line has the total.
+	for stack := range strings.SplitSeq(stacks, "\n\n") {
+		idleServer := strings.Contains(stack, "net/http.(*conn).serve") && !strings.Contains(stack, "ServeHTTP")
+		if !idleServer && !strings.Contains(stack, "net/http.(*persistConn)") {
+			digits, _, _ := strings.Cut(stack, " ")
+			count, _ := strconv.Atoi(digits) // The text after the last stack is empty.
+			n += count
+		}
+	}
+	return n, stacks
+}
+
 // collect triggers garbage collection in the node.
 func (h *attackTarget) collect(t *testing.T) {
 	t.Helper()
