@@ -51,6 +51,7 @@ type message struct {
 	sendAt   moment
 	expires  moment // by the client's own validity
 	garbled  bool   // its text matches no template
+	oldRef   bool   // its ref belongs to a delivered message with another text
 	group    []*message
 	previous *message // an ended message with the same text and addresses
 

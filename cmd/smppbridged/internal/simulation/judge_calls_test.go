@@ -36,6 +36,17 @@ func (j *judge) checkCalls(m *message) {
 	}
 }
 
+// checkFirstCall checks promise 6: a message waits only for a cause of its own.
+func (j *judge) checkFirstCall(m *message) {
+	if len(m.calls) == 0 || m.repeated() {
+		return
+	}
+	waiting := span{m.due(), m.calls[0].at}
+	if waiting.to-waiting.from > 2*sec && !j.mayWait(m, waiting) && !j.mayHitPhoneLimit(m, waiting) {
+		j.offence(m, "the first call is late without a cause")
+	}
+}
+
 // checkDeadlines checks that each call is written within 3 s of its OutId's commit. OutIds end in a
 // hexadecimal number that grows with each commit, so a later one shows that a call was committed.
 func (j *judge) checkDeadlines() {

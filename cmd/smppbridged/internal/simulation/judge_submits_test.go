@@ -35,6 +35,9 @@ func (j *judge) checkAcceptance(m *message, x *exchange) {
 	if m.garbled {
 		j.offence(m, "a text without a template is accepted")
 	}
+	if m.oldRef {
+		j.offence(m, "a second text with one ref is accepted")
+	}
 	if m.parts > 1 || m.repeated() || j.disturbed(x.span()) {
 		return // A part has no template yet, a repetition gets the first answer, and a node may lag.
 	}
@@ -62,6 +65,8 @@ func (j *judge) mayRefuse(m *message, x *exchange) bool {
 		return j.disturbed(period)
 	case smpp.StatusInvDftMsgID:
 		return m.garbled
+	case smpp.StatusReplaceFail:
+		return m.oldRef
 	case smpp.StatusInvDstAdr:
 		possible, _ := j.optedOut(m)
 		return possible.overlaps(period) || possible.from < x.sent && j.disturbed(period)

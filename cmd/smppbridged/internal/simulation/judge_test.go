@@ -34,6 +34,7 @@ func (j *judge) run() {
 		j.checkSubmits(m)
 		j.checkChanges(m)
 		j.checkCalls(m)
+		j.checkFirstCall(m)
 		j.checkSentOnce(m)
 		j.checkSecondSMS(m)
 		j.checkReceipts(m)

@@ -72,7 +72,7 @@ func (t *traffic) run(ctx context.Context) {
 		case n < 12:
 			t.burst(d)
 		case n < 18 && t.has(replies):
-			t.begin(d, t.replyToAccount)
+			t.begin(d, func(d *dice) { t.receive(d, t.anyReply(d)) })
 		case n < 22 && t.has(optOuts):
 			t.begin(d, t.optOut)
 		case n >= 22 && n < 37 && t.has(sharedPhones):
@@ -269,7 +269,7 @@ func (t *traffic) followUp(d *dice, m *message, repeatable bool) {
 		t.sendAgain(d, m)
 	case t.has(replies) && m.phone >= phoneNumber(sharedCount, goodSuffix) && d.percent(8):
 		if t.awaitResult(m) == smpp.StateDelivered { // The phone has heard only from this account.
-			t.receive(&reply{phone: m.phone, text: "好的", dest: "1070" + t.newToken(), account: m.account}, d)
+			t.receive(d, &reply{phone: m.phone, text: "好的", dest: "1070" + t.newToken(), account: m.account})
 		}
 	}
 }
@@ -302,7 +302,10 @@ func (t *traffic) sendAgain(d *dice, m *message) {
 	}
 	account := pick(d, m.account, t.anyAccount(d))
 	if state == smpp.StateDelivered && account == m.account {
-		if keys.webhook { // A ref is remembered for a day.
+		if keys.webhook { // A ref is remembered for a day, so it cannot name a new message.
+			other := t.plain(account, m.class, m.phone)
+			other.source, other.oldRef = m.source, true
+			t.clients[account].submit(d, other)
 			return
 		}
 		time.Sleep(m.submits[0].answered + keys.dedupe + sec - t.now())
@@ -314,9 +317,9 @@ func (t *traffic) sendAgain(d *dice, m *message) {
 	}
 }
 
-func (t *traffic) replyToAccount(d *dice) {
+func (t *traffic) anyReply(d *dice) *reply {
 	account, token := t.anyAccount(d), t.newToken()
-	t.receive(&reply{phone: t.anyPhone(d), text: "收到" + token, dest: destCode(account) + token, account: account}, d)
+	return &reply{phone: t.anyPhone(d), text: "收到" + token, dest: destCode(account) + token, account: account}
 }
 
 // These replies end and resume an account's promotions.
@@ -338,7 +341,7 @@ func (t *traffic) optOut(d *dice) {
 	promote(account, promotion, 4*sec)
 	for _, word := range []string{optOutWord, optInWord} {
 		r := &reply{phone: phone, text: word, dest: destCode(account) + t.newToken(), account: account}
-		t.receive(r, d)
+		t.receive(d, r)
 		time.Sleep(2 * sec)
 		promote(account, promotion, 0)
 		promote(t.anyAccount(d), pick(d, otp, notice, promotion), 0)
@@ -350,13 +353,21 @@ func (t *traffic) optOut(d *dice) {
 	}
 }
 
-// receive passes a reply to the provider, which may push it twice.
-func (t *traffic) receive(r *reply, d *dice) {
-	t.locked(func() {
-		r.offered = t.now()
-		t.replies = append(t.replies, r)
-	})
-	pushed := must(t.providers.aliyun.Receive(aliyunsim.SmsUp{Phone: r.phone, Content: r.text, DestCode: r.dest}))
+// receive passes a reply to the provider, which may push it with another one, and twice.
+func (t *traffic) receive(d *dice, first *reply) {
+	list := []*reply{first}
+	if d.percent(40) {
+		list = append(list, t.anyReply(d))
+	}
+	var together []aliyunsim.SmsUp
+	for _, r := range list {
+		t.locked(func() {
+			r.offered = t.now()
+			t.replies = append(t.replies, r)
+		})
+		together = append(together, aliyunsim.SmsUp{Phone: r.phone, Content: r.text, DestCode: r.dest})
+	}
+	pushed := must(t.providers.aliyun.Receive(together...))
 	if d.percent(30) {
 		time.Sleep(d.duration(0, 500*ms))
 		must(t.providers.aliyun.Receive(pushed...))
