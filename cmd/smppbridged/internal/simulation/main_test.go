@@ -23,7 +23,7 @@ var (
 )
 
 // fixedSeeds run in every test of the project. TestFixedSeedsCoverTheFeatures guards their choice.
-var fixedSeeds = []uint64{1, 14, 20, 25}
+var fixedSeeds = []uint64{1, 2, 3, 41}
 
 // TestSimulation runs each seed in a process of its own, and stops at the first failure. A panic or
 // a leaked goroutine then still names its seed, and yamux's pool of timers serves only one bubble.
