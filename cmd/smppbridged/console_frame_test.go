@@ -110,6 +110,11 @@ func TestConsoleFrame(t *testing.T) {
 	printDevHelp(t.Context(), help, s.node, "", "")
 	want(t, "this output contains the console's address: "+help.String(), strings.Contains(help.String(), "console   "+c.url+"/"), true)
 	want(t, "body for an unknown route", c.expect(404, "GET /v1/other", "POST /v1/other").body, "404 page not found\n")
+	browser := c.with("Accept", "text/html")
+	browser.browse(404, "/acounts").shows("has no page with this address", `href="/accounts"`)
+	want(t, "body for a browser's unknown route", browser.expect(404, "GET /v1/other", "POST /other").body, "404 page not found\n")
+	want(t, "body for a program's unknown path", c.expect(404, "GET /acounts").body, "404 page not found\n")
+	browser.expect(200, "GET /metrics", "GET /manual/")
 	c.expect(405, "GET /v1/pause", "POST /v1/status")
 	p := c.browse(200, "/policy")
 	for name, value := range map[string]string{

@@ -7,6 +7,7 @@ import (
 	"log"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
@@ -40,8 +41,9 @@ type browser struct {
 	t       *testing.T
 	tab     context.Context
 	chinese bool
-	width   int64 // of the window
-	saved   int   // number of saved pictures
+	width   int64       // of the window
+	saved   int         // number of saved pictures
+	failing atomic.Bool // the test opens error pages
 }
 
 // inBothLanguages runs task twice: in English with the light theme, and in Chinese with the
@@ -65,27 +67,38 @@ func startBrowser(t *testing.T, language string) *browser {
 	t.Cleanup(func() { cancel(); watching.Wait() })
 	must(t, chromedp.Do(tab))
 	messages := chromedp.Console(tab)
+	b := &browser{t: t, tab: tab, chinese: language == "zh"}
 	watching.Go(func() {
 		for m, err := range messages {
 			// Ignore errors once the test has ended. The smppbridge nodes are then stopping, so
 			// the page's requests fail.
-			// A form with a mistake comes back with the status 400.
-			if err == nil && t.Context().Err() == nil && !strings.Contains(fmt.Sprint(m), "status of 400") && (m.Type == chromedp.ConsoleError || m.IsException()) {
+			running := err == nil && t.Context().Err() == nil
+			if running && !b.expects(fmt.Sprint(m)) && (m.Type == chromedp.ConsoleError || m.IsException()) {
 				t.Errorf("browser %v (%s)", m, m.URL)
 			}
 		}
 	})
-	b := &browser{t: t, tab: tab, chinese: language == "zh"}
-	_, err := chromedp.Call(tab, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
-		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: b.say("light", "dark")}},
-	})
-	must(t, err)
-	_, err = chromedp.Call(tab, emulation.SetUserAgentOverride, emulation.SetUserAgentOverrideParams{UserAgent: "consoletest", AcceptLanguage: language})
+	b.preferTheme(b.say("light", "dark"))
+	_, err := chromedp.Call(tab, emulation.SetUserAgentOverride, emulation.SetUserAgentOverrideParams{UserAgent: "consoletest", AcceptLanguage: language})
 	must(t, err)
 	_, err = chromedp.Call(tab, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
 	must(t, err)
 	b.resize(desktopWidth)
 	return b
+}
+
+// expects reports whether a message of the browser only names the status of a page that has to fail.
+// A form with a mistake comes back with the status 400.
+func (b *browser) expects(message string) bool {
+	return strings.Contains(message, "status of 400") || b.failing.Load() && strings.Contains(message, "status of ")
+}
+
+// preferTheme sets the theme of the user's system.
+func (b *browser) preferTheme(theme string) {
+	_, err := chromedp.Call(b.tab, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: theme}},
+	})
+	must(b.t, err)
 }
 
 // say returns the text for the browser's language.

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// withANode runs a task in Chinese at the width of a phone. For pictures, it also runs it in English.
-func withANode(t *testing.T, task func(*testing.T, *browser, *node)) {
+// onAPhone runs a task in Chinese at the width of a phone. For pictures, it also runs it in English.
+func onAPhone(t *testing.T, task func(*testing.T, *browser)) {
 	t.Parallel()
 	for _, language := range []string{"zh", "en"} {
 		if language == "en" && *pictures == "" {
@@ -20,9 +20,13 @@ func withANode(t *testing.T, task func(*testing.T, *browser, *node)) {
 		t.Run(language, func(t *testing.T) {
 			b := startBrowser(t, language)
 			b.resize(phoneWidth)
-			task(t, b, startNode(t, t.TempDir()))
+			task(t, b)
 		})
 	}
+}
+
+func withANode(t *testing.T, task func(*testing.T, *browser, *node)) {
+	onAPhone(t, func(t *testing.T, b *browser) { task(t, b, startNode(t, t.TempDir())) })
 }
 
 // checkForm is like fits, but also checks the accessibility.

@@ -1,20 +1,17 @@
 package consoletest
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
-
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
 
-// TestGallery saves each page in both languages and themes, at the widths of a laptop and a phone.
+// TestGallery saves the pages of a busy node, and a limited user's first page.
 func TestGallery(t *testing.T) {
 	if *pictures == "" {
 		t.Skip("needs the flag -pictures")
@@ -31,39 +28,63 @@ func TestGallery(t *testing.T) {
 			/accounts/new/form /accounts/bank/settings /accounts/bank/password /test?account=bank /test?account=otp
 			/templates /templates/` + failingTemplate + ` /templates/` + failingTemplate + `/resend /routes /nodes /policy /policy/edit /audit`) {
 			b.open(n.console() + path)
-			b.saveVariants()
+			b.inspect()
 		}
 		b.search(customerPhone)
-		b.saveVariants()
+		b.inspect()
 		b.follow("#messages a", "")
-		b.saveVariants()
+		b.inspect()
+
+		b.open(n.console() + "/messages?state=failed&err=111")
+		b.openPanel(b.say("failed ones", "重发失败"))
+		b.inspect()
+		for _, path := range []string{"/manual/", "/manual/" + b.say("en", "zh") + "/daily.md", "/manual/zh/search?q=钉钉"} {
+			b.open(n.console() + path)
+			b.savePictures()
+		}
 
 		n.ctl("user", "add", "duty1", "--role", "admin")
 		added := n.ctl("user", "add", "branch", "--role", "operate", "--account", "bank", "--http", filepath.Join(n.data, "admin.sock"))
 		b.open(n.console())
-		b.saveVariants()
+		b.inspect()
 		b.fill("[name=name]", "branch")
 		b.fill("[name=password]", regexp.MustCompile(`\w{16}`).FindString(added))
 		b.follow("main button", "")
-		b.saveVariants()
+		b.inspect()
 	})
 }
 
-func (b *browser) saveVariants() {
-	b.saved++
-	for _, width := range []int64{phoneWidth, desktopWidth} {
-		b.resize(width)
-		faults := b.layoutFaults()
-		if width == desktopWidth {
-			faults = append(faults, b.accessibilityFaults()...)
-		}
-		if len(faults) > 0 {
-			b.t.Errorf("page %s at %d px: %s", eval[string](b, "location.pathname"), width, strings.Join(faults, "\n"))
-		}
-		for _, theme := range []string{b.say("dark", "light"), b.say("light", "dark")} {
-			eval[string](b, "document.documentElement.dataset.theme = %q", theme)
-			name := fmt.Sprintf("%02d-%s-%s-%d.png", b.saved, b.say("en", "zh"), theme, width)
-			must(b.t, os.WriteFile(filepath.Join(*pictures, name), run(b, chromedp.FullScreenshot(100)), 0o644))
-		}
+// TestGalleryOfChanges saves the results that no other test shows.
+func TestGalleryOfChanges(t *testing.T) {
+	if *pictures == "" {
+		t.Skip("needs the flag -pictures")
 	}
+	onAPhone(t, func(t *testing.T, b *browser) {
+		nodes := startCluster(t)
+		n := nodes[0]
+		b.open(n.console() + "/accounts/new/form")
+		b.fill("[name=account]", "901234")
+		b.tick("[value=cmpp]")
+		b.follow("main button", "")
+		b.inspect()
+		b.open(n.console() + "/accounts/901234/password")
+		b.inspect()
+
+		n.ctl("send", "--addr", n.Addr("SMPP"), "--account", "test", "--phone", customerPhone, "--text", "hello")
+		b.open(n.console() + "/messages/0000000001")
+		b.openPanel("…")
+		b.follow(confirmButton, "")
+		b.inspect()
+
+		must(t, nodes[2].Cmd.Process.Kill())
+		b.open(n.console() + "/policy/edit")
+		eval[string](b, `(e => e.value = e.value.replace('burst: 5', 'burst: 5, window: 1'))(document.querySelector('[name=document]'))`)
+		b.follow("main button", "")
+		b.fill("[name=first]", "slow")
+		b.inspect()
+		b.follow("main button", "")
+		b.inspect()
+		b.open(n.console() + "/policy")
+		b.inspect()
+	})
 }

@@ -30,10 +30,10 @@ const (
 func (b *browser) inspect() {
 	b.t.Helper()
 	b.see("html:lang("+b.say("en", "zh")+") h1", "")
+	b.savePictures()
 	defer b.resize(b.width)
 	for _, width := range []int64{320, phoneWidth, 1920, desktopWidth} {
 		b.resize(width)
-		b.savePicture(width)
 		faults := b.layoutFaults()
 		if width == phoneWidth && !b.chinese || width == desktopWidth && b.chinese {
 			faults = append(faults, b.accessibilityFaults()...)
@@ -44,11 +44,22 @@ func (b *browser) inspect() {
 	}
 }
 
-func (b *browser) savePicture(width int64) {
-	if *pictures != "" && (width == phoneWidth || width == desktopWidth) {
-		b.saved++
-		name := fmt.Sprintf("%s-%02d-%d.png", strings.ReplaceAll(b.t.Name(), "/", "-"), b.saved, width)
-		must(b.t, os.WriteFile(filepath.Join(*pictures, name), run(b, chromedp.FullScreenshot(100)), 0o644))
+// savePictures saves the current page in both themes, at the widths of a phone and a laptop.
+func (b *browser) savePictures() {
+	if *pictures == "" {
+		return
+	}
+	b.saved++
+	defer b.resize(b.width)
+	defer b.preferTheme(b.say("light", "dark"))
+	for _, width := range []int64{phoneWidth, desktopWidth} {
+		b.resize(width)
+		for _, theme := range []string{"light", "dark"} {
+			b.preferTheme(theme)
+			test, _, _ := strings.Cut(b.t.Name(), "/")
+			name := fmt.Sprintf("%s-%02d-%s-%s-%d.png", test, b.saved, b.say("en", "zh"), theme, width)
+			must(b.t, os.WriteFile(filepath.Join(*pictures, name), run(b, chromedp.FullScreenshot(100)), 0o644))
+		}
 	}
 }
 
@@ -74,6 +85,7 @@ func TestInspectionFindsFaults(t *testing.T) {
 	b := startBrowser(t, "en")
 	for want, html := range map[string]string{
 		"clipped":        `<p style="width: 20px; overflow: hidden">delivered</p>`,
+		"broken":         `<p style="width: 20px; overflow-wrap: anywhere">bank</p>`,
 		"overlaps":       `<p>delivered</p><p style="margin-top: -30px">failed</p>`,
 		"outside":        `<p style="margin-left: -30px">delivered</p>`,
 		"sideways":       `<p style="width: 3000px">delivered</p>`,

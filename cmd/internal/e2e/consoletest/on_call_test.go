@@ -11,7 +11,7 @@ import (
 	"smppbridge/cmd/internal/wording"
 )
 
-func onAPhone(t *testing.T) *browser {
+func chinesePhone(t *testing.T) *browser {
 	t.Parallel()
 	b := startBrowser(t, "zh")
 	b.resize(phoneWidth)
@@ -21,7 +21,7 @@ func onAPhone(t *testing.T) *browser {
 // fits is a quick form of inspect, for the current width.
 func (b *browser) fits() {
 	b.t.Helper()
-	b.savePicture(b.width)
+	b.savePictures()
 	if faults := b.layoutFaults(); len(faults) > 0 {
 		b.t.Errorf("page %s: %q", eval[string](b, "location.pathname"), faults)
 	}
@@ -53,7 +53,7 @@ func table(t *testing.T, text string, key int) map[string]map[string]string {
 }
 
 func TestPhoneFindsExplainsExportsAndSeesCosts(t *testing.T) {
-	b, n := onAPhone(t), startNodeWithPast(t)
+	b, n := chinesePhone(t), startNodeWithPast(t)
 	b.open(n.console())
 	b.search(customerPhone)
 	b.fits()
@@ -101,7 +101,7 @@ func TestPhoneFindsExplainsExportsAndSeesCosts(t *testing.T) {
 }
 
 func TestPhoneChecksTheClusterSeesWhyARouteIsDownAndPauses(t *testing.T) {
-	b, nodes := onAPhone(t), startCluster(t)
+	b, nodes := chinesePhone(t), startCluster(t)
 	n := nodes[0]
 	simulate := func(method, faults string) {
 		req, _ := http.NewRequest(method, "http://"+n.Addr("simulator")+"/sim/faults", strings.NewReader(faults))

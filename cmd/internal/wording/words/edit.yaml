@@ -115,7 +115,7 @@ edit.signature_unused: ["No account may use it yet. Add it again, and name the a
 edit.price_pair: ["Write each price as CLASS=PRICE, and only once, as in otp=0.045.", "请按“类别=单价”的格式填写，每个类别只写一次，例如 otp=0.045。"]
 edit.unpriced: ["These classes have templates but no price, so bills and budgets do not count them: {1}. See smppctl price set.", "以下类别已有模板但没有单价，账单和预算不会计入：{1}。请用 smppctl price set 设置。"]
 edit.unpriced.console: ["These classes have templates but no price, so bills and budgets do not count them: {1}. Set their prices on the page Statistics.", "以下类别已有模板但没有单价，账单和预算不会计入：{1}。请在“统计”页设置单价。"]
-edit.open_port.http: ["These lines in smppbridged.yaml open the HTTP API for this machine. For other machines, listen on 0.0.0.0:8775, and add the line “tls: {cert_file: api.crt, key_file: api.key}” below it.", "在 smppbridged.yaml 中加入以下几行，即可为本机开启 HTTP 接口。如需供其他机器访问，请改为监听 0.0.0.0:8775，并在其下加一行“tls: {cert_file: api.crt, key_file: api.key}”。"]
+edit.open_port.http: ["These lines in smppbridged.yaml open the HTTP API for this machine, after a restart. For other machines, listen on 0.0.0.0:8775, and add the line “tls: {cert_file: api.crt, key_file: api.key}” below it.", "在 smppbridged.yaml 中加入以下几行并重启节点，即可为本机开启 HTTP 接口。如需供其他机器访问，请改为监听 0.0.0.0:8775，并在其下加一行“tls: {cert_file: api.crt, key_file: api.key}”。"]
 edit.open_port.cmpp: ["These lines in smppbridged.yaml open the port for CMPP:", "在 smppbridged.yaml 中加入以下几行，即可开启 CMPP 端口："]
 edit.approved: ["{1} is approved: {2}", "{1} 已通过审核：{2}"]
 edit.template_accounts: ["Accounts that may use it: {1}.", "可使用该模板的账号：{1}。"]

@@ -57,6 +57,7 @@ error.503: ["This node cannot answer at the moment", "本节点暂时无法响�
 error.other: ["The request failed", "请求失败"]
 error.role: ["This needs the role “{1}”.", "需要“{1}”角色。"]
 error.limited: ["This page is only for users who see all accounts.", "您的权限仅限部分账号，无法访问此页面。"]
+error.no_page: ["The console has no page with this address.", "控制台没有这个页面，请检查网址。"]
 error.form: ["The form or the address is malformed or too large.", "表单或网址格式有误，或内容过大。"]
 error.log: ["The node's log has the reason.", "原因见节点日志。"]
 error.elsewhere: ["Try again, or open the console of another node.", "请重试，或打开其他节点的控制台。"]

@@ -47,6 +47,7 @@ explain.fallback_takes: ["the fallback template takes the whole text", "兜底�
 explain.fallback_refuses: ["the fallback template refuses the text: {1}", "兜底模板也无法发送：{1}"]
 explain.withdrawn: ["No cloud account of the routes has both the template {1} and the signature.", "各通道的云账号中，没有一个同时具备模板 {1} 和该签名。"]
 explain.unsigned: ["The text has no usable signature", "内容中没有可用的签名"]
+explain.name_account: ["Enter the account, which can add its own signature. Or begin the text with a signature of the policy in 【】.", "请填写账号，以使用该账号的默认签名；或在内容开头加上策略中已有的【签名】。"]
 explain.signature: ["Signature", "签名"]
 explain.params: ["Parameters", "参数"]
 explain.similar: ["The most similar templates", "最相近的模板"]

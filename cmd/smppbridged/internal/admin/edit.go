@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -49,7 +50,8 @@ func (s *Server) addAccount(r request, req adminapi.NewAccount) (out adminapi.Po
 		return out, err
 	}
 	out.Addresses = s.addresses(req.Protocol)
-	if isCMPP && len(out.Addresses) == 0 {
+	warned := slices.ContainsFunc(out.Warnings, func(w string) bool { return strings.Contains(w, "cmpp.listen") })
+	if isCMPP && len(out.Addresses) == 0 && !warned {
 		out.Warnings = append(out.Warnings, "this node has no cmpp.listen: set it in smppbridged.yaml, and restart the node")
 	}
 	if !isCMPP || req.DryRun {

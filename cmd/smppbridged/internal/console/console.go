@@ -2,12 +2,10 @@ package console
 
 import (
 	"embed"
-	"errors"
 	"fmt"
 	"html/template"
 	"log/slog"
 	"net/http"
-	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -79,31 +77,42 @@ func New(cfg Config) (*Console, error) {
 	return c, nil
 }
 
-// Wrap serves the console's paths, and passes all other requests to next.
-func (c *Console) Wrap(next http.Handler) http.Handler {
+// Wrap serves the console's paths, and passes the requests for api to next. A browser gets an error
+// page for any other path.
+func (c *Console) Wrap(api *http.ServeMux, next http.Handler) http.Handler {
+	missing := c.serve(adminapi.None, missingPage)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var page http.Handler = c.mux
 		if _, pattern := c.mux.Handler(r); pattern == "" {
-			next.ServeHTTP(w, r)
-			return
+			if !isLostBrowser(r, api) {
+				next.ServeHTTP(w, r)
+				return
+			}
+			page = missing
 		}
 		w.Header().Set("Content-Security-Policy", contentPolicy)
 		w.Header().Set("Referrer-Policy", "same-origin")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		w.Header().Set("Cache-Control", "no-store")
-		c.mux.ServeHTTP(w, r)
+		page.ServeHTTP(w, r)
 	})
 }
 
-// handle registers a page. If the page's function returns an error, the user gets an error page.
-func (c *Console) handle(pattern string, need adminapi.Role, serve func(*request) error) {
-	c.mux.HandleFunc(pattern, func(w http.ResponseWriter, in *http.Request) {
+// handle registers a page.
+func (c *Console) handle(pattern string, need adminapi.Role, show func(*request) error) {
+	c.mux.Handle(pattern, c.serve(need, show))
+}
+
+// serve returns the handler of a page. If show returns an error, the user gets an error page.
+func (c *Console) serve(need adminapi.Role, show func(*request) error) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, in *http.Request) {
 		r := &request{Request: in, words: c.languageOf(in), console: c, w: w, now: c.cfg.Now().In(configs.ChinaTime)}
 		err := r.admit(need)
 		if err == nil {
 			err = r.readForm()
 		}
 		if err == nil {
-			err = serve(r)
+			err = show(r)
 		}
 		if err != nil {
 			r.showError(err)
@@ -152,53 +161,4 @@ func (r *request) readForm() error {
 		return r.refuse(http.StatusBadRequest, "error.form")
 	}
 	return nil
-}
-
-// A statusError is an error whose text is shown to the user.
-type statusError struct {
-	Status int
-	Text   string
-	Body   []byte // the admin API's error response, or nil
-}
-
-func (e *statusError) Error() string { return e.Text }
-
-// statusOf returns the HTTP status of an error. It returns 200 for nil.
-func statusOf(err error) int {
-	if e, ok := errors.AsType[*statusError](err); ok {
-		return e.Status
-	}
-	if err != nil {
-		return http.StatusInternalServerError
-	}
-	return http.StatusOK
-}
-
-// refuse returns an error with a translated text.
-func (r *request) refuse(status int, key string, args ...any) error {
-	return &statusError{Status: status, Text: r.t(key, args...)}
-}
-
-type errorView struct {
-	Title, Text string
-	Back        string
-	Unavailable bool
-	Change      bool // whether the failed request was a form submission
-}
-
-func (r *request) showError(err error) {
-	status := statusOf(err)
-	view := errorView{Title: r.words.Word(fmt.Sprint("error.", status), r.t("error.other")), Text: err.Error(), Back: r.returnPath(),
-		Unavailable: status >= http.StatusInternalServerError, Change: r.Method == http.MethodPost}
-	switch {
-	case status == http.StatusUnauthorized:
-		_ = r.redirect("/login?next=" + url.QueryEscape(r.returnPath())) // redirect always returns nil
-		return
-	case status == http.StatusInternalServerError && r.Context().Err() == nil:
-		r.console.cfg.Log.Error("console page failed", "page", r.Pattern, "err", err)
-		view.Text = r.t("error.log")
-	}
-	if r.render(page{Template: "error.html", Title: view.Title, Status: status, View: view}) != nil {
-		http.Error(r.w, view.Title, status)
-	}
 }

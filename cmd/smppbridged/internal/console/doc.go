@@ -23,7 +23,8 @@
 //
 // These files are common to all pages:
 //
-//	console.go  the handler, security headers and error pages
+//	console.go  the handler and its security headers
+//	errors.go   error pages
 //	pages.go    the paths and their roles
 //	request.go  calls of the admin API
 //	cache.go    query results that all viewers share

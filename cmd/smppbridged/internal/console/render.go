@@ -82,9 +82,15 @@ func (r *request) navigation() (links []navLink) {
 	return r.countProblems(links)
 }
 
-// section returns the first segment of the request's path.
+// section returns the part of the navigation that has the requested page.
 func (r *request) section() string {
 	first, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
+	switch first {
+	case "signatures":
+		return "templates"
+	case "test":
+		return "messages"
+	}
 	return first
 }
 

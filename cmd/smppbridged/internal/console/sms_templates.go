@@ -41,7 +41,10 @@ func templatesPage(r *request) error {
 	if v.Signatures, v.MoreSignatures, err = registrationRows(r); err != nil {
 		return err
 	}
-	v.Explain.Accounts = r.caller.Accounts
+	v.Explain = explainView{Account: r.FormValue("account"), Accounts: r.caller.Accounts}
+	if v.Explain.Account != "" && !r.caller.Accounts.Has(v.Explain.Account) {
+		return r.refuse(http.StatusNotFound, "account.unknown", v.Explain.Account)
+	}
 	v.Search = strings.TrimSpace(r.FormValue("name"))
 	if v.Unused, err = newUnusedTemplates(r, list.Templates, v.Search); err != nil {
 		return err
@@ -187,6 +190,9 @@ func explainPage(r *request) error {
 		return err
 	case match == nil && v.Result.SignName == "":
 		v.Heading = r.t("explain.unsigned")
+		if v.Account == "" {
+			v.Result.Why = r.t("explain.name_account")
+		}
 	case match == nil:
 		v.Heading = r.t("refusal.no_template")
 	case match.Fallback:

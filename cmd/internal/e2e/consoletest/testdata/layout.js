@@ -1,4 +1,4 @@
-// This expression returns a sentence for each clipped or overlapping text of the page.
+// This expression returns a sentence for each clipped, broken or overlapping text of the page.
 (() => {
   const faults = new Set()
   const pageWidth = document.documentElement.clientWidth
@@ -30,6 +30,8 @@
     if (element.closest('.sr, .skip, thead')?.offsetWidth <= 1) continue // only for screen readers
     const range = new Range(), text = JSON.stringify(node.data.trim().slice(0, 40))
     range.selectNode(node)
+    const isShortName = /^[\w()]{1,8}$/.test(node.data.trim())
+    if (isShortName && new Set([...range.getClientRects()].map(box => box.top)).size > 1) faults.add(`${text} is broken over two lines`)
     for (const box of range.getClientRects()) {
       // An open panel, and the notice about a held update, cover the page on purpose.
       lines.push({...visiblePart(box, element, text), node, text, panel: element.closest('.act > form, #stale.held')})

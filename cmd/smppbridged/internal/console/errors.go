@@ -1,0 +1,78 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// A statusError is an error whose text is shown to the user.
+type statusError struct {
+	Status int
+	Text   string
+	Body   []byte // the admin API's error response, or nil
+}
+
+func (e *statusError) Error() string { return e.Text }
+
+// statusOf returns the HTTP status of an error. It returns 200 for nil.
+func statusOf(err error) int {
+	if e, ok := errors.AsType[*statusError](err); ok {
+		return e.Status
+	}
+	if err != nil {
+		return http.StatusInternalServerError
+	}
+	return http.StatusOK
+}
+
+// refuse returns an error with a translated text.
+func (r *request) refuse(status int, key string, args ...any) error {
+	return &statusError{Status: status, Text: r.t(key, args...)}
+}
+
+type errorView struct {
+	Title, Text string
+	Back        string
+	Unavailable bool
+	Change      bool        // whether the failed request was a form submission
+	Problems    problemList // of the nodes, which usually tell why this one is unavailable
+}
+
+func (r *request) showError(err error) {
+	status := statusOf(err)
+	view := errorView{Title: r.words.Word(fmt.Sprint("error.", status), r.t("error.other")), Text: err.Error(), Back: r.returnPath(),
+		Unavailable: status >= http.StatusInternalServerError, Change: r.Method == http.MethodPost}
+	switch {
+	case status == http.StatusUnauthorized:
+		_ = r.redirect("/login?next=" + url.QueryEscape(r.returnPath())) // redirect always returns nil
+		return
+	case status == http.StatusInternalServerError && r.Context().Err() == nil:
+		r.console.cfg.Log.Error("console page failed", "page", r.Pattern, "err", err)
+		view.Text = r.t("error.log")
+	case status == http.StatusServiceUnavailable && r.caller.Role != adminapi.None:
+		view.Problems.Rows = r.problems().under("/nodes").Rows
+	}
+	if r.render(page{Template: "error.html", Title: view.Title, Status: status, View: view}) != nil {
+		http.Error(r.w, view.Title, status)
+	}
+}
+
+// isLostBrowser reports whether a browser asks for a path that the admin API does not have either.
+// Paths below /v1/ never count, because some HTTP libraries accept HTML by default.
+func isLostBrowser(r *http.Request, api *http.ServeMux) bool {
+	_, pattern := api.Handler(r)
+	wantsPage := r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html")
+	return wantsPage && pattern == "" && !strings.HasPrefix(r.URL.Path, "/v1/")
+}
+
+func missingPage(r *request) error {
+	if caller, err := r.console.cfg.Guard.Identify(r.Request, adminapi.View); err == nil {
+		r.caller = caller // The page then has the navigation.
+	}
+	return r.refuse(http.StatusNotFound, "error.no_page")
+}
