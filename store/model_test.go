@@ -29,7 +29,7 @@ type model struct {
 	orphans     map[uint64]int64
 	orphanIDs   uint64
 	epoch       uint64
-	version     uint64 // of the cluster
+	version     uint64            // of the cluster
 	heads       map[Number]Number // message of a submit_multi -> first message of that PDU
 	recent      map[modelContent]modelFirst
 	records     map[[2]string]Record // keyed by Record.Space and Record.Key
