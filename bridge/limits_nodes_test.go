@@ -267,6 +267,9 @@ func (s *storm) callTimes() func() []time.Time {
 // by its own clock. The test therefore repeats its check with the clock shifted by almost a
 // second.
 func TestPhoneWindowsOverLeaders(t *testing.T) {
+	if testing.Short() { // The simulation checks these limits too.
+		t.Skip("runs with LONG=1")
+	}
 	inStorm(t, func(t *testing.T, s *storm) {
 		at := s.callTimes()
 		s.bindAll("otp")

@@ -118,6 +118,7 @@ func codesWithFaults(faults ...aliyunsim.Fault) (codes []*testCode, limited aliy
 }
 
 func TestEachProviderUnderFaults(t *testing.T) {
+	leaveToSimulation(t)
 	t.Parallel()
 	var faults aliyunsim.Faults
 	uncertain := []aliyunsim.FaultKind{"drop", "reset", "redirect", "error500", "html502", "empty503", "business", "truncated", "garbage"}
@@ -155,6 +156,7 @@ func TestEachProviderUnderFaults(t *testing.T) {
 // The leader is killed while it waits for the answers to four API calls. The provider has
 // already executed two of these calls.
 func TestEachProviderWhenTheLeaderIsKilled(t *testing.T) {
+	leaveToSimulation(t)
 	t.Parallel()
 	forEachProvider(t, "priority: 2, timeout: 1m", func(t *testing.T, r *providersRig) {
 		leader := r.startWithLeaderProcess()

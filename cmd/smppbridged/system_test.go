@@ -191,6 +191,13 @@ func (s *system) smsCount(phone string) (n int) {
 	return n
 }
 
+// leaveToSimulation skips a slow test in the short run, where the simulation checks the same promises.
+func leaveToSimulation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
+}
+
 // eventually waits until ok returns true, or fails the test after a timeout.
 func (s *system) eventually(what string, ok func() bool) {
 	s.t.Helper()

@@ -177,6 +177,7 @@ log: {level: warn, format: text}
 // must deliver each event with its original webhook-id. The leader, n1, runs as a separate
 // process so that the test can kill it.
 func TestWebhookSurvivesKilledLeader(t *testing.T) {
+	leaveToSimulation(t)
 	t.Parallel()
 	h, dir := newHookReceiver(t), t.TempDir()
 	h.down.Store(true)
