@@ -20,12 +20,11 @@ import (
 //   - A receipt is never in flight on two sessions at once.
 //   - A receipt never arrives before its submit_sm_resp was read.
 func TestReceiptsUnderRandomEvents(t *testing.T) {
-	runs := uint64(randomRuns)
 	if testing.Short() { // The simulation checks the same promises.
-		runs = 1
+		t.Skip("runs with LONG=1")
 	}
 	for _, outages := range []bool{false, true} {
-		for seed := range runs {
+		for seed := range uint64(randomRuns) {
 			t.Run(fmt.Sprintf("outages=%v/%d", outages, seed), func(t *testing.T) {
 				inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 					c := &chaos{l: l, f: f, rnd: rand.New(rand.NewPCG(seed, 4)), outages: outages, receivers: make(map[*terminal]bool)}

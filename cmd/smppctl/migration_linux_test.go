@@ -24,6 +24,9 @@ import (
 // documented output. A separate smppbridged process acts as the SMSC that the user migrates
 // from.
 func TestMigrationPage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	m := newMigration(t)
 	steps, _, _ := strings.Cut(m.readWithAddresses("../manual/en/migration.md"), "\n## What the import converts\n")

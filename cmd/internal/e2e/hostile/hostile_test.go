@@ -137,7 +137,7 @@ func TestHostile(t *testing.T) {
 	h.healthy, h.stall = startHealthyESME(t, h.addr), daemontest.WatchStalls(t)
 	quiet := h.baselineLatency(t)
 	base := h.settle(t)
-	before, _ := h.busyGoroutines(t)
+	before := h.busyGoroutines(t)
 	t.Logf("before the attacks: p99 latency %v; node: %s", quiet.Round(time.Millisecond), base)
 	cases := 0
 	for _, g := range hostileGroups() {
@@ -162,9 +162,7 @@ func TestHostile(t *testing.T) {
 	if grown, most := end.memory()-base.memory(), memoryLimit(maxHeapGrowth); grown > most {
 		t.Errorf("memory growth at the end = %.0f MiB, want at most %.0f", grown, most)
 	}
-	if after, stacks := h.busyGoroutines(t); after > before+lateGoroutines {
-		t.Errorf("goroutine leak: %d at the end, %d at the start\n%s", after, before, stacks)
-	}
+	h.eventually(t, "no goroutine has leaked", func() bool { return h.busyGoroutines(t) <= before+lateGoroutines })
 	h.stop(t)
 	h.checkLog(t)
 }

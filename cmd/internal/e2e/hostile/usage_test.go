@@ -165,13 +165,13 @@ func (h *attackTarget) settle(t *testing.T) usage {
 
 // busyGoroutines counts the node's goroutines, except those of idle HTTP connections. The number of
 // such connections to and from the simulator depends on the machine's speed.
-func (h *attackTarget) busyGoroutines(t *testing.T) (n int, stacks string) {
+func (h *attackTarget) busyGoroutines(t *testing.T) (n int) {
 	t.Helper()
 	body, err := h.get("/debug/pprof/goroutine?debug=1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, stacks, _ = strings.Cut(string(body), "\n") // The first line has the total.
+	_, stacks, _ := strings.Cut(string(body), "\n") // The first line has the total.
 	for stack := range strings.SplitSeq(stacks, "\n\n") {
 		idleServer := strings.Contains(stack, "net/http.(*conn).serve") && !strings.Contains(stack, "ServeHTTP")
 		if !idleServer && !strings.Contains(stack, "net/http.(*persistConn)") {
@@ -180,7 +180,7 @@ func (h *attackTarget) busyGoroutines(t *testing.T) (n int, stacks string) {
 			n += count
 		}
 	}
-	return n, stacks
+	return n
 }
 
 // collect triggers garbage collection in the node.
