@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
@@ -28,6 +29,10 @@ func (s *system) recover(args ...string) (out string, err error) {
 	root.SetOut(&b)
 	root.SetErr(&b)
 	root.SetArgs(append([]string{"recover", "--config", config}, args...))
+	// The command locks the directory twice. A child that another test forks would keep the first lock.
+	awaitForks()
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	err = root.ExecuteContext(s.t.Context())
 	return b.String(), err
 }
