@@ -82,3 +82,70 @@ func TestRowWithoutOutIDPreventsAResend(t *testing.T) {
 		}, func(c *Config) { c.Sender = a })
 	}
 }
+
+// datedAPI loses its first calls, and lists one SMS without an OutId.
+type datedAPI struct {
+	*api
+	rowSent time.Time // by the API's clock, which is always right
+}
+
+func (a *datedAPI) Find(context.Context, string, string, string, time.Time) (provider.Found, error) {
+	return provider.Found{WithoutOutID: &[]provider.SentSMS{{MinAge: time.Since(a.rowSent)}}}, nil
+}
+
+func TestOlderRowIsAnotherProgramsSMS(t *testing.T) {
+	const s, m = time.Second, time.Minute
+	for _, tt := range []struct {
+		name          string
+		rowAge        time.Duration // at the first call
+		before, after time.Duration // how far the node's clock is ahead at the first call, and later
+		lost, calls   int
+	}{
+		{name: "31 s older", rowAge: 31 * s, lost: 1, calls: 2},
+		{name: "29 s older", rowAge: 29 * s, lost: 1, calls: 1},
+		{name: "older than two lost calls", rowAge: 31 * s, lost: 2, calls: 3},
+		{name: "older, by a clock that is ahead", rowAge: 31 * s, before: 10 * m, after: 10 * m, lost: 1, calls: 2},
+		{name: "our own, by a clock that is ahead", before: 10 * m, after: 10 * m, lost: 1, calls: 1},
+		{name: "our own, and the clock is set back", before: 90 * s, lost: 1, calls: 1},
+		{name: "our own, and the machine was suspended", rowAge: 90 * s, after: 90 * s, lost: 1, calls: 1},
+	} {
+		a := &datedAPI{api: new(api)}
+		a.send = func(c provider.Call) provider.Answer {
+			if len(a.called()) > tt.lost {
+				return goesWell(c)
+			}
+			return provider.Answer{Kind: store.OutcomeUncertain, Whole: true}
+		}
+		inRig(t, func(t *testing.T, r *rig) {
+			r.node.Ahead.Store(int64(tt.before))
+			pass(2 * s)
+			a.rowSent = time.Now().Add(-tt.rowAge)
+			r.bind("any", smpp.Transmitter).accepted("hello")
+			pass(s)
+			r.node.Ahead.Store(int64(tt.after))
+			pass(12 * m)
+			if got := len(a.called()); got != tt.calls {
+				t.Errorf("a row that is %s: %d calls, want %d", tt.name, got, tt.calls)
+			}
+		}, func(c *Config) { c.Sender = a })
+	}
+}
+
+// The API lists the first call only after the second one, which is lost too.
+func TestLateRowOfTheFirstCallPreventsAThird(t *testing.T) {
+	a := &datedAPI{api: new(api)}
+	var first time.Time
+	a.send = func(provider.Call) provider.Answer {
+		if len(a.called()) > 1 {
+			a.rowSent = first
+		}
+		return provider.Answer{Kind: store.OutcomeUncertain, Whole: true}
+	}
+	inRig(t, func(t *testing.T, r *rig) {
+		pass(time.Second)
+		first, a.rowSent = time.Now(), time.Now().Add(-time.Hour)
+		r.bind("any", smpp.Transmitter).accepted("hello")
+		pass(12 * time.Minute)
+		wantValue(t, "calls", len(a.called()), 2)
+	}, func(c *Config) { c.Sender = a })
+}

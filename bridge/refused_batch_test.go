@@ -27,6 +27,7 @@ type batchRefusal struct {
 	refuses   func(phone int) bool          // the blacklist (default: one phone in a hundred)
 	lag       func(phone int) time.Duration // optional delay before queries find a sent message
 	noAnswer  func(phone int) bool          // optional, selects the phones whose queries fail
+	rowAge    time.Duration                 // if not 0, phone 3 has an SMS of this age without an OutId
 }
 
 // refusingAPI is the fake API for a batchRefusal. Each request takes 30 ms, and no delivery
@@ -79,6 +80,9 @@ func (a *refusingAPI) Find(_ context.Context, _, outID, phone string, _ time.Tim
 		return provider.Found{}, errors.New("throttled")
 	}
 	at, ok := a.sent[i][outID]
+	if !ok && i == 3 && a.rowAge != 0 {
+		return provider.Found{WithoutOutID: &[]provider.SentSMS{{MinAge: a.rowAge}}}, nil
+	}
 	if !ok || a.lag != nil && a.now().Sub(at) < a.lag(i) {
 		return provider.Found{}, nil
 	}
@@ -243,5 +247,16 @@ func TestTwoRefusedNumbersInOneBatch(t *testing.T) {
 		check(18, 0)
 		r.jump(11, 30*time.Second)
 		check(18, 2)
+	})
+}
+
+func TestOnlyARowThatMayBeTheCallHoldsItsBatch(t *testing.T) {
+	batchRefusal{messages: 20, rowAge: 65 * time.Second}.play(t, func(_ *rig, check func(sent, rejected int)) {
+		pass(20 * time.Second)
+		check(19, 1)
+	})
+	batchRefusal{messages: 20, rowAge: 5 * time.Second}.play(t, func(_ *rig, check func(sent, rejected int)) {
+		pass(20 * time.Second)
+		check(1, 0) // only the reference call
 	})
 }

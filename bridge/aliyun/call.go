@@ -108,6 +108,10 @@ func queryBody[T any](ctx context.Context, r *route, action string, params acs.P
 	if err != nil {
 		return body, err
 	}
+	return decodeReply(got, action, decode)
+}
+
+func decodeReply[T any](got reply, action string, decode func(*sdkcodec.Object) T) (body T, err error) {
 	object := sdkcodec.Object{Fields: got.fields}
 	if body = decode(&object); object.Invalid {
 		err = &callError{action: action, code: codeBadAnswer}

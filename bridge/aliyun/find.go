@@ -50,9 +50,11 @@ func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun
 		call.after = begun.Add(-listedWithin)
 	}
 	var unnamed []provider.SentSMS
-	found, err := c.find(ctx, routeName, detailQuery{phone: phone}, sendDays(begun, now), func(row *sendDetail) bool {
+	found, err := c.find(ctx, routeName, detailQuery{phone: phone}, sendDays(begun, now), func(row *sendDetail, answered time.Time) bool {
 		if row != nil && tea.StringValue(row.OutId) == "" && mayDateFrom(row, begun, now) {
-			unnamed = append(unnamed, sentFrom(row))
+			sms := sentFrom(row)
+			sms.MinAge = minAge(row, answered, c.now())
+			unnamed = append(unnamed, sms)
 		}
 		return call.matches(row)
 	})
@@ -67,7 +69,7 @@ func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun
 func (c *Client) FindBizID(ctx context.Context, routeName, bizID, phone string, begun time.Time) (provider.Found, error) {
 	var rows []*sendDetail
 	now := c.searchNow()
-	_, err := c.find(ctx, routeName, detailQuery{phone: phone, bizID: bizID}, sendDays(begun, now), func(row *sendDetail) bool {
+	_, err := c.find(ctx, routeName, detailQuery{phone: phone, bizID: bizID}, sendDays(begun, now), func(row *sendDetail, _ time.Time) bool {
 		rows = append(rows, row)
 		return false
 	})
@@ -83,6 +85,19 @@ func mayDateFrom(row *sendDetail, begun, now time.Time) bool {
 	return sent.IsZero() || undated(begun, now) || sent.Sub(begun).Abs() <= listedWithin
 }
 
+// minAge returns the age of a row when the API answered, or 0 if a time is unknown. A gateway can
+// replace the answer's Date with its own, so the row must be that old by the local clock too.
+func minAge(row *sendDetail, answered, local time.Time) time.Duration {
+	sent := parseTime(tea.StringValue(row.SendDate))
+	if sent.IsZero() || answered.IsZero() {
+		return 0
+	}
+	return max(min(answered.Sub(sent), local.Sub(sent)), 0)
+}
+
+// A rowTest reports whether a search ends at this row. The time is the Date of the row's page, or zero.
+type rowTest func(row *sendDetail, answered time.Time) bool
+
 // A detailQuery selects the rows of QuerySendDetails.
 type detailQuery struct {
 	phone string
@@ -90,7 +105,7 @@ type detailQuery struct {
 }
 
 // find searches the given days for the first row that matches.
-func (c *Client) find(ctx context.Context, routeName string, q detailQuery, days []sendDay, matches func(*sendDetail) bool) (provider.Found, error) {
+func (c *Client) find(ctx context.Context, routeName string, q detailQuery, days []sendDay, matches rowTest) (provider.Found, error) {
 	r := c.route(routeName)
 	if r == nil {
 		c.metrics.finds.WithLabelValues(codeOther, findError).Inc()
@@ -129,7 +144,7 @@ func (w wanted) matches(row *sendDetail) bool {
 }
 
 // findOn searches one day, page by page, for the first row that matches.
-func (r *route) findOn(ctx context.Context, day sendDay, q detailQuery, matches func(*sendDetail) bool) (*sendDetail, error) {
+func (r *route) findOn(ctx context.Context, day sendDay, q detailQuery, matches rowTest) (*sendDetail, error) {
 	seen := 0
 	for number := 1; number <= maxFindPages; number++ {
 		if err := ctx.Err(); err != nil {
@@ -143,7 +158,7 @@ func (r *route) findOn(ctx context.Context, day sendDay, q detailQuery, matches 
 			return nil, err
 		}
 		for _, row := range page.rows {
-			if matches(row) {
+			if matches(row, page.answered) {
 				return row, nil
 			}
 		}
@@ -162,8 +177,9 @@ func (r *route) findOn(ctx context.Context, day sendDay, q detailQuery, matches 
 
 // A detailPage is one page of QuerySendDetails, with the total number of rows on all pages.
 type detailPage struct {
-	rows  []*sendDetail
-	total int
+	rows     []*sendDetail
+	total    int
+	answered time.Time // the answer's Date header, or zero
 }
 
 // queryDetails fetches one page. An answer without TotalCount is an error, not an empty list.
@@ -174,7 +190,11 @@ func (r *route) queryDetails(ctx context.Context, q detailQuery, day string, num
 	if q.bizID != "" {
 		request.BizId = &q.bizID
 	}
-	body, err := queryBody(ctx, r, queryAction, sdkcodec.QuerySendDetails(&request), sdkcodec.DetailsBody)
+	got, err := r.query(ctx, queryAction, sdkcodec.QuerySendDetails(&request))
+	if err != nil {
+		return detailPage{}, err
+	}
+	body, err := decodeReply(got, queryAction, sdkcodec.DetailsBody)
 	if err != nil {
 		return detailPage{}, err
 	}
@@ -185,7 +205,8 @@ func (r *route) queryDetails(ctx context.Context, q detailQuery, day string, num
 	if body.SmsSendDetailDTOs == nil {
 		return detailPage{total: total}, nil
 	}
-	return detailPage{body.SmsSendDetailDTOs.SmsSendDetailDTO, total}, nil
+	answered, _ := dateOf(got.Header) // Without a Date, the rows have no age.
+	return detailPage{body.SmsSendDetailDTOs.SmsSendDetailDTO, total, answered}, nil
 }
 
 // foundFrom converts a result row of QuerySendDetails to a message state.

@@ -304,3 +304,34 @@ func TestRowsWithoutOutID(t *testing.T) {
 		}
 	}
 }
+
+func TestAgeOfARowWithoutOutID(t *testing.T) {
+	sent := time.Date(2026, 3, 4, 12, 0, 0, 0, beijing)
+	date := func(after time.Duration) []string { return []string{sent.Add(after).UTC().Format(http.TimeFormat)} }
+	for _, tt := range []struct {
+		name, sendDate string
+		date           []string
+		local, want    time.Duration
+	}{
+		{"the node's clock is ahead", "2026-03-04 12:00:00", date(time.Minute), 10 * time.Minute, time.Minute},
+		{"a gateway's clock is ahead", "2026-03-04 12:00:00", date(10 * time.Minute), time.Minute, time.Minute},
+		{"the node's clock is behind", "2026-03-04 12:00:00", date(time.Minute), -10 * time.Minute, 0},
+		{"the answer has no Date", "2026-03-04 12:00:00", nil, time.Minute, 0},
+		{"the row has no time", "", date(time.Minute), time.Minute, 0},
+	} {
+		d := &detailServer{days: map[string][]string{"20260304": {fmt.Sprintf(`{"SendDate":%q}`, tt.sendDate)}}}
+		server := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			w.Header()["Date"] = tt.date
+			d.handle(w, r)
+		})
+		c := newClient(t, nil, plainRoute(t, server.URL))
+		c.now = func() time.Time { return sent.Add(tt.local) }
+		got, err := c.Find(t.Context(), "main", "sb-1-77", testPhone, sent)
+		if err != nil || got.WithoutOutID == nil {
+			t.Fatalf("%s: Find = %+v, %v; want the row", tt.name, got, err)
+		}
+		if age := (*got.WithoutOutID)[0].MinAge.Truncate(time.Second); age != tt.want {
+			t.Errorf("%s: MinAge = %v, want %v", tt.name, age, tt.want)
+		}
+	}
+}

@@ -45,7 +45,7 @@ func (c *Client) Sent(ctx context.Context, routeName, phone string, from, to tim
 func (r *route) sent(ctx context.Context, phone string, first time.Time, days []sendDay) ([]provider.SentSMS, error) {
 	var sent []provider.SentSMS
 	for _, day := range days {
-		_, err := r.findOn(ctx, day, detailQuery{phone: phone}, func(row *sendDetail) bool {
+		_, err := r.findOn(ctx, day, detailQuery{phone: phone}, func(row *sendDetail, _ time.Time) bool {
 			if row == nil {
 				return false
 			}

@@ -1,8 +1,11 @@
 package outcome
 
 import (
+	"context"
+	"sync"
 	"time"
 
+	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -43,4 +46,48 @@ func (o *Outcomes) waited(since int64) time.Duration {
 	ran := up.Since(since)
 	off := max(store.FromMillis(up.Until).Sub(store.FromMillis(since))-ran, 0)
 	return max(ran-min(off, outageGrace), 0)
+}
+
+// ownStamps bounds the real age of the timestamps that this leader has made. Node.Age does not
+// serve here, because it errs towards a lower age.
+type ownStamps struct {
+	node *state.Node
+
+	mu     sync.Mutex // guards the fields below
+	clock  time.Time  // Node.Clock at the beginning of the leadership
+	steady time.Time  // Node.Steady at that time
+	// ahead is the most that Node.Clock has since gained on Node.Steady.
+	ahead time.Duration
+}
+
+// begin must be called when this node starts to lead.
+func (s *ownStamps) begin() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.clock, s.steady, s.ahead = s.node.Clock().Round(0), s.node.Steady(), 0
+}
+
+// watch compares the clocks until ctx ends, so that a jump counts even if it is taken back.
+func (s *ownStamps) watch(ctx context.Context) error {
+	return state.Every(ctx, state.IdleScanInterval, nil, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.latestLocked()
+	})
+}
+
+// latestLocked returns the time that Node.Clock would show if it had never been set back.
+func (s *ownStamps) latestLocked() time.Time {
+	expected := s.clock.Add(s.node.Steady().Sub(s.steady))
+	s.ahead = max(s.ahead, s.node.Clock().Sub(expected))
+	return expected.Add(s.ahead)
+}
+
+// maxAge returns the most time that can have passed since a stored timestamp. That is unknown for
+// a timestamp from before this leadership, whose clock may have been ahead.
+func (s *ownStamps) maxAge(at int64) (age time.Duration, known bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	stamp := store.FromMillis(at)
+	return s.latestLocked().Sub(stamp), stamp.After(s.clock)
 }

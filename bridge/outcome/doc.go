@@ -32,7 +32,7 @@
 //	account_refusal.go detects that a batch was refused because of an account error
 //	late_answer.go     records a late answer to an uncertain call
 //	after_recovery.go  resolves messages that a lost node may have sent before the cluster was recovered
-//	call_time.go       decides whether a call's stored time is reliable, and subtracts outages from the call's age
+//	call_time.go       decides whether a call's stored time is reliable, and how old the call is
 //	old_state.go       checks at startup whether the state file is an old copy with messages that were already sent
 //	query_budget.go    limits how often each route is queried, and skips routes that do not answer
 //	route_names.go     records the Alibaba Cloud account of each route, because queries must use the same account

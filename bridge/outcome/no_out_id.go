@@ -3,6 +3,7 @@ package outcome
 import (
 	"context"
 	"slices"
+	"time"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -15,6 +16,11 @@ import (
 //   - If the call's BizId is known, the provider is asked again with that id.
 //   - Otherwise, a row whose template and time fit the call may be the call. The message is then
 //     not sent again (see facts.mayBeListed).
+//   - A row that is clearly older than the message's first call is another program's SMS.
+
+// olderThanCall is the margin by which a row must precede a call. It covers the differences between
+// the clocks of the provider's servers.
+const olderThanCall = 30 * time.Second
 
 // findAttempt asks the Sender about the SMS of an attempt to one phone. The result's WithoutOutID
 // is set only if such a row fits the attempt.
@@ -38,6 +44,24 @@ func (o *Outcomes) findAmong(ctx context.Context, pol *policy.Policy, a *store.A
 		}
 	}
 	return provider.Found{WithoutOutID: &rows}, nil
+}
+
+// askUncertain queries the provider about an uncertain message. The answer keeps its rows without an
+// OutId only if one of them may stem from a call of this message.
+func (o *Outcomes) askUncertain(ctx context.Context, pol *policy.Policy, q *query, a *store.Attempt) {
+	q.found, q.err = o.ask(ctx, pol, a, &q.Message)
+	if q.found.WithoutOutID == nil {
+		return
+	}
+	firstCall := a.Begun
+	if q.Status.Tries > 1 { // The time of the first call is not stored.
+		firstCall = q.Status.AcceptedAt
+	}
+	callAge, known := o.stamps.maxAge(firstCall)
+	mayBeOurs := func(s provider.SentSMS) bool { return mayBeCall(&s, a.Template) && s.MinAge <= callAge+olderThanCall }
+	if known && !slices.ContainsFunc(*q.found.WithoutOutID, mayBeOurs) {
+		q.found.WithoutOutID = nil
+	}
 }
 
 // mayBeCall reports whether a row lacks an OutId, and can stem from a call with the given

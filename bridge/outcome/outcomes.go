@@ -62,6 +62,7 @@ type Outcomes struct {
 	refusals   accountRefusals
 	answers    queryAnswers
 	sources    reportSources
+	stamps     ownStamps
 }
 
 // NewOutcomes returns a new Outcomes. On every node, it handles delivery reports and late
@@ -79,6 +80,7 @@ func NewOutcomes(o Options) *Outcomes {
 		check:      stateCheck{started: max(o.Node.Now().UnixMilli(), o.Node.Store.Clock()+1)},
 		answers:    queryAnswers{all: make(map[store.Number]queryAnswer)},
 		sources:    reportSources{node: o.Node, enabled: o.AskEarly},
+		stamps:     ownStamps{node: o.Node},
 		references: referenceCalls{routes: make(map[string]referenceCall)},
 	}
 }
@@ -92,9 +94,10 @@ func NewOutcomes(o Options) *Outcomes {
 //   - It records which provider account each route uses.
 //   - It finishes the check of the stored state that PrepareLead began.
 func (o *Outcomes) Lead(ctx context.Context) error {
+	o.stamps.begin()
 	g, ctx := errgroup.WithContext(ctx)
 	for _, work := range []func(context.Context) error{
-		o.resolve, o.poll, o.reaper.reap, o.adoptEarly, o.routes.recordRoutes, o.checkState,
+		o.resolve, o.poll, o.reaper.reap, o.adoptEarly, o.routes.recordRoutes, o.checkState, o.stamps.watch,
 	} {
 		g.Go(func() error { return work(ctx) })
 	}

@@ -162,7 +162,7 @@ func (o *Outcomes) askMembers(ctx context.Context, pol *policy.Policy, a *store.
 	for i := range queries {
 		q := &queries[i]
 		g.Go(func() error {
-			q.found, q.err = o.ask(ctx, pol, a, &q.Message)
+			o.askUncertain(ctx, pol, q, a)
 			return ctx.Err()
 		})
 	}

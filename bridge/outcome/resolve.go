@@ -103,7 +103,7 @@ func (o *Outcomes) resolveOne(ctx context.Context, it *store.DueItem, f *finding
 		return o.decideHeld(ctx, it, &a, f)
 	}
 	q := query{DueItem: it, began: o.node.Steady()}
-	if q.found, q.err = o.ask(ctx, f.policy, &a, &it.Message); ctx.Err() != nil {
+	if o.askUncertain(ctx, f.policy, &q, &a); ctx.Err() != nil {
 		return ctx.Err()
 	}
 	o.takeStep(&q, &a, o.factsOf(ctx, &q, &a), f)

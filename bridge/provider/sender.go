@@ -187,4 +187,7 @@ type SentSMS struct {
 	Template string
 	Content  string // the text with its SMS signature (must not be logged)
 	Found    Found
+	// MinAge is the least time that has passed since the provider sent the SMS. It is 0 if that
+	// time is unknown. Only Found.WithoutOutID has it.
+	MinAge time.Duration
 }
