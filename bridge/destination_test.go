@@ -91,3 +91,54 @@ func TestDoubtfulNumberGetsNoTemplateForAbroad(t *testing.T) {
 		})
 	}
 }
+
+// catchAllPolicy has texts for the mainland, and catch-alls for abroad.
+const catchAllPolicy = `
+signatures: [测试]
+classes:
+  login: {urgent: true}
+  survey: {}
+templates:
+  - {code: SMS_1, class: otp, text: "甲${v}"}
+  - {code: SMS_2, class: promotion, text: "乙${v}"}
+  - {code: SMS_3, class: survey, text: "丙${v}"}
+  - {code: SMS_4, class: login, text: "验证码${v}"}
+  - {code: SMS_5, class: login, text: "告警${v}"}
+  - {code: SMS_6, class: notice, text: "丁${v}"}
+  - {code: SMS_7, class: otp, text: "戊${v}"}
+  - {code: SMS_8, class: international, text: "戊${v}"}
+  - {code: SMS_90, class: international, text: "${content}", vars: {content: {kind: free}}}
+  - {code: SMS_91, class: otp, numbers: international, text: "${content}", vars: {content: {kind: free}}}
+  - {code: SMS_92, class: otp, text: "${content}", vars: {content: {kind: free}}}
+  - {code: SMS_93, class: international, text: "${content}", vars: {content: {kind: free}}}
+routes:
+  - {name: main, endpoint: "127.0.0.1:1"}
+accounts:
+  - {system_id: any, password_hash: "HASH", sign_name: 测试, opt_out: {classes: [survey]},
+     templates: [SMS_1, SMS_2, SMS_3, SMS_4, SMS_5, SMS_6, SMS_7, SMS_8, SMS_90]}
+  - {system_id: cured, password_hash: "HASH", sign_name: 测试, templates: [SMS_1, SMS_90, SMS_91]}
+  - {system_id: free, password_hash: "HASH", sign_name: 测试, templates: [SMS_92, SMS_93]}
+`
+
+func TestCatchAllForAbroadKeepsTheRulesOfAClass(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(catchAllPolicy)
+		pass(time.Second)
+		e := r.bind("any", smpp.Transmitter)
+		for _, text := range []string{"甲1234", "乙1234", "丙1234", "验证码1234"} {
+			e.refused(text, "+85291230000")
+		}
+		e.multi(submitMulti("甲1234", "+8613900130001", "+85291230001"))
+		e.accepted("甲", toPhone("+85291230002"), udh8(1, 2, 1))
+		e.accepted("1234", toPhone("+85291230002"), udh8(1, 2, 2))
+		e.accepted("告警1234", toPhone("+85291230003"))
+		e.accepted("丁1234", toPhone("+85291230004"))
+		e.accepted("戊1234", toPhone("+85291230005"))
+		r.bind("cured", smpp.Transmitter).accepted("甲1234", toPhone("+85291230006"))
+		r.bind("free", smpp.Transmitter).accepted("己1234", toPhone("+85291230007"))
+		r.wantTemplates(map[string]string{
+			"13900130001": "SMS_1", "85291230003": "SMS_90", "85291230004": "SMS_90", "85291230005": "SMS_8",
+			"85291230006": "SMS_91", "85291230007": "SMS_93",
+		})
+	})
+}

@@ -5,6 +5,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -49,18 +50,31 @@ func (d destination) allows(t *Template) bool {
 
 // matchFor is like matchOrFallBack, but prefers the templates that may go to d. If the text has
 // none of these, the result is its template for the other side, and the number is refused later.
+//
+// A code would lose its short validity with a catch-all of another class, and a promotion would reach
+// phones that have opted out.
 func (a *Account) matchFor(d destination, text string, opts template.Options) (template.Match, error) {
 	match, err := a.matchOrFallBack(text, opts)
 	best := a.templateByCode[match.Code]
 	if err != nil || d.allows(best) {
 		return match, err
 	}
-	opts.Allowed = a.TemplateSet.Narrow(opts.Allowed, func(code string) bool { return d.allows(a.templateByCode[code]) })
+	hasOwnTemplate := !isCatchAll(best.Text)
+	needsOwnClass := hasOwnTemplate && (isCode(best) || a.isPromotion(best))
+	opts.Allowed = a.TemplateSet.Narrow(opts.Allowed, func(code string) bool {
+		t := a.templateByCode[code]
+		bypassesClass := needsOwnClass && isCatchAll(t.Text) && t.Class != best.Class
+		return d.allows(t) && !bypassesClass
+	})
 	other, err := a.matchOrFallBack(text, opts)
 	t := a.templateByCode[other.Code]
-	hasOwnTemplate := !isCatchAll(best.Text)
 	if err != nil || !d.allows(t) || t == a.fallback && hasOwnTemplate {
 		return match, nil
 	}
 	return other, nil
+}
+
+// isCode reports whether t is for one-time codes. An urgent class can also be for alarms.
+func isCode(t *Template) bool {
+	return t.Class == configs.ClassOTP || t.ClassRules.Urgent && template.MentionsCode(t.Text)
 }
