@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -55,6 +56,11 @@ func newIncomingOwners(p *Policy, doc *configs.Policy) IncomingOwners {
 // An exact match in dest_codes wins, then the longest matching prefix. Otherwise the signature
 // decides, provided that only one account may use it.
 func (in *IncomingOwners) Find(dest, sign string) *Account {
+	return cmp.Or(in.claiming(dest), in.bySignature[sign])
+}
+
+// claiming returns the account whose dest_codes have the number dest, or nil.
+func (in *IncomingOwners) claiming(dest string) *Account {
 	if a := in.byNumber[dest]; a != nil {
 		return a
 	}
@@ -63,7 +69,13 @@ func (in *IncomingOwners) Find(dest, sign string) *Account {
 			return a
 		}
 	}
-	return in.bySignature[sign]
+	return nil
+}
+
+// isServiceNumber reports whether dest is an account's own number on the mainland, which a phone can
+// write to. Alibaba Cloud also reports codes that no phone has seen, such as 2493559.
+func (in *IncomingOwners) isServiceNumber(dest string) bool {
+	return strings.HasPrefix(dest, "106") && in.claiming(dest) != nil
 }
 
 // commonWords holds the opt-out and opt-in keywords that have the same meaning for every

@@ -45,7 +45,7 @@ func (c *Current) Assign(p *Policy, m *provider.IncomingMessage, at time.Time) (
 		if out, says := to.Owner.OptOutRule.Match(m.Text); says {
 			choose(to.Owner.SystemID, out)
 		}
-		if !to.Owner.repliesToSrcID() {
+		if !to.Owner.repliesToSrcID() || p.IncomingOwners.isServiceNumber(m.DestCode) {
 			return to, nil
 		}
 	}

@@ -124,7 +124,7 @@ func TestCMPPReportsKeepTheWindow(t *testing.T) {
 }
 
 func TestCMPPReplyGoesToItsSrcID(t *testing.T) {
-	s := startCMPP(t, []string{`a, incoming: {dest_codes: ["1069*"]}`, "b"})
+	s := startCMPP(t, []string{`a, incoming: {dest_codes: ["1069*", "77*"]}`, "b"})
 	c, other := s.login(cmpp.V2, "a"), s.login(cmpp.V2, "b")
 	send := func(c *cmppClient, source string) {
 		m, before := sms("hello", phone), len(c.reports)
@@ -142,10 +142,15 @@ func TestCMPPReplyGoesToItsSrcID(t *testing.T) {
 	send(c, "106900000011")
 	send(c, "106900000012")
 	check(phone, "2493559", "106900000012")
+	check(phone, "10681234", "106900000012") // No account claims this number.
 	send(other, "106800000013")
-	check(phone, "10691234", "106900000012")
+	check(phone, "7712", "106900000012")
+	check(phone, "10691234", "10691234")
 	check(phone, "106900000011", "106900000011")
-	check("13700000000", "10691234", "10691234")
+	check("13700000000", "7712", "7712")
+	send(c, "7701")
+	send(c, "7702")
+	check(phone, "7701", "7701")
 }
 
 func TestCMPPLongReplyComesTogether(t *testing.T) {
