@@ -74,22 +74,11 @@ func (v Value) SplitPhones(list, separators string) iter.Seq[string] {
 	if v.Format == URLEncoded && strings.Contains(separators, " ") {
 		separators += string(rawPlus)
 	}
-	isSeparator := func(r rune) bool { return strings.ContainsRune(separators, r) }
+	numbers := splitWithGaps(list, separators)
 	return func(yield func(string) bool) {
-		p := plusRule{
-			beginsWithPlus: strings.HasPrefix(v.urlencoded, "+"),
-			escapesCommas:  strings.Contains(strings.ToUpper(v.urlencoded), "%2C"),
-			escapesPlus:    strings.Contains(strings.ToUpper(v.urlencoded), "%2B"),
-		}
-		rest := list
-		for piece := range strings.FieldsFuncSeq(list, isSeparator) {
-			phone := strings.TrimSpace(piece)
-			if phone == "" {
-				continue
-			}
-			var gap string
-			gap, rest, _ = strings.Cut(rest, phone)
-			if phone = strings.ReplaceAll(phone, string(rawPlus), " "); p.needsPlus(gap, phone) {
+		p := newPlusRule(v.urlencoded, numbers)
+		for gap, phone := range numbers {
+			if p.needsPlus(gap, phone) {
 				phone = "+" + phone
 			}
 			if p.first == "" {
@@ -102,16 +91,70 @@ func (v Value) SplitPhones(list, separators string) iter.Seq[string] {
 	}
 }
 
-// A plusRule holds what a list shows about its caller.
+// splitWithGaps yields each number of a list after its gap, the text between it and the previous number.
+func splitWithGaps(list, separators string) iter.Seq2[string, string] {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(separators, r) }
+	return func(yield func(gap, phone string) bool) {
+		rest := list
+		for piece := range strings.FieldsFuncSeq(list, isSeparator) {
+			phone := strings.TrimSpace(piece)
+			if phone == "" {
+				continue
+			}
+			var gap string
+			gap, rest, _ = strings.Cut(rest, phone)
+			if !yield(gap, strings.ReplaceAll(phone, string(rawPlus), " ")) {
+				return
+			}
+		}
+	}
+}
+
+// finalBlanks returns the blanks and unescaped pluses at the end of a gap.
+func finalBlanks(gap string) string { return gap[len(strings.TrimRight(gap, " "+string(rawPlus))):] }
+
+// A plusRule holds what a list shows about its caller. In these examples, A and B fit both the
+// mainland and North America, and H is a number in Hong Kong:
+//
+//	list        numbers    because
+//	+A          +A         nothing shows that the plus is a blank
+//	+A,+B       +A +B      the list begins with "+1"
+//	A,+B        A B        the plus can be the blank of ", "
+//	A%20+B      A +B       the caller writes a blank as %20
+//	+A++B       +A +B      one plus separates, and the other one is a plus
+//	+A+B        A B        a plus separates, so the caller writes a blank that way
+//	+A%2C+B     A B        a caller that escapes a comma would escape a plus
+//	+A,%2BB     A +B       the caller escapes a plus
+//	+H+B        +H B       H cannot be on the mainland
 type plusRule struct {
 	beginsWithPlus bool
 	escapesCommas  bool
-	escapesPlus    bool   // so an unescaped "+" is a blank
-	first          string // the first number, once it is read
+	escapesPlus    bool
+	// startsWithBlank is true if the later numbers show that a "+" before the first one is a blank.
+	startsWithBlank bool
+	first           string // the first number, once it is read
 }
 
-// needsPlus reports whether a number has lost its "+". The gap is the text between it and the
-// previous number.
+func newPlusRule(urlencoded string, numbers iter.Seq2[string, string]) *plusRule {
+	p := &plusRule{
+		beginsWithPlus: strings.HasPrefix(urlencoded, "+"),
+		escapesCommas:  strings.Contains(strings.ToUpper(urlencoded), "%2C"),
+		escapesPlus:    strings.Contains(strings.ToUpper(urlencoded), "%2B"),
+	}
+	var count int
+	var plusSeparates, plusFollowsBlank bool
+	for gap := range numbers {
+		if count++; count > 1 {
+			blanks := finalBlanks(gap)
+			plusSeparates = plusSeparates || gap == string(rawPlus)
+			plusFollowsBlank = plusFollowsBlank || len(blanks) > 1 && blanks[len(blanks)-1] == rawPlus
+		}
+	}
+	p.startsWithBlank = count > 1 && (plusSeparates || p.escapesCommas) && !plusFollowsBlank
+	return p
+}
+
+// needsPlus reports whether a number has lost its "+".
 func (p *plusRule) needsPlus(gap, phone string) bool {
 	if len(phone) < minInternational || phone[0] <= '0' {
 		return false
@@ -120,16 +163,21 @@ func (p *plusRule) needsPlus(gap, phone string) bool {
 	if p.beginsWithPlus && !provider.IsMainlandMobile(phone) {
 		return true
 	}
-	blanks := gap[len(strings.TrimRight(gap, " "+string(rawPlus))):]
+	blanks := finalBlanks(gap)
 	isFirst := p.first == "" && gap == blanks
 	onlySeparates := !isFirst && (len(gap) == 1 || p.escapesCommas)
 	if p.escapesPlus || onlySeparates || !strings.ContainsRune(blanks, rawPlus) {
 		return false
 	}
 	digits := bareDigits(phone)
-	if !provider.IsMainlandMobile(digits) {
+	switch {
+	case !provider.IsMainlandMobile(digits):
 		return len(digits) > minInternational
+	case !nanp.Fits(digits):
+		return false
+	case isFirst:
+		return !p.startsWithBlank
 	}
 	writesBlanksOtherwise := strings.Contains(blanks, " ")
-	return nanp.Fits(digits) && (isFirst || writesBlanksOtherwise || continuesAbroad(p.first, len(blanks) > 1))
+	return writesBlanksOtherwise || continuesAbroad(p.first, len(blanks) > 1)
 }
