@@ -48,6 +48,7 @@ func (t *txn) accept(kind Kind, body []byte) (Result, error) {
 		if i < whole.end {
 			set = whole.chargesOfMember(t, set)
 		}
+		set = t.withUrgentCredit(set, &v, r)
 		if r.request != nil {
 			result.Items[i] = t.acceptRequest(r.request, raw, &v, set, open)
 		} else {

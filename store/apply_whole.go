@@ -41,7 +41,7 @@ func (t *txn) overLimit(r acceptReader, n int, shared *chargeSet) int {
 		if err != nil {
 			break // txn.accept reports the error
 		}
-		limits := shared
+		limits := t.withUrgentCredit(shared, &v, &r)
 		if r.request != nil && t.repeatedRequest(r.request, &v) != 0 {
 			limits = nil
 		} else if v.partsTimeout > 0 && v.concatenated() {
