@@ -52,6 +52,8 @@ func (b *backend) Bind(ctx context.Context, s *smpp.Session, req *smpp.Bind) (sm
 		opts.Window, opts.DeliverWindow = 2, 2
 	case "window10":
 		opts.Window = 10
+	case "nounbind":
+		opts.NoUnbind = true
 	case "bare":
 		opts.ErrorBody = smpp.ErrorBodyNone
 	}

@@ -44,7 +44,7 @@ type Options struct {
 	ResponseTimeout time.Duration // timeout for the ESME's response to a request
 	ErrorBody       ErrorBody     // body of the response to a failed submit_sm, data_sm or submit_multi
 	// NoUnbind makes a drain or a move close the connection without sending unbind. Some clients
-	// never connect again after an unbind.
+	// never connect again after an unbind. A move first waits for a pause in the submits.
 	NoUnbind bool
 }
 

@@ -10,6 +10,11 @@ const (
 	// moveIdleWait is how long MoveClients waits for a busy session to become idle.
 	moveIdleWait = 2 * time.Second
 	maxHeldBytes = maxShare // maximum total size of the requests in move.held
+
+	// With Options.NoUnbind, nothing tells the ESME to stop, and the close cuts off a submit that is on
+	// its way. So the session waits for a pause of movePause after a response, but at most movePauseWait.
+	movePause     = 200 * time.Millisecond
+	movePauseWait = 5 * time.Second
 )
 
 // MoveClients starts or stops moving the ESMEs to other servers. During a move, the server
@@ -40,6 +45,11 @@ type move struct {
 	over      bool // true after the unbind was answered or has timed out
 	held      []heldRequest
 	heldBytes int
+
+	// These fields are set while a session with Options.NoUnbind waits for a pause. The ticker is too
+	// coarse to find one.
+	pauseEnds  time.Time
+	pauseTimer *time.Timer
 }
 
 type heldRequest struct {
@@ -50,14 +60,39 @@ type heldRequest struct {
 // tickLocked starts the move when the session is idle, or after moveIdleWait.
 func (m *move) tickLocked(s *Session, elapsed time.Duration) {
 	if !s.srv.moving.Load() || s.draining {
-		m.waited = 0
+		m.waited, m.pauseTimer = 0, nil
 		return
 	}
-	if m.waited += elapsed; s.delivering == 0 && (s.inflight == 0 || m.waited >= moveIdleWait) {
+	if s.opts.NoUnbind && m.pauseTimer == nil {
+		m.pauseEnds = time.Now().Add(movePause)
+		m.pauseTimer = time.AfterFunc(movePause, s.closeIfPaused)
+	}
+	m.waited += elapsed
+	idle, limit := s.inflight == 0, moveIdleWait
+	if s.opts.NoUnbind {
+		idle, limit = idle && !time.Now().Before(m.pauseEnds), movePauseWait
+	}
+	if s.delivering == 0 && (idle || m.waited >= limit) {
 		s.draining, m.started = true, true
 		m.holding = !s.opts.NoUnbind // Without an unbind, the ESME reads a refusal.
 		s.room.Signal()
 	}
+}
+
+// restartPauseLocked begins the pause again, if the session waits for one.
+func (m *move) restartPauseLocked() {
+	if m.pauseTimer != nil {
+		m.pauseEnds = time.Now().Add(movePause)
+		m.pauseTimer.Reset(movePause)
+	}
+}
+
+// closeIfPaused is called by move.pauseTimer.
+func (s *Session) closeIfPaused() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.move.tickLocked(s, 0)
+	s.closeIfDrainedLocked()
 }
 
 // hold queues a request until move.release is called. It returns false if the request must be

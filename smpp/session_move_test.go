@@ -40,7 +40,9 @@ func (r moveRig) submitAfterUnbind() (probe smpp.Header) {
 
 // testMove calls Server.MoveClients and then runs play. Afterwards, the server must have no
 // sessions. The argument accepted is the expected number of accepted messages.
-func testMove(t *testing.T, accepted int, play func(moveRig)) {
+func testMove(t *testing.T, accepted int, play func(moveRig)) { testMoveOf(t, "test", accepted, play) }
+
+func testMoveOf(t *testing.T, systemID string, accepted int, play func(moveRig)) {
 	synctest.Test(t, func(t *testing.T) {
 		b, l := newBackend(), smpptest.NewListener()
 		server := smpp.NewServer(smpp.Config{Log: slog.New(slog.DiscardHandler)}, b)
@@ -50,7 +52,7 @@ func testMove(t *testing.T, accepted int, play func(moveRig)) {
 			t.Fatal(err)
 		}
 		r := moveRig{smpptest.New(t, conn), t, b}
-		r.MustBind(smpp.Transceiver, "test", "secret")
+		r.MustBind(smpp.Transceiver, systemID, "secret")
 		server.MoveClients(true)
 		play(r)
 		time.Sleep(5 * time.Second)
@@ -102,5 +104,53 @@ func TestMoveEndsSessionThatIsNeverIdle(t *testing.T) {
 		r.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
 		r.Respond(probe.Sequence, smpp.StatusOK, &smpp.EnquireLinkResp{})
 		answer()
+	})
+}
+
+// submitEvery submits count messages, each after a pause, and wants all of them accepted.
+func (r moveRig) submitEvery(pause time.Duration, count int) {
+	r.t.Helper()
+	for range count {
+		time.Sleep(pause)
+		r.submit()
+		r.wantResponse(smpp.StatusOK)
+	}
+}
+
+func (r moveRig) wantClosedAfter(want time.Duration) {
+	r.t.Helper()
+	began := time.Now()
+	r.ExpectClosed()
+	if got := time.Since(began); got != want {
+		r.t.Errorf("the connection was closed after %v, want %v", got, want)
+	}
+}
+
+func TestMoveWithoutUnbindWaitsForAPause(t *testing.T) {
+	testMoveOf(t, "nounbind", 20, func(r moveRig) {
+		r.submitEvery(190*time.Millisecond, 20)
+		r.wantClosedAfter(200 * time.Millisecond)
+	})
+}
+
+func TestPauseOfAMoveBeginsWithTheResponse(t *testing.T) {
+	testMoveOf(t, "nounbind", 2, func(r moveRig) {
+		r.backend.hold = true
+		for range 2 {
+			r.submit()
+			time.Sleep(2100 * time.Millisecond)
+			if err := r.backend.answer(1); err != nil {
+				r.t.Fatal(err)
+			}
+			r.wantResponse(smpp.StatusOK)
+		}
+		r.wantClosedAfter(200 * time.Millisecond)
+	})
+}
+
+func TestMoveWithoutUnbindEndsAfterFiveSeconds(t *testing.T) {
+	testMoveOf(t, "nounbind", 45, func(r moveRig) {
+		r.submitEvery(110*time.Millisecond, 45)
+		r.wantClosedAfter(50 * time.Millisecond)
 	})
 }
