@@ -170,7 +170,12 @@ func (b *bind) recordDeliveredLocked() (own bool) {
 	}
 	r.conn, r.after = b.batch.conn, len(b.batch.answers)
 	r.phone, r.validAddrs = b.run.texts.phoneIn(&b.deliv)
+	r.putOff = !b.mayOwnLocked(&r)
 	b.batch.receipts = append(b.batch.receipts, r)
+	return !r.putOff
+}
+
+func (b *bind) mayOwnLocked(r *receipt) bool {
 	if r.validAddrs && b.run.texts.hasUsed(r.phone) { // The response may be lost, or on its way.
 		return true
 	}

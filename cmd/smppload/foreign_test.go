@@ -30,8 +30,36 @@ func TestOnlyOwnReceiptsAreAcknowledged(t *testing.T) {
 		{"a reply", smpp.DeliverSM{SourceAddr: "13800000005", ShortMessage: "TD"}, false},
 	} {
 		b.deliv = tt.pdu
-		if own := b.recordDeliveredLocked(); own != tt.own {
-			t.Errorf("%s: acknowledged = %v, want %v", tt.name, own, tt.own)
+		b.batch.reset()
+		own := b.recordDeliveredLocked()
+		counted := len(b.batch.receipts) == 1 && !b.batch.receipts[0].putOff
+		if own != tt.own || counted != tt.own {
+			t.Errorf("%s: acknowledged = %v, counted = %v, want %v", tt.name, own, counted, tt.own)
+		}
+	}
+}
+
+func TestReceiptsThatWerePutOffAreNotCounted(t *testing.T) {
+	for _, tt := range []struct {
+		name                string
+		accepted            bool
+		putOff              []bool // for each copy of the receipt
+		received, duplicate uint64
+	}{
+		{"an earlier run's", false, []bool{true, true, true}, 0, 0},
+		{"an earlier run's, to a phone that this run uses later", false, []bool{true, false}, 0, 0},
+		{"its own, whose response came on another session meanwhile", true, []bool{true}, 1, 0},
+		{"its own, twice", true, []bool{false, false}, 1, 1},
+	} {
+		l, id := newLedger(nil, nil), parseMessageID("0000000001")
+		if tt.accepted {
+			l.matches.accept(id, 0, 0)
+		}
+		for _, putOff := range tt.putOff {
+			l.record(&batch{receipts: []receipt{{id: id, state: smpp.StateDelivered, putOff: putOff}}})
+		}
+		if m := &l.matches; m.receipted != tt.received || m.duplicates != tt.duplicate {
+			t.Errorf("%s: %d received and %d duplicates, want %d and %d", tt.name, m.receipted, m.duplicates, tt.received, tt.duplicate)
 		}
 	}
 }

@@ -66,6 +66,7 @@ type receipt struct {
 	idMismatch    bool   // the text and the TLVs have different message_ids
 	stateMismatch bool   // the text and the TLVs have different states
 	validAddrs    bool   // the addresses have the format that this load test uses
+	putOff        bool   // it got a temporary error, so the server offers it again
 	phone         uint64 // phone number without --dest-prefix (set only with validAddrs)
 	conn          uint32 // ID of the connection on which the receipt arrived
 	after         int    // number of responses that precede this receipt in its batch
@@ -95,6 +96,7 @@ func (b *batch) empty() bool {
 type ledger struct {
 	mu           sync.Mutex // guards the fields below
 	matches      receiptMatcher
+	putOff       map[messageID]receipt // receipts that got a temporary error, and are not counted
 	statuses     map[smpp.Status]uint64
 	states       map[smpp.MessageState]uint64 // number of receipts by state, including duplicates
 	latency      histogram                    // time from the scheduled send time to the submit_sm_resp
@@ -118,6 +120,7 @@ type ledger struct {
 func newLedger(c *receiptChecker, s *series) *ledger {
 	return &ledger{
 		matches:  newMatches(c != nil),
+		putOff:   make(map[messageID]receipt),
 		statuses: make(map[smpp.Status]uint64),
 		states:   make(map[smpp.MessageState]uint64),
 		checks:   c, series: s,
@@ -152,8 +155,7 @@ func (l *ledger) record(b *batch) {
 func (l *ledger) hasAccepted(id messageID) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	k, _ := l.matches.find(id)
-	return *k&^receiptMark != 0
+	return l.matches.hasAccepted(id)
 }
 
 // answersLocked records b.answers[from:to].
@@ -171,6 +173,10 @@ func (l *ledger) answersLocked(b *batch, from, to int) {
 			continue
 		}
 		ok++
+		if r, early := l.putOff[a.id]; early { // It is this run's after all, with wrong addresses.
+			delete(l.putOff, a.id)
+			l.countReceiptLocked(&r, b.now)
+		}
 		if l.matches.accept(a.id, a.at, a.key) {
 			if l.checks != nil {
 				l.checks.recordResponse(a.id, a.key, b.conn)
@@ -188,6 +194,15 @@ func (l *ledger) answersLocked(b *batch, from, to int) {
 }
 
 func (l *ledger) receiptLocked(r *receipt, now time.Duration) {
+	_, wasPutOff := l.putOff[r.id]
+	if (r.putOff || wasPutOff) && !l.matches.hasAccepted(r.id) {
+		l.putOff[r.id] = *r
+		return
+	}
+	l.countReceiptLocked(r, now)
+}
+
+func (l *ledger) countReceiptLocked(r *receipt, now time.Duration) {
 	l.states[r.state]++
 	if r.idMismatch {
 		l.idMismatches++

@@ -18,7 +18,7 @@
 // receipt must have an expected state. It must also have the addresses of the submit_sm, with
 // source and destination swapped. On a single connection, the submit_sm_resp must arrive before
 // the receipt. Each kind of error has its own counter. Incoming messages and the receipts of other
-// clients get a temporary error, so the server keeps them.
+// clients or runs get a temporary error, so the server keeps them. Such a receipt is not counted.
 //
 // With --reconnect, a broken session reconnects. The backoff grows from about 100 ms to 5 s.
 // Submits that had no response are counted as "unknown", because the server may have accepted

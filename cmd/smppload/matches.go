@@ -111,6 +111,12 @@ func (m *receiptMatcher) accept(id messageID, at time.Duration, p submitKey) boo
 	return true
 }
 
+// hasAccepted reports whether a submit_sm_resp had this id.
+func (m *receiptMatcher) hasAccepted(id messageID) bool {
+	k, _ := m.find(id)
+	return *k&^receiptMark != 0
+}
+
 // A match is the result of looking up a receipt's message_id.
 type match uint8
 
