@@ -183,16 +183,18 @@ func (t *testBinds) deliver(ctx context.Context, r *testReceipt) (done bool) {
 	}
 	_, open := c.sessions.Find(r.to.ID())
 	if !r.removed {
-		status, result := smpp.StatusOK, "delivered"
+		status := smpp.StatusOK
 		if !open {
-			status, result = smpp.StatusInvBndSts, "refused"
+			status = smpp.StatusInvBndSts
 		}
 		removal := &store.Delivered{Account: r.Account, Seqs: []uint64{r.Seq}, Statuses: []uint32{uint32(status)}, Detailed: c.node.Detailed(), Node: c.node.ID}
 		if !c.removeEntries(ctx, removal) {
 			return false
 		}
 		r.removed = true
-		c.metrics.receipt(result, c.node.Now().Sub(store.FromMillis(r.QueuedAt)))
+		if open { // No client has refused a dropped receipt, so it must raise no alert.
+			c.metrics.receipt("delivered", c.node.Now().Sub(store.FromMillis(r.QueuedAt)))
+		}
 	}
 	if !open {
 		return true

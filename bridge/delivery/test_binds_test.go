@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
 	"smppbridge/bridge/session"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -52,6 +54,9 @@ func TestClientGetsNoReceiptOfATest(t *testing.T) {
 		pass(time.Second)
 		if got, left := client.receipts(), len(r.outbox("any")); got != 0 || left != 0 {
 			t.Errorf("the client got %d receipts and %d still wait, want none", got, left)
+		}
+		if refused := testutil.ToFloat64(r.metrics.receipts.WithLabelValues("refused")); refused != 0 {
+			t.Errorf("%v receipts count as refused, want none", refused)
 		}
 		if written, _ := r.writtenBySession(ref, 0); written != 1 {
 			t.Error("other nodes still wait for an ended test bind")
