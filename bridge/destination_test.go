@@ -107,6 +107,7 @@ templates:
   - {code: SMS_6, class: notice, text: "丁${v}"}
   - {code: SMS_7, class: otp, text: "戊${v}"}
   - {code: SMS_8, class: international, text: "戊${v}"}
+  - {code: SMS_9, class: notice, text: "请勿泄露验证码${v}"}
   - {code: SMS_90, class: international, text: "${content}", vars: {content: {kind: free}}}
   - {code: SMS_91, class: otp, numbers: international, text: "${content}", vars: {content: {kind: free}}}
   - {code: SMS_92, class: otp, text: "${content}", vars: {content: {kind: free}}}
@@ -115,7 +116,7 @@ routes:
   - {name: main, endpoint: "127.0.0.1:1"}
 accounts:
   - {system_id: any, password_hash: "HASH", sign_name: 测试, opt_out: {classes: [survey]},
-     templates: [SMS_1, SMS_2, SMS_3, SMS_4, SMS_5, SMS_6, SMS_7, SMS_8, SMS_90]}
+     templates: [SMS_1, SMS_2, SMS_3, SMS_4, SMS_5, SMS_6, SMS_7, SMS_8, SMS_9, SMS_90]}
   - {system_id: cured, password_hash: "HASH", sign_name: 测试, templates: [SMS_1, SMS_90, SMS_91]}
   - {system_id: free, password_hash: "HASH", sign_name: 测试, templates: [SMS_92, SMS_93]}
 `
@@ -134,11 +135,12 @@ func TestCatchAllForAbroadKeepsTheRulesOfAClass(t *testing.T) {
 		e.accepted("告警1234", toPhone("+85291230003"))
 		e.accepted("丁1234", toPhone("+85291230004"))
 		e.accepted("戊1234", toPhone("+85291230005"))
+		e.accepted("请勿泄露验证码1234", toPhone("+85291230008"))
 		r.bind("cured", smpp.Transmitter).accepted("甲1234", toPhone("+85291230006"))
 		r.bind("free", smpp.Transmitter).accepted("己1234", toPhone("+85291230007"))
 		r.wantTemplates(map[string]string{
 			"13900130001": "SMS_1", "85291230003": "SMS_90", "85291230004": "SMS_90", "85291230005": "SMS_8",
-			"85291230006": "SMS_91", "85291230007": "SMS_93",
+			"85291230006": "SMS_91", "85291230007": "SMS_93", "85291230008": "SMS_90",
 		})
 	})
 }

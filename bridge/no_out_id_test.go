@@ -149,3 +149,32 @@ func TestLateRowOfTheFirstCallPreventsAThird(t *testing.T) {
 		wantValue(t, "calls", len(a.called()), 2)
 	}, func(c *Config) { c.Sender = a })
 }
+
+// The earlier leader's clock was ahead, so the call seems younger than its own row.
+func TestRowMayBeTheCallOfAnEarlierLeader(t *testing.T) {
+	a := &datedAPI{api: new(api)}
+	a.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} }
+	inRig(t, func(t *testing.T, r *rig) {
+		r.node.Ahead.Store(int64(90 * time.Second))
+		pass(2 * time.Second)
+		a.rowSent = time.Now()
+		r.bind("any", smpp.Transmitter).accepted("hello")
+		pass(time.Second)
+		r.stopRun()
+		r.node.Ahead.Store(0)
+		pass(time.Minute)
+
+		cfg := r.cfg
+		cfg.Registerer = nil
+		next, err := New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		r.stopped.Go(func() { _ = next.Run(ctx) }) // It ends with ctx.
+		defer r.stopped.Wait()
+		defer cancel()
+		pass(12 * time.Minute)
+		wantValue(t, "calls", len(a.called()), 1)
+	}, func(c *Config) { c.Sender = a })
+}

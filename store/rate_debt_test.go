@@ -87,3 +87,17 @@ func TestCodesProlongADebt(t *testing.T) {
 	h.now++
 	want("after the debt, codes have only the rate", codes, "+--")
 }
+
+func TestEachAccountHasItsOwnCredit(t *testing.T) {
+	h, otherRate := inDebt(t, urgentDebtVersion), perSecond(2)
+	otherRate.Key = "other rate"
+	h.offerWhole(otherRate, multi(strings.Split("0123456789", "")...))
+	codes := slices.Repeat(urgent(multi("1")...), 3)
+	h.offerEach([]Charge{perSecond(2)}, codes)
+	for i := range codes {
+		codes[i].Account = "other"
+	}
+	if got := h.offerEach([]Charge{otherRate}, codes); got != "++-" {
+		t.Errorf("the codes of a second account: accepted = %s, want ++-", got)
+	}
+}
