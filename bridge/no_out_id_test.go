@@ -87,10 +87,12 @@ func TestRowWithoutOutIDPreventsAResend(t *testing.T) {
 type datedAPI struct {
 	*api
 	rowSent time.Time // by the API's clock, which is always right
+	content string    // if not empty, the row's text; no other row then has an OutId
 }
 
 func (a *datedAPI) Find(context.Context, string, string, string, time.Time) (provider.Found, error) {
-	return provider.Found{WithoutOutID: &[]provider.SentSMS{{MinAge: time.Since(a.rowSent)}}}, nil
+	rows := []provider.SentSMS{{MinAge: time.Since(a.rowSent), Content: strings.TrimSpace(a.content)}, {Template: "SMS_OTHER"}}
+	return provider.Found{WithoutOutID: &rows, ListsOutIDs: a.content == ""}, nil
 }
 
 func TestOlderRowIsAnotherProgramsSMS(t *testing.T) {
@@ -99,17 +101,23 @@ func TestOlderRowIsAnotherProgramsSMS(t *testing.T) {
 		name          string
 		rowAge        time.Duration // at the first call
 		before, after time.Duration // how far the node's clock is ahead at the first call, and later
+		content       string
 		lost, calls   int
 	}{
 		{name: "31 s older", rowAge: 31 * s, lost: 1, calls: 2},
 		{name: "29 s older", rowAge: 29 * s, lost: 1, calls: 1},
+		{name: "older, with other values", rowAge: 31 * s, content: "【测试】bye", lost: 1, calls: 2},
+		{name: "newer, with other values", content: "【测试】bye", lost: 1, calls: 1},
+		{name: "our own, behind a gateway with our wrong clock", rowAge: 10 * m, content: "【测试】hello", lost: 1, calls: 1},
+		{name: "the same, but masked", rowAge: 10 * m, content: "【测试】*****", lost: 1, calls: 1},
+		{name: "the same, but without a text", rowAge: 10 * m, content: " ", lost: 1, calls: 1},
 		{name: "older than two lost calls", rowAge: 31 * s, lost: 2, calls: 3},
 		{name: "older, by a clock that is ahead", rowAge: 31 * s, before: 10 * m, after: 10 * m, lost: 1, calls: 2},
 		{name: "our own, by a clock that is ahead", before: 10 * m, after: 10 * m, lost: 1, calls: 1},
 		{name: "our own, and the clock is set back", before: 90 * s, lost: 1, calls: 1},
 		{name: "our own, and the machine was suspended", rowAge: 90 * s, after: 90 * s, lost: 1, calls: 1},
 	} {
-		a := &datedAPI{api: new(api)}
+		a := &datedAPI{api: new(api), content: tt.content}
 		a.send = func(c provider.Call) provider.Answer {
 			if len(a.called()) > tt.lost {
 				return goesWell(c)
@@ -176,5 +184,20 @@ func TestRowMayBeTheCallOfAnEarlierLeader(t *testing.T) {
 		defer cancel()
 		pass(12 * time.Minute)
 		wantValue(t, "calls", len(a.called()), 1)
+	}, func(c *Config) { c.Sender = a })
+}
+
+// A long message stores no values. It also waits here, so the row is newer than its acceptance.
+func TestOlderRowBeforeTheCallOfAScheduledLongText(t *testing.T) {
+	a := &datedAPI{api: new(api), content: "【测试】bye"}
+	a.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} }
+	inRig(t, func(t *testing.T, r *rig) {
+		pass(time.Second)
+		a.rowSent = time.Now().Add(time.Second)
+		e, later := r.bind("any", smpp.Transmitter), func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000000100000R" }
+		e.accepted("hel", udh8(1, 2, 1), later)
+		e.accepted("lo", udh8(1, 2, 2), later)
+		pass(7 * time.Minute)
+		wantValue(t, "calls", len(a.called()), 2)
 	}, func(c *Config) { c.Sender = a })
 }

@@ -50,8 +50,13 @@ func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun
 		call.after = begun.Add(-listedWithin)
 	}
 	var unnamed []provider.SentSMS
+	var listsOutIDs bool
 	found, err := c.find(ctx, routeName, detailQuery{phone: phone}, sendDays(begun, now), func(row *sendDetail, answered time.Time) bool {
-		if row != nil && tea.StringValue(row.OutId) == "" && mayDateFrom(row, begun, now) {
+		switch {
+		case row == nil:
+		case tea.StringValue(row.OutId) != "":
+			listsOutIDs = true
+		case mayDateFrom(row, begun, now):
 			sms := sentFrom(row)
 			sms.MinAge = minAge(row, answered, c.now())
 			unnamed = append(unnamed, sms)
@@ -59,7 +64,7 @@ func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun
 		return call.matches(row)
 	})
 	if err == nil && !found.Known && unnamed != nil {
-		found.WithoutOutID = &unnamed
+		found.WithoutOutID, found.ListsOutIDs = &unnamed, listsOutIDs
 	}
 	return found, err
 }
@@ -89,7 +94,7 @@ func mayDateFrom(row *sendDetail, begun, now time.Time) bool {
 // replace the answer's Date with its own, so the row must be that old by the local clock too.
 func minAge(row *sendDetail, answered, local time.Time) time.Duration {
 	sent := parseTime(tea.StringValue(row.SendDate))
-	if sent.IsZero() || answered.IsZero() {
+	if sent.IsZero() {
 		return 0
 	}
 	return max(min(answered.Sub(sent), local.Sub(sent)), 0)

@@ -299,6 +299,9 @@ func TestRowsWithoutOutID(t *testing.T) {
 		if err != nil || unnamed != tt.unnamed {
 			t.Errorf("%s: Find has %d rows without an OutId (%v), want %d", tt.name, unnamed, err, tt.unnamed)
 		}
+		if want := tt.name == "several"; got.ListsOutIDs != want {
+			t.Errorf("%s: ListsOutIDs = %v, want %v", tt.name, got.ListsOutIDs, want)
+		}
 		if got, err = c.FindBizID(t.Context(), "main", "1^0", testPhone, begun); err != nil || got.Known != tt.byBizID {
 			t.Errorf("%s: FindBizID = %+v, %v; want Known = %v", tt.name, got, err, tt.byBizID)
 		}

@@ -58,13 +58,8 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 // message's possible routes cannot be queried.
 func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Attempt) (found provider.Found, own bool, err error) {
 	pol := o.policy.Load()
-	m := it.Message
+	m := withTemplate(pol, it.Message)
 	acct := pol.Accounts[m.Account]
-	if m.TemplateCode == "" && acct != nil {
-		// Fill in the template. The error is ignored, because a message without a matching
-		// template cannot have been sent.
-		_, _ = acct.MatchJoined(&m)
-	}
 	var unasked error
 	since := min(a.Begun, it.Status.AcceptedAt)
 	for _, route := range routesToSearch(pol, a) {
@@ -109,6 +104,15 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 	return found, own, unasked
 }
 
+// withTemplate returns m with its template and values, which a long message does not store.
+func withTemplate(pol *policy.Policy, m store.Message) store.Message {
+	if acct := pol.Accounts[m.Account]; m.TemplateCode == "" && acct != nil {
+		// The error is ignored, because a message without a matching template cannot have been sent.
+		_, _ = acct.MatchJoined(&m)
+	}
+	return m
+}
+
 // routesToSearch returns all routes of the policy. It adds the attempt's route if the policy no
 // longer has that route.
 func routesToSearch(pol *policy.Policy, a *store.Attempt) []string {
@@ -119,17 +123,19 @@ func routesToSearch(pol *policy.Policy, a *store.Attempt) []string {
 	return routes
 }
 
-// carries reports whether an SMS has the template and all parameter values of m. Spaces are
-// ignored, because the API may change them.
+// carries reports whether an SMS has the template and all parameter values of m.
 func carries(s *provider.SentSMS, m *store.Message) bool {
-	if m.TemplateCode == "" || s.Template != m.TemplateCode {
-		return false
-	}
+	return m.TemplateCode != "" && s.Template == m.TemplateCode && hasValues(s.Content, m)
+}
+
+// hasValues reports whether a text has all known parameter values of m. Spaces are ignored, because
+// the API may change them.
+func hasValues(content string, m *store.Message) bool {
 	var params map[string]string
 	if json.Unmarshal([]byte(m.Params), &params) != nil {
 		return true
 	}
-	text := withoutSpaces(s.Content)
+	text := withoutSpaces(content)
 	for _, value := range params {
 		if !strings.Contains(text, withoutSpaces(value)) {
 			return false

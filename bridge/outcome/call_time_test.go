@@ -19,6 +19,10 @@ func TestAgeIsKnownOnlyForOwnStamps(t *testing.T) {
 		if age, known := s.maxAge(own); !known || age != time.Minute {
 			t.Errorf("this leader's stamp: age = %v, known = %v; want a minute", age, known)
 		}
+		s.begin()
+		if _, known := s.maxAge(own); known {
+			t.Error("the age of a stamp from this node's earlier leadership counts as known")
+		}
 		if _, known := s.maxAge(earlier); known {
 			t.Error("the age of an earlier leader's stamp counts as known")
 		}

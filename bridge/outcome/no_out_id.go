@@ -3,6 +3,7 @@ package outcome
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"smppbridge/bridge/policy"
@@ -16,7 +17,8 @@ import (
 //   - If the call's BizId is known, the provider is asked again with that id.
 //   - Otherwise, a row whose template and time fit the call may be the call. The message is then
 //     not sent again (see facts.mayBeListed).
-//   - A row that is clearly older than the message's first call is another program's SMS.
+//   - A row that is clearly older than the message's first call is another program's SMS, if its
+//     values or the other rows confirm that.
 
 // olderThanCall is the margin by which a row must precede a call. It covers the differences between
 // the clocks of the provider's servers.
@@ -29,7 +31,9 @@ func (o *Outcomes) findAttempt(ctx context.Context, pol *policy.Policy, a *store
 	if err != nil || found.WithoutOutID == nil {
 		return found, err
 	}
-	return o.findAmong(ctx, pol, a, phone, *found.WithoutOutID)
+	among, err := o.findAmong(ctx, pol, a, phone, *found.WithoutOutID)
+	among.ListsOutIDs = found.ListsOutIDs
+	return among, err
 }
 
 // findAmong looks for an attempt that none of the given rows names.
@@ -58,10 +62,21 @@ func (o *Outcomes) askUncertain(ctx context.Context, pol *policy.Policy, q *quer
 		firstCall = q.Status.AcceptedAt
 	}
 	callAge, known := o.stamps.maxAge(firstCall)
-	mayBeOurs := func(s provider.SentSMS) bool { return mayBeCall(&s, a.Template) && s.MinAge <= callAge+olderThanCall }
-	if known && !slices.ContainsFunc(*q.found.WithoutOutID, mayBeOurs) {
+	m := withTemplate(pol, q.Message)
+	mayBeOurs := func(s provider.SentSMS) bool {
+		isOlder := known && s.MinAge > callAge+olderThanCall
+		// A gateway with the node's wrong clock makes our own row seem older.
+		isConfirmed := q.found.ListsOutIDs || showsOtherValues(&s, &m)
+		return mayBeCall(&s, a.Template) && !(isOlder && isConfirmed)
+	}
+	if !slices.ContainsFunc(*q.found.WithoutOutID, mayBeOurs) {
 		q.found.WithoutOutID = nil
 	}
+}
+
+// showsOtherValues reports whether a row's text lacks a value of m. An empty or masked text shows nothing.
+func showsOtherValues(s *provider.SentSMS, m *store.Message) bool {
+	return s.Content != "" && !strings.Contains(s.Content, "**") && !hasValues(s.Content, m)
 }
 
 // mayBeCall reports whether a row lacks an OutId, and can stem from a call with the given

@@ -172,6 +172,8 @@ type Found struct {
 	// WithoutOutID is set if Known is false, but the provider lists SMS of that time without an
 	// OutId. One of them may be the call. The pointer keeps Found comparable.
 	WithoutOutID *[]SentSMS
+	// ListsOutIDs can be set with WithoutOutID. It is true if other SMS in the answer have an OutId.
+	ListsOutIDs bool
 }
 
 // A BizIDFinder is a Sender that can also find a call by the provider's id. The bridge uses it if
