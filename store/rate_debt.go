@@ -3,14 +3,15 @@ package store
 import "slices"
 
 // A list that is larger than the burst leaves the account's rate with a debt, which can last for
-// minutes. One-time codes cannot wait so long. So a single urgent message may borrow too. A second
-// bucket holds these messages to the account's rate, and each of them adds to the debt.
+// minutes. One-time codes cannot wait so long. So a second bucket with the same rate counts the
+// single urgent messages meanwhile. They do not add to the debt, which would keep other messages out
+// for as long as codes come.
 
 // urgentDebtVersion is the cluster version from which a debt lets urgent messages pass.
 const urgentDebtVersion = 7
 
 // withUrgentCredit returns the limits for the message v, which r has just read. They differ from set
-// only if the message may borrow. It charges no meter, and does not advance r.
+// only if the message passes a debt. It charges no meter, and does not advance r.
 func (t *txn) withUrgentCredit(set *chargeSet, v *messageView, r *acceptReader) *chargeSet {
 	if set == nil || v.flags&flagUrgent == 0 || t.meta.clusterVersion < urgentDebtVersion {
 		return set
@@ -19,12 +20,10 @@ func (t *txn) withUrgentCredit(set *chargeSet, v *messageView, r *acceptReader) 
 	if i < 0 || !t.meter(set.charges[i].Key).waitsForDebt(&set.charges[i], t.at) || !isSingle(v, *r) {
 		return set
 	}
-	rate := set.charges[i]
-	credit := t.meter("urgent-in-debt/" + string(v.account))
-	if credit.room(&rate, t.at) > t.at {
-		return set
-	}
-	return &chargeSet{charges: append(slices.Clip(set.charges), rate), counters: append(slices.Clip(set.counters), credit), ratePassed: true}
+	credit := *set
+	credit.counters = slices.Clone(set.counters)
+	credit.counters[i] = t.meter("urgent-in-debt/" + string(v.account))
+	return &credit
 }
 
 // waitsForDebt reports whether the rate c has no room, and its last charge has left a debt.

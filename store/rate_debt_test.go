@@ -69,7 +69,7 @@ func TestWholeOfOneCodePassesADebt(t *testing.T) {
 	}
 }
 
-func TestCodesProlongADebt(t *testing.T) {
+func TestCodesDoNotProlongADebt(t *testing.T) {
 	h, rate := inDebt(t, urgentDebtVersion), []Charge{perSecond(2)}
 	codes := slices.Repeat(urgent(multi("1")...), 3)
 	want := func(name string, messages []Message, want string) {
@@ -82,8 +82,9 @@ func TestCodesProlongADebt(t *testing.T) {
 	h.restart()
 	h.now += 500
 	want("half a second later", codes, "+--")
-	h.now += 5499
-	want("just before the three codes are paid for", multi("2"), "-")
+	h.now += 3999
+	want("a notice before the first new token", multi("2"), "-")
+	want("a code at that time", codes[:1], "+")
 	h.now++
 	want("after the debt, codes have only the rate", codes, "+--")
 }
