@@ -114,7 +114,7 @@ func splitWithGaps(list, separators string) iter.Seq2[string, string] {
 func finalBlanks(gap string) string { return gap[len(strings.TrimRight(gap, " "+string(rawPlus))):] }
 
 // A plusRule holds what a list shows about its caller. In these examples, A and B fit both the
-// mainland and North America, and H is a number in Hong Kong:
+// mainland and North America, N fits only North America, and H is in Hong Kong:
 //
 //	list        numbers    because
 //	+A          +A         nothing shows that the plus is a blank
@@ -125,6 +125,7 @@ func finalBlanks(gap string) string { return gap[len(strings.TrimRight(gap, " "+
 //	+A+B        A B        a plus separates, so the caller writes a blank that way
 //	+A%2C+B     A B        a caller that escapes a comma would escape a plus
 //	+A,%2BB     A +B       the caller escapes a plus
+//	+A+N        +A +N      the list has North American numbers
 //	+H+B        +H B       H cannot be on the mainland
 type plusRule struct {
 	beginsWithPlus bool
@@ -142,16 +143,22 @@ func newPlusRule(urlencoded string, numbers iter.Seq2[string, string]) *plusRule
 		escapesPlus:    strings.Contains(strings.ToUpper(urlencoded), "%2B"),
 	}
 	var count int
-	var plusSeparates, plusFollowsBlank bool
-	for gap := range numbers {
+	var plusSeparates, plusFollowsBlank, hasAmerican bool
+	for gap, phone := range numbers {
 		if count++; count > 1 {
 			blanks := finalBlanks(gap)
 			plusSeparates = plusSeparates || gap == string(rawPlus)
 			plusFollowsBlank = plusFollowsBlank || len(blanks) > 1 && blanks[len(blanks)-1] == rawPlus
+			hasAmerican = hasAmerican || isOnlyAmerican(bareDigits(phone))
 		}
 	}
-	p.startsWithBlank = count > 1 && (plusSeparates || p.escapesCommas) && !plusFollowsBlank
+	p.startsWithBlank = count > 1 && (plusSeparates || p.escapesCommas) && !plusFollowsBlank && !hasAmerican
 	return p
+}
+
+// isOnlyAmerican reports whether a number has North America's country code, and cannot be on the mainland.
+func isOnlyAmerican(digits string) bool {
+	return len(digits) == 11 && strings.HasPrefix(digits, "12") && nanp.Fits(digits)
 }
 
 // needsPlus reports whether a number has lost its "+".
