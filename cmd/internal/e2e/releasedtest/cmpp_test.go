@@ -10,6 +10,7 @@ import (
 // A cmppClient plays the cases of a CMPP account.
 type cmppClient struct {
 	*cmpp.Client
+	account   string
 	responses chan *cmpp.Response // closed when the connection ends
 	got       *record
 }
@@ -17,7 +18,7 @@ type cmppClient struct {
 func dialCMPP(n *node, account string, version cmpp.Version, got *record) cmppClient {
 	n.t.Helper()
 	n.smppctl("key", "cmpp", account)
-	m := cmppClient{cmpp.NewClient(n.dial(n.cmpp), version), make(chan *cmpp.Response, 1), got}
+	m := cmppClient{cmpp.NewClient(n.dial(n.cmpp), version), account, make(chan *cmpp.Response, 1), got}
 	must(n.t, m.Login(account, password))
 	go m.read() // It ends with the connection.
 	return m
@@ -45,7 +46,7 @@ func (m cmppClient) read() {
 }
 
 func (m cmppClient) addDeliver(d cmpp.Deliver) {
-	line := fmt.Sprintf("from %s to %s, TP_udhi %d, Msg_Fmt %d: ", d.Phone, d.Dest, d.UDHI, d.Format)
+	line := fmt.Sprintf("for %s: from %s to %s, TP_udhi %d, Msg_Fmt %d: ", m.account, d.Phone, d.Dest, d.UDHI, d.Format)
 	r := d.Report
 	if r == nil {
 		m.got.add(caseOf(d.Phone), fact{kind: otherReply}, line+fmt.Sprintf("%q", withoutReference(d.Text)))

@@ -68,7 +68,7 @@ type stored struct {
 // messages that wait for the end of a pause.
 func fill(t *testing.T, old build) *stored {
 	t.Helper()
-	s := &stored{node: newNode(t, old.version, dataPolicy), writer: old}
+	s := &stored{node: newNode(t, old.version, dataPolicy, false), writer: old}
 	s.start(old)
 	// From here on, the account can only come from the data.
 	daemontest.WriteFile(t, s.path("policy.yaml"), strings.Replace(s.policy, "system_id: shop", "system_id: other", 1))

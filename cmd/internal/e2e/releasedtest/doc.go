@@ -3,9 +3,17 @@
 //
 //	names_test.go, go_names_test.go  no released name is gone
 //	data_test.go                     the data of each release open whole
-//	behaviour_test.go                an old node and a new node treat the same traffic alike
-//	traffic_test.go, texts_test.go   that traffic
+//	behaviour_test.go                an old node and a new node treat the same scenes alike
+//	play_test.go, compare_test.go    how a scene is played, and how its results are judged
 //	intended_test.go                 the list of intended differences
+//
+// These files have the scenes:
+//
+//	traffic_test.go, texts_test.go  everyday traffic: protocols, texts and numbers
+//	catch_alls_test.go              a catch-all template for each side, and opt-outs
+//	dest_codes_test.go              replies to numbers that accounts claim
+//	lists_test.go                   lists of numbers in the dialects, also at a low rate
+//	lost_calls_test.go              lost calls and refused batches, beside another program's SMS
 //
 // The old programs are the reference, so no expected result is stored.
 package releasedtest

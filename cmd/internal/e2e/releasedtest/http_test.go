@@ -55,12 +55,13 @@ func (a apiClient) sendRequest(c *testCase) (method, path, media, body string) {
 		if c.form == kannelList {
 			query.Set("to", c.to+" "+c.secondPhone())
 		}
-		return "GET", "/cgi-bin/sendsms?" + query.Encode(), "", ""
+		return "GET", "/cgi-bin/sendsms?" + c.encode(query, "to"), "", ""
 	case jasmin:
 		return "POST", "/send", form, url.Values{"username": {a.account}, "password": {password}, "to": {c.to}, "content": {c.text}}.Encode()
 	case ownDialect:
 		text, _ := smpp.EncodeText(smpp.DataCodingDefault, smpp.AlphabetGBK, c.text) // An empty text is a case, too.
-		return "POST", "/sms.aspx", form, url.Values{"account": {a.account}, "password": {password}, "mobile": {c.to}, "content": {text}}.Encode()
+		values := url.Values{"account": {a.account}, "password": {password}, "mobile": {c.to}, "content": {text}}
+		return "POST", "/sms.aspx", form, c.encode(values, "mobile")
 	case formBody:
 		return "POST", send, form, url.Values{"phone": {c.to}, "content": {c.text}, "ref": {fmt.Sprint("order-", c.number)}}.Encode()
 	case multipartBody:
@@ -78,6 +79,15 @@ func (a apiClient) sendRequest(c *testCase) (method, path, media, body string) {
 	}
 	text, _ := json.Marshal(fields) // This cannot fail for these types.
 	return "POST", send, "application/json", string(text)
+}
+
+// encode encodes a form. If the case has a list, that list is the value of phoneField, octet for octet.
+func (c *testCase) encode(form url.Values, phoneField string) string {
+	if c.list == "" {
+		return form.Encode()
+	}
+	form.Del(phoneField)
+	return form.Encode() + "&" + phoneField + "=" + c.list
 }
 
 func (a apiClient) query(c *testCase, step string) {

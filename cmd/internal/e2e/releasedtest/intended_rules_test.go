@@ -11,7 +11,7 @@ import (
 type difference struct {
 	reason  string
 	last    string // the last release with the old behaviour; the entry also holds for earlier ones
-	kind    kind
+	kinds   []kind
 	upgrade string             // words from the line in upgrade.md that tells the users
 	applies func(outcome) bool // selects the affected cases
 }
@@ -29,8 +29,8 @@ func newIntendedList(t *testing.T, releases []build) *intendedList {
 	t.Helper()
 	l := &intendedList{releases, map[string]bool{}}
 	for _, d := range intended {
-		if d.reason == "" || d.kind == "" || d.upgrade == "" || d.applies == nil || l.index(d.last) < 0 {
-			t.Fatalf("the intended difference %q needs all its fields, and a compared release in last", d.reason)
+		if d.reason == "" || len(d.kinds) == 0 || d.upgrade == "" || d.applies == nil || l.index(d.last) < 0 {
+			t.Fatalf("the intended difference %q needs all its fields, and a release in last", d.reason)
 		}
 	}
 	return l
@@ -43,7 +43,7 @@ func (l *intendedList) index(commit string) int {
 // reasonFor returns the reason of the entry that allows a difference from a release, or "".
 func (l *intendedList) reasonFor(commit string, k kind, o outcome) string {
 	for _, d := range intended {
-		if d.kind == k && l.index(commit) <= l.index(d.last) && d.applies(o) {
+		if slices.Contains(d.kinds, k) && l.index(commit) <= l.index(d.last) && d.applies(o) {
 			l.used[d.reason] = true
 			return d.reason
 		}

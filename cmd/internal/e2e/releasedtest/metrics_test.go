@@ -49,7 +49,7 @@ func compareMetrics(t *testing.T, old build, before scraped, now *node) {
 	released := slices.Concat(old.declaredMetrics(t), slices.Collect(maps.Keys(before)))
 	slices.Sort(released)
 	released = slices.Compact(released)
-	declared := workingTree().declaredMetrics(t)
+	declared := now.build.declaredMetrics(t)
 	var gone []string
 	complete := func() bool { // Some metrics appear after the first round of a background task.
 		after := now.metrics()

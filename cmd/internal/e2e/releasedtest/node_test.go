@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
 )
@@ -33,26 +31,28 @@ type node struct {
 	t      *testing.T
 	dir    string
 	policy string
-	sim    *aliyunsim.Server
+	sim    *simulator
 
 	smpp, cmpp, api, http string // addresses
 
 	build   build
 	process *os.Process   // nil before the first start
 	ended   chan struct{} // closed when the process has ended
+	exit    int           // the process's exit code, once it has ended
 	log     daemontest.Log
 }
 
 // newNode writes a configuration that a release with this cluster version can read. In the
-// policy, it replaces HASH and SIMULATOR.
-func newNode(t *testing.T, version int, policy string) *node {
+// policy, it replaces HASH and SIMULATOR. With noOutIDs, the provider names no call in its rows
+// and reports.
+func newNode(t *testing.T, version int, policy string, noOutIDs bool) *node {
 	t.Helper()
 	n := &node{t: t, dir: t.TempDir()}
 	var callback, cluster string
 	for _, addr := range []*string{&n.smpp, &n.cmpp, &n.api, &n.http, &callback, &cluster} {
 		*addr = daemontest.FreeAddr(t)
 	}
-	n.sim = newSimulator(t, policy, "http://"+callback+"/callback/"+daemontest.CallbackSecret)
+	n.sim = newSimulator(t, policy, "http://"+callback+"/callback/"+daemontest.CallbackSecret, noOutIDs)
 	config := fmt.Sprintf(`node_id: n1
 data_dir: %s
 smpp: {listen: %q, response_timeout: 2m, write_timeout: 2m, bind_timeout: 2m, enquire_link: 10m}
@@ -70,55 +70,13 @@ callback:
 	if version >= firstWithCMPP {
 		config += fmt.Sprintf("cmpp: {listen: %q}\n", n.cmpp)
 	}
-	fill := strings.NewReplacer("HASH", daemontest.HashOf(t, password), "SIMULATOR", daemontest.ServeSimulator(t, n.sim))
+	fill := strings.NewReplacer("HASH", daemontest.HashOf(t, password), "SIMULATOR", n.sim.addr)
 	n.policy = fill.Replace(policy)
 	daemontest.WriteFile(t, n.path("smppbridged.yaml"), config)
 	daemontest.WriteFile(t, n.path("policy.yaml"), n.policy)
-	daemontest.WriteFile(t, n.path("key"), "sim-key\n"+daemontest.SimSecret+"\n")
+	daemontest.WriteFile(t, n.path("key"), simKey+"\n"+daemontest.SimSecret+"\n")
 	t.Cleanup(func() { n.stop(os.Kill) })
 	return n
-}
-
-// newSimulator returns a provider that has approved the policy's templates. It takes any values,
-// so that its ledger shows all that a node sends.
-func newSimulator(t *testing.T, policy, callback string) *aliyunsim.Server {
-	t.Helper()
-	var approved struct {
-		Signatures []string
-		Templates  []struct{ Code, Text, Class string }
-	}
-	must(t, yaml.Unmarshal([]byte(policy), &approved))
-	account := aliyunsim.Account{Name: "customer", Keys: []aliyunsim.Key{{ID: "sim-key", Secret: daemontest.SimSecret}}}
-	for _, name := range approved.Signatures {
-		account.Signs = append(account.Signs, aliyunsim.Sign{Name: name})
-	}
-	kinds := map[string]aliyunsim.TemplateType{
-		"otp": aliyunsim.TypeCode, "notice": aliyunsim.TypeNotice,
-		"promotion": aliyunsim.TypePromotion, "international": aliyunsim.TypeInternational,
-	}
-	for _, a := range approved.Templates {
-		variables := map[string]aliyunsim.Variable{}
-		os.Expand(a.Text, func(name string) string {
-			variables[name] = aliyunsim.Variable{Attribute: aliyunsim.AttributeAny, Min: 1, Max: 1000}
-			return ""
-		})
-		account.Templates = append(account.Templates,
-			aliyunsim.Template{Code: a.Code, Content: a.Text, Type: kinds[a.Class], Variables: variables, MaxContent: 1100})
-	}
-	retries := daemontest.RetryEvery(time.Second, 100)
-	sim, err := aliyunsim.New(aliyunsim.Config{
-		Accounts:     []aliyunsim.Account{account},
-		ReportURL:    callback + "/smsreport",
-		IncomingURL:  callback + "/smsup",
-		Reports:      aliyunsim.ReportConfig{Timeout: patience, Retries: retries},
-		Incoming:     aliyunsim.IncomingConfig{Timeout: patience, Retries: retries},
-		SkipURLCheck: true,
-		Limits:       aliyunsim.Limits{Off: true},
-		QPS:          map[string]int{"*": -1},
-		ForgetAfter:  -1,
-	})
-	must(t, err)
-	return sim
 }
 
 func (n *node) path(name string) string { return filepath.Join(n.dir, name) }
@@ -133,6 +91,7 @@ func (n *node) start(b build) {
 	go func() {
 		defer close(n.ended)
 		_ = process.Wait() // The log tells why a node has ended.
+		n.exit = process.ProcessState.ExitCode()
 	}()
 	n.await("the node is ready", func() bool {
 		var cluster struct{ Version int }

@@ -18,6 +18,7 @@ type kind string
 
 const (
 	notSent       kind = "sent before, but not now"
+	optOutIgnored kind = "a promotion to a phone that has opted out, which was refused before"
 	otherContent  kind = "another template or other values"
 	otherAddress  kind = "another phone number or signature"
 	otherResponse kind = "another status or response"
@@ -27,6 +28,8 @@ const (
 	otherWebhook  kind = "another webhook event"
 	otherQuery    kind = "another answer to a query or cancellation"
 	otherValidity kind = "another send time or validity"
+	otherExit     kind = "another exit code"
+	otherDrain    kind = "another result of a drain"
 )
 
 // A fact is something that a client or the provider has seen of a case.
@@ -38,6 +41,8 @@ type fact struct {
 type facts map[fact]string
 
 func (f facts) sent() string { return f[fact{kind: otherContent}] }
+
+func (f facts) sentOnce() bool { return f.sent() != "" && !strings.Contains(f.sent(), " | ") }
 
 // A record collects the facts of all cases on one node, by the number of the case.
 type record struct {
@@ -89,6 +94,9 @@ func (r *record) addValue(number int, f fact, value any) {
 
 func (r *record) addLedger(ledger []aliyunsim.Entry) {
 	for _, e := range ledger {
+		if e.Params == otherValues { // Another program has sent it.
+			continue
+		}
 		var values map[string]string
 		if json.Unmarshal([]byte(e.Params), &values) == nil { // The order and the escapes do not matter.
 			sorted, _ := json.Marshal(values) // This cannot fail for strings.

@@ -37,7 +37,7 @@ func (r response) id() string {
 func dialSMPP(n *node, account string, bind smpp.BindType, version byte, got *record) *esme {
 	n.t.Helper()
 	e := &esme{conn: n.dial(n.smpp), responses: make(chan response, 1)}
-	go e.read(got) // It ends with the connection.
+	go e.read(account, got) // It ends with the connection.
 	e.bound = e.ask(&smpp.Bind{Type: bind, SystemID: account, Password: password, InterfaceVersion: version})
 	if e.bound.status != smpp.StatusOK {
 		n.t.Fatalf("%s: bind of %s: %v", n.build.dir, account, e.bound)
@@ -53,7 +53,7 @@ func (n *node) dial(addr string) net.Conn {
 	return conn
 }
 
-func (e *esme) read(got *record) {
+func (e *esme) read(account string, got *record) {
 	defer close(e.responses)
 	for frames := smpp.NewReader(e.conn, smpp.MaxPDU); ; {
 		h, body, err := frames.Next()
@@ -63,7 +63,7 @@ func (e *esme) read(got *record) {
 		var m smpp.DeliverSM
 		switch {
 		case h.ID == smpp.DeliverSMID && m.Decode(body) == nil:
-			got.addDelivery(m)
+			got.addDelivery(account, m)
 			e.write(h.Sequence, &smpp.DeliverSMResp{})
 		case h.ID == smpp.EnquireLinkID:
 			e.write(h.Sequence, &smpp.EnquireLinkResp{})
@@ -93,7 +93,7 @@ var (
 	finalDate   = regexp.MustCompile(`\x00\d{13}(\d\d[+-]\x00)`)
 )
 
-func (r *record) addDelivery(m smpp.DeliverSM) {
+func (r *record) addDelivery(account string, m smpp.DeliverSM) {
 	k := otherReply
 	if m.ESMClass&smpp.ESMClassReceipt != 0 {
 		k = otherReceipt
@@ -106,7 +106,7 @@ func (r *record) addDelivery(m smpp.DeliverSM) {
 		line += fmt.Sprintf(" %v=%q", tag, value)
 	}
 	m.ShortMessage, m.TLVs = "", ""
-	r.add(caseOf(m.SourceAddr), fact{kind: k}, fmt.Sprintf("%s, fields %v", line, m))
+	r.add(caseOf(m.SourceAddr), fact{kind: k}, fmt.Sprintf("for %s: %s, fields %v", account, line, m))
 }
 
 // withoutReference removes the reference number from the header of a part.

@@ -1,6 +1,9 @@
 package releasedtest
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Texts that other lists and cases refer to.
 const (
@@ -9,6 +12,10 @@ const (
 	couponText = "您有一张50元优惠券，快来使用吧！拒收请回复R"
 	abroadText = "Your parcel P-77 has arrived."
 	usText     = "Your ride 7ABC123 is here."
+
+	fetchText      = "您的快递已到东门驿站，请及时领取。"
+	codeAbroadText = "Your verification code is AB12CD."
+	saleAbroadText = "All shoes are 30% off this week."
 )
 
 // templateTexts fit a template of testdata/policy.yaml, or nearly.
@@ -61,10 +68,14 @@ var freeTexts = []string{
 	strings.Repeat("机房巡检正常，", 30) + "确认码 583920",
 }
 
-// Endings that both 1e6acb86 and f47a028e know as an opt-out notice, or that are none.
-var oldEndings = []string{
-	"", "。", "！", "。拒收请回复R", "，退订回T", " 回复TD退订", "(退订请回复N)", ". Reply STOP to opt out", " https://t.cn/A6x9", "（客服95555）",
-}
+// promotionTexts are the beginnings of the policies' promotions.
+var promotionTexts = []string{"您有一张50元优惠券", "会员日全场8折", saleAbroadText}
+
+// optOutEndings are an opt-out notice for both 1e6acb86 and f47a028e.
+var optOutEndings = []string{"。拒收请回复R", "，退订回T", " 回复TD退订", "(退订请回复N)", ". Reply STOP to opt out"}
+
+// oldEndings also has endings that are no such notice.
+var oldEndings = slices.Concat([]string{"", "。", "！"}, optOutEndings, []string{" https://t.cn/A6x9", "（客服95555）"})
 
 // newOptOutEndings count as an opt-out notice only since f47a028e, at least in some places of a text.
 var newOptOutEndings = []string{

@@ -23,7 +23,7 @@ const (
 // An account has one client, so the order of its submits and the receiver of its receipts are fixed.
 type account struct {
 	name, protocol string
-	keys           string        // of the policy; without "templates", it may use all but SMS_ANY
+	keys           string        // of the policy; without "templates", it may use all but the catch-alls
 	alphabet       smpp.Alphabet // as in keys
 	cases          func(*traffic)
 }
@@ -39,8 +39,8 @@ const (
 	httpKeys   = fallback + ", bind: {types: [http]}"
 )
 
-// accounts is the whole traffic. To play more, add an account at the end or extend a list of texts.
-var accounts = []account{
+// everydayAccounts try the protocols, texts and numbers. To play more, add an account at the end or extend a list of texts.
+var everydayAccounts = []account{
 	{name: "plain", protocol: smpp34, cases: everyEnding(templateTexts, false)},
 	{name: "plain33", protocol: smpp33, cases: mixed},
 	{name: "pair", protocol: pair34, cases: mixed},
@@ -93,82 +93,6 @@ func (a *account) existsAt(version int) bool {
 	return version >= firstWithCMPP || a.isSMPP() || a.protocol == httpAPI
 }
 
-// A testCase is one text on its way to a phone.
-type testCase struct {
-	number  int
-	account *account
-	to      string
-	text    string
-	ending  string // the end of text, if it comes from a list of endings
-	form    string
-	coding  coding
-	fields  smpp.SubmitSM // further fields
-
-	optedOut  bool   // the phone has opted out before
-	failure   string // the provider's refusal (isv.*), or the carrier's code
-	cancelled bool   // the message is scheduled, and is cancelled while it waits
-	reply     string // what the phone answers
-	overLimit bool   // a limit has room for only some of its phones
-	repeated  bool   // the client submits it again at the end
-}
-
-// alwaysCompared reports whether the case is about more than an SMS that is sent.
-func (c *testCase) alwaysCompared() bool { return c.cancelled || c.failure != "" }
-
-func (c *testCase) String() string {
-	s := fmt.Sprintf("account %s, %s, to %q: %q as %s", c.account.name, c.account.protocol, c.to, c.text, c.form)
-	if c.account.isSMPP() {
-		f := c.fields
-		s += fmt.Sprintf(", TON %d, data_coding %#x, validity %q", f.DestAddrTON, c.coding.dataCoding, f.ValidityPeriod)
-	}
-	if c.coding.alphabet != smpp.AlphabetUCS2 {
-		s += fmt.Sprintf(", octets %+.40q", c.octets())
-	}
-	if c.optedOut {
-		s += ", the phone has opted out"
-	}
-	return s
-}
-
-func (c *testCase) secondPhone() string { return phone("1380", c.number) }
-
-// A coding is a data_coding, and the alphabet in which the client writes.
-type coding struct {
-	dataCoding byte
-	alphabet   smpp.Alphabet
-}
-
-var ucs2 = coding{8, smpp.AlphabetUCS2}
-
-// hasClass reports whether the data_coding names the default alphabet with a message class.
-func (c coding) hasClass() bool { return c.dataCoding&0xFC == 0x10 || c.dataCoding&0xFC == 0xF0 }
-
-func (a *account) codings() []coding {
-	all := []coding{ucs2, {0, a.alphabet}, {15, smpp.AlphabetGBK}}
-	if a.isSMPP() {
-		all = append(all, coding{1, smpp.AlphabetASCII}, coding{3, smpp.AlphabetLatin1}, coding{0x18, smpp.AlphabetUCS2},
-			coding{0x11, a.alphabet}, coding{0xF1, a.alphabet}, coding{0x10, smpp.AlphabetGSM7})
-	}
-	return all
-}
-
-// octets returns the encoded text, or "" if the alphabet lacks a character.
-func (c *testCase) octets() string {
-	octets, _ := smpp.EncodeText(smpp.DataCodingDefault, c.coding.alphabet, c.text)
-	return octets
-}
-
-// parts cuts the encoded text into two or more parts.
-func (c *testCase) parts() []string {
-	octets := c.octets()
-	parts, _ := smpp.Split(smpp.DataCodingDefault, c.coding.alphabet, octets, min(len(octets)/2+4, 132)) // The text is valid.
-	return parts
-}
-
-func (c *testCase) partHeader(total, seq byte) string {
-	return string([]byte{5, 0, 3, byte(c.number), total, seq})
-}
-
 // traffic builds the cases. They depend only on the seed.
 type traffic struct {
 	random  *rand.Rand
@@ -176,7 +100,7 @@ type traffic struct {
 	cases   []*testCase
 }
 
-func newTraffic(seed uint64) []*testCase {
+func newTraffic(seed uint64, accounts []account) []*testCase {
 	g := traffic{random: rand.New(rand.NewPCG(seed, 0))}
 	for i := range accounts {
 		g.account = &accounts[i]
@@ -254,6 +178,7 @@ const (
 	national = nationalPrefix + "#"
 	doubtful = doubtfulPrefix + "#"
 	with86   = "86" + national
+	hongKong = "+8525#"
 )
 
 var (
@@ -327,7 +252,7 @@ func replies(g *traffic) {
 	}
 	for _, reply := range []string{"TD", "回T退订", "好的", "ok 50€ [yes]", strings.Repeat("很长的回复", 30)} {
 		c := g.add(couponText)
-		c.reply, c.repeated = reply, true
+		c.reply, c.replyTo, c.repeated = reply, destCode, true
 	}
 }
 
