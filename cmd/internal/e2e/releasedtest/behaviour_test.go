@@ -34,6 +34,8 @@ var scenes = []*scene{
 	{name: "lost_calls", policy: "neighbours.yaml", accounts: lostCallAccounts, before: otherProgramSends, steps: inRounds},
 	{name: "no_OutIds", policy: "neighbours.yaml", accounts: lostAnswerAccounts, noOutIDs: true, steps: inRounds},
 	{name: "refused_batches", policy: "neighbours.yaml", accounts: batchAccounts, before: otherProgramSends, steps: inBatches},
+	{name: "drain", policy: "neighbours.yaml", accounts: drainAccounts, steps: inSituations},
+	{name: "scripts", policy: "neighbours.yaml", accounts: scriptAccounts, before: prepareScripts, steps: inSituations},
 }
 
 func TestBehaviour(t *testing.T) {

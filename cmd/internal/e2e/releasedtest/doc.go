@@ -14,6 +14,8 @@
 //	dest_codes_test.go              replies to numbers that accounts claim
 //	lists_test.go                   lists of numbers in the dialects, also at a low rate
 //	lost_calls_test.go              lost calls and refused batches, beside another program's SMS
+//	drain_test.go                   a drain with busy clients
+//	scripts_test.go                 the exit codes of commands
 //
 // The old programs are the reference, so no expected result is stored.
 package releasedtest

@@ -111,6 +111,23 @@ var intended = []difference{
 			return isFirst && !o.abroad && o.text == usText
 		},
 	},
+	{
+		reason:  "a drain waits until a CMPP client pauses",
+		last:    "a7228404",
+		kinds:   []kind{otherDrain},
+		upgrade: "a CMPP client's pause",
+		applies: func(o outcome) bool { return o.account.isCMPP() && o.now[fact{kind: otherDrain}] == noLoss },
+	},
+	{
+		reason:  "the receipts of an earlier run do not fail smppload",
+		last:    "a7228404",
+		kinds:   []kind{otherExit},
+		upgrade: "earlier runs",
+		applies: func(o outcome) bool {
+			succeeds := o.now[fact{kind: otherExit}] == "exit code 0"
+			return succeeds && strings.HasSuffix(o.situation.name, afterInterruption)
+		},
+	},
 }
 
 // replyMoved reports whether a reply is the same as before, except for the number that it is addressed to.

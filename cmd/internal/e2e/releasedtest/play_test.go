@@ -91,6 +91,13 @@ func inRounds(r *run) {
 	r.addFormsOfIDs()
 }
 
+// inSituations plays one situation after the other, so each finds what the earlier ones have left.
+func inSituations(r *run) {
+	for _, c := range r.cases {
+		r.got.add(c.number, fact{kind: c.situation.kind}, c.situation.play(r))
+	}
+}
+
 // policyAt returns the scene's policy with the accounts that a release of this cluster version understands.
 func (s *scene) policyAt(t *testing.T, version int) string {
 	t.Helper()
