@@ -99,7 +99,7 @@ console-test: build $(AXE)
 $(AXE):
 	npm install --prefix $(BIN)/axe-$(AXE_VERSION) --no-save --ignore-scripts --no-audit --no-fund axe-core@$(AXE_VERSION)
 
-# RELEASEDFLAGS="-run Behaviour -seed 2" plays only the traffic, and mixes it differently.
+# RELEASEDFLAGS="-run Behaviour -seed 2" plays only the traffic, and mixes it differently; cmd/MAINTAINING.md has more flags.
 released: history build $(RELEASES:%=$(BIN)/released/%/smppbridged)
 	@out=$$($(GOTEST) -count=1 -v -parallel 6 ./cmd/internal/e2e/releasedtest -bin $(abspath $(BIN)) $(RELEASEDFLAGS) 2>&1); status=$$?; \
 		printf '%s\n' "$$out" | grep -vE '^=== |^ +--- PASS'; exit $$status
