@@ -31,9 +31,9 @@ var scenes = []*scene{
 	{name: "dest_codes", policy: "neighbours.yaml", accounts: destCodeAccounts, steps: inRounds},
 	{name: "lists", policy: "neighbours.yaml", accounts: listAccounts, steps: inRounds},
 	{name: "rate", policy: "neighbours.yaml", accounts: rateAccounts, steps: inRounds},
-	{name: "lost_calls", policy: "neighbours.yaml", accounts: lostCallAccounts, before: otherProgramSends, steps: inRounds},
-	{name: "no_OutIds", policy: "neighbours.yaml", accounts: lostAnswerAccounts, noOutIDs: true, steps: inRounds},
-	{name: "refused_batches", policy: "neighbours.yaml", accounts: batchAccounts, before: otherProgramSends, steps: inBatches},
+	{name: "lost-calls", policy: "neighbours.yaml", accounts: lostCallAccounts, before: otherProgramSends, steps: inRounds},
+	{name: "no-OutIds", policy: "neighbours.yaml", accounts: lostAnswerAccounts, noOutIDs: true, steps: inRounds},
+	{name: "refused-batches", policy: "neighbours.yaml", accounts: batchAccounts, before: otherProgramSends, steps: inBatches},
 	{name: "drain", policy: "neighbours.yaml", accounts: drainAccounts, steps: inSituations},
 	{name: "scripts", policy: "neighbours.yaml", accounts: scriptAccounts, before: prepareScripts, steps: inSituations},
 }
