@@ -39,7 +39,9 @@ func newPolicy() *configs.Policy {
 	}}
 }
 
-func TestVerdictsFollowTheAnswersOfTheAPI(t *testing.T) {
+// newAPI starts a simulator with three cloud accounts. It returns a client that uses the key.
+func newAPI(t *testing.T, key *keyFile) (*aliyunsim.Server, *aliyun.Client) {
+	t.Helper()
 	account := func(name string, signs ...aliyunsim.Sign) aliyunsim.Account {
 		return aliyunsim.Account{Name: name, Keys: []aliyunsim.Key{{ID: name, Secret: "right"}}, Signs: signs}
 	}
@@ -52,14 +54,19 @@ func TestVerdictsFollowTheAnswersOfTheAPI(t *testing.T) {
 		t.Fatal(err)
 	}
 	server := httptest.NewServer(sim.Handler())
-	defer server.Close()
-	key := new(keyFile)
+	t.Cleanup(server.Close)
 	api, err := aliyun.New(aliyun.Config{Routes: []aliyun.Route{
 		{Name: "main", Endpoint: strings.TrimPrefix(server.URL, "http://"), Plain: true, Credentials: key, Workers: 1, Timeout: time.Minute},
 	}})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return sim, api
+}
+
+func TestVerdictsFollowTheAnswersOfTheAPI(t *testing.T) {
+	key := new(keyFile)
+	sim, api := newAPI(t, key)
 	policy := newPolicy()
 	m := newMonitor(key, api, policy)
 	outage := aliyunsim.Fault{Kind: aliyunsim.FaultHTML502, Action: "*"}
@@ -106,6 +113,34 @@ func TestVerdictsFollowTheAnswersOfTheAPI(t *testing.T) {
 	policy.Routes = nil
 	if m.tryRoutes(t.Context(), m.isDue); len(m.faultyRoutes()) > 0 {
 		t.Error("a route that has left the policy still makes the node unfit")
+	}
+}
+
+func TestMemberIsFit(t *testing.T) {
+	for _, tt := range []struct {
+		name       string
+		try        []string
+		secret     string
+		mayLead    bool
+		otherFault bool
+		want       bool
+	}{
+		{name: "its key works", try: []string{"main"}, secret: "right", mayLead: true, want: true},
+		{name: "its key is refused", try: []string{"main"}, secret: "wrong", mayLead: true},
+		{name: "it may not lead", try: []string{"main"}, secret: "right"},
+		{name: "it was not asked to try", secret: "right", mayLead: true},
+		{name: "its key for another route is refused", try: []string{"main"}, secret: "right", mayLead: true, otherFault: true},
+	} {
+		key := &keyFile{"own", tt.secret}
+		_, api := newAPI(t, key)
+		m := newMonitor(key, api, newPolicy())
+		m.MayLead = func() bool { return tt.mayLead }
+		if tt.otherFault {
+			m.record(t.Context(), probe{route: "other"}, keyRefused, nil)
+		}
+		if got := m.Answer(t.Context(), Request{Try: tt.try}).Fit; got != tt.want {
+			t.Errorf("%s: fit = %t, want %t", tt.name, got, tt.want)
+		}
 	}
 }
 
