@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/session"
+	"smppbridge/store"
 )
 
 // Three sessions have many submissions waiting. Then a fourth session adds a single one, which
@@ -119,5 +120,27 @@ func TestBusyQueueDoesNotGrow(t *testing.T) {
 	}
 	if l.length != 10 || cap(l.bySession[s].list) > 16*maxGroup {
 		t.Errorf("got %d waiting submissions and capacity %d, want 10 and a bounded capacity", l.length, cap(l.bySession[s].list))
+	}
+}
+
+// Groups can be committed in any order, so a session has parts in only one of them.
+func TestOnlyPartsWaitForEarlierParts(t *testing.T) {
+	s, other := new(session.Session), new(session.Session)
+	part := store.Message{Segment: store.Segment{Total: 2}}
+	for _, tt := range []struct {
+		name string
+		next *submission
+		want bool
+	}{
+		{"a part of the same session", &submission{session: s, message: part}, false},
+		{"a whole message of the same session", &submission{session: s}, true},
+		{"a part of another session", &submission{session: other, message: part}, true},
+	} {
+		var l fairQueue
+		l.begin([]*submission{{session: s, message: part}})
+		l.add(tt.next)
+		if got := l.anyReady(); got != tt.want {
+			t.Errorf("%s: ready = %t, want %t", tt.name, got, tt.want)
+		}
 	}
 }

@@ -1,0 +1,31 @@
+package accept
+
+import (
+	"testing"
+
+	"smppbridge/bridge/refusal"
+)
+
+func TestDetailNamesTheLengthOfAMistypedNumber(t *testing.T) {
+	const tenDigits = "the number has 10 digits, but a mainland mobile number has 11"
+	badNumber := refusal.NumberNotAllowed
+	for _, tt := range []struct {
+		name   string
+		reason refusal.Reason
+		phone  string
+		want   string
+	}{
+		{"a digit is missing", badNumber, "1380013800", tenDigits},
+		{"a digit is missing after the country code", badNumber, "861380013800", tenDigits},
+		{"the refusal is not about the number", refusal.Draining, "1380013800", ""},
+		{"the length is right", badNumber, "13800138000", ""},
+		{"a number of another country", badNumber, "4915112345678", ""},
+		{"a service number", badNumber, "12306", ""},
+		{"a single digit", badNumber, "1", ""},
+		{"the record may have cut the number", badNumber, "13800138000138001380", ""},
+	} {
+		if got := refusalDetail(tt.reason, tt.phone, nil); got != tt.want {
+			t.Errorf("%s: detail = %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
