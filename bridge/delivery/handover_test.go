@@ -9,7 +9,8 @@ import (
 // decodeInFlight reads another node's list of deliveries in progress. It must refuse a
 // malformed list.
 func TestDecodeInFlight(t *testing.T) {
-	for _, bad := range [][]byte{nil, {}, {2}, {0, 0}, {1, 2}, make([]byte, 10+8*maxHandoverEntries)} {
+	tooLong := inFlightAnswer(make([]uint64, maxHandoverEntries+1))
+	for _, bad := range [][]byte{nil, {}, {2}, {0, 0}, {1, 2}, tooLong} {
 		if _, _, err := decodeInFlight(bad); !errors.Is(err, errBadRequest) {
 			t.Errorf("answer with %d bytes: err = %v, want errBadRequest", len(bad), err)
 		}

@@ -39,6 +39,7 @@ routes:
 accounts:
   - {system_id: any, password_hash: "HASH", sign_name: 测试}
   - {system_id: acked, password_hash: "HASH", sign_name: 测试, ack: submitted}
+  - {system_id: spread, password_hash: "HASH", sign_name: 测试, receipt: {any_bind: true}}
 `
 
 // newCourier returns a Courier and its session registry. Both use a new store that contains
@@ -126,6 +127,18 @@ func inRigAt(t *testing.T, version uint64, f func(*testing.T, *rig)) {
 			running.Wait()
 		}()
 		f(t, r)
+	})
+}
+
+// inStoppedRig runs f as a subtest, in fake time. The Courier does not run and the rig has no
+// server, so f calls each step itself.
+func inStoppedRig(t *testing.T, name string, f func(*testing.T, *rig)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			c, _ := newCourier(t)
+			f(t, &rig{Courier: c, t: t, cluster: c.node.Cluster.(*statetest.Cluster)})
+		})
 	})
 }
 

@@ -44,3 +44,10 @@ func TestMailboxWithPendingWorkIsNotIdle(t *testing.T) {
 		}
 	}
 }
+
+func TestMailboxWithoutAReceiverIsIdle(t *testing.T) {
+	c, _ := newCourier(t)
+	if !c.isIdle(newMailbox(c, "any")) {
+		t.Error("isIdle = false, want true")
+	}
+}

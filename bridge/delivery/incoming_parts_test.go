@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -76,6 +77,32 @@ func TestIncomingAvoidsEscape(t *testing.T) {
 		m, _ := incomingForm{alphabet: tt.alphabet}.deliverSM(&store.Receipt{Text: tt.text}, 0)
 		if got, _ := smpp.DecodeText(m.DataCoding, tt.alphabet, m.ShortMessage); got != tt.text || m.DataCoding != tt.coding {
 			t.Errorf("text = %q, data_coding = %d; want %q and %d", got, m.DataCoding, tt.text, tt.coding)
+		}
+	}
+}
+
+func TestCMPPGetsEveryTextInUCS2(t *testing.T) {
+	m, _ := cmppForms(&policy.Account{}).incoming.deliverSM(&store.Receipt{Text: "ok"}, 0)
+	if m.DataCoding != smpp.DataCodingUCS2 {
+		t.Errorf("data_coding = %d, want UCS-2", m.DataCoding)
+	}
+}
+
+func TestRemainingPartsGoToTheSameBind(t *testing.T) {
+	working, silent, closed := &receiver{}, &receiver{silent: maxTimeouts}, &receiver{}
+	for _, tt := range []struct {
+		name     string
+		first    *receiver // has accepted the first part
+		want     bool
+		wantPart int
+	}{
+		{"the bind works", working, true, 1},
+		{"the bind does not answer", silent, false, 0},
+		{"the bind has closed", closed, false, 0},
+	} {
+		p := pending{receiver: tt.first, part: 1}
+		if got := p.pinned([]*receiver{working, silent}); got != tt.want || p.part != tt.wantPart {
+			t.Errorf("%s: pinned = %t at part %d, want %t at part %d", tt.name, got, p.part, tt.want, tt.wantPart)
 		}
 	}
 }

@@ -1,10 +1,13 @@
 package delivery
 
 import (
+	"strings"
 	"testing"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 // An ESME replies to an incoming message by submitting to that message's source_addr. The reply
@@ -17,6 +20,33 @@ func TestIncomingSourceCanBeAnswered(t *testing.T) {
 			if got, err := policy.NormalizePhone(source.Addr, source.TON, country); err != nil || got != phone {
 				t.Errorf("country_code %s, TON %d, address %s: NormalizePhone = %q, %v; want %s", country, source.TON, source.Addr, got, err, phone)
 			}
+		}
+	}
+}
+
+func TestDestinationOfAnIncomingMessage(t *testing.T) {
+	const code, source = "0042", "10690001"
+	overSMPP := configs.Account{}
+	overCMPP := configs.Account{Protocol: configs.ProtocolCMPP}
+	withWebhook := configs.Account{Protocol: configs.ProtocolCMPP, Webhook: "http://127.0.0.1:1"}
+	for _, tt := range []struct {
+		name     string
+		account  configs.Account
+		destCode string // from the provider
+		source   string // of the SMS that the phone answers
+		want     string
+	}{
+		{"SMPP", overSMPP, code, source, code},
+		{"SMPP, the provider names no code", overSMPP, "", source, source},
+		{"SMPP, the code is too long", overSMPP, strings.Repeat("1", maxIncomingAddr+1), source, source},
+		{"CMPP", overCMPP, code, source, source},
+		{"CMPP, the message answers no SMS", overCMPP, code, "", code},
+		{"CMPP with a webhook", withWebhook, code, source, code},
+	} {
+		to := policy.Assignment{Owner: &policy.Account{Account: tt.account}, Source: store.Address{Addr: tt.source}}
+		it := incomingItem(&to, &provider.IncomingMessage{Phone: upPhone, DestCode: tt.destCode})
+		if it.Dest.Addr != tt.want {
+			t.Errorf("%s: destination = %q, want %q", tt.name, it.Dest.Addr, tt.want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 // A pickyESME answers a deliver_sm without optional parameters with one status, and any other
@@ -138,4 +139,33 @@ func TestRefusedReceiptOutlivesItsBind(t *testing.T) {
 		pass(5 * time.Second)
 		next.expect(t, 1, "", twoTags)
 	})
+}
+
+// A refusal shows that a bind needs the parameters only if the bridge has left some out.
+func TestOnlyAStrippedReceiptIsRepeatedWithParameters(t *testing.T) {
+	for _, tt := range []struct {
+		name  string
+		entry store.Receipt
+		tlvs  bool // the account's setting
+		want  bool
+	}{
+		{"a receipt", failed(), true, true},
+		{"a receipt of an account without parameters", failed(), false, false},
+		{"an incoming message", store.Receipt{Incoming: true, Text: "hello"}, true, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.receivePicky(0x33, smpp.StatusInvOptParStream, smpp.StatusOK)
+				to, m := r.newestReceiver(), newMailbox(r.Courier, "any")
+				m.round = 1
+				if !m.send(to, forms{receipt: receiptForm{text: true, tlvs: tt.tlvs}}, &pending{Receipt: tt.entry}) {
+					t.Fatal("the bind has no room")
+				}
+				pass(time.Second)
+				if m.takeResponses(); to.needsTLVs != tt.want {
+					t.Errorf("the bind needs the parameters = %t, want %t", to.needsTLVs, tt.want)
+				}
+			})
+		})
+	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/session"
+	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
 
@@ -126,4 +128,92 @@ func TestRemovedEntriesAreNotReadAgain(t *testing.T) {
 			t.Errorf("delivered receipts at the end = %d, want %d", got, n)
 		}
 	})
+}
+
+func TestMailboxLoadsOnlyItsOwnEntries(t *testing.T) {
+	c, _ := newCourier(t)
+	binds := []store.Bind{{Node: "n1", Receives: true}, {Node: "n2", Receives: true}}
+	for _, tt := range []struct {
+		name       string
+		phase      phase
+		acceptedBy string
+		want       int
+	}{
+		{"an entry of this node", owning, "n1", 1},
+		{"an entry of another node", owning, "n2", 0},
+		{"this node is still catching up", catchingUp, "n1", 0},
+	} {
+		m := newMailbox(c, "any")
+		m.ownership.update(binds)
+		m.ownership.phase, m.ownership.byOrigin = tt.phase, true
+		m.addEntry(&store.Receipt{Origin: store.Origin{Node: tt.acceptedBy, Incarnation: 1}})
+		if len(m.held) != tt.want {
+			t.Errorf("%s: %d entries are loaded, want %d", tt.name, len(m.held), tt.want)
+		}
+	}
+}
+
+func TestBindThatMovesChangesTheOwners(t *testing.T) {
+	var o ownership
+	o.update([]store.Bind{{Node: "n2", Receives: true}})
+	if gone := o.update([]store.Bind{{Node: "n3", Receives: true}}); !gone || !has(o.nodes, "n3") {
+		t.Errorf("a node has gone = %t, owners = %v; want true and n3", gone, o.nodes)
+	}
+}
+
+// A cutOff is a cluster whose leader cannot be reached.
+type cutOff struct{ state.Cluster }
+
+func (cutOff) InTouch() bool { return false }
+
+// A node that may have lost its entries to other nodes must catch up before it delivers again.
+func TestOwnerGivesUp(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(*rig, *mailbox)
+		want   phase
+	}{
+		{"not without a cause", func(*rig, *mailbox) {}, owning},
+		{"its receiver has reconnected", func(_ *rig, m *mailbox) {
+			m.removeReceiver(m.receivers.all[0].Session)
+			m.addReceiver(new(session.Session))
+		}, catchingUp},
+		{"the account has got a webhook", func(r *rig, _ *mailbox) {
+			r.policy.Load().Accounts["any"].Webhook = "http://127.0.0.1:1"
+		}, absent},
+		{"the leader has removed its bind", func(r *rig, _ *mailbox) {
+			r.apply(&store.BindClose{Node: "n1", Incarnation: 1, Session: 1})
+		}, absent},
+		{"its process was stalled", func(*rig, *mailbox) { pass(2 * maxContactGap) }, catchingUp},
+		{"it cannot reach the leader", func(r *rig, _ *mailbox) {
+			r.node.Cluster = cutOff{r.cluster}
+			pass(2 * maxContactGap)
+		}, absent},
+	} {
+		inStoppedRig(t, tt.name, func(t *testing.T, r *rig) {
+			r.bindElsewhere("n1", "any", 1)
+			m := newMailbox(r.Courier, "any")
+			m.addReceiver(new(session.Session))
+			m.updateOwnership()
+			pass(0) // The node catches up.
+			if m.updateOwnership(); m.ownership.phase != owning {
+				t.Fatalf("phase at the start = %d, want owning", m.ownership.phase)
+			}
+			tt.change(r, m)
+			if m.updateOwnership(); m.ownership.phase != tt.want {
+				t.Errorf("phase = %d, want %d", m.ownership.phase, tt.want)
+			}
+		})
+	}
+}
+
+// Each change of the epoch costs one read of the store for every waiting entry.
+func TestUnchangedBindsKeepTheEpoch(t *testing.T) {
+	var o ownership
+	binds := []store.Bind{{Node: "n1", Receives: true}}
+	o.update(binds)
+	before := o.epoch
+	if o.update(binds); o.epoch != before {
+		t.Errorf("epoch = %d, want %d", o.epoch, before)
+	}
 }

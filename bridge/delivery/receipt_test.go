@@ -90,3 +90,15 @@ func TestReceiptForm(t *testing.T) {
 		})
 	}
 }
+
+func TestReceiptsWithoutANetworkError(t *testing.T) {
+	for name, r := range map[string]store.Receipt{
+		"failed without a code":      {Ending: store.EndUndeliverable, Err: "000"},
+		"the code needs three bytes": {Ending: store.EndUndeliverable, Err: "70000"},
+		"delivered with a code":      {Ending: store.EndDelivered, Err: "001"},
+	} {
+		if code, ok := networkError(&r); ok {
+			t.Errorf("%s: network_error_code = %x, want none", name, code)
+		}
+	}
+}

@@ -69,3 +69,43 @@ func TestClientGetsNoReceiptOfATest(t *testing.T) {
 		}
 	})
 }
+
+// Each process counts its sessions from the start, so a client's session can have had the id of
+// a test bind.
+func TestTestBindClaimsOnlyReceiptsOfThisProcess(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		_, own := r.bindTest()
+		pass(0)
+		otherNode, beforeRestart := own, own
+		otherNode.Node = "n2"
+		beforeRestart.Incarnation--
+		for _, tt := range []struct {
+			name   string
+			origin store.Origin
+			want   bool
+		}{
+			{"the test bind", own, true},
+			{"another node", otherNode, false},
+			{"this node before a restart", beforeRestart, false},
+			{"a phone", store.Origin{}, false},
+		} {
+			if got := r.tests.claim(&store.Receipt{Origin: tt.origin}) != nil; got != tt.want {
+				t.Errorf("a message from %s: claimed = %t, want %t", tt.name, got, tt.want)
+			}
+		}
+	})
+}
+
+func TestOtherNodesWaitBrieflyAfterATestBindEnds(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		test, origin := r.bindTest()
+		test.conn.Close()
+		pass(holdOtherNodesFor - time.Second)
+		if !r.tests.holdsOtherNodes(origin.Session) {
+			t.Error("other nodes may deliver the receipts of a test bind that has just ended")
+		}
+		if r.tests.holdsOtherNodes(origin.Session + 1) {
+			t.Error("other nodes must wait for a session that is no test bind")
+		}
+	})
+}
