@@ -1,10 +1,12 @@
 package dispatch
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
@@ -171,6 +173,55 @@ func dueBefore(t *testing.T, by, within time.Duration) {
 		pass(within)
 		if got := callsOf(r.planRound(64)); !strings.Contains(got, "SMS_3:1") {
 			t.Errorf("after %v: calls = %q, want them to include SMS_3:1", within, got)
+		}
+	})
+}
+
+// The search for a route's waiting messages ends where the unread messages begin.
+func TestNewMessagesAreNotSearchedForAnotherRoute(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.accept("mixed", "知hello", 3)
+		r.setRunning("part", 4)
+		r.planRound(64)
+		const newer = 300
+		r.accept("mixed", "批hello", newer)
+		r.setRunning("part", 0)
+		if dr := r.planRound(64); len(dr.calls) != 3+4 || dr.reads >= 2*newer {
+			t.Errorf("calls = %d, messages read = %d; want 7 and fewer than %d", len(dr.calls), dr.reads, 2*newer)
+		}
+	})
+}
+
+func TestMessageIsNeitherSentNorAProbe(t *testing.T) {
+	for name, block := range map[string]func(*rig, store.Number){
+		"expired":                         func(*rig, store.Number) { pass(time.Hour) },
+		"its template is paused":          func(r *rig, _ store.Number) { r.pause(policy.PauseTemplate, "SMS_2") },
+		"it waits for a newer message":    func(r *rig, n store.Number) { r.planner.newest.held[n] = time.Now().Add(newestHold) },
+		"from a backup, but due after it": func(r *rig, n store.Number) { r.planner.unchecked = r.status(n).DueAt },
+	} {
+		for _, circuit := range []circuitState{circuitClosed, circuitHalfOpen} {
+			inRigWith(t, name+", circuit "+circuit.String(), rigPolicy, func(t *testing.T, r *rig) {
+				n := r.acceptTo("main", "知hello", 1)
+				pass(time.Second)
+				r.recordCall(n, store.Outcome{Kind: store.OutcomeRetry})
+				r.stateOf("a1").circuit.state = circuit
+				block(r, n)
+				if got := callsOf(r.planRound(64)); got != "" {
+					t.Errorf("calls = %q, want none", got)
+				}
+			})
+		}
+	}
+}
+
+func TestLaneGetsOnlyItsShare(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		numbers := r.accept("main", "知hello", 3)
+		lane := slices.Index(Lanes[:], r.status(numbers[0]).Action)
+		dr := r.newPlan(64)
+		r.planner.prepare(dr)
+		if err := r.planner.serveLane(dr, lane, 2); err != nil || len(dr.calls) != 2 {
+			t.Errorf("calls = %d, err = %v; want 2 and no error", len(dr.calls), err)
 		}
 	})
 }

@@ -102,3 +102,19 @@ func TestNoLimitWithoutNewMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestLowLimitStaysWithoutEvidence(t *testing.T) {
+	for _, tt := range []struct {
+		name      string
+		wait      time.Duration
+		perSecond float64
+	}{
+		{"medium latency", 2 * time.Millisecond, 5000},
+		{"high latency while no call starts", 20 * time.Millisecond, 0},
+	} {
+		g := cpuLimit{limit: minCallLimit, maxCount: 256}
+		if g.adjust(tt.wait, tt.perSecond); g.limit != minCallLimit {
+			t.Errorf("%s: limit = %v, want %d", tt.name, g.limit, minCallLimit)
+		}
+	}
+}

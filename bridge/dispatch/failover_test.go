@@ -3,6 +3,9 @@ package dispatch
 import (
 	"testing"
 	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
 )
 
 func TestBackoff(t *testing.T) {
@@ -12,5 +15,31 @@ func TestBackoff(t *testing.T) {
 				t.Fatalf("backoff(%d) = %v, want between %v and %v", tries, d, maxCount*3/4, maxCount)
 			}
 		}
+	}
+}
+
+func TestRejectedMessageMovesToAnotherProvider(t *testing.T) {
+	rejected := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "011"}
+	rejectedHere := rejected
+	rejectedHere.ProviderOnly = true
+	inDoubt := provider.Answer{Kind: store.OutcomeUncertain, ProviderOnly: true}
+	for _, tt := range []struct {
+		name, account string
+		answer        provider.Answer
+		want          store.State
+	}{
+		{"only this provider rejects it", "main", rejectedHere, store.StateSent},
+		{"not without another provider", "later", rejectedHere, store.StateFinal},
+		{"not if every provider would reject it", "main", rejected, store.StateFinal},
+		{"not if it may have been sent", "main", inDoubt, store.StateUncertain},
+	} {
+		inRefusingRig(t, tt.name, movePolicy("", "priority: 1"), func(t *testing.T, r *refusingRig) {
+			r.fail(tt.answer, func(c provider.Call) bool { return c.Route == "old" })
+			n := r.acceptTo(tt.account, "知hello", 1)
+			pass(atOnce)
+			if got := r.status(n).State; got != tt.want {
+				t.Errorf("state = %v, want %v", got, tt.want)
+			}
+		})
 	}
 }

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"testing"
@@ -126,10 +127,74 @@ func checkPausesBetweenBegins(t *testing.T, responseWaits bool, want time.Durati
 }
 
 func TestOutcomeIsUrgentIfNoQueryCanRecoverIt(t *testing.T) {
-	for kind, want := range map[string]bool{configs.KindDysmsapi: false, configs.KindSMPP: true, configs.KindTencent: true, configs.KindAliyunIntl: true} {
+	for kind, want := range map[string]bool{
+		configs.KindDysmsapi: false, configs.RouteDryRun: false,
+		configs.KindSMPP: true, configs.KindTencent: true, configs.KindAliyunIntl: true,
+	} {
 		e := endedCall{call: &call{route: &policy.Route{Route: configs.Route{Kind: kind}}}}
 		if e.outcome.Kind = store.OutcomeAccepted; e.urgent() != want {
 			t.Errorf("kind %s: urgent = %v, want %v", kind, e.urgent(), want)
 		}
+		if e.outcome.Kind = store.OutcomeRetry; !e.urgent() {
+			t.Errorf("kind %s: a failed call is not urgent", kind)
+		}
+	}
+}
+
+func TestRoundHasDrainedABacklog(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		backlog backlog
+		want    bool
+	}{
+		{"all of it was read and planned", backlog{reads: 1}, true},
+		{"a part is unread", backlog{reads: 1, sources: []source{{}}}, false},
+		{"messages wait for a route", backlog{reads: 1, waiting: map[group]store.DueCursor{{}: {}}}, false},
+		{"none of it was read", backlog{}, false},
+	} {
+		dr := roundPlan{calls: []*call{{}}}
+		dr.lanes[0].backlogs = []*backlog{&tt.backlog}
+		if got := dr.drained(); got != tt.want {
+			t.Errorf("%s: drained = %t, want %t", tt.name, got, tt.want)
+		}
+	}
+}
+
+// Phone 1 has had its SMS for today. One more message to it is postponed, and a further one ends.
+func TestOnlyASuccessfulRoundWaitsForMoreMessages(t *testing.T) {
+	for _, tt := range []struct {
+		name      string
+		phones    []int
+		commits   int // commands that are committed before the node stops leading
+		wantPause time.Duration
+		wantErr   error
+	}{
+		{"a call starts", []int{2}, 1, groupInterval, nil},
+		{"the only message is postponed", []int{1}, 1, 0, nil},
+		{"the Begin command fails", []int{2}, 0, 0, store.ErrNotProposed},
+		{"a call starts, but the Close command fails", []int{2, 1, 1}, 1, 0, store.ErrNotProposed},
+	} {
+		inRigWith(t, tt.name, dailyPolicy, func(t *testing.T, r *rig) {
+			r.useUpToday()
+			for _, phone := range tt.phones {
+				r.acceptTo("main", "知hello", phone)
+			}
+			r.cluster.ForgetProposals()
+			r.cluster.Decide(func(store.Command) statetest.Fate {
+				if len(r.cluster.Proposals()) > tt.commits {
+					return statetest.Refused
+				}
+				return statetest.Applied
+			})
+			for range groupBurst {
+				r.beginRate.take(groupInterval)
+			}
+			began := time.Now()
+			_, err := r.round(t.Context())
+			if pause := time.Since(began); pause != tt.wantPause || !errors.Is(err, tt.wantErr) {
+				t.Errorf("round = %v after %v, want %v after %v", err, pause, tt.wantErr, tt.wantPause)
+			}
+			r.calls.Wait()
+		})
 	}
 }

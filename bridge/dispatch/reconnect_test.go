@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -106,5 +107,41 @@ func TestRouteWithoutAConnection(t *testing.T) {
 		}
 		pass(reconnectEvery)
 		r.wantCalls(1, 1, circuitClosed)
+	})
+}
+
+// A route keeps its fault until a call shows another one, or reaches the API.
+func TestFaultOfARoute(t *testing.T) {
+	cause := errors.New("the call has failed")
+	for _, tt := range []struct {
+		name   string
+		answer provider.Answer
+		want   string
+	}{
+		{"a success", provider.Answer{}, ""},
+		{"an error from the API", provider.Answer{Cause: cause, RequestID: "id"}, ""},
+		{"an error from anywhere", provider.Answer{Cause: cause}, fault.DNS},
+		{"another fault", provider.Answer{Cause: cause, Fault: fault.ProxyLogin}, fault.ProxyLogin},
+	} {
+		inRigWith(t, tt.name, rigPolicy, func(t *testing.T, r *rig) {
+			r.stateOf("a1").fault = fault.DNS
+			r.watchConnection(t.Context(), r.newCall(1), &tt.answer)
+			if got := r.stateOf("a1").fault; got != tt.want {
+				t.Errorf("fault = %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestEndpointHasChanged(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		removed, plain := *r.route("a1"), *r.route("a1")
+		removed.Name, plain.Plain = "removed", true
+		if !r.routes.endpointChanged(&removed) {
+			t.Error("the endpoint of a removed route counts as unchanged")
+		}
+		if !r.routes.endpointChanged(&plain) {
+			t.Error("an endpoint that has changed to TLS counts as unchanged")
+		}
 	})
 }

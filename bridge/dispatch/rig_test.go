@@ -64,6 +64,14 @@ func inRig(t *testing.T, f func(*testing.T, *rig)) {
 	synctest.Test(t, func(t *testing.T) { f(t, newRig(t, rigPolicy)) })
 }
 
+// inRigWith runs f as a subtest, in fake time, with a rig that uses the given policy.
+func inRigWith(t *testing.T, name, doc string, f func(*testing.T, *rig)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { f(t, newRig(t, doc)) })
+	})
+}
+
 func newRig(t testing.TB, doc string) *rig {
 	t.Helper()
 	node := statetest.NewNode(t)
@@ -173,6 +181,108 @@ func (r *rig) status(n store.Number) store.Status {
 	return st
 }
 
+// apply commits a command as if another part of the bridge had proposed it.
+func (r *rig) apply(cmd store.Command) store.Result {
+	r.t.Helper()
+	res, err := r.cluster.Apply(cmd)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return res
+}
+
+// beginCall records that a call with one message has begun on route a1.
+func (r *rig) beginCall(n store.Number) store.AttemptID {
+	r.t.Helper()
+	p := r.planned(n)
+	res := r.apply(&store.Begin{Attempts: []store.BeginAttempt{{
+		Route: "a1", Template: p.template.Code, Charges: -1,
+		Members: []store.BeginMember{{Number: n, Revision: p.Status.Revision, Phone: p.Message.Phone, Charges: -1}},
+	}}})
+	return res.(*store.BeginResult).Attempts[0].ID
+}
+
+// recordCall records a call with one message and its outcome. The next step is due at once.
+func (r *rig) recordCall(n store.Number, o store.Outcome) {
+	r.t.Helper()
+	o.Attempt, o.DueAt = r.beginCall(n), r.node.Now().UnixMilli()
+	r.apply(&store.Finish{Outcomes: []store.Outcome{o}})
+}
+
+// cancel ends a waiting message.
+func (r *rig) cancel(n store.Number) {
+	r.apply(&store.Close{Items: []store.CloseItem{{Number: n, Revision: r.status(n).Revision, Ending: store.EndDeleted}}})
+}
+
+// storePolicy commits the policy in force as a new version. The node does not load it yet.
+func (r *rig) storePolicy() {
+	old := r.node.Store.Policy()
+	r.apply(&store.PutPolicy{Doc: old.Doc, Base: old.Version})
+}
+
+// renewPolicy is like storePolicy, but the node loads the new version.
+func (r *rig) renewPolicy() {
+	r.t.Helper()
+	r.storePolicy()
+	if err := r.current.Reload(); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// pause pauses the route or template with the given name.
+func (r *rig) pause(kind, name string) {
+	r.t.Helper()
+	item, err := (&policy.Pause{Kind: kind, Name: name, Mode: policy.PauseHold}).PutItem()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.apply(&store.Put{Items: []store.PutItem{item}})
+	r.loadPauses()
+}
+
+func (r *rig) loadPauses() *policy.Pauses {
+	r.t.Helper()
+	pauses, err := r.current.LoadPauses()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return pauses
+}
+
+// planned returns a stored message as the planner sees it.
+func (r *rig) planned(n store.Number) plannedMessage {
+	r.t.Helper()
+	m, st, err := r.node.Store.Lookup(n)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	p, end, ok := examine(r.current, r.current.Load(), &store.DueItem{Number: n, Message: m, Status: st}, r.node.Now())
+	if !ok {
+		r.t.Fatalf("message %s cannot be sent: %+v", n, end)
+	}
+	return p
+}
+
+// newCall returns a call on route a1 with n new messages. The store does not know the call.
+func (r *rig) newCall(n int) *call {
+	c := &call{route: r.route("a1")}
+	for _, number := range r.accept("main", "批hello", n) {
+		c.members = append(c.members, r.planned(number))
+	}
+	r.routes.claim(c)
+	return c
+}
+
+func (r *rig) route(name string) *policy.Route { return r.current.Load().Routes[name] }
+
+// stateOf returns the state of a route. The dispatcher must not run in the background.
+func (r *rig) stateOf(route string) *routeState { return r.routes.get(r.route(route)) }
+
+// halfOpen makes a route wait for a probe.
+func (r *rig) halfOpen(route string) {
+	r.trip(route).become(circuitHalfOpen, r.node.Steady())
+}
+
 // setRunning sets the number of API calls in flight on a route.
 func (r *rig) setRunning(route string, calls int) {
 	r.routes.mu.Lock()
@@ -192,7 +302,11 @@ func (r *rig) trip(route string) *circuit {
 // planRound plans a round but does not start the API calls.
 func (r *rig) planRound(free int) *roundPlan {
 	r.t.Helper()
-	dr := r.newPlan(free)
+	return r.fillPlan(r.newPlan(free))
+}
+
+func (r *rig) fillPlan(dr *roundPlan) *roundPlan {
+	r.t.Helper()
 	r.planner.prepare(dr)
 	err := r.planner.planProbes(dr)
 	if err == nil {

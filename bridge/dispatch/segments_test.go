@@ -8,7 +8,7 @@ import (
 	"smppbridge/store"
 )
 
-// segmentsPolicy has one template for international numbers and one for all numbers.
+// segmentsPolicy has templates for international numbers, for all numbers and for the mainland.
 const segmentsPolicy = `
 signatures: [测试]
 classes:
@@ -16,6 +16,8 @@ classes:
 templates:
   - {code: SMS_2, class: international, text: "to ${v}", vars: {v: {kind: free}}}
   - {code: SMS_3, class: notice, numbers: any, text: "哪${v}", vars: {v: {kind: free}}}
+  - {code: SMS_4, class: notice, numbers: any, text: "at ${v}", vars: {v: {kind: free}}}
+  - {code: SMS_5, class: notice, text: "in ${v}", vars: {v: {kind: free}}}
 routes:
   - {name: main, endpoint: "127.0.0.1:1"}
 accounts:
@@ -53,6 +55,8 @@ func TestSegments(t *testing.T) {
 		{"SMS_2", abroad, "Bank", "中", 61, 1}, {"SMS_2", abroad, "Bank", "中", 62, 2},
 		{"SMS_2", abroad, "Bank", "🙂", 30, 1}, {"SMS_2", abroad, "Bank", "🙂", 31, 2},
 		{"SMS_2", abroad, "", "x", 157, 1}, {"SMS_2", abroad, "", "x", 158, 2},
+		{"SMS_4", home, "Bank", "x", 100, 2}, {"SMS_4", abroad, "Bank", "x", 100, 1}, // the number decides between characters and septets
+		{"SMS_5", abroad, "Bank", "x", 100, 2}, // the template decides
 	} {
 		if got := of(tt.code, tt.phone, tt.sign, strings.Repeat(tt.unit, tt.n)); got != tt.want {
 			t.Errorf("template %s, signature %q, value of %d copies of %q: segments = %d, want %d", tt.code, tt.sign, tt.n, tt.unit, got, tt.want)

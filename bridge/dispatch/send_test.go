@@ -35,3 +35,28 @@ func TestPromotionPostponedAtNightIsLoggedAsRetry(t *testing.T) {
 		})
 	}
 }
+
+// The answers in this test do not say that they concern all recipients.
+func TestOutcomeOfABatch(t *testing.T) {
+	refused := noCredit
+	refused.Whole = false
+	restAtOnce := strings.Replace(rigPolicy, "name: a1,", "name: a1, rest_at_once: true,", 1)
+	for _, tt := range []struct {
+		name, doc string
+		answer    provider.Answer
+		want      store.State
+	}{
+		{"accepted", rigPolicy, provider.Answer{Kind: store.OutcomeAccepted, BizID: "biz"}, store.StateSent},
+		{"refused", rigPolicy, refused, store.StateUncertain},
+		{"refused, with rest_at_once", restAtOnce, refused, store.StateRetry},
+	} {
+		inRefusingRig(t, tt.name, tt.doc, func(t *testing.T, r *refusingRig) {
+			r.fail(tt.answer, allCalls)
+			numbers := r.accept("main", "批hello", 2)
+			pass(atOnce)
+			if got := r.status(numbers[0]).State; got != tt.want {
+				t.Errorf("state = %v, want %v", got, tt.want)
+			}
+		})
+	}
+}

@@ -12,7 +12,7 @@ import (
 // are an accepted and a refused call to a number abroad.
 func TestStanding(t *testing.T) {
 	for history, want := range map[string]bool{
-		"-": true, "r": true, "+-": false, "+-rrr": false, "+-r+r-+r": false, "+--": true, "+--+": false,
+		"": false, "-": true, "r": true, "+-": false, "+-rrr": false, "+-r+r-+r": false, "+--": true, "+--+": false,
 		"+a+rr": false, "rrr+": false, "+a+a+": true, "+a+a+A": false,
 	} {
 		var s standing
@@ -31,5 +31,11 @@ func TestStanding(t *testing.T) {
 		if got := s.refused(true); got != want {
 			t.Errorf("after %q: refused = %t, want %t", history, got, want)
 		}
+	}
+}
+
+func TestOneRefusalCountsWhileTheCircuitIsOpen(t *testing.T) {
+	if s := (standing{accepted: true, mainland: 1}); !s.refused(false) {
+		t.Error("refused = false, want true")
 	}
 }

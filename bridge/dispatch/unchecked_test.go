@@ -26,3 +26,17 @@ func TestProbeSkipsUncheckedMessages(t *testing.T) {
 		}
 	})
 }
+
+func TestSkippedMessagesAreSentAfterTheCheck(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.updateRules()
+		r.acceptTo("mixed", "批hello", 1)
+		pass(time.Second)
+		r.planner.unchecked = r.node.Now().UnixMilli()
+		r.queueOnFullRoute() // The planner's position in the backlog passes the first message.
+		r.updateRules()      // No message is unchecked any longer.
+		if got := callsOf(r.planRound(64)); got != "SMS_3:1" {
+			t.Errorf("calls = %q, want SMS_3:1", got)
+		}
+	})
+}
