@@ -1,6 +1,7 @@
 package outcome
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 
@@ -25,5 +26,95 @@ func TestCarries(t *testing.T) {
 		if got := carries(&s, &store.Message{TemplateCode: tt.template, Params: tt.params}); got != tt.want {
 			t.Errorf("case %d %s: carries() = %t, want %t", i, fmt.Sprint(tt), got, tt.want)
 		}
+	}
+}
+
+func TestHeldMessageAwaitsItsReport(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		outcome store.Outcome
+		listed  bool
+		err     error
+		want    bool
+	}{
+		{"its call was accepted and is listed", acceptedAs("7^0"), true, nil, true},
+		{"its call was accepted, and no call is listed", acceptedAs("7^0"), false, nil, true},
+		{"not while a lost call cannot be ruled out", acceptedAs("7^0"), false, errors.New("timeout"), false},
+		{"not if its call had no answer", store.Outcome{}, false, nil, false},
+	} {
+		inRig(t, tt.name, func(t *testing.T, r *rig) {
+			a := r.call("api", tt.outcome, rigMessage())
+			r.apply(&store.Recover{Lineage: store.Lineage{1}})
+			r.api.errs = map[string]error{"api": tt.err}
+			if tt.listed {
+				r.api.rows = []provider.SentSMS{{OutID: a.OutID, Found: provider.Found{Known: true}}}
+			}
+			f := findings{policy: r.pol}
+			if err := r.decideHeld(t.Context(), r.item(a.Members[0].Number), &a, &f); err != nil {
+				t.Fatal(err)
+			}
+			if len(f.found) != 1 || f.found[0].Sent != tt.want {
+				t.Errorf("steps = %+v, want one with Sent = %t", f.found, tt.want)
+			}
+		})
+	}
+}
+
+// A route without queries leaves the search incomplete only if it can have sent the message.
+func TestSearchOverARouteWithoutQueries(t *testing.T) {
+	for _, tt := range []struct {
+		name, account   string
+		calledOn, blind string // routes
+		want            error
+	}{
+		{"the account may use the route", "shop", "api", "centre", provider.ErrCannotAsk},
+		{"the account may not use the route", "shop", "api", "other", nil},
+		{"the account has used the route before", "shop", "other", "other", provider.ErrCannotAsk},
+		{"the account was removed", "removed", "api", "other", provider.ErrCannotAsk},
+	} {
+		inRig(t, tt.name, func(t *testing.T, r *rig) {
+			m := rigMessage()
+			m.Account = tt.account
+			a := r.call(tt.calledOn, store.Outcome{}, m)
+			r.api.errs = map[string]error{tt.blind: provider.ErrCannotAsk}
+			if _, _, err := r.findHeld(t.Context(), r.item(a.Members[0].Number), &a); !errors.Is(err, tt.want) {
+				t.Errorf("findHeld = %v, want %v", err, tt.want)
+			}
+		})
+	}
+}
+
+func TestRowMayBeAHeldMessage(t *testing.T) {
+	known := provider.Found{Known: true}
+	for _, tt := range []struct {
+		name      string
+		row       provider.SentSMS
+		ownListed bool // the message's own call comes first in the list
+		want      bool
+	}{
+		{name: "it has no OutId", row: provider.SentSMS{Template: "SMS_1", Found: known}, want: true},
+		{name: "it has neither an OutId nor a template", row: provider.SentSMS{Found: known}, want: true},
+		{name: "it has another template", row: provider.SentSMS{Template: "SMS_2", Found: known}},
+		{name: "it has another program's OutId", row: provider.SentSMS{OutID: "foreign", Template: "SMS_1", Found: known}},
+		{name: "it shows no sent SMS", row: provider.SentSMS{Template: "SMS_1"}},
+		{name: "the message was found", row: provider.SentSMS{Template: "SMS_1", Found: known}, ownListed: true},
+	} {
+		inRig(t, tt.name, func(t *testing.T, r *rig) {
+			a := r.call("api", store.Outcome{}, rigMessage())
+			if tt.ownListed {
+				r.api.rows = []provider.SentSMS{{OutID: a.OutID, Found: known}}
+			}
+			r.api.rows = append(r.api.rows, tt.row)
+			found, _, err := r.findHeld(t.Context(), r.item(a.Members[0].Number), &a)
+			if got := found.WithoutOutID != nil; got != tt.want || err != nil {
+				t.Errorf("the row may be the message = %t, err = %v; want %t and no error", got, err, tt.want)
+			}
+		})
+	}
+}
+
+func TestCallWithAnUnknownTemplateFitsEveryRow(t *testing.T) {
+	if !mayBeCall(&provider.SentSMS{Template: "SMS_1"}, "") {
+		t.Error("mayBeCall = false, want true")
 	}
 }

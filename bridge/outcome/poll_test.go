@@ -2,10 +2,16 @@ package outcome
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/tencent"
+	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 // Each route has a budget of status queries per second. q.take fails when the budget is used
@@ -102,5 +108,106 @@ func TestNextPoll(t *testing.T) {
 		if got := ageLabel(age); got != want {
 			t.Errorf("label of %v is %s, want %s", age, got, want)
 		}
+	}
+}
+
+func TestSlowRefusalToAskIsNoSilence(t *testing.T) {
+	q := newQueries(func() time.Time { return time.Unix(0, 0) })
+	for range maxUnanswered {
+		q.spend("r", 10)
+		q.noteResult("r", provider.ErrCannotAsk, slowQuery)
+	}
+	if !q.responsive("r") {
+		t.Error("the route counts as unresponsive")
+	}
+}
+
+// Two pages of messages wait for a route without a query budget. The second round must reach the
+// message behind them.
+func TestStuckRouteBlocksNoPoll(t *testing.T) {
+	for name, dueIn := range map[string][3]int64{ // ms, for each page
+		"all are due together":      {1, 1, 1},
+		"a newer page is due first": {2, 1, 3},
+	} {
+		inRig(t, name, func(t *testing.T, r *rig) {
+			sent := func(page int) store.Outcome {
+				return store.Outcome{Kind: store.OutcomeAccepted, DueAt: time.Now().UnixMilli() + dueIn[page]}
+			}
+			page := rigBatch(pollPage)
+			r.call("api", sent(0), page...)
+			r.call("api", sent(1), page...)
+			r.call("other", sent(2), rigMessage())
+			time.Sleep(time.Second)
+			for range defaultQueryQPS {
+				r.queries.spend("api", defaultQueryQPS)
+			}
+			p := poller{outcomes: r.Outcomes}
+			for range 2 {
+				if err := p.pollOnce(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if !slices.Equal(r.api.asked, []string{"other"}) {
+				t.Errorf("queries went to %v, want one to the other route", r.api.asked)
+			}
+		})
+	}
+}
+
+func TestMessagesToOnePhoneShareAQuery(t *testing.T) {
+	for _, tt := range []struct {
+		name, route string
+		change      func(*rig)
+		want        int
+	}{
+		{"the provider lists a day", "api", func(*rig) {}, 1},
+		{"a dry run", configs.RouteDryRun, func(*rig) {}, 2},
+		{"the provider is asked by id", "api", func(r *rig) {
+			r.querierOf = func(string) provider.Querier { return tencent.New(tencent.Config{}) }
+		}, 2},
+		{"the day is unknown after a jump of the clock", "api", func(r *rig) {
+			time.Sleep(time.Hour)
+			r.apply(&store.Rewind{To: time.Now().Add(-time.Minute).UnixMilli()})
+		}, 2},
+	} {
+		inRig(t, tt.name, func(t *testing.T, r *rig) {
+			calls := []store.Attempt{
+				r.call(tt.route, acceptedAs("7^0"), rigMessage()),
+				r.call(tt.route, acceptedAs("8^0"), rigMessage()),
+			}
+			tt.change(r)
+			p, round := poller{outcomes: r.Outcomes}, pollRound{groups: map[queryKey][]unreported{}}
+			for _, a := range calls {
+				p.addToGroup(&round, &unreported{DueItem: *r.item(a.Members[0].Number), attempt: a})
+			}
+			if got := len(round.order); got != tt.want {
+				t.Errorf("queries = %d, want %d", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestPollTakesOnlyAFinalResult(t *testing.T) {
+	final := provider.Found{Known: true, Final: true, Ending: store.EndDelivered}
+	for _, tt := range []struct {
+		name             string
+		early            bool
+		found            provider.Found
+		err              error
+		reports, overdue int
+	}{
+		{name: "an early result", early: true, found: final, reports: 1},
+		{name: "an early answer without a result", early: true, found: provider.Found{Known: true}},
+		{name: "an early query that has failed in part", early: true, found: final, err: errors.New("timeout")},
+		{name: "a regular result", found: final, reports: 1, overdue: 1},
+	} {
+		inRig(t, tt.name, func(t *testing.T, r *rig) {
+			p, round := poller{outcomes: r.Outcomes, askedEarly: map[store.Number]earlyQuery{}}, pollRound{early: tt.early}
+			p.decide(&round, &unreported{attempt: store.Attempt{Route: "api"}}, tt.found, tt.err)
+			overdue := int(testutil.ToFloat64(r.metrics.ages.WithLabelValues(ageLabel(0))))
+			if len(round.reports) != tt.reports || overdue != tt.overdue {
+				t.Errorf("reports = %d, counted as overdue = %d; want %d and %d", len(round.reports), overdue, tt.reports, tt.overdue)
+			}
+		})
 	}
 }

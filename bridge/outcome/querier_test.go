@@ -142,3 +142,40 @@ func TestAnOldCallHasUnknownNeighbours(t *testing.T) {
 		}
 	}
 }
+
+func TestNeighboursOfALostCall(t *testing.T) {
+	for _, tt := range []struct {
+		name               string
+		ownRoute, itsRoute string
+		calls              int // before the lost one
+		want               int
+	}{
+		{"a call to the same provider", "api", "other", 1, 1},
+		{"a call to another provider", "api", "centre", 1, 0},
+		{"a call on a removed route", "api", "removed", 1, 1},
+		{"the lost call's route was removed", "removed", "centre", 1, 1},
+		{"too many calls to list", "api", "centre", 100, 1},
+	} {
+		inRig(t, tt.name, func(t *testing.T, r *rig) {
+			m := rigMessage()
+			for range tt.calls {
+				r.call(tt.itsRoute, store.Outcome{}, m)
+			}
+			lost := r.call(tt.ownRoute, store.Outcome{}, m)
+			if got := len(*r.withOtherCalls(provider.Query{}, r.pol, &lost, m.Phone).Others); got != tt.want {
+				t.Errorf("other calls = %d, want %d", got, tt.want)
+			}
+		})
+	}
+	inRig(t, "the store cannot be read", func(t *testing.T, r *rig) {
+		m := rigMessage()
+		lost := r.call("api", store.Outcome{}, m)
+		r.node.Store = statetest.OpenStore(t)
+		if err := r.node.Store.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if got := len(*r.withOtherCalls(provider.Query{}, r.pol, &lost, m.Phone).Others); got != 1 {
+			t.Errorf("other calls = %d, want one that stands for the unknown ones", got)
+		}
+	})
+}
