@@ -27,7 +27,7 @@ const (
 // submitterOf returns the submitter of p. It returns the zero value if p can go to any
 // receiver.
 func (m *mailbox) submitterOf(p *pending, receivers []*receiver) submitter {
-	if !m.toSubmitter || p.Incoming || len(receivers) == 1 {
+	if !m.toSubmitter || len(receivers) == 1 {
 		return submitter{}
 	}
 	if s := &p.submitter; !s.lookedUp {

@@ -86,7 +86,7 @@ func (t *testBinds) leave(s *session.Session) {
 // claim returns the test bind that r belongs to, or nil.
 func (t *testBinds) claim(r *store.Receipt) *testBind {
 	node := t.courier.node
-	if r.Incoming || r.Origin.Node != node.ID || r.Origin.Incarnation != node.Incarnation.Load() {
+	if r.Origin.Node != node.ID || r.Origin.Incarnation != node.Incarnation.Load() {
 		return nil
 	}
 	t.mu.Lock()
