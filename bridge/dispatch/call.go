@@ -20,6 +20,7 @@ type call struct {
 	probe      bool   // whether the call tests the route's half-open circuit breaker
 	generation uint64 // value of circuit.generation when the call was planned
 	planned    time.Time
+	turnBefore uint64 // value of backlog.lastTurn when the call was planned
 }
 
 // Messages can share a call only if they have the same batchKey and route.

@@ -64,6 +64,9 @@ func (l *leadership) begin(ctx context.Context, dr *roundPlan) (time.Duration, e
 	for i := range begun.Attempts {
 		a, c := begun.Attempts[i], dr.calls[i]
 		l.metrics.deferred(c.route.Name, &a)
+		if a.Limit >= 0 {
+			dr.returnTurn(c)
+		}
 		c.keepGranted(a.Members)
 		if a.ID != 0 || a.Limit >= 0 {
 			wait = 0

@@ -115,16 +115,15 @@ func (pl *planner) serveLane(dr *roundPlan, lane, maxCount int) error {
 		if c == nil && q.reads < backlogReads {
 			continue
 		}
+		if c != nil {
+			pl.add(dr, c)
+			dr.served[lane]++
+			left--
+		}
 		// The backlog has used its turn: it has either produced a call or reached its limit on
 		// store reads.
 		pl.share.turn++
 		q.lastTurn = pl.share.turn
-		if c == nil {
-			continue
-		}
-		pl.add(dr, c)
-		dr.served[lane]++
-		left--
 	}
 	return nil
 }
@@ -132,8 +131,17 @@ func (pl *planner) serveLane(dr *roundPlan, lane, maxCount int) error {
 // add appends a call to the plan and reserves a worker of the call's route.
 func (pl *planner) add(dr *roundPlan, c *call) {
 	pl.routes.claim(c)
+	c.turnBefore = c.members[0].from.lastTurn
 	dr.calls = append(dr.calls, c)
 	dr.members += len(c.members)
+}
+
+// returnTurn undoes the turn of a call that the route's rate has refused. Otherwise the same
+// accounts could lose their turns to the rate in every round.
+func (dr *roundPlan) returnTurn(c *call) {
+	q := c.members[0].from
+	q.lastTurn = min(q.lastTurn, c.turnBefore)
+	dr.served[slices.Index(Lanes[:], q.lane)]--
 }
 
 // countCalls updates the deficits of the lower lanes after a round. served[i] is the number of

@@ -189,8 +189,8 @@ func (l *leadership) execute(ctx context.Context, dr *roundPlan) (time.Duration,
 		}
 	}
 	if len(dr.calls) > 0 {
-		l.planner.share.countCalls(dr.served)
 		wait, err := l.begin(ctx, dr)
+		l.planner.share.countCalls(dr.served)
 		if err == nil && wait == 0 && dr.drained() {
 			l.awaitMoreMessages(ctx)
 		}
