@@ -38,3 +38,29 @@ func TestAccountsTakeTurnsWithinQPS(t *testing.T) {
 		}
 	})
 }
+
+// Codes get seven of eight calls, however many planned calls the route's qps refuses.
+func TestLanesTakeTurnsWithinQPS(t *testing.T) {
+	for name, codesBefore := range map[string]int{"at once": 0, "after many codes": 60} {
+		t.Run(name, func(t *testing.T) {
+			inWays(t, func(t *testing.T, r *rig) {
+				r.putPolicy(sharingSlowRoute("codes"))
+				pass(time.Second)
+				notices, codes := r.bind("slow", smpp.Transmitter), r.bind("codes", smpp.Transmitter)
+				r.Resume()
+				// A scheduled notice keeps its lane from being empty.
+				notices.accepted("知later", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(time.Hour)) })
+				codes.submits("码4711", codesBefore)
+				pass(time.Duration(codesBefore+2) * time.Second / 2)
+
+				codes.submits("码4711", 50)
+				notices.submits("知hello", 50)
+				pass(20 * time.Second)
+				order := r.order(func(c provider.Call) string { return c.Template[4:] })[codesBefore:]
+				if got := strings.Count(order, "2"); got < 4 || got > 7 {
+					t.Errorf("%d of %d calls are notices, want about an eighth; order: %s", got, len(order), order)
+				}
+			})
+		})
+	}
+}

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"smppbridge/bridge/policy"
@@ -47,6 +48,7 @@ type backlog struct {
 	tried   int              // index in backlog.ready of the next message to try
 	reads   int              // number of messages read
 	sources []source
+	unread  bool // the account has no route with room, so its new messages are not read
 	done    bool // nothing more can be sent
 }
 
@@ -99,7 +101,8 @@ func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 			delete(q.waiting, w)
 		}
 	}
-	if all := (source{at: q.readTo}); pl.canSend(&all, acct, now) {
+	all := source{at: q.readTo}
+	if q.unread = !pl.canSend(&all, acct, now); !q.unread {
 		q.sources = append(q.sources, all)
 	}
 	q.done = len(q.sources) == 0
@@ -114,6 +117,19 @@ func (pl *planner) canSend(s *source, acct *policy.Account, now time.Time) bool 
 		return pl.routes.hasRoom(*s.routes, now)
 	}
 	return acct == nil || pl.routes.accountHasRoom(acct, now)
+}
+
+// mayNeedCalls reports whether the backlog can have a message that waits only for its turn or a route.
+func (q *backlog) mayNeedCalls(now time.Time) bool {
+	if q.unread || len(q.sources) > 0 {
+		return true
+	}
+	for w := range q.waiting {
+		if !w.MustWait(now) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(q.ready, func(p plannedMessage) bool { return !p.routes.MustWait(now) })
 }
 
 // endRound saves the cursors of messages that were read but not sent.

@@ -78,8 +78,9 @@ func (pl *planner) planCalls(dr *roundPlan) error {
 		if err := pl.serveLane(dr, i, share); err != nil {
 			return err
 		}
-		if len(dr.lanes[i].backlogs) == 0 {
-			t.owed[i] = 0 // a lane without due messages has no deficit
+		// A lane saves up no calls while its messages wait for a schedule, their hours or a pause.
+		if !slices.ContainsFunc(dr.lanes[i].backlogs, func(q *backlog) bool { return q.mayNeedCalls(dr.now) }) {
+			t.owed[i] = 0
 		}
 	}
 	for i := range Lanes {
