@@ -22,9 +22,11 @@ type esme struct {
 type session struct {
 	conn     net.Conn
 	node     string
+	began    moment
 	sequence uint32
 	pending  map[uint32]*pendingRequest
 	vanished bool
+	record   bind
 }
 
 type pendingRequest struct {
@@ -58,7 +60,7 @@ func (e *esme) bind(ctx context.Context, d *dice, kind smpp.BindType) {
 	if err != nil {
 		return
 	}
-	s := &session{conn: conn, node: n.id(), sequence: 1, pending: map[uint32]*pendingRequest{}}
+	s := &session{conn: conn, node: n.id(), began: e.now(), sequence: 1, pending: map[uint32]*pendingRequest{}}
 	defer e.locked(func() { e.endLocked(s) })
 	defer context.AfterFunc(ctx, func() { e.locked(s.vanishLocked) })()
 	conn.Write(smpp.Append(nil, 0, 1, &smpp.Bind{Type: kind, SystemID: e.first.accounts[e.account].name, Password: password, InterfaceVersion: 0x34}))
@@ -68,6 +70,12 @@ func (e *esme) bind(ctx context.Context, d *dice, kind smpp.BindType) {
 	}
 	if kind != smpp.Receiver {
 		e.locked(func() { e.transmitters = append(e.transmitters, s) })
+	}
+	if kind != smpp.Transmitter {
+		e.locked(func() {
+			s.record = bind{span: span{e.now(), never}, account: e.account, node: s.node}
+			e.binds = append(e.binds, &s.record)
+		})
 	}
 	for {
 		h, body, err := reader.Next()
@@ -84,6 +92,7 @@ func (s *session) vanishLocked() {
 }
 
 func (e *esme) retireLocked(s *session) {
+	s.record.to = min(s.record.to, e.now())
 	e.transmitters = slices.DeleteFunc(e.transmitters, func(o *session) bool { return o == s })
 }
 
@@ -143,16 +152,19 @@ func (e *esme) takeDeliveryLocked(d *dice, s *session, h smpp.Header, m *smpp.De
 	arrival := delivery{at: e.now(), account: e.account, node: s.node}
 	careless := e.stormy() && e.has(unanswered)
 	deaf := careless && e.account == 1 && e.seed%3 == 0 // It must not hurt the other accounts.
+	arrivals := &s.record.answered
 	switch {
 	case e.stormy() && e.has(vanishing) && d.percent(2):
 		s.vanishLocked()
 	case deaf, careless && d.percent(6):
+		arrivals = &s.record.ignored
 	case careless && d.percent(6):
 		s.conn.Write(smpp.Append(nil, pick(d, smpp.StatusXTAppn, smpp.StatusThrottled, smpp.StatusMsgQFul), h.Sequence, &smpp.DeliverSMResp{}))
 	default:
 		_, err := s.conn.Write(smpp.Append(nil, 0, h.Sequence, &smpp.DeliverSMResp{}))
 		arrival.acknowledged = err == nil
 	}
+	*arrivals = append(*arrivals, e.now())
 	if m.ESMClass&smpp.ESMClassReceipt == 0 {
 		e.noteReply(arrival, m.SourceAddr, m.DestinationAddr, must(smpp.DecodeText(m.DataCoding, smpp.AlphabetGSM7, m.ShortMessage)))
 		return
@@ -178,6 +190,9 @@ func (e *esme) request(d *dice, m *message, pdu smpp.PDU, note func(node string)
 	}
 	s := pick(d, e.transmitters...)
 	r := &pendingRequest{exchanges: note(s.node), done: make(chan struct{})}
+	for _, x := range r.exchanges {
+		x.bound = s.began
+	}
 	for _, member := range m.group {
 		r.phones = append(r.phones, member.phone)
 	}

@@ -19,7 +19,7 @@ func (s *simulation) disturbNodes(ctx context.Context, d *dice) {
 	}
 	kinds := []feature{kills, kills, kills, cuts, cuts, freezes, freezes, restarts, transfers, clockSteps, drains, newMember}
 	kinds = slices.DeleteFunc(kinds, func(f feature) bool { return !s.has(f) })
-	for len(kinds) > 0 && sleep(ctx, d.duration(500*ms, pick(d, 2*sec, 10*sec))) {
+	for len(kinds) > 0 && sleep(ctx, d.duration(200*ms, pick(d, sec, 3*sec))) {
 		kind, victim := pick(d, kinds...), d.number(0, 2)
 		if nodes := s.members(); d.percent(50) {
 			victim = slices.Index(nodes[:], s.leader())
@@ -32,17 +32,21 @@ func (s *simulation) disturbNodes(ctx context.Context, d *dice) {
 	<-ctx.Done()
 }
 
-// noteFault records the beginning of a fault, and returns a function that records its end.
-func (s *simulation) noteFault(kind feature, format string, args ...any) (end func()) {
-	f := &fault{span{s.now(), never}, kind, fmt.Sprintf(format, args...)}
+// noteFault records the beginning of a fault of the nodes. The returned function awaits their recovery.
+func (s *simulation) noteFault(kind feature, victims []string, format string, args ...any) (end func()) {
+	over := s.record(&fault{kind: kind, victims: victims, what: fmt.Sprintf(format, args...)})
+	return func() {
+		s.awaitRecovery()
+		over()
+	}
+}
+
+// record adds a fault that begins now to the history, and returns a function that records its end.
+func (s *simulation) record(f *fault) (end func()) {
+	f.span = span{s.now(), never}
 	s.log.Warn("FAULT " + f.what)
 	s.locked(func() { s.faults = append(s.faults, f) })
-	return func() {
-		if kind != outages {
-			s.awaitRecovery()
-		}
-		s.locked(func() { f.to = s.now() })
-	}
+	return func() { s.locked(func() { f.to = s.now() }) }
 }
 
 // awaitRecovery waits until all nodes have been ready for half a second, under one leader.
@@ -74,7 +78,7 @@ func (s *simulation) awaitRecovery() {
 
 func (s *simulation) killNode(d *dice, i int) {
 	n := s.nodes[i]
-	defer s.noteFault(kills, "%s is killed", n.id())()
+	defer s.noteFault(kills, []string{n.id()}, "%s is killed", n.id())()
 	if d.percent(30) { // The machine loses power, so its peers see no connection end.
 		s.net.cut(s.linksOf(i)...)
 	}
@@ -86,7 +90,7 @@ func (s *simulation) killNode(d *dice, i int) {
 
 func (s *simulation) restartNode(d *dice, i int) {
 	n := s.nodes[i]
-	defer s.noteFault(restarts, "%s restarts", n.id())()
+	defer s.noteFault(restarts, []string{n.id()}, "%s restarts", n.id())()
 	n.stop()
 	time.Sleep(d.duration(0, 2*sec))
 	s.setNode(i, s.startNode(n.machine))
@@ -95,7 +99,7 @@ func (s *simulation) restartNode(d *dice, i int) {
 // freezeNode suspends a node between a commit and what follows it. The others then lose the node.
 func (s *simulation) freezeNode(d *dice, i int) {
 	n, thaw := s.nodes[i], make(chan struct{})
-	defer s.noteFault(freezes, "%s is frozen", n.id())()
+	defer s.noteFault(freezes, []string{n.id()}, "%s is frozen", n.id())()
 	n.thaw.Store(&thaw)
 	n.frozenAtCall.Store(d.percent(80) && n.cluster.IsLeader())
 	time.Sleep(8*s.latency + 100*ms)
@@ -115,20 +119,24 @@ func (s *simulation) linksOf(i int) []link {
 func (s *simulation) cutLinks(d *dice, i int) {
 	all := s.linksOf(i)
 	links := pick(d, all, all, all[:2], all[2:], all[:1], all[2:3], all[1:3])
-	defer s.noteFault(cuts, "the links %v are cut", links)()
+	victims := []string{s.nodes[i].id()}
+	if len(links) == 1 { // Either end can be the one that loses its leader.
+		victims = []string{links[0].from, links[0].to}
+	}
+	defer s.noteFault(cuts, victims, "the links %v are cut", links)()
 	s.net.cut(links...)
 	time.Sleep(pick(d, d.duration(300*ms, 2*sec), d.duration(300*ms, 2*sec), d.duration(4*sec, 7*sec), d.duration(8*sec, 10*sec)))
 	s.net.heal()
 }
 
 func (s *simulation) transfer(_ *dice, i int) {
-	defer s.noteFault(transfers, "the leadership is transferred")()
+	defer s.noteFault(transfers, nil, "the leadership is transferred")()
 	_ = s.nodes[i].cluster.Transfer(context.Background(), "") // It may fail, like any command of an operator.
 }
 
 func (s *simulation) stepClock(d *dice, i int) {
 	n, step := s.nodes[i], pick(d, 5*sec, 10*time.Minute, 2*day)*time.Duration(pick(d, -1, 1))
-	defer s.noteFault(clockSteps, "the clock of %s is off by %v", n.id(), step)()
+	defer s.noteFault(clockSteps, []string{n.id()}, "the clock of %s is off by %v", n.id(), step)()
 	n.skew.Store(int64(step))
 	time.Sleep(d.duration(sec, 5*sec))
 	n.skew.Store(0)
@@ -136,7 +144,7 @@ func (s *simulation) stepClock(d *dice, i int) {
 
 func (s *simulation) drainNode(d *dice, i int) {
 	n := s.nodes[i]
-	defer s.noteFault(drains, "%s is drained", n.id())()
+	defer s.noteFault(drains, []string{n.id()}, "%s is drained", n.id())()
 	if n.drainer.Start(context.Background(), d.duration(0, sec), false) != nil {
 		return
 	}
@@ -150,9 +158,10 @@ func (s *simulation) drainNode(d *dice, i int) {
 func (s *simulation) replaceMember(_ *dice, i int) {
 	old, survivor := s.nodes[i], s.nodes[(i+1)%3]
 	number := 1 + max(s.nodes[0].number, s.nodes[1].number, s.nodes[2].number)
-	defer s.noteFault(newMember, "%s dies, and n%d replaces it", old.id(), number)()
+	next := s.newMachine(number)
+	defer s.noteFault(newMember, []string{old.id(), next.id()}, "%s dies, and %s replaces it", old.id(), next.id())()
 	old.kill()
-	n := s.startNode(s.newMachine(number))
+	n := s.startNode(next)
 	s.setNode(i, n)
 	insist(func(ctx context.Context) error { return survivor.cluster.Join(ctx, n.id(), n.addr(clusterPort)) })
 	insist(func(ctx context.Context) error { return survivor.cluster.Remove(ctx, old.id()) })
@@ -169,7 +178,7 @@ func (s *simulation) replaceMember(_ *dice, i int) {
 func (s *simulation) beginBlackout(d *dice) (recovered func()) {
 	s.traffic.burst(d)
 	time.Sleep(d.duration(0, 200*ms))
-	recovered = s.noteFault(blackout, "all nodes are down")
+	recovered = s.noteFault(blackout, s.nodeIDs(), "all nodes are down")
 	if d.percent(30) {
 		s.stopAll()
 		return recovered

@@ -5,22 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"smppbridge/smpp"
 )
-
-// A moment is the true time since the world's start. Zero means that the event has not happened.
-type moment = time.Duration
-
-const never moment = 1 << 62
-
-// A span is a period. Its end is never while it lasts.
-type span struct{ from, to moment }
-
-func (s span) overlaps(o span) bool { return s.from <= o.to && o.from <= s.to }
-func (s span) contains(o span) bool { return s.from <= o.from && o.to <= s.to }
-func at(t moment) span              { return span{t, t} }
 
 // A history is what the clients, the providers and the operators have seen. The judge reads
 // nothing else.
@@ -31,7 +18,9 @@ type history struct {
 	queries  []query
 	reports  map[reportKey]*push
 	replies  []*reply
+	binds    []*bind
 	faults   []*fault
+	terms    []*term
 	pauses   []*pause
 	versions []*version
 	sweeps   []*sweep
@@ -62,6 +51,7 @@ type message struct {
 	lookups  []*exchange
 	results  []*result
 	calls    []*call
+	erased   bool // a node's state had the final message without its text
 }
 
 // An exchange is a client's request and its answer.
@@ -71,7 +61,8 @@ type exchange struct {
 	broken   moment // when the connection ended without an answer
 	vanished bool   // the client itself ended it
 	node     string
-	part     int // the number of a long text's part
+	bound    moment // when its session began
+	part     int    // the number of a long text's part
 	status   smpp.Status
 	id       string
 	state    smpp.MessageState // the answer to a lookup
@@ -105,6 +96,8 @@ type result struct {
 // A call is a request to send, as a provider saw it.
 type call struct {
 	at      moment
+	ended   moment // when the answer left, or the connection ended
+	node    string
 	route   string
 	outID   string
 	members []*message
@@ -118,16 +111,49 @@ type sms struct {
 	report    *push // nil if the report was not pushed
 }
 
-// A query is an answered QuerySendDetails.
+// A query is a QuerySendDetails.
 type query struct {
 	at           moment
 	route, phone string
+	answered     bool
+}
+
+// A search is a run of queries for one phone. Each query covers one day.
+type search struct {
+	span
+	queries  int
+	answered bool // all of them
+}
+
+func (h *history) searches(phone string) (list []*search) {
+	const slowestAnswer = 700 * ms
+	var s *search
+	for _, q := range filter(h.queries, func(q query) bool { return q.phone == phone }) {
+		if s == nil || !s.answered || q.at > s.to+slowestAnswer {
+			s = &search{span: at(q.at)}
+			list = append(list, s)
+		}
+		s.to, s.queries, s.answered = q.at, s.queries+1, q.answered
+	}
+	return list
+}
+
+// A bind is a session that can receive, as its client saw it.
+type bind struct {
+	span
+	account  int
+	node     string
+	answered []moment // the arrivals of the deliver_sm that got any response
+	ignored  []moment // and of the others
 }
 
 type reportKey struct{ bizID, phone string }
 
 // A push tells when the provider first offered a report or a reply, and when a node took it.
-type push struct{ offered, taken moment }
+type push struct {
+	offered, taken moment
+	hasOutID       bool
+}
 
 // A reply is an SMS from a phone.
 type reply struct {
@@ -141,8 +167,16 @@ type reply struct {
 // A fault is a period in which the nodes or a provider were disturbed, until they had recovered.
 type fault struct {
 	span
-	kind feature
-	what string
+	kind    feature
+	victims []string // the nodes or the route
+	outage  string   // the route's answer to all calls
+	what    string
+}
+
+// A term is a period in which a node called itself the leader.
+type term struct {
+	span
+	node string
 }
 
 type pause struct {
@@ -196,7 +230,7 @@ func (h *history) story(m *message) string {
 	add(m.expires, "the client's validity ends")
 	for _, c := range m.calls {
 		s, sent := c.sms[m]
-		add(c.at, "call %s by route %s with %d messages: %s; %s", c.outID, c.route, len(c.members), c.answer,
+		add(c.at, "call %s from %s by route %s with %d messages: %s; %s", c.outID, c.node, c.route, len(c.members), c.answer,
 			sometimesText(sent, "SMS "+c.tokens[m]+" "+stateNames[s.delivered]))
 		if s.report != nil {
 			add(s.report.offered, "the report of %s is offered", c.outID)
@@ -209,9 +243,9 @@ func (h *history) story(m *message) string {
 		end = r.at
 	}
 	life := span{m.submitted(), end}
-	for _, q := range h.queries {
-		if q.phone == m.phone && len(m.calls) > 0 && q.at > m.calls[0].at && life.overlaps(at(q.at)) {
-			add(q.at, "the phone is queried by route %s", q.route)
+	for _, s := range h.searches(m.phone) {
+		if life.overlaps(s.span) {
+			add(s.from, "the phone is queried %d times until %v, answered: %t", s.queries, s.to.Round(ms), s.answered)
 		}
 	}
 	for _, c := range h.calls {
@@ -224,6 +258,16 @@ func (h *history) story(m *message) string {
 	for _, f := range h.faults {
 		if f.overlaps(span{life.from - 5*sec, life.to}) {
 			add(f.from, "FAULT until %v: %s", f.to, f.what)
+		}
+	}
+	for _, t := range h.terms {
+		if t.overlaps(life) {
+			add(t.from, "%s leads until %v", t.node, t.to.Round(ms))
+		}
+	}
+	for _, p := range h.pauses {
+		if p.possible.overlaps(life) {
+			add(p.possible.from, "the %s %s is paused until %v", p.kind, p.name, p.possible.to.Round(ms))
 		}
 	}
 	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
@@ -258,5 +302,8 @@ func sometimesText(shown bool, text string) string {
 	}
 	return ""
 }
+
+// is reports whether both are the same message, or one is a copy of the other.
+func (m *message) is(o *message) bool { return m.submits[0] == o.submits[0] }
 
 func (m *message) submitted() moment { return m.submits[0].sent }

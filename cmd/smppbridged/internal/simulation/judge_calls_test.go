@@ -36,17 +36,6 @@ func (j *judge) checkCalls(m *message) {
 	}
 }
 
-// checkFirstCall checks promise 6: a message waits only for a cause of its own.
-func (j *judge) checkFirstCall(m *message) {
-	if len(m.calls) == 0 || m.repeated() {
-		return
-	}
-	waiting := span{m.due(), m.calls[0].at}
-	if waiting.to-waiting.from > 2*sec && !j.mayWait(m, waiting) && !j.mayHitPhoneLimit(m, waiting) {
-		j.offence(m, "the first call is late without a cause")
-	}
-}
-
 // checkDeadlines checks that each call is written within 3 s of its OutId's commit. OutIds end in a
 // hexadecimal number that grows with each commit, so a later one shows that a call was committed.
 func (j *judge) checkDeadlines() {
@@ -67,8 +56,22 @@ func (j *judge) series(m *message) []*message {
 	if !j.classOf(m).newestOnly {
 		return nil
 	}
-	return filter(j.messages, func(o *message) bool {
-		return o != m && o.account == m.account && o.class == m.class && o.phone == m.phone
+	return filter(j.byPhone[m.phone], func(o *message) bool {
+		return !o.is(m) && o.account == m.account && o.class == m.class
+	})
+}
+
+// newer returns the messages of m's series that can have been accepted after m.
+func (j *judge) newer(m *message) []*message {
+	return filter(j.series(m), func(o *message) bool {
+		return slices.ContainsFunc(o.submits, func(x *exchange) bool { return j.committedBy(x) >= m.submitted() })
+	})
+}
+
+// maySupersede reports whether the provider had sent a newer message of m's series by the given moment.
+func (j *judge) maySupersede(m *message, by moment) bool {
+	return slices.ContainsFunc(j.newer(m), func(o *message) bool {
+		return slices.ContainsFunc(o.sent(), func(c *call) bool { return c.at <= by })
 	})
 }
 
@@ -80,7 +83,7 @@ func (j *judge) supersededBy(m *message, by moment) *message {
 			continue
 		}
 		for _, c := range o.sent() {
-			findable := !c.atTencent() || c.answer == answerOK && !j.crashed(span{c.at, c.at + callTimeout})
+			findable := !c.atTencent() || c.answer == answerOK && !j.mayLoseAnswer(c)
 			if findable && c.at-j.callLag(c) > m.due() && c.at < by && by < c.at+retention {
 				return o
 			}
@@ -93,15 +96,18 @@ func (j *judge) supersededBy(m *message, by moment) *message {
 // last look at the clock, no gateway holds a request,
 // and the queries show each call within resend_after.
 func (j *judge) checkSentOnce(m *message) {
-	sent, allowed := m.sent(), 1
-	if j.mayBeNew(m) {
-		allowed = len(m.submits)
-	}
+	sent, perMessage, copies := m.sent(), 1, 1
 	if j.hasSecondWay(m) {
-		allowed *= 2
+		perMessage = 2
 	}
-	if len(sent) > allowed {
+	if j.mayBeNew(m) {
+		copies = len(m.submits)
+	}
+	if len(sent) > perMessage*copies {
 		j.offence(m, "the message is sent %d times", len(sent))
+	}
+	if delivered := slices.IndexFunc(sent, m.deliveredBy); delivered >= 0 && len(sent)-delivered > perMessage && !j.mayOutlastDedupe(m) {
+		j.offence(m, "the message is sent again although it was delivered")
 	}
 	if j.mayBeNew(m) {
 		return
@@ -118,8 +124,8 @@ func (j *judge) checkSentOnce(m *message) {
 // mayHaveChangedProvider reports whether the first SMS can have been repeated through the provider
 // of the second SMS. That needs a lost call at Alibaba Cloud, or a call that was never made.
 func (j *judge) mayHaveChangedProvider(m *message) bool {
-	lost := func(c *call) bool { _, sent := c.sms[m]; return m.uncertain(c) && !sent && !c.atTencent() }
-	return count(m.calls, (*call).atTencent) > 1 && slices.ContainsFunc(m.calls, lost) || j.crashed(span{m.due(), m.ended()})
+	lost := func(c *call) bool { return m.uncertain(c) && !c.sends(m) && !c.atTencent() }
+	return count(m.calls, (*call).atTencent) > 1 && slices.ContainsFunc(m.calls, lost) || len(j.heldBy(m)) > 0
 }
 
 func (j *judge) checkRepetition(m *message, first, next *call) {
@@ -128,19 +134,21 @@ func (j *judge) checkRepetition(m *message, first, next *call) {
 		return
 	}
 	between := span{first.at, next.at}
-	if first.answer == answerIllegal && len(first.members) == 1 && !j.disturbed(between) {
+	if first.answer == answerIllegal && len(first.members) == 1 && !j.mayLoseAnswer(first) {
 		j.offence(m, "call %s repeats a call that was refused for good", next.outID)
 	}
 	wasRepetition := slices.ContainsFunc(m.calls, func(c *call) bool {
 		return c.at < first.at && m.uncertain(c) && len(c.members) == 1 && !c.atTencent()
 	})
-	if wasRepetition && first.answer == answerPhoneLimit && len(first.members) == 1 && !j.disturbed(between) {
+	if wasRepetition && first.answer == answerPhoneLimit && len(first.members) == 1 && !j.mayLoseAnswer(first) {
 		j.offence(m, "call %s follows a repetition that the limit per phone has refused", next.outID)
 	}
 	if !m.uncertain(first) {
 		return
 	}
-	asked := count(j.queries, func(q query) bool { return q.phone == m.phone && q.route == first.route && between.contains(at(q.at)) })
+	asked := count(j.queries, func(q query) bool {
+		return q.answered && q.phone == m.phone && q.route == first.route && between.contains(at(q.at))
+	})
 	switch {
 	case first.atTencent():
 		j.offence(m, "the uncertain call %s is repeated, although Tencent Cloud cannot deny it", first.outID)
@@ -162,19 +170,20 @@ func (j *judge) checkSecondSMS(m *message) {
 		return
 	}
 	first, delay := sent[0], j.accountOf(m).secondWay
-	plain := first == m.calls[0] && !j.crashed(span{m.due(), first.at}) // No earlier call has started the delay.
+	plain := first == m.calls[0] && len(j.heldBy(m)) == 0 // No earlier call has started the delay.
 	i := slices.IndexFunc(m.calls, func(c *call) bool { return c.at > first.at && c.atTencent() != first.atTencent() })
 	if !plain {
 		return
 	}
 	reported := never
-	if r := first.sms[m].report; r != nil && r.taken != 0 && first.answer == answerOK && !j.disturbed(span{first.at, r.taken}) {
+	if r := first.sms[m].report; r != nil && r.taken != 0 && first.answer == answerOK && !j.leaderless.overlap(span{first.at, r.taken}) {
 		reported = r.taken
 	}
+	by := j.secondSMSDeadline(m, first)
+	if (i < 0 || m.calls[i].at > by) && j.needsSecondSMS(m, first, by) {
+		j.offence(m, "a code without a report gets no second SMS until %v", by)
+	}
 	if i < 0 {
-		if due := first.at + delay; j.needsSecondSMS(m, first, span{due, due + 5*sec}) {
-			j.offence(m, "a code without a report gets no second SMS")
-		}
 		return
 	}
 	second := m.calls[i]
@@ -189,12 +198,23 @@ func (j *judge) checkSecondSMS(m *message) {
 	}
 }
 
-// needsSecondSMS reports whether nothing can have prevented the second SMS in the period.
-func (j *judge) needsSecondSMS(m *message, first *call, period span) bool {
+// secondSMSDeadline returns the end of the second SMS's first chance. The leader checks every second,
+// and first asks the provider for up to 2 s.
+func (j *judge) secondSMSDeadline(m *message, first *call) moment {
+	ready := max(first.at+j.accountOf(m).secondWay, first.ended) + 2*sec
+	routes := filter(j.routesFor(m), func(route string) bool { return (route == tencentRoute) != first.atTencent() })
+	by := j.turnDeadline(m, ready, j.obstacles(m, routes))
+	if len(j.fallsIn(span{first.at, by})) > 0 {
+		return never // The call may have been committed, but not made.
+	}
+	return by
+}
+
+// needsSecondSMS reports whether nothing can have prevented the second SMS until the given moment.
+func (j *judge) needsSecondSMS(m *message, first *call, by moment) bool {
 	report := first.sms[m].report // If it was lost, a query may have found the result.
-	if first.atTencent() || report == nil || min(report.offered-sec, j.expiry(m).from) < period.to {
+	if first.atTencent() || report == nil || min(report.offered-sec, j.expiry(m).from) < by {
 		return false
 	}
-	life := span{m.submitted(), period.to}
-	return !j.mayWait(m, life) && !j.mayDelete(m, life, "") && len(m.cancels) == 0 && !j.quotaMayBeUsed(m, period)
+	return !j.mayDelete(m, span{m.submitted(), by}, "") && len(m.cancels) == 0 && !j.quotaMayBeUsed(m, span{first.at, by})
 }

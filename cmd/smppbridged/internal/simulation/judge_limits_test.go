@@ -150,8 +150,8 @@ func (j *judge) mayCount(m *message, selects func(*exchange) bool) int {
 	n := count(m.submits, func(x *exchange) bool {
 		return selects(x) && (!x.refused() || j.accountOf(m).ack && j.mayFailEarly(m, x))
 	})
-	if !j.mayBeNew(m) {
-		n = min(n, m.parts)
+	if n > m.parts && !j.mayBeNew(m) {
+		return m.parts
 	}
 	return n
 }
@@ -218,8 +218,8 @@ func (j *judge) windowMayBeFull(m *message, x *exchange) bool {
 
 // sharingPhoneLimit returns the messages that count for the same limit as m, including m.
 func (j *judge) sharingPhoneLimit(m *message) []*message {
-	return filter(j.messages, func(o *message) bool {
-		return o.phone == m.phone && o.class == m.class && j.accountOf(o).sign == j.accountOf(m).sign
+	return filter(j.byPhone[m.phone], func(o *message) bool {
+		return o.class == m.class && j.accountOf(o).sign == j.accountOf(m).sign
 	})
 }
 
@@ -239,9 +239,7 @@ func (j *judge) checkPhoneLimit(m *message) {
 	now, n := m.sent()[0].at, 0
 	for _, o := range j.sharingPhoneLimit(m) {
 		for _, c := range o.sent() {
-			// A second SMS does not count.
-			mayBeSecond := j.hasSecondWay(o) && (c != o.calls[0] || j.crashed(span{o.due(), c.at}))
-			if !mayBeSecond && c.at <= now && c.at-j.callLag(c) >= j.phonePeriod(k, now) {
+			if !j.mayBeSecondSMS(o, c) && c.at <= now && c.at-j.callLag(c) >= j.phonePeriod(k, now) {
 				n++
 			}
 		}
@@ -251,29 +249,74 @@ func (j *judge) checkPhoneLimit(m *message) {
 	}
 }
 
+// mayBeSecondSMS reports whether the call can be a second SMS, which no limit per phone counts.
+func (j *judge) mayBeSecondSMS(m *message, c *call) bool {
+	return j.hasSecondWay(m) && (c != m.calls[0] || len(j.waitsOf(m)[0].falls) > 0)
+}
+
 func (j *judge) mayHitPhoneLimit(m *message, life span) bool {
+	refused := slices.ContainsFunc(m.calls, func(c *call) bool { return c.answer == answerPhoneLimit })
+	return refused || j.phoneMayBeFull(m, j.heldBy(m)).overlap(life)
+}
+
+// phoneMayBeFull returns the periods in which the class's limit per phone can have had no room for m.
+// A call that a fallen leader has not made can count too. The given falls can have held one of m's.
+func (j *judge) phoneMayBeFull(m *message, held []fall) (list spans) {
 	k := j.classOf(m)
-	if slices.ContainsFunc(m.calls, func(c *call) bool { return c.answer == answerPhoneLimit }) {
-		return true
-	}
 	if k.phoneLimit == 0 {
-		return false
+		return nil
 	}
-	// A call within a second of a period's edge counts in both periods.
-	period, n := span{j.phonePeriod(k, m.due()-sec) - sec, life.to + 3*sec}, 0
+	counted := j.countedCalls(m, m)
 	for _, o := range j.sharingPhoneLimit(m) {
-		counted := count(o.calls, func(c *call) bool {
-			retried := c.answer != answerOK && c.answer != answerIllegal && !o.uncertain(c) && !c.refusedBatch()
-			refunded := retried && (o == m || c.at+callTimeout < m.due())
-			return period.overlaps(at(c.at)) && (!refunded || j.disturbed(span{c.at, c.at + callTimeout}))
-		})
-		unmade := !o.refused() && period.overlaps(span{o.due(), o.ended()}) && j.disturbed(span{o.due(), min(o.ended(), life.to)})
-		if unmade {
-			counted = max(counted, 1)
+		if o.is(m) {
+			continue
 		}
-		n += counted
+		counted = append(counted, j.countedCalls(o, m)...)
+		if !o.refused() {
+			held = slices.Concat(held, j.fallsIn(o.unsent()))
+		}
 	}
-	return n >= k.phoneLimit
+	for _, f := range held {
+		counted = append(counted, span{f.from, j.countsUntil(k, f.to)})
+	}
+	for _, last := range counted {
+		together := filter(counted, func(s span) bool { return s.contains(at(last.from)) })
+		if len(together) >= k.phoneLimit {
+			list = append(list, last)
+		}
+	}
+	return list
+}
+
+// unsent returns the period in which the message can have waited for a call.
+func (m *message) unsent() span {
+	if sent := m.sent(); len(sent) > 0 && !m.repeated() {
+		return span{m.due(), sent[0].at}
+	}
+	return span{m.due(), m.ended()}
+}
+
+// countedCalls returns a period for each call of o that can count against m's limit per phone. A
+// call that certainly sent nothing counts only while it runs, but m then waits for the next period.
+func (j *judge) countedCalls(o, m *message) (list spans) {
+	for _, c := range o.calls {
+		sentNothing := c.answer != answerOK && c.answer != answerIllegal && !o.uncertain(c) && !c.refusedBatch()
+		refunded := sentNothing && !j.mayLoseAnswer(c) && (o == m || c.ended+commitWithin < m.due())
+		endsTheWait := o == m && c.sends(m) && !m.repeated()
+		if !refunded && !endsTheWait {
+			list = append(list, span{c.at - j.callLag(c), j.countsUntil(j.classOf(o), c.at)})
+		}
+	}
+	return list
+}
+
+// countsUntil returns when a limit per phone forgets a call. A call within a second of a period's
+// edge counts in both periods.
+func (j *judge) countsUntil(k *classKeys, called moment) moment {
+	if k.phonePeriod == day {
+		return called + day + sec
+	}
+	return j.calendarPeriod(called+sec, k.phonePeriod).to + sec
 }
 
 func (j *judge) checkQPS(calls []*call) {

@@ -16,12 +16,11 @@ func (j *judge) checkReceipts(m *message) {
 		if !m.wants(r.state) {
 			j.offence(m, "a receipt comes that was not asked for")
 		}
-		for _, earlier := range m.results[:i] {
-			if earlier.id == r.id {
-				j.checkRedelivery(m, earlier, r)
-			} else if m.parts > 1 && m.accepted() && earlier.state != r.state && len(m.cancels) == 0 {
-				j.offence(m, "the parts have different results")
-			}
+		if same := filter(m.results[:i], func(o *result) bool { return o.id == r.id }); len(same) > 0 {
+			j.checkRedelivery(m, same[len(same)-1], r)
+		}
+		if m.parts > 1 && m.accepted() && m.results[0].state != r.state && len(m.cancels) == 0 {
+			j.offence(m, "the parts have different results")
 		}
 	}
 	for _, x := range m.submits {
@@ -60,14 +59,9 @@ func (j *judge) checkRedelivery(m *message, earlier, later *result) {
 	if earlier.state != later.state || earlier.err != later.err || earlier.event != later.event {
 		j.offence(m, "the id %s has different results", later.id)
 	}
-	if !j.mayRepeat(earlier.delivery, later.delivery) {
+	if !j.mayRepeat(earlier.delivery) {
 		j.offence(m, "an acknowledged result is repeated without a cause")
 	}
-}
-
-// mayRepeat reports whether an acknowledgement can have been lost, or not committed in time.
-func (j *judge) mayRepeat(earlier, later delivery) bool {
-	return !earlier.acknowledged || j.disturbed(span{earlier.at - sec, min(later.at, earlier.at+sec)})
 }
 
 // checkTruth compares each final state that the client saw with the provider's records.
@@ -91,10 +85,10 @@ func (j *judge) checkTruth(m *message) {
 func (j *judge) checkState(m *message, state smpp.MessageState, err string, seen moment) {
 	life := span{m.submitted(), seen}
 	sent := filter(m.sent(), func(c *call) bool { return c.at <= seen })
-	delivered := filter(sent, func(c *call) bool { return c.sms[m].delivered })
+	delivered := filter(sent, m.deliveredBy)
 	// The nodes can learn the result of each SMS, unless Tencent Cloud's answer was lost.
 	knowable := func(c *call) bool {
-		return !c.atTencent() || !c.unusable() && !j.crashed(span{c.at, c.at + callTimeout})
+		return !c.atTencent() || !c.unusable() && !j.mayLoseAnswer(c)
 	}
 	several := j.mayBeNew(m) // The records may belong to another id.
 	switch {
@@ -135,38 +129,61 @@ const errSuperseded = "093"
 func (j *judge) mayEndUnknown(m *message, life span) bool {
 	// An uncertain call has sent nothing, or it went to Tencent Cloud.
 	open := filter(m.calls, func(c *call) bool {
-		_, sent := c.sms[m]
-		return (m.uncertain(c) || c.refusedBatch()) && (!sent || c.atTencent())
+		return (m.uncertain(c) || c.refusedBatch()) && (!c.sends(m) || c.atTencent())
 	})
-	crashed := j.mayForget(m, span{m.due(), life.to}) // A call may have been committed, but not made.
-	if len(open) == 0 && !crashed {
+	earliest := never
+	if len(open) > 0 {
+		earliest = open[0].at - j.callLag(open[0])
+	}
+	forgotten := j.forgottenCalls(m)
+	if len(forgotten) > 0 {
+		earliest = min(earliest, max(m.due(), forgotten[0].from-callTimeout))
+	}
+	if earliest > life.to {
 		return false
 	}
-	if len(j.series(m)) > 0 || m.refusedWith(answerPhoneLimit) {
+	if j.maySupersede(m, life.to) || m.refusedWith(answerPhoneLimit) {
 		return true // The repetition was superseded or refused.
-	}
-	earliest := m.due()
-	if !crashed {
-		earliest = open[0].at - j.callLag(open[0])
 	}
 	if life.to < earliest+j.classOf(m).resendAfter {
 		return false
 	}
-	lostAtTencent := crashed && j.mayUseTencent(m) || slices.ContainsFunc(open, (*call).atTencent)
+	lostAtTencent := len(forgotten) > 0 && slices.Contains(j.routesFor(m), tencentRoute) || slices.ContainsFunc(open, (*call).atTencent)
 	neverRepeated := lostAtTencent || j.hasSecondWay(m) && len(m.calls) > 1
 	return neverRepeated || j.anyVersion(life, func(s *settings) bool { return !s.classes[m.class].resend })
+}
+
+// forgottenCalls returns the falls in which the leader can have held one of the message's calls,
+// and then failed to tell the next leader.
+func (j *judge) forgottenCalls(m *message) []fall {
+	held := j.heldBy(m)
+	if sent := m.sent(); len(sent) > 0 {
+		period := span{sent[0].at, sent[0].ended}
+		if j.hasSecondWay(m) || j.mayBeNew(m) { // Further calls can follow the first SMS.
+			period.to = m.ended()
+		}
+		held = append(held, j.fallsIn(period)...)
+	}
+	return filter(held, func(f fall) bool { return j.mayForget(m, f) })
 }
 
 func (j *judge) mayExpire(m *message, life span) bool {
 	if m.parts > 1 && !m.accepted() { // A part is missing, or may be.
 		return life.to >= min(m.submitted()+partsTimeout, j.expiry(m).from) || slices.ContainsFunc(m.submits, (*exchange).refused)
 	}
-	if m.partsMayBeLate() && life.to >= min(m.submitted()+partsTimeout, j.expiry(m).from) {
+	if m.partsMayStayApart() && life.to >= min(m.submitted()+partsTimeout, j.expiry(m).from) {
 		return true
 	}
-	expiry := j.expiry(m)
-	waiting := span{m.submitted(), min(expiry.to, life.to)}
-	return life.to >= expiry.from && (j.mayWait(m, waiting) || j.mayHitPhoneLimit(m, waiting) || len(m.calls) > 0)
+	expiry := j.expiry(m).from
+	return life.to >= expiry && (j.lastWait(m).deadline >= expiry || len(m.sent()) > 0 || j.mayBeNew(m))
+}
+
+// partsMayStayApart reports whether the nodes need not join the parts, although they have all.
+func (m *message) partsMayStayApart() bool {
+	beginsNewText := func(x *exchange) bool {
+		return x.part == 1 && x.bound >= m.submitted()-commitWithin && x != m.submits[0]
+	}
+	return m.partsMayBeLate() || slices.ContainsFunc(m.submits, beginsNewText) // after a reconnect
 }
 
 // partsMayBeLate reports whether the parts may have arrived too far apart to be joined. The manual
@@ -179,51 +196,6 @@ func (m *message) partsMayBeLate() bool {
 	})
 }
 
-// mayWait reports whether anything can have kept the message from its call in the period. The
-// trouble of another account is no such cause (promise 6).
-func (j *judge) mayWait(m *message, period span) bool {
-	paused := slices.ContainsFunc(j.pauses, func(p *pause) bool {
-		return (p.concerns(j, m) || p.name == mainRoute) && p.possible.overlaps(period)
-	})
-	heldBack := slices.ContainsFunc(j.series(m), func(o *message) bool { return period.overlaps(span{o.submitted(), o.ended()}) })
-	queued := j.first.qps < 100 && !j.passedOver(m, period)
-	return paused || heldBack || queued || j.disturbed(span{period.from - 3*sec, period.to}) || j.circuitMayBeOpen(period)
-}
-
-// passedOver reports whether another account had many turns in the period, and m's account none.
-func (j *judge) passedOver(m *message, period span) bool {
-	period = span{max(period.from, m.sendAt, min(m.firstAnswer(), period.to)) + sec, period.to - sec}
-	var turns [len(j.first.accounts)]int
-	for _, c := range j.calls {
-		if first := c.members[0]; period.contains(at(c.at)) && (first.class == otp) == (m.class == otp) && !c.atTencent() {
-			turns[first.account]++
-		}
-	}
-	return m.parts == 1 && turns[m.account] == 0 && slices.Max(turns[:]) > 5
-}
-
-// circuitMayBeOpen reports whether a route has failed so recently that it may still rest.
-func (j *judge) circuitMayBeOpen(period span) bool {
-	period.from -= time.Minute
-	if slices.ContainsFunc(j.faults, func(f *fault) bool { return f.kind == outages && f.overlaps(period) }) {
-		return true
-	}
-	// Five failures in a row open a circuit. The nodes see them in another order than the provider.
-	var failures []moment
-	for _, c := range j.calls {
-		if c.answer != answerOK && c.answer != answerIllegal && c.answer != answerPhoneLimit && period.overlaps(at(c.at)) {
-			failures = append(failures, c.at)
-		}
-	}
-	for i := 4; i < len(failures); i++ {
-		between := span{failures[i-4] + callTimeout, failures[i] - sec}
-		if count(j.calls, func(c *call) bool { return c.answer == answerOK && between.contains(at(c.at)) }) == 0 {
-			return true
-		}
-	}
-	return false
-}
-
 // mayDelete and mayReject accept any cause of their state if err is empty.
 func (j *judge) mayDelete(m *message, life span, err string) bool {
 	cancelled := slices.ContainsFunc(m.cancels, func(x *exchange) bool {
@@ -232,11 +204,7 @@ func (j *judge) mayDelete(m *message, life span, err string) bool {
 	swept := slices.ContainsFunc(j.sweeps, func(w *sweep) bool {
 		return w.account == m.account && (w.class == m.class || m.parts > 1) && w.overlaps(life)
 	})
-	superseded := slices.ContainsFunc(j.series(m), func(o *message) bool {
-		newer := o.submits[len(o.submits)-1].span().to >= m.submitted() || o.firstAnswer() >= m.submitted()
-		return newer && slices.ContainsFunc(o.sent(), func(c *call) bool { return c.at <= life.to })
-	})
-	return (cancelled || swept) && err != errSuperseded || superseded && err != "000"
+	return (cancelled || swept) && err != errSuperseded || j.maySupersede(m, life.to) && err != "000"
 }
 
 func (j *judge) mayReject(m *message, life span, err string) bool {
@@ -250,18 +218,4 @@ func (j *judge) mayReject(m *message, life span, err string) bool {
 // refusedWith reports whether the provider gave this answer to a call that had only this message.
 func (m *message) refusedWith(answer string) bool {
 	return slices.ContainsFunc(m.calls, func(c *call) bool { return c.answer == answer && len(c.members) == 1 })
-}
-
-// checkReplies checks that a reply which a node has taken reaches its owner, and only its owner.
-func (j *judge) checkReplies() {
-	for _, r := range j.replies {
-		wrong := r.taken != 0 && !slices.ContainsFunc(r.deliveries, func(d delivery) bool { return d.acknowledged })
-		for i, d := range r.deliveries {
-			repeated := slices.ContainsFunc(r.deliveries[:i], func(earlier delivery) bool { return !j.mayRepeat(earlier, d) })
-			wrong = wrong || repeated || d.account != r.account
-		}
-		if wrong {
-			j.errorf("a reply is lost, repeated without a cause, or at a wrong account: %+v", *r)
-		}
-	}
 }

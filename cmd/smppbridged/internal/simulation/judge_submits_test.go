@@ -16,8 +16,8 @@ func (j *judge) checkSubmits(m *message) {
 			if !j.mayRefuse(m, x) {
 				j.offence(m, "a submit is refused with %v without a cause", x.status)
 			}
-		case !x.vanished && !j.disturbed(span{x.sent, x.broken}):
-			j.offence(m, "a submit gets no answer from undisturbed nodes")
+		case !x.vanished && !j.mayLoseContact(x):
+			j.offence(m, "a submit gets no answer from an undisturbed node")
 		}
 	}
 	if !m.refused() {
@@ -31,6 +31,12 @@ func (j *judge) checkSubmits(m *message) {
 	}
 }
 
+// mayLoseContact reports whether the request's node can have lost the majority, or its client. The
+// other nodes wait for an election without an error.
+func (j *judge) mayLoseContact(x *exchange) bool {
+	return j.suffers(x.node, absences, span{x.sent, max(x.answered, x.broken)})
+}
+
 func (j *judge) checkAcceptance(m *message, x *exchange) {
 	if m.garbled {
 		j.offence(m, "a text without a template is accepted")
@@ -38,7 +44,7 @@ func (j *judge) checkAcceptance(m *message, x *exchange) {
 	if m.oldRef {
 		j.offence(m, "a second text with one ref is accepted")
 	}
-	if m.parts > 1 || m.repeated() || j.disturbed(x.span()) {
+	if m.parts > 1 || m.repeated() || j.mayLag(x.node, x.span()) {
 		return // A part has no template yet, a repetition gets the first answer, and a node may lag.
 	}
 	if _, certain := j.optedOut(m); certain.contains(x.span()) {
@@ -62,24 +68,22 @@ func (j *judge) mayRefuse(m *message, x *exchange) bool {
 	}
 	switch x.status {
 	case smpp.StatusSysErr:
-		return j.disturbed(period)
+		return j.mayLoseContact(x)
 	case smpp.StatusInvDftMsgID:
 		return m.garbled
 	case smpp.StatusReplaceFail:
 		return m.oldRef
 	case smpp.StatusInvDstAdr:
 		possible, _ := j.optedOut(m)
-		return possible.overlaps(period) || possible.from < x.sent && j.disturbed(period)
+		return possible.overlaps(period) || possible.from < x.sent && j.mayLag(x.node, period)
 	case smpp.StatusInvExpiry:
 		return m.expires != 0 && m.expires <= x.answered
 	case smpp.StatusMsgQFul:
 		return j.windowMayBeFull(m, x)
 	case smpp.StatusThrottled:
-		stopping := slices.ContainsFunc(j.faults, func(f *fault) bool {
-			return slices.Contains([]feature{restarts, drains, blackout}, f.kind) && f.overlaps(period)
-		})
+		stopping := j.suffers(x.node, []feature{restarts, drains, blackout}, period)
 		paused := slices.ContainsFunc(j.pauses, func(p *pause) bool {
-			return p.refuse && p.concerns(j, m) && (p.possible.overlaps(period) || p.possible.from < x.sent && j.disturbed(period))
+			return p.refuse && p.concerns(j, m) && (p.possible.overlaps(period) || p.possible.from < x.sent && j.mayLag(x.node, period))
 		})
 		return stopping || paused || j.rateMayBeUsed(m, x) || j.quotaMayBeUsed(m, period)
 	}
@@ -107,7 +111,7 @@ func (j *judge) checkChanges(m *message) {
 	waits := func(x *exchange) bool {
 		possible, _ := j.optedOut(m)
 		swept := slices.ContainsFunc(j.sweeps, func(w *sweep) bool { return w.account == m.account && w.from <= x.answered })
-		return m.accepted() && x.answered < m.sendAt && !j.disturbed(x.span()) && possible.from == never && !swept
+		return m.accepted() && x.answered < m.sendAt && !j.mayLag(x.node, x.span()) && possible.from == never && !swept
 	}
 	for _, x := range m.cancels {
 		if x.ok() && m.accepted() && len(m.sent()) > 0 {
@@ -125,7 +129,7 @@ func (j *judge) checkChanges(m *message) {
 		j.offence(m, "a waiting message cannot be replaced")
 	}
 	for _, c := range m.sent() {
-		if x.ok() && c.tokens[m] != m.newToken && !j.hasSecondWay(m) {
+		if x.ok() && c.tokens[m] != m.newToken {
 			j.offence(m, "a replaced text is sent")
 		}
 		if x.status == smpp.StatusReplaceFail && c.tokens[m] == m.newToken {
@@ -194,11 +198,30 @@ func (j *judge) mayBeNew(m *message) bool {
 	if !m.repeated() {
 		return false
 	}
-	a, last := j.accountOf(m), m.submits[len(m.submits)-1]
-	if !a.webhook && last.span().to > m.submitted()+a.dedupe && j.crashed(span{last.sent, last.sent + a.dedupe}) {
+	return j.mayOutlastDedupe(m) || j.mayFailBefore(m, j.lastCommit(m))
+}
+
+// lastCommit returns by when all of the message's submits were committed.
+func (j *judge) lastCommit(m *message) (by moment) {
+	for _, x := range m.submits {
+		by = max(by, j.committedBy(x))
+	}
+	return by
+}
+
+func (j *judge) mayOutlastDedupe(m *message) bool {
+	a := j.accountOf(m)
+	return m.repeated() && !a.webhook && j.lastCommit(m) > m.submitted()+a.dedupe
+}
+
+// mayFailBefore reports whether the original of a repeated message can have failed by the given moment.
+func (j *judge) mayFailBefore(m *message, by moment) bool {
+	if slices.ContainsFunc(m.results, func(r *result) bool { return failed(r.state) }) && j.earliestEnd(m) <= by {
 		return true
 	}
-	anyFailed := slices.ContainsFunc(m.results, func(r *result) bool { return failed(r.state) })
-	failedSilently := a.ack && count(m.submits, (*exchange).ok) < len(m.submits)
-	return anyFailed && j.earliestEnd(m) <= max(last.span().to, m.submits[0].span().to) || failedSilently
+	// With "ack: submitted", an early failure has no receipt, and its response can be lost.
+	life := span{m.submitted(), by}
+	mayBeSilent := j.accountOf(m).ack && count(m.submits, (*exchange).ok) < len(m.submits)
+	undelivered := slices.ContainsFunc(m.sent(), func(c *call) bool { return c.at <= by && !m.deliveredBy(c) })
+	return mayBeSilent && (undelivered || j.expiry(m).from <= by || j.mayReject(m, life, "") || j.mayDelete(m, life, ""))
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"smppbridge/smpp"
 )
@@ -19,13 +18,37 @@ type judge struct {
 	*history
 	errorf   func(format string, args ...any)
 	offended map[*message]bool
+
+	// These fields are derived from the history.
+	byPhone         map[string][]*message
+	leaderless      spans
+	longSearches    spans
+	falls           []fall
+	closures        map[string]spans // by route
+	outboxObstacles []spans          // by account
+	waits           map[*message][]wait
 }
 
 // maxOffences keeps the output short, because one fault often hits many messages.
 const maxOffences = 3
 
 func newJudge(s *simulation) *judge {
-	return &judge{world: s.world, history: &s.history, errorf: s.t.Errorf, offended: map[*message]bool{}}
+	j := &judge{
+		world: s.world, history: &s.history, errorf: s.t.Errorf,
+		offended: map[*message]bool{}, byPhone: map[string][]*message{},
+		closures: map[string]spans{}, waits: map[*message][]wait{},
+	}
+	for _, m := range j.messages {
+		j.byPhone[m.phone] = append(j.byPhone[m.phone], m)
+	}
+	j.leaderless, j.falls, j.longSearches = j.findLeaderless(), j.findFalls(), j.findLongSearches()
+	for route := range routeAddrs {
+		j.closures[route] = j.findClosures(route)
+	}
+	for account := range j.first.accounts {
+		j.outboxObstacles = append(j.outboxObstacles, j.findOutboxObstacles(account))
+	}
+	return j
 }
 
 func (j *judge) run() {
@@ -34,10 +57,12 @@ func (j *judge) run() {
 		j.checkSubmits(m)
 		j.checkChanges(m)
 		j.checkCalls(m)
-		j.checkFirstCall(m)
+		j.checkWaits(m)
+		j.checkQueries(m)
 		j.checkSentOnce(m)
 		j.checkSecondSMS(m)
 		j.checkReceipts(m)
+		j.checkResultTime(m)
 		j.checkTruth(m)
 	}
 	j.checkDeadlines()
@@ -63,38 +88,6 @@ func (j *judge) classOf(m *message) *classKeys     { return &j.first.classes[m.c
 // anyVersion reports whether a policy that can have been in force in the period passes the test.
 func (j *judge) anyVersion(period span, test func(*settings) bool) bool {
 	return slices.ContainsFunc(j.versions, func(v *version) bool { return v.overlaps(period) && test(&v.settings) })
-}
-
-// disturbed reports whether the nodes had any fault in the period.
-func (j *judge) disturbed(period span) bool {
-	return slices.ContainsFunc(j.faults, func(f *fault) bool { return f.kind != outages && f.overlaps(period) })
-}
-
-// crashed reports whether a node exited or was unreachable in the period. Only then can a
-// committed call stay unmade, or its answer be forgotten (promise 3, the first limit).
-func (j *judge) crashed(period span) bool {
-	return slices.ContainsFunc(j.faults, func(f *fault) bool {
-		return slices.Contains([]feature{kills, restarts, freezes, cuts, newMember, blackout}, f.kind) && f.overlaps(period)
-	})
-}
-
-// mayForget reports whether a node can have failed to tell the next leader about a call: it has
-// exited, was unreachable for about resend_after, or has caught up by a snapshot.
-func (j *judge) mayForget(m *message, period span) bool {
-	return slices.ContainsFunc(j.faults, func(f *fault) bool {
-		exits := slices.Contains([]feature{kills, restarts, newMember, blackout}, f.kind)
-		long := f.to-f.from > j.classOf(m).resendAfter-sec || j.has(shortLog)
-		return f.overlaps(period) && (exits || long && (f.kind == cuts || f.kind == freezes))
-	})
-}
-
-// callLag returns how long before its arrival a call can have been decided. The manual allows 3 s.
-// Undisturbed nodes need only a commit and a connection.
-func (j *judge) callLag(c *call) time.Duration {
-	if j.disturbed(span{c.at - 3*sec, c.at}) {
-		return 3 * sec
-	}
-	return 400 * ms
 }
 
 // firstAnswer returns the latest moment at which the whole message can have been accepted.
@@ -151,7 +144,14 @@ func (j *judge) expiry(m *message) span {
 
 // sent returns the calls that have sent an SMS for the message.
 func (m *message) sent() []*call {
-	return filter(m.calls, func(c *call) bool { _, sent := c.sms[m]; return sent })
+	return filter(m.calls, func(c *call) bool { return c.sends(m) })
+}
+
+func (m *message) deliveredBy(c *call) bool { return c.sms[m].delivered }
+
+func (c *call) sends(m *message) bool {
+	_, sent := c.sms[m]
+	return sent
 }
 
 // unusable reports whether the answer leaves open what the provider did.
@@ -177,11 +177,6 @@ func (c *call) atTencent() bool { return c.route == tencentRoute }
 
 // hasSecondWay reports whether the message may get a second SMS.
 func (j *judge) hasSecondWay(m *message) bool { return m.class == otp && j.accountOf(m).secondWay > 0 }
-
-// mayUseTencent reports whether the message has a route to Tencent Cloud, which knows only the code's template.
-func (j *judge) mayUseTencent(m *message) bool {
-	return m.class == otp && slices.Contains(j.routesOf(j.accountOf(m)), tencentRoute)
-}
 
 func (p *pause) concerns(j *judge, m *message) bool {
 	return p.name == j.accountOf(m).name || p.name == templates[m.class].code

@@ -2,10 +2,12 @@ package simulation
 
 import (
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"testing"
@@ -23,14 +25,18 @@ var (
 )
 
 // fixedSeeds run in every test of the project. TestFixedSeedsCoverTheFeatures guards their choice.
-var fixedSeeds = []uint64{1, 2, 3, 41}
+var fixedSeeds = []uint64{47, 48, 56, 70}
 
 // TestSimulation runs each seed in a process of its own, and stops at the first failure. A panic or
 // a leaked goroutine then still names its seed, and yamux's pool of timers serves only one bubble.
 func TestSimulation(t *testing.T) {
 	if *oneSeed != 0 {
 		dir := dataDir(t)
-		synctest.Test(t, func(t *testing.T) { simulate(t, drawWorld(*oneSeed), dir) })
+		synctest.Test(t, func(t *testing.T) {
+			r := simulate(t, drawWorld(*oneSeed), dir)
+			t.Logf("the judge's reach:\n%v", &r)
+			check(os.WriteFile(filepath.Join(dir, reachFile), must(json.Marshal(r)), 0o600))
+		})
 		return
 	}
 	list := fixedSeeds
@@ -42,11 +48,15 @@ func TestSimulation(t *testing.T) {
 	}
 	g, ctx := errgroup.WithContext(t.Context())
 	g.SetLimit(runtime.GOMAXPROCS(0))
-	for _, seed := range list {
+	reaches := make([]reach, len(list))
+	for i, seed := range list {
 		dir := dataDir(t)
 		g.Go(func() error {
 			defer os.RemoveAll(dir)
-			return runSeed(ctx, t, seed, dir)
+			if err := runSeed(ctx, t, seed, dir); err != nil {
+				return err
+			}
+			return json.Unmarshal(must(os.ReadFile(filepath.Join(dir, reachFile))), &reaches[i])
 		})
 		if ctx.Err() != nil {
 			break
@@ -55,12 +65,33 @@ func TestSimulation(t *testing.T) {
 	if err := g.Wait(); err != nil {
 		t.Fatal(err)
 	}
+	checkReach(t, reaches)
+}
+
+const (
+	reachFile = "reach.json" // in a seed's folder
+	fullSweep = 30           // with this many seeds, the reach no longer depends on a few stormy worlds
+)
+
+func checkReach(t *testing.T, reaches []reach) {
+	var sum reach
+	for _, r := range reaches {
+		sum.add(r)
+	}
+	t.Logf("the judge's reach in %d seeds:\n%v", len(reaches), &sum)
+	if weak := sum.weak(); len(reaches) >= fullSweep && len(weak) > 0 {
+		t.Errorf("these promises were checked for fewer than half of their messages: %q", weak)
+	}
 }
 
 func TestFixedSeedsCoverTheFeatures(t *testing.T) {
+	features := []feature{slowRoutes}
 	for _, c := range chances {
-		if !slices.ContainsFunc(fixedSeeds, func(seed uint64) bool { return drawWorld(seed).has(c.feature) }) {
-			t.Errorf("no fixed seed has %s", c.feature)
+		features = append(features, c.feature)
+	}
+	for _, f := range features {
+		if !slices.ContainsFunc(fixedSeeds, func(seed uint64) bool { return drawWorld(seed).has(f) }) {
+			t.Errorf("no fixed seed has %s", f)
 		}
 	}
 }

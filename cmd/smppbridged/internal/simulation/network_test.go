@@ -16,6 +16,7 @@ import (
 type network struct {
 	mu        sync.Mutex // guards the network, its processes and its connections
 	listeners map[string]*listener
+	machines  map[string]string // by the address that their connections come from
 	cuts      map[link]bool
 	healed    chan struct{} // closed and replaced when the cuts end
 }
@@ -24,7 +25,7 @@ type network struct {
 type link struct{ from, to string }
 
 func newNetwork() *network {
-	return &network{listeners: map[string]*listener{}, cuts: map[link]bool{}, healed: make(chan struct{})}
+	return &network{listeners: map[string]*listener{}, machines: map[string]string{}, cuts: map[link]bool{}, healed: make(chan struct{})}
 }
 
 // cut holds back all data on the links until heal, as TCP does when its packets are lost.
@@ -48,12 +49,22 @@ func (n *network) heal() {
 type process struct {
 	net     *network
 	machine string
+	addr    net.Addr // its connections come from here
 	dead    bool
 	sockets map[io.Closer]bool
 }
 
-func (n *network) newProcess(machine string) *process {
-	return &process{net: n, machine: machine, sockets: map[io.Closer]bool{}}
+func (n *network) newProcess(machine, addr string) *process {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.machines[addr] = machine
+	return &process{net: n, machine: machine, addr: tcpAddr(addr), sockets: map[io.Closer]bool{}}
+}
+
+func (n *network) machineAt(addr string) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.machines[addr]
 }
 
 // kill closes the sockets of the process. Nothing that it does afterwards reaches the network.
@@ -103,7 +114,7 @@ func (p *process) connect(addr string, latency time.Duration) (_ net.Conn, heale
 	if p.net.cuts[link{p.machine, l.owner.machine}] || p.net.cuts[link{l.owner.machine, p.machine}] {
 		return nil, p.net.healed, nil
 	}
-	near := &conn{owner: p, addr: tcpAddr("127.0.0.1:1"), latency: latency, wake: make(chan struct{}, 1)}
+	near := &conn{owner: p, addr: p.addr, latency: latency, wake: make(chan struct{}, 1)}
 	far := &conn{owner: l.owner, addr: l.addr, latency: latency, wake: make(chan struct{}, 1)}
 	near.peer, far.peer = far, near
 	p.sockets[near], l.owner.sockets[far] = true, true

@@ -33,6 +33,7 @@ const (
 	smppPort
 	apiPort
 	callbackPort
+	dialPort
 )
 
 const callbackSecret = "0123456789abcdef0123456789abcdef"
@@ -73,7 +74,7 @@ type node struct {
 
 // startNode starts the daemon on a machine. The first three machines found the cluster.
 func (s *simulation) startNode(m *machine) *node {
-	n := &node{machine: m, sim: s, process: s.net.newProcess(m.id())}
+	n := &node{machine: m, sim: s, process: s.net.newProcess(m.id(), m.addr(dialPort))}
 	log := s.logger(m.id())
 	check(os.MkdirAll(m.dir, 0o700))
 	n.store = must(store.Open(filepath.Join(m.dir, "state.db"), store.Options{NoSync: true, MmapSize: 1 << 26, Log: log}))
@@ -229,11 +230,11 @@ func (n *node) ready() error {
 // goroutine may call kill.
 func (n *node) kill() {
 	synctest.Wait() // No write is half done.
-	n.ended.Store(true)
-	n.process.kill()
 	old := n.dir
 	n.dir += "+"
 	check(os.CopyFS(n.dir, os.DirFS(old)))
+	n.ended.Store(true)
+	n.process.kill() // It wakes goroutines, whose writes would tear the copy.
 	n.sim.dying.Go(func() {
 		n.shutDown(0)
 		check(os.RemoveAll(old))

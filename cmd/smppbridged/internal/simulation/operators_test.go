@@ -12,11 +12,10 @@ import (
 )
 
 // operate does an operator's work, whatever faults the nodes have meanwhile.
-func (s *simulation) operate(ctx context.Context) {
-	d := newDice(s.seed, fmt.Sprint("operator ", len(s.versions)))
+func (s *simulation) operate(ctx context.Context, d *dice) {
 	tasks := map[feature]func(*dice){policyChanges: s.changePolicy, pauses: s.pause, massCancels: s.cancelWaiting}
 	kinds := slices.DeleteFunc([]feature{policyChanges, pauses, massCancels}, func(f feature) bool { return !s.has(f) })
-	for len(kinds) > 0 && sleep(ctx, d.duration(sec, 6*sec)) {
+	for len(kinds) > 0 && sleep(ctx, d.duration(500*ms, 3*sec)) {
 		tasks[pick(d, kinds...)](d)
 	}
 }
@@ -83,7 +82,7 @@ func (s *simulation) pause(d *dice) {
 		return // The pause can still take effect, at any time. resumeAll ends it.
 	}
 	confirmed := s.now()
-	time.Sleep(d.duration(2*sec, 6*sec))
+	time.Sleep(d.duration(2*sec, 7*sec))
 	s.locked(func() { p.certain = span{confirmed + sec, s.now()} })
 	s.resume(d, p)
 }

@@ -179,19 +179,21 @@ func (p *providers) setFaults(on bool) {
 	check(p.tencent.SetFaults(both))
 }
 
+// refusedConnections is the outage in which no call gets an answer or arrives.
+const refusedConnections = "refused connections"
+
 // fail makes a route unusable for a time.
-func (p *providers) fail(ctx context.Context, d *dice) {
-	const closed = "refused connections"
-	route, how := pick(d, mainRoute, mainRoute, mainRoute, tencentRoute), pick(d, closed, answerLost, answerBlocked)
-	defer p.noteFault(outages, "route %s has only %s", route, how)()
-	if how == closed {
+func (p *providers) fail(d *dice) {
+	route, how := pick(d, mainRoute, mainRoute, mainRoute, tencentRoute), pick(d, refusedConnections, answerLost, answerBlocked)
+	defer p.record(&fault{kind: outages, victims: []string{route}, outage: how, what: "route " + route + " has only " + how})()
+	if how == refusedConnections {
 		p.closers[route]()
 		defer p.open(route)
 	} else {
 		p.locked(func() { p.outage[route] = how })
 		defer p.locked(func() { delete(p.outage, route) })
 	}
-	sleep(ctx, pick(d, d.duration(sec, 4*sec), 8*sec))
+	time.Sleep(pick(d, d.duration(sec, 4*sec), 8*sec))
 }
 
 func (p *providers) gateway(route string, api http.Handler) http.Handler {
@@ -202,9 +204,12 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 		}
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		req := readRequest(route, r, body)
+		req.node = p.net.machineAt(r.RemoteAddr)
 		var c *call
 		var outage string
 		p.locked(func() { c, outage = p.noteCall(route, &req), p.outage[route] })
+		var code string
+		defer p.locked(func() { p.noteEnd(route, &req, c, code) })
 		risk := 6
 		if c != nil && strings.HasSuffix(req.phones[0], unluckySuffix) {
 			risk = 25
@@ -222,9 +227,9 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 		time.Sleep(p.dice.duration(0, 30*ms))
 		answer := httptest.NewRecorder()
 		api.ServeHTTP(answer, r.WithContext(context.WithoutCancel(r.Context())))
-		code := codeOf(answer.Body.Bytes())
+		code = codeOf(answer.Body.Bytes())
 		if req.queried != "" && code == answerOK {
-			p.locked(func() { p.queries = append(p.queries, query{p.now(), route, req.queried}) })
+			p.locked(func() { p.queries = append(p.queries, query{p.now(), route, req.queried, true}) })
 		}
 		if loses() {
 			p.lose(r)
@@ -249,7 +254,7 @@ func (p *providers) lose(r *http.Request) {
 
 // A request is the content of a call or a query.
 type request struct {
-	outID, template       string
+	node, outID, template string
 	phones, signs, tokens []string
 	queried               string // the phone of a QuerySendDetails
 }
@@ -324,7 +329,10 @@ func (p *providers) noteCall(route string, req *request) *call {
 	if len(req.phones) == 0 {
 		return nil
 	}
-	c := &call{at: p.now(), route: route, outID: req.outID, answer: answerLost, sms: map[*message]sms{}, tokens: map[*message]string{}}
+	c := &call{
+		at: p.now(), node: req.node, route: route, outID: req.outID, answer: answerLost,
+		sms: map[*message]sms{}, tokens: map[*message]string{},
+	}
 	for i, phone := range req.phones {
 		m := p.byToken[recipient{req.tokens[i], bare(phone)}]
 		if m == nil {
@@ -343,6 +351,16 @@ func (p *providers) noteCall(route string, req *request) *call {
 func (p *providers) noteAnswer(c *call, answer string) {
 	if c != nil {
 		p.locked(func() { c.answer = answer })
+	}
+}
+
+// noteEnd records the end of a call, or a failed query. The code is the API's, if it was reached.
+func (p *providers) noteEnd(route string, req *request, c *call, code string) {
+	if c != nil {
+		c.ended = p.now()
+	}
+	if req.queried != "" && code != answerOK {
+		p.queries = append(p.queries, query{p.now(), route, req.queried, false})
 	}
 }
 
@@ -397,6 +415,7 @@ func (p *providers) notePushes(body []byte) (pushes []*push) {
 	var entries []struct {
 		Phone       string `json:"phone_number"`
 		BizID       string `json:"biz_id"`
+		OutID       string `json:"out_id"`
 		Dest        string `json:"dest_code"`
 		Sid, Mobile string // Tencent Cloud's names
 	}
@@ -410,7 +429,7 @@ func (p *providers) notePushes(body []byte) (pushes []*push) {
 		}
 		key := reportKey{e.BizID + e.Sid, e.Phone + e.Mobile}
 		if p.reports[key] == nil {
-			p.reports[key] = &push{offered: p.now()}
+			p.reports[key] = &push{offered: p.now(), hasOutID: e.OutID != ""}
 		}
 		pushes = append(pushes, p.reports[key])
 	}

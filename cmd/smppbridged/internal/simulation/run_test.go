@@ -31,8 +31,8 @@ type simulation struct {
 	transport *http.Transport
 	providers *providers
 	traffic   *traffic
-	storm     atomic.Bool // faults are being injected
-	calmSince moment
+	storm     atomic.Bool    // faults are being injected
+	calmSince moment         // the end of the traffic
 	actors    sync.WaitGroup // the goroutines that outlive a blackout
 	dying     sync.WaitGroup // the remains of killed nodes
 
@@ -41,23 +41,22 @@ type simulation struct {
 	history
 }
 
-func simulate(t *testing.T, w *world, dir string) {
+func simulate(t *testing.T, w *world, dir string) reach {
 	time.Sleep(time.Until(w.start)) // A bubble begins in the year 2000.
 	s := &simulation{world: w, t: t, dir: dir, net: newNetwork()}
 	s.byToken, s.reports = map[recipient]*message{}, map[reportKey]*push{}
-	s.outside = s.net.newProcess("outside")
+	s.outside = s.net.newProcess("outside", "127.0.0.1:1")
 	s.transport = &http.Transport{DialContext: s.outside.dialContext, MaxIdleConnsPerHost: 16}
 	defer s.openLog()()
 	ctx, cancel := context.WithCancel(context.Background())
 	s.providers, s.traffic = s.startProviders(ctx), newTraffic(s)
 	s.found()
 
-	d, length := newDice(w.seed, "faults"), stormLength
+	d := newDice(w.seed, "faults")
 	if s.has(blackout) {
-		length /= 2
 		var recovered func()
 		s.withClients(func() {
-			s.runStorm(d, length)
+			s.traffic.runDuring(func() { s.firstStorm(d) })
 			recovered = s.beginBlackout(d)
 		})
 		time.Sleep(pick(d, 3*sec, 10*time.Minute, day, 2*day))
@@ -65,12 +64,23 @@ func simulate(t *testing.T, w *world, dir string) {
 		recovered()
 	}
 	s.withClients(func() {
-		s.runStorm(d, length)
-		s.resumeAll()
+		s.traffic.runDuring(func() {
+			if !s.has(blackout) {
+				s.firstStorm(d)
+			}
+			s.runCalm()
+			s.runStorm(d)
+			if s.has(slowRoutes) {
+				s.traffic.flood(d)
+			}
+			s.runCalm()
+		})
+		s.calmSince = s.now()
 		s.settle(!s.has(longCalm))
+		s.locked(s.checkTextsErased)
 	})
 	if !s.settled(false) { // Idle nodes cost more than a restart.
-		recovered := s.noteFault(blackout, "all nodes rest until the missing reports and parts are overdue")
+		recovered := s.noteFault(blackout, s.nodeIDs(), "all nodes rest until the missing reports and parts are overdue")
 		s.rest(partsTimeout)
 		recovered()
 		s.withClients(func() { s.settle(false) })
@@ -84,8 +94,10 @@ func simulate(t *testing.T, w *world, dir string) {
 	s.dying.Wait()
 	time.Sleep(time.Minute) // Timeouts end. The bubble then fails if a goroutine is left.
 	s.providers.readLedgers()
-	newJudge(s).run()
+	j := newJudge(s)
+	j.run()
 	t.Log(s.summary())
+	return j.measureReach()
 }
 
 // found starts the cluster, and gives it its first policy.
@@ -110,32 +122,65 @@ func (s *simulation) withClients(f func()) {
 	var running sync.WaitGroup
 	running.Go(func() { s.providers.runTencent(ctx) })
 	running.Go(func() { s.traffic.runClients(ctx) })
+	running.Go(func() { s.watchLeaders(ctx) })
 	f()
 	cancel()
 	running.Wait()
 }
 
-// runStorm runs traffic, faults and operators together.
-func (s *simulation) runStorm(d *dice, length time.Duration) {
-	time.Sleep(500 * ms) // The clients bind.
-	ctx, cancel := context.WithTimeout(context.Background(), length)
+// watchLeaders records the terms of the leaders, as an operator's monitoring sees them.
+func (s *simulation) watchLeaders(ctx context.Context) {
+	const interval = 100 * ms
+	current := map[*node]*term{}
+	for ok := true; ok; ok = sleep(ctx, interval) {
+		for _, n := range s.members() {
+			if n.ended.Load() || !n.cluster.IsLeader() {
+				delete(current, n)
+				continue
+			}
+			s.locked(func() {
+				if current[n] == nil {
+					current[n] = &term{at(s.now()), n.id()}
+					s.terms = append(s.terms, current[n])
+				}
+				current[n].to = s.now() + interval
+			})
+		}
+	}
+}
+
+// firstStorm lets the nodes collect some work, and then runs a storm.
+func (s *simulation) firstStorm(d *dice) {
+	time.Sleep(3 * sec)
+	s.runStorm(d)
+}
+
+// runStorm runs the faults and the operator together. All have ended when it returns.
+func (s *simulation) runStorm(d *dice) {
+	ctx, cancel := context.WithTimeout(context.Background(), stormLength)
 	defer cancel()
 	s.storm.Store(true)
 	s.providers.setFaults(true)
+	operator, outage := d.fork("operator"), d.fork("outage")
 	var running sync.WaitGroup
-	running.Go(func() { s.traffic.run(ctx) })
-	running.Go(func() { s.operate(ctx) })
+	running.Go(func() { s.operate(ctx, operator) })
 	running.Go(func() {
-		d := newDice(s.seed, "outages")
-		for s.has(outages) && sleep(ctx, d.duration(8*sec, 30*sec)) {
-			s.providers.fail(ctx, d)
+		if s.has(outages) && outage.percent(80) {
+			time.Sleep(outage.duration(0, stormLength/2))
+			s.providers.fail(outage)
 		}
 	})
 	s.disturbNodes(ctx, d)
 	running.Wait()
 	s.providers.setFaults(false)
 	s.storm.Store(false)
-	s.calmSince = s.now()
+	s.resumeAll()
+}
+
+// runCalm lets time pass without a fault. Whatever the storm has delayed must move now.
+func (s *simulation) runCalm() {
+	time.Sleep(calmLength)
+	s.locked(s.checkTextsErased)
 }
 
 // settleWithin covers the query for a lost report after 2 minutes, and the next after 10.
@@ -183,10 +228,14 @@ func (s *simulation) checkTextsErased() {
 		}
 		for _, id := range m.ids() {
 			stored, status, err := s.nodes[0].store.Lookup(store.Number(must(strconv.ParseUint(id, base, 64))))
-			if err == nil && status.State == store.StateFinal && stored.Text+stored.Params != "" {
+			if err != nil || status.State != store.StateFinal {
+				continue
+			}
+			if stored.Text+stored.Params != "" {
 				s.t.Errorf("the state still has the text of this final %s", s.story(m))
 				return
 			}
+			m.erased = true
 		}
 	}
 }
@@ -239,6 +288,13 @@ func (s *simulation) setNode(i int, n *node) { s.locked(func() { s.nodes[i] = n 
 func (s *simulation) members() (nodes [3]*node) {
 	s.locked(func() { nodes = s.nodes })
 	return nodes
+}
+
+func (s *simulation) nodeIDs() (ids []string) {
+	for _, n := range s.members() {
+		ids = append(ids, n.id())
+	}
+	return ids
 }
 
 // leader returns the leader, or the first node if there is none.

@@ -38,6 +38,7 @@ type traffic struct {
 	clients []client
 	serial  atomic.Int64 // the last number used in a text, a phone or a dest_code
 	active  atomic.Int64 // running stories
+	flowing atomic.Bool  // new stories begin
 }
 
 func newTraffic(s *simulation) *traffic {
@@ -64,10 +65,23 @@ func (t *traffic) runClients(ctx context.Context) {
 	running.Wait()
 }
 
+// runDuring begins stories while f runs.
+func (t *traffic) runDuring(f func()) {
+	time.Sleep(500 * ms) // The clients bind.
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	t.flowing.Store(true)
+	running.Go(func() { t.run(ctx) })
+	f()
+	t.flowing.Store(false)
+	cancel()
+	running.Wait()
+}
+
 func (t *traffic) run(ctx context.Context) {
 	d := t.dice
 	t.fillWindows(d)
-	for sleep(ctx, d.duration(0, 600*ms)) {
+	for sleep(ctx, d.duration(0, 850*ms)) {
 		switch n := d.number(0, 99); {
 		case n < 12:
 			t.burst(d)
@@ -119,9 +133,27 @@ func (t *traffic) burst(d *dice) {
 	}
 }
 
+// flood gives one account a backlog of several seconds on a slow route. It prefers an account without
+// limits and a class without batches, because only these have a backlog.
+func (t *traffic) flood(d *dice) {
+	account, c := t.anyAccount(d), pick(d, otp, notice, promotion)
+	for range len(t.clients) {
+		if keys := &t.first.accounts[account]; keys.rate+keys.window+keys.quota > 0 {
+			account = (account + 1) % len(t.clients)
+		}
+	}
+	if t.first.classes[c].batch > 1 {
+		c = otp
+	}
+	for range 5 * t.first.qps {
+		m := t.plain(account, c, phoneNumber(int(t.serial.Add(1)), goodSuffix))
+		t.begin(d, func(d *dice) { t.clients[account].submit(d, m) })
+	}
+}
+
 // begin runs a story in a goroutine with dice of its own.
 func (t *traffic) begin(d *dice, story func(*dice)) {
-	own := newDice(uint64(d.number(0, 1<<30)), "story")
+	own := d.fork("story")
 	t.active.Add(1)
 	t.actors.Go(func() {
 		defer t.active.Add(-1)
@@ -310,7 +342,7 @@ func (t *traffic) sendAgain(d *dice, m *message) {
 		}
 		time.Sleep(m.submits[0].answered + keys.dedupe + sec - t.now())
 	}
-	if t.stormy() {
+	if t.flowing.Load() {
 		again := &message{recipient: m.recipient, account: account, class: m.class, source: m.source, receipts: 1, parts: 1, previous: m}
 		again.group = []*message{again}
 		t.clients[account].submit(d, again)
@@ -347,7 +379,7 @@ func (t *traffic) optOut(d *dice) {
 		promote(t.anyAccount(d), pick(d, otp, notice, promotion), 0)
 		time.Sleep(3 * sec)
 		var taken bool
-		if t.locked(func() { taken = r.taken != 0 }); !taken || !t.stormy() {
+		if t.locked(func() { taken = r.taken != 0 }); !taken || !t.flowing.Load() {
 			return
 		}
 	}

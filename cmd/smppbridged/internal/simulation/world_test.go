@@ -30,6 +30,9 @@ func newDice(seed uint64, actor string) *dice {
 	return &dice{rand: rand.New(rand.NewChaCha8(key))}
 }
 
+// fork returns the dice for a new actor.
+func (d *dice) fork(actor string) *dice { return newDice(uint64(d.number(0, 1<<30)), actor) }
+
 // number returns a number from low to high, both included.
 func (d *dice) number(low, high int) int {
 	d.mu.Lock()
@@ -95,6 +98,7 @@ const (
 	outages        feature = "outages"
 	partialBatches feature = "partial batches"
 	providerLimits feature = "the provider's limits"
+	slowRoutes     feature = "slow routes" // and floods, so that backlogs form
 
 	// Operators.
 	policyChanges feature = "policy changes"
@@ -183,25 +187,30 @@ var templates = [...]struct{ class, code, text string }{
 var signs = [...]string{"速通银行", "速通商城"}
 
 const (
-	stormLength  = 40 * sec // how long traffic and faults last
-	retention    = time.Minute
-	partsTimeout = 5 * time.Minute // the default
-	ackWithin    = 3 * sec
-	callTimeout  = 2 * sec
-	password     = "secret"
+	stormLength     = 10 * sec // how long new faults begin
+	calmLength      = 10 * sec
+	responseTimeout = 3 * sec // for a deliver_sm_resp
+	retention       = time.Minute
+	partsTimeout    = 5 * time.Minute // the default
+	ackWithin       = 3 * sec
+	callTimeout     = 2 * sec
+	password        = "secret"
 )
 
 func drawWorld(seed uint64) *world {
 	d := newDice(seed, "world")
 	w := &world{seed: seed, latency: pick(d, 1*ms, 3*ms, 10*ms, 25*ms), listLag: pick(d, 0, 500*ms, 1500*ms)}
 	noon, midnight, newYear := chinaTime(2027, 3, 10, 12), chinaTime(2027, 3, 11, 0), chinaTime(2028, 1, 1, 0)
-	w.start = pick(d, noon, midnight, newYear).Add(-d.duration(10*sec, stormLength).Truncate(sec))
+	w.start = pick(d, noon, midnight, newYear).Add(-d.duration(10*sec, 40*sec).Truncate(sec))
 	for _, c := range chances {
 		if d.percent(c.percent) {
 			w.features = append(w.features, c.feature)
 		}
 	}
-	w.first.qps = pick(d, 5, 1000, 1000, 1000, 1000)
+	w.first.qps = 1000
+	if seed%4 == 3 { // By chance, thirty seeds could have too few backlogs.
+		w.features, w.first.qps = append(w.features, slowRoutes), 8
+	}
 	for i := range w.first.accounts {
 		w.first.accounts[i] = drawAccount(d, i)
 	}
@@ -302,7 +311,7 @@ func (w *world) policy(s *settings) string {
 		a := &s.accounts[i]
 		line("- {system_id: %s, sign_name: %s, routes: [%s], message_id: %s, dedupe: %v, second_way: %v,",
 			a.name, a.sign, strings.Join(w.routesOf(a), ", "), a.idFormat, a.dedupe, a.secondWay)
-		line("  window: %d, daily_quota: %d, session: {response_timeout: 3s},", a.window, a.quota)
+		line("  window: %d, daily_quota: %d, session: {response_timeout: %v},", a.window, a.quota, responseTimeout)
 		if a.rate > 0 {
 			line("  rate: %d, burst: %d,", a.rate, a.burst)
 		}
