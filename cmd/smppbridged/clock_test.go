@@ -136,7 +136,6 @@ func TestClockLeapOnOneNode(t *testing.T) {
 // The clocks of one, two or all three nodes jump. Unless all three clocks are wrong, a node
 // with a correct clock must become the leader.
 func TestClockLeapOnThreeNodes(t *testing.T) {
-	leaveToSimulation(t)
 	t.Parallel()
 	for wrong, leap := range map[int]time.Duration{1: -tenYears, 2: 8 * time.Hour, 3: tenYears} {
 		t.Run(fmt.Sprint(wrong, " by ", leap), func(t *testing.T) {

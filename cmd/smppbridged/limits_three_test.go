@@ -24,7 +24,6 @@ const calmQPS = 20
 // Each limit applies to the cluster as a whole and survives leader changes. More detailed tests
 // are in the packages "cluster" and "bridge".
 func TestLimitsOverThreeNodes(t *testing.T) {
-	leaveToSimulation(t)
 	t.Parallel()
 	f := startThree(t, withoutBatching, func(o *options) {
 		route := regexp.MustCompile(`(?m)^  - {name: sim, .*$`).Find(o.Policy)

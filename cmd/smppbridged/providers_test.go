@@ -118,7 +118,6 @@ func codesWithFaults(faults ...aliyunsim.Fault) (codes []*testCode, limited aliy
 }
 
 func TestEachProviderUnderFaults(t *testing.T) {
-	leaveToSimulation(t)
 	t.Parallel()
 	var faults aliyunsim.Faults
 	uncertain := []aliyunsim.FaultKind{"drop", "reset", "redirect", "error500", "html502", "empty503", "business", "truncated", "garbage"}

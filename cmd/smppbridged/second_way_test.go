@@ -41,7 +41,6 @@ func prepareSecondWay(t *testing.T, change func(*options)) (centre *system, node
 // The carrier reports nothing about the first SMS, so the second SMS goes through the
 // message centre. The test changes the leader after each SMS.
 func TestSecondWayOverThreeNodes(t *testing.T) {
-	leaveToSimulation(t)
 	t.Parallel()
 	centre, f := prepareSecondWay(t, func(*options) {})
 	f.start()

@@ -191,7 +191,8 @@ func (s *system) smsCount(phone string) (n int) {
 	return n
 }
 
-// leaveToSimulation skips a slow test in the short run, where the simulation checks the same promises.
+// leaveToSimulation skips a slow test in the short run. The simulation's fixed seeds must notice the
+// faults that the test guards against.
 func leaveToSimulation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")

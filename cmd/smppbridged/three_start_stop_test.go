@@ -50,7 +50,6 @@ func TestWaitingNodeSaysWhatFor(t *testing.T) {
 // A stopping leader hands over leadership and unbinds its ESMEs. ESMEs on other nodes see no
 // error. After a restart, the node accepts messages again.
 func TestLeaderStopCausesNoErrorOnOtherNodes(t *testing.T) {
-	leaveToSimulation(t)
 	t.Parallel()
 	f := startThree(t)
 	leader, other := f.leader()
