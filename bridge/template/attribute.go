@@ -63,10 +63,11 @@ func ParseRule(kind string, least, most int) (VarRule, error) {
 	return r, nil
 }
 
-// These are the formats of the kind "decimal", without and with thousands separators.
+// These are the formats of the kind "decimal". Only the first is sent.
 var (
 	plainAmount   = regexp.MustCompile(`^\d+(\.\d+)?$`)
 	groupedAmount = regexp.MustCompile(`^[1-9]\d{0,2}(,\d{3})+(\.\d+)?$`)
+	bareFraction  = regexp.MustCompile(`^\.\d+$`)
 )
 
 // hasForm reports whether values of this kind must have a specific format, such as an e-mail

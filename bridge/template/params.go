@@ -16,7 +16,7 @@ func (s *Set) Params(code string, values map[string]string) (string, error) {
 	for i, name := range t.names {
 		v, ok := values[name]
 		rule := t.pattern.rules[i]
-		if number := rule.forAPI(v); rule.accepts(number) {
+		if number := rule.withLeadingZero("", rule.forAPI(v)); rule.accepts(number) {
 			v = number
 		}
 		switch {

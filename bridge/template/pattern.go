@@ -79,8 +79,11 @@ func (s *Set) split(p *pattern, text string, out *values) (reason Reason, variab
 		out[bad] = p.value(text, &ends, bad)
 		return p.rules[bad].refusal(out[bad]), bad
 	}
-	for i := range p.rules {
+	for i, rule := range p.rules {
 		out[i] = p.tidy(i, p.value(text, &ends, i))
+		if amount := rule.withLeadingZero(text[:p.start(&ends, i)], out[i]); len(amount) <= rule.Max {
+			out[i] = amount
+		}
 	}
 	if p.looksWrong(out) {
 		s.splitAgain(p, text, out)
@@ -155,9 +158,13 @@ func (p *pattern) check(text string, ends *splits) int {
 
 // value returns the value of variable i in a split.
 func (p *pattern) value(text string, ends *splits, i int) string {
-	start := len(p.literals[0])
-	if i > 0 {
-		start = int(ends[i-1]) + len(p.literals[i])
+	return text[p.start(ends, i):ends[i]]
+}
+
+// start returns the offset of the value of variable i in a split.
+func (p *pattern) start(ends *splits, i int) int {
+	if i == 0 {
+		return len(p.literals[0])
 	}
-	return text[start:ends[i]]
+	return int(ends[i-1]) + len(p.literals[i])
 }

@@ -83,7 +83,7 @@ func (s *Set) splitNormal(p *pattern, n *normalText, out *values) (reason Reason
 func (sp *splitter) place(i, from, cost int) {
 	p := sp.pattern
 	if i == len(p.rules)-1 {
-		if cost += sp.take(i, sp.lastValue(from)); cost < sp.bestCost {
+		if cost += sp.take(i, from, sp.lastValue(from)); cost < sp.bestCost {
 			sp.best, sp.bestCost = sp.values, cost
 		}
 		return
@@ -102,7 +102,7 @@ func (sp *splitter) place(i, from, cost int) {
 		sp.budget -= 1 + len(literal)
 		sp.choice, found = sp.choice || found, true
 		if sum := cost + sp.literalCost(i+1, at); sum < sp.bestCost {
-			if sum += sp.take(i, sp.original(from, at)); sum < sp.bestCost {
+			if sum += sp.take(i, from, sp.original(from, at)); sum < sp.bestCost {
 				sp.place(i+1, at+len(literal), sum)
 			}
 			if at-from > p.rules[i].Max*utf8.UTFMax {
@@ -149,13 +149,13 @@ func (p *pattern) cutOwnEnding(v string) string {
 	return cutSecondStop(strings.TrimRightFunc(v[:len(v)-size], isBlank), v[len(v)-size:])
 }
 
-// take assigns v to variable i, and returns the cost of that value.
-func (sp *splitter) take(i int, v string) int {
+// take assigns v to variable i, and returns the cost of that value. It begins at sp.text[from].
+func (sp *splitter) take(i, from int, v string) int {
 	rule := sp.pattern.rules[i]
 	tooLong := len(v) > rule.Max*utf8.UTFMax
-	if !tooLong {
+	if !tooLong && v != "" {
 		sp.budget -= len(v)
-		v = rule.forAPI(v)
+		v = rule.withLeadingZero(sp.raw[:sp.offsets[from]], rule.forAPI(v))
 	}
 	if tooLong || !rule.acceptsAnyWidth(v) {
 		if i > sp.refused {

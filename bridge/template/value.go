@@ -97,6 +97,20 @@ func (r VarRule) forAPI(v string) string {
 	return v
 }
 
+// withLeadingZero turns the decimal .35, as Oracle and Java print it, into 0.35. The argument
+// "before" is the text before the value. After a letter or digit, as in "Rs.35", the dot may not
+// begin the amount, and the value stays as it is.
+func (r VarRule) withLeadingZero(before, v string) string {
+	if r.Kind != decimal || !bareFraction.MatchString(v) {
+		return v
+	}
+	last, _ := utf8.DecodeLastRuneInString(before)
+	if Alnum.has(textfile.HalfWidth(last), 1) {
+		return v
+	}
+	return "0" + v
+}
+
 // acceptsAnyWidth is like VarRule.accepts, but also allows full-width letters, digits and
 // punctuation.
 func (r VarRule) acceptsAnyWidth(v string) bool {

@@ -1,0 +1,41 @@
+package template
+
+import "testing"
+
+// wantParams matches a text with one template. A variable's name selects its Kind.
+func wantParams(t *testing.T, template, text, want string) {
+	t.Helper()
+	match, err := setOfKinds(t, template).Match(text, Options{Sign: "阿里云"})
+	got := match.APIParams()
+	if err != nil {
+		got = "refused"
+	}
+	if got != want {
+		t.Errorf("text %q, template %q: params = %s, want %s", text, template, got, want)
+	}
+}
+
+func TestAmountGetsItsLeadingZero(t *testing.T) {
+	for _, tt := range []struct{ template, text, want string }{
+		{"结息${decimal}元。", "结息.35元。", `{"decimal":"0.35"}`},
+		{"结息${decimal}元。", "结息.00元。", `{"decimal":"0.00"}`},
+		{"结息${decimal}元。", "结息 ．３５ 元", `{"decimal":"0.35"}`},
+		{"Interest of ${decimal}.", "Interest of .35.", `{"decimal":"0.35"}`},
+		{"Interest of ${decimal}.", "Interest of .35", `{"decimal":"0.35"}`},
+		{"Interest: $${decimal}", "Interest: $.35.", `{"decimal":"0.35"}`},
+		{"结息${number}元。", "结息.35元。", `{"number":".35"}`},
+		{"结息${decimal}元。", "结息.元。", "refused"},
+		{"结息${decimal}元。", "结息.3.5元。", "refused"},
+
+		// The dot ends an abbreviation, or lies inside a number.
+		{"Paid Rs${decimal} today", "Paid Rs.35 today", "refused"},
+		{"Paid Rs ${decimal} today", "Paid Rs.35 today", "refused"},
+		{"利率1${decimal}%", "利率1.35%", "refused"},
+	} {
+		wantParams(t, tt.template, tt.text, tt.want)
+	}
+	got, err := setOfKinds(t, "结息${decimal}元。").Params("T", map[string]string{"decimal": ".35"})
+	if want := `{"decimal":"0.35"}`; got != want || err != nil {
+		t.Errorf("Params of .35 = %s, %v; want %s", got, err, want)
+	}
+}
