@@ -14,14 +14,16 @@ import (
 type values [maxVariables]string
 
 // tidy cleans up the value of variable i after an exact match. It removes surrounding white
-// space. It also avoids a double full stop at the end of the message. If the cleaned value
-// would break the variable's rule, tidy returns v unchanged.
+// space. It also avoids a double full stop at the end of the message, but keeps an ASCII dot that
+// can belong to the value, as in a password. If the cleaned value would break the variable's rule,
+// tidy returns v unchanged.
 func (p *pattern) tidy(i int, v string) string {
-	clean := v
-	if i == len(p.rules)-1 && (p.suffix() == "。" || p.suffix() == ".") {
+	clean, rule, last := v, p.rules[i], i == len(p.rules)-1
+	mayEndWithDot := !rule.endsWithoutStop() && rule.Kind != emailAddress
+	if last && (p.suffix() == "。" || p.suffix() == "." && !mayEndWithDot) {
 		clean = cutSecondStop(clean, p.suffix())
 	}
-	if i == len(p.rules)-1 && p.suffix() == "" && p.rules[i].endsWithoutStop() {
+	if last && p.suffix() == "" && rule.endsWithoutStop() {
 		clean = strings.TrimRight(clean, ".")
 	}
 	if len(trim(clean)) < len(clean) {
@@ -33,7 +35,7 @@ func (p *pattern) tidy(i int, v string) string {
 			clean = strings.TrimRightFunc(clean, unicode.IsSpace)
 		}
 	}
-	if clean = p.rules[i].forAPI(clean); len(clean) == len(v) || !p.rules[i].accepts(clean) {
+	if clean = rule.forAPI(clean); len(clean) == len(v) || !rule.accepts(clean) {
 		return v
 	}
 	return clean

@@ -39,3 +39,23 @@ func TestAmountGetsItsLeadingZero(t *testing.T) {
 		t.Errorf("Params of .35 = %s, %v; want %s", got, err, want)
 	}
 }
+
+func TestFinalDotOfAValue(t *testing.T) {
+	for _, tt := range []struct{ template, text, want string }{
+		{"Your password is ${a}.", "Your password is Ab3x9k..", `{"a":"Ab3x9k."}`},
+		{"Your password is ${free}.", "Your password is 12345..", `{"free":"12345."}`},
+		{"密码是${a}。", "密码是Ab3x9k.。", `{"a":"Ab3x9k."}`},
+		{"Built with ${a}.", "Built with ASP.NET..", `{"a":"ASP.NET."}`},
+		{"Write to ${a}.", "Write to li@example.com..", `{"a":"li@example.com."}`},
+
+		{"Balance ${number}.", "Balance 12.50..", `{"number":"12.50"}`},
+		{"Balance ${decimal}.", "Balance 12.50..", `{"decimal":"12.50"}`},
+		{"Come at ${time}.", "Come at 10:30..", `{"time":"10:30"}`},
+		{"Write to ${email_address}.", "Write to li@example.com..", `{"email_address":"li@example.com"}`},
+		{"Your code is ${alnum}.", "Your code is Ab3x9k..", `{"alnum":"Ab3x9k"}`},
+		{"状态：${a}。", "状态：已停机。。", `{"a":"已停机"}`},
+		{"State: ${a}.", "State:down..", `{"a":"down"}`}, // no exact match
+	} {
+		wantParams(t, tt.template, tt.text, tt.want)
+	}
+}
