@@ -170,7 +170,7 @@ func TestEveryCharacterRoundTrips(t *testing.T) {
 		for c := range 256 {
 			octets := string([]byte{byte(c)})
 			text, err := DecodeText(0, a, octets)
-			if err != nil || a == AlphabetGSM7 && c == gsm7Escape || a == AlphabetASCII && controlOctet(octets) == 0 {
+			if err != nil || a == AlphabetGSM7 && c == gsm7Escape || a == AlphabetASCII && gsmOctet(octets) == 0 {
 				continue
 			}
 			if back, err := EncodeText(0, a, text); err != nil || back != octets {
