@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/delivery"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -140,7 +141,8 @@ func New(cfg Config) (*Bridge, error) {
 	cfg.setDefaults()
 	b := &Bridge{cfg: cfg, state: state.NewNode(state.Options{ID: cfg.NodeID, Log: cfg.Log, Now: cfg.Now, Steady: cfg.Steady, Store: cfg.Store,
 		Cluster: cfg.Cluster, Registerer: cfg.Registerer})}
-	b.cfg.Sender = provider.DryRun{Sender: cfg.Sender}
+	monitor := liveness.NewMonitor(provider.DryRun{Sender: cfg.Sender}, cfg.QuerierOf, cfg.Steady)
+	b.cfg.Sender = monitor
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
 	if cfg.Registerer != nil {
@@ -162,7 +164,7 @@ func New(cfg Config) (*Bridge, error) {
 	}
 	byBizID, _ := cfg.Sender.(provider.BizIDFinder)
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,
-		ByBizID: byBizID, QuerierOf: cfg.QuerierOf, AskEarly: cfg.AskEarly, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
+		ByBizID: byBizID, QuerierOf: monitor.QuerierOf, AskEarly: cfg.AskEarly, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
 	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
 	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes,
 		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Registerer: cfg.Registerer})

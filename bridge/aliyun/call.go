@@ -98,7 +98,8 @@ func (r *route) query(ctx context.Context, action string, params acs.Params) (re
 	if r.site != nil {
 		code = cmp.Or(r.site.Equivalent(got.code), code)
 	}
-	return reply{}, &callError{action, code, got.status, got.detail, got.answeredCode()}
+	denied := got.fromAPI() && builtin.lookup(code, got.status).class != classUncertain
+	return reply{}, &callError{action: action, code: code, status: got.status, detail: got.detail, said: got.answeredCode(), denied: denied}
 }
 
 // queryBody makes a query and decodes the response into T, a response type of Alibaba Cloud's

@@ -34,7 +34,8 @@ func (e *FilingError) Unwrap() error { return e.cause }
 
 func filingError(action string, f failure, message string) *FilingError {
 	f.code = cmp.Or(cleanID(f.code), codeOther)
-	e := &FilingError{Code: f.code, Message: message, cause: &callError{action, f.code, f.status, f.detail, f.answeredCode()}}
+	cause := &callError{action: action, code: f.code, status: f.status, detail: f.detail, said: f.answeredCode()}
+	e := &FilingError{Code: f.code, Message: message, cause: cause}
 	e.cause = denied(e.cause)
 	e.Uncertain = f.status >= 500 || slices.Contains([]string{codeTimeout, codeConnectionLost, codeRedirected,
 		codeBadAnswer, codeOther, "isp.SYSTEM_ERROR", "isv.SYSTEM_ERROR", "InternalError", "UnknownError",

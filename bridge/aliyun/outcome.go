@@ -167,7 +167,11 @@ type callError struct {
 	status int
 	detail string
 	said   string // the API's whole code, which Error leaves out; see AnsweredCode
+	denied bool
 }
+
+// Denied reports whether the API itself has refused a query. Package liveness uses it.
+func (e *callError) Denied() bool { return e.denied }
 
 // Error returns a text that is safe to log.
 func (e *callError) Error() string {

@@ -21,6 +21,7 @@
 //	cpu_limit.go     allows fewer calls while the processors are busy, because accepting messages has priority
 //	plan.go          defines the round's plan: the calls to make and the messages that can never be sent
 //	probe.go         plans one trial call (probe) for each route whose circuit breaker is half-open
+//	ping.go          keeps messages that cannot be resent from being probes until the API answers a query
 //	fair_share.go    divides the calls among priority levels (lanes) and among accounts
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
@@ -42,6 +43,7 @@ type leadership struct {
 
 func newLeadership(d *Dispatcher) *leadership {
 	routes := newRouteStates(d.node, d.policy)
+	routes.monitor, _ = d.sender.(*liveness.Monitor)
 	return &leadership{
 		node: d.node, current: d.policy, sender: d.sender, metrics: d.metrics, paused: &d.paused,
 		routes:   routes,
@@ -121,6 +123,7 @@ func (l *leadership) round(ctx context.Context) (time.Duration, error) {
 	dr := &roundPlan{policy: pol, now: l.node.Clock(), seen: make(map[store.Number]bool), wait: state.IdleScanInterval}
 	l.routes.learnConfirmed(l.recorder.results)
 	free, tries := l.freeCalls()
+	l.pingRoutes(ctx, pol)
 	if free+tries == 0 {
 		return l.routes.untilRoom(), nil
 	}

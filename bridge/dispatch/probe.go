@@ -57,7 +57,7 @@ func (s *routeStates) wantsProbe(r *policy.Route, now time.Time) bool {
 // batched, then other non-urgent messages, then urgent messages (see mayProbe). The last resort
 // is a message that the provider has refused before. Even such a probe is useful, because a
 // route cannot recover without one. A repeated refusal does not count as a failure of the
-// route.
+// route. Messages that wait for a ping (see ping.go) are left out.
 func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessage, error) {
 	var second, retry *plannedMessage
 	turn := pl.routes.searchTurn(r)
@@ -75,7 +75,7 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 			for j := range items {
 				p, _, ok := examine(pl.current, dr.policy, &items[j], dr.now)
 				if !ok || dr.seen[p.Number] || p.Status.AcceptedAt < pl.unchecked || pl.newest.holds(p.Number) ||
-					!p.routes.Includes(r.Name) || p.routes.MustWait(dr.now) {
+					!p.routes.Includes(r.Name) || p.routes.MustWait(dr.now) || pl.routes.spares(dr, &p, r) {
 					continue
 				}
 				p.from, p.refused = q, pl.routes.wasRefused(&p.Status)

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
@@ -29,6 +30,7 @@ type routeState struct {
 	fault         string               // why the last call failed on its way (see package fault), or ""
 	faultsLogged  map[string]time.Time // time of the last warning about each fault
 	nextReconnect time.Time            // earliest time for the next probe of a route without a connection
+	nextPing      time.Time            // earliest time for the next ping (see ping.go)
 
 	unanswered   []unansweredCall
 	outages      failedPhones // recipients of API calls that got no usable answer
@@ -47,7 +49,8 @@ type routeState struct {
 type routeStates struct {
 	node    *state.Node
 	current *policy.Current
-	freed   chan struct{} // signals a finished API call or a pending retry (capacity 1)
+	monitor *liveness.Monitor // nil = no pings
+	freed   chan struct{}     // signals a finished API call or a pending retry (capacity 1)
 
 	mu      sync.Mutex
 	states  map[string]*routeState    // by route name, guarded by mu
@@ -140,7 +143,7 @@ func (s *routeStates) dropRemoved(pol *policy.Policy) {
 }
 
 // untilRoom returns how long the dispatcher may sleep. A route can be waiting for its rate
-// limit, a retry delay or its circuit breaker. The sleep ends with the first of these waits, or
+// limit, a retry delay, a ping or its circuit breaker. The sleep ends with the first of these waits, or
 // after state.IdleScanInterval at the latest.
 func (s *routeStates) untilRoom() time.Duration {
 	s.mu.Lock()
@@ -152,6 +155,9 @@ func (s *routeStates) untilRoom() time.Duration {
 			wait = min(wait, left)
 		}
 		if left := x.refusedUntil.Sub(steady); left > 0 {
+			wait = min(wait, left)
+		}
+		if left := x.nextPing.Sub(steady); left > 0 {
 			wait = min(wait, left)
 		}
 		if left := x.circuit.until.Sub(steady); x.circuit.state == circuitOpen && left > 0 {

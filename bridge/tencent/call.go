@@ -51,6 +51,13 @@ type callError struct {
 
 	transport *httpcall.Failure // set if there is no whole response
 	fault     string            // what a response suggests about the way to the API
+	fromAPI   bool              // whether the API itself has returned the error
+}
+
+// Denied reports whether the API itself has refused a request. Package liveness uses it.
+func (e *callError) Denied() bool {
+	internal := rules[e.code].class == classUncertain && e.code != codeOther
+	return e.fromAPI && !internal
 }
 
 func (e *callError) Error() string {
@@ -141,7 +148,9 @@ func decodeResponse(got httpcall.Response) (response, *callError) {
 	resp := body.Response
 	resp.RequestID = requestIDShape.FindString(resp.RequestID)
 	if resp.Error != nil {
-		return resp, apiError(resp.Error.Code)
+		e := apiError(resp.Error.Code)
+		e.fromAPI = true
+		return resp, e
 	}
 	return resp, nil
 }

@@ -1,0 +1,81 @@
+package dispatch
+
+import (
+	"context"
+	"time"
+
+	"smppbridge/bridge/internal/liveness"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state"
+	"smppbridge/store"
+)
+
+// A probe without an answer is uncertain, and some uncertain messages are never sent again. Such a
+// message waits until the API answers a ping, which is a read-only call. The wait has two limits,
+// because queries may fail while sending works.
+const (
+	// lastChance is the time before its expiry at which a message stops waiting. It includes the
+	// time until the next round.
+	lastChance = time.Minute + state.IdleScanInterval
+	// maxPingWait ends the wait of a message with a long validity.
+	maxPingWait = 10 * time.Minute
+)
+
+// pingRoutes starts the pings that are due. They may overlap, so that a ping that hangs does not
+// delay the recovery, and a slow answer still counts.
+func (l *leadership) pingRoutes(ctx context.Context, pol *policy.Policy) {
+	for _, r := range pol.Routes {
+		if !l.routes.claimPing(r) {
+			continue
+		}
+		l.calls.Go(func() {
+			ctx, cancel := context.WithTimeout(ctx, r.Timeout.Std()+callMargin)
+			defer cancel()
+			l.routes.monitor.Ping(ctx, r.Name)
+			state.Signal(l.routes.freed)
+		})
+	}
+}
+
+// claimPing reports whether a ping of route r is due. If so, it sets the time of the next one.
+func (s *routeStates) claimPing(r *policy.Route) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x, now := s.get(r), s.node.Steady()
+	if s.monitor == nil || x.paused || now.Before(x.nextPing) {
+		return false
+	}
+	if !s.awaitsAnswer(r, x) && !s.monitor.WantsRecheck(r.Name) {
+		return false
+	}
+	x.nextPing = now.Add(liveness.PingEvery)
+	return true
+}
+
+// awaitsAnswer reports whether a route is half-open after an outage, and nothing shows yet that
+// its API is back. The caller must hold s.mu.
+func (s *routeStates) awaitsAnswer(r *policy.Route, x *routeState) bool {
+	if s.monitor == nil || x.circuit.state != circuitHalfOpen {
+		return false
+	}
+	// A slow API sends the SMS, although its answers come too late.
+	lastCallExecuted := len(x.unanswered) > 0 && x.unanswered[len(x.unanswered)-1].confirmed
+	return !lastCallExecuted && s.monitor.Down(r.Name, x.circuit.since)
+}
+
+// spares reports whether p must not be the probe of route r yet.
+func (s *routeStates) spares(dr *roundPlan, p *plannedMessage, r *policy.Route) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x := s.get(r)
+	if !s.awaitsAnswer(r, x) {
+		return false
+	}
+	now, class := dr.now, dr.policy.ClassOf(p.Message)
+	expires := p.template.ValidityOf(&p.Message, &p.Status).Until()
+	expiresWithin := func(d time.Duration) bool { return expires != 0 && now.Add(d).UnixMilli() >= expires }
+
+	canBeResent := class.OnUncertain == "resend" && s.monitor.ProvesUnsent(r.Name) && !expiresWithin(class.ResendAfter.Std())
+	waited := min(now.Sub(store.FromMillis(p.DueAt)), s.node.Steady().Sub(x.circuit.since))
+	return !canBeResent && !expiresWithin(lastChance) && waited < maxPingWait
+}
