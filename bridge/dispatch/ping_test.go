@@ -218,6 +218,13 @@ func TestQueriesThatSayNothingAboutSending(t *testing.T) {
 			r.wantSent(3*time.Second, r.accept("main", "知hello", 2)...)
 		}
 	}
+	pingOutlivesOutage := func(r *pingRig) {
+		r.beginOutage()
+		r.queriesEnd(errSilent, 5*time.Second)
+		pass(firstOpenPeriod + time.Second)
+		r.endOutage()
+		r.wantSent(10*time.Second, r.accept("main", "知hello", 2)...)
+	}
 	for _, tt := range []struct {
 		name    string
 		earlier []func(*pingRig)
@@ -229,6 +236,7 @@ func TestQueriesThatSayNothingAboutSending(t *testing.T) {
 		{"sending worked after a failed query", []func(*pingRig){(*pingRig).poll, failedPoll, send}, true},
 		{"queries work again", []func(*pingRig){failedPoll, send, (*pingRig).endOutage, (*pingRig).poll}, false},
 		{"queries came back after the last outage", []func(*pingRig){noticeEndsOutage(nil)}, false},
+		{"a ping hung beyond the last outage", []func(*pingRig){pingOutlivesOutage}, false},
 		{"queries did not come back", []func(*pingRig){noticeEndsOutage(errSilent)}, true},
 	} {
 		inPingRig(t, tt.name, func(t *testing.T, r *pingRig) {

@@ -189,7 +189,8 @@ func (m *Monitor) noteQuery(route string, began time.Time, err error) {
 			h.unansweredAt = later(h.unansweredAt, began)
 			// If queries were answered before, this one may be the first sign of an outage. Only
 			// the next accepted call tells.
-			if h.answeredAt.IsZero() && h.worked && !h.failing {
+			onlySuccesses := h.worked && h.failedAt.IsZero()
+			if h.answeredAt.IsZero() && onlySuccesses {
 				h.blocked = true
 			}
 		}
