@@ -79,6 +79,8 @@ var partTests = []struct {
 	{"a byte order mark in each part", []part{{raw(8, "\xFF\xFE\x00\x4E"), udh8(7, 2, 1)}, {raw(8, "\xFF\xFE\x8C\x4E"), udh8(7, 2, 2)}}, []string{"一二"}},
 	{"cut within a surrogate pair", []part{{raw(8, "\xD8\x40"), udh8(7, 2, 1)}, {raw(8, "\xDC\x00"), udh8(7, 2, 2)}}, []string{"𠀀"}},
 	{"cut after a GSM escape", []part{{raw(0, "a\x1B"), udh8(7, 2, 1)}, {raw(0, "\x65b"), udh8(7, 2, 2)}}, []string{"a€b"}},
+	{"an alphabet for each part", []part{
+		{raw(8, "\xD8\x40"), udh8(7, 3, 1)}, {raw(8, "\xDC\x00"), udh8(7, 3, 2)}, {raw(1, "4829"), udh8(7, 3, 3)}}, []string{"𠀀4829"}},
 	{"GBK cut within a character", []part{{raw(15, "\xD2"), udh8(7, 2, 1)}, {raw(15, "\xBB"), udh8(7, 2, 2)}}, []string{"一"}},
 }
 

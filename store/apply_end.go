@@ -164,7 +164,7 @@ func (t *txn) attemptHead(id AttemptID) attemptRecord {
 	return a
 }
 
-// endParts makes every part of a joined message final.
+// endParts makes every part of a joined message final, and those of its repeats.
 func (t *txn) endParts(whole Number, raw []byte, e end) {
 	m, err := decodeMessage(raw)
 	if err != nil {
@@ -176,6 +176,9 @@ func (t *txn) endParts(whole Number, raw []byte, e end) {
 		return !ok || was.State != StateJoined || was.Whole != whole
 	})
 	t.endTogether(parts, e)
+	if m.DedupeFor > 0 {
+		t.endFollowers(whole, e)
+	}
 }
 
 // endTogether makes the parts of one long message final, in the given order. The parts with the

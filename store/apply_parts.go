@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"strings"
 )
 
 // PartsVersion is the minimum cluster version for messages with a PartsTimeout.
@@ -70,13 +69,16 @@ func (t *txn) acceptPart(n Number, raw []byte, v *messageView, counted bool) {
 // keepOrJoin joins the parts into one message if the set is complete. Otherwise it stores the
 // set.
 func (t *txn) keepOrJoin(key []byte, set partSet) (joined bool) {
-	if numbers := set.numbers(); len(numbers) == set.total() {
-		t.del(bktParts, key)
-		t.join(numbers)
-		return true
+	if len(set.numbers()) < set.total() {
+		t.put(bktParts, key, set)
+		return false
 	}
-	t.put(bktParts, key, set)
-	return false
+	if original := t.closeSet(key); original != 0 {
+		t.follow(set, original)
+	} else {
+		t.join(set)
+	}
+	return true
 }
 
 // newestSet returns a copy of the newest partSet that the part m could belong to, or nil.
@@ -110,34 +112,61 @@ func (t *txn) newestSet(m *Message) (key []byte, set partSet) {
 	return bytes.Clone(k), bytes.Clone(v)
 }
 
-// join creates one message from all parts of a long message. The new message gets the latest
-// SendAt and the earliest Expires of the parts. Its other fields come from the first part.
-func (t *txn) join(numbers []Number) {
-	var m Message
-	var text strings.Builder
+// join creates one message from all parts of a long message, unless it is a duplicate.
+func (t *txn) join(set partSet) {
+	numbers := set.numbers()
+	parts := make([]Message, len(numbers))
 	for i, n := range numbers {
-		part, err := decodeMessage(t.get(bktMessages, key8(uint64(n))))
-		if err != nil {
+		var err error
+		if parts[i], err = decodeMessage(t.get(bktMessages, key8(uint64(n)))); err != nil {
 			t.fail(fmt.Errorf("part %s: %w", n, err))
 			return
 		}
-		text.WriteString(part.Text)
-		if i == 0 {
-			m = part
-			continue
+	}
+	m := t.joinedMessage(parts)
+	m.Parts = numbers
+	raw := appendMessage(nil, &m)
+	v := (&decoder{b: raw}).view()
+	if v.digest != nil {
+		if original := t.duplicate(&v); original != 0 {
+			t.follow(set, original)
+			return
 		}
+	}
+	whole := t.number(m.Shape)
+	t.put(bktMessages, key8(uint64(whole)), raw)
+	if v.digest != nil {
+		t.note(whole, &v)
+	}
+	t.create(whole, raw, &v, Status{State: StateAccepted, Action: v.send(), DueAt: sendDue(t.at, &v)})
+	t.markJoined(numbers, whole)
+}
+
+// joinedMessage returns the message that the parts make. It gets the latest SendAt and the earliest
+// Expires of the parts. Its other fields come from the first part.
+func (t *txn) joinedMessage(parts []Message) Message {
+	m := parts[0]
+	for i := range parts {
+		part := &parts[i]
 		m.SendAt = max(m.SendAt, part.SendAt)
 		if part.Expires > 0 && (m.Expires == 0 || part.Expires < m.Expires) {
 			m.Expires = part.Expires
 		}
 	}
-	m.Text, m.Wants, m.Segment, m.PartsTimeout, m.Parts = text.String(), 0, Segment{}, 0, numbers
-	m.OneReceipt, m.Grouped, m.AnswerBy, m.Digest, m.DedupeFor, m.Echo = false, false, 0, [16]byte{}, 0, "" // these fields apply only to the parts
-	whole := t.number(m.Shape)
-	raw := appendMessage(nil, &m)
-	t.put(bktMessages, key8(uint64(whole)), raw)
-	v := (&decoder{b: raw}).view()
-	t.create(whole, raw, &v, Status{State: StateAccepted, Action: v.send(), DueAt: sendDue(t.at, &v)})
+	m.DataCoding, m.Text = t.joinTexts(parts)
+	if m.DedupeFor > 0 && t.meta.clusterVersion >= WholeTextVersion {
+		m.Digest, m.Params = textDigest(&m), ""
+	} else {
+		m.Digest, m.DedupeFor = digest{}, 0
+	}
+	// These fields apply only to the parts.
+	m.Wants, m.Segment, m.PartsTimeout = 0, Segment{}, 0
+	m.OneReceipt, m.Grouped, m.AnswerBy, m.Echo = false, false, 0, ""
+	return m
+}
+
+// markJoined makes waiting parts depend on the message "whole".
+func (t *txn) markJoined(numbers []Number, whole Number) {
 	for _, n := range numbers {
 		was, ok := t.status(n)
 		if !ok {
@@ -152,7 +181,7 @@ func (t *txn) join(numbers []Number) {
 }
 
 // endSet gives a final state to all parts of an incomplete long message. The argument "first"
-// is the message number of the part that arrived first.
+// is the message number of the part that arrived first. A presumed repeat follows its original instead.
 func (t *txn) endSet(first Number, e end) {
 	raw, _ := t.message(first)
 	if t.err != nil {
@@ -170,7 +199,10 @@ func (t *txn) endSet(first Number, e end) {
 		t.fail(fmt.Errorf("message %s did not start a set of parts: %w", first, errCodec))
 		return
 	}
-	t.del(bktParts, key)
+	if original := t.closeSet(key); original != 0 {
+		t.follow(set, original)
+		return
+	}
 	t.countFinal(raw, 0, &e)
 	e.incomplete = first
 	t.endTogether(set.numbers(), e)

@@ -83,7 +83,7 @@ func (w *wholeVerdict) chargesOfMember(t *txn, own *chargeSet) *chargeSet {
 	switch {
 	case w.limit >= 0:
 		return &chargeSet{charges: []Charge{{Amount: 1, Rules: []Rule{{Kind: RuleWindow}}}}, counters: []counter{new(meter)},
-			throttles: w.shared.charges[w.limit].isRate()}
+			refuses: true, throttles: w.shared.charges[w.limit].isRate()}
 	case own != nil && t.meta.clusterVersion >= TextRateVersion:
 		return &chargeSet{charges: own.charges, counters: own.counters, ratePassed: true}
 	}

@@ -82,7 +82,8 @@
 // A message is a duplicate if a recent message has the same Digest. A duplicate is not stored
 // and does not count against any limit. Accept returns the number of the original message
 // instead. A message counts as recent for the duration DedupeFor after it was accepted. This
-// period ends early if the message fails or is replaced.
+// period ends early if the message fails or is replaced. A long message is a duplicate only as a whole.
+// Its parts are stored, and end with the original (parts_repeat.go).
 //
 // An operator can resend a failed message as a copy (Message.Resends), and queue a receipt again
 // (Redeliver). Neither changes the revision of the final message (again.go).

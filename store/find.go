@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -34,7 +35,8 @@ func NewestNumbers(s *Store, limit int) (numbers []Number, err error) {
 
 // SetOf returns the earliest-received part of an incomplete multipart message. The argument is
 // any part of that message. Passing the result to the store command Close gives all parts a
-// final state. The error wraps ErrNotFound if the given part is not in StatePart.
+// final state. For a presumed repeat, the result is the original's joined message. The error wraps
+// ErrNotFound if the given part is not in StatePart.
 func (s *Store) SetOf(part Number) (first Number, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		m, st, err := readMessages(tx).read(part)
@@ -47,6 +49,7 @@ func (s *Store) SetOf(part Number) (first Number, err error) {
 		if first == 0 {
 			return fmt.Errorf("set of part %s: %w", part, ErrNotFound)
 		}
+		first = cmp.Or(decodePresumed(bktParts.find(tx).Get(presumedKey(first))).of, first)
 		return nil
 	})
 	return first, err

@@ -82,8 +82,11 @@ type Message struct {
 	// sending time.
 	SignName     string
 	TemplateCode string
-	Params       string // the template's variables, sent as TemplateParam
-	// Text is normally in UTF-8. A long message and its parts keep the submitted encoding.
+	// Params are the template's variables, sent as TemplateParam. A part has none. From
+	// WholeTextVersion on, a part with a Digest has its schedule here, as the client wrote it.
+	Params string
+	// Text is normally in UTF-8. A long message and its parts keep the submitted encoding; see
+	// CodedTexts.
 	Text string
 
 	Wants      Wants
@@ -104,7 +107,8 @@ type Message struct {
 
 	// Digest identifies duplicates within an account. Zero disables the check. A submit is a
 	// duplicate if a message with the same Digest was accepted within the last DedupeFor ms.
-	// The duplicate is not stored, and gets the number of the original.
+	// The duplicate is not stored, and gets the number of the original. Long messages have rules of
+	// their own, in parts_repeat.go.
 	//
 	// A submit is not a duplicate if the original was replaced or has certainly failed. A
 	// message has certainly failed if Status.Refused is set, or if its Ending is neither

@@ -6,9 +6,8 @@ import (
 	"slices"
 )
 
-// These constants limit how fast refused parts can create partsHistory records. Such a record
-// lists the recent parts of long messages, including refused parts. An account's normal limits
-// ignore refused parts. Without this extra limit, a client could create any number of records.
+// An account's limits ignore refused parts, which create partsHistory records, and the parts of a
+// presumed repeat. Without this extra limit, a client could create any number of such records.
 const (
 	refusalsPerSecond = 500
 	refusalsBurst     = 100_000
@@ -25,6 +24,10 @@ type partSubmission struct {
 	counted bool
 	// throttled is true once the rate has refused the part. See seenPart.throttled.
 	throttled bool
+
+	// findMessage sets these fields. See parts_repeat.go.
+	presumed presumedRepeat // of the part's set
+	free     bool           // the part belongs to a presumed repeat
 }
 
 // apply finds the long message that the part belongs to, and accepts or refuses the part. It
@@ -41,6 +44,9 @@ func (s *partSubmission) apply() AcceptItem {
 	dropHistories(t, 2)
 	h, p := loadHistory(t, &s.message), newArrival(t, &s.message, t.at)
 	i, duplicateOf := s.findMessage(h, p)
+	if i < 0 {
+		return AcceptItem{Code: AcceptDuplicate, Number: duplicateOf}
+	}
 	x := &h.messages[i]
 	var item AcceptItem
 	var n Number
@@ -59,13 +65,23 @@ func (s *partSubmission) apply() AcceptItem {
 	}
 	x.add(p, n)
 	x.part(p.seq).throttled = s.throttled
-	if n != 0 || h.until != 0 || s.mayNoteRefusal() {
-		h.save(t, i, p.timeout)
+	switch {
+	case item.Code == AcceptOverLimit && s.presumed.of != 0: // The text differs, or was not submitted whole.
+		t.setPresumed(x.set, presumedRepeat{unpaid: s.presumed.unpaid})
+	case item.Code == AcceptOK && x.joined:
+		s.presumeLeftovers(h, x, n)
 	}
+	if n == 0 && h.until == 0 { // No limit has counted the new record.
+		if !s.mayStoreUncharged() {
+			return item
+		}
+		s.countUncharged()
+	}
+	h.save(t, i, p.timeout)
 	return item
 }
 
-// preview returns the limits that apply would check, or nil if the part is a duplicate. It changes
+// preview returns the limits that apply would check, or nil if the part needs no room. It changes
 // nothing.
 func (s *partSubmission) preview() *chargeSet {
 	var err error
@@ -74,6 +90,9 @@ func (s *partSubmission) preview() *chargeSet {
 	}
 	h, p := loadHistory(s.t, &s.message), newArrival(s.t, &s.message, s.t.at)
 	i, duplicateOf := s.findMessage(h, p)
+	if i < 0 || s.free {
+		return nil
+	}
 	x := &h.messages[i]
 	if seen := x.part(p.seq); seen != nil && seen.number != 0 || duplicateOf != 0 && x.set == 0 {
 		return nil
@@ -81,29 +100,15 @@ func (s *partSubmission) preview() *chargeSet {
 	return s.limits(x)
 }
 
-// findMessage returns the index of the part's long message in h.messages. If a recent message
-// has the same Digest as the part, duplicateOf is the number of that recent message.
-func (s *partSubmission) findMessage(h *partsHistory, p *arrival) (i int, duplicateOf Number) {
-	if s.view.digest != nil {
-		duplicateOf = s.t.duplicate(&s.view)
-	}
-	if duplicateOf != 0 && h.newest(p, p.fits) < 0 && h.newest(p, p.repeatsRefused) < 0 {
-		i = h.newest(p, func(x *longMessage) bool {
-			seen := x.part(p.seq)
-			return x.set != 0 && seen != nil && s.t.head(seen.number) == duplicateOf
-		})
-		if i >= 0 {
-			return i, duplicateOf
-		}
-	}
-	return h.match(p), duplicateOf
-}
-
 // admit stores the part and adds it to the long message x. It refuses a part that would exceed
 // a limit of the ESME account.
 func (s *partSubmission) admit(x *longMessage) AcceptItem {
 	t, m := s.t, &s.message
-	if s.charges != nil {
+	var presumed presumedRepeat
+	if s.free {
+		s.countUncharged()
+		presumed = presumedRepeat{of: s.presumed.of, unpaid: s.presumed.unpaid + 1}
+	} else if s.charges != nil {
 		if limit, _ := s.limits(x).room(t.at); limit >= 0 {
 			byRate := s.charges.throttles || s.charges.charges[limit].isRate()
 			s.throttled = byRate && t.meta.clusterVersion >= TextRateVersion
@@ -114,9 +119,9 @@ func (s *partSubmission) admit(x *longMessage) AcceptItem {
 	n := t.number(m.Shape)
 	t.put(bktMessages, key8(uint64(n)), s.raw)
 	if s.view.digest != nil {
-		t.note(n, &s.view)
+		s.notePart(n)
 	}
-	status := Status{State: StatePart, Counted: s.counted}
+	status := Status{State: StatePart, Counted: s.counted && !s.free}
 	set := partSet(bytes.Clone(t.get(bktParts, partsKey(m, x.set))))
 	if set == nil || set.number(m.Segment.Seq) != 0 {
 		x.set, set = n, make(partSet, 8*int(m.Segment.Total))
@@ -124,6 +129,9 @@ func (s *partSubmission) admit(x *longMessage) AcceptItem {
 	}
 	set.set(m.Segment.Seq, n)
 	t.create(n, s.raw, &s.view, status)
+	if presumed != s.presumed {
+		t.setPresumed(x.set, presumed)
+	}
 	if x.joined = t.keepOrJoin(partsKey(m, x.set), set); x.joined {
 		x.set = 0
 		s.returnAllowance()
@@ -157,10 +165,11 @@ func (s *partSubmission) deadline(expires int64) int64 {
 // waste their slots. So a further part is accepted only while the window is at most half full.
 // A retry of a refused part may use the whole window.
 //
+// The first part that differs from a presumed repeat is checked like the first part of a text.
 // parts_rate.go has the rules for the rate.
 func (s *partSubmission) limits(x *longMessage) *chargeSet {
 	damaged := x.part(s.message.Segment.Seq) == nil && slices.ContainsFunc(x.parts, func(p seenPart) bool { return p.refused })
-	if x.set == 0 && !damaged {
+	if x.set == 0 && !damaged || s.presumed.unpaid > 0 {
 		return s.charges
 	}
 	charges := slices.Clone(s.charges.charges)
@@ -181,14 +190,19 @@ func (s *partSubmission) limits(x *longMessage) *chargeSet {
 	return &chargeSet{charges: charges, counters: s.charges.counters, ratePassed: s.charges.ratePassed || s.isPaid(x)}
 }
 
-// mayNoteRefusal reports whether a new partsHistory record may be created for a refused part.
-// It enforces refusalsPerSecond for each account.
-func (s *partSubmission) mayNoteRefusal() bool {
-	c := Charge{Amount: 1, Rules: []Rule{{Kind: RuleBucket, Limit: refusalsPerSecond, Period: 1000, Burst: refusalsBurst}}}
-	m := s.t.meter("refused-parts/" + s.message.Account)
-	if m.room(&c, s.t.at) > s.t.at {
-		return false
-	}
-	m.add(s.t, &c)
-	return true
+// uncharged returns the meter and the charge that enforce refusalsPerSecond for the account.
+func (s *partSubmission) uncharged() (*meter, *Charge) {
+	c := &Charge{Amount: 1, Rules: []Rule{{Kind: RuleBucket, Limit: refusalsPerSecond, Period: 1000, Burst: refusalsBurst}}}
+	return s.t.meter("refused-parts/" + s.message.Account), c
+}
+
+// mayStoreUncharged reports whether the part may create a record that no other limit counts.
+func (s *partSubmission) mayStoreUncharged() bool {
+	m, c := s.uncharged()
+	return m.room(c, s.t.at) <= s.t.at
+}
+
+func (s *partSubmission) countUncharged() {
+	m, c := s.uncharged()
+	m.add(s.t, c)
 }

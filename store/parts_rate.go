@@ -25,7 +25,7 @@ const (
 
 // isPaid reports whether an earlier part has paid the rate for x.
 func (s *partSubmission) isPaid(x *longMessage) bool {
-	return x.set != 0 && s.t.meta.clusterVersion >= TextRateVersion
+	return x.set != 0 && s.presumed.unpaid == 0 && s.t.meta.clusterVersion >= TextRateVersion
 }
 
 // followsThrottled reports whether the rate has refused another part of the unpaid text x, and

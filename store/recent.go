@@ -16,11 +16,19 @@ type recentMessage struct {
 // duplicate returns the number of the original message if v is a duplicate, and 0 otherwise.
 // For a submit_multi, the first accepted message counts as the original.
 func (t *txn) duplicate(v *messageView) Number {
+	if n := t.recentNumber(v); n != 0 {
+		return t.head(n)
+	}
+	return 0
+}
+
+// recentNumber returns the recent message with the digest of v, or 0.
+func (t *txn) recentNumber(v *messageView) Number {
 	first := t.recent.Newest(digestKey(v.account, digest(v.digest)))
 	if first == nil || first.until <= t.at {
 		return 0
 	}
-	return t.head(first.number)
+	return first.number
 }
 
 // note records the digest of an accepted message, in memory and in the database.

@@ -256,8 +256,8 @@ type chargeSet struct {
 	// ratePassed is true if the rate has already admitted the message's text or Whole. The rate is
 	// then not checked, but it can still be charged.
 	ratePassed bool
-	// throttles is true in the set that refuses the members of a Whole that exceeds a rate.
-	throttles bool
+	// refuses is true in the set that refuses the members of a Whole, and throttles if a rate is the cause.
+	refuses, throttles bool
 }
 
 // resolve looks up the counters for a command's charge sets.

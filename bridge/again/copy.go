@@ -12,7 +12,6 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
-	"smppbridge/smpp"
 	"smppbridge/store"
 )
 
@@ -170,7 +169,7 @@ func (e *finalMessage) draft(a *policy.Account, byHTTP bool) (d policy.Draft, er
 		d.SignName = m.SignName
 	}
 	if len(m.Parts) > 0 {
-		d.Text, err = smpp.DecodeText(smpp.EffectiveCoding(m.DataCoding, m.Text), a.Alphabet, m.Text)
+		d.Text, err = policy.DecodeJoined(m.DataCoding, a.Alphabet, m.Text)
 	}
 	return d, err
 }

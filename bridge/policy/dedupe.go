@@ -95,6 +95,7 @@ func (l *List) Request(m *store.Message) *store.Request {
 func inheritDigest(msg, original *store.Message) {
 	switch {
 	case original == nil || original.DedupeFor == 0:
+	case len(original.Parts) > 0: // Only a joined message can end the parts of a repeat.
 	case ref.FromEcho(original.Echo) != "":
 		msg.Digest, msg.DedupeFor, msg.Echo = original.Digest, ref.Period.Milliseconds(), original.Echo
 	case msg.DedupeFor > 0 && msg.TemplateCode == original.TemplateCode && msg.SignName == original.SignName:

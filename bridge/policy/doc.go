@@ -45,6 +45,7 @@
 //	policy.go          compiles the policy document, together with account.go
 //	current.go         puts each new policy version into force
 //	list.go            checks one text for several destinations
+//	joined.go          decodes a long message whose parts have different alphabets
 //	bind.go            checks binds
 //	routes.go          selects the routes and sending hours of a due message
 //	waits.go           provides the data that explains why a message waits

@@ -132,6 +132,9 @@ func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled
 	}
 	if a.Dedupe > 0 {
 		msg.Digest, msg.DedupeFor = dedupeDigest(msg, scheduled), a.Dedupe.Std().Milliseconds()
+		if msg.Segment.Total > 0 && a.clusterVersion() >= store.WholeTextVersion {
+			msg.Params = scheduled // for the digest of the whole text
+		}
 	}
 	return nil
 }
@@ -257,7 +260,7 @@ func wantedReceipts(registeredDelivery uint8) store.Wants {
 // MatchJoined decodes the joined octets of a long message and finds its template. It fills m with
 // template, signature and parameters.
 func (a *Account) MatchJoined(m *store.Message) (*Template, error) {
-	text, err := smpp.DecodeText(smpp.EffectiveCoding(m.DataCoding, m.Text), a.Alphabet, m.Text)
+	text, err := DecodeJoined(m.DataCoding, a.Alphabet, m.Text)
 	if err != nil {
 		return nil, err
 	}

@@ -84,7 +84,15 @@ func (a *Account) recordsCountry() bool {
 	needed := a.SecondWay > 0 || slices.ContainsFunc(a.AllowedRoutes, func(r *Route) bool {
 		return r.Kind != "" && r.Kind != configs.KindDysmsapi && r.Kind != configs.KindSMPP
 	})
-	return needed && a.evidence != nil && a.evidence.node.Store.ClusterVersion() >= store.CountryVersion
+	return needed && a.clusterVersion() >= store.CountryVersion
+}
+
+// clusterVersion returns 0 if the account's policy is not in force on a node.
+func (a *Account) clusterVersion() uint64 {
+	if a.evidence == nil {
+		return 0
+	}
+	return a.evidence.node.Store.ClusterVersion()
 }
 
 // isMainland reports whether an accepted message is for mainland China. It first looks at the

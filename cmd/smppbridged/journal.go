@@ -116,7 +116,7 @@ func (t *journalTexts) text(s *store.Step) string {
 	if t.version != s.PolicyVersion && t.load(s.PolicyVersion) != nil {
 		return strconv.QuoteToASCII(s.Text)
 	}
-	text, err := smpp.DecodeText(smpp.EffectiveCoding(s.DataCoding, s.Text), t.alphabets[s.Account], s.Text)
+	text, err := policy.DecodeJoined(s.DataCoding, t.alphabets[s.Account], s.Text)
 	if err != nil {
 		return strconv.QuoteToASCII(s.Text)
 	}

@@ -181,7 +181,8 @@ func (im *fileImport) applyStep(w *rowWriter, s *store.Step) error {
 	}
 	r.apply(s)
 	if s.Kind == store.StepAccepted && s.Parts > 0 {
-		r.parts = joinNumbers(im.parts[s.Number])
+		parts := im.parts[s.Number] // The parts of repeats can follow.
+		r.parts = joinNumbers(parts[:min(len(parts), int(s.Parts))])
 	}
 	if text := im.j.cfg.Text; text != nil && (s.Text != "" || s.Params != "") {
 		r.text = text(s)

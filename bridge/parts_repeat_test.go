@@ -1,0 +1,184 @@
+package bridge
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// repeatScripts are like partScripts, for an account with dedupe. They have more steps:
+//
+//   - "ref" changes the reference, and "later" schedules the following parts.
+//   - "deliver" and "fail" report the sent texts. All others are delivered at the end.
+//   - "cancel" cancels the last message_id.
+//   - "upgrade" raises the cluster version, which is lower until then.
+//
+// The results have a character for each part: the first letter of its receipt's state, "=" for an
+// earlier part's message_id, or "-" for a refusal. The letter for a cancelled text is "C".
+var repeatScripts = []struct {
+	name, settings        string
+	total                 uint8
+	script, sent, results string
+}{
+	{"equal beginnings", "", 2, "x1 a2 x1 b2 x1 c2", "x1a2 x1b2 x1c2", "DDDDDD"},
+	{"equal beginnings with their own results", "", 2, "x1 a2 deliver x1 b2 fail", "x1a2 x1b2", "DDUU"},
+	{"two equal parts", "", 3, "x1 x2 a3 x1 x2 b3", "x1x2a3 x1x2b3", "DDDDDD"},
+	{"equal beginnings on two binds at once", "", 2, "x1 other x1 other a2 other b2", "x1a2 x1b2", "DDDD"},
+	{"equal ends", "", 2, "a1 x2 b1 x2", "a1x2 b1x2", "DDDD"},
+	{"equal ends, over two binds", "", 2, "a1 other x2 other b1 other x2", "a1x2 b1x2", "DDDD"},
+	{"equal ends, after a throttled part", ", rate: 1, burst: 1", 2, "a1 x2 b1- 1s x2 b1", "a1x2 b1x2", "DD-DD"},
+	{"a text from the parts of two others", "", 2, "a1 a2 b1 b2 a1 b2", "a1a2 a1b2 b1b2", "DDDDDD"},
+
+	{"repeat", "", 2, "a1 a2 a1 a2", "a1a2", "DDDD"},
+	{"repeat of an older text", "", 2, "x1 a2 x1 b2 x1 a2", "x1a2 x1b2", "DDDDDD"},
+	{"new reference", "", 2, "a1 a2 reconnect ref a1 a2 ref a1 a2", "a1a2", "DDDDDD"},
+	{"new reference after the delivery", "", 2, "a1 a2 deliver ref a1 a2", "a1a2", "DDDD"},
+	{"the original fails later", "", 2, "a1 a2 ref a1 a2 fail", "a1a2", "UUUU"},
+	{"one receipt for each text", ", receipt: {parts: last}", 2, "a1 a2 ref a1 a2", "a1a2", " D D"},
+	{"after a failure", "", 2, "a1 a2 fail a1 a2", "a1a2 a1a2", "UUDD"},
+	{"after a failure, with a new reference", "", 2, "a1 a2 fail ref a1 a2", "a1a2 a1a2", "UUDD"},
+	{"after the window", "", 2, "a1 a2 deliver 6m a1 a2 6m a1 a2", "a1a2 a1a2", "DDDDDD"},
+	{"a scheduled text", "", 2, "later a1 a2 3s ref a1 a2", "a1a2", "DDDD"},
+	{"the same text for another time", "", 2, "a1 a2 later ref a1 a2", "a1a2 a1a2", "DDDD"},
+	{"cancelled by its repeat", "", 2, "later a1 a2 ref a1 a2 cancel ref a1 a2", "a1a2", "CCCCDD"},
+	{"cancelled by a repeated first part", "", 2, "later a1 a2 a1 cancel", "", "CCC"},
+
+	{"first part again", "", 2, "a1 a2 reconnect a1", "a1a2", "DDD"},
+	{"first part again and again", "", 3, "a1 a2 a3 a1 a2 a2 a1", "a1a2a3", "DDDDD=D"},
+	{"first part again, then another text", "", 3, "x1 a2 a3 x1 a2 x1 b2 b3", "x1a2a3 x1b2b3", "DDDDDDDD"},
+	{"first part again, before the last", "", 3, "a1 a2 reconnect a1 a3", "a1a2a3", "DD=D"},
+	{"first part again, on an open bind", "", 2, "a1 other a1 a2", "a1a2", "DDD"},
+	{"first part again, refused at first", "", 2, "a1 a2 a1! a1", "a1a2", "DD-D"},
+	{"an equal beginning after its end", "", 2, "x1 a2 b2 x1 x1", "x1a2 x1b2", "DDDDD"},
+	{"an equal beginning after its refused end", "", 2, "x1 a2 b2! x1", "x1a2", "DD-E"},
+	{"another text waits meanwhile", "", 2, "b1 other a1 a2", "a1a2", "EDD"},
+	{"last part again", "", 2, "a1 a2 other a2 b1 b2", "a1a2 b1b2", "DD=DD"},
+	{"last part again, within another bind's text", "", 2, "a1 a2 other b1 other a2 other b2", "a1a2 b1b2", "DDD=D"},
+	{"an equal beginning that is never completed", "", 2, "x1 a2 x1 b2!", "x1a2", "DDE-"},
+
+	{"a repeat needs no quota", ", daily_quota: 2", 2, "a1 a2 a1 a2 a1", "a1a2", "DDDDD"},
+	{"a repeat needs no rate and no window", ", rate: 1, burst: 1, window: 2", 2, "a1 a2 a1 a2", "a1a2", "DDDD"},
+	{"an equal beginning pays the quota", ", daily_quota: 5", 2, "x1 a2 x1 b2 x1 c2-", "x1a2 x1b2", "DDDDE-"},
+	{"an equal beginning pays the rate", ", rate: 1, burst: 1", 2, "x1 a2 x1 b2- b2- 1s b2 c1-", "x1a2 x1b2", "DDD--D-"},
+	{"an equal beginning needs the window", ", window: 3", 2, "x1 a2 x1 b2 x1 c2- deliver c2", "x1a2 x1b2 x1c2", "DDDDD-D"},
+
+	{"before the upgrade", "", 2, "a1 a2 a1 a2 ref a1 a2 upgrade", "a1a2 a1a2", "DD==DD"},
+	{"repeat across the upgrade", "", 2, "a1 a2 upgrade a1 a2", "a1a2", "DD=="},
+	{"parts across the upgrade", "", 2, "a1 upgrade a1 a2 ref a1 a2", "a1a2", "D=DDD"},
+}
+
+// A repeater plays one of repeatScripts.
+type repeater struct {
+	*rig
+	e, other *esme
+	ref      uint16
+	schedule string
+	ids      []store.Number // for each part, or 0
+}
+
+func TestDedupeJudgesWholeTexts(t *testing.T) {
+	for _, tt := range repeatScripts {
+		t.Run(tt.name, func(t *testing.T) {
+			version := uint64(store.WholeTextVersion)
+			if strings.Contains(tt.script, "upgrade") {
+				version--
+			}
+			inRigAt(t, version, func(t *testing.T, r *rig) {
+				r.putPolicy(strings.Replace(partsPolicy, "dedupe: 10m", "dedupe: 10m"+tt.settings, 1))
+				pass(time.Second)
+				p := repeater{rig: r, e: r.bind("deduped", smpp.Transmitter), other: r.bind("deduped", smpp.Transmitter)}
+				for step := range strings.FieldsSeq(tt.script) {
+					p.play(step, tt.total)
+				}
+				r.skip(6 * time.Minute)
+				sent := strings.Join(r.sentContents(), " ")
+				p.play("deliver", 0)
+				if results := p.results(); sent != tt.sent || results != tt.results {
+					t.Errorf("%s: sent %q with the results %q, want %q and %q", tt.script, sent, results, tt.sent, tt.results)
+				}
+			})
+		})
+	}
+}
+
+func (p *repeater) play(step string, total uint8) {
+	switch d, err := time.ParseDuration(step); {
+	case err == nil:
+		p.skip(d)
+	case step == "other":
+		p.e, p.other = p.other, p.e
+	case step == "reconnect":
+		p.e.Close()
+		pass(time.Second)
+		p.e = p.bind("deduped", smpp.Transmitter)
+	case step == "ref":
+		p.ref++
+	case step == "later":
+		p.schedule = "000000000100000R"
+	case step == "upgrade":
+		if _, err := p.node.Apply(&store.Raise{Version: store.WholeTextVersion}); err != nil {
+			p.t.Fatal(err)
+		}
+		pass(time.Second)
+	case step == "cancel":
+		if status, _ := p.e.ask(&smpp.CancelSM{MessageID: p.ids[len(p.ids)-1].String()}); status != smpp.StatusOK {
+			p.t.Errorf("status of cancel_sm = %v, want ESME_ROK", status)
+		}
+	case step == "deliver":
+		p.reportSent(p.report)
+	case step == "fail":
+		p.reportSent(func(n store.Number) { p.reportFailure(n, "101") })
+	default:
+		p.submit(step, total)
+	}
+}
+
+func (p *repeater) submit(step string, total uint8) {
+	p.e.submit(step[:2], udh16(p.ref, total, step[1]-'0'), func(m *smpp.SubmitSM) {
+		m.ScheduleDeliveryTime = p.schedule
+		if step[2:] == "!" {
+			m.DataCoding = 4
+		}
+	})
+	var n store.Number
+	if h, resp := p.e.Expect(smpp.SubmitSMRespID); h.Status == smpp.StatusOK {
+		n, _ = store.ParseNumber(resp.(*smpp.SubmitSMResp).MessageID)
+	}
+	p.ids = append(p.ids, n)
+	pass(10 * time.Millisecond)
+}
+
+func (p *repeater) reportSent(report func(store.Number)) {
+	pass(time.Second)
+	for n := range p.state.Store.LastNumber() {
+		if p.status(n+1).State == store.StateSent {
+			report(n + 1)
+		}
+	}
+	pass(time.Second)
+}
+
+func (p *repeater) results() (results string) {
+	outbox, err := p.state.Store.Outbox("deduped", 0, 100)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	letters := map[store.Ending]string{store.EndDelivered: "D", store.EndUndeliverable: "U", store.EndExpired: "E", store.EndDeleted: "C"}
+	receipts := map[store.Number]string{0: "-"}
+	for _, r := range outbox {
+		receipts[r.Number] += cmp.Or(letters[r.Ending], "?")
+	}
+	for i, n := range p.ids {
+		if n != 0 && slices.Contains(p.ids[:i], n) {
+			results += "="
+		} else {
+			results += cmp.Or(receipts[n], " ")
+		}
+	}
+	return results
+}

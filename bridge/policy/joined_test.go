@@ -1,0 +1,44 @@
+package policy
+
+import (
+	"testing"
+
+	"smppbridge/smpp"
+)
+
+func TestDecodeJoined(t *testing.T) {
+	// run encodes a part as a joined message with several data_codings stores it.
+	run := func(dataCoding byte, octets string) string {
+		return string([]byte{dataCoding, byte(len(octets))}) + octets
+	}
+	code := run(8, "\x78\x01") // 码
+	for _, tt := range []struct {
+		name     string
+		alphabet smpp.Alphabet
+		octets   string
+		want     string
+	}{
+		{"ASCII after UCS-2", 0, code + run(1, "482913"), "码482913"},
+		{"GSM after UCS-2", 0, code + run(0, "4829"), "码4829"},
+		{"an odd length", 0, code + run(0, "\x00"), "码@"},
+		{"GSM's @ in half of the pairs", 0, code + run(0, "ab\x00c"), "码ab@c"},
+		{"UCS-2 after ASCII", 0, run(1, "No") + code, "No码"},
+		{"three runs", 0, code + run(3, "\xe9!") + code, "码é!码"},
+		{"GBK after UCS-2", smpp.AlphabetGBK, code + run(0, "\xd2\xbb"), "码一"},
+		{"a labelled control character", 0, code + run(3, "a\x85"), "码a\u0085"},
+
+		{"unlabelled digits", 0, code + run(0, "\x004\x008"), "码48"},
+		{"unlabelled digits and a full stop", 0, code + run(0, "\x004\x30\x02"), "码4。"},
+		{"mislabelled digits", 0, code + run(3, "\x004\x008"), "码48"},
+		{"unlabelled little-endian digits", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x008\x00"), "码48"},
+		{"unlabelled Chinese as Latin-1", smpp.AlphabetLatin1, code + run(0, "\x9a\x8c\x8b\xc1"), "码验证"},
+		{"unlabelled Chinese as UTF-8", smpp.AlphabetUTF8, code + run(0, "\x9a\x8c\x8b\xc1"), "码验证"},
+		{"unlabelled between labelled parts", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x00") + run(8, "\x01\x78"), "码4码"},
+		{"zeros after another alphabet", 0, run(1, "a") + run(0, "\x00b"), "a@b"},
+		{"a character that spans two codings", smpp.AlphabetGBK, run(15, "\xd2") + run(0, "\xbb"), "一"},
+	} {
+		if got, err := DecodeJoined(0xA0, tt.alphabet, tt.octets); err != nil || got != tt.want {
+			t.Errorf("%s: DecodeJoined = %q, %v; want %q", tt.name, got, err, tt.want)
+		}
+	}
+}
