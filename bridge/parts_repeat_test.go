@@ -14,6 +14,7 @@ import (
 // repeatScripts are like partScripts, for an account with dedupe. They have more steps:
 //
 //   - "ref" changes the reference, and "later" schedules the following parts.
+//   - "phone" and "sender" change an address.
 //   - "deliver" and "fail" report the sent texts. All others are delivered at the end.
 //   - "cancel" cancels the last message_id.
 //   - "upgrade" raises the cluster version, which is lower until then.
@@ -31,6 +32,8 @@ var repeatScripts = []struct {
 	{"equal beginnings on two binds at once", "", 2, "x1 other x1 other a2 other b2", "x1a2 x1b2", "DDDD"},
 	{"equal ends", "", 2, "a1 x2 b1 x2", "a1x2 b1x2", "DDDD"},
 	{"equal ends, over two binds", "", 2, "a1 other x2 other b1 other x2", "a1x2 b1x2", "DDDD"},
+	{"equal ends, of a client that has spread a text", "", 2, "c1 other c2 ref a1 x2 other b1 other x2", "a1x2 b1x2 c1c2", "DDDDDD"},
+	{"equal ends, with a reconnect", "", 2, "a1 x2 11s b1 reconnect x2", "a1x2 b1x2", "DDDD"},
 	{"equal ends, after a throttled part", ", rate: 1, burst: 1", 2, "a1 x2 b1- 1s x2 b1", "a1x2 b1x2", "DD-DD"},
 	{"a text from the parts of two others", "", 2, "a1 a2 b1 b2 a1 b2", "a1a2 a1b2 b1b2", "DDDDDD"},
 
@@ -43,6 +46,8 @@ var repeatScripts = []struct {
 	{"after a failure", "", 2, "a1 a2 fail a1 a2", "a1a2 a1a2", "UUDD"},
 	{"after a failure, with a new reference", "", 2, "a1 a2 fail ref a1 a2", "a1a2 a1a2", "UUDD"},
 	{"after the window", "", 2, "a1 a2 deliver 6m a1 a2 6m a1 a2", "a1a2 a1a2", "DDDDDD"},
+	{"the same text for another phone", "", 2, "a1 a2 phone a1 a2", "a1a2 a1a2", "DDDD"},
+	{"the same text from another sender", "", 2, "a1 a2 sender a1 a2", "a1a2 a1a2", "DDDD"},
 	{"a scheduled text", "", 2, "later a1 a2 3s ref a1 a2", "a1a2", "DDDD"},
 	{"the same text for another time", "", 2, "a1 a2 later ref a1 a2", "a1a2 a1a2", "DDDD"},
 	{"cancelled by its repeat", "", 2, "later a1 a2 ref a1 a2 cancel ref a1 a2", "a1a2", "CCCCDD"},
@@ -52,6 +57,13 @@ var repeatScripts = []struct {
 	{"first part again and again", "", 3, "a1 a2 a3 a1 a2 a2 a1", "a1a2a3", "DDDDD=D"},
 	{"first part again, then another text", "", 3, "x1 a2 a3 x1 a2 x1 b2 b3", "x1a2a3 x1b2b3", "DDDDDDDD"},
 	{"first part again, before the last", "", 3, "a1 a2 reconnect a1 a3", "a1a2a3", "DD=D"},
+	{"first part again, with the last on another bind", "", 3, "a1 a2 other a1 a3", "a1a2a3", "DDDD"},
+	{"first part again, with the middle on another bind", "", 3, "a1 other a1 a2 other a3", "a1a2a3", "DDDD"},
+	{"another beginning, whose end overtakes", "", 3, "a1 a2 other b1 b3 b2 other a3", "a1a2a3 b1b2b3", "DDDDDD"},
+	{"equal beginnings, whose ends overtake", "", 3, "x1 other x1 b3 other a3 a2 other b2", "x1a2a3 x1b2b3", "DDDDDD"},
+	{"equal beginnings, then equal middles", "", 3, "x1 x2 other x1 x2 b3 other a3", "x1x2a3 x1x2b3", "DDDDDD"},
+	{"first part again, before a spread text", "", 2, "a1 other a2 a1 other b1 other b2", "a1a2 b1b2", "DDDDD"},
+	{"first part again, while another bind begins", "", 2, "x1 a2 x1 other c1 other b2 other c2", "c1c2 x1a2 x1b2", "DDDDDD"},
 	{"first part again, on an open bind", "", 2, "a1 other a1 a2", "a1a2", "DDD"},
 	{"first part again, refused at first", "", 2, "a1 a2 a1! a1", "a1a2", "DD-D"},
 	{"an equal beginning after its end", "", 2, "x1 a2 b2 x1 x1", "x1a2 x1b2", "DDDDD"},
@@ -59,6 +71,8 @@ var repeatScripts = []struct {
 	{"another text waits meanwhile", "", 2, "b1 other a1 a2", "a1a2", "EDD"},
 	{"last part again", "", 2, "a1 a2 other a2 b1 b2", "a1a2 b1b2", "DD=DD"},
 	{"last part again, within another bind's text", "", 2, "a1 a2 other b1 other a2 other b2", "a1a2 b1b2", "DDD=D"},
+	{"last part again, with the next text", "", 2, "a1 a2 b1 reconnect a2 b1 b2", "a1a2 b1b2", "DDD==D"},
+	{"a refused last part again, with an equal end", "", 2, "a1 x2 b1 x2! other x2", "a1x2 b1x2", "DDD-D"},
 	{"an equal beginning that is never completed", "", 2, "x1 a2 x1 b2!", "x1a2", "DDE-"},
 
 	{"a repeat needs no quota", ", daily_quota: 2", 2, "a1 a2 a1 a2 a1", "a1a2", "DDDDD"},
@@ -78,6 +92,8 @@ type repeater struct {
 	e, other *esme
 	ref      uint16
 	schedule string
+	phone    string
+	sender   string
 	ids      []store.Number // for each part, or 0
 }
 
@@ -118,6 +134,10 @@ func (p *repeater) play(step string, total uint8) {
 		p.e = p.bind("deduped", smpp.Transmitter)
 	case step == "ref":
 		p.ref++
+	case step == "phone":
+		p.phone = "13900139001"
+	case step == "sender":
+		p.sender = "10691"
 	case step == "later":
 		p.schedule = "000000000100000R"
 	case step == "upgrade":
@@ -141,6 +161,7 @@ func (p *repeater) play(step string, total uint8) {
 func (p *repeater) submit(step string, total uint8) {
 	p.e.submit(step[:2], udh16(p.ref, total, step[1]-'0'), func(m *smpp.SubmitSM) {
 		m.ScheduleDeliveryTime = p.schedule
+		m.DestinationAddr, m.SourceAddr = cmp.Or(p.phone, m.DestinationAddr), cmp.Or(p.sender, m.SourceAddr)
 		if step[2:] == "!" {
 			m.DataCoding = 4
 		}

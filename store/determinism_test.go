@@ -31,8 +31,8 @@ func allowedRanges() map[string]string {
 // clock, so the function "forbidden" allows only parts of the time package.
 func allowedImports() []string {
 	return []string{
-		"bytes", "cmp", "encoding/binary", "errors", "fmt", "hash/crc32", "io", "iter", "log/slog", "math", "math/bits", "os", "path/filepath", "slices",
-		"sort", "strconv", "strings", "sync", "sync/atomic", "syscall", "time", "go.etcd.io/bbolt", "go.etcd.io/bbolt/errors",
+		"bytes", "cmp", "crypto/sha256", "encoding/binary", "errors", "fmt", "hash/crc32", "io", "iter", "log/slog", "math", "math/bits", "os",
+		"path/filepath", "slices", "sort", "strconv", "strings", "sync", "sync/atomic", "syscall", "time", "go.etcd.io/bbolt", "go.etcd.io/bbolt/errors",
 		"smppbridge/store/internal/multimap", "smppbridge/store/internal/prefetch", "smppbridge/store/internal/sharedlock",
 	}
 }

@@ -60,6 +60,7 @@ func (s *partSubmission) apply() AcceptItem {
 	case duplicateOf != 0 && x.set == 0:
 		item = AcceptItem{Code: AcceptDuplicate, Number: duplicateOf}
 	default:
+		s.noteSpread(x, p)
 		item = s.admit(x)
 		n = item.Number
 	}

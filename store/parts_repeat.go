@@ -22,6 +22,8 @@ import (
 //   - A repeated later part that continues no waiting text gets the earlier part's number.
 //   - A repeated first part begins a set. While all its parts equal the original's, the set is a
 //     presumed repeat. Its parts count against no limit, and follow the original if no more arrive.
+//
+// parts_sessions.go decides the cases in which a part could be both a repeat and new.
 
 // WholeTextVersion is the cluster version from which a long message is judged as a whole by the
 // dedupe window, and keeps the data_coding of each part.
@@ -89,18 +91,18 @@ func (s *partSubmission) findMessage(h *partsHistory, p *arrival) (i int, duplic
 		earlier = t.recentNumber(&s.view)
 	}
 	if earlier == 0 {
-		return s.presume(h, h.match(p), 0), 0
+		return s.presume(h, s.match(h, p), 0), 0
 	}
 	waiting := h.newest(p, func(x *longMessage) bool {
 		seen := x.part(p.seq)
 		return x.set != 0 && seen != nil && t.head(seen.number) == t.head(earlier)
 	})
 	if original, asWhole := s.judgedAsWhole(h, p, earlier, waiting); asWhole {
-		continues := func(x *longMessage) bool { return p.repeatsRefused(x) || p.fits(x) && !h.isAnothers(x, p) }
+		continues := func(x *longMessage) bool { return p.repeatsRefused(x) || p.fits(x) && !s.isLoneRepeat(x, p, earlier) }
 		if p.seq > 1 && h.newest(p, continues) < 0 {
 			return -1, t.head(earlier)
 		}
-		return s.presume(h, h.match(p), original), 0
+		return s.presume(h, s.match(h, p), original), 0
 	}
 	if waiting < 0 || h.newest(p, p.fits) >= 0 || h.newest(p, p.repeatsRefused) >= 0 {
 		waiting = h.match(p)
@@ -121,7 +123,7 @@ func (s *partSubmission) judgedAsWhole(h *partsHistory, p *arrival, earlier Numb
 	if waiting >= 0 {
 		x := &h.messages[waiting]
 		if original = t.presumed(x.set).of; original == 0 {
-			return 0, p.seq == 1 && h.isAnothers(x, p)
+			return 0, p.seq == 1 && s.isAnothers(x, p)
 		}
 	}
 	if _, stored := t.status(original); !stored {
@@ -134,14 +136,6 @@ func (s *partSubmission) judgedAsWhole(h *partsHistory, p *arrival, earlier Numb
 		return 0, true
 	}
 	return original, true
-}
-
-// isAnothers reports whether another session is still writing x. That is unknown if the client has
-// spread a recent text over several sessions.
-func (h *partsHistory) isAnothers(x *longMessage, p *arrival) bool {
-	_, bound := findBind(p.binds, x.lastFrom)
-	spreads := slices.ContainsFunc(h.messages, func(y longMessage) bool { return y.spread })
-	return x.lastFrom != p.from && bound && !spreads
 }
 
 // presume decides whether the part keeps h.messages[i] a presumed repeat, and returns i. The part
@@ -194,10 +188,9 @@ func (s *partSubmission) presumeLeftovers(h *partsHistory, x *longMessage, n Num
 	if s.view.digest == nil || t.meta.clusterVersion < WholeTextVersion {
 		return
 	}
-	differs := func(p seenPart) bool { return x.part(p.seq) == nil || x.part(p.seq).digest != p.digest }
 	status, _ := t.status(n)
 	for _, y := range h.messages {
-		if y.set != 0 && !slices.ContainsFunc(y.parts, differs) {
+		if y.set != 0 && x.hasPartsOf(&y) {
 			t.setPresumed(y.set, presumedRepeat{of: status.Whole, unpaid: t.presumed(y.set).unpaid})
 		}
 	}
