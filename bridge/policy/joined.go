@@ -2,6 +2,10 @@ package policy
 
 import (
 	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -10,10 +14,10 @@ import (
 // DecodeJoined converts the stored text of a long message, or of a part, to UTF-8. Each run of parts
 // is read by its own data_coding. The alphabet is the account's for data_coding 0.
 //
-// Some clients label only the first part. So if a run cannot be read, all parts are read by the
-// first one's data_coding.
+// Some clients label only the first part. So a run's octets can overrule its label, and if a run
+// cannot be read, all parts are read by the first one's data_coding.
 func DecodeJoined(dataCoding byte, alphabet smpp.Alphabet, octets string) (string, error) {
-	runs := withUnlabelledUCS2(store.CodedTexts(dataCoding, octets), alphabet)
+	runs := withoutFalseLabels(store.CodedTexts(dataCoding, octets), alphabet)
 	var text, all strings.Builder
 	var failed error
 	for _, run := range runs {
@@ -34,10 +38,10 @@ func decodeRun(run store.CodedText, alphabet smpp.Alphabet) (string, error) {
 	return smpp.DecodeText(smpp.EffectiveCoding(run.DataCoding, run.Octets), alphabet, run.Octets)
 }
 
-// withUnlabelledUCS2 adds a run to the UCS-2 before it if it is UCS-2 too, despite its data_coding.
-func withUnlabelledUCS2(runs []store.CodedText, alphabet smpp.Alphabet) (merged []store.CodedText) {
+// withoutFalseLabels adds a run to the one before it if its octets show that run's alphabet.
+func withoutFalseLabels(runs []store.CodedText, alphabet smpp.Alphabet) (merged []store.CodedText) {
 	for _, run := range runs {
-		if last := len(merged) - 1; last >= 0 && merged[last].DataCoding == smpp.DataCodingUCS2 && isUCS2(run, alphabet) {
+		if last := len(merged) - 1; last >= 0 && continuesCoding(run, merged[last].DataCoding, alphabet) {
 			merged[last].Octets += run.Octets
 		} else {
 			merged = append(merged, run)
@@ -46,29 +50,52 @@ func withUnlabelledUCS2(runs []store.CodedText, alphabet smpp.Alphabet) (merged 
 	return merged
 }
 
-// isUCS2 reports whether a run that follows UCS-2 is UCS-2 too. Its digits, letters and full stops
-// show that. So do the control characters that Chinese yields in an alphabet of single octets.
-func isUCS2(run store.CodedText, alphabet smpp.Alphabet) bool {
-	if run.DataCoding == smpp.DataCodingUCS2 {
-		return true
-	}
-	if len(run.Octets)%2 != 0 {
+// continuesCoding reports whether a run is written in the data_coding before it, despite its label.
+// Printable ASCII after UCS-2 never is, although each pair of letters is also a Chinese character.
+func continuesCoding(run store.CodedText, before byte, alphabet smpp.Alphabet) bool {
+	continued, err := decodeRun(store.CodedText{DataCoding: before, Octets: run.Octets}, alphabet)
+	if err != nil {
 		return false
 	}
-	var telling int
-	for i := 0; i < len(run.Octets); i += 2 {
-		if pair := run.Octets[i : i+2]; pair[0] == 0 || pair[1] == 0 || pair == ucs2FullStop {
-			telling++
-		}
-	}
-	characters := len(run.Octets) / 2
-	if 2*telling > characters {
+	labelled, _ := decodeRun(run, alphabet) // DecodeJoined handles an error.
+	hasHighOctet := strings.ContainsFunc(run.Octets, func(r rune) bool { return r >= utf8.RuneSelf })
+	switch {
+	case run.DataCoding == before:
 		return true
+	case (hasHighOctet || strings.Contains(continued, "。")) && isCommonChinese(continued):
+		return true
+	case isUCS2(before, alphabet):
+		return hasLowUnits(run.Octets) || strings.ContainsFunc(labelled, isUnusualControl)
 	}
-	text, _ := decodeRun(run, alphabet) // DecodeJoined handles an error.
-	return run.DataCoding == smpp.DataCodingDefault && strings.ContainsFunc(text, isUnusualControl)
+	// GSM has these rare characters in place of ASCII's @, $ and _.
+	isASCII := !hasHighOctet && !strings.ContainsFunc(run.Octets, isUnusualControl)
+	return isASCII && strings.ContainsAny(labelled, "¡¤§")
 }
 
-const ucs2FullStop = "\x30\x02" // 。
+func isUCS2(dataCoding byte, alphabet smpp.Alphabet) bool {
+	octets, _ := smpp.EncodeText(dataCoding, alphabet, "a") // An unknown data_coding yields none.
+	return len(octets) == 2
+}
 
-func isUnusualControl(r rune) bool { return r < '\t' || r > '\r' && r < ' ' || r >= 0x80 && r < 0xA0 }
+// isCommonChinese reports whether a text has Chinese characters, and only those of GB 2312.
+func isCommonChinese(text string) bool {
+	_, err := simplifiedchinese.HZGB2312.NewEncoder().String(text)
+	return err == nil && strings.ContainsFunc(text, func(r rune) bool { return r == '。' || unicode.Is(unicode.Han, r) })
+}
+
+// hasLowUnits reports whether most pairs of octets are UCS-2 from Latin to Thai, or a Chinese full
+// stop. In other alphabets, each of these pairs has a control character.
+func hasLowUnits(octets string) bool {
+	const thai, fullStop = 0x0E, "\x30\x02"
+	var low int
+	for i := 0; i+1 < len(octets); i += 2 {
+		pair := octets[i : i+2]
+		isLineBreak := pair[0] == '\r' || pair[0] == '\n'
+		if pair[0] <= thai && !isLineBreak || pair[1] == 0 || pair == fullStop {
+			low++
+		}
+	}
+	return 2*low > len(octets)/2
+}
+
+func isUnusualControl(r rune) bool { return unicode.IsControl(r) && (r < '\t' || r > '\r') }
