@@ -237,7 +237,8 @@ func TestWindowFollowsTheAnswerTime(t *testing.T) {
 		{1, 200, 0, 250 * ms, 250 * ms, 51 * time.Second},
 		{1, 100, 0, ms, 500 * ms, 51 * time.Second},
 		{1, 30, 0, 2 * time.Second, 2 * time.Second, 61 * time.Second},
-		{1, 30, 3, 4 * time.Second, 4 * time.Second, 140 * time.Second}, // The first window is too large.
+		// The first window is too large. The repeats depend on the order in which concurrent POSTs arrive.
+		{1, 30, firstWindow, 4 * time.Second, 4 * time.Second, 140 * time.Second},
 		{4, 200, 0, time.Second, time.Second, 51 * time.Second},
 		{100, 300, 0, 10 * ms, 10 * ms, 100 * ms},
 		{100, 300, 0, 9 * time.Second, 9 * time.Second, 150 * time.Second},
