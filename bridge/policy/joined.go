@@ -62,7 +62,7 @@ func continuesCoding(run store.CodedText, before byte, alphabet smpp.Alphabet) b
 	switch {
 	case run.DataCoding == before:
 		return true
-	case (hasHighOctet || strings.Contains(continued, "。")) && isCommonChinese(continued):
+	case (hasHighOctet || strings.Contains(continued, "。")) && isGB2312(continued, run.Octets):
 		return true
 	case isUCS2(before, alphabet):
 		return hasLowUnits(run.Octets) || strings.ContainsFunc(labelled, isUnusualControl)
@@ -77,10 +77,10 @@ func isUCS2(dataCoding byte, alphabet smpp.Alphabet) bool {
 	return len(octets) == 2
 }
 
-// isCommonChinese reports whether a text has Chinese characters, and only those of GB 2312.
-func isCommonChinese(text string) bool {
+// isGB2312 reports whether a text has only characters of GB 2312, and some took several of the octets.
+func isGB2312(text, octets string) bool {
 	_, err := simplifiedchinese.HZGB2312.NewEncoder().String(text)
-	return err == nil && strings.ContainsFunc(text, func(r rune) bool { return r == '。' || unicode.Is(unicode.Han, r) })
+	return err == nil && utf8.RuneCountInString(text) < len(octets)
 }
 
 // hasLowUnits reports whether most pairs of octets are UCS-2 from Latin to Thai, or a Chinese full

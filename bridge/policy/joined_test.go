@@ -33,7 +33,7 @@ func TestDecodeJoined(t *testing.T) {
 		{"a line break", 0, code + run(1, "\r\n"), "码\r\n"},
 		{"GSM after Latin-1", 0, run(3, "\xe9") + run(0, "\x7e"), "éü"},
 		{"GSM's ¡ and é after Latin-1", 0, run(3, "\xe9") + run(0, "\x40\x05"), "é¡é"},
-		{"Latin-1 after UTF-8", smpp.AlphabetUTF8, run(0, "a") + run(3, "\xc2\xa7"), "aÂ§"},
+		{"Latin-1 after Cyrillic", 0, run(6, "\xd4") + run(3, "caf\xe9"), "дcafé"},
 		{"UCS-2 after GBK", 0, run(15, "\xd2\xbb") + run(8, "\x9a\x8c\x8b\xc1"), "一验证"},
 
 		{"unlabelled digits", 0, code + run(0, "\x004\x008"), "码48"},
@@ -48,6 +48,7 @@ func TestDecodeJoined(t *testing.T) {
 		{"unlabelled Chinese without control characters", smpp.AlphabetLatin1, code + run(0, "\x53\xd6\x4e\xf6"), "码取件"},
 		{"mislabelled traditional Chinese", 0, code + run(3, "\x9a\x57\x8b\x49"), "码驗證"},
 		{"unlabelled GBK", smpp.AlphabetLatin1, run(15, "\xd2\xbb") + run(0, "\xd2\xbb"), "一一"},
+		{"unlabelled punctuation in GBK", smpp.AlphabetLatin1, run(15, "\xd2\xbb") + run(0, "\xa3\xa1"), "一！"},
 		{"mislabelled UTF-8", smpp.AlphabetUTF8, run(0, "一") + run(3, "一"), "一一"},
 		{"unlabelled ASCII", 0, run(3, "\xe9 ") + run(0, "j_d@x.cn"), "é j_d@x.cn"},
 		{"unlabelled between labelled parts", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x00") + run(8, "\x01\x78"), "码4码"},
