@@ -31,6 +31,7 @@ var scenes = []*scene{
 	{name: "dest_codes", policy: "neighbours.yaml", accounts: destCodeAccounts, steps: inRounds},
 	{name: "lists", policy: "neighbours.yaml", accounts: listAccounts, steps: inRounds},
 	{name: "rate", policy: "neighbours.yaml", accounts: rateAccounts, steps: inRounds},
+	{name: "parts", policy: "neighbours.yaml", accounts: partAccounts, steps: inRounds},
 	{name: "lost-calls", policy: "neighbours.yaml", accounts: lostCallAccounts, before: otherProgramSends, steps: inRounds},
 	{name: "no-OutIds", policy: "neighbours.yaml", accounts: lostAnswerAccounts, noOutIDs: true, steps: inRounds},
 	{name: "refused-batches", policy: "neighbours.yaml", accounts: batchAccounts, before: otherProgramSends, steps: inBatches},

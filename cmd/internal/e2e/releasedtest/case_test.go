@@ -36,6 +36,9 @@ type testCase struct {
 	lost    aliyunsim.Fault // what happens to its first call
 	earlier string          // the template with which another program has written to the phone
 
+	secondText   string // if it is set, this end of text is the second of two parts
+	secondCoding coding // of that part
+
 	situation *situation // if it is set, the case has no text
 }
 
@@ -73,6 +76,9 @@ func (c *testCase) String() string {
 	}
 	if c.coding.alphabet != smpp.AlphabetUCS2 {
 		s += fmt.Sprintf(", octets %+.40q", c.octets())
+	}
+	if c.secondText != "" {
+		s += fmt.Sprintf(", the second part in %v with data_coding %#x", c.secondCoding.alphabet, c.secondCoding.dataCoding)
 	}
 	if c.optedOut {
 		s += ", the phone has opted out"
@@ -117,14 +123,19 @@ func (a *account) codings() []coding {
 	return all
 }
 
-// octets returns the encoded text, or "" if the alphabet lacks a character.
-func (c *testCase) octets() string {
-	octets, _ := smpp.EncodeText(smpp.DataCodingDefault, c.coding.alphabet, c.text)
+// encode returns "" if the alphabet lacks a character.
+func encode(to coding, text string) string {
+	octets, _ := smpp.EncodeText(smpp.DataCodingDefault, to.alphabet, text)
 	return octets
 }
 
+func (c *testCase) octets() string { return encode(c.coding, c.text) }
+
 // parts cuts the encoded text into two or more parts.
 func (c *testCase) parts() []string {
+	if c.secondText != "" {
+		return []string{encode(c.coding, strings.TrimSuffix(c.text, c.secondText)), encode(c.secondCoding, c.secondText)}
+	}
 	octets := c.octets()
 	parts, _ := smpp.Split(smpp.DataCodingDefault, c.coding.alphabet, octets, min(len(octets)/2+4, 132)) // The text is valid.
 	return parts

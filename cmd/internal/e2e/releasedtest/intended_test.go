@@ -84,7 +84,7 @@ var intended = []difference{
 		reason:  "another program's older row is not the lost call",
 		last:    "a7228404",
 		kinds:   []kind{otherContent, otherReceipt, otherQuery},
-		upgrade: "older SMS without an OutId",
+		upgrade: "despite another program's",
 		applies: func(o outcome) bool { return o.earlier != "" && o.old.sent() == "" && o.now.sentOnce() },
 	},
 	{
@@ -117,6 +117,22 @@ var intended = []difference{
 		kinds:   []kind{otherDrain},
 		upgrade: "a CMPP client's pause",
 		applies: func(o outcome) bool { return o.account.isCMPP() && o.now[fact{kind: otherDrain}] == noLoss },
+	},
+	{
+		reason:  "a repeated part can begin another text, so it gets a message_id and a receipt of its own",
+		last:    "a7228404",
+		kinds:   []kind{otherResponse, otherReceipt},
+		upgrade: "message_ids and receipts of their own",
+		applies: func(o outcome) bool {
+			return o.repeated && o.isInParts() && o.account.hasDedupe() && o.now.sentOnce()
+		},
+	},
+	{
+		reason:  "a part is read by its own data_coding",
+		last:    "a7228404",
+		kinds:   []kind{otherContent},
+		upgrade: "its own data_coding",
+		applies: func(o outcome) bool { return o.secondText != "" && !o.sentAsWritten(o.old) && o.sentAsWritten(o.now) },
 	},
 	{
 		reason:  "the receipts of an earlier run do not fail smppload",

@@ -203,6 +203,9 @@ func (c *testCase) partsOf(m smpp.SubmitSM) []smpp.PDU {
 	pdus := make([]smpp.PDU, len(parts))
 	for i, octets := range parts {
 		part, total, seq := m, byte(len(parts)), byte(i+1)
+		if i > 0 && c.secondText != "" {
+			part.DataCoding = c.secondCoding.dataCoding
+		}
 		switch c.form {
 		case udh8:
 			part.ESMClass, part.ShortMessage = esmUDHI, c.partHeader(total, seq)+octets

@@ -230,8 +230,7 @@ func mixed(g *traffic) {
 		c.fields.RegisteredDelivery, c.fields.PriorityFlag = pick[byte](g, 1, 1, 1, 0, 2, 3, 0x11), pick[byte](g, 0, 0, 1)
 	}
 	for _, form := range g.account.forms() {
-		c := g.add(orderText)
-		c.form, c.repeated = form, true
+		g.addRepeated(orderText, form)
 	}
 	for _, spelling := range spellings {
 		c := g.add(orderText)
