@@ -41,5 +41,9 @@ func TestIncomingOwner(t *testing.T) {
 		if got != tt.want {
 			t.Errorf("Find(%s, %q) = %q, want %q", tt.dest, tt.sign, got, tt.want)
 		}
+		// All dest_codes here begin with 1069.
+		if got, want := p.IncomingOwners.isServiceNumber(tt.dest), strings.HasPrefix(tt.dest, "1069"); got != want {
+			t.Errorf("isServiceNumber(%s) = %v, want %v", tt.dest, got, want)
+		}
 	}
 }
