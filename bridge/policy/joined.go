@@ -2,7 +2,6 @@ package policy
 
 import (
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
@@ -64,8 +63,10 @@ func continuesCoding(run store.CodedText, before byte, alphabet smpp.Alphabet) b
 		return true
 	case (hasHighOctet || strings.Contains(continued, "。")) && isGB2312(continued, run.Octets):
 		return true
+	case strings.ContainsFunc(labelled, isUnusualControl):
+		return !strings.ContainsFunc(continued, isUnusualControl)
 	case isUCS2(before, alphabet):
-		return hasLowUnits(run.Octets) || strings.ContainsFunc(labelled, isUnusualControl)
+		return hasLowUnits(run.Octets)
 	}
 	// GSM has these rare characters in place of ASCII's @, $ and _.
 	isASCII := !hasHighOctet && !strings.ContainsFunc(run.Octets, isUnusualControl)
@@ -98,4 +99,5 @@ func hasLowUnits(octets string) bool {
 	return 2*low > len(octets)/2
 }
 
-func isUnusualControl(r rune) bool { return unicode.IsControl(r) && (r < '\t' || r > '\r') }
+// isUnusualControl reports whether r is a control character other than white space and DEL.
+func isUnusualControl(r rune) bool { return r < '\t' || r > '\r' && r < ' ' || r >= 0x80 && r < 0xA0 }

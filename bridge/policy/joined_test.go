@@ -50,6 +50,8 @@ func TestDecodeJoined(t *testing.T) {
 		{"unlabelled GBK", smpp.AlphabetLatin1, run(15, "\xd2\xbb") + run(0, "\xd2\xbb"), "一一"},
 		{"unlabelled punctuation in GBK", smpp.AlphabetLatin1, run(15, "\xd2\xbb") + run(0, "\xa3\xa1"), "一！"},
 		{"mislabelled UTF-8", smpp.AlphabetUTF8, run(0, "一") + run(3, "一"), "一一"},
+		{"unlabelled GSM", smpp.AlphabetLatin1, run(0x10, "\x05") + run(0, "j\x11d"), "éj_d"},
+		{"a control character in both readings", 0, run(3, "a") + run(8, "\x00\x07"), "a\a"},
 		{"unlabelled ASCII", 0, run(3, "\xe9 ") + run(0, "j_d@x.cn"), "é j_d@x.cn"},
 		{"unlabelled between labelled parts", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x00") + run(8, "\x01\x78"), "码4码"},
 		{"zeros after another alphabet", 0, run(1, "a") + run(0, "\x00b"), "a@b"},
