@@ -252,6 +252,16 @@ func TestQueriesThatSayNothingAboutSending(t *testing.T) {
 		r.queriesEnd(provider.ErrCannotAsk, 0)
 		r.wantTried(firstOpenPeriod, r.acceptTo("main", "码1234", 9), true)
 	})
+	inPingRig(t, "a route without queries, whose receipts are missing", func(t *testing.T, r *pingRig) {
+		r.beginOutage()
+		r.queriesEnd(provider.ErrCannotAsk, 0)
+		n := r.acceptTo("main", "码1234", 9)
+		for range 2 * firstOpenPeriod / time.Second {
+			_, _ = r.monitor.Find(t.Context(), "a1", "1", "13900000000", time.Now())
+			pass(time.Second / 2)
+		}
+		r.wantTried(0, n, true)
+	})
 }
 
 func TestPingsAndTheCircuit(t *testing.T) {

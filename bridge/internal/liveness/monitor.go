@@ -184,7 +184,9 @@ func (m *Monitor) noteQuery(route string, began time.Time, err error) {
 		switch {
 		case err == nil || denied(err):
 			h.answeredAt, h.blocked, h.recheck = later(h.answeredAt, began), false, false
-		case errors.Is(err, provider.ErrCannotAsk), errors.Is(err, context.Canceled):
+		case errors.Is(err, provider.ErrCannotAsk):
+			h.askedAt = time.Time{} // No query was made, so it cannot stand in for a ping.
+		case errors.Is(err, context.Canceled):
 		default:
 			h.unansweredAt = later(h.unansweredAt, began)
 			// If queries were answered before, this one may be the first sign of an outage. Only
