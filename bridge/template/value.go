@@ -100,14 +100,14 @@ func (r VarRule) forAPI(v string) string {
 }
 
 // withLeadingZero turns the decimal .35, as Oracle and Java print it, into 0.35. The argument
-// "before" is the text before the value. After a letter or digit, as in "Rs.35", the dot may not
-// begin the amount, and the value stays as it is.
+// "before" is the text before the value. After a letter, digit or slash, as in "Rs.35" or "S/.35",
+// the dot may not begin the amount, and the value stays as it is. Chinese has no such abbreviations.
 func (r VarRule) withLeadingZero(before, v string) string {
 	if r.Kind != decimal || !bareFraction.MatchString(v) {
 		return v
 	}
 	last, _ := utf8.DecodeLastRuneInString(before)
-	if Alnum.has(textfile.HalfWidth(last), 1) {
+	if last == '/' || unicode.In(last, unicode.Letter, unicode.Mark, unicode.Digit) && !isChinese(last) {
 		return v
 	}
 	return "0" + v

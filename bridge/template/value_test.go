@@ -30,6 +30,9 @@ func TestAmountGetsItsLeadingZero(t *testing.T) {
 		// The dot ends an abbreviation, or lies inside a number.
 		{"Paid Rs${decimal} today", "Paid Rs.35 today", "refused"},
 		{"Paid Rs ${decimal} today", "Paid Rs.35 today", "refused"},
+		{"Оплата руб${decimal}", "Оплата руб.35", "refused"},
+		{"राशि रु${decimal}", "राशि रु.35", "refused"},
+		{"Pago de S/${decimal}", "Pago de S/.35", "refused"},
 		{"利率1${decimal}%", "利率1.35%", "refused"},
 	} {
 		wantParams(t, tt.template, tt.text, tt.want)
