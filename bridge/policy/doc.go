@@ -46,6 +46,7 @@
 //	current.go         puts each new policy version into force
 //	list.go            checks one text for several destinations
 //	joined.go          decodes a long message whose parts have different alphabets
+//	ascii.go           lets the templates decide between a page break and a letter of GSM
 //	bind.go            checks binds
 //	routes.go          selects the routes and sending hours of a due message
 //	waits.go           provides the data that explains why a message waits

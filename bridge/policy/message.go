@@ -149,7 +149,7 @@ func (a *Account) fillWhole(msg *store.Message, payload string, n namedContent) 
 		if text, err = smpp.DecodeText(smpp.EffectiveCoding(msg.DataCoding, payload), a.Alphabet, payload); err != nil {
 			return nil, err
 		}
-		t, err = a.fillFromText(msg, text, n)
+		t, err = a.fillFromDecoded(msg, text, payload, n)
 	}
 	if err != nil {
 		return nil, err
@@ -264,7 +264,7 @@ func (a *Account) MatchJoined(m *store.Message) (*Template, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.fillFromText(m, text, namedContent{code: m.TemplateCode, sign: m.SignName, to: a.storedDestination(m)})
+	return a.fillFromDecoded(m, text, m.Text, namedContent{code: m.TemplateCode, sign: m.SignName, to: a.storedDestination(m)})
 }
 
 // A Draft is a send request from a source other than SMPP. It always holds a complete message.
