@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/internal/liveness"
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -208,6 +209,10 @@ func TestQueriesThatSayNothingAboutSending(t *testing.T) {
 		r.queriesEnd(errSilent, 0)
 		r.poll()
 	}
+	cancelledPoll := func(r *pingRig) {
+		r.queriesEnd(context.Canceled, 0)
+		r.poll()
+	}
 	// A notice ends an outage before a ping has noticed that.
 	noticeEndsOutage := func(queries error) func(*pingRig) {
 		return func(r *pingRig) {
@@ -231,6 +236,7 @@ func TestQueriesThatSayNothingAboutSending(t *testing.T) {
 		probes  bool
 	}{
 		{"no query was made", nil, false},
+		{"the only query was cancelled", []func(*pingRig){cancelledPoll}, false},
 		{"no query was ever answered", []func(*pingRig){failedPoll}, true},
 		{"a query was the first to find the outage", []func(*pingRig){(*pingRig).poll, failedPoll}, false},
 		{"sending worked after a failed query", []func(*pingRig){(*pingRig).poll, failedPoll, send}, true},
@@ -300,6 +306,14 @@ func TestPingsAndTheCircuit(t *testing.T) {
 		r.wantSent(atOnce, r.acceptTo("any", "码1234", 9))
 		r.wantOpen("a1", false)
 	})
+	inPingRig(t, "without an answer, codes stay on another route", func(t *testing.T, r *pingRig) {
+		r.beginOutage()
+		r.fail(provider.Answer{}, noCalls)
+		pass(2 * maxPingWait)
+		r.wantSent(atOnce, r.acceptTo("any", "码1234", 8))
+		r.wantSent(atOnce, r.acceptTo("any", "码1234", 9))
+		r.wantOpen("a1", true)
+	})
 	inPingRig(t, "a refusal shows that the API answers", func(t *testing.T, r *pingRig) {
 		r.beginOutage()
 		r.fail(provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033", Whole: true}, callsTo("13900000008"))
@@ -333,6 +347,11 @@ func TestRateOfPings(t *testing.T) {
 		wantQueries(r, 60, func() { pass(time.Minute) })
 		r.endOutage()
 		wantQueries(r, 1, func() { pass(time.Minute) })
+	})
+	inPingRig(t, "none on a paused route", func(t *testing.T, r *pingRig) {
+		r.beginOutage()
+		r.pause(policy.PauseRoute, "a1")
+		wantQueries(r, 0, func() { pass(time.Minute) })
 	})
 	inPingRig(t, "none beside other queries", func(t *testing.T, r *pingRig) {
 		r.beginOutage()

@@ -62,3 +62,12 @@ func TestFinalDotOfAValue(t *testing.T) {
 		wantParams(t, tt.template, tt.text, tt.want)
 	}
 }
+
+func TestLeadingZeroCountsTowardsMax(t *testing.T) {
+	set := mustNew(t, []Template{{Code: "T", Text: "结息${a}元。", Vars: map[string]VarRule{"a": {Kind: decimal, Max: 4}}}})
+	for text, fits := range map[string]bool{"结息.35元。": true, "结息.355元。": false} {
+		if _, err := set.Match(text, Options{Sign: "阿里云"}); (err == nil) != fits {
+			t.Errorf("Match(%q) = %v, want success = %v", text, err, fits)
+		}
+	}
+}

@@ -133,3 +133,20 @@ func TestLateAnswerDoesNotEndAnOutage(t *testing.T) {
 		}
 	})
 }
+
+func TestRefusedCallEndsAnOutage(t *testing.T) {
+	for name, answer := range map[string]provider.Answer{
+		"arrears":    {Kind: store.OutcomeRetry, Account: true},
+		"throttling": {Kind: store.OutcomeRetry, Throttled: true},
+		"declined":   {Kind: store.OutcomeRetry, Outage: true, Declined: true},
+	} {
+		next := outage
+		m := liveness.NewMonitor(fakeSender{answer: func(provider.Call) provider.Answer { return next }}, nil, time.Now)
+		m.Send(t.Context(), call)
+		next = answer
+		m.Send(t.Context(), call)
+		if m.Down("r", time.Now()) {
+			t.Errorf("%s: the route is still down, although the call was answered", name)
+		}
+	}
+}
