@@ -16,6 +16,7 @@ type moveRig struct {
 	*smpptest.ESME
 	t       *testing.T
 	backend *backend
+	server  *smpp.Server
 }
 
 func (r moveRig) submit() { r.Send(&smpp.SubmitSM{DestinationAddr: "13900000000", ShortMessage: "x"}) }
@@ -51,7 +52,7 @@ func testMoveOf(t *testing.T, systemID string, accepted int, play func(moveRig))
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := moveRig{smpptest.New(t, conn), t, b}
+		r := moveRig{smpptest.New(t, conn), t, b, server}
 		r.MustBind(smpp.Transceiver, systemID, "secret")
 		server.MoveClients(true)
 		play(r)
@@ -152,5 +153,17 @@ func TestMoveWithoutUnbindEndsAfterFiveSeconds(t *testing.T) {
 	testMoveOf(t, "nounbind", 45, func(r moveRig) {
 		r.submitEvery(110*time.Millisecond, 45)
 		r.wantClosedAfter(50 * time.Millisecond)
+	})
+}
+
+func TestSecondMoveWaitsForAPauseOfItsOwn(t *testing.T) {
+	testMoveOf(t, "nounbind", 20, func(r moveRig) {
+		r.submitEvery(190*time.Millisecond, 10)
+		r.server.MoveClients(false)
+		time.Sleep(3 * time.Second)
+		r.server.MoveClients(true)
+		time.Sleep(100 * time.Millisecond) // The ticker finds the move before the first submit.
+		r.submitEvery(150*time.Millisecond, 10)
+		r.wantClosedAfter(200 * time.Millisecond)
 	})
 }

@@ -87,6 +87,7 @@ func TestCodesDoNotProlongADebt(t *testing.T) {
 	want("a code at that time", codes[:1], "+")
 	h.now++
 	want("after the debt, codes have only the rate", codes, "+--")
+	want("a notice after those codes", multi("2"), "-")
 }
 
 func TestEachAccountHasItsOwnCredit(t *testing.T) {

@@ -24,6 +24,10 @@ func (r *rig) bindTest() (*esme, store.Origin) {
 	return e, origin
 }
 
+func (r *rig) counted(result string) float64 {
+	return testutil.ToFloat64(r.metrics.receipts.WithLabelValues(result))
+}
+
 func TestTestBindGetsOnlyItsOwnReceipt(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const backlog = mailboxCapacity + 10
@@ -33,6 +37,9 @@ func TestTestBindGetsOnlyItsOwnReceipt(t *testing.T) {
 		pass(time.Second)
 		if got, left := test.receipts(), len(r.outbox("any")); got != 1 || left != backlog {
 			t.Errorf("the test bind got %d receipts and %d still wait, want 1 and %d", got, left, backlog)
+		}
+		if got := r.counted("delivered"); got != 1 {
+			t.Errorf("%v receipts count as delivered, want 1", got)
 		}
 		if len(candidates(r.node.Store.Binds("any"))) > 0 {
 			t.Error("the test bind makes its node an owner of the client's entries")
@@ -55,8 +62,8 @@ func TestClientGetsNoReceiptOfATest(t *testing.T) {
 		if got, left := client.receipts(), len(r.outbox("any")); got != 0 || left != 0 {
 			t.Errorf("the client got %d receipts and %d still wait, want none", got, left)
 		}
-		if refused := testutil.ToFloat64(r.metrics.receipts.WithLabelValues("refused")); refused != 0 {
-			t.Errorf("%v receipts count as refused, want none", refused)
+		if refused, delivered := r.counted("refused"), r.counted("delivered"); refused+delivered != 0 {
+			t.Errorf("%v receipts count as refused and %v as delivered, want none", refused, delivered)
 		}
 		if written, _ := r.writtenBySession(ref, 0); written != 1 {
 			t.Error("other nodes still wait for an ended test bind")
