@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 )
@@ -46,21 +47,42 @@ func TestLanesTakeTurnsWithinQPS(t *testing.T) {
 			inWays(t, func(t *testing.T, r *rig) {
 				r.putPolicy(sharingSlowRoute("codes"))
 				pass(time.Second)
-				notices, codes := r.bind("slow", smpp.Transmitter), r.bind("codes", smpp.Transmitter)
-				r.Resume()
 				// A scheduled notice keeps its lane from being empty.
-				notices.accepted("知later", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(time.Hour)) })
-				codes.submits("码4711", codesBefore)
-				pass(time.Duration(codesBefore+2) * time.Second / 2)
-
-				codes.submits("码4711", 50)
-				notices.submits("知hello", 50)
-				pass(20 * time.Second)
-				order := r.order(func(c provider.Call) string { return c.Template[4:] })[codesBefore:]
-				if got := strings.Count(order, "2"); got < 4 || got > 7 {
-					t.Errorf("%d of %d calls are notices, want about an eighth; order: %s", got, len(order), order)
-				}
+				later := func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(time.Hour)) }
+				r.bind("slow", smpp.Transmitter).accepted("知later", later)
+				wantAnEighthAfter(t, r, codesBefore)
 			})
 		})
+	}
+}
+
+// A notice that waits for a paused route earns its lane no calls on other routes.
+func TestPausedRouteSavesUpNoCalls(t *testing.T) {
+	for account, route := range map[string]string{"one": "one", "mixed": "part"} { // "mixed" has another route
+		t.Run(account, func(t *testing.T) {
+			inWays(t, func(t *testing.T, r *rig) {
+				r.putPolicy(sharingSlowRoute("codes"))
+				r.halt(policy.PauseRoute, route, policy.PauseHold)
+				r.bind(account, smpp.Transmitter).accepted("知held")
+				wantAnEighthAfter(t, r, 60)
+			})
+		})
+	}
+}
+
+// wantAnEighthAfter sends some codes over the route "slow". Then codes and notices compete for it.
+func wantAnEighthAfter(t *testing.T, r *rig, codesBefore int) {
+	t.Helper()
+	notices, codes := r.bind("slow", smpp.Transmitter), r.bind("codes", smpp.Transmitter)
+	r.Resume()
+	codes.submits("码4711", codesBefore)
+	pass(time.Duration(codesBefore+2) * time.Second / 2)
+
+	codes.submits("码4711", 50)
+	notices.submits("知hello", 50)
+	pass(20 * time.Second)
+	order := r.order(func(c provider.Call) string { return c.Template[4:] })[codesBefore:]
+	if got := strings.Count(order, "2"); got < 4 || got > 7 {
+		t.Errorf("%d of %d calls are notices, want about an eighth; order: %s", got, len(order), order)
 	}
 }

@@ -119,17 +119,21 @@ func (pl *planner) canSend(s *source, acct *policy.Account, now time.Time) bool 
 	return acct == nil || pl.routes.accountHasRoom(acct, now)
 }
 
-// mayNeedCalls reports whether the backlog can have a message that waits only for its turn or a route.
-func (q *backlog) mayNeedCalls(now time.Time) bool {
-	if q.unread || len(q.sources) > 0 {
+// mayNeedCalls reports whether the backlog can have a message that waits only for its turn or a busy route.
+func (pl *planner) mayNeedCalls(dr *roundPlan, q *backlog) bool {
+	if len(q.sources) > 0 {
 		return true
 	}
+	if q.unread && pl.routes.anyWorks(slices.Values(dr.policy.Accounts[q.name].AllowedRoutes), group{}) {
+		return true
+	}
+	mayGo := func(w group) bool { return !w.MustWait(dr.now) && pl.routes.anyWorks(w.All(), w) }
 	for w := range q.waiting {
-		if !w.MustWait(now) {
+		if mayGo(w) {
 			return true
 		}
 	}
-	return slices.ContainsFunc(q.ready, func(p plannedMessage) bool { return !p.routes.MustWait(now) })
+	return slices.ContainsFunc(q.ready, func(p plannedMessage) bool { return mayGo(p.group()) })
 }
 
 // endRound saves the cursors of messages that were read but not sent.

@@ -225,3 +225,32 @@ func TestLaneGetsOnlyItsShare(t *testing.T) {
 		}
 	})
 }
+
+// A lane keeps its deficit only while a call could take one of its messages.
+func TestLaneKeepsItsDeficit(t *testing.T) {
+	busy := func(route string) func(*rig) { return func(r *rig) { r.setRunning(route, 4) } }
+	tripped := func(route string) func(*rig) { return func(r *rig) { r.trip(route) } }
+	for _, tt := range []struct {
+		name, account string
+		prepare       func(*rig)
+		want          bool
+	}{
+		{"its only route is busy", "main", busy("a1"), true},
+		{"its only route has an open circuit", "main", tripped("a1"), false},
+		{"the template's route is busy", "mixed", busy("part"), true},
+		{"the template's route has an open circuit", "mixed", tripped("part"), false},
+		{"the template is paused", "main", func(r *rig) { r.pause(policy.PauseTemplate, "SMS_2") }, false},
+	} {
+		inRigWith(t, tt.name, rigPolicy, func(t *testing.T, r *rig) {
+			lane := slices.Index(Lanes[:], r.status(r.acceptTo(tt.account, "知hello", 1)).Action)
+			tt.prepare(r)
+			for round := range 2 { // The second round does not read the message again.
+				r.planner.share.owed[lane] = laneShare
+				r.planRound(64)
+				if got := r.planner.share.owed[lane] > 0; got != tt.want {
+					t.Errorf("round %d: the deficit is kept: %t, want %t", round+1, got, tt.want)
+				}
+			}
+		})
+	}
+}

@@ -77,6 +77,18 @@ func (s *routeStates) paced(x *routeState, w group) bool {
 	return w.refused && s.node.Steady().Before(x.refusedUntil)
 }
 
+// anyWorks reports whether one of the routes takes the group's messages as soon as it has free capacity.
+func (s *routeStates) anyWorks(routes iter.Seq[*policy.Route], w group) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for r := range routes {
+		if s.rank(r, w, nil) != rankUnusable {
+			return true
+		}
+	}
+	return false
+}
+
 // hasRoom reports whether a message of a group could be sent now.
 func (s *routeStates) hasRoom(w group, now time.Time) bool {
 	if w.MustWait(now) {

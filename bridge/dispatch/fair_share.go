@@ -78,8 +78,8 @@ func (pl *planner) planCalls(dr *roundPlan) error {
 		if err := pl.serveLane(dr, i, share); err != nil {
 			return err
 		}
-		// A lane saves up no calls while its messages wait for a schedule, their hours or a pause.
-		if !slices.ContainsFunc(dr.lanes[i].backlogs, func(q *backlog) bool { return q.mayNeedCalls(dr.now) }) {
+		// A lane saves up no calls while its messages wait for a schedule, their hours, a pause or a circuit.
+		if !slices.ContainsFunc(dr.lanes[i].backlogs, func(q *backlog) bool { return pl.mayNeedCalls(dr, q) }) {
 			t.owed[i] = 0
 		}
 	}
