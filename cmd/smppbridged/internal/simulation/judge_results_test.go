@@ -80,6 +80,15 @@ func (j *judge) checkTruth(m *message) {
 			j.offence(m, "the message is not final after its result")
 		}
 	}
+	if m.accepted() && len(m.results)+len(m.sent()) == 0 && !j.mayStayUnsent(m) {
+		j.offence(m, "a message without a receipt stays unsent without a cause")
+	}
+}
+
+// mayStayUnsent reports whether any end without an SMS has a cause.
+func (j *judge) mayStayUnsent(m *message) bool {
+	life := span{m.submitted(), j.expiry(m).to + patience}
+	return j.mayExpire(m, life) || j.mayEndUnknown(m, life) || j.mayDelete(m, life, "") || j.mayReject(m, life, "")
 }
 
 func (j *judge) checkState(m *message, state smpp.MessageState, err string, seen moment) {

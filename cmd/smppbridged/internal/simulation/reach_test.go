@@ -42,8 +42,7 @@ func hasID(_ *judge, m *message) bool      { return len(m.ids()) > 0 }
 func (j *judge) excusesLoss(m *message) bool {
 	lost := *m
 	lost.calls, lost.results = nil, nil
-	life := span{m.submitted(), j.expiry(m).to + patience}
-	return j.mayExpire(&lost, life) || j.mayEndUnknown(&lost, life) || j.mayDelete(&lost, life, "") || j.mayReject(&lost, life, "")
+	return j.mayStayUnsent(&lost)
 }
 
 func (j *judge) excusesAnswer(m *message) bool {
