@@ -55,6 +55,9 @@ func (j *judge) checkAcceptance(m *message, x *exchange) {
 			j.offence(m, "a message is accepted during a pause that refuses")
 		}
 	}
+	if j.accountOf(m).ack && x.answered > x.sent+ackWithin+patience {
+		j.offence(m, "with ack: submitted, the response waits for longer than ack_within")
+	}
 	early := x.answered < x.sent+ackWithin-10*ms && len(m.calls) > 0 && x.answered < m.calls[0].at
 	if j.accountOf(m).ack && !j.accountOf(m).webhook && len(m.group) == 1 && m.sendAt == 0 && early {
 		j.offence(m, "with ack: submitted, the response does not wait for the provider")
