@@ -120,6 +120,10 @@ func (t *txn) queueReceipt(n Number, raw []byte, s *Status, code string) (seq ui
 	}
 	if v.flags&flagGrouped != 0 {
 		r.Number = t.head(n)
+		// The last part of a repeat can end while it is accepted. Its group is not stored yet.
+		if group := t.multi.members; len(group) > 0 && n > group[0] {
+			r.Number = group[0]
+		}
 	}
 	t.put(bktOutbox, outboxKey(r.Account, r.Seq), appendReceipt(t.arena.empty(192), &r))
 	t.view.queued(r.Account, 1, 0)

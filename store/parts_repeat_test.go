@@ -1,6 +1,7 @@
 package store
 
 import (
+	"slices"
 	"testing"
 )
 
@@ -111,5 +112,27 @@ func TestCodingsOfPartsAreKeptFromTheUpgrade(t *testing.T) {
 		if got := CodedTexts(m.DataCoding, m.Text); err != nil || len(got) != want || got[0].DataCoding != 8 {
 			t.Errorf("version %d: runs = %v, %v; want %d", version, got, err, want)
 		}
+	}
+}
+
+// The receipts are queued while the last part's submit_multi is still being accepted.
+func TestRepeatForSeveralPhonesHasReceiptsWithItsMessageIDs(t *testing.T) {
+	h := atWholeTextVersion(t)
+	submit := func(ref uint16, seq uint8) []Number {
+		first, second := dedupedPart(ref, seq, "a"), dedupedPart(ref, seq, "a")
+		second.Dest.Addr, second.Phone, second.Grouped, second.Digest[15] = "13900000000", "13900000000", true, 1
+		return h.accept(first, second)
+	}
+	submit(1, 1)
+	for _, n := range submit(1, 2) {
+		h.endWhole(n, EndDelivered)
+	}
+	one, two := submit(2, 1)[0], submit(2, 2)[0]
+	var got []Number
+	for _, r := range h.outbox("shop")[4:] {
+		got = append(got, r.Number)
+	}
+	if want := []Number{one, two, one, two}; !slices.Equal(got, want) {
+		t.Errorf("message_ids of the repeat's receipts = %v, want %v", got, want)
 	}
 }
