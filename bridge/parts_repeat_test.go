@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/again"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -202,4 +203,26 @@ func (p *repeater) results() (results string) {
 		}
 	}
 	return results
+}
+
+// A client that has repeated a text after a time-out knows only the message_ids of the repeat.
+func TestRedeliverIncludesRepeatedParts(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(partsPolicy)
+		pass(time.Second)
+		p := repeater{rig: r, e: r.bind("deduped", smpp.Transmitter)}
+		for step := range strings.FieldsSeq("a1 a2 ref a1 a2 b1 b2 deliver") {
+			p.play(step, 2)
+		}
+		receiver := r.bind("deduped", smpp.Receiver)
+		for range p.ids {
+			receiver.take(smpp.StatusOK)
+		}
+		pass(time.Second)
+		res, err := r.Again.Redeliver(t.Context(), []store.Number{r.status(p.ids[0]).Whole}, again.Options{})
+		if err != nil || res.Count != 4 {
+			t.Fatalf("Redeliver = %d receipts, %v; want 4", res.Count, err)
+		}
+		receiver.takesExactly(p.ids[:4])
+	})
 }

@@ -1,8 +1,12 @@
 package again
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"math"
+	"slices"
 	"time"
 
 	"smppbridge/bridge/state"
@@ -23,6 +27,8 @@ func (r *Repeater) Redeliver(ctx context.Context, numbers []store.Number, o Opti
 	if err != nil {
 		return Result{}, fmt.Errorf("redeliver: %w", err)
 	}
+	repeated, err := req.repeatedParts(ctx, numbers)
+	numbers = slices.Concat(numbers, repeated)
 	var items []store.RedeliverItem
 	for i := 0; i < len(numbers) && err == nil; i++ {
 		items, err = req.appendReceipts(items, numbers[i])
@@ -37,6 +43,31 @@ func (r *Repeater) Redeliver(ctx context.Context, numbers []store.Number, o Opti
 		err = fmt.Errorf("redeliver stopped after %d receipts: %w", req.result.Count, err)
 	}
 	return req.result, err
+}
+
+// repeatedParts returns the parts of the texts that repeat the given long messages. The journal
+// lists only the original, but the client may know only the message_ids of its repeat.
+func (r *request) repeatedParts(ctx context.Context, numbers []store.Number) (repeated []store.Number, err error) {
+	ownParts, recipients, first := map[store.Number][]store.Number{}, recipientSet{}, store.Number(math.MaxInt64)
+	for _, n := range numbers {
+		m, _, err := r.Node.Store.Lookup(n)
+		if err = cmp.Or(ctx.Err(), err); err != nil && !errors.Is(err, store.ErrNotFound) {
+			return nil, err
+		}
+		if len(m.Parts) > 0 && m.DedupeFor > 0 {
+			recipients.add(&m)
+			ownParts[n], first = m.Parts, min(first, slices.Min(m.Parts))
+		}
+	}
+	scan := recipients.scan(first)
+	err = r.readScan(ctx, &scan, func(n store.Number) error {
+		_, s, err := r.Node.Store.Lookup(n)
+		if own, selected := ownParts[s.Whole]; selected && !slices.Contains(own, n) {
+			repeated = append(repeated, n)
+		}
+		return err
+	})
+	return repeated, err
 }
 
 // appendReceipts appends the receipt of message n. For a long message, it appends the receipt

@@ -44,34 +44,49 @@ type repeats struct {
 
 // watchRepeats prepares to look for repeats of the given messages.
 func (r *request) watchRepeats(ctx context.Context, numbers []store.Number) error {
-	recipients, first := map[string]bool{}, store.Number(math.MaxInt64)
+	recipients, first := recipientSet{}, store.Number(math.MaxInt64)
 	for _, n := range numbers {
 		m, s, err := store.LookupResult(r.Node.Store, n)
 		if err = cmp.Or(ctx.Err(), err); err != nil && !errors.Is(err, store.ErrNotFound) {
 			return err
 		}
 		if err == nil && s.Ending != store.EndDelivered && m.Text+m.Params != "" {
-			recipients[m.Phone+" "+m.Account], first = true, min(first, n)
+			recipients.add(&m)
+			first = min(first, n)
 		}
 	}
-	var key []byte
-	r.repeats = repeats{newest: map[smsKey]store.Number{}, scheduled: map[smsKey]int64{}, scan: store.MessageScan{
-		From: first + 1,
-		Match: func(account, phone, _ []byte) bool {
-			key = append(append(append(key[:0], phone...), ' '), account...)
-			return recipients[string(key)]
-		},
-	}}
+	r.repeats = repeats{newest: map[smsKey]store.Number{}, scheduled: map[smsKey]int64{}, scan: recipients.scan(first + 1)}
 	return r.readRepeats(ctx)
 }
 
 // readRepeats reads the messages that were accepted since its last call.
-func (r *request) readRepeats(ctx context.Context) (err error) {
+func (r *request) readRepeats(ctx context.Context) error {
+	return r.readScan(ctx, &r.repeats.scan, r.noteRepeat)
+}
+
+// A recipientSet holds pairs of a phone and an account.
+type recipientSet map[string]bool
+
+func (s recipientSet) add(m *store.Message) { s[m.Phone+" "+m.Account] = true }
+
+// scan returns a search for the messages to these recipients, from the given number on.
+func (s recipientSet) scan(from store.Number) store.MessageScan {
+	var key []byte
+	return store.MessageScan{From: from, Match: func(account, phone, _ []byte) bool {
+		key = append(append(append(key[:0], phone...), ' '), account...)
+		return s[string(key)]
+	}}
+}
+
+// readScan calls read for each further match. A message that is purged meanwhile is no error.
+func (r *request) readScan(ctx context.Context, scan *store.MessageScan, read func(store.Number) error) (err error) {
 	for more := true; more && err == nil; {
 		var found []store.Number
-		found, more, err = r.repeats.scan.Next(r.Node.Store)
+		found, more, err = scan.Next(r.Node.Store)
 		for _, n := range found {
-			err = cmp.Or(err, r.noteRepeat(n))
+			if failed := read(n); !errors.Is(failed, store.ErrNotFound) {
+				err = cmp.Or(err, failed)
+			}
 		}
 		err = cmp.Or(err, ctx.Err())
 	}
@@ -81,8 +96,6 @@ func (r *request) readRepeats(ctx context.Context) (err error) {
 func (r *request) noteRepeat(n store.Number) error {
 	m, s, err := store.LookupResult(r.Node.Store, n)
 	switch {
-	case errors.Is(err, store.ErrNotFound):
-		return nil
 	case err != nil:
 		return err
 	case m.Segment.Total > 0, m.AvoidCompany != "": // the joined message, or the first SMS, has the result
