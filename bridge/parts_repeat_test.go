@@ -69,6 +69,11 @@ var repeatScripts = []struct {
 	{"first part again, refused at first", "", 2, "a1 a2 a1! a1", "a1a2", "DD-D"},
 	{"an equal beginning after its end", "", 2, "x1 a2 b2 x1 x1", "x1a2 x1b2", "DDDDD"},
 	{"an equal beginning after its refused end", "", 2, "x1 a2 b2! x1", "x1a2", "DD-E"},
+	{"an equal beginning, whose end overtakes after another's", "", 3, "x1 other x1 x2 a3 other b3 b2", "x1b2b3 x1x2a3", "DDDDDD"},
+	{"a repeat, while another bind's middle overtakes", "", 3, "a1 other a2 other a3 a1 a2 other b2 other a3 other b1 b3", "a1a2a3 b1b2b3", "DDDDDDDDD"},
+	{"two texts at once, of a client that has spread a text", "", 2, "c1 other c2 ref a1 other b1 other a2 other b2", "a1a2 b1b2 c1c2", "DDDDDD"},
+	{"an abandoned text of such a client", "", 2, "c1 other c2 ref a1 b1 b2 other d2", "b1b2 c1c2", "DDEDDE"},
+	{"middle and first part again, on another bind", "", 3, "a1 a2 other a2 a1 a3", "a1a2a3", "DD==D"},
 	{"another text waits meanwhile", "", 2, "b1 other a1 a2", "a1a2", "EDD"},
 	{"last part again", "", 2, "a1 a2 other a2 b1 b2", "a1a2 b1b2", "DD=DD"},
 	{"last part again, within another bind's text", "", 2, "a1 a2 other b1 other a2 other b2", "a1a2 b1b2", "DDD=D"},
@@ -78,13 +83,21 @@ var repeatScripts = []struct {
 
 	{"a repeat needs no quota", ", daily_quota: 2", 2, "a1 a2 a1 a2 a1", "a1a2", "DDDDD"},
 	{"a repeat needs no rate and no window", ", rate: 1, burst: 1, window: 2", 2, "a1 a2 a1 a2", "a1a2", "DDDD"},
+	{"a repeat frees no window", ", window: 2", 2, "a1 a2 deliver b1 b2 a1 a2 c1-", "a1a2 b1b2", "DDDDDD-"},
+	{"equal beginnings on two binds pay the quota", ", daily_quota: 5", 2, "x1 a2 x1 other x1 b2 other c2-", "x1a2 x1b2", "DDEDD-"},
 	{"an equal beginning pays the quota", ", daily_quota: 5", 2, "x1 a2 x1 b2 x1 c2-", "x1a2 x1b2", "DDDDE-"},
 	{"an equal beginning pays the rate", ", rate: 1, burst: 1", 2, "x1 a2 x1 b2- b2- 1s b2 c1-", "x1a2 x1b2", "DDD--D-"},
 	{"an equal beginning needs the window", ", window: 3", 2, "x1 a2 x1 b2 x1 c2- deliver c2", "x1a2 x1b2 x1c2", "DDDDD-D"},
 
 	{"before the upgrade", "", 2, "a1 a2 a1 a2 ref a1 a2 upgrade", "a1a2 a1a2", "DD==DD"},
+	{"a scheduled text before the upgrade", "", 2, "later a1 a2 upgrade", "a1a2", "DD"},
+	{"a leftover before the upgrade", "", 3, "a2 11s a1 a2 a3 upgrade", "a1a2a3", "EDDD"},
+	{"a spread text before the upgrade", "", 2, "c1 other c2 upgrade ref a1 a2 other b1 other a2 other b2", "a1a2 b1b2 c1c2", "DDDDD=D"},
+	{"two equal beginnings before the upgrade", "dedupe: 1s", 3, "a1 2s other a1 a2 other a3 upgrade", "", "EEEE"},
 	{"repeat across the upgrade", "", 2, "a1 a2 upgrade a1 a2", "a1a2", "DD=="},
 	{"parts across the upgrade", "", 2, "a1 upgrade a1 a2 ref a1 a2", "a1a2", "D=DDD"},
+
+	{"a leftover without dedupe", "dedupe: 0s", 2, "a1 other a1 a2", "a1a2", "EDD"},
 }
 
 // A repeater plays one of repeatScripts.
@@ -105,8 +118,12 @@ func TestDedupeJudgesWholeTexts(t *testing.T) {
 			if strings.Contains(tt.script, "upgrade") {
 				version--
 			}
+			settings := tt.settings
+			if !strings.HasPrefix(settings, "dedupe") {
+				settings = "dedupe: 10m" + settings
+			}
 			inRigAt(t, version, func(t *testing.T, r *rig) {
-				r.putPolicy(strings.Replace(partsPolicy, "dedupe: 10m", "dedupe: 10m"+tt.settings, 1))
+				r.putPolicy(strings.Replace(partsPolicy, "dedupe: 10m", settings, 1))
 				pass(time.Second)
 				p := repeater{rig: r, e: r.bind("deduped", smpp.Transmitter), other: r.bind("deduped", smpp.Transmitter)}
 				for step := range strings.FieldsSeq(tt.script) {
@@ -224,5 +241,22 @@ func TestRedeliverIncludesRepeatedParts(t *testing.T) {
 			t.Fatalf("Redeliver = %d receipts, %v; want 4", res.Count, err)
 		}
 		receiver.takesExactly(p.ids[:4])
+	})
+}
+
+// The copy has no parts, so the parts of a repeat cannot end with it.
+func TestResendOfPartsThenARepeat(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(replaceOne(t, partsPolicy, "dedupe: 10m", "dedupe: 10m, keep_texts: true, default_msg_ids: {1: SMS_2}, vendor_tlvs: true"))
+		pass(time.Second)
+		e := r.bind("deduped", smpp.Transmitter)
+		named := func(m *smpp.SubmitSM) { m.SMDefaultMsgID, m.TLVs = 1, m.TLVs.With(0x1402, "测试") }
+		submit := func() store.Number {
+			e.accepted("", raw(8, "\x4E\x00"), udh8(1, 2, 1), named)
+			return e.failed("", raw(1, "12"), udh8(1, 2, 2), named)
+		}
+		r.wantResend(again.Options{}, "1 map[] map[]", submit())
+		submit()
+		wantValue(t, "sent texts", strings.Join(r.sentContents(), " "), "一12 一12 一12")
 	})
 }

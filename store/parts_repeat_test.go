@@ -3,6 +3,8 @@ package store
 import (
 	"slices"
 	"testing"
+
+	bolt "go.etcd.io/bbolt"
 )
 
 // dedupedPart returns a part of a text with two parts, for an account with a dedupe window of a day.
@@ -112,6 +114,84 @@ func TestCodingsOfPartsAreKeptFromTheUpgrade(t *testing.T) {
 		if got := CodedTexts(m.DataCoding, m.Text); err != nil || len(got) != want || got[0].DataCoding != 8 {
 			t.Errorf("version %d: runs = %v, %v; want %d", version, got, err, want)
 		}
+	}
+}
+
+func TestEqualOctetsAreNoRepeatIfAFieldDiffers(t *testing.T) {
+	for name, change := range map[string]func(*Message){
+		"data_coding": func(m *Message) { m.DataCoding++ },
+		"signature":   func(m *Message) { m.SignName += "2" },
+		"template":    func(m *Message) { m.TemplateCode += "2" },
+		"TON":         func(m *Message) { m.Source.TON++ },
+		"send time":   func(m *Message) { m.SendAt = t0 + 1000 },
+	} {
+		h := atWholeTextVersion(t)
+		h.textOf(1, "ab")
+		parts := []Message{dedupedPart(2, 1, "a"), dedupedPart(2, 2, "b")}
+		change(&parts[0])
+		change(&parts[1])
+		h.accept(parts...)
+		if got := h.endJoined(); len(got) != 2 {
+			t.Errorf("another %s: joined texts = %q, want two", name, got)
+		}
+	}
+}
+
+func TestRepeatedPartGetsTheIDOfItsGroup(t *testing.T) {
+	for _, version := range []uint64{WholeTextVersion - 1, WholeTextVersion} {
+		h := newHarness(t)
+		h.apply(&Raise{Version: version})
+		last := dedupedPart(1, 2, "b")
+		last.Grouped = true
+		h.accept(dedupedPart(1, 1, "a"))
+		head := h.accept(message("shop"), last)[0]
+		h.now += 300_000
+		if got := h.item(dedupedPart(1, 2, "b")); got.Code != AcceptDuplicate || got.Number != head {
+			t.Errorf("version %d: result = %+v, want a duplicate of %s", version, got, head)
+		}
+	}
+}
+
+func TestRepeatGetsTheResultOfASecondWay(t *testing.T) {
+	type report struct {
+		sms    int
+		ending Ending
+	}
+	for name, tt := range map[string]struct{ before, after []report }{
+		"the first SMS was delivered":  {before: []report{{0, EndDelivered}}},
+		"the second SMS was delivered": {before: []report{{1, EndDelivered}}},
+		"the first SMS has failed":     {before: []report{{0, EndUndeliverable}}, after: []report{{1, EndDelivered}}},
+	} {
+		h := atWholeTextVersion(t)
+		send := func(n Number) Number {
+			h.finish(Outcome{Attempt: h.begin(n).ID, Kind: OutcomeAccepted})
+			return n
+		}
+		first := send(h.status(h.textOf(1, "ab")[0]).Whole)
+		pair := [...]Number{first, send(h.secondWay(first).Number)}
+		play := func(reports []report) {
+			for _, r := range reports {
+				h.report(DeliveryReport{Number: pair[r.sms], Attempt: h.status(pair[r.sms]).Attempt, Ending: r.ending})
+			}
+		}
+		play(tt.before)
+		repeat := h.textOf(2, "ab")
+		play(tt.after)
+		if s := h.status(repeat[0]); s.Ending != EndDelivered || s.Whole != first {
+			t.Errorf("%s: status of a repeated part = %+v, want it delivered with %s", name, s, first)
+		}
+	}
+}
+
+// A member of the previous release keeps both records, and all members must have the same state.
+func TestSharedPartKeepsItsRecordsBeforeTheUpgrade(t *testing.T) {
+	h := newHarness(t)
+	h.apply(&Raise{Version: WholeTextVersion - 1})
+	h.textOf(1, "ax")
+	h.textOf(1, "bx")
+	var records int
+	if err := h.read(func(tx *bolt.Tx) error { records = bktRecent.find(tx).Stats().KeyN; return nil }); err != nil || records != 4 {
+		t.Errorf("records of digests = %d (error %v), want 4", records, err)
 	}
 }
 

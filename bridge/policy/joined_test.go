@@ -21,6 +21,7 @@ func TestDecodeJoined(t *testing.T) {
 		{"ASCII after UCS-2", 0, code + run(1, "482913"), "码482913"},
 		{"GSM after UCS-2", 0, code + run(0, "4829"), "码4829"},
 		{"an odd length", 0, code + run(0, "\x00"), "码@"},
+		{"GSM's @ in a text of odd length", 0, code + run(0, "\x00ab"), "码@ab"},
 		{"GSM's @ in half of the pairs", 0, code + run(0, "ab\x00c"), "码ab@c"},
 		{"UCS-2 after ASCII", 0, run(1, "No") + code, "No码"},
 		{"three runs", 0, code + run(3, "\xe9!") + code, "码é!码"},
@@ -31,6 +32,7 @@ func TestDecodeJoined(t *testing.T) {
 		{"GSM's ¡ after UCS-2", 0, code + run(0, "\x40Hola!"), "码¡Hola!"},
 		{"line breaks", 0, code + run(1, "\r\n\n\n"), "码\r\n\n\n"},
 		{"a line break", 0, code + run(1, "\r\n"), "码\r\n"},
+		{"a line break and a digit", 0, code + run(1, "\n1"), "码\n1"},
 		{"GSM after Latin-1", 0, run(3, "\xe9") + run(0, "\x7e"), "éü"},
 		{"GSM's ¡ and é after Latin-1", 0, run(3, "\xe9") + run(0, "\x40\x05"), "é¡é"},
 		{"Latin-1 after Cyrillic", 0, run(6, "\xd4") + run(3, "caf\xe9"), "дcafé"},
@@ -38,6 +40,8 @@ func TestDecodeJoined(t *testing.T) {
 
 		{"unlabelled digits", 0, code + run(0, "\x004\x008"), "码48"},
 		{"unlabelled digits and a full stop", 0, code + run(0, "\x004\x30\x02"), "码4。"},
+		{"unlabelled punctuation", 0, code + run(0, "\x20\x1d\x30\x02"), "码”。"},
+		{"an unlabelled full stop after traditional Chinese", 0, code + run(0, "\x62\x36\x001\x30\x02"), "码戶1。"},
 		{"mislabelled digits", 0, code + run(3, "\x004\x008"), "码48"},
 		{"unlabelled little-endian digits", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x008\x00"), "码48"},
 		{"unlabelled Chinese as Latin-1", smpp.AlphabetLatin1, code + run(0, "\x9a\x8c\x8b\xc1"), "码验证"},
@@ -53,7 +57,7 @@ func TestDecodeJoined(t *testing.T) {
 		{"unlabelled GSM", smpp.AlphabetLatin1, run(0x10, "\x05") + run(0, "j\x11d"), "éj_d"},
 		{"a control character in both readings", 0, run(3, "a") + run(8, "\x00\x07"), "a\a"},
 		{"unlabelled ASCII", 0, run(3, "\xe9 ") + run(0, "j_d@x.cn"), "é j_d@x.cn"},
-		{"unlabelled between labelled parts", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x00") + run(8, "\x01\x78"), "码4码"},
+		{"unlabelled between labelled parts", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x00") + run(8, "\x36\x65"), "码4收"},
 		{"zeros after another alphabet", 0, run(1, "a") + run(0, "\x00b"), "a@b"},
 		{"a character that spans two codings", smpp.AlphabetGBK, run(15, "\xd2") + run(0, "\xbb"), "一"},
 	} {
