@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -189,6 +190,11 @@ func (e *esme) request(d *dice, m *message, pdu smpp.PDU, note func(node string)
 		return func() {}
 	}
 	s := pick(d, e.transmitters...)
+	if m.inOrder {
+		if s = e.transmitters[0]; len(m.submits) > 0 && m.submits[0].bound != s.began {
+			return func() {} // The text's bind has ended.
+		}
+	}
 	r := &pendingRequest{exchanges: note(s.node), done: make(chan struct{})}
 	for _, x := range r.exchanges {
 		x.bound = s.began
@@ -226,26 +232,50 @@ func (e *esme) submit(d *dice, m *message) {
 	}
 }
 
-// submitParts sends the parts in any order and over any binds. Rarely it forgets one.
+// submitParts sends the parts in any order and over any binds, unless the message is inOrder. Rarely
+// it forgets one.
 func (e *esme) submitParts(d *dice, m *message, whole smpp.SubmitSM) {
-	reference, first, count := byte(d.number(0, 255)), pick(d, 0, 0, 1), m.parts
-	if d.percent(2) {
-		count--
+	reference, first, total := byte(d.number(0, 255)), pick(d, 0, 0, 1), m.parts
+	if e.hasFixedReference(m.account) {
+		reference = 1
 	}
-	characters := len(whole.ShortMessage) / 2
-	for i := range count {
+	if m.inOrder {
+		first = 0
+	}
+	if d.percent(2) {
+		total--
+	}
+	for i := range total {
 		i = (first + i) % m.parts
-		part := whole
-		part.ESMClass = smpp.ESMClassUDHI
-		header := string([]byte{5, 0, 3, reference, byte(m.parts), byte(i + 1)})
-		part.ShortMessage = header + whole.ShortMessage[2*(characters*i/m.parts):2*(characters*(i+1)/m.parts)]
-		defer e.request(d, m, &part, func(node string) []*exchange {
+		part, text := whole, m.pieces()[i]
+		part.ESMClass, part.ShortMessage = smpp.ESMClassUDHI, ucs2(text)
+		if e.has(mixedAlphabets) && text == m.token {
+			part.DataCoding, part.ShortMessage = byte(m.account%2), text // the default alphabet, or ASCII
+		}
+		part.ShortMessage = string([]byte{5, 0, 3, reference, byte(m.parts), byte(i + 1)}) + part.ShortMessage
+		wait := e.request(d, m, &part, func(node string) []*exchange {
 			list := e.noteSubmit(m, node)
 			list[0].part = i + 1
 			return list
-		})()
+		})
+		if !m.inOrder {
+			defer wait()
+		} else if wait(); count(m.submits, (*exchange).ok) <= i {
+			return
+		}
 		time.Sleep(pick(d, 0, d.duration(0, 200*ms)))
 	}
+}
+
+func (w *world) hasFixedReference(account int) bool { return w.has(fixedReference) && account >= 2 }
+
+// pieces returns the texts of the parts. All texts of a class share the first one, and the third.
+func (m *message) pieces() []string {
+	before, after, _ := strings.Cut(m.text(m.token), m.token)
+	if m.parts == 2 {
+		return []string{before + m.token[:2], m.token[2:] + after}
+	}
+	return []string{before, m.token, after}
 }
 
 func (e *esme) cancel(d *dice, m *message) {

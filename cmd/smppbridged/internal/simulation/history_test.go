@@ -14,8 +14,10 @@ import (
 type history struct {
 	messages []*message
 	byToken  map[recipient]*message // the newest message with that text
+	bySource map[recipient]*message // the same, with the source in place of the token
 	calls    []*call
 	queries  []query
+	otherSMS []otherSMS
 	reports  map[reportKey]*push
 	replies  []*reply
 	binds    []*bind
@@ -41,8 +43,13 @@ type message struct {
 	expires  moment // by the client's own validity
 	garbled  bool   // its text matches no template
 	oldRef   bool   // its ref belongs to a delivered message with another text
+	inOrder  bool   // its parts take one bind, each after the acceptance of the one before
 	group    []*message
-	previous *message // an ended message with the same text and addresses
+	previous *message // the message before it with the same addresses
+
+	// A long text that is repeated whole gets new ids and results, so its repeat is a message too.
+	// All calls count as the original's.
+	original, repeat *message
 
 	submits  []*exchange // one for each part, or for each repetition
 	cancels  []*exchange
@@ -113,9 +120,16 @@ type sms struct {
 
 // A query is a QuerySendDetails.
 type query struct {
-	at           moment
-	route, phone string
-	answered     bool
+	at                 moment
+	node, route, phone string
+	answered           bool
+}
+
+// An otherSMS is an SMS that another program has sent through the main route's cloud account.
+type otherSMS struct {
+	at       moment
+	phone    string
+	template string
 }
 
 // A search is a run of queries for one phone. Each query covers one day.
@@ -125,8 +139,10 @@ type search struct {
 	answered bool // all of them
 }
 
+// slowestAnswer is the longest time that the providers take for an answer.
+const slowestAnswer = 700 * ms
+
 func (h *history) searches(phone string) (list []*search) {
-	const slowestAnswer = 700 * ms
 	var s *search
 	for _, q := range filter(h.queries, func(q query) bool { return q.phone == phone }) {
 		if s == nil || !s.answered || q.at > s.to+slowestAnswer {
@@ -226,6 +242,15 @@ func (h *history) story(m *message) string {
 	if m.replace != nil {
 		exchanges("replace with "+m.newToken+",", m.replace)
 	}
+	if m.repeat != nil {
+		exchanges("the repeat's submit", m.repeat.submits...)
+	}
+	if m.previous != nil {
+		exchanges("the previous text "+m.previous.token+": submit", m.previous.submits...)
+	}
+	for _, o := range filter(h.otherSMS, func(o otherSMS) bool { return o.phone == m.phone }) {
+		add(o.at, "another program sends %s to the phone", o.template)
+	}
 	add(m.sendAt, "the schedule is reached")
 	add(m.expires, "the client's validity ends")
 	for _, c := range m.calls {
@@ -276,6 +301,9 @@ func (h *history) story(m *message) string {
 		m.token, m.account, m.phone, templates[m.class].class, m.parts, m.receipts, len(m.group))
 	for _, e := range events {
 		fmt.Fprintf(&b, "%12v  %s\n", e.at.Round(ms), e.text)
+	}
+	if m.original != nil {
+		b.WriteString("It repeats this " + h.story(m.original))
 	}
 	return b.String()
 }

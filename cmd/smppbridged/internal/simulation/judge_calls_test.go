@@ -57,7 +57,7 @@ func (j *judge) series(m *message) []*message {
 		return nil
 	}
 	return filter(j.byPhone[m.phone], func(o *message) bool {
-		return !o.is(m) && o.account == m.account && o.class == m.class
+		return !o.is(m) && o.original == nil && o.account == m.account && o.class == m.class
 	})
 }
 
@@ -102,6 +102,9 @@ func (j *judge) checkSentOnce(m *message) {
 	}
 	if j.mayBeNew(m) {
 		copies = len(m.submits)
+		if m.repeat != nil {
+			copies = 2
+		}
 	}
 	if len(sent) > perMessage*copies {
 		j.offence(m, "the message is sent %d times", len(sent))

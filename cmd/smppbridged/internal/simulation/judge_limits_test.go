@@ -12,7 +12,7 @@ import (
 // names have "May" count all that can have counted, and tell whether a limit explains a refusal.
 func (j *judge) checkLimits() {
 	for account := range j.first.accounts {
-		accepted := filter(j.messages, func(m *message) bool { return m.account == account && m.accepted() })
+		accepted := filter(j.messages, func(m *message) bool { return m.account == account && m.accepted() && !j.mayBeFree(m) })
 		for _, m := range accepted {
 			j.checkRate(m, accepted)
 			j.checkWindow(m, accepted)
@@ -25,6 +25,11 @@ func (j *judge) checkLimits() {
 	for route := range routeAddrs {
 		j.checkQPS(filter(j.calls, func(c *call) bool { return c.route == route }))
 	}
+}
+
+// mayBeFree reports whether the parts can equal those of a recent text, so that no limit counts them.
+func (j *judge) mayBeFree(m *message) bool {
+	return j.mayFollow(m) != nil && j.hasFixedReference(m.account)
 }
 
 // admission returns the period in which an accepted message was counted.
@@ -122,7 +127,7 @@ func (j *judge) checkQuota(last *message) {
 	}
 	used := 0
 	for _, m := range j.messages {
-		if m.account != last.account || m.submitted() < period.from {
+		if m.account != last.account || m.submitted() < period.from || j.mayBeFree(m) {
 			continue
 		}
 		used += m.acceptedBy(period.to)

@@ -79,8 +79,11 @@ func (j *judge) resultObstacles(m *message) spans {
 
 // finalAt returns by when the message must be final, or never if the history does not tell.
 func (j *judge) finalAt(m *message, state smpp.MessageState) moment {
-	if j.mayBeNew(m) || m.parts > 1 && !m.accepted() || m.partsMayStayApart() {
+	if j.mayBeNew(m) || m.mayStayIncomplete() {
 		return never
+	}
+	if m.original != nil {
+		return max(j.finalAt(m.original, state), j.acceptedAt(m))
 	}
 	if len(m.sent()) > 0 {
 		return j.reportedAt(m)

@@ -93,6 +93,19 @@ func (j *judge) mayStayUnsent(m *message) bool {
 
 func (j *judge) checkState(m *message, state smpp.MessageState, err string, seen moment) {
 	life := span{m.submitted(), seen}
+	if o := j.mayFollow(m); o != nil {
+		same := slices.ContainsFunc(o.results, func(r *result) bool { return r.state == state && r.err == err })
+		purged := state == smpp.StateUnknown && seen > j.earliestEnd(o)+retention // Ours is shorter than parts_timeout.
+		switch {
+		case same, m.mayStayIncomplete() && (purged || j.mayFailUnsent(m, state, err, life)):
+			return
+		case m.original != nil && j.mayBeNew(o):
+			j.checkState(o, state, err, seen)
+			return
+		case m.original != nil:
+			j.offence(m, "a repeat ends as %v %s, unlike its original", state, err)
+		}
+	}
 	sent := filter(m.sent(), func(c *call) bool { return c.at <= seen })
 	delivered := filter(sent, m.deliveredBy)
 	// The nodes can learn the result of each SMS, unless Tencent Cloud's answer was lost.
@@ -158,8 +171,22 @@ func (j *judge) mayEndUnknown(m *message, life span) bool {
 		return false
 	}
 	lostAtTencent := len(forgotten) > 0 && slices.Contains(j.routesFor(m), tencentRoute) || slices.ContainsFunc(open, (*call).atTencent)
-	neverRepeated := lostAtTencent || j.hasSecondWay(m) && len(m.calls) > 1
+	neverRepeated := lostAtTencent || j.hasSecondWay(m) && len(m.calls) > 1 || j.mayMistakeOtherSMS(m, life)
 	return neverRepeated || j.anyVersion(life, func(s *settings) bool { return !s.classes[m.class].resend })
+}
+
+// mayMistakeOtherSMS reports whether another program's SMS can look like one of the message's calls.
+// The runbook's "Out ids missing" has these ages.
+func (j *judge) mayMistakeOtherSMS(m *message, life span) bool {
+	older := 30*sec + 3*sec // The provider's times have whole seconds.
+	wrongClock := slices.ContainsFunc(j.faults, func(f *fault) bool { return f.kind == clockSteps && f.from < life.to })
+	oneLeader := slices.ContainsFunc(j.terms, func(t *term) bool { return t.contains(life) })
+	if wrongClock || !oneLeader {
+		older = 25 * time.Minute
+	}
+	return slices.ContainsFunc(j.otherSMS, func(o otherSMS) bool {
+		return o.phone == m.phone && o.template == templates[m.class].code && span{life.from - older, life.to}.contains(at(o.at))
+	})
 }
 
 // forgottenCalls returns the falls in which the leader can have held one of the message's calls,
@@ -185,6 +212,11 @@ func (j *judge) mayExpire(m *message, life span) bool {
 	}
 	expiry := j.expiry(m).from
 	return life.to >= expiry && (j.lastWait(m).deadline >= expiry || len(m.sent()) > 0 || j.mayBeNew(m))
+}
+
+// mayStayIncomplete reports whether a part can be missing, or can have missed its text.
+func (m *message) mayStayIncomplete() bool {
+	return m.parts > 1 && !m.accepted() || m.partsMayStayApart()
 }
 
 // partsMayStayApart reports whether the nodes need not join the parts, although they have all.

@@ -90,11 +90,11 @@ func (j *judge) routesFor(m *message) []string {
 	return filter(j.routesOf(j.accountOf(m)), func(route string) bool { return route != tencentRoute || m.class == otp })
 }
 
-// allClosed returns the periods in which none of the routes need have taken a message.
-func (j *judge) allClosed(routes []string) spans {
+// allClosed returns the periods in which none of the routes need have taken the message.
+func (j *judge) allClosed(m *message, routes []string) spans {
 	list := spans{{0, never}}
 	for _, route := range routes {
-		list = list.intersect(j.closures[route])
+		list = list.intersect(slices.Concat(j.closures[route], j.mayAwaitPing(m, route)))
 	}
 	return list
 }

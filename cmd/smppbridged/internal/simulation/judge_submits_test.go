@@ -209,6 +209,9 @@ func (j *judge) lastCommit(m *message) (by moment) {
 	for _, x := range m.submits {
 		by = max(by, j.committedBy(x))
 	}
+	if m.repeat != nil {
+		return j.lastCommit(m.repeat)
+	}
 	return by
 }
 
@@ -227,4 +230,14 @@ func (j *judge) mayFailBefore(m *message, by moment) bool {
 	mayBeSilent := j.accountOf(m).ack && count(m.submits, (*exchange).ok) < len(m.submits)
 	undelivered := slices.ContainsFunc(m.sent(), func(c *call) bool { return c.at <= by && !m.deliveredBy(c) })
 	return mayBeSilent && (undelivered || j.expiry(m).from <= by || j.mayReject(m, life, "") || j.mayDelete(m, life, ""))
+}
+
+// mayFollow returns the message whose result the parts of m can get, or nil. That is the original of
+// a repeat. With dedupe and one reference, a text that stops after a shared beginning is a repeat too.
+func (j *judge) mayFollow(m *message) *message {
+	stops := m.parts > 1 && count(m.submits, (*exchange).ok) < 2
+	if stops && j.accountOf(m).dedupe > 0 && j.hasFixedReference(m.account) {
+		return m.previous
+	}
+	return m.original
 }

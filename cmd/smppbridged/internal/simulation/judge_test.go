@@ -25,6 +25,7 @@ type judge struct {
 	longSearches    spans
 	falls           []fall
 	closures        map[string]spans // by route
+	pingWaits       map[string]spans // by route
 	outboxObstacles []spans          // by account
 	waits           map[*message][]wait
 }
@@ -36,14 +37,14 @@ func newJudge(s *simulation) *judge {
 	j := &judge{
 		world: s.world, history: &s.history, errorf: s.t.Errorf,
 		offended: map[*message]bool{}, byPhone: map[string][]*message{},
-		closures: map[string]spans{}, waits: map[*message][]wait{},
+		closures: map[string]spans{}, pingWaits: map[string]spans{}, waits: map[*message][]wait{},
 	}
 	for _, m := range j.messages {
 		j.byPhone[m.phone] = append(j.byPhone[m.phone], m)
 	}
 	j.leaderless, j.falls, j.longSearches = j.findLeaderless(), j.findFalls(), j.findLongSearches()
 	for route := range routeAddrs {
-		j.closures[route] = j.findClosures(route)
+		j.closures[route], j.pingWaits[route] = j.findClosures(route), j.findPingWaits(route)
 	}
 	for account := range j.first.accounts {
 		j.outboxObstacles = append(j.outboxObstacles, j.findOutboxObstacles(account))
@@ -57,6 +58,7 @@ func (j *judge) run() {
 		j.checkSubmits(m)
 		j.checkChanges(m)
 		j.checkCalls(m)
+		j.checkProbes(m)
 		j.checkWaits(m)
 		j.checkQueries(m)
 		j.checkSentOnce(m)
@@ -119,7 +121,7 @@ func (m *message) refused() bool {
 }
 
 // repeated reports whether the client has submitted the message more than once.
-func (m *message) repeated() bool { return len(m.submits) > m.parts }
+func (m *message) repeated() bool { return len(m.submits) > m.parts || m.repeat != nil }
 
 // due returns the earliest moment at which the message can have been sent.
 func (m *message) due() moment { return max(m.submitted(), m.sendAt) }
@@ -128,6 +130,9 @@ func (m *message) due() moment { return max(m.submitted(), m.sendAt) }
 func (m *message) ended() moment {
 	if len(m.results) == 0 {
 		return never
+	}
+	if m.repeat != nil {
+		return max(m.results[0].at, m.repeat.ended())
 	}
 	if m.repeated() {
 		return m.results[len(m.results)-1].at
@@ -139,6 +144,9 @@ func (m *message) ended() moment {
 func (j *judge) expiry(m *message) span {
 	validity, own := j.classOf(m).validity, cmp.Or(m.expires, never)
 	last := m.submits[len(m.submits)-1].span().to
+	if m.repeat != nil {
+		last = m.repeat.firstAnswer()
+	}
 	return span{min(m.due()+validity, own), min(max(last, m.firstAnswer(), m.sendAt)+validity, own)}
 }
 

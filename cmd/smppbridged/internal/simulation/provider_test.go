@@ -18,7 +18,9 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/tencent/tencentsim"
 )
 
@@ -72,6 +74,7 @@ type providers struct {
 	dice     *dice
 	aliyun   *aliyunsim.Server
 	tencent  *tencentsim.Server
+	other    *aliyun.Client // the other program, which passes no gateway
 	gateways map[string]http.Handler
 	closers  map[string]func()
 	outage   map[string]string // by route: the answer to all calls; guarded by simulation.mu
@@ -84,6 +87,8 @@ func (s *simulation) startProviders(ctx context.Context) *providers {
 	check(os.WriteFile(s.tencentKeyFile(), []byte("sim-key\n"+providerSecret+"\n"), 0o600))
 	http.DefaultTransport = p // tencentsim pushes with it.
 	s.actors.Go(func() { check(p.aliyun.Run(ctx, s.outside.listen(aliyunAddr))) })
+	direct := aliyun.Route{Name: mainRoute, Endpoint: aliyunAddr, Plain: true, Credentials: must(aliyun.Static(mainRoute, providerSecret, ""))}
+	p.other = must(aliyun.New(aliyun.Config{Routes: []aliyun.Route{direct}, Dial: s.outside.dialContext}))
 
 	toTencent := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: tencentAddr})
 	toTencent.Transport = s.transport
@@ -179,12 +184,34 @@ func (p *providers) setFaults(on bool) {
 	check(p.tencent.SetFaults(both))
 }
 
+// otherProgramLead is the time between the other program's first SMS and the world's start.
+const otherProgramLead = 40 * sec
+
+// sendEarlierSMS lets the other program write to the first unlucky phones.
+func (p *providers) sendEarlierSMS() {
+	for serial := range 20 {
+		p.sendOtherSMS(phoneNumber(serial, unluckySuffix), otp, notice)
+	}
+}
+
+// sendOtherSMS sends the phone an SMS of each class, if the world has another program.
+func (p *providers) sendOtherSMS(phone string, classes ...class) {
+	if !p.has(otherProgram) {
+		return
+	}
+	for _, c := range classes {
+		to := provider.Recipient{Phone: phone, SignName: signs[0], Params: `{"code":"999999"}`}
+		p.other.Send(context.Background(), provider.Call{
+			Route: mainRoute, Template: templates[c].code, Recipients: []provider.Recipient{to}, Before: time.Now().Add(callTimeout),
+		}) // The ledger tells whether it has worked.
+	}
+}
+
 // refusedConnections is the outage in which no call gets an answer or arrives.
 const refusedConnections = "refused connections"
 
 // fail makes a route unusable for a time.
-func (p *providers) fail(d *dice) {
-	route, how := pick(d, mainRoute, mainRoute, mainRoute, tencentRoute), pick(d, refusedConnections, answerLost, answerBlocked)
+func (p *providers) fail(route, how string, length time.Duration) {
 	defer p.record(&fault{kind: outages, victims: []string{route}, outage: how, what: "route " + route + " has only " + how})()
 	if how == refusedConnections {
 		p.closers[route]()
@@ -193,7 +220,7 @@ func (p *providers) fail(d *dice) {
 		p.locked(func() { p.outage[route] = how })
 		defer p.locked(func() { delete(p.outage, route) })
 	}
-	time.Sleep(pick(d, d.duration(sec, 4*sec), 8*sec))
+	time.Sleep(length)
 }
 
 func (p *providers) gateway(route string, api http.Handler) http.Handler {
@@ -229,7 +256,7 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 		api.ServeHTTP(answer, r.WithContext(context.WithoutCancel(r.Context())))
 		code = codeOf(answer.Body.Bytes())
 		if req.queried != "" && code == answerOK {
-			p.locked(func() { p.queries = append(p.queries, query{p.now(), route, req.queried, true}) })
+			p.locked(func() { p.queries = append(p.queries, query{p.now(), req.node, route, req.queried, true}) })
 		}
 		if loses() {
 			p.lose(r)
@@ -334,7 +361,7 @@ func (p *providers) noteCall(route string, req *request) *call {
 		sms: map[*message]sms{}, tokens: map[*message]string{},
 	}
 	for i, phone := range req.phones {
-		m := p.byToken[recipient{req.tokens[i], bare(phone)}]
+		m := p.byToken[recipient{req.tokens[i], bare(phone)}] // With the template and the signature, that is the whole text.
 		if m == nil {
 			p.t.Errorf("at %v, call %s has the text %s for %s, which no client has submitted", c.at, c.outID, req.tokens[i], phone)
 			continue
@@ -360,7 +387,7 @@ func (p *providers) noteEnd(route string, req *request, c *call, code string) {
 		c.ended = p.now()
 	}
 	if req.queried != "" && code != answerOK {
-		p.queries = append(p.queries, query{p.now(), route, req.queried, false})
+		p.queries = append(p.queries, query{p.now(), req.node, route, req.queried, false})
 	}
 }
 
@@ -382,6 +409,10 @@ func (p *providers) readLedgers() {
 		}
 	}
 	for _, e := range p.aliyun.Ledger() {
+		if e.OutID == "" {
+			p.otherSMS = append(p.otherSMS, otherSMS{e.Time.Sub(p.start), e.Phone, e.Template})
+			continue
+		}
 		add(e.OutID, e.Phone, sms{e.ErrCode == "DELIVERED", p.reports[reportKey{e.BizID, e.Phone}]})
 	}
 	for _, e := range p.tencent.Ledger() {
@@ -394,7 +425,7 @@ func (p *providers) RoundTrip(r *http.Request) (*http.Response, error) {
 	body := must(io.ReadAll(r.Body))
 	pushes := p.notePushes(body)
 	nodes, first := p.members(), p.dice.number(0, 2)
-	for i := range nodes {
+	for i := 0; i < len(nodes) && p.now() > 0; i++ { // Before the start, there are no nodes.
 		ctx, cancel := context.WithTimeout(r.Context(), 300*ms)
 		addr := nodes[(first+i)%len(nodes)].addr(callbackPort)
 		status, answer := p.fetch(must(http.NewRequestWithContext(ctx, r.Method, "http://"+addr+r.URL.Path, bytes.NewReader(body))))

@@ -32,7 +32,7 @@ var promises = [...]struct {
 const noticedDelay = 5 * sec
 
 func anyMessage(*judge, *message) bool     { return true }
-func isAccepted(_ *judge, m *message) bool { return m.accepted() }
+func isAccepted(_ *judge, m *message) bool { return m.accepted() && m.original == nil }
 func isCalled(_ *judge, m *message) bool   { return len(m.calls) > 0 }
 func isSent(_ *judge, m *message) bool     { return len(m.sent()) > 0 }
 func hasResult(_ *judge, m *message) bool  { return len(m.results) > 0 }

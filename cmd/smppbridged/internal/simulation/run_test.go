@@ -42,14 +42,16 @@ type simulation struct {
 }
 
 func simulate(t *testing.T, w *world, dir string) reach {
-	time.Sleep(time.Until(w.start)) // A bubble begins in the year 2000.
+	time.Sleep(time.Until(w.start.Add(-otherProgramLead))) // A bubble begins in the year 2000.
 	s := &simulation{world: w, t: t, dir: dir, net: newNetwork()}
-	s.byToken, s.reports = map[recipient]*message{}, map[reportKey]*push{}
+	s.byToken, s.bySource, s.reports = map[recipient]*message{}, map[recipient]*message{}, map[reportKey]*push{}
 	s.outside = s.net.newProcess("outside", "127.0.0.1:1")
 	s.transport = &http.Transport{DialContext: s.outside.dialContext, MaxIdleConnsPerHost: 16}
 	defer s.openLog()()
 	ctx, cancel := context.WithCancel(context.Background())
 	s.providers, s.traffic = s.startProviders(ctx), newTraffic(s)
+	s.providers.sendEarlierSMS()
+	time.Sleep(time.Until(w.start))
 	s.found()
 
 	d := newDice(w.seed, "faults")
@@ -75,6 +77,9 @@ func simulate(t *testing.T, w *world, dir string) reach {
 			}
 			s.runCalm()
 		})
+		if s.has(longOutage) {
+			s.runLongOutage(d)
+		}
 		s.calmSince = s.now()
 		s.settle(!s.has(longCalm))
 		s.locked(s.checkTextsErased)
@@ -167,7 +172,8 @@ func (s *simulation) runStorm(d *dice) {
 	running.Go(func() {
 		if s.has(outages) && outage.percent(80) {
 			time.Sleep(outage.duration(0, stormLength/2))
-			s.providers.fail(outage)
+			route, how := pick(outage, mainRoute, mainRoute, mainRoute, tencentRoute), pick(outage, refusedConnections, answerLost, answerBlocked)
+			s.providers.fail(route, how, pick(outage, outage.duration(sec, 4*sec), 8*sec))
 		}
 	})
 	s.disturbNodes(ctx, d)
@@ -181,6 +187,21 @@ func (s *simulation) runStorm(d *dice) {
 func (s *simulation) runCalm() {
 	time.Sleep(calmLength)
 	s.locked(s.checkTextsErased)
+}
+
+// runLongOutage lets the main route lose all calls while the only traffic is a few codes. Their first
+// calls open the circuit, and only the later codes could be its probes.
+func (s *simulation) runLongOutage(d *dice) {
+	length := d.duration(10*sec, 24*sec)
+	end := s.now() + length
+	s.actors.Go(func() { s.providers.fail(mainRoute, answerLost, length) })
+	for i := 0; s.now() < end; i++ {
+		if time.Sleep(100 * ms); i > 2*circuitFailures {
+			time.Sleep(d.duration(sec, 3*sec))
+		}
+		m := s.traffic.plain(s.traffic.anyAccount(d), otp, s.traffic.newPhone(goodSuffix))
+		s.traffic.begin(d, func(d *dice) { s.traffic.clients[m.account].submit(d, m) })
+	}
 }
 
 // settleWithin covers the query for a lost report after 2 minutes, and the next after 10.

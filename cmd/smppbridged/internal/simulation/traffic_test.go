@@ -34,11 +34,12 @@ type client interface {
 // traffic is the work of all applications and phones.
 type traffic struct {
 	*simulation
-	dice    *dice
-	clients []client
-	serial  atomic.Int64 // the last number used in a text, a phone or a dest_code
-	active  atomic.Int64 // running stories
-	flowing atomic.Bool  // new stories begin
+	dice     *dice
+	clients  []client
+	serial   atomic.Int64 // the last number used in a text, a phone or a dest_code
+	pestered atomic.Int64 // the last number used in an unlucky phone
+	active   atomic.Int64 // running stories
+	flowing  atomic.Bool  // new stories begin
 }
 
 func newTraffic(s *simulation) *traffic {
@@ -91,6 +92,8 @@ func (t *traffic) run(ctx context.Context) {
 			t.begin(d, t.optOut)
 		case n >= 22 && n < 37 && t.has(sharedPhones):
 			t.begin(d, t.pester)
+		case n >= 37 && n < 49 && (t.has(equalBeginnings) || t.has(wholeRepeats)):
+			t.begin(d, t.sendLongTexts)
 		default:
 			t.begin(d, func(d *dice) { t.send(d, t.draw(d, t.anyAccount(d), pick(d, otp, otp, notice, promotion))) })
 		}
@@ -101,7 +104,7 @@ func (t *traffic) run(ctx context.Context) {
 func (t *traffic) fillWindows(d *dice) {
 	for account, keys := range t.first.accounts {
 		for i := 0; keys.window > 0 && i < keys.window+2; i++ {
-			m := t.plain(account, notice, phoneNumber(int(t.serial.Add(1)), goodSuffix))
+			m := t.plain(account, notice, t.newPhone(goodSuffix))
 			m.sendAt = t.now().Truncate(sec) + ackWithin + 3*sec
 			t.begin(d, func(d *dice) { t.clients[account].submit(d, m) })
 		}
@@ -110,12 +113,53 @@ func (t *traffic) fillWindows(d *dice) {
 
 // pester sends several messages to one phone, as for a user whose code does not arrive.
 func (t *traffic) pester(d *dice) {
-	account, c, phone := t.anyAccount(d), pick(d, otp, otp, notice), phoneNumber(int(t.serial.Add(1)), unluckySuffix)
+	account, c, phone := t.anyAccount(d), pick(d, otp, otp, notice), phoneNumber(int(t.pestered.Add(1)), unluckySuffix)
+	if d.percent(20) {
+		t.providers.sendOtherSMS(phone, c)
+	}
 	for range d.number(2, 3) {
 		m := t.plain(account, c, phone)
 		t.begin(d, func(d *dice) { t.send(d, m) })
 		time.Sleep(d.duration(0, 1500*ms))
 	}
+}
+
+// sendLongTexts sends one phone texts that share their source and their beginning. The application
+// may then repeat the last one: at once, as after a time-out of its own, or after its result.
+func (t *traffic) sendLongTexts(d *dice) {
+	account := d.number(1, len(t.clients)-1) // Account 0 may have no binds.
+	m := t.plain(account, pick(d, otp, notice, notice), t.newPhone(pick(d, goodSuffix, offSuffix)))
+	m.parts, m.inOrder = d.number(2, 3), true
+	submit := func(m *message) (goOn bool) {
+		t.clients[account].submit(d, m)
+		time.Sleep(pick(d, 0, d.duration(0, 3*sec)))
+		return m.accepted() && t.flowing.Load()
+	}
+	goOn := submit(m)
+	for i := d.number(1, 2); i > 0 && goOn && t.has(equalBeginnings); i-- {
+		m = m.successor(t.newToken())
+		goOn = submit(m)
+	}
+	if !goOn || !t.has(wholeRepeats) {
+		return
+	}
+	if t.first.accounts[account].dedupe == 0 || d.percent(25) {
+		t.sendAgain(d, m)
+		return
+	}
+	repeat := m.successor(m.token)
+	repeat.original = m
+	submit(repeat)
+}
+
+// successor returns a new message with m's addresses and form.
+func (m *message) successor(token string) *message {
+	next := &message{
+		recipient: recipient{token, m.phone}, account: m.account, class: m.class, source: m.source,
+		receipts: 1, parts: m.parts, inOrder: m.inOrder, previous: m,
+	}
+	next.group = []*message{next}
+	return next
 }
 
 // burst submits many messages at once. Most share an account and a class, so they fill batches
@@ -146,7 +190,7 @@ func (t *traffic) flood(d *dice) {
 		c = otp
 	}
 	for range 5 * t.first.qps {
-		m := t.plain(account, c, phoneNumber(int(t.serial.Add(1)), goodSuffix))
+		m := t.plain(account, c, t.newPhone(goodSuffix))
 		t.begin(d, func(d *dice) { t.clients[account].submit(d, m) })
 	}
 }
@@ -165,6 +209,8 @@ func (t *traffic) idle() bool             { return t.active.Load() == 0 }
 func (t *traffic) anyAccount(d *dice) int { return d.number(0, len(t.clients)-1) }
 func (t *traffic) newToken() string       { return fmt.Sprint(100000 + t.serial.Add(1)) }
 
+func (t *traffic) newPhone(suffix string) string { return phoneNumber(int(t.serial.Add(1)), suffix) }
+
 func (t *traffic) anyPhone(d *dice) string {
 	if t.has(sharedPhones) && d.percent(25) {
 		return phoneNumber(d.number(0, sharedCount-1), goodSuffix)
@@ -173,7 +219,7 @@ func (t *traffic) anyPhone(d *dice) string {
 	if t.has(badPhones) && d.percent(7) {
 		suffix = illegalSuffix
 	}
-	return phoneNumber(int(t.serial.Add(1)), suffix)
+	return t.newPhone(suffix)
 }
 
 func (t *traffic) plain(account int, c class, phone string) *message {
@@ -227,12 +273,21 @@ func (m *message) text(token string) string {
 func (s *simulation) noteSubmit(m *message, node string) (list []*exchange) {
 	for _, member := range m.group {
 		if len(member.submits) == 0 {
-			s.messages, s.byToken[member.recipient] = append(s.messages, member), member
+			s.noteMessage(member)
 		}
 		e := &exchange{sent: s.now(), node: node}
 		member.submits, list = append(member.submits, e), append(list, e)
 	}
 	return list
+}
+
+func (h *history) noteMessage(m *message) {
+	h.messages, h.bySource[recipient{m.source, m.phone}] = append(h.messages, m), m
+	if m.original != nil {
+		m.original.repeat = m
+	} else {
+		h.byToken[m.recipient] = m
+	}
 }
 
 // send submits a message, and then does one of the things that applications do.
@@ -336,15 +391,17 @@ func (t *traffic) sendAgain(d *dice, m *message) {
 	if state == smpp.StateDelivered && account == m.account {
 		if keys.webhook { // A ref is remembered for a day, so it cannot name a new message.
 			other := t.plain(account, m.class, m.phone)
-			other.source, other.oldRef = m.source, true
+			other.source, other.oldRef, other.previous = m.source, true, m
 			t.clients[account].submit(d, other)
 			return
 		}
-		time.Sleep(m.submits[0].answered + keys.dedupe + sec - t.now())
+		time.Sleep(m.firstAnswer() + keys.dedupe + sec - t.now())
 	}
 	if t.flowing.Load() {
-		again := &message{recipient: m.recipient, account: account, class: m.class, source: m.source, receipts: 1, parts: 1, previous: m}
-		again.group = []*message{again}
+		again := m.successor(m.token)
+		if again.account = account; t.first.accounts[account].webhook {
+			again.parts = 1
+		}
 		t.clients[account].submit(d, again)
 	}
 }
@@ -362,7 +419,7 @@ const (
 
 // optOut lets a phone opt out, and perhaps in again, while promotions to it come and wait.
 func (t *traffic) optOut(d *dice) {
-	account, phone := t.anyAccount(d), phoneNumber(int(t.serial.Add(1)), goodSuffix)
+	account, phone := t.anyAccount(d), t.newPhone(goodSuffix)
 	promote := func(account int, c class, delay time.Duration) {
 		m := t.plain(account, c, phone)
 		if delay > 0 {
@@ -425,13 +482,15 @@ func (s *simulation) noteReply(d delivery, phone, dest, text string) {
 
 // noteResult records a message's result. The caller holds simulation.mu.
 func (s *simulation) noteResult(r *result, source, phone string) {
-	m := s.byToken[recipient{strings.TrimPrefix(source, "95"), bare(phone)}]
+	m := s.bySource[recipient{source, bare(phone)}]
 	if m == nil {
 		s.t.Errorf("a result from %s to %s belongs to no message: %+v", source, phone, *r)
 		return
 	}
-	if m.previous != nil && m.previous.submits[0].id == r.id && m.previous.account == r.account {
-		m = m.previous
+	for o := m.previous; o != nil; o = o.previous { // The client knows all ids of the earlier messages.
+		if o.account == r.account && slices.ContainsFunc(o.submits, func(x *exchange) bool { return x.id == r.id }) {
+			m = o
+		}
 	}
 	m.results = append(m.results, r)
 }

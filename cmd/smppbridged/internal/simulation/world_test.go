@@ -72,6 +72,12 @@ const (
 	sharedPhones feature = "shared phones"
 	badPhones    feature = "bad phones"
 
+	// Habits of the clients with long texts.
+	fixedReference  feature = "a fixed reference" // in half of the accounts
+	equalBeginnings feature = "equal beginnings"
+	wholeRepeats    feature = "whole repeats"
+	mixedAlphabets  feature = "mixed alphabets"
+
 	// Faults of the nodes.
 	kills      feature = "kills"
 	restarts   feature = "restarts"
@@ -96,6 +102,8 @@ const (
 	oddReports     feature = "odd reports"
 	lostReports    feature = "lost reports"
 	outages        feature = "outages"
+	longOutage     feature = "a long outage"   // at a quiet time, with codes that can wait
+	otherProgram   feature = "another program" // it uses the same cloud account, without OutIds
 	partialBatches feature = "partial batches"
 	providerLimits feature = "the provider's limits"
 	slowRoutes     feature = "slow routes" // and floods, so that backlogs form
@@ -116,6 +124,8 @@ var chances = []struct {
 	{parts, 70}, {groups, 70}, {schedules, 80}, {cancels, 80}, {replaces, 70},
 	{repeats, 85}, {replies, 60}, {optOuts, 60}, {sharedPhones, 85}, {badPhones, 70},
 
+	{fixedReference, 70}, {equalBeginnings, 70}, {wholeRepeats, 70}, {mixedAlphabets, 60},
+
 	{kills, 65}, {restarts, 30}, {freezes, 50}, {cuts, 60}, {transfers, 50}, {clockSteps, 30},
 	{drains, 25}, {newMember, 15}, {blackout, 20}, {shortLog, 25}, {longCalm, 20},
 
@@ -123,6 +133,7 @@ var chances = []struct {
 
 	{lostCalls, 80}, {refusedCalls, 60}, {failedQueries, 50}, {oddReports, 85},
 	{lostReports, 25}, {outages, 40}, {partialBatches, 50}, {providerLimits, 25},
+	{longOutage, 40}, {otherProgram, 50},
 
 	{policyChanges, 50}, {pauses, 50}, {massCancels, 25}, {spareRoute, 35}, {spareProvider, 35},
 }
@@ -217,6 +228,10 @@ func drawWorld(seed uint64) *world {
 	for c := range w.first.classes {
 		w.first.classes[c] = drawClass(d, class(c))
 	}
+	if w.has(longOutage) { // Only a code that cannot be resent waits, and not in its last minute.
+		codes := &w.first.classes[otp]
+		codes.validity, codes.resend = 2*time.Minute, codes.resend && d.percent(30)
+	}
 	return w
 }
 
@@ -281,11 +296,14 @@ func (w *world) policy(s *settings) string {
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	line("sync: {every: 0s}\nsignatures: [%s]\ntemplates:", strings.Join(signs[:], ", "))
 	for c, t := range templates {
-		counterpart := ""
-		if class(c) == otp {
+		kind, counterpart := "digits, min: 6, max: 6", ""
+		switch class(c) {
+		case otp:
 			counterpart = fmt.Sprintf(`, tencent: {id: "%d"}`, tencentTemplate)
+		case notice:
+			kind = "any" // A misread value then reaches the phone.
 		}
-		line(`- {code: %s, class: %s, text: "%s", vars: {code: {kind: digits, min: 6, max: 6}}%s}`, t.code, t.class, t.text, counterpart)
+		line(`- {code: %s, class: %s, text: "%s", vars: {code: {kind: %s}}%s}`, t.code, t.class, t.text, kind, counterpart)
 	}
 	line("classes:")
 	for c, k := range s.classes {

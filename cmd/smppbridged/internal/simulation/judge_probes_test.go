@@ -1,0 +1,95 @@
+package simulation
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// This file has the rules of "Codes are not probes" in bridge/dispatch/README.md.
+const (
+	pingEvery  = sec
+	lastChance = time.Minute // before its expiry, a message stops waiting
+)
+
+// findPingWaits returns the periods in which the route's circuit can have been half-open, and no query
+// need have been answered yet.
+func (j *judge) findPingWaits(route string) (list spans) {
+	var failing spans
+	closed := j.rests(route)
+	for _, f := range j.outagesOf(route) {
+		failing = append(failing, f.span)
+		if f.outage == refusedConnections {
+			closed = append(closed, at(f.to+reconnectEvery))
+		}
+	}
+	for _, q := range filter(j.queries, func(q query) bool { return q.route == route && !q.answered }) {
+		failing = append(failing, at(q.at))
+	}
+	for i := range failing {
+		failing[i].to += pingEvery + slowestAnswer
+	}
+	for _, c := range closed {
+		answering := failing.gaps(span{c.to + pingEvery, never})
+		list = append(list, span{c.to, answering[0].from})
+	}
+	return list
+}
+
+// mayAwaitPing returns the periods in which the message can have waited for the route's ping.
+func (j *judge) mayAwaitPing(m *message, route string) spans {
+	until := j.expiry(m).to - lastChance
+	reports := j.anyVersion(span{m.submitted(), until}, func(s *settings) bool { return !s.classes[m.class].resend })
+	mayBeSecondSMS := j.hasSecondWay(m) && slices.ContainsFunc(m.calls, (*call).atTencent)
+	if !reports && !mayBeSecondSMS && route != tencentRoute {
+		return nil
+	}
+	list := slices.Clone(j.pingWaits[route])
+	list.endAt(until)
+	return list
+}
+
+// checkProbes checks that no message is spent on a known outage. With checkWaits, it follows that a code
+// from that time is sent if the provider returns before the code's last minute.
+func (j *judge) checkProbes(m *message) {
+	for _, c := range m.calls {
+		decided := span{c.at - j.callLag(c), c.at}
+		resends := j.anyVersion(decided, func(s *settings) bool { return s.classes[m.class].resend })
+		canWait := c.at < j.expiry(m).from-lastChance-patience
+		if !resends && canWait && j.knowsOutage(c) {
+			j.offence(m, "call %s is spent on a known outage, and cannot be repeated", c.outID)
+		}
+	}
+}
+
+// knowsOutage reports whether the call's route at Alibaba Cloud has answered nothing since enough calls
+// of this leader failed to open the circuit.
+func (j *judge) knowsOutage(c *call) bool {
+	outages := filter(j.outagesOf(c.route), func(f *fault) bool { return f.outage == answerLost && f.contains(at(c.at)) })
+	terms := filter(j.terms, func(t *term) bool { return t.node == c.node && t.contains(at(c.at)) })
+	if c.atTencent() || len(outages) == 0 || len(terms) == 0 {
+		return false
+	}
+	// Until then, the late answer to an earlier call can reset the count.
+	since := max(outages[0].from, terms[0].from)
+	counted := span{since + slowestAnswer, c.at - j.callLag(c)}
+	failed := filter(j.calls, func(o *call) bool {
+		return o.node == c.node && o.route == c.route && o.at > since && counted.contains(at(o.ended))
+	})
+	phones := map[string]bool{}
+	for _, o := range failed {
+		phones[o.members[0].phone] = true
+	}
+	if len(phones) < circuitFailures {
+		return false
+	}
+	first := slices.MinFunc(failed, func(a, b *call) int { return cmp.Compare(a.ended, b.ended) })
+	return !j.maySuspectFilter(c, first.ended)
+}
+
+// maySuspectFilter reports whether the call's node can have concluded that a filter blocks its queries,
+// because its last query before the first failed call got no answer.
+func (j *judge) maySuspectFilter(c *call, firstFailure moment) bool {
+	asked := filter(j.queries, func(q query) bool { return q.node == c.node && q.route == c.route && q.at <= firstFailure })
+	return len(asked) > 0 && !asked[len(asked)-1].answered
+}
