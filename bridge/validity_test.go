@@ -101,6 +101,7 @@ func TestPhoneLimitEndsMessageThatCannotWait(t *testing.T) {
 		{"next minute", limits(1, 5, 9) + "validity: 5m", time.Minute, "sent"},
 		{"next day", limits(1, 1, 1) + "validity: 25h", 24 * time.Hour, "sent"},
 		{"on_limit", limits(1, 1, 9) + "validity: 59m50s, on_limit: wait", time.Hour, "expired 117"},
+		{"expiry long before the limit ends", limits(1, 1, 1) + "validity: 59m50s, on_limit: wait", time.Hour, "expired 117"},
 	} {
 		inClass(t, tt.name, tt.keys, 12*time.Hour, func(t *testing.T, r *rig, submit submitText) {
 			r.wantAfter(submit("知"), 0, "sent")

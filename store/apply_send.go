@@ -74,7 +74,7 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 	if m.Charges >= 0 {
 		set := &sets[m.Charges]
 		if limit, at := set.room(t.at); limit >= 0 {
-			return BegunMember{Limit: chargeIndex(limit), DueAt: t.postpone(m.Number, &status, at, v.expires)}
+			return BegunMember{Limit: chargeIndex(limit), DueAt: t.postpone(m.Number, &status, at, cmp.Or(m.Expires, v.expires))}
 		}
 		set.add(t)
 	}

@@ -40,6 +40,7 @@ const (
 	KindChangePolicy      Kind = 32
 	KindSecondWay         Kind = 33
 	KindAcceptWhole       Kind = 34
+	KindBeginExpiring     Kind = 35
 )
 
 // A Command is the content of one entry in the Raft log. It contains no timestamp. The leader
@@ -90,7 +91,13 @@ type Begin struct {
 	// Detailed adds each member's Class and SignName to the encoding. It requires cluster
 	// version StepsVersion.
 	Detailed bool
+	// Expiring adds each member's Expires to the encoding. It requires Detailed, and cluster version
+	// ExpiringVersion.
+	Expiring bool
 }
+
+// ExpiringVersion is the first cluster version that allows Begin.Expiring.
+const ExpiringVersion = 7
 
 // A BeginAttempt describes one API call.
 type BeginAttempt struct {
@@ -126,6 +133,9 @@ type BeginMember struct {
 	// Class and SignName are set for a message that was joined from several parts. The stored
 	// record of such a message may lack these values.
 	Class, SignName string
+	// Expires is the end of such a message's validity by its class, or 0. A limit postpones the
+	// message only until then.
+	Expires int64
 }
 
 // Finish records the outcomes of API calls. Result: FinishResult.

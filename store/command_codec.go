@@ -45,6 +45,7 @@ var newCommand = [...]func() Command{
 	KindFinishDetailed:    func() Command { return &Finish{Detailed: true} },
 	KindDeliveredDetailed: func() Command { return &Delivered{Detailed: true} },
 	KindBeginDetailed:     func() Command { return &Begin{Detailed: true} },
+	KindBeginExpiring:     func() Command { return &Begin{Detailed: true, Expiring: true} },
 	KindRedeliver:         func() Command { return &Redeliver{} },
 	KindSecondWay:         func() Command { return &SecondWay{} },
 	KindAcceptWhole:       func() Command { return &Accept{Whole: []Whole{}} },
@@ -265,6 +266,9 @@ func (m *Begin) walk(c *codec) {
 			if m.Detailed {
 				c.string(&b.Class, maxString)
 				c.string(&b.SignName, maxString)
+			}
+			if m.Detailed && m.Expiring {
+				c.time(&b.Expires)
 			}
 		}
 		c.guard(m.apart(a), "a call and its member charge the same key")

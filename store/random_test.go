@@ -15,6 +15,7 @@ func allCommands() []Command {
 		&Genesis{}, &NodeDown{}, &Raise{}, &Mark{}, &Verify{}, &Recover{}, &Put{}, &Incoming{},
 		&Rewind{}, &Skip{}, &Hold{}, &Finish{Detailed: true}, &Delivered{Detailed: true},
 		&Redeliver{}, &Begin{Detailed: true}, &Audit{}, &ChangePolicy{}, &SecondWay{}, &Accept{Whole: []Whole{}},
+		&Begin{Detailed: true, Expiring: true},
 	}
 }
 
@@ -65,8 +66,8 @@ var laterFields = map[string][]string{
 	"Accept":      {"Whole"},
 	"Policy":      {"Reason", "Trial"},
 	"Status":      {"Earlier", "Blocked", "Resent", "NoSecond", "Decisive", "Partner"},
-	"Begin":       {"Detailed"},
-	"BeginMember": {"Class", "SignName"},
+	"Begin":       {"Detailed", "Expiring"},
+	"BeginMember": {"Class", "SignName", "Expires"},
 	"Finish":      {"Detailed"},
 	"Outcome":     {"RequestID"},
 	"Delivered":   {"Detailed", "Node", "Expired", "Statuses"},
@@ -80,6 +81,9 @@ func fillDetails(rnd *rand.Rand, c Command) {
 		for _, a := range c.Attempts {
 			for i := range a.Members {
 				fields = append(fields, &a.Members[i].Class, &a.Members[i].SignName)
+				if c.Expiring {
+					fields = append(fields, &a.Members[i].Expires)
+				}
 			}
 		}
 	case *Finish:
@@ -89,7 +93,7 @@ func fillDetails(rnd *rand.Rand, c Command) {
 	case *Delivered:
 		fields = append(fields, &c.Node, &c.Expired, &c.Statuses)
 	}
-	if Since(c) == StepsVersion {
+	if Since(c) >= StepsVersion {
 		for _, f := range fields {
 			fill(rnd, reflect.ValueOf(f).Elem())
 		}

@@ -9,7 +9,10 @@ import "slices"
 const StepsVersion = 4
 
 func (m *Begin) kind() Kind {
-	if m.Detailed {
+	switch {
+	case m.Detailed && m.Expiring:
+		return KindBeginExpiring
+	case m.Detailed:
 		return KindBeginDetailed
 	}
 	return KindBegin

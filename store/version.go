@@ -46,6 +46,8 @@ func since(k Kind) uint64 {
 		return AuditVersion
 	case KindAcceptWhole:
 		return WholeVersion
+	case KindBeginExpiring:
+		return ExpiringVersion
 	}
 	return firstVersion
 }

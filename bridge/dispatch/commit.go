@@ -110,6 +110,9 @@ func (l *leadership) command(calls []*call) *store.Begin {
 			if len(p.Message.Parts) > 0 && l.node.Detailed() {
 				cmd.Detailed = true
 				a.Members[j].Class, a.Members[j].SignName = p.Message.Class, p.Message.SignName
+				if a.Members[j].Charges >= 0 && l.node.Store.ClusterVersion() >= store.ExpiringVersion {
+					cmd.Expiring, a.Members[j].Expires = true, p.validity().Until()
+				}
 			}
 		}
 		cmd.Attempts[i] = a
