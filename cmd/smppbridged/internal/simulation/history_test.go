@@ -208,6 +208,9 @@ type version struct {
 	settings
 }
 
+// change returns when the version has been replaced. Its span ends a second after the confirmation.
+func (v *version) change() span { return span{v.to - sec - commitWithin, v.to - sec} }
+
 // A sweep is an operator's cancel of all waiting messages of an account and a class.
 type sweep struct {
 	span

@@ -118,8 +118,11 @@ func (j *judge) findLongSearches() (list spans) {
 func (j *judge) queryObstacles(m *message, retryAfter time.Duration) spans {
 	list := slices.Concat(j.leaderless, j.longSearches)
 	for _, s := range j.searches(m.phone) {
+		running := span{s.from - slowestAnswer, s.to + slowestAnswer}
 		if !s.answered {
 			list = append(list, span{s.to - callTimeout, s.to + retryAfter})
+		} else if slices.ContainsFunc(j.versions, func(v *version) bool { return running.overlaps(v.change()) }) {
+			list = append(list, span{running.from, running.to + retryAfter}) // The leader discards the answer.
 		}
 		if s.long() { // Without the call's time, resend_after begins anew.
 			list = append(list, span{s.to, s.to + j.classOf(m).resendAfter})
