@@ -235,10 +235,11 @@ func (e *esme) submit(d *dice, m *message) {
 // submitParts sends the parts in any order and over any binds, unless the message is inOrder. Rarely
 // it forgets one.
 func (e *esme) submitParts(d *dice, m *message, whole smpp.SubmitSM) {
-	reference, first, total := byte(d.number(0, 255)), pick(d, 0, 0, 1), m.parts
-	if e.hasFixedReference(m.account) {
-		reference = 1
+	m.reference = byte(d.number(0, 255))
+	if e.has(fixedReference) && m.account >= 2 {
+		m.reference = 1
 	}
+	first, total := pick(d, 0, 0, 1), m.parts
 	if m.inOrder {
 		first = 0
 	}
@@ -252,7 +253,7 @@ func (e *esme) submitParts(d *dice, m *message, whole smpp.SubmitSM) {
 		if e.has(mixedAlphabets) && text == m.token {
 			part.DataCoding, part.ShortMessage = byte(m.account%2), text // the default alphabet, or ASCII
 		}
-		part.ShortMessage = string([]byte{5, 0, 3, reference, byte(m.parts), byte(i + 1)}) + part.ShortMessage
+		part.ShortMessage = string([]byte{5, 0, 3, m.reference, byte(m.parts), byte(i + 1)}) + part.ShortMessage
 		wait := e.request(d, m, &part, func(node string) []*exchange {
 			list := e.noteSubmit(m, node)
 			list[0].part = i + 1
@@ -266,8 +267,6 @@ func (e *esme) submitParts(d *dice, m *message, whole smpp.SubmitSM) {
 		time.Sleep(pick(d, 0, d.duration(0, 200*ms)))
 	}
 }
-
-func (w *world) hasFixedReference(account int) bool { return w.has(fixedReference) && account >= 2 }
 
 // pieces returns the texts of the parts. All texts of a class share the first one, and the third.
 func (m *message) pieces() []string {

@@ -34,18 +34,19 @@ type recipient struct{ token, phone string }
 // A message is one text that a client wants to send to one phone.
 type message struct {
 	recipient
-	account  int
-	class    class
-	source   string // the source_addr or ref; the receipts carry it
-	receipts byte   // registered_delivery
-	parts    int    // 1 for a short text
-	sendAt   moment
-	expires  moment // by the client's own validity
-	garbled  bool   // its text matches no template
-	oldRef   bool   // its ref belongs to a delivered message with another text
-	inOrder  bool   // its parts take one bind, each after the acceptance of the one before
-	group    []*message
-	previous *message // the message before it with the same addresses
+	account   int
+	class     class
+	source    string // the source_addr or ref; the receipts carry it
+	receipts  byte   // registered_delivery
+	parts     int    // 1 for a short text
+	reference byte   // of the parts
+	sendAt    moment
+	expires   moment // by the client's own validity
+	garbled   bool   // its text matches no template
+	oldRef    bool   // its ref belongs to a delivered message with another text
+	inOrder   bool   // its parts take one bind, each after the acceptance of the one before
+	group     []*message
+	previous  *message // the message before it with the same addresses
 
 	// A long text that is repeated whole gets new ids and results, so its repeat is a message too.
 	// All calls count as the original's.

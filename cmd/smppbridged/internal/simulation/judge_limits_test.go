@@ -29,7 +29,7 @@ func (j *judge) checkLimits() {
 
 // mayBeFree reports whether the parts can equal those of a recent text, so that no limit counts them.
 func (j *judge) mayBeFree(m *message) bool {
-	return j.mayFollow(m) != nil && j.hasFixedReference(m.account)
+	return j.mayFollow(m) != nil && j.sharesBeginning(m) != nil
 }
 
 // admission returns the period in which an accepted message was counted.
@@ -131,7 +131,7 @@ func (j *judge) checkQuota(last *message) {
 			continue
 		}
 		used += m.acceptedBy(period.to)
-		if sent := m.sent(); j.hasSecondWay(m) && len(sent) == 2 && sent[1].at <= last.submitted() {
+		if sent := m.sent(); j.hasSecondWay(m) && m.repeat == nil && len(sent) == 2 && sent[1].at <= last.submitted() {
 			used++
 		}
 	}

@@ -235,9 +235,18 @@ func (j *judge) mayFailBefore(m *message, by moment) bool {
 // mayFollow returns the message whose result the parts of m can get, or nil. That is the original of
 // a repeat. With dedupe and one reference, a text that stops after a shared beginning is a repeat too.
 func (j *judge) mayFollow(m *message) *message {
-	stops := m.parts > 1 && count(m.submits, (*exchange).ok) < 2
-	if stops && j.accountOf(m).dedupe > 0 && j.hasFixedReference(m.account) {
-		return m.previous
+	if stops := m.parts > 1 && count(m.submits, (*exchange).ok) < 2; stops && m.original == nil {
+		return j.sharesBeginning(m)
 	}
 	return m.original
+}
+
+// sharesBeginning returns the latest earlier text whose first part dedupe cannot tell from m's, or nil.
+func (j *judge) sharesBeginning(m *message) *message {
+	for o := m.previous; o != nil && j.accountOf(m).dedupe > 0; o = o.previous {
+		if o.reference == m.reference && o.account == m.account {
+			return o
+		}
+	}
+	return nil
 }
