@@ -151,7 +151,8 @@ const errSuperseded = "093"
 func (j *judge) mayEndUnknown(m *message, life span) bool {
 	// An uncertain call has sent nothing, or it went to Tencent Cloud.
 	open := filter(m.calls, func(c *call) bool {
-		return (m.uncertain(c) || c.refusedBatch()) && (!c.sends(m) || c.atTencent())
+		unfinished := j.suffers(c.node, exits, span{c.at, c.ended}) // A node can still lead while it stops.
+		return (m.uncertain(c) || c.refusedBatch() || unfinished) && (!c.sends(m) || c.atTencent())
 	})
 	earliest := never
 	if len(open) > 0 {
