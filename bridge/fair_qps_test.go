@@ -31,7 +31,7 @@ func TestAccountsTakeTurnsWithinQPS(t *testing.T) {
 		}
 		r.Resume()
 		pass(15 * time.Second)
-		order := r.order(func(c provider.Call) string { return strings.Trim(c.Recipients[0].Params, `{"content:}`) })
+		order := r.order(func(c provider.Call) string { return strings.TrimPrefix(c.Recipients[0].Params, `{"content":`) })
 		for i, name := range accounts {
 			if got := strings.Count(order, fmt.Sprint(i)); got < 9 {
 				t.Errorf("account %s has %d calls, want about 10; order: %s", name, got, order)
