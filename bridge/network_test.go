@@ -73,6 +73,19 @@ func TestSecondBlockPageIsUncertain(t *testing.T) {
 	})
 }
 
+func TestFirstBlockPageStaysCertainInABatch(t *testing.T) {
+	onNetwork(t, "batch: 10", []provider.Answer{answerBlocked, answerBlocked}, func(t *testing.T, r *rig, e *esme) {
+		e.accepted("码1234")
+		pass(time.Second)
+		r.Pause()
+		n := e.accepted("码5678", func(m *smpp.SubmitSM) { m.DestinationAddr = "13900139001" })
+		pass(10 * time.Second)
+		r.Resume()
+		pass(20 * time.Second)
+		wantValue(t, "state of the second message", r.status(n).State, store.StateSent)
+	})
+}
+
 const resendCodes = "on_uncertain: resend, resend_after: 20s"
 
 func TestResendNeedsTwoAnsweredQueries(t *testing.T) {

@@ -94,8 +94,10 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 		}
 		p := &q.ready[at]
 		phone := provider.BareNumber(p.Message.Phone)
-		if p.state == notTried && p.template == first.template && p.group() == first.group() && !p.Status.Alone && !phones[phone] &&
-			p.preferred == first.preferred && !pl.routes.hasFailed(p.Number, r) {
+		// One member's second 403 page makes the whole call uncertain (see doubt).
+		isAlike := p.template == first.template && p.group() == first.group() && p.preferred == first.preferred &&
+			p.Status.Blocked == first.Status.Blocked
+		if p.state == notTried && isAlike && !p.Status.Alone && !phones[phone] && !pl.routes.hasFailed(p.Number, r) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)
 			taken = append(taken, at)
