@@ -23,6 +23,12 @@ func phoneNumber(serial int, suffix string) string {
 	return fmt.Sprintf("%s%04d%s", phonePrefix, serial%maxPhones, suffix)
 }
 
+// isShared reports whether several accounts can write to the phone. A pestered phone gets several
+// messages, and another account may send one of them again.
+func isShared(phone string) bool {
+	return phone < phoneNumber(sharedCount, goodSuffix) || strings.HasSuffix(phone, unluckySuffix)
+}
+
 // A client is an account's application. Its methods record their exchanges in the messages, and
 // return when they have an answer or have lost the connection.
 type client interface {
@@ -354,7 +360,7 @@ func (t *traffic) followUp(d *dice, m *message, repeatable bool) {
 		c.lookUp(d, m)
 	case repeatable && len(m.group) == 1 && m.sendAt+m.expires == 0 && d.percent(30):
 		t.sendAgain(d, m)
-	case t.has(replies) && m.phone >= phoneNumber(sharedCount, goodSuffix) && d.percent(8):
+	case t.has(replies) && !isShared(m.phone) && d.percent(8):
 		if t.awaitResult(m) == smpp.StateDelivered { // The phone has heard only from this account.
 			t.receive(d, &reply{phone: m.phone, text: "好的", dest: "1070" + t.newToken(), account: m.account})
 		}
