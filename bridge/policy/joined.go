@@ -63,10 +63,12 @@ func continuesCoding(run store.CodedText, before byte, alphabet smpp.Alphabet) b
 		return true
 	case (hasHighOctet || strings.Contains(continued, "。")) && isGB2312(continued, run.Octets):
 		return true
+	case isUCS2(before, alphabet) && hasLowUnits(run.Octets):
+		return true
 	case strings.ContainsFunc(labelled, isUnusualControl):
 		return !strings.ContainsFunc(continued, isUnusualControl)
 	case isUCS2(before, alphabet):
-		return hasLowUnits(run.Octets)
+		return false
 	}
 	// GSM has these rare characters in place of ASCII's @, $ and _.
 	isASCII := !hasHighOctet && !strings.ContainsFunc(run.Octets, isUnusualControl)

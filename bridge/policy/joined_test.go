@@ -43,6 +43,7 @@ func TestDecodeJoined(t *testing.T) {
 		{"unlabelled punctuation", 0, code + run(0, "\x20\x1d\x30\x02"), "码”。"},
 		{"an unlabelled full stop after traditional Chinese", 0, code + run(0, "\x62\x36\x001\x30\x02"), "码戶1。"},
 		{"mislabelled digits", 0, code + run(3, "\x004\x008"), "码48"},
+		{"unlabelled UCS-2 with a control character", smpp.AlphabetLatin1, code + run(0, "\x00t\x00\x92\x00s"), "码t\u0092s"},
 		{"unlabelled little-endian digits", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x008\x00"), "码48"},
 		{"unlabelled Chinese as Latin-1", smpp.AlphabetLatin1, code + run(0, "\x9a\x8c\x8b\xc1"), "码验证"},
 		{"unlabelled Chinese as UTF-8", smpp.AlphabetUTF8, code + run(0, "\x9a\x8c\x8b\xc1"), "码验证"},
