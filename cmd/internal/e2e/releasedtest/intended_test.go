@@ -124,7 +124,7 @@ var intended = []difference{
 		kinds:   []kind{otherResponse, otherReceipt},
 		upgrade: "message_ids and receipts of their own",
 		applies: func(o outcome) bool {
-			return o.repeated && o.isInParts() && o.account.hasDedupe() && o.now.sentOnce()
+			return o.repeated && o.isInParts() && o.account.hasDedupe() && o.differsOnlyInIDs()
 		},
 	},
 	{
