@@ -98,7 +98,18 @@ func (j *judge) newWait(m *message, after, next *call, tries int) wait {
 	if j.hasSecondWay(m) && after != nil && j.mayBeRepetition(m, after) {
 		w.deadline = never // One of the two calls may be the second SMS.
 	}
+	if j.hasSecondWay(m) && j.mayOutlastReport(m, w) {
+		w.deadline = never
+	}
 	return w
+}
+
+// mayOutlastReport reports whether the wait's call repeats an uncertain one only because the operator
+// has ended "on_uncertain: report" meanwhile. A code with second_way stays uncertain for so long.
+func (j *judge) mayOutlastReport(m *message, w wait) bool {
+	uncertain := w.after != nil && m.uncertain(w.after) || len(w.falls) > 0
+	reports := func(s *settings) bool { return !s.classes[m.class].resend }
+	return w.next != nil && uncertain && j.anyVersion(span{m.due(), w.next.at}, reports)
 }
 
 // acceptedAt returns the latest moment at which the whole message can have been accepted.
@@ -123,6 +134,9 @@ func (j *judge) retryAt(m *message, c *call, tries int) moment {
 		return j.resolvedAt(m, c.at+refusedRepetitionFor)
 	case c.answer == answerPhoneLimit:
 		return j.calendarPeriod(c.ended+sec, time.Minute).to + 2*sec
+	}
+	for _, o := range filter(c.members, func(o *message) bool { return o != m }) { // A batch has one backoff, the longest.
+		tries = max(tries, slices.Index(o.calls, c)+1+len(j.fallsIn(span{o.due(), c.at})))
 	}
 	return c.ended + min(firstRetry<<(tries-1), time.Minute)
 }
