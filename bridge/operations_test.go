@@ -333,7 +333,12 @@ func TestOperationsTakeTurns(t *testing.T) {
 // In TestReplaceHappenedBeforeBegin, the cluster commits a replace_sm, but the node gets an
 // error and tries again. Meanwhile, the message is sent with the new text. The replacement has
 // thus taken effect, so the ESME must get ESME_ROK.
-func TestReplaceHappenedBeforeBegin(t *testing.T) {
+func TestReplaceHappenedBeforeBegin(t *testing.T) { testLostReplace(t, false, smpp.StatusOK) }
+
+// Once the message has ended, its text is erased. The node must not claim that the replacement failed.
+func TestReplaceHappenedBeforeTheEnd(t *testing.T) { testLostReplace(t, true, smpp.StatusSysErr) }
+
+func testLostReplace(t *testing.T, ends bool, want smpp.Status) {
 	inRig(t, func(t *testing.T, r *rig) {
 		closed, let := r.gate()
 		fates := make(chan fate, 1)
@@ -357,9 +362,12 @@ func TestReplaceHappenedBeforeBegin(t *testing.T) {
 		if calls := r.api.called(); len(calls) != 1 || calls[0].Recipients[0].Params != `{"content":"two"}` {
 			t.Fatalf("unexpected calls: %+v", calls)
 		}
+		if ends {
+			r.report(n)
+		}
 		let()
-		if h, _ := e.Expect(smpp.ReplaceSMRespID); h.Status != smpp.StatusOK {
-			t.Errorf("replace_sm status = %v, want ESME_ROK because the new text was sent", h.Status)
+		if h, _ := e.Expect(smpp.ReplaceSMRespID); h.Status != want {
+			t.Errorf("replace_sm status = %v, want %v", h.Status, want)
 		}
 	})
 }

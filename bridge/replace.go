@@ -20,7 +20,14 @@ var (
 	errHasRef         = errors.New("a message with a ref cannot be replaced")
 	errReplacedByPart = errors.New("the new text is only a part of a long message")
 	errEndsEarlier    = errors.New("validity_period is over before the message may be sent")
+	errMayBeReplaced  = errors.New("the result of the commit is lost, and the message has ended")
 )
+
+// A replaceTry is the replacement that was last proposed.
+type replaceTry struct {
+	store.Message
+	repeated bool // a try has failed, and may still have taken effect
+}
 
 // replaceSM handles a replace_sm (SMPP 3.4, 4.10). It changes the text, times and
 // registered_delivery of an unsent message. The new text must pass the same policy checks as a
@@ -39,7 +46,7 @@ func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.Repl
 		// Otherwise a retry of the HTTP request could send a second SMS.
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errHasRef}
 	}
-	var proposed store.Message
+	var proposed replaceTry
 	for range replaceTries {
 		done, err := o.replaceOnce(ctx, &m, r, &proposed)
 		if _, refused := errors.AsType[*smpp.StatusError](err); done || refused {
@@ -52,9 +59,11 @@ func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.Repl
 		}
 		now, e := o.lookup(m.number)
 		switch {
+		case proposed.repeated && (e != nil || now.Text+now.Params == ""):
+			return errMayBeReplaced // the text is erased, so nothing shows whether it was replaced
 		case e != nil:
 			return errReplaceLate()
-		case now.isReplacedBy(&proposed):
+		case now.isReplacedBy(&proposed.Message):
 			return nil // the commit succeeded, and only its result was lost
 		case err != nil && now.status.Revision == m.status.Revision:
 			return err // the commit can still take effect later
@@ -79,7 +88,7 @@ func (m *storedMessage) isReplacedBy(r *store.Message) bool {
 
 // replaceOnce tries to commit a replacement for the current revision of m. It stores the new
 // message in *proposed. It returns false if m or the policy changed before the commit.
-func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.ReplaceSM, proposed *store.Message) (done bool, err error) {
+func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.ReplaceSM, proposed *replaceTry) (done bool, err error) {
 	if !m.status.Action.Sends() {
 		return false, errReplaceLate()
 	}
@@ -87,11 +96,16 @@ func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.
 	if acct == nil {
 		return false, &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: policy.ErrUnknownAccount}
 	}
-	if *proposed, err = replacement(acct, m, r, o.state.Now()); err != nil {
+	if proposed.Message, err = replacement(acct, m, r, o.state.Now()); err != nil {
 		o.policy.ReportRefusedText(m.Account, err)
 		return false, err
 	}
-	res, err := o.state.Commit(ctx, &store.Replace{Number: m.number, Revision: m.status.Revision, Message: *proposed})
+	cmd := &store.Replace{Number: m.number, Revision: m.status.Revision, Message: proposed.Message}
+	res, err := o.state.Cluster.Propose(ctx, cmd)
+	if err != nil {
+		proposed.repeated = true
+		res, err = o.state.Commit(ctx, cmd)
+	}
 	if err != nil {
 		return false, fmt.Errorf("replace message %s: %w", m.number, err)
 	}
