@@ -62,6 +62,7 @@ func (j *judge) rests(route string) (list spans) {
 				list = append(list, span{c.at, c.ended + rest})
 			}
 		case j.leaderless.overlap(span{c.at, c.ended}): // The next leader may not have seen it.
+		case c.answer == answerPhoneLimit || c.refusedBatch(): // It says nothing about the route.
 		case rest == 0:
 			failures = 0
 		case isProbe:
