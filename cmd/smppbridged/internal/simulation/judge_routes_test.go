@@ -54,8 +54,10 @@ func (j *judge) rests(route string) (list spans) {
 		switch {
 		case c.fails():
 			failures, successes = failures+1, 0
-			if isProbe || failures >= circuitFailures {
-				if isProbe {
+			// The report of an unanswered call ends the open period, so a probe can come at once.
+			mayBeProbe := isProbe || rest > 0 && c.at > opened
+			if mayBeProbe || failures >= circuitFailures {
+				if mayBeProbe {
 					rest = min(2*rest, time.Minute)
 				}
 				rest, opened = max(rest, firstRest), c.ended
