@@ -181,7 +181,7 @@ func (n *Node) join(ctx context.Context, id, addr string) error {
 	}
 	// Clear any cached status for this node id. With an outdated status, the new node could
 	// become a voter before it has caught up.
-	n.peers.done(id, &peerState{})
+	n.peers.forget(id)
 	if err := n.await(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}

@@ -40,6 +40,7 @@
 //   - leader_tasks.go, disk.go, reap.go, upgrade.go, verify.go: the leader's periodic tasks
 //   - reach.go, reach_leader.go, reach_explain.go: detecting and handling a node that others
 //     cannot connect to
+//   - reach_missing.go: telling a missing link from a node that is down
 //   - leave_check.go: checking that the cluster can work without a node
 //   - clock.go, stamp.go, clock_monotonic.go: timestamps of commands, and clock skew between
 //     nodes

@@ -52,6 +52,7 @@ func TestNobodyIsPromotedDuringAChange(t *testing.T) {
 	}
 	now := time.Now()
 	n.peers.done("n2", &peerState{heard: now, status: nodeStatus{applied: 1 << 40, version: store.Version}})
+	n.peers.polledBy("n2")
 	votes := func() bool { m, _ := n.server("n2"); return m.Suffrage == raft.Voter }
 	// Simulate a removal in progress by taking the lock for membership changes.
 	n.changing <- struct{}{}

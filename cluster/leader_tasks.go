@@ -51,6 +51,9 @@ func (n *Node) runLeaderTasks(r *leaderTerm) {
 // promote turns non-voting members into voters after they have caught up with the log. An
 // earlier promotion would make a majority harder to reach. promote does nothing during a
 // membership change, because AddVoter could add back a node that is being removed.
+//
+// The member must also be able to connect to the leader. Otherwise it could serve no client, and
+// the leader would hand over to it (see reachability.guard).
 func (n *Node) promote(ctx context.Context, _ *leaderTerm) error {
 	select {
 	case n.changing <- struct{}{}:
@@ -63,7 +66,8 @@ func (n *Node) promote(ctx context.Context, _ *leaderTerm) error {
 		p := n.peers.get(string(s.ID))
 		ready := p.heardWithin(n.statusMaxAge()) && p.status.applied > 0 && p.status.applied+maxLag >= own &&
 			p.status.version >= n.store.ClusterVersion()
-		if s.Suffrage == raft.Voter || !ready {
+		connects := n.peers.pollsWithin(string(s.ID), n.statusMaxAge())
+		if s.Suffrage == raft.Voter || !ready || !connects {
 			continue
 		}
 		if err := n.await(ctx, n.raft.AddVoter(s.ID, s.Address, 0, n.cfg.EnqueueTimeout)); err != nil {

@@ -36,6 +36,10 @@ type Member struct {
 	Applied uint64        `json:"applied"` // applied index in the member's last answer
 	Version uint64        `json:"version"` // highest cluster version that the member supports
 	Clock   time.Duration `json:"clock"`   // how far the member's clock is ahead of this node's clock
+
+	// Unreachable is true for a voter that runs, but that this node has been unable to connect to
+	// for some seconds.
+	Unreachable bool `json:"unreachable,omitempty"`
 }
 
 // membership is the part of a Node that tracks the members and their clocks.
@@ -99,6 +103,7 @@ func (n *Node) Members() []Member {
 		m := Member{ID: string(s.ID), Addr: string(s.Address), Voter: s.Suffrage == raft.Voter, Heard: -1}
 		m.Voter = m.Voter && n.dataGuard.of(m.ID) == dataIntact
 		m.Leader = m.ID == leader
+		m.Unreachable = n.reach.missing(m.ID)
 		if m.ID == n.cfg.NodeID {
 			m.Heard, m.Version = 0, n.cfg.Version
 			m.Applied, _ = n.store.Applied()
@@ -130,7 +135,7 @@ func (n *Node) memberFigures(f *Figures) {
 
 // Join adds a node to the cluster. It may be called on any member. The new node must be running
 // without Config.Bootstrap. Join returns when the node is a non-voting member. The node becomes
-// a voter when it has caught up (see Members).
+// a voter when it has caught up and can connect to the leader (see Members).
 //
 // Join also works for an existing member:
 //

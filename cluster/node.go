@@ -212,6 +212,7 @@ func (n *Node) run(notices <-chan bool) {
 	n.mesh.Handle(subjectIndex, n.answerIndex)
 	n.mesh.Handle(subjectLease, n.answerLease)
 	n.mesh.Handle(subjectReach, n.reach.answer)
+	n.mesh.Handle(subjectSeen, n.reach.answerSeen)
 	n.mesh.Handle(subjectLeave, n.answerLeave)
 	ctx, cancel := context.WithCancel(context.Background())
 	n.wg.Go(func() { <-n.stop; cancel() })

@@ -163,6 +163,9 @@ func (n *Node) answerStatus(_ context.Context, from string, request []byte) ([]b
 	p := n.ownStatus()
 	_, member := n.server(from)
 	p.askerUnknown = !member
+	if member {
+		n.peers.polledBy(from)
+	}
 	return p.encode(), nil
 }
 
@@ -221,11 +224,15 @@ type peerStates struct {
 	mu     sync.Mutex
 	known  map[string]peerState // keyed by node id (guarded by mu)
 	asking map[string]bool      // nodes with a request in progress (guarded by mu)
+	polled map[string]time.Time // when each node last requested this node's status (guarded by mu)
 	wake   chan struct{}        // makes pollLoop poll immediately (capacity 1)
 }
 
 func newPeerStates() *peerStates {
-	return &peerStates{known: make(map[string]peerState), asking: make(map[string]bool), wake: make(chan struct{}, 1)}
+	return &peerStates{
+		known: make(map[string]peerState), asking: make(map[string]bool), polled: make(map[string]time.Time),
+		wake: make(chan struct{}, 1),
+	}
 }
 
 // get returns the state of a node, or the zero value if it has never answered.
@@ -233,6 +240,38 @@ func (ps *peerStates) get(id string) peerState {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	return ps.known[id]
+}
+
+// polledBy records a request for this node's status. It proves that the sender can connect to this node.
+func (ps *peerStates) polledBy(id string) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	ps.polled[id] = time.Now()
+}
+
+// pollsWithin reports whether a node has requested this node's status within the last d.
+func (ps *peerStates) pollsWithin(id string, d time.Duration) bool {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	return time.Since(ps.polled[id]) <= d
+}
+
+// lastContact returns when a node last answered or sent a request for a status, or zero.
+func (ps *peerStates) lastContact(id string) time.Time {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	if heard := ps.known[id].heard; heard.After(ps.polled[id]) {
+		return heard
+	}
+	return ps.polled[id]
+}
+
+// forget drops what is known about a node, because another process has taken its id.
+func (ps *peerStates) forget(id string) {
+	ps.done(id, &peerState{})
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	delete(ps.polled, id)
 }
 
 // trigger makes pollLoop poll all members immediately.
@@ -275,6 +314,7 @@ func (ps *peerStates) keep(member func(id string) bool) {
 	for id := range ps.known {
 		if !member(id) {
 			delete(ps.known, id)
+			delete(ps.polled, id)
 		}
 	}
 }

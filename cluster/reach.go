@@ -65,6 +65,8 @@ type link struct {
 	// steady is true once the connectivity has been stable for some time. This filters out the
 	// brief failures during a node's restart.
 	steady bool
+
+	sighting sighting // taken before this check, if the previous one had failed
 }
 
 func (l link) failures() [3]bool {
@@ -105,9 +107,10 @@ func (r *reachability) run(ctx context.Context) {
 }
 
 func (r *reachability) check(ctx context.Context, id string) link {
-	l := link{node: id, since: time.Now()}
+	old, ok := r.link(id)
+	l := link{node: id, sighting: r.sight(ctx, old), since: time.Now()}
 	l.dialBack, l.err = r.ask(ctx, id)
-	if old, ok := r.link(id); ok && old.failures() == l.failures() {
+	if ok && old.failures() == l.failures() {
 		l.since, l.steady = old.since, time.Since(old.since) >= r.node.statusMaxAge()
 	}
 	return l

@@ -182,6 +182,26 @@ func TestUnreachableForOneMember(t *testing.T) {
 	r.awaitText(func() error { return r.Node(1).Transfer(t.Context(), "n3") }, "n1 cannot reach n3")
 }
 
+func TestMissingLinkIsToldFromADeadNode(t *testing.T) {
+	r := newReachRig(t, 0)
+	r.elect(0)
+	unreachable := func(from, to int) bool { return r.Node(from).Members()[to].Unreachable }
+	r.block(2, 1)
+	r.block(1, 2)
+	r.Eventually("n2 and n3 to learn from n1 that the other runs", func() bool { return unreachable(1, 2) && unreachable(2, 1) })
+	if unreachable(0, 2) || unreachable(2, 0) {
+		t.Error("the link between n1 and n3 counts as missing")
+	}
+	r.Crash(2)
+	r.Eventually("n2 to count n3 as down", func() bool { return !unreachable(1, 2) })
+}
+
+func TestVoterThatNobodyReachesIsKnownToRun(t *testing.T) {
+	r := newReachRig(t, 0)
+	r.block(2, 0, 1)
+	r.Eventually("n1 to miss its link to n3", func() bool { return r.Node(0).Members()[2].Unreachable })
+}
+
 func TestLeaderThatCannotReachAMemberHandsOver(t *testing.T) {
 	r := newReachRig(t, 0)
 	r.elect(0)

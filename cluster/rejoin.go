@@ -91,7 +91,7 @@ func (s *dataGuard) demote(ctx context.Context, id string) error {
 		return err
 	}
 	// Forget the member's last known status, which is from before the data loss.
-	n.peers.done(id, &peerState{})
+	n.peers.forget(id)
 	if err := n.await(ctx, n.raft.DemoteVoter(raft.ServerID(id), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}

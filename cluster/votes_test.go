@@ -30,10 +30,11 @@ func startWithNonvoter(t *testing.T, version uint64) *testNode {
 // status arrived.
 func (s *testNode) heard(ago time.Duration, p nodeStatus) {
 	s.node.peers.done("n2", &peerState{heard: time.Now().Add(-ago), status: p})
+	s.node.peers.polledBy("n2")
 }
 
-// A node must not become a voter if it lags, does not answer or runs an old version. Such a
-// voter could block all commits when the leader needs its vote.
+// A node must not become a voter if it lags, does not answer, cannot connect or runs an old version.
+// Such a voter could block all commits when the leader needs its vote.
 func TestWhoGetsAVote(t *testing.T) {
 	t.Parallel()
 	s := startWithNonvoter(t, store.Version)
@@ -59,6 +60,12 @@ func TestWhoGetsAVote(t *testing.T) {
 	wg.Wait()
 	own, _ := s.store.Applied()
 	fresh := s.node.statusMaxAge()
+	s.node.peers.forget("n2")
+	s.node.peers.done("n2", &peerState{heard: time.Now(), status: nodeStatus{applied: own, version: store.Version}})
+	_ = s.node.promote(t.Context(), s.node.lead.current()) // The next line checks the result.
+	if m, _ := s.node.server("n2"); m.Suffrage == raft.Voter {
+		t.Fatal("a node that has not connected to the leader became a voter")
+	}
 	tests := []struct {
 		name   string
 		ago    time.Duration
