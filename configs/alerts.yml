@@ -42,6 +42,14 @@ groups:
           summary: Member {{ $labels.member }} does not answer the others.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-missing'
 
+      - alert: SmppbridgeLinkMissing
+        expr: smppbridge_cluster_member_unreachable == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: Node {{ or $labels.node $labels.instance }} cannot reach {{ $labels.member }}, although both run.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#link-missing'
+
       - alert: SmppbridgeMemberUnfit
         expr: smppbridge_member_unfit == 1
         for: 5m

@@ -55,6 +55,7 @@ var metricHelp = map[string]string{
 var memberHelp = map[string]string{
 	"cluster_member_heard_seconds":  "Time since a member last responded to this node, or +Inf if it has never responded.",
 	"cluster_member_behind_entries": "Number of committed log entries that a member had not applied when it last responded.",
+	"cluster_member_unreachable":    "1 if a voter runs, but this node has been unable to connect to it for some seconds.",
 }
 
 func newClusterCollector(c *cluster.Node, st *store.Store) *clusterCollector {
@@ -133,6 +134,7 @@ func (f *clusterCollector) collectMembers(committed uint64, gauge func(string, f
 			of("cluster_member_behind_entries", float64(max(committed, m.Applied)-m.Applied), m.ID)
 		}
 		of("cluster_member_heard_seconds", heard, m.ID)
+		of("cluster_member_unreachable", bit(m.Unreachable), m.ID)
 	}
 	gauge("cluster_voters", float64(voters))
 	gauge("cluster_nonvoters", float64(nonvoters))

@@ -26,4 +26,9 @@ type Readiness struct {
 	// These fields are absent for a member that does not answer, or that runs an older release.
 	Version  string `json:"version,omitempty"`   // of the program
 	DiskFree int64  `json:"disk_free,omitempty"` // bytes in the data directory
+	// Unheard lists the members that have not answered this member lately.
+	Unheard []string `json:"unheard,omitempty"`
+	// Unreachable lists the voters that run, but that this member has been unable to connect to for
+	// some seconds.
+	Unreachable []string `json:"unreachable,omitempty"`
 }

@@ -28,6 +28,14 @@ func (d *Drainer) answerReady(context.Context, string, []byte) ([]byte, error) {
 	r := adminapi.Readiness{Node: d.cfg.Cluster.ID(), Ready: ready}
 	r.Applied, _ = d.cfg.Store.Applied()
 	r.Version, r.DiskFree = buildinfo.Version(), d.cfg.Cluster.Figures().DiskFree
+	for _, m := range d.cfg.Cluster.Members() {
+		if m.Heard < 0 || m.Heard > answerTimeout {
+			r.Unheard = append(r.Unheard, m.ID)
+		}
+		if m.Unreachable {
+			r.Unreachable = append(r.Unreachable, m.ID)
+		}
+	}
 	if d.claimed.Load() {
 		r.Ready = ErrDrained.Error()
 	} else if err := d.cfg.Ready(); err != nil {

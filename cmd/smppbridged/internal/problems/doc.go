@@ -12,6 +12,7 @@
 //	monitor.go         combines the members' samples and tracks when each problem began
 //	sampler.go         samples this node's metrics
 //	state.go           finds problems in the member list and the replicated state
+//	links.go           finds the missing links between members
 //	rule.go            defines the Go types that describe a rule
 //	rules.go           lists all rules with their conditions and descriptions
 //	members.go         lists the rules about one member's keys, settings and certificates

@@ -45,6 +45,7 @@ type Monitor struct {
 	opts     Options
 	started  time.Time
 	readings *gather.List[query, reading]
+	links    *gather.List[struct{}, missingLinks]
 
 	evaluation singleflight.Group // guards the field "active"
 	active     map[problemKey]finding
@@ -59,6 +60,7 @@ func New(o Options) *Monitor {
 	// Members that are down are not queried, so that their timeouts do not delay the result.
 	nodes := gather.Nodes{Transport: o.Cluster, Self: s.node, Members: func() []string { return m.memberIDs(false) }}
 	m.readings = gather.NewList(nodes, "alert-readings", s.readings)
+	m.links = gather.NewList(nodes, "missing-links", m.ownMissingLinks)
 	return m
 }
 
@@ -94,7 +96,10 @@ func (m *Monitor) List(ctx context.Context) (adminapi.Problems, error) {
 }
 
 func (m *Monitor) evaluate(ctx context.Context) (adminapi.Problems, error) {
+	links := make(chan []finding, 1)
+	go func() { links <- m.linkFindings(ctx) }() // ends within answerWithin
 	readings, failed := m.collect(ctx)
+	found := <-links
 	unanswered := slices.Compact(slices.Sorted(slices.Values(append(failed, m.memberIDs(true)...))))
 	now, members := m.opts.Cluster.Now().UTC(), m.opts.Cluster.Members()
 	pauses, pausesErr := m.opts.Pauses()
@@ -102,7 +107,7 @@ func (m *Monitor) evaluate(ctx context.Context) (adminapi.Problems, error) {
 	if err := errors.Join(pausesErr, receiptsErr); err != nil {
 		return adminapi.Problems{}, fmt.Errorf("read pauses and receipts: %w", err)
 	}
-	found := slices.Concat(m.memberFindings(members, now), pauseFindings(pauses), receipts)
+	found = slices.Concat(found, m.memberFindings(members, now), pauseFindings(pauses), receipts)
 	e := evidence{readings, len(members) - len(unanswered)}
 	for _, r := range metricRules {
 		found = append(found, r.combine(readings[r.id()], e.nodes)...)

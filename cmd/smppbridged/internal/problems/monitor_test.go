@@ -32,19 +32,33 @@ type network struct {
 type node struct {
 	*network
 	id       string
-	answer   handler
+	answer   handler // replaces all handlers, if it is set
+	handlers map[string]handler
+	cutFrom  string // the member that this node cannot connect to
 	monitor  *Monitor
 	registry *prometheus.Registry
 	metrics  map[string]*prometheus.GaugeVec
 }
 
-func (n *node) ID() string                 { return n.id }
-func (n *node) Now() time.Time             { return time.Now() }
-func (n *node) Members() []cluster.Member  { return n.members }
-func (n *node) Answer(_ string, h handler) { n.answer = h }
+func (n *node) ID() string                       { return n.id }
+func (n *node) Now() time.Time                   { return time.Now() }
+func (n *node) Answer(subject string, h handler) { n.handlers[subject] = h }
 
-func (n *node) Ask(ctx context.Context, to, _ string, request []byte) ([]byte, error) {
-	return n.nodes[to].answer(ctx, n.id, request)
+func (n *node) Members() []cluster.Member {
+	members := slices.Clone(n.members)
+	for i, m := range members {
+		if m.ID == n.cutFrom {
+			members[i].Unreachable, members[i].Heard = true, time.Hour
+		}
+	}
+	return members
+}
+
+func (n *node) Ask(ctx context.Context, to, subject string, request []byte) ([]byte, error) {
+	if answer := n.nodes[to].answer; answer != nil {
+		return answer(ctx, n.id, request)
+	}
+	return n.nodes[to].handlers[subject](ctx, n.id, request)
 }
 
 func newNetwork(t testing.TB) *network {
@@ -52,6 +66,7 @@ func newNetwork(t testing.TB) *network {
 	st := statetest.OpenStore(t)
 	for _, m := range w.members {
 		n := &node{network: w, id: m.ID, registry: prometheus.NewRegistry(), metrics: map[string]*prometheus.GaugeVec{}}
+		n.handlers = map[string]handler{}
 		n.monitor = New(Options{n, st, n.registry, func() ([]bridge.Brake, error) { return nil, nil }})
 		w.nodes[m.ID] = n
 	}
@@ -249,6 +264,22 @@ func TestMembersThatDoNotAnswer(t *testing.T) {
 		if p := w.expect("NoLeader: NodeDown:b LogBroken:a").Problems[1]; time.Since(p.Since) != time.Hour {
 			t.Errorf("node is down for %v, want 1h", time.Since(p.Since))
 		}
+	})
+}
+
+func TestMissingLinks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newNetwork(t)
+		w.members[0].Addr, w.nodes["b"].cutFrom = "10.0.0.1:7775", "a"
+		if p := w.expect("LinkMissing:b").Problems[0]; !strings.Contains(p.English, "b cannot reach a (10.0.0.1:7775)") {
+			t.Errorf("sentence = %q, want both ends and the address", p.English)
+		}
+		w.nodes["b"].Answer("missing-links", func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("unknown subject") })
+		if unanswered := w.expect("").Unanswered; len(unanswered) > 0 {
+			t.Errorf("with an older release: nodes without an answer = %v, want none", unanswered)
+		}
+		w.nodes["a"].cutFrom = "b"
+		w.expect("LinkMissing:a") // b is not down.
 	})
 }
 

@@ -39,7 +39,7 @@ func TestEachAlertIsCoveredOrLeftToPrometheus(t *testing.T) {
 		t.Fatal(err)
 	}
 	rules := map[string][]*rule{}
-	for _, r := range slices.Concat(metricRules, pauseRules, []*rule{nodeDown, noLeader, nodeBehind, receiptsWait}) {
+	for _, r := range slices.Concat(metricRules, pauseRules, []*rule{nodeDown, linkMissing, noLeader, nodeBehind, receiptsWait}) {
 		rules[r.name] = append(rules[r.name], r)
 	}
 	for name := range strings.FieldsSeq(leftToPrometheus) {

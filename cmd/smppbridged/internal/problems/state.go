@@ -28,6 +28,7 @@ func (m *Monitor) memberFindings(members []cluster.Member, now time.Time) (list 
 	}
 	for _, member := range members {
 		switch behind := float64(applied - member.Applied); {
+		case member.Unreachable: // It runs, and linkFindings names it.
 		case m.silent(member):
 			silence := member.Heard
 			if silence < 0 {
