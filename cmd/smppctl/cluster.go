@@ -59,8 +59,8 @@ func newClusterJoin() *cobra.Command {
 		Long: `Add a node to the cluster. Start the node first, with bootstrap: false and an empty data_dir.
 NODE is its node_id. ADDR is its cluster.advertise, or its cluster.listen if advertise is not set.
 
-The node receives the cluster's state and gets a vote when it has caught up. The command waits for
-the vote. Ctrl-C ends only the wait; the node continues to join.
+The node receives the cluster's state and gets a vote when it has caught up and can connect to the
+leader. The command waits for the vote. Ctrl-C ends only the wait; the node continues to join.
 
 Run this command for an existing member in these cases:
   - Its address has changed. The command is refused while a node with the same node_id runs at the
@@ -112,7 +112,7 @@ func awaitVote(ctx context.Context, f joinFlags, id string, out io.Writer) error
 		case c.Member(id).Voter:
 			return nil
 		default:
-			last = fmt.Errorf("its lag in log entries is %s", lagCell(&c, c.Member(id)))
+			last = whyNoVote(ctx, f.node, c, id)
 		}
 		if time.Since(lastPrinted) > 10*time.Second {
 			lastPrinted = time.Now()
@@ -126,6 +126,15 @@ func awaitVote(ctx context.Context, f joinFlags, id string, out io.Writer) error
 		}
 		return fmt.Errorf("%s has no vote yet: %w; it continues to join, see `smppctl cluster status`", id, last)
 	}
+}
+
+func whyNoVote(ctx context.Context, node adminapi.Client, c adminapi.Cluster, id string) error {
+	s := survey{Cluster: c}
+	s.readiness, _ = adminapi.ListReadiness.Call(ctx, node, adminapi.Empty{}, nil) // An older node has no such list.
+	if leader := s.unreachedLeader(id); leader != nil {
+		return fmt.Errorf("it cannot reach the leader %s at %s", leader.ID, leader.Addr)
+	}
+	return fmt.Errorf("its lag in log entries is %s", lagCell(&c, c.Member(id)))
 }
 
 func newClusterRemove() *cobra.Command {

@@ -35,6 +35,10 @@ A node that runs alone gets a certificate, which all nodes share for ten years, 
 The CA's key is not kept. A retired disk therefore holds a valid key: wipe it, or replace the CA as
 "smppctl cluster certs --help" describes.
 
+A new node gets no vote until it can connect to the leader. While this node is the only voter,
+--advertise corrects its address. The command fails if a new node and another running member cannot
+reach each other.
+
 To replace a dead node, give its name with the new address. An interrupted command can be repeated.`
 
 const defaultClusterPort = "7775"
@@ -73,7 +77,7 @@ func newClusterAdd() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringVar(&a.config, "config", serviceConfig, "this node's configuration file")
-	f.StringVar(&a.advertise, "advertise", "", "HOST:PORT at which the others reach a node that runs alone (default: the address from which it reaches them)")
+	f.StringVar(&a.advertise, "advertise", "", "HOST:PORT at which the others reach this node, while it is the only voter (default: the address from which it reaches them)")
 	f.DurationVar(&a.within, "within", time.Hour, "how long the tokens are valid, and how long to wait for the votes")
 	f.BoolVar(&a.two, "two", false, "allow a cluster of two, which stops when either node stops")
 	f.BoolVar(&a.yes, "yes", false, "ask no questions")
@@ -120,7 +124,7 @@ func (a *clusterAdd) run(ctx context.Context, args []string) error {
 	if err := a.secureMember(&c); err != nil {
 		return err
 	}
-	restart := len(c.Members) == 1 && a.usesNewAddress(ctx, &c) != nil
+	restart := isOnlyVoter(&c) && a.usesNewAddress(ctx, &c) != nil
 	offers, err := a.makeOffers(ctx)
 	if err != nil {
 		return err
@@ -224,7 +228,8 @@ func (a *clusterAdd) checkNodes(ctx context.Context, c *adminapi.Cluster) error 
 	return nil
 }
 
-// secureMember prepares the cluster's certificate and the member's address, the first time.
+// secureMember prepares the cluster's certificate and the member's address, the first time. The
+// only voter can get another address later.
 func (a *clusterAdd) secureMember(c *adminapi.Cluster) error {
 	own := a.member.Node.Cluster
 	_, port, _ := net.SplitHostPort(own.Listen)
@@ -235,11 +240,11 @@ func (a *clusterAdd) secureMember(c *adminapi.Cluster) error {
 	switch {
 	case a.advertise != "" && !ok:
 		return a.fail("bad_advertise", a.advertise)
-	case own.TLS.Used() && a.advertise != "" && advertise != own.Advertise:
-		return a.fail("has_address", cmp.Or(own.Advertise, own.Listen))
-	case own.TLS.Used():
+	case own.TLS.Used() && (a.advertise == "" || advertise == own.Advertise):
 		return nil
-	case len(c.Members) > 1:
+	case own.TLS.Used() && !isOnlyVoter(c):
+		return a.fail("has_address", cmp.Or(own.Advertise, own.Listen))
+	case !own.TLS.Used() && len(c.Members) > 1:
 		return setup.ErrManual
 	case a.advertise == "":
 		route, err := net.Dial("udp", a.nodes[0].addr) // This chooses a route, but sends nothing.
@@ -252,6 +257,9 @@ func (a *clusterAdd) secureMember(c *adminapi.Cluster) error {
 	}
 	if i := slices.IndexFunc(a.nodes, func(n newNode) bool { return n.addr == advertise }); i >= 0 {
 		return a.fail("address_taken", advertise, c.Node)
+	}
+	if own.TLS.Used() {
+		return a.member.Move(advertise)
 	}
 	return a.member.Secure(advertise)
 }

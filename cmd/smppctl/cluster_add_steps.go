@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -21,6 +23,8 @@ import (
 const (
 	installWithin = 5 * time.Minute // includes the start of the service
 	explainAfter  = 5 * time.Second // a shorter wait needs no explanation
+	// unreachedAfter is when both commands say that the member has not reached the new machine.
+	unreachedAfter = 20 * time.Second
 )
 
 // An event is news from one new machine.
@@ -30,6 +34,8 @@ type event struct {
 	reply    enroll.Reply
 	err      error
 	otherKey bool // the machine answers, but not to its token
+	// unreached means that the machine has not answered for some time. The field err is the cause.
+	unreached bool
 }
 
 // transfer prints the tokens, and returns when all machines have written their files. If one fails
@@ -40,7 +46,7 @@ func (a *clusterAdd) transfer(ctx context.Context, offers map[newNode]enroll.Off
 	}
 	talking, hangUp := context.WithCancel(context.WithoutCancel(ctx))
 	defer hangUp()
-	events := make(chan event, 3*len(offers)) // all that talk can send
+	events := make(chan event, 4*len(offers)) // all that talk can send
 	a.say("tokens")
 	for _, n := range a.nodes {
 		if offer, needed := offers[n]; needed {
@@ -81,17 +87,9 @@ func (a *clusterAdd) transfer(ctx context.Context, offers map[newNode]enroll.Off
 
 // talk dials a machine until it proves its token. It sends the offer, and reports the two replies.
 func talk(ctx context.Context, n newNode, token enroll.Token, offer enroll.Offer, events chan<- event) {
-	conn, err := token.Dial(ctx, n.addr)
-	for told := false; err != nil; conn, err = token.Dial(ctx, n.addr) {
-		if errors.Is(err, enroll.ErrOtherKey) && !told {
-			told = true
-			events <- event{newNode: n, otherKey: true}
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(votePollInterval):
-		}
+	conn := dialMachine(ctx, n, token, events)
+	if conn == nil {
+		return
 	}
 	defer conn.Close()
 	_ = conn.Send(offer) // A broken connection also fails below.
@@ -99,6 +97,31 @@ func talk(ctx context.Context, n newNode, token enroll.Token, offer enroll.Offer
 		e := event{newNode: n, conn: conn}
 		e.err = conn.Receive(ctx, &e.reply)
 		events <- e
+	}
+}
+
+// dialMachine returns nil if ctx ends first. It reports another token once, and a long silence once.
+func dialMachine(ctx context.Context, n newNode, token enroll.Token, events chan<- event) *enroll.Conn {
+	var cause atomic.Pointer[error]
+	cause.Store(&os.ErrDeadlineExceeded) // while the first dial hangs
+	silence := time.AfterFunc(unreachedAfter, func() { events <- event{newNode: n, unreached: true, err: *cause.Load()} })
+	defer silence.Stop()
+	for told := false; ; {
+		conn, err := token.Dial(ctx, n.addr)
+		if err == nil {
+			return conn
+		}
+		cause.Store(&err)
+		if errors.Is(err, enroll.ErrOtherKey) && !told {
+			told = true
+			silence.Stop()
+			events <- event{newNode: n, otherKey: true}
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(votePollInterval):
+		}
 	}
 }
 
@@ -118,6 +141,8 @@ func (a *clusterAdd) collect(ctx context.Context, from map[newNode]enroll.Offer,
 			switch {
 			case e.otherKey:
 				a.say("other_token", e.addr)
+			case e.unreached:
+				a.say("unreached", e.id, e.addr, e.err)
 			case e.err != nil:
 				return nil, a.fail("lost", e.id, e.err)
 			case e.reply.Error != "":
@@ -176,20 +201,28 @@ func (a *clusterAdd) joinAll(ctx context.Context) error {
 			return err
 		}
 	}
-	var members []adminapi.Readiness
+	var s survey // the latest
+	defer func() { warnOfTwoVoters(a.cmd, len(votersOf(&s.Cluster))) }()
+	until := func(holds func() error) error {
+		return a.await(ctx, func() error {
+			latest, err := takeSurvey(ctx, a.node)
+			if err != nil {
+				return err
+			}
+			s = latest
+			return holds()
+		})
+	}
 	for _, n := range a.nodes {
-		if err := a.await(ctx, func() (err error) { members, err = a.hasVote(ctx, n); return err }); err != nil {
+		if err := until(func() error { return a.hasVote(&s, n) }); err != nil {
 			return err
 		}
 		a.say("vote", n.id)
 	}
-	all := len(members)
-	answering := len(slices.DeleteFunc(members, func(r adminapi.Readiness) bool { return r.Ready == noResponse }))
-	if majority := all/2 + 1; answering > majority {
-		a.say("survives")
+	if err := until(func() error { return a.knowsLinks(&s) }); err != nil {
+		return err
 	}
-	warnOfTwoVoters(a.cmd, all)
-	return nil
+	return a.judge(&s)
 }
 
 // join repeats the call until its outcome is known.
@@ -204,26 +237,6 @@ func (a *clusterAdd) join(ctx context.Context, n newNode) error {
 		return err
 	})
 	return cmp.Or(err, refusal)
-}
-
-// hasVote succeeds if the node votes and accepts messages. It returns the state of all members.
-func (a *clusterAdd) hasVote(ctx context.Context, n newNode) ([]adminapi.Readiness, error) {
-	members, err := adminapi.ListReadiness.Call(ctx, a.node, adminapi.Empty{}, nil)
-	if err != nil {
-		return nil, err
-	}
-	c, err := adminapi.GetCluster.Call(ctx, a.node, adminapi.Empty{}, nil)
-	if err != nil {
-		return nil, err
-	}
-	state := noResponse
-	if i := slices.IndexFunc(members, func(r adminapi.Readiness) bool { return r.Node == n.id }); i >= 0 {
-		state = members[i].Ready
-	}
-	if m := c.Member(n.id); m == nil || m.Addr != n.addr || !m.Voter || state != "ready" {
-		return nil, a.fail("no_vote", n.id, state)
-	}
-	return members, nil
 }
 
 // await calls done until it succeeds. It prints each lasting reason for the wait.

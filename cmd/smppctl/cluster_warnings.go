@@ -34,11 +34,11 @@ func warnOfTwoVoters(cmd *cobra.Command, members int) {
 	}
 }
 
-// warnOfOddMembers names each member whose key cannot send, or whose settings differ.
+// warnOfOddMembers names each member whose key cannot send, whose settings differ, or that lacks a link.
 func warnOfOddMembers(cmd *cobra.Command, node adminapi.Client) {
 	words := terminalLanguage(cmd)
 	for _, p := range knownProblems(cmd.Context(), node) {
-		if p.Name == "SmppbridgeMemberUnfit" || p.Name == "SmppbridgeMemberDiffers" {
+		if slices.Contains([]string{"SmppbridgeMemberUnfit", "SmppbridgeMemberDiffers", "SmppbridgeLinkMissing"}, p.Name) {
 			sentence, _ := p.In(words.Code)
 			cmd.PrintErrln(words.Text("cluster.warning", sentence))
 		}

@@ -61,9 +61,10 @@ func TestClusterStatusNamesOddMembers(t *testing.T) {
 	c := threeNodeCluster(true)
 	c.Members[2].HeardMS = 0
 	_, addr := newClusterNode(t, map[string][]string{"/v1/cluster": {statusOf(t, c)}, "/v1/problems": {`200 {"problems":[
-		{"name":"SmppbridgeMemberUnfit","en":"n3 is unfit"},{"name":"SmppbridgeBraked","en":"paused"},{"name":"SmppbridgeMemberDiffers","en":"n2 differs"}]}`}})
+		{"name":"SmppbridgeMemberUnfit","en":"n3 is unfit"},{"name":"SmppbridgeBraked","en":"paused"},{"name":"SmppbridgeMemberDiffers","en":"n2 differs"},
+		{"name":"SmppbridgeLinkMissing","en":"n2 lacks a link"}]}`}})
 	for _, flag := range []string{"--check=false", "--check", "--json"} {
-		const want = "warning: n3 is unfit\nwarning: n2 differs\n"
+		const want = "warning: n3 is unfit\nwarning: n2 differs\nwarning: n2 lacks a link\n"
 		if _, stderr, err := runSplit(t, "cluster", "status", flag, "--http", addr); err != nil || stderr != want {
 			t.Errorf("%s: stderr = %q, error = %v; want %q and no error", flag, stderr, err, want)
 		}

@@ -56,7 +56,7 @@ func (s *firstSetup) runJoin() error {
 	if err := conn.Receive(ctx, &offer); err != nil {
 		return s.fail("join.abandoned", err)
 	}
-	files, failures, err := s.checkOffer(ctx, folder, offer)
+	files, failures, err := s.checkOffer(ctx, folder, offer, conn.Arrival())
 	if err := s.reply(conn, enroll.Reply{Findings: failures}, err); err != nil {
 		return err
 	}
@@ -93,6 +93,8 @@ func (s *firstSetup) awaitMember(ctx context.Context, folder *setup.Folder, toke
 	s.say("join.waiting", strconv.Itoa(token.Port))
 	ctx, cancel := context.WithTimeout(ctx, joinWithin)
 	defer cancel()
+	silence := time.AfterFunc(unreachedAfter, func() { s.say("join.unreached", strconv.Itoa(token.Port)) })
+	defer silence.Stop()
 	conn, err := token.Accept(ctx, l, func(from net.Addr) { s.say("join.refused", from.String()) })
 	if err != nil {
 		return nil, s.fail("join.nobody", strconv.Itoa(token.Port))
@@ -101,8 +103,8 @@ func (s *firstSetup) awaitMember(ctx context.Context, folder *setup.Folder, toke
 }
 
 // checkOffer runs the checks of "smppctl doctor" on the offered files, and prints what it finds.
-func (s *firstSetup) checkOffer(ctx context.Context, folder *setup.Folder, offer enroll.Offer) (files []setup.File, failures []doctor.Finding, err error) {
-	if files, err = folder.Adopt(offer.Bundle); err != nil {
+func (s *firstSetup) checkOffer(ctx context.Context, folder *setup.Folder, offer enroll.Offer, arrival net.IP) (files []setup.File, failures []doctor.Finding, err error) {
+	if files, err = folder.Adopt(offer.Bundle, arrival); err != nil {
 		return nil, nil, err
 	}
 	var findings []doctor.Finding

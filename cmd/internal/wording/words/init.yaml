@@ -34,6 +34,7 @@ init.texts: ["Texts are not kept, so old messages cannot be resent. To keep them
 init.try: ["To check in two minutes, with at most three SMS, that your cloud account behaves as the bridge assumes:\n  {1}", "建议花两分钟验证云账号的实际行为是否符合网关的假设（最多发送 3 条短信，PHONE 换成您的手机号）：\n  {1}"]
 init.join.token: ["Token from smppctl cluster add (not shown)", "请粘贴 smppctl cluster add 给出的令牌（不回显）"]
 init.join.waiting: ["Waiting on port {1} for smppctl cluster add…", "正在端口 {1} 等待 smppctl cluster add 连接……"]
+init.join.unreached: ["No member has connected yet. Check that smppctl cluster add has this machine's address, and that the firewall admits port {1}. Still waiting…", "还没有集群成员连接。请确认 smppctl cluster add 中填写的是本机地址，且防火墙已放行端口 {1}。继续等待……"]
 init.join.refused: ["{1} has connected, but does not have this token. Check that the token is this machine's, and from the command that is running now.", "{1} 已连接，但令牌不符。请确认粘贴的是本机的令牌，并且来自当前正在运行的命令。"]
 init.join.passed: ["The checks have passed. Waiting for the other machines…", "检查通过，正在等待其他机器……"]
 init.join.clients: ["Clients bind to {1} with the cluster's accounts.", "客户端可用集群现有的账号连接 {1}。"]

@@ -45,6 +45,9 @@ type Conn struct {
 
 func newConn(c net.Conn) *Conn { return &Conn{c, json.NewDecoder(io.LimitReader(c, maxTransfer))} }
 
+// Arrival returns this machine's own address in the connection.
+func (c *Conn) Arrival() net.IP { return c.LocalAddr().(*net.TCPAddr).IP }
+
 // Send sends a message.
 func (c *Conn) Send(message any) error { return json.NewEncoder(c).Encode(message) }
 

@@ -82,7 +82,8 @@ func (f *Folder) hasJoined() (joined bool, err error) {
 }
 
 // Adopt fits a member's bundle to this machine, and returns the files to write. It writes nothing.
-func (f *Folder) Adopt(b Bundle) (files []File, err error) {
+// The member's connection has arrived at the address arrival.
+func (f *Folder) Adopt(b Bundle, arrival net.IP) (files []File, err error) {
 	offered, err := configs.ParseNode(ConfigFile, []byte(b.Config))
 	if err != nil {
 		return nil, err
@@ -90,6 +91,10 @@ func (f *Folder) Adopt(b Bundle) (files []File, err error) {
 	e := editor{text: b.Config}
 	e.set("data_dir", f.Node.DataDir)
 	e.set("cluster.listen", listenAddr(offered.Cluster.Advertise))
+	bindListeners(&e, offered, arrival)
+	if offered, err = e.parse(ConfigFile); err != nil {
+		return nil, err
+	}
 	f.placeListeners(&e, offered)
 	if f.Node, err = e.parse(ConfigFile); err != nil {
 		return nil, err
@@ -119,6 +124,30 @@ func (f *Folder) mayReplace(name string, content []byte) error {
 		return &Conflict{"join_file", f.Path(name)}
 	}
 	return err
+}
+
+// bindListeners corrects the listeners to which the member has given the host that it dialled. On
+// this machine that host can mean loopback, as Debian's own name does, or a router's address.
+func bindListeners(e *editor, offered *configs.Node, arrival net.IP) {
+	dialled, _, _ := net.SplitHostPort(offered.Cluster.Advertise)
+	meanings, _ := net.LookupIP(dialled) // An unknown name has no address.
+	if canListenFor(meanings, arrival) {
+		return
+	}
+	for key, addr := range adminapi.ListenersOf(offered) {
+		if key != "cluster.listen" && namesMachine(addr) {
+			e.set(key, net.JoinHostPort(arrival.String(), portOf(addr)))
+		}
+	}
+}
+
+// canListenFor reports whether a host with the addresses all can stand for this machine's address own.
+// A listener takes only one address of a name, so the others must be just as good.
+func canListenFor(all []net.IP, own net.IP) bool {
+	unusable := func(ip net.IP) bool {
+		return !ip.Equal(own) && (ip.IsLoopback() || isTaken(net.JoinHostPort(ip.String(), "0")))
+	}
+	return slices.ContainsFunc(all, own.Equal) && !slices.ContainsFunc(all, unusable)
 }
 
 // placeListeners follows the rule of newConfig. Outside the service, a machine can have several

@@ -3,6 +3,7 @@ package setup
 import (
 	"errors"
 	"maps"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -66,7 +67,7 @@ credentials:
 	}
 	f := must(Open(Options{Dir: filepath.Join(t.TempDir(), "new"), Host: "0.0.0.0", Join: true}))
 	f.Service = true // so that the ports stay
-	files := must(f.Adopt(b))
+	files := must(f.Adopt(b, net.ParseIP("203.0.113.2")))
 	n := f.Node
 	for _, pair := range [][2]any{
 		{n.NodeID, "n2"}, {n.DataDir, f.Path("data")}, {n.Policy, configs.NodePolicy{}}, {n.MessageLog.File, ""},
@@ -83,6 +84,56 @@ credentials:
 		if secret := strings.HasSuffix(file.Name, "key") || file.Name == secretFile; file.secret != secret {
 			t.Errorf("%s is secret: %v, want %v", file.Name, file.secret, secret)
 		}
+	}
+}
+
+func TestListenersTakeTheAddressOfArrival(t *testing.T) {
+	m := securedMember(t, map[string]string{ConfigFile: `smpp: {listen: 203.0.113.1:27030}
+http: {listen: 127.0.0.1:27031}
+callback: {listen: 0.0.0.0:27032}
+`})
+	b := must(m.Bundle("n2", "198.51.100.2:27033")) // A router translates this address.
+	f := must(Open(Options{Dir: t.TempDir(), Join: true}))
+	f.Service = true // so that the ports stay
+	must(f.Adopt(b, net.ParseIP("203.0.113.2")))
+	n := f.Node
+	got := []string{n.SMPP.Listen, n.HTTP.Listen, n.Callback.Listen, n.Cluster.Listen, n.Cluster.Advertise}
+	want := []string{"203.0.113.2:27030", "127.0.0.1:27031", "0.0.0.0:27032", "0.0.0.0:27033", "198.51.100.2:27033"}
+	if !slices.Equal(got, want) {
+		t.Errorf("addresses = %q, want %q", got, want)
+	}
+}
+
+func TestWhichNameAListenerKeeps(t *testing.T) {
+	for addresses, want := range map[string]bool{
+		"203.0.113.2":              true,
+		"":                         false,
+		"127.0.1.1":                false,
+		"127.0.1.1 203.0.113.2":    false,
+		"198.51.100.2 203.0.113.2": false,
+	} {
+		var all []net.IP
+		for addr := range strings.FieldsSeq(addresses) {
+			all = append(all, net.ParseIP(addr))
+		}
+		if got := canListenFor(all, net.ParseIP("203.0.113.2")); got != want {
+			t.Errorf("a name for %q is kept: %t, want %t", addresses, got, want)
+		}
+	}
+}
+
+func TestMoveKeepsTheCertificate(t *testing.T) {
+	first := securedMember(t, map[string]string{ConfigFile: "{}"})
+	if err := first.Write(); err != nil {
+		t.Fatal(err)
+	}
+	m := must(OpenMember(first.File, false))
+	if err := errors.Join(m.Move("203.0.113.9:7775"), m.Write()); err != nil {
+		t.Fatal(err)
+	}
+	again := must(OpenMember(m.File, false))
+	if c := again.Node.Cluster; c.Advertise != "203.0.113.9:7775" || c.TLS.KeyFile != clusterKeyFile || !again.Shared.Leaf.Equal(first.Shared.Leaf) {
+		t.Errorf("wrong configuration after Move:\n%s", again.text)
 	}
 }
 
@@ -129,7 +180,7 @@ func TestJoinWritesOnlyItsOwnFiles(t *testing.T) {
 	adopt := func(present map[string]string, b Bundle) error {
 		f, err := Open(Options{Dir: folderWith(t, present), Listen: "127.0.0.1:27010", Join: true})
 		if err == nil {
-			_, err = f.Adopt(b)
+			_, err = f.Adopt(b, net.IPv4(127, 0, 0, 1))
 		}
 		return err
 	}
@@ -162,7 +213,7 @@ func TestJoinWritesOnlyItsOwnFiles(t *testing.T) {
 func TestSeveralNodesOnOneMachineGetTheirOwnPorts(t *testing.T) {
 	b := must(securedMember(t, map[string]string{ConfigFile: "{}"}).Bundle("n2", "127.0.0.1:27021"))
 	f := must(Open(Options{Dir: t.TempDir(), Listen: "127.0.0.1:27020", Join: true}))
-	must(f.Adopt(b))
+	must(f.Adopt(b, net.IPv4(127, 0, 0, 1)))
 	n := f.Node
 	if n.SMPP.Listen != "127.0.0.1:27020" || n.Cluster.Listen != "127.0.0.1:27021" || portOf(n.HTTP.Listen) < "27022" || portOf(n.Callback.Listen) > "27199" {
 		t.Errorf("listeners = %s, %s, %s, %s; want the ports from 27020", n.SMPP.Listen, n.Cluster.Listen, n.HTTP.Listen, n.Callback.Listen)

@@ -43,6 +43,7 @@ type Member struct {
 
 	text    string
 	pending []File // the new certificate's files, until Write
+	moved   bool   // the text has a new cluster address
 }
 
 // OpenMember reads a node's configuration.
@@ -103,12 +104,6 @@ func (m *Member) content(named string) ([]byte, error) {
 // Secure gives a lone node a certificate and an address that others can dial. The change stays in
 // memory until Write. The CA's key is never stored.
 func (m *Member) Secure(advertise string) error {
-	if err := unix.Access(filepath.Dir(m.File), unix.W_OK); err != nil {
-		return fmt.Errorf("%s: %w", filepath.Dir(m.File), err)
-	}
-	if listen := listenAddr(advertise); portOf(listen) != portOf(m.Node.Cluster.Listen) && isTaken(listen) {
-		return fmt.Errorf("%s: %w", listen, syscall.EADDRINUSE)
-	}
 	ca, err := certs.NewAuthority(time.Now(), sharedLasts)
 	if err != nil {
 		return err
@@ -125,6 +120,18 @@ func (m *Member) Secure(advertise string) error {
 		return err
 	}
 	m.pending = []File{{clusterCAFile, root.Cert, false}, {clusterCertFile, pair.Cert, false}, {clusterKeyFile, pair.Key, true}}
+	return m.Move(advertise)
+}
+
+// Move gives the node another cluster address. The change stays in memory until Write.
+func (m *Member) Move(advertise string) error {
+	if err := unix.Access(filepath.Dir(m.File), unix.W_OK); err != nil {
+		return fmt.Errorf("%s: %w", filepath.Dir(m.File), err)
+	}
+	if listen := listenAddr(advertise); portOf(listen) != portOf(m.Node.Cluster.Listen) && isTaken(listen) {
+		return fmt.Errorf("%s: %w", listen, syscall.EADDRINUSE)
+	}
+	m.moved = true
 	return m.setClusterSection(advertise)
 }
 
@@ -140,18 +147,20 @@ func (m *Member) setClusterSection(advertise string) (err error) {
 	e.set("cluster.listen", listenAddr(advertise))
 	e.set("cluster.advertise", advertise)
 	e.setYAML(policytext.Path{"cluster", "bootstrap"}, "false")
-	e.set("cluster.tls.cert_file", clusterCertFile)
-	e.set("cluster.tls.key_file", key)
-	e.set("cluster.tls.ca_file", clusterCAFile)
+	if m.IsNew() {
+		e.set("cluster.tls.cert_file", clusterCertFile)
+		e.set("cluster.tls.key_file", key)
+		e.set("cluster.tls.ca_file", clusterCAFile)
+	}
 	m.Node, err = e.parse(m.File)
 	m.text = e.text
 	return err
 }
 
-// Write stores the change of Secure, if there is one. The configuration comes last, so an
+// Write stores the change of Secure or Move, if there is one. The configuration comes last, so an
 // interruption leaves a node that still runs alone. The new files get the configuration's owner.
 func (m *Member) Write() error {
-	if !m.IsNew() {
+	if !m.moved {
 		return nil
 	}
 	advertise := m.Node.Cluster.Advertise
@@ -182,7 +191,7 @@ func (m *Member) Write() error {
 			return err
 		}
 	}
-	if m.Service {
+	if m.Service && m.IsNew() {
 		if err := passCredentials(filepath.Dir(m.File), m.pending); err != nil {
 			return err
 		}
