@@ -60,5 +60,7 @@ func (r *reachability) answerSeen(_ context.Context, _ string, id []byte) ([]byt
 // missing reports whether a voter has run for some seconds, while this node could not connect to it.
 func (r *reachability) missing(id string) bool {
 	l, _ := r.link(id)
-	return l.undialled() && l.sighting.last.Sub(l.sighting.first) >= r.node.statusMaxAge()
+	lasts := l.undialled() && l.sighting.last.Sub(l.sighting.first) >= r.node.statusMaxAge()
+	repaired := r.node.peers.get(id).heard.After(l.sighting.first) // A status poll can precede the next check.
+	return lasts && !repaired
 }

@@ -35,5 +35,9 @@ func TestSightingsOfAVoter(t *testing.T) {
 		if sighted := l.sighting != (sighting{}); sighted != tt.sighted || r.missing("n2") != tt.missing {
 			t.Errorf("%s: sighted = %t, missing = %t; want %t and %t", tt.name, sighted, r.missing("n2"), tt.sighted, tt.missing)
 		}
+		n.peers.done("n2", &peerState{heard: now.Add(time.Second)})
+		if r.missing("n2") {
+			t.Errorf("%s: the link is still missing after an answer", tt.name)
+		}
 	}
 }
