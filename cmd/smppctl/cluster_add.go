@@ -53,6 +53,8 @@ type clusterAdd struct {
 	member *setup.Member
 	node   adminapi.Client // the member's admin socket
 	nodes  []newNode
+
+	announced int // the number of nodes whose vote has been printed
 }
 
 // A newNode is one argument of the command.

@@ -201,28 +201,20 @@ func (a *clusterAdd) joinAll(ctx context.Context) error {
 			return err
 		}
 	}
-	var s survey // the latest
-	defer func() { warnOfTwoVoters(a.cmd, len(votersOf(&s.Cluster))) }()
-	until := func(holds func() error) error {
-		return a.await(ctx, func() error {
-			latest, err := takeSurvey(ctx, a.node)
-			if err != nil {
-				return err
-			}
-			s = latest
-			return holds()
-		})
-	}
-	for _, n := range a.nodes {
-		if err := until(func() error { return a.hasVote(&s, n) }); err != nil {
+	var last survey
+	defer func() { warnOfTwoVoters(a.cmd, len(votersOf(&last.Cluster))) }()
+	err = a.await(ctx, func() error {
+		s, err := takeSurvey(ctx, a.node)
+		if err != nil {
 			return err
 		}
-		a.say("vote", n.id)
-	}
-	if err := until(func() error { return a.knowsLinks(&s) }); err != nil {
+		last = s
+		return a.canJudge(&s)
+	})
+	if err != nil {
 		return err
 	}
-	return a.judge(&s)
+	return a.judge(&last)
 }
 
 // join repeats the call until its outcome is known.

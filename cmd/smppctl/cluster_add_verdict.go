@@ -82,23 +82,28 @@ func (a *clusterAdd) hasVote(s *survey, n newNode) error {
 	}
 }
 
-// isNew reports whether one end of the link is a node of this command.
-func (a *clusterAdd) isNew(l memberLink) bool {
+// concerns reports whether one end of the link is a node of this command.
+func (a *clusterAdd) concerns(l memberLink) bool {
 	return slices.ContainsFunc(a.nodes, func(n newNode) bool { return n.id == l.from.ID || n.id == l.to.ID })
 }
 
-// knowsLinks succeeds if the new nodes' links are known well enough for a verdict.
-func (a *clusterAdd) knowsLinks(s *survey) error {
+// canJudge succeeds if a new node lacks a link, or if all have their votes and links. It announces
+// each vote once.
+func (a *clusterAdd) canJudge(s *survey) error {
 	missing, unknown := s.badLinks()
-	if slices.ContainsFunc(missing, a.isNew) {
+	if slices.ContainsFunc(missing, a.concerns) {
 		return nil
 	}
-	for _, n := range a.nodes {
-		if err := a.hasVote(s, n); err != nil { // A silent node would seem to have all its links.
+	for i, n := range a.nodes {
+		if err := a.hasVote(s, n); err != nil {
 			return err
 		}
+		if i == a.announced {
+			a.announced++
+			a.say("vote", n.id)
+		}
 	}
-	if i := slices.IndexFunc(unknown, a.isNew); i >= 0 {
+	if i := slices.IndexFunc(unknown, a.concerns); i >= 0 {
 		return a.fail("link_unknown", unknown[i].from.ID, unknown[i].to.ID, unknown[i].to.Addr)
 	}
 	return nil
@@ -112,7 +117,7 @@ func (a *clusterAdd) judge(s *survey) error {
 	var doubts []string
 	for _, l := range slices.Concat(missing, unknown) {
 		line := a.text("link_missing", l.from.ID, l.to.ID, l.to.Addr)
-		if a.isNew(l) {
+		if a.concerns(l) {
 			faults = append(faults, errors.New(line))
 		} else {
 			doubts = append(doubts, line)

@@ -52,7 +52,7 @@ func TestVerdictOfClusterAdd(t *testing.T) {
 		if err := a.cmd.Flags().Set("lang", "en"); err != nil {
 			t.Fatal(err)
 		}
-		outcome, err := "waits", a.knowsLinks(&s)
+		outcome, err := "waits", a.canJudge(&s)
 		if err == nil {
 			outcome = "ends"
 			if err = a.judge(&s); err != nil {
