@@ -61,6 +61,9 @@ func (b *Bridge) Settle(ctx context.Context, outID string, a provider.Answer) er
 // is false on other nodes.
 func (b *Bridge) Routes() (list []dispatch.RouteStatus, ok bool) { return b.dispatcher.Routes() }
 
+// Hold calls f while no API call is in flight; see [dispatch.Dispatcher.Hold].
+func (b *Bridge) Hold(ctx context.Context, f func() error) error { return b.dispatcher.Hold(ctx, f) }
+
 // Catalogs returns this node's copy of each provider account's templates and SMS signatures
 // (sender names). The list is sorted by account.
 func (b *Bridge) Catalogs() []catalog.Status { return b.catalogs.List(b.policy.Load()) }

@@ -33,12 +33,14 @@ type Dispatcher struct {
 	prefer   PreferFunc
 	metrics  *dispatchMetrics
 	paused   atomic.Bool
+	turn     chan struct{}              // taken for a round or a Hold (capacity 1)
 	leading  atomic.Pointer[leadership] // nil while this node does not lead
 }
 
 // NewDispatcher returns a Dispatcher that is idle until Lead is called.
 func NewDispatcher(o Options) *Dispatcher {
 	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer)}
+	d.turn = make(chan struct{}, 1)
 	if o.Registerer != nil {
 		o.Registerer.MustRegister(newRouteGauges(d))
 	}

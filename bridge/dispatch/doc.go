@@ -45,7 +45,8 @@
 //
 // route_state.go holds the leader's state of each route. expire.go finds messages that expire
 // while they wait. original.go converts a call to the form that its provider needs. segments.go
-// counts the billed segments. route_status.go and metrics.go report to operators.
+// counts the billed segments. route_status.go and metrics.go report to operators. recent_calls.go
+// shows whether the leader can send, and hold.go stops the calls for a handover.
 //
 // # Guarantees
 //

@@ -27,7 +27,8 @@ type leadership struct {
 	current *policy.Current
 	sender  provider.Sender
 	metrics *dispatchMetrics
-	paused  *atomic.Bool // see Dispatcher.Pause
+	paused  *atomic.Bool  // see Dispatcher.Pause
+	turn    chan struct{} // see Dispatcher.Hold
 
 	routes   *routeStates
 	recorder *recorder
@@ -45,7 +46,7 @@ func newLeadership(d *Dispatcher) *leadership {
 	routes := newRouteStates(d.node, d.policy)
 	routes.monitor, _ = d.sender.(*liveness.Monitor)
 	return &leadership{
-		node: d.node, current: d.policy, sender: d.sender, metrics: d.metrics, paused: &d.paused,
+		node: d.node, current: d.policy, sender: d.sender, metrics: d.metrics, paused: &d.paused, turn: d.turn,
 		routes:   routes,
 		recorder: &recorder{node: d.node, results: d.outcomes, routes: routes, outcomes: make(chan endedCall, maxOutcomes)},
 		planner:  &planner{node: d.node, current: d.policy, routes: routes, results: d.outcomes, prefer: d.prefer, newest: newNewest(d.node)},
@@ -78,7 +79,7 @@ func (l *leadership) loop(ctx context.Context) error {
 	timer := time.NewTimer(state.IdleScanInterval)
 	defer timer.Stop()
 	for {
-		wait, err := l.round(ctx)
+		wait, err := l.roundUnlessHeld(ctx)
 		if err != nil {
 			if ctx.Err() != nil {
 				return ctx.Err()

@@ -39,6 +39,7 @@ type routeState struct {
 	refusedUntil time.Time // earliest time for the next retry of a refused message
 	batchDenial  batchDenial
 	standing     standing
+	history      callHistory
 	// The set "singly" holds the templates for which the provider has refused a batch call.
 	// Their messages are sent one by one until a call succeeds.
 	singly map[string]bool

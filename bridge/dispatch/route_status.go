@@ -35,6 +35,8 @@ type RouteStatus struct {
 	Fault  string `json:"fault,omitempty"`
 	Advice string `json:"advice,omitempty"` // the possible causes of Fault and their cure
 
+	Calls RecentCalls `json:"-"`
+
 	offline  bool // see circuit.offline
 	standing standing
 }
@@ -51,13 +53,15 @@ func (d *Dispatcher) Routes() (list []RouteStatus, ok bool) {
 	defer states.mu.Unlock()
 	now, steady := d.node.Now(), d.node.Steady()
 	list = []RouteStatus{}
-	for name, r := range d.policy.Load().Routes {
+	pol := d.policy.Load()
+	for name, r := range pol.Routes {
 		x := states.get(r)
 		s := RouteStatus{
 			Name: name, Account: r.Account, Priority: r.Priority, Weight: r.Weight, Percent: r.Percent,
 			Circuit: x.circuit.state.String(), Since: now.Add(x.circuit.since.Sub(steady)), Code: x.circuit.code,
 			QPS: r.QPS, Rate: x.rate.now(r.QPS, steady), Workers: r.Workers, Running: x.running,
 			Stopped: x.paused, Fault: x.fault, Advice: fault.Advice(x.fault), offline: x.circuit.offline, standing: x.standing,
+			Calls: states.recentCalls(r, pol, d.Paused()),
 		}
 		if x.circuit.state == circuitOpen {
 			s.Until = now.Add(x.circuit.until.Sub(steady))
