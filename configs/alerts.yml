@@ -47,7 +47,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: An AccessKey of node {{ or $labels.node $labels.instance }} cannot send ({{ $labels.reason }}).
+          summary: Node {{ or $labels.node $labels.instance }} cannot send ({{ $labels.reason }}).
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-unfit'
 
       - alert: SmppbridgeMemberDiffers

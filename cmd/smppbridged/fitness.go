@@ -3,15 +3,22 @@ package main
 import (
 	"context"
 
+	"smppbridge/bridge/dispatch"
 	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/cmd/smppbridged/internal/policychange"
+	"smppbridge/cmd/smppbridged/internal/problems"
 )
 
 func newFitnessMonitor(n *node) *fitness.Monitor {
 	return fitness.New(fitness.Options{
 		Config: &n.opts.Node, CallbackSecret: n.opts.CallbackSecret, Credentials: n.opts.Credentials,
 		API: n.sender, Cluster: n.cluster, Policy: n.policyInUse.Load, MayLead: n.mayLead,
-		Log: n.log, Registerer: n.registry,
+		Log: n.log, Registerer: n.registry, DependsOnMachine: problems.DependsOnMachine,
+		Routes: func() []dispatch.RouteStatus {
+			routes, _ := n.bridge.Routes()
+			return routes
+		},
+		Hold: func(ctx context.Context, f func() error) error { return n.bridge.Hold(ctx, f) },
 		Ask: func(ctx context.Context, member string, req fitness.Request) (*fitness.Report, error) {
 			return policychange.AskFitness(ctx, n.cluster, member, req)
 		},

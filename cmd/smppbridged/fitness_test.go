@@ -1,7 +1,9 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -112,4 +114,28 @@ func TestARefusalOfAllKeysMovesNothing(t *testing.T) {
 		t.Fatalf("drain = %d %s, want 200", code, body)
 	}
 	other.eventually("a handover for the drain", func() bool { return f.awaitLeader() != leader })
+}
+
+func TestARefusedLeaderIsNamedAndAnotherSends(t *testing.T) {
+	t.Parallel()
+	sim, _ := newSimulator(t)
+	// All nodes have the same address here, so the RAM policy goes by the key.
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.Contains(r.Header.Get("Authorization"), "outside") {
+			fmt.Fprint(w, `{"Code":"isp.RAM_PERMISSION_DENY","RequestId":"1"}`)
+			return
+		}
+		sim.Handler().ServeHTTP(w, r)
+	}))
+	t.Cleanup(api.Close)
+	f := prepareThreeAt(t, sim, api.Listener.Addr().String())
+	n1, n2, key := f.nodes[0], f.nodes[1], new(changingKey)
+	key.set(t, "outside", simSecret)
+	n1.opts.Credentials[configs.DefaultCredential] = key
+	f.start()
+
+	n2.bind("otp", smpp.Transmitter).mustSubmit(phone, "您的验证码是"+privateCode+"，5分钟内有效，请勿泄露。")
+	n2.eventually("the SMS", func() bool { return n2.smsCount(phone) == 1 })
+	n2.awaitMemberProblems("refuses the sends of node n1")
+	want(t, "readiness of n1", n1.ready(), nil)
 }

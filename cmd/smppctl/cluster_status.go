@@ -29,7 +29,7 @@ starts a new lineage. Nodes with different lineages belong to different clusters
 have the same name.
 
 Warnings go to standard error and change no exit code. They name a cluster of two, and each member
-whose AccessKey cannot send or whose settings differ.
+that cannot send or whose settings differ.
 
 Exit codes with --check:
   0  healthy: there is a leader, and all members are ready, vote and are up to date

@@ -34,7 +34,7 @@ func warnOfTwoVoters(cmd *cobra.Command, members int) {
 	}
 }
 
-// warnOfOddMembers names each member whose key cannot send, or whose settings differ.
+// warnOfOddMembers names each member that cannot send, or whose settings differ.
 func warnOfOddMembers(cmd *cobra.Command, node adminapi.Client) {
 	words := terminalLanguage(cmd)
 	for _, p := range knownProblems(cmd.Context(), node) {

@@ -3,11 +3,14 @@
 //
 // Each member tries its own keys, and compares a few settings with the other members. The results
 // are metrics, which package problems turns into sentences. A leader whose key cannot send hands
-// over to a member whose key can. cluster/README.md has the rules.
+// over to a member whose key can. So does a leader whose real sends fail, if the cause can be its
+// machine. cluster/README.md has the rules.
 //
 //	fitness.go   the Monitor, and its answer to other members
 //	keys.go      tries this node's AccessKeys
 //	handover.go  moves the leadership away from an unfit node
+//	sends.go     moves it away from a node whose sends fail
+//	search.go    keeps it from circling meanwhile
 //	compare.go   compares the settings of the members
 package fitness
 
@@ -21,6 +24,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/state"
 	"smppbridge/cluster"
 	"smppbridge/configs"
@@ -39,8 +43,13 @@ type Options struct {
 	Credentials    map[string]aliyun.Credentials
 	API            *aliyun.Client
 	Cluster        *cluster.Node
-	Policy         func() *configs.Policy // returns nil until the node uses a policy
-	MayLead        func() bool            // false if the node would give the leadership away again
+	Policy         func() *configs.Policy        // returns nil until the node uses a policy
+	MayLead        func() bool                   // false if the node would give the leadership away again
+	Routes         func() []dispatch.RouteStatus // empty unless the node sends
+	// Hold calls f while no API call is in flight.
+	Hold func(ctx context.Context, f func() error) error
+	// DependsOnMachine reports whether Alibaba Cloud may refuse only some members with a code.
+	DependsOnMachine func(code string) bool
 	// Ask sends a request to a member. The report is nil if the member's program is too old.
 	Ask        func(ctx context.Context, member string, req Request) (*Report, error)
 	Log        *slog.Logger
@@ -58,7 +67,8 @@ type Report struct {
 	Settings map[string]string // see Monitor.settings
 	// Fit is true if the member may lead, knows no fault of its keys, and has just used them on each
 	// route in Request.Try.
-	Fit bool
+	Fit    bool
+	Search Search `json:",omitzero"` // zero before version 7
 }
 
 // A Monitor judges one node.
@@ -66,15 +76,19 @@ type Monitor struct {
 	Options
 	unfit, differs *prometheus.GaugeVec
 
-	mu       sync.Mutex
-	verdicts map[string]verdict // guarded by mu; by the route's name
+	mu         sync.Mutex
+	verdicts   map[string]verdict // guarded by mu; by the route's name
+	sendFaults map[string]result  // guarded by mu; what real sends have shown, by the route's name
+	search     Search             // guarded by mu
+
+	gaveSecondTurn time.Time // used only by Lead
 }
 
 // New returns a Monitor and registers its metrics.
 func New(o Options) *Monitor {
-	m := &Monitor{Options: o, verdicts: map[string]verdict{}}
+	m := &Monitor{Options: o, verdicts: map[string]verdict{}, sendFaults: map[string]result{}}
 	m.unfit = promauto.With(o.Registerer).NewGaugeVec(prometheus.GaugeOpts{
-		Name: "smppbridge_member_unfit", Help: "1 if an AccessKey of this node cannot send, by reason.",
+		Name: "smppbridge_member_unfit", Help: "1 if this node or one of its AccessKeys cannot send, by reason.",
 	}, []string{"reason"})
 	m.differs = promauto.With(o.Registerer).NewGaugeVec(prometheus.GaugeOpts{
 		Name: "smppbridge_member_differs", Help: "1 if a setting of this node differs from the other members.",
@@ -99,6 +113,7 @@ func (m *Monitor) Answer(ctx context.Context, req Request) *Report {
 	if len(req.Try) > 0 && m.MayLead() && len(m.faultyRoutes()) == 0 {
 		r.Fit = m.tryRoutes(ctx, named(req.Try))[works] == len(req.Try)
 	}
+	r.Search = m.currentSearch()
 	return r
 }
 
@@ -114,6 +129,7 @@ func (m *Monitor) others() (list []cluster.Member) {
 }
 
 // askAll returns the members' reports in the same order. A member without an answer has nil.
+// This node adopts the newest Search in them.
 func (m *Monitor) askAll(ctx context.Context, members []cluster.Member, req Request) []*Report {
 	reports := make([]*Report, len(members))
 	var asking sync.WaitGroup
@@ -121,5 +137,10 @@ func (m *Monitor) askAll(ctx context.Context, members []cluster.Member, req Requ
 		asking.Go(func() { reports[i], _ = m.Ask(ctx, member.ID, req) }) // No answer proves nothing.
 	}
 	asking.Wait()
+	for _, report := range reports {
+		if report != nil {
+			m.adopt(report.Search)
+		}
+	}
 	return reports
 }

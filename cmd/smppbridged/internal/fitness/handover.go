@@ -3,6 +3,7 @@ package fitness
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"smppbridge/bridge/state"
@@ -30,9 +31,12 @@ func (m *Monitor) BeforeLeading(ctx context.Context) {
 	m.yield(ctx)
 }
 
-// Lead hands over if the leader becomes unfit, or if another member becomes fit. It runs until ctx
-// ends.
+// Lead hands over if the leader becomes unfit or cannot send, or if another member becomes fit. It
+// runs until ctx ends.
 func (m *Monitor) Lead(ctx context.Context) error {
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	watching.Go(func() { m.watchSends(ctx) })
 	var last time.Time
 	return state.Every(ctx, lookEvery, nil, func() {
 		if len(m.faultyRoutes()) > 0 && time.Since(last) >= yieldEvery {
@@ -53,20 +57,27 @@ func (m *Monitor) yield(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, yieldWithin)
 	defer cancel()
-	voters := m.otherVoters()
-	for i, report := range m.askAll(ctx, voters, Request{Try: routes}) {
-		if report == nil || !report.Fit {
-			continue
-		}
+	for _, member := range m.fitVoters(ctx, routes) {
 		results := m.tryRoutes(ctx, named(routes))
 		if !slices.ContainsFunc(faults, func(fault result) bool { return results[fault] > 0 }) {
 			return
 		}
-		m.Log.WarnContext(ctx, "handing over leadership because this node's AccessKey cannot send", "node", voters[i].ID)
-		if err := m.Cluster.Transfer(ctx, voters[i].ID); err == nil || ctx.Err() != nil {
+		m.Log.WarnContext(ctx, "handing over leadership because this node's AccessKey cannot send", "node", member)
+		if err := m.Cluster.Transfer(ctx, member); err == nil || ctx.Err() != nil {
 			return
 		}
 	}
+}
+
+// fitVoters returns the other voters whose keys work on the routes now.
+func (m *Monitor) fitVoters(ctx context.Context, routes []string) (ids []string) {
+	voters := m.otherVoters()
+	for i, report := range m.askAll(ctx, voters, Request{Try: routes}) {
+		if report != nil && report.Fit {
+			ids = append(ids, voters[i].ID)
+		}
+	}
+	return ids
 }
 
 func (m *Monitor) otherVoters() []cluster.Member {

@@ -30,6 +30,10 @@ const (
 	keyRefused  result = "key_refused"
 	keyMissing  result = "key_missing"
 	noSignature result = "no_signature"
+
+	// Only real sends show these faults. They do not make a member unfit for the leadership.
+	sendsRefused   result = "sends_refused"
+	apiUnreachable result = "api_unreachable"
 )
 
 var faults = []result{keyRefused, keyMissing, noSignature}
@@ -160,6 +164,9 @@ func (m *Monitor) record(ctx context.Context, p probe, r result, err error) {
 	if r != unknown {
 		v.result = r
 	}
+	if r != unknown && m.sendFaults[p.route] == apiUnreachable {
+		delete(m.sendFaults, p.route)
+	}
 	v.next = now.Add(retryEvery)
 	if r == works {
 		v.next = now.Add(tryEvery)
@@ -178,9 +185,9 @@ func (m *Monitor) forgetRoutesExcept(probes []probe) {
 	defer m.publishFaults()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.DeleteFunc(m.verdicts, func(route string, _ verdict) bool {
-		return !slices.ContainsFunc(probes, func(p probe) bool { return p.route == route })
-	})
+	gone := func(route string) bool { return !slices.ContainsFunc(probes, named([]string{route})) }
+	maps.DeleteFunc(m.verdicts, func(route string, _ verdict) bool { return gone(route) })
+	maps.DeleteFunc(m.sendFaults, func(route string, _ result) bool { return gone(route) })
 }
 
 // faultyRoutes returns the routes on which this node's key cannot send.
@@ -202,7 +209,10 @@ func (m *Monitor) publishFaults() {
 	for _, v := range m.verdicts {
 		found[v.result] = 1
 	}
-	for _, fault := range faults {
+	for _, fault := range m.sendFaults {
+		found[fault] = 1
+	}
+	for _, fault := range append([]result{sendsRefused, apiUnreachable}, faults...) {
 		m.unfit.WithLabelValues(string(fault)).Set(found[fault])
 	}
 }

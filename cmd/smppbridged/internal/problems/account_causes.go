@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -35,16 +36,31 @@ var accountCauses = []*rule{
 	accountCause("aliyun", "balance", `isv\.AMOUNT_NOT_ENOUGH`, "the balance is too low", "余额不足"),
 	accountCause("tencent", "balance", `FailedOperation\.InsufficientBalanceInSmsPackage`, "the balance is too low", "余额不足"),
 	accountCause("aliyun", "balance", `isv\.OUT_OF_SERVICE`, "the service is suspended, so check the balance", "业务停机，请检查余额"),
-	accountCause("aliyun", "key", `InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials`,
-		"the credentials are missing, wrong or expired", "密钥缺失、错误或已过期"),
-	accountCause("aliyun", "key", `SignatureDoesNotMatch|IncompleteSignature`, signatureEN, signatureZH),
+	ofMachine(accountCause("aliyun", "key", `InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials`,
+		"the credentials are missing, wrong or expired", "密钥缺失、错误或已过期")),
+	ofMachine(accountCause("aliyun", "key", `SignatureDoesNotMatch|IncompleteSignature`, signatureEN, signatureZH)),
 	accountCause("tencent", "key", `AuthFailure`, signatureEN, signatureZH),
-	accountCause("aliyun", "permission", `isp\.RAM_PERMISSION_DENY|NoPermission.*`, "the credentials lack a permission", "密钥缺少权限"),
-	accountCause("aliyun", "address", `isv\.DENY_IP_RANGE`, "the node's IP address is not allowed", "节点的 IP 地址被禁止"),
+	ofMachine(accountCause("aliyun", "permission", `isp\.RAM_PERMISSION_DENY|NoPermission.*|Forbidden.*`, "the credentials lack a permission", "密钥缺少权限")),
+	ofMachine(accountCause("aliyun", "address", `isv\.DENY_IP_RANGE`, "the node's IP address is not allowed", "节点的 IP 地址被禁止")),
 	accountCause("aliyun", "limit", `isv\.(DAY|MONTH)_LIMIT_CONTROL`, "the daily or monthly limit is reached", "已达到日或月发送限额"),
-	accountCause("aliyun", "clock", `InvalidTimeStamp.*`, "the node's clock is wrong", "节点时钟不准"),
+	ofMachine(accountCause("aliyun", "clock", `InvalidTimeStamp.*`, "the node's clock is wrong", "节点时钟不准")),
 	accountRefusal("aliyun", "", "", with("code", accountErrors), "", ""),
 	accountRefusal("tencent", "tencent", "", with("class", "account"), "", ""),
+}
+
+func ofMachine(r *rule) *rule {
+	r.ofMachine = true
+	return r
+}
+
+// DependsOnMachine reports whether Alibaba Cloud may refuse only some members with a code. Each
+// machine has its own key, address and clock, and a RAM policy can list addresses.
+func DependsOnMachine(code string) bool {
+	family, _, _ := strings.Cut(code, ".")
+	return slices.ContainsFunc(accountCauses, func(r *rule) bool {
+		codes := r.value.filters[0].pattern
+		return r.ofMachine && (codes.MatchString(code) || codes.MatchString(family))
+	})
 }
 
 func accountCause(provider, next, codes, en, zh string) *rule {

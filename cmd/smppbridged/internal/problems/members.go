@@ -12,6 +12,9 @@ var memberRules = []*rule{
 	memberUnfit("key_missing", "Node {object} cannot load its AccessKey", "节点 {object} 无法获取 AccessKey"),
 	memberUnfit("no_signature", "The AccessKey of node {object} belongs to a cloud account that has none of the policy's signatures",
 		"节点 {object} 的 AccessKey 所属的云账号没有策略中的任何签名"),
+	memberCannotSend("sends_refused", "Alibaba Cloud refuses the sends of node {object}", "阿里云拒绝了节点 {object} 的发送请求"),
+	memberCannotSend("api_unreachable", "Node {object} cannot reach Alibaba Cloud, although another member can",
+		"节点 {object} 无法访问阿里云，而其他成员可以"),
 
 	memberDiffers("callback_secret", "Node {object} has another callback secret than the other members, so it refuses pushed reports",
 		"节点 {object} 的回调密钥与其他成员不同，会拒收推送的状态报告"),
@@ -28,6 +31,12 @@ var memberRules = []*rule{
 func memberUnfit(reason, en, zh string) *rule {
 	return &rule{name: "MemberUnfit", variant: reason, separate: true, kind: adminapi.KindNode, wait: 5 * time.Minute,
 		value: gauge("member_unfit", with("reason", reason)), en: en, zh: zh}
+}
+
+func memberCannotSend(reason, en, zh string) *rule {
+	r := memberUnfit(reason, en, zh)
+	r.next = "MemberUnfit." + reason
+	return r
 }
 
 func memberDiffers(setting, en, zh string) *rule {

@@ -35,6 +35,8 @@ type rule struct {
 	partly *rule
 	// explained is true if even such a warning of the rule "cause" explains this problem.
 	explained bool
+	// ofMachine is true if the provider may refuse only some members for this cause.
+	ofMachine bool
 
 	// The base is optional. For example, shareAbove compares value/base with the limit.
 	value, base measure

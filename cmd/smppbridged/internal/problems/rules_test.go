@@ -121,3 +121,17 @@ func TestTemplateWithdrawnNamesTheListCommand(t *testing.T) {
 		}
 	}
 }
+
+func TestCausesThatDependOnTheMachine(t *testing.T) {
+	for want, codes := range map[bool]string{
+		true: `isp.RAM_PERMISSION_DENY Forbidden NoPermission isv.DENY_IP_RANGE InvalidAccessKeyId.Inactive
+			InvalidSecurityToken.Expired no_credentials SignatureDoesNotMatch InvalidTimeStamp.Expired`,
+		false: `isv.AMOUNT_NOT_ENOUGH isv.OUT_OF_SERVICE isv.DAY_LIMIT_CONTROL isv.ACCOUNT_ABNORMAL InvalidVersion isp.SYSTEM_ERROR too_late`,
+	} {
+		for code := range strings.FieldsSeq(codes) {
+			if got := DependsOnMachine(code); got != want {
+				t.Errorf("DependsOnMachine(%s) = %t, want %t", code, got, want)
+			}
+		}
+	}
+}
