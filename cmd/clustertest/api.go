@@ -34,6 +34,7 @@ type api struct {
 	password string // hash of the ESME accounts' password
 	balancer *balancer
 	gateway  *gateway // see hostile.go
+	clear    *gateway // of the second route
 	done     chan error
 	last     int64 // result of the last call of api.mark
 }
@@ -78,7 +79,7 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 	if a.gateway, err = newGateway(ctx, gatewayPort); err != nil {
 		return nil, err
 	}
-	if _, err := newGateway(ctx, clearPort); err != nil {
+	if a.clear, err = newGateway(ctx, clearPort); err != nil {
 		return nil, err
 	}
 	var list []net.Listener

@@ -65,11 +65,12 @@ func (t *traffic) hostileFleet(home int) (fleet []*esme) {
 type gateway struct {
 	listener *net.TCPListener
 	api      http.Transport
-	closed   sync.RWMutex // locked while new connections must wait
-	delay    atomic.Int64 // of each answer, in ns
-	hostile  atomic.Bool  // whether some requests are repeated
-	refuses  atomic.Bool  // whether some calls get a block page
-	hangsUp  atomic.Bool  // whether each answer closes its connection
+	closed   sync.RWMutex           // locked while new connections must wait
+	delay    atomic.Int64           // of each answer, in ns
+	hostile  atomic.Bool            // whether some requests are repeated
+	refuses  atomic.Bool            // whether some calls get a block page
+	hangsUp  atomic.Bool            // whether each answer closes its connection
+	denied   atomic.Pointer[net.IP] // the address that the RAM policy does not allow, or nil
 	sends    atomic.Int64
 
 	pages, repeats, bySDK atomic.Int64
@@ -117,6 +118,30 @@ func hostilePath(ctx context.Context, r *round) error {
 	return errors.Join(g.delayDials(ctx), pause(ctx, 3*time.Second))
 }
 
+// outsideRAMPolicy denies all calls of the leader, until another node leads and the problems name
+// the old one. The answers are slow, so that the handover meets calls in flight.
+func outsideRAMPolicy(ctx context.Context, r *round, n *node) error {
+	r.beginFault(n)
+	for _, g := range []*gateway{r.cluster.lab.api.gateway, r.cluster.lab.api.clear} {
+		g.denied.Store(&n.ip)
+		defer g.denied.Store(nil)
+		g.delay.Store(int64(300 * time.Millisecond))
+		defer g.delay.Store(0)
+	}
+	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
+	defer cancel()
+	return until(ctx, func() error {
+		if leader := r.cluster.agreed(ctx, nil); leader == nil || leader == n {
+			return fmt.Errorf("%s cannot send, and no other node leads", n.id)
+		}
+		problems, err := n.get(ctx, "/v1/problems")
+		if err == nil && !bytes.Contains(problems, []byte("sends of node "+n.id)) {
+			return fmt.Errorf("no problem names %s", n.id)
+		}
+		return err
+	})
+}
+
 // delayDials fills the listener's queue, so that the kernel drops connection requests for a time.
 func (g *gateway) delayDials(ctx context.Context) error {
 	raw, err := g.listener.SyscallConn()
@@ -162,7 +187,7 @@ func (g *gateway) serve(c *net.TCPConn) {
 			_ = c.SetLinger(0)
 			return
 		}
-		resp, err := g.answer(req)
+		resp, err := g.answer(req, c.RemoteAddr().(*net.TCPAddr).IP)
 		if err != nil {
 			return
 		}
@@ -174,10 +199,13 @@ func (g *gateway) serve(c *net.TCPConn) {
 }
 
 // answer refuses a request, or passes it on once or twice.
-func (g *gateway) answer(req *http.Request) (*http.Response, error) {
+func (g *gateway) answer(req *http.Request, from net.IP) (*http.Response, error) {
 	body, err := io.ReadAll(req.Body)
 	if err != nil {
 		return nil, err
+	}
+	if denied := g.denied.Load(); denied != nil && denied.Equal(from) {
+		return response(http.StatusForbidden, `{"Code":"Forbidden.RAM","RequestId":"1"}`), nil
 	}
 	forward := func() (*http.Response, error) {
 		out := req.Clone(context.Background())
@@ -197,7 +225,7 @@ func (g *gateway) answer(req *http.Request) (*http.Response, error) {
 	case n%4 == 0 && g.refuses.Load():
 		page := "<html>Access denied: " + req.RequestURI + "</html>"
 		status := []int{http.StatusForbidden, http.StatusProxyAuthRequired, http.StatusTooManyRequests}[g.pages.Add(1)%3]
-		return &http.Response{StatusCode: status, ProtoMajor: 1, ProtoMinor: 1, ContentLength: int64(len(page)), Body: io.NopCloser(strings.NewReader(page))}, nil
+		return response(status, page), nil
 	case n%5 == 0 && g.hostile.Load():
 		g.repeats.Add(1)
 		if first, err := forward(); err == nil {
@@ -205,6 +233,10 @@ func (g *gateway) answer(req *http.Request) (*http.Response, error) {
 		}
 	}
 	return forward()
+}
+
+func response(status int, body string) *http.Response {
+	return &http.Response{StatusCode: status, ProtoMajor: 1, ProtoMinor: 1, ContentLength: int64(len(body)), Body: io.NopCloser(strings.NewReader(body))}
 }
 
 // private matches the phone numbers and the texts of hostileFleet, also in a URL.

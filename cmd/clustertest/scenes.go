@@ -50,6 +50,7 @@ func scenes() []scene {
 		{name: "unsound API, kill leader", core: true, nodes: 1, play: unsoundAPI},
 		{name: "mix", core: true, nodes: 1, quiet: true, mixed: true, play: mix},
 		{name: "hostile path", core: true, nodes: 1, quiet: true, hostile: true, play: hostilePath},
+		{name: "leader outside RAM policy", core: true, nodes: 3, quiet: true, hostile: true, play: onLeader(outsideRAMPolicy)},
 		{name: "rolling restart", core: true, nodes: 1, quiet: true, play: rollingRestart},
 		{name: "rolling upgrade", core: true, nodes: 1, upgrade: true, play: rollingUpgrade},
 		{name: "upgrade with drain", core: true, nodes: 3, drains: true, play: drainedUpgrade},
