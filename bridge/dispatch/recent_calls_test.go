@@ -55,7 +55,7 @@ func TestStuckMessages(t *testing.T) {
 		{name: "messages wait behind the circuit", want: true, play: func(r *refusingRig) {
 			r.fail(noConnection, callsOn("a1"))
 			r.accept("apart", "知hello", 10)
-			pass(time.Second)
+			pass(atOnce) // The test ends before the first probe.
 			r.wantOpen("a1", true)
 			r.accept("main", "知hello", 1)
 		}},
