@@ -34,7 +34,7 @@ func warnOfTwoVoters(cmd *cobra.Command, members int) {
 	}
 }
 
-// warnOfOddMembers names each member whose key cannot send, whose settings differ, or that lacks a link.
+// warnOfOddMembers names each member that cannot send, whose settings differ, or that lacks a link.
 func warnOfOddMembers(cmd *cobra.Command, node adminapi.Client) {
 	words := terminalLanguage(cmd)
 	for _, p := range knownProblems(cmd.Context(), node) {
