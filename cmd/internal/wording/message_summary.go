@@ -119,7 +119,7 @@ func (s *Summary) explainDelay(l *Language, m journal.Record, now time.Time, cau
 	}
 	longest := slices.MaxFunc(spans, func(a, b Span) int { return cmp.Compare(a.Length, b.Length) })
 	cause := longest.Place
-	if cause != placeBridge && DeliveryTime(m) <= LateDelivery {
+	if cause == placeReport || cause != placeBridge && DeliveryTime(m) <= LateDelivery {
 		return
 	}
 	switch {

@@ -10,6 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/store"
 	"smppbridge/store/journal"
 )
 
@@ -49,6 +50,34 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 	v := newSearchView(r, journal.Page{Missing: []journal.Gap{{From: at, Until: r.now}}}, journal.Page{})
 	if !strings.Contains(v.Heading, "missing") || !strings.Contains(fmt.Sprint(v.Notes), "10:02:11 to 01-05 10:02:16") {
 		t.Errorf("heading = %q, notes = %q; want them to name the period that is missing from the journal", v.Heading, v.Notes)
+	}
+}
+
+// A node that polls learns a result long after the carrier has given it.
+func TestWaitForTheReportIsNotTheCarriers(t *testing.T) {
+	at := time.Date(2026, 1, 5, 10, 2, 11, 0, configs.ChinaTime)
+	for _, c := range []struct {
+		state, ended string
+		seconds      float64
+		want         string
+	}{
+		{"sent", "", 0, "{report 38s}"},
+		{"failed", "60000 ended failed 101 X 5000", 0, "{carrier 3s} {report 55s}"},
+		{"failed", "60000 ended failed 101 X 1000", 0, "{report 58s}"},
+		{"unknown", "60000 ended unknown 118 - 60000", 0, "{report 58s}"},
+		{"delivered", "60000 ended delivered 000 X 5000", 5, "{carrier 3s}"},
+		{"delivered", "60000 ended delivered 000 X 60000", 60, "{report 58s}"},
+	} {
+		m := journal.Record{AcceptedAt: at, State: c.state, Seconds: c.seconds,
+			Steps: journal.ParseSteps(at.UnixMilli(), "1000 call\n2000 answer accepted\n"+c.ended)}
+		m.EndedAt = wording.LastStepAt(m, store.StepEnded)
+		now := at.Add(40 * time.Second)
+		if got, want := fmt.Sprint(wording.Spans(m, now)), "[{bridge 1s} {provider 1s} "+c.want+"]"; got != want {
+			t.Errorf("%+v: spans = %s, want %s", c, got, want)
+		}
+		if got := english.Summarize(m, adminapi.Message{}, now).Details; len(got) > 0 {
+			t.Errorf("%+v: details = %q, want no cause of a delay", c, got)
+		}
 	}
 }
 

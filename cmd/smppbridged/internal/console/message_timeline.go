@@ -12,7 +12,7 @@ import (
 
 const spansWidth = 1000 // the width of the SVG viewBox in message.html
 
-// A timeSpan is the time that a message spent in the bridge, at the provider or at the carrier.
+// A timeSpan is the time that a message spent in one place; see wording.Span.
 type timeSpan struct {
 	Place, Class, Text string
 	X, Width           int
@@ -38,7 +38,7 @@ func timeSpans(r *request, m journal.Record) (bar []timeSpan) {
 		total += s.Length
 	}
 	scale := func(d time.Duration) int { return int(spansWidth * d.Seconds() / total.Seconds()) }
-	class := map[string]string{"bridge": "f-b", "provider": "f-o", "carrier": "f-d"}
+	class := map[string]string{"bridge": "f-b", "provider": "f-o", "carrier": "f-d", "report": "f-r"}
 	if len(spans) > 0 && lateUntil(m, r.now).Sub(m.AcceptedAt) > wording.LateDelivery {
 		class[slices.MaxFunc(spans, func(a, b wording.Span) int { return cmp.Compare(a.Length, b.Length) }).Place] = "f-u"
 	}
