@@ -57,21 +57,30 @@ func (c *queueClient) receive(ctx context.Context, keys Keys) ([]queueMessage, e
 func (c *queueClient) receiveWithin(ctx context.Context, keys Keys, wait time.Duration) ([]queueMessage, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait+mnsTimeout)
 	defer cancel()
+	list, err := c.get(ctx, keys, "numOfMessages="+strconv.Itoa(mnsMaxBatch)+"&waitseconds="+strconv.Itoa(int(wait.Seconds())))
+	if err != nil {
+		return nil, fmt.Errorf("receive: %w", err)
+	}
+	return list, nil
+}
+
+// get receives messages or looks at them, as the query says. An empty queue is not an error.
+func (c *queueClient) get(ctx context.Context, keys Keys, query string) ([]queueMessage, error) {
 	target := *c.url
-	target.RawQuery = "numOfMessages=" + strconv.Itoa(mnsMaxBatch) + "&waitseconds=" + strconv.Itoa(int(wait.Seconds()))
+	target.RawQuery = query
 	body, err := c.do(ctx, http.MethodGet, &target, nil, keys)
 	if ref := new(refusal); errors.As(err, &ref) && ref.code == mnsEmpty {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("receive: %w", err)
+		return nil, err
 	}
 	var list struct {
 		XMLName  xml.Name       `xml:"Messages"`
 		Messages []queueMessage `xml:"Message"`
 	}
 	if err := xml.Unmarshal(body, &list); err != nil || len(list.Messages) > mnsMaxBatch {
-		return nil, errors.New("receive: the answer cannot be read")
+		return nil, errors.New("the answer cannot be read")
 	}
 	return list.Messages, nil
 }

@@ -1,9 +1,9 @@
 package aliyun
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
@@ -15,18 +15,32 @@ const mnsNoQueue = "QueueNotExist"
 
 // TryQueue checks that the AccessKey gets the credentials of the queues that cfg names, and that
 // these queues exist. It takes no message from them, so it does not disturb a node.
+//
+// A key may be allowed to receive messages, but not to look at them. So if only such a look has
+// failed, the error has the method OnlyLook.
 func (c *Client) TryQueue(ctx context.Context, cfg Queue) error {
 	readers, err := c.queueReaders(cfg)
 	if err != nil {
 		return err
 	}
+	var failedLook error
 	for _, r := range readers {
-		if err := r.try(ctx); err != nil {
+		err := r.try(ctx)
+		if _, onlyLook := err.(lookError); err != nil && !onlyLook {
 			return err
 		}
+		failedLook = cmp.Or(failedLook, err)
 	}
-	return nil
+	return failedLook
 }
+
+// A lookError is the failure of a look into a queue that may exist.
+type lookError struct{ error }
+
+func (e lookError) Unwrap() error { return e.error }
+
+// OnlyLook marks the error for the callers of TryQueue.
+func (lookError) OnlyLook() {}
 
 // FindReport searches the queue cfg.Reports for a delivery report. It returns nil if none matches
 // among the first 320 messages, or within about 10 s. It deletes nothing, but each message that it
@@ -84,13 +98,14 @@ func (r *queueReader) try(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, mnsTimeout)
 	defer cancel()
-	target := *r.client.url
-	target.RawQuery = "numOfMessages=1&peekonly=true"
-	// Other errors prove nothing: the credentials may allow a node to receive, but not to peek.
-	if _, err := r.client.do(ctx, http.MethodGet, &target, nil, keys); AnsweredCode(err) == mnsNoQueue {
-		return fmt.Errorf("PeekMessage: %w", err)
+	if _, err = r.client.get(ctx, keys, "numOfMessages=1&peekonly=true"); err == nil {
+		return nil
 	}
-	return nil
+	err = fmt.Errorf("PeekMessage: %w", err)
+	if AnsweredCode(err) == mnsNoQueue {
+		return err
+	}
+	return lookError{err}
 }
 
 func (r *queueReader) closeConnections() {

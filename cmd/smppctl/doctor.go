@@ -31,8 +31,9 @@ the command looks for the service's secrets beside FILE. Use sudo for access to 
 The command exits with 1 if a check fails. Warnings do not change the exit code.
 
 With --send PHONE, the command instead tries what the bridge assumes about Alibaba Cloud. It asks
-first, sends at most three real SMS, and takes about two minutes. It exits with 1 if an assumption
-is refuted. It writes ` + transcriptFile + `, without private data, and uploads nothing.`
+first, sends at most three real SMS, and takes about two minutes. It ends with whether the first SMS
+was delivered, and exits with 1 if that SMS failed or an assumption is refuted. It writes
+` + transcriptFile + `, without private data, and uploads nothing.`
 
 func newDoctor() *cobra.Command {
 	var flags doctor.Options

@@ -280,14 +280,14 @@ func (s *sendTrial) print(results []assumptions.Result) error {
 	for _, r := range results {
 		line := trialLine{Assumption: r.Assumption, Verdict: r.Verdict, Text: s.text("assume." + r.Assumption)}
 		if r.Why != "" {
-			line.Text = s.text("trial.because", line.Text, s.text("why."+r.Why, r.Detail))
+			line.Text = s.text("trial.because", line.Text, s.reason(r))
 		}
 		var advice []string
 		if r.Verdict == assumptions.Refuted {
 			advice = append(advice, s.text("follows."+r.Assumption))
 		}
-		if r.Cure != "" {
-			advice = append(advice, s.text(r.Cure))
+		if cure := s.cure(r); cure != "" {
+			advice = append(advice, cure)
 		}
 		line.Advice = strings.Join(advice, " ")
 		lines = append(lines, line)
@@ -305,13 +305,44 @@ func (s *sendTrial) print(results []assumptions.Result) error {
 	return table.Flush()
 }
 
-// summary returns an error if an assumption is refuted, or if no SMS could be sent.
-func (s *sendTrial) summary(results []assumptions.Result) error {
+func (s *sendTrial) reason(r assumptions.Result) string {
+	return s.text("why."+r.Why, r.Detail, wordsOf(s.cmd).ErrClause(r.Err), r.BizID)
+}
+
+func (s *sendTrial) cure(r assumptions.Result) string {
 	switch {
-	case slices.ContainsFunc(results, func(r assumptions.Result) bool { return r.Verdict == assumptions.Refuted }):
-		return s.fail("refuted")
-	case results[0].Verdict != assumptions.Holds && results[0].Why != "limit":
-		return s.fail("unsent")
+	case r.Cure != "":
+		return s.text(r.Cure)
+	case r.Err != "":
+		return wordsOf(s.cmd).TestCure(r.Err)
 	}
+	return ""
+}
+
+// summary says whether the first SMS was delivered. That sentence is an error if an assumption is
+// refuted, or if no SMS could be sent for another reason than the limit per phone.
+func (s *sendTrial) summary(results []assumptions.Result) error {
+	send, delivery := results[0], results[len(results)-1]
+	var outcome string
+	switch {
+	case delivery.Verdict == assumptions.Holds:
+		outcome = s.text("trial.delivered")
+	case delivery.Verdict == assumptions.Refuted:
+		outcome = s.text("trial.undelivered", s.reason(delivery), s.cure(delivery))
+	case send.Verdict == assumptions.Holds, send.Why == "no_answer":
+		outcome = s.text("trial.unconfirmed")
+	default:
+		outcome = s.text("trial.unsent")
+	}
+	isRefuted := func(r assumptions.Result) bool { return r.Verdict == assumptions.Refuted }
+	switch {
+	case slices.ContainsFunc(results[:len(results)-1], isRefuted):
+		return s.fail("both", s.text("trial.refuted"), outcome)
+	case send.Verdict != assumptions.Holds && send.Why != "limit":
+		return s.fail("both", s.text("trial.untried"), outcome)
+	case isRefuted(delivery):
+		return errors.New(outcome)
+	}
+	s.cmd.PrintErrln(s.text("trial.result", outcome))
 	return nil
 }

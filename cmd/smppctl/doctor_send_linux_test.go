@@ -75,8 +75,37 @@ func TestDoctorSendAsksFirst(t *testing.T) {
 	}
 	must(s.print(results))
 	wantParts(t, strings.Join(strings.Fields(printed.String()), " "), "holds the key may send by SendSms refuted Query", "(no row after 300 s) ->", "on_uncertain: report", "not tried its row")
-	if s.summary(results) == nil || s.summary(results[:1]) != nil {
-		t.Error("only a refuted assumption must be an error")
+}
+
+func TestDoctorSendEndsWithTheDelivery(t *testing.T) {
+	type result = assumptions.Result
+	holds, open := result{Verdict: assumptions.Holds}, result{Verdict: assumptions.NotTried, Why: "depends"}
+	refuted := result{Verdict: assumptions.Refuted}
+	failed := func(code, err string) result {
+		return result{Verdict: assumptions.Refuted, Why: "reported", Detail: code, Err: err, BizID: "17^0"}
+	}
+	for _, c := range []struct {
+		send, other, delivery result
+		fails                 bool
+		want                  string
+	}{
+		{holds, holds, holds, false, "Result: the first SMS was delivered."},
+		{holds, refuted, holds, true, "refuted; the first SMS was delivered"},
+		{holds, holds, open, false, "unknown whether"},
+		{holds, holds, failed("PORT_NOT_REGISTERED", "111"), true,
+			"not delivered (PORT_NOT_REGISTERED: the signature is not registered with the carrier; BizId 17^0). Submit the registration"},
+		{holds, holds, failed("MOBILE_NOT_ON_SERVICE", "101"), true, "Send a test to another phone."},
+		{result{Verdict: assumptions.NotTried, Why: "limit"}, open, open, false, "not accepted"},
+		{result{Verdict: assumptions.NotTried, Why: "bad_message"}, open, open, true, "not tried; the first SMS was not accepted"},
+		{result{Verdict: assumptions.NotTried, Why: "no_answer"}, open, open, true, "not tried; it is unknown whether"},
+	} {
+		cmd := newDoctor()
+		var printed strings.Builder
+		cmd.SetErr(&printed)
+		err := (&sendTrial{prompter: newPrompter(cmd)}).summary([]result{c.send, c.other, c.delivery})
+		if got := fmt.Sprint(printed.String(), err); (err != nil) != c.fails || !strings.Contains(got, c.want) {
+			t.Errorf("%+v: summary = %s", c, got)
+		}
 	}
 }
 

@@ -113,7 +113,11 @@ func (s *firstSetup) tryQueues(keys aliyun.Keys, p *configs.Policy) {
 	for i := range p.Queues {
 		ctx, cancel := context.WithTimeout(s.cmd.Context(), 30*time.Second)
 		if err := doctor.TryQueue(ctx, &p.Queues[i], fixedKeys(keys)); err != nil {
-			s.say("queue_fails", p.Queues[i].Reports, doctor.Describe(err), translate(s.cmd, doctor.QueueCure(err)))
+			warning := "queue_fails"
+			if doctor.IsOnlyLook(err) {
+				warning = "queue_doubt"
+			}
+			s.say(warning, p.Queues[i].Reports, doctor.Describe(err), translate(s.cmd, doctor.QueueCure(err)))
 		}
 		cancel()
 	}

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs"
 )
 
@@ -141,5 +143,49 @@ func TestInitAndDoctorTryTheQueue(t *testing.T) {
 		if n := sim.Queues()[shopQueue].Received; n != 0 {
 			t.Errorf("%d messages were taken from the queue", n)
 		}
+	}
+}
+
+func TestFailedLookHidesNoMissingQueue(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case strings.Contains(r.URL.Path, "SmsReport"):
+			http.Error(w, "<Error><Code>AccessDenied</Code></Error>", http.StatusForbidden)
+		case strings.Contains(r.URL.Path, "SmsUp"):
+			http.Error(w, "<Error><Code>QueueNotExist</Code></Error>", http.StatusNotFound)
+		default:
+			fmt.Fprint(w, `{"Code":"OK","MessageTokenDTO":{"AccessKeyId":"STS.a","AccessKeySecret":"b","SecurityToken":"c",
+				"CreateTime":"2099-01-01 00:00:00","ExpireTime":"2099-01-01 01:00:00"}}`)
+		}
+	}))
+	defer server.Close()
+	keys, err := aliyun.Static("id", "secret", "")
+	must(err)
+	addr := server.Listener.Addr().String()
+	q := configs.Queue{Name: "main", Endpoint: addr, TokenEndpoint: addr, Plain: true, Reports: shopQueue, Incoming: "Alicom-Queue-1-SmsUp"}
+	if err := doctor.TryQueue(t.Context(), &q, keys); doctor.IsOnlyLook(err) || aliyun.AnsweredCode(err) != "QueueNotExist" {
+		t.Errorf("error = %v, want that of the missing queue", err)
+	}
+}
+
+// The key may be allowed to receive nevertheless.
+func TestInitAndDoctorOnlyWarnOfAFailedLook(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		status     int
+		body, want string
+	}{
+		{403, "<Error><Code>AccessDeniedByRamPolicy</Code></Error>", "smppctl problems says so"},
+		{503, "<Error><Code>ServiceUnavailable</Code></Error>", "Try again later"},
+		{200, "<html>Log in</html>", "Check the firewall"},
+	} {
+		out, dir, err := initAgainst(t, oldShop(), func(w http.ResponseWriter, r *http.Request) bool {
+			return r.Method == http.MethodGet && answering("", c.status, c.body)(w, r)
+		}, "--queue", shopQueue)
+		must(err)
+		wantParts(t, out, "a look into the queue", c.want)
+		out, _ = runCommand(t, "", "doctor", "--timeout", "1m", "--json", dir+"/smppbridged.yaml")
+		wantParts(t, out, `"queue","result":"warn"`, c.want)
 	}
 }

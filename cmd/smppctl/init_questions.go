@@ -143,9 +143,7 @@ func (s *firstSetup) sayLaterSteps(folder *setup.Folder) {
 	if node.CMPP.Listen != "" {
 		s.say("cmpp", nodefiles.ReachableAddr(node.CMPP.Listen))
 	}
-	if !node.Journal.Texts {
-		s.say("texts", folder.Path(setup.ConfigFile))
-	}
+	s.say("texts", shellWord(s.systemID))
 }
 
 // sshTarget returns the arguments with which the user has logged in to this machine, as far as they are known.

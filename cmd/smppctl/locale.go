@@ -105,10 +105,14 @@ func languageOf(cmd *cobra.Command) string {
 
 // translate returns a text from cmd/internal/wording/words in the language of the command.
 func translate(cmd *cobra.Command, key string, args ...any) string {
+	return wordsOf(cmd).Text(key, args...)
+}
+
+func wordsOf(cmd *cobra.Command) *wording.Language {
 	words, err := wording.For(languageOf(cmd))
 	if err != nil { // The command itself reports an unknown language.
 		words, err = wording.For(english)
 		must(err)
 	}
-	return words.Text(key, args...)
+	return words
 }

@@ -86,6 +86,14 @@ func (a advice) forTest() advice {
 	return a
 }
 
+// TestCure says what to do after a test message has failed with the error code of a receipt.
+func (l *Language) TestCure(err string) string {
+	if err == errUnregistered {
+		return l.Text("next.SignatureUnregistered")
+	}
+	return l.Text("staff." + findAdvice(failureAdvice, err).forTest().staff)
+}
+
 func (a advice) covers(cause string) bool { return slices.Contains(strings.Fields(a.causes), cause) }
 
 // findAdvice returns the first row that covers one of the causes. The default is the last row.

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	errOptedOut = "107"
-	errExpired  = "117"
+	errOptedOut     = "107"
+	errUnregistered = "111"
+	errExpired      = "117"
 )
 
 // ErrCodes returns the built-in error codes, in any order.

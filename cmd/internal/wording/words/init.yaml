@@ -19,6 +19,7 @@ init.would_write: ["Dry run: nothing was written. The command would write {1} in
 init.left_out: ["Templates that cannot be used as they are: {1} ({2}). They are left out; policy.yaml has them as comments, with the reason.", "有 {1} 个模板无法直接使用（{2}），已跳过，并连同原因作为注释写入 policy.yaml。"]
 init.details_incomplete: ["Warning: a query for sent messages got an incomplete answer ({1}). If that lasts, receipts need a queue or pushes, and messages with a lost answer end as UNKNOWN.", "警告：查询发送记录时收到的应答不完整（{1}）。如果一直如此，回执只能依靠队列或推送，应答丢失的短信会以 UNKNOWN 结束。"]
 init.queue_fails: ["Warning: the queue {1} cannot be read: {2}\n{3}", "警告：无法读取队列 {1}：{2}\n{3}"]
+init.queue_doubt: ["Warning: a look into the queue {1} failed: {2}\n{3}", "警告：查看队列 {1} 未成功：{2}\n{3}"]
 init.client: ["Your client binds to {1} as {2}, password {3} (shown only now).", "客户端连接 {1}，账号 {2}，密码 {3} （只显示这一次）。"]
 init.no_queue: ["Without a queue, a receipt takes 10 s or more. The queue needs no public address and no certificate.", "不使用队列时，回执至少需要 10 秒。队列不需要公网地址，也不需要证书。"]
 init.start: ["Start:  {1}", "启动：  {1}"]
@@ -29,7 +30,7 @@ init.client_own: ["Your client binds to {1} as {2}, with its existing password."
 init.ssh: ["To open the console on your own computer, run this there first:  {1}", "如需在自己的电脑上打开控制台，请先在该电脑上运行：  {1}"]
 init.api: ["The HTTP API listens on {1}. Callers on other machines need api.tls in {2}.", "HTTP 接口监听 {1}。如需供其他机器调用，请在 {2} 中设置 api.tls。"]
 init.cmpp: ["CMPP listens on {1}. Add its account with: smppctl account add NAME --protocol cmpp", "CMPP 监听 {1}。添加账号：smppctl account add 账号 --protocol cmpp"]
-init.texts: ["Texts are not kept, so old messages cannot be resent. To keep them, codes included, add this line to {1}:  journal: {texts: true}", "默认不保存短信内容，因此无法重发较早的短信。如需保存（含验证码），请在 {1} 中加一行：  journal: {texts: true}"]
+init.texts: ["Texts are not kept, so failed messages cannot be resent. To keep them for 72 hours, codes included, run this once the node is up:  smppctl account set {1} keep_texts=true", "默认不保存短信内容，因此无法重发失败的短信。如需保存 72 小时（含验证码），请在节点启动后运行：  smppctl account set {1} keep_texts=true"]
 
 init.try: ["To check in two minutes, with at most three SMS, that your cloud account behaves as the bridge assumes:\n  {1}", "建议花两分钟验证云账号的实际行为是否符合网关的假设（最多发送 3 条短信，PHONE 换成您的手机号）：\n  {1}"]
 init.join.token: ["Token from smppctl cluster add (not shown)", "请粘贴 smppctl cluster add 给出的令牌（不回显）"]

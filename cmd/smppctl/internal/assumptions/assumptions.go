@@ -39,11 +39,12 @@ const (
 	registration = "registration"
 	statistics   = "statistics"
 	staysOpen    = "idle"
+	isDelivered  = "delivered"
 )
 
-// all lists the assumptions in the order of the output.
+// all lists the assumptions in the order of the output. Callers rely on the first and the last.
 var all = [...]string{maySend, isListed, hasOutID, getsFinal, batchIsClear, batchOutID, nonceIsKept,
-	queueOpens, reportOutID, templateList, signList, registration, statistics, staysOpen}
+	queueOpens, reportOutID, templateList, signList, registration, statistics, staysOpen, isDelivered}
 
 // A Verdict says what a run has shown about an assumption.
 type Verdict string
@@ -62,6 +63,9 @@ type Result struct {
 	Why        string // a key of words/doctor.yaml without "why.", or ""
 	Detail     string // the argument of that key
 	Cure       string // the key of the advice for a refusal, or ""
+	// Err and BizID are set if the SMS has a result other than a delivery. Err is the error code
+	// of a receipt, and Detail is then Alibaba Cloud's code.
+	Err, BizID string
 }
 
 // Options describe the account and the message.

@@ -34,6 +34,7 @@ const (
 	secret    = "PrivateSecret"
 	accountID = "1234567890123456"
 	queue     = "Alicom-Queue-" + accountID + "-SmsReport"
+	replies   = "Alicom-Queue-" + accountID + "-SmsUp"
 )
 
 // A world is a simulated account, and what a run must find there.
@@ -43,6 +44,7 @@ type world struct {
 	options func(*Options)
 	// rewrite replaces a pattern in the answers to an action: action, pattern, replacement.
 	rewrite []string
+	denies  string                                   // a queue denies the requests whose URL has this text
 	between func(step string, sim *aliyunsim.Server) // called before each step
 
 	refuted, notTried string // all other assumptions must hold
@@ -73,12 +75,14 @@ func unlisted(d time.Duration) aliyunsim.Fault {
 	return aliyunsim.Fault{Kind: aliyunsim.FaultReportUnlisted, DelayMS: int(d.Milliseconds())}
 }
 
+func nodeReads(o *Options) { o.NodeReads = true }
+
 func useCode(o *Options) { o.Template, o.IsCode = code, true }
 
 const (
 	denied    = "isp.RAM_PERMISSION_DENY"
 	needsRow  = "out_id final batch batch_out_id nonce"
-	needsSend = "listed report_out_id statistics " + needsRow
+	needsSend = "listed report_out_id statistics delivered " + needsRow
 )
 
 var worlds = []world{
@@ -90,7 +94,13 @@ var worlds = []world{
 	{name: "all rows are slow", sim: func(c *aliyunsim.Config) { c.Partial, c.DetailLag = true, 40*time.Second }, sms: 2},
 	{name: "connections are closed", sim: func(c *aliyunsim.Config) { c.IdleTimeout = 5 * time.Second }, sms: 2, why: "idle_closed"},
 	{name: "connections stay", sim: func(c *aliyunsim.Config) { c.ForgetAfter = -1 }, sms: 2, why: "idle_open"},
-	{name: "the carrier fails", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportFail, Code: "MK:0001"}), sms: 2},
+	{name: "the carrier fails", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportFail, Code: "MK:0001"}), refuted: "delivered", sms: 2, why: "reported"},
+	{name: "the carrier has no result", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportFail, Code: "MC:0001"}), notTried: "delivered", sms: 2},
+	{name: "only the row has the result", options: nodeReads, rewrite: []string{"QuerySendDetails", `,"OutId":"[^"]*"`, ""},
+		refuted: "out_id", notTried: "batch_out_id report_out_id", sms: 1},
+	{name: "the report contradicts the row", rewrite: []string{"QuerySendDetails", `"SendStatus":3`, `"SendStatus":2`}, refuted: "delivered", sms: 2},
+	{name: "the result is late", sim: func(c *aliyunsim.Config) { c.Reports.Delay = 70 * time.Second }, options: nodeReads,
+		refuted: "final", notTried: "report_out_id", sms: 2},
 	{name: "lists without TotalCount", rewrite: []string{"List", `"TotalCount":\d+,`, ""}, sms: 2},
 
 	{name: "may not send", sim: refuse("SendSms", denied), refuted: "send", notTried: needsSend},
@@ -103,7 +113,7 @@ var worlds = []world{
 	{name: "rows have changed OutIds", sim: partial, rewrite: []string{"QuerySendDetails", `"doctor`, `"`}, refuted: "out_id", notTried: "batch_out_id", sms: 2},
 	{name: "no OutIds at all", sim: func(c *aliyunsim.Config) { c.Partial, c.NoOutIDs = true, true },
 		refuted: "out_id report_out_id", notTried: "batch_out_id", sms: 2, file: "simulator_no_out_ids.jsonl"},
-	{name: "no result", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone}), refuted: "final", notTried: "report_out_id", sms: 2},
+	{name: "no result", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone}), refuted: "final", notTried: "report_out_id delivered", sms: 2},
 	{name: "may not send batches", sim: refuse("SendBatchSms", denied), refuted: "batch", notTried: "batch_out_id", sms: 1},
 	{name: "no batch is valid", sim: refuse("SendBatchSms", "isv.INVALID_JSON_PARAM"), refuted: "batch", notTried: "batch_out_id", sms: 1},
 	{name: "a batch's row is late", sim: partial, between: faultAt(stepBatch, unlisted(10*time.Second)), refuted: "batch", sms: 2},
@@ -123,6 +133,13 @@ var worlds = []world{
 	{name: "the token's signature is refused", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Action: "QueryTokenForMnsQueue", Code: "SignatureDoesNotMatch"}),
 		refuted: "queue", notTried: "report_out_id", sms: 2},
 	{name: "the queue refuses the token", rewrite: []string{"QueryTokenForMnsQueue", "secret-", ""}, refuted: "queue", notTried: "report_out_id", sms: 2},
+	{name: "it does so beside a node", rewrite: []string{"QueryTokenForMnsQueue", "secret-", ""}, options: nodeReads,
+		refuted: "queue", notTried: "report_out_id", sms: 2},
+	{name: "the queue denies all", denies: "/queues/", refuted: "queue", notTried: "report_out_id", sms: 2},
+	{name: "it denies a look", denies: "peekonly", sms: 2},
+	{name: "it denies a look beside a node", denies: "peekonly", options: nodeReads, notTried: "queue report_out_id", sms: 2, why: "only_look"},
+	{name: "the queue of replies denies a look", denies: replies + "/", options: func(o *Options) { o.Queue.Incoming = replies },
+		notTried: "queue report_out_id", sms: 2, why: "only_look"},
 	{name: "reports lack out_id", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNoOutID}), refuted: "report_out_id", sms: 2},
 	{name: "templates lack texts", rewrite: []string{"TemplateList", "TemplateContent", "Text"}, refuted: "templates", sms: 2},
 	{name: "templates have new states", rewrite: []string{"TemplateList", "AUDIT_STATE_PASS", "APPROVED"}, refuted: "templates", sms: 2},
@@ -142,7 +159,7 @@ var worlds = []world{
 	{name: "the answer is lost", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: true}), notTried: "send listed " + needsRow, sms: 1},
 	{name: "a list fails for now", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultHTML502, Action: "QuerySmsTemplateList"}), notTried: "templates signatures", sms: 2},
 	{name: "statistics are throttled", sim: fault(aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Action: "QuerySendStatistics"}), notTried: "statistics", sms: 2},
-	{name: "a node reads the queue", options: func(o *Options) { o.NodeReads = true }, notTried: "report_out_id", sms: 2},
+	{name: "a node reads the queue", options: nodeReads, notTried: "report_out_id", sms: 2},
 	{name: "no queue", options: func(o *Options) { o.Queue = nil }, notTried: "queue report_out_id", sms: 2},
 }
 
@@ -177,7 +194,7 @@ func (r *run) tryAt(ctx context.Context, t *testing.T, ln *smpptest.Listener) ([
 // play makes a run in w. The caller must be in a bubble of fake time.
 func (w world) play(ctx context.Context, t *testing.T) ([]Result, []byte, *aliyunsim.Server) {
 	cfg := aliyunsim.Config{Reports: aliyunsim.ReportConfig{Delay: 3 * time.Second}, Accounts: []aliyunsim.Account{{
-		Name: accountID, Keys: []aliyunsim.Key{{ID: keyID, Secret: secret}}, Signs: []aliyunsim.Sign{{Name: sign}}, ReportQueue: queue,
+		Name: accountID, Keys: []aliyunsim.Key{{ID: keyID, Secret: secret}}, Signs: []aliyunsim.Sign{{Name: sign}}, ReportQueue: queue, UpQueue: replies,
 		Templates: []aliyunsim.Template{
 			{Code: code, Name: "登录", Content: "您的验证码是${code}。", Type: aliyunsim.TypeCode},
 			{Code: notice, Name: "发货", Content: "您的订单${code}已发货。", Type: aliyunsim.TypeNotice},
@@ -208,6 +225,15 @@ func (w world) play(ctx context.Context, t *testing.T) ([]Result, []byte, *aliyu
 			_, _ = out.Write([]byte(body))
 		})
 	}
+	if w.denies != "" {
+		ln = serve(t, func(out http.ResponseWriter, r *http.Request) {
+			if strings.Contains(r.URL.String(), w.denies) {
+				http.Error(out, "<Error><Code>AccessDeniedByRamPolicy</Code></Error>", http.StatusForbidden)
+				return
+			}
+			sim.Handler().ServeHTTP(out, r)
+		})
+	}
 	o := testOptions()
 	if w.options != nil {
 		w.options(&o)
@@ -226,13 +252,17 @@ func TestEachAssumption(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				began := time.Now()
 				results, transcript, sim := w.play(t.Context(), t)
+				o := testOptions()
+				if w.options != nil {
+					w.options(&o)
+				}
 				w.check(t, results)
 				checkPrivacy(t, transcript)
 				recorded = transcript
 				if got := len(sim.Ledger()); got != w.sms {
 					t.Errorf("%d SMS, want %d", got, w.sms)
 				}
-				if q := sim.Queues()[queue]; q.Deleted > 0 || q.Received > 0 && w.name == "a node reads the queue" {
+				if q := sim.Queues()[queue]; q.Deleted > 0 || q.Received > 0 && o.NodeReads {
 					t.Errorf("the queue was disturbed: %+v", q)
 				}
 				if took := time.Since(began); took > 2*time.Minute && w.name != "all rows are slow" {
@@ -286,7 +316,7 @@ func TestInterruptedRunSendsNoMore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second) // while the batch is watched
 		defer cancel()
-		w := world{notTried: strings.Join(all[4:], " "), why: "interrupted"}
+		w := world{notTried: strings.Join(all[4:len(all)-1], " "), why: "interrupted"}
 		results, transcript, sim := w.play(ctx, t)
 		w.check(t, results)
 		if len(sim.Ledger()) != 1 || !bytes.Contains(transcript, []byte("SendBatchSms")) {

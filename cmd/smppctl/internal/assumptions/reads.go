@@ -22,20 +22,12 @@ func (r *run) readQueue(ctx context.Context) {
 		r.judge(reportOutID, NotTried, "no_queue", "")
 		return
 	}
-	var report *provider.IncomingReport
-	err := r.client.TryQueue(ctx, *r.Queue)
-	if err == nil && !r.NodeReads {
-		report, err = r.client.FindReport(ctx, *r.Queue, func(got provider.IncomingReport) bool {
-			return got.OutID == r.outIDs[single] || got.BizID != "" && got.BizID == r.bizID
-		})
+	report, err := r.tryQueues(ctx)
+	if report != nil {
+		r.judgeDelivery(report.Ending, report.Err, report.Code)
 	}
 	if err != nil {
-		r.judgeFailure(queueOpens, err)
-		result := r.results[queueOpens]
-		if result.Cure = doctor.QueueCure(err); result.Cure == "cure.wrong_secret" && r.holds(maySend) {
-			result.Cure = "" // The same secret has just signed an SMS.
-		}
-		r.results[queueOpens] = result
+		r.judgeQueueFailure(err)
 		return
 	}
 	r.judge(queueOpens, Holds, "", "")
@@ -47,6 +39,38 @@ func (r *run) readQueue(ctx context.Context) {
 	case r.holds(getsFinal):
 		r.judge(reportOutID, NotTried, "no_report", "")
 	}
+}
+
+// tryQueues looks into the queues. If no node reads the reports, it also receives them to find the
+// first SMS's. That outweighs a failed look.
+func (r *run) tryQueues(ctx context.Context) (report *provider.IncomingReport, err error) {
+	reports, incoming := *r.Queue, *r.Queue
+	reports.Incoming, incoming.Reports = "", ""
+	err = r.client.TryQueue(ctx, reports)
+	if !r.NodeReads && (err == nil || doctor.IsOnlyLook(err)) {
+		report, err = r.client.FindReport(ctx, reports, func(got provider.IncomingReport) bool {
+			return got.OutID == r.outIDs[single] || got.BizID != "" && got.BizID == r.bizID
+		})
+	}
+	if err == nil && incoming.Incoming != "" {
+		err = r.client.TryQueue(ctx, incoming)
+	}
+	return report, err
+}
+
+// tokenRefusals lists the codes with which a queue refuses a request, whatever it asks for.
+var tokenRefusals = [...]string{"SignatureDoesNotMatch", "InvalidAccessKeyId", "InvalidSecurityToken", "InvalidAuthorizationHeader", "TimeExpired"}
+
+func (r *run) judgeQueueFailure(err error) {
+	r.judgeFailure(queueOpens, err)
+	result := r.results[queueOpens]
+	if result.Cure = doctor.QueueCure(err); result.Cure == "cure.wrong_secret" && r.holds(maySend) {
+		result.Cure = "" // The same secret has just signed an SMS.
+	}
+	if doctor.IsOnlyLook(err) && !slices.Contains(tokenRefusals[:], aliyun.AnsweredCode(err)) {
+		result.Verdict, result.Why = NotTried, "only_look"
+	}
+	r.results[queueOpens] = result
 }
 
 func (r *run) readLists(ctx context.Context) {

@@ -213,9 +213,26 @@ func (r *run) watchResult(ctx context.Context, named bool) {
 		r.judgeFailure(getsFinal, err)
 	case final:
 		r.judge(getsFinal, Holds, "result", cmp.Or(found.Code, found.Err))
+		r.judgeDelivery(found.Ending, found.Err, found.Code)
 	default:
 		r.judge(getsFinal, Refuted, "no_result", seconds(time.Since(r.sentAt)))
 	}
+}
+
+// judgeDelivery takes a result of the first SMS, from a row or a report. As in a node, the first
+// final one counts.
+func (r *run) judgeDelivery(ending store.Ending, errCode, code string) {
+	if ending == 0 || r.results[isDelivered].Verdict != "" {
+		return
+	}
+	result := Result{Assumption: isDelivered, Verdict: Refuted, Why: "reported", Detail: cmp.Or(code, errCode), Err: errCode, BizID: r.bizID}
+	switch ending {
+	case store.EndDelivered:
+		result = Result{Assumption: isDelivered, Verdict: Holds}
+	case store.EndUnknown:
+		result.Verdict = NotTried
+	}
+	r.results[isDelivered] = result
 }
 
 // sendBatch sends a batch that the API should refuse, and watches its good number.
@@ -302,6 +319,9 @@ func (r *run) recheckRows(ctx context.Context) {
 			r.judge(nonceIsKept, NotTried, "failed", doctor.Describe(err))
 		}
 		return
+	}
+	for _, row := range got.named[single] { // The result may have come late.
+		r.judgeDelivery(row.Found.Ending, row.Found.Err, row.Found.Code)
 	}
 	strangers := r.newStrangers(got)
 	doubled := len(got.named[single]) > 1

@@ -34,7 +34,7 @@ const (
 
 // tried lists the assumptions to which the calls of each step contribute.
 var tried = map[string][]string{
-	stepConnect: {staysOpen}, stepBefore: {isListed}, stepSend: {maySend}, stepWatch: {isListed, hasOutID, getsFinal},
+	stepConnect: {staysOpen}, stepBefore: {isListed}, stepSend: {maySend}, stepWatch: {isListed, hasOutID, getsFinal, isDelivered},
 	stepBatch: {batchIsClear, batchOutID}, stepRepeat: {nonceIsKept}, stepQueue: {queueOpens, reportOutID},
 	stepLists: {templateList, signList}, stepSign: {registration}, stepStatistics: {statistics},
 	stepRecheck: {batchIsClear, nonceIsKept}, stepValidBatch: {batchOutID}, stepIdle: {staysOpen},
@@ -147,6 +147,7 @@ type circumstances struct {
 	Mainland    bool `json:"mainland"`
 	IsCode      bool `json:"one_time_code"`
 	Queue       bool `json:"queue"`
+	Incoming    bool `json:"incoming_queue,omitempty"`
 	NodeReads   bool `json:"node_reads"`
 	SDK         bool `json:"sdk"`
 }
@@ -168,6 +169,7 @@ func (r *run) transcript() (t Transcript) {
 		t[0].Run = &circumstances{
 			SecondOfDay: int(r.began.Sub(midnight(r.began)).Seconds()), ResendAfter: int(r.ResendAfter.Seconds()),
 			Mainland: r.mainland(), IsCode: r.IsCode, Queue: r.Queue != nil, NodeReads: r.NodeReads, SDK: r.Route.SDK}
+		t[0].Run.Incoming = r.Queue != nil && r.Queue.Incoming != ""
 	}
 	return t
 }

@@ -84,6 +84,9 @@ func replay(t *testing.T, text []byte) {
 	p, o, then := &replayer{actual: map[string]string{}, entries: map[string][]entry{}}, testOptions(), recorded[0].Run
 	time.Sleep(time.Until(midnight(time.Now()).Add(24*time.Hour + time.Duration(then.SecondOfDay)*time.Second)))
 	o.ResendAfter, o.IsCode, o.NodeReads, o.Route.SDK = time.Duration(then.ResendAfter)*time.Second, then.IsCode, then.NodeReads, then.SDK
+	if then.Incoming {
+		o.Queue.Incoming = replies
+	}
 	if !then.Queue {
 		o.Queue = nil
 	}
@@ -103,7 +106,8 @@ func replay(t *testing.T, text []byte) {
 	}
 	results, _ := p.run.tryAt(t.Context(), t, serve(t, p.answer))
 	for _, r := range results {
-		if v, ok := want[r.Assumption]; r.Verdict != v && (ok || r.Verdict != NotTried) {
+		mayBeMissing := r.Verdict == NotTried || r.Assumption == isDelivered // Older transcripts lack that one.
+		if v, ok := want[r.Assumption]; r.Verdict != v && (ok || !mayBeMissing) {
 			t.Errorf("got %+v, but the transcript has %q", r, v)
 		}
 	}

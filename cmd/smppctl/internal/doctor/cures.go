@@ -3,6 +3,7 @@ package doctor
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strings"
 
 	"smppbridge/bridge/aliyun"
@@ -69,14 +70,22 @@ func Describe(err error) string {
 
 // QueueCure returns the key of the advice for an error of TryQueue.
 func QueueCure(err error) string {
-	switch cure := Cure(err); cure {
-	case "cure.denied": // A queue of another account is denied too.
+	switch cure := Cure(err); {
+	case IsOnlyLook(err) && cure != "" && cure != "cure.later":
+		return "cure.queue_look"
+	case cure == "cure.denied": // A queue of another account is denied too.
 		return "cure.queue_denied"
-	case "cure.refused":
+	case cure == "cure.refused":
 		return "cure.queue_name"
 	default:
 		return cmp.Or(cure, "cure.queue_no_answer")
 	}
+}
+
+// IsOnlyLook reports whether TryQueue got the queue's token, and only its look at the messages failed.
+func IsOnlyLook(err error) bool {
+	var look interface{ OnlyLook() }
+	return errors.As(err, &look)
 }
 
 // TryQueue checks that a node could read a queue. It takes no message.

@@ -148,7 +148,7 @@ func (p *probe) checkQueue(ctx context.Context) {
 			continue
 		}
 		result, cure := Fail, QueueCure(err)
-		if cure == "cure.later" {
+		if cure == "cure.later" || IsOnlyLook(err) {
 			result = Warn
 		}
 		p.add(result, p.text("doctor.queue"), q.Name+": "+err.Error(), p.text(cure))
