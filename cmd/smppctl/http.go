@@ -3,10 +3,12 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/url"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -22,11 +24,22 @@ const (
 // httpFlag adds the flags --http, --token-file and --ca-file to cmd. The flags configure the
 // given admin API client.
 func httpFlag(cmd *cobra.Command, node *adminapi.Client) {
-	if node.Addr = os.Getenv(httpEnv); node.Addr == "" {
+	if node.Addr = os.Getenv(httpEnv); node.Addr == "" || isUnusedVolume(node.Addr) {
 		node.Addr, node.Socket = adminapi.DefaultAddr, adminapi.DefaultSocket
 	}
 	cmd.Flags().Var(nodeAddress{node}, "http", "address, URL or admin.sock of the node's admin listener; "+httpEnv+" sets the default")
 	credentialFlags(cmd, node)
+}
+
+// isUnusedVolume reports whether addr is the container image's default, on a volume where no node
+// has ever run. Such a container can have a trial node, which listens on the default address.
+func isUnusedVolume(addr string) bool {
+	volume := os.Getenv("SMPPBRIDGE_VOLUME")
+	if volume == "" || addr != filepath.Join(volume, "data", adminapi.SocketName) {
+		return false
+	}
+	_, err := os.Stat(filepath.Dir(addr))
+	return errors.Is(err, os.ErrNotExist)
 }
 
 func credentialFlags(cmd *cobra.Command, node *adminapi.Client) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 )
@@ -58,5 +59,25 @@ func TestWhereAndStatus(t *testing.T) {
 func TestVersion(t *testing.T) {
 	if out, err := runCommand(t, "", "version"); err != nil || !strings.HasPrefix(out, "smppctl ") || len(out) < len("smppctl x\n") {
 		t.Errorf("unexpected result: output = %q, error = %v", out, err)
+	}
+}
+
+func TestImageDefaultNeedsANodeOnTheVolume(t *testing.T) {
+	unused, used := t.TempDir(), t.TempDir()
+	must(os.Mkdir(used+"/data", 0o700))
+	for _, c := range []struct {
+		volume, addr string
+		kept         bool
+	}{
+		{unused, unused + "/data/admin.sock", false},
+		{used, used + "/data/admin.sock", true},
+		{unused, unused + "/other/admin.sock", true},
+		{"", "data/admin.sock", true},
+	} {
+		t.Setenv("SMPPBRIDGE_VOLUME", c.volume)
+		t.Setenv(httpEnv, c.addr)
+		if got := newStatus().Flag("http").DefValue; (got == c.addr) != c.kept {
+			t.Errorf("%+v: the default of --http is %s", c, got)
+		}
 	}
 }

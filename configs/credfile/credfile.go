@@ -20,9 +20,9 @@ var ErrOpen = errors.New("readable by group or others; chmod 0600, or 0440 with 
 var errNotRegular = errors.New("not a regular file")
 
 // ReadPrivate reads a file with secrets, up to the given number of bytes. The file must not be
-// readable by group or others, with two exceptions. Files in systemd's credentials directory
-// are not checked. A file owned by root may be group-readable if this process belongs to the
-// group.
+// readable by group or others, with three exceptions. Files in systemd's credentials directory
+// are not checked. If this process belongs to the file's group, a file owned by root may be
+// group-readable, and a file on the container image's volume may be open to that group.
 func ReadPrivate(path string, limit int64) (string, error) {
 	return read(path, limit, true)
 }
@@ -46,7 +46,7 @@ func read(path string, limit int64, private bool) (string, error) {
 		return "", WithoutPath(err)
 	case !info.Mode().IsRegular():
 		return "", errNotRegular
-	case private && info.Mode().Perm()&0o077 != 0 && !inCredentialsDirectory(path) && !sharedByRoot(info):
+	case private && info.Mode().Perm()&0o077 != 0 && !inCredentialsDirectory(path) && !sharedWithNode(info, onVolume(path)):
 		return "", ErrOpen
 	}
 	text, err := io.ReadAll(io.LimitReader(file, limit))
@@ -58,8 +58,17 @@ func read(path string, limit int64, private bool) (string, error) {
 
 // inCredentialsDirectory reports whether path is inside $CREDENTIALS_DIRECTORY.
 func inCredentialsDirectory(path string) bool {
-	dir := os.Getenv("CREDENTIALS_DIRECTORY")
-	if dir == "" || !filepath.IsAbs(dir) {
+	return isInside(os.Getenv("CREDENTIALS_DIRECTORY"), path)
+}
+
+// onVolume reports whether path leads to a file in $SMPPBRIDGE_VOLUME, which the image sets.
+func onVolume(path string) bool {
+	target, err := filepath.EvalSymlinks(path) // In the image, /etc/smppbridge is a link.
+	return err == nil && isInside(os.Getenv("SMPPBRIDGE_VOLUME"), target)
+}
+
+func isInside(dir, path string) bool {
+	if !filepath.IsAbs(dir) {
 		return false
 	}
 	absolute, err := filepath.Abs(path)

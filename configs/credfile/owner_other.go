@@ -4,5 +4,5 @@ package credfile
 
 import "io/fs"
 
-// sharedByRoot is false on systems without Unix file owners.
-func sharedByRoot(fs.FileInfo) bool { return false }
+// sharedWithNode is false on systems without Unix file owners.
+func sharedWithNode(fs.FileInfo, bool) bool { return false }

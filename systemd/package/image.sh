@@ -13,10 +13,11 @@ export GO CGO_ENABLED=0 GOOS=linux
 "$GO" build -trimpath -ldflags=-s -o "$root/usr/bin/" ./cmd/smppbridged ./cmd/smppctl
 systemd/package/licenses.sh "$root/usr/share/smppbridge/licenses"
 mkdir "$root/etc"
-mkdir -m 0700 "$root/data" "$root/tmp"
+mkdir -m 0700 "$root/data"
+mkdir -m 1777 "$root/tmp" # podman's tmpfs takes this mode, but belongs to root
 ln -s /data "$root/etc/smppbridge"
-tar -C "$root" --owner=0 --group=0 --numeric-owner -cf "$context/system.tar" etc usr
-tar -C "$root" --owner=65532 --group=65532 --numeric-owner -cf "$context/user.tar" data tmp
+tar -C "$root" --owner=0 --group=0 --numeric-owner -cf "$context/system.tar" etc tmp usr
+tar -C "$root" --owner=65532 --group=65532 --numeric-owner -cf "$context/user.tar" data
 rm -rf "$root"
 cp systemd/package/Containerfile "$context/"
 

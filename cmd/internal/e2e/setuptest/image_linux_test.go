@@ -52,20 +52,24 @@ func TestImage(t *testing.T) {
 	}
 
 	password := s.docker(keyFile, manual(`run .* init`)+" --plain --endpoint "+s.endpoint).exits(0).says(`password (\w+)`)
-	start := func() {
-		s.docker("", manual(`run -d`)).exits(0)
-		s.eventually("a healthy container", func() bool { return s.docker("", "healthcheck run sms").wait() == 0 })
+	start := func(flags string) {
+		s.docker("", strings.Replace(manual(`run -d`), "run ", "run "+flags+" ", 1)).exits(0)
+		s.awaitHealth("sms")
 	}
-	start()
+	start("")
 	s.docker("", "inspect --format {{.HostConfig.Memory}} sms").says(`^268435456\n`) // podman drops a limit that it cannot set
 	id := s.send("127.0.0.1:2775", password, "13800130001").exits(0).says(`\b0{9}1\b`)
 	s.eventually("the SMS", func() bool { return s.smsCount("13800130001") == 1 })
 	cluster := s.docker("", "exec sms smppctl cluster status").says(`cluster \w+, epoch \d+, lineage \w+`)
 
 	// The neighbour is the manual's trial node, on other ports of the host.
-	trial := strings.NewReplacer("run ", "run --name trial ", "127.0.0.1:2775:", "127.0.0.1:2776:", "127.0.0.1:9775:", "127.0.0.1:9776:")
-	s.docker("", trial.Replace(manual(`run .* dev`))).says(`(?s)SMPP +127\.0\.0\.1:2775.*console +http://127\.0\.0\.1:9775/.*ready`)
-	s.start("", *bin+"/smppctl", "status", "--ready", "--http", "127.0.0.1:9776").exits(0)
+	startTrial := func(flags string) {
+		trial := strings.NewReplacer("run ", "run --name trial --read-only "+flags+" ", "127.0.0.1:2775:", "127.0.0.1:2776:", "127.0.0.1:9775:", "127.0.0.1:9776:")
+		s.docker("", trial.Replace(manual(`run .* dev`))).says(`(?s)SMPP +127\.0\.0\.1:2775.*console +http://127\.0\.0\.1:9775/.*ready`)
+		s.start("", *bin+"/smppctl", "status", "--ready", "--http", "127.0.0.1:9776").exits(0)
+		s.awaitHealth("trial")
+	}
+	startTrial("")
 	neighbour := clientIn(s.docker("", "inspect --format {{.State.Pid}} trial").says(`\d+\n`))
 	console := "https://" + s.docker("", "inspect --format {{.NetworkSettings.IPAddress}} sms").says(`([\d.]+)\n`) + ":9775"
 	wantClosed := func(loginPage string) {
@@ -92,18 +96,67 @@ func TestImage(t *testing.T) {
 	}
 	fromHost("admin\n"+login+"\n", "login").exits(0)
 	s.checkLicences()
+	volume := s.docker("", "volume inspect -f {{.Mountpoint}} sms").says(`(?m)^/.*`)
+	s.checkWriters(volume, "13800130011")
 
 	s.docker("", "stop sms").exits(0)
 	s.docker("", "inspect --format {{.State.ExitCode}} sms").says(`^0\n`)
 	s.docker("", "rm sms").exits(0)
-	start()
+
+	// The second container is like a pod: it has an fsGroup, and no tmpfs.
+	s.shell("chgrp -hR 2000 " + volume + " && chmod -R g+rwX " + volume).exits(0)
+	start("--group-add 2000 --read-only-tmpfs=false")
 	fromHost("", "cluster", "status", "--check").exits(0).says(cluster + ".*leader sms,")
 	fromHost("", "where", id).exits(0)
 	s.send("127.0.0.1:2775", password, "13800130002").exits(0)
 	s.eventually("the second SMS", func() bool { return s.smsCount("13800130002") == 1 })
-	if sent := len(s.sim.Ledger()); sent != 2 {
-		t.Errorf("%d SMS were sent, want 2", sent)
+	s.checkWriters(volume, "13800130012")
+	s.docker("", "rm --force --time 0 trial").exits(0)
+	startTrial("--read-only-tmpfs=false")
+
+	// A configuration in another folder has its own secrets beside it.
+	s.shell("cd " + volume + " && mkdir other && find . -maxdepth 1 -type f -exec cp -p {} other ';' && chmod o+r other/access_key").exits(0)
+	s.docker("", "exec sms smppctl config check other/smppbridged.yaml").exits(1).says(`readable by group or others`)
+
+	s.shell("install -d -o 65532 " + s.root + "/backup").exits(0)
+	backup := strings.NewReplacer("-v /backup:", "-v "+s.root+"/backup:", "$(date +%F-%H%M%S)", "1")
+	s.docker("", backup.Replace(manual(`run .* cluster snapshot`))).exits(0)
+	s.docker("", backup.Replace(manual(`run .* journal backup`))).exits(0)
+	s.shell("ls backup/state-1 backup/journal/*.db").exits(0)
+
+	// The simulator does not know the new key, so its refusal shows that the node uses that key.
+	changeKey := regexp.MustCompile(`(?m)^sudo (install .*)`).FindStringSubmatch(page)[1]
+	s.shell("printf 'new-key\\nnew-secret\\n' >AccessKey.csv && " + changeKey).exits(0)
+	s.eventually("the new key", func() bool {
+		s.send("127.0.0.1:2775", password, "13800130003").wait()
+		logs := s.docker("", "logs sms").exits(0)
+		return strings.Contains(logs.out.String(), "InvalidAccessKeyId")
+	})
+	if first, second := s.smsCount("13800130001"), s.smsCount("13800130002"); first != 1 || second != 1 {
+		t.Errorf("the messages were sent %d and %d times, want once each", first, second)
 	}
+}
+
+// shell runs a line in the test's folder. The command docker is podman there.
+func (s *site) shell(line string) *process {
+	s.t.Helper()
+	return s.start("", "sh", "-ec", "cd "+s.root+"; docker() { podman "+strings.Join(s.podmanFlags(), " ")+` "$@"; }; `+line)
+}
+
+func (s *site) awaitHealth(name string) {
+	s.t.Helper()
+	s.eventually("the health of "+name, func() bool { return s.docker("", "healthcheck run "+name).wait() == 0 })
+}
+
+// checkWriters runs the commands that write files, with a read-only root.
+func (s *site) checkWriters(volume, phone string) {
+	s.t.Helper()
+	texts := "您的订单1001已发货。\n您的订单1002已发货。\n您的订单1003已发货。\n"
+	s.docker(texts, "exec -i sms smppctl template draft --from text -").exits(0)
+	// The trial opens its transcript before it sends. Its end would take half a minute.
+	s.docker("", "exec sms smppctl doctor --yes --send "+phone).says("Sending")
+	s.eventually("the SMS of doctor --send", func() bool { return s.smsCount(phone) > 0 })
+	s.shell("cd " + volume + " && rm drafts.yaml doctor-transcript.jsonl").exits(0)
 }
 
 // checkLicences compares the image's licence texts with the modules that its programs name.
