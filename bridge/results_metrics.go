@@ -10,6 +10,9 @@ import (
 	"smppbridge/store"
 )
 
+// errCodeRemoved is the "err" of a message whose account has left the policy. Other causes share it.
+const errCodeRemoved = "031"
+
 // resultMetrics counts messages by final state. There are many possible combinations of account
 // and error code, so each series is created only on first use.
 type resultMetrics struct {
@@ -34,7 +37,8 @@ func newResultMetrics(current *policy.Current, reg prometheus.Registerer) *resul
 // and f.Err from an upstream SMSC. Unexpected values are replaced with "other", to limit the
 // number of series.
 func (m *resultMetrics) count(f store.FinalCount) {
-	if p := m.policy.Load(); p == nil || p.Templates[f.Template] == nil {
+	p := m.policy.Load()
+	if p == nil || p.Templates[f.Template] == nil {
 		f.Template = "other"
 	}
 	if len(f.Err) > 3 || strings.Trim(f.Err, "0123456789") != "" {
@@ -42,6 +46,10 @@ func (m *resultMetrics) count(f store.FinalCount) {
 	}
 	state := resultState(f.Ending)
 	m.byAccount.WithLabelValues(f.Account, state, f.Err).Add(float64(f.Count))
+	// A template's err 031 raises an alert, but the removal of an account is no fault of the template.
+	if removed := p != nil && p.Accounts[f.Account] == nil; removed && f.Err == errCodeRemoved {
+		return
+	}
 	m.byTemplate.WithLabelValues(f.Template, state, f.Err).Add(float64(f.Count))
 }
 

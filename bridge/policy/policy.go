@@ -47,18 +47,32 @@ func Check(doc *configs.Policy) error {
 // function reports whether the change would make the message fail. A message fails if it loses
 // its ESME account, its template or all of its routes.
 func EndsMessage(old, next *configs.Policy) (func(*store.Message) bool, error) {
+	endOf, err := EndOfMessage(old, next)
+	return func(m *store.Message) bool { return endOf(m) != nil }, err
+}
+
+// EndOfMessage is like [EndsMessage], but its function returns the final state that the dispatcher
+// would give the message, or nil.
+func EndOfMessage(old, next *configs.Policy) (func(*store.Message) *End, error) {
 	before := sync.OnceValue(func() *Policy { // The old policy is rarely needed, so it is compiled on demand.
 		p, _ := compile(0, old) // a compile error leaves p nil
 		return p
 	})
 	after, err := compile(0, next)
 	// TemplateAndRoutes modifies the message, so this function takes a copy.
-	sendable := func(p *Policy, m store.Message) bool {
+	whyUnsendable := func(p *Policy, m store.Message) error {
 		_, _, err := p.TemplateAndRoutes(&m)
-		return err == nil
+		return err
 	}
-	return func(m *store.Message) bool {
-		return after.Accounts[m.Account] == nil || !sendable(after, *m) && (before() == nil || sendable(before(), *m))
+	return func(m *store.Message) *End {
+		why := whyUnsendable(after, *m)
+		if why == nil {
+			return nil
+		}
+		if after.Accounts[m.Account] != nil && before() != nil && whyUnsendable(before(), *m) != nil {
+			return nil // The change is not the cause.
+		}
+		return &End{store.EndRejected, planErrCode(why)}
 	}, err
 }
 
