@@ -109,7 +109,7 @@ func newAuditLog(opts options) *audit.Log {
 // quorum.
 func newProblemMonitor(n *node) *problems.Monitor {
 	return problems.New(problems.Options{
-		Cluster: n.cluster, Store: n.store, Metrics: n.registry,
+		Cluster: n.cluster, Store: n.store, Metrics: n.registry, Policy: n.policyInUse.Load,
 		Pauses: func() ([]bridge.Brake, error) {
 			if !n.up.Load() {
 				return nil, nil

@@ -52,7 +52,7 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
-	later := problems.New(problems.Options{Cluster: sevenHoursLater{s.cluster}, Store: s.store, Metrics: s.registry, Pauses: s.bridge.Brakes})
+	later := problems.New(problems.Options{Cluster: sevenHoursLater{s.cluster}, Store: s.store, Metrics: s.registry, Pauses: s.bridge.Brakes, Policy: s.policyInUse.Load})
 	s.eventually("the old receipt is listed as a problem", func() bool {
 		list, err := later.List(t.Context())
 		return err == nil && listsProblem(list, "ReceiptsWait", "test")

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -38,6 +40,7 @@ type Options struct {
 	Store   *store.Store
 	Metrics prometheus.Gatherer
 	Pauses  func() ([]bridge.Brake, error) // lists the active sending pauses (Kind "cluster" pauses all sending)
+	Policy  func() *configs.Policy         // the policy in use, or nil while the node starts
 }
 
 // A Monitor lists the problems of the cluster.
@@ -108,6 +111,7 @@ func (m *Monitor) evaluate(ctx context.Context) (adminapi.Problems, error) {
 		found = append(found, r.combine(readings[r.id()], e.nodes)...)
 	}
 	m.track(found, e, now)
+	m.dropRemovedAccounts()
 	return adminapi.Problems{At: now, Problems: m.sorted(false), Recovered: m.sorted(true), Unanswered: unanswered}, nil
 }
 
@@ -224,6 +228,20 @@ func (m *Monitor) track(found []finding, e evidence, now time.Time) {
 		active[f.key()] = f
 	}
 	m.active = active
+}
+
+// dropRemovedAccounts forgets the problems of accounts that the policy lacks. Their pauses, receipts
+// and metrics outlast a removal.
+func (m *Monitor) dropRemovedAccounts() {
+	p := m.opts.Policy()
+	if p == nil {
+		return
+	}
+	known := make(map[string]bool, len(p.Accounts))
+	for i := range p.Accounts {
+		known[p.Accounts[i].SystemID] = true
+	}
+	maps.DeleteFunc(m.active, func(key problemKey, _ finding) bool { return key.kind == adminapi.KindAccount && !known[key.object] })
 }
 
 // sorted returns the current or the recovered problems by severity. Within a severity, problems

@@ -18,6 +18,7 @@ import (
 	"smppbridge/bridge/statetest"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
 )
 
 type handler = func(context.Context, string, []byte) ([]byte, error)
@@ -52,7 +53,7 @@ func newNetwork(t testing.TB) *network {
 	st := statetest.OpenStore(t)
 	for _, m := range w.members {
 		n := &node{network: w, id: m.ID, registry: prometheus.NewRegistry(), metrics: map[string]*prometheus.GaugeVec{}}
-		n.monitor = New(Options{n, st, n.registry, func() ([]bridge.Brake, error) { return nil, nil }})
+		n.monitor = New(Options{n, st, n.registry, func() ([]bridge.Brake, error) { return nil, nil }, func() *configs.Policy { return nil }})
 		w.nodes[m.ID] = n
 	}
 	return w
