@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -51,8 +52,11 @@ type Pause struct {
 	At      time.Time `json:"at"`
 	Waiting int       `json:"waiting,omitempty"` // number of waiting messages of a paused account
 	// Limited marks the pause of an account by a user who is limited to some accounts. Another
-	// pause of the account hides it. It needs cluster version 6.
+	// pause of the account covers it. It needs cluster version 6.
 	Limited bool `json:"limited,omitempty"`
+	// Covers is the limited pause of the same account, or nil. Its mode has no effect, and it ends
+	// together with this pause.
+	Covers *Pause `json:"covers,omitempty"`
 }
 
 // A pauseRecord is the JSON form in which a pause is stored.
@@ -80,6 +84,9 @@ func PrefixName(account, digits string) string { return account + ":+" + digits 
 // in the operator's texts, and without a long prefix. See provider.MaskPrefixes.
 func (x Pause) Masked() Pause {
 	x.By, x.Reason = provider.MaskNumbersIn(x.By), provider.MaskNumbersIn(x.Reason)
+	if x.Covers != nil {
+		x.Covers = new(x.Covers.Masked())
+	}
 	if x.Kind == PausePrefix {
 		x.Reason = provider.MaskPrefixes(x.Reason)
 		account := x.Name[:max(0, strings.LastIndex(x.Name, ":"))]
@@ -143,6 +150,8 @@ func (c *Current) LoadPauses() (*Pauses, error) {
 	for i := range records {
 		x := parsePause(&records[i])
 		if next.Has(x.Kind, x.Name) { // The key of a limited pause follows that of the other one.
+			other := slices.IndexFunc(next.List, func(p Pause) bool { return p.Kind == x.Kind && p.Name == x.Name })
+			next.List[other].Covers = &x
 			continue
 		}
 		next.List = append(next.List, x)
@@ -154,7 +163,7 @@ func (c *Current) LoadPauses() (*Pauses, error) {
 	}
 	slices.SortFunc(next.List, func(a, b Pause) int { return cmp.Or(strings.Compare(a.Kind, b.Kind), strings.Compare(a.Name, b.Name)) })
 	c.pausesVersion = version
-	if cur != nil && slices.Equal(cur.List, next.List) { // the registry change did not affect the pauses
+	if cur != nil && reflect.DeepEqual(cur.List, next.List) { // the registry change did not affect the pauses
 		return cur, nil
 	}
 	c.paused.Store(next)

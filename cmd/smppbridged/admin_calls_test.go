@@ -74,6 +74,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `GET /v1/brakes`},
 	{"operate", 200, `DELETE /v1/brakes/account/test`},
 	{"operate", 200, `POST /v1/cancel {"account":"test"}`},
+	{"operate", 200, `POST /v1/outbox/drop {"account":"narrow"}`},
 	{"operate", 200, `POST /v1/reconcile`},
 	{"view", 200, `GET /v1/policy/history`},
 	{"view", 200, `GET /v1/policy/trial`},

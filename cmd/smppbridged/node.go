@@ -294,7 +294,8 @@ func (n *node) startBridge(start context.Context) error {
 	}
 	n.bridge, n.reconciler = b, bridge.NewReconciler(b, n.sender, n.registry)
 	n.accounts = bridge.NewAccountReporter(b, n.allNodes(), n.journal)
-	n.policies = policychange.New(policychange.Options{Config: &n.opts.Node, Cluster: n.cluster, Store: n.store, Bridge: b, Trials: trials, Fitness: n.fitness, Log: n.log})
+	n.policies = policychange.New(policychange.Options{Config: &n.opts.Node, Cluster: n.cluster, Store: n.store, Bridge: b, Trials: trials, Fitness: n.fitness,
+		Guard: n.admin.guard, Log: n.log})
 	n.upstream.Deliver(b)
 	n.cluster.Answer(subjectPause, n.answerPause)
 	n.cluster.Answer(subjectRoutes, n.answerRoutes)

@@ -231,6 +231,7 @@ A CMPP account needs the role admin. It gets a random secret, or with --secret t
 }
 
 func (f *accountAddFlags) run(cmd *cobra.Command, id string) (err error) {
+	f.node.Language = languageOf(cmd) // for the warnings
 	req := adminapi.NewAccount{Account: id, Protocol: strings.ToLower(f.protocol), Settings: adminapi.Settings{}, EditOptions: f.EditOptions}
 	for _, s := range settingNames {
 		values := *f.settings[s.key]

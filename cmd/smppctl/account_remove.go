@@ -19,11 +19,13 @@ func newAccountRemove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove SYSTEM_ID",
 		Short: "Remove an account",
-		Long: `Remove an account from the policy in force, after a question. Its sessions end, and its records stay.
+		Long: `Remove an account from the policy in force, after a question. Its sessions end, and its own caps
+and dialects go with it. Its records, keys, pauses and opt-outs stay under its name.
 "smppctl policy rollback" brings it back.`,
 		Example: "  smppctl account remove crm",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			f.node.Language = languageOf(cmd) // for the warnings
 			id, req := args[0], adminapi.AccountRemoval{EditOptions: f.EditOptions}
 			if !f.yes && !f.DryRun {
 				if err := f.confirmRemoval(cmd, id, req); err != nil {
@@ -47,14 +49,15 @@ func newAccountRemove() *cobra.Command {
 // confirmRemoval asks only if the account can be removed.
 func (f *editFlags) confirmRemoval(cmd *cobra.Command, id string, req adminapi.AccountRemoval) error {
 	req.DryRun = true
-	if _, err := adminapi.RemoveAccount.Call(cmd.Context(), f.node, req, nil, id); err != nil {
+	plan, err := adminapi.RemoveAccount.Call(cmd.Context(), f.node, req, nil, id)
+	if err != nil {
 		return f.explain(cmd, err, true)
 	}
 	report, err := f.briefReport(cmd, id)
 	if err != nil {
 		return err
 	}
-	for _, effect := range f.words(cmd).RemovalEffects(&report.Accounts[0]) {
+	for _, effect := range append(f.words(cmd).RemovalEffects(&report.Accounts[0]), plan.Warnings...) {
 		cmd.PrintErrln(effect)
 	}
 	if yes, err := askYesOrNo(cmd, translate(cmd, "edit.remove", id), false); yes || err != nil {

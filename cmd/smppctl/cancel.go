@@ -16,7 +16,7 @@ var errNotConfirmed = errors.New("nothing was cancelled")
 func newCancel() *cobra.Command {
 	var node adminapi.Client
 	var before string
-	var yes, dryRun bool
+	var yes, dryRun, outbox bool
 	var req adminapi.CancelRequest
 	cmd := &cobra.Command{
 		Use:   "cancel --account NAME",
@@ -28,12 +28,18 @@ The command counts the messages and asks for confirmation, unless you give --yes
 messages that arrive after the count or that are already being sent. ESMEs get the receipts that they
 requested, as after cancel_sm.
 
-To keep new messages from being sent, pause the account first.` + timesHelp,
+To keep new messages from being sent, pause the account first.
+
+With --outbox, the command drops the receipts and replies that the account's client has not fetched,
+and cancels no message.` + timesHelp,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var err error
 			if req.Before, err = humantime.Parse(before, time.Now()); err != nil {
 				return fmt.Errorf("--before %w", err)
+			}
+			if outbox {
+				return runDropOutbox(cmd, node, adminapi.DropRequest{Account: req.Account, Before: req.Before}, yes, dryRun)
 			}
 			return runCancel(cmd, node, req, yes, dryRun)
 		},
@@ -47,6 +53,10 @@ To keep new messages from being sent, pause the account first.` + timesHelp,
 	f.StringVar(&before, "before", "", "only messages accepted before this time")
 	f.BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	f.BoolVar(&dryRun, "dry-run", false, "only count")
+	f.BoolVar(&outbox, "outbox", false, "drop the waiting receipts and replies instead")
+	for _, filter := range []string{"template", "route", "class"} {
+		cmd.MarkFlagsMutuallyExclusive("outbox", filter)
+	}
 	_ = cmd.MarkFlagRequired("account") // This fails only if the flag is not defined.
 	return cmd
 }
@@ -70,5 +80,27 @@ func runCancel(cmd *cobra.Command, node adminapi.Client, req adminapi.CancelRequ
 		return err
 	}
 	_, err = fmt.Fprintf(out, "%d cancelled\n", a.Cancelled)
+	return err
+}
+
+func runDropOutbox(cmd *cobra.Command, node adminapi.Client, req adminapi.DropRequest, yes, dryRun bool) error {
+	out := cmd.OutOrStdout()
+	req.DryRun = true
+	a, err := adminapi.DropOutbox.Call(cmd.Context(), node, req, nil)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(out, countedPhrase{"receipt or reply waits", "receipts or replies wait"}.count(a.Entries))
+	if a.Entries == 0 || dryRun {
+		return nil
+	}
+	if !yes && !promptForYes(cmd, "drop them?"+terminalOrPipe(out, confirmHint, " (yes) ")) {
+		return errNotConfirmed
+	}
+	req.DryRun, req.Before = false, a.Before // Do not drop entries that arrived after the dry run.
+	if a, err = adminapi.DropOutbox.Call(cmd.Context(), node, req, nil); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "%d dropped\n", a.Entries)
 	return err
 }

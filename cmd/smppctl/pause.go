@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 // pauseKinds lists the kinds of things that can be paused.
@@ -42,11 +43,13 @@ With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
 				mode, result = bridge.BrakeRefuse, "is paused, and new submits are refused"
 			}
 			body := adminapi.BrakeRequest{Kind: args[0], Name: args[1], Mode: mode, By: by, Reason: reason}
-			if _, err := adminapi.SetBrake.Call(cmd.Context(), node, body, nil); err != nil {
+			done, err := adminapi.SetBrake.Call(cmd.Context(), node, body, nil)
+			if err != nil {
 				return err
 			}
+			defer printLimitedPause(cmd, "pause.covers", done.LimitedPause) // after the result
 			out := cmd.OutOrStdout()
-			_, err := fmt.Fprintln(out, args[0], args[1], terminalOrPipe(out, result, "is stopped: "+mode))
+			_, err = fmt.Fprintln(out, args[0], args[1], terminalOrPipe(out, result, "is stopped: "+mode))
 			return err
 		},
 	}
@@ -63,7 +66,8 @@ func newResume() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "resume " + pauseKinds + " NAME",
 		Short: "Resume sending for a paused account, template, route or prefix",
-		Long: `Resume sending for a paused account, template, route or prefix.
+		Long: `Resume sending for a paused account, template, route or prefix. This also ends the pause that a
+limited user has set on the account.
 
 A first campaign to a country looks like SMS pumping. Announce it beforehand with --expect and a
 NAME like shop:+852. The prefix must be a country code, and need not be paused.`,
@@ -75,16 +79,30 @@ NAME like shop:+852. The prefix must be a country code, and need not be paused.`
 				query.Set("expect", expect.String())
 				result = "is not checked for SMS pumping in the next " + expect.String()
 			}
-			if _, err := adminapi.ReleaseBrake.Call(cmd.Context(), node, adminapi.Empty{}, query, args...); err != nil {
+			done, err := adminapi.ReleaseBrake.Call(cmd.Context(), node, adminapi.Empty{}, query, args...)
+			if err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s %s\n", args[0], args[1], result)
+			defer printLimitedPause(cmd, "resume.ended_too", done.LimitedPause) // after the result
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s %s %s\n", args[0], args[1], result)
 			return err
 		},
 	}
 	cmd.Flags().DurationVar(&expect, "expect", 0, "do not check the country for SMS pumping for this time, at most 168h")
 	httpFlag(cmd, &node)
 	return cmd
+}
+
+// printLimitedPause tells an operator of all accounts about a department's own pause, if there is one.
+func printLimitedPause(cmd *cobra.Command, key string, p *bridge.Brake) {
+	if p == nil {
+		return
+	}
+	sentence := translate(cmd, key, p.By, wording.FormatDateTime(p.At))
+	if p.Reason != "" {
+		sentence += " " + translate(cmd, "pause.reason", oneLine(p.Reason))
+	}
+	cmd.PrintErrln(sentence)
 }
 
 func newPauses() *cobra.Command {
@@ -94,7 +112,8 @@ func newPauses() *cobra.Command {
 		Aliases: []string{"brakes"},
 		Short:   "List the paused accounts, templates, routes and prefixes",
 		Long: `List the paused accounts, templates, routes and prefixes, with the start, author and reason of each pause.
-WAITING is the number of unsent messages of a paused account.`,
+WAITING is the number of unsent messages of a paused account. An account has two rows if an operator
+of all accounts and a limited user have both paused it. The first row is in force.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return show(cmd, f, adminapi.ListBrakes, printPauses, nil)
@@ -119,8 +138,10 @@ func printPauses(out io.Writer, a *adminapi.Brakes) error {
 		if b.Kind == "account" {
 			waiting = fmt.Sprint(b.Waiting)
 		}
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", b.Kind, b.Name, b.Mode, b.At.In(zone).Format(time.DateTime), or(b.By, "-"),
-			waiting, or(oneLine(b.Reason), "-"))
+		for ; b != nil; b = b.Covers {
+			table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", b.Kind, b.Name, b.Mode, b.At.In(zone).Format(time.DateTime), or(b.By, "-"),
+				waiting, or(oneLine(b.Reason), "-"))
+		}
 	}
 	return table.Flush()
 }

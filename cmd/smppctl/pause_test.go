@@ -51,6 +51,34 @@ func TestPauseAndResume(t *testing.T) {
 	}
 }
 
+func TestPauseOfADepartmentIsShown(t *testing.T) {
+	const own = `{"kind":"account","name":"lab","mode":"hold","by":"lab1","reason":"wrong amounts","at":"2026-11-21T12:16:00Z"}`
+	for _, tt := range []struct{ command, route, answer, want string }{
+		{"pause account lab", "POST /v1/brakes", `{"limited_pause":` + own + `}`, "A resume ends both"},
+		{"resume account lab", "DELETE /v1/brakes/account/lab", `{"limited_pause":` + own + `}`, "has also ended"},
+		{"pauses", "GET /v1/brakes", `{"brakes":[{"kind":"account","name":"lab","by":"ops","covers":` + own + `}]}`, "ops"},
+	} {
+		addr, _ := startFakeNode(t, tt.route, tt.answer)
+		out, err := runCommand(t, "", strings.Fields(tt.command+" --http "+addr)...)
+		if err != nil || !strings.Contains(out, tt.want) || !strings.Contains(out, "lab1") || !strings.Contains(out, "wrong amounts") {
+			t.Errorf("%s: error = %v, output = %q; want %q, the user and the reason", tt.command, err, out, tt.want)
+		}
+	}
+}
+
+func TestCancelDropsTheCountedOutbox(t *testing.T) {
+	for answer, requests := range map[string]int{"yes\n": 2, "no\n": 1} {
+		addr, got := startFakeNode(t, "POST /v1/outbox/drop", `{"before":"2026-11-21T12:15:00Z","entries":3}`)
+		_, err := runCommand(t, answer, "cancel", "--account", "bank", "--outbox", "--http", addr)
+		if len(*got) != requests || (err == nil) != (requests == 2) {
+			t.Fatalf("answer %q: error = %v, requests = %q", answer, err, *got)
+		}
+		if want := `"before":"2026-11-21T12:15:00Z","dry_run":false`; requests == 2 && !strings.Contains((*got)[1], want) {
+			t.Errorf("request = %s, want %s", (*got)[1], want)
+		}
+	}
+}
+
 func TestPausesCommand(t *testing.T) {
 	addr, _ := startFakeNode(t, "GET /v1/brakes", `{"paused":true,"brakes":[
 		{"kind":"account","name":"bank","mode":"refuse","by":"ops","reason":"codes\n leak","at":"2026-11-21T20:15:00+08:00","waiting":12},

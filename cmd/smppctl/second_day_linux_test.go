@@ -47,6 +47,24 @@ func TestSecondDayWithoutAFile(t *testing.T) {
 	wantParts(t, run("", "notify test"), "notify.url_file")
 }
 
+// The test follows the advice of the commands word for word.
+func TestEndOfAnAccount(t *testing.T) {
+	t.Parallel()
+	n := startDevNode(t)
+	run := func(stdin, line string) string {
+		return fmt.Sprint(runCommand(t, stdin, strings.Fields(line+" --http "+n.addrs["HTTP"])...))
+	}
+	run("", "account add old --yes")
+	run("", "account add new --yes")
+	run("", "optout add --account old 13800138000 +85251234567 +13105550123")
+	wantParts(t, run("n\n", "account remove old"), "opt-outs of account old (3)", "Nothing was changed")
+	run("", "account remove old --yes")
+	list := n.run("optout list --account old --unmasked")
+	wantParts(t, run(list, "optout import - --account new"), "3 of 3 changed")
+	wantParts(t, run("", "optout remove --account new 13800138000 +85251234567 +13105550123"), "3 of 3 changed")
+	wantParts(t, run("", "account add old --yes --lang zh"), "仍有退订记录（3 条）")
+}
+
 func TestInitOnATerminalAsksAgain(t *testing.T) {
 	t.Parallel()
 	promotion := aliyunsim.Template{Code: "SMS_480010003", Content: "全场八折，拒收请回复R", Type: aliyunsim.TypePromotion}

@@ -58,6 +58,8 @@ var (
 		Required: "phone", Summary: "Erase a phone number from the journal"})
 	CancelMessages = define[CancelRequest, bridge.Cancelled](Spec{Pattern: "POST /v1/cancel", ID: "cancelMessages", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
 		Limited: AccountInBody, Summary: "Cancel waiting messages"})
+	DropOutbox = define[DropRequest, Dropped](Spec{Pattern: "POST /v1/outbox/drop", ID: "dropOutbox", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
+		Required: "account", Summary: "Drop the receipts and replies that an account's client has not fetched"})
 	ListUncertain = define[Empty, Uncertain](Spec{Pattern: "GET /v1/uncertain", ID: "listUncertain", Role: View,
 		Query: "limit after", Summary: "List the messages whose API call has an unknown outcome"})
 	ListIncoming = define[Empty, Incoming](Spec{Pattern: "GET /v1/incoming", ID: "listIncoming", Role: View,

@@ -39,6 +39,9 @@ type ChangedBrake struct {
 	Kind string `json:"kind"`
 	Mode string `json:"mode,omitempty"`
 	Name string `json:"name"`
+	// LimitedPause is the account's pause by a limited user, if the caller is not limited. A new pause
+	// covers it, and a resume has ended it.
+	LimitedPause *bridge.Brake `json:"limited_pause,omitempty"`
 }
 
 // Brakes is the response to GET /v1/brakes. A brake pauses part of the traffic, such as the
@@ -63,6 +66,19 @@ func (r *BrakeRequest) setDefaults() { r.Mode = bridge.BrakeHold }
 type CancelRequest struct {
 	bridge.Selection
 	DryRun bool `json:"dry_run"` // count the messages, but do not cancel them
+}
+
+// DropRequest is the body of POST /v1/outbox/drop.
+type DropRequest struct {
+	Account string    `json:"account"`
+	Before  time.Time `json:"before,omitzero"` // latest time at which an entry was queued (default: now)
+	DryRun  bool      `json:"dry_run"`         // count the entries, but do not drop them
+}
+
+// Dropped is the response to a DropRequest.
+type Dropped struct {
+	Before  time.Time `json:"before"`  // the effective value of DropRequest.Before
+	Entries int       `json:"entries"` // number of receipts and replies
 }
 
 // Uncertain is the response to GET /v1/uncertain.

@@ -287,6 +287,18 @@
 
 # The checks of a change against the cluster.
 'account %s is removed': '账号 %s 会被删除'
+'the opt-outs of account %s (%d) do not apply to another name. Carry them over with: smppctl optout list --account %s --unmasked | smppctl optout import - --account NEW': '账号 %s 的退订记录（%d 条）对其他账号名不生效。迁移方法：smppctl optout list --account %s --unmasked | smppctl optout import - --account 新账号'
+'the name %s still has a key for the HTTP API and webhooks. End it with: smppctl key off %s': '账号名 %s 下仍有 HTTP 接口和 Webhook 的密钥。停用方法：smppctl key off %s'
+'the name %s still has a CMPP secret. Replace it with: smppctl key cmpp %s --now': '账号名 %s 下仍有 CMPP 共享密钥。更换方法：smppctl key cmpp %s --now'
+'the name %s still has receipts and replies (%d), which its new client will get. Drop them with: smppctl cancel --account %s --outbox': '账号名 %s 下仍有回执和上行短信（%d 条），新的客户端会收到它们。丢弃方法：smppctl cancel --account %s --outbox'
+'the name %s still has waiting messages (%d), which will be sent. End them with: smppctl cancel --account %s': '账号名 %s 下仍有等待中的短信（%d 条），它们将被发出。撤销方法：smppctl cancel --account %s'
+'the name %s is still paused, so its messages are not sent. End the pause with: smppctl resume account %s': '账号名 %s 仍处于暂停状态，短信不会发出。解除方法：smppctl resume account %s'
+'the name %s still has a paused prefix. End the pause with: smppctl resume prefix %s': '账号名 %s 下仍有被暂停的号段。解除方法：smppctl resume prefix %s'
+'the name %s is still in the list of the limited user %s, who will see its messages. End that with: smppctl user role %s ROLE --account OTHER, or smppctl user remove %s': '账号名 %s 仍在受限用户 %s 的账号列表中，该用户能看到它的短信。取消方法：smppctl user role %s 角色 --account 其他账号，或 smppctl user remove %s'
+'the name %s is in the list of the group %s, whose users will see its messages. End that in http.oidc.accounts of each node': '账号名 %s 在用户组 %s 的账号列表中，该组用户能看到它的短信。如需取消，请修改各节点的 http.oidc.accounts'
+'the name %s is still in the lists of limited users, who will see its messages. An admin finds them with: smppctl user list': '账号名 %s 仍在受限用户的账号列表中，这些用户能看到它的短信。管理员可用此命令查看：smppctl user list'
+'the name %s still has opt-outs (%d). End one with: smppctl optout remove PHONE --account %s': '账号名 %s 下仍有退订记录（%d 条）。移除方法：smppctl optout remove 手机号 --account %s'
+'the name %s still has dead numbers. End one with: smppctl dead-numbers remove PHONE --account %s': '账号名 %s 下仍有空号记录。移除方法：smppctl dead-numbers remove 手机号 --account %s'
 'template %s is removed': '模板 %s 会被删除'
 'route %s is removed': '通道 %s 会被删除'
 'an account has the bind type http, but this node has no api.listen: set it in smppbridged.yaml, and restart the node': '有账号使用 HTTP 接入，但本节点尚未开启 HTTP 接口。请在 smppbridged.yaml 中设置 api.listen，然后重启节点'

@@ -13,8 +13,11 @@ pause.mode.hold: ["New messages are accepted and wait.", "新短信照常受理�
 pause.mode.refuse: ["New messages are refused.", "新短信将被拒绝。"]
 pause.reason: ["Reason: {1}", "原因：{1}"]
 pause.central: ["Only an operator of all accounts can end this pause.", "此暂停须由不限账号的操作员解除。"]
+pause.covers: ["The limited user {1} has also paused this account, at {2}. A resume ends both pauses.", "受限用户 {1} 也于 {2} 暂停了此账号。恢复时两个暂停会一并解除。"]
 pause.unknown: ["Pauses are not shown: {1}", "无法显示暂停状态：{1}"]
 
 resume.label: ["Resume…", "恢复…"]
 resume.button: ["Resume {1}", "恢复 {1}"]
 resume.effect: ["Sending continues for {1}. This includes the waiting messages.", "{1} 将恢复发送，包括等待中的短信。"]
+resume.ends_too: ["This also ends the pause that the limited user {1} set at {2}.", "这会同时解除受限用户 {1} 于 {2} 设置的暂停。"]
+resume.ended_too: ["This has also ended the pause that the limited user {1} set at {2}.", "受限用户 {1} 于 {2} 设置的暂停也已一并解除。"]

@@ -60,6 +60,25 @@ func (t *table) accountsOf(k token) []string {
 	return t.Users[k.Name].Accounts
 }
 
+// LimitedUsers returns the sorted names of the local users who are limited to each account.
+func (g *Guard) LimitedUsers() (map[string][]string, error) {
+	s := g.state.Load()
+	if s == nil {
+		return nil, g.starting()
+	}
+	t, err := s.local()
+	if err != nil {
+		return nil, err
+	}
+	byAccount := map[string][]string{}
+	for _, u := range t.list().Users {
+		for _, account := range u.Accounts {
+			byAccount[account] = append(byAccount[account], u.Name)
+		}
+	}
+	return byAccount, nil
+}
+
 // hasLimits reports whether any user or login is limited.
 func (t *table) hasLimits() bool {
 	users := slices.Collect(maps.Values(t.Users))

@@ -5,11 +5,13 @@
 //	node.go      health, status, settings and the log level
 //	messages.go  searches, repeats, cancellations and the journal
 //	accounts.go  accounts, their keys and their lists of phone numbers
+//	outbox.go    drops the receipts and replies that wait for an account
 //	client.go    what an account's client needs to connect
 //	edit.go      changes of single accounts, templates, signatures and prices in the policy
 //	phones.go    test messages, and the opt-outs and dead numbers of one phone
 //	sending.go   pauses, routes, templates, the policy and the daily counts
 //	limited.go   what users who are limited to some accounts see and do
+//	outage.go    tells such users that their messages wait
 //	trace.go     PDU traces
 //	cluster.go   members, leadership and drains
 //	snapshot.go  backups
@@ -134,6 +136,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.RedeliverReceipts, s.redeliver)
 	handle(m, adminapi.ForgetPhone, s.forget)
 	handle(m, adminapi.CancelMessages, s.cancel)
+	handle(m, adminapi.DropOutbox, s.dropOutbox)
 	handle(m, adminapi.ListUncertain, s.uncertain)
 	handle(m, adminapi.ListIncoming, s.incoming)
 	handle(m, adminapi.GetJournal, s.journalStatus)

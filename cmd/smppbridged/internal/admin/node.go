@@ -3,6 +3,7 @@ package admin
 import (
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -139,7 +140,8 @@ func (s *Server) resetLogLevel(r request, _ empty) (adminapi.LogLevel, error) {
 func (s *Server) problems(r request, _ empty) (adminapi.Problems, error) {
 	list, err := s.Problems.List(r.Context())
 	if r.Caller().IsLimited() {
-		list.Problems, list.Recovered = s.ownProblems(r, list.Problems), s.ownProblems(r, list.Recovered)
+		list.Problems = slices.Insert(s.ownProblems(r, list.Problems), 0, s.outages(r, list.Problems)...)
+		list.Recovered = s.ownProblems(r, list.Recovered)
 	}
 	return list, err
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -76,11 +77,34 @@ func (s *Server) setBrake(r request, req adminapi.BrakeRequest) (adminapi.Change
 	ctx, cancel := context.WithTimeout(r.Context(), commitWithin)
 	defer cancel()
 	c := r.Caller()
+	out := adminapi.ChangedBrake{Kind: req.Kind, Name: req.Name, Mode: req.Mode}
 	err := s.Bridge.SetBrake(ctx, bridge.Brake{Kind: req.Kind, Name: req.Name, Mode: req.Mode, By: c.NameOr(req.By), Reason: req.Reason, Limited: c.IsLimited()})
-	return adminapi.ChangedBrake{Kind: req.Kind, Name: req.Name, Mode: req.Mode}, err
+	if err == nil && !c.IsLimited() {
+		out.LimitedPause, _ = s.limitedPause(ctx, req.Kind, req.Name) // The pause is set, and a resume reads again.
+	}
+	return out, err
 }
 
-func (s *Server) releaseBrake(r request, _ empty) (adminapi.ChangedBrake, error) {
+// limitedPause returns the pause that a limited user has set on an account, or nil.
+func (s *Server) limitedPause(ctx context.Context, kind, name string) (*bridge.Brake, error) {
+	if kind != policy.PauseAccount {
+		return nil, nil
+	}
+	if err := s.Cluster.Sync(ctx); err != nil {
+		return nil, err
+	}
+	list, err := s.Bridge.Brakes()
+	i := slices.IndexFunc(list, func(p bridge.Brake) bool { return p.Kind == kind && p.Name == name })
+	switch {
+	case i < 0:
+		return nil, err
+	case list[i].Limited:
+		return &list[i], err
+	}
+	return list[i].Covers, err
+}
+
+func (s *Server) releaseBrake(r request, _ empty) (_ adminapi.ChangedBrake, err error) {
 	ctx, cancel := context.WithTimeout(r.Context(), commitWithin)
 	defer cancel()
 	out, expect := adminapi.ChangedBrake{Kind: r.PathValue("kind"), Name: r.PathValue("name")}, r.Query("expect")
@@ -93,6 +117,8 @@ func (s *Server) releaseBrake(r request, _ empty) (adminapi.ChangedBrake, error)
 	kind := out.Kind
 	if r.Caller().IsLimited() {
 		kind = policy.PauseLimited
+	} else if out.LimitedPause, err = s.limitedPause(ctx, kind, out.Name); err != nil {
+		return out, err
 	}
 	was, err := s.Bridge.ReleaseBrake(ctx, kind, out.Name)
 	if err == nil && !was && expect == "" {

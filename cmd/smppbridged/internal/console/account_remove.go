@@ -22,6 +22,11 @@ func showRemoval(r *request, fault formFault) error {
 		return err
 	}
 	v := removalView{Account: id, URL: accountURL(id), Effects: r.words.RemovalEffects(&report.Accounts[0]), Base: settings.Version, Fault: fault}
+	// The dry run only adds its warnings. The removal itself shows a refusal.
+	probe := adminapi.AccountRemoval{EditOptions: adminapi.EditOptions{DryRun: true, EndWaiting: true}}
+	if plan, err := adminapi.RemoveAccount.Call(r.Context(), r, probe, nil, id); err == nil {
+		v.Effects = append(v.Effects, plan.Warnings...)
+	}
 	return r.render(page{Template: "account_remove.html", Title: r.t("remove.title", id), Status: fault.Status, View: v})
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 // A pausePanel is a form that pauses or resumes an account, an SMS template or a route. The
@@ -30,6 +31,9 @@ func newPausePanel(r *request, kind, name string, pause *policy.Pause) pausePane
 	}
 	if pause != nil {
 		p.URL, p.Label, p.Effect, p.Button = "/resume", r.t("resume.label"), r.t("resume.effect", name), r.t("resume.button", name)
+		if own := pause.Covers; own != nil {
+			p.Effect += " " + r.t("resume.ends_too", own.By, wording.FormatDateTime(own.At))
+		}
 		return pausePanel{panel: p}
 	}
 	p.URL, p.Label, p.Effect, p.Button = "/pause", r.t("pause.label"), r.t("pause.effect."+kind, name), r.t("pause.button", name)

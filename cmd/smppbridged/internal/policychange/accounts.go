@@ -33,7 +33,7 @@ const (
 // AddAccount adds an account. A CMPP account gets no password, and the caller must store its secret.
 func (s *Service) AddAccount(ctx context.Context, req adminapi.NewAccount) (adminapi.PolicyEdit, error) {
 	id, protocol := strings.TrimSpace(req.Account), cmp.Or(req.Protocol, adminapi.ProtocolSMPP)
-	return s.edit(ctx, req.EditOptions, "account add "+shorten(id), func(d *draft) error {
+	out, err := s.edit(ctx, req.EditOptions, "account add "+shorten(id), func(d *draft) error {
 		if !slices.Contains(adminapi.Protocols(), protocol) {
 			return Refuse(http.StatusBadRequest, "protocol", "choice", "protocol", strings.Join(adminapi.Protocols(), ", "))
 		}
@@ -78,6 +78,14 @@ func (s *Service) AddAccount(ctx context.Context, req adminapi.NewAccount) (admi
 		d.keep(policytext.Append(d.text, policytext.Path{"accounts"}, strings.TrimSpace(entry.text)))
 		return entry.err
 	})
+	return withoutWarning(ctx, out, leftoverSecret(id)), err // The caller replaces the secret.
+}
+
+// withoutWarning removes a warning that does not apply to an edit.
+func withoutWarning(ctx context.Context, out adminapi.PolicyEdit, warning error) adminapi.PolicyEdit {
+	text := wording.FromContext(ctx).Explain(warning)
+	out.Warnings = slices.DeleteFunc(out.Warnings, func(w string) bool { return w == text })
+	return out
 }
 
 // goesAbroad reports whether one of the templates may go to numbers outside the mainland. An empty
@@ -115,18 +123,27 @@ func settingsOf(account *yaml.Node) adminapi.Settings {
 	return settings
 }
 
-// RemoveAccount removes an account.
+// RemoveAccount removes an account, with the caps and dialects that only it can use.
 func (s *Service) RemoveAccount(ctx context.Context, id string, req adminapi.AccountRemoval) (adminapi.PolicyEdit, error) {
 	out, err := s.edit(ctx, req.EditOptions, "account remove "+shorten(id), func(d *draft) error {
 		if _, err := d.account(id); err != nil {
 			return err
 		}
 		d.keep(policytext.RemoveEntry(d.text, policytext.Path{"accounts"}, id))
+		for _, c := range d.old.Caps {
+			if c.Account == id {
+				d.keep(policytext.RemoveEntry(d.text, policytext.Path{"caps"}, c.Name))
+			}
+		}
+		for _, dialect := range d.old.Dialects {
+			shares := func(a configs.Account) bool { return a.SystemID != id && slices.Contains(a.Dialects, dialect.Name) }
+			if dialect.Account == id && !slices.ContainsFunc(d.old.Accounts, shares) {
+				d.keep(policytext.RemoveEntry(d.text, policytext.Path{"dialects"}, dialect.Name))
+			}
+		}
 		return nil
 	})
-	expected := wording.FromContext(ctx).Explain(accountRemoved(id))
-	out.Warnings = slices.DeleteFunc(out.Warnings, func(w string) bool { return w == expected })
-	return out, err
+	return withoutWarning(ctx, out, accountRemoved(id)), err
 }
 
 // ChangeAccount sets keys of an account.

@@ -45,6 +45,7 @@ type Options struct {
 	Bridge  *bridge.Bridge
 	Trials  *trial.Monitor
 	Fitness *fitness.Monitor
+	Guard   *access.Guard
 	Log     *slog.Logger
 }
 
@@ -74,6 +75,7 @@ type plan struct {
 	command  store.ChangePolicy
 	answer   adminapi.PolicyChange // an empty Diff means no change
 	warnings []error
+	old      *configs.Policy // the policy that the change replaces
 }
 
 // Apply validates a policy change for the authenticated user in ctx. It then commits the new
@@ -110,6 +112,14 @@ func (s *Service) apply(ctx context.Context, req adminapi.PolicyRequest) (admina
 		s.Log.InfoContext(ctx, "policy applied", "version", p.answer.Version, "by", p.command.Author, "remote", access.CallerOf(ctx).Address)
 	}
 	p.answer.Nodes = s.awaitMembers(ctx, p.answer.Version)
+	if !req.EndWaiting || p.answer.Diff == "" {
+		return p.answer, nil
+	}
+	// By now, no member accepts messages by the old policy, and the leader counts the results by the
+	// new one. During a trial, the committed document is only a part of the requested change.
+	if err := s.endWaiting(context.WithoutCancel(ctx), p.old, policytext.Parse(p.command.Doc), p.answer.Version); err != nil {
+		return p.answer, fmt.Errorf("version %d is in force, but some waiting messages may not have ended; use smppctl cancel: %w", p.answer.Version, err)
+	}
 	return p.answer, nil
 }
 
@@ -132,7 +142,7 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	}
 	cur, caller := s.Store.Policy(), access.CallerOf(ctx)
 	old, words := policytext.Parse(cur.Doc), wording.FromContext(ctx)
-	p.answer = adminapi.PolicyChange{Version: cur.Version, Follows: map[string]string{}}
+	p.old, p.answer = old, adminapi.PolicyChange{Version: cur.Version, Follows: map[string]string{}}
 	p.warnings = next.WarningErrors()
 	switch key := adminKey(old, next); {
 	case changesNothing(cur, req, doc):
@@ -154,7 +164,17 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	if err != nil {
 		return p, err
 	}
-	p.warnings = append(p.warnings, slices.Concat(members, removalWarnings(old, next), idWarnings(old, next),
+	optOuts, err := lostOptOutWarnings(s.Store, old, next)
+	if err != nil {
+		return p, err
+	}
+	var leftovers []error
+	if req.Version == 0 { // A rollback brings the earlier account itself back.
+		if leftovers, err = s.leftoverWarnings(ctx, old, next); err != nil {
+			return p, err
+		}
+	}
+	p.warnings = append(p.warnings, slices.Concat(members, removalWarnings(old, next), optOuts, leftovers, idWarnings(old, next),
 		listenerWarnings(s.Config, old, next), textWarnings(s.Bridge.Catalogs(), old, next), waiting)...)
 	if req.Base == nil { // The author may not know the version in force.
 		p.warnings = append(p.warnings, undoneChanges(words, s.Store, doc)...)

@@ -155,6 +155,10 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 	for _, change := range undone {
 		f.Log.WarnContext(ctx, "the changed policy file lacks an earlier change", "change", change)
 	}
+	lost, _ := lostOptOutWarnings(f.Store, policytext.Parse(cur.Doc), policytext.Parse(doc)) // The file is applied anyway.
+	for _, warning := range lost {
+		f.Log.WarnContext(ctx, "the changed policy file drops an account with opt-outs", "err", warning)
+	}
 	return nil
 }
 

@@ -14,7 +14,10 @@ import (
 	"smppbridge/store"
 )
 
-const waitingPage = 1000 // maximum number of messages in one read transaction
+const (
+	waitingPage = 1000 // maximum number of messages in one read transaction
+	endAttempts = 3    // A commit can fail because the leader changes.
+)
 
 // checkWaiting refuses a policy change that removes the account, template or route of an unsent
 // message. With --end-waiting, the argument "allowed" is true, and checkWaiting only returns a
@@ -70,6 +73,64 @@ func (s *Service) countWaiting(ctx context.Context, account string, match func(*
 		n += len(items)
 	}
 	return n, ctx.Err()
+}
+
+// endWaiting ends the messages that have lost their account, template or route with the committed
+// policy version. The dispatcher would end each only when it is due, so an undo or a new account of
+// the same name could still send it.
+func (s *Service) endWaiting(ctx context.Context, old, next *configs.Policy, version uint64) error {
+	endOf, err := policy.EndOfMessage(old, next)
+	if err != nil {
+		return err
+	}
+	accounts := affectedAccounts(old, next)
+	for range endAttempts {
+		if err = s.endMatching(ctx, accounts, version, endOf); err == nil {
+			break
+		}
+	}
+	return err
+}
+
+// endMatching goes once through the accounts' waiting messages. It is safe to repeat.
+func (s *Service) endMatching(ctx context.Context, accounts []string, version uint64, endOf func(*store.Message) *policy.End) error {
+	if err := s.sync(ctx); err != nil {
+		return err
+	}
+	// A later version may already have undone the change, and accepted new messages.
+	isEarlier := func(m *store.Message) bool { return m.PolicyVersion < version }
+	for _, account := range accounts {
+		var cursor store.WaitCursor
+		for more := true; more; {
+			items, next, rest, err := s.Store.Waiting(account, cursor, waitingPage, isEarlier)
+			if err == nil {
+				err = s.endItems(ctx, items, endOf)
+			}
+			if err != nil {
+				return err
+			}
+			cursor, more = next, rest
+		}
+	}
+	return nil
+}
+
+// endItems commits the ends. The store skips a message that has changed since it was read.
+func (s *Service) endItems(ctx context.Context, items []store.DueItem, endOf func(*store.Message) *policy.End) error {
+	var command store.Close
+	for i := range items {
+		it := &items[i]
+		if end := endOf(&it.Message); end != nil {
+			command.Items = append(command.Items, store.CloseItem{Number: it.Number, Revision: it.Status.Revision, Ending: end.Ending, Err: end.Err})
+		}
+	}
+	if len(command.Items) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, stepWithin)
+	defer cancel()
+	_, err := s.Cluster.Propose(ctx, &command)
+	return err
 }
 
 // checkStranded returns an [adminapi.Refusal] if a policy change would make waiting messages impossible to

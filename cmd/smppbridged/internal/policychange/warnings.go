@@ -20,8 +20,7 @@ import (
 // removalWarnings returns a warning for each account, template and route that the new policy
 // removes.
 func removalWarnings(old, next *configs.Policy) (warnings []error) {
-	account := func(a configs.Account) string { return a.SystemID }
-	for _, name := range removedNames(old.Accounts, next.Accounts, account) {
+	for _, name := range removedNames(old.Accounts, next.Accounts, systemID) {
 		warnings = append(warnings, accountRemoved(name))
 	}
 	for _, name := range removedNames(old.Routes, next.Routes, func(r configs.Route) string { return r.Name }) {

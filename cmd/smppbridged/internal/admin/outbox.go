@@ -1,0 +1,63 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"smppbridge/bridge"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
+)
+
+const outboxPage = 1000 // More entries in one command would delay submits.
+
+// dropOutbox lets an account's waiting receipts and replies expire now. After an error, a repeated
+// request drops the rest.
+func (s *Server) dropOutbox(r request, req adminapi.DropRequest) (out adminapi.Dropped, err error) {
+	if req.Account == store.NoOwner {
+		return out, badRequest("account is missing: set it to a system_id")
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), commitWithin)
+	defer cancel()
+	if err := s.Cluster.Sync(ctx); err != nil {
+		return out, err
+	}
+	if _, known := s.Bridge.CountryCode(req.Account); !known && store.OutboxSize(s.Store, req.Account) == 0 {
+		return out, bridge.ErrNoAccount
+	}
+	// The node of a receiver has entries in memory, and would still deliver them.
+	if slices.ContainsFunc(s.Store.Binds(req.Account), func(b store.Bind) bool { return b.Receives }) {
+		return out, adminapi.Refuse(http.StatusConflict, "a receiver of the account is bound and gets its receipts and replies; stop that client first")
+	}
+	if out.Before = req.Before; out.Before.IsZero() {
+		out.Before = store.FromMillis(s.Store.Clock()).UTC()
+	}
+	for after := uint64(0); ; {
+		page, err := s.Store.Outbox(req.Account, after, outboxPage)
+		if len(page) == 0 {
+			return out, err
+		}
+		var seqs []uint64
+		for i := range page {
+			if after = page[i].Seq; page[i].QueuedAt <= out.Before.UnixMilli() {
+				seqs = append(seqs, after)
+			}
+		}
+		if len(seqs) > 0 && !req.DryRun {
+			if err := s.expireEntries(r.Context(), req.Account, seqs); err != nil {
+				return out, fmt.Errorf("drop receipts and replies: %w", err)
+			}
+		}
+		out.Entries += len(seqs)
+	}
+}
+
+func (s *Server) expireEntries(ctx context.Context, account string, seqs []uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, commitWithin)
+	defer cancel()
+	detailed := s.Store.ClusterVersion() >= store.StepsVersion
+	_, err := s.Cluster.Propose(ctx, &store.Delivered{Account: account, Seqs: seqs, Detailed: detailed, Node: s.Cluster.ID(), Expired: true})
+	return err
+}

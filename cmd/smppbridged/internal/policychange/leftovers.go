@@ -1,0 +1,176 @@
+package policychange
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"smppbridge/bridge"
+	"smppbridge/bridge/accountkey"
+	"smppbridge/bridge/deadnumbers"
+	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/policy"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/configs"
+	"smppbridge/configs/textfile"
+	"smppbridge/store"
+)
+
+// The store keeps an account's data under its name. A removal deletes none of it, so that an undo
+// restores the whole account. The warnings in this file say what stays behind, and who gets it.
+
+const optOutPage = 10_000 // maximum number of records in one read transaction
+
+// lostOptOutWarnings returns a warning for each removed or renamed account that has opt-outs.
+func lostOptOutWarnings(st *store.Store, old, next *configs.Policy) (warnings []error, err error) {
+	for _, id := range removedNames(old.Accounts, next.Accounts, systemID) {
+		n, err := countOptOuts(st, id)
+		if err != nil {
+			return nil, err
+		}
+		if n > 0 {
+			warnings = append(warnings, textfile.Errorf("the opt-outs of account %s (%d) do not apply to another name. Carry them over with: smppctl optout list --account %s --unmasked | smppctl optout import - --account NEW", id, n, shellWord(id)))
+		}
+	}
+	return warnings, nil
+}
+
+func systemID(a configs.Account) string { return a.SystemID }
+
+// countOptOuts counts an account's own opt-outs. It leaves out the phones that have opted in again.
+func countOptOuts(st *store.Store, id string) (n int, err error) {
+	prefix := policy.OptOutKey(id, "")
+	for after, limit := prefix, 1; ; limit = optOutPage { // Most accounts have none.
+		records, err := st.Records(policy.SpaceOptOut, after, limit)
+		if len(records) == 0 {
+			return n, err
+		}
+		for _, r := range records {
+			if !strings.HasPrefix(r.Key, prefix) {
+				return n, nil
+			}
+			if out, _, _ := policy.ParseOptOutChoice(r.Value); out {
+				n++
+			}
+			after = r.Key
+		}
+	}
+}
+
+// leftoverWarnings says what each new account gets from an earlier account of the same name.
+func (s *Service) leftoverWarnings(ctx context.Context, old, next *configs.Policy) (warnings []error, err error) {
+	pauses, err := s.Bridge.Brakes()
+	if err != nil {
+		return nil, err
+	}
+	users, err := s.Guard.LimitedUsers()
+	if err != nil {
+		return nil, err
+	}
+	added := removedNames(next.Accounts, old.Accounts, systemID)
+	for i := range next.Accounts {
+		a := &next.Accounts[i]
+		if _, isNew := slices.BinarySearch(added, a.SystemID); !isNew {
+			continue
+		}
+		lists, err := s.leftoverLists(a.SystemID)
+		if err != nil {
+			return nil, err
+		}
+		warnings = append(warnings, slices.Concat(s.leftoverKeys(a), s.leftoverMessages(a.SystemID), leftoverPauses(a.SystemID, pauses),
+			s.leftoverUsers(access.CallerOf(ctx), a.SystemID, users[a.SystemID]), lists)...)
+	}
+	return warnings, nil
+}
+
+func (s *Service) leftoverKeys(a *configs.Account) (warnings []error) {
+	id, now := a.SystemID, s.Cluster.Now()
+	if len(accountkey.Valid(s.Store, id, now)) > 0 {
+		warnings = append(warnings, textfile.Errorf("the name %s still has a key for the HTTP API and webhooks. End it with: smppctl key off %s", id, shellWord(id)))
+	}
+	if usesCMPP(*a) && len(accountkey.CMPPSecrets(s.Store, id, now)) > 0 {
+		warnings = append(warnings, leftoverSecret(id))
+	}
+	return warnings
+}
+
+func leftoverSecret(id string) error {
+	return textfile.Errorf("the name %s still has a CMPP secret. Replace it with: smppctl key cmpp %s --now", id, shellWord(id))
+}
+
+func (s *Service) leftoverMessages(id string) (warnings []error) {
+	if n := store.OutboxSize(s.Store, id); n > 0 {
+		warnings = append(warnings, textfile.Errorf("the name %s still has receipts and replies (%d), which its new client will get. Drop them with: smppctl cancel --account %s --outbox", id, n, shellWord(id)))
+	}
+	waiting := 0
+	for _, lane := range dispatch.Lanes {
+		for _, due := range s.Store.DueAccounts(lane) {
+			if due.Account == id {
+				waiting += due.Count
+			}
+		}
+	}
+	if waiting > 0 {
+		warnings = append(warnings, textfile.Errorf("the name %s still has waiting messages (%d), which will be sent. End them with: smppctl cancel --account %s", id, waiting, shellWord(id)))
+	}
+	return warnings
+}
+
+func leftoverPauses(id string, pauses []bridge.Brake) (warnings []error) {
+	for _, p := range pauses {
+		switch owner, _ := policy.SplitPrefixName(p.Name); {
+		case p.Kind == policy.PauseAccount && p.Name == id:
+			warnings = append(warnings, textfile.Errorf("the name %s is still paused, so its messages are not sent. End the pause with: smppctl resume account %s", id, shellWord(id)))
+		case p.Kind == policy.PausePrefix && owner == id:
+			warnings = append(warnings, textfile.Errorf("the name %s still has a paused prefix. End the pause with: smppctl resume prefix %s", id, shellWord(p.Name)))
+		}
+	}
+	return warnings
+}
+
+// leftoverUsers names the users and groups that are limited to the account. Only an admin may list them.
+func (s *Service) leftoverUsers(caller access.Caller, id string, users []string) (warnings []error) {
+	for _, name := range users {
+		warnings = append(warnings, textfile.Errorf("the name %s is still in the list of the limited user %s, who will see its messages. End that with: smppctl user role %s ROLE --account OTHER, or smppctl user remove %s", id, name, name, name))
+	}
+	if oidc := &s.Config.HTTP.OIDC; oidc.Accounts != nil {
+		for _, group := range slices.Sorted(maps.Keys(*oidc.Accounts)) {
+			if slices.Contains(oidc.AccountsOf(group), id) {
+				warnings = append(warnings, textfile.Errorf("the name %s is in the list of the group %s, whose users will see its messages. End that in http.oidc.accounts of each node", id, group))
+			}
+		}
+	}
+	if len(warnings) > 0 && caller.Role < adminapi.Admin {
+		return []error{textfile.Errorf("the name %s is still in the lists of limited users, who will see its messages. An admin finds them with: smppctl user list", id)}
+	}
+	return warnings
+}
+
+func (s *Service) leftoverLists(id string) (warnings []error, err error) {
+	optOuts, err := countOptOuts(s.Store, id)
+	if err != nil {
+		return nil, err
+	}
+	if optOuts > 0 {
+		warnings = append(warnings, textfile.Errorf("the name %s still has opt-outs (%d). End one with: smppctl optout remove PHONE --account %s", id, optOuts, shellWord(id)))
+	}
+	dead, _, err := deadnumbers.List(s.Store, id, "", 1, s.Cluster.Now())
+	if len(dead) > 0 {
+		warnings = append(warnings, textfile.Errorf("the name %s still has dead numbers. End one with: smppctl dead-numbers remove PHONE --account %s", id, shellWord(id)))
+	}
+	return warnings, err
+}
+
+var plainWord = regexp.MustCompile(`^[\w.:+@/=-]+$`)
+
+// shellWord quotes a name for a command that the operator may copy.
+func shellWord(name string) string {
+	if plainWord.MatchString(name) {
+		return name
+	}
+	return fmt.Sprintf("'%s'", strings.ReplaceAll(name, "'", `'\''`))
+}
