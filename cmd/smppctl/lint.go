@@ -14,7 +14,7 @@ import (
 	"smppbridge/bridge/counterpart"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/adopt"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/configs"
 )

@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/infer"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
-	"smppbridge/cmd/smppctl/internal/onboard/infer"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 )
 

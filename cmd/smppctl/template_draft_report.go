@@ -10,9 +10,9 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/smppctl/internal/onboard/check"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
-	"smppbridge/cmd/smppctl/internal/onboard/infer"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/infer"
 )
 
 func addDraftSummary(table *textTable, r *infer.Result, restFile string) {

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"smppbridge/bridge/aliyun"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
 )
 

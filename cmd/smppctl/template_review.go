@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge"
-	"smppbridge/cmd/smppctl/internal/onboard/check"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/review"
 )
 

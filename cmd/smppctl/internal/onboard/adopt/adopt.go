@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/policytext"
-	"smppbridge/cmd/smppctl/internal/onboard/check"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
 	"smppbridge/configs"
 )
 

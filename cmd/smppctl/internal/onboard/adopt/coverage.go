@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"smppbridge/bridge/policy"
-	"smppbridge/cmd/smppctl/internal/onboard/check"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // Coverage estimates the percentage of logged SMS texts that match the policy's templates. It

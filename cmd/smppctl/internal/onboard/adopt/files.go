@@ -11,8 +11,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/policytext"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )

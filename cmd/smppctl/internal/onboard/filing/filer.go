@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // Alibaba Cloud sets these limits for templates that are filed through the API.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
 )
 

@@ -11,8 +11,8 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/check"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 const maxRemark = 500 // maximum length of a template's description, in characters

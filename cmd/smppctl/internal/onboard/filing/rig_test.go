@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // A rig is a test fixture that connects a Filer to the Alibaba Cloud simulator. They share a

@@ -12,7 +12,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // maxSignRemark limits the description of an SMS signature (sender name), in characters.

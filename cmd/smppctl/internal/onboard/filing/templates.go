@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
 )
 

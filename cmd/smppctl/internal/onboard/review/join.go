@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // join merges another draft (a proposed template) into d. Afterwards d matches the messages of

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"smppbridge/cmd/smppctl/internal/onboard/check"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs/textfile"
 )
 

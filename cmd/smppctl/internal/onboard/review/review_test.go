@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 const file = `drafts:

@@ -16,8 +16,8 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/unicode"
 
+	"smppbridge/cmd/internal/onboard/textgen"
 	"smppbridge/cmd/internal/spreadsheet"
-	"smppbridge/cmd/smppctl/internal/onboard/textgen"
 	"smppbridge/smpp"
 )
 

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/cmd/smppctl/internal/onboard/check"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
-	"smppbridge/cmd/smppctl/internal/onboard/textgen"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/textgen"
 )
 
 var (

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // Report checks all drafts (proposed templates) in c and prints the errors and warnings. An

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/check"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // A meaning is a possible purpose of a template variable, such as an amount or a phone number.

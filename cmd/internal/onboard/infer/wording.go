@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // acceptedMarks replaces punctuation that Alibaba Cloud rejects. The template matcher treats

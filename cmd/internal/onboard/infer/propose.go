@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // A proposal is a draft, or a wording that cannot be a template.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/check"
 )
 
 // A layout divides a group of similar texts into fixed parts and variables.

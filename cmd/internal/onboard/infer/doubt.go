@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs/textfile"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // DefaultMinPercent is the recommended value of Options.MinPercent.

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"smppbridge/bridge/template"
-	"smppbridge/cmd/smppctl/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 const (
