@@ -1,12 +1,13 @@
 package template
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // A Purpose is the type of a template. Alibaba Cloud reviews (audits) each template, and the
@@ -58,27 +59,35 @@ type audit struct {
 	*compiled
 	fixed    string // the template's text, with each variable replaced by "\n"
 	findings []Finding
+	causes   []error // the text of each finding, in a form that can be translated
 }
 
-func (a *audit) warn(format string, args ...any) {
-	a.findings = append(a.findings, Finding{true, fmt.Sprintf(format, args...)})
-}
+func (a *audit) warn(format string, args ...any) { a.add(true, textfile.Errorf(format, args...)) }
 
-func (a *audit) note(format string, args ...any) {
-	a.findings = append(a.findings, Finding{false, fmt.Sprintf(format, args...)})
+func (a *audit) note(format string, args ...any) { a.add(false, textfile.Errorf(format, args...)) }
+
+func (a *audit) add(warning bool, cause error) {
+	a.findings, a.causes = append(a.findings, Finding{warning, cause.Error()}), append(a.causes, cause)
 }
 
 // Lint checks the wording of a template against the rules of Alibaba Cloud's audit. It does not
 // check lengths or adjacent variables; use [Set.Lengths] and [Set.Neighbours] for those.
 func (s *Set) Lint(code string, purpose Purpose) []Finding {
+	findings, _ := s.LintCauses(code, purpose)
+	return findings
+}
+
+// LintCauses is like [Set.Lint]. It also returns the text of each finding as an error that can be
+// translated (see [textfile.Errorf]).
+func (s *Set) LintCauses(code string, purpose Purpose) ([]Finding, []error) {
 	i, ok := s.byCode[code]
 	if !ok {
-		return nil
+		return nil, nil
 	}
 	a := audit{compiled: &s.templates[i], fixed: strings.Join(s.templates[i].pattern.literals, "\n")}
 	a.checkTyping()
 	if purpose == ForAbroad {
-		return a.findings
+		return a.findings, a.causes
 	}
 	a.checkCharacters()
 	a.checkFixedShare()
@@ -88,7 +97,7 @@ func (s *Set) Lint(code string, purpose Purpose) []Finding {
 	if purpose == ForCode {
 		a.checkCode()
 	}
-	return a.findings
+	return a.findings, a.causes
 }
 
 // checkTyping finds typographic quotes, invalid variable names, and variables written in the
@@ -190,18 +199,18 @@ func (a *audit) checkContacts(purpose Purpose) {
 }
 
 func (a *audit) checkSubjects(purpose Purpose) {
-	mention := func(words *regexp.Regexp, why string) {
+	mention := func(words *regexp.Regexp, why error) {
 		if found := words.FindAllString(a.fixed, -1); found != nil {
 			slices.Sort(found)
 			a.note("mentions %s: %s", strings.Join(slices.Compact(found), ", "), why)
 		}
 	}
-	mention(auditSubject, "Alibaba Cloud may refuse this subject")
+	mention(auditSubject, textfile.Errorf("Alibaba Cloud may refuse this subject"))
 	if purpose == ForPromotion {
-		mention(auditPromotion, "Alibaba Cloud refuses promotions for finance, games and dating")
+		mention(auditPromotion, textfile.Errorf("Alibaba Cloud refuses promotions for finance, games and dating"))
 		return
 	}
-	mention(auditAdvert, "advertising and greetings belong in a promotion")
+	mention(auditAdvert, textfile.Errorf("advertising and greetings belong in a promotion"))
 	if from, to, found := FindOptOut(a.Text); found {
 		a.warn("has the opt-out notice %s, which only a promotion may have", a.Text[from:to])
 	}

@@ -77,6 +77,13 @@ type AccountPassword struct {
 type NewTemplate struct {
 	Template string   `json:"template"`           // an approved TemplateCode
 	Accounts []string `json:"accounts,omitempty"` // the accounts whose lists of templates get it
+	// Signatures are approved SignNames that Accounts get in the same policy version.
+	Signatures []string `json:"signatures,omitempty"`
+
+	// These fields count only if the policy lacks the template. ClientText is the clients' wording,
+	// if the approved text does not match it. Kinds has the kind of each variable (default: any).
+	ClientText string            `json:"client_text,omitempty"`
+	Kinds      map[string]string `json:"kinds,omitempty"`
 	EditOptions
 }
 

@@ -123,6 +123,8 @@ var (
 		Limited: Filtered, Summary: "Get one template and its accounts"})
 	GetCatalog = define[Empty, Catalogs](Spec{Pattern: "GET /v1/catalog", ID: "getCatalog", Role: View,
 		Summary: "List the provider's signatures and templates"})
+	RefreshCatalog = define[Empty, Catalogs](Spec{Pattern: "POST /v1/catalog/refresh", ID: "refreshCatalog", Role: Operate, Timeout: time.Minute,
+		Summary: "Fetch Alibaba Cloud's signatures and templates now"})
 	ExplainText = define[ExplainRequest, Explanation](Spec{Pattern: "POST /v1/explain", ID: "explainText", Role: View, Audit: Never, MaxBody: 64 << 10,
 		Limited: AccountInBody, BadBody: "the body must be a JSON object of at most 64 KiB with text or messages, and optionally account, template, sign_name and candidates",
 		Answers: map[int]any{200: Preview{}}, Summary: "Match a text to templates, or preview messages"})

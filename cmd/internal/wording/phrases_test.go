@@ -30,6 +30,7 @@ var phraseSources = []struct {
 	{"bridge/template/attribute.go", true},
 	{"bridge/template/explain.go", true},
 	{"bridge/template/kind.go", true},
+	{"bridge/template/lint.go", true},
 	{"bridge/template/parse.go", true},
 	{"bridge/template/template.go", true},
 	{"bridge/policy/template.go", false},
@@ -44,12 +45,15 @@ var phraseSources = []struct {
 	{"cmd/smppbridged/internal/access/guard.go", false},
 	{"cmd/smppbridged/internal/drain/drain.go", false},
 	{"cmd/internal/adminapi/connect.go", false},
+	{"cmd/internal/onboard/check/*.go", false},
+	{"cmd/internal/onboard/infer/*.go", false},
 	{"cmd/smppctl/bill.go", false},
 	{"cmd/smppctl/where.go", false},
 }
 
 // formatIndex has the position of the format among the arguments of each function that keeps it.
-var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1, "phrasef": 0, "n.await": 1, "report.warn": 0}
+var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1, "phrasef": 0, "n.await": 1, "report.warn": 0,
+	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0}
 
 var (
 	verb    = regexp.MustCompile(`%([.\d]*)(?:\[(\d)\])?([a-zA-Z%])`)

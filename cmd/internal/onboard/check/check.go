@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/configs/textfile"
 )
 
 const (
@@ -27,6 +28,7 @@ const (
 type Finding struct {
 	Error bool   // whether the problem prevents submitting the draft
 	Text  string // description, such as "has a link"
+	Cause error  // Text in a form that can be translated; only the findings of [Draft] have it
 }
 
 func (f Finding) String() string {
@@ -44,12 +46,12 @@ func (fs Findings) HasError() bool {
 	return slices.ContainsFunc(fs, func(f Finding) bool { return f.Error })
 }
 
-func (fs *Findings) fail(format string, args ...any) {
-	*fs = append(*fs, Finding{true, fmt.Sprintf(format, args...)})
-}
+func (fs *Findings) fail(format string, args ...any) { fs.add(true, textfile.Errorf(format, args...)) }
 
-func (fs *Findings) warn(format string, args ...any) {
-	*fs = append(*fs, Finding{false, fmt.Sprintf(format, args...)})
+func (fs *Findings) warn(format string, args ...any) { fs.add(false, textfile.Errorf(format, args...)) }
+
+func (fs *Findings) add(isError bool, cause error) {
+	*fs = append(*fs, Finding{isError, cause.Error(), cause})
 }
 
 // All checks each draft and compares the drafts with each other. It does not check SMS
@@ -111,7 +113,7 @@ func Draft(d *drafts.Draft) (fs Findings) {
 		fs.billing(d)
 	}
 	for _, note := range d.Notes {
-		fs.warn("%s", note)
+		fs.add(false, d.CauseOf(note))
 	}
 	return fs
 }
@@ -136,9 +138,10 @@ func (fs *Findings) wording(d *drafts.Draft) {
 	if d.International {
 		purpose = template.ForAbroad
 	}
-	for _, f := range set.Lint(onlyCode, purpose) {
-		if finding := (Finding{f.Warning, f.Text}); !slices.Contains(*fs, finding) {
-			*fs = append(*fs, finding)
+	findings, causes := set.LintCauses(onlyCode, purpose)
+	for i, f := range findings {
+		if !slices.ContainsFunc(*fs, func(known Finding) bool { return known.Text == f.Text }) {
+			fs.add(f.Warning, causes[i])
 		}
 	}
 }

@@ -56,7 +56,7 @@ func (fs *Findings) signature(name string, approved func(string) bool) {
 		return
 	}
 	for _, f := range template.LintSignature(name) {
-		*fs = append(*fs, Finding{f.Warning, name + " " + f.Text})
+		*fs = append(*fs, Finding{Error: f.Warning, Text: name + " " + f.Text})
 	}
 	if !approved(name) {
 		fs.fail("has the signature %s, which is not approved", name)

@@ -12,12 +12,14 @@ package drafts
 import (
 	"cmp"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
 	"time"
 
 	"smppbridge/bridge/template"
+	"smppbridge/configs/textfile"
 )
 
 // These are the values of Draft.Class. The gateway's policy has built-in message classes with
@@ -96,6 +98,8 @@ type Draft struct {
 	Reason    string    `yaml:"reason,omitempty"`     // reason for a rejection
 
 	Line int `yaml:"-"` // line number of the draft when the file was read
+
+	causes []error // of the notes that Note has added
 }
 
 // A Variable describes the values of one variable.
@@ -151,6 +155,22 @@ func (d *Draft) Type() string {
 		return "international"
 	}
 	return d.Class
+}
+
+// Note adds a warning to d.Notes.
+func (d *Draft) Note(format string, args ...any) {
+	cause := textfile.Errorf(format, args...)
+	d.Notes, d.causes = append(d.Notes, cause.Error()), append(d.causes, cause)
+}
+
+// CauseOf returns a note as an error. That error can be translated, unless the note is from a file.
+func (d *Draft) CauseOf(note string) error {
+	for _, cause := range d.causes {
+		if cause.Error() == note {
+			return cause
+		}
+	}
+	return errors.New(note)
 }
 
 // Reject records that Alibaba Cloud rejected the draft. It clears d.Agreed, so the user must

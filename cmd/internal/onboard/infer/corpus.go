@@ -20,10 +20,11 @@ const (
 )
 
 // A Corpus collects the SMS texts from which templates are inferred. It keeps a bounded random
-// sample in memory, and all texts in a temporary file.
+// sample in memory, and all texts in a temporary file or in the caller's slice.
 type Corpus struct {
-	file   *os.File
+	file   *os.File // nil for the result of CorpusOf
 	writer *bufio.Writer
+	held   []string // the argument of CorpusOf
 	texts  int
 
 	random      *rand.Rand
@@ -48,6 +49,15 @@ func NewCorpus() (*Corpus, error) {
 	return &Corpus{file: file, writer: bufio.NewWriterSize(file, 64<<10), random: rand.New(rand.NewPCG(1, 1)), capacity: maxSampleTexts}, nil
 }
 
+// CorpusOf returns a complete corpus that writes no file, and needs no Close.
+func CorpusOf(texts []string) *Corpus {
+	c := &Corpus{held: texts, random: rand.New(rand.NewPCG(1, 1)), capacity: maxSampleTexts}
+	for _, text := range texts {
+		c.offer(text)
+	}
+	return c
+}
+
 // Close releases the temporary file.
 func (c *Corpus) Close() error { return c.file.Close() }
 
@@ -56,10 +66,14 @@ func (c *Corpus) Len() int { return c.texts }
 
 // Add adds a text. If writing to the temporary file fails, Infer returns the error later.
 func (c *Corpus) Add(text string) {
-	c.texts++
 	c.writer.Write(binary.AppendUvarint(c.writer.AvailableBuffer(), uint64(len(text))))
 	c.writer.WriteString(text)
+	c.offer(text)
+}
 
+// offer counts a text, and gives it its chance of a place in the sample.
+func (c *Corpus) offer(text string) {
+	c.texts++
 	at := len(c.sample)
 	if at == c.capacity {
 		at = c.random.IntN(c.texts) // reservoir sampling
@@ -82,6 +96,12 @@ func (c *Corpus) Add(text string) {
 
 // replay passes all texts to the callback, in the order in which they were added.
 func (c *Corpus) replay(visit func(text string)) error {
+	if c.file == nil {
+		for _, text := range c.held {
+			visit(text)
+		}
+		return nil
+	}
 	if err := c.writer.Flush(); err != nil {
 		return err
 	}

@@ -35,21 +35,21 @@ var (
 // isNumber reports whether the slot holds a number, an amount or an identifier, but no time.
 func (s slot) isNumber() bool { return s.token != dateTime && most(s.values, hasDigit) }
 
-// classDoubt returns a note if the class of d may be wrong, or "". d must have the variables of l.
-func (l layout) classDoubt(d *drafts.Draft) string {
+// noteClassDoubt adds a note if the class of d may be wrong. d must have the variables of l.
+func (l layout) noteClassDoubt(d *drafts.Draft) {
 	switch {
 	case d.Class == drafts.Promotion:
 		for i := range l.slots {
 			if l.looksPersonal(i, d) {
-				return "may give a pickup code or a bill in ${" + d.Variables[i].Name + "}: if so, set the class notice"
+				d.Note("may give a pickup code or a bill in ${%s}: if so, set the class notice", d.Variables[i].Name)
+				return
 			}
 		}
 	case d.Class == drafts.Notice && l.codeSlot() < 0 && mentionsCode(d.Text):
 		if i := l.likeliestCode(); i >= 0 {
-			return "may give a one-time code in ${" + d.Variables[i].Name + "}: if so, set the class otp"
+			d.Note("may give a one-time code in ${%s}: if so, set the class otp", d.Variables[i].Name)
 		}
 	}
-	return ""
 }
 
 func mentionsCode(text string) bool {

@@ -33,6 +33,8 @@ type Options struct {
 	// produces no new draft.
 	Existing []*drafts.Draft
 	Rest     func(text string) // optional callback for each text that matches no draft
+	// Matched is an optional callback for each other text.
+	Matched func(text string, d *drafts.Draft)
 }
 
 // A Result holds the drafts (proposed templates) and statistics for a corpus. Each list is
@@ -172,6 +174,9 @@ func (c *Corpus) count(r *Result, o Options, signs signing, existing, proposed m
 		}
 		d.Texts++
 		r.Matched++
+		if o.Matched != nil {
+			o.Matched(text, d)
+		}
 	})
 	for d, counts := range byDraft {
 		d.Signature = mostFrequent(counts)

@@ -1,7 +1,6 @@
 package infer
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -71,8 +70,8 @@ func (c cluster) propose(needed int) (list []proposal) {
 		for _, version := range versions {
 			p := c.judge(version)
 			if len(versions) > 1 {
-				p.draft.Notes = append(p.draft.Notes, fmt.Sprintf("is one of %d versions, because the class otp allows one variable: "+
-					"a wording without the differing part needs only one template", len(versions)))
+				p.draft.Note("is one of %d versions, because the class otp allows one variable: "+
+					"a wording without the differing part needs only one template", len(versions))
 			}
 			list = append(list, p)
 		}
@@ -138,10 +137,10 @@ func (c cluster) judge(l layout) proposal {
 		p.unusable = c.whyUnusable(p.draft, fixed)
 	}
 	if variable > fixed {
-		p.draft.Notes = append(p.draft.Notes, "has more words in its variables than in its fixed text: it may stand for several templates")
+		p.draft.Note("has more words in its variables than in its fixed text: it may stand for several templates")
 	}
 	if lostCode {
-		p.draft.Notes = append(p.draft.Notes, "has a one-time code next to another value, so it is a notice, which can be sent late or twice")
+		p.draft.Note("has a one-time code next to another value, so it is a notice, which can be sent late or twice")
 	}
 	return p
 }

@@ -3,6 +3,7 @@ package infer
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -18,6 +19,8 @@ type signing map[string]nameUse
 // A nameUse counts the texts with a name, and those of them in which another name is the more
 // likely signature.
 type nameUse struct{ texts, beaten int }
+
+func (u nameUse) isSignature() bool { return 2*u.beaten < u.texts }
 
 func newSigning(texts []string) signing {
 	type ends struct{ first, last, beforeLast string }
@@ -45,6 +48,18 @@ func newSigning(texts []string) signing {
 	return s
 }
 
+// Signatures returns the names that the texts use as their signatures, the most frequent first.
+func Signatures(texts []string) (names []string) {
+	uses := newSigning(texts)
+	for name, use := range uses {
+		if name != "" && use.isSignature() {
+			names = append(names, name)
+		}
+	}
+	slices.SortFunc(names, func(a, b string) int { return cmp.Or(uses[b].texts-uses[a].texts, strings.Compare(a, b)) })
+	return names
+}
+
 // prefersLast chooses between two names at the ends of one text. A sender's signature is in
 // more texts than any of its labels. A name that continues a sentence is a value.
 func (s signing) prefersLast(first, last, beforeLast string) bool {
@@ -63,7 +78,7 @@ func (s signing) cut(text string) (signature, body string) {
 	for _, cutName := range [...]func(string) (string, string){cutFirst, cutLast} {
 		name, rest := cutName(body)
 		// A name that is not in the sample is a signature only if the text has no other.
-		if use, seen := s[name]; name != "" && (2*use.beaten < use.texts || !seen && signature == "") {
+		if use, seen := s[name]; name != "" && (use.isSignature() || !seen && signature == "") {
 			signature, body = cmp.Or(signature, name), rest
 		}
 	}

@@ -124,6 +124,22 @@ func describeVariable(class, before, after string, s slot) drafts.Variable {
 	return v
 }
 
+// GuessKind returns the policy's kind for a variable whose attribute is unknown. The arguments are
+// the fixed texts around the variable, and its values. The kind is a general one, because the
+// limits of a guessed attribute could refuse values that Alibaba Cloud sends.
+func GuessKind(before, after string, values []string) string {
+	v := describeVariable(drafts.Notice, before, after, slot{values: values})
+	switch v.Attribute {
+	case "phone_number2":
+		return template.Phone.String()
+	case "tracking_number":
+		return template.Alnum.String()
+	case "unit_name", "pick_up_code", "email_address":
+		return template.Any.String()
+	}
+	return v.PolicyKind()
+}
+
 // hotlines returns the values of a variable that can be declared as the company's numbers. Many
 // or rare numbers are more likely those of customers.
 func hotlines(before string, counts map[string]int) (list []string) {

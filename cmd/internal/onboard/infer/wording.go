@@ -34,7 +34,7 @@ func (c cluster) draft(l layout) *drafts.Draft {
 	case code >= 0 && most(l.slots[code].values, codeValue):
 		d.Class = drafts.OTP
 	case code >= 0:
-		d.Notes = append(d.Notes, "cannot have the class otp, which takes only codes of 4 to 6 letters or digits")
+		d.Note("cannot have the class otp, which takes only codes of 4 to 6 letters or digits")
 	case c.optOut:
 		d.Class = drafts.Promotion
 	}
@@ -54,14 +54,12 @@ func (c cluster) draft(l layout) *drafts.Draft {
 			}
 		}
 		if v.Kind == template.Free.String() {
-			d.Notes = append(d.Notes, "has web or IP addresses in ${"+v.Name+"}: Alibaba Cloud usually refuses to send such values")
+			d.Note("has web or IP addresses in ${%s}: Alibaba Cloud usually refuses to send such values", v.Name)
 		}
 		d.Text, d.Variables = d.Text+l.fixed[i]+"${"+v.Name+"}", append(d.Variables, v)
 	}
 	d.Text = acceptedMarks.Replace(d.Text + l.fixed[len(l.slots)] + c.ending)
-	if note := l.classDoubt(d); note != "" {
-		d.Notes = append(d.Notes, note)
-	}
+	l.noteClassDoubt(d)
 	switch {
 	case d.Class == drafts.OTP:
 		keepOnlyCode(d)
@@ -101,7 +99,7 @@ func keepOnlyCode(d *drafts.Draft) {
 		kept[slices.IndexFunc(kept, func(clause string) bool { return strings.Contains(clause, code) })] = plain
 	}
 	d.ClientText, d.Text = d.Text, strings.Trim(strings.Join(kept, ""), separators)
-	d.Notes = append(d.Notes, "is shorter than the clients' texts, because the class otp allows no other variable, link, phone number or opt-out notice; "+
+	d.Note("is shorter than the clients' texts, because the class otp allows no other variable, link, phone number or opt-out notice; " +
 		"as a notice it could be sent late or twice")
 }
 
@@ -137,7 +135,7 @@ func moveOptOut(d *drafts.Draft) {
 	}
 	text := strings.Trim(strings.TrimRight(d.Text[:from], separators)+" "+strings.TrimLeft(d.Text[to:], "。.！!"+separators), separators)
 	d.ClientText, d.Text = d.Text, text+" "+drafts.OptOut
-	d.Notes = append(d.Notes, "is a promotion because the clients' texts have an opt-out notice, which the draft moves to the end")
+	d.Note("is a promotion because the clients' texts have an opt-out notice, which the draft moves to the end")
 }
 
 // linkEnd matches fixed text that ends inside a link.

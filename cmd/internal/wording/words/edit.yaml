@@ -17,6 +17,7 @@ edit.waiting: ["The change would end {1} waiting messages. Wait until they are s
 edit.waiting.console: ["The change would end {1} waiting messages. Wait until they are sent, or cancel them.", "此修改将终止 {1} 条等待中的短信。请等待其发出，或先撤销这些短信。"]
 edit.no_template: ["Alibaba Cloud's list has no template {1}. Check the code.", "阿里云的模板列表中没有 {1}，请核对模板编号。"]
 edit.no_signature: ["Alibaba Cloud's list has no signature {1}. Check the name.", "阿里云的签名列表中没有“{1}”，请核对名称。"]
+edit.not_listed: ["Alibaba Cloud could not be asked for its templates: {1}", "无法向阿里云查询模板：{1}"]
 edit.not_asked: ["It is unknown whether {1} is approved, because Alibaba Cloud could not be asked: {2}", "无法向阿里云查询，不能确认 {1} 是否已通过审核：{2}"]
 edit.no_class: ["The policy has no class {1}. Classes: {2}", "策略中没有类别 {1}。现有类别：{2}"]
 edit.price: ["{1}: enter the price of one segment, such as 0.045.", "{1}：请输入每条短信的单价，例如 0.045。"]
@@ -31,6 +32,7 @@ edit.template_rejected: ["Alibaba Cloud has rejected {1}.", "{1} 未通过阿里
 edit.template_withdrawn: ["{1} is withdrawn at Alibaba Cloud.", "{1} 已在阿里云撤回。"]
 edit.template_text: ["The text of {1} is not stored, because the cloud account has too many templates. Add it to the policy by hand.", "云账号的模板过多，未保存 {1} 的内容。请手动将其写入策略。"]
 edit.refused: ["Not sent: {1}. {2}", "未发送：{1}。{2}"]
+edit.many_signatures: ["Name at most {1} signatures at a time.", "一次最多添加 {1} 个签名。"]
 edit.many_accounts: ["Name at most {1} accounts at a time.", "一次最多选择 {1} 个账号。"]
 
 # The rules of the settings that the forms have. English readers get the text of the policy's check.
@@ -68,6 +70,9 @@ setting.cmpp_version: ["CMPP version", "CMPP 版本"]
 setting.ton_1: ["Numbers with TON 1", "TON 为 1 的号码"]
 setting.sign_name: ["Signature for texts without one", "默认签名"]
 setting.templates: ["Templates", "可用模板"]
+setting.learn: ["Keep a sample of refused texts for", "被拒短信样本的保留时长"]
+setting.keep_texts: ["Texts of finished messages", "已完结短信的内容"]
+setting.dedupe: ["Ignore a repeated submit within", "重复提交的去重时长"]
 setting.webhook: ["Webhook", "Webhook 地址"]
 
 # The results, in the console and in smppctl.

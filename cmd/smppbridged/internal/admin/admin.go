@@ -174,6 +174,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.ListTemplates, s.templates)
 	handle(m, adminapi.GetTemplate, s.template)
 	handle(m, adminapi.GetCatalog, s.catalog)
+	handle(m, adminapi.RefreshCatalog, s.refreshCatalog)
 	handle(m, adminapi.Operation[adminapi.ExplainRequest, any](adminapi.ExplainText), s.explain)
 	handle(m, adminapi.GetPolicy, s.policyDocument)
 	handle(m, adminapi.ListPolicyVersions, s.policyHistory)

@@ -18,6 +18,7 @@ import (
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
@@ -147,6 +148,13 @@ func (s *Server) template(r request, _ empty) (adminapi.Template, error) {
 // catalog lists the templates of each provider account. The lists are in the replicated state.
 func (s *Server) catalog(request, empty) (adminapi.Catalogs, error) {
 	return adminapi.Catalogs{Accounts: s.Bridge.Catalogs()}, nil
+}
+
+func (s *Server) refreshCatalog(r request, _ empty) (adminapi.Catalogs, error) {
+	if err := s.Policies.RefreshCatalogs(r.Context()); err != nil {
+		return adminapi.Catalogs{}, policychange.Refuse(http.StatusConflict, "", "not_listed", err.Error())
+	}
+	return s.catalog(r, empty{})
 }
 
 // explain returns an Explanation of a text, or a Preview of messages.

@@ -85,6 +85,7 @@ func accountPage(r *request) error {
 		v.Pause.Effect += " " + r.t("account.waiting", v.Cancel.Count)
 	}
 	v.Forms = []link{r.linkTo(accountURL(id)+"/settings", "settings.label"), r.linkTo(accountURL(id)+"/password", "password.label"), r.linkTo(testURL(id, ""), "test.label")}
+	v.Forms = append(v.Forms, r.linkTo(textsURL(id), "texts.label"))
 	v.OldSessions, v.Unpriced = len(oldSessions(a)), r.words.ClassNames(a.Unpriced)
 	v.OldUse, _ = r.words.OldPasswordUse(a, r.now)
 	v.Record, v.Recording = recordPanel(r, id), latestRecording(r, id)

@@ -17,7 +17,8 @@ import (
 var (
 	newAccountKeys = []string{"cmpp_version", "sign_name", "rate", "bind.from", "templates"}
 	settingKeys    = []string{"rate", "burst", "daily_quota", "binds", "budget.day", "budget.month",
-		"bind.from", "bind.types", "cmpp_version", "default_alphabet", "ton_1", "sign_name", "templates", "webhook"}
+		"bind.from", "bind.types", "cmpp_version", "default_alphabet", "ton_1", "sign_name", "templates", "webhook",
+		"learn", "keep_texts", "dedupe"}
 )
 
 // A settingField is the input for one key of an account.
@@ -64,6 +65,7 @@ func (f *accountForm) fill(r *request, keys []string, values, was adminapi.Setti
 		"ton_1":            named("ton_1", "", configs.TON1National, configs.TON1International),
 		"sign_name":        named("sign_name", append([]string{""}, signatures...)...),
 		"templates":        templates,
+		"keep_texts":       named("keep_texts", "", "true"),
 	}
 	for _, key := range keys {
 		field := settingField{Key: key, Value: values[key], Was: was[key], Choices: choices[key], Several: key == "templates" || key == "bind.types"}

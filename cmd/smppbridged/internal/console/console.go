@@ -49,6 +49,7 @@ type Console struct {
 	templates map[audience]*template.Template
 	assets    map[string]string // URL of each asset, keyed by file extension
 	cache     queryCache
+	drafting  chan struct{} // holds a value while a page reads a sample of texts
 }
 
 // parsedTemplates returns the embedded templates. All consoles of a process share them.
@@ -70,7 +71,7 @@ func New(cfg Config) (*Console, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load the console: %w", err)
 	}
-	c := &Console{cfg: cfg, mux: http.NewServeMux(), templates: templates}
+	c := &Console{cfg: cfg, mux: http.NewServeMux(), templates: templates, drafting: make(chan struct{}, 1)}
 	c.addAssets()
 	c.addPages()
 	c.addFormPages()

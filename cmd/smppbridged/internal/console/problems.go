@@ -24,7 +24,8 @@ type problemRow struct {
 	Sentence, NextStep, URL string
 	Start, End              string
 	Serious                 bool
-	Here                    bool // URL is the page that shows the problem, or is closed to the user
+	Here                    bool  // URL is the page that shows the problem, or is closed to the user
+	Cure                    *link // a page that leads to the cure, if the user may open it
 }
 
 // problems returns the problems of the cluster. A failed query only sets problemList.Failed, so
@@ -53,6 +54,9 @@ func (r *request) problemRow(p adminapi.Problem) problemRow {
 		Start: wording.MinuteOnDay(p.Since, r.now), End: wording.MinuteOnDay(p.RecoveredAt, r.now)}
 	row.Sentence, row.NextStep = p.In(r.words.Code)
 	row.Here = row.URL == r.URL.EscapedPath() || !r.audience().offers(row.URL)
+	if p.Name == "SmppbridgeTextsUnmatched" && r.canOperate() && !r.caller.IsLimited() {
+		row.Cure = new(r.linkTo(textsURL(p.Object), "texts.label"))
+	}
 	return row
 }
 

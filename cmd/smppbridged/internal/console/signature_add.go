@@ -20,7 +20,7 @@ func showNewSignature(r *request, fault formFault) error {
 	if err != nil {
 		return err
 	}
-	f := signatureForm{Signature: r.PostFormValue("signature"), Fault: fault}
+	f := signatureForm{Signature: r.FormValue("signature"), Fault: fault}
 	catalogs, _ := adminapi.GetCatalog.Call(r.Context(), r, adminapi.Empty{}, nil) // The form is usable without proposals.
 	for _, c := range catalogs.Accounts {
 		for _, s := range c.Signatures {
@@ -31,7 +31,7 @@ func showNewSignature(r *request, fault formFault) error {
 		}
 	}
 	for _, id := range slices.Sorted(slices.Values(names["account"])) {
-		f.Accounts = append(f.Accounts, option{Value: id, Selected: slices.Contains(r.PostForm["account"], id)})
+		f.Accounts = append(f.Accounts, option{Value: id, Selected: slices.Contains(r.Form["account"], id)})
 	}
 	return r.render(page{Template: "signature_add.html", Title: r.t("signature.title"), Status: fault.Status, View: f})
 }

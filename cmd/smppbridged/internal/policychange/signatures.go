@@ -29,30 +29,37 @@ func (s *Service) AddSignature(ctx context.Context, req adminapi.NewSignature) (
 			return adminapi.PolicyEdit{}, err
 		}
 	}
-	return s.edit(ctx, req.EditOptions, "signature add "+shorten(name), func(d *draft) error {
-		if !slices.Contains(d.old.Signatures, name) {
-			state, cloudAccounts := s.signatureApproval(name)
-			if err := d.addSignature(name, state, cloudAccounts); err != nil {
-				return err
-			}
-		}
-		for _, id := range req.Accounts {
-			if _, err := d.account(id); err != nil {
-				return err
-			}
-		}
-		for i := range d.old.Accounts {
-			switch a := &d.old.Accounts[i]; {
-			case len(a.Signatures) == 0 || slices.Contains(a.Signatures, name):
-				d.answer.Accounts = append(d.answer.Accounts, a.SystemID)
-			case slices.Contains(req.Accounts, a.SystemID):
-				d.answer.Accounts = append(d.answer.Accounts, a.SystemID)
-				d.keep(policytext.Append(d.text, policytext.Path{"accounts", a.SystemID, "signatures"}, policytext.Quote(name)))
-			}
-		}
+	return s.edit(ctx, req.EditOptions, "signature add "+shorten(name), func(d *draft) (err error) {
 		d.answer.Name = name
-		return nil
+		d.answer.Accounts, err = s.allowSignature(d, name, req.Accounts)
+		return err
 	})
+}
+
+// allowSignature adds a signature to the policy and to the lists of accounts. It returns all
+// accounts that may then use the signature.
+func (s *Service) allowSignature(d *draft, name string, accounts []string) (users []string, err error) {
+	if !slices.Contains(d.old.Signatures, name) {
+		state, cloudAccounts := s.signatureApproval(name)
+		if err := d.addSignature(name, state, cloudAccounts); err != nil {
+			return nil, err
+		}
+	}
+	for _, id := range accounts {
+		if _, err := d.account(id); err != nil {
+			return nil, err
+		}
+	}
+	for i := range d.old.Accounts {
+		switch a := &d.old.Accounts[i]; {
+		case len(a.Signatures) == 0 || slices.Contains(a.Signatures, name):
+			users = append(users, a.SystemID)
+		case slices.Contains(accounts, a.SystemID):
+			users = append(users, a.SystemID)
+			d.keep(policytext.Append(d.text, policytext.Path{"accounts", a.SystemID, "signatures"}, policytext.Quote(name)))
+		}
+	}
+	return users, nil
 }
 
 // signatureApproval returns the state of a signature at Alibaba Cloud, and the cloud accounts that may use it.

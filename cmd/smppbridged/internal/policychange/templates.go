@@ -26,6 +26,9 @@ func (s *Service) AddTemplate(ctx context.Context, req adminapi.NewTemplate) (ad
 	if len(req.Accounts) > maxTemplateAccounts {
 		return adminapi.PolicyEdit{}, Refuse(http.StatusBadRequest, "accounts", "many_accounts", strconv.Itoa(maxTemplateAccounts))
 	}
+	if len(req.Signatures) > maxTemplateAccounts {
+		return adminapi.PolicyEdit{}, Refuse(http.StatusBadRequest, "signatures", "many_signatures", strconv.Itoa(maxTemplateAccounts))
+	}
 	code := strings.TrimSpace(textfile.Fold(req.Template))
 	isApproved := func() bool {
 		t, _ := s.approval(code)
@@ -42,7 +45,12 @@ func (s *Service) AddTemplate(ctx context.Context, req adminapi.NewTemplate) (ad
 		if !known {
 			class, numbers := policytext.TemplateClass(&approved)
 			t = adminapi.Template{Code: code, Text: approved.Text, Class: class}
-			if err := d.addTemplate(t, numbers, approved.State, cloudAccounts); err != nil {
+			if err := d.addTemplate(t, templateEntry(t, numbers, req), approved.State, cloudAccounts); err != nil {
+				return err
+			}
+		}
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(req.Signatures))) {
+			if _, err := s.allowSignature(d, name, req.Accounts); err != nil {
 				return err
 			}
 		}
@@ -72,12 +80,17 @@ func (s *Service) askProvider(ctx context.Context, name string, isApproved func(
 	if isApproved() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, askWithin)
-	defer cancel()
-	if err := s.Bridge.RefreshCatalogs(ctx); err != nil && !isApproved() {
+	if err := s.RefreshCatalogs(ctx); err != nil && !isApproved() {
 		return Refuse(http.StatusConflict, "", "not_asked", shorten(name), err.Error())
 	}
 	return nil
+}
+
+// RefreshCatalogs fetches Alibaba Cloud's templates and signatures now.
+func (s *Service) RefreshCatalogs(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	return s.Bridge.RefreshCatalogs(ctx)
 }
 
 // approval returns a template as Alibaba Cloud lists it, and the cloud accounts that may send it.
@@ -98,7 +111,19 @@ func (s *Service) approval(code string) (found provider.CatalogTemplate, cloudAc
 	return found, cloudAccounts
 }
 
-func (d *draft) addTemplate(t adminapi.Template, numbers string, state provider.AuditState, cloudAccounts []string) error {
+// templateEntry returns the policy's entry for an approved template.
+func templateEntry(t adminapi.Template, numbers string, req adminapi.NewTemplate) string {
+	entry := configs.Template{Code: t.Code, Text: t.Text, Class: t.Class, Numbers: numbers, Vars: map[string]configs.VarRule{}}
+	if req.ClientText != "" {
+		entry.Text, entry.ApprovedText = req.ClientText, t.Text
+	}
+	for name, kind := range req.Kinds {
+		entry.Vars[name] = configs.VarRule{Kind: kind}
+	}
+	return policytext.TemplateEntry(&entry)
+}
+
+func (d *draft) addTemplate(t adminapi.Template, entry string, state provider.AuditState, cloudAccounts []string) error {
 	switch {
 	case state == "":
 		return Refuse(http.StatusNotFound, "template", "no_template", shorten(t.Code))
@@ -106,10 +131,6 @@ func (d *draft) addTemplate(t adminapi.Template, numbers string, state provider.
 		return Refuse(http.StatusConflict, "template", "template_"+string(state), t.Code)
 	case t.Text == "":
 		return Refuse(http.StatusConflict, "template", "template_text", t.Code)
-	}
-	entry := "code: " + policytext.Quote(t.Code) + "\ntext: " + strconv.Quote(t.Text) + "\nclass: " + t.Class
-	if numbers != "" {
-		entry += "\nnumbers: " + numbers
 	}
 	d.keep(policytext.Append(d.text, policytext.Path{"templates"}, entry))
 	hasIt := func(r *configs.Route) bool {

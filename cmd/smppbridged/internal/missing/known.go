@@ -1,0 +1,254 @@
+package missing
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/configs"
+)
+
+// unsigned stands for the signature of a text that has none, because each match needs one.
+const unsigned = "\x00"
+
+const maxGuessed = 100 // signatures that only the texts have
+
+// A Template is a template of the policy, or an approved one that the policy lacks.
+type Template struct {
+	template.Template
+	Name, Class string
+	Abroad      bool // it is not for mainland numbers
+	InPolicy    bool
+	Differs     bool // Alibaba Cloud lists another text than the policy
+	allowed     bool // the account may use it
+	withdrawn   bool // no cloud account of the account's routes sends it
+}
+
+// A Signature is a sender name, as the account and Alibaba Cloud know it.
+type Signature struct {
+	Name              string
+	State             provider.AuditState // empty if Alibaba Cloud does not list it
+	InPolicy, Allowed bool
+}
+
+// Obtainable reports whether a change of the policy is enough to use the signature.
+func (s Signature) Obtainable() bool { return s.State.Passed() || s.InPolicy && s.State == "" }
+
+// known holds what the policy and Alibaba Cloud have. It leaves out the templates for any text,
+// because a text that they take still needs its own.
+type known struct {
+	doc       *configs.Policy
+	account   *policy.Account
+	templates map[string]*Template
+	signs     map[string]provider.AuditState
+	// unadopted has Alibaba Cloud's templates that the policy lacks, by code. byWording has them by
+	// the result of wordingOf, the most advanced first.
+	unadopted map[string]*provider.CatalogTemplate
+	byWording map[string][]*provider.CatalogTemplate
+
+	listed, guessed []string // signatures of the policy and Alibaba Cloud, and those of the texts
+
+	approved, withoutRules matcher // both for all entries of templates
+	pending, rejected      matcher
+}
+
+// catalogsOf selects the catalogs of the Alibaba Cloud accounts that send for an account. If it has no
+// such route, as in a dry run, all of Alibaba Cloud's catalogs count.
+func catalogsOf(a *policy.Account, all []catalog.Status) []catalog.Status {
+	all = slices.DeleteFunc(slices.Clone(all), func(c catalog.Status) bool { return c.Kind != "" })
+	routes := slices.DeleteFunc(slices.Clone(a.AllowedRoutes), func(r *policy.Route) bool { return r.Kind != configs.KindDysmsapi })
+	return slices.DeleteFunc(all, func(c catalog.Status) bool {
+		return len(routes) > 0 && !slices.ContainsFunc(routes, func(r *policy.Route) bool { return r.Account == c.Account })
+	})
+}
+
+func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.Status, guessed []string) *known {
+	k := &known{doc: doc, account: account, templates: map[string]*Template{}, signs: map[string]provider.AuditState{},
+		unadopted: map[string]*provider.CatalogTemplate{}, byWording: map[string][]*provider.CatalogTemplate{},
+		listed: append([]string{unsigned}, doc.Signatures...)}
+	var cloud []*provider.CatalogTemplate
+	for _, c := range catalogs {
+		for i := range c.Templates {
+			cloud = append(cloud, &c.Templates[i])
+		}
+		for _, s := range c.Signatures {
+			if isSignature(s.Name) && !k.signs[s.Name].Passed() {
+				k.signs[s.Name], k.listed = s.State, append(k.listed, s.Name)
+			}
+		}
+	}
+	for _, name := range guessed[:min(len(guessed), maxGuessed)] {
+		if isSignature(name) && !slices.Contains(k.listed, name) {
+			k.guessed = append(k.guessed, name)
+		}
+	}
+	k.addPolicy(catalogs)
+	k.addCloud(cloud)
+	var approved, withoutRules []template.Template
+	for _, t := range k.templates {
+		approved = append(approved, t.Template)
+		if t.InPolicy {
+			withoutRules = append(withoutRules, template.Template{Code: t.Code, Text: t.Text})
+		}
+	}
+	k.approved, k.withoutRules = k.compile(approved...), k.compile(withoutRules...)
+	return k
+}
+
+func (k *known) addPolicy(catalogs []catalog.Status) {
+	for _, t := range k.doc.Templates {
+		if t.Code == k.account.FallbackTemplate || takesAnyText(t.Text) {
+			continue
+		}
+		compiled, _ := k.account.TemplateSet.Lookup(t.Code)
+		sends := func(c catalog.Status) bool { return c.Lacking.Templates[t.Code] == "" }
+		k.templates[t.Code] = &Template{Template: compiled, Class: t.Class, InPolicy: true,
+			Abroad:    cmp.Or(t.Numbers, k.doc.Classes[t.Class].Numbers) == configs.NumbersInternational,
+			Differs:   slices.ContainsFunc(catalogs, func(c catalog.Status) bool { return slices.Contains(c.Differs, t.Code) }),
+			allowed:   k.account.MayUseTemplate(t.Code),
+			withdrawn: len(catalogs) > 0 && !slices.ContainsFunc(catalogs, sends)}
+	}
+}
+
+func (k *known) addCloud(cloud []*provider.CatalogTemplate) {
+	slices.SortStableFunc(cloud, func(a, b *provider.CatalogTemplate) int { return cmp.Compare(progress(b), progress(a)) })
+	var pending, rejected []template.Template
+	for _, c := range cloud {
+		plain := template.Template{Code: c.Code, Text: c.Text}
+		if t := k.templates[c.Code]; t != nil {
+			t.Name = cmp.Or(t.Name, c.Name)
+		}
+		_, inPolicy := k.account.TemplateSet.Lookup(c.Code)
+		if inPolicy || k.unadopted[c.Code] != nil || progress(c) == 0 || takesAnyText(c.Text) || !isValid(plain, nil) {
+			continue
+		}
+		k.unadopted[c.Code], k.byWording[wordingOf(c.Text)] = c, append(k.byWording[wordingOf(c.Text)], c)
+		switch c.State {
+		case provider.AuditPending:
+			pending = append(pending, plain)
+		case provider.AuditRejected:
+			rejected = append(rejected, plain)
+		default:
+			class, _ := policytext.TemplateClass(c)
+			k.templates[c.Code] = &Template{Template: plain, Name: c.Name, Class: class, Abroad: c.Type == configs.ClassInternational}
+		}
+	}
+	k.pending, k.rejected = k.compile(pending...), k.compile(rejected...)
+}
+
+// progress ranks the states of the audit. It is 0 for a template that will never be sent.
+func progress(t *provider.CatalogTemplate) int {
+	if t.State.Passed() {
+		return 3
+	}
+	return map[provider.AuditState]int{provider.AuditPending: 2, provider.AuditRejected: 1}[t.State]
+}
+
+func isValid(t template.Template, signatures []string) bool {
+	_, err := template.New([]template.Template{t}, signatures)
+	return err == nil
+}
+
+func isSignature(name string) bool {
+	_, err := template.New(nil, []string{name})
+	return err == nil
+}
+
+// takesAnyText reports whether a template has variables, but no word.
+func takesAnyText(text string) bool {
+	wording := wordingOf(text)
+	return wording != "" && strings.Trim(wording, "$") == ""
+}
+
+// wordingOf returns a template's letters and digits, with "$" for each variable.
+func wordingOf(text string) string {
+	literals := drafts.Placeholder.Split(text, -1)
+	for i, literal := range literals {
+		literals[i] = strings.Join(strings.FieldsFunc(literal, func(c rune) bool { return !isWordCharacter(c) }), "")
+	}
+	return strings.Join(literals, "$")
+}
+
+func isWordCharacter(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) }
+
+func (k *known) signature(name string) Signature {
+	if name == unsigned {
+		return Signature{}
+	}
+	inPolicy := k.account.TemplateSet.HasSignature(name)
+	allowed := inPolicy && (len(k.account.Signatures) == 0 || slices.Contains(k.account.Signatures, name))
+	return Signature{Name: name, State: k.signs[name], InPolicy: inPolicy, Allowed: allowed}
+}
+
+// nearest returns the approved template that nearly matches a text, or nil.
+func (k *known) nearest(m member) *Template {
+	if m.refuser != "" {
+		return k.templates[m.refuser]
+	}
+	if like := k.approved.guessing.Nearest(m.text, k.approved.options); like.Close {
+		return k.templates[like.Code]
+	}
+	return nil
+}
+
+// filedFor returns a template in review that would take a text, or else a rejected one, or nil.
+func (k *known) filedFor(text string) *provider.CatalogTemplate {
+	for _, filed := range [...]matcher{k.pending, k.rejected} {
+		if match, err := filed.match(text); err == nil {
+			return k.unadopted[match.Code]
+		}
+	}
+	return nil
+}
+
+// A matcher matches texts like a node, but with any signature.
+type matcher struct {
+	// Only guessing knows the signatures that were guessed from the texts. Such a name in brackets
+	// can also be a part of a template.
+	listing, guessing *template.Set
+	options           template.Options
+}
+
+func (k *known) compile(templates ...template.Template) matcher {
+	m := matcher{listing: k.newSet(templates, k.listed), options: template.Options{Sign: cmp.Or(k.account.SignName, unsigned)}}
+	if m.guessing = m.listing; len(k.guessed) > 0 {
+		m.guessing = k.newSet(templates, slices.Concat(k.listed, k.guessed))
+	}
+	return m
+}
+
+// newSet leaves out the templates that are invalid, such as one that begins with a signature.
+func (k *known) newSet(templates []template.Template, signatures []string) *template.Set {
+	var options []template.SetOption
+	if k.doc.RefuseTraditional {
+		options = append(options, template.RefuseTraditional())
+	}
+	set, err := template.New(templates, signatures, options...)
+	if err != nil {
+		valid := slices.DeleteFunc(slices.Clone(templates), func(t template.Template) bool { return !isValid(t, signatures) })
+		set, _ = template.New(valid, signatures, options...) // The codes are unique, and the signatures are valid.
+	}
+	return set
+}
+
+func (m matcher) match(text string) (template.Match, error) {
+	match, err := m.listing.Match(text, m.options)
+	if err != nil && m.guessing != m.listing {
+		return m.guessing.Match(text, m.options)
+	}
+	return match, err
+}
+
+func (m matcher) mismatch(code, text string) error {
+	if _, ok := m.guessing.Lookup(code); !ok {
+		return m.listing.Mismatch(code, text, m.options)
+	}
+	return m.guessing.Mismatch(code, text, m.options)
+}
