@@ -43,6 +43,7 @@ audit.action.POST cancel: ["Cancel waiting messages", "撤销等待中的短信"
 audit.action.POST outbox/drop: ["Drop waiting receipts and replies", "丢弃未接收的回执和上行短信"]
 audit.action.POST trace: ["Start a recording", "开始抓包"]
 audit.action.DELETE trace: ["Stop a recording", "停止抓包"]
+audit.action.POST catalog/refresh: ["Fetch the templates of Alibaba Cloud", "刷新阿里云模板列表"]
 audit.action.GET unmatched: ["Download unmatched texts", "下载未匹配模板的短信内容"]
 audit.action.GET trace/file: ["Download a recording", "下载抓包文件"]
 audit.action.POST optouts: ["Change opt-outs", "修改退订名单"]
