@@ -79,6 +79,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `GET /v1/policy/trial`},
 	{"operate", 200, `GET /v1/policy`},
 	{"operate", 200, `POST /v1/policy {"version":1,"dry_run":true}`},
+	{"operate", 409, `POST /v1/policy/edit {"document":"routes: []","summary":"edit","base":99}`},
 	{"operate", 200, `POST /v1/accounts {"account":"new","dry_run":true}`},
 	{"operate", 200, `GET /v1/accounts/test/settings`},
 	{"operate", 200, `POST /v1/accounts/test/settings {"settings":{"rate":"9"},"dry_run":true}`},

@@ -116,6 +116,9 @@ func TestEditsLeaveATrialAndAnOldDocumentAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	want(t, "cause", rootOf(s).expect(409, edit).field("cause"), "trial")
+	const clientEdit = `POST /v1/policy/edit {"document":"routes: [{name: main}]","summary":"edit"%s}`
+	want(t, "cause", rootOf(s).expect(409, fmt.Sprintf(clientEdit, `,"base":2`)).field("cause"), "trial")
+	rootOf(s).expect(400, fmt.Sprintf(clientEdit, ""))
 	octal := bytes.Replace(s.opts.Policy, []byte("daily_quota: 4"), []byte("daily_quota: 0200"), 1)
 	if err := s.commitPolicy(t.Context(), &store.PutPolicy{Base: 2, Doc: octal}); err != nil {
 		t.Fatal(err)

@@ -25,6 +25,13 @@ type EditOptions struct {
 // Options returns the options of the request that embeds o.
 func (o *EditOptions) Options() *EditOptions { return o }
 
+// An EditedDocument is the body of POST /v1/policy/edit. It needs Base.
+type EditedDocument struct {
+	Document string `json:"document"` // the document of the version Base, with the client's changes
+	Summary  string `json:"summary"`  // a few words for the history, before the reason
+	EditOptions
+}
+
 // These are values of NewAccount.Protocol.
 const (
 	ProtocolSMPP = "smpp" // the account can use the HTTP API too

@@ -1,6 +1,7 @@
 package adminapi
 
 import (
+	"cmp"
 	"time"
 
 	"smppbridge/bridge"
@@ -229,6 +230,8 @@ var (
 
 // These operations edit the policy document in force. They keep its other lines.
 var (
+	EditPolicy = defineEdit[EditedDocument](Spec{Pattern: "POST /v1/policy/edit", ID: "editPolicy", MaxBody: 32 << 20,
+		Required: "document summary base", Summary: "Apply a client's edit of the document in force. Unlike POST /v1/policy, it never ends a trial."})
 	AddAccount = defineEdit[NewAccount](Spec{Pattern: "POST /v1/accounts", ID: "addAccount",
 		Required: "account", Summary: "Add an account. CMPP or a webhook requires the role admin."})
 	GetAccountSettings = define[Empty, AccountSettings](Spec{Pattern: "GET /v1/accounts/{id}/settings", ID: "getAccountSettings", Role: Operate,
@@ -250,7 +253,7 @@ var (
 )
 
 func defineEdit[In any](s Spec) Operation[In, PolicyEdit] {
-	s.Role, s.Audit, s.MaxBody, s.Timeout = Operate, UnlessDryRun, 1<<20, 2*time.Minute
+	s.Role, s.Audit, s.MaxBody, s.Timeout = Operate, UnlessDryRun, cmp.Or(s.MaxBody, 1<<20), 2*time.Minute
 	s.Answers = map[int]any{400: EditRefusal{}, 404: EditRefusal{}, 409: EditRefusal{}}
 	return define[In, PolicyEdit](s)
 }

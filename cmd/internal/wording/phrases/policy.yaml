@@ -165,6 +165,7 @@
 'forms a cycle; one of the entries must have another source': '形成了循环引用，其中一项须改用其他 source'
 'gets all receipts, so the account cannot also receive them over SMPP; set bind.types to [http], [transmitter] or both': '所有回执都会推送到该地址，账号不能再通过 SMPP 接收；请将 bind.types 设为 [http]、[transmitter] 或两者兼有'
 'give either a document that is not empty, or a version': '请提供非空的策略内容或一个版本号，二者只能选其一'
+'base must name the version that was edited': 'base 必须是所编辑的策略版本号'
 'has %d characters; allowed: 500': '有 %d 个字符，最多允许 500 个'
 'has %d entries; allowed: %d': '有 %d 项，最多允许 %d 项'
 'has an unknown variable; allowed: ${id}, ${code}, ${message} and ${count}': '含有无法识别的变量，可用变量：${id}、${code}、${message} 和 ${count}'

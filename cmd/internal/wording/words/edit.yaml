@@ -118,6 +118,7 @@ edit.unpriced.console: ["These classes have templates but no price, so bills and
 edit.open_port.http: ["These lines in smppbridged.yaml open the HTTP API for this machine, after a restart. For other machines, listen on 0.0.0.0:8775, and add the line “tls: {cert_file: api.crt, key_file: api.key}” below it.", "在 smppbridged.yaml 中加入以下几行并重启节点，即可为本机开启 HTTP 接口。如需供其他机器访问，请改为监听 0.0.0.0:8775，并在其下加一行“tls: {cert_file: api.crt, key_file: api.key}”。"]
 edit.open_port.cmpp: ["These lines in smppbridged.yaml open the port for CMPP:", "在 smppbridged.yaml 中加入以下几行，即可开启 CMPP 端口："]
 edit.approved: ["{1} is approved: {2}", "{1} 已通过审核：{2}"]
+edit.adopted: ["New templates: {1}.", "新增模板 {1} 个。"]
 edit.template_accounts: ["Accounts that may use it: {1}.", "可使用该模板的账号：{1}。"]
 edit.template_unused: ["No account may use it yet. Repeat the command with --account.", "目前没有账号可以使用该模板。请加上 --account 再次运行。"]
 edit.template_unused.console: ["No account may use it yet. Choose it in the settings of an account.", "目前没有账号可以使用该模板。请在账号的“设置”中勾选。"]

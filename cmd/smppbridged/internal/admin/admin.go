@@ -155,6 +155,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.Unblock, s.unblock)
 	handle(m, adminapi.SendTest, s.sendTest)
 	handle(m, adminapi.GetAccountSettings, s.accountSettings)
+	handleEdit(m, adminapi.EditPolicy, s.editPolicy)
 	handleEdit(m, adminapi.AddAccount, s.addAccount)
 	handleEdit(m, adminapi.ChangeAccount, s.changeAccount)
 	handleEdit(m, adminapi.ChangeAccountPassword, s.changeAccountPassword)

@@ -33,6 +33,10 @@ func handleEdit[In any, P interface {
 	})
 }
 
+func (s *Server) editPolicy(r request, req adminapi.EditedDocument) (adminapi.PolicyEdit, error) {
+	return s.Policies.Edit(r.Context(), req)
+}
+
 func (s *Server) addAccount(r request, req adminapi.NewAccount) (out adminapi.PolicyEdit, err error) {
 	isCMPP := req.Protocol == configs.ProtocolCMPP
 	if isCMPP {

@@ -33,6 +33,17 @@ type draft struct {
 
 func (d *draft) keep(text string, err error) { d.text, d.err = text, cmp.Or(d.err, err) }
 
+// Edit applies an edit that a client has made, with the checks and the answer of the other edits.
+func (s *Service) Edit(ctx context.Context, req adminapi.EditedDocument) (adminapi.PolicyEdit, error) {
+	if req.Base == nil {
+		return adminapi.PolicyEdit{}, adminapi.Refuse(http.StatusBadRequest, "base must name the version that was edited")
+	}
+	return s.edit(ctx, req.EditOptions, shorten(req.Summary), func(d *draft) error {
+		d.text = req.Document
+		return nil
+	})
+}
+
 // edit lets change edit the document in force, and applies the result. If another change comes
 // first, edit begins again with the new document. The summary is the reason in the history.
 func (s *Service) edit(ctx context.Context, o adminapi.EditOptions, summary string, change func(*draft) error) (adminapi.PolicyEdit, error) {
