@@ -237,25 +237,30 @@ func (s *firstSetup) readKey(folder *setup.Folder) (content []byte, keys aliyun.
 }
 
 func (s *firstSetup) readKeyFile() (content []byte, keys aliyun.Keys, err error) {
-	const maxKeyFile = 64 << 10
-	in := s.cmd.InOrStdin()
-	if s.keyFile != "-" {
-		file, err := os.Open(s.keyFile)
-		if err != nil {
-			// The path is not repeated, because a user may have pasted the key itself.
-			return nil, keys, s.fail("bad_key_file", errors.Unwrap(err))
-		}
-		defer file.Close()
-		in = file
-	}
-	// Unlike a node, init accepts a file that others can read, such as a fresh download.
-	if content, err = io.ReadAll(io.LimitReader(in, maxKeyFile)); err == nil {
+	if content, err = readKeyFile(s.cmd, s.keyFile); err == nil {
 		keys, err = aliyun.ParseKeys(content)
 	}
 	if err != nil {
 		return nil, keys, s.fail("bad_key_file", err)
 	}
 	return content, keys, nil
+}
+
+// readKeyFile reads the file of --key-file, or standard input for "-". Unlike a node, it accepts a
+// file that others can read, such as a fresh download.
+func readKeyFile(cmd *cobra.Command, path string) ([]byte, error) {
+	const maxKeyFile = 64 << 10
+	in := cmd.InOrStdin()
+	if path != "-" {
+		file, err := os.Open(path)
+		if err != nil {
+			// The path is not repeated, because a user may have pasted the key itself.
+			return nil, errors.Unwrap(err)
+		}
+		defer file.Close()
+		in = file
+	}
+	return io.ReadAll(io.LimitReader(in, maxKeyFile))
 }
 
 // checkKey makes the queries that a node needs, and prints what the cloud account has approved.

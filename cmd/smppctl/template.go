@@ -9,9 +9,3 @@ func newTemplate() *cobra.Command {
 	command.AddCommand(newTemplateFile(), newTemplateFollow())
 	return command
 }
-
-// policyFlag adds the required --policy flag.
-func policyFlag(cmd *cobra.Command, path *string) {
-	cmd.Flags().StringVar(path, "policy", "", "the policy file")
-	must(cmd.MarkFlagRequired("policy"))
-}

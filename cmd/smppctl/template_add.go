@@ -26,11 +26,7 @@ Accounts without a list of templates can use it at once. Name the other accounts
 			if err != nil {
 				return f.explain(cmd, err, f.DryRun)
 			}
-			t, users := done.Template, translate(cmd, "edit.template_unused")
-			if len(t.Accounts) > 0 {
-				users = translate(cmd, "edit.template_accounts", f.words(cmd).Names(t.Accounts))
-			}
-			return f.report(cmd, done, translate(cmd, "edit.approved", oneLine(cmp.Or(done.Name, t.Code)), oneLine(t.Text)), users)
+			return f.report(cmd, done, f.describeTemplate(cmd, *done.Template, done.Name)...)
 		},
 
 		ValidArgsFunction: firstArgument(f.completeApproved),
@@ -38,6 +34,15 @@ Accounts without a list of templates can use it at once. Name the other accounts
 	f.add(cmd)
 	cmd.Flags().StringArrayVar(&accounts, "account", nil, "an `account` that may use the template; can be repeated")
 	return cmd
+}
+
+// describeTemplate returns the lines that show an added template, and who may use it.
+func (f *editFlags) describeTemplate(cmd *cobra.Command, t adminapi.Template, name string) []string {
+	users := translate(cmd, "edit.template_unused")
+	if len(t.Accounts) > 0 {
+		users = translate(cmd, "edit.template_accounts", f.words(cmd).Names(t.Accounts))
+	}
+	return []string{translate(cmd, "edit.approved", oneLine(cmp.Or(name, t.Code)), oneLine(t.Text)), users}
 }
 
 func (f *editFlags) completeApproved(cmd *cobra.Command, _ []string, prefix string) (codes []string, _ cobra.ShellCompDirective) {

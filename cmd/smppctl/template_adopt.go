@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -8,40 +9,50 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/onboard/adopt"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/configs"
 )
 
+// adoptAttempts limits how often "template adopt" begins again because another change came first.
+const adoptAttempts = 5
+
 type adoptFlags struct {
 	adopt.Options
+	editFlags
 	policy, texts string
-	dryRun, show  bool
+	show          bool
 }
 
 func newTemplateAdopt() *cobra.Command {
 	var f adoptFlags
 	cmd := &cobra.Command{
-		Use:   "adopt DRAFTS --policy FILE",
-		Short: "Add the approved drafts to a policy file",
-		Long: `Add the approved templates and signatures in the file DRAFTS to a policy file or directory.
+		Use:   "adopt [DRAFTS]",
+		Short: "Add the approved drafts to the policy in force, or to a file",
+		Long: `Add the approved templates and signatures in the file DRAFTS (default drafts.yaml) to the policy in
+force. With --policy, the command changes a policy file or directory instead, and needs no node.
 Comments and existing entries stay, so you can repeat the command after each approval.
 
-The command prints the diff, the lint findings and the coverage. Warnings do not change the exit
-code. An invalid policy is never written. Use "smppctl policy apply" to put the result into force.
+The command also prints the lint findings and the coverage. Warnings do not change the exit code.
+An invalid policy is never written.
 
 Accounts and routes can list their templates and signatures. These lists are extended for --account
 and --route, and for the only account and the only Alibaba Cloud route of a policy.`,
-		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, append(args, "drafts.yaml")[0]) },
 	}
-	policyFlag(cmd, &f.policy)
+	f.add(cmd)
+	cmd.PreRunE = nil // Only the report of a node needs a known language.
+	cmd.Flags().Var((*nonEmpty)(&f.policy), "policy", "change this policy file or directory instead of the policy in force")
+	cmd.MarkFlagsMutuallyExclusive("policy", "http")
+	cmd.MarkFlagsMutuallyExclusive("policy", "reason")
 	cmd.Flags().StringArrayVar(&f.Accounts, "account", nil, "extend the lists of this system_id; can be repeated")
 	cmd.Flags().StringArrayVar(&f.Routes, "route", nil, "extend the lists of this route; can be repeated")
 	cmd.Flags().StringVar(&f.texts, "texts", "", "log, capture or export with texts for the coverage (default: the samples of the drafts)")
 	cmd.Flags().BoolVar(&f.show, "show", false, "with --texts: print real examples of the texts that do not match")
-	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the result without writing the policy")
 	cmd.Flags().BoolVar(&f.Rehearsal, "rehearsal", false, "accept the simulator's template codes (only for a test policy)")
 	return cmd
 }
@@ -52,30 +63,83 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	defer file.Close()
-	change, err := adopt.Prepare(f.policy, &file.Content, f.Options)
+	f.Drafts = shellWord(path)
+	if f.policy != "" {
+		return f.changeFile(cmd, &file.Content)
+	}
+	if _, err := wording.For(languageOf(cmd)); err != nil {
+		return err
+	}
+	return f.changeInForce(cmd, &file.Content)
+}
+
+// changeInForce edits the document in force. If another change comes first, it begins again with
+// the new document.
+func (f adoptFlags) changeInForce(cmd *cobra.Command, content *drafts.Content) error {
+	for attempt := 1; ; attempt++ {
+		current, err := fetchPolicy(cmd.Context(), f.node, nil)
+		if err != nil {
+			return fmt.Errorf("%w; to change a policy file instead, pass --policy", err)
+		}
+		change, err := adopt.PrepareDocument(current.Document, content, f.Options)
+		if err == nil && attempt == 1 { // --texts can be a pipe.
+			err = f.printFindings(cmd, change, content)
+		}
+		if err != nil {
+			return err
+		}
+		req := adminapi.EditedDocument{Document: change.Document(), Summary: "template adopt", EditOptions: f.EditOptions}
+		req.Base = &current.Version
+		done, err := adminapi.EditPolicy.Call(cmd.Context(), f.node, req, nil)
+		if _, refusal := adminapi.EditRefusalOf(err); refusal.Version != 0 && attempt < adoptAttempts {
+			continue
+		} else if err != nil {
+			return f.explain(cmd, err, f.DryRun)
+		}
+		lines := []string{translate(cmd, "edit.adopted", change.Added)}
+		for _, d := range change.Adopted {
+			t, _ := adminapi.TemplateOf(change.Policy, d.Code)
+			t.Text = d.Text // The policy can have the clients' wording.
+			lines = append(lines, f.describeTemplate(cmd, t, d.Code)...)
+		}
+		return f.report(cmd, done, lines...)
+	}
+}
+
+func (f adoptFlags) changeFile(cmd *cobra.Command, content *drafts.Content) error {
+	change, err := adopt.Prepare(f.policy, content, f.Options)
 	if err != nil {
 		return err
 	}
 	out, diff := cmd.OutOrStdout(), change.Diff()
 	fmt.Fprint(out, diff)
-	if err := errors.Join(f.lint(out, change.Policy), f.coverage(cmd, change.Policy, &file.Content)); err != nil {
+	if err := f.printFindings(cmd, change, content); err != nil {
 		return err
 	}
-	for _, note := range change.Notes {
-		fmt.Fprintln(out, escapeControls(note))
-	}
 	result := "would be added"
-	if !f.dryRun {
+	if !f.DryRun {
 		if err := change.Write(); err != nil {
 			return err
 		}
 		result = "added"
 	}
 	_, err = fmt.Fprintf(out, "%s: %s %s\n", f.policy, noun("template").countFor(out, change.Added), result)
-	if !f.dryRun && diff != "" {
+	if !f.DryRun && diff != "" {
 		fmt.Fprintln(out, "Next, if a node is running: smppctl policy apply", f.policy)
+		fmt.Fprintln(out, "If the policy in force is newer than the file, repeat this command without --policy instead.")
 	}
 	return err
+}
+
+func (f adoptFlags) printFindings(cmd *cobra.Command, change *adopt.Change, content *drafts.Content) error {
+	out := cmd.OutOrStdout()
+	if err := errors.Join(f.lint(out, change.Policy), f.coverage(cmd, change.Policy, content)); err != nil {
+		return err
+	}
+	for _, note := range change.Notes {
+		fmt.Fprintln(out, escapeControls(note))
+	}
+	return nil
 }
 
 func (f adoptFlags) lint(out io.Writer, p *configs.Policy) error {
@@ -85,7 +149,7 @@ func (f adoptFlags) lint(out io.Writer, p *configs.Policy) error {
 	}
 	l := &linter{policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: true}
 	l.lint()
-	if err := l.print(out, f.policy); !errors.Is(err, errLint) {
+	if err := l.print(out, cmp.Or(f.policy, "new policy")); !errors.Is(err, errLint) {
 		return err
 	}
 	return nil

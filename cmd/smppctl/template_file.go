@@ -2,8 +2,11 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +21,7 @@ import (
 
 type filingFlags struct {
 	dryRun bool
-	filing.Filer
+	apiFlags
 	sign         aliyun.SignApplication
 	endRehearsal bool
 }
@@ -30,6 +33,7 @@ func newTemplateFile() *cobra.Command {
 		Short: "Submit the agreed drafts, or a signature, to Alibaba Cloud's audit",
 		Long: `Submit the agreed drafts to Alibaba Cloud's audit. The command prints its plan and asks first.
 You can interrupt it and run it again. It needs no running node.
+With "--key-file -", a script passes the answer as a line after the key.
 
 A template needs an approved signature. Submit one with --sign; DRAFTS is then optional.
 
@@ -37,7 +41,7 @@ To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --p
 		Args: cobra.MaximumNArgs(1),
 		RunE: f.run,
 	}
-	filingAPIFlags(cmd, &f.Filer)
+	f.add(cmd)
 	flags := cmd.Flags()
 	flags.IntVar(&f.Quota, "quota", filing.DailyQuota, "maximum number of templates per day (UTC+8)")
 	flags.DurationVar(&f.Interval, "interval", filing.MinInterval, "time between two templates; with --plain, the default is 0")
@@ -68,11 +72,58 @@ To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --p
 	return cmd
 }
 
-func filingAPIFlags(cmd *cobra.Command, f *filing.Filer) {
-	cmd.Flags().StringVar(&f.KeyFile, "key-file", "", "private file with the AccessKey for filing, such as AccessKey.csv")
+// apiFlags holds the flags with which "file" and "follow" reach Alibaba Cloud.
+type apiFlags struct {
+	filing.Filer
+	keyFile string
+}
+
+func (f *apiFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.keyFile, "key-file", "", "file with the AccessKey for filing, such as AccessKey.csv from Alibaba Cloud's console; - for standard input")
 	cmd.Flags().StringVar(&f.Endpoint, "endpoint", "dysmsapi.aliyuncs.com", "host[:port] of the SMS API")
 	cmd.Flags().BoolVar(&f.Simulator, "plain", false, "use HTTP instead of HTTPS (only for the simulator)")
 	cmd.Flags().DurationVar(&f.ListLag, "list-lag", time.Hour, "an unanswered call counts as not executed if its template is still missing after this time")
+}
+
+// connect reads the AccessKey as init does.
+func (f *apiFlags) connect(cmd *cobra.Command) (err error) {
+	if f.keyFile != "" {
+		if f.Keys, err = f.readKey(cmd); err != nil {
+			return errors.New(translate(cmd, "init.bad_key_file", err))
+		}
+		f.Flags = " --key-file " + shellWord(f.keyFile)
+	}
+	if cmd.Flags().Changed("endpoint") {
+		f.Flags += " --endpoint " + f.Endpoint
+	}
+	if f.Simulator {
+		f.Flags += " --plain"
+	}
+	return f.Connect()
+}
+
+var finalYes = regexp.MustCompile(`(?i)\n(y|yes)\s*$`)
+
+func (f *apiFlags) readKey(cmd *cobra.Command) (aliyun.Credentials, error) {
+	content, err := readKeyFile(cmd, f.keyFile)
+	if err != nil {
+		return nil, err
+	}
+	if f.keyFile == "-" || f.keyFile == "/dev/stdin" { // The answer follows the key, or is typed.
+		if answer := finalYes.Find(content); answer != nil {
+			content = bytes.TrimSuffix(content, answer)
+			cmd.SetIn(strings.NewReader("yes"))
+		} else if terminal, err := os.Open("/dev/tty"); err == nil {
+			cmd.SetIn(terminal)
+		}
+	} else if info, err := os.Stat(f.keyFile); err == nil && info.Mode().IsRegular() {
+		// A private file is watched, so a temporary key can be renewed during --wait.
+		if watched, err := aliyun.FromFile(f.keyFile); err == nil {
+			return watched, nil
+		}
+	}
+	keys, err := aliyun.ParseKeys(content)
+	return fixedKeys(keys), err
 }
 
 func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
@@ -85,6 +136,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 			return err
 		}
 		defer file.Close()
+		f.Drafts = shellWord(args[0])
 	case f.sign.Name == "":
 		return errors.New("name a drafts file, or pass --sign")
 	}
@@ -104,7 +156,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 			}
 		}()
 	}
-	if err := f.Connect(); err != nil {
+	if err := f.connect(cmd); err != nil {
 		return err
 	}
 	if f.sign.Name != "" {

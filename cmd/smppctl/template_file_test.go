@@ -43,17 +43,34 @@ func TestFilingCanBeRehearsed(t *testing.T) {
 		{"file d.yaml --yes", "", "echo yes | smppctl"},
 		{"file d.yaml", "y", "pass --key-file"},
 		{"file d.yaml --plain --key-file wrong.key", "y", "InvalidAccessKeyId"},
-		{"file d.yaml --plain", "y", "--sign 青禾书店"},
+		{"file d.yaml --plain", "y", "--sign 青禾书店 --endpoint " + endpoint + " --plain`"},
 		{"file --sign 青禾书店 --plain", "y", "is filed"},
 		{"file d.yaml --plain", "", "nothing was filed"},
 		{"file d.yaml --plain", "y", "2 today, 0 on later days"},
 		{"follow d.yaml --plain", "", "1 approved, 0 in audit, 1 rejected"},
+		{"follow d.yaml --plain", "", "review d.yaml --rejected`.\nTo add the approved templates to a policy, run `smppctl template adopt d.yaml`"},
 	} {
 		out, err := runCommand(t, step.answer, strings.Fields("template "+step.args+" --endpoint "+endpoint)...)
 		if !strings.Contains(fmt.Sprint(out, err), step.want) {
 			t.Fatalf("template %s: output = %s, error = %v; want one of them to contain %q", step.args, out, err, step.want)
 		}
 	}
+}
+
+func TestFilingTakesTheKeyAsInitDoes(t *testing.T) {
+	const key = "\ufeffAccessKey ID,AccessKey Secret\r\nsim-key,sim-secret\r\n"
+	_, endpoint := startRehearsal(t, map[string]string{"AccessKey.csv": key,
+		"d.yaml": "drafts: [{text: 图书已到店。, class: notice, signature: 速通银行, agreed: true}]"})
+	if err := os.Chmod("AccessKey.csv", 0o644); err != nil {
+		t.Fatal(err)
+	}
+	api := " --plain --endpoint " + endpoint + " --key-file "
+	wantTemplateOutput(t, "file d.yaml"+api+"AccessKey.csv", "y", "is filed",
+		"`smppctl template follow d.yaml --key-file AccessKey.csv --endpoint "+endpoint+" --plain`")
+	wantTemplateOutput(t, "follow d.yaml"+api+"-", key, "1 approved")
+	wantTemplateOutput(t, "follow d.yaml"+api+"-", "other-key\nother-secret\n", "InvalidAccessKeyId")
+	wantTemplateOutput(t, "file --sign 青禾书店"+api+"-", "sim-key\nsim-secret\nyes\n", "is filed")
+	wantTemplateOutput(t, "follow d.yaml"+api+"pasted-secret", "", "from --key-file: no such file")
 }
 
 func wantTemplateOutput(t *testing.T, args, answers string, want ...string) {
@@ -128,7 +145,8 @@ func TestAdoptExplainsWhyNothingIsAdded(t *testing.T) {
   - {text: 图书已续借。, class: notice, agreed: true, state: in_audit, code: SMS_2}
 `})
 	const adopt = "adopt d.yaml --policy policy.yaml --texts texts.txt"
-	wantTemplateOutput(t, adopt, "", `2. Run "smppctl template review"`, `1. Run "smppctl template file"`,
-		`1. Run "smppctl template follow"`, "9 means digits", "0 templates added")
+	wantTemplateOutput(t, adopt, "", `agreed: 1. Run "smppctl template review d.yaml"`, `1. Run "smppctl template review d.yaml --rejected"`,
+		`1. Run "smppctl template file d.yaml --key-file`, `1. Run "smppctl template follow d.yaml"`,
+		"9 means digits", "0 templates added")
 	wantTemplateOutput(t, adopt+" --show", "", "图书3本已到店。")
 }

@@ -13,7 +13,7 @@ import (
 )
 
 type followAuditFlags struct {
-	filing.Filer
+	apiFlags
 	node    adminapi.Client
 	account string
 }
@@ -30,7 +30,7 @@ With --key-file or --endpoint, the command queries the API itself and needs no n
 		Args: cobra.ExactArgs(1),
 		RunE: f.run,
 	}
-	filingAPIFlags(cmd, &f.Filer)
+	f.add(cmd)
 	httpFlag(cmd, &f.node)
 	cmd.Flags().StringVar(&f.account, "cloud-account", "", "the Alibaba Cloud account, if the node uses several")
 	return cmd
@@ -42,14 +42,14 @@ func (f *followAuditFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer file.Close()
-	f.Out = cmd.OutOrStdout()
-	if f.KeyFile == "" && !f.Simulator && !cmd.Flags().Changed("endpoint") {
+	f.Out, f.Drafts = cmd.OutOrStdout(), shellWord(args[0])
+	if f.keyFile == "" && !f.Simulator && !cmd.Flags().Changed("endpoint") {
 		err = f.followNode(cmd, file)
-	} else if err = f.Connect(); err == nil {
+	} else if err = f.connect(cmd); err == nil {
 		_, err = f.Refresh(cmd.Context(), file)
 	}
 	if err == nil {
-		filing.PrintStates(f.Out, &file.Content)
+		f.PrintStates(&file.Content)
 	}
 	return err
 }

@@ -4,6 +4,7 @@
 //
 //   - drafts.go: the content of the file
 //   - attribute.go: the variable attributes of Alibaba Cloud
+//   - name.go: the name of a filed template
 //   - file.go: locking, loading and saving
 //   - parse.go: decoding and validation
 //   - merge.go: keeping comments and manual edits
@@ -11,7 +12,6 @@ package drafts
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"regexp"
 	"strings"
@@ -30,6 +30,9 @@ const (
 
 // OptOut is the opt-out notice with which Alibaba Cloud requires a promotion to end.
 const OptOut = "拒收请回复R"
+
+// FilingFlags are the flags without which "smppctl template file" refuses. Hints show them.
+const FilingFlags = "--key-file AccessKey.csv --website https://YOUR-SITE"
 
 // A State is an approval status at Alibaba Cloud. Both drafts and SMS signatures (sender names)
 // have one.
@@ -118,12 +121,6 @@ type Variable struct {
 
 // Placeholder matches a ${name} variable. The first submatch is the name.
 var Placeholder = regexp.MustCompile(`\$\{([^{}]*)\}`)
-
-// TemplateName derives a template's name at Alibaba Cloud from the template's text.
-func TemplateName(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return fmt.Sprintf("smpp-%x", sum[:4])
-}
 
 // Signature returns the signature with the given name, or nil.
 func (c *Content) Signature(name string) *Signature {

@@ -1,6 +1,6 @@
-// Package adopt adds approved drafts (proposed templates) to a policy file or directory. It
-// only appends missing entries to lists, so it preserves comments and manual changes. Running
-// it a second time changes nothing.
+// Package adopt adds approved drafts (proposed templates) to a policy file, a directory or the
+// policy in force. It only appends missing entries to lists, so it preserves comments and manual
+// changes. Running it a second time changes nothing.
 package adopt
 
 import (
@@ -21,14 +21,16 @@ import (
 // The same applies to a single Alibaba Cloud route.
 type Options struct {
 	Accounts, Routes []string
-	Rehearsal        bool // accept template codes that come from the simulator
+	Rehearsal        bool   // accept template codes that come from the simulator
+	Drafts           string // the file's name, for the commands that the notes propose
 }
 
 // A Change is a valid new policy that is not written yet.
 type Change struct {
-	Policy *configs.Policy // the new policy
-	Added  int             // number of new templates
-	Notes  []string        // messages to show to the operator
+	Policy  *configs.Policy // the new policy
+	Added   int             // number of new templates
+	Adopted []*drafts.Draft // the approved drafts, including any that are already in the policy
+	Notes   []string        // messages to show to the operator
 
 	old   *configs.Policy
 	files []*policyFile
@@ -39,16 +41,33 @@ type Change struct {
 
 // Prepare reads the policy at path and adds the approved drafts to it in memory.
 func Prepare(path string, content *drafts.Content, o Options) (*Change, error) {
-	if content.Calls.Simulator && !o.Rehearsal {
-		return nil, errors.New("the drafts have template codes from the simulator, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
-	}
 	c := new(Change)
 	if err := c.read(path); err != nil {
 		return nil, err
 	}
+	return c.add(content, o)
+}
+
+// PrepareDocument is like Prepare for the policy in force. [Change.Document] returns the result.
+// A node whose routes to Alibaba Cloud all lead to a simulator takes the simulator's codes.
+func PrepareDocument(text string, content *drafts.Content, o Options) (*Change, error) {
+	c := &Change{old: policytext.Parse([]byte(text)), files: []*policyFile{{old: text, next: text}}}
+	routes := slices.DeleteFunc(slices.Clone(c.old.Routes), func(r configs.Route) bool { return r.Kind != configs.KindDysmsapi })
+	simulated := len(routes) > 0 && !slices.ContainsFunc(routes, func(r configs.Route) bool { return !r.Plain })
+	o.Rehearsal = o.Rehearsal || simulated
+	return c.add(content, o)
+}
+
+// Document returns the new text of a change that PrepareDocument has made.
+func (c *Change) Document() string { return c.files[0].next }
+
+func (c *Change) add(content *drafts.Content, o Options) (*Change, error) {
+	if content.Calls.Simulator && !o.Rehearsal {
+		return nil, errors.New("the drafts have template codes from the simulator, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
+	}
 	entries := c.selectTemplates(content)
 	c.Added = len(entries)
-	c.noteUnapproved(content)
+	c.noteUnapproved(content, o.Drafts)
 	c.selectSignatures(content)
 	err := errors.Join(
 		c.appendTopLevel("signatures", missing(c.old.Signatures, c.signatures)),
@@ -92,7 +111,7 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 		case c.old.Templates[i].Text != client.Text:
 			c.note("%s has another text in the policy than draft %d. It stays unchanged.", d.Code, d.ID)
 		}
-		c.codes = append(c.codes, d.Code)
+		c.codes, c.Adopted = append(c.codes, d.Code), append(c.Adopted, d)
 		// Adopt the template's signature even if the drafts do not record its approval. Alibaba
 		// Cloud approves a template for mainland China only after approving the signature.
 		if s := content.Signature(d.Signature); d.Signature != "" && !d.International && (s == nil || s.State == drafts.Unfiled) {
@@ -103,8 +122,8 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 }
 
 // noteUnapproved counts the drafts that are not approved, and names the next command for them.
-func (c *Change) noteUnapproved(content *drafts.Content) {
-	var unagreed, unfiled, inAudit int
+func (c *Change) noteUnapproved(content *drafts.Content, path string) {
+	var unagreed, rejected, unfiled, inAudit int
 	for _, d := range content.Drafts {
 		switch {
 		case d.State == drafts.Approved:
@@ -112,8 +131,10 @@ func (c *Change) noteUnapproved(content *drafts.Content) {
 			inAudit++
 		case d.Agreed:
 			unfiled++
-		default:
+		case d.State == drafts.Unfiled:
 			unagreed++
+		default:
+			rejected++
 		}
 	}
 	note := func(count int, reason, command string) {
@@ -121,9 +142,10 @@ func (c *Change) noteUnapproved(content *drafts.Content) {
 			c.note(`Drafts left out because they are %s: %d. Run "smppctl template %s".`, reason, count, command)
 		}
 	}
-	note(unagreed, "rejected or not agreed", "review")
-	note(unfiled, "not filed", "file")
-	note(inAudit, "waiting for the audit result", "follow")
+	note(unagreed, "not agreed", "review "+path)
+	note(rejected, "rejected or cancelled", "review "+path+" --rejected")
+	note(unfiled, "not filed", "file "+path+" "+drafts.FilingFlags)
+	note(inAudit, "waiting for the audit result", "follow "+path)
 }
 
 func templateEntry(d *drafts.Draft) string {

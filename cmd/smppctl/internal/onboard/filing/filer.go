@@ -40,8 +40,8 @@ var errNotConfirmed = errors.New("not confirmed; nothing was filed")
 // Connect.
 type Filer struct {
 	Endpoint  string
-	KeyFile   string // path of the AccessKey file (optional for the simulator)
-	Simulator bool   // the endpoint is the simulator, which uses plain HTTP
+	Keys      aliyun.Credentials // optional for the simulator
+	Simulator bool               // the endpoint is the simulator, which uses plain HTTP
 
 	Quota    int           // maximum number of templates per day (UTC+8)
 	Interval time.Duration // minimum time between two template submissions
@@ -54,6 +54,10 @@ type Filer struct {
 	CompanyReason    string   // why Company is not the company of the signature's qualification
 	Proofs           []string // uploaded proofs that the recipients agreed to promotions
 
+	// Drafts and Flags complete the commands that the output proposes. They are the file's name and
+	// the flags for the API, as a shell needs them. Each flag has a space before it.
+	Drafts, Flags string
+
 	Out     io.Writer
 	Confirm func() bool // callback that asks the user to confirm the printed plan
 
@@ -62,14 +66,13 @@ type Filer struct {
 	after func(time.Duration) <-chan time.Time
 }
 
-// Connect loads the AccessKey. It does not contact the API.
+// Connect prepares the client. It does not contact the API.
 func (f *Filer) Connect() (err error) {
-	var keys aliyun.Credentials
+	keys := f.Keys
 	switch {
 	case f.Simulator && strings.Contains(strings.ToLower(f.Endpoint), "aliyuncs.com"):
 		err = errors.New("--plain needs the simulator's --endpoint")
-	case f.KeyFile != "":
-		keys, err = aliyun.FromFile(f.KeyFile)
+	case keys != nil:
 	case f.Simulator:
 		keys, err = aliyun.Static("sim-key", "sim-secret", "")
 	default:

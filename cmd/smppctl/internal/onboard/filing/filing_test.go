@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
@@ -45,6 +46,7 @@ func TestApplicationHasInventedValuesAndDeclaresPhones(t *testing.T) {
 	r.must(r.run())
 	got := fmt.Sprint(r.sim.Applications()[0].Params)
 	for text, want := range map[string]bool{"欧阳真": false, "张三您好": true, `"name":"name"`: true, "400_PHONE": true, r.Website: true,
+		"TemplateName:预订-图书-领取-": true,
 		`"FIXED_PHONE","trafficDrivingContent":"010-12345678","companyName":"青禾","organizationCode":"91X","variableName":"phone"`: true, `"variableName":""`: false} {
 		if strings.Contains(got, text) != want {
 			t.Errorf("parameters contain %q = %t, want %t: %s", text, !want, want, got)
@@ -177,6 +179,19 @@ func TestRejectedDraftIsUpdatedOnceAfterANewAgreement(t *testing.T) {
 				t.Errorf("template code = %s, want %s, the code of the rejected template", list[1].Template, list[0].Template)
 			}
 		})
+	}
+}
+
+func TestUnansweredDraftIsFoundByItsOldOrNewName(t *testing.T) {
+	t.Parallel()
+	const text = "图书已到店。"
+	name := drafts.TemplateName(text)
+	for _, name := range []string{name, "smpp" + name[strings.LastIndex(name, "-"):]} {
+		d := &drafts.Draft{Text: text, Class: drafts.Notice, State: drafts.Filing}
+		listed := provider.Catalog{Templates: []provider.CatalogTemplate{{Code: "SMS_1", Name: name, State: provider.AuditPassed}}}
+		if FollowCatalog(&drafts.Content{Drafts: []*drafts.Draft{d}}, listed, time.Now()); d.Code != "SMS_1" {
+			t.Errorf("the template %s was not found: %+v", name, d)
+		}
 	}
 }
 

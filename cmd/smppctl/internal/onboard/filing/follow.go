@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -168,10 +167,9 @@ func findTemplate(account provider.Catalog, code string) provider.CatalogTemplat
 // findText returns the template that was filed for a text, or the zero value. It prefers an
 // approved template and ignores cancelled ones.
 func findText(account provider.Catalog, text string, d *drafts.Draft) provider.CatalogTemplate {
-	name := templateName(text, d)
 	for _, state := range []provider.AuditState{provider.AuditPassed, provider.AuditPending, provider.AuditOther, provider.AuditRejected} {
 		for _, t := range account.Templates {
-			if t.State == state && (t.Name == name || t.Text == text && t.Type == d.Type()) {
+			if t.State == state && (drafts.IsNameOf(t.Name, text, d.International) || t.Text == text && t.Type == d.Type()) {
 				return t
 			}
 		}
@@ -191,32 +189,35 @@ func findSignature(account provider.Catalog, name string) provider.CatalogSignat
 }
 
 // PrintStates prints the number of drafts in each state, the rejections and the next steps.
-func PrintStates(out io.Writer, c *drafts.Content) {
+func (f *Filer) PrintStates(c *drafts.Content) {
 	count := map[drafts.State]int{}
 	for _, d := range c.Drafts {
 		count[d.State]++
 	}
-	printLine(out, "%d approved, %d in audit, %d rejected, %d not filed",
+	printLine(f.Out, "%d approved, %d in audit, %d rejected, %d not filed",
 		count[drafts.Approved], count[drafts.InAudit], count[drafts.Rejected], count[drafts.Unfiled]+count[drafts.Cancelled])
 	for _, d := range c.Drafts {
 		switch d.State {
 		case drafts.Rejected:
-			printLine(out, "draft %d was rejected: %s %q  %s", d.ID, d.Code, d.Reason, d.FiledText)
+			printLine(f.Out, "draft %d was rejected: %s %q  %s", d.ID, d.Code, d.Reason, d.FiledText)
 		case drafts.Cancelled:
-			printLine(out, "draft %d: the audit of %s was cancelled", d.ID, d.Code)
+			printLine(f.Out, "draft %d: the audit of %s was cancelled", d.ID, d.Code)
 		case drafts.Filing:
-			printLine(out, "draft %d: the result of its call is unknown; run `smppctl template file` again later", d.ID)
+			printLine(f.Out, "draft %d: the result of its call is unknown; run `smppctl template file` again later", d.ID)
 		}
 	}
 	for _, s := range c.Signatures {
 		if s.State != drafts.Approved {
-			printLine(out, "signature %s: %s %s", s.Name, cmp.Or(s.State, "not filed"), s.Reason)
+			printLine(f.Out, "signature %s: %s %s", s.Name, cmp.Or(s.State, "not filed"), s.Reason)
 		}
 	}
-	if count[drafts.Rejected] > 0 {
-		printLine(out, "To correct the rejected drafts, run `smppctl template review --rejected`.")
+	if count[drafts.InAudit] > 0 {
+		printLine(f.Out, "To get the audit results, run `smppctl template follow %s%s` later.", f.Drafts, f.Flags)
+	}
+	if count[drafts.Rejected]+count[drafts.Cancelled] > 0 {
+		printLine(f.Out, "To correct the rejected drafts, run `smppctl template review %s --rejected`.", f.Drafts)
 	}
 	if count[drafts.Approved] > 0 {
-		printLine(out, "To add the approved templates to a policy, run `smppctl template adopt`.")
+		printLine(f.Out, "To add the approved templates to a policy, run `smppctl template adopt %s`.", f.Drafts)
 	}
 }

@@ -86,7 +86,7 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 	case state == provider.AuditPending:
 		return fmt.Errorf("its signature %s is still in audit", a.Signature)
 	case !state.Passed():
-		return fmt.Errorf("it needs an approved signature; run `smppctl template file --sign %s`", cmp.Or(a.Signature, "NAME"))
+		return fmt.Errorf("it needs an approved signature; run `smppctl template file --sign %s%s`", cmp.Or(a.Signature, "NAME"), f.Flags)
 	case a.Class != drafts.OTP && !slices.ContainsFunc(account.Signatures, func(s provider.CatalogSignature) bool {
 		return s.Name == a.Signature && s.State.Passed() && !s.CodesOnly
 	}):
@@ -100,7 +100,7 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 // application builds the API request for a draft. The request reveals no real message texts,
 // and no values of variables but their listed hotlines.
 func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.TemplateApplication {
-	a := aliyun.TemplateApplication{Name: templateName(d.Text, d), Text: d.Text, Class: d.Class, International: d.International,
+	a := aliyun.TemplateApplication{Name: d.Name(), Text: d.Text, Class: d.Class, International: d.International,
 		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: remark(d), Attributes: map[string]string{}}
 	// A request with a template code updates the existing template. A cancelled template must
 	// be created again, so it gets no template code.
@@ -117,15 +117,6 @@ func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.Tem
 		a.Contacts = f.contacts(d)
 	}
 	return a
-}
-
-// templateName derives a template's name from its text. International templates get a suffix,
-// because a mainland template can have the same text.
-func templateName(text string, d *drafts.Draft) string {
-	if d.International {
-		return drafts.TemplateName(text) + "-intl"
-	}
-	return drafts.TemplateName(text)
 }
 
 // remark returns the note for the reviewer at Alibaba Cloud. The note has a generated example

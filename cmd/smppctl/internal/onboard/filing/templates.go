@@ -37,7 +37,7 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	}
 	steps := f.plan(&file.Content, account)
 	if len(steps) == 0 {
-		printLine(f.Out, "No agreed draft is ready for filing. To agree to drafts, run `smppctl template review`.")
+		printLine(f.Out, "No agreed draft is ready for filing. To agree to drafts, run `smppctl template review %s`.", f.Drafts)
 	} else if f.printSchedule(&file.Content, len(steps)); !f.Confirm() {
 		return errNotConfirmed
 	}
@@ -48,7 +48,7 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	if err != nil {
 		return err
 	}
-	PrintStates(f.Out, &file.Content)
+	f.PrintStates(&file.Content)
 	open := slices.DeleteFunc(slices.Clone(file.Drafts), func(d *drafts.Draft) bool { return !d.AwaitsFiling() && !unanswered(d) })
 	if len(open) > postponed {
 		return fmt.Errorf("%d agreed drafts were skipped, refused or not answered; see above", len(open)-postponed)

@@ -25,6 +25,8 @@ func (r *dialogue) change(d *drafts.Draft, answer, argument string) error {
 	case "attribute":
 		name, attribute, _ := strings.Cut(argument, " ")
 		return setAttribute(d, strings.Trim(name, "${}"), strings.TrimSpace(attribute))
+	case "w", "widen":
+		widenNames(d)
 	case "o", "only":
 		r.matchOnlyNewText(d)
 	case "signature":
@@ -140,4 +142,19 @@ func setAttribute(d *drafts.Draft, name, attribute string) error {
 		d.Variables = append(d.Variables, next)
 	}
 	return nil
+}
+
+// takesChineseName reports whether a variable takes only names of a few Chinese characters. A
+// change of the class can leave that limit in the kind alone.
+func takesChineseName(v drafts.Variable) bool {
+	return v.Attribute == "name" || v.Kind == "name" && 0 < v.Max && v.Max <= 5
+}
+
+// widenNames changes the attribute, and not only the kind, because Alibaba Cloud checks each value too.
+func widenNames(d *drafts.Draft) {
+	for i := range d.Variables {
+		if v := &d.Variables[i]; takesChineseName(*v) {
+			v.Attribute, v.Kind, v.Min, v.Max, v.TooLong = "others", "", 0, 0, 0
+		}
+	}
 }

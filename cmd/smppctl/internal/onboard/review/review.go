@@ -25,6 +25,7 @@ const Help = `  y                     agree: the draft may be filed
   q                     quit
   u                     undo the changes to this draft
   o                     match only the new wording, not the clients' old wording
+  w                     widen each name that takes only a few Chinese characters
   class CLASS           set the class: otp, notice or promotion
   attribute NAME VALUE  set the attribute of a variable
   signature NAME        set the signature for the audit
@@ -84,7 +85,7 @@ func Run(path string, in io.Reader, out io.Writer, o Options) error {
 	agreed := slices.DeleteFunc(slices.Clone(f.Drafts), func(d *drafts.Draft) bool { return !d.Agreed })
 	r.say("%d of %d drafts are agreed.", len(agreed), len(f.Drafts))
 	if slices.ContainsFunc(agreed, (*drafts.Draft).AwaitsFiling) {
-		r.say("Next: smppctl template file %s", path)
+		r.say("Next: smppctl template file %s %s", path, drafts.FilingFlags)
 	}
 	return r.in.Err()
 }
@@ -95,6 +96,7 @@ func (r *dialogue) agreeOver(texts int) error {
 		if d.State == drafts.Unfiled && !d.Agreed && d.Texts > texts && len(findings) == 0 {
 			d.Agreed = true
 			n++
+			r.noteNames(d, fmt.Sprintf(`Set "agreed: false" in draft %d, review it, and answer "w"`, d.ID))
 		}
 	}
 	r.say("Agreed to %d drafts with more than %d texts and no warning.", n, texts)
@@ -177,6 +179,17 @@ func (r *dialogue) show(d *drafts.Draft) {
 	}
 	for _, f := range check.All(r.file.Drafts)[d] {
 		r.say("  %s", f)
+	}
+	r.noteNames(d, `Answer "w"`)
+}
+
+// noteNames says which variables refuse longer names, because a sample seldom has one.
+func (r *dialogue) noteNames(d *drafts.Draft, cure string) {
+	for _, v := range d.ForClients().UsedVariables() {
+		if takesChineseName(v) {
+			r.say(`  note: ${%s} takes only names of 2 to 5 Chinese characters, not "Tom Smith" or 阿依古丽·买买提.`, v.Name)
+			r.say("        %s to allow 35 characters in any script (the attribute others).", cure)
+		}
 	}
 }
 

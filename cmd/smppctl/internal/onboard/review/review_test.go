@@ -77,6 +77,46 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
+func TestLimitedNamesAreShownAndWidened(t *testing.T) {
+	t.Parallel()
+	const (
+		notice = `text: "${who}您好，订单${no}已经发货。", class: notice`
+		otp    = `text: "您的验证码是${no}。", client_text: "${who}您好，您的验证码是${no}。", class: otp`
+		narrow = "kind: name, min: 2, max: 5, attribute: name"
+	)
+	for _, tt := range []struct {
+		draft, rule, input string
+		agreeOver          int
+		noted, takesTom    bool
+	}{
+		{notice, narrow, "y", 0, true, false},
+		{notice, narrow, "w\ny", 0, true, true},
+		{notice, narrow, "", 10, true, false},
+		{notice, "attribute: name", "w\ny", 0, true, true},
+		{otp, "kind: name, min: 2, max: 5", "w\ny", 0, true, true},
+		{notice, "kind: name, max: 20, attribute: user_nick", "y", 0, false, true},
+		{notice, "kind: name, attribute: others", "y", 0, false, true},
+	} {
+		path := filepath.Join(t.TempDir(), "drafts.yaml")
+		write(t, path, fmt.Sprintf("drafts: [{%s, texts: 90, variables: [{name: who, %s}, {name: no, kind: digits, min: 4, max: 5}]}]", tt.draft, tt.rule))
+		var out strings.Builder
+		if err := Run(path, strings.NewReader(tt.input), &out, Options{AgreeOver: tt.agreeOver}); err != nil {
+			t.Fatal(err)
+		}
+		c, err := drafts.Load(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		d := c.Drafts[0].ForClients()
+		tom := strings.NewReplacer("${who}", "Tom Smith", "${no}", "1234").Replace(d.Text)
+		takesTom := matchesAll(d, []string{tom}) && d.Variables[0].Attribute != "name"
+		noted := strings.Contains(out.String(), "${who} takes only names")
+		if noted != tt.noted || takesTom != tt.takesTom || !d.Agreed || d.Variables[1].Kind != "digits" {
+			t.Errorf("%+v: noted = %v, takes Tom = %v, draft = %+v; output:\n%s", tt, noted, takesTom, d, &out)
+		}
+	}
+}
+
 // An onRead is an io.Reader without data. Each Read calls the function and returns io.EOF.
 type onRead func()
 

@@ -1,0 +1,55 @@
+package main
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+)
+
+func TestAdoptChangesThePolicyInForce(t *testing.T) {
+	t.Parallel()
+	n := startDevNode(t)
+	n.usePricedPolicy()
+	path := t.TempDir() + "/d.yaml"
+	n.check(os.WriteFile(path, []byte(`calls: {simulator: true}
+drafts:
+  - {text: "图书${no}已到店。", client_text: "★图书${no}到店", class: notice, signature: 青禾书店, state: approved, code: SMS_2,
+     variables: [{name: no, kind: digits, max: 8}]}
+`), 0o600))
+	adopt := "adopt " + path + " --http " + n.addrs["HTTP"]
+	wantTemplateOutput(t, adopt+" --dry-run", "", "+signatures: [速通银行, 青禾书店]", "Dry run: nothing was changed.")
+	wantTemplateOutput(t, "adopt "+path+" --policy= --http "+n.addrs["HTTP"], "", "the value is empty")
+
+	// Another change comes between the command's reading and writing of the policy.
+	node, once := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: n.addrs["HTTP"]}), new(sync.Once)
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			once.Do(func() {
+				if err := n.command("account set shop rate=77").Run(); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		node.ServeHTTP(w, r)
+	}))
+	defer proxy.Close()
+	wantTemplateOutput(t, "adopt "+path+" --reason books --http "+proxy.URL, "",
+		"coverage: about 100.0%", "New templates: 1. Policy version 4 is in force.", "SMS_2 is approved: 图书${no}已到店。\nAccounts that may use it: shop.")
+	policy := n.run("policy show")
+	wantParts(t, policy, "rate: 77", "青禾书店", "approved_text:", "kind: digits, max: 8", "[SMS_100000003, SMS_2]")
+	wantParts(t, n.run("policy history"), "template adopt: books")
+	wantTemplateOutput(t, adopt, "", "Nothing to change. Policy version 4")
+
+	// The simulator's codes are not for a node with a route that may lead to Alibaba Cloud.
+	next := t.TempDir() + "/policy.yaml"
+	document, err := runCommand(t, "", "policy", "show", "--http", n.addrs["HTTP"])
+	n.check(err)
+	n.check(os.WriteFile(next, []byte(strings.Replace(document, "plain: true", "plain: false", 1)), 0o600))
+	n.run("policy apply --yes " + next)
+	wantTemplateOutput(t, adopt, "", "pass --rehearsal")
+}
