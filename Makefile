@@ -149,6 +149,7 @@ bench: build
 ifndef OLD
 	$(GO) test -run '^$$' -bench . -benchmem ./smpp ./store ./cluster ./bridge/template ./bridge/aliyun/...
 	$(GO) test -run '^$$' -bench '^BenchmarkAccept$$' -benchtime 200000x ./cmd/smppbridged
+	$(GO) test -run '^$$' -bench FullSample -benchtime 3x -cpu 1 ./cmd/smppbridged/internal/missing
 	out=$$($(GO) test -count=1 -run '^TestHostile$$' -v ./cmd/internal/e2e/hostile -judge); status=$$?; \
 		printf '%s\n' "$$out" | grep -E ' p99 |want|^(---|FAIL|ok)'; exit $$status
 endif

@@ -126,7 +126,7 @@ func (v *textsView) describe(r *request, g *missing.Group) groupView {
 		view.Gainers = r.words.Names(g.Offer.Others)
 	}
 	if d := g.Draft; d != nil {
-		view.Form = &draftForm{Name: drafts.TemplateName(d.Text), Example: check.Example(d)}
+		view.Form = &draftForm{Name: d.Name(), Example: check.Example(d)}
 		for _, variable := range d.UsedVariables() {
 			attribute, _ := drafts.LookupAttribute(d.Class, variable.Attribute) // The drafter chooses allowed ones.
 			view.Form.Variables = append(view.Form.Variables, draftVariable{variable.Name, attribute})

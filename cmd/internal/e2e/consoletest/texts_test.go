@@ -1,0 +1,166 @@
+package consoletest
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/onboard/textgen"
+	"smppbridge/smpp"
+	"smppbridge/smpp/smpptest"
+)
+
+// The simulator has approved only the first of these wordings.
+var hospitalWordings = []string{
+	"您的账户于${datetime}支出${amount}元，余额${balance}元。",
+	"${name}您好，您已成功预约${day}${dept}门诊，请提前取号。",
+	"您正在为就诊卡${card}办理挂失，验证码${code}，5分钟内有效。",
+	"${name}，您的检验报告（编号${orderno}）已出，请到自助机打印。",
+	"<b>冷库</b>${count}号探头读数${temperature}度，超出设定范围，请值班员查看。",
+}
+
+func TestRefusedTextsGetTheirTemplates(t *testing.T) {
+	onAPhone(t, func(t *testing.T, b *browser) {
+		n := startNode(t, t.TempDir())
+		h := newHospital(n)
+		b.open(n.console() + "/accounts/otp")
+		if accepted := h.submit(20); accepted > 0 {
+			t.Fatalf("%d texts are accepted without a template", accepted)
+		}
+		b.follow("main a", b.say("Refused texts", "被拒短信"))
+		b.inspect()
+		back := func() { b.follow("main a", b.say("Back to", "返回被拒短信")) }
+		check := func() { b.follow("#return button", b.say("Check now", "立即检查")) }
+		b.follow("#collect button", "")
+		back()
+		b.savePictures()
+		h.submit(300)
+		check()
+		b.see("#collect", "300")
+		b.see("[data-cause=no_template]", "<b>冷库</b>")
+		b.inspect()
+		if *screenshots && b.chinese {
+			run(b, chromedp.EmulateViewport(desktopWidth, 1150))
+			must(t, os.WriteFile("../../../manual/texts.png", run(b, chromedp.CaptureScreenshot()), 0o644))
+		}
+
+		codes := h.fileDrafts(b)
+		h.audit(codes[0], "AUDIT_STATE_NOT_PASS")
+		check()
+		b.see(".group", "场景不明确")
+		b.see(".group .badge", b.say("in review", "审核中"))
+		b.inspect()
+		for _, code := range codes {
+			h.audit(code, "AUDIT_STATE_PASS")
+		}
+		check()
+		b.inspect()
+		for b.find("[data-cause=approved] button", "") == nil {
+			b.follow("[data-cause=approved] button", "")
+			back()
+		}
+		b.savePictures()
+		b.confirm(b.say("End collecting", "结束收集"))
+
+		const fresh = 200
+		if delivered := h.delivered(h.submit(fresh)); 100*delivered < 95*fresh {
+			t.Errorf("%d of %d new texts were delivered, want 95%%", delivered, fresh)
+		}
+	})
+}
+
+// A hospital has an old application, and a person with access to Alibaba Cloud's console.
+type hospital struct {
+	*node
+	esme     *smpptest.ESME
+	texts    *textgen.Generator
+	day      int
+	receipts []string
+}
+
+func newHospital(n *node) *hospital {
+	texts, err := textgen.New(hospitalWordings, 1)
+	must(n.t, err)
+	h := &hospital{node: n, esme: smpptest.Dial(n.t, n.Addr("SMPP")), texts: texts}
+	h.esme.MustBind(smpp.Transceiver, "otp", "secret")
+	return h
+}
+
+// submit sends new texts, each to another phone, and returns how many were accepted.
+func (h *hospital) submit(count int) (accepted int) {
+	h.day++
+	for i, text := range h.texts.Strings(textgen.Options{Count: count, Day: h.day}) {
+		octets, err := smpp.EncodeText(smpp.DataCodingUCS2, smpp.AlphabetGSM7, text)
+		must(h.t, err)
+		h.esme.Send(&smpp.SubmitSM{DestinationAddr: fmt.Sprintf("1380%d%06d", h.day, i), DataCoding: smpp.DataCodingUCS2,
+			ShortMessage: octets, RegisteredDelivery: 1})
+		header := h.next()
+		for header.ID != smpp.SubmitSMRespID {
+			header = h.next()
+		}
+		if header.Status == smpp.StatusOK {
+			accepted++
+		}
+	}
+	return accepted
+}
+
+// next reads a PDU, and keeps it if it is a receipt.
+func (h *hospital) next() smpp.Header {
+	header, pdu := h.esme.Next()
+	if receipt, ok := pdu.(*smpp.DeliverSM); ok {
+		h.receipts = append(h.receipts, string(receipt.ShortMessage))
+		h.esme.Respond(header.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
+	}
+	return header
+}
+
+func (h *hospital) delivered(accepted int) int {
+	for len(h.receipts) < accepted {
+		h.next()
+	}
+	return strings.Count(strings.Join(h.receipts, "\n"), "stat:DELIVRD")
+}
+
+// fileDrafts copies each draft of the page into the simulator, with other names for its variables.
+func (h *hospital) fileDrafts(b *browser) (codes []string) {
+	key, err := aliyun.Static("sim-key", daemontest.SimSecret, "")
+	must(h.t, err)
+	api, err := aliyun.New(aliyun.Config{Routes: []aliyun.Route{
+		{Name: "console", Endpoint: h.Addr("simulator"), Plain: true, Credentials: key, Workers: 1, Timeout: time.Minute}}})
+	must(h.t, err)
+	for _, fields := range eval[[][]string](b, `[...document.querySelectorAll('.draft')].map(d =>
+		[d.querySelector('[data-class]').dataset.class, d.querySelector('ul').innerText, ...[...d.querySelectorAll('.copy')].map(e => e.innerText)])`) {
+		a := aliyun.TemplateApplication{Class: fields[0], Signature: fields[2], Name: fields[3],
+			Text: strings.ReplaceAll(fields[4], "${", "${my_"), Remark: fields[5], Attributes: map[string]string{}}
+		for _, m := range regexp.MustCompile(`\$\{(\w+)\}[^(（]*[(（](\w+)`).FindAllStringSubmatch(fields[1], -1) {
+			a.Attributes["my_"+m[1]] = m[2]
+		}
+		code, _, err := api.FileTemplate(h.t.Context(), "console", a)
+		must(h.t, err)
+		codes = append(codes, code)
+	}
+	if len(codes) < len(hospitalWordings)-1 {
+		h.t.Fatalf("the page has %d drafts, want one for each new wording", len(codes))
+	}
+	return codes
+}
+
+func (h *hospital) audit(code, status string) {
+	body := fmt.Sprintf(`{"account":"dev","template":%q,"status":%q,"reason":"场景不明确"}`, code, status)
+	req, err := http.NewRequest(http.MethodPut, "http://"+h.Addr("simulator")+"/sim/audit", strings.NewReader(body))
+	must(h.t, err)
+	resp, err := http.DefaultClient.Do(req)
+	must(h.t, err)
+	if resp.Body.Close(); resp.StatusCode >= http.StatusMultipleChoices {
+		h.t.Fatalf("audit of %s: %s", code, resp.Status)
+	}
+}
