@@ -48,7 +48,8 @@ func TestRefusedTextsGetTheirTemplates(t *testing.T) {
 		b.see("[data-cause=no_template]", "<b>冷库</b>")
 		b.inspect()
 		if *screenshots && b.chinese {
-			run(b, chromedp.EmulateViewport(desktopWidth, 1150))
+			b.preferTheme("light")
+			run(b, chromedp.EmulateViewport(desktopWidth, 1020))
 			must(t, os.WriteFile("../../../manual/texts.png", run(b, chromedp.CaptureScreenshot()), 0o644))
 		}
 
@@ -67,13 +68,28 @@ func TestRefusedTextsGetTheirTemplates(t *testing.T) {
 			b.follow("[data-cause=approved] button", "")
 			back()
 		}
+		b.see("#missing b", b.say("lack no template", "已不缺模板"))
 		b.savePictures()
-		b.confirm(b.say("End collecting", "结束收集"))
 
 		const fresh = 200
 		if delivered := h.delivered(h.submit(fresh)); 100*delivered < 95*fresh {
 			t.Errorf("%d of %d new texts were delivered, want 95%%", delivered, fresh)
 		}
+
+		for cause, text := range map[string]string{
+			"near":          "您的验证码是471153，10分钟内有效，请勿泄露。",
+			"kind":          "您的验证码是47A153，5分钟内有效，请勿泄露。",
+			"bad_character": "王伟您好，您已成功预约www.example.com门诊，请提前取号。",
+			"signature":     "【别家医院】您的验证码是471153，5分钟内有效，请勿泄露。",
+		} {
+			h.send(customerPhone, text)
+			b.follow("#collect a", "")
+			b.see("[data-cause="+cause+"]", "")
+		}
+		b.inspect()
+		b.confirm(b.say("End collecting", "结束收集"))
+		back()
+		b.see("#collect button", b.say("Collect texts", "开始收集"))
 	})
 }
 
@@ -98,19 +114,22 @@ func newHospital(n *node) *hospital {
 func (h *hospital) submit(count int) (accepted int) {
 	h.day++
 	for i, text := range h.texts.Strings(textgen.Options{Count: count, Day: h.day}) {
-		octets, err := smpp.EncodeText(smpp.DataCodingUCS2, smpp.AlphabetGSM7, text)
-		must(h.t, err)
-		h.esme.Send(&smpp.SubmitSM{DestinationAddr: fmt.Sprintf("1380%d%06d", h.day, i), DataCoding: smpp.DataCodingUCS2,
-			ShortMessage: octets, RegisteredDelivery: 1})
-		header := h.next()
-		for header.ID != smpp.SubmitSMRespID {
-			header = h.next()
-		}
-		if header.Status == smpp.StatusOK {
+		if h.send(fmt.Sprintf("1380%d%06d", h.day, i), text) == smpp.StatusOK {
 			accepted++
 		}
 	}
 	return accepted
+}
+
+func (h *hospital) send(phone, text string) smpp.Status {
+	octets, err := smpp.EncodeText(smpp.DataCodingUCS2, smpp.AlphabetGSM7, text)
+	must(h.t, err)
+	h.esme.Send(&smpp.SubmitSM{DestinationAddr: phone, DataCoding: smpp.DataCodingUCS2, ShortMessage: octets, RegisteredDelivery: 1})
+	for {
+		if header := h.next(); header.ID == smpp.SubmitSMRespID {
+			return header.Status
+		}
+	}
 }
 
 // next reads a PDU, and keeps it if it is a receipt.
