@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -62,6 +63,34 @@ func TestEndWaitingEndsScheduledMessagesAtOnce(t *testing.T) {
 	want(t, "err without a route", codes.receipt(code).Err, "031")
 	want(t, "a message that can still be sent has ended", s.state(kept) == store.StateFinal, false)
 	awaitProblem(s, "TemplateBlocked", "SMS_100000001")
+}
+
+// The first part alone matches only the removed template, but the whole text matches another one.
+func TestEndWaitingJudgesNoTextByItsFirstPart(t *testing.T) {
+	t.Parallel()
+	const both, onlyCodes = "templates: [SMS_100000001, SMS_100000003]}", "templates: [SMS_100000001]}"
+	s := startSystem(t, func(o *options) { o.Policy = bytes.Replace(o.Policy, []byte(onlyCodes), []byte(both), 1) })
+	part := func(seq uint8, text string) func(*smpp.SubmitSM) {
+		return func(m *smpp.SubmitSM) {
+			whole := smpp.Concat{Ref: 7, Total: 2, Seq: seq}.AppendUDH(nil)
+			for _, r := range text {
+				whole = binary.BigEndian.AppendUint16(whole, uint16(r))
+			}
+			m.DataCoding, m.ESMClass, m.ShortMessage = smpp.DataCodingUCS2, smpp.ESMClassUDHI, string(whole)
+		}
+	}
+	begin, rest, _ := strings.Cut(markedText, "，")
+	codes := s.bind("otp", smpp.Transceiver)
+	kept := codes.mustSubmit(phone, "", part(1, begin+"，"))
+	removed := s.bind("test", smpp.Transmitter).mustSubmit(phone, "", part(1, begin))
+
+	postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), both, onlyCodes, 1), EndWaiting: true}, 200)
+	want(t, "state of the first part", s.state(kept), store.StatePart)
+	codes.mustSubmit(phone, "", part(2, rest))
+	want(t, "receipt", codes.receipt(kept).State, smpp.StateDelivered)
+
+	rootOf(s).expect(200, `POST /v1/accounts/test/remove {"end_waiting":true}`)
+	want(t, "state of a removed account's part", s.state(removed), store.StateFinal)
 }
 
 func TestNewAccountIsToldWhatItsNameStillHas(t *testing.T) {

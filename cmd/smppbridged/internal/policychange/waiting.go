@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"smppbridge/bridge/policy"
@@ -83,9 +84,15 @@ func (s *Service) endWaiting(ctx context.Context, old, next *configs.Policy, ver
 	if err != nil {
 		return err
 	}
-	accounts := affectedAccounts(old, next)
+	accounts, removed := affectedAccounts(old, next), removedNames(old.Accounts, next.Accounts, systemID)
+	endOfItem := func(it *store.DueItem) *policy.End {
+		if it.Status.State == store.StatePart && !slices.Contains(removed, it.Message.Account) {
+			return nil // Only the whole text has a template and routes.
+		}
+		return endOf(&it.Message)
+	}
 	for range endAttempts {
-		if err = s.endMatching(ctx, accounts, version, endOf); err == nil {
+		if err = s.endMatching(ctx, accounts, version, endOfItem); err == nil {
 			break
 		}
 	}
@@ -93,7 +100,7 @@ func (s *Service) endWaiting(ctx context.Context, old, next *configs.Policy, ver
 }
 
 // endMatching goes once through the accounts' waiting messages. It is safe to repeat.
-func (s *Service) endMatching(ctx context.Context, accounts []string, version uint64, endOf func(*store.Message) *policy.End) error {
+func (s *Service) endMatching(ctx context.Context, accounts []string, version uint64, endOf func(*store.DueItem) *policy.End) error {
 	if err := s.sync(ctx); err != nil {
 		return err
 	}
@@ -116,11 +123,11 @@ func (s *Service) endMatching(ctx context.Context, accounts []string, version ui
 }
 
 // endItems commits the ends. The store skips a message that has changed since it was read.
-func (s *Service) endItems(ctx context.Context, items []store.DueItem, endOf func(*store.Message) *policy.End) error {
+func (s *Service) endItems(ctx context.Context, items []store.DueItem, endOf func(*store.DueItem) *policy.End) error {
 	var command store.Close
 	for i := range items {
 		it := &items[i]
-		if end := endOf(&it.Message); end != nil {
+		if end := endOf(it); end != nil {
 			command.Items = append(command.Items, store.CloseItem{Number: it.Number, Revision: it.Status.Revision, Ending: end.Ending, Err: end.Err})
 		}
 	}
