@@ -126,6 +126,8 @@ func TestNewAccountIsToldWhatItsNameStillHas(t *testing.T) {
 	const drop = `POST /v1/outbox/drop {"account":"test"%s}`
 	want(t, "entries in a dry run", root.expect(200, fmt.Sprintf(drop, `,"dry_run":true`)).field("entries"), "1")
 	want(t, "entries before 2020", root.expect(200, fmt.Sprintf(drop, `,"before":"2020-01-01T00:00:00Z"`)).field("entries"), "0")
+	// The command repeats this time after its question, so a later one would drop more than it has counted.
+	wantTexts(t, root.expect(200, fmt.Sprintf(drop, `,"dry_run":true,"before":"2200-01-01T00:00:00Z"`)).body, "!2200-")
 	want(t, "dropped entries", root.expect(200, fmt.Sprintf(drop, "")).field("entries"), "1")
 	s.sync()
 	want(t, "entries that are left", store.OutboxSize(s.store, "test"), 0)

@@ -31,8 +31,9 @@ func (s *Server) dropOutbox(r request, req adminapi.DropRequest) (out adminapi.D
 	if slices.ContainsFunc(s.Store.Binds(req.Account), func(b store.Bind) bool { return b.Receives }) {
 		return out, adminapi.Refuse(http.StatusConflict, "a receiver of the account is bound and gets its receipts and replies; stop that client first")
 	}
-	if out.Before = req.Before; out.Before.IsZero() {
-		out.Before = store.FromMillis(s.Store.Clock()).UTC()
+	now := store.FromMillis(s.Store.Clock()).UTC()
+	if out.Before = req.Before; out.Before.IsZero() || out.Before.After(now) {
+		out.Before = now
 	}
 	for after := uint64(0); ; {
 		page, err := s.Store.Outbox(req.Account, after, outboxPage)
