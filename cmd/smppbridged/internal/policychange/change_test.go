@@ -87,7 +87,8 @@ func TestAddedCodeForAbroadKeepsItsNumbers(t *testing.T) {
 	approved := provider.CatalogTemplate{Type: configs.ClassInternational, Text: "Your verification code is ${code}."}
 	class, numbers := policytext.TemplateClass(&approved)
 	d := draft{old: &configs.Policy{}, text: "templates:\n  - {code: SMS_1, text: a, class: notice}\n"}
-	err := d.addTemplate(adminapi.Template{Code: "SMS_2", Text: approved.Text, Class: class}, numbers, provider.AuditPassed, nil)
+	added := adminapi.Template{Code: "SMS_2", Text: approved.Text, Class: class}
+	err := d.addTemplate(added, templateEntry(added, numbers, adminapi.NewTemplate{}), provider.AuditPassed, nil)
 	p, parseErr := configs.ParsePolicy("new", []byte(d.text))
 	if err != nil || parseErr != nil || p.Templates[1].Class != configs.ClassOTP || p.Templates[1].Numbers != configs.NumbersInternational {
 		t.Errorf("errors = %v, %v; policy:\n%s", err, parseErr, d.text)
