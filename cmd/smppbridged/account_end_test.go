@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -64,6 +65,34 @@ func TestEndWaitingEndsScheduledMessagesAtOnce(t *testing.T) {
 	awaitProblem(s, "TemplateBlocked", "SMS_100000001")
 }
 
+// The first part alone matches only the removed template, but the whole text matches another one.
+func TestEndWaitingJudgesNoTextByItsFirstPart(t *testing.T) {
+	t.Parallel()
+	const both, onlyCodes = "templates: [SMS_100000001, SMS_100000003]}", "templates: [SMS_100000001]}"
+	s := startSystem(t, func(o *options) { o.Policy = bytes.Replace(o.Policy, []byte(onlyCodes), []byte(both), 1) })
+	part := func(seq uint8, text string) func(*smpp.SubmitSM) {
+		return func(m *smpp.SubmitSM) {
+			whole := smpp.Concat{Ref: 7, Total: 2, Seq: seq}.AppendUDH(nil)
+			for _, r := range text {
+				whole = binary.BigEndian.AppendUint16(whole, uint16(r))
+			}
+			m.DataCoding, m.ESMClass, m.ShortMessage = smpp.DataCodingUCS2, smpp.ESMClassUDHI, string(whole)
+		}
+	}
+	begin, rest, _ := strings.Cut(markedText, "，")
+	codes := s.bind("otp", smpp.Transceiver)
+	kept := codes.mustSubmit(phone, "", part(1, begin+"，"))
+	removed := s.bind("test", smpp.Transmitter).mustSubmit(phone, "", part(1, begin))
+
+	postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), both, onlyCodes, 1), EndWaiting: true}, 200)
+	want(t, "state of the first part", s.state(kept), store.StatePart)
+	codes.mustSubmit(phone, "", part(2, rest))
+	want(t, "receipt", codes.receipt(kept).State, smpp.StateDelivered)
+
+	rootOf(s).expect(200, `POST /v1/accounts/test/remove {"end_waiting":true}`)
+	want(t, "state of a removed account's part", s.state(removed), store.StateFinal)
+}
+
 func TestNewAccountIsToldWhatItsNameStillHas(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -97,6 +126,8 @@ func TestNewAccountIsToldWhatItsNameStillHas(t *testing.T) {
 	const drop = `POST /v1/outbox/drop {"account":"test"%s}`
 	want(t, "entries in a dry run", root.expect(200, fmt.Sprintf(drop, `,"dry_run":true`)).field("entries"), "1")
 	want(t, "entries before 2020", root.expect(200, fmt.Sprintf(drop, `,"before":"2020-01-01T00:00:00Z"`)).field("entries"), "0")
+	// The command repeats this time after its question, so a later one would drop more than it has counted.
+	wantTexts(t, root.expect(200, fmt.Sprintf(drop, `,"dry_run":true,"before":"2200-01-01T00:00:00Z"`)).body, "!2200-")
 	want(t, "dropped entries", root.expect(200, fmt.Sprintf(drop, "")).field("entries"), "1")
 	s.sync()
 	want(t, "entries that are left", store.OutboxSize(s.store, "test"), 0)
