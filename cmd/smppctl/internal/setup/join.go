@@ -142,10 +142,12 @@ func bindListeners(e *editor, offered *configs.Node, arrival net.IP) {
 }
 
 // canListenFor reports whether a host with the addresses all can stand for this machine's address own.
-// A listener takes only one address of a name, so the others must be just as good.
+// A listener takes only one address of a name. So the only others allowed are this machine's
+// addresses in the other IP version.
 func canListenFor(all []net.IP, own net.IP) bool {
 	unusable := func(ip net.IP) bool {
-		return !ip.Equal(own) && (ip.IsLoopback() || isTaken(net.JoinHostPort(ip.String(), "0")))
+		sameVersion := (ip.To4() == nil) == (own.To4() == nil)
+		return !ip.Equal(own) && (sameVersion || ip.IsLoopback() || isTaken(net.JoinHostPort(ip.String(), "0")))
 	}
 	return slices.ContainsFunc(all, own.Equal) && !slices.ContainsFunc(all, unusable)
 }

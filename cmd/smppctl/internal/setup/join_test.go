@@ -111,6 +111,9 @@ func TestWhichNameAListenerKeeps(t *testing.T) {
 		"127.0.1.1":                false,
 		"127.0.1.1 203.0.113.2":    false,
 		"198.51.100.2 203.0.113.2": false,
+		"::1 203.0.113.2":          false,
+		"2001:db8::2 203.0.113.2":  false,
+		"0.0.0.0 203.0.113.2":      false, // The first stands for another address of this machine.
 	} {
 		var all []net.IP
 		for addr := range strings.FieldsSeq(addresses) {
