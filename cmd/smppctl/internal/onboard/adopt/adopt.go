@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
@@ -149,31 +147,20 @@ func (c *Change) noteUnapproved(content *drafts.Content, path string) {
 }
 
 func templateEntry(d *drafts.Draft) string {
-	lines := []string{"code: " + policytext.Quote(d.Code), "text: " + strconv.Quote(d.ForClients().Text)}
+	client := d.ForClients()
+	t := configs.Template{Code: d.Code, Text: client.Text, Class: d.Type(), Vars: map[string]configs.VarRule{}}
 	if d.ClientText != "" {
-		lines = append(lines, "approved_text: "+strconv.Quote(d.Text))
+		t.ApprovedText = d.Text
 	}
-	// d.Type would return the class "international". Write "otp" instead, so that one-time
-	// passwords keep their high priority.
+	// d.Type returns the class "international". Write "otp" instead, so that one-time passwords
+	// keep their high priority.
 	if d.International && d.Class == drafts.OTP {
-		lines = append(lines, "class: "+d.Class, "numbers: "+configs.NumbersInternational)
-	} else {
-		lines = append(lines, "class: "+d.Type())
+		t.Class, t.Numbers = d.Class, configs.NumbersInternational
 	}
-	for i, v := range d.ForClients().UsedVariables() {
-		if i == 0 {
-			lines = append(lines, "vars:")
-		}
-		rule := "kind: " + policytext.Quote(v.PolicyKind())
-		if v.Min != 0 {
-			rule += fmt.Sprintf(", min: %d", v.Min)
-		}
-		if v.Max != 0 {
-			rule += fmt.Sprintf(", max: %d", v.Max)
-		}
-		lines = append(lines, fmt.Sprintf("  %s: {%s}", policytext.Quote(v.Name), rule))
+	for _, v := range client.UsedVariables() {
+		t.Vars[v.Name] = configs.VarRule{Kind: v.PolicyKind(), Min: v.Min, Max: v.Max}
 	}
-	return strings.Join(lines, "\n")
+	return policytext.TemplateEntry(&t)
 }
 
 func (c *Change) selectSignatures(content *drafts.Content) {
