@@ -14,6 +14,9 @@ import (
 // excused says why an entry omits a field or a parameter.
 var excused = map[string]string{
 	"applyPolicy document":           "it has password hashes, and the policy's history keeps it",
+	"editPolicy document":            "it has password hashes, and the policy's history keeps it",
+	"addTemplate client_text":        "the policy's history keeps it",
+	"addTemplate kinds":              "the policy's history keeps them",
 	"setCMPPSecret secret":           "a password",
 	"changePassword old":             "a password",
 	"changePassword new":             "a password",
