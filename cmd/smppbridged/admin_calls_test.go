@@ -34,6 +34,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `GET /v1/routes`},
 	{"view", 200, `GET /v1/problems`},
 	{"view", 200, `GET /v1/catalog`},
+	{"operate", 200, `POST /v1/catalog/refresh`},
 	{"view", 200, `GET /v1/templates`},
 	{"view", 200, `GET /v1/templates/SMS_100000001`},
 	{"view", 200, `GET /v1/uncertain`},
