@@ -95,6 +95,23 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 	}
 }
 
+func TestEditedDocumentIsCheckedLikeAWholeOne(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	root := rootOf(s)
+	root.add("a", "admin", true)
+	operator := userAt(t, s.httpAddr.String()).as(root.add("o", "operate", true))
+	edit := func(old, next string) string {
+		document := strings.Replace(string(s.opts.Policy), old, next, 1)
+		return fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"reason":"why","base":1}`, document)
+	}
+	operator.expect(403, edit("plain: true", "plain: false"))
+	fault := operator.expect(400, edit("daily_quota: 4", "daily_quota: [")).field("error")
+	want(t, "the line is named in "+fault, strings.HasPrefix(fault, "document:"), true)
+	operator.expect(200, edit("daily_quota: 4", "daily_quota: 5"))
+	want(t, "reason without a summary", s.store.Policy().Reason, "edit: why")
+}
+
 func TestEditsOnAllNodesAtOnceAreAllApplied(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)

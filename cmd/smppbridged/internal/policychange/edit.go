@@ -38,7 +38,7 @@ func (s *Service) Edit(ctx context.Context, req adminapi.EditedDocument) (admina
 	if req.Base == nil {
 		return adminapi.PolicyEdit{}, adminapi.Refuse(http.StatusBadRequest, "base must name the version that was edited")
 	}
-	return s.edit(ctx, req.EditOptions, shorten(req.Summary), func(d *draft) error {
+	return s.edit(ctx, req.EditOptions, cmp.Or(shorten(req.Summary), "edit"), func(d *draft) error {
 		d.text = req.Document
 		return nil
 	})
@@ -117,7 +117,7 @@ var accountKey = regexp.MustCompile(`^accounts\[\d+\]\.(\w+(?:\.[a-z_]+)?)`)
 // would not help, because the user has not seen the document.
 func nameField(words *wording.Language, err error) error {
 	faults, _ := errors.AsType[configs.Faults](err)
-	if len(faults) == 0 {
+	if len(faults) == 0 || faults[0].Key == "" { // A fault of the syntax has only its line.
 		return err
 	}
 	field, name := "", faults[0].Key
