@@ -102,7 +102,7 @@ func (f *apiFlags) connect(cmd *cobra.Command) (err error) {
 	return f.Connect()
 }
 
-var finalYes = regexp.MustCompile(`(?i)\n(y|yes)\s*$`)
+var finalAnswer = regexp.MustCompile(`(?i)\n(y|yes|n|no)\s*$`)
 
 func (f *apiFlags) readKey(cmd *cobra.Command) (aliyun.Credentials, error) {
 	content, err := readKeyFile(cmd, f.keyFile)
@@ -110,9 +110,9 @@ func (f *apiFlags) readKey(cmd *cobra.Command) (aliyun.Credentials, error) {
 		return nil, err
 	}
 	if f.keyFile == "-" || f.keyFile == "/dev/stdin" { // The answer follows the key, or is typed.
-		if answer := finalYes.Find(content); answer != nil {
+		if answer := finalAnswer.Find(content); answer != nil {
 			content = bytes.TrimSuffix(content, answer)
-			cmd.SetIn(strings.NewReader("yes"))
+			cmd.SetIn(bytes.NewReader(bytes.TrimSpace(answer)))
 		} else if terminal, err := os.Open("/dev/tty"); err == nil {
 			cmd.SetIn(terminal)
 		}

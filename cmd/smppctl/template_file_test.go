@@ -69,6 +69,7 @@ func TestFilingTakesTheKeyAsInitDoes(t *testing.T) {
 		"`smppctl template follow d.yaml --key-file AccessKey.csv --endpoint "+endpoint+" --plain`")
 	wantTemplateOutput(t, "follow d.yaml"+api+"-", key, "1 approved")
 	wantTemplateOutput(t, "follow d.yaml"+api+"-", "other-key\nother-secret\n", "InvalidAccessKeyId")
+	wantTemplateOutput(t, "file --sign 青禾书店"+api+"-", "sim-key\nsim-secret\nno\n", "nothing was filed")
 	wantTemplateOutput(t, "file --sign 青禾书店"+api+"-", "sim-key\nsim-secret\nyes\n", "is filed")
 	wantTemplateOutput(t, "follow d.yaml"+api+"pasted-secret", "", "from --key-file: no such file")
 }
