@@ -47,6 +47,7 @@ type draftForm struct {
 	Name, Example string
 	Variables     []draftVariable
 	Findings      []draftFinding
+	Faulty        bool // a finding is an error
 }
 
 type draftVariable struct {
@@ -131,7 +132,9 @@ func (v *textsView) describe(r *request, g *missing.Group) groupView {
 			attribute, _ := drafts.LookupAttribute(d.Class, variable.Attribute) // The drafter chooses allowed ones.
 			view.Form.Variables = append(view.Form.Variables, draftVariable{variable.Name, attribute})
 		}
-		for _, f := range check.Draft(d) {
+		findings := check.Draft(d)
+		view.Form.Faulty = findings.HasError()
+		for _, f := range findings {
 			view.Form.Findings = append(view.Form.Findings, draftFinding{f.Error, r.words.Explain(f.Cause)})
 		}
 	}

@@ -48,15 +48,20 @@ type known struct {
 	account   *policy.Account
 	templates map[string]*Template
 	signs     map[string]provider.AuditState
-	// unadopted has Alibaba Cloud's templates that the policy lacks, by code. byWording has them by
-	// the result of wordingOf, the most advanced first.
+	// unadopted has Alibaba Cloud's templates that the policy lacks, by code. filings has them in
+	// order, the most advanced first.
 	unadopted map[string]*provider.CatalogTemplate
-	byWording map[string][]*provider.CatalogTemplate
+	filings   []filing
 
 	listed, guessed []string // signatures of the policy and Alibaba Cloud, and those of the texts
 
 	approved, withoutRules matcher // both for all entries of templates
 	pending, rejected      matcher
+}
+
+type filing struct {
+	*provider.CatalogTemplate
+	wording string // the result of wordingOf
 }
 
 // catalogsOf selects the catalogs of the Alibaba Cloud accounts that send for an account. If it has no
@@ -71,8 +76,8 @@ func catalogsOf(a *policy.Account, all []catalog.Status) []catalog.Status {
 
 func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.Status, guessed []string) *known {
 	k := &known{doc: doc, account: account, templates: map[string]*Template{}, signs: map[string]provider.AuditState{},
-		unadopted: map[string]*provider.CatalogTemplate{}, byWording: map[string][]*provider.CatalogTemplate{},
-		listed: append([]string{unsigned}, doc.Signatures...)}
+		unadopted: map[string]*provider.CatalogTemplate{},
+		listed:    append([]string{unsigned}, doc.Signatures...)}
 	var cloud []*provider.CatalogTemplate
 	for _, c := range catalogs {
 		for i := range c.Templates {
@@ -129,7 +134,7 @@ func (k *known) addCloud(cloud []*provider.CatalogTemplate) {
 		if inPolicy || k.unadopted[c.Code] != nil || progress(c) == 0 || takesAnyText(c.Text) || !isValid(plain, nil) {
 			continue
 		}
-		k.unadopted[c.Code], k.byWording[wordingOf(c.Text)] = c, append(k.byWording[wordingOf(c.Text)], c)
+		k.unadopted[c.Code], k.filings = c, append(k.filings, filing{c, wordingOf(c.Text)})
 		switch c.State {
 		case provider.AuditPending:
 			pending = append(pending, plain)
@@ -192,10 +197,25 @@ func (k *known) nearest(m member) *Template {
 	if m.refuser != "" {
 		return k.templates[m.refuser]
 	}
+	if _, err := k.approved.match(m.text); err == nil {
+		return nil // That template is too broad; see hidesOtherClass.
+	}
 	if like := k.approved.guessing.Nearest(m.text, k.approved.options); like.Close {
 		return k.templates[like.Code]
 	}
 	return nil
+}
+
+// filingsOf returns the templates that have a draft's wording or its name. The name stays when a
+// person corrects the wording for the auditor.
+func (k *known) filingsOf(d *drafts.Draft) (list []*provider.CatalogTemplate) {
+	wording, name := wordingOf(d.Text), d.Name()
+	for _, c := range k.filings {
+		if c.wording == wording || c.Name == name {
+			list = append(list, c.CatalogTemplate)
+		}
+	}
+	return list
 }
 
 // filedFor returns a template in review that would take a text, or else a rejected one, or nil.

@@ -46,6 +46,8 @@ const (
 	Approved     Cause = "approved"      // Template is approved, but the account cannot use it
 	Near         Cause = "near"          // Template nearly matches
 	KindRefuses  Cause = "kind"          // only the policy's rule for a variable of Template is in the way
+	LongValue    Cause = "long_value"    // a value is too long for a variable of Template
+	Link         Cause = "link"          // the texts have web addresses, and no draft fits them
 	NoTemplate   Cause = "no_template"   // no template is near
 	BadCharacter Cause = "bad_character" // a value has a web address, an emoji or the like
 	NoSignature  Cause = "no_signature"  // neither the texts nor the account name a signature
@@ -58,7 +60,7 @@ type Group struct {
 	Cause     Cause
 	Texts     int
 	Example   string    // one of the texts, masked
-	Template  *Template // nil for NoTemplate
+	Template  *Template // the one that Cause names, or nil
 	Mismatch  error     // why Template does not match the example; it can be translated
 	Signature Signature // for BadSignature and for a Draft
 	Offer     *Offer    // for Approved
@@ -141,18 +143,35 @@ func (f *finder) causeOf(m *member) (_ groupKey, found bool) {
 	match, err := f.approved.match(m.text)
 	if miss, _ := errors.AsType[*template.NoMatch](err); miss != nil && miss.Code != "" {
 		m.refuser = miss.Code
-		if miss.Reason == template.BadCharacter {
+		loose, err := f.withoutRules.match(m.text)
+		anyKind, _ := errors.AsType[*template.NoMatch](err)
+		if miss.Reason == template.BadCharacter || anyKind != nil && anyKind.Reason == template.BadCharacter {
 			return groupKey{cause: BadCharacter, code: miss.Code}, true
 		}
-		loose, err := f.withoutRules.match(m.text)
 		return groupKey{KindRefuses, miss.Code, miss.Variable}, err == nil && loose.Code == miss.Code
 	}
 	if err != nil {
 		return groupKey{}, false
 	}
 	t := f.templates[match.Code]
+	if !t.allowed && hidesOtherClass(t, match) {
+		return groupKey{}, false
+	}
 	key := keyOf(t, f.signature(match.SignName))
 	return key, key.cause != Approved || !t.allowed
+}
+
+// hidesOtherClass reports whether a value holds a whole one-time code or an opt-out notice, which
+// the template's class would not handle.
+func hidesOtherClass(t *Template, match template.Match) bool {
+	for _, value := range valuesOf(match) {
+		_, _, code := template.FindCode(value)
+		_, _, optOut := template.FindOptOut(value)
+		if code && t.Class != configs.ClassOTP || optOut && t.Class != configs.ClassPromotion {
+			return true
+		}
+	}
+	return false
 }
 
 // keyOf returns the group of the texts that fit a template and have a signature.
@@ -206,8 +225,12 @@ func (f *finder) draft(members []member) error {
 		switch near, filed := f.nearest(m), f.filedFor(m.text); {
 		case filed != nil:
 			f.add(groupKey{cause: NoTemplate, other: filed.Code}, m).Filed = filed
+		case m.refuser != "":
+			f.add(groupKey{cause: LongValue, code: m.refuser}, m)
 		case near != nil:
 			f.add(groupKey{cause: Near, code: near.Code}, m)
+		case template.HasURL(m.text):
+			f.add(groupKey{cause: Link}, m)
 		default:
 			f.report.Rest++
 		}
@@ -218,17 +241,18 @@ func (f *finder) draft(members []member) error {
 func (f *finder) addDraft(d *drafts.Draft, members []member) {
 	first := members[0]
 	if t := f.templates[first.refuser]; t != nil && wordingOf(t.Text) == wordingOf(d.ForClients().Text) {
-		f.add(groupKey{cause: Near, code: t.Code}, members...) // The same template would refuse the value again.
+		f.add(groupKey{cause: LongValue, code: t.Code}, members...) // The same template would refuse the value again.
 		return
 	}
 	d.Signature = cmp.Or(d.Signature, f.account.SignName)
 	var filed *provider.CatalogTemplate
-	for _, c := range f.byWording[wordingOf(d.Text)] {
-		if t := f.templates[c.Code]; t != nil && f.byKey[groupKey{cause: Approved, code: t.Code}] == nil {
+	for _, c := range f.filingsOf(d) {
+		text, fits := clientText(d, c.Text)
+		if t := f.templates[c.Code]; t != nil && fits && f.byKey[groupKey{cause: Approved, code: t.Code}] == nil {
 			// The approved text does not match the clients' texts, as for a shortened one-time code.
 			g := f.add(keyOf(t, f.signature(d.Signature)), members...)
 			if g.Cause == Approved {
-				g.Offer = &Offer{ClientText: clientText(d, t.Text)}
+				g.Offer = &Offer{ClientText: text}
 			}
 			return
 		}
@@ -258,7 +282,7 @@ func (f *finder) finish() {
 		first := g.members[0].text
 		g.Texts, g.Example = len(g.members), f.masked(g, first)
 		switch g.Cause {
-		case Near, KindRefuses, BadCharacter:
+		case Near, KindRefuses, LongValue, BadCharacter:
 			g.Mismatch = f.approved.mismatch(g.Template.Code, first)
 		case Approved:
 			f.offer(g)

@@ -7,6 +7,7 @@ import (
 
 	"smppbridge/bridge/catalog"
 	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
 )
 
@@ -92,6 +93,7 @@ func describe(r Report) string {
 		if o := g.Offer; o != nil {
 			add(true, "accepts %d", o.Accepts)
 			add(o.Fallback > 0, "fallback %d", o.Fallback)
+			add(o.Misfits > 0, "misfits %d", o.Misfits)
 			add(o.ClientText != "", "as %s", o.ClientText)
 			add(o.Variables != nil, "%v", o.Variables)
 			add(o.Others != nil, "for %v", o.Others)
@@ -154,6 +156,14 @@ func TestGroups(t *testing.T) {
 		{"a word differs once", "his", fill("{name}，您的检查报告已出，请到自助机打印。", 1), nil,
 			`1 near SMS_REPORT (the text does not end with "，您的检验报告已出，请到自助机打印。" after ${name});`},
 		{"the kind refuses", "his", fill("您的验证码是A{code}，请勿泄露。", 5), nil, `5 kind SMS_CODE (code = "A100003": "A" is not of kind digits);`},
+		{"no kind takes the value", "his", fill("您的验证码是www.example.com，请勿泄露。", 5), nil,
+			`5 bad_character SMS_CODE (code = "www.example.com": "w" is not of kind digits);`},
+		{"a long value", "his", fill(strings.Repeat("{code}", 6)+"，您的检验报告已出，请到自助机打印。", 20), nil,
+			`20 long_value SMS_REPORT (name = "` + strings.Repeat("100003", 6) + `": 36 characters long, not 1 to 35);`},
+		{"a link without a draft", "his", fill("详见 https://t{code}.example.cn/"+strings.Repeat("{code}", 7), 2), nil, "2 link;"},
+		{"a broad template hides no code", "his", append(fill("温馨提示：验证码{code}，请勿告诉他人。", 20), fill("温馨提示：{name}请挪车。", 2)...),
+			[]string{"V passed 温馨提示：${a}"},
+			"20 no_template draft 【青禾医院】温馨提示：验证码${code}，请勿告诉他人。; 2 approved V accepts 22 misfits 20 [{a [any]}] for [all];"},
 		{"a web address", "his", fill("www.example.com，您的检验报告已出，请到自助机打印。", 5), nil,
 			`5 bad_character SMS_REPORT (name = "www.example.com": holds a URL or an IP address, which the API rejects in variables);`},
 
@@ -172,6 +182,23 @@ func TestGroups(t *testing.T) {
 				t.Errorf("error %v, groups:\n got %s\nwant %s", err, got, tt.want)
 			}
 		})
+	}
+}
+
+func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
+	const draft, kinds = "20 no_template draft 【青禾医院】" + visit, " [{name [name any]} {time [time any]}] for [all];"
+	for entry, want := range map[string]string{
+		"V pending 预约成功：${time}，就诊人${name}。": draft + " pending V;",
+		"V passed 预约成功：${time}，就诊人${name}。":  "20 approved V accepts 20 as " + visit + kinds,
+		"V passed 预约成功：${a}，时间${b}。": "20 approved V accepts 20 as ${a}您好，您已成功预约${b}心内科门诊，请提前取号。" +
+			" [{a [name any]} {b [time any]}] for [all];",
+		"V passed 预约成功：${name}，时间${time}，地点${place}。": draft + ";",
+	} {
+		c := cloudAccount("first", entry)
+		c.Templates[0].Name = drafts.TemplateName(visit)
+		if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill(visitText, 20)); err != nil || describe(r) != want {
+			t.Errorf("%s: error %v, groups:\n got %s\nwant %s", entry, err, describe(r), want)
+		}
 	}
 }
 

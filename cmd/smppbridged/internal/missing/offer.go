@@ -19,6 +19,7 @@ type Offer struct {
 
 	Accepts  int      // number of texts in the sample that the template would take
 	Fallback int      // those of them that a template for any text takes now
+	Misfits  int      // those of them that look like one-time codes or promotions of their own
 	Others   []string // the other accounts that get the template
 	Overlaps []template.Overlap
 
@@ -44,9 +45,7 @@ func (f *finder) offer(g *Group) {
 		if err != nil {
 			continue
 		}
-		var params map[string]string
-		_ = json.Unmarshal([]byte(match.Params), &params) // The matcher writes valid JSON.
-		for name, value := range params {
+		for name, value := range valuesOf(match) {
 			values[name] = append(values[name], value)
 		}
 		if sign := f.signature(match.SignName); !sign.Allowed && sign.Obtainable() && !slices.Contains(o.Signatures, sign) {
@@ -61,7 +60,12 @@ func (f *finder) offer(g *Group) {
 			}
 		}
 	}
-	f.countAccepted(o)
+	f.countAccepted(g.Template, o)
+}
+
+func valuesOf(match template.Match) (values map[string]string) {
+	_ = json.Unmarshal([]byte(match.Params), &values) // The matcher writes valid JSON.
+	return values
 }
 
 // widerKinds lists the steps between a kind and the kind "any".
@@ -79,18 +83,22 @@ func (o *Offer) guessKinds(values map[string][]string) {
 }
 
 // countAccepted also counts texts of other groups, because a more specific template may stay missing.
-func (f *finder) countAccepted(o *Offer) {
+func (f *finder) countAccepted(t *Template, o *Offer) {
 	alone := f.compile(o.matching)
 	for _, m := range f.lacking {
 		match, err := alone.listing.Match(m.text, alone.options)
 		if err != nil {
 			continue
 		}
-		if sign := f.signature(match.SignName); sign.Allowed || slices.Contains(o.Signatures, sign) {
-			o.Accepts++
-			if m.fallback {
-				o.Fallback++
-			}
+		if sign := f.signature(match.SignName); !sign.Allowed && !slices.Contains(o.Signatures, sign) {
+			continue
+		}
+		o.Accepts++
+		if m.fallback {
+			o.Fallback++
+		}
+		if hidesOtherClass(t, match) {
+			o.Misfits++
 		}
 	}
 }
@@ -134,10 +142,17 @@ func variablesOf(text string) (names []string) {
 	return names
 }
 
-// clientText returns the clients' wording of a draft, with the variables' names in the approved
-// text. The draft and that text have the same wording.
-func clientText(d *drafts.Draft, approved string) string {
-	drafted, taken := variablesOf(d.Text), variablesOf(approved)
+// clientText returns the clients' wording of a draft, with the variables' names in the text that
+// was filed for it. It fails if that text has a variable that would get no value.
+func clientText(d *drafts.Draft, filed string) (_ string, fits bool) {
+	drafted, taken := variablesOf(d.Text), variablesOf(filed)
+	keptNames := !slices.ContainsFunc(taken, func(name string) bool { return !d.Uses(name) })
+	switch {
+	case keptNames && wordingOf(filed) != wordingOf(d.Text): // A corrected text can have another order.
+		return d.ForClients().Text, true
+	case len(taken) != len(drafted):
+		return "", false
+	}
 	return drafts.Placeholder.ReplaceAllStringFunc(d.ForClients().Text, func(placeholder string) string {
 		name := strings.Trim(placeholder, "${}")
 		if i := slices.Index(drafted, name); i >= 0 {
@@ -147,5 +162,5 @@ func clientText(d *drafts.Draft, approved string) string {
 			name += "_"
 		}
 		return "${" + name + "}"
-	})
+	}), true
 }
