@@ -164,7 +164,8 @@ func (m *Monitor) record(ctx context.Context, p probe, r result, err error) {
 	if r != unknown {
 		v.result = r
 	}
-	if r != unknown && m.sendFaults[p.route] == apiUnreachable {
+	// A fault of the key explains refused sends, and ends with the next key.
+	if slices.Contains(faults, r) || r == works && m.sendFaults[p.route] == apiUnreachable {
 		delete(m.sendFaults, p.route)
 	}
 	v.next = now.Add(retryEvery)

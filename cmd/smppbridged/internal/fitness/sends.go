@@ -188,8 +188,8 @@ func (m *Monitor) setSendFault(route string, fault result) {
 		return
 	}
 	m.sendFaults[route] = fault
-	if v, known := m.verdicts[route]; known && fault == apiUnreachable {
-		v.next = time.Now().Add(retryEvery) // An answer ends this fault.
+	if v, known := m.verdicts[route]; known {
+		v.next = time.Now() // A try can end this fault, or find its cause; see record.
 		m.verdicts[route] = v
 	}
 }

@@ -239,3 +239,22 @@ func TestNoHandoverAfterALateSuccessOrARefusedTransfer(t *testing.T) {
 		t.Errorf("handover to no member = %v, search = %+v; want an error, and no member that gave up", err, s)
 	}
 }
+
+func TestRefusedKeyEndsWithTheNextKey(t *testing.T) {
+	r := newTrio(t)
+	m := r.monitors[0]
+	m.tryRoutes(t.Context(), m.isDue)
+	const revoked = "InvalidAccessKeyId.NotFound"
+	r.fail(aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Code: revoked}, 0)
+	r.look("n2", "n1 sends_refused", refused(revoked))
+	if results := m.tryRoutes(t.Context(), m.isDue); results[keyRefused] != 1 {
+		t.Fatalf("tries after the handover = %v, want one with a refused key", results)
+	}
+	r.look("n2", "", accepted("main", 0))
+
+	// A key that works proves nothing about sends.
+	r.fail(aliyunsim.Fault{})
+	r.look("n3", "n2 sends_refused", refused(denied))
+	r.monitors[1].tryRoutes(t.Context(), r.monitors[1].isDue)
+	r.look("n3", "n2 sends_refused", accepted("main", 0))
+}
