@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"smppbridge/bridge/aliyun"
@@ -15,7 +17,8 @@ import (
 const (
 	failsFor    = 2 * time.Second // a shorter failure moves nothing
 	inUseFor    = time.Hour       // how long a route counts as used after an accepted call
-	reachTries  = 3               // so that an API that loses some calls counts as reached
+	reachTries  = 6               // so that an API that loses some calls counts as reached
+	reachEvery  = time.Second / 4 // the API allows 10 lists per second
 	reachWithin = 6 * time.Second // for all tries; longer than another member has for its own
 )
 
@@ -142,16 +145,26 @@ func (m *Monitor) routesInUse() (working []string, allTriable bool) {
 	return working, allTriable
 }
 
-// reaches reports whether the API of a route answers this node, even with an error.
+// reaches reports whether the API of a route answers this node, even with an error. The tries
+// overlap, because a lost one can use up the time of all.
 func (m *Monitor) reaches(ctx context.Context, route string) bool {
 	trying, cancel := context.WithTimeout(ctx, reachWithin)
 	defer cancel()
+	var answered atomic.Bool
+	var tries sync.WaitGroup
 	for range reachTries {
-		if _, err := m.API.Signatures(trying, route); err == nil || aliyun.AnsweredCode(err) != "" {
-			return true
+		tries.Go(func() {
+			if _, err := m.API.Signatures(trying, route); err == nil || aliyun.AnsweredCode(err) != "" {
+				answered.Store(true)
+				cancel()
+			}
+		})
+		if !state.Sleep(trying, reachEvery) {
+			break
 		}
 	}
-	return ctx.Err() != nil // The end of the term proves nothing.
+	tries.Wait()
+	return answered.Load() || ctx.Err() != nil // The end of the term proves nothing.
 }
 
 // passOn transfers the leadership, unless one of the last calls in flight was accepted.

@@ -258,3 +258,9 @@ func TestRefusedKeyEndsWithTheNextKey(t *testing.T) {
 	r.monitors[1].tryRoutes(t.Context(), r.monitors[1].isDue)
 	r.look("n3", "n2 sends_refused", accepted("main", 0))
 }
+
+func TestLostTriesDoNotDelayTheOthers(t *testing.T) {
+	r := newTrio(t)
+	r.fail(aliyunsim.Fault{Kind: aliyunsim.FaultBlackHole, Count: reachTries - 1}, 0)
+	r.look("n1", "", unanswered())
+}
