@@ -52,6 +52,14 @@ func (s Search) sentBy(leader string) (next Search, changed bool) {
 	return s, changed
 }
 
+// refusedToo returns the Search after the leader was refused and has found no successor. That happens
+// if the first member is drained or down.
+func (s Search) refusedToo(leader string) (next Search, changed bool) {
+	changed = len(s.Failed) > 0 && !slices.Contains(s.Failed, leader) && !slices.Equal(s.Cleared, s.Failed)
+	s.Cleared = s.Failed
+	return s, changed
+}
+
 // successors returns those of the fit members that may get the leadership, the best one first.
 func (s Search) successors(fit []string) []string {
 	list := slices.DeleteFunc(slices.Clone(fit), func(id string) bool { return slices.Contains(s.GaveUp, id) })

@@ -96,6 +96,11 @@ func (m *Monitor) canTry(route string) bool {
 func (m *Monitor) yieldRoute(ctx context.Context, r dispatch.RouteStatus, fault result) {
 	working, allTriable := m.routesInUse()
 	fit := m.fitVoters(ctx, append(working, r.Name))
+	search := m.currentSearch().validAt(m.Cluster.Now())
+	successors := search.successors(fit)
+	if next, changed := search.refusedToo(m.Cluster.ID()); changed && fault == sendsRefused && len(successors) == 0 {
+		m.revise(next)
+	}
 	if len(fit) == 0 {
 		return
 	}
@@ -109,8 +114,6 @@ func (m *Monitor) yieldRoute(ctx context.Context, r dispatch.RouteStatus, fault 
 	if !allTriable {
 		return
 	}
-	search := m.currentSearch().validAt(m.Cluster.Now())
-	successors := search.successors(fit)
 	// A member that has just reached the API may have a second turn. But the load of a leader can
 	// be the cause, so this must be rare.
 	secondTurn := len(successors) == 0 && fault == apiUnreachable && time.Since(m.gaveSecondTurn) >= searchLasts

@@ -264,3 +264,20 @@ func TestLostTriesDoNotDelayTheOthers(t *testing.T) {
 	r.fail(aliyunsim.Fault{Kind: aliyunsim.FaultBlackHole, Count: reachTries - 1}, 0)
 	r.look("n1", "", unanswered())
 }
+
+func TestAllAreRefusedWhileTheFirstIsDrained(t *testing.T) {
+	r := newTrio(t)
+	r.look("n2", "n1 sends_refused", refused(denied))
+	r.monitors[0].MayLead = func() bool { return false }
+	r.look("n3", "n1 sends_refused, n2 sends_refused", refused(denied))
+
+	// A member that was refused before learns nothing new about the others.
+	r.transfer("n2")
+	r.monitors[2].MayLead = func() bool { return false }
+	r.look("n2", "n1 sends_refused, n2 sends_refused", refused(denied))
+
+	r.transfer("n3")
+	r.look("n3", "", refused(denied))
+	r.monitors[0].MayLead = func() bool { return true }
+	r.look("n1", "", refused(denied))
+}
