@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"smppbridge/bridge/aliyun"
@@ -15,7 +17,8 @@ import (
 const (
 	failsFor    = 2 * time.Second // a shorter failure moves nothing
 	inUseFor    = time.Hour       // how long a route counts as used after an accepted call
-	reachTries  = 3               // so that an API that loses some calls counts as reached
+	reachTries  = 6               // so that an API that loses some calls counts as reached
+	reachEvery  = time.Second / 4 // the API allows 10 lists per second
 	reachWithin = 6 * time.Second // for all tries; longer than another member has for its own
 )
 
@@ -93,6 +96,11 @@ func (m *Monitor) canTry(route string) bool {
 func (m *Monitor) yieldRoute(ctx context.Context, r dispatch.RouteStatus, fault result) {
 	working, allTriable := m.routesInUse()
 	fit := m.fitVoters(ctx, append(working, r.Name))
+	search := m.currentSearch().validAt(m.Cluster.Now())
+	successors := search.successors(fit)
+	if next, changed := search.refusedToo(m.Cluster.ID()); changed && fault == sendsRefused && len(successors) == 0 {
+		m.revise(next)
+	}
 	if len(fit) == 0 {
 		return
 	}
@@ -106,8 +114,6 @@ func (m *Monitor) yieldRoute(ctx context.Context, r dispatch.RouteStatus, fault 
 	if !allTriable {
 		return
 	}
-	search := m.currentSearch().validAt(m.Cluster.Now())
-	successors := search.successors(fit)
 	// A member that has just reached the API may have a second turn. But the load of a leader can
 	// be the cause, so this must be rare.
 	secondTurn := len(successors) == 0 && fault == apiUnreachable && time.Since(m.gaveSecondTurn) >= searchLasts
@@ -142,16 +148,26 @@ func (m *Monitor) routesInUse() (working []string, allTriable bool) {
 	return working, allTriable
 }
 
-// reaches reports whether the API of a route answers this node, even with an error.
+// reaches reports whether the API of a route answers this node, even with an error. The tries
+// overlap, because a lost one can use up the time of all.
 func (m *Monitor) reaches(ctx context.Context, route string) bool {
 	trying, cancel := context.WithTimeout(ctx, reachWithin)
 	defer cancel()
+	var answered atomic.Bool
+	var tries sync.WaitGroup
 	for range reachTries {
-		if _, err := m.API.Signatures(trying, route); err == nil || aliyun.AnsweredCode(err) != "" {
-			return true
+		tries.Go(func() {
+			if _, err := m.API.Signatures(trying, route); err == nil || aliyun.AnsweredCode(err) != "" {
+				answered.Store(true)
+				cancel()
+			}
+		})
+		if !state.Sleep(trying, reachEvery) {
+			break
 		}
 	}
-	return ctx.Err() != nil // The end of the term proves nothing.
+	tries.Wait()
+	return answered.Load() || ctx.Err() != nil // The end of the term proves nothing.
 }
 
 // passOn transfers the leadership, unless one of the last calls in flight was accepted.
@@ -188,8 +204,8 @@ func (m *Monitor) setSendFault(route string, fault result) {
 		return
 	}
 	m.sendFaults[route] = fault
-	if v, known := m.verdicts[route]; known && fault == apiUnreachable {
-		v.next = time.Now().Add(retryEvery) // An answer ends this fault.
+	if v, known := m.verdicts[route]; known {
+		v.next = time.Now() // A try can end this fault, or find its cause; see record.
 		m.verdicts[route] = v
 	}
 }

@@ -239,3 +239,45 @@ func TestNoHandoverAfterALateSuccessOrARefusedTransfer(t *testing.T) {
 		t.Errorf("handover to no member = %v, search = %+v; want an error, and no member that gave up", err, s)
 	}
 }
+
+func TestRefusedKeyEndsWithTheNextKey(t *testing.T) {
+	r := newTrio(t)
+	m := r.monitors[0]
+	m.tryRoutes(t.Context(), m.isDue)
+	const revoked = "InvalidAccessKeyId.NotFound"
+	r.fail(aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Code: revoked}, 0)
+	r.look("n2", "n1 sends_refused", refused(revoked))
+	if results := m.tryRoutes(t.Context(), m.isDue); results[keyRefused] != 1 {
+		t.Fatalf("tries after the handover = %v, want one with a refused key", results)
+	}
+	r.look("n2", "", accepted("main", 0))
+
+	// A key that works proves nothing about sends.
+	r.fail(aliyunsim.Fault{})
+	r.look("n3", "n2 sends_refused", refused(denied))
+	r.monitors[1].tryRoutes(t.Context(), r.monitors[1].isDue)
+	r.look("n3", "n2 sends_refused", accepted("main", 0))
+}
+
+func TestLostTriesDoNotDelayTheOthers(t *testing.T) {
+	r := newTrio(t)
+	r.fail(aliyunsim.Fault{Kind: aliyunsim.FaultBlackHole, Count: reachTries - 1}, 0)
+	r.look("n1", "", unanswered())
+}
+
+func TestAllAreRefusedWhileTheFirstIsDrained(t *testing.T) {
+	r := newTrio(t)
+	r.look("n2", "n1 sends_refused", refused(denied))
+	r.monitors[0].MayLead = func() bool { return false }
+	r.look("n3", "n1 sends_refused, n2 sends_refused", refused(denied))
+
+	// A member that was refused before learns nothing new about the others.
+	r.transfer("n2")
+	r.monitors[2].MayLead = func() bool { return false }
+	r.look("n2", "n1 sends_refused, n2 sends_refused", refused(denied))
+
+	r.transfer("n3")
+	r.look("n3", "", refused(denied))
+	r.monitors[0].MayLead = func() bool { return true }
+	r.look("n1", "", refused(denied))
+}
