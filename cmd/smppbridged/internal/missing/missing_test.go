@@ -150,6 +150,9 @@ func TestGroups(t *testing.T) {
 			"40 no_template draft 【青禾医院】验证码${code}，5分钟内有效。 pending V;"},
 		{"shortened code approved", "his", fill(login, 40), []string{"V passed 验证码${number}，5分钟内有效。"},
 			"40 approved V accepts 40 as 您正在登录${number_}，验证码${number}，5分钟内有效。 [{number_ [alnum any]} {number [alnum any]}] for [all];"},
+		{"one template has one wording", "his", append(fill(login, 40), fill("验证码{code}，5分钟内有效。", 3)...), []string{"V passed 验证码${x}，5分钟内有效。"},
+			`40 near V (at character 1 the template has "验证码", but the text has "您正在登录T101，验证"…) ` +
+				"draft 【青禾医院】验证码${code}，5分钟内有效。; 3 approved V accepts 3 [{x [alnum any]}] for [all];"},
 
 		{"a word differs", "his", fill("{name}，您的检查报告已出，请到自助机打印。", 20), nil,
 			`20 near SMS_REPORT (the text does not end with "，您的检验报告已出，请到自助机打印。" after ${name}) draft 【青禾医院】${name}，您的检查报告已出，请到自助机打印。;`},
@@ -164,12 +167,15 @@ func TestGroups(t *testing.T) {
 		{"a broad template hides no code", "his", append(fill("温馨提示：验证码{code}，请勿告诉他人。", 20), fill("温馨提示：{name}请挪车。", 2)...),
 			[]string{"V passed 温馨提示：${a}"},
 			"20 no_template draft 【青禾医院】温馨提示：验证码${code}，请勿告诉他人。; 2 approved V accepts 22 misfits 20 [{a [any]}] for [all];"},
+		{"a broad template hides no promotion", "his", fill("温馨提示：体检套餐{amount}元，拒收请回复R", 1), []string{"V passed 温馨提示：${a}"}, "1 rest;"},
 		{"a web address", "his", fill("www.example.com，您的检验报告已出，请到自助机打印。", 5), nil,
 			`5 bad_character SMS_REPORT (name = "www.example.com": holds a URL or an IP address, which the API rejects in variables);`},
 
 		{"signature not allowed", "his", fill("【青禾体检】您的验证码是{code}，请勿泄露。", 5), nil, "5 signature 青禾体检 true;"},
 		{"signature comes with the template", "his", fill("【青禾药房】"+report, 5), nil, "5 approved SMS_REPORT accepts 5 with 青禾药房;"},
 		{"signature in review", "his", fill("【青禾口腔】"+report, 5), nil, "5 signature 青禾口腔 false;"},
+		{"texts with an unapproved signature are not accepted", "his", append(fill(report, 5), fill("【青禾口腔】"+report, 2)...), nil,
+			"5 approved SMS_REPORT accepts 5; 2 signature 青禾口腔 false;"},
 		{"unknown signature", "his", fill(report+"【别家医院】", 5), nil, "5 signature 别家医院 false;"},
 		{"unknown signature of a draft", "his", fill("【别家医院】"+visitText, 20), nil, "20 no_template draft 【别家医院】" + visit + ";"},
 		{"a label is no signature", "his", fill("【急诊科】床位{place}呼叫。", 5), []string{"V passed （急诊科）床位${n}呼叫。"},
@@ -182,6 +188,38 @@ func TestGroups(t *testing.T) {
 				t.Errorf("error %v, groups:\n got %s\nwant %s", err, got, tt.want)
 			}
 		})
+	}
+}
+
+func TestGroupsUnderOtherPolicies(t *testing.T) {
+	const broad, prescription = "V passed ${a}，您的${b}已出，请到自助机打印。", "{name}，您的处方已出，请到自助机打印。"
+	closeLists := func(p *configs.Policy) { p.Accounts[2].Templates = []string{"SMS_CODE"} }
+	for _, tt := range []struct {
+		name, account, text, cloud string
+		change                     func(*configs.Policy)
+		want                       string
+	}{
+		{"no account has both templates", "his", prescription, broad, closeLists, "2 approved V accepts 2 [{a [name any]} {b [any]}];"},
+		{"only this account has both", "his", prescription, broad, func(p *configs.Policy) {
+			closeLists(p)
+			p.Accounts[0].Templates = []string{"SMS_REPORT"}
+		}, "2 approved V accepts 2 [{a [name any]} {b [any]}] SMS_REPORT>V;"},
+		{"a fallback template with words", "lax", "通知：{name}请挪车。", "V passed 通知：${a}请挪车。", func(p *configs.Policy) {
+			closeLists(p)
+			p.Templates[1].Text = "通知：${content}"
+		}, "2 approved V accepts 2 fallback 2 [{a [name any]}];"},
+		{"a code in an allowed template", "his", "【青禾体检】验证码{code}，您的检验报告已出，请到自助机打印。", broad,
+			func(p *configs.Policy) { p.Accounts[0].Templates = nil }, "2 signature 青禾体检 true;"},
+		{"a signature that only the policy lists", "his", "【青禾急诊】您的验证码是{code}，请勿泄露。", broad,
+			func(p *configs.Policy) { p.Signatures = append(p.Signatures, "青禾急诊") }, "2 signature 青禾急诊 true;"},
+		{"traditional characters", "his", "劉偉，您的处方已出，请到自助机打印。", broad, func(p *configs.Policy) { p.RefuseTraditional = true },
+			`2 bad_character V (a = "劉偉": holds traditional Chinese characters, which the API rejects in variables);`},
+	} {
+		doc := parsePolicy(t)
+		tt.change(doc)
+		if r, err := Find(doc, tt.account, []catalog.Status{cloudAccount("first", tt.cloud)}, fill(tt.text, 2)); err != nil || describe(r) != tt.want {
+			t.Errorf("%s: error %v, groups:\n got %s\nwant %s", tt.name, err, describe(r), tt.want)
+		}
 	}
 }
 
