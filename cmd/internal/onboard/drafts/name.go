@@ -58,6 +58,11 @@ func IsNameOf(name, text string, international bool) bool {
 	return !international && strings.HasSuffix(name, hash)
 }
 
+var endsInHash = regexp.MustCompile(`-[0-9a-f]{8}$`)
+
+// IsDraftName reports whether a template's name can be that of a draft.
+func IsDraftName(name string) bool { return endsInHash.MatchString(name) }
+
 func hashOf(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return fmt.Sprintf("-%x", sum[:4])

@@ -218,6 +218,16 @@ func (k *known) filingsOf(d *drafts.Draft) (list []*provider.CatalogTemplate) {
 	return list
 }
 
+// rewordingsOf returns the codes of the templates that have a draft's name, but other fixed text.
+func (k *known) rewordingsOf(d *drafts.Draft) (codes []string) {
+	for _, c := range k.filingsOf(d) {
+		if text, fits := clientText(d, c.Text); fits && text != c.Text && c.Name == d.Name() {
+			codes = append(codes, c.Code)
+		}
+	}
+	return codes
+}
+
 // filedFor returns a template in review that would take a text, or else a rejected one, or nil.
 func (k *known) filedFor(text string) *provider.CatalogTemplate {
 	for _, filed := range [...]matcher{k.pending, k.rejected} {

@@ -46,7 +46,7 @@ const (
 	Approved     Cause = "approved"      // Template is approved, but the account cannot use it
 	Near         Cause = "near"          // Template nearly matches
 	KindRefuses  Cause = "kind"          // only the policy's rule for a variable of Template is in the way
-	LongValue    Cause = "long_value"    // a value is too long for a variable of Template
+	BadValue     Cause = "bad_value"     // no variable takes a value of this length
 	Link         Cause = "link"          // the texts have web addresses, and no draft fits them
 	NoTemplate   Cause = "no_template"   // no template is near
 	BadCharacter Cause = "bad_character" // a value has a web address, an emoji or the like
@@ -66,7 +66,7 @@ type Group struct {
 	Offer     *Offer    // for Approved
 
 	Draft *drafts.Draft             // for NoTemplate and Near, if there are enough similar texts
-	Filed *provider.CatalogTemplate // the unapproved template that was filed for the texts
+	Filed *provider.CatalogTemplate // filed for the texts, but unapproved or with other variables
 
 	members []member
 }
@@ -76,6 +76,8 @@ type member struct {
 	text     string
 	fallback bool   // a template for any text takes it now
 	refuser  string // the code of a template that refuses only a value
+	// direct is the text's group, unless its draft shows that the group's template was reworded.
+	direct *groupKey
 }
 
 // A groupKey identifies a group without a draft.
@@ -131,6 +133,10 @@ func (f *finder) place(m *member) bool {
 	}
 	m.fallback = err == nil
 	key, found := f.causeOf(m)
+	if c := f.unadopted[key.code]; found && c != nil && drafts.IsDraftName(c.Name) {
+		// A word that was deleted beside a variable would become a part of its value.
+		m.direct, m.refuser, found = &key, "", false
+	}
 	if found {
 		f.add(key, *m)
 	}
@@ -213,20 +219,32 @@ func (f *finder) draft(members []member) error {
 		return err
 	}
 	byDraft := map[*drafts.Draft][]member{}
+	rewordings := map[*drafts.Draft][]string{}
+	for _, d := range result.Drafts {
+		rewordings[d] = f.rewordingsOf(d)
+	}
+	var direct []member
 	for _, m := range members {
-		byDraft[draftOf[m.text]] = append(byDraft[draftOf[m.text]], m)
+		if d := draftOf[m.text]; m.direct == nil || slices.Contains(rewordings[d], m.direct.code) {
+			byDraft[d] = append(byDraft[d], m)
+		} else {
+			direct = append(direct, m)
+		}
 	}
 	for _, d := range result.Drafts {
 		if len(byDraft[d]) > 0 {
 			f.addDraft(d, byDraft[d])
 		}
 	}
+	for _, m := range direct {
+		f.add(*m.direct, m)
+	}
 	for _, m := range byDraft[nil] {
 		switch near, filed := f.nearest(m), f.filedFor(m.text); {
 		case filed != nil:
 			f.add(groupKey{cause: NoTemplate, other: filed.Code}, m).Filed = filed
 		case m.refuser != "":
-			f.add(groupKey{cause: LongValue, code: m.refuser}, m)
+			f.add(groupKey{cause: BadValue, code: m.refuser}, m)
 		case near != nil:
 			f.add(groupKey{cause: Near, code: near.Code}, m)
 		case template.HasURL(m.text):
@@ -241,7 +259,7 @@ func (f *finder) draft(members []member) error {
 func (f *finder) addDraft(d *drafts.Draft, members []member) {
 	first := members[0]
 	if t := f.templates[first.refuser]; t != nil && wordingOf(t.Text) == wordingOf(d.ForClients().Text) {
-		f.add(groupKey{cause: LongValue, code: t.Code}, members...) // The same template would refuse the value again.
+		f.add(groupKey{cause: BadValue, code: t.Code}, members...) // The same template would refuse the value again.
 		return
 	}
 	d.Signature = cmp.Or(d.Signature, f.account.SignName)
@@ -256,7 +274,7 @@ func (f *finder) addDraft(d *drafts.Draft, members []member) {
 			}
 			return
 		}
-		if filed == nil && !c.State.Passed() {
+		if c.State == provider.AuditPending || filed == nil && (!c.State.Passed() || !fits) {
 			filed = c
 		}
 	}
@@ -282,7 +300,7 @@ func (f *finder) finish() {
 		first := g.members[0].text
 		g.Texts, g.Example = len(g.members), f.masked(g, first)
 		switch g.Cause {
-		case Near, KindRefuses, LongValue, BadCharacter:
+		case Near, KindRefuses, BadValue, BadCharacter:
 			g.Mismatch = f.approved.mismatch(g.Template.Code, first)
 		case Approved:
 			f.offer(g)

@@ -162,7 +162,7 @@ func TestGroups(t *testing.T) {
 		{"no kind takes the value", "his", fill("您的验证码是www.example.com，请勿泄露。", 5), nil,
 			`5 bad_character SMS_CODE (code = "www.example.com": "w" is not of kind digits);`},
 		{"a long value", "his", fill(strings.Repeat("{code}", 6)+"，您的检验报告已出，请到自助机打印。", 20), nil,
-			`20 long_value SMS_REPORT (name = "` + strings.Repeat("100003", 6) + `": 36 characters long, not 1 to 35);`},
+			`20 bad_value SMS_REPORT (name = "` + strings.Repeat("100003", 6) + `": 36 characters long, not 1 to 35);`},
 		{"a link without a draft", "his", fill("详见 https://t{code}.example.cn/"+strings.Repeat("{code}", 7), 2), nil, "2 link;"},
 		{"a broad template hides no code", "his", append(fill("温馨提示：验证码{code}，请勿告诉他人。", 20), fill("温馨提示：{name}请挪车。", 2)...),
 			[]string{"V passed 温馨提示：${a}"},
@@ -228,15 +228,39 @@ func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
 	for entry, want := range map[string]string{
 		"V pending 预约成功：${time}，就诊人${name}。": draft + " pending V;",
 		"V passed 预约成功：${time}，就诊人${name}。":  "20 approved V accepts 20 as " + visit + kinds,
-		"V passed 预约成功：${a}，时间${b}。": "20 approved V accepts 20 as ${a}您好，您已成功预约${b}心内科门诊，请提前取号。" +
-			" [{a [name any]} {b [time any]}] for [all];",
-		"V passed 预约成功：${name}，时间${time}，地点${place}。": draft + ";",
+		"V passed 预约成功：${time}，就诊人${a}。": "20 approved V accepts 20 as ${a}您好，您已成功预约${time}心内科门诊，请提前取号。" +
+			" [{a [name any]} {time [time any]}] for [all];",
+		"V passed 预约成功：${a}，就诊人${b}。":                 draft + " passed V;",
+		"V passed 预约成功：${a}。":                         draft + " passed V;",
+		"V passed 预约成功：${name}，时间${time}，地点${place}。": draft + " passed V;",
+
+		// These templates match the texts.
+		"V passed " + visit: "20 approved V accepts 20" + kinds,
+		"V passed ${name}您好，您已成功预约${time}门诊，请提前取号。":        "20 approved V accepts 20 as " + visit + kinds,
+		"V passed ${name}您好，您已${how}预约${time}心内科门诊，请提前取号。": "20 approved V accepts 20 [{name [name any]} {how [any]} {time [time any]}] for [all];",
 	} {
 		c := cloudAccount("first", entry)
 		c.Templates[0].Name = drafts.TemplateName(visit)
 		if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill(visitText, 20)); err != nil || describe(r) != want {
 			t.Errorf("%s: error %v, groups:\n got %s\nwant %s", entry, err, describe(r), want)
 		}
+	}
+}
+
+func TestASecondFilingShowsItsReview(t *testing.T) {
+	c := cloudAccount("first", "V passed 预约成功：${a}，就诊人${b}。", "W pending 预约成功：${time}，就诊人${name}。")
+	c.Templates[0].Name, c.Templates[1].Name = drafts.TemplateName(visit), drafts.TemplateName(visit)
+	if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill(visitText, 20)); err != nil || !strings.HasSuffix(describe(r), "pending W;") {
+		t.Errorf("error %v, groups %s; want W in review", err, describe(r))
+	}
+}
+
+func TestAnEmojiBesideAVariableCanBeLeftOut(t *testing.T) {
+	c := cloudAccount("first", "V passed "+visit)
+	c.Templates[0].Name = drafts.TemplateName("🎉" + visit)
+	const want = "20 approved V accepts 20 as 🎉" + visit + " [{name [name any]} {time [time any]}] for [all];"
+	if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill("🎉"+visitText, 20)); err != nil || describe(r) != want {
+		t.Errorf("error %v, groups:\n got %s\nwant %s", err, describe(r), want)
 	}
 }
 

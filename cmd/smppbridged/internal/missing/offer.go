@@ -143,22 +143,26 @@ func variablesOf(text string) (names []string) {
 }
 
 // clientText returns the clients' wording of a draft, with the variables' names in the text that
-// was filed for it. It fails if that text has a variable that would get no value.
+// was filed for it. It fails unless it is certain which value each of these variables gets.
 func clientText(d *drafts.Draft, filed string) (_ string, fits bool) {
-	drafted, taken := variablesOf(d.Text), variablesOf(filed)
-	keptNames := !slices.ContainsFunc(taken, func(name string) bool { return !d.Uses(name) })
-	switch {
-	case keptNames && wordingOf(filed) != wordingOf(d.Text): // A corrected text can have another order.
-		return d.ForClients().Text, true
-	case len(taken) != len(drafted):
-		return "", false
+	taken := variablesOf(filed)
+	old, renamed := variablesOf(d.Text), taken
+	if wordingOf(filed) != wordingOf(d.Text) { // The order can have changed, so only names tell.
+		old = slices.DeleteFunc(old, func(name string) bool { return slices.Contains(taken, name) })
+		renamed = slices.DeleteFunc(slices.Clone(taken), d.Uses)
+		switch {
+		case len(renamed) == 0:
+			return d.ForClients().Text, true
+		case len(renamed) > 1 || len(old) != 1:
+			return "", false
+		}
 	}
 	return drafts.Placeholder.ReplaceAllStringFunc(d.ForClients().Text, func(placeholder string) string {
 		name := strings.Trim(placeholder, "${}")
-		if i := slices.Index(drafted, name); i >= 0 {
-			return "${" + taken[i] + "}"
+		if i := slices.Index(old, name); i >= 0 {
+			return "${" + renamed[i] + "}"
 		}
-		for slices.Contains(taken, name) {
+		for slices.Contains(renamed, name) {
 			name += "_"
 		}
 		return "${" + name + "}"
