@@ -266,7 +266,7 @@ func (ps *peerStates) lastContact(id string) time.Time {
 	return ps.polled[id]
 }
 
-// forget drops what is known about a node, because another process has taken its id.
+// forget drops the status and the last contact of a node, because another process has taken its id.
 func (ps *peerStates) forget(id string) {
 	ps.done(id, &peerState{})
 	ps.mu.Lock()

@@ -36,7 +36,7 @@ Accounts without a list of templates can use it at once. Name the other accounts
 	return cmd
 }
 
-// describeTemplate returns the lines that show an added template, and who may use it.
+// describeTemplate returns the lines that show an added template, and the accounts that may use it.
 func (f *editFlags) describeTemplate(cmd *cobra.Command, t adminapi.Template, name string) []string {
 	users := translate(cmd, "edit.template_unused")
 	if len(t.Accounts) > 0 {
