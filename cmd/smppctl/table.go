@@ -2,7 +2,7 @@ package main
 
 import (
 	"bufio"
-	"fmt"
+	"cmp"
 	"io"
 	"reflect"
 	"slices"
@@ -43,7 +43,7 @@ func (t *textTable) rowf(format string, args ...any) {
 			escaped[i] = escapeControls(v.String())
 		}
 	}
-	row := strings.Split(fmt.Sprintf(format, escaped...), "\t")
+	row := strings.Split(cmp.Or(t.words, wording.Languages()[english]).Sprintf(format, escaped...), "\t")
 	for i, cell := range row {
 		switch {
 		case t.words == nil:

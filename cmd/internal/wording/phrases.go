@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -91,10 +92,17 @@ func (l *Language) ExplainEach(list []error) []string {
 
 func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 	format, args := p.Phrase()
-	if chinese, ok := chinesePhrases()[format]; ok {
-		format = chinese
-	} else if len(args) == 0 {
+	if _, ok := chinesePhrases()[format]; !ok && len(args) == 0 {
 		return format, !strings.Contains(format, " ") // Only a sentence needs a translation.
+	}
+	return l.Sprintf(format, args...), true
+}
+
+// Sprintf is like fmt.Sprintf, but looks up the format in phrases/*.yaml. An argument that is an
+// error is translated too. All other arguments stay as they are, so names and typed words are safe.
+func (l *Language) Sprintf(format string, args ...any) string {
+	if l.Code != English {
+		format = cmp.Or(chinesePhrases()[format], format)
 	}
 	translated := make([]any, len(args))
 	for i, arg := range args {
@@ -103,7 +111,7 @@ func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 			translated[i] = errors.New(l.Explain(inner))
 		}
 	}
-	return fmt.Errorf(format, translated...).Error(), true // Only Errorf knows %w.
+	return fmt.Errorf(format, translated...).Error() // Only Errorf knows %w.
 }
 
 func (l *Language) explainFaults(faults configs.Faults) string {

@@ -53,11 +53,11 @@ var phraseSources = []struct {
 
 // formatIndex has the position of the format among the arguments of each function that keeps it.
 var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1, "phrasef": 0, "n.await": 1, "report.warn": 0,
-	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0}
+	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0, "rowf": 0, "words.Sprintf": 0}
 
 var (
 	verb    = regexp.MustCompile(`%([.\d]*)(?:\[(\d)\])?([a-zA-Z%])`)
-	hasWord = regexp.MustCompile(`[a-z]{2}`)
+	hasWord = regexp.MustCompile(`[a-z]{2}|[A-Z]{4}`)
 )
 
 func TestEachFormatHasItsChinese(t *testing.T) {
@@ -128,12 +128,15 @@ func formatsInSources(t *testing.T) map[string]string {
 				if source.strict && (name == "fmt.Errorf" || name == "errors.New") {
 					t.Errorf("%s: use textfile.Errorf, so that the error can be translated", place)
 				}
-				if strings.HasSuffix(name, ".addf") {
-					name = "addf"
+				for _, method := range []string{"addf", "rowf", "words.Sprintf"} {
+					if strings.HasSuffix(name, "."+method) {
+						name = method
+					}
 				}
 				if i, ok := formatIndex[name]; ok {
 					format := valueOf(call.Args[i], constants)
-					if hasWord.MatchString(verb.ReplaceAllString(format, "")) || chinesePhrases()[format] != "" {
+					isProse := hasWord.MatchString(verb.ReplaceAllString(format, "")) && !strings.HasPrefix(format, "smppctl ")
+					if isProse || chinesePhrases()[format] != "" {
 						formats[format] = place
 					}
 				}
