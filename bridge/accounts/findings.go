@@ -3,13 +3,13 @@ package accounts
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"smppbridge/bridge/billing"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 )
 
@@ -17,12 +17,21 @@ import (
 // bound.
 const slowOutbox = time.Minute
 
-// findings returns a readable description of each problem of an ESME account. Current problems
-// come first, followed by the problems of the last 24 hours.
-func findings(a *Account, now time.Time) []string {
-	list := []string{pauseFinding(a.Pause)}
+// findings returns the English sentences for Account.Findings.
+func findings(a *Account, now time.Time) (list []string) {
+	for _, err := range a.FindingErrors(now) {
+		list = append(list, err.Error())
+	}
+	return list
+}
+
+// FindingErrors makes the findings from the other fields. They keep their formats, so that a
+// program can show them in another language. Current problems come first, followed by the problems
+// of the last 24 hours.
+func (a *Account) FindingErrors(now time.Time) []error {
+	list := []error{pauseFinding(a.Pause)}
 	if a.DryRun {
-		list = append(list, "The account has dry_run, so it sends no SMS. Its messages count as delivered.")
+		list = append(list, textfile.Errorf("The account has dry_run, so it sends no SMS. Its messages count as delivered."))
 	}
 	for _, l := range a.Limits {
 		if l.Remaining == 0 {
@@ -31,156 +40,171 @@ func findings(a *Account, now time.Time) []string {
 	}
 	list = append(list, budgetFinding(a), bindFinding(a), passwordFinding(a), outboxFinding(a, now))
 	for _, p := range a.Problems {
-		if a.HTTP && p.Operation == refusal.OpSubmit {
-			p.Status = withHTTPCode(p.Status)
-		}
-		list = append(list, problemFinding(p, now))
+		list = append(list, problemFinding(a, p, now))
 	}
 	if m := a.Messages; m != nil && len(m.Failures) > 0 {
-		list = append(list, fmt.Sprintf("%d of %s failed. The most frequent reason is %s (err %s).",
-			m.Failed, counted(int(m.Accepted), "accepted message"), m.Failures[0].Reason, m.Failures[0].Err))
+		list = append(list, textfile.Errorf("%d of %s failed. The most frequent reason is %s (err %s).",
+			m.Failed, counted(int(m.Accepted), "%d accepted message"), m.Failures[0].Reason, m.Failures[0].Err))
 	}
-	return slices.DeleteFunc(list, func(s string) bool { return s == "" })
+	return slices.DeleteFunc(list, func(err error) bool { return err == nil })
 }
 
-// withHTTPCode appends the code that an HTTP client receives for a command_status.
-func withHTTPCode(name string) string {
+// submitStatus returns the name of a command_status, with the code that an HTTP client receives.
+func submitStatus(a *Account, name string) error {
 	for status := range smpp.StatusUnknownErr + 1 {
-		if status.String() == name {
-			return fmt.Sprintf("%s (over HTTP: code %d)", name, uint32(status))
+		if a.HTTP && status.String() == name {
+			return textfile.Errorf("%s (over HTTP: code %d)", name, uint32(status))
 		}
 	}
-	return name
+	return textfile.Errorf("%s", name)
 }
 
-func pauseFinding(p *policy.Pause) string {
+func pauseFinding(p *policy.Pause) error {
 	if p == nil {
-		return ""
+		return nil
 	}
-	effect := "Messages are accepted, but not sent."
+	effect := textfile.Errorf("Messages are accepted, but not sent.")
 	if p.Mode == policy.PauseRefuse {
-		effect = "Submits get ESME_RTHROTTLED."
+		effect = textfile.Errorf("Submits get ESME_RTHROTTLED.")
 	}
-	return fmt.Sprintf("An operator paused the account at %s%s. %s", clock(p.At), inBrackets(p.Reason), effect)
+	return textfile.Errorf("An operator paused the account at %s%s. %s", clock(p.At), inBrackets(p.Reason), effect)
 }
 
 // limitFinding describes a limit that is used up.
-func limitFinding(a *Account, l Limit) string {
+func limitFinding(a *Account, l Limit) error {
 	switch l.Name {
 	case refusal.Rate.Name:
-		return fmt.Sprintf("The rate of %g a second is used up. Faster submits get ESME_RTHROTTLED.", a.Rate)
+		return textfile.Errorf("The rate of %g a second is used up. Faster submits get ESME_RTHROTTLED.", a.Rate)
 	case refusal.Window.Name:
-		return fmt.Sprintf("The window is full, with %s without a final state. Submits get ESME_RMSGQFUL until a message ends.", counted(int(l.Used), "message"))
+		return textfile.Errorf("The window is full, with %s without a final state. Submits get ESME_RMSGQFUL until a message ends.", counted(int(l.Used), "%d message"))
 	case refusal.Cap.Name:
-		return fmt.Sprintf("The cap %q of %d is used up. Submits under this cap get ESME_RTHROTTLED until %s.", l.Cap, l.Limit, clock(l.Resets))
+		return textfile.Errorf("The cap %q of %d is used up. Submits under this cap get ESME_RTHROTTLED until %s.", l.Cap, l.Limit, clock(l.Resets))
 	}
-	return fmt.Sprintf("The daily quota of %d is used up. Submits get ESME_RTHROTTLED until %s.", l.Limit, clock(l.Resets))
+	return textfile.Errorf("The daily quota of %d is used up. Submits get ESME_RTHROTTLED until %s.", l.Limit, clock(l.Resets))
 }
 
-func budgetFinding(a *Account) string {
+func budgetFinding(a *Account) error {
 	b := a.Budget
 	if b == nil || b.State == billing.StateOK {
-		return ""
+		return nil
 	}
-	spent := fmt.Sprintf("%v today, %v this month.", b.Day, b.Month)
 	switch {
 	case b.State == billing.StateWarning:
-		return "The budget is almost spent: " + spent
+		return textfile.Errorf("The budget is almost spent: %v today, %v this month.", b.Day, b.Month)
 	case slices.Contains(a.Blocked, refusal.Budget.Name):
-		return "The budget is spent: " + spent + " Submits that the budget stops get ESME_RTHROTTLED."
+		return textfile.Errorf("The budget is spent: %v today, %v this month. Submits that the budget stops get ESME_RTHROTTLED.", b.Day, b.Month)
 	}
-	return "The budget is spent: " + spent
+	return textfile.Errorf("The budget is spent: %v today, %v this month.", b.Day, b.Month)
 }
 
-func bindFinding(a *Account) string {
+func bindFinding(a *Account) error {
 	switch {
 	case a.Bound == 0 && !a.HTTP:
-		return "No client is bound."
+		return textfile.Errorf("No client is bound.")
 	case a.BindLimit > 0 && a.Bound >= a.BindLimit:
-		return fmt.Sprintf("The account is at its limit of %s. A further bind is refused.", counted(a.BindLimit, "bind"))
+		return textfile.Errorf("The account is at its limit of %s. A further bind is refused.", counted(a.BindLimit, "%d bind"))
 	}
-	return ""
+	return nil
 }
 
 // maxNamedSessions limits the sessions that a finding names.
 const maxNamedSessions = 5
 
-func passwordFinding(a *Account) string {
-	var old []string
-	for _, b := range a.Binds {
-		if b.OldPassword {
-			old = append(old, fmt.Sprintf("%s, since %s", b.Address, clock(b.Since)))
-		}
-	}
-	switch named := strings.Join(old[:min(len(old), maxNamedSessions)], "; "); {
+func passwordFinding(a *Account) error {
+	old := slices.DeleteFunc(slices.Clone(a.Binds), func(b Bind) bool { return !b.OldPassword })
+	switch {
 	case len(old) == 1:
-		return "1 session still uses the old password: " + named + "."
+		return textfile.Errorf("1 session still uses the old password: %v.", sessionList(old))
 	case len(old) > 1:
-		return fmt.Sprintf("%d sessions still use the old password: %s.", len(old), named)
+		return textfile.Errorf("%d sessions still use the old password: %v.", len(old), sessionList(old[:min(len(old), maxNamedSessions)]))
 	case a.OldPassword:
-		return "The old password still works, but no session uses it."
+		return textfile.Errorf("The old password still works, but no session uses it.")
 	}
-	return ""
+	return nil
 }
 
-func outboxFinding(a *Account, now time.Time) string {
+// sessionList names one or more sessions.
+func sessionList(binds []Bind) error {
+	first := binds[0]
+	if len(binds) == 1 {
+		return textfile.Errorf("%s, since %s", first.Address, clock(first.Since))
+	}
+	return textfile.Errorf("%s, since %s; %v", first.Address, clock(first.Since), sessionList(binds[1:]))
+}
+
+func outboxFinding(a *Account, now time.Time) error {
 	switch {
 	case a.Webhook && a.Keys == 0:
-		return fmt.Sprintf("The account has no key to sign its webhook, so events wait (%d). Run: smppctl key new %s", a.Outbox, a.SystemID)
+		return textfile.Errorf("The account has no key to sign its webhook, so events wait (%d). Run: smppctl key new %s", a.Outbox, a.SystemID)
 	case a.Outbox == 0 || a.OutboxSince.IsZero():
 	case a.Webhook:
 		if now.Sub(a.OutboxSince) > slowOutbox {
-			return fmt.Sprintf("Events wait for the webhook's receiver (%d, since %s).", a.Outbox, clock(a.OutboxSince))
+			return textfile.Errorf("Events wait for the webhook's receiver (%d, since %s).", a.Outbox, clock(a.OutboxSince))
 		}
 	case a.Receivers == 0:
-		return fmt.Sprintf("No receiver is bound, so receipts and incoming messages wait (%d, since %s). "+
+		return textfile.Errorf("No receiver is bound, so receipts and incoming messages wait (%d, since %s). "+
 			"The client must bind as receiver or transceiver.", a.Outbox, clock(a.OutboxSince))
 	case now.Sub(a.OutboxSince) > slowOutbox:
-		return fmt.Sprintf("Receipts and incoming messages wait although a receiver is bound (%d, since %s).", a.Outbox, clock(a.OutboxSince))
+		return textfile.Errorf("Receipts and incoming messages wait although a receiver is bound (%d, since %s).", a.Outbox, clock(a.OutboxSince))
 	}
-	return ""
+	return nil
 }
 
-func problemFinding(p Problem, now time.Time) string {
+func problemFinding(a *Account, p Problem, now time.Time) error {
 	ago := max(now.Sub(p.Last), 0).Round(time.Second)
 	switch p.Operation {
 	case refusal.OpSubmit:
-		return fmt.Sprintf("%s %s got %s, most recently %v ago%s.", refusal.Sentences()[p.Reason], counted(p.Count, "submit"), p.Status, ago, inBrackets(p.Detail))
+		return textfile.Errorf("%s %s got %s, most recently %v ago%s.", reasonSentence(p.Reason), counted(p.Count, "%d submit"), submitStatus(a, p.Status), ago, inBrackets(p.Detail))
 	case refusal.OpWebhook:
-		return fmt.Sprintf("%s to the webhook failed, most recently %v ago%s. The bridge posts such events again.", counted(p.Count, "POST"), ago, inBrackets(p.Detail))
+		return textfile.Errorf("%s to the webhook failed, most recently %v ago%s. The bridge posts such events again.", counted(p.Count, "%d POST"), ago, inBrackets(p.Detail))
 	case refusal.OpIgnored:
-		return fmt.Sprintf("The bridge ignored the client's input %s, most recently %v ago%s.", counted(p.Count, "time"), ago, inBrackets(p.Detail))
+		return textfile.Errorf("The bridge ignored the client's input %s, most recently %v ago%s.", counted(p.Count, "%d time"), ago, inBrackets(p.Detail))
 	case refusal.OpFallback:
-		return fmt.Sprintf("Sent by the fallback template: %s; %s", counted(p.Count, "message"), p.Detail)
+		return textfile.Errorf("Sent by the fallback template: %s; %s", counted(p.Count, "%d message"), p.Detail)
 	case refusal.OpBind:
-		return fmt.Sprintf("The bridge refused %s: %s. The last attempt came from %s, %v ago.", counted(p.Count, "bind"), p.Detail, p.Address, ago)
+		return textfile.Errorf("The bridge refused %s: %s. The last attempt came from %s, %v ago.", counted(p.Count, "%d bind"), p.Detail, p.Address, ago)
 	case refusal.OpHTTP:
-		return fmt.Sprintf("The bridge refused %s: %s. The last attempt came from %s, %v ago.", counted(p.Count, "HTTP request"), p.Detail, p.Address, ago)
+		return textfile.Errorf("The bridge refused %s: %s. The last attempt came from %s, %v ago.", counted(p.Count, "%d HTTP request"), p.Detail, p.Address, ago)
 	}
 	switch p.Reason {
 	case refusal.DeliverUnanswered:
-		return fmt.Sprintf("The client did not answer %d deliver_sm in time, most recently %v ago. It must send a deliver_sm_resp, or it gets the message again.", p.Count, ago)
+		return textfile.Errorf("The client did not answer %d deliver_sm in time, most recently %v ago. It must send a deliver_sm_resp, or it gets the message again.", p.Count, ago)
 	case refusal.DeliverDisconnected:
-		return fmt.Sprintf("A connection ended before the client answered %d deliver_sm, most recently %v ago. The bridge sends such messages again.", p.Count, ago)
+		return textfile.Errorf("A connection ended before the client answered %d deliver_sm, most recently %v ago. The bridge sends such messages again.", p.Count, ago)
 	case refusal.DeliverDeferred:
-		return fmt.Sprintf("The client answered %d deliver_sm with a temporary error, most recently %s %v ago. The bridge sends such messages again.", p.Count, p.Status, ago)
+		return textfile.Errorf("The client answered %d deliver_sm with a temporary error, most recently %s %v ago. The bridge sends such messages again.", p.Count, p.Status, ago)
 	}
-	return fmt.Sprintf("The client rejected %d deliver_sm, most recently with %s %v ago. The bridge drops such messages.", p.Count, p.Status, ago)
+	return textfile.Errorf("The client rejected %d deliver_sm, most recently with %s %v ago. The bridge drops such messages.", p.Count, p.Status, ago)
 }
 
-// counted returns a number with its noun in the singular or plural.
-func counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
+// A reasonSentence is the name of a refusal.Reason, and prints as its sentence.
+type reasonSentence string
+
+func (r reasonSentence) Error() string         { return refusal.Sentences()[string(r)] }
+func (r reasonSentence) RefusalReason() string { return string(r) }
+
+// A count is a number with its noun. The format has the singular.
+type count struct {
+	n      int
+	format string
 }
 
-func inBrackets(s string) string {
+func counted(n int, format string) error { return count{n, format} }
+
+func (c count) Phrase() (format string, args []any) { return c.format, []any{c.n} }
+
+func (c count) Error() string {
+	if c.n == 1 {
+		return fmt.Sprintf(c.format, c.n)
+	}
+	return fmt.Sprintf(c.format, c.n) + "s"
+}
+
+func inBrackets(s string) error {
 	if s == "" {
-		return ""
+		return textfile.Errorf("")
 	}
-	return " (" + s + ")"
+	return textfile.Errorf(" (%s)", s)
 }
 
 func clock(t time.Time) string { return t.In(configs.ChinaTime).Format("2006-01-02 15:04") + " UTC+8" }

@@ -20,7 +20,10 @@ func TestBudgetFinding(t *testing.T) {
 	} {
 		var a Account
 		a.setBudget(billing.Spending{State: c.state}, c.stops)
-		got := budgetFinding(&a)
+		var got string
+		if finding := budgetFinding(&a); finding != nil {
+			got = finding.Error()
+		}
 		if start, _, _ := strings.Cut(got, ":"); start != c.want || strings.Contains(got, "ESME_RTHROTTLED") != c.throttled {
 			t.Errorf("unexpected budgetFinding %q for test case %+v", got, c)
 		}

@@ -46,6 +46,7 @@ func (f *editFlags) addNodeFlags(cmd *cobra.Command) {
 	httpFlag(cmd, &f.node)
 	langFlag(cmd, &f.lang)
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		f.node.Language = languageOf(cmd) // for the warnings
 		_, err := wording.For(languageOf(cmd))
 		return err
 	}
@@ -86,7 +87,7 @@ func (f *editFlags) report(cmd *cobra.Command, done adminapi.PolicyEdit, lines .
 	_, err := fmt.Fprintln(cmd.OutOrStdout(), strings.Join(lines, "\n"))
 	words := f.words(cmd)
 	for _, w := range done.Warnings {
-		cmd.PrintErrln(words.Text("edit.warning", words.Detail(w)))
+		cmd.PrintErrln(words.Text("edit.warning", w))
 	}
 	printTodos(cmd, done.PolicyChange)
 	for _, node := range slices.Sorted(maps.Keys(done.Nodes)) {
@@ -231,7 +232,6 @@ A CMPP account needs the role admin. It gets a random secret, or with --secret t
 }
 
 func (f *accountAddFlags) run(cmd *cobra.Command, id string) (err error) {
-	f.node.Language = languageOf(cmd) // for the warnings
 	req := adminapi.NewAccount{Account: id, Protocol: strings.ToLower(f.protocol), Settings: adminapi.Settings{}, EditOptions: f.EditOptions}
 	for _, s := range settingNames {
 		values := *f.settings[s.key]

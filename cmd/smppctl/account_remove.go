@@ -25,7 +25,6 @@ and dialects go with it. Its records, keys, pauses and opt-outs stay under its n
 		Example: "  smppctl account remove crm",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			f.node.Language = languageOf(cmd) // for the warnings
 			id, req := args[0], adminapi.AccountRemoval{EditOptions: f.EditOptions}
 			if !f.yes && !f.DryRun {
 				if err := f.confirmRemoval(cmd, id, req); err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -13,7 +14,6 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/store/journal/refused"
 )
 
 const accountsHelp = `List all accounts, or explain one: why it is throttled, and what its client does wrong.
@@ -64,24 +64,25 @@ func printAccounts(cmd *cobra.Command, report *accounts.Report, detailed bool) e
 	return err
 }
 
+// accountState returns "" for an account that sends without hindrance.
 func accountState(table *textTable, a *accounts.Account) string {
-	switch {
+	switch words := table.words; {
 	case len(a.Blocked) > 0 && !isTerminal(table.out):
-		return "blocked by " + strings.Join(a.Blocked, ", ")
+		return words.Sprintf("blocked by %s", strings.Join(a.Blocked, ", "))
 	case slices.Contains(a.Blocked, refusal.AccountPaused.Name):
-		return "paused, refuses submits"
+		return words.Sprintf("paused, refuses submits")
 	case len(a.Blocked) > 0:
 		var names []string
 		for _, name := range a.Blocked {
-			names = append(names, table.words.Word("limit.short."+name, name))
+			names = append(names, words.Word("limit.short."+name, name))
 		}
-		return "at a limit (" + strings.Join(names, ", ") + ")"
+		return words.Sprintf("at a limit (%s)", strings.Join(names, ", "))
 	case a.Pause != nil:
-		return "paused"
+		return words.Text("smppctl.account.paused")
 	case a.DryRun:
-		return "dry_run"
+		return words.Text("smppctl.account.dry_run")
 	}
-	return "ok"
+	return ""
 }
 
 func addAccountRow(table *textTable, a *accounts.Account) {
@@ -90,10 +91,11 @@ func addAccountRow(table *textTable, a *accounts.Account) {
 		rate = terminalOrPipe(table.out, rateCell(table.out, a.Rate), fmt.Sprintf("%g", a.Rate)) + "/s"
 	}
 	for _, l := range a.Limits {
-		used[l.Name] = fmt.Sprintf("%d of %d", l.Used, l.Limit)
+		used[l.Name] = table.words.Sprintf("%d of %d", l.Used, l.Limit)
 	}
-	table.rowf("%s\t%s\t%d of %d\t%s\t%s\t%s\t%d\t%d\t%s", a.SystemID, table.words.Line(accountState(table, a)), a.Bound, a.BindLimit, rate,
-		or(used[refusal.DailyQuota.Name], "-"), or(used[refusal.Window.Name], "-"), a.Outbox, a.Refused, or(problemCell(table.words, a), "-"))
+	state := cmp.Or(accountState(table, a), table.words.Text("smppctl.account.ok"))
+	table.rowf("%s\t%s\t%d of %d\t%s\t%s\t%s\t%d\t%d\t%s", a.SystemID, state, a.Bound, a.BindLimit, rate,
+		cmp.Or(used[refusal.DailyQuota.Name], "-"), cmp.Or(used[refusal.Window.Name], "-"), a.Outbox, a.Refused, cmp.Or(problemCell(table.words, a), "-"))
 }
 
 // problemCell names the account's most frequent problem. English has its operation and reason.
@@ -108,25 +110,11 @@ func problemCell(words *wording.Language, a *accounts.Account) string {
 	return words.Word("fault."+operation, operation) + " (" + reason + ")"
 }
 
-// translateFinding omits the details that only repeat the reason, as the console does.
-func translateFinding(words *wording.Language, a *accounts.Account, finding string) string {
-	for _, p := range a.Problems {
-		submit := refused.Record{Submit: refusal.Submit{Reason: p.Reason, Detail: p.Detail}}
-		if words.Code != english && words.RefusalDetail(submit) == "" {
-			finding = strings.Replace(finding, " ("+p.Detail+")", "", 1)
-		}
-	}
-	return words.Line(finding)
-}
-
 func addAccountDetails(table *textTable, a *accounts.Account) {
-	state := accountState(table, a)
-	if state == "ok" {
-		state = terminalOrPipe(table.out, "no limit or pause blocks it", state)
-	}
-	table.rowf("Account %s: %s", a.SystemID, table.words.Line(state))
-	for _, finding := range a.Findings {
-		table.rowf("- %s", translateFinding(table.words, a, finding))
+	unhindered := terminalOrPipe(table.out, table.words.Sprintf("no limit or pause blocks it"), table.words.Text("smppctl.account.ok"))
+	table.rowf("Account %s: %s", a.SystemID, cmp.Or(accountState(table, a), unhindered))
+	for _, finding := range table.words.Findings(*a, time.Now()) {
+		table.rowf("- %s", finding)
 	}
 	if lastUse, _ := table.words.OldPasswordUse(a, time.Now()); lastUse != "" {
 		table.rowf("- %s", lastUse)
@@ -170,7 +158,7 @@ func addLimitRows(table *textTable, a *accounts.Account) {
 	for _, l := range a.Limits {
 		name, resets := strings.TrimSpace(table.words.Word("limit.short."+l.Name, l.Name)+" "+l.Cap), or(timeCell(l.Resets), "-")
 		if l.Name == refusal.Rate.Name {
-			name, resets = "rate (burst)", fmt.Sprintf("refills at %g/s", a.Rate)
+			name, resets = table.words.Sprintf("rate (burst)"), table.words.Sprintf("refills at %g/s", a.Rate)
 		}
 		table.rowf("%s\t%d\t%d\t%d\t%s", name, l.Limit, l.Used, l.Remaining, resets)
 	}

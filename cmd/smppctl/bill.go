@@ -80,13 +80,16 @@ func runBill(cmd *cobra.Command, f countFlags, month journal.Filter) error {
 	if err != nil {
 		return err
 	}
-	if time.Now().Before(month.Before) {
-		cmd.PrintErrln(words.Line("the bill can still change: the month has not ended"))
-	} else if open := total.Accepted - total.Ended; open > 0 {
-		cmd.PrintErrln(words.Line("the bill can still change: " + countedPhrase{"message has not ended", "messages have not ended"}.count(int(open))))
+	switch open := total.Accepted - total.Ended; {
+	case time.Now().Before(month.Before):
+		cmd.PrintErrln(words.Sprintf("the bill can still change: the month has not ended"))
+	case open == 1:
+		cmd.PrintErrln(words.Sprintf("the bill can still change: 1 message has not ended"))
+	case open > 1:
+		cmd.PrintErrln(words.Sprintf("the bill can still change: %d messages have not ended", open))
 	}
 	if total.Segments > 0 && total.Cost+total.FreeCost == 0 {
-		cmd.PrintErrln(words.Line(`these messages have no price: set "cost" for the classes in the policy`))
+		cmd.PrintErrln(words.Sprintf(`these messages have no price: set "cost" for the classes in the policy`))
 	}
 	return nil
 }

@@ -298,8 +298,10 @@ func (r *chineseReader) judge(place, text string) {
 		r.reported[line] = true
 		r.t.Errorf(`%s shows English in Chinese:
 	%s
-If you have reworded this sentence, reword it in cmd/internal/wording/words/lines.yaml or details.yaml too.
-If it is new, print it with words.Text("AREA.NAME", arguments...), and add this line to cmd/internal/wording/words/AREA.yaml:
+If it is the stored detail of a refusal, add or reword it in cmd/internal/wording/words/details.yaml.
+If it comes from words.Sprintf, rowf or textfile.Errorf, TestEachFormatHasItsChinese in cmd/internal/wording
+prints the missing line, once phraseSources lists the file.
+Otherwise, use one of these functions, or words.Text("AREA.NAME", arguments...) with this line in cmd/internal/wording/words/AREA.yaml:
 	AREA.NAME: [%q, "中文"]
 with {1}, {2} and so on for the arguments.`, place, line, line)
 	}

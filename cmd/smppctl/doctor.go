@@ -66,7 +66,7 @@ func newDoctor() *cobra.Command {
 				return err
 			}
 			if slices.ContainsFunc(findings, func(f doctor.Finding) bool { return f.Result == doctor.Fail }) {
-				return errors.New(terminalLanguage(cmd).Line("at least one check failed"))
+				return errors.New(terminalLanguage(cmd).Text("doctor.failed"))
 			}
 			return nil
 		},
@@ -97,13 +97,13 @@ func printChecks(cmd *cobra.Command, findings []doctor.Finding, asJSON bool) err
 	table, words := newTable(out), terminalLanguage(cmd)
 	for _, f := range findings {
 		lines := strings.Split(f.Text, "\n")
-		lines[0] = words.Line(lines[0])
 		if f.Result != doctor.OK {
-			f.Result, lines = strings.ToUpper(f.Result), append(lines, "-> "+words.Line(f.Advice))
+			lines = append(lines, "-> "+f.Advice)
 		}
+		result, check := words.Word("doctor.result."+f.Result, f.Result), words.Word("doctor.check."+f.Check, f.Check)
 		for _, line := range lines {
-			table.rowf("%s\t%s\t%s", words.Line(f.Result), words.Word("doctor.check."+f.Check, words.Line(f.Check)), line)
-			f.Result, f.Check = "", ""
+			table.rowf("%s\t%s\t%s", result, check, line)
+			result, check = "", ""
 		}
 	}
 	return table.Flush()

@@ -383,6 +383,7 @@ func (s *firstSetup) askMainland(c provider.Catalog) error {
 // checkMachine prints what "smppctl doctor" finds wrong with the new node's machine.
 func (s *firstSetup) checkMachine(folder *setup.Folder) {
 	o := doctorOptions(folder.Path(setup.ConfigFile))
+	o.Words = terminalLanguage(s.cmd)
 	o.Offline = true // checkKey has asked the API.
 	findings := slices.DeleteFunc(doctor.Run(s.cmd.Context(), o), func(f doctor.Finding) bool { return f.Result != doctor.Fail })
 	_ = printChecks(s.cmd, findings, false) // The files are written, so the password must still be shown.

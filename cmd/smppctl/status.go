@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -74,16 +75,23 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client, words
 
 	table, m := newTable(out), s.Messages
 	table.words = words
-	table.rowf("node\t%s", nodeSummary(&s))
+	table.rowf("node\t%s", nodeSummary(&s, words))
 	table.rowf("version\t%s, policy %d", s.Version, s.PolicyVersion)
-	table.rowf("cluster\tleader %s, %d of %d members reachable", or(s.Leader, "MISSING"), s.Cluster.Heard, s.Cluster.Members)
-	table.rowf("binds\t%d in the cluster; this node: %s, TLS %s", len(s.Binds), s.SMPP, s.SMPPTLS)
+	if s.Leader == "" {
+		table.rowf("cluster\tleader MISSING, %d of %d members reachable", s.Cluster.Heard, s.Cluster.Members)
+	} else {
+		table.rowf("cluster\tleader %s, %d of %d members reachable", s.Leader, s.Cluster.Heard, s.Cluster.Members)
+	}
+	if s.SMPPTLS == "none" {
+		table.rowf("binds\t%d in the cluster; this node: %s, TLS none", len(s.Binds), s.SMPP)
+	} else {
+		table.rowf("binds\t%d in the cluster; this node: %s, TLS %s", len(s.Binds), s.SMPP, s.SMPPTLS)
+	}
 	table.rowf("routes\t%s", routes)
 	table.rowf("paused\t%s", pauses)
 	table.rowf("backlog\t%d waiting%s, %d sent without a report yet, %d uncertain",
-		m["accepted"]+m["retry"]+m["part"], oldestNote(s.Store.OldestSend), m["sending"]+m["sent"], m["uncertain"])
-	table.rowf("outbox\t%s, %s%s", noun("receipt").countFor(out, int(s.Outbox)), noun("incoming message").countFor(out, int(s.Store.Incoming)),
-		oldestNote(s.Store.OldestOutbox))
+		m["accepted"]+m["retry"]+m["part"], oldestNote(s.Store.OldestSend, words), m["sending"]+m["sent"], m["uncertain"])
+	table.rowf("outbox\t%s%s", outboxSummary(out, &s, words), oldestNote(s.Store.OldestOutbox, words))
 	table.rowf("today\t%s", today)
 	table.rowf("disk\t%.1f GB free, state file %.1f MB", float64(s.Cluster.DiskFree)/1e9, float64(s.Store.FileSize)/1e6)
 	return table.Flush()
@@ -112,25 +120,37 @@ func knownProblems(ctx context.Context, node adminapi.Client) []adminapi.Problem
 	return a.Problems
 }
 
-func nodeSummary(s *adminapi.Status) string {
-	line := s.Node + " is ready"
+func nodeSummary(s *adminapi.Status, words *wording.Language) string {
+	line := words.Sprintf("%s is ready", s.Node)
 	if s.Ready != "ready" {
-		line = s.Node + " is NOT READY: " + s.Ready
+		line = words.Sprintf("%s is NOT READY: %s", s.Node, s.Ready)
 	}
 	if s.Warning != "" {
-		line += "; warning: " + s.Warning
+		line += words.Sprintf("; warning: %s", s.Warning)
 	}
 	return oneLine(line)
 }
 
+// outboxSummary always uses the plural in a pipe, because scripts expect it.
+func outboxSummary(out io.Writer, s *adminapi.Status, words *wording.Language) string {
+	receipts := words.Sprintf("%d receipts", s.Outbox)
+	if s.Outbox == 1 && isTerminal(out) {
+		receipts = words.Sprintf("1 receipt")
+	}
+	if s.Store.Incoming == 1 && isTerminal(out) {
+		return words.Sprintf("%s, 1 incoming message", receipts)
+	}
+	return words.Sprintf("%s, %d incoming messages", receipts, s.Store.Incoming)
+}
+
 // oldestNote formats how long the oldest entry of a queue has been waiting. The parameter dueAt
 // is the time when that entry became due, in Unix milliseconds.
-func oldestNote(dueAt int64) string {
+func oldestNote(dueAt int64, words *wording.Language) string {
 	age := time.Since(time.UnixMilli(dueAt)).Truncate(time.Second)
 	if dueAt == 0 || age <= 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (oldest %s)", age)
+	return words.Sprintf(" (oldest %s)", age)
 }
 
 func pausesSummary(ctx context.Context, node adminapi.Client, words *wording.Language) string {
@@ -140,12 +160,12 @@ func pausesSummary(ctx context.Context, node adminapi.Client, words *wording.Lan
 	}
 	var paused []string
 	if a.Paused {
-		paused = append(paused, words.Line("ALL SENDING while this node leads"))
+		paused = append(paused, words.Sprintf("ALL SENDING while this node leads"))
 	}
 	for _, b := range a.Brakes {
-		paused = append(paused, words.Line(b.Kind+" "+b.Name))
+		paused = append(paused, words.Word("smppctl.paused."+b.Kind, b.Kind)+" "+b.Name)
 	}
-	return or(firstThreeIn(words, paused), words.Line("nothing"))
+	return cmp.Or(firstThreeIn(words, paused), words.Text("smppctl.paused.nothing"))
 }
 
 func routesSummary(ctx context.Context, node adminapi.Client, words *wording.Language) string {
@@ -155,13 +175,21 @@ func routesSummary(ctx context.Context, node adminapi.Client, words *wording.Lan
 	}
 	var unused []string
 	for _, r := range a.Routes {
-		if r.Stopped {
-			unused = append(unused, words.Line(r.Name+" is paused"))
-		} else if r.Circuit != "closed" {
-			unused = append(unused, words.Line(r.Name+" fails with "+or(r.Code, "errors")))
+		switch {
+		case r.Stopped:
+			unused = append(unused, words.Sprintf("%s is paused", r.Name))
+		case r.Circuit == "closed":
+		case r.Code == "":
+			unused = append(unused, words.Sprintf("%s fails with errors", r.Name))
+		default:
+			unused = append(unused, words.Sprintf("%s fails with %s", r.Name, r.Code))
 		}
 	}
-	return strings.TrimSuffix(fmt.Sprintf("%d of %d in use; %s", len(a.Routes)-len(unused), len(a.Routes), firstThreeIn(words, unused)), "; ")
+	line := words.Sprintf("%d of %d in use", len(a.Routes)-len(unused), len(a.Routes))
+	if len(unused) > 0 {
+		line += words.Sprintf("; %s", firstThreeIn(words, unused))
+	}
+	return line
 }
 
 func todaySummary(ctx context.Context, node adminapi.Client, words *wording.Language) string {
@@ -170,12 +198,12 @@ func todaySummary(ctx context.Context, node adminapi.Client, words *wording.Lang
 	if err != nil {
 		return words.Text("smppctl.unknown", words.CallError(journalError(err)))
 	}
-	line := fmt.Sprintf("%d accepted, %d delivered, %d failed, %d unknown", a.Total.Accepted, a.Total.Delivered, a.Total.Failed, a.Total.Unknown)
+	line := words.Sprintf("%d accepted, %d delivered, %d failed, %d unknown", a.Total.Accepted, a.Total.Delivered, a.Total.Failed, a.Total.Unknown)
 	if len(a.Missing) > 0 {
-		line += "; the journal is incomplete"
+		line += words.Sprintf("; the journal is incomplete")
 	}
 	if a.Behind > 0 {
-		line += fmt.Sprintf("; the journal is %.1f s behind", a.Behind)
+		line += words.Sprintf("; the journal is %.1f s behind", a.Behind)
 	}
 	return line
 }

@@ -20,12 +20,10 @@ const columnGap = 2
 // A textTable prints rows with aligned columns. It measures each cell by its width in a
 // terminal. A Chinese character is twice as wide as a Latin letter.
 type textTable struct {
-	out  io.Writer
-	rows [][]string
-	// words translates the cells, unless it is nil. It leaves single words in arguments alone,
-	// because they may be names.
-	words  *wording.Language
-	widths []int // the least widths of the columns, for a table that is written in several parts
+	out    io.Writer
+	rows   [][]string
+	words  *wording.Language // translates the formats; nil means English
+	widths []int             // the least widths of the columns, for a table that is written in several parts
 }
 
 func newTable(out io.Writer) *textTable { return &textTable{out: out} }
@@ -44,15 +42,6 @@ func (t *textTable) rowf(format string, args ...any) {
 		}
 	}
 	row := strings.Split(cmp.Or(t.words, wording.Languages()[english]).Sprintf(format, escaped...), "\t")
-	for i, cell := range row {
-		switch {
-		case t.words == nil:
-		case strings.Contains("\t"+format+"\t", "\t"+cell+"\t"):
-			row[i] = t.words.Line(cell)
-		default:
-			row[i] = t.words.Phrase(cell)
-		}
-	}
 	t.rows = append(t.rows, row)
 }
 

@@ -62,7 +62,7 @@ func (l *Language) Detail(text string) string {
 // joinParts joins two parts of a text again. A first part that was translated gets Chinese punctuation.
 func joinParts(original, first, separator, second string) string {
 	if first != original {
-		separator = strings.NewReplacer("; ", "；", ": ", "：", ", ", "，").Replace(separator)
+		separator = strings.NewReplacer("; ", "；", ": ", "：").Replace(separator)
 	}
 	return first + separator + second
 }

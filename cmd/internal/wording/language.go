@@ -1,15 +1,22 @@
 // Package wording has the sentences that the console and smppctl show to people, in English and
 // Chinese.
 //
-// The files words/NAME.yaml map keys to the two texts. {1} stands for the first argument. If that
-// argument is the number 1, the optional key with the suffix ".one" is used:
+// A sentence is translated before its arguments are inserted. There are two ways.
+//
+// The first way is a key, for [Language.Text]. The files words/NAME.yaml map keys to the two texts.
+// {1} stands for the first argument. If that argument is the number 1, the optional key with the
+// suffix ".one" is used:
 //
 //	nodes.down: ["{1} nodes are down", "{1} 个节点已停止"]
 //	nodes.down.one: ["1 node is down", "1 个节点已停止"]
 //
-// Packages outside cmd, such as configs and cluster, cannot use keys. Their errors and warnings keep
-// their format and arguments instead, and phrases/NAME.yaml has the Chinese for each format. A test
-// finds the formats in the sources, and prints each line that these files lack.
+// The second way uses the English format as the key, for [Language.Sprintf]. The files
+// phrases/NAME.yaml have the Chinese for each format. Packages outside cmd keep a format with
+// textfile.Errorf, for [Language.Explain]. A test finds the formats in the sources, and prints each
+// line that these files lack.
+//
+// The patterns of [Language.Detail] and [Language.APIError] recognize finished English text. They
+// serve the stored details of refusals, and the admin API's errors. Use them for nothing else.
 package wording
 
 import (

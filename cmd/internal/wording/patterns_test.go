@@ -10,16 +10,12 @@ import (
 	"testing"
 )
 
-// patternSources lists the code whose English output is translated by lines.yaml and details.yaml.
-var patternSources = map[string][]string{
-	"line.": {"cmd/smppctl/status.go", "cmd/smppctl/accounts.go", "cmd/smppctl/binds.go", "cmd/smppctl/bill.go", "cmd/smppctl/doctor.go",
-		"cmd/smppctl/internal/doctor/*.go", "bridge/accounts/*.go"},
-	"detail.": {"bridge/*.go", "bridge/*/*.go", "bridge/internal/*/*.go", "bridge/httpapi/internal/*/*.go", "cmd/smppbridged/internal/*/*.go", "smpp/*.go",
-		"store/*.go", "cluster/*.go", "configs/*.go"},
-}
+// patternSources lists the code whose stored sentences are translated by details.yaml.
+var patternSources = []string{"bridge/*.go", "bridge/*/*.go", "bridge/internal/*/*.go", "bridge/httpapi/internal/*/*.go", "cmd/smppbridged/internal/*/*.go",
+	"smpp/*.go", "store/*.go", "cluster/*.go", "configs/*.go"}
 
 // joinedElsewhere has the pieces that no string has as a whole.
-var joinedElsewhere = []string{"TLS none", "is neither"}
+var joinedElsewhere = []string{"is neither"}
 
 var (
 	// hole matches an argument or the end of a cell or clause, in a pattern or in a Go string.
@@ -40,29 +36,27 @@ func piecesOf(text string) (pieces []string) {
 // A reworded English sentence would silently lose its translation. So each piece of a pattern must
 // be a whole piece of a string in the sources, or be joined from whole pieces of one file.
 func TestPatternsMatchTheSources(t *testing.T) {
-	for prefix, patterns := range patternSources {
-		var files []map[string]bool
-		for _, pattern := range patterns {
-			for _, file := range parseSources(t, token.NewFileSet(), pattern) {
-				files = append(files, piecesInFile(file))
-			}
+	var files []map[string]bool
+	for _, pattern := range patternSources {
+		for _, file := range parseSources(t, token.NewFileSet(), pattern) {
+			files = append(files, piecesInFile(file))
 		}
-		keys := map[string]string{} // by piece
-		for key, pair := range readWords() {
-			if !strings.HasPrefix(key, prefix) {
-				continue
-			}
-			for _, piece := range piecesOf(pair[0]) {
-				keys[piece] = key
-				isPhrase := strings.Contains(piece, " ") // A single word can be a name from elsewhere.
-				isPhrase = isPhrase && !slices.Contains(joinedElsewhere, piece)
-				if isPhrase && !slices.ContainsFunc(files, func(known map[string]bool) bool { return isJoined(piece, known) }) {
-					t.Errorf("no source has the words %q any more; change %s in cmd/internal/wording/words as you have changed the source", piece, key)
-				}
-			}
-		}
-		checkCopies(t, files, keys)
 	}
+	keys := map[string]string{} // by piece
+	for key, pair := range readWords() {
+		if !strings.HasPrefix(key, "detail.") {
+			continue
+		}
+		for _, piece := range piecesOf(pair[0]) {
+			keys[piece] = key
+			isPhrase := strings.Contains(piece, " ") // A single word can be a name from elsewhere.
+			isPhrase = isPhrase && !slices.Contains(joinedElsewhere, piece)
+			if isPhrase && !slices.ContainsFunc(files, func(known map[string]bool) bool { return isJoined(piece, known) }) {
+				t.Errorf("no source has the words %q any more; change %s in cmd/internal/wording/words as you have changed the source", piece, key)
+			}
+		}
+	}
+	checkCopies(t, files, keys)
 }
 
 // checkCopies finds a sentence that the sources had twice, and that was reworded in one place only.

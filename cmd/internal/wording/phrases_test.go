@@ -40,20 +40,25 @@ var phraseSources = []struct {
 	{"cmd/smppbridged/internal/trial/results.go", false},
 	{"cluster/*.go", false},
 	{"bridge/policy_handover.go", false},
-	{"bridge/accounts/reporter.go", false},
+	{"bridge/accounts/*.go", false},
 	{"cmd/smppbridged/*.go", false},
 	{"cmd/smppbridged/internal/access/guard.go", false},
 	{"cmd/smppbridged/internal/drain/drain.go", false},
 	{"cmd/internal/adminapi/connect.go", false},
 	{"cmd/internal/onboard/check/*.go", false},
 	{"cmd/internal/onboard/infer/*.go", false},
+	{"cmd/smppctl/internal/doctor/*.go", false},
+	{"cmd/smppctl/accounts.go", false},
+	{"cmd/smppctl/binds.go", false},
+	{"cmd/smppctl/status.go", false},
 	{"cmd/smppctl/bill.go", false},
 	{"cmd/smppctl/where.go", false},
 }
 
 // formatIndex has the position of the format among the arguments of each function that keeps it.
 var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1, "phrasef": 0, "n.await": 1, "report.warn": 0,
-	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0, "rowf": 0, "words.Sprintf": 0}
+	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0, "rowf": 0, "words.Sprintf": 0,
+	"sprintf": 0, "counted": 1}
 
 var (
 	verb    = regexp.MustCompile(`%([.\d]*)(?:\[(\d)\])?([a-zA-Z%])`)
@@ -128,7 +133,7 @@ func formatsInSources(t *testing.T) map[string]string {
 				if source.strict && (name == "fmt.Errorf" || name == "errors.New") {
 					t.Errorf("%s: use textfile.Errorf, so that the error can be translated", place)
 				}
-				for _, method := range []string{"addf", "rowf", "words.Sprintf"} {
+				for _, method := range []string{"addf", "rowf", "words.Sprintf", "sprintf"} {
 					if strings.HasSuffix(name, "."+method) {
 						name = method
 					}

@@ -17,7 +17,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"os/user"
@@ -52,7 +51,7 @@ type Options struct {
 	Timeout time.Duration     // time limit of each network request
 	User    *user.User        // the service's OS user, or nil for unknown
 	Node    adminapi.Client   // access token and CA certificate for the admin API
-	Words   *wording.Language // for the findings that have keys; nil means English
+	Words   *wording.Language // of the texts and the advice; nil means English
 
 	Endpoints []adminapi.Endpoint // to check for a node that has no policy yet
 
@@ -67,6 +66,10 @@ func (o *Options) words() *wording.Language {
 
 func (o *Options) text(key string, args ...any) string { return o.words().Text(key, args...) }
 
+func (o *Options) sprintf(format string, args ...any) string {
+	return o.words().Sprintf(format, args...)
+}
+
 // cannot returns the text of an error of the system or of a provider. Other languages than English
 // get the sentence "doctor.cannot.WHAT" before it.
 func (o *Options) cannot(what, errText string) string {
@@ -79,9 +82,7 @@ func (o *Options) cannot(what, errText string) string {
 // A report collects findings.
 type report struct{ findings []Finding }
 
-func (r *report) ok(check, format string, args ...any) {
-	r.add(OK, check, fmt.Sprintf(format, args...), "")
-}
+func (r *report) ok(check, text string) { r.add(OK, check, text, "") }
 
 func (r *report) add(result, check, text, advice string) {
 	r.findings = append(r.findings, Finding{check, result, text, advice})
@@ -121,9 +122,9 @@ func Run(ctx context.Context, o Options) []Finding {
 	d.checkDisk()
 	d.checkFileLimit(endpoints)
 	if d.Synchronized() {
-		d.ok("clock", "NTP has synchronised the clock")
+		d.ok("clock", d.sprintf("NTP has synchronised the clock"))
 	} else {
-		d.add(Warn, "clock", "NTP has not synchronised the clock", clockAdvice)
+		d.add(Warn, "clock", d.sprintf("NTP has not synchronised the clock"), d.sprintf(clockAdvice))
 	}
 	keys := d.checkSecrets()
 	if !d.Offline {
@@ -156,7 +157,7 @@ func (d *doctor) checkNode(ctx context.Context) {
 	status, err := adminapi.GetStatus.Call(ctx, node, adminapi.Empty{}, nil)
 	if err != nil {
 		if adminapi.HasStatus(err, http.StatusUnauthorized) || errors.As(err, new(*tls.CertificateVerificationError)) {
-			d.add(Warn, "node", "a node is running, but its state is unknown: "+d.words().CallError(err), "Run: sudo smppctl doctor")
+			d.add(Warn, "node", d.sprintf("a node is running, but its state is unknown: %s", d.words().CallError(err)), d.sprintf("Run: sudo smppctl doctor"))
 			d.running = adminapi.Setup{DataDir: d.cfg.DataDir, Listeners: adminapi.ListenersOf(d.cfg)}
 			return
 		}
@@ -168,18 +169,18 @@ func (d *doctor) checkNode(ctx context.Context) {
 		d.running = adminapi.Setup{DataDir: d.cfg.DataDir, Listeners: adminapi.ListenersOf(d.cfg)}
 	}
 	d.sources = status.ReportSources
-	const advice = "Run `smppctl cluster status`, and read the log: journalctl -u smppbridged"
+	advice := d.sprintf("Run `smppctl cluster status`, and read the log: journalctl -u smppbridged")
 	switch {
 	case d.running.DataDir == "":
-		d.ok("node", "no node answers at %s; checking whether one can start", node.Addr)
+		d.ok("node", d.sprintf("no node answers at %s; checking whether one can start", node.Addr))
 	case d.running.DataDir != d.cfg.DataDir:
-		d.add(Fail, "node", "the node at "+node.Addr+" uses another data_dir, "+d.running.DataDir, "Stop that node, or give this node other ports.")
+		d.add(Fail, "node", d.sprintf("the node at %s uses another data_dir, %s", node.Addr, d.running.DataDir), d.sprintf("Stop that node, or give this node other ports."))
 		d.running, d.sources = adminapi.Setup{}, nil
 	case status.Ready != "ready":
-		d.add(Fail, "node", "the node is not ready: "+status.Ready, advice)
+		d.add(Fail, "node", d.sprintf("the node is not ready: %s", status.Ready), advice)
 	case status.Warning != "":
 		d.add(Warn, "node", status.Warning, advice)
 	default:
-		d.ok("node", "%s is ready, with policy version %d", status.Node, status.PolicyVersion)
+		d.ok("node", d.sprintf("%s is ready, with policy version %d", status.Node, status.PolicyVersion))
 	}
 }

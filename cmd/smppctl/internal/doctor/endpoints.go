@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/url"
 	"strings"
@@ -45,7 +44,7 @@ func (d *doctor) checkEndpoints(ctx context.Context, endpoints []adminapi.Endpoi
 		d.checkDNS(ctx, d.Options, "cluster.advertise", host)
 	}
 	if len(endpoints) == 0 {
-		d.add(Warn, "endpoint", "no routes are known, so none were checked", "Run this command again when the node has a valid policy.")
+		d.add(Warn, "endpoint", d.sprintf("no routes are known, so none were checked"), d.sprintf("Run this command again when the node has a valid policy."))
 		return
 	}
 	defer renewKeys(ctx, chains)()
@@ -88,16 +87,30 @@ func (r *report) checkDNS(ctx context.Context, o Options, name, host string) boo
 	began := time.Now()
 	addrs, err := o.LookupHost(ctx, host)
 	if err != nil {
-		r.add(Fail, "dns", name+": "+o.cannot("resolve", err.Error()), "Check the spelling of "+host+", and the name servers in /etc/resolv.conf.")
+		r.add(Fail, "dns", o.sprintf("%s: %s", name, o.cannot("resolve", err.Error())), o.sprintf("Check the spelling of %s, and the name servers in /etc/resolv.conf.", host))
 		return false
 	}
 	if took := time.Since(began); took >= o.Timeout {
-		r.add(Warn, "dns", fmt.Sprintf("%s: resolving %s took %v", name, host, took.Round(time.Second)),
-			"Check that each name server in /etc/resolv.conf answers, also to AAAA queries.")
+		r.add(Warn, "dns", o.sprintf("%s: resolving %s took %v", name, host, took.Round(time.Second)),
+			o.sprintf("Check that each name server in /etc/resolv.conf answers, also to AAAA queries."))
 		return true
 	}
-	r.ok("dns", "%s: %s is %s", name, host, strings.Join(addrs, ", "))
+	r.ok("dns", o.sprintf("%s: %s is %s", name, host, strings.Join(addrs, ", ")))
 	return true
+}
+
+// label translates the kind at the start of a name of [adminapi.EndpointsOf].
+func (p *probe) label() string {
+	if name, ok := strings.CutPrefix(p.Name, "route "); ok {
+		return p.sprintf("route %s", name)
+	}
+	if name, ok := strings.CutPrefix(p.Name, "queue "); ok {
+		return p.sprintf("queue %s", name)
+	}
+	if name, ok := strings.CutPrefix(p.Name, "tokens of queue "); ok {
+		return p.sprintf("tokens of queue %s", name)
+	}
+	return p.Name
 }
 
 func (p *probe) url() *url.URL {
@@ -112,7 +125,7 @@ func (p *probe) run(ctx context.Context) {
 	if proxy, _ := httpcall.ProxyFor(target); proxy != nil && p.Kind != configs.KindSMPP {
 		target = proxy // the proxy resolves the endpoint's name
 	}
-	if !p.checkDNS(ctx, p.Options, p.Name, target.Hostname()) {
+	if !p.checkDNS(ctx, p.Options, p.label(), target.Hostname()) {
 		return
 	}
 	switch p.Kind {
@@ -144,14 +157,14 @@ func (p *probe) checkQueue(ctx context.Context) {
 		err := TryQueue(ctx, q, p.keys)
 		cancel()
 		if err == nil {
-			p.ok(p.text("doctor.queue"), "%s", p.text("doctor.queue_ok", q.Name))
+			p.ok(p.text("doctor.queue"), p.text("doctor.queue_ok", q.Name))
 			continue
 		}
 		result, cure := Fail, QueueCure(err)
 		if cure == "cure.later" || IsOnlyLook(err) {
 			result = Warn
 		}
-		p.add(result, p.text("doctor.queue"), q.Name+": "+err.Error(), p.text(cure))
+		p.add(result, p.text("doctor.queue"), p.sprintf("%s: %s", q.Name, err.Error()), p.text(cure))
 	}
 }
 
@@ -162,11 +175,11 @@ func (p *probe) checkConnection(ctx context.Context, target *url.URL) {
 	addr := net.JoinHostPort(target.Hostname(), cmp.Or(target.Port(), p.defaultPort(target.Scheme)))
 	conn, err := (&net.Dialer{Timeout: p.Timeout}).DialContext(ctx, "tcp", addr)
 	if err != nil {
-		p.add(Fail, "endpoint", p.Name+": "+err.Error(), reachAdvice)
+		p.add(Fail, "endpoint", p.sprintf("%s: %s", p.label(), err.Error()), p.sprintf(reachAdvice))
 		return
 	}
 	_ = conn.Close()
-	p.ok("endpoint", "%s: %s accepts connections", p.Name, addr)
+	p.ok("endpoint", p.sprintf("%s: %s accepts connections", p.label(), addr))
 }
 
 func (p *probe) defaultPort(scheme string) string {
@@ -196,7 +209,7 @@ func (p *probe) checkAPI(ctx context.Context) {
 		Routes:    []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: keys, Workers: 1, Timeout: p.Timeout}},
 	})
 	if err != nil {
-		p.add(Fail, "endpoint", err.Error(), "Check the route, and the environment variable HTTPS_PROXY.")
+		p.add(Fail, "endpoint", err.Error(), p.sprintf("Check the route, and the environment variable HTTPS_PROXY."))
 		return
 	}
 	began := time.Now()
@@ -204,7 +217,7 @@ func (p *probe) checkAPI(ctx context.Context) {
 		p.failEndpoint(err)
 		return
 	}
-	p.ok("endpoint", "%s: %s answers in %d ms", p.Name, p.Addr, time.Since(began).Milliseconds())
+	p.ok("endpoint", p.sprintf("%s: %s answers in %d ms", p.label(), p.Addr, time.Since(began).Milliseconds()))
 	p.checkClock(max(began.Sub(apiTime), time.Until(apiTime)), failClockOffset) // the request's duration does not count as clock skew
 	if p.keys != nil && p.awaitKey(ctx) {
 		_, err := client.Sent(ctx, p.Name, ProbePhone, apiTime, apiTime)
@@ -215,23 +228,25 @@ func (p *probe) checkAPI(ctx context.Context) {
 }
 
 func (p *probe) failEndpoint(err error) {
-	text, advice := err.Error(), reachAdvice+" Behind a proxy, set HTTPS_PROXY."
+	text, advice := err.Error(), p.sprintf(reachAdvice+" Behind a proxy, set HTTPS_PROXY.")
 	var named interface{ Fault() string }
 	if errors.As(err, &named) {
-		advice = wording.Languages()[wording.English].Word("fault."+named.Fault(), advice)
+		key := "fault." + named.Fault()
+		text = strings.TrimSuffix(text, ". "+wording.Languages()[wording.English].Text(key)) // The error ends with the advice.
+		advice = p.words().Word(key, advice)
 	}
-	p.add(Fail, "endpoint", p.Name+": "+p.cannot("connect", strings.TrimSuffix(text, ". "+advice)), advice)
+	p.add(Fail, "endpoint", p.sprintf("%s: %s", p.label(), p.cannot("connect", text)), advice)
 }
 
 func (p *probe) checkClock(offset, limit time.Duration) {
-	text := fmt.Sprintf("%s: the clock differs from the API's by %v", p.Name, offset.Round(time.Second))
+	text := p.sprintf("%s: the clock differs from the API's by %v", p.label(), offset.Round(time.Second))
 	switch {
 	case offset > limit:
-		p.add(Fail, "clock", text, clockAdvice)
+		p.add(Fail, "clock", text, p.sprintf(clockAdvice))
 	case offset > warnClockOffset:
-		p.add(Warn, "clock", text, clockAdvice)
+		p.add(Warn, "clock", text, p.sprintf(clockAdvice))
 	default:
-		p.ok("clock", "%s: the clock agrees with the API's", p.Name)
+		p.ok("clock", p.sprintf("%s: the clock agrees with the API's", p.label()))
 	}
 }
 
@@ -249,7 +264,7 @@ func (p *probe) awaitKey(ctx context.Context) bool {
 		select {
 		case <-time.After(100 * time.Millisecond):
 		case <-ctx.Done():
-			p.add(Fail, "keys", p.Name+": "+p.cannot("keys", err.Error()), "Check the role of credentials."+p.Credentials+" and its trust policy in the RAM console.")
+			p.add(Fail, "keys", p.sprintf("%s: %s", p.label(), p.cannot("keys", err.Error())), p.sprintf("Check the role of credentials.%s and its trust policy in the RAM console.", p.Credentials))
 			return false
 		}
 	}
@@ -259,22 +274,22 @@ func (p *probe) reportQuery(action string, err error) {
 	result, advice := Fail, ""
 	switch code, cure := aliyun.ErrorCode(err), Cure(err); {
 	case err == nil:
-		p.ok("keys", "%s: the API accepts credentials.%s", p.Name, p.Credentials)
+		p.ok("keys", p.sprintf("%s: the API accepts credentials.%s", p.label(), p.Credentials))
 		return
 	case cure == "cure.wrong_id":
-		advice = "Correct the AccessKey ID of credentials." + p.Credentials + ", or enable the key in the RAM console."
+		advice = p.sprintf("Correct the AccessKey ID of credentials.%s, or enable the key in the RAM console.", p.Credentials)
 	case code == "SignatureDoesNotMatch":
-		advice = "Correct the AccessKey secret of credentials." + p.Credentials + ". If it is right, a gateway changes the request: it must keep the Host header."
+		advice = p.sprintf("Correct the AccessKey secret of credentials.%s. If it is right, a gateway changes the request: it must keep the Host header.", p.Credentials)
 	case IsDenied(err):
-		advice = "Grant dysms:" + action + " in the RAM console. The node needs it when an answer or a report is lost."
+		advice = p.sprintf("Grant dysms:%s in the RAM console. The node needs it when an answer or a report is lost.", action)
 	case strings.HasPrefix(code, "Throttling"):
-		result, advice = Warn, "Run this command again later."
+		result, advice = Warn, p.sprintf("Run this command again later.")
 	case cure != "":
 		advice = p.text(cure)
 	default:
-		advice = "Run this command again. If the error stays, check the endpoint, and the account in Alibaba Cloud's SMS console."
+		advice = p.sprintf("Run this command again. If the error stays, check the endpoint, and the account in Alibaba Cloud's SMS console.")
 	}
-	p.add(result, "keys", p.Name+": "+p.cannot("query", Describe(err)), advice)
+	p.add(result, "keys", p.sprintf("%s: %s", p.label(), p.cannot("query", Describe(err))), advice)
 }
 
 // IsDenied reports whether a query failed because the AccessKey lacks a permission.

@@ -26,16 +26,16 @@ import (
 func (d *doctor) checkConfiguration() bool {
 	content, err := os.ReadFile(d.File)
 	if err != nil {
-		d.failFile("configuration", err, "Create the file, or name yours: smppctl doctor FILE")
+		d.failFile("configuration", err, d.sprintf("Create the file, or name yours: smppctl doctor FILE"))
 		return false
 	}
 	if d.cfg, err = configs.ParseNode(d.File, content); err != nil {
-		d.add(Fail, "configuration", d.words().Explain(err), "Correct these lines. The other checks need a valid configuration.")
+		d.add(Fail, "configuration", d.words().Explain(err), d.sprintf("Correct these lines. The other checks need a valid configuration."))
 		return false
 	}
-	d.ok("configuration", "%s is valid", d.File)
+	d.ok("configuration", d.sprintf("%s is valid", d.File))
 	for _, w := range d.words().ExplainEach(d.cfg.WarningErrors()) {
-		d.add(Warn, "configuration", w, "Change this key in "+d.File+", unless the setting is intended.")
+		d.add(Warn, "configuration", w, d.sprintf("Change this key in %s, unless the setting is intended.", d.File))
 	}
 	d.checkServiceAccess()
 	d.cfg.ResolveFiles(filepath.Dir(d.File))
@@ -56,9 +56,9 @@ func (d *doctor) checkConfiguration() bool {
 func (d *doctor) failFile(check string, err error, advice string) {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		advice = "Run this command with sudo."
+		advice = d.sprintf("Run this command with sudo.")
 	case errors.Is(err, credfile.ErrOpen):
-		advice = "Run chmod 0600 on the file."
+		advice = d.sprintf("Run chmod 0600 on the file.")
 	}
 	d.add(Fail, check, d.cannot("file", err.Error()), advice)
 }
@@ -94,7 +94,7 @@ func (d *doctor) checkServiceAccess() {
 		}
 		byGroup := s.Mode&0o040 != 0 && slices.Contains(groups, fmt.Sprint(s.Gid))
 		if fmt.Sprint(s.Uid) != d.User.Uid && !byGroup && s.Mode&0o004 == 0 {
-			d.add(Warn, "configuration", "the service's user cannot read "+file, "Run: chown "+d.User.Username+" "+file)
+			d.add(Warn, "configuration", d.sprintf("the service's user cannot read %s", file), d.sprintf("Run: chown %s %s", d.User.Username, file))
 		}
 	}
 }
@@ -107,7 +107,7 @@ func (d *doctor) checkPolicy() []adminapi.Endpoint {
 	}
 	source, err := configs.ReadPolicySource(file)
 	if err != nil {
-		d.failFile("policy", err, "Create the file, or correct policy.file.")
+		d.failFile("policy", err, d.sprintf("Create the file, or correct policy.file."))
 		return nil
 	}
 	var p *configs.Policy
@@ -116,10 +116,10 @@ func (d *doctor) checkPolicy() []adminapi.Endpoint {
 		p, content, err = nodefiles.CheckPolicy(d.cfg, file, content)
 	}
 	if err != nil {
-		d.add(Fail, "policy", d.words().Explain(err), "Correct the file. The node does not start with an invalid policy file.")
+		d.add(Fail, "policy", d.words().Explain(err), d.sprintf("Correct the file. The node does not start with an invalid policy file."))
 		return nil
 	}
-	d.ok("policy", "%s is valid", file)
+	d.ok("policy", d.sprintf("%s is valid", file))
 	d.policy, d.document = p, content
 	for _, w := range d.words().ExplainEach(p.WarningErrors()) {
 		d.add(Warn, "policy", w, d.changeAdvice())
@@ -153,13 +153,13 @@ func (d *doctor) checkCertificates() {
 		d.reportCertificates("cluster.tls", set, err)
 	}
 	if len(d.findings) == before {
-		d.ok("certificates", "no listener uses TLS")
+		d.ok("certificates", d.sprintf("no listener uses TLS"))
 	}
 }
 
 func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 	if err != nil {
-		d.failFile("certificates", err, "Set "+key+" to PEM files with a valid certificate and its private key.")
+		d.failFile("certificates", err, d.sprintf("Set %s to PEM files with a valid certificate and its private key.", key))
 		return
 	}
 	result, warnings := Warn, set.Expiring(time.Now())
@@ -167,10 +167,10 @@ func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 		result = Fail
 	}
 	for _, w := range warnings {
-		d.add(result, "certificates", w, renewAdvice)
+		d.add(result, "certificates", w, d.sprintf(renewAdvice))
 	}
 	if len(warnings) == 0 {
-		d.ok("certificates", "%s is valid until %s", key, set.NotAfter().Format(time.DateOnly))
+		d.ok("certificates", d.sprintf("%s is valid until %s", key, set.NotAfter().Format(time.DateOnly)))
 	}
 }
 
@@ -205,13 +205,13 @@ func (d *doctor) joinServiceGroups() (leave func()) {
 func (d *doctor) checkSecrets() map[string]keyChain {
 	defer d.joinServiceGroups()()
 	if _, err := nodefiles.CallbackSecret(d.cfg.Callback); err != nil {
-		d.failFile("keys", err, "Run: (umask 077; openssl rand -hex 24 > "+d.cfg.Callback.SecretFile+")")
+		d.failFile("keys", err, d.sprintf("Run: (umask 077; openssl rand -hex 24 > %s)", d.cfg.Callback.SecretFile))
 	}
 	if _, err := nodefiles.OIDCSecret(d.cfg.HTTP.OIDC); err != nil {
-		d.failFile("keys", err, "Save the client secret from the identity provider in "+d.cfg.HTTP.OIDC.ClientSecretFile+", with mode 0600.")
+		d.failFile("keys", err, d.sprintf("Save the client secret from the identity provider in %s, with mode 0600.", d.cfg.HTTP.OIDC.ClientSecretFile))
 	}
 	if _, err := nodefiles.NotifyRobot(d.cfg.Notify); err != nil {
-		d.failFile("keys", err, "Save the URL of the group's robot in "+d.cfg.Notify.URLFile+", with mode 0600.")
+		d.failFile("keys", err, d.sprintf("Save the URL of the group's robot in %s, with mode 0600.", d.cfg.Notify.URLFile))
 	}
 	chains := map[string]keyChain{}
 	for _, name := range slices.Sorted(maps.Keys(d.cfg.Credentials)) {
@@ -226,21 +226,21 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 		chain, err := nodefiles.Credentials(entries, slog.New(slog.DiscardHandler))
 		switch {
 		case tencentErr != nil:
-			d.failFile("keys", tencentErr, "Write the SecretId and the SecretKey on two lines into "+base.File+", with mode 0600.")
+			d.failFile("keys", tencentErr, d.sprintf("Write the SecretId and the SecretKey on two lines into %s, with mode 0600.", base.File))
 		case loginErr != nil:
-			d.failFile("keys", loginErr, "Write system_id and password on two lines into "+base.File+", with mode 0600.")
+			d.failFile("keys", loginErr, d.sprintf("Write system_id and password on two lines into %s, with mode 0600.", base.File))
 		case err != nil && (base.File == "" || base.Source == "oidc"):
-			d.add(Warn, "keys", d.cannot("keys", err.Error()), "Run this command with the service's environment variables, or use `source: file`.")
+			d.add(Warn, "keys", d.cannot("keys", err.Error()), d.sprintf("Run this command with the service's environment variables, or use `source: file`."))
 		case err != nil:
-			d.failFile("keys", err, "Save the AccessKey of a RAM user in "+base.File+", with mode 0600.")
+			d.failFile("keys", err, d.sprintf("Save the AccessKey of a RAM user in %s, with mode 0600.", base.File))
 		default:
 			chains[name] = chain
-			d.ok("keys", "credentials.%s can be loaded", name)
+			d.ok("keys", d.sprintf("credentials.%s can be loaded", name))
 		}
 		for _, login := range logins {
 			path, content := login.Authorities()
 			for _, w := range certs.Expiring(path, content, time.Now()) {
-				d.add(Warn, "certificates", w, "Get the current CA certificate from the operator of the message centre.")
+				d.add(Warn, "certificates", w, d.sprintf("Get the current CA certificate from the operator of the message centre."))
 			}
 		}
 	}

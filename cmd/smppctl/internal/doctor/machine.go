@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"net"
@@ -28,12 +27,12 @@ func (d *doctor) checkPorts() {
 		addr := listeners[key]
 		current, running := d.running.Listeners[key]
 		if running && current != addr {
-			d.add(Warn, "ports", fmt.Sprintf("%s is %q, but the running node uses %q", key, addr, current), "Restart the node to apply the change.")
+			d.add(Warn, "ports", d.sprintf("%s is %q, but the running node uses %q", key, addr, current), d.sprintf("Restart the node to apply the change."))
 		}
 		switch {
 		case addr == "":
 		case portOf(addr) == portOf(current):
-			d.ok("ports", "%s %s belongs to the running node", key, current)
+			d.ok("ports", d.sprintf("%s %s belongs to the running node", key, current))
 		default:
 			d.checkFreePort(key, addr)
 		}
@@ -49,17 +48,17 @@ func (d *doctor) checkFreePort(key, addr string) {
 	l, err := net.Listen("tcp", addr)
 	if err == nil {
 		_ = l.Close()
-		d.ok("ports", "%s %s is free", key, addr)
+		d.ok("ports", d.sprintf("%s %s is free", key, addr))
 		return
 	}
-	advice := "Set " + key + " to an address of this machine; `ip address` lists them."
+	advice := d.sprintf("Set %s to an address of this machine; `ip address` lists them.", key)
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		advice = "Find the program with `ss -ltnp sport = :" + portOf(addr) + "`. Stop it, or change " + key + "."
+		advice = d.sprintf("Find the program with `ss -ltnp sport = :%s`. Stop it, or change %s.", portOf(addr), key)
 	case errors.Is(err, fs.ErrPermission):
-		advice = "Use a port above 1023."
+		advice = d.sprintf("Use a port above 1023.")
 	}
-	d.add(Fail, "ports", key+": "+d.cannot("listen", err.Error()), advice)
+	d.add(Fail, "ports", d.sprintf("%s: %s", key, d.cannot("listen", err.Error())), advice)
 }
 
 // checkDisk checks that data_dir is usable and has enough free space. If the directory does not
@@ -81,17 +80,17 @@ func (d *doctor) checkDisk() {
 	default:
 		free, err = d.FreeBytes(dir)
 	}
-	const advice = "Enlarge the disk, delete other files, or lower journal.retention."
-	text := fmt.Sprintf("%.1f GiB are free for %s", float64(free)/(1<<30), d.cfg.DataDir)
+	advice := d.sprintf("Enlarge the disk, delete other files, or lower journal.retention.")
+	gib := float64(free) / (1 << 30)
 	switch {
 	case err != nil:
-		d.failFile("disk", err, "Set data_dir to a writable directory on a local disk.")
+		d.failFile("disk", err, d.sprintf("Set data_dir to a writable directory on a local disk."))
 	case free < cluster.DefaultMinFreeBytes:
-		d.add(Fail, "disk", text+", so the node refuses messages", advice)
+		d.add(Fail, "disk", d.sprintf("%.1f GiB are free for %s, so the node refuses messages", gib, d.cfg.DataDir), advice)
 	case free < lowDisk:
-		d.add(Warn, "disk", "only "+text, advice)
+		d.add(Warn, "disk", d.sprintf("only %.1f GiB are free for %s", gib, d.cfg.DataDir), advice)
 	default:
-		d.ok("disk", "%s", text)
+		d.ok("disk", d.sprintf("%.1f GiB are free for %s", gib, d.cfg.DataDir))
 	}
 }
 
@@ -100,17 +99,17 @@ func (d *doctor) checkFileLimit(endpoints []adminapi.Endpoint) {
 	for _, e := range endpoints {
 		needed += e.Connections
 	}
-	process, limit := "the running node", d.running.FileLimit
+	process, limit := d.sprintf("the running node"), d.running.FileLimit
 	if limit == 0 {
 		var own syscall.Rlimit
 		// If Getrlimit fails, the limit stays 0, which causes the warning below.
 		_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &own)
-		process, limit = "a node started from this shell", own.Cur
+		process, limit = d.sprintf("a node started from this shell"), own.Cur
 	}
-	text := fmt.Sprintf("%s can open %d files, and needs about %d at full load", process, limit, needed)
+	text := d.sprintf("%s can open %d files, and needs about %d at full load", process, limit, needed)
 	if limit < uint64(needed) {
-		d.add(Warn, "file limit", text, "Raise the limit (LimitNOFILE under systemd, otherwise ulimit -n), or lower smpp.max_sessions.")
+		d.add(Warn, "file limit", text, d.sprintf("Raise the limit (LimitNOFILE under systemd, otherwise ulimit -n), or lower smpp.max_sessions."))
 		return
 	}
-	d.ok("file limit", "%s", text)
+	d.ok("file limit", text)
 }

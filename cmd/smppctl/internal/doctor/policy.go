@@ -3,7 +3,6 @@ package doctor
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -35,13 +34,13 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 	switch {
 	case d.document == nil:
 	case err != nil:
-		d.add(Warn, "policy", fmt.Sprintf("cannot compare %s with the policy in force: %v", file, d.words().CallError(err)), "Run: sudo smppctl doctor")
+		d.add(Warn, "policy", d.sprintf("cannot compare %s with the policy in force: %v", file, d.words().CallError(err)), d.sprintf("Run: sudo smppctl doctor"))
 	case policytext.Same(d.document, []byte(inForce.Document)):
-		d.ok("policy", "%s is in force as version %d", file, version)
+		d.ok("policy", d.sprintf("%s is in force as version %d", file, version))
 	case d.cfg.Policy.Follow:
-		d.add(Warn, "policy", fmt.Sprintf("%s differs from version %d, which is in force", file, version), "Reload the node: systemctl reload smppbridged")
+		d.add(Warn, "policy", d.sprintf("%s differs from version %d, which is in force", file, version), d.sprintf("Reload the node: systemctl reload smppbridged"))
 	default:
-		d.add(Warn, "policy", fmt.Sprintf("%s differs from version %d, which is in force", file, version),
+		d.add(Warn, "policy", d.sprintf("%s differs from version %d, which is in force", file, version),
 			d.text("doctor.update_file", file))
 	}
 }
@@ -50,7 +49,7 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 func (d *doctor) changeAdvice() string {
 	_, err := os.Stat(filepath.Join(d.cfg.DataDir, "state.db"))
 	if d.cfg.Policy.Follow || errors.Is(err, fs.ErrNotExist) {
-		return "Change this key in " + d.cfg.Policy.File + ", unless the setting is intended."
+		return d.sprintf("Change this key in %s, unless the setting is intended.", d.cfg.Policy.File)
 	}
 	return d.text("doctor.change_in_force")
 }
@@ -62,22 +61,22 @@ func (d *doctor) checkReports() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.sources)) {
 		if d.sources[name] == outcome.ReportsPushed {
-			d.ok("reports", "route %s: reports arrive by push or queue", name)
+			d.ok("reports", d.sprintf("route %s: reports arrive by push or queue", name))
 		}
 	}
 	for _, r := range d.policy.Routes {
 		hasQueue := slices.ContainsFunc(d.policy.Queues, func(q configs.Queue) bool { return q.Credentials == r.Credentials && q.Reports != "" })
-		asked := "route " + r.Name + ": reports come only by asking, so receipts are late"
+		asked := d.sprintf("route %s: reports come only by asking, so receipts are late", r.Name)
 		switch source := d.sources[r.Name]; {
 		case source == outcome.ReportsAsked && r.Kind != configs.KindDysmsapi:
-			d.add(Warn, "reports", asked, "Set the URL for reports in the provider's console.")
+			d.add(Warn, "reports", asked, d.sprintf("Set the URL for reports in the provider's console."))
 		case source == outcome.ReportsAsked && hasQueue:
-			d.add(Warn, "reports", asked, "Check the queue's name in the policy, and that the queue is on in Alibaba Cloud's console.")
+			d.add(Warn, "reports", asked, d.sprintf("Check the queue's name in the policy, and that the queue is on in Alibaba Cloud's console."))
 		case source == outcome.ReportsAsked:
 			d.add(Warn, "reports", asked,
-				"Turn on the SmsReport queue in Alibaba Cloud's console, and add it to `queues` in the policy. It needs no public address and no certificate.")
+				d.sprintf("Turn on the SmsReport queue in Alibaba Cloud's console, and add it to `queues` in the policy. It needs no public address and no certificate."))
 		case source == "" && r.Kind == configs.KindDysmsapi && !hasQueue:
-			d.ok("reports", "route %s: without pushes, reports come only by asking; the SmsReport queue is faster, and needs no public address and no certificate", r.Name)
+			d.ok("reports", d.sprintf("route %s: without pushes, reports come only by asking; the SmsReport queue is faster, and needs no public address and no certificate", r.Name))
 		}
 	}
 }
@@ -90,11 +89,11 @@ func (p *probe) checkTemplates(ctx context.Context, client *aliyun.Client) {
 	}
 	catalog, err := client.Catalog(ctx, p.Name)
 	if err != nil {
-		advice := "Grant dysms:QuerySmsTemplateList and dysms:QuerySmsSignList in the RAM console."
+		advice := p.sprintf("Grant dysms:QuerySmsTemplateList and dysms:QuerySmsSignList in the RAM console.")
 		if cure := Cure(err); cure != "" && !IsDenied(err) {
 			advice = p.text(cure)
 		}
-		p.add(Warn, "templates", p.Name+": "+Describe(err), advice)
+		p.add(Warn, "templates", p.sprintf("%s: %s", p.label(), Describe(err)), advice)
 		return
 	}
 	approved := map[string]string{}
@@ -110,13 +109,13 @@ func (p *probe) checkTemplates(ctx context.Context, client *aliyun.Client) {
 		switch text, ok := approved[t.Code]; {
 		case !routed(t.Code):
 		case !ok:
-			p.add(Warn, "templates", fmt.Sprintf("%s: %s is not approved in the cloud account", p.Name, t.Code), "Correct the code in the policy, or see the audit in Alibaba Cloud's console.")
+			p.add(Warn, "templates", p.sprintf("%s: %s is not approved in the cloud account", p.label(), t.Code), p.sprintf("Correct the code in the policy, or see the audit in Alibaba Cloud's console."))
 		case counterpart.Differs(catalog.Kind, t, text):
-			p.add(Warn, "templates", fmt.Sprintf("%s: %s differs from the approved text\npolicy:   %s\napproved: %s", p.Name, t.Code, t.Text, text),
-				"Copy the approved text into the policy. Phones get the approved text.")
+			p.add(Warn, "templates", p.sprintf("%s: %s differs from the approved text\npolicy:   %s\napproved: %s", p.label(), t.Code, t.Text, text),
+				p.sprintf("Copy the approved text into the policy. Phones get the approved text."))
 		}
 	}
 	if len(p.findings) == before {
-		p.ok("templates", "%s: the policy's templates have their approved texts", p.Name)
+		p.ok("templates", p.sprintf("%s: the policy's templates have their approved texts", p.label()))
 	}
 }

@@ -19,7 +19,7 @@ func (p *probe) checkHTTP(ctx context.Context, maxClockOffset time.Duration) {
 		p.failEndpoint(err)
 		return
 	}
-	p.ok("endpoint", "%s: %s answers in %d ms", p.Name, p.Addr, time.Since(began).Milliseconds())
+	p.ok("endpoint", p.sprintf("%s: %s answers in %d ms", p.label(), p.Addr, time.Since(began).Milliseconds()))
 	if date, err := http.ParseTime(header.Get("Date")); err == nil {
 		p.checkClock(max(began.Sub(date), time.Until(date)), maxClockOffset)
 	}

@@ -1,0 +1,36 @@
+# smppctl status.
+"node\t%s": "节点\t%s"
+"version\t%s, policy %d": "版本\t%s，策略版本 %d"
+"cluster\tleader MISSING, %d of %d members reachable": "集群\t没有主节点，%[2]d 个成员中 %[1]d 个可达"
+"cluster\tleader %s, %d of %d members reachable": "集群\t主节点 %[1]s，%[3]d 个成员中 %[2]d 个可达"
+"binds\t%d in the cluster; this node: %s, TLS none": "绑定\t集群共 %d 个；本节点：%s，未启用 TLS"
+"binds\t%d in the cluster; this node: %s, TLS %s": "绑定\t集群共 %d 个；本节点：%s，TLS %s"
+"routes\t%s": "通道\t%s"
+"paused\t%s": "已暂停\t%s"
+"backlog\t%d waiting%s, %d sent without a report yet, %d uncertain": "积压\t%d 条等待发送%s，%d 条已发出待状态报告，%d 条待核实"
+"outbox\t%s%s": "待推送\t%s%s"
+"today\t%s": "今日\t%s"
+"disk\t%.1f GB free, state file %.1f MB": "磁盘\t剩余 %.1f GB，状态文件 %.1f MB"
+'%s is ready': '%s 已就绪'
+'%s is NOT READY: %s': '%s 未就绪：%s'
+'; warning: %s': '；警告：%s'
+'%d receipts': '%d 条回执'
+'1 receipt': '1 条回执'
+'%s, 1 incoming message': '%s，1 条上行短信'
+'%s, %d incoming messages': '%s，%d 条上行短信'
+' (oldest %s)': '（最久 %s）'
+'ALL SENDING while this node leads': '全部发送（本节点为主节点期间）'
+'%s is paused': '%s 已暂停'
+'%s fails with errors': '%s 调用失败'
+'%s fails with %s': '%s 调用失败：%s'
+'%d of %d in use': '%[2]d 个通道中 %[1]d 个可用'
+'%d accepted, %d delivered, %d failed, %d unknown': '受理 %d 条，送达 %d 条，失败 %d 条，结果未知 %d 条'
+'; the journal is incomplete': '；记录不完整'
+'; the journal is %.1f s behind': '；记录滞后 %.1f 秒'
+'; %s': '；%s'
+
+# smppctl bill.
+'the bill can still change: the month has not ended': '本月尚未结束，账单仍可能变化'
+'the bill can still change: 1 message has not ended': '还有 1 条短信未完成，账单仍可能变化'
+'the bill can still change: %d messages have not ended': '还有 %d 条短信未完成，账单仍可能变化'
+'these messages have no price: set "cost" for the classes in the policy': '这些短信没有单价：请在策略中为各类别设置 cost'
