@@ -35,6 +35,7 @@ func TestAccountsAndTemplatesChangeWithoutAFile(t *testing.T) {
 	expect("", "account set crm rate=80", `^Nothing to change`)
 	expect("", "account set crm rate=80/s --lang zh", `ERROR 速率（条/秒）：请输入不带单位的数字`)
 	expect("", "account set crm rate=1 rate=2", `ERROR Write each setting`)
+	expect("", "account set crm message_id=dec10 --dry-run --lang zh", `警告：账号 crm `)
 
 	n.run("pause account crm") // The client stays bound while it waits for its receipt.
 	client := n.command("send --account crm --phone 13800138000 --text hello --wait 5m --addr " + n.addrs["SMPP"])

@@ -6,6 +6,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/internal/wording"
 )
 
 func TestControlCharactersArePrintedAsText(t *testing.T) {
@@ -46,5 +48,15 @@ func TestTableStaysAligned(t *testing.T) {
 	want := "NAME      1\n速通银行  1\nＡ，      1\ne\u0301         1\na\\u0009b  1\na\\u000ab  1\na long heading\na    b\n"
 	if err := table.Flush(); err != nil || out.String() != want {
 		t.Errorf("error = %v, table:\n%swant table:\n%s", err, out.String(), want)
+	}
+}
+
+func TestTableTranslatesOnlyTheFormat(t *testing.T) {
+	var out strings.Builder
+	table := newTable(&out)
+	table.words = wording.Languages()["zh"]
+	table.rowf("paused\t%s", "wrong password")
+	if err := table.Flush(); err != nil || out.String() != "已暂停  wrong password\n" {
+		t.Errorf("error = %v, table = %q, want a Chinese heading and the argument unchanged", err, out.String())
 	}
 }

@@ -70,6 +70,7 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 	if _, err := wording.For(languageOf(cmd)); err != nil {
 		return err
 	}
+	f.node.Language = languageOf(cmd) // for the warnings
 	return f.changeInForce(cmd, &file.Content)
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"smppbridge/bridge/billing"
 	"smppbridge/configs"
 )
 
@@ -101,19 +102,31 @@ func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 }
 
 // Sprintf is like fmt.Sprintf, but looks up the format in phrases/*.yaml. An argument that is an
-// error is translated too. All other arguments stay as they are, so names and typed words are safe.
+// error or a [billing.Usage] is translated too. All other arguments stay as they are, so names and
+// typed words are safe.
 func (l *Language) Sprintf(format string, args ...any) string {
 	if l.Code != English {
 		format = cmp.Or(chinesePhrases()[format], format)
 	}
 	translated := make([]any, len(args))
 	for i, arg := range args {
-		translated[i] = arg
-		if inner, ok := arg.(error); ok {
-			translated[i] = errors.New(l.Explain(inner))
+		switch arg := arg.(type) {
+		case error:
+			translated[i] = errors.New(l.Explain(arg))
+		case billing.Usage:
+			translated[i] = l.spending(arg)
+		default:
+			translated[i] = arg
 		}
 	}
 	return fmt.Errorf(format, translated...).Error() // Only Errorf knows %w.
+}
+
+func (l *Language) spending(u billing.Usage) string {
+	if u.Budget == 0 {
+		return u.Spent.String()
+	}
+	return l.Text("limit.spent_of", u.Spent, u.Budget)
 }
 
 func (l *Language) explainFaults(faults configs.Faults) string {

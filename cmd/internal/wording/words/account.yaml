@@ -38,6 +38,7 @@ fault.fallback.otp: ["the texts look like one-time codes. Give them a template o
 fault.fallback.promotion: ["the texts look like advertisements. Give them a template of their own, so that opt-outs and sending hours apply.", "内容像是推广短信。请为其单独申请模板，以便遵守退订和发送时段。"]
 fault.webhook: ["Webhook failed", "Webhook 调用失败"]
 
+limit.spent_of: ["{1} of {2}", "{1} / {2}"]
 limit.short.rate: ["rate", "速率"]
 limit.short.daily_quota: ["daily_quota", "每日配额"]
 limit.short.window: ["window", "未完成短信"]
