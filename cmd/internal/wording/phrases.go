@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"smppbridge/bridge/billing"
 	"smppbridge/configs"
 )
 
@@ -41,6 +42,8 @@ func (l *Language) explain(err error) (text string, known bool) {
 		return l.explainFaults(e), true
 	case phrased:
 		return l.explainPhrase(e)
+	case interface{ RefusalReason() string }:
+		return l.Word("refusal."+e.RefusalReason(), e.RefusalReason()), true
 	case headed:
 		return l.Text("api_status.original", l.Text(e.key), err.Error()), true
 	}
@@ -99,19 +102,31 @@ func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 }
 
 // Sprintf is like fmt.Sprintf, but looks up the format in phrases/*.yaml. An argument that is an
-// error is translated too. All other arguments stay as they are, so names and typed words are safe.
+// error or a [billing.Usage] is translated too. All other arguments stay as they are, so names and
+// typed words are safe.
 func (l *Language) Sprintf(format string, args ...any) string {
 	if l.Code != English {
 		format = cmp.Or(chinesePhrases()[format], format)
 	}
 	translated := make([]any, len(args))
 	for i, arg := range args {
-		translated[i] = arg
-		if inner, ok := arg.(error); ok {
-			translated[i] = errors.New(l.Explain(inner))
+		switch arg := arg.(type) {
+		case error:
+			translated[i] = errors.New(l.Explain(arg))
+		case billing.Usage:
+			translated[i] = l.spending(arg)
+		default:
+			translated[i] = arg
 		}
 	}
 	return fmt.Errorf(format, translated...).Error() // Only Errorf knows %w.
+}
+
+func (l *Language) spending(u billing.Usage) string {
+	if u.Budget == 0 {
+		return u.Spent.String()
+	}
+	return l.Text("limit.spent_of", u.Spent, u.Budget)
 }
 
 func (l *Language) explainFaults(faults configs.Faults) string {
