@@ -6,14 +6,13 @@ import (
 	"smppbridge/bridge/dispatch"
 	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/cmd/smppbridged/internal/policychange"
-	"smppbridge/cmd/smppbridged/internal/problems"
 )
 
 func newFitnessMonitor(n *node) *fitness.Monitor {
 	return fitness.New(fitness.Options{
 		Config: &n.opts.Node, CallbackSecret: n.opts.CallbackSecret, Credentials: n.opts.Credentials,
 		API: n.sender, Cluster: n.cluster, Policy: n.policyInUse.Load, MayLead: n.mayLead,
-		Log: n.log, Registerer: n.registry, DependsOnMachine: problems.DependsOnMachine,
+		Log: n.log, Registerer: n.registry,
 		Routes: func() []dispatch.RouteStatus {
 			routes, _ := n.bridge.Routes()
 			return routes

@@ -40,7 +40,7 @@ var advice = map[string]string{
 	CertificateName: "The certificate is for another name. Check the route's endpoint, /etc/hosts and DNS. A gateway needs a certificate for the name in endpoint.",
 	CertificateTime: "The certificate has expired or is not valid yet. Check the node's clock, and the certificate of a gateway or firewall on the way.",
 	NoAnswer:        "Requests get no answer. The provider may be slow or down, or a firewall or proxy cuts connections. Check both, and the route's timeout.",
-	ForeignAnswer:   "The answers are not the API's. A proxy, web filter or gateway answers instead: read its log, and have the endpoint allowed.",
+	ForeignAnswer:   "The answers are empty or not the API's. The provider may have an outage: check its status. Or a proxy, web filter or gateway answers instead: read its log, and have the endpoint allowed.",
 	Signature:       "The API refuses the request's signature. Either the key's secret is wrong, or a gateway changes the request. A gateway must pass the Host header, the path and the query unchanged.",
 }
 

@@ -10,6 +10,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/refusal"
+	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -215,6 +216,26 @@ func (l *Language) nextStep(a advice, account string) string {
 		return ""
 	}
 	return l.Text("staff.label", l.Text("staff."+a.staff, account))
+}
+
+// messageStep is like nextStep, but names the cause and the cure of a known account error. Several
+// causes share one error code of a receipt.
+func (l *Language) messageStep(a advice, m journal.Record) string {
+	e, known := accounterror.Of(lastCode(m))
+	if !known || a.staff != "cloud_account" {
+		return l.nextStep(a, m.Account)
+	}
+	return l.Text("staff.label", l.Text("staff.account_error", l.Text(e.Cause.Clause), l.Text(e.Cause.Step)))
+}
+
+// lastCode returns the provider's code for the last call of a message, or "".
+func lastCode(m journal.Record) string {
+	for _, e := range slices.Backward(m.Steps) {
+		if e.Step == store.StepAnswer.String() {
+			return e.Code
+		}
+	}
+	return m.Code
 }
 
 func (l *Language) customerAdvice(a advice) string { return l.Word("customer.advice."+a.customer, "") }

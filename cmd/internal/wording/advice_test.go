@@ -71,6 +71,32 @@ func TestNumberOfWrongLengthIsNotBlamedOnItsCountry(t *testing.T) {
 	}
 }
 
+func TestNextStepNamesTheAccountError(t *testing.T) {
+	answers := func(codes ...string) (steps []journal.Event) {
+		for _, code := range codes {
+			steps = append(steps, journal.Event{Step: "answer", Code: code}, journal.Event{Step: "change"})
+		}
+		return steps
+	}
+	for _, c := range []struct {
+		name string
+		m    journal.Record
+		live adminapi.Message
+		want string
+	}{
+		{"limited key", journal.Record{Steps: answers("InvalidAccessKeyId")}, adminapi.Message{}, "network policy"},
+		{"the last answer counts", journal.Record{Steps: answers("InvalidAccessKeyId", "SignatureDoesNotMatch")}, adminapi.Message{}, "Host header"},
+		{"no steps", journal.Record{Code: "InvalidAccessKeyId.NotFound"}, adminapi.Message{}, "Put a valid key"},
+		{"another provider", journal.Record{Steps: answers("AuthFailure")}, adminapi.Message{}, "must fix the cloud account"},
+		{"the cause has ended", journal.Record{Steps: answers("InvalidAccessKeyId")}, adminapi.Message{CauseEnded: true}, "seems to be over"},
+	} {
+		c.m.State, c.m.Err = journal.StateFailed, "060"
+		if got := wordingFor(t, "en").Summarize(c.m, c.live, time.Now()).NextStep; !strings.Contains(got, c.want) {
+			t.Errorf("%s: next step = %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
 func TestAdviceMatchesTheMessage(t *testing.T) {
 	for _, c := range []struct {
 		progress        string

@@ -26,7 +26,7 @@ type Summary struct {
 func (l *Language) Summarize(m journal.Record, live adminapi.Message, now time.Time) Summary {
 	accepted := FormatTime(m.AcceptedAt, "01-02 15:04")
 	advice := adviceForMessage(m, live, now)
-	s := Summary{Heading: l.Text("message."+m.State, l.failureClause(m)), NextStep: l.nextStep(advice, m.Account)}
+	s := Summary{Heading: l.Text("message."+m.State, l.failureClause(m)), NextStep: l.messageStep(advice, m)}
 	s.Customer = strings.TrimSpace(l.Text("customer."+m.State, accepted, l.customerAdvice(advice)))
 	// This message repeats a one-time code. The first SMS may have arrived, so a failure text
 	// would mislead the customer.
@@ -69,7 +69,7 @@ func (l *Language) Summarize(m journal.Record, live adminapi.Message, now time.T
 		s.Details = append(s.Details, l.Text("message.receipt_waits", m.Account))
 	}
 	if ref.IsTest(cmp.Or(m.ClientRef, live.ClientRef)) {
-		s.NextStep, s.Customer = l.nextStep(advice.forTest(), m.Account), ""
+		s.NextStep, s.Customer = l.messageStep(advice.forTest(), m), ""
 	}
 	return s
 }

@@ -15,6 +15,7 @@ staff.no_template: ["If the text used to work, check smppctl policy history. Oth
 staff.content: ["The application's team must correct the text or its variables. Resending the same text does not help.", "需由业务系统修正内容或变量，原样重发无效。"]
 staff.approval: ["An operator must check the template and the signature, in the policy and at the provider.", "需由操作员在策略中和服务商处检查模板和签名。"]
 staff.cloud_account: ["An operator must fix the cloud account, such as its balance, or the node's access to it. See smppctl routes.", "需由操作员处理云账号（如充值）或节点访问云账号的问题，参见 smppctl routes。"]
+staff.account_error: ["An operator must act: {1}. {2}", "需由操作员处理：{1}。{2}"]
 staff.quota: ["Wait until the limit resets, or ask an operator to raise it. See smppctl accounts.", "请等待限额重置，或请操作员提高限额，参见 smppctl accounts。"]
 staff.paused: ["Ask an operator when the pause ends. See smppctl pauses.", "请向操作员确认何时恢复，参见 smppctl pauses。"]
 staff.account_removed: ["Ask an operator why the account was removed. See smppctl policy history.", "请向操作员确认账号为何被删除，参见 smppctl policy history。"]

@@ -43,7 +43,7 @@ err.055: ["The credentials lack the permission to send", "密钥没有发送权�
 err.057: ["The Alibaba Cloud account has not activated the SMS service", "未开通短信服务"]
 err.058: ["The message breaks the rules for test signatures and test templates", "不符合测试签名和测试模板的规则"]
 err.059: ["The provider rejects the IP address of the node", "服务商拒绝了节点的 IP 地址"]
-err.060: ["The credentials for the provider are missing, wrong or expired", "密钥缺失、错误或已过期"]
+err.060: ["The credentials for the provider are missing, wrong, expired or limited to other addresses", "密钥缺失、错误、已过期或限制了来源地址"]
 err.061: ["The clock of the node is wrong", "节点时钟不准"]
 err.062: ["Alibaba Cloud saw the nonce of the call twice", "调用的随机数重复"]
 err.090: ["The number is mistyped, or the template or account cannot send to its country", "号码有误，或模板或账号不能发往该国家或地区"]

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/configs"
 )
 
@@ -37,10 +37,6 @@ const (
 )
 
 var faults = []result{keyRefused, keyMissing, noSignature}
-
-// refusal matches the codes with which the API refuses every call with a key.
-var refusal = regexp.MustCompile(`^(InvalidAccessKeyId|SignatureDoesNotMatch|(Invalid|Missing)SecurityToken|` +
-	`isv\.(DENY_IP_RANGE|ACCOUNT_NOT_EXISTS|PRODUCT_UN_?SUBSCRI))`)
 
 // A probe holds everything that the result of a try depends on.
 type probe struct {
@@ -137,8 +133,9 @@ func (m *Monitor) try(ctx context.Context, p probe) (result, error) {
 
 func judge(wanted []string, listed []provider.CatalogSignature, err error) result {
 	usable := func(s provider.CatalogSignature) bool { return s.State.Passed() && slices.Contains(wanted, s.Name) }
+	refusal, _ := accounterror.Of(aliyun.ErrorCode(err))
 	switch {
-	case refusal.MatchString(aliyun.ErrorCode(err)):
+	case refusal.RefusesKey:
 		return keyRefused
 	case errors.Is(err, provider.ErrCatalogDenied): // The API knows the key, and sending needs no list.
 		return works

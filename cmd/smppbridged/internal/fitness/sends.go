@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/state"
+	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/configs"
 )
 
@@ -70,13 +71,14 @@ func (m *Monitor) noteAccepted(route string) {
 // suspect returns the fault of this node that could explain a route's stuck messages, or unknown.
 func (m *Monitor) suspect(r dispatch.RouteStatus, previousLook time.Time) result {
 	c := r.Calls
+	refusal, _ := accounterror.Of(c.Code)
 	switch {
 	case !c.Stuck || !m.canTry(r.Name):
 		return unknown
 	case c.Outage && time.Since(c.FirstFailure) >= failsFor:
 		return apiUnreachable
 	// Only a send can repeat a refusal. An old one may be over for all members.
-	case c.Outage || !m.DependsOnMachine(c.Code) || c.LastFailure.Before(previousLook):
+	case c.Outage || !refusal.Cause.DependsOnMachine || c.LastFailure.Before(previousLook):
 		return unknown
 	}
 	// During a search, the retries are already far apart.

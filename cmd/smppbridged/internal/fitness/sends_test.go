@@ -11,7 +11,6 @@ import (
 	"smppbridge/bridge/dispatch"
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
-	"smppbridge/cmd/smppbridged/internal/problems"
 	"smppbridge/configs"
 )
 
@@ -35,7 +34,7 @@ func newTrio(t *testing.T) *trio {
 		key := &keyFile{"own", "right"}
 		sim, api := newAPI(t, key)
 		m := newMonitor(key, api, newPolicy())
-		m.Cluster, m.DependsOnMachine = r.cluster.Node(i), problems.DependsOnMachine
+		m.Cluster = r.cluster.Node(i)
 		m.MayLead = func() bool { return true }
 		m.Ask = func(ctx context.Context, member string, req Request) (*Report, error) {
 			return r.monitors[member[1]-'1'].Answer(ctx, req), nil

@@ -1,17 +1,13 @@
 package problems
 
 import (
-	"slices"
+	"cmp"
 	"strings"
 	"time"
 
+	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
-)
-
-const (
-	signatureEN = "the credentials are wrong, or a gateway changes the request, such as its Host header"
-	signatureZH = "密钥错误，或网关改动了请求（如 Host 头）"
 )
 
 // connectionCauses are variants of the rule RouteFails for a route that cannot connect. The last
@@ -32,39 +28,31 @@ var connectionCauses = func() (list []*rule) {
 
 // accountCauses are variants of the rule RouteStopped that name the cause. If several variants
 // of a rule match, the first one in metricRules describes the problem.
-var accountCauses = []*rule{
-	accountCause("aliyun", "balance", `isv\.AMOUNT_NOT_ENOUGH`, "the balance is too low", "余额不足"),
-	accountCause("tencent", "balance", `FailedOperation\.InsufficientBalanceInSmsPackage`, "the balance is too low", "余额不足"),
-	accountCause("aliyun", "balance", `isv\.OUT_OF_SERVICE`, "the service is suspended, so check the balance", "业务停机，请检查余额"),
-	ofMachine(accountCause("aliyun", "key", `InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials`,
-		"the credentials are missing, wrong or expired", "密钥缺失、错误或已过期")),
-	ofMachine(accountCause("aliyun", "key", `SignatureDoesNotMatch|IncompleteSignature`, signatureEN, signatureZH)),
-	accountCause("tencent", "key", `AuthFailure`, signatureEN, signatureZH),
-	ofMachine(accountCause("aliyun", "permission", `isp\.RAM_PERMISSION_DENY|NoPermission.*|Forbidden.*`, "the credentials lack a permission", "密钥缺少权限")),
-	ofMachine(accountCause("aliyun", "address", `isv\.DENY_IP_RANGE`, "the node's IP address is not allowed", "节点的 IP 地址被禁止")),
-	accountCause("aliyun", "limit", `isv\.(DAY|MONTH)_LIMIT_CONTROL`, "the daily or monthly limit is reached", "已达到日或月发送限额"),
-	ofMachine(accountCause("aliyun", "clock", `InvalidTimeStamp.*`, "the node's clock is wrong", "节点时钟不准")),
-	accountRefusal("aliyun", "", "", with("code", accountErrors), "", ""),
-	accountRefusal("tencent", "tencent", "", with("class", "account"), "", ""),
+var accountCauses = func() (list []*rule) {
+	for _, cause := range accounterror.Causes() {
+		codes := accounterror.Labels(cause)
+		list = append(list, accountCause("aliyun", cmp.Or(releasedVariants[cause], codes), codes, cause))
+	}
+	const noPackage = `FailedOperation\.InsufficientBalanceInSmsPackage`
+	return append(list,
+		accountCause("tencent", noPackage, noPackage, accounterror.NoBalance),
+		accountCause("tencent", "AuthFailure", "AuthFailure", accounterror.Signature),
+		accountRefusal("aliyun", "", "", with("code", accounterror.Labels(accounterror.Causes()...)), "", ""),
+		accountRefusal("tencent", "tencent", "", with("class", "account"), "", ""))
+}()
+
+// releasedVariants has the names by which members of cluster version 6 exchange the readings for a
+// cause, where these differ from its codes. They are only names, and select nothing.
+var releasedVariants = map[accounterror.Cause]string{
+	accounterror.BadKey:     `InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials`,
+	accounterror.Permission: `isp\.RAM_PERMISSION_DENY|NoPermission.*`,
+	accounterror.Limit:      `isv\.(DAY|MONTH)_LIMIT_CONTROL`,
 }
 
-func ofMachine(r *rule) *rule {
-	r.ofMachine = true
-	return r
-}
-
-// DependsOnMachine reports whether Alibaba Cloud may refuse only some members with a code. Each
-// machine has its own key, address and clock, and a RAM policy can list addresses.
-func DependsOnMachine(code string) bool {
-	family, _, _ := strings.Cut(code, ".")
-	return slices.ContainsFunc(accountCauses, func(r *rule) bool {
-		codes := r.value.filters[0].pattern
-		return r.ofMachine && (codes.MatchString(code) || codes.MatchString(family))
-	})
-}
-
-func accountCause(provider, next, codes, en, zh string) *rule {
-	return accountRefusal(provider, codes, "RouteStopped."+next, with("code", codes), ": "+en, "："+zh)
+func accountCause(provider, variant, codes string, cause accounterror.Cause) *rule {
+	words := wording.Languages()
+	en, zh := words[wording.English].Text(cause.Clause), words["zh"].Text(cause.Clause)
+	return accountRefusal(provider, variant, strings.TrimPrefix(cause.Step, "next."), with("code", codes), ": "+en, "："+zh)
 }
 
 // accountRefusal returns a variant of the rule RouteStopped. The texts end its descriptions.

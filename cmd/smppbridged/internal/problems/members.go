@@ -8,7 +8,7 @@ import (
 
 // memberRules name the mistakes in one member's setup. Package fitness measures them.
 var memberRules = []*rule{
-	memberUnfit("key_refused", "Alibaba Cloud refuses the AccessKey of node {object}", "阿里云拒绝了节点 {object} 的 AccessKey"),
+	memberCannotSend("key_refused", "Alibaba Cloud refuses the AccessKey of node {object}", "阿里云拒绝了节点 {object} 的 AccessKey"),
 	memberUnfit("key_missing", "Node {object} cannot load its AccessKey", "节点 {object} 无法获取 AccessKey"),
 	memberUnfit("no_signature", "The AccessKey of node {object} belongs to a cloud account that has none of the policy's signatures",
 		"节点 {object} 的 AccessKey 所属的云账号没有策略中的任何签名"),

@@ -202,6 +202,33 @@ func TestEmptyBalanceRecovers(t *testing.T) {
 	})
 }
 
+func TestStoppedRouteNamesCauseAndCure(t *testing.T) {
+	for _, c := range []struct{ metric, code, cause, cure string }{
+		{"aliyun", "InvalidAccessKeyId", "limited to other addresses, or is not valid", "network policy"},
+		{"aliyun", "InvalidAccessKeyId.NotFound", "missing, wrong or expired", "Put a valid key"},
+		{"aliyun", "isv.PRODUCT_UN_SUBSCRIPT", "not opened", "Open the SMS service"},
+		{"tencent", "AuthFailure", "the credentials are wrong", "Put a valid key"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newNetwork(t)
+			w.set(fmt.Sprintf("b %s_calls_total 6 route=r code=%s", c.metric, c.code))
+			if p := w.expect("RouteStopped:r").Problems[0]; !strings.Contains(p.English, c.cause) || !strings.Contains(p.NextEnglish, c.cure) {
+				t.Errorf("%s: problem = %+v, want %q and %q", c.code, p, c.cause, c.cure)
+			}
+		})
+	}
+}
+
+func TestRefusedKeyOfAMemberMayBeValid(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newNetwork(t)
+		w.set("b member_unfit 1 reason=key_refused")
+		if p := w.expect("MemberUnfit:b").Problems[0]; !strings.Contains(p.NextEnglish, "network policy") {
+			t.Errorf("next step = %q, want the key's network policy", p.NextEnglish)
+		}
+	})
+}
+
 func TestOneRefusedMessageIsOnlyAWarning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newNetwork(t)

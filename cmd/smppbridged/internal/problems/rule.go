@@ -35,8 +35,6 @@ type rule struct {
 	partly *rule
 	// explained is true if even such a warning of the rule "cause" explains this problem.
 	explained bool
-	// ofMachine is true if the provider may refuse only some members for this cause.
-	ofMachine bool
 
 	// The base is optional. For example, shareAbove compares value/base with the limit.
 	value, base measure
@@ -45,7 +43,7 @@ type rule struct {
 	atLeast     float64 // minimum cluster-wide value for the rule to fire
 
 	en, zh string // English and Chinese descriptions, with placeholders such as {object}
-	next   string // key of the next step in words/next_steps.yaml, if it is not the name
+	next   string // key of the next step, without "next.", if it is not the name
 }
 
 // A measure selects time series of a metric. The series are summed per object, for example per

@@ -7,12 +7,6 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// accountErrors matches the API error codes that affect a whole Alibaba Cloud account.
-const accountErrors = `isv\.AMOUNT_NOT_ENOUGH|isv\.OUT_OF_SERVICE|isv\.PRODUCT_UN_SUBSCRIPT|isv\.PRODUCT_UNSUBSCRIBE|` +
-	`isv\.ACCOUNT_.*|isv\.SECURITY_FROZEN_ACCOUNT|isv\.DENY_IP_RANGE|isv\.(DAY|MONTH)_LIMIT_CONTROL|` +
-	`isp\.RAM_PERMISSION_DENY|SignatureDoesNotMatch|InvalidAccessKeyId.*|Forbidden.*|NoPermission.*|` +
-	`InvalidTimeStamp.*|IncompleteSignature|InvalidSecurityToken|InvalidVersion|InvalidAction\.NotFound|no_credentials`
-
 // These alert rules do not use metrics. The code in state.go evaluates them.
 var (
 	nodeDown = &rule{

@@ -100,7 +100,8 @@ func compareWithAlert(t *testing.T, r *rule, a alert) {
 			parts = append(parts, fmt.Sprintf("[%.0fm]", m.window.Minutes()))
 		}
 		for _, f := range m.filters {
-			if strings.HasPrefix(r.next, "RouteStopped.") || slices.Contains(connectionCauses, r) || r.separate { // These rules select only some of the alert's codes.
+			selectsSome := slices.Contains(connectionCauses, r) || r.separate
+			if selectsSome || r.name == "RouteStopped" && f.label == "code" { // Package accounterror compares these codes.
 				continue
 			}
 			parts = append(parts, f.label, fmt.Sprintf("%q", strings.TrimSuffix(strings.TrimPrefix(f.pattern.String(), "^(?:"), ")$")))
@@ -122,16 +123,13 @@ func TestTemplateWithdrawnNamesTheListCommand(t *testing.T) {
 	}
 }
 
-func TestCausesThatDependOnTheMachine(t *testing.T) {
-	for want, codes := range map[bool]string{
-		true: `isp.RAM_PERMISSION_DENY Forbidden NoPermission isv.DENY_IP_RANGE InvalidAccessKeyId.Inactive
-			InvalidSecurityToken.Expired no_credentials SignatureDoesNotMatch InvalidTimeStamp.Expired`,
-		false: `isv.AMOUNT_NOT_ENOUGH isv.OUT_OF_SERVICE isv.DAY_LIMIT_CONTROL isv.ACCOUNT_ABNORMAL InvalidVersion isp.SYSTEM_ERROR too_late`,
-	} {
-		for code := range strings.FieldsSeq(codes) {
-			if got := DependsOnMachine(code); got != want {
-				t.Errorf("DependsOnMachine(%s) = %t, want %t", code, got, want)
-			}
+// During an upgrade, a member names the cause only if the leader's rule has the same id.
+func TestAccountCausesKeepTheirReleasedIDs(t *testing.T) {
+	for variant := range strings.FieldsSeq(`isv\.AMOUNT_NOT_ENOUGH isv\.OUT_OF_SERVICE InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials
+		SignatureDoesNotMatch|IncompleteSignature isp\.RAM_PERMISSION_DENY|NoPermission.* isv\.DENY_IP_RANGE isv\.(DAY|MONTH)_LIMIT_CONTROL
+		InvalidTimeStamp.* FailedOperation\.InsufficientBalanceInSmsPackage AuthFailure tencent`) {
+		if !slices.ContainsFunc(accountCauses, func(r *rule) bool { return r.variant == variant }) {
+			t.Errorf("no rule has the variant %s", variant)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"crypto/rand"
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -190,7 +191,7 @@ func (r *run) last() call {
 // refutes: a wrong key would otherwise refute every assumption.
 func (r *run) judgeFailure(name string, err error) {
 	result := Result{Assumption: name, Verdict: NotTried, Why: "failed", Detail: doctor.Describe(err), Cure: doctor.Cure(err)}
-	aboutQuery := result.Cure == "" || result.Cure == "cure.denied" || result.Cure == "cure.refused" || result.Cure == "cure.odd_answer"
+	aboutQuery := slices.Contains([]string{"", "cure.denied", "cure.refused", "cure.other_api", "cure.odd_answer"}, result.Cure)
 	if r.last().lasting() && (aboutQuery || r.holds(maySend)) {
 		result.Verdict = Refuted
 	}

@@ -8,33 +8,13 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider/httpcall"
+	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 )
 
-// cures maps the beginnings of Alibaba Cloud's codes to keys in words/doctor.yaml. The first match
-// counts.
-var cures = [...]struct{ prefix, key string }{
-	{"InvalidAccessKeyId.AccessPolicyDenied", "cure.other_address"},
-	{"InvalidAccessKeyId.NotFound", "cure.wrong_id"},
-	{"InvalidAccessKeyId.Inactive", "cure.wrong_id"},
-	{"InvalidAccessKeyId.", "cure.refused"},
-	{"InvalidAccessKeyId", "cure.wrong_id"},
-	{"SignatureDoesNotMatch", "cure.wrong_secret"},
-	{"InvalidTimeStamp", "cure.wrong_clock"},
-	{"isv.DENY_IP_RANGE", "cure.other_region"},
-	{"isv.PRODUCT_UN", "cure.not_opened"},
-	{"isv.ACCOUNT_NOT_EXISTS", "cure.not_opened"},
-	{"isv.AMOUNT_NOT_ENOUGH", "cure.no_balance"},
-	{"isv.OUT_OF_SERVICE", "cure.no_balance"},
-	{"isp.RAM_PERMISSION_DENY", "cure.denied"},
-	{"NoPermission", "cure.denied"},
-	{"Forbidden", "cure.denied"},
-	{"Throttling", "cure.later"},
-	{"isp.SYSTEM_ERROR", "cure.later"},
-	{"InternalError", "cure.later"},
-	{"ServiceUnavailable", "cure.later"},
-}
+// passing lists the beginnings of the codes of errors that end by themselves.
+var passing = [...]string{"Throttling", "isp.SYSTEM_ERROR", "InternalError", "ServiceUnavailable"}
 
 // Cure returns the key of the advice for a failed query. It returns "" if no answer came. Only
 // then may the network be at fault.
@@ -51,9 +31,12 @@ func Cure(err error) string {
 
 // CureOfCode is like Cure, for a code of the API.
 func CureOfCode(code string) string {
-	for _, c := range cures {
-		if strings.HasPrefix(code, c.prefix) {
-			return c.key
+	if e, ok := accounterror.Of(code); ok {
+		return e.Cure
+	}
+	for _, prefix := range passing {
+		if strings.HasPrefix(code, prefix) {
+			return "cure.later"
 		}
 	}
 	return "cure.refused"

@@ -261,12 +261,10 @@ func (p *probe) reportQuery(action string, err error) {
 	case err == nil:
 		p.ok("keys", "%s: the API accepts credentials.%s", p.Name, p.Credentials)
 		return
-	case cure == "cure.wrong_id":
-		advice = "Correct the AccessKey ID of credentials." + p.Credentials + ", or enable the key in the RAM console."
-	case code == "SignatureDoesNotMatch":
-		advice = "Correct the AccessKey secret of credentials." + p.Credentials + ". If it is right, a gateway changes the request: it must keep the Host header."
+	case cure == "cure.wrong_id" || cure == "cure.wrong_secret":
+		advice = p.text(cure+".query", p.Credentials)
 	case IsDenied(err):
-		advice = "Grant dysms:" + action + " in the RAM console. The node needs it when an answer or a report is lost."
+		advice = p.text("cure.denied.query", action)
 	case strings.HasPrefix(code, "Throttling"):
 		result, advice = Warn, "Run this command again later."
 	case cure != "":
@@ -279,6 +277,5 @@ func (p *probe) reportQuery(action string, err error) {
 
 // IsDenied reports whether a query failed because the AccessKey lacks a permission.
 func IsDenied(err error) bool {
-	code := aliyun.ErrorCode(err)
-	return code == "isp.RAM_PERMISSION_DENY" || code == "NoPermission" || strings.HasPrefix(code, "Forbidden")
+	return CureOfCode(aliyun.ErrorCode(err)) == "cure.denied"
 }

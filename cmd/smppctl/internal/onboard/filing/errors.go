@@ -3,11 +3,11 @@ package filing
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/accounterror"
 )
 
 const codeQuota = "isv.TEMPLATE_COUNT_OVER_LIMIT"
@@ -23,9 +23,9 @@ func uncertain(err error) bool {
 // submission fail too.
 func concernsEntry(err error) bool {
 	code := aliyun.ErrorCode(err)
-	ofAccount := []string{codeQuota, "isv.INTERFACE_OFFLINE", "isv.OUT_OF_SERVICE", "isv.AMOUNT_NOT_ENOUGH", "isv.DENY_IP_RANGE",
-		"isv.ACCOUNT_NOT_EXISTS", "isv.ACCOUNT_ABNORMAL", "isv.PRODUCT_UN_SUBSCRIPT", "isv.PRODUCT_UNSUBSCRIBE"}
-	return (strings.HasPrefix(code, "isv.") || strings.HasPrefix(code, "template_")) && !uncertain(err) && !slices.Contains(ofAccount, code)
+	_, ofAccount := accounterror.Of(code)
+	concernsAll := ofAccount || code == codeQuota || code == "isv.INTERFACE_OFFLINE"
+	return (strings.HasPrefix(code, "isv.") || strings.HasPrefix(code, "template_")) && !uncertain(err) && !concernsAll
 }
 
 // explain extends an error with the API's message and with advice for the user.
