@@ -222,7 +222,9 @@ func (l *Language) nextStep(a advice, account string) string {
 // causes share one error code of a receipt.
 func (l *Language) messageStep(a advice, m journal.Record) string {
 	e, known := accounterror.Of(lastCode(m))
-	if !known || a.staff != "cloud_account" {
+	// The error code of a wrong endpoint also has other causes, so its wait looks temporary.
+	blamesRoute := a.staff == "cloud_account" || a.staff == "temporary"
+	if !known || !blamesRoute {
 		return l.nextStep(a, m.Account)
 	}
 	return l.Text("staff.label", l.Text("staff.account_error", l.Text(e.Cause.Clause), l.Text(e.Cause.Step)))

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -78,6 +79,7 @@ func TestNextStepNamesTheAccountError(t *testing.T) {
 		}
 		return steps
 	}
+	retried := adminapi.Message{Where: bridge.Where{Err: "036", Waits: &[]bridge.Wait{{Reason: "retry"}}}}
 	for _, c := range []struct {
 		name string
 		m    journal.Record
@@ -88,9 +90,10 @@ func TestNextStepNamesTheAccountError(t *testing.T) {
 		{"the last answer counts", journal.Record{Steps: answers("InvalidAccessKeyId", "SignatureDoesNotMatch")}, adminapi.Message{}, "Host header"},
 		{"no steps", journal.Record{Code: "InvalidAccessKeyId.NotFound"}, adminapi.Message{}, "Put a valid key"},
 		{"another provider", journal.Record{Steps: answers("AuthFailure")}, adminapi.Message{}, "must fix the cloud account"},
+		{"wrong endpoint", journal.Record{State: journal.StateWaiting, Steps: answers("InvalidVersion")}, retried, "route's endpoint"},
 		{"the cause has ended", journal.Record{Steps: answers("InvalidAccessKeyId")}, adminapi.Message{CauseEnded: true}, "seems to be over"},
 	} {
-		c.m.State, c.m.Err = journal.StateFailed, "060"
+		c.m.State, c.m.Err = cmp.Or(c.m.State, journal.StateFailed), cmp.Or(c.live.Err, "060")
 		if got := wordingFor(t, "en").Summarize(c.m, c.live, time.Now()).NextStep; !strings.Contains(got, c.want) {
 			t.Errorf("%s: next step = %q, want %q", c.name, got, c.want)
 		}

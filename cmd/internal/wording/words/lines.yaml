@@ -221,8 +221,5 @@ line.doctor.check_endpoint_in_policy: ["Check the endpoint in the policy, the fi
 line.doctor.check_route_and: ["Check the route, and the environment variable HTTPS_PROXY.", "请检查通道和环境变量 HTTPS_PROXY。"]
 line.doctor.check_role_of: ["Check the role of credentials.{1} and its trust policy in the RAM console.", "请在 RAM 控制台检查 credentials.{1} 的角色及其信任策略。"]
 line.doctor.api_accepts_credentials: ["{1}: the API accepts credentials.{2}", "{1}：credentials.{2} 已通过 API 验证"]
-line.doctor.correct_accesskey_id: ["Correct the AccessKey ID of credentials.{1}, or enable the key in the RAM console.", "请修正 credentials.{1} 的 AccessKey ID，或在 RAM 控制台启用该密钥。"]
-line.doctor.correct_accesskey_secret: ["Correct the AccessKey secret of credentials.{1}. If it is right, a gateway changes the request: it must keep the Host header.", "请修正 credentials.{1} 的 AccessKey Secret。如果无误，则是中间网关改动了请求，请让它保留 Host 头。"]
-line.doctor.grant_dysms_in: ["Grant dysms:{1} in the RAM console. The node needs it when an answer or a report is lost.", "请在 RAM 控制台授予 dysms:{1}。应答或状态报告丢失时，节点需要该权限。"]
 line.doctor.run_this_command_again_later: ["Run this command again later.", "请稍后再次运行本命令。"]
 line.doctor.run_this_command_again_if: ["Run this command again. If the error stays, check the endpoint, and the account in Alibaba Cloud's SMS console.", "请再次运行本命令。如果仍然出错，请检查服务地址，并在阿里云短信控制台检查账号。"]
