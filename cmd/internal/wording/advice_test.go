@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -67,6 +68,34 @@ func TestNumberOfWrongLengthIsNotBlamedOnItsCountry(t *testing.T) {
 		note := wordingFor(t, code).RefusalNote(r, "")
 		if !strings.Contains(note, words[0]) || !strings.Contains(note, r.Phone) || strings.Contains(note, words[1]) {
 			t.Errorf("note = %q; want the masked number and %q, but not %q", note, words[0], words[1])
+		}
+	}
+}
+
+func TestNextStepNamesTheAccountError(t *testing.T) {
+	answers := func(codes ...string) (steps []journal.Event) {
+		for _, code := range codes {
+			steps = append(steps, journal.Event{Step: "answer", Code: code}, journal.Event{Step: "change"})
+		}
+		return steps
+	}
+	retried := adminapi.Message{Where: bridge.Where{Err: "036", Waits: &[]bridge.Wait{{Reason: "retry"}}}}
+	for _, c := range []struct {
+		name string
+		m    journal.Record
+		live adminapi.Message
+		want string
+	}{
+		{"limited key", journal.Record{Steps: answers("InvalidAccessKeyId")}, adminapi.Message{}, "network policy"},
+		{"the last answer counts", journal.Record{Steps: answers("InvalidAccessKeyId", "SignatureDoesNotMatch")}, adminapi.Message{}, "Host header"},
+		{"no steps", journal.Record{Code: "InvalidAccessKeyId.NotFound"}, adminapi.Message{}, "Put a valid key"},
+		{"another provider", journal.Record{Steps: answers("AuthFailure")}, adminapi.Message{}, "must fix the cloud account"},
+		{"wrong endpoint", journal.Record{State: journal.StateWaiting, Steps: answers("InvalidVersion")}, retried, "route's endpoint"},
+		{"the cause has ended", journal.Record{Steps: answers("InvalidAccessKeyId")}, adminapi.Message{CauseEnded: true}, "seems to be over"},
+	} {
+		c.m.State, c.m.Err = cmp.Or(c.m.State, journal.StateFailed), cmp.Or(c.live.Err, "060")
+		if got := wordingFor(t, "en").Summarize(c.m, c.live, time.Now()).NextStep; !strings.Contains(got, c.want) {
+			t.Errorf("%s: next step = %q, want %q", c.name, got, c.want)
 		}
 	}
 }

@@ -276,12 +276,10 @@ func (p *probe) reportQuery(action string, err error) {
 	case err == nil:
 		p.ok("keys", p.sprintf("%s: the API accepts credentials.%s", p.label(), p.Credentials))
 		return
-	case cure == "cure.wrong_id":
-		advice = p.sprintf("Correct the AccessKey ID of credentials.%s, or enable the key in the RAM console.", p.Credentials)
-	case code == "SignatureDoesNotMatch":
-		advice = p.sprintf("Correct the AccessKey secret of credentials.%s. If it is right, a gateway changes the request: it must keep the Host header.", p.Credentials)
+	case cure == "cure.wrong_id" || cure == "cure.wrong_secret":
+		advice = p.text(cure+".query", p.Credentials)
 	case IsDenied(err):
-		advice = p.sprintf("Grant dysms:%s in the RAM console. The node needs it when an answer or a report is lost.", action)
+		advice = p.text("cure.denied.query", action)
 	case strings.HasPrefix(code, "Throttling"):
 		result, advice = Warn, p.sprintf("Run this command again later.")
 	case cure != "":
@@ -294,6 +292,5 @@ func (p *probe) reportQuery(action string, err error) {
 
 // IsDenied reports whether a query failed because the AccessKey lacks a permission.
 func IsDenied(err error) bool {
-	code := aliyun.ErrorCode(err)
-	return code == "isp.RAM_PERMISSION_DENY" || code == "NoPermission" || strings.HasPrefix(code, "Forbidden")
+	return CureOfCode(aliyun.ErrorCode(err)) == "cure.denied"
 }
