@@ -41,6 +41,8 @@ const (
 	KindSecondWay         Kind = 33
 	KindAcceptWhole       Kind = 34
 	KindBeginExpiring     Kind = 35
+
+	kindChangePolicyCommand Kind = 36 // a ChangePolicy with the field Command
 )
 
 // A Command is the content of one entry in the Raft log. It contains no timestamp. The leader

@@ -50,6 +50,8 @@ var newCommand = [...]func() Command{
 	KindSecondWay:         func() Command { return &SecondWay{} },
 	KindAcceptWhole:       func() Command { return &Accept{Whole: []Whole{}} },
 	KindAudit:             func() Command { return &Audit{} },
+
+	kindChangePolicyCommand: func() Command { return &ChangePolicy{Command: []byte{}} },
 }
 
 // Encode encodes a log entry. The argument "at" is the leader's time in Unix ms.

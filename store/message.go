@@ -356,6 +356,9 @@ type Policy struct {
 	// Trial is set while this version is being tested on one account. The store does not
 	// interpret the value.
 	Trial []byte
+	// Command says what has made this version, so Reason has only an operator's words. The store
+	// does not interpret the value. It is nil before cluster version 7, and after a PutPolicy.
+	Command []byte
 }
 
 // FromMillis converts a time in Unix ms, as the store uses it, to a time.Time.

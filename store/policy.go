@@ -21,14 +21,25 @@ type ChangePolicy struct {
 	PutPolicy
 	Reason string
 	Trial  []byte // see Policy.Trial
+	// Command is nil, or not empty. If it is set, cluster version 7 is required. See Policy.Command.
+	Command []byte
 }
 
-func (*ChangePolicy) kind() Kind { return KindChangePolicy }
+func (m *ChangePolicy) kind() Kind {
+	if m.Command != nil {
+		return kindChangePolicyCommand
+	}
+	return KindChangePolicy
+}
 
 func (m *ChangePolicy) walk(c *codec) {
 	m.PutPolicy.walk(c)
 	c.string(&m.Reason, maxString)
 	c.octets(&m.Trial, maxDocument)
+	if m.Command != nil {
+		c.octets(&m.Command, maxDocument)
+		c.check(len(m.Command) > 0, "command")
+	}
 }
 
 func (t *txn) putPolicy(c *ChangePolicy) *PolicyResult {
@@ -37,7 +48,7 @@ func (t *txn) putPolicy(c *ChangePolicy) *PolicyResult {
 	}
 	t.meta.policy++
 	p := Policy{Version: t.meta.policy, Doc: cloneOctets(c.Doc), Author: strings.Clone(c.Author), At: t.at,
-		Reason: strings.Clone(c.Reason), Trial: cloneOctets(c.Trial)}
+		Reason: strings.Clone(c.Reason), Trial: cloneOctets(c.Trial), Command: cloneOctets(c.Command)}
 	t.put(bktPolicy, key8(p.Version), appendPolicy(nil, &p))
 	t.view.newPolicy(&p)
 	return &PolicyResult{OK: true, Version: p.Version}

@@ -15,7 +15,7 @@ func allCommands() []Command {
 		&Genesis{}, &NodeDown{}, &Raise{}, &Mark{}, &Verify{}, &Recover{}, &Put{}, &Incoming{},
 		&Rewind{}, &Skip{}, &Hold{}, &Finish{Detailed: true}, &Delivered{Detailed: true},
 		&Redeliver{}, &Begin{Detailed: true}, &Audit{}, &ChangePolicy{}, &SecondWay{}, &Accept{Whole: []Whole{}},
-		&Begin{Detailed: true, Expiring: true},
+		&Begin{Detailed: true, Expiring: true}, &ChangePolicy{Command: []byte{}},
 	}
 }
 
@@ -32,6 +32,10 @@ func randomCommand(rnd *rand.Rand, c Command) Command {
 		}
 		if c.Whole != nil {
 			c.Whole = []Whole{{First: rnd.Uint32(), Count: rnd.Uint32(), Charges: rnd.IntN(len(c.Charges)+1) - 1}}
+		}
+	case *ChangePolicy:
+		if c.Command != nil {
+			c.Command = fmt.Append(nil, rnd.Uint32())
 		}
 	case *Replace:
 		c.Message.Code = ""
@@ -61,16 +65,17 @@ func randomCommand(rnd *rand.Rand, c Command) Command {
 // laterFields lists the fields that were added after the first release. fill() skips these
 // fields, so that the golden files do not change.
 var laterFields = map[string][]string{
-	"Submission":  {"Request"},
-	"Message":     {"PartsTimeout", "RefusedPart", "Resends", "AvoidCompany", "Mainland", "NorthAmerica"},
-	"Accept":      {"Whole"},
-	"Policy":      {"Reason", "Trial"},
-	"Status":      {"Earlier", "Blocked", "Resent", "NoSecond", "Decisive", "Partner"},
-	"Begin":       {"Detailed", "Expiring"},
-	"BeginMember": {"Class", "SignName", "Expires"},
-	"Finish":      {"Detailed"},
-	"Outcome":     {"RequestID"},
-	"Delivered":   {"Detailed", "Node", "Expired", "Statuses"},
+	"Submission":   {"Request"},
+	"Message":      {"PartsTimeout", "RefusedPart", "Resends", "AvoidCompany", "Mainland", "NorthAmerica"},
+	"Accept":       {"Whole"},
+	"Policy":       {"Reason", "Trial", "Command"},
+	"ChangePolicy": {"Command"},
+	"Status":       {"Earlier", "Blocked", "Resent", "NoSecond", "Decisive", "Partner"},
+	"Begin":        {"Detailed", "Expiring"},
+	"BeginMember":  {"Class", "SignName", "Expires"},
+	"Finish":       {"Detailed"},
+	"Outcome":      {"RequestID"},
+	"Delivered":    {"Detailed", "Node", "Expired", "Statuses"},
 }
 
 // fillDetails fills the fields that are encoded only if the command's Detailed field is true.

@@ -241,14 +241,21 @@ func (p *Policy) walk(c *codec) {
 	c.time(&p.At)
 	c.string(&p.Author, maxString)
 	c.octets(&p.Doc, maxDocument)
-	// Reason and Trial are optional in the encoding, because only the command ChangePolicy sets
+	// The other fields are optional in the encoding, because only the command ChangePolicy sets
 	// them.
-	if p.Reason != "" || len(p.Trial) > 0 || !c.writes && c.in.left() > 0 {
-		c.string(&p.Reason, maxString)
-		c.octets(&p.Trial, maxDocument)
-		c.check(p.Reason != "" || len(p.Trial) > 0, "reason")
+	if !p.hasDetails() && (c.writes || c.in.left() == 0) {
+		return
 	}
+	c.string(&p.Reason, maxString)
+	c.octets(&p.Trial, maxDocument)
+	if len(p.Command) > 0 || !c.writes && c.in.left() > 0 {
+		c.octets(&p.Command, maxDocument)
+		c.check(len(p.Command) > 0, "command")
+	}
+	c.check(p.hasDetails(), "reason")
 }
+
+func (p *Policy) hasDetails() bool { return p.Reason != "" || len(p.Trial) > 0 || len(p.Command) > 0 }
 
 func appendPolicy(b []byte, p *Policy) []byte {
 	c := codec{writes: true, out: b}

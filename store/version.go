@@ -48,6 +48,8 @@ func since(k Kind) uint64 {
 		return WholeVersion
 	case KindBeginExpiring:
 		return ExpiringVersion
+	case kindChangePolicyCommand:
+		return 7
 	}
 	return firstVersion
 }

@@ -17,7 +17,7 @@ func newTrialMonitor(n *node) *trial.Monitor {
 		Store: n.store, Journal: n.journal, Refused: n.refused, Now: n.cluster.Now, Log: n.log, Every: n.opts.TrialEvery,
 		Commit: func(ctx context.Context, c *store.ChangePolicy) error {
 			c.Author = policychange.OperatorPrefix + trial.Name
-			entry := adminapi.AuditEntry{By: trial.Name, Action: "POST policy", Target: fmt.Sprint("base=", c.Base), Reason: c.Reason}
+			entry := adminapi.AuditEntry{By: trial.Name, Action: "POST policy", Target: fmt.Sprint("base=", c.Base), Reason: policychange.JoinedReason(c)}
 			n.audit.Record(ctx, entry)
 			err := n.policies.Commit(ctx, c)
 			if err != nil {

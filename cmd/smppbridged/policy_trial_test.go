@@ -76,7 +76,7 @@ func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
 	leader.cluster.Shutdown(t.Context()) // The leader stops without handing over leadership.
 	c.submit("1", "hello")
 	awaitTrialEnd(s, string(s.opts.Policy), "with test undone: 10 of 10 results are failures")
-	want(t, "the verdict names the stopped node", strings.HasSuffix(s.store.Policy().Reason, "not counted on "+leader.opts.NodeID), true)
+	want(t, "the verdict names the stopped node", strings.HasSuffix(decoded[adminapi.PolicyDocument](s, "/v1/policy").Reason, "not counted on "+leader.opts.NodeID), true)
 }
 
 func TestTrialPasses(t *testing.T) {

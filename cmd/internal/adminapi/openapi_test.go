@@ -25,6 +25,7 @@ var parameters = map[string]struct{ kind, description string }{
 	"brief":   {"boolean", "Omit the message counts, which are slow for a busy account."},
 	"by":      {"string", "The name of a user."},
 	"code":    {"string", "The TemplateCode."},
+	"command": {"boolean", "Also set command and operator_reason, the two parts of a reason."},
 	"day":     {"string", "A day in UTC+8, such as 2026-01-05."},
 	"file":    {"string", "The file name from a trace's status. The default is the latest trace."},
 	"from":    {"string", "The first day in UTC+8. The default is yesterday."},

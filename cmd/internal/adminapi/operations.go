@@ -223,7 +223,7 @@ var (
 	GetPolicy = define[Empty, PolicyDocument](Spec{Pattern: "GET /v1/policy", ID: "getPolicy", Role: Operate,
 		Query: "version", Summary: "Get a policy document"})
 	ListPolicyVersions = define[Empty, PolicyHistory](Spec{Pattern: "GET /v1/policy/history", ID: "listPolicyVersions", Role: View,
-		Summary: "List the policy's versions"})
+		Query: "command", Summary: "List the policy's versions"})
 	GetPolicyTrial = define[Empty, TrialStatus](Spec{Pattern: "GET /v1/policy/trial", ID: "getPolicyTrial", Role: View,
 		Summary: "Get the progress of a change that applies to one account first"})
 	ApplyPolicy = define[PolicyRequest, PolicyChange](Spec{Pattern: "POST /v1/policy", ID: "applyPolicy", Role: Operate, Audit: UnlessDryRun, MaxBody: 32 << 20, Timeout: 2 * time.Minute,

@@ -1,6 +1,9 @@
 package adminapi
 
-import "time"
+import (
+	"encoding/json"
+	"time"
+)
 
 // PolicyVersion describes a version of the policy.
 type PolicyVersion struct {
@@ -8,7 +11,71 @@ type PolicyVersion struct {
 	// By is the author's name. The name is in brackets if the author was not logged in.
 	By     string    `json:"by"`
 	At     time.Time `json:"at"`
-	Reason string    `json:"reason"`
+	Reason string    `json:"reason"` // the command in English, and then the operator's words
+
+	// Command and OperatorReason are the two parts of Reason. Only a history with ?command=true
+	// has them. A version that an operator made before cluster version 7 has neither.
+	Command        *PolicyCommand `json:"command,omitempty"`
+	OperatorReason string         `json:"operator_reason,omitempty"`
+}
+
+// A PolicyCommand says what has made a policy version.
+type PolicyCommand struct {
+	Name string   `json:"name"`
+	Args []string `json:"args,omitempty"`
+	// Details has the causes of a trial's verdict, or the rollback that a trial tests.
+	Details []PolicyCommand `json:"details,omitempty"`
+}
+
+// These are the values of PolicyCommand.Name, with their arguments. They are stored, so they never
+// change. The sentence of each is "history.NAME" in package wording.
+const (
+	CommandApply    = "apply"    // a whole document
+	CommandFile     = "file"     // a node's policy file
+	CommandEdit     = "edit"     // the summary of an [EditedDocument]
+	CommandRollback = "rollback" // version
+	CommandTrial    = "trial"    // account, duration
+	CommandPassed   = "passed"   // the trial's version and account
+	CommandUndone   = "undone"   // the trial's version and account
+
+	CommandAccountAdd     = "account.add"             // account
+	CommandAccountRemove  = "account.remove"          // account
+	CommandAccountSet     = "account.set"             // account, keys
+	CommandPassword       = "account.password"        // account
+	CommandPasswordAgain  = "account.password.again"  // account
+	CommandPasswordFinish = "account.password.finish" // account
+	CommandTemplateAdd    = "template.add"            // TemplateCode
+	CommandSignatureAdd   = "signature.add"           // SignName
+	CommandPriceSet       = "price.set"               // classes
+
+	TrialFailures   = "cause.failures"    // failures, results, their percentage, the usual percentage
+	TrialLimit      = "cause.limit"       // percentage
+	TrialFewResults = "cause.few_results" // results, needed results
+	TrialUncounted  = "cause.uncounted"
+	TrialNoJournal  = "cause.no_journal"
+	TrialUnanswered = "cause.unanswered" // nodes
+)
+
+// NewPolicyCommand returns a command without details.
+func NewPolicyCommand(name string, args ...string) PolicyCommand {
+	return PolicyCommand{Name: name, Args: args}
+}
+
+// Encode returns the stored form of c, or nil if c is nil.
+func (c *PolicyCommand) Encode() []byte {
+	if c == nil {
+		return nil
+	}
+	stored, _ := json.Marshal(c) // Encoding strings cannot fail.
+	return stored
+}
+
+// DecodePolicyCommand reads a result of [PolicyCommand.Encode]. It returns nil if there is no command.
+func DecodePolicyCommand(stored []byte) (c *PolicyCommand) {
+	if json.Unmarshal(stored, &c) != nil {
+		return nil
+	}
+	return c
 }
 
 // PolicyDocument is the response to GET /v1/policy.

@@ -2,7 +2,10 @@ package wording
 
 import (
 	"regexp"
+	"slices"
 	"strings"
+
+	"smppbridge/cmd/internal/adminapi"
 )
 
 // ClassName returns the name of a built-in class. English keeps the names that the policy uses.
@@ -38,8 +41,78 @@ func (l *Language) Author(by string) string {
 	return l.Word("history.by."+by, by)
 }
 
-// A version's reason is stored as "SUMMARY: the operator's words", also by earlier releases. These
-// are the summaries that are not commands.
+// ChangeReason returns the command of a policy version, and then the operator's own words.
+func (l *Language) ChangeReason(v adminapi.PolicyVersion) string {
+	if v.Command == nil {
+		return l.earlierReason(v.Reason)
+	}
+	return l.withReason(l.ChangeCommand(*v.Command), v.OperatorReason)
+}
+
+func (l *Language) withReason(command, reason string) string {
+	if command == "" || reason == "" {
+		return command + reason
+	}
+	return strings.TrimSuffix(command+l.Text("history.colon")+reason, ": ") // as all releases do
+}
+
+// ChangeCommand says what has made a policy version. It returns "" for a whole document.
+func (l *Language) ChangeCommand(c adminapi.PolicyCommand) string {
+	var details []string
+	for _, detail := range c.Details {
+		details = append(details, l.ChangeCommand(detail))
+	}
+	return l.withReason(l.commandName(c), strings.Join(details, l.Text("history.semicolon")))
+}
+
+func (l *Language) commandName(c adminapi.PolicyCommand) string {
+	key := "history." + c.Name
+	switch c.Name {
+	case adminapi.CommandApply, adminapi.CommandFile, adminapi.CommandEdit: // A summary is a client's own words.
+		return strings.Join(c.Args, " ")
+	case adminapi.CommandAccountSet:
+		return l.Text(key, c.Args[0], l.settingNames(c.Args[1:]))
+	case adminapi.CommandPriceSet:
+		if l.Code == English {
+			return l.Text(key, strings.Join(c.Args, " "))
+		}
+		return l.Text(key, l.ClassNames(c.Args))
+	case adminapi.TrialUnanswered:
+		return l.Text(key, strings.Join(c.Args, ", "))
+	}
+	var args []any
+	for _, arg := range c.Args {
+		args = append(args, arg)
+	}
+	return l.Text(key, args...)
+}
+
+func (l *Language) settingNames(keys []string) string {
+	if l.Code == English {
+		return strings.Join(keys, " ")
+	}
+	var names []string
+	for _, key := range keys {
+		names = append(names, l.Word("setting."+key, key))
+	}
+	return strings.Join(names, "、")
+}
+
+// AuditReason returns the reason of an audit entry. A node writes only two reasons itself: the
+// verdict of a trial, and the default for a rollback. All others are typed, and stay as they are.
+func (l *Language) AuditReason(e adminapi.AuditEntry) string {
+	if e.Action != "POST policy" {
+		return e.Reason
+	}
+	isVerdict := e.By == "[trial]" && e.Address == ""
+	rollback := rollbackSummary.FindStringSubmatch(e.Reason)
+	if isVerdict || rollback != nil && slices.Contains(strings.Fields(e.Target), "version="+rollback[1]) {
+		return l.earlierReason(e.Reason)
+	}
+	return e.Reason
+}
+
+// Before cluster version 7, a version's reason was stored as "SUMMARY: the operator's words".
 var (
 	rollbackSummary = regexp.MustCompile(`^rollback to (\d+)$`)
 	trialSummary    = regexp.MustCompile(`^trial with (\S+) for (\S+)$`)
@@ -47,73 +120,62 @@ var (
 	figure          = regexp.MustCompile(`\d+(?:\.\d+%)?`)
 )
 
-// ChangeReason translates the reason of a policy version. The operator's own words stay.
-func (l *Language) ChangeReason(reason string) string {
+// earlierReason translates the summary at the start of such a reason.
+func (l *Language) earlierReason(reason string) string {
 	if l.Code == English {
 		return reason
 	}
 	summary, rest, _ := strings.Cut(reason, ": ")
-	text := l.changeCommand(summary)
 	if m := rollbackSummary.FindStringSubmatch(summary); m != nil {
-		text = l.Text("history.rollback", m[1])
-	} else if m := trialSummary.FindStringSubmatch(summary); m != nil {
-		text = l.Text("history.trial", m[1], m[2])
-		if rollback, own, _ := strings.Cut(rest, ": "); rollbackSummary.MatchString(rollback) {
-			rest = strings.TrimSuffix(l.ChangeReason(rollback)+"："+own, "：")
+		return l.withReason(l.Text("history.rollback", m[1]), rest)
+	}
+	if m := trialSummary.FindStringSubmatch(summary); m != nil {
+		if rollback, _, _ := strings.Cut(rest, ": "); rollbackSummary.MatchString(rollback) {
+			rest = l.earlierReason(rest)
 		}
-	} else if m := verdictSummary.FindStringSubmatch(summary); m != nil {
-		text, rest = l.Text("history."+m[3], m[1], m[2]), l.verdictCauses(rest)
+		return l.withReason(l.Text("history.trial", m[1], m[2]), rest)
 	}
-	switch {
-	case text == "":
-		return reason
-	case rest == "":
-		return text
+	if m := verdictSummary.FindStringSubmatch(summary); m != nil {
+		causes := strings.Split(rest, "; ")
+		for i, cause := range causes {
+			causes[i] = l.earlierCause(cause)
+		}
+		return l.withReason(l.Text("history."+m[3], m[1], m[2]), strings.Join(causes, "；"))
 	}
-	return text + "：" + rest
+	if command, ok := earlierEdit(summary); ok {
+		return l.withReason(l.commandName(command), rest)
+	}
+	return reason
 }
 
-// changeCommand translates a summary such as "account set shop rate". It returns "" for other texts.
-func (l *Language) changeCommand(summary string) string {
+// earlierEdit reads a summary such as "account set shop rate".
+func earlierEdit(summary string) (c adminapi.PolicyCommand, ok bool) {
 	fields := strings.Fields(summary)
 	if len(fields) < 3 {
-		return ""
+		return c, false
 	}
-	key, names := "history."+fields[0]+"."+fields[1], fields[2:]
-	if l.Word(key, "") == "" {
-		return ""
+	c = adminapi.NewPolicyCommand(fields[0]+"."+fields[1], fields[2:]...)
+	switch c.Name {
+	case adminapi.CommandAccountSet, adminapi.CommandPriceSet:
+		return c, true
+	case adminapi.CommandAccountAdd, adminapi.CommandAccountRemove, adminapi.CommandTemplateAdd, adminapi.CommandSignatureAdd:
+		return adminapi.NewPolicyCommand(c.Name, strings.Join(c.Args, " ")), true
+	case adminapi.CommandPassword:
+		names := map[string]string{"": c.Name, "--again": adminapi.CommandPasswordAgain, "--finish": adminapi.CommandPasswordFinish}
+		c.Name, ok = names[strings.Join(c.Args[1:], "")]
 	}
-	switch key {
-	case "history.account.set":
-		for i, setting := range names[1:] {
-			names[1+i] = l.Word("setting."+setting, setting)
-		}
-		return l.Text(key, names[0], strings.Join(names[1:], "、"))
-	case "history.account.password":
-		if key += strings.Join(names[1:], ""); l.Word(key, "") == "" {
-			return ""
-		}
-		return l.Text(key, names[0])
-	case "history.price.set":
-		return l.Text(key, l.ClassNames(names))
-	}
-	return l.Text(key, strings.Join(names, " "))
+	return c, ok
 }
 
-// verdictCauses translates why a trial has ended. The key of a cause has # for each figure.
-func (l *Language) verdictCauses(text string) string {
-	causes := strings.Split(text, "; ")
-	for i, cause := range causes {
-		var figures []any
-		for _, f := range figure.FindAllString(cause, -1) {
-			figures = append(figures, f)
-		}
-		key := "history.cause." + figure.ReplaceAllString(cause, "#")
-		if nodes, ok := strings.CutPrefix(cause, "refused submits not counted on "); ok {
-			causes[i] = l.Text("history.unanswered", nodes)
-		} else if l.Word(key, "") != "" {
-			causes[i] = l.Text(key, figures...)
+// earlierCause translates one cause of a trial's verdict.
+func (l *Language) earlierCause(cause string) string {
+	if nodes, ok := strings.CutPrefix(cause, "refused submits not counted on "); ok {
+		return l.commandName(adminapi.NewPolicyCommand(adminapi.TrialUnanswered, nodes))
+	}
+	for _, name := range []string{adminapi.TrialFailures, adminapi.TrialLimit, adminapi.TrialFewResults, adminapi.TrialUncounted, adminapi.TrialNoJournal} {
+		if c := adminapi.NewPolicyCommand(name, figure.FindAllString(cause, -1)...); english().commandName(c) == cause {
+			return l.commandName(c)
 		}
 	}
-	return strings.Join(causes, "；")
+	return cause
 }

@@ -245,7 +245,7 @@ func (s *Server) policyDocument(r request, _ empty) (out adminapi.PolicyDocument
 }
 
 func (s *Server) policyHistory(r request, _ empty) (adminapi.PolicyHistory, error) {
-	return s.Policies.History(r.Context())
+	return s.Policies.History(r.Context(), r.Query("command") == "true")
 }
 
 func (s *Server) policyTrial(r request, _ empty) (adminapi.TrialStatus, error) {

@@ -38,7 +38,7 @@ type policyTrial struct {
 }
 
 func policyPage(r *request) error {
-	history, err := adminapi.ListPolicyVersions.Call(r.Context(), r, adminapi.Empty{}, nil)
+	history, err := adminapi.ListPolicyVersions.Call(r.Context(), r, adminapi.Empty{}, url.Values{"command": {"true"}})
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func policyPage(r *request) error {
 func policyUndoPanel(r *request, inForce adminapi.PolicyVersion) *panel {
 	current := inForce.Version
 	effect := r.t("policy.undo_effect", current-1, current+1)
-	if trial.UndoneBy(store.Policy{Author: policychange.OperatorPrefix + inForce.By, Reason: inForce.Reason}) {
+	if trial.UndoneBy(store.Policy{Author: policychange.OperatorPrefix + inForce.By, Reason: inForce.Reason, Command: inForce.Command.Encode()}) {
 		effect = r.t("policy.undo_failed_trial", current-1, effect)
 	}
 	return &panel{

@@ -147,6 +147,7 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"className":          l.ClassName,
 		"author":             l.Author,
 		"changeReason":       l.ChangeReason,
+		"auditReason":        l.AuditReason,
 		"detail":             l.Detail,
 		"refusalSentence":    l.RefusalSentence,
 		"refusalDetail":      l.RefusalDetail,

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"fmt"
 	"maps"
 	"math"
 	"net/http"
@@ -33,7 +32,8 @@ const (
 // AddAccount adds an account. A CMPP account gets no password, and the caller must store its secret.
 func (s *Service) AddAccount(ctx context.Context, req adminapi.NewAccount) (adminapi.PolicyEdit, error) {
 	id, protocol := strings.TrimSpace(req.Account), cmp.Or(req.Protocol, adminapi.ProtocolSMPP)
-	out, err := s.edit(ctx, req.EditOptions, "account add "+shorten(id), func(d *draft) error {
+	command := adminapi.NewPolicyCommand(adminapi.CommandAccountAdd, shorten(id))
+	out, err := s.edit(ctx, req.EditOptions, command, func(d *draft) error {
 		if !slices.Contains(adminapi.Protocols(), protocol) {
 			return Refuse(http.StatusBadRequest, "protocol", "choice", "protocol", strings.Join(adminapi.Protocols(), ", "))
 		}
@@ -125,7 +125,8 @@ func settingsOf(account *yaml.Node) adminapi.Settings {
 
 // RemoveAccount removes an account, with the caps and dialects that only it can use.
 func (s *Service) RemoveAccount(ctx context.Context, id string, req adminapi.AccountRemoval) (adminapi.PolicyEdit, error) {
-	out, err := s.edit(ctx, req.EditOptions, "account remove "+shorten(id), func(d *draft) error {
+	command := adminapi.NewPolicyCommand(adminapi.CommandAccountRemove, shorten(id))
+	out, err := s.edit(ctx, req.EditOptions, command, func(d *draft) error {
 		if _, err := d.account(id); err != nil {
 			return err
 		}
@@ -148,8 +149,8 @@ func (s *Service) RemoveAccount(ctx context.Context, id string, req adminapi.Acc
 
 // ChangeAccount sets keys of an account.
 func (s *Service) ChangeAccount(ctx context.Context, id string, req adminapi.AccountChange) (adminapi.PolicyEdit, error) {
-	keys := strings.Join(slices.Sorted(maps.Keys(req.Settings)), " ")
-	return s.edit(ctx, req.EditOptions, fmt.Sprintf("account set %s %.200s", shorten(id), keys), func(d *draft) error {
+	command := adminapi.NewPolicyCommand(adminapi.CommandAccountSet, slices.Insert(shortenKeys(req.Settings), 0, shorten(id))...)
+	return s.edit(ctx, req.EditOptions, command, func(d *draft) error {
 		if _, err := d.account(id); err != nil {
 			return err
 		}
@@ -169,11 +170,14 @@ func (s *Service) ChangeAccount(ctx context.Context, id string, req adminapi.Acc
 
 // ChangePassword does one step of a change of an account's password.
 func (s *Service) ChangePassword(ctx context.Context, id string, req adminapi.AccountPassword) (adminapi.PolicyEdit, error) {
-	summary := "account password " + shorten(id)
-	if req.Step != adminapi.PasswordBegin {
-		summary += " --" + shorten(req.Step)
+	command := adminapi.NewPolicyCommand(adminapi.CommandPassword, shorten(id))
+	switch req.Step {
+	case adminapi.PasswordAgain:
+		command.Name = adminapi.CommandPasswordAgain
+	case adminapi.PasswordFinish:
+		command.Name = adminapi.CommandPasswordFinish
 	}
-	return s.edit(ctx, req.EditOptions, summary, func(d *draft) error {
+	return s.edit(ctx, req.EditOptions, command, func(d *draft) error {
 		a, err := d.account(id)
 		if err != nil {
 			return err

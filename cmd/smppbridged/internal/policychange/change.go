@@ -73,7 +73,8 @@ func conflictWith(body adminapi.PolicyRefusal) error {
 // A plan is a policy change that has been validated but not yet committed.
 type plan struct {
 	command  store.ChangePolicy
-	answer   adminapi.PolicyChange // an empty Diff means no change
+	madeBy   adminapi.PolicyCommand // for command.Command
+	answer   adminapi.PolicyChange  // an empty Diff means no change
 	warnings []error
 	old      *configs.Policy // the policy that the change replaces
 }
@@ -82,29 +83,35 @@ type plan struct {
 // policy and waits until all reachable nodes use that policy. A dry run stops after the
 // validation. Warnings and refusals use the language of ctx.
 func (s *Service) Apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {
-	answer, err := s.apply(ctx, req)
+	return s.applyAs(ctx, req, adminapi.NewPolicyCommand(adminapi.CommandApply))
+}
+
+// applyAs is like Apply, and gives the history the command that has made the document.
+func (s *Service) applyAs(ctx context.Context, req adminapi.PolicyRequest, command adminapi.PolicyCommand) (adminapi.PolicyChange, error) {
+	answer, err := s.apply(ctx, req, command)
 	if _, isRefusal := errors.AsType[*adminapi.Refusal](err); isRefusal {
 		err = wording.FromContext(ctx).WithTranslation(err)
 	}
 	return answer, err
 }
 
-func (s *Service) apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {
+func (s *Service) apply(ctx context.Context, req adminapi.PolicyRequest, command adminapi.PolicyCommand) (adminapi.PolicyChange, error) {
 	switch {
 	case (strings.TrimSpace(req.Document) == "") == (req.Version == 0):
 		return adminapi.PolicyChange{}, adminapi.Refuse(http.StatusBadRequest, "give either a document that is not empty, or a version")
-	case len(req.Reason) > maxReason:
+	case len(join(&command, req.Reason)) > maxReason:
 		return adminapi.PolicyChange{}, adminapi.Refuse(http.StatusBadRequest, "the reason is longer than %d bytes", maxReason)
 	}
 	if err := s.sync(ctx); err != nil {
 		return adminapi.PolicyChange{}, err
 	}
-	p, err := s.check(ctx, req)
+	p, err := s.check(ctx, req, command)
 	p.answer.Warnings = wording.FromContext(ctx).ExplainEach(p.warnings)
 	if err != nil || req.DryRun {
 		return p.answer, err
 	}
 	if p.answer.Diff != "" {
+		p.command.Command = p.madeBy.Encode()
 		if err := s.Commit(ctx, &p.command); err != nil {
 			return p.answer, err
 		}
@@ -133,7 +140,7 @@ func (s *Service) sync(ctx context.Context) error {
 	return nil
 }
 
-func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan, err error) {
+func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest, command adminapi.PolicyCommand) (p plan, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	next, doc, err := s.document(&req)
@@ -182,9 +189,9 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	p.answer.ClosedPorts, p.answer.Unpriced = closedPorts(s.Config, old, next), billing.Unpriced(next, nil)
 	p.answer.Diff = cmp.Or(policytext.Diff(policytext.Text(cur.Doc), policytext.Text(doc), old, next), words.Text("policy.diff_encoding")+"\n")
 	p.command.PutPolicy = store.PutPolicy{Base: cur.Version, Doc: doc, Author: OperatorPrefix + caller.Name}
-	p.command.Reason = req.Reason
+	p.command.Reason, p.madeBy = req.Reason, command
 	if req.Version != 0 {
-		p.command.Reason = strings.TrimSuffix(fmt.Sprintf("rollback to %d: %s", req.Version, req.Reason), ": ")
+		p.madeBy = adminapi.NewPolicyCommand(adminapi.CommandRollback, fmt.Sprint(req.Version))
 		p.warnings = append(p.warnings, s.rollbackWarnings(words, req.Version, next, doc)...)
 	}
 	return s.withTrial(words, p, cur, req)
@@ -289,14 +296,18 @@ func (s *Service) upgraded() bool {
 }
 
 // Commit commits a validated policy and waits until this node's store has it. If the cluster
-// version is too old for ChangePolicy, Commit stores only c.PutPolicy. If c.Base is not the
-// current policy version, it returns an [adminapi.Refusal] with status 409.
+// version is too old for c.Command, Commit joins it with the reason. If it is too old for
+// ChangePolicy, Commit stores only c.PutPolicy. If c.Base is not the current policy version, it
+// returns an [adminapi.Refusal] with status 409.
 func (s *Service) Commit(ctx context.Context, c *store.ChangePolicy) error {
 	ctx, cancel := context.WithTimeout(ctx, stepWithin)
 	defer cancel()
 	var command store.Command = c
-	if !s.upgraded() {
+	switch {
+	case !s.upgraded():
 		command = &c.PutPolicy
+	case s.Store.ClusterVersion() < store.Since(c):
+		command = &store.ChangePolicy{PutPolicy: c.PutPolicy, Reason: JoinedReason(c), Trial: c.Trial}
 	}
 	res, err := s.Cluster.Propose(ctx, command)
 	if err != nil {

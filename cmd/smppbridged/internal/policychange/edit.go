@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"reflect"
 	"regexp"
@@ -38,20 +39,18 @@ func (s *Service) Edit(ctx context.Context, req adminapi.EditedDocument) (admina
 	if req.Base == nil {
 		return adminapi.PolicyEdit{}, adminapi.Refuse(http.StatusBadRequest, "base must name the version that was edited")
 	}
-	return s.edit(ctx, req.EditOptions, cmp.Or(shorten(req.Summary), "edit"), func(d *draft) error {
+	command := adminapi.NewPolicyCommand(adminapi.CommandEdit, cmp.Or(shorten(req.Summary), "edit"))
+	return s.edit(ctx, req.EditOptions, command, func(d *draft) error {
 		d.text = req.Document
 		return nil
 	})
 }
 
 // edit lets change edit the document in force, and applies the result. If another change comes
-// first, edit begins again with the new document. The summary is the reason in the history.
-func (s *Service) edit(ctx context.Context, o adminapi.EditOptions, summary string, change func(*draft) error) (adminapi.PolicyEdit, error) {
+// first, edit begins again with the new document. The command is for the history.
+func (s *Service) edit(ctx context.Context, o adminapi.EditOptions, command adminapi.PolicyCommand, change func(*draft) error) (adminapi.PolicyEdit, error) {
 	s.editing.Lock()
 	defer s.editing.Unlock()
-	if s.upgraded() {
-		o.Reason = strings.TrimSuffix(summary+": "+o.Reason, ": ")
-	}
 	for attempt := 1; ; attempt++ {
 		if err := s.sync(ctx); err != nil {
 			return adminapi.PolicyEdit{}, err
@@ -60,14 +59,15 @@ func (s *Service) edit(ctx context.Context, o adminapi.EditOptions, summary stri
 		if o.Base != nil && *o.Base != cur.Version {
 			return adminapi.PolicyEdit{}, s.conflict()
 		}
-		answer, err := s.editVersion(ctx, cur, o, change)
+		answer, err := s.editVersion(ctx, cur, o, command, change)
 		if adminapi.StatusOf(err) != http.StatusConflict || s.Store.Policy().Version == cur.Version || attempt == editAttempts {
 			return answer, err
 		}
 	}
 }
 
-func (s *Service) editVersion(ctx context.Context, cur store.Policy, o adminapi.EditOptions, change func(*draft) error) (none adminapi.PolicyEdit, err error) {
+func (s *Service) editVersion(ctx context.Context, cur store.Policy, o adminapi.EditOptions, command adminapi.PolicyCommand,
+	change func(*draft) error) (none adminapi.PolicyEdit, err error) {
 	if len(cur.Trial) > 0 { // The edit would end the trial, and keep its untested part.
 		return none, Refuse(http.StatusConflict, "", "trial")
 	}
@@ -83,8 +83,8 @@ func (s *Service) editVersion(ctx context.Context, cur store.Policy, o adminapi.
 	if d.err != nil {
 		return none, Refuse(http.StatusConflict, "", "layout", d.err.Error())
 	}
-	d.answer.PolicyChange, err = s.Apply(ctx, adminapi.PolicyRequest{
-		Document: d.text, Base: &cur.Version, Reason: o.Reason, EndWaiting: o.EndWaiting, DryRun: o.DryRun})
+	d.answer.PolicyChange, err = s.applyAs(ctx, adminapi.PolicyRequest{
+		Document: d.text, Base: &cur.Version, Reason: o.Reason, EndWaiting: o.EndWaiting, DryRun: o.DryRun}, command)
 	if err != nil {
 		return none, nameField(wording.FromContext(ctx), err)
 	}
@@ -134,3 +134,9 @@ func nameField(words *wording.Language, err error) error {
 
 // shorten limits a name from a request, for an error or the history.
 func shorten(name string) string { return fmt.Sprintf("%.60s", name) }
+
+// shortenKeys returns the sorted keys of a request for the history, up to 200 characters in all.
+func shortenKeys[V any](m map[string]V) []string {
+	keys := strings.Join(slices.Sorted(maps.Keys(m)), " ")
+	return strings.Split(fmt.Sprintf("%.200s", keys), " ")
+}

@@ -3,9 +3,7 @@ package policychange
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"net/http"
-	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
@@ -67,6 +65,10 @@ func (s *Service) withTrial(words *wording.Language, p plan, cur store.Policy, r
 		return p, adminapi.WithStatus(http.StatusBadRequest, err)
 	}
 	p.command.Doc, p.command.Trial = mixed, t.Encode()
-	p.command.Reason = strings.TrimSuffix(fmt.Sprintf("trial with %s for %v: %s", t.Account, t.For, p.command.Reason), ": ")
+	begin := adminapi.NewPolicyCommand(adminapi.CommandTrial, t.Account, t.For.String())
+	if req.Version != 0 {
+		begin.Details = []adminapi.PolicyCommand{p.madeBy}
+	}
+	p.madeBy = begin
 	return p, nil
 }

@@ -2,7 +2,6 @@ package policychange
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -32,7 +31,8 @@ func (s *Service) Prices(ctx context.Context) adminapi.Prices {
 // SetPrices sets the cost of classes.
 func (s *Service) SetPrices(ctx context.Context, req adminapi.PriceChange) (adminapi.PolicyEdit, error) {
 	classes := slices.Sorted(maps.Keys(req.Prices))
-	return s.edit(ctx, req.EditOptions, fmt.Sprintf("price set %.200s", strings.Join(classes, " ")), func(d *draft) error {
+	command := adminapi.NewPolicyCommand(adminapi.CommandPriceSet, shortenKeys(req.Prices)...)
+	return s.edit(ctx, req.EditOptions, command, func(d *draft) error {
 		for _, name := range classes {
 			class, known := d.old.Classes[name]
 			if !known {

@@ -29,7 +29,8 @@ func (s *Service) AddSignature(ctx context.Context, req adminapi.NewSignature) (
 			return adminapi.PolicyEdit{}, err
 		}
 	}
-	return s.edit(ctx, req.EditOptions, "signature add "+shorten(name), func(d *draft) (err error) {
+	command := adminapi.NewPolicyCommand(adminapi.CommandSignatureAdd, shorten(name))
+	return s.edit(ctx, req.EditOptions, command, func(d *draft) (err error) {
 		d.answer.Name = name
 		d.answer.Accounts, err = s.allowSignature(d, name, req.Accounts)
 		return err

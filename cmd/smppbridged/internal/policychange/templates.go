@@ -39,7 +39,8 @@ func (s *Service) AddTemplate(ctx context.Context, req adminapi.NewTemplate) (ad
 			return adminapi.PolicyEdit{}, err
 		}
 	}
-	return s.edit(ctx, req.EditOptions, "template add "+shorten(code), func(d *draft) error {
+	command := adminapi.NewPolicyCommand(adminapi.CommandTemplateAdd, shorten(code))
+	return s.edit(ctx, req.EditOptions, command, func(d *draft) error {
 		approved, cloudAccounts := s.approval(code)
 		t, known := adminapi.TemplateOf(d.old, code)
 		if !known {

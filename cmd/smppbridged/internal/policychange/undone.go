@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/textfile"
@@ -18,8 +19,23 @@ const (
 	maxUndoneKeys   = 5        // named in one warning
 )
 
-// editReason matches the reasons that [Service.edit] stores.
+// editReason matches the reasons that [Service.edit] stores before cluster version 7.
 var editReason = regexp.MustCompile(`^(account (add|set|password|remove)|template add|signature add|price set) `)
+
+// isEdit reports whether the node has edited the document of p, for a form or a command.
+func isEdit(p store.Policy) bool {
+	command := adminapi.DecodePolicyCommand(p.Command)
+	if command == nil {
+		return editReason.MatchString(p.Reason)
+	}
+	switch command.Name {
+	case adminapi.CommandAccountAdd, adminapi.CommandAccountRemove, adminapi.CommandAccountSet,
+		adminapi.CommandPassword, adminapi.CommandPasswordAgain, adminapi.CommandPasswordFinish,
+		adminapi.CommandTemplateAdd, adminapi.CommandSignatureAdd, adminapi.CommandPriceSet:
+		return true
+	}
+	return false
+}
 
 // undoneChanges returns a warning for each stored version whose change doc would undo, newest first.
 // No file has seen the change of a form or command, so any other value undoes it. The change of a
@@ -45,7 +61,7 @@ func undoneChanges(words *wording.Language, s *store.Store, doc []byte) (warning
 				setBy[key] = version
 			}
 			by := setBy[key]
-			if before[key] != next[key] && !editReason.MatchString(by.Reason) {
+			if before[key] != next[key] && !isEdit(by) {
 				return false
 			}
 			undone[by.Version], versions[by.Version] = append(undone[by.Version], key), by
@@ -79,10 +95,12 @@ func undoWarning(words *wording.Language, p store.Policy, keys []string) error {
 	if more := len(keys) - maxUndoneKeys; more > 0 {
 		named = textfile.Errorf("%s and %d more keys", named, more)
 	}
-	what := ""
-	if editReason.MatchString(p.Reason) {
-		command, _, _ := strings.Cut(p.Reason, ": ") // The operator's own words can have a phone number.
-		what = " (" + words.ChangeReason(command) + ")"
+	v, what := describe(p), ""
+	if isEdit(p) {
+		// Leave out the operator's own words, which can have a phone number.
+		v.OperatorReason = ""
+		v.Reason, _, _ = strings.Cut(v.Reason, ": ") // for a version without a command
+		what = " (" + words.ChangeReason(v) + ")"
 	}
-	return textfile.Errorf("this undoes a change of version %d by %s%s: %s", p.Version, words.Author(describe(p).By), what, named)
+	return textfile.Errorf("this undoes a change of version %d by %s%s: %s", p.Version, words.Author(v.By), what, named)
 }

@@ -128,7 +128,7 @@ func textWarnings(catalogs []catalog.Status, old, next *configs.Policy) (warning
 // rollbackWarnings returns the risks of restoring an older version, whose stored bytes are doc.
 func (s *Service) rollbackWarnings(words *wording.Language, version uint64, restored *configs.Policy, doc []byte) (warnings []error) {
 	if after, err := s.Store.PolicyVersion(version + 1); err == nil && trial.UndoneBy(after) {
-		warnings = append(warnings, textfile.Errorf("this restores a version that failed its trial (%s)", words.ChangeReason(after.Reason)))
+		warnings = append(warnings, textfile.Errorf("this restores a version that failed its trial (%s)", words.ChangeReason(describe(after))))
 	}
 	if asFile, err := configs.ParsePolicy(fmt.Sprintf("version %d", version), doc); err == nil && !reflect.DeepEqual(asFile, restored) {
 		warnings = append(warnings, textfile.Errorf("the first release stored this version, so its numbers with leading zeros are octal: 0200 is 128"))

@@ -28,8 +28,8 @@ type verdict string
 
 const (
 	running verdict = "running"
-	passed  verdict = "passed"
-	undone  verdict = "undone"
+	passed  verdict = adminapi.CommandPassed
+	undone  verdict = adminapi.CommandUndone
 )
 
 // Limit returns the maximum share of failures that a trial tolerates, in percent.
@@ -45,19 +45,26 @@ func Limit(t *adminapi.Trial) float64 {
 }
 
 // judge returns the state of a trial at the given time. If the trial has ended, judge also
-// returns the reason.
-func judge(t *adminapi.Trial, now time.Time) (verdict, string) {
+// returns the causes.
+func judge(t *adminapi.Trial, now time.Time) (verdict, []adminapi.PolicyCommand) {
 	r := t.Current
-	counts := fmt.Sprintf("%d of %d results are failures (%.1f%%, usually %.1f%%)", r.Failures, r.Results, r.Percent(), t.Usual.Percent())
+	counts := cause(adminapi.TrialFailures, fmt.Sprint(r.Failures), fmt.Sprint(r.Results), percent(r.Percent()), percent(t.Usual.Percent()))
 	switch {
 	case r.Failures >= minFailures && r.Percent() > Limit(t):
-		return undone, fmt.Sprintf("%s; the limit is %.1f%%", counts, Limit(t))
+		return undone, append(counts, cause(adminapi.TrialLimit, percent(Limit(t)))...)
 	case now.Before(t.Until), t.Incomplete != "" && now.Before(t.Until.Add(journalWait)):
-		return running, ""
+		return running, nil
 	case t.Incomplete != "":
-		return undone, "the leader could not count all results"
+		return undone, cause(adminapi.TrialUncounted)
 	case r.Results < minResults:
-		return undone, fmt.Sprintf("only %d results, but %d are needed", r.Results, minResults)
+		return undone, cause(adminapi.TrialFewResults, fmt.Sprint(r.Results), fmt.Sprint(minResults))
 	}
 	return passed, counts
 }
+
+// cause returns a list of one cause.
+func cause(name string, args ...string) []adminapi.PolicyCommand {
+	return []adminapi.PolicyCommand{{Name: name, Args: args}}
+}
+
+func percent(value float64) string { return fmt.Sprintf("%.1f%%", value) }

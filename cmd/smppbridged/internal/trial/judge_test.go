@@ -49,10 +49,28 @@ func TestJudge(t *testing.T) {
 		if got != tc.want {
 			t.Errorf("unexpected verdict %s in the case %+v", got, tc)
 		}
-		chinese := wording.Languages()["zh"].ChangeReason(historyReason(&trial, got, why))
+		command := historyCommand(&trial, got, why)
+		english := wording.Languages()["en"].ChangeCommand(command)
+		chinese := wording.Languages()["zh"].ChangeReason(adminapi.PolicyVersion{Reason: english})
 		if got != running && strings.ContainsAny(chinese, "aeiou") {
 			t.Errorf("the history has English in %q; update words/history.yaml", chinese)
 		}
+		if fromFacts := wording.Languages()["zh"].ChangeCommand(command); got != running && fromFacts != chinese {
+			t.Errorf("the verdict is %q, but its stored sentence reads %q", fromFacts, chinese)
+		}
+	}
+}
+
+func TestTypedWordsAreNoVerdict(t *testing.T) {
+	const author, words = "user/" + Name, "trial of version 2 with a undone: why"
+	for name, want := range map[string]bool{adminapi.CommandApply: false, adminapi.CommandPassed: false, adminapi.CommandUndone: true} {
+		command := adminapi.NewPolicyCommand(name)
+		if got := UndoneBy(store.Policy{Author: author, Reason: words, Command: command.Encode()}); got != want {
+			t.Errorf("UndoneBy(%s) = %v, want %v", name, got, want)
+		}
+	}
+	if !UndoneBy(store.Policy{Author: author, Reason: words}) {
+		t.Error("a verdict from before cluster version 7 is not recognised")
 	}
 }
 

@@ -47,6 +47,9 @@ type Monitor struct {
 
 // UndoneBy reports whether a Monitor stored the policy version p to undo a trial.
 func UndoneBy(p store.Policy) bool {
+	if c := adminapi.DecodePolicyCommand(p.Command); c != nil {
+		return c.Name == adminapi.CommandUndone
+	}
 	return strings.HasSuffix(p.Author, "/"+Name) && strings.Contains(p.Reason, " "+string(undone)+": ")
 }
 
@@ -116,7 +119,7 @@ func (m *Monitor) check(ctx context.Context) error {
 	}
 	v, why := judge(t, now)
 	if m.Journal == nil {
-		v, why = undone, "the leader has no journal"
+		v, why = undone, cause(adminapi.TrialNoJournal)
 	}
 	level := slog.LevelInfo
 	switch v {
@@ -129,23 +132,23 @@ func (m *Monitor) check(ctx context.Context) error {
 		}
 		doc, level = before.Doc, slog.LevelWarn
 	}
-	reason := historyReason(t, v, why)
+	command := historyCommand(t, v, why)
 	ctx, cancel := context.WithTimeout(ctx, commitWithin)
 	defer cancel()
 	// If the commit fails and the trial is still running, the next check tries again.
 	put := store.PutPolicy{Base: t.Version, Doc: doc}
-	if err := m.Commit(ctx, &store.ChangePolicy{PutPolicy: put, Reason: reason}); err != nil {
+	if err := m.Commit(ctx, &store.ChangePolicy{PutPolicy: put, Command: command.Encode()}); err != nil {
 		return err
 	}
+	reason := wording.Languages()[wording.English].ChangeCommand(command)
 	m.Log.Log(ctx, level, "policy trial ended", "version", t.Version+1, "system_id", t.Account, "reason", reason)
 	return nil
 }
 
-// historyReason returns the reason of the policy version that ends a trial.
-func historyReason(t *adminapi.Trial, v verdict, why string) string {
-	reason := fmt.Sprintf("trial of version %d with %s %s: %s", t.Version, t.Account, v, why)
+// historyCommand returns the command of the policy version that ends a trial.
+func historyCommand(t *adminapi.Trial, v verdict, why []adminapi.PolicyCommand) adminapi.PolicyCommand {
 	if len(t.Unanswered) > 0 {
-		reason += "; refused submits not counted on " + strings.Join(t.Unanswered, ", ")
+		why = append(why, cause(adminapi.TrialUnanswered, t.Unanswered...)...)
 	}
-	return reason
+	return adminapi.PolicyCommand{Name: string(v), Args: []string{fmt.Sprint(t.Version), t.Account}, Details: why}
 }
