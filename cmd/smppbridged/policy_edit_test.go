@@ -59,7 +59,7 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 	operator.expect(200, fmt.Sprintf(change, "finish"))
 	want(t, "change", s.lastChange(), `-old_password_hash: "HASH"`)
 	want(t, "only the new password binds", binds(second) && !binds(first) && !binds(lost), true)
-	want(t, "reason", s.store.Policy().Reason, "account password crm --finish")
+	want(t, "reason", newestReason(s), "account password crm --finish")
 	operator.expect(409, fmt.Sprintf(change, "again"), `POST /v1/accounts/crm/settings {"settings":{"rate":"1"},"base":1}`)
 	operator.expect(400, fmt.Sprintf(change, "end"))
 	operator.expect(404, "GET /v1/accounts/x/settings", `POST /v1/accounts/x/settings {"settings":{"rate":"1"}}`)
@@ -109,7 +109,7 @@ func TestEditedDocumentIsCheckedLikeAWholeOne(t *testing.T) {
 	fault := operator.expect(400, edit("daily_quota: 4", "daily_quota: [")).field("error")
 	want(t, "the line is named in "+fault, strings.HasPrefix(fault, "document:"), true)
 	operator.expect(200, edit("daily_quota: 4", "daily_quota: 5"))
-	want(t, "reason without a summary", s.store.Policy().Reason, "edit: why")
+	want(t, "reason without a summary", newestReason(s), "edit: why")
 }
 
 func TestEditsOnAllNodesAtOnceAreAllApplied(t *testing.T) {

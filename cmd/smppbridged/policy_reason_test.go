@@ -97,3 +97,11 @@ func TestReasonsBeforeClusterVersion7AreJoined(t *testing.T) {
 	want(t, "the warning names only the command", strings.Contains(undoWarnings(s), "(account set quota daily_quota): "), true)
 	userAt(t, s.httpAddr.String()).with("Accept-Language", "zh").browse(200, "/policy").shows("修改账号 quota 的设置", "恢复为第 1 版")
 }
+
+// newestReason returns the field "reason" of the version in force. It needs no login.
+func newestReason(s *system) string {
+	s.t.Helper()
+	p, err := s.policies.Get(s.t.Context(), 0)
+	want(s.t, "Get error", err, nil)
+	return p.Reason
+}

@@ -76,7 +76,7 @@ func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
 	leader.cluster.Shutdown(t.Context()) // The leader stops without handing over leadership.
 	c.submit("1", "hello")
 	awaitTrialEnd(s, string(s.opts.Policy), "with test undone: 10 of 10 results are failures")
-	want(t, "the verdict names the stopped node", strings.HasSuffix(decoded[adminapi.PolicyDocument](s, "/v1/policy").Reason, "not counted on "+leader.opts.NodeID), true)
+	want(t, "the verdict names the stopped node", strings.HasSuffix(newestReason(s), "not counted on "+leader.opts.NodeID), true)
 }
 
 func TestTrialPasses(t *testing.T) {
@@ -108,6 +108,7 @@ func TestTrialPasses(t *testing.T) {
 	awaitTrialEnd(s, req.Document, "with test passed: 0 of 50")
 	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 0.0)
 	postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test", For: "72h"}, http.StatusOK)
+	want(t, "reason of the second trial", newestReason(s), "trial with test for 72h0m0s: rollback to 1")
 	want(t, "results before the second trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 52, Failures: 1})
 }
 
