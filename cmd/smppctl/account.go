@@ -19,6 +19,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 func newAccount() *cobra.Command {
@@ -65,7 +66,7 @@ func (f *editFlags) explain(cmd *cobra.Command, err error, dryRun bool) error {
 	case refusal.Cause != "", refusal.Error != "" && status < http.StatusInternalServerError && status != http.StatusUnauthorized:
 		return errors.New(f.words(cmd).EditError(status, refusal))
 	case !dryRun && (status >= http.StatusInternalServerError || status == 0 && !errors.Is(err, syscall.ECONNREFUSED)):
-		return fmt.Errorf("%w\n%s", err, translate(cmd, "edit.uncertain"))
+		return textfile.Errorf("%w\n%s", err, translate(cmd, "edit.uncertain"))
 	}
 	return err
 }

@@ -22,8 +22,8 @@ PENDING is the number of the client's requests without a response, and the sessi
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return show(cmd, f, adminapi.ListBinds, func(out io.Writer, a *accounts.Binds) error {
-				defer warnOfUnanswered(cmd, wording.Languages()[english], a.Unanswered)
-				table := newTable(out)
+				defer warnOfUnanswered(cmd, terminalLanguage(cmd), a.Unanswered)
+				table := newTableIn(out, terminalLanguage(cmd))
 				addBindRows(table, a.Binds)
 				return table.Flush()
 			}, url.Values{"account": args})

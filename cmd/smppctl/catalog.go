@@ -18,7 +18,9 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // signatureState returns the approval state of an SMS signature (sender name). It returns
@@ -52,7 +54,7 @@ A second table shows each signature's registration at the three carriers. A carr
 while the state is pending, not_submitted, refused or lapsed.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, f, adminapi.GetCatalog, printCatalogs, nil)
+			return show(cmd, f, adminapi.GetCatalog, inLanguage(cmd, printCatalogs), nil)
 		},
 	})
 }
@@ -61,53 +63,54 @@ func fetchCatalog(cmd *cobra.Command, node adminapi.Client) (adminapi.Catalogs, 
 	return adminapi.GetCatalog.Call(cmd.Context(), node, adminapi.Empty{}, nil)
 }
 
-func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
-	table := newTable(out)
+func printCatalogs(out io.Writer, words *wording.Language, a *adminapi.Catalogs) error {
+	table, absent := newTableIn(out, words), approvalCell(out, words, bridge.AuditAbsent)
 	for i := range a.Accounts {
 		c := &a.Accounts[i]
 		note := ""
 		if !c.Heeds {
-			note = ", ignored: sync is off, or this list is too old"
+			note = words.Sprintf(", ignored: sync is off, or this list is too old")
 		}
 		zone, suffix := tableZone(out)
-		table.rowf(terminalOrPipe(out, "cloud account %s, fetched at %s%s%s", "account %s, asked at %s%s%s"),
-			c.Account, c.Seen.In(zone).Format(time.DateTime), suffix, note)
+		seen := c.Seen.In(zone).Format(time.DateTime) + suffix
+		table.rowf("%s%s", textOrPiped(out, words, words.Sprintf("cloud account %s, fetched at %s", c.Account, seen),
+			"account "+c.Account+", asked at "+seen), note)
 		table.rowf("TEMPLATE\tTYPE\tSTATE\tNAME\tREASON")
 		for _, t := range c.Templates {
-			state := approvalCell(out, t.State)
+			state := approvalCell(out, words, t.State)
 			if slices.Contains(c.Differs, t.Code) {
-				state += ", differs from the policy"
+				state += words.Sprintf(", differs from the policy")
 			}
-			table.rowf("%s\t%s\t%s\t%s\t%s", t.Code, t.Type, state, or(oneLine(t.Name), "-"), or(oneLine(t.Reason), "-"))
+			table.rowf("%s\t%s\t%s\t%s\t%s", t.Code, words.ClassName(t.Type), state, or(oneLine(t.Name), "-"), or(oneLine(t.Reason), "-"))
 		}
 		for _, code := range absentNames(c.Lacking.Templates) {
-			table.rowf("%s\t-\tabsent\t-\t-", code)
+			table.rowf("%s\t-\t%s\t-\t-", code, absent)
 		}
 		table.rowf("SIGNATURE\t\tSTATE\t\tREASON")
 		for _, s := range c.Signatures {
-			state := approvalCell(out, s.State)
+			state := approvalCell(out, words, s.State)
 			if s.Abroad {
-				state += ", for abroad"
+				state += words.Sprintf(", for abroad")
 			} else if s.CodesOnly {
-				state += ", for codes only"
+				state += words.Sprintf(", for codes only")
 			}
 			table.rowf("%s\t\t%s\t\t%s", s.Name, state, or(oneLine(s.Reason), "-"))
 		}
 		for _, name := range absentNames(c.Lacking.Signatures) {
-			table.rowf("%s\t\tabsent\t\t-", name)
+			table.rowf("%s\t\t%s\t\t-", name, absent)
 		}
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	return printRegistrations(out, a.Accounts)
+	return printRegistrations(out, words, a.Accounts)
 }
 
-func approvalCell(out io.Writer, state bridge.AuditState) string {
+func approvalCell(out io.Writer, words *wording.Language, state bridge.AuditState) string {
 	if state == bridge.AuditPassed {
-		return terminalOrPipe(out, "approved", string(state))
+		return textOrPiped(out, words, words.Text("review_state.passed"), string(state))
 	}
-	return string(state)
+	return words.Label("review_state.", string(state))
 }
 
 // absentNames returns the sorted names whose state is "absent".
@@ -171,8 +174,11 @@ func runPull(cmd *cobra.Command, f pullFlags) error {
 		found = true
 		pull(&b, c, known)
 	}
-	if !found {
-		return fmt.Errorf("the node knows no account %s", cmp.Or(quoted(f.account), "at all; see sync in the policy"))
+	switch {
+	case !found && f.account == "":
+		return textfile.Errorf("the node knows no account at all; see sync in the policy")
+	case !found:
+		return textfile.Errorf("the node knows no account %q", f.account)
 	}
 	if b.Len() == 0 {
 		_, err = fmt.Fprintln(cmd.OutOrStdout(), "# the policy has all of them")
@@ -184,13 +190,6 @@ func runPull(cmd *cobra.Command, f pullFlags) error {
 
 // isOtherProvider reports whether a catalog belongs to a provider other than Alibaba Cloud.
 func isOtherProvider(c bridge.CatalogStatus) bool { return c.Kind != "" }
-
-func quoted(s string) string {
-	if s == "" {
-		return ""
-	}
-	return fmt.Sprintf("%q", s)
-}
 
 // pull writes the approved templates and signatures of a cloud account as YAML. It skips the
 // names in the map "known". Each written name is added to that map.
@@ -289,4 +288,4 @@ func loadCatalogs(path string) ([]bridge.CatalogStatus, error) {
 	return a.Accounts, nil
 }
 
-var errNoCatalogs = errors.New("the file has no accounts; create it with `smppctl template list --json`")
+var errNoCatalogs = textfile.Errorf("the file has no accounts; create it with `smppctl template list --json`")

@@ -10,11 +10,12 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 func printWarnings(cmd *cobra.Command, warnings []string) {
 	for _, w := range warnings {
-		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning:", w)
+		cmd.PrintErrln(terminalLanguage(cmd).Text("smppctl.warning", w))
 	}
 }
 
@@ -68,7 +69,7 @@ func loadPolicyOrInForce(ctx context.Context, node adminapi.Client, path string)
 	}
 	p, err := fetchPolicy(ctx, node, nil)
 	if err != nil {
-		return nil, fmt.Errorf("fetch the policy in force, because --policy names no file: %w", err)
+		return nil, textfile.Errorf("fetch the policy in force, because --policy names no file: %w", err)
 	}
 	return configs.ParseStoredPolicy(policyInForce, []byte(p.Document))
 }

@@ -67,7 +67,10 @@ func TestChineseHasNoEnglishSentence(t *testing.T) {
 	r.readCommands(strings.Fields("shop quota capped held dry codes web"),
 		"13800130001", "13800130004", "13800130005", "13800130006", "13800130007", "13800130009")
 	r.readPages()
+	r.readDailyCommands()
+	r.readTemplateCommands()
 	r.postForms()
+	r.readUserCommands()
 	r.readWhileNotReady()
 	r.readDoctorWithoutNode()
 }
@@ -134,7 +137,7 @@ func (r *chineseReader) readCommands(accounts []string, phones ...string) {
 }
 
 // readCommand reads a command on a terminal, where people read it.
-func (r *chineseReader) readCommand(args string) {
+func (r *chineseReader) readCommand(args string, typed ...string) {
 	var notes strings.Builder
 	n := *r.devNode
 	n.command = func(args string) *exec.Cmd {
@@ -142,7 +145,7 @@ func (r *chineseReader) readCommand(args string) {
 		cmd.Stderr = &notes
 		return cmd
 	}
-	out, _ := n.tryOnTerminal(args + " --lang zh") // Troubles give an exit code.
+	out, _ := n.tryOnTerminal(args+" --lang zh", typed...) // Troubles give an exit code.
 	r.judge("smppctl "+args, out+notes.String())
 }
 

@@ -2,18 +2,18 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"net/http"
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 )
 
 // `cluster status --check` returns these errors. Each error has its own exit code.
 var (
-	errDegraded    = errors.New("the cluster is degraded")
-	errUnavailable = errors.New("the cluster accepts no messages, as far as this node can see")
+	errDegraded    = textfile.Errorf("the cluster is degraded")
+	errUnavailable = textfile.Errorf("the cluster accepts no messages, as far as this node can see")
 )
 
 // A member is unhealthy if it exceeds one of these limits.
@@ -27,7 +27,7 @@ const noResponse = "no response"
 
 // checkCluster returns nil if the cluster is healthy. A healthy cluster has a leader, and every
 // member is a voter, ready and up to date.
-func checkCluster(ctx context.Context, node adminapi.Client, c *adminapi.Cluster) error {
+func checkCluster(ctx context.Context, words *wording.Language, node adminapi.Client, c *adminapi.Cluster) error {
 	members, err := adminapi.ListReadiness.Call(ctx, node, adminapi.Empty{}, nil)
 	if adminapi.HasStatus(err, http.StatusNotFound) {
 		members = estimateReadiness(c)
@@ -40,28 +40,28 @@ func checkCluster(ctx context.Context, node adminapi.Client, c *adminapi.Cluster
 	}
 	var findings []string
 	if c.Leader == "" {
-		findings = append(findings, c.Node+" knows no leader")
+		findings = append(findings, words.Sprintf("%s knows no leader", c.Node))
 	}
 	if c.Member(c.Node) == nil {
-		findings = append(findings, c.Node+" is not a member")
+		findings = append(findings, words.Sprintf("%s is not a member", c.Node))
 	}
 	for _, r := range members {
 		switch m := c.Member(r.Node); {
 		case r.Ready != "ready":
-			findings = append(findings, r.Node+": "+r.Ready)
+			findings = append(findings, r.Node+": "+words.Label("member.", r.Ready))
 			continue
 		case m == nil || !m.Voter:
-			findings = append(findings, r.Node+" has no vote")
+			findings = append(findings, words.Sprintf("%s has no vote", r.Node))
 		case newest-r.Applied > maxHealthyLag:
-			findings = append(findings, fmt.Sprintf("%s is %d entries behind", r.Node, newest-r.Applied))
+			findings = append(findings, words.Sprintf("%s is %d entries behind", r.Node, newest-r.Applied))
 		}
 		ready++
 	}
 	switch {
 	case ready == 0:
-		return fmt.Errorf("%w: %s", errUnavailable, strings.Join(findings, "; "))
+		return textfile.Errorf("%w: %s", errUnavailable, strings.Join(findings, "; "))
 	case len(findings) > 0:
-		return fmt.Errorf("%w: %s", errDegraded, strings.Join(findings, "; "))
+		return textfile.Errorf("%w: %s", errDegraded, strings.Join(findings, "; "))
 	}
 	return nil
 }

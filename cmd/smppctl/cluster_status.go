@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 func newClusterStatus() *cobra.Command {
@@ -58,53 +60,58 @@ func runClusterStatus(cmd *cobra.Command, node adminapi.Client, asJSON, check bo
 			return nil
 		}
 	}
-	c, err := adminapi.GetCluster.Call(cmd.Context(), node, adminapi.Empty{}, nil)
+	words := terminalLanguage(cmd)
+	reader := node
+	reader.Language = words.Code // for the reason why the node is not ready
+	c, err := adminapi.GetCluster.Call(cmd.Context(), reader, adminapi.Empty{}, nil)
 	if err != nil {
 		return err
 	}
 	if !asJSON {
-		if err := printCluster(cmd.OutOrStdout(), &c); err != nil {
+		if err := printCluster(cmd.OutOrStdout(), words, &c); err != nil {
 			return err
 		}
 	}
 	warnOfTwoVoters(cmd, len(c.Members))
 	warnOfOddMembers(cmd, node)
 	if !check {
-		warnAboutSilentMembers(cmd.ErrOrStderr(), &c)
+		warnAboutSilentMembers(cmd.ErrOrStderr(), words, &c)
 		return nil
 	}
-	return checkCluster(cmd.Context(), node, &c)
+	return checkCluster(cmd.Context(), words, node, &c)
 }
 
-func warnAboutSilentMembers(out io.Writer, c *adminapi.Cluster) {
+func warnAboutSilentMembers(out io.Writer, words *wording.Language, c *adminapi.Cluster) {
 	for _, r := range estimateReadiness(c) {
 		if r.Ready == noResponse {
-			fmt.Fprintf(out, "warning: %s does not respond to %s; it is down or unreachable\n", r.Node, c.Node)
+			fmt.Fprintln(out, words.Sprintf("warning: %s does not respond to %s; it is down or unreachable", r.Node, c.Node))
 		}
 	}
 }
 
-func printCluster(out io.Writer, c *adminapi.Cluster) error {
+func printCluster(out io.Writer, words *wording.Language, c *adminapi.Cluster) error {
 	if c.Member(c.Node) == nil {
-		fmt.Fprintf(out, "%s is not a member of a cluster. To add it, run on a member: smppctl cluster join %s %s\n", c.Node, c.Node, c.Addr)
+		fmt.Fprintln(out, words.Sprintf("%s is not a member of a cluster. To add it, run on a member: smppctl cluster join %s %s", c.Node, c.Node, c.Addr))
 	} else {
-		leader := "no leader"
+		leader := words.Text("cluster.no_leader")
 		if c.Leader != "" {
-			leader = "leader " + c.Leader
+			leader = words.Text("cluster.leader", c.Leader)
 		}
-		fmt.Fprintf(out, "cluster %s, epoch %d, lineage %s, version %d, %s, term %d\n", or(c.ClusterID, "(new)"), c.Epoch, c.Lineage, c.Version, leader, c.Term)
+		fmt.Fprintln(out, words.Sprintf("cluster %s, epoch %d, lineage %s, version %d, %s, term %d", cmp.Or(c.ClusterID, words.Text("cluster.new")), c.Epoch, c.Lineage, c.Version, leader, c.Term))
 	}
 	if c.Ready != "ready" {
-		fmt.Fprintf(out, "%s is not ready: %s\n", c.Node, c.Ready)
+		fmt.Fprintln(out, words.Sprintf("%s is not ready: %s", c.Node, c.Ready))
 	}
 	if len(c.Members) == 0 {
 		return nil
 	}
-	table := newTable(out)
+	table := newTableIn(out, words)
+	label := func(cell string) string { return words.Label("member.", cell) } // A figure stays as it is.
 	table.rowf("NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION")
 	for i := range c.Members {
 		m := &c.Members[i]
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.ID, m.Addr, memberRole(m), lastContactCell(c, m), lagCell(c, m), clockAhead(c, m), memberVersion(m))
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.ID, m.Addr, label(memberRole(m)), label(lastContactCell(c, m)),
+			label(lagCell(c, m)), label(clockAhead(c, m)), label(memberVersion(m)))
 	}
 	return table.Flush()
 }

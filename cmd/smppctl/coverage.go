@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -12,7 +11,9 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
+	"smppbridge/configs/textfile"
 )
 
 type coverageFlags struct {
@@ -52,14 +53,14 @@ The command exits with 1 if fewer than --least percent of the texts match.`,
 	return cmd
 }
 
-var errCoverage = errors.New("fewer texts match than --least requires")
+var errCoverage = textfile.Errorf("fewer texts match than --least requires")
 
 func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 	x, err := f.loadExplainer(cmd.Context())
 	if err != nil {
 		return err
 	}
-	c := &coverage{explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
+	c := &coverage{words: terminalLanguage(cmd), explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
 	if err := c.read(cmd, path, f.source); err != nil {
 		return err
 	}
@@ -74,6 +75,7 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 
 // A coverage counts how many message texts match a template, and how many the policy refuses.
 type coverage struct {
+	words     *wording.Language
 	explainer *policy.Explainer
 
 	total, misses int
@@ -107,13 +109,13 @@ func (c *coverage) read(cmd *cobra.Command, path string, opts source.Options) er
 		return err
 	}
 	if summary.Format != "text" || len(summary.Skipped) > 0 {
-		fmt.Fprintln(cmd.ErrOrStderr(), summary)
+		fmt.Fprintln(cmd.ErrOrStderr(), summary.In(c.words))
 	}
 	if len(damaged) > 0 {
-		fmt.Fprintf(cmd.ErrOrStderr(), "smppctl: warning: lines that are not UTF-8 or GB18030: %d (%s)\n", len(damaged), firstPositions(damaged))
+		cmd.PrintErrln(c.words.Sprintf("smppctl: warning: lines that are not UTF-8 or GB18030: %d (%s)", len(damaged), firstPositions(damaged)))
 	}
 	if c.total == 0 && len(summary.Skipped) > 0 {
-		return fmt.Errorf("%s: found no readable text", path)
+		return textfile.Errorf("%s: found no readable text", path)
 	}
 	return nil
 }
@@ -124,15 +126,16 @@ func (c *coverage) count(text string) {
 	if m := v.Match; m != nil {
 		name := m.Template
 		if m.Fallback {
-			name += " (fallback)"
+			name = c.words.Sprintf("%s (fallback)", name)
 		}
 		c.matched[name]++
 		return
 	}
 	c.misses++
-	key := missKey{shape: template.Shape(text), why: v.Why}
+	key := missKey{shape: template.Shape(text), why: c.words.Detail(v.Why)}
 	if code := cmp.Or(v.Refusal.Nearest, v.Refusal.Template); code != "" {
-		key.nearest = code + ": " + or(c.explainer.Difference(code, text), "the wording and the values fit")
+		difference := c.words.Detail(c.explainer.Difference(code, text)) // masked, like the detail of a stored refusal
+		key.nearest = code + ": " + cmp.Or(difference, c.words.Sprintf("the wording and the values fit"))
 	}
 	if c.missed[key] == nil {
 		c.missed[key] = &miss{missKey: key, example: text}
@@ -142,9 +145,10 @@ func (c *coverage) count(text string) {
 
 func (c *coverage) print(out io.Writer, f coverageFlags) error {
 	share := func(n int) string { return fmt.Sprintf("%.1f%%", 100*float64(n)/float64(max(c.total, 1))) }
-	table := newTable(out)
-	table.rowf(terminalOrPipe(out, "%s: %d matched (%s), %d unmatched", "%s: %d taken (%s), %d not"),
-		noun("text").countFor(out, c.total), c.total-c.misses, share(c.total-c.misses), c.misses)
+	table := newTableIn(out, c.words)
+	figures := []any{noun("text").in(c.words).countFor(out, c.total), c.total - c.misses, share(c.total - c.misses), c.misses}
+	table.rowf("%s", textOrPiped(out, c.words, c.words.Sprintf("%s: %d matched (%s), %d unmatched", figures...),
+		fmt.Sprintf("%s: %d taken (%s), %d not", figures...)))
 	if len(c.matched) > 0 {
 		table.rowf("TEMPLATE\tTEXTS\tSHARE")
 	}
@@ -162,7 +166,7 @@ func (c *coverage) print(out io.Writer, f coverageFlags) error {
 			strings.Compare(a.nearest, b.nearest))
 	})
 	if len(list) > 0 {
-		table.rowf("%s\tSHARE\tWHY\tSHAPE", terminalOrPipe(out, "UNMATCHED", "NOT TAKEN"))
+		table.rowf("%s\tSHARE\tWHY\tSHAPE", textOrPiped(out, c.words, c.words.Sprintf("UNMATCHED"), "NOT TAKEN"))
 	}
 	for _, m := range list[:min(len(list), max(f.shapes, 0))] {
 		table.rowf("%d\t%s\t%s\t%s", m.count, share(m.count), m.why, m.shape)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,8 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 )
 
 type explainFlags struct {
@@ -51,36 +54,38 @@ func must(err error) {
 	}
 }
 
-var errNoMatch = errors.New("no template matches the text")
+var errNoMatch = textfile.Errorf("no template matches the text")
 
 // runExplain prints which template a text matches. It returns errNoMatch if the node would
 // refuse the text.
 func runExplain(cmd *cobra.Command, f explainFlags, text string) error {
-	e, err := f.explain(cmd.Context(), text)
+	words := terminalLanguage(cmd)
+	e, err := f.explain(cmd.Context(), words, text)
 	if err != nil {
 		return err
 	}
-	if err := printExplanation(cmd.OutOrStdout(), &e); err != nil || e.Match != nil {
+	if err := printExplanation(cmd.OutOrStdout(), words, &e); err != nil || e.Match != nil {
 		return err
 	}
 	if e.FallbackTemplate != "" {
-		return fmt.Errorf("%w, nor does the account's fallback template: %s", errNoMatch, escapeInvisible(e.Why))
+		return textfile.Errorf("%w, nor does the account's fallback template: %s", errNoMatch, escapeInvisible(e.Why))
 	}
 	return errNoMatch
 }
 
 // explain matches text against the templates in the --policy file. Without that flag, the
 // running node does the matching.
-func (f explainFlags) explain(ctx context.Context, text string) (e adminapi.Explanation, err error) {
+func (f explainFlags) explain(ctx context.Context, words *wording.Language, text string) (e adminapi.Explanation, err error) {
 	if f.policy == "" {
 		req := adminapi.ExplainRequest{Text: text, Account: f.account, SignName: f.sign, Candidates: f.candidates}
+		f.node.Language = words.Code
 		return adminapi.ExplainText.Call(ctx, f.node, req, nil)
 	}
 	x, err := f.loadExplainer(ctx)
 	if err != nil {
 		return e, err
 	}
-	return x.Explain(text, f.candidates), nil
+	return words.Explanation(x, text, x.Explain(text, f.candidates)), nil
 }
 
 // loadExplainer compiles the policy file, or else the policy in force, in the same way as a node.
@@ -89,38 +94,41 @@ func (f explainFlags) loadExplainer(ctx context.Context) (*policy.Explainer, err
 	if err != nil {
 		return nil, err
 	}
-	f.policy = or(f.policy, policyInForce)
 	x, err := policy.NewExplainer(doc, f.account, f.sign)
 	switch {
+	case errors.Is(err, policy.ErrUnknownAccount) && f.policy == "":
+		return nil, textfile.Errorf("the policy in force has no account %q", f.account)
 	case errors.Is(err, policy.ErrUnknownAccount):
-		return nil, fmt.Errorf("%s has no account %q", f.policy, f.account)
+		return nil, textfile.Errorf("%s has no account %q", f.policy, f.account)
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w", f.policy, err)
+		return nil, fmt.Errorf("%s: %w", cmp.Or(f.policy, policyInForce), err)
 	}
 	return x, nil
 }
 
 // printExplanation prints which template a text matches, or why no template matches. Scripts
 // depend on the format of the first line.
-func printExplanation(out io.Writer, e *adminapi.Explanation) error {
+func printExplanation(out io.Writer, words *wording.Language, e *adminapi.Explanation) error {
 	var b strings.Builder
-	line := func(format string, args ...any) { b.WriteString(escapeInvisible(fmt.Sprintf(format, args...)) + "\n") }
+	linef := func(format string, args ...any) {
+		b.WriteString(escapeInvisible(words.Sprintf(format, args...)) + "\n")
+	}
 	m := e.Match
 	if m != nil && !m.Fallback {
-		line("match: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
+		linef("match: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
 		if m.SentParams != "" {
-			line("sent in half width: %s", m.SentParams)
+			linef("sent in half width: %s", m.SentParams)
 		}
 	} else {
-		line("no match: %s", e.Why)
+		linef("no match: %s", e.Why)
 	}
-	line("signature: %s", or(e.SignName, "(none)"))
-	line("text: %q", e.Text)
+	linef("signature: %s", cmp.Or(e.SignName, words.Text("smppctl.no_signature")))
+	linef("text: %q", e.Text)
 	for _, c := range e.Candidates {
-		line("- %s %q: %s", c.Template, c.Text, or(c.Difference, "matches"))
+		linef("- %s %q: %s", c.Template, c.Text, cmp.Or(c.Difference, words.Text("smppctl.matches")))
 	}
 	if m != nil && m.Fallback {
-		line("fallback: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
+		linef("fallback: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
 	}
 	_, err := io.WriteString(out, b.String())
 	return err

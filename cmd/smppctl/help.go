@@ -17,7 +17,8 @@ Commands share these flags, where they apply:
   --since, --before  a time such as today, 10:00, 2026-01-05 or 30m, in UTC+8
   --unmasked         show whole phone numbers
   --json             print JSON; exports also have --format csv
-  --dry-run, --yes   only show a change, or make it without a question`
+  --dry-run, --yes   only show a change, or make it without a question
+  --lang             en or zh (中文); every command accepts it, and the daily ones answer in Chinese`
 
 // addUsageToErrors makes all subcommands of parent print their usage line after an invalid
 // argument or flag.

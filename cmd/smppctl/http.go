@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 // These environment variables hold the defaults of --http and --ca-file.
@@ -88,6 +89,11 @@ func show[Out any](cmd *cobra.Command, f showFlags, op adminapi.Operation[admina
 		return err
 	}
 	return print(cmd.OutOrStdout(), &out)
+}
+
+// inLanguage adapts a function that prints in the command's terminalLanguage to [show].
+func inLanguage[Out any](cmd *cobra.Command, print func(io.Writer, *wording.Language, *Out) error) func(io.Writer, *Out) error {
+	return func(out io.Writer, answer *Out) error { return print(out, terminalLanguage(cmd), answer) }
 }
 
 // printIndented prints a node's JSON response with indentation. It does not decode the JSON, so

@@ -39,13 +39,13 @@ func execute(root *cobra.Command, args []string, signals <-chan os.Signal) error
 	var finishes atomic.Bool
 	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), finishesKey{}, &finishes))
 	defer cancel()
-	// An error from Find is not returned here, because ExecuteContext below reports the same
+	// An error from Find is not returned here, because ExecuteContextC below reports the same
 	// error.
 	cmd, _, err := root.Find(args)
 	finishes.Store(err == nil && cmd.Annotations[finishesAfterInterrupt] != "")
 	root.SetArgs(args)
 	done := make(chan error, 1)
-	go func() { done <- root.ExecuteContext(ctx) }() // The process may exit before this goroutine ends.
+	go func() { done <- executeAndTranslate(ctx, root) }() // The process may exit before this goroutine ends.
 	select {
 	case err := <-done:
 		return err
@@ -63,4 +63,10 @@ func execute(root *cobra.Command, args []string, signals <-chan os.Signal) error
 	case <-timeout:
 	}
 	return errInterrupted
+}
+
+// executeAndTranslate runs a command, and returns a known error in the command's terminalLanguage.
+func executeAndTranslate(ctx context.Context, root *cobra.Command) error {
+	cmd, err := root.ExecuteContextC(ctx)
+	return terminalLanguage(cmd).Translate(err)
 }

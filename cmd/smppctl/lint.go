@@ -15,7 +15,9 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 type lintFlags struct {
@@ -79,7 +81,7 @@ func (f *lintFlags) register(cmd *cobra.Command) {
 	httpFlag(cmd, &f.node)
 }
 
-var errLint = errors.New("there are warnings")
+var errLint = textfile.Errorf("there are warnings")
 
 func runLint(cmd *cobra.Command, f lintFlags) error {
 	if f.drafts != "" {
@@ -93,7 +95,7 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	if err != nil {
 		return err
 	}
-	l := &linter{policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: f.auditRules, smppFallbacks: smppFallbacks(p)}
+	l := &linter{words: terminalLanguage(cmd), policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: f.auditRules, smppFallbacks: smppFallbacks(p)}
 	l.lint()
 	l.checkPastedTexts()
 	catalogs, err := f.catalogs(cmd)
@@ -103,27 +105,28 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	for i := range catalogs {
 		l.compare(&catalogs[i])
 		for code, text := range counterpart.LintCatalog(p, &catalogs[i].Catalog) {
-			l.warn(code, "%s", text)
+			l.record(code, true, errors.New(text))
 		}
 		l.checkRegistrations(&catalogs[i])
 	}
-	return l.print(cmd.OutOrStdout(), or(f.policy, policyInForce))
+	return l.print(cmd.OutOrStdout(), cmp.Or(f.policy, l.words.Label("document.", policyInForce)))
 }
 
 // checkPastedTexts adds the policy's own warnings about texts and signatures.
 func (l *linter) checkPastedTexts() {
-	for _, w := range l.policy.Warnings() {
-		key, text, _ := strings.Cut(w, ": ")
+	for _, w := range l.policy.WarningErrors() {
+		key, _, _ := strings.Cut(w.Error(), ": ")
+		text := strings.TrimLeft(strings.TrimPrefix(l.words.Explain(w), key), ":： ")
 		var i int
 		if _, err := fmt.Sscanf(key, "templates[%d]", &i); err == nil && strings.HasSuffix(key, "text") {
 			// A lost $ belongs to the audit's rules, which find some forms of it themselves.
 			code := l.policy.Templates[i].Code
-			lostDollar := func(f finding) bool { return f.name == code && strings.Contains(f.text, "is fixed text") }
-			if !lostDollar(finding{name: code, text: text}) || l.auditRules && !slices.ContainsFunc(l.findings, lostDollar) {
-				l.warn(code, "%s", text)
+			lostDollar := func(f finding) bool { return f.name == code && strings.Contains(f.cause.Error(), "is fixed text") }
+			if f := (finding{code, true, text, w}); !lostDollar(f) || l.auditRules && !slices.ContainsFunc(l.findings, lostDollar) {
+				l.findings = append(l.findings, f)
 			}
 		} else if _, err := fmt.Sscanf(key, "signatures[%d]", &i); err == nil {
-			l.warn(l.policy.Signatures[i], "%s", text)
+			l.findings = append(l.findings, finding{l.policy.Signatures[i], true, text, w})
 		}
 	}
 }
@@ -145,11 +148,13 @@ func (f lintFlags) catalogs(cmd *cobra.Command) ([]bridge.CatalogStatus, error) 
 type finding struct {
 	name    string // template code or signature
 	warning bool
-	text    string
+	text    string // in the linter's language
+	cause   error
 }
 
 // A linter collects findings about a policy's templates.
 type linter struct {
+	words      *wording.Language
 	policy     *configs.Policy
 	set        *template.Set
 	users      *templateUsers
@@ -162,11 +167,15 @@ type linter struct {
 }
 
 func (l *linter) warn(name, format string, args ...any) {
-	l.findings = append(l.findings, finding{name, true, fmt.Sprintf(format, args...)})
+	l.record(name, true, textfile.Errorf(format, args...))
 }
 
 func (l *linter) note(name, format string, args ...any) {
-	l.findings = append(l.findings, finding{name, false, fmt.Sprintf(format, args...)})
+	l.record(name, false, textfile.Errorf(format, args...))
+}
+
+func (l *linter) record(name string, warning bool, cause error) {
+	l.findings = append(l.findings, finding{name, warning, l.words.Explain(cause), cause})
 }
 
 // print writes the findings in the order of the policy's templates. Findings about signatures
@@ -181,17 +190,18 @@ func (l *linter) print(out io.Writer, path string) error {
 	})
 	warnings := 0
 	for _, f := range l.findings {
-		level := "note"
+		key := "lint.note"
 		if f.warning {
-			level = "warning"
+			key = "lint.warning"
 			warnings++
 		}
-		if _, err := fmt.Fprintf(out, "%s: %s: %s: %s\n", path, f.name, level, f.text); err != nil {
+		if _, err := fmt.Fprintln(out, l.words.Text(key, path, f.name, f.text)); err != nil {
 			return err
 		}
 	}
-	if _, err := fmt.Fprintf(out, "%s: %s, %s, %s\n", path, noun("template").countFor(out, len(l.policy.Templates)),
-		noun("warning").countFor(out, warnings), noun("note").countFor(out, len(l.findings)-warnings)); err != nil {
+	count := func(singular string, n int) string { return noun(singular).in(l.words).countFor(out, n) }
+	summary := l.words.Text("lint.summary", path, count("template", len(l.policy.Templates)), count("warning", warnings), count("note", len(l.findings)-warnings))
+	if _, err := fmt.Fprintln(out, summary); err != nil {
 		return err
 	}
 	if warnings > 0 {
@@ -237,14 +247,14 @@ func (l *linter) checkOverlaps() {
 	}
 	for _, o := range list {
 		winsEverywhere := numbers[o.Winner] == configs.NumbersAny || numbers[o.Winner] == numbers[o.Loser]
-		switch who := l.users.names(o.Winner, o.Loser); {
+		switch who := l.users.names(l.words, o.Winner, o.Loser); {
 		case !winsEverywhere && numbers[o.Loser] != configs.NumbersAny: // The phone chooses between them.
 		case o.Hidden && winsEverywhere:
-			l.warn(o.Loser, "never sent for %s: %s wins for all its texts, such as %q", cmp.Or(who, "anybody"), o.Winner, o.Text)
+			l.warn(o.Loser, "never sent for %s: %s wins for all its texts, such as %q", cmp.Or(who, l.words.Text("lint.anybody")), o.Winner, o.Text)
 		case o.ByCode:
-			l.warn(o.Loser, "overlaps %s, for %s: %q fits both, and %s is sent because its code is the lower one", o.Winner, cmp.Or(who, "all"), o.Text, o.Winner)
+			l.warn(o.Loser, "overlaps %s, for %s: %q fits both, and %s is sent because its code is the lower one", o.Winner, cmp.Or(who, l.words.Text("lint.all")), o.Text, o.Winner)
 		default:
-			l.note(o.Loser, "overlaps %s, for %s: %q fits both, and %s is sent because it is more specific", o.Winner, cmp.Or(who, "all"), o.Text, o.Winner)
+			l.note(o.Loser, "overlaps %s, for %s: %q fits both, and %s is sent because it is more specific", o.Winner, cmp.Or(who, l.words.Text("lint.all")), o.Text, o.Winner)
 		}
 	}
 	if omitted > 0 {
@@ -349,7 +359,7 @@ func (l *linter) compare(c *bridge.CatalogStatus) {
 		case t.State == bridge.AuditAbsent && l.smppFallbacks[p.Code]:
 			l.note(p.Code, "is absent in account %s: an SMPP route sends this fallback template", c.Account)
 		case t.State != bridge.AuditPassed:
-			l.warn(p.Code, "is %s in account %s", t.State, c.Account)
+			l.warn(p.Code, "is %s in account %s", l.words.Label("review_state.", string(t.State)), c.Account)
 		case t.Text != "" && strings.TrimSpace(t.Text) != strings.TrimSpace(p.Approved()):
 			l.warn(p.Code, "has another text in account %s: %q", c.Account, t.Text)
 		case t.Type == "international" && l.purpose(p) == template.ForAbroad:
@@ -364,7 +374,7 @@ func (l *linter) compare(c *bridge.CatalogStatus) {
 			continue
 		}
 		if state := signatureState(c, name); state != bridge.AuditPassed {
-			l.warn(name, "is %s in account %s", state, c.Account)
+			l.warn(name, "is %s in account %s", l.words.Label("review_state.", string(state)), c.Account)
 		} else if codesOnly(c, name) {
 			l.checkCodeSignature(c, name, func(code string) bool {
 				return routed(code) && (byCode[code].Type == configs.ClassNotice || byCode[code].Type == configs.ClassPromotion)
@@ -408,7 +418,7 @@ func policyArgument(cmd *cobra.Command, args []string) error {
 	case len(args) == 0:
 		return nil
 	case len(args) > 1 || cmd.Flags().Changed("policy"):
-		return errors.New("give only one policy file")
+		return textfile.Errorf("give only one policy file")
 	}
 	return cmd.Flags().Set("policy", args[0])
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -23,13 +24,10 @@ func (l *linter) audit() {
 		}
 		purpose := l.purpose(t)
 		mainland = mainland || purpose != template.ForAbroad
-		findings := l.approvedSet(t).Lint(t.Code, purpose)
-		if l.smppFallbacks[t.Code] {
-			for i := range findings {
-				findings[i].Warning = false
-			}
+		findings, causes := l.approvedSet(t).LintCauses(t.Code, purpose)
+		for i, f := range findings {
+			l.record(t.Code, f.Warning && !l.smppFallbacks[t.Code], causes[i])
 		}
-		l.add(t.Code, findings)
 	}
 	for _, pair := range l.set.Variants() {
 		if l.users.share(pair[0], pair[1]) {
@@ -38,7 +36,9 @@ func (l *linter) audit() {
 	}
 	if mainland {
 		for _, name := range l.policy.Signatures {
-			l.add(name, template.LintSignature(name))
+			for _, f := range template.LintSignature(name) {
+				l.record(name, f.Warning, errors.New(f.Text))
+			}
 		}
 	}
 }
@@ -91,10 +91,4 @@ func (l *linter) purpose(t *configs.Template) template.Purpose {
 		return template.ForPromotion
 	}
 	return template.ForNotice
-}
-
-func (l *linter) add(name string, findings []template.Finding) {
-	for _, f := range findings {
-		l.findings = append(l.findings, finding{name, f.Warning, f.Text})
-	}
 }

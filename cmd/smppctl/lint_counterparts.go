@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+
 	"smppbridge/bridge/counterpart"
 	"smppbridge/configs"
 )
@@ -10,10 +12,10 @@ import (
 func (l *linter) checkCounterparts(t *configs.Template) {
 	warnings, notes := counterpart.Lint(t)
 	for _, text := range warnings {
-		l.warn(t.Code, "%s", text)
+		l.record(t.Code, true, errors.New(text))
 	}
 	for _, text := range notes {
-		l.note(t.Code, "%s", text)
+		l.record(t.Code, false, errors.New(text))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
 
@@ -62,7 +63,7 @@ func (u *templateUsers) restrictedUsers(a, b string) (both []int) {
 
 // names formats the system_ids of the accounts that may use both templates. A long list is
 // shortened with "and N more".
-func (u *templateUsers) names(a, b string) string {
+func (u *templateUsers) names(words *wording.Language, a, b string) string {
 	both := u.restrictedUsers(a, b)
 	total := len(both) + len(u.unrestricted)
 	both = append(both, u.unrestricted[:min(len(u.unrestricted), maxNamedAccounts)]...)
@@ -72,7 +73,7 @@ func (u *templateUsers) names(a, b string) string {
 		names = append(names, u.accounts[i].SystemID)
 	}
 	if total > len(names) {
-		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), total-len(names))
+		return words.Text("lint.more_accounts", strings.Join(names, ", "), fmt.Sprint(total-len(names)))
 	}
 	return strings.Join(names, ", ")
 }

@@ -15,6 +15,22 @@ import (
 
 const english = "en"
 
+// addSharedLang gives all commands --lang. They follow terminalLanguage, unless they have a flag of
+// their own from langFlag.
+func addSharedLang(root *cobra.Command) {
+	code := languageCode(english)
+	root.PersistentFlags().Var(&code, "lang", "language: en or zh (中文); on a terminal, SMPPCTL_LANG or LANG sets the default")
+	root.PersistentFlags().Lookup("lang").DefValue = ""
+	must(root.RegisterFlagCompletionFunc("lang", completeValue([]string{english, "zh"}, false)))
+	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
+		escapeOutput(cmd, args)
+		_, err := wording.For(string(code))
+		return err
+	}
+}
+
+// langFlag adds the --lang of a command that was released with it. SMPPCTL_LANG sets its default
+// also in a pipe.
 func langFlag(cmd *cobra.Command, lang *string) {
 	value := (*languageCode)(lang)
 	must(value.Set(defaultLanguage(isTerminal(os.Stdout))))
@@ -35,7 +51,7 @@ func defaultLanguage(terminal bool) string {
 	return english
 }
 
-// terminalLangFlag adds --lang to a command that was released without it. See terminalLanguage.
+// terminalLangFlag is like langFlag, but refuses an unknown language only on the command line.
 func terminalLangFlag(cmd *cobra.Command) *cobra.Command {
 	langFlag(cmd, new(string))
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) (err error) {
@@ -44,15 +60,6 @@ func terminalLangFlag(cmd *cobra.Command) *cobra.Command {
 		}
 		return err
 	}
-	return translateErrors(cmd)
-}
-
-// translateErrors gives the known errors of a command in its terminalLanguage.
-func translateErrors(cmd *cobra.Command) *cobra.Command {
-	run := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return terminalLanguage(cmd).Translate(run(cmd, args))
-	}
 	return cmd
 }
 
@@ -60,8 +67,8 @@ func translateErrors(cmd *cobra.Command) *cobra.Command {
 // in a pipe stays English unless --lang is given, whatever the environment says.
 func terminalLanguage(cmd *cobra.Command) *wording.Language {
 	code := languageCode(english)
-	if cmd.Flags().Changed("lang") {
-		code = languageCode(languageOf(cmd))
+	if lang := cmd.Flag("lang"); lang != nil && lang.Changed {
+		code = languageCode(lang.Value.String())
 	} else if isTerminal(cmd.OutOrStdout()) {
 		must(code.Set(defaultLanguage(true)))
 	}
@@ -95,12 +102,27 @@ func tableZone(out io.Writer) (zone *time.Location, suffix string) {
 	return configs.ChinaTime, " (UTC+8)"
 }
 
-// languageOf returns the value of --lang. Commands without that flag use English.
+// languageOf returns the value of a command's own --lang, or else the code of its terminalLanguage.
 func languageOf(cmd *cobra.Command) string {
-	if lang := cmd.Flag("lang"); lang != nil {
+	if lang := cmd.Flag("lang"); lang != cmd.Root().PersistentFlags().Lookup("lang") {
 		return lang.Value.String()
 	}
-	return english
+	return terminalLanguage(cmd).Code
+}
+
+// newTableIn returns a table that translates the formats of its rows.
+func newTableIn(out io.Writer, words *wording.Language) *textTable {
+	table := newTable(out)
+	table.words = words
+	return table
+}
+
+// textOrPiped is like terminalOrPipe for a translated text. Only English has a wording for pipes.
+func textOrPiped(out io.Writer, words *wording.Language, text, piped string) string {
+	if words.Code != english {
+		return text
+	}
+	return terminalOrPipe(out, text, piped)
 }
 
 // translate returns a text from cmd/internal/wording/words in the language of the command.

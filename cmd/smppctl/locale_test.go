@@ -1,11 +1,20 @@
 package main
 
 import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/wording"
 )
 
 func TestLanguageAndTimeZone(t *testing.T) {
@@ -76,5 +85,77 @@ func TestTranslationKeysExist(t *testing.T) {
 				t.Errorf("%s uses the undefined key %s", name, key)
 			}
 		}
+	}
+}
+
+func TestEveryCommandAcceptsLang(t *testing.T) {
+	t.Parallel()
+	walkCommands(newRoot(), func(cmd *cobra.Command) {
+		if err := cmd.ParseFlags([]string{"--lang", "zh_CN"}); err != nil || languageOf(cmd) != "zh" || terminalLanguage(cmd).Code != "zh" {
+			t.Errorf("%s --lang zh_CN: language = %s, error = %v", cmd.CommandPath(), languageOf(cmd), err)
+		}
+	})
+	for _, line := range []string{"version --lang fr", "--lang fr version", "template --lang fr lint --policy none.yaml"} {
+		if _, err := runCommand(t, "", strings.Fields(line)...); err == nil || !strings.Contains(err.Error(), `unknown language "fr"`) {
+			t.Errorf("%s: error = %v, want an unknown language", line, err)
+		}
+	}
+}
+
+func TestOnlyReleasedFlagsFollowTheEnvironmentInAPipe(t *testing.T) {
+	t.Setenv("SMPPCTL_LANG", "zh")
+	released := strings.Fields("account accounts bill count doctor find init notify price problems signature status where")
+	root := newRoot()
+	root.SetOut(io.Discard)
+	walkCommands(root, func(cmd *cobra.Command) {
+		path := strings.Fields(cmd.CommandPath())[1:]
+		mayFollow := slices.Contains(released, path[0]) || slices.Contains([]string{"template add", "template adopt", "cluster add"}, strings.Join(path, " "))
+		if languageOf(cmd) != english && !mayFollow {
+			t.Errorf("%s follows SMPPCTL_LANG in a pipe", cmd.CommandPath())
+		}
+	})
+	if find, _, _ := root.Find([]string{"find"}); languageOf(find) != "zh" {
+		t.Error("find ignores SMPPCTL_LANG in a pipe")
+	}
+}
+
+func TestPipeStaysEnglishWithoutLang(t *testing.T) {
+	t.Setenv("SMPPCTL_LANG", "zh")
+	for _, c := range []struct{ command, answer, english, chinese string }{
+		{"routes", `{"routes":[{"circuit":"open"}]}`, "ROUTE  ACCOUNT  PRIORITY", "已熔断"},
+		{"routes", `{"routes":[{"stopped":true}]}`, " stopped ", "已暂停"},
+		{"routes", `{"routes":[{"fault":"dns","advice":"Ask"}]}`, ": dns: Ask\n", "无法解析"},
+		{"uncertain", `{}`, "none\n", "没有待核实的短信"},
+		{"uncertain", `{"total":1235,"messages":[{"then":"resend"}]}`, "ASKED", "重发"},
+		{"uncertain", `{"total":1235,"messages":[{}]}`, "and 1234 more\n", "另有 1234 条"},
+		{"outcomes", `{"outcomes":[{"class":"uncertain"}]}`, "built in", "待核实"},
+		{"user list", `{"users":[{"name":"view","role":"admin"}]}`, "view  admin  password", "管理员"},
+		{"user remove password", `{}`, "password was removed\n", "已删除用户 password"},
+		{"template list", `{"accounts":[{"templates":[{"state":"passed"}]}]}`, " passed ", "审核通过"},
+		{"template explain 1", `{}`, "no match: ", "不匹配："},
+		{"policy history", `{}`, "VERSION", "操作人"},
+		{"cluster status", `{"node":"a","ready":"ready","members":[{"id":"a","voter":true}]}`, " voter ", "投票节点"},
+	} {
+		addr, _ := startFakeNode(t, "/", c.answer)
+		args := append(strings.Fields(c.command), "--http", addr)
+		out, err := runCommand(t, "", args...)
+		if !strings.Contains(out, c.english) || regexp.MustCompile(`\p{Han}`).MatchString(fmt.Sprint(out, err)) {
+			t.Errorf("%s: output = %q, error = %v; want English with %q", c.command, out, err, c.english)
+		}
+		if out, _ := runCommand(t, "", append(args, "--lang", "zh")...); !strings.Contains(out, c.chinese) {
+			t.Errorf("%s --lang zh: output = %q, want it to contain %q", c.command, out, c.chinese)
+		}
+	}
+}
+
+func TestChineseErrorKeepsTheCommandsAdvice(t *testing.T) {
+	t.Parallel()
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"error":"no leader","translation":"没有主节点"}`, http.StatusServiceUnavailable)
+	}))
+	defer srv.Close()
+	_, err := runCommand(t, "", "template", "add", "SMS_1", "--lang", "zh", "--http", srv.URL)
+	if want := "没有主节点\n" + wording.Languages()["zh"].Text("edit.uncertain"); err == nil || err.Error() != want {
+		t.Errorf("error = %v, want %s", err, want)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/term"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs/textfile"
 )
 
 const loginHelp = `Ask for name and password, and save a token for 12 hours in ~/.config/smppbridge/token.
@@ -31,17 +32,19 @@ func newLogin() *cobra.Command {
 		Long:  loginHelp,
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			token, err := obtainToken(newPrompter(cmd), adminapi.Client{Addr: node.Addr, CAFile: node.CAFile}, args, paste)
+			words := terminalLanguage(cmd)
+			anonymous := adminapi.Client{Addr: node.Addr, CAFile: node.CAFile, Language: words.Code}
+			token, err := obtainToken(newPrompter(cmd), anonymous, args, paste)
 			if err != nil {
 				return err
 			}
 			if err := node.Tokens.Save(token, node.Addr); err != nil {
-				return fmt.Errorf("save the token: %w", err)
+				return textfile.Errorf("save the token: %w", err)
 			}
 			if node.Tokens.Value != "" {
-				cmd.PrintErrln("smppctl: unset " + adminapi.TokenEnv + ", because it overrides this login")
+				cmd.PrintErrln(words.Sprintf("smppctl: unset %s, because it overrides this login", adminapi.TokenEnv))
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), "logged in; the token is in", node.Tokens.Saved)
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("logged in; the token is in %s", node.Tokens.Saved))
 			return err
 		},
 	}
@@ -57,9 +60,9 @@ func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_
 	var answer string
 	switch {
 	case paste:
-		answer, err = p.readHidden("token")
+		answer, err = p.readHidden(translate(p.cmd, "user.token"))
 	case len(args) == 0:
-		answer, err = p.readVisible("name")
+		answer, err = p.readVisible(translate(p.cmd, "user.name"))
 	default:
 		answer = args[0]
 	}
@@ -68,7 +71,7 @@ func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_
 	}
 	switch token, err := adminapi.ParseToken(answer); {
 	case err == nil && len(args) > 0:
-		return "", errors.New("run `smppctl login --token` without arguments, and paste the token")
+		return "", textfile.Errorf("run `smppctl login --token` without arguments, and paste the token")
 	case err == nil:
 		node.Tokens.Value = token
 		_, err = adminapi.GetStatus.Raw(p.cmd.Context(), node, adminapi.Empty{}, nil)
@@ -80,7 +83,7 @@ func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_
 		return "", err
 	}
 	req := adminapi.LoginRequest{Name: strings.TrimSpace(answer)}
-	if req.Password, err = p.readHidden("password"); err != nil {
+	if req.Password, err = p.readHidden(translate(p.cmd, "user.password")); err != nil {
 		return "", err
 	}
 	login, err := adminapi.LogIn.Call(p.cmd.Context(), node, req, nil)
@@ -94,9 +97,9 @@ func newLogout() *cobra.Command {
 		Short: "Revoke and delete the token that login saved",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			saved := node.Tokens.Saved
+			saved, words := node.Tokens.Saved, terminalLanguage(cmd)
 			if _, err := os.Stat(saved); errors.Is(err, os.ErrNotExist) {
-				_, err = fmt.Fprintln(cmd.OutOrStdout(), "not logged in")
+				_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("not logged in"))
 				return err
 			}
 			node.Socket, node.Tokens = "", adminapi.Tokens{Saved: saved}
@@ -106,9 +109,9 @@ func newLogout() *cobra.Command {
 				return err
 			}
 			if revokeErr != nil && !adminapi.HasStatus(revokeErr, http.StatusUnauthorized) {
-				return fmt.Errorf("the saved token was deleted, but copies may be valid until it expires: %w", revokeErr)
+				return textfile.Errorf("the saved token was deleted, but copies may be valid until it expires: %w", revokeErr)
 			}
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), "logged out")
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("logged out"))
 			return err
 		},
 	}
@@ -133,7 +136,7 @@ func (p prompter) readVisible(label string) (string, error) {
 		p.cmd.PrintErr(label, ": ")
 	}
 	if !p.lines.Scan() {
-		return "", fmt.Errorf("standard input has no line with the %s", label)
+		return "", textfile.Errorf("standard input has no line with the %s", label)
 	}
 	return strings.TrimPrefix(p.lines.Text(), "\ufeff"), nil
 }
@@ -147,7 +150,7 @@ func (p prompter) readHidden(label string) (string, error) {
 	fd := int(os.Stdin.Fd())
 	state, err := term.GetState(fd)
 	if err != nil {
-		return "", fmt.Errorf("read the %s: %w", label, err)
+		return "", textfile.Errorf("read the %s: %w", label, err)
 	}
 	stop := context.AfterFunc(p.cmd.Context(), func() { _ = term.Restore(fd, state) })
 	defer stop()

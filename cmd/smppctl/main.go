@@ -81,13 +81,12 @@ func exitCode(err error) int {
 
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
-		Use:              "smppctl",
-		Short:            "Manage and inspect smppbridge",
-		Long:             rootHelp,
-		Version:          buildinfo.Version(),
-		SilenceUsage:     true,
-		SilenceErrors:    true,
-		PersistentPreRun: escapeOutput,
+		Use:           "smppctl",
+		Short:         "Manage and inspect smppbridge",
+		Long:          rootHelp,
+		Version:       buildinfo.Version(),
+		SilenceUsage:  true,
+		SilenceErrors: true,
 	}
 	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
 		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newDeadNumbers(), newIncoming(), newCluster(), newVersion())
@@ -101,6 +100,7 @@ func newRoot() *cobra.Command {
 	root.AddCommand(buildinfo.ManCommand())
 	refuseUnknownSubcommands(root)
 	groupCommands(root)
+	addSharedLang(root)
 	addCompletions(root)
 	acceptOldFlagNames(root)
 	addUsageToErrors(root)

@@ -71,6 +71,6 @@ func runCommand(t *testing.T, stdin string, args ...string) (string, error) {
 	root.SetIn(strings.NewReader(stdin))
 	root.SetOut(&out)
 	root.SetErr(&out)
-	err := root.ExecuteContext(t.Context())
+	err := executeAndTranslate(t.Context(), root)
 	return out.String(), err
 }

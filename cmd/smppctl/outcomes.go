@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 func newOutcomes() *cobra.Command {
@@ -31,20 +32,20 @@ STATUS is the command_status for an ESME that waits for the API's response (ack:
 Codes with the same ERR all use the STATUS of the first such code.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, f, adminapi.ListOutcomes, printOutcomes, nil)
+			return show(cmd, f, adminapi.ListOutcomes, inLanguage(cmd, printOutcomes), nil)
 		},
 	})
 }
 
-func printOutcomes(out io.Writer, t *adminapi.Outcomes) error {
-	table := newTable(out)
+func printOutcomes(out io.Writer, words *wording.Language, t *adminapi.Outcomes) error {
+	table := newTableIn(out, words)
 	table.rowf("CODE\tCLASS\tSTATUS\tSTAT\tERR\tFROM")
 	for _, o := range t.Outcomes {
-		from := "built in"
+		from := words.Text("outcome.from.built_in")
 		if o.Policy {
-			from = "policy"
+			from = words.Text("outcome.from.policy")
 		}
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s", o.Code, o.Class, o.Status, or(o.Stat, "-"), o.Err, from)
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s", o.Code, words.Label("outcome.class.", string(o.Class)), o.Status, or(o.Stat, "-"), o.Err, from)
 	}
 	return table.Flush()
 }

@@ -15,12 +15,13 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
 
 // errPolicyConflict is returned if the cluster's policy changed after the diff was shown.
-var errPolicyConflict = errors.New(`nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit`)
+var errPolicyConflict = textfile.Errorf(`nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit`)
 
 type applyFlags struct {
 	node        adminapi.Client
@@ -70,10 +71,11 @@ The checks and exit codes are those of "policy apply".`,
 				f.request.Version, f.request.Base = p.Version-1, &p.Version
 			}
 			if f.request.Version == 0 {
-				return errors.New("there is no version before version 1")
+				return textfile.Errorf("there is no version before version 1")
 			}
 			if out := cmd.OutOrStdout(); isTerminal(out) {
-				fmt.Fprintln(out, "rollback to version", f.request.Version)
+				words := terminalLanguage(cmd)
+				fmt.Fprintln(out, words.Sprintf("rollback to version %d", f.request.Version))
 			}
 			_, err = f.change(cmd)
 			return err
@@ -95,7 +97,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	// An unset shell variable can make --first empty. Refuse an empty value, because the change
 	// would then apply to all accounts.
 	if cmd.Flags().Changed("first") && f.request.First == "" {
-		return errors.New("--first needs a system_id")
+		return textfile.Errorf("--first needs a system_id")
 	}
 	doc, err := readPolicyText(path)
 	if err != nil {
@@ -106,7 +108,8 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	version, err := f.change(cmd)
 	if version != 0 && base != nil && version != *base && !f.dryRun {
 		if err := updateVersionLine(path, *base, version); err != nil {
-			printWarnings(cmd, []string{fmt.Sprintf("cannot update the first line of the policy file to version %d: %v", version, err)})
+			words := terminalLanguage(cmd)
+			printWarnings(cmd, []string{words.Sprintf("cannot update the first line of the policy file to version %d: %v", version, err)})
 		}
 	}
 	return err
@@ -116,18 +119,21 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 // number under which the cluster stores the requested policy. It returns 0 if that policy was
 // not applied.
 func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
-	out, req := cmd.OutOrStdout(), f.request
+	out, words, req := cmd.OutOrStdout(), terminalLanguage(cmd), f.request
+	f.node.Language = words.Code // for the warnings and refusals
 	req.DryRun = true
 	plan, err := f.post(cmd, req)
 	if err != nil {
 		return 0, err
 	}
-	question, state := "Apply to all nodes?", "in force"
+	question := words.Sprintf("Apply to all nodes?")
+	unchanged := words.Sprintf("nothing to change: the document is in force as version %d", plan.Version)
 	if req.First != "" {
-		question, state = "Apply to "+req.First+" now, and to all accounts if the trial passes?", "on trial or in force"
+		question = words.Sprintf("Apply to %s now, and to all accounts if the trial passes?", req.First)
+		unchanged = words.Sprintf("nothing to change: the document is on trial or in force as version %d", plan.Version)
 	}
 	if plan.Diff == "" {
-		_, err := fmt.Fprintf(out, "nothing to change: the document is %s as version %d\n", state, plan.Version)
+		_, err := fmt.Fprintln(out, unchanged)
 		return plan.Version, err
 	}
 	fmt.Fprint(out, plan.Diff)
@@ -135,12 +141,12 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 	printTodos(cmd, plan)
 	if f.dryRun {
 		if isTerminal(out) {
-			fmt.Fprintln(out, "dry run: nothing was applied")
+			fmt.Fprintln(out, words.Sprintf("dry run: nothing was applied"))
 		}
 		return 0, nil
 	}
-	if !f.yes && !confirm(cmd, question) {
-		return 0, errors.New(`nothing was applied: answer "yes", or use --yes`)
+	if !f.yes && !promptForYes(cmd, question+words.Sprintf(confirmHint)) {
+		return 0, textfile.Errorf(`nothing was applied: answer "yes", or use --yes`)
 	}
 	req.DryRun, req.Base = false, &plan.Version
 	done, err := f.post(cmd, req)
@@ -148,9 +154,9 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 		return 0, err
 	}
 	if req.First != "" {
-		fmt.Fprintf(out, "only %s is changed so far; see \"smppctl policy trial\"\n", req.First)
+		fmt.Fprintln(out, words.Sprintf(`only %s is changed so far; see "smppctl policy trial"`, req.First))
 	}
-	return done.Version, printApplied(out, done)
+	return done.Version, printApplied(out, words, done)
 }
 
 // updateVersionLine updates the version number in the first line of a policy file. The file is
@@ -198,10 +204,10 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (admin
 	case adminapi.HasStatus(err, http.StatusConflict):
 		h, _ := adminapi.ListPolicyVersions.Call(cmd.Context(), f.node, adminapi.Empty{}, nil)
 		if req.Base != nil && len(h.Versions) > 0 && h.Versions[0].Version != *req.Base {
-			err = errors.Join(errPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), h, min(*req.Base, h.Versions[0].Version-1)))
+			err = errors.Join(errPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), terminalLanguage(cmd), h, min(*req.Base, h.Versions[0].Version-1)))
 		}
 	case err != nil && !req.DryRun:
-		err = fmt.Errorf(`%w; the policy may have been applied: see "smppctl policy history"`, err)
+		err = textfile.Errorf(`%w; the policy may have been applied: see "smppctl policy history"`, err)
 	}
 	return answer, err
 }
@@ -221,19 +227,19 @@ func promptForYes(cmd *cobra.Command, prompt string) bool {
 
 // printApplied prints which cluster members use the new policy. It returns an error if a member
 // is reachable but does not use the new policy.
-func printApplied(out io.Writer, done adminapi.PolicyChange) error {
+func printApplied(out io.Writer, words *wording.Language, done adminapi.PolicyChange) error {
 	byState := make(map[string][]string)
 	for _, node := range slices.Sorted(maps.Keys(done.Nodes)) {
 		byState[done.Nodes[node]] = append(byState[done.Nodes[node]], node)
 	}
 	if nodes := byState[adminapi.PolicyInForce]; nodes != nil {
-		fmt.Fprintf(out, "version %d is in force on %s\n", done.Version, strings.Join(nodes, ", "))
+		fmt.Fprintln(out, words.Sprintf("version %d is in force on %s", done.Version, strings.Join(nodes, ", ")))
 	}
 	for _, node := range byState[adminapi.PolicyNotReached] {
-		fmt.Fprintf(out, "%s was not reached; it gets the policy when it is back\n", node)
+		fmt.Fprintln(out, words.Sprintf("%s was not reached; it gets the policy when it is back", node))
 	}
 	if nodes := byState[adminapi.PolicyNotInForce]; nodes != nil {
-		return fmt.Errorf("version %d is stored, but not in force on %s: see the log there", done.Version, strings.Join(nodes, ", "))
+		return textfile.Errorf("version %d is stored, but not in force on %s: see the log there", done.Version, strings.Join(nodes, ", "))
 	}
 	return nil
 }

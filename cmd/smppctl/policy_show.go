@@ -12,7 +12,9 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // errCannotCompare makes "policy diff" exit with code 2.
@@ -47,7 +49,7 @@ func newPolicyShow() *cobra.Command {
 // the current policy.
 func fetchPolicy(ctx context.Context, node adminapi.Client, args []string) (p adminapi.PolicyDocument, err error) {
 	if len(args) > 0 && !isPolicyVersion(args[0]) {
-		return p, fmt.Errorf(`%q is not a version: see "smppctl policy history"`, args[0])
+		return p, textfile.Errorf(`%q is not a version: see "smppctl policy history"`, args[0])
 	}
 	return adminapi.GetPolicy.Call(ctx, node, adminapi.Empty{}, url.Values{"version": args[:min(len(args), 1)]})
 }
@@ -65,14 +67,14 @@ func newPolicyHistory() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return show(cmd, f, adminapi.ListPolicyVersions, func(out io.Writer, h *adminapi.PolicyHistory) error {
-				return printPolicyHistory(out, *h, 0)
+				return printPolicyHistory(out, terminalLanguage(cmd), *h, 0)
 			}, nil)
 		},
 	})
 }
 
-func printPolicyHistory(out io.Writer, h adminapi.PolicyHistory, after uint64) error {
-	table := newTable(out)
+func printPolicyHistory(out io.Writer, words *wording.Language, h adminapi.PolicyHistory, after uint64) error {
+	table := newTableIn(out, words)
 	table.rowf("VERSION\tAT (UTC+8)\tBY\tREASON")
 	for _, v := range h.Versions {
 		if v.Version > after {

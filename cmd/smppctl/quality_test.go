@@ -15,7 +15,7 @@ func TestRoutesAndWhereExplainShares(t *testing.T) {
 		Shares: []quality.Share{{Route: "a", Percent: 40, Verdict: quality.DeliversLess, Delivered: 80, Results: 100, Seconds: 4}}}
 	choice := quality.Choice{Route: "a", Preferred: "b", Why: quality.Substitute, Decision: d}
 	var out strings.Builder
-	err := errors.Join(printRoutes(&out, &adminapi.Routes{Quality: []quality.Decision{d}}),
+	err := errors.Join(printRoutes(&out, wording.Languages()[english], &adminapi.Routes{Quality: []quality.Decision{d}}),
 		printWhere(&out, &adminapi.Message{Choices: []quality.Choice{choice}}, english))
 	text := strings.Join(strings.Fields(out.String()), " ")
 	for part, want := range map[string]int{"bank SMS_1 mobile a 40.0% delivers less 80 of 100 0 4.0 s": 2, "Route a replaced route b.": 1} {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 func newReconcile() *cobra.Command {
@@ -60,7 +61,7 @@ func dateOf(day string, now time.Time) string {
 
 func printReconciled(out io.Writer, a *adminapi.Reconciled) error {
 	table := newTable(out)
-	table.rowf("%s\tDAY\tKIND\tOURS\tSEGMENTS\tUNCERTAIN\tTHEIRS\tDIFFERENCE\tDELIVERED\tFAILED\tOPEN", cloudAccountHeading(out))
+	table.rowf("%s\tDAY\tKIND\tOURS\tSEGMENTS\tUNCERTAIN\tTHEIRS\tDIFFERENCE\tDELIVERED\tFAILED\tOPEN", cloudAccountHeading(out, wording.Languages()[english]))
 	for _, account := range a.Accounts {
 		for i := range account.Kinds {
 			k := &account.Kinds[i]

@@ -6,12 +6,13 @@ import (
 
 	"smppbridge/bridge/catalog"
 	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/wording"
 )
 
 // printRegistrations prints a table of the approved SMS signatures (sender names). It shows
 // their registration state at China's three mobile carriers.
-func printRegistrations(out io.Writer, accounts []catalog.Status) error {
-	table, account := newTable(out), terminalOrPipe(out, "cloud account", "account")
+func printRegistrations(out io.Writer, words *wording.Language, accounts []catalog.Status) error {
+	table, account := newTableIn(out, words), textOrPiped(out, words, words.Text("smppctl.cloud_account"), "account")
 	for i := range accounts {
 		c := &accounts[i]
 		if c.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
@@ -27,17 +28,22 @@ func printRegistrations(out io.Writer, accounts []catalog.Status) error {
 			if !s.State.Passed() {
 				continue
 			}
-			list := c.RegistrationsOf(s.Name)
-			var reasons []string
-			for _, r := range list {
-				if r.Reason != "" {
-					reasons = append(reasons, r.Carrier+": "+oneLine(r.Reason))
-				}
-			}
-			table.rowf("%s\t%s\t%s\t%s\t%s", s.Name, list[0].State, list[1].State, list[2].State, or(strings.Join(reasons, "; "), "-"))
+			states, reasons := registrationCells(words, c, s.Name)
+			table.rowf("%s\t%s\t%s\t%s\t%s", s.Name, states[0], states[1], states[2], or(strings.Join(reasons, "; "), "-"))
 		}
 	}
 	return table.Flush()
+}
+
+// registrationCells returns a signature's state at each carrier, and the reasons that carriers gave.
+func registrationCells(words *wording.Language, c *catalog.Status, signature string) (states [3]string, reasons []string) {
+	for i, r := range c.RegistrationsOf(signature) {
+		states[i] = words.Label("registration.", string(r.State))
+		if r.Reason != "" {
+			reasons = append(reasons, words.Label("registration.", r.Carrier)+": "+oneLine(r.Reason))
+		}
+	}
+	return states, reasons
 }
 
 // checkRegistrations warns about each SMS signature in the policy that a carrier has not fully
@@ -45,10 +51,11 @@ func printRegistrations(out io.Writer, accounts []catalog.Status) error {
 func (l *linter) checkRegistrations(c *catalog.Status) {
 	for _, name := range catalog.MainlandSignatures(l.policy, c.Account) {
 		for _, r := range c.RegistrationsOf(name) {
-			where := "at the carrier " + r.Carrier + " in account " + c.Account
+			where := l.words.Sprintf("at the carrier %s in account %s", l.words.Label("registration.", r.Carrier), c.Account)
+			state := l.words.Label("registration.", string(r.State))
 			switch {
 			case r.State.Failed():
-				l.warn(name, "is not registered %s (%s, reason %q): submit the registration in Alibaba Cloud's console", where, r.State, r.Reason)
+				l.warn(name, "is not registered %s (%s, reason %q): submit the registration in Alibaba Cloud's console", where, state, r.Reason)
 			case r.State == provider.RegistrationPending:
 				l.warn(name, "has a pending registration %s: delay bulk messages until it is complete", where)
 			case r.State == provider.RegistrationUnverified:

@@ -37,31 +37,32 @@ call failed on its way, for example at DNS, a proxy or a firewall.
 For accounts with "quality: prefer", a second table shows each route's share and its reason.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			words := terminalLanguage(cmd)
 			return show(cmd, f, adminapi.ListRoutes, func(out io.Writer, a *adminapi.Routes) error {
 				defer warnOfRefusedAccounts(cmd, f.node)
 				defer warnOfFaults(cmd, a.Routes)
-				return printRoutes(out, a)
+				return printRoutes(out, words, a)
 			}, nil)
 		},
 	})
 }
 
 // routeState returns the state of a route's circuit breaker, unless the route is paused.
-func routeState(out io.Writer, r *dispatch.RouteStatus) string {
+func routeState(out io.Writer, words *wording.Language, r *dispatch.RouteStatus) string {
 	if r.Stopped {
-		return terminalOrPipe(out, "paused", "stopped")
+		return textOrPiped(out, words, words.Text("routes.paused"), "stopped")
 	}
-	return r.Circuit
+	return words.Label("circuit.", r.Circuit)
 }
 
-func cloudAccountHeading(out io.Writer) string {
-	return terminalOrPipe(out, "CLOUD ACCOUNT", "ACCOUNT")
+func cloudAccountHeading(out io.Writer, words *wording.Language) string {
+	return textOrPiped(out, words, words.Sprintf("CLOUD ACCOUNT"), "ACCOUNT")
 }
 
-func printRoutes(out io.Writer, a *adminapi.Routes) error {
-	table := newTable(out)
+func printRoutes(out io.Writer, words *wording.Language, a *adminapi.Routes) error {
+	table := newTableIn(out, words)
 	zone, suffix := tableZone(out)
-	table.rowf("ROUTE\t%s\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS", cloudAccountHeading(out), suffix)
+	table.rowf("ROUTE\t%s\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS", cloudAccountHeading(out, words), suffix)
 	for i := range a.Routes {
 		r := &a.Routes[i]
 		weight := strconv.Itoa(r.Weight)
@@ -70,22 +71,27 @@ func printRoutes(out io.Writer, a *adminapi.Routes) error {
 		}
 		since := r.Since.In(zone).Format(time.DateTime)
 		if r.Stopped {
-			since = terminalOrPipe(out, "-", since) // The time belongs to the circuit, not to the pause.
+			since = textOrPiped(out, words, "-", since) // The time belongs to the circuit, not to the pause.
 		}
-		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, r),
+		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, words, r),
 			since, or(r.Code, "-"), rateCell(out, r.Rate), r.QPS, r.Running, r.Workers)
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	return printDecisions(out, wording.Languages()[english], "Shares by measured quality:", a.Quality...)
+	return printDecisions(out, words, words.Sprintf("Shares by measured quality:"), a.Quality...)
 }
 
 // warnOfFaults prints why the last call of a route failed on its way, and the cure.
 func warnOfFaults(cmd *cobra.Command, routes []dispatch.RouteStatus) {
+	words := terminalLanguage(cmd)
 	for i := range routes {
 		if r := &routes[i]; r.Fault != "" {
-			cmd.PrintErrf("smppctl: warning: route %s: %s: %s\n", r.Name, r.Fault, r.Advice)
+			advice := r.Advice
+			if words.Code != english {
+				advice = words.Word("fault."+r.Fault, advice)
+			}
+			cmd.PrintErrln(words.Sprintf("smppctl: warning: route %s: %s: %s", r.Name, r.Fault, advice))
 		}
 	}
 }
@@ -93,9 +99,11 @@ func warnOfFaults(cmd *cobra.Command, routes []dispatch.RouteStatus) {
 // warnOfRefusedAccounts prints the recent errors of cloud accounts. The table of routes can
 // lack them, because a circuit stays closed until calls to several phones have failed.
 func warnOfRefusedAccounts(cmd *cobra.Command, node adminapi.Client) {
+	words := terminalLanguage(cmd)
 	for _, p := range knownProblems(cmd.Context(), node) {
 		if p.Name == "SmppbridgeRouteStopped" {
-			cmd.PrintErrln("smppctl: warning: recent calls failed:", p.English)
+			sentence, _ := p.In(words.Code)
+			cmd.PrintErrln(words.Sprintf("smppctl: warning: recent calls failed: %s", sentence))
 		}
 	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -12,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs/textfile"
 )
 
 type sendFlags struct {
@@ -78,7 +78,7 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 	}
 	ctx, cancel := cmd.Context(), context.CancelFunc(func() {})
 	if f.wait > 0 {
-		ctx, cancel = context.WithTimeoutCause(ctx, f.wait, fmt.Errorf("timed out after %v (--wait)", f.wait))
+		ctx, cancel = context.WithTimeoutCause(ctx, f.wait, textfile.Errorf("timed out after %v (--wait)", f.wait))
 	}
 	defer cancel()
 	out := cmd.OutOrStdout()
@@ -87,10 +87,11 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 		return err
 	}
 	defer e.close()
-	fmt.Fprintf(out, "bound to %s as %s\n", f.addr, f.systemID)
+	words := terminalLanguage(cmd)
+	fmt.Fprintln(out, words.Sprintf("bound to %s as %s", f.addr, f.systemID))
 	err = e.submit(out, message)
 	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("wait for submit_sm_resp: %w; the message may have been accepted, so check with smppctl find", context.Cause(ctx))
+		return textfile.Errorf("wait for submit_sm_resp: %w; the message may have been accepted, so check with smppctl find", context.Cause(ctx))
 	}
 	if err == nil && f.wait != 0 {
 		err = e.await(ctx, out)
@@ -108,17 +109,17 @@ func (f sendFlags) password() (string, error) {
 		if p, ok := os.LookupEnv(passwordEnv); ok {
 			return p, nil
 		}
-		return "", errors.New("no password: set " + passwordEnv + " or --password-file")
+		return "", textfile.Errorf("no password: set %s or --password-file", passwordEnv)
 	}
 	file, err := os.Open(f.passwordFile)
 	if err != nil {
-		return "", fmt.Errorf("read password: %w", err)
+		return "", textfile.Errorf("read password: %w", err)
 	}
 	defer file.Close()
 	return readPassword(file)
 }
 
-var errNotDelivered = errors.New("not delivered")
+var errNotDelivered = textfile.Errorf("not delivered")
 
 // await waits for a final receipt for each message_id. It returns errNotDelivered if any of
 // these receipts has a stat other than DELIVRD.
@@ -149,20 +150,20 @@ func (e *esme) await(ctx context.Context, out io.Writer) error {
 		}
 	}
 	if len(bad) > 0 {
-		return fmt.Errorf("%w: %s; smppctl where %s shows the reason", errNotDelivered, strings.Join(bad, ", "), failedID)
+		return textfile.Errorf("%w: %s; smppctl where %s shows the reason", errNotDelivered, strings.Join(bad, ", "), failedID)
 	}
 	return nil
 }
 
 // missingReceipts explains why the wait for receipts has ended.
 func (e *esme) missingReceipts(ctx context.Context, missing int, readErr error) error {
-	what, where := fmt.Sprintf("no receipt for %d of %d message_ids", missing, len(e.own)), suggestWhere(e.own[0])
+	what, where := textfile.Errorf("no receipt for %d of %d message_ids", missing, len(e.own)), suggestWhere(e.own[0])
 	if ctx.Err() != nil {
-		return fmt.Errorf("%s: %w; %s", what, context.Cause(ctx), where)
+		return textfile.Errorf("%v: %w; %v", what, context.Cause(ctx), where)
 	}
-	return fmt.Errorf("connection lost: %s: %w; %s", what, readErr, where)
+	return textfile.Errorf("connection lost: %v: %w; %v", what, readErr, where)
 }
 
-func suggestWhere(messageID string) string {
-	return "the message was accepted, and smppctl where " + messageID + " shows its state"
+func suggestWhere(messageID string) error {
+	return textfile.Errorf("the message was accepted, and smppctl where %s shows its state", messageID)
 }

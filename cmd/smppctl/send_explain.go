@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"net"
 	"os"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 )
 
@@ -29,21 +29,22 @@ func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.
 // failure here does not change the command's exit code. The result reports whether the reason
 // was printed.
 func explainRefusal(cmd *cobra.Command, f sendFlags) bool {
+	words := terminalLanguage(cmd)
 	if !cmd.Flags().Changed("http") && os.Getenv(httpEnv) == "" && !isLocal(f.addr) { // The message went to a remote node, but --http defaults to this machine. A node on this machine may have a different policy, and would then give a wrong explanation.
-		cmd.PrintErrln("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine")
+		cmd.PrintErrln(words.Sprintf("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine"))
 		return false
 	}
 	ask := explainFlags{node: f.node, account: f.systemID, candidates: adminapi.DefaultCandidates}
-	e, err := ask.explain(cmd.Context(), f.text)
+	e, err := ask.explain(cmd.Context(), words, f.text)
 	switch {
 	case err != nil:
 	case e.Match != nil:
-		err = fmt.Errorf("the node at %s finds template %s for this text", f.node.Address(), e.Match.Template)
+		err = textfile.Errorf("the node at %s finds template %s for this text", f.node.Address(), e.Match.Template)
 	default:
-		err = printExplanation(cmd.OutOrStdout(), &e)
+		err = printExplanation(cmd.OutOrStdout(), words, &e)
 	}
 	if err != nil {
-		cmd.PrintErrln("no explanation:", escapeInvisible(err.Error()))
+		cmd.PrintErrln(words.Sprintf("no explanation: %s", escapeInvisible(words.CallError(err))))
 	}
 	return err == nil
 }
@@ -51,7 +52,7 @@ func explainRefusal(cmd *cobra.Command, f sendFlags) bool {
 // suggestFindRefused adds a hint about "smppctl find --refused" to the error of a refused submit.
 func suggestFindRefused(err error, systemID string) error {
 	if _, refused := errors.AsType[pdu.Status](err); refused {
-		return fmt.Errorf("%w; for the reason, run smppctl find --refused --account %s", err, systemID)
+		return textfile.Errorf("%w; for the reason, run smppctl find --refused --account %s", err, systemID)
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/onboard/adopt"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // adoptAttempts limits how often "template adopt" begins again because another change came first.
@@ -79,7 +80,7 @@ func (f adoptFlags) changeInForce(cmd *cobra.Command, content *drafts.Content) e
 	for attempt := 1; ; attempt++ {
 		current, err := fetchPolicy(cmd.Context(), f.node, nil)
 		if err != nil {
-			return fmt.Errorf("%w; to change a policy file instead, pass --policy", err)
+			return textfile.Errorf("%w; to change a policy file instead, pass --policy", err)
 		}
 		change, err := adopt.PrepareDocument(current.Document, content, f.Options)
 		if err == nil && attempt == 1 { // --texts can be a pipe.
@@ -111,45 +112,46 @@ func (f adoptFlags) changeFile(cmd *cobra.Command, content *drafts.Content) erro
 	if err != nil {
 		return err
 	}
-	out, diff := cmd.OutOrStdout(), change.Diff()
+	out, words, diff := cmd.OutOrStdout(), terminalLanguage(cmd), change.Diff()
 	fmt.Fprint(out, diff)
 	if err := f.printFindings(cmd, change, content); err != nil {
 		return err
 	}
-	result := "would be added"
+	added := noun("template").in(words).countFor(out, change.Added)
+	result := words.Sprintf("%s: %s would be added", f.policy, added)
 	if !f.DryRun {
 		if err := change.Write(); err != nil {
 			return err
 		}
-		result = "added"
+		result = words.Sprintf("%s: %s added", f.policy, added)
 	}
-	_, err = fmt.Fprintf(out, "%s: %s %s\n", f.policy, noun("template").countFor(out, change.Added), result)
+	_, err = fmt.Fprintln(out, result)
 	if !f.DryRun && diff != "" {
-		fmt.Fprintln(out, "Next, if a node is running: smppctl policy apply", f.policy)
-		fmt.Fprintln(out, "If the policy in force is newer than the file, repeat this command without --policy instead.")
+		fmt.Fprintln(out, words.Sprintf("Next, if a node is running: smppctl policy apply %s", f.policy))
+		fmt.Fprintln(out, words.Sprintf("If the policy in force is newer than the file, repeat this command without --policy instead."))
 	}
 	return err
 }
 
 func (f adoptFlags) printFindings(cmd *cobra.Command, change *adopt.Change, content *drafts.Content) error {
-	out := cmd.OutOrStdout()
-	if err := errors.Join(f.lint(out, change.Policy), f.coverage(cmd, change.Policy, content)); err != nil {
+	out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
+	if err := errors.Join(f.lint(out, words, change.Policy), f.coverage(cmd, change.Policy, content)); err != nil {
 		return err
 	}
 	for _, note := range change.Notes {
-		fmt.Fprintln(out, escapeControls(note))
+		fmt.Fprintln(out, escapeControls(words.Explain(note)))
 	}
 	return nil
 }
 
-func (f adoptFlags) lint(out io.Writer, p *configs.Policy) error {
+func (f adoptFlags) lint(out io.Writer, words *wording.Language, p *configs.Policy) error {
 	set, err := compile(p)
 	if err != nil {
 		return err
 	}
-	l := &linter{policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: true}
+	l := &linter{words: words, policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: true}
 	l.lint()
-	if err := l.print(out, cmp.Or(f.policy, "new policy")); !errors.Is(err, errLint) {
+	if err := l.print(out, cmp.Or(f.policy, words.Sprintf("new policy"))); !errors.Is(err, errLint) {
 		return err
 	}
 	return nil
@@ -166,9 +168,9 @@ func (f adoptFlags) coverage(cmd *cobra.Command, p *configs.Policy, content *dra
 	if err != nil {
 		return err
 	}
-	c := &coverage{explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
+	c := &coverage{words: terminalLanguage(cmd), explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
 	if f.texts == "" {
-		fmt.Fprintln(cmd.OutOrStdout(), adopt.Coverage(x, content))
+		fmt.Fprintln(cmd.OutOrStdout(), adopt.Coverage(c.words, x, content))
 		return nil
 	}
 	if err := c.read(cmd, f.texts, source.Options{}); err != nil {
@@ -176,7 +178,7 @@ func (f adoptFlags) coverage(cmd *cobra.Command, p *configs.Policy, content *dra
 	}
 	err = c.print(cmd.OutOrStdout(), coverageFlags{shapes: 10, show: f.show})
 	if c.misses > 0 && !f.show {
-		fmt.Fprintln(cmd.OutOrStdout(), "The texts are masked: 9 means digits, a means letters, and 字 means Chinese characters. --show prints real examples.")
+		fmt.Fprintln(cmd.OutOrStdout(), c.words.Sprintf("The texts are masked: 9 means digits, a means letters, and 字 means Chinese characters. --show prints real examples."))
 	}
 	return err
 }

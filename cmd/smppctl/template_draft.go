@@ -14,8 +14,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/onboard/infer"
-	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
+	"smppbridge/configs/textfile"
 )
 
 // fromNode is a special value of --from. With this value, the command asks a running node for
@@ -76,7 +76,7 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 		return err
 	}
 	if corpus.Len() == 0 {
-		return errors.New("the input contains no texts")
+		return textfile.Errorf("the input contains no texts")
 	}
 	f.infer.Existing, f.infer.HoldOut = file.Drafts, true
 	result, err := f.inferWithRest(corpus)
@@ -87,27 +87,27 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 	if err := file.Save(); err != nil {
 		return err
 	}
-	table := newTable(cmd.OutOrStdout())
+	table := newTableIn(cmd.OutOrStdout(), terminalLanguage(cmd))
 	addDraftSummary(table, result, f.rest)
 	addDraftRows(table, result)
 	addDraftSignatures(cmd, table, f.node, result)
 	table.rowf("")
-	table.rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s", f.output, noun("draft").countFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
+	table.rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s", f.output, noun("draft").in(table.words).countFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
 	return table.Flush()
 }
 
 func (f *draftFlags) validate(paths []string) error {
 	switch node := f.source.Format == fromNode; {
 	case node == (len(paths) > 0):
-		return errors.New("name either files with texts or --from node")
+		return textfile.Errorf("name either files with texts or --from node")
 	case !node && f.account != "":
-		return errors.New("--account needs --from node")
+		return textfile.Errorf("--account needs --from node")
 	case !(0 <= f.infer.MinPercent && f.infer.MinPercent <= 100):
-		return errors.New("--min-percent must be between 0 and 100")
+		return textfile.Errorf("--min-percent must be between 0 and 100")
 	}
 	for _, path := range append([]string{f.output}, paths...) {
 		if f.rest != "" && namesSameFile(f.rest, path) {
-			return fmt.Errorf("--rest would overwrite %s", path)
+			return textfile.Errorf("--rest would overwrite %s", path)
 		}
 	}
 	return nil
@@ -127,7 +127,7 @@ func namesSameFile(a, b string) bool {
 func (f *draftFlags) read(cmd *cobra.Command, paths []string, corpus *infer.Corpus) error {
 	if f.source.Format == fromNode {
 		sample, err := adminapi.ListUnmatchedTexts.Call(cmd.Context(), f.node, adminapi.Empty{}, url.Values{"account": {f.account}})
-		warnOfUnanswered(cmd, wording.Languages()[english], sample.Unanswered)
+		warnOfUnanswered(cmd, terminalLanguage(cmd), sample.Unanswered)
 		for _, text := range sample.Texts {
 			corpus.Add(text)
 		}
@@ -138,7 +138,7 @@ func (f *draftFlags) read(cmd *cobra.Command, paths []string, corpus *infer.Corp
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", path, summary)
+		fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", path, summary.In(terminalLanguage(cmd)))
 	}
 	return nil
 }

@@ -16,18 +16,19 @@ import (
 )
 
 func addDraftSummary(table *textTable, r *infer.Result, restFile string) {
-	table.rowf("%s, %s", noun("text").count(r.Texts), noun("signature").count(len(r.Signatures)))
-	line := fmt.Sprintf("%s %.1f%%", countedPhrase{"draft matches", "drafts match"}.count(len(r.Drafts)), float64(1000*r.Matched/r.Texts)/10)
+	words := table.words
+	table.rowf("%s", words.Text("draft.input", noun("text").in(words).count(r.Texts), noun("signature").in(words).count(len(r.Signatures))))
+	line := fmt.Sprintf("%s %.1f%%", countedPhrase{"draft matches", "drafts match"}.in(words).count(len(r.Drafts)), float64(1000*r.Matched/r.Texts)/10)
 	for i, sum := 0, 0; i < len(r.Drafts)-1; i++ {
 		if sum += r.Drafts[i].Texts; 10*sum >= 9*r.Texts {
-			line += fmt.Sprintf("; the first %d match 90%%", i+1)
+			line += words.Sprintf("; the first %d match 90%%", i+1)
 			break
 		}
 	}
-	textsMatch := countedPhrase{"text matches", "texts match"}
+	textsMatch := countedPhrase{"text matches", "texts match"}.in(words)
 	switch rest := r.Texts - r.Matched; {
 	case rest == 0:
-		table.rowf("%s.", line)
+		table.rowf("%s", words.Text("smppctl.sentence", line))
 	case restFile == "":
 		table.rowf("%s. %s no draft: --rest FILE saves them.", line, textsMatch.count(rest))
 	default:
@@ -35,7 +36,7 @@ func addDraftSummary(table *textTable, r *infer.Result, restFile string) {
 	}
 	if r.HeldOut > 0 {
 		table.rowf("Expect about %.1f%% of new texts to match (measured on %s held out from trial drafts).",
-			float64(1000*r.HeldOutMatched/r.HeldOut)/10, noun("text").count(r.HeldOut))
+			float64(1000*r.HeldOutMatched/r.HeldOut)/10, noun("text").in(words).count(r.HeldOut))
 	}
 }
 
@@ -48,9 +49,9 @@ func addDraftRows(table *textTable, r *infer.Result) {
 	}
 	findings := check.All(r.Drafts)
 	for _, d := range r.Drafts {
-		table.rowf("%d\t%d\t%s\t%s", d.ID, d.Texts, d.Class, d.Text)
+		table.rowf("%d\t%d\t%s\t%s", d.ID, d.Texts, table.words.ClassName(d.Class), d.Text)
 		for _, f := range findings[d] {
-			table.rowf("\t\t\t  %s", f.String())
+			table.rowf("\t\t\t  %s", f.In(table.words))
 		}
 	}
 	if len(r.Omitted) > 0 {
@@ -59,7 +60,7 @@ func addDraftRows(table *textTable, r *infer.Result) {
 	}
 	const maxOmitted = 20
 	for _, o := range r.Omitted[:min(len(r.Omitted), maxOmitted)] {
-		table.rowf("%d\t%s\t%s", o.Texts, o.Reason, o.Text)
+		table.rowf("%d\t%s\t%s", o.Texts, table.words.Explain(o.Reason), o.Text)
 	}
 	if more := len(r.Omitted) - maxOmitted; more > 0 {
 		table.rowf("and %d more wordings", more)
@@ -81,7 +82,7 @@ func addDraftSignatures(cmd *cobra.Command, table *textTable, node adminapi.Clie
 	if len(catalogs.Accounts) == 0 {
 		table.rowf("SIGNATURE\tTEXTS")
 	} else {
-		table.rowf("SIGNATURE\tTEXTS\t%s\tALIBABA CLOUD\tMOBILE\tUNICOM\tTELECOM\tNOTE", cloudAccountHeading(table.out))
+		table.rowf("SIGNATURE\tTEXTS\t%s\tALIBABA CLOUD\tMOBILE\tUNICOM\tTELECOM\tNOTE", cloudAccountHeading(table.out, table.words))
 	}
 	for _, s := range r.Signatures {
 		if len(catalogs.Accounts) == 0 {
@@ -92,10 +93,10 @@ func addDraftSignatures(cmd *cobra.Command, table *textTable, node adminapi.Clie
 		}
 	}
 	if r.Unsigned > 0 {
-		table.rowf("(none)\t%d", r.Unsigned)
+		table.rowf("%s\t%d", table.words.Text("smppctl.no_signature"), r.Unsigned)
 	}
 	if err != nil {
-		table.rowf("The states at Alibaba Cloud and the carriers are unknown: %s", oneLine(err.Error()))
+		table.rowf("The states at Alibaba Cloud and the carriers are unknown: %s", oneLine(table.words.CallError(err)))
 	}
 }
 
@@ -104,14 +105,10 @@ func addSignatureState(table *textTable, s *drafts.Signature, c *bridge.CatalogS
 	var notes []string
 	switch state {
 	case bridge.AuditAbsent:
-		notes = append(notes, "use template file --sign "+s.Name)
+		notes = append(notes, table.words.Sprintf("use template file --sign %s", s.Name))
 	case bridge.AuditPassed:
-		for i, r := range c.RegistrationsOf(s.Name) {
-			if carriers[i] = string(r.State); r.Reason != "" {
-				notes = append(notes, r.Carrier+": "+oneLine(r.Reason))
-			}
-		}
+		carriers, notes = registrationCells(table.words, c, s.Name)
 	}
-	table.rowf("%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s", s.Name, s.Texts, c.Account, approvalCell(table.out, state),
+	table.rowf("%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s", s.Name, s.Texts, c.Account, approvalCell(table.out, table.words, state),
 		carriers[0], carriers[1], carriers[2], or(strings.Join(notes, "; "), "-"))
 }

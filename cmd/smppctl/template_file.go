@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
+	"smppbridge/configs/textfile"
 )
 
 type filingFlags struct {
@@ -130,7 +131,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 	var file *drafts.File
 	switch {
 	case f.sign.Name == "" && (f.sign != aliyun.SignApplication{} || cmd.Flags().Changed("sign")):
-		return errors.New("the flags for a signature need --sign NAME")
+		return textfile.Errorf("the flags for a signature need --sign NAME")
 	case len(args) == 1:
 		if file, err = drafts.Open(args[0]); err != nil {
 			return err
@@ -138,7 +139,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 		defer file.Close()
 		f.Drafts = shellWord(args[0])
 	case f.sign.Name == "":
-		return errors.New("name a drafts file, or pass --sign")
+		return textfile.Errorf("name a drafts file, or pass --sign")
 	}
 	if f.endRehearsal {
 		return filing.EndRehearsal(file)
@@ -147,6 +148,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 		f.Interval = 0
 	}
 	f.Out, f.Confirm = cmd.OutOrStdout(), func() bool { return confirmFiling(cmd) }
+	f.Words = terminalLanguage(cmd)
 	if f.dryRun {
 		planned := false
 		f.Confirm = func() bool { planned = true; return false }
@@ -168,7 +170,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 // confirmFiling asks the user to confirm the submission to Alibaba Cloud. It also changes the
 // handling of Ctrl-C. From then on, smppctl finishes the current API call before exiting.
 func confirmFiling(cmd *cobra.Command) bool {
-	fmt.Fprint(cmd.OutOrStdout(), "Go on? [y/N] ")
+	fmt.Fprint(cmd.OutOrStdout(), translate(cmd, "draft.go_on"), " [y/N] ")
 	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // Missing input counts as "no".
 	fmt.Fprintln(cmd.OutOrStdout())
 	finishAfterInterrupt(cmd.Context())

@@ -10,6 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
+	"smppbridge/configs/textfile"
 )
 
 type followAuditFlags struct {
@@ -42,7 +43,7 @@ func (f *followAuditFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer file.Close()
-	f.Out, f.Drafts = cmd.OutOrStdout(), shellWord(args[0])
+	f.Out, f.Words, f.Drafts = cmd.OutOrStdout(), terminalLanguage(cmd), shellWord(args[0])
 	if f.keyFile == "" && !f.Simulator && !cmd.Flags().Changed("endpoint") {
 		err = f.followNode(cmd, file)
 	} else if err = f.connect(cmd); err == nil {
@@ -57,17 +58,17 @@ func (f *followAuditFlags) run(cmd *cobra.Command, args []string) error {
 func (f *followAuditFlags) followNode(cmd *cobra.Command, file *drafts.File) error {
 	catalogs, err := fetchCatalog(cmd, f.node)
 	if err != nil {
-		return fmt.Errorf("%w; without a node, pass --key-file", err)
+		return textfile.Errorf("%w; without a node, pass --key-file", err)
 	}
 	catalogs.Accounts = slices.DeleteFunc(catalogs.Accounts, isOtherProvider)
 	var names []string
 	for _, c := range catalogs.Accounts {
 		if c.Account == f.account || f.account == "" && len(catalogs.Accounts) == 1 {
-			fmt.Fprintf(f.Out, "The node's list is from %s (UTC+8).\n", inChina(c.Seen).Format(time.DateTime))
+			fmt.Fprintln(f.Out, f.Words.Sprintf("The node's list is from %s (UTC+8).", inChina(c.Seen).Format(time.DateTime)))
 			filing.FollowCatalog(&file.Content, c.Catalog, c.Seen)
 			return file.Save()
 		}
 		names = append(names, c.Account)
 	}
-	return fmt.Errorf("the node has lists of the accounts %q: choose one with --cloud-account, or pass --key-file", names)
+	return textfile.Errorf("the node has lists of the accounts %q: choose one with --cloud-account, or pass --key-file", names)
 }

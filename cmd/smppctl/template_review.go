@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -10,6 +9,7 @@ import (
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/onboard/review"
+	"smppbridge/configs/textfile"
 )
 
 func newTemplateReview() *cobra.Command {
@@ -25,8 +25,9 @@ Give one answer per line. The end of the input quits.
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("agree-over") && o.AgreeOver < 1 {
-				return errors.New("--agree-over must be at least 1")
+				return textfile.Errorf("--agree-over must be at least 1")
 			}
+			o.Words = terminalLanguage(cmd)
 			return review.Run(append(args, "drafts.yaml")[0], cmd.InOrStdin(), cmd.OutOrStdout(), o)
 		},
 	}
@@ -55,5 +56,5 @@ func lintDrafts(cmd *cobra.Command, f lintFlags) error {
 			return slices.ContainsFunc(catalogs, func(c bridge.CatalogStatus) bool { return signatureState(&c, name) == bridge.AuditPassed })
 		}
 	}
-	return check.Report(cmd.OutOrStdout(), f.drafts, content, approved)
+	return check.Report(cmd.OutOrStdout(), terminalLanguage(cmd), f.drafts, content, approved)
 }

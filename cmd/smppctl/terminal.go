@@ -10,6 +10,8 @@ import (
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+
+	"smppbridge/cmd/internal/wording"
 )
 
 // styleFlags holds the flags --text and --json, which select the output format.
@@ -70,6 +72,15 @@ func terminalOrPipe(out io.Writer, terminal, pipe string) string {
 type countedPhrase struct{ one, many string }
 
 func noun(singular string) countedPhrase { return countedPhrase{singular, singular + "s"} }
+
+// in translates the phrase with the key "counted.SINGULAR".
+func (p countedPhrase) in(words *wording.Language) countedPhrase {
+	if words.Code == english {
+		return p
+	}
+	word := words.Label("counted.", p.one)
+	return countedPhrase{word, word}
+}
 
 // count returns n followed by the matching form of the phrase.
 func (p countedPhrase) count(n int) string {

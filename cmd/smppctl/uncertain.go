@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/url"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 // uncertainPage is the maximum number of messages per request.
@@ -39,7 +41,7 @@ In a pipe, these columns are named ASKED, THEN and CALL.`,
 			if err != nil {
 				return err
 			}
-			return printUncertain(cmd.OutOrStdout(), &a)
+			return printUncertain(cmd.OutOrStdout(), terminalLanguage(cmd), &a)
 		},
 	}
 	cmd.Flags().IntVar(&limit, "limit", 100, "maximum number of messages; at most 1000 with --json")
@@ -65,24 +67,25 @@ func fetchUncertain(cmd *cobra.Command, node adminapi.Client, limit int) (all ad
 	return all, nil
 }
 
-func printUncertain(out io.Writer, a *adminapi.Uncertain) error {
+func printUncertain(out io.Writer, words *wording.Language, a *adminapi.Uncertain) error {
 	if len(a.Messages) == 0 {
-		_, err := fmt.Fprintln(out, "none")
+		_, err := fmt.Fprintln(out, words.Text("uncertain.none"))
 		return err
 	}
-	table := newTable(out)
+	table := newTableIn(out, words)
 	zone, suffix := tableZone(out)
-	table.rowf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s\t"+terminalOrPipe(out, "NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE", "ASKED\tTHEN\tCALL"), suffix)
+	queryColumns := textOrPiped(out, words, words.Sprintf("NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE"), "ASKED\tTHEN\tCALL")
+	table.rowf(words.Sprintf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s", suffix) + "\t" + queryColumns)
 	for i := range a.Messages {
 		m := &a.Messages[i]
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, or(m.Class, "-"), or(m.Route, "-"),
-			m.Since.In(zone).Format(time.DateTime), m.AskAt.In(zone).Format(time.TimeOnly), m.Then, m.Messages)
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, cmp.Or(words.ClassName(m.Class), "-"), or(m.Route, "-"),
+			m.Since.In(zone).Format(time.DateTime), m.AskAt.In(zone).Format(time.TimeOnly), words.Label("uncertain.then.", m.Then), m.Messages)
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
 	if more := a.Total - len(a.Messages); more > 0 {
-		_, err := fmt.Fprintf(out, "and %d more\n", more)
+		_, err := fmt.Fprintln(out, words.Text("uncertain.more", fmt.Sprint(more)))
 		return err
 	}
 	return nil

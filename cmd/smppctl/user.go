@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -14,6 +13,8 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 )
 
 const expiresUsage = "validity of the token, such as 90d (default: one year)"
@@ -34,6 +35,7 @@ With --account, a user with the role view or operate sees only these accounts an
 	var u userCommands
 	for _, sub := range []*cobra.Command{u.add(), u.list(), u.role(), u.token(), u.password(), u.remove()} {
 		httpFlag(sub, &u.node)
+		sub.PreRun = func(cmd *cobra.Command, _ []string) { u.node.Language = terminalLanguage(cmd).Code } // for refusals
 		cmd.AddCommand(sub)
 	}
 	return cmd
@@ -47,7 +49,7 @@ func (u *userCommands) add() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if req.Expires != "" && !req.Token {
-				return errors.New("--expires needs --token, because passwords do not expire")
+				return textfile.Errorf("--expires needs --token, because passwords do not expire")
 			}
 			req.Name = args[0]
 			user, err := adminapi.AddUser.Call(cmd.Context(), u.node, req, nil)
@@ -73,14 +75,15 @@ func printUser(cmd *cobra.Command, user adminapi.User, err error) error {
 	if err != nil {
 		return err
 	}
-	line := user.Name + ": " + user.Role
+	words := terminalLanguage(cmd)
+	line := words.Text("user.with_role", user.Name, words.Label("role.", user.Role))
 	if user.Accounts != nil {
-		line += " (only " + strings.Join(user.Accounts, " ") + ")"
+		line = words.Sprintf("%s (only %s)", line, strings.Join(user.Accounts, " "))
 	}
 	if token, err := adminapi.ParseToken(user.Secret); err == nil {
 		line = adminapi.TokenHeader + token
 	} else if user.Secret != "" {
-		line += ", password " + user.Secret + " (shown only now)"
+		line = words.Sprintf("%s, password %s (shown only now)", line, user.Secret)
 	}
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), line)
 	return err
@@ -93,15 +96,15 @@ func (u *userCommands) list() *cobra.Command {
 		Short: "List the users and their roles",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, showFlags{u.node, asJSON}, adminapi.ListUsers, printUsers, nil)
+			return show(cmd, showFlags{u.node, asJSON}, adminapi.ListUsers, inLanguage(cmd, printUsers), nil)
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the node's response as JSON")
 	return cmd
 }
 
-func printUsers(out io.Writer, all *adminapi.Users) error {
-	table := newTable(out)
+func printUsers(out io.Writer, words *wording.Language, all *adminapi.Users) error {
+	table := newTableIn(out, words)
 	const header = "NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)"
 	anyLimited := slices.ContainsFunc(all.Users, func(u adminapi.User) bool { return u.Accounts != nil })
 	if anyLimited {
@@ -110,14 +113,14 @@ func printUsers(out io.Writer, all *adminapi.Users) error {
 		table.rowf(header)
 	}
 	for _, user := range all.Users {
-		login, expires := "password", "-"
+		role, login, expires := words.Label("role.", user.Role), words.Text("user.password"), "-"
 		if user.Token {
-			login, expires = "token", inChina(user.Expires).Format(time.DateTime)
+			login, expires = words.Text("user.token"), inChina(user.Expires).Format(time.DateTime)
 		}
 		if anyLimited {
-			table.rowf("%s\t%s\t%s\t%s\t%s", user.Name, user.Role, login, expires, cmp.Or(strings.Join(user.Accounts, " "), "(all)"))
+			table.rowf("%s\t%s\t%s\t%s\t%s", user.Name, role, login, expires, cmp.Or(strings.Join(user.Accounts, " "), words.Text("user.all_accounts")))
 		} else {
-			table.rowf("%s\t%s\t%s\t%s", user.Name, user.Role, login, expires)
+			table.rowf("%s\t%s\t%s\t%s", user.Name, role, login, expires)
 		}
 	}
 	return table.Flush()
@@ -170,16 +173,16 @@ func (u *userCommands) password() *cobra.Command {
 
 func (u *userCommands) changeOwnPassword(cmd *cobra.Command) (err error) {
 	var req adminapi.PasswordRequest
-	p := newPrompter(cmd)
-	if req.Old, err = p.readHidden("old password"); err != nil {
+	p, words := newPrompter(cmd), terminalLanguage(cmd)
+	if req.Old, err = p.readHidden(words.Sprintf("old password")); err != nil {
 		return err
 	}
-	if req.New, err = p.readHidden("new password"); err != nil {
+	if req.New, err = p.readHidden(words.Sprintf("new password")); err != nil {
 		return err
 	}
 	if p.terminal {
-		if again, err := p.readHidden("new password again"); err != nil || again != req.New {
-			return errors.New("the new passwords differ; nothing was changed")
+		if again, err := p.readHidden(words.Sprintf("new password again")); err != nil || again != req.New {
+			return textfile.Errorf("the new passwords differ; nothing was changed")
 		}
 	}
 	// The node must know whose password to change. A request over the Unix socket does not
@@ -188,7 +191,7 @@ func (u *userCommands) changeOwnPassword(cmd *cobra.Command) (err error) {
 	if _, err := adminapi.ChangePassword.Call(cmd.Context(), u.node, req, nil); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(cmd.OutOrStdout(), "the password was changed")
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("the password was changed"))
 	return err
 }
 
@@ -200,11 +203,13 @@ func (u *userCommands) remove() *cobra.Command {
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if all == (len(args) == 1) {
-				return errors.New("give either a user's name or --all")
+				return textfile.Errorf("give either a user's name or --all")
 			}
-			op, query, done := adminapi.RemoveAllUsers, url.Values{"all": {"true"}}, "all users were removed; the admin listener needs no login"
+			words := terminalLanguage(cmd)
+			op, query := adminapi.RemoveAllUsers, url.Values{"all": {"true"}}
+			done := words.Sprintf("all users were removed; the admin listener needs no login")
 			if !all {
-				op, query, done = adminapi.RemoveUser, nil, args[0]+" was removed"
+				op, query, done = adminapi.RemoveUser, nil, words.Sprintf("%s was removed", args[0])
 			}
 			if _, err := op.Call(cmd.Context(), u.node, adminapi.Empty{}, query, args...); err != nil {
 				return err

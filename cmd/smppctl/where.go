@@ -52,7 +52,7 @@ JSON describes the newest request, and has the other messages in same_id.`,
 	f.style.add(cmd)
 	cmd.Flags().Var((*nonEmpty)(&f.account), "account", "only a message of this account")
 	langFlag(cmd, &f.lang)
-	return translateErrors(cmd)
+	return cmd
 }
 
 var errNoSuchID = textfile.Errorf("no recent message has this id; for a phone number, use smppctl find --phone")

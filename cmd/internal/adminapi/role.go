@@ -1,8 +1,9 @@
 package adminapi
 
 import (
-	"errors"
 	"slices"
+
+	"smppbridge/configs/textfile"
 )
 
 // CookieName is the name of the cookie that holds a browser's login token.
@@ -29,5 +30,5 @@ func ParseRole(name string) (Role, error) {
 	if i := slices.Index(roleNames, name); i > 0 {
 		return Role(i), nil
 	}
-	return None, errors.New("the role must be view, operate or admin")
+	return None, textfile.Errorf("the role must be view, operate or admin")
 }

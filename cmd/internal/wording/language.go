@@ -132,6 +132,15 @@ func (l *Language) Word(key, fallback string) string {
 	return fallback
 }
 
+// Label translates a fixed value, such as a state, with the key prefix+value. English keeps the
+// value itself, because scripts read it.
+func (l *Language) Label(prefix, value string) string {
+	if l.Code == English {
+		return value
+	}
+	return l.Word(prefix+value, value)
+}
+
 // APIError translates an error of the admin API, using words/api_errors.yaml. The translations
 // omit details such as names and limits, so the English original is appended.
 func (l *Language) APIError(status int, text string) string {

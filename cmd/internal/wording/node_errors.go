@@ -3,6 +3,7 @@ package wording
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -31,10 +32,22 @@ func (l *Language) refusal(err error, translation string) error {
 
 // CallError translates the error of a call by an [adminapi.Client].
 func (l *Language) CallError(err error) string {
-	if status, translation := adminapi.AnswerIn(err); status != 0 && l.Code != English {
+	status, translation := adminapi.AnswerIn(err)
+	if status == 0 || l.Code == English {
+		return l.Explain(err)
+	}
+	p, ok := err.(phrased)
+	if !ok {
 		return cmp.Or(translation, l.APIError(status, err.Error()))
 	}
-	return l.Explain(err)
+	format, args := p.Phrase() // The caller has added its own advice to the node's refusal.
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if inner, ok := arg.(error); ok {
+			args[i] = l.Translate(inner)
+		}
+	}
+	return l.Sprintf(format, args...)
 }
 
 // Translate returns an error that wraps err and has the text of [Language.CallError]. It returns nil

@@ -41,6 +41,8 @@ func (l *Language) explain(err error) (text string, known bool) {
 		return l.explainFaults(e), true
 	case phrased:
 		return l.explainPhrase(e)
+	case translated:
+		return e.text, true
 	case headed:
 		return l.Text("api_status.original", l.Text(e.key), err.Error()), true
 	}

@@ -42,22 +42,50 @@ var phraseSources = []struct {
 	{"bridge/policy_handover.go", false},
 	{"bridge/accounts/reporter.go", false},
 	{"cmd/smppbridged/*.go", false},
-	{"cmd/smppbridged/internal/access/guard.go", false},
+	{"cmd/smppbridged/internal/access/*.go", false},
 	{"cmd/smppbridged/internal/drain/drain.go", false},
 	{"cmd/internal/adminapi/connect.go", false},
+	{"cmd/internal/adminapi/role.go", false},
 	{"cmd/internal/onboard/check/*.go", false},
 	{"cmd/internal/onboard/infer/*.go", false},
+	{"cmd/internal/onboard/drafts/*.go", false},
+	{"cmd/smppctl/internal/onboard/adopt/*.go", false},
+	{"cmd/smppctl/internal/onboard/filing/*.go", false},
+	{"cmd/smppctl/internal/onboard/review/*.go", false},
+	{"cmd/smppctl/internal/onboard/source/*.go", false},
+	{"cmd/smppctl/catalog.go", false},
+	{"cmd/smppctl/check.go", false},
+	{"cmd/smppctl/cluster_check.go", false},
+	{"cmd/smppctl/cluster_status.go", false},
+	{"cmd/smppctl/coverage.go", false},
+	{"cmd/smppctl/esme.go", false},
+	{"cmd/smppctl/explain.go", false},
+	{"cmd/smppctl/lint*.go", false},
+	{"cmd/smppctl/login.go", false},
+	{"cmd/smppctl/outcomes.go", false},
+	{"cmd/smppctl/policy_apply.go", false},
+	{"cmd/smppctl/policy_show.go", false},
+	{"cmd/smppctl/registrations.go", false},
+	{"cmd/smppctl/routes.go", false},
+	{"cmd/smppctl/send.go", false},
+	{"cmd/smppctl/send_explain.go", false},
+	{"cmd/smppctl/template*.go", false},
+	{"cmd/smppctl/uncertain.go", false},
+	{"cmd/smppctl/user.go", false},
 	{"cmd/smppctl/bill.go", false},
 	{"cmd/smppctl/where.go", false},
 }
 
 // formatIndex has the position of the format among the arguments of each function that keeps it.
 var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1, "phrasef": 0, "n.await": 1, "report.warn": 0,
-	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0, "rowf": 0, "words.Sprintf": 0}
+	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0, "rowf": 0, "words.Sprintf": 0,
+	"Words.Sprintf": 0, "words().Sprintf": 0, "linef": 0, "l.warn": 1, "l.note": 1, "f.say": 0, "r.say": 0, "r.ask": 0, "c.note": 0}
 
 var (
 	verb    = regexp.MustCompile(`%([.\d]*)(?:\[(\d)\])?([a-zA-Z%])`)
 	hasWord = regexp.MustCompile(`[a-z]{2}|[A-Z]{4}`)
+	// skipReason matches the constants of package source, which are map keys before they are shown.
+	skipReason = regexp.MustCompile(`^skip[A-Z]`)
 )
 
 func TestEachFormatHasItsChinese(t *testing.T) {
@@ -118,6 +146,11 @@ func formatsInSources(t *testing.T) map[string]string {
 	for _, source := range phraseSources {
 		files := parseSources(t, positions, source.pattern)
 		constants := constantsOf(files)
+		for name, values := range constants {
+			if skipReason.MatchString(name) {
+				formats[valueOf(values[0], constants)] = positions.Position(values[0].Pos()).String()
+			}
+		}
 		for _, file := range files {
 			for n := range ast.Preorder(file) {
 				call, ok := n.(*ast.CallExpr)
@@ -128,7 +161,7 @@ func formatsInSources(t *testing.T) map[string]string {
 				if source.strict && (name == "fmt.Errorf" || name == "errors.New") {
 					t.Errorf("%s: use textfile.Errorf, so that the error can be translated", place)
 				}
-				for _, method := range []string{"addf", "rowf", "words.Sprintf"} {
+				for _, method := range []string{"addf", "rowf", "words.Sprintf", "Words.Sprintf", "words().Sprintf"} {
 					if strings.HasSuffix(name, "."+method) {
 						name = method
 					}

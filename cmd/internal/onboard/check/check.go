@@ -3,7 +3,6 @@
 package check
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/textfile"
 )
 
@@ -28,14 +28,17 @@ const (
 type Finding struct {
 	Error bool   // whether the problem prevents submitting the draft
 	Text  string // description, such as "has a link"
-	Cause error  // Text in a form that can be translated; only the findings of [Draft] have it
+	Cause error  // Text in a form that can be translated
 }
 
-func (f Finding) String() string {
+func (f Finding) String() string { return f.In(wording.Languages()[wording.English]) }
+
+// In is like String, in the given language.
+func (f Finding) In(words *wording.Language) string {
 	if f.Error {
-		return "error: " + f.Text
+		return words.Text("draft.error", words.Explain(f.Cause))
 	}
-	return "warning: " + f.Text
+	return words.Text("draft.warning", words.Explain(f.Cause))
 }
 
 // Findings are the problems of one draft.
@@ -67,21 +70,21 @@ func All(list []*drafts.Draft) map[*drafts.Draft]Findings {
 			valid, byCode[t.Code] = append(valid, t), d
 		}
 	}
-	warn := func(code, format, other string) {
-		found[byCode[code]] = append(found[byCode[code]], Finding{Text: fmt.Sprintf(format, byCode[other].ID)})
+	warn := func(code string, cause error) {
+		found[byCode[code]] = append(found[byCode[code]], Finding{Text: cause.Error(), Cause: cause})
 	}
 	// New cannot fail, because each template has already compiled and the template codes are
 	// unique.
 	set, _ := template.New(valid, nil)
 	overlaps, _ := set.Overlaps(nil)
 	for _, o := range overlaps {
-		warn(o.Winner, "also matches texts of draft %d", o.Loser)
+		warn(o.Winner, textfile.Errorf("also matches texts of draft %d", byCode[o.Loser].ID))
 		if o.Hidden {
-			warn(o.Loser, "would never be used: draft %d matches all its texts", o.Winner)
+			warn(o.Loser, textfile.Errorf("would never be used: draft %d matches all its texts", byCode[o.Winner].ID))
 		}
 	}
 	for _, pair := range set.Variants() {
-		warn(pair[1], "differs from draft %d only in punctuation or white space: join them", pair[0])
+		warn(pair[1], textfile.Errorf("differs from draft %d only in punctuation or white space: join them", byCode[pair[0]].ID))
 	}
 	return found
 }

@@ -8,13 +8,15 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 )
 
 // Report checks all drafts (proposed templates) in c and prints the errors and warnings. An
 // error makes Report fail only if the operator has marked the draft as agreed. The callback
 // reports whether Alibaba Cloud has approved an SMS signature (sender name). If the callback is
 // nil, Report uses the approval states recorded in c.
-func Report(out io.Writer, path string, c *drafts.Content, approved func(signature string) bool) error {
+func Report(out io.Writer, words *wording.Language, path string, c *drafts.Content, approved func(signature string) bool) error {
 	if approved == nil {
 		approved = func(name string) bool {
 			s := c.Signature(name)
@@ -35,7 +37,7 @@ func Report(out io.Writer, path string, c *drafts.Content, approved func(signatu
 			fs.signature(d.Signature, approved)
 		}
 		for _, f := range fs {
-			fmt.Fprintf(&b, "%s:%d: draft %d: %s\n", path, d.Line, d.ID, strings.ReplaceAll(f.String(), "\n", " "))
+			fmt.Fprintln(&b, words.Sprintf("%s:%d: draft %d: %s", path, d.Line, d.ID, strings.ReplaceAll(f.In(words), "\n", " ")))
 			if f.Error {
 				errorCount++
 			} else {
@@ -43,10 +45,11 @@ func Report(out io.Writer, path string, c *drafts.Content, approved func(signatu
 			}
 		}
 		if d.Agreed && fs.HasError() {
-			result = errors.New("some drafts that are marked as agreed have errors")
+			result = textfile.Errorf("some drafts that are marked as agreed have errors")
 		}
 	}
-	_, err := fmt.Fprintf(out, "%s%s: %d drafts, %d errors, %d warnings\n", &b, path, len(c.Drafts), errorCount, warnings)
+	fmt.Fprintln(&b, words.Sprintf("%s: %d drafts, %d errors, %d warnings", path, len(c.Drafts), errorCount, warnings))
+	_, err := io.WriteString(out, b.String())
 	return errors.Join(err, result)
 }
 
@@ -56,7 +59,7 @@ func (fs *Findings) signature(name string, approved func(string) bool) {
 		return
 	}
 	for _, f := range template.LintSignature(name) {
-		*fs = append(*fs, Finding{Error: f.Warning, Text: name + " " + f.Text})
+		fs.add(f.Warning, textfile.Errorf("%s %v", name, errors.New(f.Text)))
 	}
 	if !approved(name) {
 		fs.fail("has the signature %s, which is not approved", name)

@@ -3,7 +3,6 @@ package drafts
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -11,6 +10,8 @@ import (
 	"syscall"
 
 	"go.yaml.in/yaml/v3"
+
+	"smppbridge/configs/textfile"
 )
 
 const emptyFile = `# Proposed templates. You can edit this file and add comments.
@@ -72,7 +73,7 @@ func OpenOrCreate(path string) (*File, error) {
 	f := &File{path: path, lock: lock}
 	switch err = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); {
 	case errors.Is(err, syscall.EWOULDBLOCK):
-		err = fmt.Errorf("another command is using %s; wait until it ends", path)
+		err = textfile.Errorf("another command is using %s; wait until it ends", path)
 	case err == nil:
 		err = f.Reload()
 	}
@@ -150,7 +151,7 @@ func (f *File) write(doc *document) error {
 		return err
 	}
 	if err := checkSize(out.Bytes()); err != nil {
-		return fmt.Errorf("%s was not saved: %w", f.path, err)
+		return textfile.Errorf("%s was not saved: %w", f.path, err)
 	}
 	return ReplaceFile(f.path, out.Bytes(), func(*os.File) error { return nil })
 }

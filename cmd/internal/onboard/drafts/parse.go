@@ -29,7 +29,7 @@ func checkSize(data []byte) error {
 		n += bytes.Count(data, []byte{mark})
 	}
 	if len(data) > maxFile || n > maxMarks {
-		return fmt.Errorf("a drafts file may have 32 MiB and 1,000,000 of the characters %s; use several files, --no-samples or a higher --min-percent", marks)
+		return textfile.Errorf("a drafts file may have 32 MiB and 1,000,000 of the characters %s; use several files, --no-samples or a higher --min-percent", marks)
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func (doc *document) decode(text string) error {
 		return err
 	}
 	if len(doc.node.Content) == 0 || doc.node.Content[0].Kind != yaml.MappingNode {
-		return errors.New(`line 1: this is not a drafts file; want the key "drafts"`)
+		return textfile.Errorf(`line 1: this is not a drafts file; want the key "drafts"`)
 	}
 	if err := checkNodes(&doc.node); err != nil {
 		return err
@@ -92,7 +92,7 @@ func (doc *document) decode(text string) error {
 		return errors.New(strings.Join(typed.Errors, "\n"))
 	}
 	if next := new(yaml.Node); err == nil && !errors.Is(dec.Decode(next), io.EOF) {
-		return fmt.Errorf("line %d: a second YAML document is not allowed", next.Line)
+		return textfile.Errorf("line %d: a second YAML document is not allowed", next.Line)
 	}
 	return err
 }
@@ -101,17 +101,17 @@ func (doc *document) decode(text string) error {
 // aliases and merge keys, because File.Save cannot update a file that uses them.
 func checkNodes(n *yaml.Node) error {
 	if n.Kind == yaml.MappingNode && len(n.Content) > 2*maxKeys {
-		return fmt.Errorf("line %d: more than %d keys", n.Line, maxKeys)
+		return textfile.Errorf("line %d: more than %d keys", n.Line, maxKeys)
 	}
 	if at := field(n, "filed_at"); at != nil && at.Decode(&new(Draft).FiledAt) != nil {
-		return fmt.Errorf("line %d: filed_at must be a time such as 2026-01-02T09:30:00Z", at.Line)
+		return textfile.Errorf("line %d: filed_at must be a time such as 2026-01-02T09:30:00Z", at.Line)
 	}
 	for _, child := range n.Content {
 		if child.Kind == yaml.AliasNode || keyIndex(child, "<<") >= 0 {
-			return fmt.Errorf("line %d: aliases (*name) and merge keys (<<) are not supported", child.Line)
+			return textfile.Errorf("line %d: aliases (*name) and merge keys (<<) are not supported", child.Line)
 		}
 		if n.Kind == yaml.SequenceNode && child.Tag == "!!null" {
-			return fmt.Errorf("line %d: the list entry is empty", child.Line)
+			return textfile.Errorf("line %d: the list entry is empty", child.Line)
 		}
 		if err := checkNodes(child); err != nil {
 			return err
@@ -183,7 +183,7 @@ func fault(n *yaml.Node, key, problem string) error {
 	if value := field(n, key); value != nil {
 		n = value
 	}
-	return fmt.Errorf("line %d: %s %s", n.Line, key, problem)
+	return textfile.Errorf("line %d: %s %s", n.Line, key, problem)
 }
 
 func (c *Content) highestID() (id int) {

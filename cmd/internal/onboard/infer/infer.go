@@ -53,8 +53,9 @@ type Result struct {
 
 // Omitted describes a frequent text pattern that is not usable as a template.
 type Omitted struct {
-	Text, Reason string
-	Texts        int // estimated number of texts with this pattern
+	Text   string
+	Reason error
+	Texts  int // estimated number of texts with this pattern
 }
 
 // Infer proposes drafts for the texts in c.
@@ -105,7 +106,7 @@ func draftFrom(texts []string, minPercent float64, existing matcher) (m matcher,
 	}
 	var list []*drafts.Draft
 	for _, p := range propose(texts, needed) {
-		if text := p.draft.ForClients().Text; p.unusable != "" {
+		if text := p.draft.ForClients().Text; p.unusable != nil {
 			omitted = append(omitted, p)
 		} else if !known[text] {
 			known[text], list = true, append(list, p.draft)

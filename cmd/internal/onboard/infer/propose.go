@@ -7,16 +7,17 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/configs/textfile"
 )
 
 // A proposal is a draft, or a wording that cannot be a template.
 type proposal struct {
 	draft    *drafts.Draft
 	texts    int
-	unusable string // the reason, or "" for a usable draft
+	unusable error // the reason, or nil for a usable draft
 }
 
-const catchAll = "the variables hold most of the wording"
+var errCatchAll = textfile.Errorf("the variables hold most of the wording")
 
 // propose groups similar texts and returns the proposals for each group of at least needed
 // texts.
@@ -84,7 +85,7 @@ func (c cluster) propose(needed int) (list []proposal) {
 		return list
 	}
 	whole := c.judge(l.finish(c.optOut))
-	if whole.unusable != catchAll || l.hasNames() {
+	if whole.unusable != errCatchAll || l.hasNames() {
 		return []proposal{whole}
 	}
 	for _, e := range c.entries {
@@ -130,9 +131,9 @@ func (c cluster) judge(l layout) proposal {
 	lostCode := l.codeSlot() < 0 && slices.Contains(c.pattern, oneTimeCode) // it was joined with its neighbour
 	switch {
 	case c.damaged:
-		p.unusable = "truncated, or a value is empty"
+		p.unusable = textfile.Errorf("truncated, or a value is empty")
 	case variable > 2*fixed, variable > 1.25*fixed && fixed < 10, open && fixed < 6, lostCode && slices.Contains(c.pattern, gap):
-		p.unusable = catchAll
+		p.unusable = errCatchAll
 	default:
 		p.unusable = c.whyUnusable(p.draft, fixed)
 	}
@@ -149,12 +150,12 @@ func (c cluster) judge(l layout) proposal {
 var formalWord = regexp.MustCompile(`(?i)您|尊敬|成功|失败|通知|提醒|告警|码|\b(your|dear|code)\b`)
 
 // whyUnusable explains why d, with the given amount of fixed text, cannot be a template. It
-// returns "" for a usable draft.
+// returns nil for a usable draft.
 //
 // A short phrase can be frequent even in messages that people type. A short draft is therefore
 // accepted only if it looks machine-generated. Signs of that are numbers, times, formal words
 // and punctuation.
-func (c cluster) whyUnusable(d *drafts.Draft, letters float32) string {
+func (c cluster) whyUnusable(d *drafts.Draft, letters float32) error {
 	withNumbers := slices.DeleteFunc(slices.Clone(c.entries), func(e *entry) bool { return !slices.ContainsFunc(e.tokens, token.isPlaceholder) })
 	var needed float32 = 12
 	switch {
@@ -168,15 +169,15 @@ func (c cluster) whyUnusable(d *drafts.Draft, letters float32) string {
 		needed = 9
 	}
 	if letters < needed || 8*letters < c.entries[0].tokens.letters() {
-		return "too little fixed text"
+		return textfile.Errorf("too little fixed text")
 	}
 	m, err := newMatcher([]*drafts.Draft{d})
 	if err != nil || len(d.ForClients().UsedVariables()) != len(d.Variables) {
-		return "too many variables, or ${ in the texts"
+		return textfile.Errorf("too many variables, or ${ in the texts")
 	}
 	matches := func(text string) bool { return m.match(text+c.ending) != nil }
 	if !slices.ContainsFunc(c.entries, func(e *entry) bool { return slices.ContainsFunc(e.texts, matches) }) {
-		return "the values are too long or have refused characters"
+		return textfile.Errorf("the values are too long or have refused characters")
 	}
-	return ""
+	return nil
 }

@@ -2,6 +2,9 @@
 cluster.warning: ["warning: {1}", "警告：{1}"]
 cluster.two_voters: ["warning: Two voters: if one stops, no message is accepted. Add a third.", "警告：集群只有两个投票节点，任意一个停止都将无法受理短信。请添加第三个节点。"]
 cluster.see_log: ["See the log: journalctl -u smppbridged", "请查看日志：journalctl -u smppbridged"]
+cluster.leader: ["leader {1}", "主节点 {1}"]
+cluster.no_leader: ["no leader", "没有主节点"]
+cluster.new: ["(new)", "（新建）"]
 
 cluster.add.alone: ["This node runs alone. It will open {1} with TLS and restart once.", "本节点目前单机运行。它将以 TLS 方式开放 {1}，并重启一次。"]
 cluster.add.continue: ["{1} Continue?", "{1}是否继续？"]

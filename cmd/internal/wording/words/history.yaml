@@ -24,6 +24,7 @@ history.cause.the leader has no journal: ["the leader has no journal", "主节�
 
 # The place of an error. See phrases.go.
 document.document: ["document", "策略"]
+document.the policy in force: ["the policy in force", "当前策略"]
 document.policy during the trial: ["policy during the trial", "试用期间的策略"]
 document_line: ["{1}:{2}", "{1} 第 {2} 行"]
 document_version: ["version {1}", "策略第 {1} 版"]

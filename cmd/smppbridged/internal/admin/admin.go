@@ -41,6 +41,7 @@ import (
 	"smppbridge/bridge/unmatched"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/cmd/smppbridged/internal/drain"
@@ -211,7 +212,7 @@ func (s *Server) Routes() *http.ServeMux {
 	g.HasAccount = func(id string) bool { return s.accountNamed(id) != nil }
 	oidc := &access.OIDCLogin{Config: s.Config.HTTP, Log: s.Log, LogIn: g.LogInExternal, Failed: g.ExternalLoginFailed}
 	m.plain(adminapi.LogInWithOIDC, oidc.ServeHTTP)
-	users := router{server: s, mux: m.mux, admit: g.AdmitSecrets}
+	users := router{server: s, mux: m.mux, admit: g.AdmitSecrets, translates: true}
 	handle(users, adminapi.LogIn, g.LogIn)
 	handle(users, adminapi.LogOut, g.LogOut)
 	handle(users, adminapi.ChangePassword, g.ChangePassword)
@@ -233,6 +234,8 @@ type router struct {
 	server *Server
 	mux    *http.ServeMux
 	admit  func(request) error // optional; can refuse a request before its body is read
+	// translates is set if the handlers' refusals are in cmd/internal/wording/phrases.
+	translates bool
 }
 
 // handle registers the function of an operation that takes and returns JSON. A permit refuses the
@@ -296,6 +299,9 @@ func (m router) register(op *adminapi.Spec, serve func(request) error) {
 		}
 		if err == nil {
 			err = serve(r)
+		}
+		if err != nil && m.translates && adminapi.StatusOf(err) < http.StatusInternalServerError {
+			err = wording.FromContext(in.Context()).WithTranslation(err)
 		}
 		if err != nil {
 			adminapi.WriteError(w, m.server.withReadiness(r, err))

@@ -5,13 +5,13 @@ package adopt
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // Options lists the accounts and routes that may use the new templates and SMS signatures
@@ -28,7 +28,7 @@ type Change struct {
 	Policy  *configs.Policy // the new policy
 	Added   int             // number of new templates
 	Adopted []*drafts.Draft // the approved drafts, including any that are already in the policy
-	Notes   []string        // messages to show to the operator
+	Notes   []error         // messages to show to the operator
 
 	old   *configs.Policy
 	files []*policyFile
@@ -61,7 +61,7 @@ func (c *Change) Document() string { return c.files[0].next }
 
 func (c *Change) add(content *drafts.Content, o Options) (*Change, error) {
 	if content.Calls.Simulator && !o.Rehearsal {
-		return nil, errors.New("the drafts have template codes from the simulator, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
+		return nil, textfile.Errorf("the drafts have template codes from the simulator, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
 	}
 	entries := c.selectTemplates(content)
 	c.Added = len(entries)
@@ -77,13 +77,13 @@ func (c *Change) add(content *drafts.Content, o Options) (*Change, error) {
 		return nil, err
 	}
 	if err := c.validate(); err != nil {
-		return nil, fmt.Errorf("nothing was written, because the new policy would be invalid: %w", err)
+		return nil, textfile.Errorf("nothing was written, because the new policy would be invalid: %w", err)
 	}
 	return c, nil
 }
 
 func (c *Change) note(format string, args ...any) {
-	c.Notes = append(c.Notes, fmt.Sprintf(format, args...))
+	c.Notes = append(c.Notes, textfile.Errorf(format, args...))
 }
 
 // selectTemplates returns the policy entries for the approved drafts that the policy lacks.
@@ -99,7 +99,7 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 			c.note("Draft %d is left out: it has no code of its own.", d.ID)
 			continue
 		case len(problems) > 0:
-			c.note("Draft %d is left out: %s.", d.ID, problems[0].Text)
+			c.note("Draft %d is left out: %v.", d.ID, problems[0].Cause)
 			continue
 		case i < 0:
 			entries = append(entries, templateEntry(d))
@@ -135,15 +135,15 @@ func (c *Change) noteUnapproved(content *drafts.Content, path string) {
 			rejected++
 		}
 	}
-	note := func(count int, reason, command string) {
+	note := func(count int, reason error, command string) {
 		if count > 0 {
-			c.note(`Drafts left out because they are %s: %d. Run "smppctl template %s".`, reason, count, command)
+			c.note(`Drafts left out because they are %v: %d. Run "smppctl template %s".`, reason, count, command)
 		}
 	}
-	note(unagreed, "not agreed", "review "+path)
-	note(rejected, "rejected or cancelled", "review "+path+" --rejected")
-	note(unfiled, "not filed", "file "+path+" "+drafts.FilingFlags)
-	note(inAudit, "waiting for the audit result", "follow "+path)
+	note(unagreed, textfile.Errorf("not agreed"), "review "+path)
+	note(rejected, textfile.Errorf("rejected or cancelled"), "review "+path+" --rejected")
+	note(unfiled, textfile.Errorf("not filed"), "file "+path+" "+drafts.FilingFlags)
+	note(inAudit, textfile.Errorf("waiting for the audit result"), "follow "+path)
 }
 
 func templateEntry(d *drafts.Draft) string {
@@ -214,7 +214,7 @@ func (c *Change) extendRoutes(names []string) error {
 func (c *Change) extend(kind string, owners []owner, names []string) (err error) {
 	for _, name := range names {
 		if !slices.ContainsFunc(owners, func(o owner) bool { return o.name == name }) {
-			return fmt.Errorf("the policy has no %s %q", kind, name)
+			return textfile.Errorf("the policy has no %s %q", kind, name)
 		}
 	}
 	for _, o := range owners {

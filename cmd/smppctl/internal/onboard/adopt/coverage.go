@@ -1,18 +1,17 @@
 package adopt
 
 import (
-	"fmt"
-
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/wording"
 )
 
 // Coverage estimates the percentage of logged SMS texts that match the policy's templates. It
 // returns one line of output. The logged texts are grouped into drafts (proposed templates).
 // Coverage tests the sample texts of each draft, and weights the result by the size of the
 // group. For a draft without samples, it tests a generated example.
-func Coverage(x *policy.Explainer, content *drafts.Content) string {
+func Coverage(words *wording.Language, x *policy.Explainer, content *drafts.Content) string {
 	total, matched := 0, 0.0
 	for _, d := range content.Drafts {
 		weight, samples := max(d.Texts, 1), d.Samples
@@ -30,5 +29,5 @@ func Coverage(x *policy.Explainer, content *drafts.Content) string {
 		}
 	}
 	total = max(total, content.Texts)
-	return fmt.Sprintf("coverage: about %.1f%% of %d texts match, estimated from the drafts", 100*matched/float64(max(total, 1)), total)
+	return words.Sprintf("coverage: about %.1f%% of %d texts match, estimated from the drafts", 100*matched/float64(max(total, 1)), total)
 }

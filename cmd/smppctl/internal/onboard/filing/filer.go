@@ -15,8 +15,8 @@
 package filing
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -24,6 +24,8 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 )
 
 // Alibaba Cloud sets these limits for templates that are filed through the API.
@@ -34,7 +36,7 @@ const (
 
 const route = "filing"
 
-var errNotConfirmed = errors.New("not confirmed; nothing was filed")
+var errNotConfirmed = textfile.Errorf("not confirmed; nothing was filed")
 
 // A Filer files templates and signatures in one Alibaba Cloud account. Set its fields, then call
 // Connect.
@@ -59,7 +61,8 @@ type Filer struct {
 	Drafts, Flags string
 
 	Out     io.Writer
-	Confirm func() bool // callback that asks the user to confirm the printed plan
+	Words   *wording.Language // of the output; nil means English
+	Confirm func() bool       // callback that asks the user to confirm the printed plan
 
 	api   *aliyun.Client
 	now   func() time.Time
@@ -71,12 +74,12 @@ func (f *Filer) Connect() (err error) {
 	keys := f.Keys
 	switch {
 	case f.Simulator && strings.Contains(strings.ToLower(f.Endpoint), "aliyuncs.com"):
-		err = errors.New("--plain needs the simulator's --endpoint")
+		err = textfile.Errorf("--plain needs the simulator's --endpoint")
 	case keys != nil:
 	case f.Simulator:
 		keys, err = aliyun.Static("sim-key", "sim-secret", "")
 	default:
-		err = errors.New("filing uses its own AccessKey, which the nodes should not have: pass --key-file")
+		err = textfile.Errorf("filing uses its own AccessKey, which the nodes should not have: pass --key-file")
 	}
 	if err != nil {
 		return err
@@ -95,16 +98,16 @@ func (f *Filer) checkEndpoint(c *drafts.Content) error {
 	case c.Calls.Last.IsZero() || c.Calls.Simulator == f.Simulator:
 		return nil
 	case f.Simulator:
-		return errors.New("this file was filed at Alibaba Cloud; it cannot be used with the simulator")
+		return textfile.Errorf("this file was filed at Alibaba Cloud; it cannot be used with the simulator")
 	}
-	return errors.New("this file holds the simulator's codes; remove them with `smppctl template file --end-rehearsal FILE`")
+	return textfile.Errorf("this file holds the simulator's codes; remove them with `smppctl template file --end-rehearsal FILE`")
 }
 
 // EndRehearsal resets a drafts file after a trial run with the simulator. It removes the
 // template codes and approval results. The texts and the user's decisions are kept.
 func EndRehearsal(file *drafts.File) error {
 	if !file.Calls.Simulator {
-		return errors.New("this file was not filed at the simulator; nothing was changed")
+		return textfile.Errorf("this file was not filed at the simulator; nothing was changed")
 	}
 	file.Calls = drafts.Calls{}
 	for _, d := range file.Drafts {
@@ -124,12 +127,16 @@ func (f *Filer) sleep(ctx context.Context, d time.Duration) error {
 		}
 	}
 	if ctx.Err() != nil {
-		return errors.New("interrupted; run the command again to continue")
+		return textfile.Errorf("interrupted; run the command again to continue")
 	}
 	return nil
 }
 
-// printLine prints a message on one line. It escapes any line breaks in the message.
-func printLine(out io.Writer, format string, args ...any) {
-	fmt.Fprintln(out, strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", `\n`))
+func (f *Filer) words() *wording.Language {
+	return cmp.Or(f.Words, wording.Languages()[wording.English])
+}
+
+// say prints a message on one line. It escapes any line breaks in the message.
+func (f *Filer) say(format string, args ...any) {
+	fmt.Fprintln(f.Out, strings.ReplaceAll(f.words().Sprintf(format, args...), "\n", `\n`))
 }

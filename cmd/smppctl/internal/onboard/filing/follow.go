@@ -3,13 +3,13 @@ package filing
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // Refresh fetches review (audit) states from Alibaba Cloud and saves them in the drafts file.
@@ -22,7 +22,7 @@ func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalo
 	listedAt := f.now()
 	account, err := f.api.Catalog(ctx, route)
 	if err != nil {
-		return account, fmt.Errorf("list the templates and signatures: %w", explain(err))
+		return account, textfile.Errorf("list the templates and signatures: %w", explain(err))
 	}
 	followSignatures(&file.Content, account, listedAt)
 	for _, d := range file.Drafts {
@@ -30,9 +30,9 @@ func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalo
 		if d.Code == "" || d.State == drafts.Cancelled {
 			f.findCode(&file.Content, d, account, overdue)
 		} else if err := f.refreshFiled(ctx, d, account, overdue); concernsEntry(err) {
-			printLine(f.Out, "draft %d: %v; if %s was deleted, remove the draft's code and state", d.ID, explain(err), d.Code)
+			f.say("draft %d: %v; if %s was deleted, remove the draft's code and state", d.ID, explain(err), d.Code)
 		} else if err != nil {
-			return account, fmt.Errorf("draft %d: %w", d.ID, explain(err))
+			return account, textfile.Errorf("draft %d: %w", d.ID, explain(err))
 		}
 		if d.Code != "" && file.Calls.Last.IsZero() {
 			// recordCall notes in the drafts file whether the template codes come from the
@@ -57,13 +57,13 @@ func (f *Filer) findCode(c *drafts.Content, d *drafts.Draft, account provider.Ca
 	switch {
 	case t.Code != "" && slices.ContainsFunc(c.Drafts, func(other *drafts.Draft) bool { return other != d && other.Code == t.Code }):
 	case t.Code != "":
-		printLine(f.Out, "draft %d is already in the account as %s", d.ID, t.Code)
+		f.say("draft %d is already in the account as %s", d.ID, t.Code)
 		setState(d, t)
 	case unanswered(d) && overdue:
-		printLine(f.Out, "draft %d can be filed again: its call got no answer, and the account lacks the template after %v", d.ID, f.ListLag)
+		f.say("draft %d can be filed again: its call got no answer, and the account lacks the template after %v", d.ID, f.ListLag)
 		d.State = drafts.Unfiled
 	case unanswered(d):
-		printLine(f.Out, "draft %d is not in the account's list yet; it will not be filed again before %s (UTC+8)",
+		f.say("draft %d is not in the account's list yet; it will not be filed again before %s (UTC+8)",
 			d.ID, d.FiledAt.Add(f.ListLag).In(configs.ChinaTime).Format(time.DateTime))
 	}
 }
@@ -194,30 +194,30 @@ func (f *Filer) PrintStates(c *drafts.Content) {
 	for _, d := range c.Drafts {
 		count[d.State]++
 	}
-	printLine(f.Out, "%d approved, %d in audit, %d rejected, %d not filed",
+	f.say("%d approved, %d in audit, %d rejected, %d not filed",
 		count[drafts.Approved], count[drafts.InAudit], count[drafts.Rejected], count[drafts.Unfiled]+count[drafts.Cancelled])
 	for _, d := range c.Drafts {
 		switch d.State {
 		case drafts.Rejected:
-			printLine(f.Out, "draft %d was rejected: %s %q  %s", d.ID, d.Code, d.Reason, d.FiledText)
+			f.say("draft %d was rejected: %s %q  %s", d.ID, d.Code, d.Reason, d.FiledText)
 		case drafts.Cancelled:
-			printLine(f.Out, "draft %d: the audit of %s was cancelled", d.ID, d.Code)
+			f.say("draft %d: the audit of %s was cancelled", d.ID, d.Code)
 		case drafts.Filing:
-			printLine(f.Out, "draft %d: the result of its call is unknown; run `smppctl template file` again later", d.ID)
+			f.say("draft %d: the result of its call is unknown; run `smppctl template file` again later", d.ID)
 		}
 	}
 	for _, s := range c.Signatures {
 		if s.State != drafts.Approved {
-			printLine(f.Out, "signature %s: %s %s", s.Name, cmp.Or(s.State, "not filed"), s.Reason)
+			f.say("signature %s: %s %s", s.Name, cmp.Or(f.words().Label("review_state.", string(s.State)), f.words().Sprintf("not filed")), s.Reason)
 		}
 	}
 	if count[drafts.InAudit] > 0 {
-		printLine(f.Out, "To get the audit results, run `smppctl template follow %s%s` later.", f.Drafts, f.Flags)
+		f.say("To get the audit results, run `smppctl template follow %s%s` later.", f.Drafts, f.Flags)
 	}
 	if count[drafts.Rejected]+count[drafts.Cancelled] > 0 {
-		printLine(f.Out, "To correct the rejected drafts, run `smppctl template review %s --rejected`.", f.Drafts)
+		f.say("To correct the rejected drafts, run `smppctl template review %s --rejected`.", f.Drafts)
 	}
 	if count[drafts.Approved] > 0 {
-		printLine(f.Out, "To add the approved templates to a policy, run `smppctl template adopt %s`.", f.Drafts)
+		f.say("To add the approved templates to a policy, run `smppctl template adopt %s`.", f.Drafts)
 	}
 }

@@ -2,8 +2,6 @@ package filing
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +11,7 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/configs/textfile"
 )
 
 const maxRemark = 500 // maximum length of a template's description, in characters
@@ -37,15 +36,15 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 	for _, d := range list {
 		a := f.application(d, anySignature)
 		if err := cmp.Or(checkDraft(c, d, steps), f.checkApplication(a, account)); err != nil {
-			printLine(f.Out, "draft %d is skipped: %v", d.ID, err)
+			f.say("draft %d is skipped: %v", d.ID, err)
 			continue
 		}
-		printLine(f.Out, "%5d  %-13s  %-9s  %s", d.ID, cmp.Or(a.Code, "new"), d.Type(), d.Text)
+		f.say("%5d  %-13s  %-9s  %s", d.ID, cmp.Or(a.Code, f.words().Text("draft.new")), f.words().ClassName(d.Type()), d.Text)
 		if !d.International {
 			f.printContacts(d)
 		}
 		if !d.International && template.HasURL(d.Text) {
-			printLine(f.Out, "       warning: carriers may block an undeclared link; declare its domain in Alibaba Cloud's console")
+			f.say("       warning: carriers may block an undeclared link; declare its domain in Alibaba Cloud's console")
 		}
 		steps = append(steps, step{d.ID, a})
 	}
@@ -56,16 +55,16 @@ func (f *Filer) printSchedule(c *drafts.Content, n int) {
 	today := min(n, f.quotaLeft(c))
 	duration := ""
 	if total := time.Duration(today-1) * f.Interval; total > 0 {
-		duration = fmt.Sprintf(" (one every %v, %v in total)", f.Interval, total)
+		duration = f.words().Sprintf(" (one every %v, %v in total)", f.Interval, total)
 	}
-	printLine(f.Out, "Drafts to file: %d today%s, %d on later days. Audits take about 2 hours between 9:00 and 21:00 (UTC+8).",
+	f.say("Drafts to file: %d today%s, %d on later days. Audits take about 2 hours between 9:00 and 21:00 (UTC+8).",
 		today, duration, n-today)
 }
 
 func checkDraft(c *drafts.Content, d *drafts.Draft, planned []step) error {
 	for _, finding := range check.Draft(d) {
 		if finding.Error {
-			return errors.New(finding.Text)
+			return finding.Cause
 		}
 	}
 	for _, other := range c.Drafts {
@@ -74,7 +73,7 @@ func checkDraft(c *drafts.Content, d *drafts.Draft, planned []step) error {
 		}
 		filed := other.FiledText == d.Text && slices.Contains([]drafts.State{drafts.Filing, drafts.InAudit, drafts.Approved}, other.State)
 		if filed || other.Text == d.Text && slices.ContainsFunc(planned, func(s step) bool { return s.id == other.ID }) {
-			return fmt.Errorf("draft %d has the same text; one template works with all signatures", other.ID)
+			return textfile.Errorf("draft %d has the same text; one template works with all signatures", other.ID)
 		}
 	}
 	return nil
@@ -84,15 +83,15 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 	switch state := findSignature(account, a.Signature).State; {
 	case a.International:
 	case state == provider.AuditPending:
-		return fmt.Errorf("its signature %s is still in audit", a.Signature)
+		return textfile.Errorf("its signature %s is still in audit", a.Signature)
 	case !state.Passed():
-		return fmt.Errorf("it needs an approved signature; run `smppctl template file --sign %s%s`", cmp.Or(a.Signature, "NAME"), f.Flags)
+		return textfile.Errorf("it needs an approved signature; run `smppctl template file --sign %s%s`", cmp.Or(a.Signature, "NAME"), f.Flags)
 	case a.Class != drafts.OTP && !slices.ContainsFunc(account.Signatures, func(s provider.CatalogSignature) bool {
 		return s.Name == a.Signature && s.State.Passed() && !s.CodesOnly
 	}):
-		return fmt.Errorf("its signature %s is for one-time codes only (验证码类型); it needs a general signature", a.Signature)
+		return textfile.Errorf("its signature %s is for one-time codes only (验证码类型); it needs a general signature", a.Signature)
 	case a.Class == drafts.Promotion && len(a.Proofs) == 0 && !f.Simulator:
-		return errors.New("a promotion needs proof that the recipients agreed; pass --proof, or file it in Alibaba Cloud's console")
+		return textfile.Errorf("a promotion needs proof that the recipients agreed; pass --proof, or file it in Alibaba Cloud's console")
 	}
 	return nil
 }
@@ -155,16 +154,16 @@ func (f *Filer) printContacts(d *drafts.Draft) {
 	for _, c := range f.contacts(d) {
 		switch {
 		case f.Company == "":
-			printLine(f.Out, "       warning: carriers may block an undeclared phone number (%s); pass --company and --organization-code", c.Content)
+			f.say("       warning: carriers may block an undeclared phone number (%s); pass --company and --organization-code", c.Content)
 		case c.Variable != "":
-			printLine(f.Out, "       declares %s in ${%s} as %s", c.Content, c.Variable, c.Type)
+			f.say("       declares %s in ${%s} as %s", c.Content, c.Variable, c.Type)
 		default:
-			printLine(f.Out, "       declares %s as %s", c.Content, c.Type)
+			f.say("       declares %s as %s", c.Content, c.Type)
 		}
 	}
 	for _, v := range d.UsedVariables() {
 		if len(v.Hotlines) == 0 && (strings.HasPrefix(v.Attribute, "phone_number") || strings.HasPrefix(v.Kind, "phone")) {
-			printLine(f.Out, "       warning: carriers may block an undeclared phone number in ${%s}; list its numbers under the variable's key hotlines", v.Name)
+			f.say("       warning: carriers may block an undeclared phone number in ${%s}; list its numbers under the variable's key hotlines", v.Name)
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"unicode/utf8"
@@ -13,6 +12,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/configs/textfile"
 )
 
 // maxSignRemark limits the description of an SMS signature (sender name), in characters.
@@ -37,10 +37,10 @@ func (f *Filer) Signature(ctx context.Context, file *drafts.File, a aliyun.SignA
 	switch state := stateOf(known.State); {
 	case known.State == provider.AuditAbsent:
 	case state == drafts.InAudit, state == drafts.Approved && !a.Update:
-		printLine(f.Out, "signature %s is already in the account: %s", a.Name, state)
+		f.say("signature %s is already in the account: %s", a.Name, f.words().Label("review_state.", string(state)))
 		return f.saveSignature(file, known)
 	case state == drafts.Rejected:
-		printLine(f.Out, "signature %s was rejected: %q", a.Name, known.Reason)
+		f.say("signature %s was rejected: %q", a.Name, known.Reason)
 	}
 	a.Update = known.State != provider.AuditAbsent
 	if err := f.planSignature(ctx, &a); err != nil {
@@ -53,7 +53,7 @@ func (f *Filer) Signature(ctx context.Context, file *drafts.File, a aliyun.SignA
 	if err != nil {
 		return err
 	}
-	printLine(f.Out, "signature %s is filed. After the audit, the carriers need 5 to 15 working days to register it.", a.Name)
+	f.say("signature %s is filed. After the audit, the carriers need 5 to 15 working days to register it.", a.Name)
 	return f.saveSignature(file, filed)
 }
 
@@ -64,7 +64,7 @@ func (f *Filer) fileSignature(ctx context.Context, a aliyun.SignApplication, bef
 	}
 	after, queryErr := f.querySignature(ctx, a.Name)
 	if queryErr != nil || after.State == before.State && after.Order == before.Order {
-		return after, fmt.Errorf("the call got no clear answer; run the command again later: %w", err)
+		return after, textfile.Errorf("the call got no clear answer; run the command again later: %w", err)
 	}
 	return after, nil
 }
@@ -88,40 +88,40 @@ func (f *Filer) querySignature(ctx context.Context, name string) (aliyun.SignDet
 func (f *Filer) planSignature(ctx context.Context, a *aliyun.SignApplication) error {
 	for _, finding := range template.LintSignature(a.Name) {
 		if finding.Warning {
-			return fmt.Errorf("signature %q %s", a.Name, finding.Text)
+			return textfile.Errorf("signature %q %v", a.Name, errors.New(finding.Text))
 		}
-		printLine(f.Out, "warning: %s %s", a.Name, finding.Text)
+		f.say("warning: %s %v", a.Name, errors.New(finding.Text))
 	}
 	if utf8.RuneCountInString(a.Remark) > maxSignRemark {
-		return fmt.Errorf("--description has more than %d characters", maxSignRemark)
+		return textfile.Errorf("--description has more than %d characters", maxSignRemark)
 	}
 	list, err := f.api.Qualifications(ctx, route)
 	if err != nil {
-		return fmt.Errorf("list the qualifications: %w", explain(err))
+		return textfile.Errorf("list the qualifications: %w", explain(err))
 	}
 	if len(list) == 0 {
-		return errors.New("the account has no approved qualification (资质); submit the company's documents in Alibaba Cloud's console first")
+		return textfile.Errorf("the account has no approved qualification (资质); submit the company's documents in Alibaba Cloud's console first")
 	}
 	thirdParty := a.Authorization != ""
 	list = slices.DeleteFunc(list, func(q aliyun.Qualification) bool { return q.UseBySelf == strconv.FormatBool(thirdParty) })
 	switch {
 	case len(list) > 0:
 	case thirdParty:
-		return errors.New("the account has no approved qualification for others (他用), which --authorization-letter needs")
+		return textfile.Errorf("the account has no approved qualification for others (他用), which --authorization-letter needs")
 	default:
-		return errors.New("the account's approved qualifications are all for others (他用); pass --authorization-letter, or submit one for your own use (自用)")
+		return textfile.Errorf("the account's approved qualifications are all for others (他用); pass --authorization-letter, or submit one for your own use (自用)")
 	}
 	for _, q := range list {
 		if q.ID == a.Qualification || a.Qualification == "" && len(list) == 1 {
 			a.Qualification, a.Remark = q.ID, cmp.Or(a.Remark, q.Company+"向其客户发送验证码和业务通知。")
-			printLine(f.Out, "The signature %s will be filed for %s (qualification %s). Description: %s", a.Name, q.Company, q.ID, a.Remark)
+			f.say("The signature %s will be filed for %s (qualification %s). Description: %s", a.Name, q.Company, q.ID, a.Remark)
 			return nil
 		}
 	}
 	for _, q := range list {
-		printLine(f.Out, "%s  %s", q.ID, q.Company)
+		f.say("%s  %s", q.ID, q.Company)
 	}
-	return errors.New("choose one of these approved qualifications with --qualification")
+	return textfile.Errorf("choose one of these approved qualifications with --qualification")
 }
 
 func (f *Filer) saveSignature(file *drafts.File, known aliyun.SignDetails) error {

@@ -2,8 +2,6 @@ package filing
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -12,6 +10,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // maxFailures is the number of consecutive failed API calls that stops Filer.Templates. Only
@@ -25,11 +24,11 @@ const maxFailures = 3
 func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	switch {
 	case f.Quota < 1 || f.ListLag < 0:
-		return errors.New("--quota must be positive, and --list-lag must not be negative")
+		return textfile.Errorf("--quota must be positive, and --list-lag must not be negative")
 	case !f.Simulator && f.Interval < MinInterval:
-		return fmt.Errorf("--interval must be at least %v, except with the simulator", MinInterval)
+		return textfile.Errorf("--interval must be at least %v, except with the simulator", MinInterval)
 	case !f.Simulator && f.Website == "":
-		return errors.New("the audit needs the address of your company's website: pass --website")
+		return textfile.Errorf("the audit needs the address of your company's website: pass --website")
 	}
 	account, err := f.Refresh(ctx, file)
 	if err != nil {
@@ -37,7 +36,7 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	}
 	steps := f.plan(&file.Content, account)
 	if len(steps) == 0 {
-		printLine(f.Out, "No agreed draft is ready for filing. To agree to drafts, run `smppctl template review %s`.", f.Drafts)
+		f.say("No agreed draft is ready for filing. To agree to drafts, run `smppctl template review %s`.", f.Drafts)
 	} else if f.printSchedule(&file.Content, len(steps)); !f.Confirm() {
 		return errNotConfirmed
 	}
@@ -51,7 +50,7 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	f.PrintStates(&file.Content)
 	open := slices.DeleteFunc(slices.Clone(file.Drafts), func(d *drafts.Draft) bool { return !d.AwaitsFiling() && !unanswered(d) })
 	if len(open) > postponed {
-		return fmt.Errorf("%d agreed drafts were skipped, refused or not answered; see above", len(open)-postponed)
+		return textfile.Errorf("%d agreed drafts were skipped, refused or not answered; see above", len(open)-postponed)
 	}
 	return nil
 }
@@ -67,10 +66,10 @@ func (f *Filer) fileAll(ctx context.Context, file *drafts.File, steps []step) (p
 		delay := min(f.Interval, file.Calls.Last.Add(f.Interval).Sub(f.now()))
 		if f.quotaLeft(&file.Content) == 0 {
 			if !f.Wait {
-				printLine(f.Out, "Today's quota is used up. Run the command again after midnight (UTC+8) for the remaining %d drafts.", len(steps))
+				f.say("Today's quota is used up. Run the command again after midnight (UTC+8) for the remaining %d drafts.", len(steps))
 				break
 			}
-			printLine(f.Out, "Today's quota is used up. Waiting until midnight (UTC+8).")
+			f.say("Today's quota is used up. Waiting until midnight (UTC+8).")
 			// Wait one extra minute, in case Alibaba Cloud's clock is behind ours.
 			delay = max(delay, startOfDay(f.now()).AddDate(0, 0, 1).Sub(f.now())+time.Minute)
 		}
@@ -83,18 +82,18 @@ func (f *Filer) fileAll(ctx context.Context, file *drafts.File, steps []step) (p
 			steps, failures = steps[1:], 0
 		case code == codeQuota:
 		case concernsEntry(err):
-			printLine(f.Out, "draft %d was refused: %v", steps[0].id, explain(err))
+			f.say("draft %d was refused: %v", steps[0].id, explain(err))
 			steps, failures = steps[1:], 0
 		case uncertain(err):
-			printLine(f.Out, "draft %d got no clear answer: %v", steps[0].id, err)
+			f.say("draft %d got no clear answer: %v", steps[0].id, err)
 			steps, failures = steps[1:], failures+1
 		case strings.HasPrefix(code, "Throttling"):
 			failures++
 		default:
-			return 0, fmt.Errorf("draft %d: %w", steps[0].id, explain(err))
+			return 0, textfile.Errorf("draft %d: %w", steps[0].id, explain(err))
 		}
 		if failures == maxFailures {
-			return 0, fmt.Errorf("%d calls in a row failed; run the command again later: %w", failures, err)
+			return 0, textfile.Errorf("%d calls in a row failed; run the command again later: %w", failures, err)
 		}
 	}
 	return len(steps), nil
@@ -107,7 +106,7 @@ func (f *Filer) fileOne(ctx context.Context, file *drafts.File, s step) error {
 	}
 	d := file.Draft(s.id)
 	if d == nil || !d.AwaitsFiling() || !reflect.DeepEqual(f.application(d, s.application.Signature), s.application) {
-		printLine(f.Out, "draft %d is skipped: it was edited after the plan was printed", s.id)
+		f.say("draft %d is skipped: it was edited after the plan was printed", s.id)
 		return nil
 	}
 	before := *d
@@ -122,7 +121,7 @@ func (f *Filer) fileOne(ctx context.Context, file *drafts.File, s step) error {
 	switch {
 	case err == nil:
 		d.State, d.Code, d.Order, d.Reason = drafts.InAudit, code, order, ""
-		printLine(f.Out, "draft %d is filed as %s", d.ID, code)
+		f.say("draft %d is filed as %s", d.ID, code)
 	case aliyun.ErrorCode(err) == codeQuota:
 		*d, file.Calls.Templates = before, f.Quota
 	case !uncertain(err):

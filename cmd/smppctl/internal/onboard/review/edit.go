@@ -2,12 +2,12 @@ package review
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/configs/textfile"
 )
 
 var errUnknownAnswer = errors.New("unknown answer")
@@ -47,7 +47,7 @@ func (r *dialogue) edit(d *drafts.Draft, text string) error {
 		text = r.ask("New text")
 	}
 	if text == "" {
-		return errors.New("the text is empty")
+		return textfile.Errorf("the text is empty")
 	}
 	next := *d
 	next.ClientText, next.Text, next.Notes = d.ForClients().Text, strings.ReplaceAll(text, `\n`, "\n"), nil
@@ -68,7 +68,7 @@ func (r *dialogue) edit(d *drafts.Draft, text string) error {
 		case "o", "only":
 			r.matchOnlyNewText(&next)
 		default:
-			return errors.New(`the answer must be "a" or "o"`)
+			return textfile.Errorf(`the answer must be "a" or "o"`)
 		}
 	default:
 		r.say("The clients' texts do not match the new text. The policy will match their wording,")
@@ -113,7 +113,7 @@ func matchesAll(d *drafts.Draft, texts []string) bool {
 
 func setClass(d *drafts.Draft, class string) error {
 	if len(drafts.Attributes(class)) == 0 {
-		return errors.New("the class must be otp, notice or promotion")
+		return textfile.Errorf("the class must be otp, notice or promotion")
 	}
 	if d.Class == drafts.OTP && class != drafts.OTP && len(d.ForClients().UsedVariables()) > len(d.UsedVariables()) {
 		d.Text, d.ClientText, d.Notes = d.ClientText, "", nil // Only the class otp had no room for the other variables.
@@ -127,10 +127,10 @@ func setClass(d *drafts.Draft, class string) error {
 
 func setAttribute(d *drafts.Draft, name, attribute string) error {
 	if !d.Uses(name) {
-		return fmt.Errorf("the text has no variable %q", name)
+		return textfile.Errorf("the text has no variable %q", name)
 	}
 	if _, ok := drafts.LookupAttribute(d.Class, attribute); !ok {
-		return fmt.Errorf("the class %s does not allow the attribute %q", d.Class, attribute)
+		return textfile.Errorf("the class %s does not allow the attribute %q", d.Class, attribute)
 	}
 	// The attribute is the variable's type at Alibaba Cloud. The old Kind, Min and Max could
 	// allow values that are invalid for the new type. So these fields are reset.

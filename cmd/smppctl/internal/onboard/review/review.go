@@ -14,6 +14,7 @@ import (
 
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/textfile"
 )
 
@@ -39,6 +40,8 @@ type Options struct {
 	AgreeOver int
 
 	International bool // mark accepted drafts for use outside mainland China
+
+	Words *wording.Language // of the dialogue; nil means English
 }
 
 func (o Options) selects(d *drafts.Draft) bool {
@@ -49,11 +52,12 @@ func (o Options) selects(d *drafts.Draft) bool {
 }
 
 type dialogue struct {
-	path string
-	file *drafts.File
-	in   *bufio.Scanner
-	out  io.Writer
-	quit bool
+	path  string
+	file  *drafts.File
+	in    *bufio.Scanner
+	out   io.Writer
+	words *wording.Language
+	quit  bool
 }
 
 // Run reviews the drafts in a file. It saves the file after each draft.
@@ -63,7 +67,7 @@ func Run(path string, in io.Reader, out io.Writer, o Options) error {
 		return err
 	}
 	defer f.Close()
-	r := &dialogue{path: path, file: f, in: bufio.NewScanner(in), out: out}
+	r := &dialogue{path: path, file: f, in: bufio.NewScanner(in), out: out, words: cmp.Or(o.Words, wording.Languages()[wording.English])}
 	if o.AgreeOver > 0 {
 		if err := r.agreeOver(o.AgreeOver); err != nil {
 			return err
@@ -96,7 +100,7 @@ func (r *dialogue) agreeOver(texts int) error {
 		if d.State == drafts.Unfiled && !d.Agreed && d.Texts > texts && len(findings) == 0 {
 			d.Agreed = true
 			n++
-			r.noteNames(d, fmt.Sprintf(`Set "agreed: false" in draft %d, review it, and answer "w"`, d.ID))
+			r.noteNames(d, r.words.Sprintf(`Set "agreed: false" in draft %d, review it, and answer "w"`, d.ID))
 		}
 	}
 	r.say("Agreed to %d drafts with more than %d texts and no warning.", n, texts)
@@ -127,7 +131,7 @@ func (r *dialogue) review(d *drafts.Draft, international bool) (done bool, err e
 			return r.save(original)
 		default:
 			if err := r.change(d, answer, strings.TrimSpace(argument)); errors.Is(err, errUnknownAnswer) {
-				fmt.Fprintln(r.out, Help)
+				fmt.Fprintln(r.out, r.words.Sprintf(Help))
 			} else if err != nil {
 				r.say("Not changed: %v.", err)
 			} else {
@@ -160,7 +164,8 @@ func (r *dialogue) save(original drafts.Draft) (saved bool, err error) {
 
 func (r *dialogue) show(d *drafts.Draft) {
 	r.say("")
-	r.say("Draft %d: %s, %d texts, signature %s", d.ID, d.Class, d.Texts, cmp.Or(d.Signature, "(none)"))
+	r.say("Draft %d: %s, %d texts, signature %s", d.ID, r.words.ClassName(d.Class), d.Texts,
+		cmp.Or(d.Signature, r.words.Text("smppctl.no_signature")))
 	if d.International {
 		r.say("  numbers: international")
 	}
@@ -175,12 +180,12 @@ func (r *dialogue) show(d *drafts.Draft) {
 		r.say("           ${%s}: %s", v.Name, v.Attribute)
 	}
 	if d.State != drafts.Unfiled {
-		r.say("  %s %s: %s", d.Code, d.State, cmp.Or(d.Reason, "no reason is known"))
+		r.say("  %s %s: %s", d.Code, r.words.Label("review_state.", string(d.State)), cmp.Or(d.Reason, r.words.Sprintf("no reason is known")))
 	}
 	for _, f := range check.All(r.file.Drafts)[d] {
-		r.say("  %s", f)
+		r.say("  %s", f.In(r.words))
 	}
-	r.noteNames(d, `Answer "w"`)
+	r.noteNames(d, r.words.Sprintf(`Answer "w"`))
 }
 
 // noteNames says which variables refuse longer names, because a sample seldom has one.
@@ -195,12 +200,12 @@ func (r *dialogue) noteNames(d *drafts.Draft, cure string) {
 
 // say prints one line. Line breaks in texts are shown as \n.
 func (r *dialogue) say(format string, args ...any) {
-	fmt.Fprintln(r.out, strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", `\n`))
+	fmt.Fprintln(r.out, strings.ReplaceAll(r.words.Sprintf(format, args...), "\n", `\n`))
 }
 
 // ask returns the next line of input. At the end of the input it sets r.quit.
 func (r *dialogue) ask(prompt string) string {
-	fmt.Fprint(r.out, prompt+": ")
+	fmt.Fprint(r.out, r.words.Sprintf(prompt)+": ")
 	if r.quit = r.quit || !r.in.Scan(); r.quit {
 		r.say("")
 		return ""

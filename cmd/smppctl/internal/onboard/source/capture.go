@@ -10,6 +10,7 @@ import (
 	"github.com/gopacket/gopacket/layers"
 	"github.com/gopacket/gopacket/pcapgo"
 
+	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 )
 
@@ -27,7 +28,7 @@ func (r *reader) readCapture() error {
 	r.summary.Format = "pcap"
 	packets, link, err := r.openCapture()
 	if err != nil {
-		return errors.New("this is not a valid pcap or pcapng file; capture with tcpdump -w")
+		return textfile.Errorf("this is not a valid pcap or pcapng file; capture with tcpdump -w")
 	}
 	a := &assembler{reader: r, streams: map[streamKey]*stream{}}
 	defer a.flush()
@@ -40,7 +41,7 @@ func (r *reader) readCapture() error {
 			r.skip(skipMalformed)
 			return nil
 		case err != nil:
-			return fmt.Errorf("packet %d: %w", n, err)
+			return textfile.Errorf("packet %d: %w", n, err)
 		case info.CaptureLength < info.Length:
 			r.skip(skipSnapped)
 		}

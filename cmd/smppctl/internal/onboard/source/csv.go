@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"smppbridge/configs/textfile"
 )
 
 // noDelimiter is used as the delimiter if a file has only one column. This control character
@@ -149,7 +151,7 @@ func (r *reader) csvRows(delimiter rune) func() []string {
 				r.err = err
 			case lines > maxTextLines || lines > 1 && quotes%2 == 1:
 				line, _ := c.FieldPos(0)
-				r.err = cmp.Or(r.err, fmt.Errorf("line %d: a quoted cell does not end; close its quote, or use --from text", line))
+				r.err = cmp.Or(r.err, textfile.Errorf("line %d: a quoted cell does not end; close its quote, or use --from text", line))
 			case filledCells(row) > 0:
 				return row
 			}

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"compress/gzip"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +12,7 @@ import (
 	"strings"
 
 	"smppbridge/cmd/smppctl/internal/xlsx"
+	"smppbridge/configs/textfile"
 )
 
 // headSize is the number of bytes that are read to detect the format and the encoding. It is
@@ -100,7 +100,7 @@ type reader struct {
 func Read(in io.Reader, o Options, each func(text string)) (Summary, error) {
 	r := &reader{opts: o, each: each, summary: Summary{Skipped: map[string]int{}}, parts: map[partKey]map[uint8]string{}}
 	if _, known := alphabets[o.Alphabet]; !known && o.Alphabet != "" {
-		return r.summary, fmt.Errorf("unknown --alphabet %q; use %s", o.Alphabet, alphabetNames)
+		return r.summary, textfile.Errorf("unknown --alphabet %q; use %s", o.Alphabet, alphabetNames)
 	}
 	if err := r.open(in); err != nil {
 		return r.summary, err
@@ -117,14 +117,14 @@ func (r *reader) open(in io.Reader) error {
 	if hasPrefix(r.head, "\x1f\x8b") {
 		unzipped, err := gzip.NewReader(r.in)
 		if err != nil {
-			return fmt.Errorf("read as gzip: %w", err)
+			return textfile.Errorf("read as gzip: %w", err)
 		}
 		r.setInput(unzipped)
 	}
 	const tarMagicOffset = 257
 	if hasPrefix(r.head, "\xfd7zXZ", "\x28\xb5\x2f\xfd", "BZh91AY", "7z\xbc\xaf", "Rar!\x1a") ||
 		hasPrefix(r.head[min(len(r.head), tarMagicOffset):], "ustar\x00", "ustar  \x00") {
-		return errors.New("this kind of archive is not supported; unpack it first")
+		return textfile.Errorf("this kind of archive is not supported; unpack it first")
 	}
 	return r.err
 }
@@ -154,7 +154,7 @@ func (r *reader) read() error {
 		if err := xlsx.CheckFileType([]byte(r.head)); err != nil {
 			return err
 		}
-		return fmt.Errorf("the file's format is %s, not %s; omit --from", actual, format)
+		return textfile.Errorf("the file's format is %s, not %s; omit --from", actual, format)
 	}
 	r.prepareLines()
 	if format == "" {
@@ -170,7 +170,7 @@ func (r *reader) read() error {
 	case "csv", "tsv":
 		return r.readCSV()
 	default:
-		return fmt.Errorf("unknown --from %q; use %s", format, formatNames)
+		return textfile.Errorf("unknown --from %q; use %s", format, formatNames)
 	}
 	return nil
 }

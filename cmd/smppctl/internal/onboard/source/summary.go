@@ -2,10 +2,13 @@ package source
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"smppbridge/cmd/internal/wording"
 )
 
 // These are the reasons for skipping a line, a message or a packet.
@@ -52,30 +55,33 @@ type Summary struct {
 
 // String formats the summary. The first line describes the file. Further lines say what was
 // joined, and how many items were skipped for each reason.
-func (s Summary) String() string {
-	line := "read as " + s.Format
+func (s Summary) String() string { return s.In(wording.Languages()[wording.English]) }
+
+// In is like String, in the given language.
+func (s Summary) In(words *wording.Language) string {
+	line := words.Sprintf("read as %s", s.Format)
 	if len(s.Encodings) > 0 {
-		line += ", encoding " + strings.Join(s.Encodings, " and ")
+		line += words.Sprintf(", encoding %s", strings.Join(s.Encodings, words.Text("smppctl.and")))
 	}
 	if s.Sheet != "" {
-		line += fmt.Sprintf(", sheet %q", s.Sheet)
+		line += words.Sprintf(", sheet %q", s.Sheet)
 	}
 	if s.Column > 0 {
-		line += fmt.Sprintf(", column %d", s.Column)
+		line += words.Sprintf(", column %d", s.Column)
 	}
 	if s.ColumnName != "" {
 		line += fmt.Sprintf(" %q", s.ColumnName)
 	}
-	lines := []string{fmt.Sprintf("%s; texts: %d", line, s.Texts)}
+	lines := []string{words.Sprintf("%s; texts: %d", line, s.Texts)}
 	if s.Remark != "" {
-		lines = append(lines, "  "+s.Remark)
+		lines = append(lines, "  "+words.Explain(errors.New(s.Remark)))
 	}
 	if s.Joined > 0 {
-		lines = append(lines, fmt.Sprintf("  joined parts of long messages: %d", s.Joined))
+		lines = append(lines, words.Sprintf("  joined parts of long messages: %d", s.Joined))
 	}
 	byCount := func(a, b string) int { return cmp.Or(s.Skipped[b]-s.Skipped[a], strings.Compare(a, b)) }
 	for _, reason := range slices.SortedFunc(maps.Keys(s.Skipped), byCount) {
-		lines = append(lines, fmt.Sprintf("  skipped %s: %d", reason, s.Skipped[reason]))
+		lines = append(lines, words.Sprintf("  skipped %s: %d", errors.New(reason), s.Skipped[reason]))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -1,8 +1,6 @@
 package source
 
 import (
-	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -71,11 +69,11 @@ func findTable(rows [][]string, column string) (table, error) {
 	switch {
 	case byName:
 		if t.column = slices.IndexFunc(t.header, isName); t.column < 0 {
-			return t, fmt.Errorf("there is no column %q; give --column a name from the header or a number", column)
+			return t, textfile.Errorf("there is no column %q; give --column a name from the header or a number", column)
 		}
 	case column != "":
 		if t.column = number - 1; number < 1 || number > t.width {
-			return t, fmt.Errorf("there is no column %d; the columns are 1 to %d", number, t.width)
+			return t, textfile.Errorf("there is no column %d; the columns are 1 to %d", number, t.width)
 		}
 	default:
 		for i := range t.width {
@@ -84,7 +82,7 @@ func findTable(rows [][]string, column string) (table, error) {
 			}
 		}
 		if t.score == 0 && t.width > 1 {
-			return t, errors.New("found no column with texts; choose one with --column")
+			return t, textfile.Errorf("found no column with texts; choose one with --column")
 		}
 	}
 	t.score = t.scoreColumn(rows, t.column)

@@ -2,12 +2,11 @@ package source
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"io"
 	"iter"
 
 	"smppbridge/cmd/smppctl/internal/xlsx"
+	"smppbridge/configs/textfile"
 )
 
 // maxWorkbook is the maximum size of an .xlsx file. The size is limited because the whole file
@@ -20,7 +19,7 @@ func (r *reader) readWorkbook() error {
 	r.summary.Format = "xlsx"
 	data, err := io.ReadAll(io.LimitReader(r.in, maxWorkbook+1))
 	if err != nil || len(data) > maxWorkbook {
-		return cmp.Or(err, errors.New("the workbook is larger than 256 MiB; save it as CSV"))
+		return cmp.Or(err, textfile.Errorf("the workbook is larger than 256 MiB; save it as CSV"))
 	}
 	book, err := xlsx.Open(data)
 	if err != nil {
@@ -36,7 +35,7 @@ func (r *reader) readWorkbook() error {
 	sample := readSample(next)
 	t, err := findTable(sample, r.opts.Column)
 	if err != nil {
-		return fmt.Errorf("sheet %q: %w", r.summary.Sheet, err)
+		return textfile.Errorf("sheet %q: %w", r.summary.Sheet, err)
 	}
 	r.readTable(t, sample, next)
 	return nil

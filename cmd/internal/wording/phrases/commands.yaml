@@ -1,0 +1,134 @@
+# A node's refusals about users and logins.
+'this request needs the role %s, but %s has the role %s': '此操作需要 %s 角色，而 %s 的角色是 %s'
+'requests from a page of another site are not allowed': '不接受来自其他网站页面的请求'
+'no valid login: run `smppctl login`, or send a valid token': '尚未登录或登录已失效：请运行 `smppctl login`，或提供有效的令牌'
+'there are no users yet: run `smppctl user add NAME --role admin` on the node, then `smppctl login`': '尚未创建用户：请在节点上运行 `smppctl user add NAME --role admin`，再运行 `smppctl login`'
+'the name or password is wrong': '用户名或密码错误'
+'too many wrong passwords; try again later': '密码错误次数过多，请稍后再试'
+'passwords and tokens are not accepted over plain HTTP from other hosts; see http.tls in the node''s configuration': '不接受其他主机通过明文 HTTP 发送的密码和令牌；请在节点配置中设置 http.tls'
+'no such user': '没有该用户'
+'at least one user must have the role admin: add an admin first, or run `smppctl user remove --all` to turn logins off': '必须至少有一个管理员（admin）：请先添加管理员，或运行 `smppctl user remove --all` 关闭登录'
+'there are too many users or tokens; remove some users': '用户或令牌过多，请删除部分用户'
+'users need cluster version 4; upgrade all members, and remove cluster.hold_version if it is set': '用户功能需要集群版本 4；请升级所有成员，如设置了 cluster.hold_version，请将其删除'
+'an admin cannot be limited to accounts; to make a limited user an admin, add --all-accounts': '管理员不能限定账号；如要把受限用户改为管理员，请加上 --all-accounts'
+'users and logins that are limited to accounts need cluster version 6; upgrade all members, and remove cluster.hold_version if it is set': '限定账号的用户和登录需要集群版本 6；请升级所有成员，如设置了 cluster.hold_version，请将其删除'
+'%s is not allowed, because %s is limited to these accounts: %s': '%[2]s 的权限仅限以下账号：%[3]s。技术详情：%[1]s'
+'give either accounts or all_accounts': 'accounts 和 all_accounts 只能指定一个'
+'the list of accounts or one of its names is empty; only --all-accounts lifts a limit': '账号列表为空，或其中有空名称；解除限制只能用 --all-accounts'
+'a user can be limited to at most %d accounts': '一个用户最多可限定 %d 个账号'
+'the account %.40q is not in the policy in force; smppctl accounts lists the accounts': '当前策略中没有账号 %.40q；可用 smppctl accounts 查看全部账号'
+'the identity provider sent no usable name or role': '身份提供方未返回可用的用户名或角色'
+'OpenID Connect needs a local admin; run `smppctl user add` first': 'OpenID Connect 需要一个本地管理员；请先运行 `smppctl user add`'
+'you are not logged in; to reset a password, run `smppctl user password NAME`': '您尚未登录；如要重置密码，请运行 `smppctl user password NAME`'
+'the new password must have at least 12 characters': '新密码至少需要 12 个字符'
+'a user has either a password or a token; add a second user for the other kind': '一个用户只能使用密码或令牌中的一种；如需另一种，请再添加一个用户'
+'the name must have 1 to 64 letters, digits or the characters ._@-, and begin with a letter or digit': '用户名应为 1 至 64 个字母、数字或 ._@- 字符，并以字母或数字开头'
+'this user already exists': '该用户已存在'
+'request either a password or a token': '密码和令牌只能申请一种'
+'expires must be a duration of at least 1s, such as 2160h': 'expires 应为至少 1s 的时长，例如 2160h'
+'expires applies only to a new token': 'expires 只适用于新令牌'
+'name a user in the path, or add ?all=true to remove all users': '请在路径中指定用户，或加上 ?all=true 删除全部用户'
+'the role must be view, operate or admin': '角色应为 view（只读）、operate（操作员）或 admin（管理员）'
+
+# cluster status
+'the cluster is degraded': '集群已降级'
+'the cluster accepts no messages, as far as this node can see': '从本节点看，集群无法受理短信'
+'%s knows no leader': '%s 找不到主节点'
+'%s is not a member': '%s 不是集群的成员'
+'%s has no vote': '%s 没有投票权'
+'%s is %d entries behind': '%s 有 %d 条日志待同步'
+'warning: %s does not respond to %s; it is down or unreachable': '警告：%s 没有响应 %s，它已停止或无法连接'
+'%s is not a member of a cluster. To add it, run on a member: smppctl cluster join %s %s': '%s 不是任何集群的成员。如要添加它，请在集群成员上运行：smppctl cluster join %s %s'
+'cluster %s, epoch %d, lineage %s, version %d, %s, term %d': '集群 %s，纪元 %d，谱系 %s，版本 %d，%s，任期 %d'
+'%s is not ready: %s': '%s 未就绪：%s'
+"NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION": "节点\t地址\t角色\t距上次响应\t待同步日志数\t时钟偏差\t版本"
+
+# send
+'bind to %s: %w': '无法绑定到 %s：%w'
+'bind to %s: %w; %v': '无法绑定到 %[1]s，%[3]v。%[2]w'
+'check that the node is running and that --addr is its SMPP listener': '请确认节点正在运行，且 --addr 是它的 SMPP 端口'
+'check --account; smppctl accounts lists the accounts': '请核对 --account；可用 smppctl accounts 查看全部账号'
+'for the reason, run smppctl accounts %s': '如要查看原因，请运行 smppctl accounts %s'
+'the node has unbound': '节点已解除绑定'
+'the text is empty': '内容不能为空'
+'--ucs2 %s: want auto, always or never': '--ucs2 %s 有误，应为 auto、always 或 never'
+'the text has characters that GSM 7-bit does not have; use --ucs2 auto': '内容含有 GSM 7-bit 不支持的字符；请使用 --ucs2 auto'
+'submit: the response has no message_id': '提交：应答中没有 message_id'
+'submit: status 0x%08X: %w': '提交被拒绝，状态 0x%08X。%w'
+'submit: %w': '提交失败：%w'
+'timed out after %v (--wait)': '等待 %v 后超时（--wait）'
+'bound to %s as %s': '已以账号 %[2]s 绑定到 %[1]s'
+'wait for submit_sm_resp: %w; the message may have been accepted, so check with smppctl find': '未收到 submit_sm_resp：%w；短信可能已被受理，请用 smppctl find 核实'
+'no password: set %s or --password-file': '缺少密码：请设置 %s 或 --password-file'
+'read password: %w': '无法读取密码：%w'
+'not delivered': '未送达'
+'%w: %s; smppctl where %s shows the reason': '%w：%s；可用 smppctl where %s 查看原因'
+'no receipt for %d of %d message_ids': '%[2]d 个 message_id 中有 %[1]d 个未收到回执'
+'connection lost: %v: %w; %v': '连接已断开，%[1]v；%[3]v。%[2]w'
+'the message was accepted, and smppctl where %s shows its state': '短信已受理，可用 smppctl where %s 查看其状态'
+'no explanation: name the node''s admin listener with --http, or run smppctl template explain on its machine': '无法说明原因：请用 --http 指定节点的管理端口，或在节点上运行 smppctl template explain'
+'the node at %s finds template %s for this text': '节点 %s 认为该内容与模板 %s 匹配'
+'no explanation: %s': '无法说明原因：%s'
+'%w; for the reason, run smppctl find --refused --account %s': '%w；如要查看原因，请运行 smppctl find --refused --account %s'
+
+# login and logout
+'save the token: %w': '无法保存令牌：%w'
+'smppctl: unset %s, because it overrides this login': 'smppctl: 请清除环境变量 %s，否则它会覆盖本次登录'
+'logged in; the token is in %s': '已登录，令牌保存在 %s'
+'run `smppctl login --token` without arguments, and paste the token': '请不带参数运行 `smppctl login --token`，然后粘贴令牌'
+'not logged in': '尚未登录'
+'the saved token was deleted, but copies may be valid until it expires: %w': '已删除保存的令牌，但其副本在到期前可能仍然有效。%w'
+'logged out': '已退出登录'
+'standard input has no line with the %s': '标准输入中缺少一行：%s'
+'read the %s: %w': '无法读取%s：%w'
+
+# outcomes
+"CODE\tCLASS\tSTATUS\tSTAT\tERR\tFROM": "返回码\t处理方式\t提交状态\t回执状态\t错误码\t来源"
+
+# policy apply, rollback and history
+'nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit': '未做任何改动：您的修改不是基于当前版本；请运行“smppctl policy show”并重新修改'
+'there is no version before version 1': '版本 1 之前没有其他版本'
+'rollback to version %d': '回滚到版本 %d'
+'--first needs a system_id': '--first 需要指定 system_id'
+'cannot update the first line of the policy file to version %d: %v': '无法把策略文件的第一行更新为版本 %d：%v'
+'Apply to all nodes?': '是否应用到所有节点？'
+'nothing to change: the document is in force as version %d': '无需改动：该策略已作为版本 %d 生效'
+'Apply to %s now, and to all accounts if the trial passes?': '是否先应用到 %s，试用通过后再应用到所有账号？'
+'nothing to change: the document is on trial or in force as version %d': '无需改动：该策略已作为版本 %d 试用或生效'
+'dry run: nothing was applied': '试运行：未做任何改动'
+'nothing was applied: answer "yes", or use --yes': '未做任何改动：请回答 "yes"，或使用 --yes'
+'only %s is changed so far; see "smppctl policy trial"': '目前只改动了 %s；参见“smppctl policy trial”'
+'%w; the policy may have been applied: see "smppctl policy history"': '策略可能已经生效，请查看“smppctl policy history”。%w'
+' Type yes to confirm: ': '输入 yes 确认：'
+'version %d is in force on %s': '版本 %d 已在 %s 生效'
+'%s was not reached; it gets the policy when it is back': '无法连接 %s；它恢复后会取得该策略'
+'version %d is stored, but not in force on %s: see the log there': '版本 %d 已保存，但未在 %s 生效：请查看该节点的日志'
+'%q is not a version: see "smppctl policy history"': '%q 不是版本号；参见“smppctl policy history”'
+"VERSION\tAT (UTC+8)\tBY\tREASON": "版本\t时间 (UTC+8)\t操作人\t原因"
+
+# routes
+'CLOUD ACCOUNT': '云账号'
+"ROUTE\t%s\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS": "通道\t%s\t优先级\t权重\t状态\t开始时间%s\t原因\t允许的 QPS / 上限\t并发调用数"
+"%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d": "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s / %d\t%d / %d"
+'Shares by measured quality:': '按实测质量分配流量：'
+'smppctl: warning: route %s: %s: %s': 'smppctl: 警告：通道 %s：%s：%s'
+'smppctl: warning: recent calls failed: %s': 'smppctl: 警告：近期调用失败：%s'
+
+# uncertain
+"NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE": "下次查询\t查不到时\t同批条数"
+"MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s": "短信编号\t账号\t手机号\t类别\t通道\t开始时间%s"
+
+# user
+'--expires needs --token, because passwords do not expire': '--expires 需要同时使用 --token，因为密码不会过期'
+'%s (only %s)': '%s（仅限 %s）'
+'%s, password %s (shown only now)': '%s，密码 %s （仅显示这一次）'
+"NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)\tACCOUNTS": "用户名\t角色\t登录方式\t到期时间 (UTC+8)\t账号"
+"NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)": "用户名\t角色\t登录方式\t到期时间 (UTC+8)"
+'old password': '原密码'
+'new password': '新密码'
+'new password again': '再次输入新密码'
+'the new passwords differ; nothing was changed': '两次输入的新密码不一致，未做任何改动'
+'the password was changed': '密码已修改'
+'give either a user''s name or --all': '请指定用户名或 --all，两者只能选一个'
+'all users were removed; the admin listener needs no login': '已删除全部用户，管理端口不再需要登录'
+'%s was removed': '已删除用户 %s'

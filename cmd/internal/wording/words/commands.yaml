@@ -1,0 +1,67 @@
+# The cells and short words of smppctl's commands. Their sentences are in phrases/commands.yaml and
+# phrases/templates.yaml.
+circuit.closed: ["closed", "正常"]
+circuit.open: ["open", "已熔断"]
+circuit.half-open: ["half-open", "探测中"]
+
+uncertain.none: ["none", "没有待核实的短信"]
+uncertain.more: ["and {1} more", "另有 {1} 条"]
+uncertain.then.resend: ["resend", "重发"]
+uncertain.then.report: ["report", "回执 UNKNOWN"]
+
+outcome.from.built_in: ["built in", "内置"]
+outcome.from.policy: ["policy", "策略"]
+outcome.class.retry: ["retry", "稍后重试"]
+outcome.class.throttle: ["throttle", "降速重试"]
+outcome.class.account: ["account", "换云账号重试"]
+outcome.class.phone: ["phone", "等待号码限额"]
+outcome.class.permanent: ["permanent", "失败"]
+outcome.class.uncertain: ["uncertain", "待核实"]
+
+user.with_role: ["{1}: {2}", "{1}：{2}"]
+user.name: ["name", "用户名"]
+user.password: ["password", "密码"]
+user.token: ["token", "令牌"]
+user.all_accounts: ["(all)", "（全部）"]
+
+member.leader: ["leader", "主节点"]
+member.voter: ["voter", "投票节点"]
+"member.catching up": ["catching up", "正在同步"]
+member.never: ["never", "尚无响应"]
+member.unknown: ["unknown", "未知"]
+"member.no response": ["no response", "无响应"]
+
+# The states of a template or a signature at any provider, and of a draft.
+review_state.passed: ["approved", "审核通过"]
+review_state.approved: ["approved", "审核通过"]
+review_state.pending: ["pending", "审核中"]
+review_state.in_audit: ["in_audit", "审核中"]
+review_state.filing: ["filing", "正在提交"]
+review_state.rejected: ["rejected", "审核未通过"]
+review_state.withdrawn: ["withdrawn", "已撤回"]
+review_state.cancelled: ["cancelled", "已撤回"]
+review_state.absent: ["absent", "不存在"]
+review_state.other: ["other", "未知"]
+
+lint.note: ["{1}: {2}: note: {3}", "{1}：{2}：提示：{3}"]
+lint.warning: ["{1}: {2}: warning: {3}", "{1}：{2}：警告：{3}"]
+lint.summary: ["{1}: {2}, {3}, {4}", "{1}：{2}，{3}，{4}"]
+lint.anybody: ["anybody", "全部"]
+lint.all: ["all", "全部"]
+lint.more_accounts: ["{1} and {2} more", "{1} 及另外 {2} 个"]
+
+draft.input: ["{1}, {2}", "{1}，{2}"]
+draft.error: ["error: {1}", "错误：{1}"]
+draft.warning: ["warning: {1}", "警告：{1}"]
+draft.new: ["new", "新建"]
+draft.go_on: ["Go on?", "是否继续？"]
+
+# What follows a number.
+counted.template: ["template", "个模板"]
+counted.warning: ["warning", "条警告"]
+counted.note: ["note", "条提示"]
+counted.text: ["text", "条短信"]
+counted.signature: ["signature", "个签名"]
+counted.draft: ["draft", "个草稿"]
+"counted.draft matches": ["draft matches", "个草稿可匹配"]
+"counted.text matches": ["text matches", "条短信"]

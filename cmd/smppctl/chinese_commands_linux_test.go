@@ -1,0 +1,55 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+)
+
+// This file has the steps of TestChineseHasNoEnglishSentence that read the on-call and first-day commands.
+
+func (r *chineseReader) readAll(commands ...string) {
+	for _, args := range commands {
+		r.readCommand(strings.ReplaceAll(args, "DIR", r.dir))
+	}
+}
+
+func (r *chineseReader) readDailyCommands() {
+	r.readAll("routes", "uncertain", "outcomes", "cluster status --check", "routes --http DIR/none.sock",
+		"policy apply --dry-run DIR/policy.yaml", "policy apply DIR/node.yaml", "policy rollback 上一个")
+	r.readCommand("policy apply "+r.dir+"/policy.yaml", "no")
+	send := "send --text 你好 --phone 13800138000 --addr " + r.addrs["SMPP"] + " --account "
+	r.readAll(send+"nobody", send+"codes")
+}
+
+func (r *chineseReader) readTemplateCommands() {
+	var texts strings.Builder
+	for i := range 40 {
+		fmt.Fprintf(&texts, "【速通银行】您的订单%d已发货，请注意查收。\n【速通银行】您的验证码是%d，5分钟内有效，请勿泄露。\n", 73105+i*977, 99990+i*50001)
+	}
+	r.write("texts.txt", texts.String()+"你好\n\n")
+	r.readAll("template list", "template pull --cloud-account 无", "template add SMS_9",
+		"template lint --ask", "template lint DIR/policy.yaml",
+		"template explain --account shop 你好", "template explain --account nobody 你好",
+		"template explain --account codes 您的验证码是1234，请勿泄露。",
+		"template explain --policy DIR/policy.yaml --account codes 您的验证码是1234567，5分钟内有效，请勿泄露。",
+		"template coverage --account codes --least 100 DIR/texts.txt", "template coverage --account nobody DIR/texts.txt",
+		"template draft", "template draft -o DIR/drafts.yaml DIR/texts.txt", "template lint --drafts DIR/drafts.yaml")
+	r.readCommand("template review "+r.dir+"/drafts.yaml", "?", "j", "9", "y", "y", "q")
+	file := "template file " + r.dir + "/drafts.yaml --plain --endpoint " + r.addrs["simulator"]
+	r.readCommand(file, "n")
+	r.readCommand(file, "y")
+	r.readAll("template file DIR/drafts.yaml", "template follow DIR/drafts.yaml", "template adopt --dry-run DIR/drafts.yaml",
+		"template adopt --dry-run --rehearsal --policy DIR/policy.yaml --texts DIR/texts.txt DIR/drafts.yaml")
+}
+
+// readUserCommands leaves the node without users.
+func (r *chineseReader) readUserCommands() {
+	for _, args := range []string{"add li --role view", "add li --role 管理员", "add li --role admin --expires 1d", "add li --role admin",
+		"add li --role admin", "add wang --role view --account shop", "role wang operate --account nobody", "password wang", "token wang",
+		"list", "remove nobody", "remove wang"} {
+		r.readCommand("user " + args + " --http " + r.dataDir + "/admin.sock")
+	}
+	r.readCommand("user list")
+	r.readCommand("login li", "wrong")
+	r.readCommand("user remove --all --http " + r.dataDir + "/admin.sock")
+}
