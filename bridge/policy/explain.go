@@ -155,6 +155,11 @@ func (x *Explainer) Difference(code, text string) string {
 	return x.account.TemplateSet.Difference(code, text, x.account.matchOptions)
 }
 
+// MaskedMismatch calls [template.Set.MaskedMismatch] for the account.
+func (x *Explainer) MaskedMismatch(code, text string) error {
+	return x.account.TemplateSet.MaskedMismatch(code, text, x.account.matchOptions)
+}
+
 // Mismatch calls [template.Set.Mismatch] for the account.
 func (x *Explainer) Mismatch(code, text string) error {
 	return x.account.TemplateSet.Mismatch(code, text, x.account.matchOptions)

@@ -64,7 +64,12 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 // template code. It returns "" if the template matches. Quotations from the text are masked
 // with [Shape], so they reveal no words or numbers.
 func (s *Set) Difference(code, text string, opts Options) string {
-	return textOf(s.compare(code, text, opts, nil, Shape))
+	return textOf(s.MaskedMismatch(code, text, opts))
+}
+
+// MaskedMismatch returns the result of [Set.Difference] as an error that can be translated, or nil.
+func (s *Set) MaskedMismatch(code, text string, opts Options) error {
+	return s.compare(code, text, opts, nil, Shape)
 }
 
 // Mismatch returns the field Why of the template's [Candidate] as an error that can be translated

@@ -30,11 +30,11 @@ func newPolicy() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			printWarnings(cmd, p.Warnings())
-			out := cmd.OutOrStdout()
-			_, err = fmt.Fprintf(out, "%s: ok: %s, %s, %s, %s\n", args[0],
-				noun("account").countFor(out, len(p.Accounts)), noun("signature").countFor(out, len(p.Signatures)),
-				noun("template").countFor(out, len(p.Templates)), noun("route").countFor(out, len(p.Routes)))
+			out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
+			printWarnings(cmd, words.ExplainEach(p.WarningErrors()))
+			count := func(singular string, n int) string { return noun(singular).in(words).countFor(out, n) }
+			_, err = fmt.Fprintln(out, words.Sprintf("%s: ok: %s, %s, %s, %s", args[0], count("account", len(p.Accounts)),
+				count("signature", len(p.Signatures)), count("template", len(p.Templates)), count("route", len(p.Routes))))
 			return err
 		},
 	})

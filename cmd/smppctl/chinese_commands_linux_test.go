@@ -15,7 +15,7 @@ func (r *chineseReader) readAll(commands ...string) {
 
 func (r *chineseReader) readDailyCommands() {
 	r.readAll("routes", "uncertain", "outcomes", "cluster status --check", "routes --http DIR/none.sock",
-		"policy apply --dry-run DIR/policy.yaml", "policy apply DIR/node.yaml", "policy rollback 上一个")
+		"policy check DIR/policy.yaml", "policy apply DIR/node.yaml", "policy rollback 上一个")
 	r.readCommand("policy apply "+r.dir+"/policy.yaml", "no")
 	send := "send --text 你好 --phone 13800138000 --addr " + r.addrs["SMPP"] + " --account "
 	r.readAll(send+"nobody", send+"codes")

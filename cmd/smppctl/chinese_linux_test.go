@@ -283,8 +283,8 @@ func isVerbatim(text *html.Node) bool {
 }
 
 var (
-	// notProse matches commands, and the original error that follows a translated one.
-	notProse = regexp.MustCompile("`[^`]*`|(?:smppctl|systemctl|timedatectl|journalctl|chmod|ulimit) [ -~]*|技术详情：.*")
+	// notProse matches commands, PDUs, a diff's hashes, and the original error that follows a translated one.
+	notProse = regexp.MustCompile("`[^`]*`|(?:smppctl|systemctl|timedatectl|journalctl|chmod|ulimit) [ -~]*|submit_sm_resp .*|hidden hash|技术详情：.*")
 	// englishWords matches two words in a row. Keys, codes and names such as "Alibaba Cloud" have none.
 	englishWords = regexp.MustCompile(`(?:^|[^\w./=-])[A-Za-z][a-z']* (?:\d+ )?[a-z][a-z']+(?:$|[^\w/=-])`)
 )

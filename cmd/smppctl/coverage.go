@@ -120,6 +120,9 @@ func (c *coverage) read(cmd *cobra.Command, path string, opts source.Options) er
 	return nil
 }
 
+// errFits stands in for the difference if a text is refused although it matches its template.
+var errFits = textfile.Errorf("the wording and the values fit")
+
 func (c *coverage) count(text string) {
 	c.total++
 	v := c.explainer.Decide(text)
@@ -134,8 +137,8 @@ func (c *coverage) count(text string) {
 	c.misses++
 	key := missKey{shape: template.Shape(text), why: c.words.Detail(v.Why)}
 	if code := cmp.Or(v.Refusal.Nearest, v.Refusal.Template); code != "" {
-		difference := c.words.Detail(c.explainer.Difference(code, text)) // masked, like the detail of a stored refusal
-		key.nearest = code + ": " + cmp.Or(difference, c.words.Sprintf("the wording and the values fit"))
+		difference := cmp.Or(c.explainer.MaskedMismatch(code, text), errFits)
+		key.nearest = code + ": " + c.words.Explain(difference)
 	}
 	if c.missed[key] == nil {
 		c.missed[key] = &miss{missKey: key, example: text}

@@ -13,6 +13,7 @@ import (
 	"github.com/fiorix/go-smpp/smpp/pdu"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 const explainPolicy = `
@@ -38,7 +39,7 @@ func serveExplain(t *testing.T) (path, url string) {
 	mux.HandleFunc("POST /v1/explain", func(w http.ResponseWriter, r *http.Request) {
 		var req adminapi.ExplainRequest
 		must(json.NewDecoder(r.Body).Decode(&req))
-		e, err := explainFlags{policy: path, account: req.Account, sign: req.SignName, candidates: req.Candidates}.explain(r.Context(), req.Text)
+		e, err := explainFlags{policy: path, account: req.Account, sign: req.SignName, candidates: req.Candidates}.explain(r.Context(), wording.Languages()[english], req.Text)
 		must(errors.Join(err, json.NewEncoder(w).Encode(e)))
 	})
 	server := httptest.NewServer(mux)

@@ -85,7 +85,8 @@
 # outcomes
 "CODE\tCLASS\tSTATUS\tSTAT\tERR\tFROM": "返回码\t处理方式\t提交状态\t回执状态\t错误码\t来源"
 
-# policy apply, rollback and history
+# policy check, apply, rollback and history
+'%s: ok: %s, %s, %s, %s': '%s：检查通过：%s，%s，%s，%s'
 'nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit': '未做任何改动：您的修改不是基于当前版本；请运行“smppctl policy show”并重新修改'
 'there is no version before version 1': '版本 1 之前没有其他版本'
 'rollback to version %d': '回滚到版本 %d'

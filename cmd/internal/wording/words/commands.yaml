@@ -11,6 +11,7 @@ uncertain.then.report: ["report", "回执 UNKNOWN"]
 
 outcome.from.built_in: ["built in", "内置"]
 outcome.from.policy: ["policy", "策略"]
+outcome.class.ok: ["ok", "成功"]
 outcome.class.retry: ["retry", "稍后重试"]
 outcome.class.throttle: ["throttle", "降速重试"]
 outcome.class.account: ["account", "换云账号重试"]
@@ -57,6 +58,8 @@ draft.new: ["new", "新建"]
 draft.go_on: ["Go on?", "是否继续？"]
 
 # What follows a number.
+counted.account: ["account", "个账号"]
+counted.route: ["route", "个通道"]
 counted.template: ["template", "个模板"]
 counted.warning: ["warning", "条警告"]
 counted.note: ["note", "条提示"]
