@@ -51,10 +51,23 @@ func loadPolicy(path string) (*configs.Policy, error) {
 		return nil, err
 	}
 	if _, err := compile(p); err != nil {
-		return nil, fmt.Errorf("%s: %s", path, strings.ReplaceAll(err.Error(), "\n", "\n"+path+": "))
+		return nil, fileError{path, err}
 	}
 	return p, nil
 }
+
+// A fileError has the file's path before each line of its cause.
+type fileError struct {
+	path  string
+	cause error
+}
+
+func (e fileError) Error() string {
+	return e.path + ": " + strings.ReplaceAll(e.cause.Error(), "\n", "\n"+e.path+": ")
+}
+
+// Phrase makes the cause translatable, like a result of [textfile.Errorf].
+func (e fileError) Phrase() (format string, args []any) { return "%s: %w", []any{e.path, e.cause} }
 
 // policyOrInForceFlag adds --policy to a command that only reads a policy.
 func policyOrInForceFlag(cmd *cobra.Command, path *string) {

@@ -27,7 +27,8 @@ func (r *chineseReader) readTemplateCommands() {
 		fmt.Fprintf(&texts, "【速通银行】您的订单%d已发货，请注意查收。\n【速通银行】您的验证码是%d，5分钟内有效，请勿泄露。\n", 73105+i*977, 99990+i*50001)
 	}
 	r.write("texts.txt", texts.String()+"你好\n\n")
-	r.readAll("template list", "template pull --cloud-account 无", "template add SMS_9",
+	r.write("adjacent.yaml", `templates: [{code: SMS_1, class: notice, text: "订单${a}${b}"}]`)
+	r.readAll("template lint DIR/adjacent.yaml", "template list", "template pull --cloud-account 无", "template add SMS_9",
 		"template lint --ask", "template lint DIR/policy.yaml",
 		"template explain --account shop 你好", "template explain --account nobody 你好",
 		"template explain --account codes 您的验证码是1234，请勿泄露。",
