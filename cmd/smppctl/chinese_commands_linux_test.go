@@ -14,7 +14,7 @@ func (r *chineseReader) readAll(commands ...string) {
 }
 
 func (r *chineseReader) readDailyCommands() {
-	r.readAll("routes", "uncertain", "outcomes", "cluster status --check", "routes --http DIR/none.sock",
+	r.readAll("routes", "uncertain", "outcomes", "binds", "cluster status --check", "routes --http DIR/none.sock",
 		"policy check DIR/policy.yaml", "policy apply DIR/node.yaml", "policy rollback 上一个")
 	r.readCommand("policy apply "+r.dir+"/policy.yaml", "no")
 	send := "send --text 你好 --phone 13800138000 --addr " + r.addrs["SMPP"] + " --account "
@@ -27,8 +27,7 @@ func (r *chineseReader) readTemplateCommands() {
 		fmt.Fprintf(&texts, "【速通银行】您的订单%d已发货，请注意查收。\n【速通银行】您的验证码是%d，5分钟内有效，请勿泄露。\n", 73105+i*977, 99990+i*50001)
 	}
 	r.write("texts.txt", texts.String()+"你好\n\n")
-	r.write("adjacent.yaml", `templates: [{code: SMS_1, class: notice, text: "订单${a}${b}"}]`)
-	r.readAll("template lint DIR/adjacent.yaml", "template list", "template pull --cloud-account 无", "template add SMS_9",
+	r.readAll("template list", "template pull --cloud-account 无", "template add SMS_9",
 		"template lint --ask", "template lint DIR/policy.yaml",
 		"template explain --account shop 你好", "template explain --account nobody 你好",
 		"template explain --account codes 您的验证码是1234，请勿泄露。",
@@ -47,8 +46,11 @@ func (r *chineseReader) readTemplateCommands() {
 func (r *chineseReader) readUserCommands() {
 	for _, args := range []string{"add li --role view", "add li --role 管理员", "add li --role admin --expires 1d", "add li --role admin",
 		"add li --role admin", "add wang --role view --account shop", "role wang operate --account nobody", "password wang", "token wang",
-		"list", "remove nobody", "remove wang"} {
+		"list", "remove wang"} {
 		r.readCommand("user " + args + " --http " + r.dataDir + "/admin.sock")
+	}
+	if out, _ := r.output("user remove nobody --lang zh --http " + r.dataDir + "/admin.sock"); out != "smppctl: 没有该用户\n" {
+		r.t.Errorf("output = %q, want the node's own translation", out)
 	}
 	r.readCommand("user list")
 	r.readCommand("login li", "wrong")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -157,5 +158,16 @@ func TestChineseErrorKeepsTheCommandsAdvice(t *testing.T) {
 	_, err := runCommand(t, "", "template", "add", "SMS_1", "--lang", "zh", "--http", srv.URL)
 	if want := "没有主节点\n" + wording.Languages()["zh"].Text("edit.uncertain"); err == nil || err.Error() != want {
 		t.Errorf("error = %v, want %s", err, want)
+	}
+}
+
+func TestTemplateErrorsOfAFileAreTranslated(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "policy.yaml")
+	daemontest.WriteFile(t, path, `templates: [{code: SMS_1, class: notice, text: "订单${a}${b}${c}"}]`)
+	for lang, want := range map[string]string{"en": "\n" + path + ": nothing tells where ${b} ends", "zh": "${b} 和 ${c} 紧挨在一起"} {
+		if _, err := runCommand(t, "", "policy", "check", path, "--lang", lang); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: error = %v, want it to contain %q", lang, err, want)
+		}
 	}
 }
