@@ -10,11 +10,12 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 func printWarnings(cmd *cobra.Command, warnings []string) {
 	for _, w := range warnings {
-		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning:", w)
+		cmd.PrintErrln(terminalLanguage(cmd).Text("smppctl.warning", w))
 	}
 }
 
@@ -29,11 +30,11 @@ func newPolicy() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			printWarnings(cmd, p.Warnings())
-			out := cmd.OutOrStdout()
-			_, err = fmt.Fprintf(out, "%s: ok: %s, %s, %s, %s\n", args[0],
-				noun("account").countFor(out, len(p.Accounts)), noun("signature").countFor(out, len(p.Signatures)),
-				noun("template").countFor(out, len(p.Templates)), noun("route").countFor(out, len(p.Routes)))
+			out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
+			printWarnings(cmd, words.ExplainEach(p.WarningErrors()))
+			count := func(singular string, n int) string { return noun(singular).in(words).countFor(out, n) }
+			_, err = fmt.Fprintln(out, words.Sprintf("%s: ok: %s, %s, %s, %s", args[0], count("account", len(p.Accounts)),
+				count("signature", len(p.Signatures)), count("template", len(p.Templates)), count("route", len(p.Routes))))
 			return err
 		},
 	})
@@ -50,10 +51,23 @@ func loadPolicy(path string) (*configs.Policy, error) {
 		return nil, err
 	}
 	if _, err := compile(p); err != nil {
-		return nil, fmt.Errorf("%s: %s", path, strings.ReplaceAll(err.Error(), "\n", "\n"+path+": "))
+		return nil, fileError{path, err}
 	}
 	return p, nil
 }
+
+// A fileError has the file's path before each line of its cause.
+type fileError struct {
+	path  string
+	cause error
+}
+
+func (e fileError) Error() string {
+	return e.path + ": " + strings.ReplaceAll(e.cause.Error(), "\n", "\n"+e.path+": ")
+}
+
+// Phrase makes the cause translatable, like a result of [textfile.Errorf].
+func (e fileError) Phrase() (format string, args []any) { return "%s: %w", []any{e.path, e.cause} }
 
 // policyOrInForceFlag adds --policy to a command that only reads a policy.
 func policyOrInForceFlag(cmd *cobra.Command, path *string) {
@@ -68,7 +82,7 @@ func loadPolicyOrInForce(ctx context.Context, node adminapi.Client, path string)
 	}
 	p, err := fetchPolicy(ctx, node, nil)
 	if err != nil {
-		return nil, fmt.Errorf("fetch the policy in force, because --policy names no file: %w", err)
+		return nil, textfile.Errorf("fetch the policy in force, because --policy names no file: %w", err)
 	}
 	return configs.ParseStoredPolicy(policyInForce, []byte(p.Document))
 }

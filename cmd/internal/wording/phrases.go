@@ -44,6 +44,8 @@ func (l *Language) explain(err error) (text string, known bool) {
 		return l.explainPhrase(e)
 	case interface{ RefusalReason() string }:
 		return l.Word("refusal."+e.RefusalReason(), e.RefusalReason()), true
+	case translated:
+		return e.text, true
 	case headed:
 		return l.Text("api_status.original", l.Text(e.key), err.Error()), true
 	}
