@@ -138,6 +138,12 @@ func TestClassesWithoutAPriceAreNamed(t *testing.T) {
 	form := c.browse(200, "/statistics/prices")
 	form.submit(400, "Save", "price.notice", "x").submit(200, "Save", "price.notice", "0.04").shows("cost: 0.04", "!no price")
 	form.submit(409, "Save", "price.otp", "0.05").shows(`value="0.04"`)
+
+	// The day's sums now mix the earlier message with one that has a price.
+	notice.receipt(notice.mustSubmit(phone, "hello again"))
+	s.importAll()
+	c.browse(200, "/statistics").shows("have no price: notice.")
+	c.browse(200, "/statistics?account=otp").shows("!have no price")
 }
 
 func TestApprovalsOfAMomentAgoAreAdded(t *testing.T) {

@@ -69,6 +69,8 @@ func groupColumn(name string, d Day) (messages, counts string) {
 		both = "err"
 	case "class", "route":
 		both = name
+	case "priced":
+		both = "iif(cost > 0, 'yes', 'no')"
 	case "day":
 		both = "'" + d.String() + "'"
 	case "month":
@@ -127,11 +129,12 @@ func (c *groupCounter) addDay(conn *sqlite3.Conn, d Day) error {
 	}
 	versions, errVersions := policyVersions(conn)
 	hides, errHides := c.hidesFailures(conn, versions)
+	hidesUnpriced, errUnpriced := c.hidesUnpriced(conn, versions)
 	free, mixed, err := c.freeErrs(conn, versions)
-	if err := cmp.Or(errVersions, errHides, err); err != nil {
+	if err := cmp.Or(errVersions, errHides, errUnpriced, err); err != nil {
 		return err
 	}
-	if hides {
+	if hides || hidesUnpriced {
 		where, err := c.narrow(conn, d, c.messages(d))
 		return cmp.Or(err, c.addMessages(conn, d, where))
 	}

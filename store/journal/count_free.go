@@ -69,6 +69,30 @@ func (c *groupCounter) hidesFailures(conn *sqlite3.Conn, versions []uint64) (boo
 	return c.keys.and("err = '000' AND failed > 0").inCounts(conn)
 }
 
+// hidesUnpriced reports whether the query groups by "priced", and a row of the table "counts" may
+// mix messages with and without a price. That happens only on a day when a price began or ended.
+func (c *groupCounter) hidesUnpriced(conn *sqlite3.Conn, versions []uint64) (bool, error) {
+	cost := c.journal.cfg.Cost
+	if cost == nil || len(versions) < 2 || !slices.Contains(c.by, "priced") {
+		return false, nil
+	}
+	type way struct{ template, route string }
+	priced := map[way]bool{}
+	err := c.keys.and("cost > 0").each(conn, "template_code, route FROM counts", "", func(s *sqlite3.Stmt) bool {
+		priced[way{s.ColumnText(0), s.ColumnText(1)}] = true
+		return true
+	})
+	for _, v := range versions {
+		for w := range priced {
+			// A version that cannot be read gives 0 too, so the messages themselves decide.
+			if price, _ := cost(v, w.template, w.route, 1); price == 0 {
+				return true, err
+			}
+		}
+	}
+	return false, err
+}
+
 // freeErrs sorts the errs of a day's matching messages, so that a count can still use the tables
 // of sums. All sent messages with an err in "free" were free. Only some messages with an err in
 // "mixed" may be, so they must be read one by one. Both results are SQL lists.

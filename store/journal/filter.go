@@ -77,6 +77,6 @@ type Query struct {
 type CountQuery struct {
 	Filter
 	// By lists the columns to group by: account, template, sign, class, route, err, code, state,
-	// carrier, within, reason, minute, hour, day or month. Without columns, all messages form one group.
+	// carrier, within, reason, priced, minute, hour, day or month. Without columns, all messages form one group.
 	By []string `json:"by,omitempty"`
 }

@@ -2,6 +2,7 @@ package adminapi
 
 import (
 	"context"
+	"net/http"
 	"slices"
 
 	"smppbridge/configs"
@@ -28,10 +29,12 @@ type PriceChange struct {
 	EditOptions
 }
 
-// UnpricedClasses returns the sorted classes that have sent messages without a price. It judges
-// whole days, so it misses the day on which a class got its price.
+// UnpricedClasses returns the sorted classes that have sent messages without a price.
 func UnpricedClasses(ctx context.Context, node Asker, messages journal.Filter) (classes []string, err error) {
-	counts, err := CountMessages.Call(ctx, node, journal.CountQuery{Filter: messages, By: []string{"class", "route", "day"}}, nil)
+	counts, err := CountMessages.Call(ctx, node, journal.CountQuery{Filter: messages, By: []string{"class", "route", "priced"}}, nil)
+	if HasStatus(err, http.StatusBadRequest) { // An older node lacks that column, and can only judge whole days.
+		counts, err = CountMessages.Call(ctx, node, journal.CountQuery{Filter: messages, By: []string{"class", "route", "day"}}, nil)
+	}
 	for _, g := range counts.Groups {
 		billed := g.Segments > 0 && g.Key["route"] != configs.RouteDryRun
 		if billed && g.Cost+g.FreeCost == 0 && g.Key["class"] != "" {
