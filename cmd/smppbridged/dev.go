@@ -19,7 +19,6 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
-	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
 )
@@ -75,7 +74,7 @@ func newDev() *cobra.Command {
 	fl.StringVar(&f.sim, "sim", defaultSimAddr, "address of the built-in simulator")
 	fl.StringVar(&f.data, "data", "", "data directory (default: a temporary directory that is removed at exit)")
 	fl.IntVar(&f.node, "node", 0, "number of this node (1 to 9) in a local cluster; node N adds N-1 to each default port; needs --data")
-	fl.BoolVar(&f.paused, "paused", false, "accept and store messages, but send none until POST "+adminapi.Resume.Path(nil))
+	fl.BoolVar(&f.paused, "paused", false, "accept and store messages, but send none until \"smppctl resume all\"")
 	fl.StringVar(&f.logLevel, "log-level", "warn", "debug, info, warn or error")
 	return cmd
 }

@@ -49,7 +49,7 @@ func addCompletions(parent *cobra.Command) {
 			cmd.ValidArgsFunction = firstArgument(completeName("account"))
 		case "NODE":
 			cmd.ValidArgsFunction = firstArgument(completeName("node"))
-		case pauseKinds + " NAME":
+		case pauseArguments:
 			cmd.ValidArgsFunction = completeKindAndName
 		}
 	}
@@ -107,7 +107,7 @@ func firstArgument(complete cobra.CompletionFunc) cobra.CompletionFunc {
 
 func completeKindAndName(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {
-		return completions(strings.Split(pauseKinds, "|"), prefix)
+		return completions(strings.Split("all|"+pauseKinds, "|"), prefix)
 	}
 	return firstArgument(completeName(args[0]))(cmd, args[1:], prefix)
 }

@@ -15,16 +15,19 @@ import (
 	"smppbridge/cmd/internal/wording"
 )
 
-// pauseKinds lists the kinds of things that can be paused.
+// pauseKinds lists the kinds of things that can be paused by name.
 const pauseKinds = "account|template|route|prefix"
+
+// pauseArguments is the usage of "pause" and "resume".
+const pauseArguments = "all | " + pauseKinds + " NAME"
 
 func newPause() *cobra.Command {
 	var node adminapi.Client
 	var reason, by string
 	var refuse bool
 	cmd := &cobra.Command{
-		Use:   "pause " + pauseKinds + " NAME",
-		Short: "Pause sending for an account, a template, a route or a prefix",
+		Use:   "pause " + pauseArguments,
+		Short: "Pause all sending, or an account, a template, a route or a prefix",
 		Long: `Pause sending for an ESME account, a template or a route. The pause applies to all nodes and lasts
 until "smppctl resume". You can send the command to any node.
 
@@ -35,12 +38,19 @@ With --refuse, new submits of the account or for the template also get ESME_RTHR
 To change the mode of a pause, run the command again.
 
 A phone number prefix is paused for one account. Write its NAME like shop:+234 or shop:+86170.
-With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
-		Args: cobra.ExactArgs(2),
+With --refuse, submits to the prefix get ESME_RSUBMITFAIL.
+
+"pause all" stops all sending, also without a majority. It exits with 1 if a node did not answer.
+This pause is not on disk: a node that restarts keeps it only if it reaches a paused node.`,
+		Args: allOrKindAndName,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			mode, result := bridge.BrakeHold, "is paused"
+			if isAll(args) {
+				return pauseAll(cmd, node)
+			}
+			words := terminalLanguage(cmd)
+			mode, result := bridge.BrakeHold, words.Sprintf("%s %s is paused", args[0], args[1])
 			if refuse {
-				mode, result = bridge.BrakeRefuse, "is paused, and new submits are refused"
+				mode, result = bridge.BrakeRefuse, words.Sprintf("%s %s is paused, and new submits are refused", args[0], args[1])
 			}
 			body := adminapi.BrakeRequest{Kind: args[0], Name: args[1], Mode: mode, By: by, Reason: reason}
 			done, err := adminapi.SetBrake.Call(cmd.Context(), node, body, nil)
@@ -48,49 +58,61 @@ With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
 				return err
 			}
 			defer printLimitedPause(cmd, "pause.covers", done.LimitedPause) // after the result
-			out := cmd.OutOrStdout()
-			_, err = fmt.Fprintln(out, args[0], args[1], terminalOrPipe(out, result, "is stopped: "+mode))
-			return err
+			return printForReader(cmd, result, args[0]+" "+args[1]+" is stopped: "+mode)
 		},
 	}
 	httpFlag(cmd, &node)
 	cmd.Flags().BoolVar(&refuse, "refuse", false, "also refuse new submits")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason that smppctl pauses shows; do not include phone numbers or message texts")
 	cmd.Flags().StringVar(&by, "by", os.Getenv("USER"), "your name, which smppctl pauses shows")
-	return cmd
+	return terminalLangFlag(cmd)
 }
 
 func newResume() *cobra.Command {
 	var expect time.Duration
 	var node adminapi.Client
 	cmd := &cobra.Command{
-		Use:   "resume " + pauseKinds + " NAME",
-		Short: "Resume sending for a paused account, template, route or prefix",
+		Use:   "resume " + pauseArguments,
+		Short: "End the pause of all sending, or of an account, template, route or prefix",
 		Long: `Resume sending for a paused account, template, route or prefix. This also ends the pause that a
 limited user has set on the account.
 
 A first campaign to a country looks like SMS pumping. Announce it beforehand with --expect and a
-NAME like shop:+852. The prefix must be a country code, and need not be paused.`,
-		Args: cobra.ExactArgs(2),
+NAME like shop:+852. The prefix must be a country code, and need not be paused.
+
+"resume all" ends only the pause of "pause all". It exits with 1 if a node did not answer.`,
+		Args: allOrKindAndName,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			query := url.Values{}
-			result := terminalOrPipe(cmd.OutOrStdout(), "is resumed", "goes on")
+			if isAll(args) {
+				return resumeAll(cmd, node)
+			}
+			words, query := terminalLanguage(cmd), url.Values{}
+			result, inPipe := words.Sprintf("%s %s is resumed", args[0], args[1]), args[0]+" "+args[1]+" goes on"
 			if cmd.Flags().Changed("expect") {
 				query.Set("expect", expect.String())
-				result = "is not checked for SMS pumping in the next " + expect.String()
+				result = words.Sprintf("%s %s is not checked for SMS pumping in the next %s", args[0], args[1], expect)
+				inPipe = result
 			}
 			done, err := adminapi.ReleaseBrake.Call(cmd.Context(), node, adminapi.Empty{}, query, args...)
 			if err != nil {
 				return err
 			}
 			defer printLimitedPause(cmd, "resume.ended_too", done.LimitedPause) // after the result
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s %s %s\n", args[0], args[1], result)
-			return err
+			return printForReader(cmd, result, inPipe)
 		},
 	}
 	cmd.Flags().DurationVar(&expect, "expect", 0, "do not check the country for SMS pumping for this time, at most 168h")
 	httpFlag(cmd, &node)
-	return cmd
+	return terminalLangFlag(cmd)
+}
+
+// printForReader prints a line. An English pipe gets the released wording instead.
+func printForReader(cmd *cobra.Command, line, inPipe string) error {
+	if terminalLanguage(cmd).Code == english {
+		line = terminalOrPipe(cmd.OutOrStdout(), line, inPipe)
+	}
+	_, err := fmt.Fprintln(cmd.OutOrStdout(), line)
+	return err
 }
 
 // printLimitedPause tells an operator of all accounts about a department's own pause, if there is one.
@@ -98,16 +120,17 @@ func printLimitedPause(cmd *cobra.Command, key string, p *bridge.Brake) {
 	if p == nil {
 		return
 	}
-	sentence := translate(cmd, key, p.By, wording.FormatDateTime(p.At))
+	words := terminalLanguage(cmd)
+	sentence := words.Text(key, p.By, wording.FormatDateTime(p.At))
 	if p.Reason != "" {
-		sentence += " " + translate(cmd, "pause.reason", oneLine(p.Reason))
+		sentence += " " + words.Text("pause.reason", oneLine(p.Reason))
 	}
 	cmd.PrintErrln(sentence)
 }
 
 func newPauses() *cobra.Command {
 	var f showFlags
-	return f.add(&cobra.Command{
+	return terminalLangFlag(f.add(&cobra.Command{
 		Use:     "pauses",
 		Aliases: []string{"brakes"},
 		Short:   "List the paused accounts, templates, routes and prefixes",
@@ -116,20 +139,26 @@ WAITING is the number of unsent messages of a paused account. An account has two
 of all accounts and a limited user have both paused it. The first row is in force.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, f, adminapi.ListBrakes, printPauses, nil)
+			print := func(_ io.Writer, a *adminapi.Brakes) error { return printPauses(cmd, a) }
+			return show(cmd, f, adminapi.ListBrakes, print, nil)
 		},
-	})
+	}))
 }
 
-func printPauses(out io.Writer, a *adminapi.Brakes) error {
+func printPauses(cmd *cobra.Command, a *adminapi.Brakes) error {
+	out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
 	if a.Paused {
-		fmt.Fprintln(out, "this node is paused: it sends no messages while it is the leader")
+		err := printForReader(cmd, words.Sprintf(`all sending is paused on this node, until "smppctl resume all"`),
+			"this node is paused: it sends no messages while it is the leader")
+		if err != nil || len(a.Brakes) == 0 {
+			return err
+		}
 	}
 	if len(a.Brakes) == 0 {
-		_, err := fmt.Fprintln(out, terminalOrPipe(out, "nothing is paused", "nothing is stopped"))
-		return err
+		return printForReader(cmd, words.Sprintf("nothing is paused"), "nothing is stopped")
 	}
 	table := newTable(out)
+	table.words = words
 	zone, suffix := tableZone(out)
 	table.rowf("KIND\tNAME\tMODE\tSINCE%s\tBY\tWAITING\tREASON", suffix)
 	for i := range a.Brakes {

@@ -51,6 +51,60 @@ func TestPauseAndResume(t *testing.T) {
 	}
 }
 
+func TestPauseAllAndResumeAll(t *testing.T) {
+	t.Setenv("SMPPCTL_LANG", "zh") // A pipe stays English.
+	const silent = `{"error":"not reached","not_reached":["n2","n3"]}`
+	for _, tt := range []struct {
+		command      string
+		status       int
+		answer       string
+		fails, calls bool
+		want         string
+	}{
+		{"pause all", 200, `{"paused":true}`, false, true, "All sending is paused"},
+		{"pause all --lang zh", 200, `{"paused":true}`, false, true, "单节点一旦重启就会恢复发送"},
+		{"pause all --reason leak", 200, `{"paused":true}`, false, true, "keeps neither"},
+		{"pause all --by ops", 200, `{"paused":true}`, false, true, "keeps neither"},
+		{"pause all --refuse", 200, `{}`, true, false, "nothing was paused"},
+		{"pause all", 502, silent, true, true, "no answer from n2, n3; the other nodes are paused"},
+		{"pause all --lang zh", 502, silent, true, true, "节点 n2, n3 没有响应"},
+		{"pause all", 502, "a proxy's page", true, true, "502 Bad Gateway"},
+		{"resume all", 200, `{}`, false, true, "has ended"},
+		{"resume all --expect 1h", 200, `{}`, true, false, "nothing was resumed"},
+		{"resume all", 502, silent, true, true, "no answer from n2, n3; the other nodes have resumed"},
+		{"resume all", 403, `{"error":"no"}`, true, true, "403 Forbidden"},
+	} {
+		args, called := strings.Fields(tt.command), false
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			called = r.Method == http.MethodPost && r.URL.Path == "/v1/"+args[0]
+			w.WriteHeader(tt.status)
+			fmt.Fprint(w, tt.answer)
+		}))
+		out, err := runCommand(t, "", append(args, "--http", node.URL)...)
+		node.Close()
+		if (exitCode(err) == 1) != tt.fails || called != tt.calls || !strings.Contains(fmt.Sprint(out, err), tt.want) || tt.fails && out != "" {
+			t.Errorf("%s with the status %d: output = %q, error = %v, called = %v; want %q", tt.command, tt.status, out, err, called, tt.want)
+		}
+	}
+}
+
+func TestPausesDuringAPauseOfAll(t *testing.T) {
+	t.Setenv("SMPPCTL_LANG", "zh") // A pipe stays English.
+	const paused = "this node is paused: it sends no messages while it is the leader\n"
+	for _, tt := range []struct{ answer, flags, want string }{
+		{`{}`, "", "nothing is stopped\n"},
+		{`{"paused":true}`, "", paused},
+		{`{"paused":true}`, "--lang zh", "本节点已暂停全部发送，可用 smppctl resume all 恢复\n"},
+		{`{"paused":true,"brakes":[{"kind":"route","name":"main"}]}`, "", paused + "KIND NAME MODE SINCE BY WAITING REASON route main 0001-01-01 00:00:00 - - -"},
+	} {
+		addr, _ := startFakeNode(t, "GET /v1/brakes", tt.answer)
+		out, err := runCommand(t, "", strings.Fields("pauses --http "+addr+" "+tt.flags)...)
+		if err != nil || oneLine(out) != oneLine(tt.want) {
+			t.Errorf("pauses %s with %s: output = %q, error = %v; want %q", tt.flags, tt.answer, out, err, tt.want)
+		}
+	}
+}
+
 func TestPauseOfADepartmentIsShown(t *testing.T) {
 	const own = `{"kind":"account","name":"lab","mode":"hold","by":"lab1","reason":"wrong amounts","at":"2026-11-21T12:16:00Z"}`
 	for _, tt := range []struct{ command, route, answer, want string }{

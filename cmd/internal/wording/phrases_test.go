@@ -47,6 +47,7 @@ var phraseSources = []struct {
 	{"cmd/internal/adminapi/connect.go", false},
 	{"cmd/internal/onboard/check/*.go", false},
 	{"cmd/internal/onboard/infer/*.go", false},
+	{"cmd/smppctl/pause*.go", false},
 	{"cmd/smppctl/bill.go", false},
 	{"cmd/smppctl/where.go", false},
 }

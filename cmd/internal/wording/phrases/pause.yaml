@@ -1,0 +1,18 @@
+# smppctl pause, resume and pauses.
+'%s %s is paused': '已暂停：%s %s'
+'%s %s is paused, and new submits are refused': '已暂停，并拒绝新的提交：%s %s'
+'%s %s is resumed': '已恢复：%s %s'
+'%s %s is not checked for SMS pumping in the next %s': '接下来的 %[3]s 内，不对 %[1]s %[2]s 做盗刷检测'
+'nothing is paused': '当前没有任何暂停'
+'all sending is paused on this node, until "smppctl resume all"': '本节点已暂停全部发送，可用 smppctl resume all 恢复'
+"KIND\tNAME\tMODE\tSINCE%s\tBY\tWAITING\tREASON": "类型\t名称\t方式\t开始时间%s\t操作人\t等待数\t原因"
+
+# pause all and resume all.
+'All sending is paused, until "smppctl resume all". New messages are accepted and wait. Calls in progress finish.': '已暂停全部发送，可用 smppctl resume all 恢复。新短信照常受理，暂不发送；已发起的调用会继续完成。'
+'A node that restarts keeps this pause only if it reaches a paused node, so a restart of the only node ends it. "smppctl pause route NAME" survives restarts.': '节点重启后，只有连得上仍在暂停的节点才会保持暂停，因此单节点一旦重启就会恢复发送。如需重启后依然有效，请用 smppctl pause route NAME。'
+'This pause keeps neither --reason nor --by.': '这种暂停不会记录 --reason 和 --by。'
+'nothing was paused: "pause all" cannot refuse submits; run it without --refuse': '未执行暂停：pause all 无法拒绝提交，请去掉 --refuse 后重试'
+'no answer from %s; the other nodes are paused. A node that missed the pause sends while it is the leader: stop it, or repeat this command when it answers': '节点 %s 没有响应，其余节点已暂停。未收到暂停的节点作为主节点时仍会发送：请停止该节点，或等它恢复响应后再次运行此命令'
+'The pause of all sending has ended. Other pauses stay: see "smppctl pauses".': '已解除全部发送的暂停。其他暂停仍然有效，可用 smppctl pauses 查看。'
+'nothing was resumed: --expect needs a prefix': '未执行恢复：--expect 只能用于号段（prefix）'
+'no answer from %s; the other nodes have resumed. A node that is still paused sends nothing while it is the leader, and pauses the nodes that restart: repeat this command when it answers': '节点 %s 没有响应，其余节点已恢复。仍在暂停的节点作为主节点时不会发送，还会使重启的节点跟着暂停：请等它恢复响应后再次运行此命令'
