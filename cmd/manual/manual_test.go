@@ -240,6 +240,15 @@ func TestSearch(t *testing.T) {
 	}
 }
 
+func TestChineseWordsFindTheirPagesFirst(t *testing.T) {
+	t.Parallel()
+	for query, want := range map[string]string{"恢复": "zh/recovery.md", "部门": "zh/access.md", "科室": "zh/access.md"} {
+		if hits := search(query, "zh"); len(hits) == 0 || hits[0].Page != want {
+			t.Errorf("search for %s: want %s first, got %+v", query, want, hits[:min(len(hits), 3)])
+		}
+	}
+}
+
 func TestWordLimits(t *testing.T) {
 	first := []string{"start.md", "words.md", "http.md", "smpp.md", "support.md", "daily.md"}
 	var inFirst, inAll int

@@ -156,5 +156,5 @@ func (c Client) refusalAdvice(req *http.Request, status int, body string) string
 	case strings.Contains(body, "smppctl login"):
 		return ""
 	}
-	return "; run `smppctl login`, or use sudo on a node"
+	return "; run `smppctl login`, or on a node use sudo and --http DATA_DIR/admin.sock"
 }

@@ -25,7 +25,7 @@ api_error.resend: ["is safe to repeat", "操作中途停止，可以放心重试
 
 # An error without a known phrase gets the sentence of its HTTP status.
 api_status.400: ["Correct the input and try again.", "输入有误，请修改后重试。"]
-api_status.401: ["Run smppctl login, or use sudo on a node.", "尚未登录或登录已失效。请运行 smppctl login，或在节点上使用 sudo。"]
+api_status.401: ["Run smppctl login, or on a node use sudo and --http DATA_DIR/admin.sock.", "尚未登录或登录已失效。请运行 smppctl login，或在节点上使用 sudo 并加上 --http 数据目录/admin.sock。"]
 api_status.403: ["Ask an administrator for access.", "无权执行此操作，请联系管理员。"]
 api_status.404: ["Check the name or the id.", "对象不存在，请核对名称或编号。"]
 api_status.409: ["Reload the page and check the current state.", "当前状态下无法执行，请刷新页面后核对。"]
