@@ -53,7 +53,7 @@ func TestPauseAndResume(t *testing.T) {
 
 func TestPauseAllAndResumeAll(t *testing.T) {
 	t.Setenv("SMPPCTL_LANG", "zh") // A pipe stays English.
-	const silent = `{"error":"not reached","not_reached":["n2","n3"]}`
+	const silent = `{"error":"not reached","not_reached":["n3","n2"]}`
 	for _, tt := range []struct {
 		command      string
 		status       int

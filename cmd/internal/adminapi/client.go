@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 )
@@ -110,12 +111,12 @@ func AnswerIn(err error) (status int, translation string) {
 	return refusal.code, body.Translation
 }
 
-// NotReachedIn returns the members that did not answer, if err is the result of [Pause] or [Resume].
+// NotReachedIn returns the sorted members that did not answer, if err is the result of [Pause] or [Resume].
 func NotReachedIn(err error) []string {
 	refusal, _ := errors.AsType[statusError](err)
 	var body Paused
 	_ = json.Unmarshal([]byte(refusal.body), &body) // Other errors name no members.
-	return body.NotReached
+	return slices.Sorted(slices.Values(body.NotReached))
 }
 
 // reason formats the JSON of an [Error] as a suffix for an error message.
