@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 )
@@ -108,6 +109,14 @@ func AnswerIn(err error) (status int, translation string) {
 	var body TranslatedError
 	_ = json.Unmarshal([]byte(refusal.body), &body) // A body that is not JSON has no translation.
 	return refusal.code, body.Translation
+}
+
+// NotReachedIn returns the sorted members that did not answer, if err is the result of [Pause] or [Resume].
+func NotReachedIn(err error) []string {
+	refusal, _ := errors.AsType[statusError](err)
+	var body Paused
+	_ = json.Unmarshal([]byte(refusal.body), &body) // Other errors name no members.
+	return slices.Sorted(slices.Values(body.NotReached))
 }
 
 // reason formats the JSON of an [Error] as a suffix for an error message.

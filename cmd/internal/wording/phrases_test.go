@@ -76,6 +76,7 @@ var phraseSources = []struct {
 	{"cmd/smppctl/template*.go", false},
 	{"cmd/smppctl/uncertain.go", false},
 	{"cmd/smppctl/user.go", false},
+	{"cmd/smppctl/pause*.go", false},
 	{"cmd/smppctl/bill.go", false},
 	{"cmd/smppctl/where.go", false},
 }
