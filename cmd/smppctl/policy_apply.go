@@ -202,7 +202,7 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (admin
 	// Status 409 has several causes. Read the policy history to see whether the cause was a
 	// concurrent change.
 	case adminapi.HasStatus(err, http.StatusConflict):
-		h, _ := adminapi.ListPolicyVersions.Call(cmd.Context(), f.node, adminapi.Empty{}, nil)
+		h, _ := adminapi.ListPolicyVersions.Call(cmd.Context(), f.node, adminapi.Empty{}, withCommands())
 		if req.Base != nil && len(h.Versions) > 0 && h.Versions[0].Version != *req.Base {
 			err = errors.Join(errPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), terminalLanguage(cmd), h, min(*req.Base, h.Versions[0].Version-1)))
 		}

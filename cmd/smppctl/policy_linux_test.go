@@ -56,4 +56,12 @@ func TestOperatorsChangeThePolicy(t *testing.T) {
 		policy(2, strings.Fields(trouble)...)
 	}
 	policy(1, "rollback", "0")
+	policy(0, "rollback", "1", "--reason", "account remove was cancelled")
+	wantParts(t, policy(0, "history", "--lang", "zh"), "恢复为第 1 版：account remove was cancelled", "[节点 dev 的策略文件]")
+	n.check(os.WriteFile(mine, []byte(policy(0, "show")+"# again\n"), 0o600))
+	policy(0, "apply", mine, "--reason", "account remove is planned")
+	wantParts(t, policy(0, "history", "--lang", "zh"), "account remove is planned")
+	if out := policy(0, "history", "--json"); strings.Contains(out, "operator_reason") {
+		t.Errorf("the history's JSON has a new field:\n%s", out)
+	}
 }

@@ -66,19 +66,26 @@ func newPolicyHistory() *cobra.Command {
 		Short: "List the newest 100 versions with time, author and reason",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			query := withCommands()
+			if f.json { // Scripts get only the released fields.
+				query = nil
+			}
 			return show(cmd, f, adminapi.ListPolicyVersions, func(out io.Writer, h *adminapi.PolicyHistory) error {
 				return printPolicyHistory(out, terminalLanguage(cmd), *h, 0)
-			}, nil)
+			}, query)
 		},
 	})
 }
+
+// withCommands returns the query for a history that has each command apart from its reason.
+func withCommands() url.Values { return url.Values{"command": {"true"}} }
 
 func printPolicyHistory(out io.Writer, words *wording.Language, h adminapi.PolicyHistory, after uint64) error {
 	table := newTableIn(out, words)
 	table.rowf("VERSION\tAT (UTC+8)\tBY\tREASON")
 	for _, v := range h.Versions {
 		if v.Version > after {
-			table.rowf("%d\t%s\t%s\t%s", v.Version, timeCell(v.At), v.By, or(v.Reason, "-"))
+			table.rowf("%d\t%s\t%s\t%s", v.Version, timeCell(v.At), words.Author(v.By), or(words.ChangeReason(v), "-"))
 		}
 	}
 	return table.Flush()
