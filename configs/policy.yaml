@@ -396,8 +396,7 @@ routes:
     # maximum number of concurrent calls; default 64
     workers: 64
     # maximum status queries per second for messages without a delivery report; default 20
-    # (A message is queried 2 and 10 minutes after it was sent, and then after 1, 6, 24 and 48 hours.
-    # Without pushed reports, it is also queried after 10, 30 and 60 s.)
+    # (For the times of these queries, see "Polling" in start.md.)
     query_qps: 20
     # timeout of one call; default 5s
     timeout: 5s
