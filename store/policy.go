@@ -14,6 +14,9 @@ const (
 	policyGrace = 7 * 24 * 3600 * 1000
 )
 
+// policyCommandVersion is the first cluster version that stores the command of a policy version.
+const policyCommandVersion = 7
+
 // ChangePolicy is a command that adds a policy version. Unlike PutPolicy, it also stores the
 // reason for the change and deletes old policy versions. It requires cluster version 4. Its
 // result is a PolicyResult.

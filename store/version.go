@@ -49,7 +49,7 @@ func since(k Kind) uint64 {
 	case KindBeginExpiring:
 		return ExpiringVersion
 	case kindChangePolicyCommand:
-		return 7
+		return policyCommandVersion
 	}
 	return firstVersion
 }
