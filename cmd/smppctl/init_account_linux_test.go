@@ -93,6 +93,7 @@ func TestInitNamesTheRefusal(t *testing.T) {
 	}{
 		{403, "InvalidAccessKeyId.AccessPolicyDenied", "limited to other addresses"},
 		{404, "InvalidAccessKeyId.NotFound", "does not know"},
+		{400, "InvalidAccessKeyId", "does not know"},
 		{403, "InvalidAccessKeyId.Other", "has refused"},
 		{200, "isv.PRODUCT_UN_SUBSCRIPT", "not opened"},
 		{200, "isv.NEW_CODE", "has refused"},

@@ -60,8 +60,9 @@ var lasting = []Error{
 	{"InvalidSecurityToken", BadKey, "cure.bad_token", true},
 	{"no_credentials", BadKey, "cure.no_key", false}, // The bridge's own code: the key may still come.
 	{"InvalidAccessKeyId.AccessPolicyDenied", OtherAddress, "cure.other_address", true},
-	// A node counts and stores the code above, and unknown ones, under the name of their family.
-	{"InvalidAccessKeyId*", AddressOrKey, "cure.address_or_key", true},
+	{"InvalidAccessKeyId.*", AddressOrKey, "cure.address_or_key", true},
+	// A node counts and stores the two rows above under this code. From the API, it means a wrong key.
+	{"InvalidAccessKeyId", AddressOrKey, "cure.wrong_id", true},
 	{"SignatureDoesNotMatch", Signature, "cure.wrong_secret", true},
 	{"IncompleteSignature", Signature, "cure.wrong_secret", false},
 
