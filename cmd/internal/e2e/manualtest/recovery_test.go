@@ -123,7 +123,7 @@ func firstBlock(t *testing.T, page, heading string) string {
 func install(t *testing.T, sim *aliyunsim.Server) server {
 	s, callback := server{t: t, root: t.TempDir(), smpp: daemontest.FreeAddr(t)}, daemontest.FreeAddr(t)
 	sim.SetReportURL("http://" + callback + "/callback/" + daemontest.CallbackSecret + "/smsreport")
-	s.shell("mkdir -p /etc/smppbridge /backup")
+	s.shell("mkdir -p /etc/smppbridge")
 	for name, text := range map[string]string{
 		"smppbridged.yaml": fmt.Sprintf(recoveryConfig, s.root+"/var/lib/smppbridge", s.smpp, daemontest.FreeAddr(t), daemontest.FreeAddr(t), callback),
 		"policy.yaml":      fmt.Sprintf(recoveryPolicy, daemontest.ServeSimulator(t, sim), daemontest.HashOf(t, daemontest.Password)),
@@ -143,6 +143,8 @@ func TestOnlyServerDies(t *testing.T) {
 		acceptedLate = "13800130004" // is in no backup
 		fresh        = "13800130005" // submitted to the new server
 	)
+	// "init --console" and "cluster add" write drop-ins, without which the service does not start.
+	const dropIns = "/etc/systemd/system/smppbridged.service.d"
 	daemontest.ClearEnvironment()
 	sim, err := aliyunsim.New(aliyunsim.Config{Accounts: []aliyunsim.Account{{
 		Name: "shop", Keys: []aliyunsim.Key{{ID: "sim-key", Secret: daemontest.SimSecret}}, Signs: []aliyunsim.Sign{{Name: "青禾书店"}},
@@ -153,6 +155,9 @@ func TestOnlyServerDies(t *testing.T) {
 	}
 	s := install(t, sim)
 	kill := s.start()
+	s.shell(firstBlock(t, "daily.md", "Back up")) // the first backup, of a unit without drop-ins
+	s.shell("mv /backup/state-* /backup/state-2000-01-01-000000")
+	s.shell("mkdir -p " + dropIns + "; touch " + dropIns + "/key.conf")
 	s.shell("smppctl user add duty1 --role admin")
 	s.submit("shop", sentBefore)
 	s.awaitDelivery(sentBefore)
@@ -167,8 +172,9 @@ func TestOnlyServerDies(t *testing.T) {
 
 	kill()
 	s.shell("echo cut short > /backup/state-2999-01-01-000000.part-1") // It died during the next backup.
-	s.shell("rm -r /etc/smppbridge /var/lib/smppbridge")
+	s.shell("rm -r /etc/smppbridge /etc/systemd /var/lib/smppbridge")
 	s.shell(firstBlock(t, "recovery.md", "My only server has died"))
+	s.shell("ls " + dropIns + "/key.conf")
 	s.start()
 
 	s.await("smppctl user list", "duty1")
