@@ -71,6 +71,7 @@ func (c *groupCounter) hidesFailures(conn *sqlite3.Conn, versions []uint64) (boo
 
 // hidesUnpriced reports whether the query groups by "priced", and a row of the table "counts" may
 // mix messages with and without a price. That happens only on a day when a price began or ended.
+// If all of a day's versions are deleted, the sums must do, or most old days would be slow.
 func (c *groupCounter) hidesUnpriced(conn *sqlite3.Conn, versions []uint64) (bool, error) {
 	cost := c.journal.cfg.Cost
 	if cost == nil || len(versions) < 2 || !slices.Contains(c.by, "priced") {
@@ -82,12 +83,14 @@ func (c *groupCounter) hidesUnpriced(conn *sqlite3.Conn, versions []uint64) (boo
 		priced[way{s.ColumnText(0), s.ColumnText(1)}] = true
 		return true
 	})
-	for _, v := range versions {
-		for w := range priced {
-			// A version that cannot be read gives 0 too, so the messages themselves decide.
-			if price, _ := cost(v, w.template, w.route, 1); price == 0 {
-				return true, err
-			}
+	for w := range priced {
+		var with, without bool
+		for _, v := range versions {
+			price, _ := cost(v, w.template, w.route, 1) // A deleted version gives 0.
+			with, without = with || price > 0, without || price == 0
+		}
+		if with && without {
+			return true, err
 		}
 	}
 	return false, err

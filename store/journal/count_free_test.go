@@ -15,7 +15,7 @@ func TestCountByPriced(t *testing.T) {
 	for _, tt := range []struct {
 		name          string
 		versions      []uint64 // of one message each
-		deleted       uint64   // a version that is gone at the time of the count
+		deleted       uint64   // the newest version that is gone at the time of the count
 		want          string
 		readsMessages bool
 	}{
@@ -24,6 +24,7 @@ func TestCountByPriced(t *testing.T) {
 		{"the version without a price is gone", []uint64{2, 3}, 2, "no:1 yes:1 ", true},
 		{"another change", []uint64{3, 4}, 0, "yes:2 ", false},
 		{"the only version is gone", []uint64{3}, 3, "yes:1 ", false},
+		{"all versions are gone", []uint64{3, 4}, 4, "yes:2 ", false},
 		{"no price yet", []uint64{1, 2}, 0, "no:2 ", false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -31,7 +32,7 @@ func TestCountByPriced(t *testing.T) {
 			var deleted uint64
 			r.cfg.Cost = func(version uint64, _, _ string, segments int) (int64, error) {
 				switch {
-				case version == deleted:
+				case version <= deleted:
 					return 0, errors.New("no such version")
 				case version < firstPriced || version > lastPriced:
 					return 0, nil
