@@ -40,7 +40,8 @@ To change the mode of a pause, run the command again.
 A phone number prefix is paused for one account. Write its NAME like shop:+234 or shop:+86170.
 With --refuse, submits to the prefix get ESME_RSUBMITFAIL.
 
-"pause all" stops all sending, also without a majority. It exits with 1 if a node did not answer.
+"pause all" stops all sending. It exits with 1 if a node did not answer. It needs no majority, but a
+node refuses it until it has had one since its start: then ask another node.
 This pause is not on disk: a node that restarts keeps it only if it reaches a paused node.`,
 		Args: allOrKindAndName,
 		RunE: func(cmd *cobra.Command, args []string) error {
