@@ -134,6 +134,9 @@ func TestPipeStaysEnglishWithoutLang(t *testing.T) {
 		{"user remove password", `{}`, "password was removed\n", "已删除用户 password"},
 		{"template list", `{"accounts":[{"templates":[{"state":"passed"}]}]}`, " passed ", "审核通过"},
 		{"template explain 1", `{}`, "no match: ", "不匹配："},
+		{"pauses", `{"brakes":[{"kind":"route","name":"hold","mode":"hold"}]}`, "route  hold  hold", "通道  hold  受理但不发送"},
+		{"pause account route", `{}`, "account route is stopped", "已暂停账号 route"},
+		{"resume account route", `{}`, "account route goes on", "已恢复账号 route"},
 		{"policy history", `{}`, "VERSION", "操作人"},
 		{"cluster status", `{"node":"a","ready":"ready","members":[{"id":"a","voter":true}]}`, " voter ", "投票节点"},
 	} {

@@ -48,9 +48,10 @@ This pause is not on disk: a node that restarts keeps it only if it reaches a pa
 				return pauseAll(cmd, node)
 			}
 			words := terminalLanguage(cmd)
-			mode, result := bridge.BrakeHold, words.Sprintf("%s %s is paused", args[0], args[1])
+			kind := words.Label("smppctl.paused.", args[0])
+			mode, result := bridge.BrakeHold, words.Sprintf("%s %s is paused", kind, args[1])
 			if refuse {
-				mode, result = bridge.BrakeRefuse, words.Sprintf("%s %s is paused, and new submits are refused", args[0], args[1])
+				mode, result = bridge.BrakeRefuse, words.Sprintf("%s %s is paused, and new submits are refused", kind, args[1])
 			}
 			body := adminapi.BrakeRequest{Kind: args[0], Name: args[1], Mode: mode, By: by, Reason: reason}
 			done, err := adminapi.SetBrake.Call(cmd.Context(), node, body, nil)
@@ -87,10 +88,11 @@ NAME like shop:+852. The prefix must be a country code, and need not be paused.
 				return resumeAll(cmd, node)
 			}
 			words, query := terminalLanguage(cmd), url.Values{}
-			result, inPipe := words.Sprintf("%s %s is resumed", args[0], args[1]), args[0]+" "+args[1]+" goes on"
+			kind := words.Label("smppctl.paused.", args[0])
+			result, inPipe := words.Sprintf("%s %s is resumed", kind, args[1]), args[0]+" "+args[1]+" goes on"
 			if cmd.Flags().Changed("expect") {
 				query.Set("expect", expect.String())
-				result = words.Sprintf("%s %s is not checked for SMS pumping in the next %s", args[0], args[1], expect)
+				result = words.Sprintf("%s %s is not checked for SMS pumping in the next %s", kind, args[1], expect)
 				inPipe = result
 			}
 			done, err := adminapi.ReleaseBrake.Call(cmd.Context(), node, adminapi.Empty{}, query, args...)
@@ -163,8 +165,8 @@ func printPauses(out io.Writer, words *wording.Language, a *adminapi.Brakes) err
 			waiting = fmt.Sprint(b.Waiting)
 		}
 		for ; b != nil; b = b.Covers {
-			table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", b.Kind, b.Name, b.Mode, b.At.In(zone).Format(time.DateTime), or(b.By, "-"),
-				waiting, or(oneLine(b.Reason), "-"))
+			table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", words.Label("smppctl.paused.", b.Kind), b.Name, words.Label("smppctl.pause_mode.", b.Mode),
+				b.At.In(zone).Format(time.DateTime), or(b.By, "-"), waiting, or(oneLine(b.Reason), "-"))
 		}
 	}
 	return table.Flush()

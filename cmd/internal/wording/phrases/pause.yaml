@@ -1,8 +1,8 @@
 # smppctl pause, resume and pauses.
-'%s %s is paused': '已暂停：%s %s'
-'%s %s is paused, and new submits are refused': '已暂停，并拒绝新的提交：%s %s'
-'%s %s is resumed': '已恢复：%s %s'
-'%s %s is not checked for SMS pumping in the next %s': '接下来的 %[3]s 内，不对 %[1]s %[2]s 做盗刷检测'
+'%s %s is paused': '已暂停%s %s'
+'%s %s is paused, and new submits are refused': '已暂停%s %s，并拒绝新的提交'
+'%s %s is resumed': '已恢复%s %s'
+'%s %s is not checked for SMS pumping in the next %s': '接下来的 %[3]s 内，不对%[1]s %[2]s 做盗刷检测'
 'nothing is paused': '当前没有任何暂停'
 'there is no other pause': '没有其他暂停'
 'all sending is paused on this node, until "smppctl resume all"': '本节点已暂停全部发送，可用 smppctl resume all 恢复'
