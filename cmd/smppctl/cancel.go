@@ -1,17 +1,17 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs/textfile"
 	"smppbridge/cmd/internal/humantime"
 )
 
-var errNotConfirmed = errors.New("nothing was cancelled")
+var errNotConfirmed = textfile.Errorf("nothing was cancelled")
 
 func newCancel() *cobra.Command {
 	var node adminapi.Client
@@ -62,45 +62,45 @@ and cancels no message.` + timesHelp,
 }
 
 func runCancel(cmd *cobra.Command, node adminapi.Client, req adminapi.CancelRequest, yes, dryRun bool) error {
-	out := cmd.OutOrStdout()
+	out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
 	req.DryRun = true
 	a, err := adminapi.CancelMessages.Call(cmd.Context(), node, req, nil)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, countedPhrase{"message waits", "messages wait"}.countFor(out, a.Messages))
+	fmt.Fprintln(out, countedPhrase{"message waits", "messages wait"}.in(words).countFor(out, a.Messages))
 	if a.Messages == 0 || dryRun {
 		return nil
 	}
-	if !yes && !promptForYes(cmd, "cancel them?"+terminalOrPipe(out, confirmHint, " (yes) ")) {
+	if !yes && !promptForYes(cmd, words.Sprintf("cancel them?")+textOrPiped(out, words, words.Sprintf(confirmHint), " (yes) ")) {
 		return errNotConfirmed
 	}
 	req.DryRun, req.Before = false, a.Before // Do not cancel messages that arrived after the dry run.
 	if a, err = adminapi.CancelMessages.Call(cmd.Context(), node, req, nil); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "%d cancelled\n", a.Cancelled)
+	_, err = fmt.Fprintln(out, words.Sprintf("%d cancelled", a.Cancelled))
 	return err
 }
 
 func runDropOutbox(cmd *cobra.Command, node adminapi.Client, req adminapi.DropRequest, yes, dryRun bool) error {
-	out := cmd.OutOrStdout()
+	out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
 	req.DryRun = true
 	a, err := adminapi.DropOutbox.Call(cmd.Context(), node, req, nil)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, countedPhrase{"receipt or reply waits", "receipts or replies wait"}.count(a.Entries))
+	fmt.Fprintln(out, countedPhrase{"receipt or reply waits", "receipts or replies wait"}.in(words).count(a.Entries))
 	if a.Entries == 0 || dryRun {
 		return nil
 	}
-	if !yes && !promptForYes(cmd, "drop them?"+terminalOrPipe(out, confirmHint, " (yes) ")) {
+	if !yes && !promptForYes(cmd, words.Sprintf("drop them?")+textOrPiped(out, words, words.Sprintf(confirmHint), " (yes) ")) {
 		return errNotConfirmed
 	}
 	req.DryRun, req.Before = false, a.Before // Do not drop entries that arrived after the dry run.
 	if a, err = adminapi.DropOutbox.Call(cmd.Context(), node, req, nil); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "%d dropped\n", a.Entries)
+	_, err = fmt.Fprintln(out, words.Sprintf("%d dropped", a.Entries))
 	return err
 }

@@ -137,6 +137,8 @@ func TestPipeStaysEnglishWithoutLang(t *testing.T) {
 		{"pauses", `{"brakes":[{"kind":"route","name":"hold","mode":"hold"}]}`, "route  hold  hold", "通道  hold  受理但不发送"},
 		{"pause account route", `{}`, "account route is stopped", "已暂停账号 route"},
 		{"resume account route", `{}`, "account route goes on", "已恢复账号 route"},
+		{"cancel --account a --yes", `{"messages":2,"cancelled":2}`, "2 messages wait\n2 cancelled\n", "2 条短信等待发送\n已撤销 2 条\n"},
+		{"cancel --account a --yes --outbox", `{"entries":2}`, "wait\n2 dropped\n", "等待推送\n已丢弃 2 条\n"},
 		{"policy history", `{}`, "VERSION", "操作人"},
 		{"cluster status", `{"node":"a","ready":"ready","members":[{"id":"a","voter":true}]}`, " voter ", "投票节点"},
 	} {

@@ -57,6 +57,7 @@ var phraseSources = []struct {
 	{"cmd/smppctl/internal/onboard/filing/*.go", false},
 	{"cmd/smppctl/internal/onboard/review/*.go", false},
 	{"cmd/smppctl/internal/onboard/source/*.go", false},
+	{"cmd/smppctl/cancel.go", false},
 	{"cmd/smppctl/catalog.go", false},
 	{"cmd/smppctl/check.go", false},
 	{"cmd/smppctl/cluster_check.go", false},

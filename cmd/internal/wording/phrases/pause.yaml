@@ -8,6 +8,13 @@
 'all sending is paused on this node, until "smppctl resume all"': '本节点已暂停全部发送，可用 smppctl resume all 恢复'
 "KIND\tNAME\tMODE\tSINCE%s\tBY\tWAITING\tREASON": "类型\t名称\t方式\t开始时间%s\t操作人\t等待数\t原因"
 
+# cancel.
+'cancel them?': '是否撤销？'
+'drop them?': '是否丢弃？'
+'%d cancelled': '已撤销 %d 条'
+'%d dropped': '已丢弃 %d 条'
+'nothing was cancelled': '未撤销任何内容'
+
 # pause all and resume all.
 'All sending is paused, until "smppctl resume all". New messages are accepted and wait. Calls in progress finish.': '已暂停全部发送，可用 smppctl resume all 恢复。新短信照常受理，暂不发送；已发起的调用会继续完成。'
 'A node that restarts keeps this pause only if it reaches a paused node, so a restart of the only node ends it. "smppctl pause route NAME" survives restarts.': '节点重启后，只有连得上仍在暂停的节点才会保持暂停，因此单节点一旦重启就会恢复发送。如需重启后依然有效，请用 smppctl pause route NAME。'
