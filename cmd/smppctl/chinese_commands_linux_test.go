@@ -17,6 +17,12 @@ func (r *chineseReader) readDailyCommands() {
 	r.readAll("routes", "uncertain", "outcomes", "binds", "cluster status --check", "routes --http DIR/none.sock",
 		"policy check DIR/policy.yaml", "policy apply DIR/node.yaml", "policy rollback 上一个")
 	r.readCommand("policy apply "+r.dir+"/policy.yaml", "no")
+	if out, _ := r.tryOnTerminal("problems --lang zh"); !strings.Contains(out, "级别") || strings.Contains(out, "serious") {
+		r.t.Errorf("problems = %q, want Chinese columns", out)
+	}
+	if out := r.run("problems --lang zh"); !strings.Contains(out, "serious") {
+		r.t.Errorf("problems in a pipe = %q, want the released columns", out)
+	}
 	send := "send --text 你好 --phone 13800138000 --addr " + r.addrs["SMPP"] + " --account "
 	r.readAll(send+"nobody", send+"codes")
 }

@@ -54,15 +54,19 @@ func printClusterProblems(cmd *cobra.Command, a *adminapi.Problems) error {
 		_, err := fmt.Fprintln(out, translate(cmd, "smppctl.no_problems"))
 		return err
 	}
-	table := newTable(out)
+	words := wording.Languages()[english] // Scripts read the columns, also with --lang.
+	if isTerminal(out) {
+		words = terminalLanguage(cmd)
+	}
+	table := newTableIn(out, words)
 	table.rowf("SEVERITY\tFOR\tALERT\tPROBLEM")
 	for _, p := range a.Problems {
 		lasted := a.At.Sub(p.Since).Round(time.Second).String()
 		if p.Pending {
-			lasted += " (pending)"
+			lasted += words.Sprintf(" (pending)")
 		}
 		sentence, _ := p.In(languageOf(cmd))
-		table.rowf("%s\t%s\t%s\t%s", p.Severity, lasted, p.Name, sentence)
+		table.rowf("%s\t%s\t%s\t%s", words.Label("problems.", p.Severity), lasted, p.Name, sentence)
 	}
 	return table.Flush()
 }

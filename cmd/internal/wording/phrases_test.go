@@ -70,6 +70,7 @@ var phraseSources = []struct {
 	{"cmd/smppctl/outcomes.go", false},
 	{"cmd/smppctl/policy_apply.go", false},
 	{"cmd/smppctl/policy_show.go", false},
+	{"cmd/smppctl/problems.go", false},
 	{"cmd/smppctl/registrations.go", false},
 	{"cmd/smppctl/routes.go", false},
 	{"cmd/smppctl/send.go", false},

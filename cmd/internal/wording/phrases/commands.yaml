@@ -107,6 +107,10 @@
 '%q is not a version: see "smppctl policy history"': '%q 不是版本号；参见“smppctl policy history”'
 "VERSION\tAT (UTC+8)\tBY\tREASON": "版本\t时间 (UTC+8)\t操作人\t原因"
 
+# problems
+"SEVERITY\tFOR\tALERT\tPROBLEM": "级别\t持续时间\t告警\t问题"
+' (pending)': '（观察中）'
+
 # routes
 'CLOUD ACCOUNT': '云账号'
 "ROUTE\t%s\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS": "通道\t%s\t优先级\t权重\t状态\t开始时间%s\t原因\t允许的 QPS / 上限\t并发调用数"
