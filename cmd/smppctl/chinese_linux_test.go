@@ -151,7 +151,7 @@ func (r *chineseReader) readCommand(args string, typed ...string) {
 
 func (r *chineseReader) readWhileNotReady() {
 	r.run("drain --force --grace 0s")
-	commands := []string{"status", "doctor --offline " + r.dir + "/node.yaml",
+	commands := []string{"status", "cluster status --check", "doctor --offline " + r.dir + "/node.yaml",
 		"where 999", "accounts nobody", "bill --month 上月", "status --http " + r.dir + "/none.sock"}
 	for _, args := range commands {
 		r.readCommand(args)

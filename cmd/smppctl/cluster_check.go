@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 
@@ -48,7 +49,7 @@ func checkCluster(ctx context.Context, words *wording.Language, node adminapi.Cl
 	for _, r := range members {
 		switch m := c.Member(r.Node); {
 		case r.Ready != "ready":
-			findings = append(findings, r.Node+": "+words.Label("member.", r.Ready))
+			findings = append(findings, words.Sprintf("%s: %s", r.Node, words.Word("member."+r.Ready, words.Explain(errors.New(r.Ready)))))
 			continue
 		case m == nil || !m.Voter:
 			findings = append(findings, words.Sprintf("%s has no vote", r.Node))

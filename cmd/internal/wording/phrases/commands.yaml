@@ -33,6 +33,7 @@
 # cluster status
 'the cluster is degraded': '集群已降级'
 'the cluster accepts no messages, as far as this node can see': '从本节点看，集群无法受理短信'
+'%w: %s': '%w：%s'
 '%s knows no leader': '%s 找不到主节点'
 '%s is not a member': '%s 不是集群的成员'
 '%s has no vote': '%s 没有投票权'
