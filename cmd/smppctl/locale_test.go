@@ -166,6 +166,24 @@ func TestChineseErrorKeepsTheCommandsAdvice(t *testing.T) {
 	}
 }
 
+func TestChineseAdviceSuitsACommand(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		status       int
+		answer, want string
+	}{
+		{http.StatusConflict, `{"error":"there is no other voter"}`, "请先核对最新状态"},
+		{http.StatusServiceUnavailable, `{"error":"this needs a majority"}`, "smppctl cluster status"},
+		{http.StatusNotFound, "404 page not found", "节点版本过旧"},
+	} {
+		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, c.answer, c.status) }))
+		_, err := runCommand(t, "", "undrain", "--lang", "zh", "--http", srv.URL)
+		if srv.Close(); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: error = %v, want it to contain %q", c.answer, err, c.want)
+		}
+	}
+}
+
 func TestTemplateErrorsOfAFileAreTranslated(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "policy.yaml")
