@@ -23,6 +23,9 @@ func (r *chineseReader) readDailyCommands() {
 	if out := r.run("problems --lang zh"); !strings.Contains(out, "serious") {
 		r.t.Errorf("problems in a pipe = %q, want the released columns", out)
 	}
+	if out, _ := r.output("compare --lang zh"); !strings.Contains(out, "\n受理时间 ") {
+		r.t.Errorf("compare = %q, want its period in one language", out)
+	}
 	send := "send --text 你好 --phone 13800138000 --addr " + r.addrs["SMPP"] + " --account "
 	r.readAll(send+"nobody", send+"codes")
 }

@@ -74,7 +74,7 @@ func (f *compareFlags) run(cmd *cobra.Command) error {
 		return err
 	}
 	if f.format == formatTable {
-		cmd.PrintErrln("messages accepted", periodText(cmd, counts.Since, filter.Before))
+		cmd.PrintErrln(translate(cmd, "smppctl.accepted", periodText(cmd, counts.Since, filter.Before)))
 	}
 	for _, route := range slices.Sorted(maps.Keys(unused)) {
 		cmd.PrintErrf("smppctl: warning: --price names the route %q, but no compared message used it\n", route)
