@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/configs/textfile"
 	"smppbridge/cmd/internal/humantime"
+	"smppbridge/configs/textfile"
 )
 
 var errNotConfirmed = textfile.Errorf("nothing was cancelled")
