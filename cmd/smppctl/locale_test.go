@@ -134,6 +134,11 @@ func TestPipeStaysEnglishWithoutLang(t *testing.T) {
 		{"user remove password", `{}`, "password was removed\n", "已删除用户 password"},
 		{"template list", `{"accounts":[{"templates":[{"state":"passed"}]}]}`, " passed ", "审核通过"},
 		{"template explain 1", `{}`, "no match: ", "不匹配："},
+		{"pauses", `{"brakes":[{"kind":"route","name":"hold","mode":"hold"}]}`, "route  hold  hold", "通道  hold  受理但不发送"},
+		{"pause account route", `{}`, "account route is stopped", "已暂停账号 route"},
+		{"resume account route", `{}`, "account route goes on", "已恢复账号 route"},
+		{"cancel --account a --yes", `{"messages":2,"cancelled":2}`, "2 messages wait\n2 cancelled\n", "2 条短信等待发送\n已撤销 2 条\n"},
+		{"cancel --account a --yes --outbox", `{"entries":2}`, "wait\n2 dropped\n", "等待推送\n已丢弃 2 条\n"},
 		{"policy history", `{}`, "VERSION", "操作人"},
 		{"cluster status", `{"node":"a","ready":"ready","members":[{"id":"a","voter":true}]}`, " voter ", "投票节点"},
 	} {
@@ -158,6 +163,24 @@ func TestChineseErrorKeepsTheCommandsAdvice(t *testing.T) {
 	_, err := runCommand(t, "", "template", "add", "SMS_1", "--lang", "zh", "--http", srv.URL)
 	if want := "没有主节点\n" + wording.Languages()["zh"].Text("edit.uncertain"); err == nil || err.Error() != want {
 		t.Errorf("error = %v, want %s", err, want)
+	}
+}
+
+func TestChineseAdviceSuitsACommand(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		status       int
+		answer, want string
+	}{
+		{http.StatusConflict, `{"error":"there is no other voter"}`, "请先核对最新状态"},
+		{http.StatusServiceUnavailable, `{"error":"this needs a majority"}`, "smppctl cluster status"},
+		{http.StatusNotFound, "404 page not found", "节点版本过旧"},
+	} {
+		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, c.answer, c.status) }))
+		_, err := runCommand(t, "", "undrain", "--lang", "zh", "--http", srv.URL)
+		if srv.Close(); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: error = %v, want it to contain %q", c.answer, err, c.want)
+		}
 	}
 }
 

@@ -33,6 +33,7 @@
 # cluster status
 'the cluster is degraded': '集群已降级'
 'the cluster accepts no messages, as far as this node can see': '从本节点看，集群无法受理短信'
+'%w: %s': '%w：%s'
 '%s knows no leader': '%s 找不到主节点'
 '%s is not a member': '%s 不是集群的成员'
 '%s has no vote': '%s 没有投票权'
@@ -57,13 +58,14 @@
 'submit: status 0x%08X: %w': '提交被拒绝，状态 0x%08X。%w'
 'submit: %w': '提交失败：%w'
 'timed out after %v (--wait)': '等待 %v 后超时（--wait）'
-'bound to %s as %s': '已以账号 %[2]s 绑定到 %[1]s'
+'bound to %s as %s': '账号 %[2]s 已绑定到 %[1]s'
 'wait for submit_sm_resp: %w; the message may have been accepted, so check with smppctl find': '未收到 submit_sm_resp：%w；短信可能已被受理，请用 smppctl find 核实'
 'no password: set %s or --password-file': '缺少密码：请设置 %s 或 --password-file'
-'read password: %w': '无法读取密码：%w'
+'read password: %w': '无法读取密码。%w'
 'not delivered': '未送达'
 '%w: %s; smppctl where %s shows the reason': '%w：%s；可用 smppctl where %s 查看原因'
 'no receipt for %d of %d message_ids': '%[2]d 个 message_id 中有 %[1]d 个未收到回执'
+'%v: %w; %v': '%v：%w；%v'
 'connection lost: %v: %w; %v': '连接已断开，%[1]v；%[3]v。%[2]w'
 'the message was accepted, and smppctl where %s shows its state': '短信已受理，可用 smppctl where %s 查看其状态'
 'no explanation: name the node''s admin listener with --http, or run smppctl template explain on its machine': '无法说明原因：请用 --http 指定节点的管理端口，或在节点上运行 smppctl template explain'
@@ -96,7 +98,7 @@
 'nothing to change: the document is in force as version %d': '无需改动：该策略已作为版本 %d 生效'
 'Apply to %s now, and to all accounts if the trial passes?': '是否先应用到 %s，试用通过后再应用到所有账号？'
 'nothing to change: the document is on trial or in force as version %d': '无需改动：该策略已作为版本 %d 试用或生效'
-'dry run: nothing was applied': '试运行：未做任何改动'
+'dry run: nothing was applied': '仅为预览，未做任何改动'
 'nothing was applied: answer "yes", or use --yes': '未做任何改动：请回答 "yes"，或使用 --yes'
 'only %s is changed so far; see "smppctl policy trial"': '目前只改动了 %s；参见“smppctl policy trial”'
 '%w; the policy may have been applied: see "smppctl policy history"': '策略可能已经生效，请查看“smppctl policy history”。%w'
@@ -106,6 +108,10 @@
 'version %d is stored, but not in force on %s: see the log there': '版本 %d 已保存，但未在 %s 生效：请查看该节点的日志'
 '%q is not a version: see "smppctl policy history"': '%q 不是版本号；参见“smppctl policy history”'
 "VERSION\tAT (UTC+8)\tBY\tREASON": "版本\t时间 (UTC+8)\t操作人\t原因"
+
+# problems
+"SEVERITY\tFOR\tALERT\tPROBLEM": "级别\t持续时间\t告警\t问题"
+' (pending)': '（观察中）'
 
 # routes
 'CLOUD ACCOUNT': '云账号'

@@ -1,12 +1,19 @@
 # smppctl pause, resume and pauses.
-'%s %s is paused': '已暂停：%s %s'
-'%s %s is paused, and new submits are refused': '已暂停，并拒绝新的提交：%s %s'
-'%s %s is resumed': '已恢复：%s %s'
-'%s %s is not checked for SMS pumping in the next %s': '接下来的 %[3]s 内，不对 %[1]s %[2]s 做盗刷检测'
+'%s %s is paused': '已暂停%s %s'
+'%s %s is paused, and new submits are refused': '已暂停%s %s，并拒绝新的提交'
+'%s %s is resumed': '已恢复%s %s'
+'%s %s is not checked for SMS pumping in the next %s': '接下来的 %[3]s 内，不对%[1]s %[2]s 做盗刷检测'
 'nothing is paused': '当前没有任何暂停'
 'there is no other pause': '没有其他暂停'
 'all sending is paused on this node, until "smppctl resume all"': '本节点已暂停全部发送，可用 smppctl resume all 恢复'
 "KIND\tNAME\tMODE\tSINCE%s\tBY\tWAITING\tREASON": "类型\t名称\t方式\t开始时间%s\t操作人\t等待数\t原因"
+
+# cancel.
+'cancel them?': '是否撤销？'
+'drop them?': '是否丢弃？'
+'%d cancelled': '已撤销 %d 条'
+'%d dropped': '已丢弃 %d 条'
+'nothing was cancelled': '未撤销任何内容'
 
 # pause all and resume all.
 'All sending is paused, until "smppctl resume all". New messages are accepted and wait. Calls in progress finish.': '已暂停全部发送，可用 smppctl resume all 恢复。新短信照常受理，暂不发送；已发起的调用会继续完成。'
