@@ -156,7 +156,7 @@ func addLimitRows(table *textTable, a *accounts.Account) {
 	table.rowf("LIMIT\tSIZE\tUSED\tREMAINING\tRESETS (UTC+8)")
 	table.rowf("binds\t%d\t%d\t%d\t-", a.BindLimit, a.Bound, max(a.BindLimit-a.Bound, 0))
 	for _, l := range a.Limits {
-		name, resets := strings.TrimSpace(table.words.Word("limit.short."+l.Name, l.Name)+" "+l.Cap), or(timeCell(l.Resets), "-")
+		name, resets := strings.TrimSpace(table.words.Word("limit.short."+l.Name, l.Name)+" "+l.Cap), cmp.Or(timeCell(l.Resets), "-")
 		if l.Name == refusal.Rate.Name {
 			name, resets = table.words.Sprintf("rate (burst)"), table.words.Sprintf("refills at %g/s", a.Rate)
 		}

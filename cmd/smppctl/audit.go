@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -91,7 +92,7 @@ func writeAuditTable(out io.Writer, entries []adminapi.AuditEntry) error {
 			e.Action, e.Target = words.AuditAction(e.Action), e.ReadableTarget()
 		}
 		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s", inChina(e.At).Format(time.DateTime),
-			e.By, or(e.Address, "-"), e.Node, e.Action, or(e.Target, "-"), or(e.Failed, "-"), or(e.Reason, "-"))
+			e.By, cmp.Or(e.Address, "-"), e.Node, e.Action, cmp.Or(e.Target, "-"), cmp.Or(e.Failed, "-"), cmp.Or(e.Reason, "-"))
 	}
 	return table.Flush()
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"io"
 	"net/url"
 
@@ -49,7 +50,7 @@ func addBindRows(table *textTable, binds []accounts.Bind) {
 			b.Version += " TLS"
 		}
 		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d of %d",
-			b.Account, b.Node, b.Address, b.Type, timeCell(b.Since), b.Version, or(b.SystemType, "-"), b.Pending, b.Window)
+			b.Account, b.Node, b.Address, b.Type, timeCell(b.Since), b.Version, cmp.Or(b.SystemType, "-"), b.Pending, b.Window)
 	}
 }
 

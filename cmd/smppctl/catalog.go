@@ -81,7 +81,7 @@ func printCatalogs(out io.Writer, words *wording.Language, a *adminapi.Catalogs)
 			if slices.Contains(c.Differs, t.Code) {
 				state += words.Sprintf(", differs from the policy")
 			}
-			table.rowf("%s\t%s\t%s\t%s\t%s", t.Code, words.ClassName(t.Type), state, or(oneLine(t.Name), "-"), or(oneLine(t.Reason), "-"))
+			table.rowf("%s\t%s\t%s\t%s\t%s", t.Code, words.ClassName(t.Type), state, cmp.Or(oneLine(t.Name), "-"), cmp.Or(oneLine(t.Reason), "-"))
 		}
 		for _, code := range absentNames(c.Lacking.Templates) {
 			table.rowf("%s\t-\t%s\t-\t-", code, absent)
@@ -94,7 +94,7 @@ func printCatalogs(out io.Writer, words *wording.Language, a *adminapi.Catalogs)
 			} else if s.CodesOnly {
 				state += words.Sprintf(", for codes only")
 			}
-			table.rowf("%s\t\t%s\t\t%s", s.Name, state, or(oneLine(s.Reason), "-"))
+			table.rowf("%s\t\t%s\t\t%s", s.Name, state, cmp.Or(oneLine(s.Reason), "-"))
 		}
 		for _, name := range absentNames(c.Lacking.Signatures) {
 			table.rowf("%s\t\t%s\t\t-", name, absent)

@@ -164,10 +164,3 @@ func memberVersion(m *adminapi.Member) string {
 	}
 	return strconv.FormatUint(m.Version, 10)
 }
-
-func or(s, other string) string {
-	if s == "" {
-		return other
-	}
-	return s
-}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -125,7 +126,7 @@ func (e *export[T]) cells(row *T) []string {
 	for i, c := range e.columns {
 		cells[i] = escapeControls(c.cell(row))
 		if e.format == formatTable {
-			cells[i] = or(cells[i], "-")
+			cells[i] = cmp.Or(cells[i], "-")
 		} else if !c.numeric {
 			cells[i] = spreadsheet.Text(cells[i])
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -161,7 +162,7 @@ func warnOfUnknownNames(cmd *cobra.Command) {
 
 // periodText describes the period of a search.
 func periodText(cmd *cobra.Command, since, before time.Time) string {
-	return translate(cmd, "smppctl.period", or(timeCell(since), translate(cmd, "smppctl.beginning")), or(timeCell(before), translate(cmd, "messages.now")))
+	return translate(cmd, "smppctl.period", cmp.Or(timeCell(since), translate(cmd, "smppctl.beginning")), cmp.Or(timeCell(before), translate(cmd, "messages.now")))
 }
 
 // journalError adds an explanation to err if the node runs an old version that has no journal.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -73,7 +74,7 @@ func (w refusedWarnings) add(page *refused.Page) {
 	}
 	for _, l := range page.Lost {
 		w[l.Node+"/"+l.Account] = fmt.Sprintf("smppctl: warning: node %s lacks some refused submits of %s until %s (UTC+8)",
-			l.Node, or(l.Account, "all accounts"), timeCell(l.Until))
+			l.Node, cmp.Or(l.Account, "all accounts"), timeCell(l.Until))
 	}
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -84,7 +85,7 @@ func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
 		if full {
 			text = strconv.Quote(m.Text)
 		}
-		dest := strings.Trim(strconv.Quote(or(m.DestCode, "-")), `"`)
+		dest := strings.Trim(strconv.Quote(cmp.Or(m.DestCode, "-")), `"`)
 		table.rowf("%s\t%s\t%s\t%s", m.ReceivedAt.In(zone).Format(time.DateTime), m.Phone, dest, text)
 	}
 	if more := a.Total - len(a.Messages); more > 0 {

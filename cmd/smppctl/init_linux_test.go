@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -185,7 +186,7 @@ func TestInitWritesNothingAfterAFault(t *testing.T) {
 		if c.denied != "" {
 			must(sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Action: c.denied, Code: "isp.RAM_PERMISSION_DENY"}}))
 		}
-		args, dir := initArgs(t, sim, or(c.secret, "Secret0123"))
+		args, dir := initArgs(t, sim, cmp.Or(c.secret, "Secret0123"))
 		out, err := runCommand(t, "", append(args, strings.Fields(c.flags)...)...)
 		out = fmt.Sprint(out, err)
 		if _, statErr := os.Stat(dir); statErr == nil || !regexp.MustCompile(c.want).MatchString(out) || strings.Contains(out, "0123") {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -35,7 +36,7 @@ when the time is over, after "reset", and after a restart.`,
 			if err != nil {
 				return err
 			}
-			line := or(a.Node, "the node") + " logs at level " + a.Level
+			line := cmp.Or(a.Node, "the node") + " logs at level " + a.Level
 			if !a.Until.IsZero() {
 				line += fmt.Sprintf(" until %s (UTC+8), then at level %s", timeCell(a.Until), a.Configured)
 			}

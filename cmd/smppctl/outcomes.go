@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -45,7 +46,7 @@ func printOutcomes(out io.Writer, words *wording.Language, t *adminapi.Outcomes)
 		if o.Policy {
 			from = words.Text("outcome.from.policy")
 		}
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s", o.Code, words.Label("outcome.class.", string(o.Class)), o.Status, or(o.Stat, "-"), o.Err, from)
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s", o.Code, words.Label("outcome.class.", string(o.Class)), o.Status, cmp.Or(o.Stat, "-"), o.Err, from)
 	}
 	return table.Flush()
 }

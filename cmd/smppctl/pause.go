@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/url"
@@ -167,7 +168,7 @@ func printPauses(out io.Writer, words *wording.Language, a *adminapi.Brakes) err
 		}
 		for ; b != nil; b = b.Covers {
 			table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", words.Label("smppctl.paused.", b.Kind), b.Name, words.Label("smppctl.pause_mode.", b.Mode),
-				b.At.In(zone).Format(time.DateTime), or(b.By, "-"), waiting, or(oneLine(b.Reason), "-"))
+				b.At.In(zone).Format(time.DateTime), cmp.Or(b.By, "-"), waiting, cmp.Or(oneLine(b.Reason), "-"))
 		}
 	}
 	return table.Flush()

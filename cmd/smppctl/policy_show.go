@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -85,7 +86,7 @@ func printPolicyHistory(out io.Writer, words *wording.Language, h adminapi.Polic
 	table.rowf("VERSION\tAT (UTC+8)\tBY\tREASON")
 	for _, v := range h.Versions {
 		if v.Version > after {
-			table.rowf("%d\t%s\t%s\t%s", v.Version, timeCell(v.At), words.Author(v.By), or(words.ChangeReason(v), "-"))
+			table.rowf("%d\t%s\t%s\t%s", v.Version, timeCell(v.At), words.Author(v.By), cmp.Or(words.ChangeReason(v), "-"))
 		}
 	}
 	return table.Flush()

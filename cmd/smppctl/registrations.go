@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"io"
 	"strings"
 
@@ -29,7 +30,7 @@ func printRegistrations(out io.Writer, words *wording.Language, accounts []catal
 				continue
 			}
 			states, reasons := registrationCells(words, c, s.Name)
-			table.rowf("%s\t%s\t%s\t%s\t%s", s.Name, states[0], states[1], states[2], or(strings.Join(reasons, "; "), "-"))
+			table.rowf("%s\t%s\t%s\t%s\t%s", s.Name, states[0], states[1], states[2], cmp.Or(strings.Join(reasons, "; "), "-"))
 		}
 	}
 	return table.Flush()

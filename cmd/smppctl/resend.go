@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -137,7 +138,7 @@ func (c *repeatCommand) print(out io.Writer, words string, r again.Result) error
 	_, err := fmt.Fprintln(out, c.unit.countFor(out, r.Count), words)
 	list := func(verb string, counts map[string]int) {
 		for _, name := range slices.Sorted(maps.Keys(counts)) {
-			fmt.Fprintf(out, "%7d %s: %s\n", counts[name], verb, or(again.SkipSentence(name), name))
+			fmt.Fprintf(out, "%7d %s: %s\n", counts[name], verb, cmp.Or(again.SkipSentence(name), name))
 		}
 	}
 	list("skipped", r.Skipped)

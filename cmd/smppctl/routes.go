@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"io"
 	"strconv"
 	"time"
@@ -74,7 +75,7 @@ func printRoutes(out io.Writer, words *wording.Language, a *adminapi.Routes) err
 			since = textOrPiped(out, words, "-", since) // The time belongs to the circuit, not to the pause.
 		}
 		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, words, r),
-			since, or(r.Code, "-"), rateCell(out, r.Rate), r.QPS, r.Running, r.Workers)
+			since, cmp.Or(r.Code, "-"), rateCell(out, r.Rate), r.QPS, r.Running, r.Workers)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -110,5 +111,5 @@ func addSignatureState(table *textTable, s *drafts.Signature, c *bridge.CatalogS
 		carriers, notes = registrationCells(table.words, c, s.Name)
 	}
 	table.rowf("%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s", s.Name, s.Texts, c.Account, approvalCell(table.out, table.words, state),
-		carriers[0], carriers[1], carriers[2], or(strings.Join(notes, "; "), "-"))
+		carriers[0], carriers[1], carriers[2], cmp.Or(strings.Join(notes, "; "), "-"))
 }

@@ -129,7 +129,7 @@ func (v *topView) addRates(table *textTable, counts journal.Counts, now time.Tim
 	table.rowf("%s\tACCEPTED/S\tDELIVERED/S\tFAILED/S\tUNFINISHED\tTODAY\tFAILED", strings.ToUpper(v.by))
 	row("(total)", counts.Total, v.last.Total)
 	for _, g := range counts.Groups[:min(len(counts.Groups), v.rows)] {
-		row(or(g.Key[v.by], "-"), g.Sums, before[g.Key[v.by]])
+		row(cmp.Or(g.Key[v.by], "-"), g.Sums, before[g.Key[v.by]])
 	}
 	v.last, v.lastAt = counts, now
 }

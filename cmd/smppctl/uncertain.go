@@ -78,7 +78,7 @@ func printUncertain(out io.Writer, words *wording.Language, a *adminapi.Uncertai
 	table.rowf(words.Sprintf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s", suffix) + "\t" + queryColumns)
 	for i := range a.Messages {
 		m := &a.Messages[i]
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, cmp.Or(words.ClassName(m.Class), "-"), or(m.Route, "-"),
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, cmp.Or(words.ClassName(m.Class), "-"), cmp.Or(m.Route, "-"),
 			m.Since.In(zone).Format(time.DateTime), m.AskAt.In(zone).Format(time.TimeOnly), words.Label("uncertain.then.", m.Then), m.Messages)
 	}
 	if err := table.Flush(); err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -81,7 +82,7 @@ func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
 			e.Why = "cancelled by " + wording.Canceller(m)
 		}
 		name, details := words.StepCells(m, &e)
-		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), name, or(consoleTerms.Replace(details), "-"))
+		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), name, cmp.Or(consoleTerms.Replace(details), "-"))
 	}
 	if err := table.Flush(); err != nil {
 		return err
