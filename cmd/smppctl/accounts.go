@@ -47,8 +47,7 @@ func newAccounts() *cobra.Command {
 }
 
 func printAccounts(cmd *cobra.Command, report *accounts.Report, detailed bool) error {
-	table, add := newTable(cmd.OutOrStdout()), addAccountDetails
-	table.words = terminalLanguage(cmd)
+	table, add := newTableIn(cmd.OutOrStdout(), terminalLanguage(cmd)), addAccountDetails
 	if !detailed {
 		table.rowf("ACCOUNT\tSTATE\tBINDS\tRATE\tQUOTA\tWINDOW\tOUTBOX\tREFUSED\tPROBLEM")
 		add = addAccountRow

@@ -41,7 +41,7 @@ func TestCertsFitNodes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if left := time.Until(p.NotAfter()); left < 729*day || left > 730*day {
+		if left := time.Until(p.NotAfter()); left < 729*24*time.Hour || left > 730*24*time.Hour {
 			t.Errorf("%s: certificate lifetime = %v, want 730 days", node, left)
 		}
 	}

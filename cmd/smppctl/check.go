@@ -19,7 +19,7 @@ func printWarnings(cmd *cobra.Command, warnings []string) {
 	}
 }
 
-func newPolicy() *cobra.Command {
+func newPolicy(initCommand *cobra.Command) *cobra.Command {
 	policy := &cobra.Command{Use: "policy", Short: "Show, check or change the cluster's policy"}
 	policy.AddCommand(&cobra.Command{
 		Use:   "check FILE",
@@ -39,7 +39,7 @@ func newPolicy() *cobra.Command {
 		},
 	})
 	policy.AddCommand(newPolicyApply(), newPolicyShow(), newPolicyDiff(), newPolicyHistory(), newPolicyRollback())
-	policy.AddCommand(newPolicyInit(), newPolicyTrial())
+	policy.AddCommand(initCommand, newPolicyTrial())
 	return policy
 }
 

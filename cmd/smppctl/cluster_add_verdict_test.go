@@ -40,7 +40,11 @@ func TestVerdictOfClusterAdd(t *testing.T) {
 			s.Node, s.Members[0].Voter, s.Members[2].Voter = "n2", false, false
 		}, "waits", "--advertise"},
 	} {
-		s := survey{Cluster: threeNodeCluster(true)}
+		s := survey{Cluster: adminapi.Cluster{Node: "n1", Leader: "n2", Members: []adminapi.Member{
+			{ID: "n1", Addr: "10.0.0.1:7775", Voter: true},
+			{ID: "n2", Addr: "10.0.0.2:7775", Voter: true, Leader: true},
+			{ID: "n3", Addr: "10.0.0.3:7775", Voter: true},
+		}}}
 		for _, m := range s.Members {
 			s.readiness = append(s.readiness, adminapi.Readiness{Node: m.ID, Ready: "ready"})
 		}

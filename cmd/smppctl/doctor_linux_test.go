@@ -123,6 +123,7 @@ func TestObserveRunningNode(t *testing.T) {
 	// "smppctl top" counts only today's messages. If midnight in UTC+8 is near, wait for the
 	// new day.
 	now := time.Now().Add(8 * time.Hour)
+	const day = 24 * time.Hour
 	if left := now.Truncate(day).Add(day).Sub(now); left < 2*time.Minute {
 		<-time.After(left + time.Second)
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppctl/internal/assumptions"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs"
@@ -50,10 +51,30 @@ func TestDoctorSendAsksFirst(t *testing.T) {
 		{"--template SMS_1", "", "needs --send"},
 	} {
 		_, err := runCommand(t, c.typed, append([]string{"doctor", config}, strings.Fields(c.flags)...)...)
-		if _, statErr := os.Stat(transcriptFile); !strings.Contains(fmt.Sprint(err), c.want) || statErr == nil || calls.Load() > 0 {
-			t.Errorf("%+v: error = %v, %d calls, transcript: %v", c, err, calls.Load(), statErr)
+		if files, _ := os.ReadDir("."); !strings.Contains(fmt.Sprint(err), c.want) || len(files) > 0 || calls.Load() > 0 {
+			t.Errorf("%+v: error = %v, %d calls, written files: %v", c, err, calls.Load(), files)
 		}
 	}
+}
+
+func TestDoctorSendPlansAndReports(t *testing.T) {
+	const queue = "Alicom-Queue-1234567890123456-SmsReport"
+	dir := t.TempDir()
+	config := dir + "/smppbridged.yaml"
+	daemontest.WriteFile(t, dir+"/key", "LTAI5tKey\nSecret0123\n")
+	daemontest.WriteFile(t, config, fmt.Sprintf(`
+data_dir: %s/data
+http: {listen: %q}
+policy: {file: policy.yaml}
+credentials: {default: {source: file, file: key}}`, dir, daemontest.FreeAddr(t)))
+	daemontest.WriteFile(t, dir+"/policy.yaml", fmt.Sprintf(`
+signatures: [A店, 青禾书店]
+templates:
+  - {code: SMS_0, class: otp, text: "您的验证码是${code}。"}
+  - {code: SMS_1, class: notice, text: "您的订单${order}已发货。"}
+routes: [{name: main, kind: dysmsapi}]
+queues: [{name: main, reports: %s}]
+accounts: [{system_id: app, password_hash: %q, sign_name: 青禾书店}]`, queue, daemontest.HashOf(t, "secret")))
 
 	cmd := newDoctor()
 	var printed strings.Builder
@@ -65,7 +86,7 @@ func TestDoctorSendAsksFirst(t *testing.T) {
 	o, err := s.plan(node)
 	must(err)
 	got := fmt.Sprintln(o.Phone, o.Sign, o.Template, o.Params, o.IsCode, o.ResendAfter, o.Queue.Reports, o.NodeReads)
-	if want := "13912345678 青禾书店 SMS_1 map[order:17] false 5m0s " + shopQueue + " false\n"; got != want {
+	if want := "13912345678 青禾书店 SMS_1 map[order:17] false 5m0s " + queue + " false\n"; got != want {
 		t.Errorf("plan = %s, want %s", got, want)
 	}
 	results := []assumptions.Result{
@@ -74,7 +95,12 @@ func TestDoctorSendAsksFirst(t *testing.T) {
 		{Assumption: "out_id", Verdict: assumptions.NotTried, Why: "depends"},
 	}
 	must(s.print(results))
-	wantParts(t, strings.Join(strings.Fields(printed.String()), " "), "holds the key may send by SendSms refuted Query", "(no row after 300 s) ->", "on_uncertain: report", "not tried its row")
+	text := strings.Join(strings.Fields(printed.String()), " ")
+	for _, part := range []string{"holds the key may send by SendSms refuted Query", "(no row after 300 s) ->", "on_uncertain: report", "not tried its row"} {
+		if n := strings.Count(text, part); n != 1 {
+			t.Errorf("the output contains %q %d times, want once:\n%s", part, n, &printed)
+		}
+	}
 }
 
 func TestDoctorSendEndsWithTheDelivery(t *testing.T) {

@@ -61,9 +61,10 @@ func BenchmarkLint(b *testing.B) {
 			b.Run(fmt.Sprintf("%s/restricted=%v", name, restricted), func(b *testing.B) {
 				path := writeLargePolicy(b, 10_000, texts, restricted)
 				for b.Loop() {
-					cmd := newLint()
-					cmd.SetOut(new(strings.Builder))
-					if err := runLint(cmd, lintFlags{policy: path, auditRules: true}); err != nil && !errors.Is(err, errLint) {
+					root := newRoot()
+					root.SetOut(new(strings.Builder))
+					root.SetArgs([]string{"template", "lint", "--policy", path})
+					if err := root.Execute(); err != nil && !errors.Is(err, errLint) {
 						b.Fatal(err)
 					}
 				}

@@ -88,7 +88,7 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
+	root.AddCommand(newHashPassword(), newConfig(), newPolicy(newPolicyInit()), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
 		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newDeadNumbers(), newIncoming(), newCluster(), newVersion())
 	root.AddCommand(newFind(), newCount(), newCompare(), newBill(), newAuditLog(), newJournal(), newDrain(), newUndrain())
 	root.AddCommand(newAccount(), newAccounts(), newSignature(), newPrice(), newNotify(), newBinds(), newKey())

@@ -11,6 +11,7 @@ import (
 	"github.com/alexedwards/argon2id"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/configs"
 )
 
 func TestPolicyInit(t *testing.T) {
@@ -65,7 +66,7 @@ func checkPolicyInit(t *testing.T, args []string) {
 	if out, err := runCommand(t, "", "policy", "check", path); err != nil || !strings.Contains(out, want) {
 		t.Fatalf("policy check = %q, %v; want %q", out, err, want)
 	}
-	p, _ := loadPolicy(path)
+	p, _ := configs.LoadPolicy(path)
 	if ok, err := argon2id.ComparePasswordAndHash(strings.Fields(stderr.String())[2], p.Accounts[0].PasswordHash); !ok {
 		t.Errorf("the password in %q does not match the hash: %v", &stderr, err)
 	}

@@ -73,8 +73,7 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client, words
 	requests.Go(func() { today = todaySummary(ctx, node, words) })
 	requests.Wait()
 
-	table, m := newTable(out), s.Messages
-	table.words = words
+	table, m := newTableIn(out, words), s.Messages
 	table.rowf("node\t%s", nodeSummary(&s, words))
 	table.rowf("version\t%s, policy %d", s.Version, s.PolicyVersion)
 	if s.Leader == "" {

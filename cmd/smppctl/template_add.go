@@ -26,10 +26,12 @@ Accounts without a list of templates can use it at once. Name the other accounts
 			if err != nil {
 				return f.explain(cmd, err, f.DryRun)
 			}
-			return f.report(cmd, done, f.describeTemplate(cmd, *done.Template, done.Name)...)
+			return f.report(cmd, done, describeTemplate(cmd, *done.Template, done.Name)...)
 		},
 
-		ValidArgsFunction: firstArgument(f.completeApproved),
+		ValidArgsFunction: firstArgument(func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+			return completeApproved(cmd, f.node, prefix)
+		}),
 	}
 	f.add(cmd)
 	cmd.Flags().StringArrayVar(&accounts, "account", nil, "an `account` that may use the template; can be repeated")
@@ -37,18 +39,18 @@ Accounts without a list of templates can use it at once. Name the other accounts
 }
 
 // describeTemplate returns the lines that show an added template, and the accounts that may use it.
-func (f *editFlags) describeTemplate(cmd *cobra.Command, t adminapi.Template, name string) []string {
+func describeTemplate(cmd *cobra.Command, t adminapi.Template, name string) []string {
 	users := translate(cmd, "edit.template_unused")
 	if len(t.Accounts) > 0 {
-		users = translate(cmd, "edit.template_accounts", f.words(cmd).Names(t.Accounts))
+		users = translate(cmd, "edit.template_accounts", wordsOf(cmd).Names(t.Accounts))
 	}
 	return []string{translate(cmd, "edit.approved", oneLine(cmp.Or(name, t.Code)), oneLine(t.Text)), users}
 }
 
-func (f *editFlags) completeApproved(cmd *cobra.Command, _ []string, prefix string) (codes []string, _ cobra.ShellCompDirective) {
+func completeApproved(cmd *cobra.Command, node adminapi.Client, prefix string) (codes []string, _ cobra.ShellCompDirective) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), completeTimeout)
 	defer cancel()
-	catalogs, _ := adminapi.GetCatalog.Call(ctx, f.node, adminapi.Empty{}, nil) // After an error, nothing is offered.
+	catalogs, _ := adminapi.GetCatalog.Call(ctx, node, adminapi.Empty{}, nil) // After an error, nothing is offered.
 	for _, c := range catalogs.Accounts {
 		for _, t := range c.Templates {
 			if !isOtherProvider(c) && t.State.Passed() {

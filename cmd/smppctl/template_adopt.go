@@ -102,7 +102,7 @@ func (f adoptFlags) changeInForce(cmd *cobra.Command, content *drafts.Content) e
 		for _, d := range change.Adopted {
 			t, _ := adminapi.TemplateOf(change.Policy, d.Code)
 			t.Text = d.Text // The policy can have the clients' wording.
-			lines = append(lines, f.describeTemplate(cmd, t, d.Code)...)
+			lines = append(lines, describeTemplate(cmd, t, d.Code)...)
 		}
 		return f.report(cmd, done, lines...)
 	}

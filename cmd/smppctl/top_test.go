@@ -18,5 +18,10 @@ func TestTopRanksByRate(t *testing.T) {
 		}}, time.Unix(int64(2*i), 0))
 	}
 	must(table.Flush())
-	wantParts(t, out.String(), "big", "busy 10.5 ", "busy - ")
+	text := strings.Join(strings.Fields(out.String()), " ")
+	for _, part := range []string{"big", "busy 10.5 ", "busy - "} {
+		if n := strings.Count(text, part); n != 1 {
+			t.Errorf("the output contains %q %d times, want once:\n%s", part, n, &out)
+		}
+	}
 }
