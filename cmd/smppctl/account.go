@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,6 +17,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -44,17 +44,17 @@ func (f *editFlags) add(cmd *cobra.Command) {
 }
 
 func (f *editFlags) addNodeFlags(cmd *cobra.Command) {
-	httpFlag(cmd, &f.node)
-	langFlag(cmd, &f.lang)
+	cli.HTTPFlag(cmd, &f.node)
+	cli.LangFlag(cmd, &f.lang)
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
-		f.node.Language = languageOf(cmd) // for the warnings
-		_, err := wording.For(languageOf(cmd))
+		f.node.Language = cli.LanguageOf(cmd) // for the warnings
+		_, err := wording.For(cli.LanguageOf(cmd))
 		return err
 	}
 }
 
 func (*editFlags) words(cmd *cobra.Command) *wording.Language {
-	return wording.Languages()[languageOf(cmd)]
+	return wording.Languages()[cli.LanguageOf(cmd)]
 }
 
 // explain translates the error of an edit.
@@ -63,11 +63,11 @@ func (f *editFlags) explain(cmd *cobra.Command, err error, dryRun bool) error {
 	case err == nil:
 		return nil
 	case (status == http.StatusNotFound || status == http.StatusMethodNotAllowed) && refusal.Error == "":
-		return errors.New(translate(cmd, "edit.old_node"))
+		return errors.New(cli.Translate(cmd, "edit.old_node"))
 	case refusal.Cause != "", refusal.Error != "" && status < http.StatusInternalServerError && status != http.StatusUnauthorized:
 		return errors.New(f.words(cmd).EditError(status, refusal))
 	case !dryRun && (status >= http.StatusInternalServerError || status == 0 && !errors.Is(err, syscall.ECONNREFUSED)):
-		return textfile.Errorf("%w\n%s", err, translate(cmd, "edit.uncertain"))
+		return textfile.Errorf("%w\n%s", err, cli.Translate(cmd, "edit.uncertain"))
 	}
 	return err
 }
@@ -76,14 +76,14 @@ func (f *editFlags) explain(cmd *cobra.Command, err error, dryRun bool) error {
 func (f *editFlags) report(cmd *cobra.Command, done adminapi.PolicyEdit, lines ...string) error {
 	switch {
 	case done.Diff == "":
-		lines = []string{translate(cmd, "edit.unchanged", done.Version)}
+		lines = []string{cli.Translate(cmd, "edit.unchanged", done.Version)}
 	case f.DryRun:
-		lines = []string{done.Diff + translate(cmd, "edit.dry_run")}
+		lines = []string{done.Diff + cli.Translate(cmd, "edit.dry_run")}
 	default:
-		lines[0] = strings.TrimSpace(lines[0] + " " + translate(cmd, "edit.in_force", done.Version))
+		lines[0] = strings.TrimSpace(lines[0] + " " + cli.Translate(cmd, "edit.in_force", done.Version))
 	}
 	if done.Patch != "" {
-		lines = append(lines, translate(cmd, "edit.patch"), strings.TrimSuffix(done.Patch, "\n"))
+		lines = append(lines, cli.Translate(cmd, "edit.patch"), strings.TrimSuffix(done.Patch, "\n"))
 	}
 	_, err := fmt.Fprintln(cmd.OutOrStdout(), strings.Join(lines, "\n"))
 	words := f.words(cmd)
@@ -104,28 +104,9 @@ func (f *editFlags) report(cmd *cobra.Command, done adminapi.PolicyEdit, lines .
 
 // printTodos says what a change of the policy still needs.
 func printTodos(cmd *cobra.Command, change adminapi.PolicyChange) {
-	for _, todo := range wording.Languages()[languageOf(cmd)].Todos(change) {
+	for _, todo := range wording.Languages()[cli.LanguageOf(cmd)].Todos(change) {
 		cmd.PrintErrln(strings.TrimSpace(todo.Sentence + "\n" + todo.Lines))
 	}
-}
-
-// askYesOrNo asks on standard error, so that a script can capture the result. An empty answer
-// gives the default.
-func askYesOrNo(cmd *cobra.Command, question string, otherwise bool) (bool, error) {
-	cmd.PrintErr(question, map[bool]string{true: " [Y/n] ", false: " [y/N] "}[otherwise])
-	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // A closed input gives an empty answer.
-	if !newPrompter(cmd).terminal {
-		cmd.PrintErrln()
-	}
-	switch strings.ToLower(strings.TrimSpace(line)) {
-	case "":
-		return otherwise, nil
-	case "y", "yes", "是":
-		return true, nil
-	case "n", "no", "否":
-		return false, nil
-	}
-	return false, errors.New(translate(cmd, "edit.yes_or_no"))
 }
 
 // settingNames has the short names of settings. They are also the flags of "account add".
@@ -160,11 +141,11 @@ func settingKey(name string) string {
 func valuesOfSetting(cmd *cobra.Command, key string) []string {
 	switch t := adminapi.SettingTypes()[key]; {
 	case key == "templates" || key == "fallback_template":
-		return knownNames(cmd)["template"]
+		return cli.KnownNames(cmd)["template"]
 	case key == "sign_name" || key == "signatures":
-		return knownNames(cmd)["signature"]
+		return cli.KnownNames(cmd)["signature"]
 	case key == "route" || key == "routes":
-		return knownNames(cmd)["route"]
+		return cli.KnownNames(cmd)["route"]
 	case t != nil && t.Kind() == reflect.Bool:
 		return []string{"true", "false"}
 	}
@@ -174,18 +155,18 @@ func valuesOfSetting(cmd *cobra.Command, key string) []string {
 // completeSettings completes KEY=VALUE.
 func completeSettings(cmd *cobra.Command, args []string, prefix string) (list []string, _ cobra.ShellCompDirective) {
 	if len(args) == 0 {
-		return completeName("account")(cmd, args, prefix)
+		return cli.CompleteName("account")(cmd, args, prefix)
 	}
 	if name, _, ok := strings.Cut(prefix, "="); ok {
 		for _, value := range valuesOfSetting(cmd, settingKey(name)) {
 			list = append(list, name+"="+value)
 		}
-		return completions(list, prefix)
+		return cli.Completions(list, prefix)
 	}
 	for _, key := range slices.Sorted(maps.Keys(adminapi.SettingTypes())) {
 		list = append(list, key+"=")
 	}
-	list, directive := completions(list, prefix)
+	list, directive := cli.Completions(list, prefix)
 	return list, directive | cobra.ShellCompDirectiveNoSpace
 }
 
@@ -218,15 +199,15 @@ A CMPP account needs the role admin. It gets a random secret, or with --secret t
 	}
 	f.add(cmd)
 	cmd.Flags().StringVar(&f.protocol, "protocol", adminapi.ProtocolSMPP, "smpp (the HTTP API works too), http or cmpp")
-	must(cmd.RegisterFlagCompletionFunc("protocol", cobra.FixedCompletions(adminapi.Protocols(), cobra.ShellCompDirectiveNoFileComp)))
+	cli.Must(cmd.RegisterFlagCompletionFunc("protocol", cobra.FixedCompletions(adminapi.Protocols(), cobra.ShellCompDirectiveNoFileComp)))
 	cmd.Flags().BoolVar(&f.mainland, "mainland", false, "answer the question: --mainland or --mainland=false")
 	cmd.Flags().BoolVar(&f.ownSecret, "secret", false, "read the secret of a CMPP account from standard input")
 	cmd.Flags().BoolVar(&f.ownPassword, "password", false, "read the client's existing password from standard input")
 	cmd.MarkFlagsMutuallyExclusive("password", "secret")
 	for _, s := range settingNames {
 		f.settings[s.key] = cmd.Flags().StringArray(s.name, nil, s.usage)
-		must(cmd.RegisterFlagCompletionFunc(s.name, func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
-			return completions(valuesOfSetting(cmd, s.key), prefix)
+		cli.Must(cmd.RegisterFlagCompletionFunc(s.name, func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+			return cli.Completions(valuesOfSetting(cmd, s.key), prefix)
 		}))
 	}
 	return cmd
@@ -238,14 +219,14 @@ func (f *accountAddFlags) run(cmd *cobra.Command, id string) (err error) {
 		values := *f.settings[s.key]
 		// An unset shell variable must not lift a limit.
 		if slices.ContainsFunc(values, func(v string) bool { return strings.TrimSpace(v) == "" }) {
-			return errors.New(translate(cmd, "edit.empty_flag", s.name))
+			return errors.New(cli.Translate(cmd, "edit.empty_flag", s.name))
 		}
 		if len(values) > 0 {
 			req.Settings[s.key] = strings.Join(values, ", ")
 		}
 	}
 	if f.ownSecret {
-		if req.Secret, err = inputPassword(cmd); err != nil {
+		if req.Secret, err = cli.InputPassword(cmd); err != nil {
 			return err
 		}
 	}
@@ -271,18 +252,18 @@ func (f *accountAddFlags) run(cmd *cobra.Command, id string) (err error) {
 	if note != "" && !f.DryRun {
 		defer cmd.PrintErrln(note) // after the result
 	}
-	lines := []string{translate(cmd, "edit.added", id, done.Password)}
+	lines := []string{cli.Translate(cmd, "edit.added", id, done.Password)}
 	if f.ownSecret {
-		lines[0] = translate(cmd, "edit.added_own_secret", id)
+		lines[0] = cli.Translate(cmd, "edit.added_own_secret", id)
 	} else if f.ownPassword && done.Password == "" {
-		lines[0] = translate(cmd, "edit.added_own_password", id)
+		lines[0] = cli.Translate(cmd, "edit.added_own_password", id)
 	} else if req.Protocol == configs.ProtocolCMPP {
-		lines[0] = translate(cmd, "edit.added_secret", id, done.Password)
+		lines[0] = cli.Translate(cmd, "edit.added_secret", id, done.Password)
 	}
 	for _, protocol := range slices.Sorted(maps.Keys(done.Addresses)) {
-		lines = append(lines, translate(cmd, "edit.fact", translate(cmd, "edit.address."+protocol), done.Addresses[protocol]))
+		lines = append(lines, cli.Translate(cmd, "edit.fact", cli.Translate(cmd, "edit.address."+protocol), done.Addresses[protocol]))
 	}
-	return f.report(cmd, done, append(lines, translate(cmd, "edit.client."+req.Protocol))...)
+	return f.report(cmd, done, append(lines, cli.Translate(cmd, "edit.client."+req.Protocol))...)
 }
 
 func newAccountPassword() *cobra.Command {
@@ -317,11 +298,11 @@ there are such sessions, or if a client has used it in the last ten minutes.`,
 			case err != nil:
 				return f.explain(cmd, err, f.DryRun)
 			case finish:
-				return f.report(cmd, done, translate(cmd, "edit.old_ended", id))
+				return f.report(cmd, done, cli.Translate(cmd, "edit.old_ended", id))
 			case existing && done.Password == "":
-				return f.report(cmd, done, translate(cmd, "edit.own_password"), translate(cmd, "edit.old_works", id))
+				return f.report(cmd, done, cli.Translate(cmd, "edit.own_password"), cli.Translate(cmd, "edit.old_works", id))
 			}
-			return f.report(cmd, done, translate(cmd, "edit.new_password", done.Password), translate(cmd, "edit.old_works", id))
+			return f.report(cmd, done, cli.Translate(cmd, "edit.new_password", done.Password), cli.Translate(cmd, "edit.old_works", id))
 		},
 	}
 	f.add(cmd)
@@ -351,8 +332,8 @@ func (f *editFlags) confirmFinish(cmd *cobra.Command, id string) error {
 			old = append(old, b.Address)
 		}
 	}
-	if warnOfUnanswered(cmd, f.words(cmd), report.Unanswered); len(old) > 0 {
-		cmd.PrintErrln(translate(cmd, "edit.old_sessions", len(old)), f.words(cmd).Names(old))
+	if cli.WarnOfUnanswered(cmd, f.words(cmd), report.Unanswered); len(old) > 0 {
+		cmd.PrintErrln(cli.Translate(cmd, "edit.old_sessions", len(old)), f.words(cmd).Names(old))
 	}
 	lastUse, recent := f.words(cmd).OldPasswordUse(&report.Accounts[0], time.Now())
 	if lastUse != "" {
@@ -362,10 +343,10 @@ func (f *editFlags) confirmFinish(cmd *cobra.Command, id string) error {
 	if !mayBeInUse || f.yes || f.DryRun {
 		return nil
 	}
-	if yes, err := askYesOrNo(cmd, translate(cmd, "edit.finish_anyway"), false); yes || err != nil {
+	if yes, err := cli.AskYesOrNo(cmd, cli.Translate(cmd, "edit.finish_anyway"), false); yes || err != nil {
 		return err
 	}
-	return errors.New(translate(cmd, "edit.not_confirmed"))
+	return errors.New(cli.Translate(cmd, "edit.not_confirmed"))
 }
 
 func newAccountSet() *cobra.Command {
@@ -386,7 +367,7 @@ value restores the default. For system_id, password hashes and default_msg_ids, 
 			for _, pair := range args[1:] {
 				name, value, ok := strings.Cut(pair, "=")
 				if _, repeated := req.Settings[settingKey(name)]; !ok || repeated {
-					return errors.New(translate(cmd, "edit.pair"))
+					return errors.New(cli.Translate(cmd, "edit.pair"))
 				}
 				req.Settings[settingKey(name)] = value
 			}
@@ -395,7 +376,7 @@ value restores the default. For system_id, password hashes and default_msg_ids, 
 				return f.explain(cmd, err, f.DryRun)
 			}
 			if req.Settings["webhook"] != "" {
-				return f.report(cmd, done, "", translate(cmd, "edit.needs_key", args[0]))
+				return f.report(cmd, done, "", cli.Translate(cmd, "edit.needs_key", args[0]))
 			}
 			return f.report(cmd, done, "")
 		},

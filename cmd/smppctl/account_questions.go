@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // noSignature is the answer, and the value of --sign, for an account whose texts all have a signature.
@@ -19,10 +20,10 @@ const noSignature = "none"
 // chosen. It asks only if the account can be added. A script's piped answer is always meant for the
 // question about the mainland.
 func (f *accountAddFlags) complete(cmd *cobra.Command, req *adminapi.NewAccount) (note string, err error) {
-	p, mayAsk := newPrompter(cmd), !f.yes && !f.DryRun
+	p, mayAsk := cli.NewPrompter(cmd), !f.yes && !f.DryRun
 	_, hasSign := req.Settings["sign_name"]
 	askMainland := mayAsk && req.Mainland == nil && req.Protocol == adminapi.ProtocolSMPP
-	askSign := mayAsk && p.terminal && !hasSign
+	askSign := mayAsk && p.Terminal && !hasSign
 	if hasSign && !askMainland {
 		return "", nil
 	}
@@ -35,7 +36,7 @@ func (f *accountAddFlags) complete(cmd *cobra.Command, req *adminapi.NewAccount)
 	case err != nil:
 		return "", nil // The real request gives the error, and is audited.
 	case askMainland:
-		answer, err := askYesOrNo(cmd, translate(cmd, "edit.mainland", req.Account), plan.Mainland)
+		answer, err := cli.AskYesOrNo(cmd, cli.Translate(cmd, "edit.mainland", req.Account), plan.Mainland)
 		if err != nil {
 			return "", err
 		}
@@ -48,21 +49,21 @@ func (f *accountAddFlags) complete(cmd *cobra.Command, req *adminapi.NewAccount)
 		req.Settings["sign_name"], err = askSignature(p, plan)
 		return "", err
 	case plan.UsualSign == "":
-		return translate(cmd, "edit.warning", translate(cmd, "edit.no_sign", req.Account, f.words(cmd).Names(plan.Signatures))), nil
+		return cli.Translate(cmd, "edit.warning", cli.Translate(cmd, "edit.no_sign", req.Account, f.words(cmd).Names(plan.Signatures))), nil
 	}
 	req.Settings["sign_name"] = plan.UsualSign
-	return translate(cmd, "edit.took_sign", plan.UsualSign), nil
+	return cli.Translate(cmd, "edit.took_sign", plan.UsualSign), nil
 }
 
 // askSignature asks until the answer is one of the choices. It returns "" for no signature.
-func askSignature(p prompter, plan adminapi.PolicyEdit) (string, error) {
+func askSignature(p cli.Prompter, plan adminapi.PolicyEdit) (string, error) {
 	proposed := cmp.Or(plan.UsualSign, plan.Signatures[0])
 	for {
-		p.cmd.PrintErr(translate(p.cmd, "edit.ask_sign", strings.Join(plan.Signatures, ", "), proposed))
-		if !p.lines.Scan() {
-			return "", errors.New(translate(p.cmd, "edit.not_answered"))
+		p.Cmd.PrintErr(cli.Translate(p.Cmd, "edit.ask_sign", strings.Join(plan.Signatures, ", "), proposed))
+		if !p.Lines.Scan() {
+			return "", errors.New(cli.Translate(p.Cmd, "edit.not_answered"))
 		}
-		switch answer := cmp.Or(strings.Trim(p.lines.Text(), "【】 \t"), proposed); {
+		switch answer := cmp.Or(strings.Trim(p.Lines.Text(), "【】 \t"), proposed); {
 		case slices.Contains(plan.Signatures, answer):
 			return answer, nil
 		case answer == noSignature:
@@ -73,9 +74,9 @@ func askSignature(p prompter, plan adminapi.PolicyEdit) (string, error) {
 
 // existingPassword reads the password that a client already has.
 func existingPassword(cmd *cobra.Command) (string, error) {
-	password, err := inputPassword(cmd)
+	password, err := cli.InputPassword(cmd)
 	if err == nil && !policytext.IsPassword(password) {
-		err = errors.New(translate(cmd, "edit.password"))
+		err = errors.New(cli.Translate(cmd, "edit.password"))
 	}
 	return password, err
 }

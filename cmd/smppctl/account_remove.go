@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newAccountList() *cobra.Command {
@@ -35,10 +36,10 @@ and dialects go with it. Its records, keys, pauses and opt-outs stay under its n
 			if err != nil {
 				return f.explain(cmd, err, f.DryRun)
 			}
-			return f.report(cmd, done, translate(cmd, "edit.removed", id))
+			return f.report(cmd, done, cli.Translate(cmd, "edit.removed", id))
 		},
 
-		ValidArgsFunction: firstArgument(completeName("account")),
+		ValidArgsFunction: cli.FirstArgument(cli.CompleteName("account")),
 	}
 	f.add(cmd)
 	cmd.Flags().BoolVar(&f.EndWaiting, "end-waiting", false, "remove the account even if its waiting messages end undelivered")
@@ -59,8 +60,8 @@ func (f *editFlags) confirmRemoval(cmd *cobra.Command, id string, req adminapi.A
 	for _, effect := range append(f.words(cmd).RemovalEffects(&report.Accounts[0]), plan.Warnings...) {
 		cmd.PrintErrln(effect)
 	}
-	if yes, err := askYesOrNo(cmd, translate(cmd, "edit.remove", id), false); yes || err != nil {
+	if yes, err := cli.AskYesOrNo(cmd, cli.Translate(cmd, "edit.remove", id), false); yes || err != nil {
 		return err
 	}
-	return errors.New(translate(cmd, "edit.not_confirmed"))
+	return errors.New(cli.Translate(cmd, "edit.not_confirmed"))
 }

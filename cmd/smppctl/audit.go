@@ -16,12 +16,13 @@ import (
 	"smppbridge/cmd/internal/humantime"
 	"smppbridge/cmd/internal/spreadsheet"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newAuditLog() *cobra.Command {
 	var node adminapi.Client
 	var since, before, by string
-	var style format
+	var style cli.Format
 	cmd := &cobra.Command{
 		Use:   "audit",
 		Short: "List changes, logins and views of unmasked phone numbers",
@@ -30,8 +31,8 @@ A failed action has a second entry, with its HTTP status. A terminal shows only 
 		Example: "  smppctl audit --since yesterday --user duty1",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			write := map[format]func(io.Writer, []adminapi.AuditEntry) error{
-				formatTable: writeAuditTable, formatCSV: writeAuditCSV, formatJSONL: writeAuditJSON,
+			write := map[cli.Format]func(io.Writer, []adminapi.AuditEntry) error{
+				cli.FormatTable: writeAuditTable, cli.FormatCSV: writeAuditCSV, cli.FormatJSONL: writeAuditJSON,
 			}[style]
 			end, err := humantime.Parse(before, time.Now())
 			if err != nil {
@@ -47,11 +48,11 @@ A failed action has a second entry, with its HTTP status. A terminal shows only 
 			return write(cmd.OutOrStdout(), entries)
 		},
 	}
-	httpFlag(cmd, &node)
-	cmd.Flags().Var((*nonEmpty)(&since), "since", "only entries from this time on, such as yesterday or 2026-01-05")
-	cmd.Flags().Var((*nonEmpty)(&before), "before", "only entries before this time")
-	cmd.Flags().Var((*nonEmpty)(&by), "user", "only entries of this user")
-	formatFlag(cmd, &style)
+	cli.HTTPFlag(cmd, &node)
+	cmd.Flags().Var((*cli.NonEmpty)(&since), "since", "only entries from this time on, such as yesterday or 2026-01-05")
+	cmd.Flags().Var((*cli.NonEmpty)(&before), "before", "only entries before this time")
+	cmd.Flags().Var((*cli.NonEmpty)(&by), "user", "only entries of this user")
+	cli.FormatFlag(cmd, &style)
 	return cmd
 }
 
@@ -74,12 +75,12 @@ func fetchAuditLog(cmd *cobra.Command, node adminapi.Client, query url.Values) (
 }
 
 func writeAuditTable(out io.Writer, entries []adminapi.AuditEntry) error {
-	words, err := wording.For(english)
+	words, err := wording.For(cli.English)
 	if err != nil {
 		return err
 	}
-	table, terminal := newTable(out), isTerminal(out)
-	table.rowf("AT (UTC+8)\tBY\tADDRESS\tNODE\tACTION\tTARGET\tFAILED\tREASON")
+	table, terminal := cli.NewTable(out), cli.IsTerminal(out)
+	table.Rowf("AT (UTC+8)\tBY\tADDRESS\tNODE\tACTION\tTARGET\tFAILED\tREASON")
 	if terminal {
 		var actions []adminapi.AuditEntry
 		for _, e := range entries {
@@ -91,7 +92,7 @@ func writeAuditTable(out io.Writer, entries []adminapi.AuditEntry) error {
 		if terminal {
 			e.Action, e.Target = words.AuditAction(e.Action), e.ReadableTarget()
 		}
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s", inChina(e.At).Format(time.DateTime),
+		table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s", cli.InChina(e.At).Format(time.DateTime),
 			e.By, cmp.Or(e.Address, "-"), e.Node, e.Action, cmp.Or(e.Target, "-"), cmp.Or(e.Failed, "-"), cmp.Or(e.Reason, "-"))
 	}
 	return table.Flush()
@@ -101,7 +102,7 @@ func writeAuditCSV(out io.Writer, entries []adminapi.AuditEntry) error {
 	w := bufio.NewWriter(out)
 	w.WriteString(spreadsheet.BOM + spreadsheet.Line([]string{"at", "by", "address", "node", "action", "target", "failed", "reason"}))
 	for _, e := range entries {
-		cells := []string{inChina(e.At).Format(time.DateTime)}
+		cells := []string{cli.InChina(e.At).Format(time.DateTime)}
 		for _, cell := range []string{e.By, e.Address, e.Node, e.Action, e.Target, e.Failed, e.Reason} {
 			cells = append(cells, spreadsheet.Text(cell))
 		}
@@ -112,7 +113,7 @@ func writeAuditCSV(out io.Writer, entries []adminapi.AuditEntry) error {
 
 func writeAuditJSON(out io.Writer, entries []adminapi.AuditEntry) error {
 	for _, e := range entries {
-		e.At = inChina(e.At)
+		e.At = cli.InChina(e.At)
 		if err := json.NewEncoder(out).Encode(e); err != nil {
 			return err
 		}

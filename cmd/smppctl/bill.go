@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
@@ -39,14 +40,14 @@ func newBill() *cobra.Command {
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().Var((*nonEmpty)(&account), "account", "only this system_id")
+	cmd.Flags().Var((*cli.NonEmpty)(&account), "account", "only this system_id")
 	cmd.Flags().StringVar(&month, "month", "this", `"this", "last", or a month such as 2026-01`)
-	return terminalLangFlag(cmd)
+	return cli.TerminalLangFlag(cmd)
 }
 
 // parseMonth returns the start of a month in UTC+8.
 func parseMonth(s string, now time.Time) (time.Time, error) {
-	year, month, _ := inChina(now).Date()
+	year, month, _ := cli.InChina(now).Date()
 	text := strings.ToLower(strings.TrimSpace(textfile.Fold(s)))
 	if ago := slices.Index([]string{"this", "last"}, text); ago >= 0 {
 		return time.Date(year, month-time.Month(ago), 1, 0, 0, 0, 0, configs.ChinaTime), nil
@@ -66,16 +67,16 @@ func runBill(cmd *cobra.Command, f countFlags, month journal.Filter) error {
 			query.By = append(query.By, name)
 		}
 	}
-	var figures []column[groupRow]
+	var figures []cli.Column[groupRow]
 	for _, c := range deliveryColumns() {
-		if !slices.Contains([]string{"ended", "share", "handset_s"}, c.name) {
-			c.csvOnly = false
+		if !slices.Contains([]string{"ended", "share", "handset_s"}, c.Name) {
+			c.CSVOnly = false
 			figures = append(figures, c)
 		}
 	}
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	f.node.Language = words.Code
-	must(cmd.Flag("lang").Value.Set(words.Code)) // for the notes of f.print
+	cli.Must(cmd.Flag("lang").Value.Set(words.Code)) // for the notes of f.print
 	total, err := f.print(cmd, query, figures)
 	if err != nil {
 		return err

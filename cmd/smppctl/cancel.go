@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 )
 
@@ -31,7 +32,7 @@ requested, as after cancel_sm.
 To keep new messages from being sent, pause the account first.
 
 With --outbox, the command drops the receipts and replies that the account's client has not fetched,
-and cancels no message.` + timesHelp,
+and cancels no message.` + cli.TimesHelp,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var err error
@@ -44,7 +45,7 @@ and cancels no message.` + timesHelp,
 			return runCancel(cmd, node, req, yes, dryRun)
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	f := cmd.Flags()
 	f.StringVar(&req.Account, "account", "", "system_id of the ESME account")
 	f.StringVar(&req.Template, "template", "", "only messages with this TemplateCode")
@@ -62,17 +63,17 @@ and cancels no message.` + timesHelp,
 }
 
 func runCancel(cmd *cobra.Command, node adminapi.Client, req adminapi.CancelRequest, yes, dryRun bool) error {
-	out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
+	out, words := cmd.OutOrStdout(), cli.TerminalLanguage(cmd)
 	req.DryRun = true
 	a, err := adminapi.CancelMessages.Call(cmd.Context(), node, req, nil)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, countedPhrase{"message waits", "messages wait"}.in(words).countFor(out, a.Messages))
+	fmt.Fprintln(out, cli.CountedPhrase{One: "message waits", Many: "messages wait"}.In(words).CountFor(out, a.Messages))
 	if a.Messages == 0 || dryRun {
 		return nil
 	}
-	if !yes && !promptForYes(cmd, words.Sprintf("cancel them?")+textOrPiped(out, words, words.Sprintf(confirmHint), " (yes) ")) {
+	if !yes && !cli.PromptForYes(cmd, words.Sprintf("cancel them?")+cli.TextOrPiped(out, words, words.Sprintf(cli.ConfirmHint), " (yes) ")) {
 		return errNotConfirmed
 	}
 	req.DryRun, req.Before = false, a.Before // Do not cancel messages that arrived after the dry run.
@@ -84,17 +85,17 @@ func runCancel(cmd *cobra.Command, node adminapi.Client, req adminapi.CancelRequ
 }
 
 func runDropOutbox(cmd *cobra.Command, node adminapi.Client, req adminapi.DropRequest, yes, dryRun bool) error {
-	out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
+	out, words := cmd.OutOrStdout(), cli.TerminalLanguage(cmd)
 	req.DryRun = true
 	a, err := adminapi.DropOutbox.Call(cmd.Context(), node, req, nil)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, countedPhrase{"receipt or reply waits", "receipts or replies wait"}.in(words).count(a.Entries))
+	fmt.Fprintln(out, cli.CountedPhrase{One: "receipt or reply waits", Many: "receipts or replies wait"}.In(words).Count(a.Entries))
 	if a.Entries == 0 || dryRun {
 		return nil
 	}
-	if !yes && !promptForYes(cmd, words.Sprintf("drop them?")+textOrPiped(out, words, words.Sprintf(confirmHint), " (yes) ")) {
+	if !yes && !cli.PromptForYes(cmd, words.Sprintf("drop them?")+cli.TextOrPiped(out, words, words.Sprintf(cli.ConfirmHint), " (yes) ")) {
 		return errNotConfirmed
 	}
 	req.DryRun, req.Before = false, a.Before // Do not drop entries that arrived after the dry run.

@@ -19,6 +19,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -37,8 +38,8 @@ func signatureState(c *bridge.CatalogStatus, name string) bridge.AuditState {
 }
 
 func newTemplateList() *cobra.Command {
-	var f showFlags
-	return f.add(&cobra.Command{
+	var f cli.ShowFlags
+	return f.Add(&cobra.Command{
 		Use:   "list",
 		Short: "List the templates and signatures of the cloud accounts",
 		Long: `List the templates and signatures of the cloud accounts in the current policy.
@@ -54,7 +55,7 @@ A second table shows each signature's registration at the three carriers. A carr
 while the state is pending, not_submitted, refused or lapsed.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, f, adminapi.GetCatalog, inLanguage(cmd, printCatalogs), nil)
+			return cli.Show(cmd, f, adminapi.GetCatalog, cli.InLanguage(cmd, printCatalogs), nil)
 		},
 	})
 }
@@ -64,29 +65,29 @@ func fetchCatalog(cmd *cobra.Command, node adminapi.Client) (adminapi.Catalogs, 
 }
 
 func printCatalogs(out io.Writer, words *wording.Language, a *adminapi.Catalogs) error {
-	table, absent := newTableIn(out, words), approvalCell(out, words, bridge.AuditAbsent)
+	table, absent := cli.NewTableIn(out, words), approvalCell(out, words, bridge.AuditAbsent)
 	for i := range a.Accounts {
 		c := &a.Accounts[i]
 		note := ""
 		if !c.Heeds {
 			note = words.Sprintf(", ignored: sync is off, or this list is too old")
 		}
-		zone, suffix := tableZone(out)
+		zone, suffix := cli.TableZone(out)
 		seen := c.Seen.In(zone).Format(time.DateTime) + suffix
-		table.rowf("%s%s", textOrPiped(out, words, words.Sprintf("cloud account %s, fetched at %s", c.Account, seen),
+		table.Rowf("%s%s", cli.TextOrPiped(out, words, words.Sprintf("cloud account %s, fetched at %s", c.Account, seen),
 			"account "+c.Account+", asked at "+seen), note)
-		table.rowf("TEMPLATE\tTYPE\tSTATE\tNAME\tREASON")
+		table.Rowf("TEMPLATE\tTYPE\tSTATE\tNAME\tREASON")
 		for _, t := range c.Templates {
 			state := approvalCell(out, words, t.State)
 			if slices.Contains(c.Differs, t.Code) {
 				state += words.Sprintf(", differs from the policy")
 			}
-			table.rowf("%s\t%s\t%s\t%s\t%s", t.Code, words.ClassName(t.Type), state, cmp.Or(oneLine(t.Name), "-"), cmp.Or(oneLine(t.Reason), "-"))
+			table.Rowf("%s\t%s\t%s\t%s\t%s", t.Code, words.ClassName(t.Type), state, cmp.Or(cli.OneLine(t.Name), "-"), cmp.Or(cli.OneLine(t.Reason), "-"))
 		}
 		for _, code := range absentNames(c.Lacking.Templates) {
-			table.rowf("%s\t-\t%s\t-\t-", code, absent)
+			table.Rowf("%s\t-\t%s\t-\t-", code, absent)
 		}
-		table.rowf("SIGNATURE\t\tSTATE\t\tREASON")
+		table.Rowf("SIGNATURE\t\tSTATE\t\tREASON")
 		for _, s := range c.Signatures {
 			state := approvalCell(out, words, s.State)
 			if s.Abroad {
@@ -94,10 +95,10 @@ func printCatalogs(out io.Writer, words *wording.Language, a *adminapi.Catalogs)
 			} else if s.CodesOnly {
 				state += words.Sprintf(", for codes only")
 			}
-			table.rowf("%s\t\t%s\t\t%s", s.Name, state, cmp.Or(oneLine(s.Reason), "-"))
+			table.Rowf("%s\t\t%s\t\t%s", s.Name, state, cmp.Or(cli.OneLine(s.Reason), "-"))
 		}
 		for _, name := range absentNames(c.Lacking.Signatures) {
-			table.rowf("%s\t\t%s\t\t-", name, absent)
+			table.Rowf("%s\t\t%s\t\t-", name, absent)
 		}
 	}
 	if err := table.Flush(); err != nil {
@@ -108,7 +109,7 @@ func printCatalogs(out io.Writer, words *wording.Language, a *adminapi.Catalogs)
 
 func approvalCell(out io.Writer, words *wording.Language, state bridge.AuditState) string {
 	if state == bridge.AuditPassed {
-		return textOrPiped(out, words, words.Text("review_state.passed"), string(state))
+		return cli.TextOrPiped(out, words, words.Text("review_state.passed"), string(state))
 	}
 	return words.Label("review_state.", string(state))
 }
@@ -143,7 +144,7 @@ A template that is not valid in a policy is printed as a comment, with the reaso
 		RunE: func(cmd *cobra.Command, _ []string) error { return runPull(cmd, f) },
 	}
 	policyOrInForceFlag(cmd, &f.policy)
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().StringVar(&f.account, "cloud-account", "", "only this cloud account")
 	return cmd
 }
@@ -221,13 +222,13 @@ func pull(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
 func templateYAML(t *bridge.CatalogTemplate, signatures []string) string {
 	var b strings.Builder
 	if t.Name != "" {
-		fmt.Fprintf(&b, "  # %s\n", oneLine(t.Name))
+		fmt.Fprintf(&b, "  # %s\n", cli.OneLine(t.Name))
 	}
 	class, numbers := policytext.TemplateClass(t)
 	if numbers == "" && class != t.Type {
 		class += " # type in the account: " + cmp.Or(t.Type, "nothing")
 	}
-	lines := []string{"- code: " + oneLine(t.Code), "  text: " + scalar(t.Text), "  class: " + class}
+	lines := []string{"- code: " + cli.OneLine(t.Code), "  text: " + scalar(t.Text), "  class: " + class}
 	if numbers != "" {
 		lines = append(lines, "  numbers: "+numbers)
 	}

@@ -9,13 +9,14 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
 
 func printWarnings(cmd *cobra.Command, warnings []string) {
 	for _, w := range warnings {
-		cmd.PrintErrln(terminalLanguage(cmd).Text("smppctl.warning", w))
+		cmd.PrintErrln(cli.TerminalLanguage(cmd).Text("smppctl.warning", w))
 	}
 }
 
@@ -30,9 +31,9 @@ func newPolicy(initCommand *cobra.Command) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
+			out, words := cmd.OutOrStdout(), cli.TerminalLanguage(cmd)
 			printWarnings(cmd, words.ExplainEach(p.WarningErrors()))
-			count := func(singular string, n int) string { return noun(singular).in(words).countFor(out, n) }
+			count := func(singular string, n int) string { return cli.Noun(singular).In(words).CountFor(out, n) }
 			_, err = fmt.Fprintln(out, words.Sprintf("%s: ok: %s, %s, %s, %s", args[0], count("account", len(p.Accounts)),
 				count("signature", len(p.Signatures)), count("template", len(p.Templates)), count("route", len(p.Routes))))
 			return err
@@ -72,7 +73,7 @@ func (e fileError) Phrase() (format string, args []any) { return "%s: %w", []any
 // policyOrInForceFlag adds --policy to a command that only reads a policy.
 func policyOrInForceFlag(cmd *cobra.Command, path *string) {
 	// An unset shell variable must not select the policy in force.
-	cmd.Flags().Var((*nonEmpty)(path), "policy", "the policy file (default: the policy in force)")
+	cmd.Flags().Var((*cli.NonEmpty)(path), "policy", "the policy file (default: the policy in force)")
 }
 
 // loadPolicyOrInForce is like loadPolicy, but fetches the policy in force if path is empty.

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newCluster() *cobra.Command {
@@ -69,7 +70,7 @@ Run this command for an existing member in these cases:
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error { return runJoin(cmd, f, args[0], args[1]) },
 	}
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().BoolVar(&f.noWait, "no-wait", false, "do not wait until the node has a vote")
 	cmd.Flags().DurationVar(&f.within, "within", time.Hour, "how long to wait for the vote")
 	return cmd
@@ -80,7 +81,7 @@ func runJoin(cmd *cobra.Command, f joinFlags, id, addr string) error {
 	if _, err := adminapi.AddMember.Call(ctx, f.node, adminapi.MemberRequest{Node: id, Addr: addr}, nil); err != nil {
 		return err
 	}
-	defer warnOfTwoVoters(cmd, countOthers(memberIDs(ctx, f.node), id)+1)
+	defer cli.WarnOfTwoVoters(cmd, cli.CountOthers(cli.MemberIDs(ctx, f.node), id)+1)
 	if f.noWait {
 		fmt.Fprintf(out, "%s is a member; it gets a vote when it has caught up\n", id)
 		return nil
@@ -154,12 +155,12 @@ Empty its data_dir before you join it again.`,
 				return withMembers(cmd.Context(), node, args[0], err)
 			}
 			out := cmd.OutOrStdout()
-			_, err = fmt.Fprintln(out, args[0], terminalOrPipe(out, "was removed from the cluster", "is no member any more"))
-			warnOfTwoVoters(cmd, countOthers(memberIDs(cmd.Context(), node), args[0]))
+			_, err = fmt.Fprintln(out, args[0], cli.TerminalOrPipe(out, "was removed from the cluster", "is no member any more"))
+			cli.WarnOfTwoVoters(cmd, cli.CountOthers(cli.MemberIDs(cmd.Context(), node), args[0]))
 			return err
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 
@@ -182,11 +183,11 @@ func newClusterTransfer() *cobra.Command {
 				answer.Leader = "another node"
 			}
 			out := cmd.OutOrStdout()
-			_, err = fmt.Fprintln(out, answer.Leader, terminalOrPipe(out, "is the leader", "leads"))
+			_, err = fmt.Fprintln(out, answer.Leader, cli.TerminalOrPipe(out, "is the leader", "leads"))
 			return err
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 
@@ -204,16 +205,16 @@ Empty the node's data_dir before you join it again.
 For maintenance, just stop the node. It stays a member and catches up when it starts again.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			members := memberIDs(cmd.Context(), node) // Afterwards the node is gone.
+			members := cli.MemberIDs(cmd.Context(), node) // Afterwards the node is gone.
 			answer, err := adminapi.LeaveCluster.Call(cmd.Context(), node, adminapi.Empty{}, nil)
 			if err != nil {
 				return err
 			}
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), answer.Left, "has left")
-			warnOfTwoVoters(cmd, countOthers(members, answer.Left))
+			cli.WarnOfTwoVoters(cmd, cli.CountOthers(members, answer.Left))
 			return err
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }

@@ -17,6 +17,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/configs"
@@ -84,12 +85,12 @@ func newClusterAdd() *cobra.Command {
 	f.BoolVar(&a.two, "two", false, "allow a cluster of two, which stops when either node stops")
 	f.BoolVar(&a.yes, "yes", false, "ask no questions")
 	f.BoolVar(&a.dryRun, "dry-run", false, "check this node and the arguments, but change nothing")
-	langFlag(cmd, &a.lang)
+	cli.LangFlag(cmd, &a.lang)
 	return cmd
 }
 
 func (a *clusterAdd) text(key string, args ...any) string {
-	return translate(a.cmd, "cluster.add."+key, args...)
+	return cli.Translate(a.cmd, "cluster.add."+key, args...)
 }
 
 func (a *clusterAdd) say(key string, args ...any) {
@@ -293,7 +294,7 @@ func (a *clusterAdd) confirm(restart bool) error {
 	if restart && (a.yes || a.dryRun) {
 		fmt.Fprintln(a.cmd.OutOrStdout(), notice)
 	} else if restart {
-		if yes, err := askYesOrNo(a.cmd, a.text("continue", notice), false); err != nil || !yes {
+		if yes, err := cli.AskYesOrNo(a.cmd, a.text("continue", notice), false); err != nil || !yes {
 			return cmp.Or(err, a.fail("declined"))
 		}
 	}

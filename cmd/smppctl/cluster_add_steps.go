@@ -16,6 +16,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
 )
@@ -68,7 +69,7 @@ func (a *clusterAdd) transfer(ctx context.Context, offers map[newNode]enroll.Off
 	if err != nil {
 		return a.fail("nothing_written", err)
 	}
-	finishAfterInterrupt(ctx) // The member must get the certificate that the others are writing.
+	cli.FinishAfterInterrupt(ctx) // The member must get the certificate that the others are writing.
 	for _, e := range passed {
 		_ = e.conn.Send(enroll.Commit{}) // A broken connection also fails in talk.
 	}
@@ -159,9 +160,9 @@ func (a *clusterAdd) collect(ctx context.Context, from map[newNode]enroll.Offer,
 // restartMember restarts the node that ran alone, and waits until it has recorded its new address.
 func (a *clusterAdd) restartMember(ctx context.Context) error {
 	if !a.member.Service {
-		a.say("restart", daemonProgram()+" run --config "+shellWord(a.member.File))
+		a.say("restart", daemonProgram()+" run --config "+cli.ShellWord(a.member.File))
 	} else if err := setup.Systemctl(ctx, "restart"); err != nil {
-		return fmt.Errorf("%w\n%s", err, translate(a.cmd, "cluster.see_log"))
+		return fmt.Errorf("%w\n%s", err, cli.Translate(a.cmd, "cluster.see_log"))
 	}
 	return a.await(ctx, func() error {
 		c, err := adminapi.GetCluster.Call(ctx, a.node, adminapi.Empty{}, nil)
@@ -202,7 +203,7 @@ func (a *clusterAdd) joinAll(ctx context.Context) error {
 		}
 	}
 	var last survey
-	defer func() { warnOfTwoVoters(a.cmd, len(votersOf(&last.Cluster))) }()
+	defer func() { cli.WarnOfTwoVoters(a.cmd, len(votersOf(&last.Cluster))) }()
 	err = a.await(ctx, func() error {
 		s, err := takeSurvey(ctx, a.node)
 		if err != nil {

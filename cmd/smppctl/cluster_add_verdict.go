@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // A survey is the list of the members, together with what each says about itself.
@@ -134,7 +135,7 @@ func (a *clusterAdd) judge(s *survey) error {
 		}
 	}
 	for _, doubt := range doubts {
-		a.cmd.PrintErrln(translate(a.cmd, "cluster.warning", doubt))
+		a.cmd.PrintErrln(cli.Translate(a.cmd, "cluster.warning", doubt))
 	}
 	if len(faults) > 0 {
 		return a.fail("open_ports", errors.Join(faults...))

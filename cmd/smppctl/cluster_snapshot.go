@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store"
 )
 
@@ -26,7 +27,7 @@ To restore a cluster that has lost all its data, run: smppbridged recover --back
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return saveSnapshot(cmd, node, args[0]) },
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 
@@ -51,7 +52,7 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 	if stale := resp.Header.Get(adminapi.HeaderStale); stale != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the node has lost contact with the majority, so the backup may lack the latest commits:", stale)
 	}
-	line := terminalOrPipe(cmd.OutOrStdout(), "%s: %d bytes, complete up to log entry %s\n", "%s: %d octets, all up to entry %s of the log\n")
+	line := cli.TerminalOrPipe(cmd.OutOrStdout(), "%s: %d bytes, complete up to log entry %s\n", "%s: %d octets, all up to entry %s of the log\n")
 	_, err = fmt.Fprintf(cmd.OutOrStdout(), line, name, size, resp.Header.Get(adminapi.HeaderIndex))
 	return err
 }

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newClusterStatus() *cobra.Command {
@@ -43,7 +44,7 @@ Exit codes with --check:
 			return runClusterStatus(cmd, node, asJSON, check)
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the node's response as JSON")
 	cmd.Flags().BoolVar(&check, "check", false, "report the cluster's health in the exit code")
 	return cmd
@@ -51,16 +52,16 @@ Exit codes with --check:
 
 func runClusterStatus(cmd *cobra.Command, node adminapi.Client, asJSON, check bool) error {
 	if asJSON {
-		if err := show(cmd, showFlags{node, true}, adminapi.GetCluster, nil, nil); err != nil {
+		if err := cli.Show(cmd, cli.ShowFlags{Node: node, JSON: true}, adminapi.GetCluster, nil, nil); err != nil {
 			return err
 		}
 		if !check {
-			warnOfTwoVoters(cmd, len(memberIDs(cmd.Context(), node)))
+			cli.WarnOfTwoVoters(cmd, len(cli.MemberIDs(cmd.Context(), node)))
 			warnOfOddMembers(cmd, node)
 			return nil
 		}
 	}
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	reader := node
 	reader.Language = words.Code // for the reason why the node is not ready
 	c, err := adminapi.GetCluster.Call(cmd.Context(), reader, adminapi.Empty{}, nil)
@@ -72,7 +73,7 @@ func runClusterStatus(cmd *cobra.Command, node adminapi.Client, asJSON, check bo
 			return err
 		}
 	}
-	warnOfTwoVoters(cmd, len(c.Members))
+	cli.WarnOfTwoVoters(cmd, len(c.Members))
 	warnOfOddMembers(cmd, node)
 	if !check {
 		warnAboutSilentMembers(cmd.ErrOrStderr(), words, &c)
@@ -105,12 +106,12 @@ func printCluster(out io.Writer, words *wording.Language, c *adminapi.Cluster) e
 	if len(c.Members) == 0 {
 		return nil
 	}
-	table := newTableIn(out, words)
+	table := cli.NewTableIn(out, words)
 	label := func(cell string) string { return words.Label("member.", cell) } // A figure stays as it is.
-	table.rowf("NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION")
+	table.Rowf("NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION")
 	for i := range c.Members {
 		m := &c.Members[i]
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.ID, m.Addr, label(memberRole(m)), label(lastContactCell(c, m)),
+		table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.ID, m.Addr, label(memberRole(m)), label(lastContactCell(c, m)),
 			label(lagCell(c, m)), label(clockAhead(c, m)), label(memberVersion(m)))
 	}
 	return table.Flush()

@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge/billing"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/store/journal"
 )
@@ -24,7 +25,7 @@ const compareHelp = `Compare the routes that sent the selected messages. A messa
   HANDSET_S      average seconds from acceptance to delivery
   COST           from --price, or else from the "cost" of the route or class in the policy
   PER_DELIVERED  COST divided by the number of delivered messages
-  NOTE           "delivers less" if SHARE is below that of another route by more than chance explains` + timesHelp
+  NOTE           "delivers less" if SHARE is below that of another route by more than chance explains` + cli.TimesHelp
 
 type compareFlags struct {
 	countFlags
@@ -61,7 +62,7 @@ func (f *compareFlags) run(cmd *cobra.Command) error {
 	}
 	counts, err := adminapi.CountMessages.Call(cmd.Context(), f.node, o.Query(filter), nil)
 	if err != nil {
-		return journalError(err)
+		return cli.JournalError(err)
 	}
 	var rows []compareRow
 	unused := maps.Clone(o.Prices)
@@ -69,19 +70,19 @@ func (f *compareFlags) run(cmd *cobra.Command) error {
 		rows = append(rows, newCompareRow(r))
 		delete(unused, r.Key["route"])
 	}
-	out := newExport(cmd.OutOrStdout(), f.format, compareColumns(o.Columns()))
-	if err := cmp.Or(out.write(rows), out.close()); err != nil {
+	out := cli.NewExport(cmd.OutOrStdout(), f.format, compareColumns(o.Columns()))
+	if err := cmp.Or(out.Write(rows), out.Close()); err != nil {
 		return err
 	}
-	if f.format == formatTable {
-		cmd.PrintErrln(translate(cmd, "smppctl.accepted", periodText(cmd, counts.Since, filter.Before)))
+	if f.format == cli.FormatTable {
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.accepted", periodText(cmd, counts.Since, filter.Before)))
 	}
 	for _, route := range slices.Sorted(maps.Keys(unused)) {
 		cmd.PrintErrf("smppctl: warning: --price names the route %q, but no compared message used it\n", route)
 	}
 	warnOfRetention(cmd, counts.KeptFrom)
 	warnOfGaps(cmd, counts.Missing)
-	warnOfLag(cmd, counts.Behind)
+	cli.WarnOfLag(cmd, counts.Behind)
 	return nil
 }
 
@@ -116,17 +117,17 @@ func newCompareRow(r routeTotals) compareRow {
 	return row
 }
 
-func compareColumns(keys []string) (columns []column[compareRow]) {
+func compareColumns(keys []string) (columns []cli.Column[compareRow]) {
 	for _, c := range groupColumns(keys, deliveryColumns()) {
-		columns = append(columns, column[compareRow]{name: c.name, numeric: c.numeric,
-			csvOnly: slices.Contains([]string{"delivered", "failed", "unknown", "segments"}, c.name),
-			cell:    func(r *compareRow) string { return c.cell(&r.groupRow) }})
+		columns = append(columns, cli.Column[compareRow]{Name: c.Name, Numeric: c.Numeric,
+			CSVOnly: slices.Contains([]string{"delivered", "failed", "unknown", "segments"}, c.Name),
+			Cell:    func(r *compareRow) string { return c.Cell(&r.groupRow) }})
 	}
 	columns = slices.Insert(columns, len(keys),
-		column[compareRow]{name: "traffic", numeric: true, cell: func(r *compareRow) string { return fmt.Sprintf("%.1f%%", 100*r.Traffic) }})
+		cli.Column[compareRow]{Name: "traffic", Numeric: true, Cell: func(r *compareRow) string { return fmt.Sprintf("%.1f%%", 100*r.Traffic) }})
 	return append(columns,
-		column[compareRow]{name: "per_delivered", numeric: true, cell: perDeliveredCell},
-		column[compareRow]{name: "note", cell: func(r *compareRow) string { return r.Note }})
+		cli.Column[compareRow]{Name: "per_delivered", Numeric: true, Cell: perDeliveredCell},
+		cli.Column[compareRow]{Name: "note", Cell: func(r *compareRow) string { return r.Note }})
 }
 
 func perDeliveredCell(r *compareRow) string {

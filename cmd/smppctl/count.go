@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 )
 
@@ -21,19 +22,19 @@ Messages are grouped by account. With --state failed or unknown, they are groupe
   SHARE      DELIVERED as a share of the ended messages that were not cancelled
   HANDSET_S  average seconds from acceptance to delivery, including any scheduled wait
 
-The formats csv and jsonl also have segments, cost, cancelled, free_segments and free_cost.` + timesHelp
+The formats csv and jsonl also have segments, cost, cancelled, free_segments and free_cost.` + cli.TimesHelp
 
 // countFlags holds the common flags of the commands "count" and "bill".
 type countFlags struct {
 	node   adminapi.Client
-	format format
+	format cli.Format
 	by     []string
 	lang   string
 }
 
 func (f *countFlags) add(cmd *cobra.Command) {
-	httpFlag(cmd, &f.node)
-	formatFlag(cmd, &f.format)
+	cli.HTTPFlag(cmd, &f.node)
+	cli.FormatFlag(cmd, &f.format)
 	cmd.Flags().StringSliceVar(&f.by, "by", nil,
 		"columns to group by: account, template, sign, class, route, carrier, within (seconds to the phone), state, err, code, reason, minute, hour, day, month")
 }
@@ -57,7 +58,7 @@ func newCount() *cobra.Command {
 			if filter.State == journal.StateFailed || filter.State == journal.StateUnknown {
 				by = []string{"reason"}
 				for i := range figures {
-					figures[i].csvOnly = figures[i].name != filter.State
+					figures[i].CSVOnly = figures[i].Name != filter.State
 				}
 			}
 			if len(f.by) > 0 {
@@ -69,15 +70,15 @@ func newCount() *cobra.Command {
 	}
 	selection.add(cmd)
 	f.add(cmd)
-	langFlag(cmd, &f.lang)
+	cli.LangFlag(cmd, &f.lang)
 	return cmd
 }
 
 // print runs a query, prints one row for each group of messages, and returns the total. Only
 // the table format gets a row with the total. In a CSV file, such a row would double the sum of
 // each column.
-func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures []column[groupRow]) (journal.Sums, error) {
-	words, err := wording.For(languageOf(cmd))
+func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures []cli.Column[groupRow]) (journal.Sums, error) {
+	words, err := wording.For(cli.LanguageOf(cmd))
 	if err != nil {
 		return journal.Sums{}, err
 	}
@@ -89,12 +90,12 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	}
 	counts, err := adminapi.CountMessages.Call(cmd.Context(), f.node, query, nil)
 	if err != nil {
-		return journal.Sums{}, journalError(err)
+		return journal.Sums{}, cli.JournalError(err)
 	}
 	var rows []groupRow
 	for _, g := range counts.Groups {
 		row := newGroupRow(g)
-		if f.format != formatJSONL && row.Meaning != "" && (languageOf(cmd) != english || f.format.isTerminalTable(cmd)) {
+		if f.format != cli.FormatJSONL && row.Meaning != "" && (cli.LanguageOf(cmd) != cli.English || f.format.IsTerminalTable(cmd)) {
 			row.Meaning = words.Reason(g.Key["err"], g.Key["reason"])
 		}
 		rows = append(rows, row)
@@ -102,30 +103,30 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	if slices.Contains([]string{"reason", "err", "code"}, query.By[0]) {
 		slices.SortStableFunc(rows, func(a, b groupRow) int { return cmp.Compare(b.Accepted, a.Accepted) })
 	}
-	if f.format == formatTable && len(rows) > 1 {
+	if f.format == cli.FormatTable && len(rows) > 1 {
 		total := newGroupRow(journal.Group{Sums: counts.Total})
 		total.Key = map[string]string{counts.By[0]: "(total)"}
 		rows = append(rows, total)
 	}
 	// A table gets a later column only if it has something to say there.
 	later := laterColumns()
-	later[0].csvOnly = counts.Total.Cancelled == 0
-	tableHasCost := slices.ContainsFunc(figures, func(c column[groupRow]) bool { return c.name == "cost" && !c.csvOnly })
+	later[0].CSVOnly = counts.Total.Cancelled == 0
+	tableHasCost := slices.ContainsFunc(figures, func(c cli.Column[groupRow]) bool { return c.Name == "cost" && !c.CSVOnly })
 	if counts.Total.FreeSegments > 0 && tableHasCost {
-		later[1].csvOnly, later[2].csvOnly = false, false
+		later[1].CSVOnly, later[2].CSVOnly = false, false
 	}
 	columns := append(f.columns(cmd, counts.By, figures), later...)
-	if f.format.isTerminalTable(cmd) && words.Code != english {
+	if f.format.IsTerminalTable(cmd) && words.Code != cli.English {
 		translateColumns(words, columns)
 	}
-	out := newExport(cmd.OutOrStdout(), f.format, columns)
-	if err := cmp.Or(out.write(rows), out.close()); err != nil {
+	out := cli.NewExport(cmd.OutOrStdout(), f.format, columns)
+	if err := cmp.Or(out.Write(rows), out.Close()); err != nil {
 		return journal.Sums{}, err
 	}
-	if f.format == formatTable {
-		cmd.PrintErrln(translate(cmd, "smppctl.accepted", periodText(cmd, counts.Since, query.Before)))
+	if f.format == cli.FormatTable {
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.accepted", periodText(cmd, counts.Since, query.Before)))
 	}
-	if showsCost := tableHasCost || f.format != formatTable; showsCost && counts.Total.Cost+counts.Total.FreeCost > 0 {
+	if showsCost := tableHasCost || f.format != cli.FormatTable; showsCost && counts.Total.Cost+counts.Total.FreeCost > 0 {
 		f.warnOfUnpriced(cmd, query.Filter)
 	}
 	if counts.Total.Accepted == 0 {
@@ -133,19 +134,19 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	}
 	warnOfRetention(cmd, counts.KeptFrom)
 	warnOfGaps(cmd, counts.Missing)
-	warnOfLag(cmd, counts.Behind)
+	cli.WarnOfLag(cmd, counts.Behind)
 	return counts.Total, nil
 }
 
 // translateColumns translates a table for a terminal. Files and pipes keep the names for scripts.
-func translateColumns(words *wording.Language, columns []column[groupRow]) {
+func translateColumns(words *wording.Language, columns []cli.Column[groupRow]) {
 	for i, c := range columns {
-		columns[i].name = words.Word("export."+c.name, c.name)
-		columns[i].cell = func(r *groupRow) string {
-			switch cell := c.cell(r); {
+		columns[i].Name = words.Word("export."+c.Name, c.Name)
+		columns[i].Cell = func(r *groupRow) string {
+			switch cell := c.Cell(r); {
 			case cell == "(total)":
 				return words.Text("export.total")
-			case c.name == "class":
+			case c.Name == "class":
 				return words.ClassName(cell)
 			default:
 				return cell
@@ -159,9 +160,9 @@ func (f *countFlags) warnOfUnpriced(cmd *cobra.Command, messages journal.Filter)
 	classes, err := adminapi.UnpricedClasses(cmd.Context(), f.node, messages)
 	switch {
 	case err != nil:
-		cmd.PrintErrln(translate(cmd, "statistics.unpriced_unknown", err))
+		cmd.PrintErrln(cli.Translate(cmd, "statistics.unpriced_unknown", err))
 	case len(classes) > 0:
-		cmd.PrintErrln(translate(cmd, "statistics.unpriced", strings.Join(classes, ", ")))
+		cmd.PrintErrln(cli.Translate(cmd, "statistics.unpriced", strings.Join(classes, ", ")))
 	}
 }
 
@@ -182,54 +183,54 @@ func newGroupRow(g journal.Group) groupRow {
 
 // The method "columns" returns the columns of the output. On a terminal, they have the headings
 // that "smppctl find" uses for the same values.
-func (f *countFlags) columns(cmd *cobra.Command, by []string, figures []column[groupRow]) []column[groupRow] {
+func (f *countFlags) columns(cmd *cobra.Command, by []string, figures []cli.Column[groupRow]) []cli.Column[groupRow] {
 	columns := groupColumns(by, figures)
-	if !f.format.isTerminalTable(cmd) {
+	if !f.format.IsTerminalTable(cmd) {
 		return columns
 	}
 	for i, c := range columns {
 		switch {
-		case c.name == "meaning":
-			columns[i].name = translate(cmd, "smppctl.explanation")
-		case c.name == "reason" && !slices.Contains(by, "code"):
-			columns[i].name = "code"
+		case c.Name == "meaning":
+			columns[i].Name = cli.Translate(cmd, "smppctl.explanation")
+		case c.Name == "reason" && !slices.Contains(by, "code"):
+			columns[i].Name = "code"
 		}
 	}
 	return columns
 }
 
-func groupColumns(by []string, figures []column[groupRow]) (columns []column[groupRow]) {
+func groupColumns(by []string, figures []cli.Column[groupRow]) (columns []cli.Column[groupRow]) {
 	for _, name := range by {
-		columns = append(columns, column[groupRow]{name: name, cell: func(r *groupRow) string { return r.Key[name] }})
+		columns = append(columns, cli.Column[groupRow]{Name: name, Cell: func(r *groupRow) string { return r.Key[name] }})
 	}
 	columns = append(columns, figures...)
 	if slices.Contains(by, "err") {
-		columns = append(columns, column[groupRow]{name: "meaning", cell: func(r *groupRow) string { return r.Meaning }})
+		columns = append(columns, cli.Column[groupRow]{Name: "meaning", Cell: func(r *groupRow) string { return r.Meaning }})
 	}
 	return columns
 }
 
-func deliveryColumns() []column[groupRow] {
-	return []column[groupRow]{
-		{name: "accepted", numeric: true, cell: func(r *groupRow) string { return fmt.Sprint(r.Accepted) }},
-		{name: "ended", numeric: true, cell: func(r *groupRow) string { return fmt.Sprint(r.Ended) }},
-		{name: "delivered", numeric: true, cell: func(r *groupRow) string { return fmt.Sprint(r.Delivered) }},
-		{name: "share", numeric: true, cell: shareCell},
-		{name: "failed", numeric: true, cell: func(r *groupRow) string { return fmt.Sprint(r.Failed) }},
-		{name: "unknown", numeric: true, cell: func(r *groupRow) string { return fmt.Sprint(r.Unknown) }},
-		{name: "handset_s", numeric: true, cell: handsetCell},
-		{name: "segments", numeric: true, csvOnly: true, cell: func(r *groupRow) string { return fmt.Sprint(r.Segments) }},
-		{name: "cost", numeric: true, csvOnly: true, cell: func(r *groupRow) string { return r.Cost.String() }},
+func deliveryColumns() []cli.Column[groupRow] {
+	return []cli.Column[groupRow]{
+		{Name: "accepted", Numeric: true, Cell: func(r *groupRow) string { return fmt.Sprint(r.Accepted) }},
+		{Name: "ended", Numeric: true, Cell: func(r *groupRow) string { return fmt.Sprint(r.Ended) }},
+		{Name: "delivered", Numeric: true, Cell: func(r *groupRow) string { return fmt.Sprint(r.Delivered) }},
+		{Name: "share", Numeric: true, Cell: shareCell},
+		{Name: "failed", Numeric: true, Cell: func(r *groupRow) string { return fmt.Sprint(r.Failed) }},
+		{Name: "unknown", Numeric: true, Cell: func(r *groupRow) string { return fmt.Sprint(r.Unknown) }},
+		{Name: "handset_s", Numeric: true, Cell: handsetCell},
+		{Name: "segments", Numeric: true, CSVOnly: true, Cell: func(r *groupRow) string { return fmt.Sprint(r.Segments) }},
+		{Name: "cost", Numeric: true, CSVOnly: true, Cell: func(r *groupRow) string { return r.Cost.String() }},
 	}
 }
 
 // laterColumns returns the columns that follow all others, so that scripts find the others in
 // their places.
-func laterColumns() []column[groupRow] {
-	return []column[groupRow]{
-		{name: "cancelled", numeric: true, csvOnly: true, cell: func(r *groupRow) string { return fmt.Sprint(r.Cancelled) }},
-		{name: "free_segments", numeric: true, csvOnly: true, cell: func(r *groupRow) string { return fmt.Sprint(r.FreeSegments) }},
-		{name: "free_cost", numeric: true, csvOnly: true, cell: func(r *groupRow) string { return r.FreeCost.String() }},
+func laterColumns() []cli.Column[groupRow] {
+	return []cli.Column[groupRow]{
+		{Name: "cancelled", Numeric: true, CSVOnly: true, Cell: func(r *groupRow) string { return fmt.Sprint(r.Cancelled) }},
+		{Name: "free_segments", Numeric: true, CSVOnly: true, Cell: func(r *groupRow) string { return fmt.Sprint(r.FreeSegments) }},
+		{Name: "free_cost", Numeric: true, CSVOnly: true, Cell: func(r *groupRow) string { return r.FreeCost.String() }},
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/configs/textfile"
 )
@@ -43,7 +44,7 @@ The command exits with 1 if fewer than --least percent of the texts match.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return runCoverage(cmd, f, args[0]) },
 	}
 	policyOrInForceFlag(cmd, &f.policy)
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().StringVar(&f.sign, "sign", "", "SignName for texts without a signature")
 	cmd.Flags().StringVar(&f.account, "account", "", "use the templates, signatures and sign_name of this system_id")
 	cmd.Flags().BoolVar(&f.show, "show", false, "print one real text of each shape")
@@ -60,7 +61,7 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 	if err != nil {
 		return err
 	}
-	c := &coverage{words: terminalLanguage(cmd), explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
+	c := &coverage{words: cli.TerminalLanguage(cmd), explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
 	if err := c.read(cmd, path, f.source); err != nil {
 		return err
 	}
@@ -112,7 +113,7 @@ func (c *coverage) read(cmd *cobra.Command, path string, opts source.Options) er
 		fmt.Fprintln(cmd.ErrOrStderr(), summary.In(c.words))
 	}
 	if len(damaged) > 0 {
-		cmd.PrintErrln(c.words.Sprintf("smppctl: warning: lines that are not UTF-8 or GB18030: %d (%s)", len(damaged), firstPositions(damaged)))
+		cmd.PrintErrln(c.words.Sprintf("smppctl: warning: lines that are not UTF-8 or GB18030: %d (%s)", len(damaged), cli.FirstPositions(damaged)))
 	}
 	if c.total == 0 && len(summary.Skipped) > 0 {
 		return textfile.Errorf("%s: found no readable text", path)
@@ -148,17 +149,17 @@ func (c *coverage) count(text string) {
 
 func (c *coverage) print(out io.Writer, f coverageFlags) error {
 	share := func(n int) string { return fmt.Sprintf("%.1f%%", 100*float64(n)/float64(max(c.total, 1))) }
-	table := newTableIn(out, c.words)
-	figures := []any{noun("text").in(c.words).countFor(out, c.total), c.total - c.misses, share(c.total - c.misses), c.misses}
-	table.rowf("%s", textOrPiped(out, c.words, c.words.Sprintf("%s: %d matched (%s), %d unmatched", figures...),
+	table := cli.NewTableIn(out, c.words)
+	figures := []any{cli.Noun("text").In(c.words).CountFor(out, c.total), c.total - c.misses, share(c.total - c.misses), c.misses}
+	table.Rowf("%s", cli.TextOrPiped(out, c.words, c.words.Sprintf("%s: %d matched (%s), %d unmatched", figures...),
 		fmt.Sprintf("%s: %d taken (%s), %d not", figures...)))
 	if len(c.matched) > 0 {
-		table.rowf("TEMPLATE\tTEXTS\tSHARE")
+		table.Rowf("TEMPLATE\tTEXTS\tSHARE")
 	}
 	codes := sortedNames(c.matched)
 	slices.SortStableFunc(codes, func(a, b string) int { return cmp.Compare(c.matched[b], c.matched[a]) })
 	for _, code := range codes {
-		table.rowf("%s\t%d\t%s", code, c.matched[code], share(c.matched[code]))
+		table.Rowf("%s\t%d\t%s", code, c.matched[code], share(c.matched[code]))
 	}
 	list := make([]*miss, 0, len(c.missed))
 	for _, m := range c.missed {
@@ -169,19 +170,19 @@ func (c *coverage) print(out io.Writer, f coverageFlags) error {
 			strings.Compare(a.nearest, b.nearest))
 	})
 	if len(list) > 0 {
-		table.rowf("%s\tSHARE\tWHY\tSHAPE", textOrPiped(out, c.words, c.words.Sprintf("UNMATCHED"), "NOT TAKEN"))
+		table.Rowf("%s\tSHARE\tWHY\tSHAPE", cli.TextOrPiped(out, c.words, c.words.Sprintf("UNMATCHED"), "NOT TAKEN"))
 	}
 	for _, m := range list[:min(len(list), max(f.shapes, 0))] {
-		table.rowf("%d\t%s\t%s\t%s", m.count, share(m.count), m.why, m.shape)
+		table.Rowf("%d\t%s\t%s\t%s", m.count, share(m.count), m.why, m.shape)
 		if m.nearest != "" {
-			table.rowf("\t\t\tnearest %s", m.nearest)
+			table.Rowf("\t\t\tnearest %s", m.nearest)
 		}
 		if f.show {
-			table.rowf("\t\t\t%s", fmt.Sprintf("%q", m.example))
+			table.Rowf("\t\t\t%s", fmt.Sprintf("%q", m.example))
 		}
 	}
 	if more := len(list) - f.shapes; more > 0 {
-		table.rowf("and %d shapes more", more)
+		table.Rowf("and %d shapes more", more)
 	}
 	return table.Flush()
 }

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge/deadnumbers"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/numberlist"
 )
 
@@ -16,7 +17,7 @@ type deadNumberFlags struct {
 	node    adminapi.Client
 	account string
 	full    bool
-	format  format
+	format  cli.Format
 }
 
 func newDeadNumbers() *cobra.Command {
@@ -27,23 +28,23 @@ func newDeadNumbers() *cobra.Command {
 		Long: `An account with "dead_numbers: refuse" refuses a phone number for 30 days after the number was
 reported as nonexistent on three different days.`,
 	}
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	pf := cmd.PersistentFlags()
 	pf.AddFlagSet(cmd.Flags())
 	pf.StringVar(&f.account, "account", "", "the account's system_id")
 	_ = cmd.MarkPersistentFlagRequired("account")
 	list := &cobra.Command{Use: "list --account ACCOUNT", Short: "List the refused phone numbers", Args: cobra.NoArgs, RunE: f.list}
 	list.Flags().BoolVar(&f.full, "unmasked", false, "show whole phone numbers")
-	formatFlag(list, &f.format)
+	cli.FormatFlag(list, &f.format)
 	cmd.AddCommand(list, &cobra.Command{Use: "remove PHONE... --account ACCOUNT", Short: "Allow phone numbers again", Args: cobra.RangeArgs(1, 100), RunE: f.remove})
 	return cmd
 }
 
 func (f *deadNumberFlags) list(cmd *cobra.Command, _ []string) error {
-	rows := newExport(cmd.OutOrStdout(), f.format, []column[deadnumbers.DeadNumber]{
-		{name: "number", cell: func(d *deadnumbers.DeadNumber) string { return d.Phone }},
-		{name: "since (UTC+8)", numeric: true, cell: func(d *deadnumbers.DeadNumber) string { return timeCell(d.Since) }},
-		{name: "until (UTC+8)", numeric: true, cell: func(d *deadnumbers.DeadNumber) string { return timeCell(d.Until) }},
+	rows := cli.NewExport(cmd.OutOrStdout(), f.format, []cli.Column[deadnumbers.DeadNumber]{
+		{Name: "number", Cell: func(d *deadnumbers.DeadNumber) string { return d.Phone }},
+		{Name: "since (UTC+8)", Numeric: true, Cell: func(d *deadnumbers.DeadNumber) string { return cli.TimeCell(d.Since) }},
+		{Name: "until (UTC+8)", Numeric: true, Cell: func(d *deadnumbers.DeadNumber) string { return cli.TimeCell(d.Until) }},
 	})
 	q := url.Values{"account": {f.account}}
 	if f.full {
@@ -52,10 +53,10 @@ func (f *deadNumberFlags) list(cmd *cobra.Command, _ []string) error {
 	for {
 		a, err := adminapi.ListDeadNumbers.Call(cmd.Context(), f.node, adminapi.Empty{}, q)
 		if err == nil {
-			err = rows.write(a.Numbers)
+			err = rows.Write(a.Numbers)
 		}
 		if err != nil || a.Next == "" {
-			return cmp.Or(err, rows.close())
+			return cmp.Or(err, rows.Close())
 		}
 		q.Set("after", a.Next)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"smppbridge/cluster/raftlog"
 	"smppbridge/cmd/internal/ntp"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 )
 
@@ -52,21 +53,21 @@ func newDoctor() *cobra.Command {
 			o := doctorOptions(cmp.Or(append(args, config, serviceConfig)...))
 			o.Offline, o.Timeout, o.Node = flags.Offline, flags.Timeout, flags.Node
 			if !asJSON {
-				o.Words = terminalLanguage(cmd)
+				o.Words = cli.TerminalLanguage(cmd)
 			}
 			if trial.phone != "" {
-				trial.prompter, trial.asJSON = newPrompter(cmd), asJSON
+				trial.Prompter, trial.asJSON = cli.NewPrompter(cmd), asJSON
 				return trial.run(o)
 			}
 			if i := slices.IndexFunc(trialFlags, cmd.Flags().Changed); i >= 0 {
-				return errors.New(translate(cmd, "trial.needs_send", trialFlags[i]))
+				return errors.New(cli.Translate(cmd, "trial.needs_send", trialFlags[i]))
 			}
 			findings := doctor.Run(cmd.Context(), o)
 			if err := cmp.Or(cmd.Context().Err(), printChecks(cmd, findings, asJSON)); err != nil {
 				return err
 			}
 			if slices.ContainsFunc(findings, func(f doctor.Finding) bool { return f.Result == doctor.Fail }) {
-				return errors.New(terminalLanguage(cmd).Text("doctor.failed"))
+				return errors.New(cli.TerminalLanguage(cmd).Text("doctor.failed"))
 			}
 			return nil
 		},
@@ -76,8 +77,8 @@ func newDoctor() *cobra.Command {
 	cmd.Flags().DurationVar(&flags.Timeout, "timeout", doctorTimeout, "time limit of each network request")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the findings as JSON")
 	trial.addFlags(cmd)
-	credentialFlags(cmd, &flags.Node)
-	return terminalLangFlag(cmd)
+	cli.CredentialFlags(cmd, &flags.Node)
+	return cli.TerminalLangFlag(cmd)
 }
 
 func doctorOptions(file string) doctor.Options {
@@ -94,7 +95,7 @@ func printChecks(cmd *cobra.Command, findings []doctor.Finding, asJSON bool) err
 	if asJSON {
 		return json.NewEncoder(out).Encode(findings)
 	}
-	table, words := newTable(out), terminalLanguage(cmd)
+	table, words := cli.NewTable(out), cli.TerminalLanguage(cmd)
 	for _, f := range findings {
 		lines := strings.Split(f.Text, "\n")
 		if f.Result != doctor.OK {
@@ -102,7 +103,7 @@ func printChecks(cmd *cobra.Command, findings []doctor.Finding, asJSON bool) err
 		}
 		result, check := words.Word("doctor.result."+f.Result, f.Result), words.Word("doctor.check."+f.Check, f.Check)
 		for _, line := range lines {
-			table.rowf("%s\t%s\t%s", result, check, line)
+			table.Rowf("%s\t%s\t%s", result, check, line)
 			result, check = "", ""
 		}
 	}

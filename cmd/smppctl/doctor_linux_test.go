@@ -15,6 +15,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs/certs"
 )
@@ -35,18 +36,18 @@ func writeNodeFiles(t *testing.T, endpoint string, replacements ...string) strin
 	t.Setenv("CREDENTIALS_DIRECTORY", "")
 	dir := t.TempDir()
 	ca, err := certs.NewAuthority(time.Now(), 9000*time.Hour)
-	must(err)
+	cli.Must(err)
 	root, err := ca.Pair()
-	must(err)
+	cli.Must(err)
 	pair, err := ca.Issue("a", nil, time.Now(), 48*time.Hour)
-	must(err)
+	cli.Must(err)
 	const hash = "$argon2id$v=19$m=65536,t=1,p=2$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 	edit := strings.NewReplacer(append(replacements, ": DATA", ": "+dir+"/new/data")...)
 	for name, text := range map[string]string{
 		"node.yaml": doctorConfig, "policy.yaml": fmt.Sprintf(pricedPolicy, endpoint, hash), "access_key": "sim-key\nsim-secret\n",
 		"secret": "0123456789abcdef0123", "ca": string(root.Cert), "cert": string(pair.Cert), "key": string(pair.Key),
 	} {
-		must(os.WriteFile(dir+"/"+name, []byte(edit.Replace(text)), 0o600))
+		cli.Must(os.WriteFile(dir+"/"+name, []byte(edit.Replace(text)), 0o600))
 	}
 	return dir + "/node.yaml"
 }
@@ -87,7 +88,7 @@ func TestDoctorNamesTheCause(t *testing.T) {
 		cfg := aliyunsim.DevConfig()
 		cfg.Now = func() time.Time { return time.Now().Add(c.skew) }
 		sim, err := aliyunsim.New(cfg)
-		must(err)
+		cli.Must(err)
 		api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Date", cfg.Now().UTC().Format(http.TimeFormat))
 			sim.Handler().ServeHTTP(w, r)
@@ -129,7 +130,7 @@ func TestObserveRunningNode(t *testing.T) {
 	}
 	n.send("13800138000", "hello", "DELIVRD")
 	n.eventually("count", "shop 1 1 1 ")
-	t.Setenv(httpEnv, n.addrs["HTTP"])
+	t.Setenv(cli.HTTPEnv, n.addrs["HTTP"])
 	setup, err := adminapi.GetSetup.Call(t.Context(), adminapi.Client{Addr: n.addrs["HTTP"]}, adminapi.Empty{}, nil)
 	n.check(err)
 	file := writeNodeFiles(t, n.addrs["simulator"], ": DATA", ": "+setup.DataDir, "name: simulator", "name: outdated",

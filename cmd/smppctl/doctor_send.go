@@ -16,6 +16,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppctl/internal/assumptions"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
@@ -27,7 +28,7 @@ const transcriptFile = "doctor-transcript.jsonl"
 type sendTrial struct {
 	phone, route, template, sign, params string
 	yes, dryRun, asJSON                  bool
-	prompter
+	cli.Prompter
 }
 
 // trialFlags lists the flags that need --send.
@@ -35,7 +36,7 @@ var trialFlags = []string{"template", "params", "sign", "route", "yes", "dry-run
 
 func (s *sendTrial) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.Var((*nonEmpty)(&s.phone), "send", "try the bridge's assumptions about Alibaba Cloud, with at most three real SMS to this phone")
+	f.Var((*cli.NonEmpty)(&s.phone), "send", "try the bridge's assumptions about Alibaba Cloud, with at most three real SMS to this phone")
 	f.StringVar(&s.template, "template", "", "with --send: the template's code (default: a notice of the policy)")
 	f.StringVar(&s.params, "params", "", `with --send: the values of the template's variables, such as {"code":"123456"}`)
 	f.StringVar(&s.sign, "sign", "", "with --send: the signature (default: the first account's)")
@@ -45,7 +46,7 @@ func (s *sendTrial) addFlags(cmd *cobra.Command) {
 	cmd.MarkFlagsMutuallyExclusive("send", "offline")
 }
 
-func (s *sendTrial) text(key string, args ...any) string { return translate(s.cmd, key, args...) }
+func (s *sendTrial) text(key string, args ...any) string { return cli.Translate(s.Cmd, key, args...) }
 
 func (s *sendTrial) fail(key string, args ...any) error {
 	return errors.New(s.text("trial."+key, args...))
@@ -56,24 +57,24 @@ func (s *sendTrial) ask(key, proposal string, args ...any) string {
 	if s.yes {
 		return proposal
 	}
-	s.cmd.PrintErr(s.text("trial.ask."+key, append([]any{proposal}, args...)...))
-	if answered := s.lines.Scan(); !answered || !s.terminal {
-		s.cmd.PrintErrln()
+	s.Cmd.PrintErr(s.text("trial.ask."+key, append([]any{proposal}, args...)...))
+	if answered := s.Lines.Scan(); !answered || !s.Terminal {
+		s.Cmd.PrintErrln()
 	}
-	return cmp.Or(strings.TrimSpace(s.lines.Text()), proposal)
+	return cmp.Or(strings.TrimSpace(s.Lines.Text()), proposal)
 }
 
 func (s *sendTrial) run(o doctor.Options) error {
-	ctx := s.cmd.Context()
+	ctx := s.Cmd.Context()
 	node := doctor.Open(ctx, o)
 	defer node.Close()
 	options, err := s.plan(node)
 	if err != nil {
 		return err
 	}
-	s.cmd.PrintErrln(s.text("trial.cost", s.phone, options.Template, options.Sign, options.Route.Name))
+	s.Cmd.PrintErrln(s.text("trial.cost", s.phone, options.Template, options.Sign, options.Route.Name))
 	if s.dryRun {
-		s.cmd.PrintErrln(s.text("trial.dry_run"))
+		s.Cmd.PrintErrln(s.text("trial.dry_run"))
 		return nil
 	}
 	if answer := strings.ToLower(s.ask("confirm", "no")); !s.yes && !slices.Contains([]string{"yes", "y", "是"}, answer) {
@@ -86,10 +87,10 @@ func (s *sendTrial) run(o doctor.Options) error {
 		return s.fail("no_transcript", err)
 	}
 	defer file.Close()
-	finishAfterInterrupt(ctx)
+	cli.FinishAfterInterrupt(ctx)
 	options.Progress = func(step string) {
 		if key := "trial.step." + step; s.text(key) != key {
-			s.cmd.PrintErrln(s.text(key))
+			s.Cmd.PrintErrln(s.text(key))
 		}
 	}
 	results, transcript, err := assumptions.Run(ctx, options)
@@ -99,9 +100,9 @@ func (s *sendTrial) run(o doctor.Options) error {
 	if err := errors.Join(s.print(results), transcript.Write(file), file.Close()); err != nil {
 		return err
 	}
-	s.cmd.PrintErrln(s.text("trial.transcript", transcriptFile))
+	s.Cmd.PrintErrln(s.text("trial.transcript", transcriptFile))
 	if ctx.Err() != nil {
-		return errInterrupted
+		return cli.ErrInterrupted
 	}
 	return s.summary(results)
 }
@@ -113,7 +114,7 @@ func (s *sendTrial) plan(node *doctor.Node) (o assumptions.Options, err error) {
 	}
 	p := node.Policy
 	if p == nil {
-		return o, errors.Join(printChecks(s.cmd, node.Faults(), s.asJSON), s.fail("no_policy"))
+		return o, errors.Join(printChecks(s.Cmd, node.Faults(), s.asJSON), s.fail("no_policy"))
 	}
 	i := slices.IndexFunc(p.Routes, func(r configs.Route) bool {
 		return r.Kind == configs.KindDysmsapi && (s.route == "" || r.Name == s.route)
@@ -122,9 +123,9 @@ func (s *sendTrial) plan(node *doctor.Node) (o assumptions.Options, err error) {
 		return o, s.fail("no_route")
 	}
 	route := &p.Routes[i]
-	keys := node.Keys(s.cmd.Context(), route.Credentials)
+	keys := node.Keys(s.Cmd.Context(), route.Credentials)
 	if keys == nil {
-		return o, errors.Join(printChecks(s.cmd, node.Faults(), s.asJSON), s.fail("no_keys", route.Credentials))
+		return o, errors.Join(printChecks(s.Cmd, node.Faults(), s.asJSON), s.fail("no_keys", route.Credentials))
 	}
 	o.Route = nodefiles.AliyunRoute(route, keys)
 	for i := range p.Queues {
@@ -205,11 +206,11 @@ func (s *sendTrial) chooseTemplate(p *configs.Policy, route *configs.Route, phon
 		codes = append(codes, t.Code)
 	}
 	if s.template == "" {
-		s.template = s.ask("template", codes[0], oneLine(fitting[0].Approved()))
+		s.template = s.ask("template", codes[0], cli.OneLine(fitting[0].Approved()))
 	}
 	i := slices.Index(codes, strings.ToUpper(strings.TrimSpace(textfile.Fold(s.template))))
 	if i < 0 {
-		return nil, s.fail("unknown_template", firstThree(codes))
+		return nil, s.fail("unknown_template", cli.FirstThree(codes))
 	}
 	return fitting[i], nil
 }
@@ -293,20 +294,20 @@ func (s *sendTrial) print(results []assumptions.Result) error {
 		lines = append(lines, line)
 	}
 	if s.asJSON {
-		return json.NewEncoder(s.cmd.OutOrStdout()).Encode(lines)
+		return json.NewEncoder(s.Cmd.OutOrStdout()).Encode(lines)
 	}
-	table := newTable(s.cmd.OutOrStdout())
+	table := cli.NewTable(s.Cmd.OutOrStdout())
 	for _, line := range lines {
-		table.rowf("%s\t%s", s.text("verdict."+strings.ReplaceAll(string(line.Verdict), " ", "_")), line.Text)
+		table.Rowf("%s\t%s", s.text("verdict."+strings.ReplaceAll(string(line.Verdict), " ", "_")), line.Text)
 		if line.Advice != "" {
-			table.rowf("\t-> %s", line.Advice)
+			table.Rowf("\t-> %s", line.Advice)
 		}
 	}
 	return table.Flush()
 }
 
 func (s *sendTrial) reason(r assumptions.Result) string {
-	return s.text("why."+r.Why, r.Detail, wordsOf(s.cmd).ErrClause(r.Err), r.BizID)
+	return s.text("why."+r.Why, r.Detail, cli.WordsOf(s.Cmd).ErrClause(r.Err), r.BizID)
 }
 
 func (s *sendTrial) cure(r assumptions.Result) string {
@@ -314,7 +315,7 @@ func (s *sendTrial) cure(r assumptions.Result) string {
 	case r.Cure != "":
 		return s.text(r.Cure)
 	case r.Err != "":
-		return wordsOf(s.cmd).TestCure(r.Err)
+		return cli.WordsOf(s.Cmd).TestCure(r.Err)
 	}
 	return ""
 }
@@ -343,6 +344,6 @@ func (s *sendTrial) summary(results []assumptions.Result) error {
 	case isRefuted(delivery):
 		return errors.New(outcome)
 	}
-	s.cmd.PrintErrln(s.text("trial.result", outcome))
+	s.Cmd.PrintErrln(s.text("trial.result", outcome))
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppctl/internal/assumptions"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs"
 )
@@ -32,7 +33,7 @@ func TestDoctorSendAsksFirst(t *testing.T) {
 	var calls atomic.Int64
 	sim := oldShop(aliyunsim.Template{Code: "SMS_0", Content: "您的验证码是${code}。", Type: aliyunsim.TypeCode})
 	out, dir, err := initAgainst(t, sim, func(http.ResponseWriter, *http.Request) bool { calls.Add(1); return false }, "--queue", shopQueue)
-	must(err)
+	cli.Must(err)
 	config := dir + "/smppbridged.yaml"
 	wantParts(t, out, "doctor --send PHONE "+config)
 	t.Chdir(t.TempDir())
@@ -82,9 +83,9 @@ accounts: [{system_id: app, password_hash: %q, sign_name: 青禾书店}]`, queue
 	cmd.SetOut(&printed)
 	node := doctor.Open(t.Context(), doctorOptions(config))
 	defer node.Close()
-	s := sendTrial{phone: "+8613912345678", params: `{"order":17}`, yes: true, prompter: newPrompter(cmd)}
+	s := sendTrial{phone: "+8613912345678", params: `{"order":17}`, yes: true, Prompter: cli.NewPrompter(cmd)}
 	o, err := s.plan(node)
-	must(err)
+	cli.Must(err)
 	got := fmt.Sprintln(o.Phone, o.Sign, o.Template, o.Params, o.IsCode, o.ResendAfter, o.Queue.Reports, o.NodeReads)
 	if want := "13912345678 青禾书店 SMS_1 map[order:17] false 5m0s " + queue + " false\n"; got != want {
 		t.Errorf("plan = %s, want %s", got, want)
@@ -94,7 +95,7 @@ accounts: [{system_id: app, password_hash: %q, sign_name: 青禾书店}]`, queue
 		{Assumption: "listed", Verdict: assumptions.Refuted, Why: "no_row", Detail: "300"},
 		{Assumption: "out_id", Verdict: assumptions.NotTried, Why: "depends"},
 	}
-	must(s.print(results))
+	cli.Must(s.print(results))
 	text := strings.Join(strings.Fields(printed.String()), " ")
 	for _, part := range []string{"holds the key may send by SendSms refuted Query", "(no row after 300 s) ->", "on_uncertain: report", "not tried its row"} {
 		if n := strings.Count(text, part); n != 1 {
@@ -128,7 +129,7 @@ func TestDoctorSendEndsWithTheDelivery(t *testing.T) {
 		cmd := newDoctor()
 		var printed strings.Builder
 		cmd.SetErr(&printed)
-		err := (&sendTrial{prompter: newPrompter(cmd)}).summary([]result{c.send, c.other, c.delivery})
+		err := (&sendTrial{Prompter: cli.NewPrompter(cmd)}).summary([]result{c.send, c.other, c.delivery})
 		if got := fmt.Sprint(printed.String(), err); (err != nil) != c.fails || !strings.Contains(got, c.want) {
 			t.Errorf("%+v: summary = %s", c, got)
 		}

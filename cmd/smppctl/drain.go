@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 const drainPollInterval = 200 * time.Millisecond
@@ -35,11 +36,11 @@ The node keeps its vote. It stays drained until "smppctl undrain" or a restart, 
 command is interrupted or times out.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			warnOfTwoVoters(cmd, len(memberIDs(cmd.Context(), f.node)))
+			cli.WarnOfTwoVoters(cmd, len(cli.MemberIDs(cmd.Context(), f.node)))
 			return f.run(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().DurationVar(&f.grace, "grace", 10*time.Second, "time for load balancers to notice that /readyz fails")
 	cmd.Flags().DurationVar(&f.within, "within", 2*time.Minute, "how long to wait for an empty node after the grace period")
 	cmd.Flags().BoolVar(&f.force, "force", false, "drain the node even if no other node accepts messages")
@@ -106,6 +107,6 @@ func newUndrain() *cobra.Command {
 			return err
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }

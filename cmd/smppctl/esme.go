@@ -22,6 +22,7 @@ import (
 	"github.com/fiorix/go-smpp/smpp/pdu/pdutlv"
 
 	"smppbridge/bridge/session"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 )
@@ -71,7 +72,7 @@ func bindESME(ctx context.Context, addr, systemID, password string) (*esme, erro
 
 func setFields(p pdu.Body, values map[pdufield.Name]any) {
 	for name, value := range values {
-		must(p.Fields().Set(name, value))
+		cli.Must(p.Fields().Set(name, value))
 	}
 }
 
@@ -219,7 +220,7 @@ func (e *esme) submit(out io.Writer, m *gosmpp.ShortMessage) error {
 			pdufield.SourceAddr: m.Src, pdufield.DestinationAddr: m.Dst, pdufield.ShortMessage: pdutext.Raw(part),
 			pdufield.ESMClass: esmClass, pdufield.RegisteredDelivery: uint8(m.Register),
 		})
-		must(p.Fields().Set(pdufield.DataCoding, uint8(m.Text.Type()))) // The text has set it to 0.
+		cli.Must(p.Fields().Set(pdufield.DataCoding, uint8(m.Text.Type()))) // The text has set it to 0.
 		resp, err := e.call(p)
 		if err != nil {
 			return refusalError(out, err)

@@ -15,6 +15,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 )
 
@@ -41,17 +42,9 @@ It exits with 1 if the text would be refused.`,
 	explain.Flags().StringVar(&f.account, "account", "", "use the templates, signatures and sign_name of this system_id")
 	explain.Flags().IntVar(&f.candidates, "candidates", adminapi.DefaultCandidates, "maximum number of similar templates to show")
 	explain.Flags().StringVar(&f.policy, "policy", "", "policy file (default: the current policy of the running node)")
-	httpFlag(explain, &f.node)
+	cli.HTTPFlag(explain, &f.node)
 	explain.MarkFlagsMutuallyExclusive("policy", "http")
 	return explain
-}
-
-// must panics if err is not nil. Use it only for programming errors, such as a misspelled flag
-// name.
-func must(err error) {
-	if err != nil {
-		panic(err)
-	}
 }
 
 var errNoMatch = textfile.Errorf("no template matches the text")
@@ -59,7 +52,7 @@ var errNoMatch = textfile.Errorf("no template matches the text")
 // runExplain prints which template a text matches. It returns errNoMatch if the node would
 // refuse the text.
 func runExplain(cmd *cobra.Command, f explainFlags, text string) error {
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	e, err := f.explain(cmd.Context(), words, text)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 const explainPolicy = `
@@ -34,13 +35,13 @@ func serveExplain(t *testing.T) (path, url string) {
 	t.Helper()
 	const hash = "$argon2id$v=19$m=19456,t=2,p=1$TUmwdKYoly25RRHpGqe0wA$cXHxpbfW2HEob3kXQPqQs3XahwkVpoKcE9uC4GHkM3A"
 	path = filepath.Join(t.TempDir(), "policy.yaml")
-	must(os.WriteFile(path, []byte(strings.ReplaceAll(explainPolicy, "HASH", hash)), 0o600))
+	cli.Must(os.WriteFile(path, []byte(strings.ReplaceAll(explainPolicy, "HASH", hash)), 0o600))
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /v1/explain", func(w http.ResponseWriter, r *http.Request) {
 		var req adminapi.ExplainRequest
-		must(json.NewDecoder(r.Body).Decode(&req))
-		e, err := explainFlags{policy: path, account: req.Account, sign: req.SignName, candidates: req.Candidates}.explain(r.Context(), wording.Languages()[english], req.Text)
-		must(errors.Join(err, json.NewEncoder(w).Encode(e)))
+		cli.Must(json.NewDecoder(r.Body).Decode(&req))
+		e, err := explainFlags{policy: path, account: req.Account, sign: req.SignName, candidates: req.Candidates}.explain(r.Context(), wording.Languages()[cli.English], req.Text)
+		cli.Must(errors.Join(err, json.NewEncoder(w).Encode(e)))
 	})
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,18 +12,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/credfile"
 	"smppbridge/store/journal"
 )
-
-// timesHelp is appended to the help of commands that select messages by time.
-const timesHelp = `
-
-Times say when a message was accepted. Examples: today, yesterday, 10:00, "yesterday 18:30", 2026-01-05
-(all in UTC+8), 2026-01-05T02:00:00Z, or a duration before now such as 30m or 7d.`
 
 // minMessageIDLength is the length of a message_id in the shortest format.
 const minMessageIDLength = 8
@@ -36,23 +29,8 @@ type filterFlags struct {
 	since, before string
 }
 
-// A nonEmpty is a string flag that refuses an empty value. This guards against unset shell
-// variables. For example, --account "" would otherwise select the messages of all accounts.
-type nonEmpty string
-
-func (v *nonEmpty) String() string { return string(*v) }
-func (v *nonEmpty) Type() string   { return "string" }
-
-func (v *nonEmpty) Set(s string) error {
-	if strings.TrimSpace(s) == "" {
-		return errors.New("the value is empty")
-	}
-	*v = nonEmpty(s)
-	return nil
-}
-
 func (f *filterFlags) add(cmd *cobra.Command) {
-	flag := func(value *string, name, usage string) { cmd.Flags().Var((*nonEmpty)(value), name, usage) }
+	flag := func(value *string, name, usage string) { cmd.Flags().Var((*cli.NonEmpty)(value), name, usage) }
 	flag(&f.fields.Account, "account", "only messages of this system_id")
 	flag(&f.fields.Phone, "phone", `only messages to this number, whole or masked (138****8000); "-" reads standard input`)
 	flag(&f.fields.ID, "id", "only messages with this message_id, BizId, OutId or RequestId")
@@ -89,7 +67,7 @@ func (f *filterFlags) filter(cmd *cobra.Command) (filter journal.Filter, err err
 		return filter, fmt.Errorf("--before %w", err)
 	}
 	if f.before != "" && !filter.Since.Before(filter.Before) {
-		return filter, fmt.Errorf("--since (%s) is not earlier than --before (%s)", timeCell(filter.Since), timeCell(filter.Before))
+		return filter, fmt.Errorf("--since (%s) is not earlier than --before (%s)", cli.TimeCell(filter.Since), cli.TimeCell(filter.Before))
 	}
 	if filter.Phone == "-" {
 		filter.Phone, err = readOnePhone(cmd.InOrStdin())
@@ -103,9 +81,9 @@ func (f *filterFlags) searchFilter(cmd *cobra.Command) (journal.Filter, error) {
 	filter, err := f.filter(cmd)
 	if masked, ok := wording.MaskLastDigits(filter.Phone); err == nil && ok {
 		filter.Phone = masked
-		cmd.PrintErrln(translate(cmd, "smppctl.last_digits"))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.last_digits"))
 	} else if err == nil && wording.IsMaskedPhone(filter.Phone) {
-		cmd.PrintErrln(translate(cmd, "smppctl.masked"))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.masked"))
 	}
 	return filter, err
 }
@@ -127,14 +105,7 @@ func readOnePhone(in io.Reader) (string, error) {
 func warnOfGaps(cmd *cobra.Command, gaps []journal.Gap) {
 	for _, g := range gaps {
 		g = g.Rounded()
-		cmd.PrintErrln(translate(cmd, "smppctl.gap", periodText(cmd, g.From, g.Until)))
-	}
-}
-
-// warnOfLag prints a warning if the node's journal is some seconds behind.
-func warnOfLag(cmd *cobra.Command, seconds float64) {
-	if seconds > 0 {
-		cmd.PrintErrln(translate(cmd, "smppctl.behind", fmt.Sprintf("%.1f", max(seconds, 0.1))))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.gap", periodText(cmd, g.From, g.Until)))
 	}
 }
 
@@ -142,7 +113,7 @@ func warnOfLag(cmd *cobra.Command, seconds float64) {
 // journal.
 func warnOfRetention(cmd *cobra.Command, keptFrom time.Time) {
 	if !keptFrom.IsZero() {
-		cmd.PrintErrln(translate(cmd, "smppctl.retention", timeCell(keptFrom)))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.retention", cli.TimeCell(keptFrom)))
 	}
 }
 
@@ -153,22 +124,14 @@ func warnOfUnknownNames(cmd *cobra.Command) {
 		if !cmd.Flags().Changed(kind) {
 			continue
 		}
-		name, known := cmd.Flag(kind).Value.String(), knownNames(cmd)[kind]
+		name, known := cmd.Flag(kind).Value.String(), cli.KnownNames(cmd)[kind]
 		if len(known) > 0 && !slices.Contains(known, name) {
-			cmd.PrintErrln(translate(cmd, "smppctl.unknown_name", kind, strconv.Quote(name), firstThree(known)))
+			cmd.PrintErrln(cli.Translate(cmd, "smppctl.unknown_name", kind, strconv.Quote(name), cli.FirstThree(known)))
 		}
 	}
 }
 
 // periodText describes the period of a search.
 func periodText(cmd *cobra.Command, since, before time.Time) string {
-	return translate(cmd, "smppctl.period", cmp.Or(timeCell(since), translate(cmd, "smppctl.beginning")), cmp.Or(timeCell(before), translate(cmd, "messages.now")))
-}
-
-// journalError adds an explanation to err if the node runs an old version that has no journal.
-func journalError(err error) error {
-	if adminapi.HasStatus(err, http.StatusMethodNotAllowed) {
-		return fmt.Errorf("%w; it runs a version without the journal", err)
-	}
-	return err
+	return cli.Translate(cmd, "smppctl.period", cmp.Or(cli.TimeCell(since), cli.Translate(cmd, "smppctl.beginning")), cmp.Or(cli.TimeCell(before), cli.Translate(cmd, "messages.now")))
 }

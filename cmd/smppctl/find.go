@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 )
 
@@ -20,7 +21,7 @@ const findPage = 1000
 type findFlags struct {
 	filterFlags
 	node             adminapi.Client
-	format           format
+	format           cli.Format
 	limit            uint
 	unmasked, steps  bool
 	refused, follows bool
@@ -39,7 +40,7 @@ VALUE is a phone number, its last four digits, a message_id, a BizId or the ref 
 Write a Msg_Id of CMPP as cmpp:ID, as for smppctl where.
 A table shows the newest 100, and on a narrow terminal fewer columns.
 The formats csv and jsonl export all matches, with more columns.
-Gaps in the journal are reported on standard error.` + timesHelp,
+Gaps in the journal are reported on standard error.` + cli.TimesHelp,
 		Example: `  smppctl find 13800138000 --since today
   smppctl find 8000    # the last four digits
   smppctl find --follow --account shop --state failed
@@ -59,10 +60,10 @@ Gaps in the journal are reported on standard error.` + timesHelp,
 			if f.words, err = wording.For(f.lang); err != nil {
 				return err
 			}
-			if f.format == formatTable && !cmd.Flags().Changed("limit") && !f.follows {
+			if f.format == cli.FormatTable && !cmd.Flags().Changed("limit") && !f.follows {
 				f.limit = journal.DefaultLimit
 			}
-			f.explained = f.lang != english || f.format.isTerminalTable(cmd)
+			f.explained = f.lang != cli.English || f.format.IsTerminalTable(cmd)
 			switch {
 			case f.reason != "" && !f.refused:
 				return errors.New("--reason needs --refused")
@@ -76,9 +77,9 @@ Gaps in the journal are reported on standard error.` + timesHelp,
 	}
 	f.add(cmd)
 	f.addRefusedFlags(cmd)
-	langFlag(cmd, &f.lang)
-	httpFlag(cmd, &f.node)
-	formatFlag(cmd, &f.format)
+	cli.LangFlag(cmd, &f.lang)
+	cli.HTTPFlag(cmd, &f.node)
+	cli.FormatFlag(cmd, &f.format)
 	cmd.Flags().UintVar(&f.limit, "limit", 0, "maximum number of messages; 0 means all (default: 100 in a table, otherwise all)")
 	cmd.Flags().BoolVar(&f.unmasked, "unmasked", false, "show whole phone numbers, and export stored texts; the node logs the request")
 	cmd.Flags().BoolVar(&f.steps, "steps", false, "add the processing steps of each message")
@@ -110,14 +111,14 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 			if found > 0 {
 				cmd.PrintErrln("smppctl: warning: the output is incomplete")
 			}
-			return journalError(err)
+			return cli.JournalError(err)
 		}
 		if query.After == "" {
 			warnOfRetention(cmd, page.KeptFrom)
-			defer warnOfLag(cmd, page.Behind)
+			defer cli.WarnOfLag(cmd, page.Behind)
 			newest = page.Messages
 		}
-		if err := out.write(messageRows(page.Messages)); err != nil {
+		if err := out.Write(messageRows(page.Messages)); err != nil {
 			return err
 		}
 		found += uint(len(page.Messages))
@@ -126,18 +127,18 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		// cover the same period.
 		query.After, query.Since = page.Next, page.Since
 	}
-	if err := out.close(); err != nil {
+	if err := out.Close(); err != nil {
 		return err
 	}
 	if found == 0 {
-		cmd.PrintErrln(translate(cmd, "smppctl.no_message", periodText(cmd, query.Since, query.Before)))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.no_message", periodText(cmd, query.Since, query.Before)))
 		warnOfUnknownNames(cmd)
 	} else if query.After != "" {
 		noteLimit(cmd, found)
 	}
 	warnOfGaps(cmd, gaps)
 	if found == 0 && len(gaps) > 0 {
-		cmd.PrintErrln(translate(cmd, "smppctl.where_in_gap"))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.where_in_gap"))
 	}
 	f.noteNextStep(cmd, filter, newest)
 	return nil
@@ -147,18 +148,18 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 func (f *findFlags) noteNextStep(cmd *cobra.Command, filter journal.Filter, found []journal.Record) {
 	refusedAt := f.noteRefused(cmd, filter, found)
 	switch {
-	case len(found) > 0 && found[0].AcceptedAt.After(refusedAt) && filter.Phone != "" && f.explained && f.format == formatTable:
-		cmd.PrintErrln(translate(cmd, "smppctl.see_where", found[0].ShortRef()))
+	case len(found) > 0 && found[0].AcceptedAt.After(refusedAt) && filter.Phone != "" && f.explained && f.format == cli.FormatTable:
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.see_where", found[0].ShortRef()))
 	case len(found) == 0 && refusedAt.IsZero():
-		cmd.PrintErrln(translate(cmd, "smppctl.check_filters"))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.check_filters"))
 		if filter.ID != "" {
-			cmd.PrintErrln(translate(cmd, "smppctl.try_ref"))
+			cmd.PrintErrln(cli.Translate(cmd, "smppctl.try_ref"))
 		}
 	}
 }
 
 func noteLimit(cmd *cobra.Command, shown uint) {
-	cmd.PrintErrln(translate(cmd, "smppctl.newest", shown))
+	cmd.PrintErrln(cli.Translate(cmd, "smppctl.newest", shown))
 }
 
 // mergeGaps merges overlapping gaps. A gap is a period that is missing from the node's message
@@ -189,41 +190,41 @@ func messageRows(records []journal.Record) []messageRow {
 	return rows
 }
 
-func (f *findFlags) newExport(cmd *cobra.Command) *export[messageRow] {
-	return newExport(cmd.OutOrStdout(), f.format, f.columns()).
-		dropping("template", "code", f.words.Text("smppctl.explanation"), "err", "account", "accepted (UTC+8)")
+func (f *findFlags) newExport(cmd *cobra.Command) *cli.Export[messageRow] {
+	return cli.NewExport(cmd.OutOrStdout(), f.format, f.columns()).
+		Dropping("template", "code", f.words.Text("smppctl.explanation"), "err", "account", "accepted (UTC+8)")
 }
 
-func (f *findFlags) columns() []column[messageRow] {
-	columns := []column[messageRow]{
-		{name: "accepted (UTC+8)", numeric: true, cell: func(r *messageRow) string { return timeCell(r.AcceptedAt) }},
-		{name: "message_id", cell: func(r *messageRow) string { return r.MessageID }},
-		{name: "account", cell: func(r *messageRow) string { return r.Account }},
-		{name: "phone", cell: func(r *messageRow) string { return r.Phone }},
-		{name: "template", cell: func(r *messageRow) string { return r.Template }},
-		{name: "state", cell: func(r *messageRow) string { return r.State }},
-		{name: "err", cell: func(r *messageRow) string { return r.Err }},
-		{name: "code", cell: codeCell},
-		{name: "meaning", csvOnly: true, cell: func(r *messageRow) string { return r.Meaning }},
-		{name: "ended (UTC+8)", csvOnly: true, numeric: true, cell: func(r *messageRow) string { return timeCell(r.EndedAt) }},
-		{name: "sign", csvOnly: true, cell: func(r *messageRow) string { return r.Sign }},
-		{name: "class", csvOnly: true, cell: func(r *messageRow) string { return r.Class }},
-		{name: "route", csvOnly: true, cell: func(r *messageRow) string { return r.Route }},
-		{name: "parts", csvOnly: true, cell: func(r *messageRow) string { return strings.Join(r.Parts, " ") }},
-		{name: "segments", csvOnly: true, numeric: true, cell: func(r *messageRow) string { return strconv.FormatInt(r.Segments, 10) }},
-		{name: "cost", csvOnly: true, numeric: true, cell: func(r *messageRow) string { return r.Cost.String() }},
+func (f *findFlags) columns() []cli.Column[messageRow] {
+	columns := []cli.Column[messageRow]{
+		{Name: "accepted (UTC+8)", Numeric: true, Cell: func(r *messageRow) string { return cli.TimeCell(r.AcceptedAt) }},
+		{Name: "message_id", Cell: func(r *messageRow) string { return r.MessageID }},
+		{Name: "account", Cell: func(r *messageRow) string { return r.Account }},
+		{Name: "phone", Cell: func(r *messageRow) string { return r.Phone }},
+		{Name: "template", Cell: func(r *messageRow) string { return r.Template }},
+		{Name: "state", Cell: func(r *messageRow) string { return r.State }},
+		{Name: "err", Cell: func(r *messageRow) string { return r.Err }},
+		{Name: "code", Cell: codeCell},
+		{Name: "meaning", CSVOnly: true, Cell: func(r *messageRow) string { return r.Meaning }},
+		{Name: "ended (UTC+8)", CSVOnly: true, Numeric: true, Cell: func(r *messageRow) string { return cli.TimeCell(r.EndedAt) }},
+		{Name: "sign", CSVOnly: true, Cell: func(r *messageRow) string { return r.Sign }},
+		{Name: "class", CSVOnly: true, Cell: func(r *messageRow) string { return r.Class }},
+		{Name: "route", CSVOnly: true, Cell: func(r *messageRow) string { return r.Route }},
+		{Name: "parts", CSVOnly: true, Cell: func(r *messageRow) string { return strings.Join(r.Parts, " ") }},
+		{Name: "segments", CSVOnly: true, Numeric: true, Cell: func(r *messageRow) string { return strconv.FormatInt(r.Segments, 10) }},
+		{Name: "cost", CSVOnly: true, Numeric: true, Cell: func(r *messageRow) string { return r.Cost.String() }},
 	}
 	if f.unmasked {
-		columns = append(columns, column[messageRow]{name: "text", csvOnly: true, cell: func(r *messageRow) string { return r.Text }})
+		columns = append(columns, cli.Column[messageRow]{Name: "text", CSVOnly: true, Cell: func(r *messageRow) string { return r.Text }})
 	}
 	if f.steps {
-		columns = append(columns, column[messageRow]{name: "steps", cell: stepsCell})
+		columns = append(columns, cli.Column[messageRow]{Name: "steps", Cell: stepsCell})
 	}
 	if f.explained {
-		columns = append(columns, column[messageRow]{name: f.words.Text("smppctl.explanation"), cell: func(r *messageRow) string { return f.words.Outcome(r.Record) }})
+		columns = append(columns, cli.Column[messageRow]{Name: f.words.Text("smppctl.explanation"), Cell: func(r *messageRow) string { return f.words.Outcome(r.Record) }})
 	}
 	// The ref is last, so that the other columns keep their places for scripts.
-	return append(columns, column[messageRow]{name: "ref", csvOnly: true, cell: func(r *messageRow) string { return r.ClientRef }})
+	return append(columns, cli.Column[messageRow]{Name: "ref", CSVOnly: true, Cell: func(r *messageRow) string { return r.ClientRef }})
 }
 
 // codeCell returns the provider's result code. A message without such a code shows its failure
@@ -238,7 +239,7 @@ func codeCell(r *messageRow) string {
 func stepsCell(r *messageRow) string {
 	steps := make([]string, len(r.Steps))
 	for i, e := range r.Steps {
-		steps[i] = timeCell(e.At) + " " + e.Step + ": " + wording.Step(&e)
+		steps[i] = cli.TimeCell(e.At) + " " + e.Step + ": " + wording.Step(&e)
 	}
 	return strings.Join(steps, " | ")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 )
 
@@ -51,10 +52,10 @@ func (f *findFlags) follow(cmd *cobra.Command, filter journal.Filter) error {
 		_, err = w.round(ctx) // These messages ended before the command began.
 	}
 	if err != nil {
-		return journalError(err)
+		return cli.JournalError(err)
 	}
 	warnOfUnknownNames(cmd)
-	cmd.PrintErrln(translate(cmd, "smppctl.following"))
+	cmd.PrintErrln(cli.Translate(cmd, "smppctl.following"))
 	out, left := f.newExport(cmd), int(f.limit)
 	for tick := time.Tick(followEvery); ; {
 		select {
@@ -74,7 +75,7 @@ func (f *findFlags) follow(cmd *cobra.Command, filter journal.Filter) error {
 			ended = ended[:min(len(ended), left)]
 			left -= len(ended)
 		}
-		if err := errors.Join(out.write(messageRows(ended)), out.close()); err != nil || f.limit > 0 && left == 0 {
+		if err := errors.Join(out.Write(messageRows(ended)), out.Close()); err != nil || f.limit > 0 && left == 0 {
 			return err
 		}
 	}

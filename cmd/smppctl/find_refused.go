@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -18,7 +19,7 @@ import (
 // addRefusedFlags adds the flags of "find --refused".
 func (f *findFlags) addRefusedFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.refused, "refused", false, "list the refused submits of the last 7 days instead of accepted messages")
-	cmd.Flags().Var((*nonEmpty)(&f.reason), "reason", "with --refused: only submits refused for this reason, such as rate or no_template")
+	cmd.Flags().Var((*cli.NonEmpty)(&f.reason), "reason", "with --refused: only submits refused for this reason, such as rate or no_template")
 }
 
 func refusedQuery(f journal.Filter) refused.Query {
@@ -34,9 +35,9 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 	}
 	query := refusedQuery(filter)
 	query.Reason, query.Unmasked, query.Limit = f.reason, f.unmasked, findPage
-	query.Mistyped = f.format == formatTable
-	out, warnings := newExport(cmd.OutOrStdout(), f.format, f.refusedColumns()), refusedWarnings{}
-	out.dropping("node", "status", f.words.Text("smppctl.explanation"), "reason", "account")
+	query.Mistyped = f.format == cli.FormatTable
+	out, warnings := cli.NewExport(cmd.OutOrStdout(), f.format, f.refusedColumns()), refusedWarnings{}
+	out.Dropping("node", "status", f.words.Text("smppctl.explanation"), "reason", "account")
 	defer warnings.print(cmd)
 	var found uint
 	for more := true; more; more = query.After != "" && (f.limit == 0 || found < f.limit) {
@@ -45,18 +46,18 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 		}
 		page, err := adminapi.FindRefused.Call(cmd.Context(), f.node, query, nil)
 		if err != nil {
-			return journalError(err)
+			return cli.JournalError(err)
 		}
-		if err := out.write(page.Refused); err != nil {
+		if err := out.Write(page.Refused); err != nil {
 			return err
 		}
 		warnings.add(&page)
 		found += uint(len(page.Refused))
 		query.After, query.Since = page.Next, page.Since
 	}
-	err := out.close()
+	err := out.Close()
 	if found == 0 {
-		cmd.PrintErrln(translate(cmd, "smppctl.no_refusal", periodText(cmd, query.Since, query.Before)))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.no_refusal", periodText(cmd, query.Since, query.Before)))
 		warnOfUnknownNames(cmd)
 	} else if query.After != "" {
 		noteLimit(cmd, found)
@@ -70,11 +71,11 @@ type refusedWarnings map[string]string
 
 func (w refusedWarnings) add(page *refused.Page) {
 	for _, u := range page.Unanswered {
-		w[u.Node] = unansweredWarning(wording.Languages()[english], u)
+		w[u.Node] = cli.UnansweredWarning(wording.Languages()[cli.English], u)
 	}
 	for _, l := range page.Lost {
 		w[l.Node+"/"+l.Account] = fmt.Sprintf("smppctl: warning: node %s lacks some refused submits of %s until %s (UTC+8)",
-			l.Node, cmp.Or(l.Account, "all accounts"), timeCell(l.Until))
+			l.Node, cmp.Or(l.Account, "all accounts"), cli.TimeCell(l.Until))
 	}
 }
 
@@ -108,25 +109,25 @@ func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter, accep
 	return at
 }
 
-func (f *findFlags) refusedColumns() []column[refused.Record] {
-	columns := []column[refused.Record]{
-		{name: "refused (UTC+8)", numeric: true, cell: func(r *refused.Record) string { return timeCell(r.At) }},
-		{name: "node", cell: func(r *refused.Record) string { return r.Node }},
-		{name: "account", cell: func(r *refused.Record) string { return r.Account }},
-		{name: "phone", cell: func(r *refused.Record) string { return r.Phone }},
-		{name: "status", cell: func(r *refused.Record) string { return r.Status }},
-		{name: "reason", cell: func(r *refused.Record) string { return r.Reason }},
-		{name: "detail", cell: f.detailCell},
-		{name: "meaning", csvOnly: true, cell: func(r *refused.Record) string { return r.Sentence }},
+func (f *findFlags) refusedColumns() []cli.Column[refused.Record] {
+	columns := []cli.Column[refused.Record]{
+		{Name: "refused (UTC+8)", Numeric: true, Cell: func(r *refused.Record) string { return cli.TimeCell(r.At) }},
+		{Name: "node", Cell: func(r *refused.Record) string { return r.Node }},
+		{Name: "account", Cell: func(r *refused.Record) string { return r.Account }},
+		{Name: "phone", Cell: func(r *refused.Record) string { return r.Phone }},
+		{Name: "status", Cell: func(r *refused.Record) string { return r.Status }},
+		{Name: "reason", Cell: func(r *refused.Record) string { return r.Reason }},
+		{Name: "detail", Cell: f.detailCell},
+		{Name: "meaning", CSVOnly: true, Cell: func(r *refused.Record) string { return r.Sentence }},
 	}
 	if f.explained {
-		columns = append(columns, column[refused.Record]{name: f.words.Text("smppctl.explanation"), cell: func(r *refused.Record) string { return f.words.RefusalSentence(*r) }})
+		columns = append(columns, cli.Column[refused.Record]{Name: f.words.Text("smppctl.explanation"), Cell: func(r *refused.Record) string { return f.words.RefusalSentence(*r) }})
 	}
 	return columns
 }
 
 func (f *findFlags) detailCell(r *refused.Record) string {
-	if f.explained && f.format == formatTable {
+	if f.explained && f.format == cli.FormatTable {
 		return f.words.RefusalDetail(*r)
 	}
 	return r.Detail

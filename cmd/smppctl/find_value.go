@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
@@ -74,7 +75,7 @@ func (f *findFlags) useValue(cmd *cobra.Command, value string) error {
 		}
 	}
 	for _, other := range hits[min(len(hits), 1):] {
-		cmd.PrintErrln(translate(cmd, "smppctl.other_meaning", hits[0], other))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.other_meaning", hits[0], other))
 	}
 	return cmd.Flags().Set(append(hits, meanings[0])[0], value)
 }
@@ -96,8 +97,8 @@ func (f *whereFlags) showIDOrPhone(cmd *cobra.Command, value string) error {
 	filter := journal.Filter{Phone: value, Account: f.account, Since: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
 	page, phoneErr := adminapi.FindMessages.Call(cmd.Context(), f.node, journal.Query{Filter: filter, Limit: 1}, nil)
 	if len(page.Messages) > 0 {
-		cmd.PrintErrln(translate(cmd, "smppctl.newest_to_phone", page.Messages[0].Phone))
-		warnOfLag(cmd, page.Behind)
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.newest_to_phone", page.Messages[0].Phone))
+		cli.WarnOfLag(cmd, page.Behind)
 		return f.show(cmd, page.Messages[0].Ref())
 	}
 	if !idFirst {
@@ -106,11 +107,11 @@ func (f *whereFlags) showIDOrPhone(cmd *cobra.Command, value string) error {
 		}
 	}
 	words, err := wording.For(f.lang)
-	if err := cmp.Or(err, journalError(phoneErr)); err != nil {
+	if err := cmp.Or(err, cli.JournalError(phoneErr)); err != nil {
 		return err
 	}
 	(&findFlags{node: f.node, words: words}).noteRefused(cmd, journal.Filter{Phone: value, Account: f.account}, nil)
-	return errors.New(translate(cmd, "smppctl.no_id_or_phone"))
+	return errors.New(cli.Translate(cmd, "smppctl.no_id_or_phone"))
 }
 
 func isUnknownID(err error) bool {

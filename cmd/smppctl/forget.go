@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal/forget"
 )
 
@@ -56,15 +57,15 @@ func runForget(cmd *cobra.Command, flags *actionFlags, req forget.Request) error
 		return err
 	}
 	warnOfGaps(cmd, r.Missing)
-	visible := countedPhrase{"message to " + r.Phone + " is visible", "messages to " + r.Phone + " are visible"}
-	if _, err := fmt.Fprintln(cmd.OutOrStdout(), visible.countFor(cmd.OutOrStdout(), int(r.Messages))); err != nil || flags.dryRun {
+	visible := cli.CountedPhrase{One: "message to " + r.Phone + " is visible", Many: "messages to " + r.Phone + " are visible"}
+	if _, err := fmt.Fprintln(cmd.OutOrStdout(), visible.CountFor(cmd.OutOrStdout(), int(r.Messages))); err != nil || flags.dryRun {
 		return err
 	}
 	verb, done := "hide", "hidden on all nodes"
 	if req.Now {
 		verb, done = "erase", "erased on this node; other nodes follow within seconds, or when they return"
 	}
-	if !flags.yes && !confirm(cmd, verb+" all records of this number permanently?") {
+	if !flags.yes && !cli.Confirm(cmd, verb+" all records of this number permanently?") {
 		return errNothingChanged
 	}
 	req.DryRun = false

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // dailyCommands lists the commands of the short help, each as an example. The word "help.NAME"
@@ -35,7 +37,7 @@ func addShortHelp(root *cobra.Command) {
 	}
 	full := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
-		if cmd != root || !isTerminal(cmd.OutOrStdout()) {
+		if cmd != root || !cli.IsTerminal(cmd.OutOrStdout()) {
 			full(cmd, args)
 			return
 		}
@@ -43,7 +45,7 @@ func addShortHelp(root *cobra.Command) {
 	})
 	root.InitDefaultHelpCmd()
 	help, _, err := root.Find([]string{"help"})
-	must(err)
+	cli.Must(err)
 	topic := help.Run
 	help.Run = func(cmd *cobra.Command, args []string) {
 		if len(args) == 1 && args[0] == "all" {
@@ -57,11 +59,11 @@ func addShortHelp(root *cobra.Command) {
 }
 
 func printShortHelp(cmd *cobra.Command) {
-	out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
+	out, words := cmd.OutOrStdout(), cli.TerminalLanguage(cmd)
 	fmt.Fprintln(out, words.Text("help.head"))
-	table := newTable(out)
+	table := cli.NewTable(out)
 	for _, example := range dailyCommands {
-		table.rowf("  smppctl %s\t%s", example, words.Text("help."+strings.Fields(example)[0]))
+		table.Rowf("  smppctl %s\t%s", example, words.Text("help."+strings.Fields(example)[0]))
 	}
 	_ = table.Flush() // Cobra's help cannot fail.
 	fmt.Fprintln(out, words.Text("help.foot"))

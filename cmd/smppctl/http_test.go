@@ -7,6 +7,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func TestWhereAndStatus(t *testing.T) {
@@ -64,7 +66,7 @@ func TestVersion(t *testing.T) {
 
 func TestImageDefaultNeedsANodeOnTheVolume(t *testing.T) {
 	unused, used := t.TempDir(), t.TempDir()
-	must(os.Mkdir(used+"/data", 0o700))
+	cli.Must(os.Mkdir(used+"/data", 0o700))
 	for _, c := range []struct {
 		volume, addr string
 		kept         bool
@@ -75,7 +77,7 @@ func TestImageDefaultNeedsANodeOnTheVolume(t *testing.T) {
 		{"", "data/admin.sock", true},
 	} {
 		t.Setenv("SMPPBRIDGE_VOLUME", c.volume)
-		t.Setenv(httpEnv, c.addr)
+		t.Setenv(cli.HTTPEnv, c.addr)
 		if got := newStatus().Flag("http").DefValue; (got == c.addr) != c.kept {
 			t.Errorf("%+v: the default of --http is %s", c, got)
 		}

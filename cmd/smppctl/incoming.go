@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // incomingPage is the maximum number of messages per request.
@@ -44,7 +45,7 @@ Opt-outs among these messages are already in force: see "smppctl optout list".`,
 			return printIncoming(cmd.OutOrStdout(), &a, full)
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	cmd.Flags().IntVar(&limit, "limit", 1000, "print at most this many messages")
 	cmd.Flags().BoolVar(&full, "unmasked", false, "show whole phone numbers and the texts")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
@@ -77,19 +78,19 @@ func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
 		_, err := fmt.Fprintln(out, "none")
 		return err
 	}
-	table := newTable(out)
-	zone, suffix := tableZone(out)
-	table.rowf("RECEIVED%s\tPHONE\tDEST_CODE\tTEXT", suffix)
+	table := cli.NewTable(out)
+	zone, suffix := cli.TableZone(out)
+	table.Rowf("RECEIVED%s\tPHONE\tDEST_CODE\tTEXT", suffix)
 	for _, m := range a.Messages {
 		text := fmt.Sprintf("(length %d)", m.Characters)
 		if full {
 			text = strconv.Quote(m.Text)
 		}
 		dest := strings.Trim(strconv.Quote(cmp.Or(m.DestCode, "-")), `"`)
-		table.rowf("%s\t%s\t%s\t%s", m.ReceivedAt.In(zone).Format(time.DateTime), m.Phone, dest, text)
+		table.Rowf("%s\t%s\t%s\t%s", m.ReceivedAt.In(zone).Format(time.DateTime), m.Phone, dest, text)
 	}
 	if more := a.Total - len(a.Messages); more > 0 {
-		table.rowf("and %d more", more)
+		table.Rowf("and %d more", more)
 	}
 	return table.Flush()
 }

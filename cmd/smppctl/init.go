@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/user"
@@ -26,6 +25,7 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/configs"
@@ -55,7 +55,7 @@ type firstSetup struct {
 	yes, dryRun                bool
 	laterChoices
 	inputEnded bool
-	prompter
+	cli.Prompter
 }
 
 func newInit() *cobra.Command {
@@ -71,7 +71,7 @@ func newInit() *cobra.Command {
 			if _, err := wording.For(s.lang); err != nil {
 				return err
 			}
-			s.prompter = newPrompter(cmd)
+			s.Prompter = cli.NewPrompter(cmd)
 			if s.join {
 				return s.explain(s.runJoin())
 			}
@@ -81,9 +81,9 @@ func newInit() *cobra.Command {
 	s.addFlags(cmd)
 	s.addLaterFlags(cmd)
 	f := cmd.Flags()
-	f.Var((*nonEmpty)(&s.keyFile), "key-file", "file with the AccessKey, such as AccessKey.csv from Alibaba Cloud's console; - for standard input")
-	f.Var((*nonEmpty)(&s.dir), "dir", "folder for the files and the data of a node without systemd")
-	f.Var((*nonEmpty)(&s.listen), "listen", "address for SMPP clients (default 0.0.0.0:2775)")
+	f.Var((*cli.NonEmpty)(&s.keyFile), "key-file", "file with the AccessKey, such as AccessKey.csv from Alibaba Cloud's console; - for standard input")
+	f.Var((*cli.NonEmpty)(&s.dir), "dir", "folder for the files and the data of a node without systemd")
+	f.Var((*cli.NonEmpty)(&s.listen), "listen", "address for SMPP clients (default 0.0.0.0:2775)")
 	f.StringVar(&s.sign, "sign", "", "signature for texts that have none (default: the first that the carriers have registered)")
 	f.StringVar(&s.queue, "queue", "", "name of the SmsReport queue in Alibaba Cloud's console (default: none)")
 	f.BoolVar(&s.mainlandOnly, "mainland", false, "the account sends only to the mainland (default: true unless a template goes abroad)")
@@ -94,34 +94,34 @@ func newInit() *cobra.Command {
 	for _, flag := range []string{"price", "password", "api", "cmpp"} { // A member's files decide these.
 		cmd.MarkFlagsMutuallyExclusive("join", flag)
 	}
-	langFlag(cmd, &s.lang)
+	cli.LangFlag(cmd, &s.lang)
 	return cmd
 }
 
 func (s *firstSetup) say(key string, args ...any) {
-	fmt.Fprintln(s.cmd.OutOrStdout(), translate(s.cmd, "init."+key, args...))
+	fmt.Fprintln(s.Cmd.OutOrStdout(), cli.Translate(s.Cmd, "init."+key, args...))
 }
 
 func (s *firstSetup) fail(key string, args ...any) error {
-	return errors.New(translate(s.cmd, "init."+key, args...))
+	return errors.New(cli.Translate(s.Cmd, "init."+key, args...))
 }
 
 // ask returns the answer to a question, or the given value if a flag has answered it. An empty
 // line and the end of the input also select that value.
 func (s *firstSetup) ask(flag, value string, args ...any) string {
-	if s.yes || s.cmd.Flags().Changed(flag) {
+	if s.yes || s.Cmd.Flags().Changed(flag) {
 		return value
 	}
-	out := s.cmd.OutOrStdout()
-	fmt.Fprint(out, translate(s.cmd, "init.ask."+flag, append([]any{value}, args...)...))
-	if s.inputEnded = !s.lines.Scan(); s.inputEnded || !s.terminal {
+	out := s.Cmd.OutOrStdout()
+	fmt.Fprint(out, cli.Translate(s.Cmd, "init.ask."+flag, append([]any{value}, args...)...))
+	if s.inputEnded = !s.Lines.Scan(); s.inputEnded || !s.Terminal {
 		fmt.Fprintln(out)
 	}
-	return cmp.Or(strings.TrimSpace(s.lines.Text()), value)
+	return cmp.Or(strings.TrimSpace(s.Lines.Text()), value)
 }
 
 func (s *firstSetup) run() error {
-	if err := s.checkFlags(s.cmd); err != nil {
+	if err := s.checkFlags(s.Cmd); err != nil {
 		return err
 	}
 	folder, err := s.openFolder()
@@ -237,7 +237,7 @@ func (s *firstSetup) readKey(folder *setup.Folder) (content []byte, keys aliyun.
 }
 
 func (s *firstSetup) readKeyFile() (content []byte, keys aliyun.Keys, err error) {
-	if content, err = readKeyFile(s.cmd, s.keyFile); err == nil {
+	if content, err = cli.ReadKeyFile(s.Cmd, s.keyFile); err == nil {
 		keys, err = aliyun.ParseKeys(content)
 	}
 	if err != nil {
@@ -246,27 +246,10 @@ func (s *firstSetup) readKeyFile() (content []byte, keys aliyun.Keys, err error)
 	return content, keys, nil
 }
 
-// readKeyFile reads the file of --key-file, or standard input for "-". Unlike a node, it accepts a
-// file that others can read, such as a fresh download.
-func readKeyFile(cmd *cobra.Command, path string) ([]byte, error) {
-	const maxKeyFile = 64 << 10
-	in := cmd.InOrStdin()
-	if path != "-" {
-		file, err := os.Open(path)
-		if err != nil {
-			// The path is not repeated, because a user may have pasted the key itself.
-			return nil, errors.Unwrap(err)
-		}
-		defer file.Close()
-		in = file
-	}
-	return io.ReadAll(io.LimitReader(in, maxKeyFile))
-}
-
 // checkKey makes the queries that a node needs, and prints what the cloud account has approved.
 func (s *firstSetup) checkKey(keys aliyun.Keys) (c provider.Catalog, err error) {
-	ctx := s.cmd.Context()
-	client, err := s.client(fixedKeys(keys))
+	ctx := s.Cmd.Context()
+	client, err := s.client(cli.FixedKeys(keys))
 	if err != nil {
 		return c, err
 	}
@@ -288,13 +271,9 @@ func (s *firstSetup) checkKey(keys aliyun.Keys) (c provider.Catalog, err error) 
 	for i, sign := range s.signs {
 		signs[i] += s.registrationNote(sign)
 	}
-	s.say("key_works", countApproved(c), firstThree(signs))
+	s.say("key_works", countApproved(c), cli.FirstThree(signs))
 	return c, nil
 }
-
-type fixedKeys aliyun.Keys
-
-func (k fixedKeys) Keys() (aliyun.Keys, error) { return aliyun.Keys(k), nil }
 
 var queryAction = regexp.MustCompile(`Query\w+`)
 
@@ -311,9 +290,9 @@ func (s *firstSetup) apiError(err error) error {
 		return s.fail("denied", "dysms:"+queryAction.FindString(err.Error()),
 			fmt.Sprintf(`{"Version": "1", "Statement": [{"Effect": "Allow", "Resource": "*", "Action": %s}]}`, list))
 	case cure != "":
-		return fmt.Errorf("%s\n%s", translate(s.cmd, cure), doctor.Describe(err))
+		return fmt.Errorf("%s\n%s", cli.Translate(s.Cmd, cure), doctor.Describe(err))
 	case errors.As(err, &named) && named.Fault() != "":
-		return fmt.Errorf("%w\n%s", err, translate(s.cmd, "fault."+named.Fault()))
+		return fmt.Errorf("%w\n%s", err, cli.Translate(s.Cmd, "fault."+named.Fault()))
 	}
 	return s.fail("no_answer", err, s.endpoint)
 }
@@ -348,18 +327,18 @@ func (s *firstSetup) askSign() error {
 	signs := s.signNames()
 	accept := func(answer string) error {
 		if s.sign = strings.Trim(answer, "【】"); !slices.Contains(signs, s.sign) {
-			return s.fail("unknown_sign", s.sign, firstThree(signs))
+			return s.fail("unknown_sign", s.sign, cli.FirstThree(signs))
 		}
 		return nil
 	}
 	if len(signs) == 1 {
 		return accept(cmp.Or(s.sign, signs[0]))
 	}
-	return s.askUntilValid(accept, "sign", cmp.Or(s.sign, signs[0]), firstThree(signs))
+	return s.askUntilValid(accept, "sign", cmp.Or(s.sign, signs[0]), cli.FirstThree(signs))
 }
 
 func (s *firstSetup) askMainland(c provider.Catalog) error {
-	if s.cmd.Flags().Changed("mainland") {
+	if s.Cmd.Flags().Changed("mainland") {
 		return nil
 	}
 	proposed := "yes"
@@ -383,10 +362,10 @@ func (s *firstSetup) askMainland(c provider.Catalog) error {
 // checkMachine prints what "smppctl doctor" finds wrong with the new node's machine.
 func (s *firstSetup) checkMachine(folder *setup.Folder) {
 	o := doctorOptions(folder.Path(setup.ConfigFile))
-	o.Words = terminalLanguage(s.cmd)
+	o.Words = cli.TerminalLanguage(s.Cmd)
 	o.Offline = true // checkKey has asked the API.
-	findings := slices.DeleteFunc(doctor.Run(s.cmd.Context(), o), func(f doctor.Finding) bool { return f.Result != doctor.Fail })
-	_ = printChecks(s.cmd, findings, false) // The files are written, so the password must still be shown.
+	findings := slices.DeleteFunc(doctor.Run(s.Cmd.Context(), o), func(f doctor.Finding) bool { return f.Result != doctor.Fail })
+	_ = printChecks(s.Cmd, findings, false) // The files are written, so the password must still be shown.
 }
 
 func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
@@ -401,7 +380,7 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	if folder.Service {
 		s.say("start", "systemctl enable --now smppbridged")
 	} else {
-		s.say("start", daemonProgram()+" run --config "+shellWord(folder.Path(setup.ConfigFile)))
+		s.say("start", daemonProgram()+" run --config "+cli.ShellWord(folder.Path(setup.ConfigFile)))
 	}
 	if s.console {
 		s.sayConsole(folder)
@@ -409,12 +388,12 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 		s.say("open", "http://"+folder.Node.HTTP.Listen+"/")
 	}
 	if addr := folder.Node.HTTP.Listen; addr != adminapi.DefaultAddr && !s.console {
-		s.say("other_port", httpEnv, addr)
+		s.say("other_port", cli.HTTPEnv, addr)
 	}
 	if folder.Service {
 		s.say("try", "sudo smppctl doctor --send PHONE")
 	} else {
-		s.say("try", shellWord(os.Args[0])+" doctor --send PHONE "+shellWord(folder.Path(setup.ConfigFile)))
+		s.say("try", cli.ShellWord(os.Args[0])+" doctor --send PHONE "+cli.ShellWord(folder.Path(setup.ConfigFile)))
 	}
 	s.sayLaterSteps(folder)
 }
@@ -422,14 +401,5 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 // daemonProgram returns the name of smppbridged, in the folder from which the user called smppctl.
 func daemonProgram() string {
 	dir, _ := filepath.Split(os.Args[0])
-	return shellWord(dir + "smppbridged")
-}
-
-var plainWord = regexp.MustCompile(`^[\pL\pN_./-]+$`)
-
-func shellWord(s string) string {
-	if plainWord.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	return cli.ShellWord(dir + "smppbridged")
 }

@@ -10,6 +10,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs"
 )
@@ -81,15 +82,15 @@ func markCodesAbroad(ctx context.Context, client *aliyun.Client, templates []pro
 func (s *firstSetup) registrationNote(sign rankedSignature) string {
 	var lacking []string
 	for _, carrier := range sign.blockedBy {
-		lacking = append(lacking, translate(s.cmd, "init.carrier."+carrier))
+		lacking = append(lacking, cli.Translate(s.Cmd, "init.carrier."+carrier))
 	}
 	switch {
 	case sign.denied:
-		return translate(s.cmd, "init.registration_denied")
+		return cli.Translate(s.Cmd, "init.registration_denied")
 	case len(lacking) > 0:
-		return translate(s.cmd, "init.not_registered", strings.Join(lacking, ", "))
+		return cli.Translate(s.Cmd, "init.not_registered", strings.Join(lacking, ", "))
 	case sign.registered == carriers:
-		return translate(s.cmd, "init.registered")
+		return cli.Translate(s.Cmd, "init.registered")
 	}
 	return ""
 }
@@ -100,24 +101,24 @@ func (s *firstSetup) sayLeftOut(c provider.Catalog, p *configs.Policy) {
 	for _, t := range c.Templates {
 		held := slices.ContainsFunc(p.Templates, func(h configs.Template) bool { return h.Code == t.Code })
 		if t.State == provider.AuditPassed && !held {
-			codes = append(codes, oneLine(t.Code))
+			codes = append(codes, cli.OneLine(t.Code))
 		}
 	}
 	if len(codes) > 0 {
-		s.say("left_out", len(codes), firstThree(codes))
+		s.say("left_out", len(codes), cli.FirstThree(codes))
 	}
 }
 
 // tryQueues warns of a queue that the node could not read. The node then polls, so it still works.
 func (s *firstSetup) tryQueues(keys aliyun.Keys, p *configs.Policy) {
 	for i := range p.Queues {
-		ctx, cancel := context.WithTimeout(s.cmd.Context(), 30*time.Second)
-		if err := doctor.TryQueue(ctx, &p.Queues[i], fixedKeys(keys)); err != nil {
+		ctx, cancel := context.WithTimeout(s.Cmd.Context(), 30*time.Second)
+		if err := doctor.TryQueue(ctx, &p.Queues[i], cli.FixedKeys(keys)); err != nil {
 			warning := "queue_fails"
 			if doctor.IsOnlyLook(err) {
 				warning = "queue_doubt"
 			}
-			s.say(warning, p.Queues[i].Reports, doctor.Describe(err), translate(s.cmd, doctor.QueueCure(err)))
+			s.say(warning, p.Queues[i].Reports, doctor.Describe(err), cli.Translate(s.Cmd, doctor.QueueCure(err)))
 		}
 		cancel()
 	}

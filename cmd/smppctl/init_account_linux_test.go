@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs"
 )
@@ -24,9 +25,9 @@ func oldShop(templates ...aliyunsim.Template) *aliyunsim.Server {
 		Signs:     []aliyunsim.Sign{{Name: "A店"}, {Name: "B店"}, {Name: "C店"}, {Name: "青禾书店"}},
 		Templates: append(templates, aliyunsim.Template{Code: "SMS_1", Content: "您的订单${order}已发货。", Type: aliyunsim.TypeNotice}),
 	}}})
-	must(err)
+	cli.Must(err)
 	for sign, carrier := range map[string]string{"A店": "", "B店": "unicom", "C店": ""} {
-		must(sim.SetRegistration(aliyunsim.Registration{Account: "shop", Sign: sign, Carrier: carrier, Status: aliyunsim.RegisterLapsed}))
+		cli.Must(sim.SetRegistration(aliyunsim.Registration{Account: "shop", Sign: sign, Carrier: carrier, Status: aliyunsim.RegisterLapsed}))
 	}
 	return sim
 }
@@ -75,7 +76,7 @@ func TestInitOnAGrownAccount(t *testing.T) {
 	}
 	wantParts(t, out, "DIGITAL_SMS_7, SMS_5", "B店 (blocked until it is registered with China Unicom)")
 	p, err := configs.LoadPolicy(dir + "/policy.yaml")
-	must(err)
+	cli.Must(err)
 	got := p.Accounts[0].SignName
 	for _, tpl := range p.Templates {
 		got += fmt.Sprintf(", %s %s/%s", tpl.Code, tpl.Class, tpl.Numbers)
@@ -132,7 +133,7 @@ func TestInitAndDoctorTryTheQueue(t *testing.T) {
 		{shopQueue, absent, "QueueNotExist"},
 	} {
 		sim := oldShop()
-		must(sim.Enqueue(shopQueue, []byte("{}")))
+		cli.Must(sim.Enqueue(shopQueue, []byte("{}")))
 		out, dir, err := initAgainst(t, sim, c.answer, "--queue", c.queue)
 		if err != nil || strings.Contains(out, "cannot be read") != (c.want != "") || !strings.Contains(out, c.want) {
 			t.Fatalf("%s: init = %s, %v; want %q", c.queue, out, err, c.want)
@@ -162,7 +163,7 @@ func TestFailedLookHidesNoMissingQueue(t *testing.T) {
 	}))
 	defer server.Close()
 	keys, err := aliyun.Static("id", "secret", "")
-	must(err)
+	cli.Must(err)
 	addr := server.Listener.Addr().String()
 	q := configs.Queue{Name: "main", Endpoint: addr, TokenEndpoint: addr, Plain: true, Reports: shopQueue, Incoming: "Alicom-Queue-1-SmsUp"}
 	if err := doctor.TryQueue(t.Context(), &q, keys); doctor.IsOnlyLook(err) || aliyun.AnsweredCode(err) != "QueueNotExist" {
@@ -184,7 +185,7 @@ func TestInitAndDoctorOnlyWarnOfAFailedLook(t *testing.T) {
 		out, dir, err := initAgainst(t, oldShop(), func(w http.ResponseWriter, r *http.Request) bool {
 			return r.Method == http.MethodGet && answering("", c.status, c.body)(w, r)
 		}, "--queue", shopQueue)
-		must(err)
+		cli.Must(err)
 		wantParts(t, out, "a look into the queue", c.want)
 		out, _ = runCommand(t, "", "doctor", "--timeout", "1m", "--json", dir+"/smppbridged.yaml")
 		wantParts(t, out, `"queue","result":"warn"`, c.want)

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/setup"
 )
 
@@ -27,7 +28,7 @@ func (s *firstSetup) sayConsole(folder *setup.Folder) {
 // saySocket tells smppctl's user how to reach the admin socket, unless smppctl finds it by itself.
 func (s *firstSetup) saySocket(folder *setup.Folder) {
 	socket := filepath.Join(folder.Node.DataDir, adminapi.SocketName)
-	if socket != adminapi.DefaultSocket && socket != os.Getenv(httpEnv) {
-		s.say("other_port", httpEnv, shellWord(socket))
+	if socket != adminapi.DefaultSocket && socket != os.Getenv(cli.HTTPEnv) {
+		s.say("other_port", cli.HTTPEnv, cli.ShellWord(socket))
 	}
 }

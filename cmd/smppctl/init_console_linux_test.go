@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 )
 
@@ -16,7 +17,7 @@ func TestInitConsoleWithTheKeyOnStandardInput(t *testing.T) {
 	args, dir := initArgs(t, bookshop(t), "Secret0123")
 	i := slices.Index(args, "--key-file") + 1
 	key, err := os.ReadFile(args[i])
-	must(err)
+	cli.Must(err)
 	args[i] = "-"
 	for range 2 { // The second run repeats one that was interrupted before its last file.
 		out, err := runCommand(t, string(key), append(args, "--console")...)
@@ -24,11 +25,11 @@ func TestInitConsoleWithTheKeyOnStandardInput(t *testing.T) {
 			t.Fatalf("output = %s, error = %v; want the way to a login", out, err)
 		}
 		n, err := configs.LoadNode(dir + "/smppbridged.yaml")
-		must(err)
+		cli.Must(err)
 		if _, err := nodefiles.Check(n); err != nil || n.HTTP.Login != "required" || !n.HTTP.TLS.Used() || !strings.HasPrefix(n.HTTP.Listen, "0.0.0.0:") {
 			t.Errorf("http = %+v, %v; want TLS and a login on all addresses", n.HTTP, err)
 		}
-		must(os.Remove(dir + "/policy.yaml"))
+		cli.Must(os.Remove(dir + "/policy.yaml"))
 	}
 }
 

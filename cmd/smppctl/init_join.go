@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
@@ -24,7 +25,7 @@ const joinWithin = time.Hour
 // runJoin is "smppctl init --join". It gets the node's files from "smppctl cluster add".
 func (s *firstSetup) runJoin() error {
 	needless := ""
-	s.cmd.Flags().Visit(func(f *pflag.Flag) {
+	s.Cmd.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains([]string{"join", "dir", "listen", "yes", "dry-run", "lang"}, f.Name) {
 			needless = f.Name
 		}
@@ -40,13 +41,13 @@ func (s *firstSetup) runJoin() error {
 		s.say("join.dry_run", folder.Dir)
 		return nil
 	}
-	line, _ := s.readHidden(translate(s.cmd, "init.join.token")) // A missing line is no token.
+	line, _ := s.ReadHidden(cli.Translate(s.Cmd, "init.join.token")) // A missing line is no token.
 	token, err := enroll.ParseToken(line)
 	if err != nil {
 		return s.fail("join.bad_token")
 	}
-	ctx := s.cmd.Context()
-	finishAfterInterrupt(ctx) // to remove the files of the checks
+	ctx := s.Cmd.Context()
+	cli.FinishAfterInterrupt(ctx) // to remove the files of the checks
 	conn, err := s.awaitMember(ctx, folder, token)
 	if err != nil {
 		return err
@@ -110,7 +111,7 @@ func (s *firstSetup) checkOffer(ctx context.Context, folder *setup.Folder, offer
 	var findings []doctor.Finding
 	err = folder.Rehearse(files, func(dir string) {
 		o := doctorOptions(filepath.Join(dir, setup.ConfigFile))
-		o.Endpoints, o.Words = offer.Endpoints, terminalLanguage(s.cmd)
+		o.Endpoints, o.Words = offer.Endpoints, cli.TerminalLanguage(s.Cmd)
 		for _, f := range doctor.Run(ctx, o) {
 			f.Text, f.Advice = strings.ReplaceAll(f.Text, dir, folder.Dir), strings.ReplaceAll(f.Advice, dir, folder.Dir)
 			if f.Result != doctor.OK {
@@ -118,7 +119,7 @@ func (s *firstSetup) checkOffer(ctx context.Context, folder *setup.Folder, offer
 			}
 		}
 	})
-	if err := errors.Join(err, ctx.Err(), printChecks(s.cmd, findings, false)); err != nil {
+	if err := errors.Join(err, ctx.Err(), printChecks(s.Cmd, findings, false)); err != nil {
 		return nil, nil, err
 	}
 	failures = slices.DeleteFunc(findings, func(f doctor.Finding) bool { return f.Result != doctor.Fail })
@@ -143,11 +144,11 @@ func (s *firstSetup) install(ctx context.Context, folder *setup.Folder, files []
 	}
 	s.saySocket(folder)
 	if !folder.Service || !setup.HasSystemd() {
-		s.say("start", daemonProgram()+" run --config "+shellWord(folder.Path(setup.ConfigFile)))
+		s.say("start", daemonProgram()+" run --config "+cli.ShellWord(folder.Path(setup.ConfigFile)))
 		return false, nil
 	}
 	if err := setup.Systemctl(ctx, "enable", "--now"); err != nil {
-		return false, fmt.Errorf("%w\n%s", err, translate(s.cmd, "cluster.see_log"))
+		return false, fmt.Errorf("%w\n%s", err, cli.Translate(s.Cmd, "cluster.see_log"))
 	}
 	s.say("join.started")
 	return true, nil

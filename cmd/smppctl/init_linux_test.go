@@ -22,6 +22,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 )
 
@@ -34,7 +35,7 @@ func bookshop(t *testing.T, more ...aliyunsim.Template) *aliyunsim.Server {
 			{Code: "SMS_480010002", Content: "您的订单${order}已发货。", Type: aliyunsim.TypeNotice},
 		}, more...),
 	}}})
-	must(err)
+	cli.Must(err)
 	return sim
 }
 
@@ -43,7 +44,7 @@ func initArgs(t *testing.T, sim *aliyunsim.Server, secret string) (args []string
 	api := httptest.NewServer(sim.Handler())
 	t.Cleanup(api.Close)
 	key, dir := t.TempDir()+"/AccessKey.csv", t.TempDir()+"/node"
-	must(os.WriteFile(key, []byte("\ufeffAccessKey ID,AccessKey Secret\r\nLTAI5tKey,"+secret+"\r\n"), 0o644))
+	cli.Must(os.WriteFile(key, []byte("\ufeffAccessKey ID,AccessKey Secret\r\nLTAI5tKey,"+secret+"\r\n"), 0o644))
 	return []string{"init", "--dir", dir, "--key-file", key, "--endpoint", api.Listener.Addr().String(), "--plain", "--listen", daemontest.FreeAddr(t)}, dir
 }
 
@@ -164,7 +165,7 @@ func TestInitAnswers(t *testing.T) {
 			t.Fatalf("%+v: %s, %v", c, out, err)
 		}
 		p, err := configs.LoadPolicy(dir + "/policy.yaml")
-		must(err)
+		cli.Must(err)
 		if got := p.Accounts[0].SystemID + " " + p.Accounts[0].TON1 + " " + append(p.Queues, configs.Queue{})[0].Reports; got != c.want {
 			t.Errorf("%+v: account, ton_1 and queue = %q", c, got)
 		}
@@ -184,7 +185,7 @@ func TestInitWritesNothingAfterAFault(t *testing.T) {
 	} {
 		sim := bookshop(t)
 		if c.denied != "" {
-			must(sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Action: c.denied, Code: "isp.RAM_PERMISSION_DENY"}}))
+			cli.Must(sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Action: c.denied, Code: "isp.RAM_PERMISSION_DENY"}}))
 		}
 		args, dir := initArgs(t, sim, cmp.Or(c.secret, "Secret0123"))
 		out, err := runCommand(t, "", append(args, strings.Fields(c.flags)...)...)

@@ -16,6 +16,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/configs"
 )
@@ -31,13 +32,13 @@ func (s *firstSetup) addLaterFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&s.price, "price", "", "price of one segment to the mainland, for bills and budgets (default: none)")
 	f.BoolVar(&s.ownPassword, "password", false, "read the client's existing password from standard input, after the other answers")
-	f.Var((*nonEmpty)(&s.api), "api", "also open the HTTP API at this address, such as 127.0.0.1:8775")
-	f.Var((*nonEmpty)(&s.cmpp), "cmpp", "also open CMPP at this address, such as 0.0.0.0:7890")
+	f.Var((*cli.NonEmpty)(&s.api), "api", "also open the HTTP API at this address, such as 127.0.0.1:8775")
+	f.Var((*cli.NonEmpty)(&s.cmpp), "cmpp", "also open CMPP at this address, such as 0.0.0.0:7890")
 }
 
 // canAsk reports whether a person can answer the question of a flag.
 func (s *firstSetup) canAsk(flag string) bool {
-	return s.terminal && !s.yes && !s.inputEnded && !s.cmd.Flags().Changed(flag)
+	return s.Terminal && !s.yes && !s.inputEnded && !s.Cmd.Flags().Changed(flag)
 }
 
 // askUntilValid is like ask, but passes the answer to accept. On a terminal, it shows the error and
@@ -48,7 +49,7 @@ func (s *firstSetup) askUntilValid(accept func(answer string) error, flag, value
 		if err == nil || !s.canAsk(flag) {
 			return err
 		}
-		fmt.Fprintln(s.cmd.OutOrStdout(), err)
+		fmt.Fprintln(s.Cmd.OutOrStdout(), err)
 	}
 }
 
@@ -101,22 +102,22 @@ func (s *firstSetup) acceptPrice(answer string) error {
 // choosePassword returns the client's existing password, or a random one.
 func (s *firstSetup) choosePassword() (string, error) {
 	for s.ownPassword || s.canAsk("password") {
-		typed, err := s.readHidden(translate(s.cmd, "init.ask.password"))
+		typed, err := s.ReadHidden(cli.Translate(s.Cmd, "init.ask.password"))
 		switch {
 		case err != nil && s.ownPassword:
 			return "", s.fail("no_password")
 		case policytext.IsPassword(typed):
 			s.ownPassword = true
 			return typed, nil
-		case !s.terminal:
-			return "", errors.New(translate(s.cmd, "edit.password"))
+		case !s.Terminal:
+			return "", errors.New(cli.Translate(s.Cmd, "edit.password"))
 		case typed == "":
 			s.ownPassword = false
-			return rand.Text()[:maxSMPPPassword], nil
+			return rand.Text()[:cli.MaxSMPPPassword], nil
 		}
-		s.cmd.PrintErrln(translate(s.cmd, "edit.password"))
+		s.Cmd.PrintErrln(cli.Translate(s.Cmd, "edit.password"))
 	}
-	return rand.Text()[:maxSMPPPassword], nil
+	return rand.Text()[:cli.MaxSMPPPassword], nil
 }
 
 // classLines returns the entries of a new policy's classes.
@@ -143,7 +144,7 @@ func (s *firstSetup) sayLaterSteps(folder *setup.Folder) {
 	if node.CMPP.Listen != "" {
 		s.say("cmpp", nodefiles.ReachableAddr(node.CMPP.Listen))
 	}
-	s.say("texts", shellWord(s.systemID))
+	s.say("texts", cli.ShellWord(s.systemID))
 }
 
 // sshTarget returns the arguments with which the user has logged in to this machine, as far as they are known.
@@ -157,8 +158,8 @@ func sshTarget() string {
 	if fields := strings.Fields(os.Getenv("SSH_CONNECTION")); len(fields) == 4 { // the client's address and port, then the server's
 		host = fields[2]
 		if fields[3] != "22" {
-			option = "-p " + shellWord(fields[3]) + " "
+			option = "-p " + cli.ShellWord(fields[3]) + " "
 		}
 	}
-	return option + shellWord(cmp.Or(name, "root")) + "@" + shellWord(host)
+	return option + cli.ShellWord(cmp.Or(name, "root")) + "@" + cli.ShellWord(host)
 }

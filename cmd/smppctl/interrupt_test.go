@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // TestInterrupt replaces each command with a function that sleeps for a minute and ignores
@@ -22,10 +24,10 @@ func TestInterrupt(t *testing.T) {
 		want    error
 	}{
 		{"hash-password", 0, nil},
-		{"hash-password", 1, errInterrupted},
-		{"policy check p.yaml", 1, errInterrupted},
+		{"hash-password", 1, cli.ErrInterrupted},
+		{"policy check p.yaml", 1, cli.ErrInterrupted},
 		{"trace --system-id a", 1, nil},
-		{"trace --system-id a", 2, errInterrupted},
+		{"trace --system-id a", 2, cli.ErrInterrupted},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			root, args := newRoot(), strings.Fields(tt.command)
@@ -40,7 +42,7 @@ func TestInterrupt(t *testing.T) {
 				cancelled <- cmd.Context().Err() != nil
 				return nil
 			}
-			if err := execute(root, args, signals); !errors.Is(err, tt.want) {
+			if err := cli.Execute(root, args, signals); !errors.Is(err, tt.want) {
 				t.Errorf("%s after %d signals: error = %v, want %v", tt.command, tt.signals, err, tt.want)
 			}
 			if got := <-cancelled; got != (tt.signals > 0) {

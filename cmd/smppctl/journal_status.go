@@ -9,57 +9,58 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 )
 
 func newJournal() *cobra.Command {
-	var f showFlags
+	var f cli.ShowFlags
 	cmd := &cobra.Command{
 		Use:   "journal",
 		Short: "Show the journal's days, size and gaps, and whether the nodes agree",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, f, adminapi.GetJournal, printJournal, nil)
+			return cli.Show(cmd, f, adminapi.GetJournal, printJournal, nil)
 		},
 	}
 	cmd.AddCommand(newJournalBackup())
-	f.add(cmd).Flag("json").Usage += ", with each day"
+	f.Add(cmd).Flag("json").Usage += ", with each day"
 	return cmd
 }
 
 func printJournal(out io.Writer, s *journal.Status) error {
-	table := newTable(out)
+	table := cli.NewTable(out)
 	var messages, size int64
 	span := ""
 	for _, d := range s.Days {
 		messages, size, span = messages+d.Messages, size+d.Bytes, fmt.Sprintf(", from %s to %s", s.Days[0].Day, d.Day)
 		if d.Error != "" {
-			table.rowf("error\t%s", d.Error)
+			table.Rowf("error\t%s", d.Error)
 		}
 	}
-	table.rowf("days\t%d%s", len(s.Days), span)
-	table.rowf("messages\t%d", messages)
-	table.rowf("size\t%.1f MB, and %.1f MB wait for the import", float64(size)/1e6, float64(s.BacklogBytes)/1e6)
+	table.Rowf("days\t%d%s", len(s.Days), span)
+	table.Rowf("messages\t%d", messages)
+	table.Rowf("size\t%.1f MB, and %.1f MB wait for the import", float64(size)/1e6, float64(s.BacklogBytes)/1e6)
 	if s.Behind > 0 {
-		table.rowf("behind\t%.1f s", s.Behind)
+		table.Rowf("behind\t%.1f s", s.Behind)
 	}
 	if len(s.Missing) == 0 {
-		table.rowf("gaps\tnone")
+		table.Rowf("gaps\tnone")
 	}
 	for _, g := range s.Missing {
-		table.rowf("gap\t%s", gapPeriod(g))
+		table.Rowf("gap\t%s", gapPeriod(g))
 	}
 	for _, d := range s.Damaged {
-		table.rowf("damaged\t%s", d)
+		table.Rowf("damaged\t%s", d)
 	}
 	for _, m := range s.Members {
 		switch {
 		case m.Error != "":
-			table.rowf("node %s\tnot compared: %s", m.Node, m.Error)
+			table.Rowf("node %s\tnot compared: %s", m.Node, m.Error)
 		case len(m.Different) > 0:
-			table.rowf("node %s\tDIFFERS on %v", m.Node, m.Different)
+			table.Rowf("node %s\tDIFFERS on %v", m.Node, m.Different)
 		default:
-			table.rowf("node %s\tagrees; days compared: %d, gaps: %d", m.Node, m.Same, len(m.Missing))
+			table.Rowf("node %s\tagrees; days compared: %d, gaps: %d", m.Node, m.Same, len(m.Missing))
 		}
 	}
 	return table.Flush()
@@ -83,7 +84,7 @@ To restore, put a copy of DIR at journal/restore in a node's data directory.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return backUpJournal(cmd, node, args[0]) },
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 
@@ -106,7 +107,7 @@ func backUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
 	for _, g := range s.Missing {
 		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the node's journal has a gap from", gapPeriod(g))
 	}
-	warnOfLag(cmd, s.Behind)
+	cli.WarnOfLag(cmd, s.Behind)
 	for _, d := range b.Damaged {
 		fmt.Fprintf(cmd.ErrOrStderr(), "smppctl: warning: the backup's file of %s was damaged, and was copied again\n", d)
 	}

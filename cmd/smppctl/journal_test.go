@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // wantParts checks that the output contains each given string exactly once. It treats
@@ -36,7 +38,7 @@ func TestExportReadsAllPages(t *testing.T) {
 		root := newRoot()
 		root.SetOut(&stdout)
 		root.SetErr(&stderr)
-		if err := execute(root, []string{"find", "--http", addr, "--format", format}, nil); err != nil {
+		if err := cli.Execute(root, []string{"find", "--http", addr, "--format", format}, nil); err != nil {
 			t.Fatal(err)
 		}
 		wantParts(t, stdout.String(), append(want, "000000002a")...)
@@ -108,7 +110,7 @@ func TestSearchesPassFlagsAndShowFields(t *testing.T) {
 func TestMonthsAreInChinaTime(t *testing.T) {
 	now := time.Date(2025, 12, 31, 17, 0, 0, 0, time.UTC)
 	for in, want := range map[string]string{"this": "2026-01", "last": "2025-12", "2025-3": "2025-03", "２０２５年3月": "2025-03"} {
-		if got, err := parseMonth(in, now); err != nil || timeCell(got) != want+"-01 00:00:00" {
+		if got, err := parseMonth(in, now); err != nil || cli.TimeCell(got) != want+"-01 00:00:00" {
 			t.Errorf("parseMonth(%q) = %v, %v; want the start of %s", in, got, err, want)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newKey() *cobra.Command {
@@ -35,7 +36,7 @@ func newKeyCMPP() *cobra.Command {
 The secret cannot be shown again. The previous secret stays valid for 24 hours.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if in.Secret, err = inputPassword(cmd); err != nil {
+			if in.Secret, err = cli.InputPassword(cmd); err != nil {
 				return err
 			}
 			if _, err := adminapi.SetCMPPSecret.Call(cmd.Context(), node, in, nil, args[0]); err != nil {
@@ -45,7 +46,7 @@ The secret cannot be shown again. The previous secret stays valid for 24 hours.`
 			return err
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	cmd.Flags().BoolVar(&in.Now, "now", false, "end the previous secrets immediately")
 	return cmd
 }
@@ -53,7 +54,7 @@ The secret cannot be shown again. The previous secret stays valid for 24 hours.`
 // withKeyRequest makes cmd call op for the account in its argument.
 func withKeyRequest(op adminapi.Operation[adminapi.Empty, adminapi.AccountKey], cmd *cobra.Command) *cobra.Command {
 	var node adminapi.Client
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		answer, err := op.Call(cmd.Context(), node, adminapi.Empty{}, nil, args[0])

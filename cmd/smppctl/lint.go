@@ -16,6 +16,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -78,7 +79,7 @@ func (f *lintFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.catalog, "catalog", "", "compare with the saved output of smppctl template list --json")
 	cmd.Flags().BoolVar(&f.ask, "ask", false, "compare with the Alibaba Cloud templates that the node at --http knows")
 	cmd.Flags().BoolVar(&f.auditRules, "audit-rules", true, "check the wording against the rules of Alibaba Cloud's audit")
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 }
 
 var errLint = textfile.Errorf("there are warnings")
@@ -95,7 +96,7 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	if err != nil {
 		return err
 	}
-	l := &linter{words: terminalLanguage(cmd), policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: f.auditRules, smppFallbacks: smppFallbacks(p)}
+	l := &linter{words: cli.TerminalLanguage(cmd), policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: f.auditRules, smppFallbacks: smppFallbacks(p)}
 	l.lint()
 	l.checkPastedTexts()
 	catalogs, err := f.catalogs(cmd)
@@ -199,7 +200,7 @@ func (l *linter) print(out io.Writer, path string) error {
 			return err
 		}
 	}
-	count := func(singular string, n int) string { return noun(singular).in(l.words).countFor(out, n) }
+	count := func(singular string, n int) string { return cli.Noun(singular).In(l.words).CountFor(out, n) }
 	summary := l.words.Text("lint.summary", path, count("template", len(l.policy.Templates)), count("warning", warnings), count("note", len(l.findings)-warnings))
 	if _, err := fmt.Fprintln(out, summary); err != nil {
 		return err

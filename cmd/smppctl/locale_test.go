@@ -16,6 +16,7 @@ import (
 
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func TestLanguageAndTimeZone(t *testing.T) {
@@ -74,15 +75,15 @@ func TestChineseSummaryStatesEachFactOnce(t *testing.T) {
 }
 
 func TestTranslationKeysExist(t *testing.T) {
-	names, _ := filepath.Glob("*.go") // The pattern is valid.
-	calls := regexp.MustCompile(`(?:translate\(cmd, |wording\.Text\()"([^"]+)"[,)]`)
+	names, _ := filepath.Glob("internal/*/*.go") // The pattern is valid.
+	calls := regexp.MustCompile(`(?:Translate\(cmd, |wording\.Text\()"([^"]+)"[,)]`)
 	for _, name := range names {
 		source, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, call := range calls.FindAllStringSubmatch(string(source), -1) {
-			if key := call[1]; translate(newFind(), key) == key {
+			if key := call[1]; cli.Translate(newFind(), key) == key {
 				t.Errorf("%s uses the undefined key %s", name, key)
 			}
 		}
@@ -92,8 +93,8 @@ func TestTranslationKeysExist(t *testing.T) {
 func TestEveryCommandAcceptsLang(t *testing.T) {
 	t.Parallel()
 	walkCommands(newRoot(), func(cmd *cobra.Command) {
-		if err := cmd.ParseFlags([]string{"--lang", "zh_CN"}); err != nil || languageOf(cmd) != "zh" || terminalLanguage(cmd).Code != "zh" {
-			t.Errorf("%s --lang zh_CN: language = %s, error = %v", cmd.CommandPath(), languageOf(cmd), err)
+		if err := cmd.ParseFlags([]string{"--lang", "zh_CN"}); err != nil || cli.LanguageOf(cmd) != "zh" || cli.TerminalLanguage(cmd).Code != "zh" {
+			t.Errorf("%s --lang zh_CN: language = %s, error = %v", cmd.CommandPath(), cli.LanguageOf(cmd), err)
 		}
 	})
 	for _, line := range []string{"version --lang fr", "--lang fr version", "template --lang fr lint --policy none.yaml"} {
@@ -111,11 +112,11 @@ func TestOnlyReleasedFlagsFollowTheEnvironmentInAPipe(t *testing.T) {
 	walkCommands(root, func(cmd *cobra.Command) {
 		path := strings.Fields(cmd.CommandPath())[1:]
 		mayFollow := slices.Contains(released, path[0]) || slices.Contains([]string{"template add", "template adopt", "cluster add"}, strings.Join(path, " "))
-		if languageOf(cmd) != english && !mayFollow {
+		if cli.LanguageOf(cmd) != cli.English && !mayFollow {
 			t.Errorf("%s follows SMPPCTL_LANG in a pipe", cmd.CommandPath())
 		}
 	})
-	if find, _, _ := root.Find([]string{"find"}); languageOf(find) != "zh" {
+	if find, _, _ := root.Find([]string{"find"}); cli.LanguageOf(find) != "zh" {
 		t.Error("find ignores SMPPCTL_LANG in a pipe")
 	}
 }

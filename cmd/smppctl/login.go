@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bufio"
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -11,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 )
 
@@ -32,9 +30,9 @@ func newLogin() *cobra.Command {
 		Long:  loginHelp,
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			words := terminalLanguage(cmd)
+			words := cli.TerminalLanguage(cmd)
 			anonymous := adminapi.Client{Addr: node.Addr, CAFile: node.CAFile, Language: words.Code}
-			token, err := obtainToken(newPrompter(cmd), anonymous, args, paste)
+			token, err := obtainToken(cli.NewPrompter(cmd), anonymous, args, paste)
 			if err != nil {
 				return err
 			}
@@ -49,20 +47,20 @@ func newLogin() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&paste, "token", false, "ask for a token instead of name and password")
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 
 // obtainToken prompts for a name and a password, logs in, and returns the login token. The user
 // can also paste an existing token at the name prompt. obtainToken then asks the node whether
 // that token is valid.
-func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_ string, err error) {
+func obtainToken(p cli.Prompter, node adminapi.Client, args []string, paste bool) (_ string, err error) {
 	var answer string
 	switch {
 	case paste:
-		answer, err = p.readHidden(translate(p.cmd, "user.token"))
+		answer, err = p.ReadHidden(cli.Translate(p.Cmd, "user.token"))
 	case len(args) == 0:
-		answer, err = p.readVisible(translate(p.cmd, "user.name"))
+		answer, err = p.ReadVisible(cli.Translate(p.Cmd, "user.name"))
 	default:
 		answer = args[0]
 	}
@@ -74,19 +72,19 @@ func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_
 		return "", textfile.Errorf("run `smppctl login --token` without arguments, and paste the token")
 	case err == nil:
 		node.Tokens.Value = token
-		_, err = adminapi.GetStatus.Raw(p.cmd.Context(), node, adminapi.Empty{}, nil)
+		_, err = adminapi.GetStatus.Raw(p.Cmd.Context(), node, adminapi.Empty{}, nil)
 		if adminapi.HasStatus(err, http.StatusForbidden) { // The user may be limited to some accounts.
-			_, err = adminapi.ListNames.Raw(p.cmd.Context(), node, adminapi.Empty{}, nil)
+			_, err = adminapi.ListNames.Raw(p.Cmd.Context(), node, adminapi.Empty{}, nil)
 		}
 		return token, err
 	case paste:
 		return "", err
 	}
 	req := adminapi.LoginRequest{Name: strings.TrimSpace(answer)}
-	if req.Password, err = p.readHidden(translate(p.cmd, "user.password")); err != nil {
+	if req.Password, err = p.ReadHidden(cli.Translate(p.Cmd, "user.password")); err != nil {
 		return "", err
 	}
-	login, err := adminapi.LogIn.Call(p.cmd.Context(), node, req, nil)
+	login, err := adminapi.LogIn.Call(p.Cmd.Context(), node, req, nil)
 	return login.Token, err
 }
 
@@ -97,7 +95,7 @@ func newLogout() *cobra.Command {
 		Short: "Revoke and delete the token that login saved",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			saved, words := node.Tokens.Saved, terminalLanguage(cmd)
+			saved, words := node.Tokens.Saved, cli.TerminalLanguage(cmd)
 			if _, err := os.Stat(saved); errors.Is(err, os.ErrNotExist) {
 				_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("not logged in"))
 				return err
@@ -115,47 +113,6 @@ func newLogout() *cobra.Command {
 			return err
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
-}
-
-// A prompter reads answers from standard input, one per line. It shows prompts only on a terminal.
-type prompter struct {
-	cmd      *cobra.Command
-	lines    *bufio.Scanner
-	terminal bool
-}
-
-func newPrompter(cmd *cobra.Command) prompter {
-	in := cmd.InOrStdin()
-	return prompter{cmd, bufio.NewScanner(in), in == os.Stdin && isTerminal(os.Stdin)}
-}
-
-func (p prompter) readVisible(label string) (string, error) {
-	if p.terminal {
-		p.cmd.PrintErr(label, ": ")
-	}
-	if !p.lines.Scan() {
-		return "", textfile.Errorf("standard input has no line with the %s", label)
-	}
-	return strings.TrimPrefix(p.lines.Text(), "\ufeff"), nil
-}
-
-// readHidden reads a line without showing it on the terminal. The terminal's settings are
-// restored even if the user presses Ctrl-C.
-func (p prompter) readHidden(label string) (string, error) {
-	if !p.terminal {
-		return p.readVisible(label)
-	}
-	fd := int(os.Stdin.Fd())
-	state, err := term.GetState(fd)
-	if err != nil {
-		return "", textfile.Errorf("read the %s: %w", label, err)
-	}
-	stop := context.AfterFunc(p.cmd.Context(), func() { _ = term.Restore(fd, state) })
-	defer stop()
-	p.cmd.PrintErr(label, ": ")
-	defer p.cmd.PrintErrln()
-	answer, err := term.ReadPassword(fd)
-	return string(answer), err
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // loginShell starts a node and returns a function that runs smppctl. The function checks that
@@ -14,14 +15,14 @@ import (
 // command succeeds.
 func loginShell(t *testing.T) (*devNode, func(stdin, args, want string) string) {
 	n := startDevNode(t)
-	t.Setenv(httpEnv, n.addrs["HTTP"])
+	t.Setenv(cli.HTTPEnv, n.addrs["HTTP"])
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	t.Setenv(adminapi.TokenEnv, "")
 	t.Chdir(n.dataDir)
 	return n, func(stdin, args, want string) string {
 		t.Helper()
 		out, err := runCommand(t, stdin, strings.Fields(args)...)
-		if !strings.Contains(oneLine(fmt.Sprint(out, err)), want) {
+		if !strings.Contains(cli.OneLine(fmt.Sprint(out, err)), want) {
 			t.Fatalf("smppctl %s: output = %q, error = %v; want one of them to contain %q", args, out, err, want)
 		}
 		return out

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newLogLevel() *cobra.Command {
@@ -38,13 +39,13 @@ when the time is over, after "reset", and after a restart.`,
 			}
 			line := cmp.Or(a.Node, "the node") + " logs at level " + a.Level
 			if !a.Until.IsZero() {
-				line += fmt.Sprintf(" until %s (UTC+8), then at level %s", timeCell(a.Until), a.Configured)
+				line += fmt.Sprintf(" until %s (UTC+8), then at level %s", cli.TimeCell(a.Until), a.Configured)
 			}
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), line)
 			return err
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	cmd.Flags().DurationVar(&duration, "for", 10*time.Minute, "duration of the change, at most 24h")
 	return cmd
 }

@@ -50,6 +50,7 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback" // for a system without root certificates, such as the image
 
 	"smppbridge/cmd/internal/buildinfo"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func main() { os.Exit(run()) }
@@ -57,12 +58,12 @@ func main() { os.Exit(run()) }
 func run() int {
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
-	err := execute(newRoot(), os.Args[1:], signals)
+	err := cli.Execute(newRoot(), os.Args[1:], signals)
 	// Printing the error can block. Restore the default signal handling first, so that Ctrl-C
 	// ends the process.
 	signal.Stop(signals)
 	if err != nil {
-		fmt.Fprintln(&escapingWriter{out: os.Stderr}, "smppctl:", err)
+		fmt.Fprintln(&cli.EscapingWriter{Out: os.Stderr}, "smppctl:", err)
 	}
 	return exitCode(err)
 }
@@ -100,7 +101,7 @@ func newRoot() *cobra.Command {
 	root.AddCommand(buildinfo.ManCommand())
 	refuseUnknownSubcommands(root)
 	groupCommands(root)
-	addSharedLang(root)
+	cli.AddSharedLang(root)
 	addCompletions(root)
 	acceptOldFlagNames(root)
 	addUsageToErrors(root)

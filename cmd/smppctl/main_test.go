@@ -12,6 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func TestMain(m *testing.M) {
@@ -34,7 +35,7 @@ func (m isolated) Run() int {
 	}
 	defer os.RemoveAll(empty)
 	os.Setenv("XDG_CONFIG_HOME", empty)
-	os.Setenv(httpEnv, filepath.Join(empty, "no-node.sock"))
+	os.Setenv(cli.HTTPEnv, filepath.Join(empty, "no-node.sock"))
 	_ = flag.Set("test.parallel", "6") // The tests with a node mostly wait. The -parallel flag overrides this.
 	return m.M.Run()
 }
@@ -53,7 +54,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		Setup: func(env *testscript.Env) error {
-			env.Setenv(httpEnv, os.Getenv(httpEnv))
+			env.Setenv(cli.HTTPEnv, os.Getenv(cli.HTTPEnv))
 			if err := os.WriteFile(env.WorkDir+"/policy.yaml", examples, 0o600); err != nil {
 				return err
 			}
@@ -71,6 +72,6 @@ func runCommand(t *testing.T, stdin string, args ...string) (string, error) {
 	root.SetIn(strings.NewReader(stdin))
 	root.SetOut(&out)
 	root.SetErr(&out)
-	err := executeAndTranslate(t.Context(), root)
+	err := cli.ExecuteAndTranslate(t.Context(), root)
 	return out.String(), err
 }

@@ -17,6 +17,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/smpp"
 )
 
@@ -97,7 +98,7 @@ func newMigration(t *testing.T) *migration {
 	_, centrePort, _ := strings.Cut(smsc.addrs["SMPP"], ":")
 	m.addresses = strings.NewReplacer("127.0.0.1:18080", m.startSimulator(), "127.0.0.1:2775", smppAddr, "port = 2776", "port = "+centrePort)
 	m.reportURL = "http://" + callback + "/callback/" + migrationSecret + "/smsreport"
-	m.env = []string{"PATH=" + filepath.Dir(daemontest.Program(t, "smppbridged")) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, httpEnv + "=" + admin}
+	m.env = []string{"PATH=" + filepath.Dir(daemontest.Program(t, "smppbridged")) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, cli.HTTPEnv + "=" + admin}
 	for name, content := range map[string]string{
 		"kannel.conf":      m.readWithAddresses("testdata/migration/kannel.conf"),
 		"smpplogins.txt":   m.readWithAddresses("testdata/migration/smpplogins.txt"),

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 const pricedPolicy = `
@@ -150,7 +151,7 @@ func (n *devNode) runWithNotes(args string) string {
 func (n *devNode) eventually(args, want string) (out string) {
 	n.t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); <-time.After(200 * time.Millisecond) {
-		if out = n.run(args); strings.Contains(oneLine(out), want) {
+		if out = n.run(args); strings.Contains(cli.OneLine(out), want) {
 			return out
 		}
 	}

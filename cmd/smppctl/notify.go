@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newNotify() *cobra.Command {
@@ -20,7 +21,7 @@ Any node can become the leader and post problems, so test each node of a cluster
 			if _, err := adminapi.TestNotification.Call(cmd.Context(), f.node, adminapi.Empty{}, nil); err != nil {
 				return f.explain(cmd, err, true)
 			}
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), translate(cmd, "notify.tested"))
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), cli.Translate(cmd, "notify.tested"))
 			return err
 		},
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/numberlist"
 	"smppbridge/configs"
 )
@@ -20,7 +21,7 @@ type optOutFlags struct {
 	node    adminapi.Client
 	account string
 	full    bool
-	format  format
+	format  cli.Format
 }
 
 func newOptOut() *cobra.Command {
@@ -34,7 +35,7 @@ opt_out.classes. A phone number is added automatically when it replies with an o
 A submit to a listed number is refused with ESME_RINVDSTADR. A waiting message to a listed number is
 not sent, and its receipt has err:107.`,
 	}
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	pf := cmd.PersistentFlags()
 	pf.AddFlagSet(cmd.Flags())
 	pf.StringVar(&f.account, "account", "", "the account's system_id")
@@ -46,7 +47,7 @@ not sent, and its receipt has err:107.`,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return f.list(cmd.Context(), cmd.OutOrStdout()) },
 	}
 	list.Flags().BoolVar(&f.full, "unmasked", false, "show whole phone numbers")
-	formatFlag(list, &f.format)
+	cli.FormatFlag(list, &f.format)
 	cmd.AddCommand(list,
 		&cobra.Command{
 			Use:   "add PHONE... --account ACCOUNT",
@@ -68,14 +69,14 @@ opt_out.classes. By default, one-time codes and notices are still sent.`,
 
 // list fetches all pages of the opt-out list and prints them.
 func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
-	zone, suffix := tableZone(out)
-	if f.format == formatCSV {
+	zone, suffix := cli.TableZone(out)
+	if f.format == cli.FormatCSV {
 		zone, suffix = configs.ChinaTime, " (UTC+8)"
 	}
-	rows := newExport(out, f.format, []column[adminapi.OptOut]{
-		{name: "number", cell: func(o *adminapi.OptOut) string { return o.Phone }},
-		{name: "since" + suffix, numeric: true, cell: func(o *adminapi.OptOut) string { return o.Since.In(zone).Format(time.DateTime) }},
-		{name: "by", cell: func(o *adminapi.OptOut) string { return o.By }},
+	rows := cli.NewExport(out, f.format, []cli.Column[adminapi.OptOut]{
+		{Name: "number", Cell: func(o *adminapi.OptOut) string { return o.Phone }},
+		{Name: "since" + suffix, Numeric: true, Cell: func(o *adminapi.OptOut) string { return o.Since.In(zone).Format(time.DateTime) }},
+		{Name: "by", Cell: func(o *adminapi.OptOut) string { return o.By }},
 	})
 	q := url.Values{"account": {f.account}}
 	if f.full {
@@ -84,10 +85,10 @@ func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 	for {
 		a, err := adminapi.ListOptOuts.Call(ctx, f.node, adminapi.Empty{}, q)
 		if err != nil {
-			return errors.Join(rows.close(), err)
+			return errors.Join(rows.Close(), err)
 		}
-		if err := rows.write(a.OptOuts); err != nil || a.Next == "" {
-			return cmp.Or(err, rows.close())
+		if err := rows.Write(a.OptOuts); err != nil || a.Next == "" {
+			return cmp.Or(err, rows.Close())
 		}
 		q.Set("after", a.Next)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/numberlist"
 )
 
@@ -51,7 +52,7 @@ is imported.`,
 // readList reads the phone numbers in a file. It queries the node for the account's default
 // country code.
 func (f *optOutFlags) readList(cmd *cobra.Command, name string, opts numberlist.Options) (*numberlist.List, error) {
-	data, err := readInputFile(cmd, name)
+	data, err := cli.ReadInputFile(cmd, name)
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +73,7 @@ func (f *optOutFlags) readList(cmd *cobra.Command, name string, opts numberlist.
 func describeList(out io.Writer, list *numberlist.List) {
 	fmt.Fprintf(out, "numbers read: %d", len(list.Numbers))
 	if len(list.Columns) > 0 {
-		fmt.Fprintf(out, ", from column %s", firstPositions(list.Columns))
+		fmt.Fprintf(out, ", from column %s", cli.FirstPositions(list.Columns))
 	}
 	if list.Sheet != "" {
 		fmt.Fprintf(out, " of sheet %q", list.Sheet)
@@ -92,24 +93,11 @@ func describeList(out io.Writer, list *numberlist.List) {
 		}
 	}
 	if abroad = slices.Compact(abroad); len(abroad) > 0 {
-		fmt.Fprintf(out, "lines with a number outside mainland China: %d (%s)\n", len(abroad), firstPositions(abroad))
+		fmt.Fprintf(out, "lines with a number outside mainland China: %d (%s)\n", len(abroad), cli.FirstPositions(abroad))
 	}
 	if len(list.Skipped) > 0 {
-		fmt.Fprintf(out, "lines without a number: %d (%s)\n", len(list.Skipped), firstPositions(list.Skipped))
+		fmt.Fprintf(out, "lines without a number: %d (%s)\n", len(list.Skipped), cli.FirstPositions(list.Skipped))
 	}
-}
-
-// firstPositions formats up to ten line or column numbers.
-func firstPositions(positions []int) string {
-	const most = 10
-	var words []string
-	for _, p := range positions[:min(len(positions), most)] {
-		words = append(words, fmt.Sprint(p))
-	}
-	if len(positions) > most {
-		words = append(words, "...")
-	}
-	return strings.Join(words, ", ")
 }
 
 // addList adds the phone numbers to the opt-out list. It splits a long list into several

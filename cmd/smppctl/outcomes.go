@@ -8,11 +8,12 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newOutcomes() *cobra.Command {
-	var f showFlags
-	return f.add(&cobra.Command{
+	var f cli.ShowFlags
+	return f.Add(&cobra.Command{
 		Use:   "outcomes",
 		Short: "Show how each result code of the SMS API is handled",
 		Long: `Show how the node at --http handles each result code of the SMS API. The "outcomes" of the current
@@ -33,20 +34,20 @@ STATUS is the command_status for an ESME that waits for the API's response (ack:
 Codes with the same ERR all use the STATUS of the first such code.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, f, adminapi.ListOutcomes, inLanguage(cmd, printOutcomes), nil)
+			return cli.Show(cmd, f, adminapi.ListOutcomes, cli.InLanguage(cmd, printOutcomes), nil)
 		},
 	})
 }
 
 func printOutcomes(out io.Writer, words *wording.Language, t *adminapi.Outcomes) error {
-	table := newTableIn(out, words)
-	table.rowf("CODE\tCLASS\tSTATUS\tSTAT\tERR\tFROM")
+	table := cli.NewTableIn(out, words)
+	table.Rowf("CODE\tCLASS\tSTATUS\tSTAT\tERR\tFROM")
 	for _, o := range t.Outcomes {
 		from := words.Text("outcome.from.built_in")
 		if o.Policy {
 			from = words.Text("outcome.from.policy")
 		}
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s", o.Code, words.Label("outcome.class.", string(o.Class)), o.Status, cmp.Or(o.Stat, "-"), o.Err, from)
+		table.Rowf("%s\t%s\t%s\t%s\t%s\t%s", o.Code, words.Label("outcome.class.", string(o.Class)), o.Status, cmp.Or(o.Stat, "-"), o.Err, from)
 	}
 	return table.Flush()
 }

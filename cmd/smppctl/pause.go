@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/url"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +13,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // pauseKinds lists the kinds of things that can be paused by name.
@@ -49,7 +49,7 @@ This pause is not on disk: a node that restarts keeps it only if it reaches a pa
 			if isAll(args) {
 				return pauseAll(cmd, node)
 			}
-			words := terminalLanguage(cmd)
+			words := cli.TerminalLanguage(cmd)
 			kind := words.Label("smppctl.paused.", args[0])
 			mode, result := bridge.BrakeHold, words.Sprintf("%s %s is paused", kind, args[1])
 			if refuse {
@@ -64,7 +64,7 @@ This pause is not on disk: a node that restarts keeps it only if it reaches a pa
 			return printForReader(cmd, result, args[0]+" "+args[1]+" is stopped: "+mode)
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	cmd.Flags().BoolVar(&refuse, "refuse", false, "also refuse new submits")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason that smppctl pauses shows; do not include phone numbers or message texts")
 	cmd.Flags().StringVar(&by, "by", os.Getenv("USER"), "your name, which smppctl pauses shows")
@@ -89,7 +89,7 @@ NAME like shop:+852. The prefix must be a country code, and need not be paused.
 			if isAll(args) {
 				return resumeAll(cmd, node)
 			}
-			words, query := terminalLanguage(cmd), url.Values{}
+			words, query := cli.TerminalLanguage(cmd), url.Values{}
 			kind := words.Label("smppctl.paused.", args[0])
 			result, inPipe := words.Sprintf("%s %s is resumed", kind, args[1]), args[0]+" "+args[1]+" goes on"
 			if cmd.Flags().Changed("expect") {
@@ -106,14 +106,14 @@ NAME like shop:+852. The prefix must be a country code, and need not be paused.
 		},
 	}
 	cmd.Flags().DurationVar(&expect, "expect", 0, "do not check the country for SMS pumping for this time, at most 168h")
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 
 // printForReader prints a line. An English pipe gets the released wording instead.
 func printForReader(cmd *cobra.Command, line, inPipe string) error {
 	out := cmd.OutOrStdout()
-	_, err := fmt.Fprintln(out, textOrPiped(out, terminalLanguage(cmd), line, inPipe))
+	_, err := fmt.Fprintln(out, cli.TextOrPiped(out, cli.TerminalLanguage(cmd), line, inPipe))
 	return err
 }
 
@@ -122,17 +122,17 @@ func printLimitedPause(cmd *cobra.Command, key string, p *bridge.Brake) {
 	if p == nil {
 		return
 	}
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	sentence := words.Text(key, p.By, wording.FormatDateTime(p.At))
 	if p.Reason != "" {
-		sentence += " " + words.Text("pause.reason", oneLine(p.Reason))
+		sentence += " " + words.Text("pause.reason", cli.OneLine(p.Reason))
 	}
 	cmd.PrintErrln(sentence)
 }
 
 func newPauses() *cobra.Command {
-	var f showFlags
-	return f.add(&cobra.Command{
+	var f cli.ShowFlags
+	return f.Add(&cobra.Command{
 		Use:     "pauses",
 		Aliases: []string{"brakes"},
 		Short:   "List the paused accounts, templates, routes and prefixes",
@@ -141,7 +141,7 @@ WAITING is the number of unsent messages of a paused account. An account has two
 of all accounts and a limited user have both paused it. The first row is in force.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, f, adminapi.ListBrakes, inLanguage(cmd, printPauses), nil)
+			return cli.Show(cmd, f, adminapi.ListBrakes, cli.InLanguage(cmd, printPauses), nil)
 		},
 	})
 }
@@ -149,17 +149,17 @@ of all accounts and a limited user have both paused it. The first row is in forc
 func printPauses(out io.Writer, words *wording.Language, a *adminapi.Brakes) error {
 	none := words.Sprintf("nothing is paused")
 	if a.Paused {
-		fmt.Fprintln(out, textOrPiped(out, words, words.Sprintf(`all sending is paused on this node, until "smppctl resume all"`),
+		fmt.Fprintln(out, cli.TextOrPiped(out, words, words.Sprintf(`all sending is paused on this node, until "smppctl resume all"`),
 			"this node is paused: it sends no messages while it is the leader"))
 		none = words.Sprintf("there is no other pause")
 	}
 	if len(a.Brakes) == 0 {
-		_, err := fmt.Fprintln(out, textOrPiped(out, words, none, "nothing is stopped"))
+		_, err := fmt.Fprintln(out, cli.TextOrPiped(out, words, none, "nothing is stopped"))
 		return err
 	}
-	table := newTableIn(out, words)
-	zone, suffix := tableZone(out)
-	table.rowf("KIND\tNAME\tMODE\tSINCE%s\tBY\tWAITING\tREASON", suffix)
+	table := cli.NewTableIn(out, words)
+	zone, suffix := cli.TableZone(out)
+	table.Rowf("KIND\tNAME\tMODE\tSINCE%s\tBY\tWAITING\tREASON", suffix)
 	for i := range a.Brakes {
 		b := &a.Brakes[i]
 		waiting := "-"
@@ -167,12 +167,9 @@ func printPauses(out io.Writer, words *wording.Language, a *adminapi.Brakes) err
 			waiting = fmt.Sprint(b.Waiting)
 		}
 		for ; b != nil; b = b.Covers {
-			table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", words.Label("smppctl.paused.", b.Kind), b.Name, words.Label("smppctl.pause_mode.", b.Mode),
-				b.At.In(zone).Format(time.DateTime), cmp.Or(b.By, "-"), waiting, cmp.Or(oneLine(b.Reason), "-"))
+			table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", words.Label("smppctl.paused.", b.Kind), b.Name, words.Label("smppctl.pause_mode.", b.Mode),
+				b.At.In(zone).Format(time.DateTime), cmp.Or(b.By, "-"), waiting, cmp.Or(cli.OneLine(b.Reason), "-"))
 		}
 	}
 	return table.Flush()
 }
-
-// oneLine collapses white space, so that s fits in a table cell.
-func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }

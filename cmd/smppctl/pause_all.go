@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func isAll(args []string) bool { return len(args) == 1 && args[0] == "all" }
@@ -21,7 +22,7 @@ func allOrKindAndName(cmd *cobra.Command, args []string) error {
 
 // pauseAll asks one node, which passes the pause on to the other members over the cluster's port.
 func pauseAll(cmd *cobra.Command, node adminapi.Client) error {
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	if refuse, _ := cmd.Flags().GetBool("refuse"); refuse {
 		return errors.New(words.Sprintf(`nothing was paused: "pause all" cannot refuse submits; run it without --refuse`))
 	}
@@ -44,7 +45,7 @@ func pauseAll(cmd *cobra.Command, node adminapi.Client) error {
 }
 
 func resumeAll(cmd *cobra.Command, node adminapi.Client) error {
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	if cmd.Flags().Changed("expect") {
 		return errors.New(words.Sprintf("nothing was resumed: --expect needs a prefix"))
 	}

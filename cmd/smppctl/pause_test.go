@@ -7,6 +7,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // startFakeNode starts a fake node that serves one path. The node sends the given responses in order,
@@ -99,7 +101,7 @@ func TestPausesDuringAPauseOfAll(t *testing.T) {
 	} {
 		addr, _ := startFakeNode(t, "GET /v1/brakes", tt.answer)
 		out, err := runCommand(t, "", strings.Fields("pauses --http "+addr+" "+tt.flags)...)
-		if err != nil || oneLine(out) != oneLine(tt.want) {
+		if err != nil || cli.OneLine(out) != cli.OneLine(tt.want) {
 			t.Errorf("pauses %s with %s: output = %q, error = %v; want %q", tt.flags, tt.answer, out, err, tt.want)
 		}
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +15,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -73,8 +73,8 @@ The checks and exit codes are those of "policy apply".`,
 			if f.request.Version == 0 {
 				return textfile.Errorf("there is no version before version 1")
 			}
-			if out := cmd.OutOrStdout(); isTerminal(out) {
-				words := terminalLanguage(cmd)
+			if out := cmd.OutOrStdout(); cli.IsTerminal(out) {
+				words := cli.TerminalLanguage(cmd)
 				fmt.Fprintln(out, words.Sprintf("rollback to version %d", f.request.Version))
 			}
 			_, err = f.change(cmd)
@@ -86,7 +86,7 @@ The checks and exit codes are those of "policy apply".`,
 }
 
 func (f *applyFlags) add(cmd *cobra.Command) {
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "check and show the difference, but change nothing")
 	cmd.Flags().StringVar(&f.request.Reason, "reason", "", "reason for the change, shown in the history")
@@ -108,7 +108,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	version, err := f.change(cmd)
 	if version != 0 && base != nil && version != *base && !f.dryRun {
 		if err := updateVersionLine(path, *base, version); err != nil {
-			words := terminalLanguage(cmd)
+			words := cli.TerminalLanguage(cmd)
 			printWarnings(cmd, []string{words.Sprintf("cannot update the first line of the policy file to version %d: %v", version, err)})
 		}
 	}
@@ -119,7 +119,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 // number under which the cluster stores the requested policy. It returns 0 if that policy was
 // not applied.
 func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
-	out, words, req := cmd.OutOrStdout(), terminalLanguage(cmd), f.request
+	out, words, req := cmd.OutOrStdout(), cli.TerminalLanguage(cmd), f.request
 	f.node.Language = words.Code // for the warnings and refusals
 	req.DryRun = true
 	plan, err := f.post(cmd, req)
@@ -140,12 +140,12 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 	printWarnings(cmd, plan.Warnings)
 	printTodos(cmd, plan)
 	if f.dryRun {
-		if isTerminal(out) {
+		if cli.IsTerminal(out) {
 			fmt.Fprintln(out, words.Sprintf("dry run: nothing was applied"))
 		}
 		return 0, nil
 	}
-	if !f.yes && !promptForYes(cmd, question+words.Sprintf(confirmHint)) {
+	if !f.yes && !cli.PromptForYes(cmd, question+words.Sprintf(cli.ConfirmHint)) {
 		return 0, textfile.Errorf(`nothing was applied: answer "yes", or use --yes`)
 	}
 	req.DryRun, req.Base = false, &plan.Version
@@ -204,25 +204,12 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (admin
 	case adminapi.HasStatus(err, http.StatusConflict):
 		h, _ := adminapi.ListPolicyVersions.Call(cmd.Context(), f.node, adminapi.Empty{}, withCommands())
 		if req.Base != nil && len(h.Versions) > 0 && h.Versions[0].Version != *req.Base {
-			err = errors.Join(errPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), terminalLanguage(cmd), h, min(*req.Base, h.Versions[0].Version-1)))
+			err = errors.Join(errPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), cli.TerminalLanguage(cmd), h, min(*req.Base, h.Versions[0].Version-1)))
 		}
 	case err != nil && !req.DryRun:
 		err = textfile.Errorf(`%w; the policy may have been applied: see "smppctl policy history"`, err)
 	}
 	return answer, err
-}
-
-const confirmHint = " Type yes to confirm: "
-
-// confirm asks a question and reports whether the answer is "yes".
-func confirm(cmd *cobra.Command, question string) bool {
-	return promptForYes(cmd, question+confirmHint)
-}
-
-func promptForYes(cmd *cobra.Command, prompt string) bool {
-	fmt.Fprint(cmd.OutOrStdout(), prompt)
-	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // After a read error, an empty answer counts as "no".
-	return strings.TrimSpace(line) == "yes"
 }
 
 // printApplied prints which cluster members use the new policy. It returns an error if a member

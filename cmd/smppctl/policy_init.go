@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 )
 
@@ -96,7 +97,7 @@ func (f *initFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return fmt.Errorf("list the signatures and templates: %w", err)
 	}
-	password := rand.Text()[:maxSMPPPassword]
+	password := rand.Text()[:cli.MaxSMPPPassword]
 	hash, err := policytext.HashPassword(password)
 	if err != nil {
 		return fmt.Errorf("hash password: %w", err)

@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -33,16 +34,16 @@ func newPolicyShow() *cobra.Command {
 				return err
 			}
 			out := cmd.OutOrStdout()
-			if w, ok := out.(*escapingWriter); ok && !isTerminal(out) {
+			if w, ok := out.(*cli.EscapingWriter); ok && !cli.IsTerminal(out) {
 				// The output may be saved as a policy file, which needs the exact template
 				// texts. So control characters are not escaped.
-				out = w.out
+				out = w.Out
 			}
 			_, err = fmt.Fprintf(out, "%s\n%s", policytext.VersionLine(p.Version), p.Document)
 			return err
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 
@@ -61,18 +62,18 @@ func isPolicyVersion(arg string) bool {
 }
 
 func newPolicyHistory() *cobra.Command {
-	var f showFlags
-	return f.add(&cobra.Command{
+	var f cli.ShowFlags
+	return f.Add(&cobra.Command{
 		Use:   "history",
 		Short: "List the newest 100 versions with time, author and reason",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			query := withCommands()
-			if f.json { // Scripts get only the released fields.
+			if f.JSON { // Scripts get only the released fields.
 				query = nil
 			}
-			return show(cmd, f, adminapi.ListPolicyVersions, func(out io.Writer, h *adminapi.PolicyHistory) error {
-				return printPolicyHistory(out, terminalLanguage(cmd), *h, 0)
+			return cli.Show(cmd, f, adminapi.ListPolicyVersions, func(out io.Writer, h *adminapi.PolicyHistory) error {
+				return printPolicyHistory(out, cli.TerminalLanguage(cmd), *h, 0)
 			}, query)
 		},
 	})
@@ -82,11 +83,11 @@ func newPolicyHistory() *cobra.Command {
 func withCommands() url.Values { return url.Values{"command": {"true"}} }
 
 func printPolicyHistory(out io.Writer, words *wording.Language, h adminapi.PolicyHistory, after uint64) error {
-	table := newTableIn(out, words)
-	table.rowf("VERSION\tAT (UTC+8)\tBY\tREASON")
+	table := cli.NewTableIn(out, words)
+	table.Rowf("VERSION\tAT (UTC+8)\tBY\tREASON")
 	for _, v := range h.Versions {
 		if v.Version > after {
-			table.rowf("%d\t%s\t%s\t%s", v.Version, timeCell(v.At), words.Author(v.By), cmp.Or(words.ChangeReason(v), "-"))
+			table.Rowf("%d\t%s\t%s\t%s", v.Version, cli.TimeCell(v.At), words.Author(v.By), cmp.Or(words.ChangeReason(v), "-"))
 		}
 	}
 	return table.Flush()
@@ -113,7 +114,7 @@ The exit code is 0 if they are equal, 1 if they differ, and 2 after an error.`,
 		},
 	}
 	cmd.SetFlagErrorFunc(trouble)
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 

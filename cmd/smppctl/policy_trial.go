@@ -8,16 +8,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newPolicyTrial() *cobra.Command {
-	var f showFlags
-	return f.add(&cobra.Command{
+	var f cli.ShowFlags
+	return f.Add(&cobra.Command{
 		Use:   "trial",
 		Short: `Show the results of a running "policy apply --first"`,
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, f, adminapi.GetPolicyTrial, func(out io.Writer, s *adminapi.TrialStatus) error { return printTrial(out, s.Trial) }, nil)
+			return cli.Show(cmd, f, adminapi.GetPolicyTrial, func(out io.Writer, s *adminapi.TrialStatus) error { return printTrial(out, s.Trial) }, nil)
 		},
 	})
 }
@@ -35,9 +36,9 @@ func printTrial(out io.Writer, t *adminapi.Trial) error {
 	if t.Incomplete != "" {
 		fmt.Fprintln(out, "the counts are incomplete:", t.Incomplete)
 	}
-	table := newTable(out)
-	table.rowf("PERIOD\tRESULTS\tFAILURES\tSHARE")
-	table.rowf("trial\t%d\t%d\t%.1f%%", t.Current.Results, t.Current.Failures, t.Current.Percent())
-	table.rowf("24 h before\t%d\t%d\t%.1f%%", t.Usual.Results, t.Usual.Failures, t.Usual.Percent())
+	table := cli.NewTable(out)
+	table.Rowf("PERIOD\tRESULTS\tFAILURES\tSHARE")
+	table.Rowf("trial\t%d\t%d\t%.1f%%", t.Current.Results, t.Current.Failures, t.Current.Percent())
+	table.Rowf("24 h before\t%d\t%d\t%.1f%%", t.Usual.Results, t.Usual.Failures, t.Usual.Percent())
 	return table.Flush()
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newPrice() *cobra.Command {
@@ -18,24 +19,26 @@ func newPrice() *cobra.Command {
 }
 
 func newPriceList() *cobra.Command {
-	var f showFlags
-	return f.add(&cobra.Command{
+	var f cli.ShowFlags
+	return f.Add(&cobra.Command{
 		Use:   "list",
 		Short: "List the price of one segment in each class",
 		Args:  cobra.NoArgs,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return show(cmd, f, adminapi.GetPrices, printPrices, nil) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return cli.Show(cmd, f, adminapi.GetPrices, printPrices, nil)
+		},
 	})
 }
 
 func printPrices(out io.Writer, prices *adminapi.Prices) error {
-	table := newTable(out)
-	table.rowf("CLASS\tPRICE\tTEMPLATES")
+	table := cli.NewTable(out)
+	table.Rowf("CLASS\tPRICE\tTEMPLATES")
 	for _, c := range prices.Classes {
 		price := "-"
 		if c.Price != 0 {
 			price = strconv.FormatFloat(c.Price, 'f', -1, 64)
 		}
-		table.rowf("%s\t%s\t%d", c.Class, price, c.Templates)
+		table.Rowf("%s\t%s\t%d", c.Class, price, c.Templates)
 	}
 	return table.Flush()
 }
@@ -54,7 +57,7 @@ Messages keep the price that was in force when they were accepted.`,
 			for _, pair := range args {
 				class, price, ok := strings.Cut(pair, "=")
 				if _, repeated := req.Prices[class]; !ok || repeated {
-					return errors.New(translate(cmd, "edit.price_pair"))
+					return errors.New(cli.Translate(cmd, "edit.price_pair"))
 				}
 				req.Prices[class] = price
 			}

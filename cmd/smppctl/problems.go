@@ -10,10 +10,11 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newProblems() *cobra.Command {
-	var f showFlags
+	var f cli.ShowFlags
 	var lang string
 	cmd := &cobra.Command{
 		Use:   "problems",
@@ -29,61 +30,61 @@ Prometheus.`,
 			if _, err := wording.For(lang); err != nil {
 				return err
 			}
-			err := show(cmd, f, adminapi.ListProblems, func(_ io.Writer, a *adminapi.Problems) error {
+			err := cli.Show(cmd, f, adminapi.ListProblems, func(_ io.Writer, a *adminapi.Problems) error {
 				if err := printClusterProblems(cmd, a); err != nil {
 					return err
 				}
-				return printRunbookLinks(cmd, f.node, a.Problems)
+				return printRunbookLinks(cmd, f.Node, a.Problems)
 			}, nil)
 			if err == nil {
-				warnOfTwoVoters(cmd, len(memberIDs(cmd.Context(), f.node)))
+				cli.WarnOfTwoVoters(cmd, len(cli.MemberIDs(cmd.Context(), f.Node)))
 			}
 			return err
 		},
 	}
-	langFlag(cmd, &lang)
-	return f.add(cmd)
+	cli.LangFlag(cmd, &lang)
+	return f.Add(cmd)
 }
 
 func printClusterProblems(cmd *cobra.Command, a *adminapi.Problems) error {
 	out := cmd.OutOrStdout()
 	if len(a.Unanswered) > 0 {
-		fmt.Fprintln(out, translate(cmd, "smppctl.no_metrics", strings.Join(a.Unanswered, ", ")))
+		fmt.Fprintln(out, cli.Translate(cmd, "smppctl.no_metrics", strings.Join(a.Unanswered, ", ")))
 	}
 	if len(a.Problems) == 0 {
-		_, err := fmt.Fprintln(out, translate(cmd, "smppctl.no_problems"))
+		_, err := fmt.Fprintln(out, cli.Translate(cmd, "smppctl.no_problems"))
 		return err
 	}
-	words := wording.Languages()[english] // Scripts read the columns, also with --lang.
-	if isTerminal(out) {
-		words = terminalLanguage(cmd)
+	words := wording.Languages()[cli.English] // Scripts read the columns, also with --lang.
+	if cli.IsTerminal(out) {
+		words = cli.TerminalLanguage(cmd)
 	}
-	table := newTableIn(out, words)
-	table.rowf("SEVERITY\tFOR\tALERT\tPROBLEM")
+	table := cli.NewTableIn(out, words)
+	table.Rowf("SEVERITY\tFOR\tALERT\tPROBLEM")
 	for _, p := range a.Problems {
 		lasted := a.At.Sub(p.Since).Round(time.Second).String()
 		if p.Pending {
 			lasted += words.Sprintf(" (pending)")
 		}
-		sentence, _ := p.In(languageOf(cmd))
-		table.rowf("%s\t%s\t%s\t%s", words.Label("problems.", p.Severity), lasted, p.Name, sentence)
+		sentence, _ := p.In(cli.LanguageOf(cmd))
+		table.Rowf("%s\t%s\t%s\t%s", words.Label("problems.", p.Severity), lasted, p.Name, sentence)
 	}
 	return table.Flush()
 }
 
 // printRunbookLinks prints the next step and one link for each alert, if the output is a terminal.
 func printRunbookLinks(cmd *cobra.Command, node adminapi.Client, problems []adminapi.Problem) error {
-	if len(problems) == 0 || !isTerminal(cmd.OutOrStdout()) {
+	if len(problems) == 0 || !cli.IsTerminal(cmd.OutOrStdout()) {
 		return nil
 	}
-	table, root, listed := newTable(cmd.OutOrStdout()), node.ManualRoot(), map[string]bool{}
-	table.rowf("\n%s", translate(cmd, "problems.runbook"))
+	table, root, listed := cli.NewTable(cmd.OutOrStdout()), node.ManualRoot(), map[string]bool{}
+	table.Rowf("\n%s", cli.Translate(cmd, "problems.runbook"))
 	for _, p := range problems {
 		if !listed[p.Name] {
 			listed[p.Name] = true
-			table.rowf("  %s\t%s", p.Name, root+p.Runbook())
-			if _, next := p.In(languageOf(cmd)); next != "" { // An older node has none.
-				table.rowf("  \t%s", next)
+			table.Rowf("  %s\t%s", p.Name, root+p.Runbook())
+			if _, next := p.In(cli.LanguageOf(cmd)); next != "" { // An older node has none.
+				table.Rowf("  \t%s", next)
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newReconcile() *cobra.Command {
@@ -45,7 +46,7 @@ The counts are split by KIND only if every template has the class otp, notice, p
 			return printReconciled(cmd.OutOrStdout(), &a)
 		},
 	}
-	httpFlag(cmd, &node)
+	cli.HTTPFlag(cmd, &node)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the node's response as JSON")
 	return cmd
 }
@@ -54,18 +55,18 @@ The counts are split by KIND only if every template has the class otp, notice, p
 // unchanged, because the node validates them.
 func dateOf(day string, now time.Time) string {
 	if offset, ok := map[string]int{"today": 0, "yesterday": -1}[day]; ok {
-		return inChina(now).AddDate(0, 0, offset).Format(time.DateOnly)
+		return cli.InChina(now).AddDate(0, 0, offset).Format(time.DateOnly)
 	}
 	return day
 }
 
 func printReconciled(out io.Writer, a *adminapi.Reconciled) error {
-	table := newTable(out)
-	table.rowf("%s\tDAY\tKIND\tOURS\tSEGMENTS\tUNCERTAIN\tTHEIRS\tDIFFERENCE\tDELIVERED\tFAILED\tOPEN", cloudAccountHeading(out, wording.Languages()[english]))
+	table := cli.NewTable(out)
+	table.Rowf("%s\tDAY\tKIND\tOURS\tSEGMENTS\tUNCERTAIN\tTHEIRS\tDIFFERENCE\tDELIVERED\tFAILED\tOPEN", cli.CloudAccountHeading(out, wording.Languages()[cli.English]))
 	for _, account := range a.Accounts {
 		for i := range account.Kinds {
 			k := &account.Kinds[i]
-			table.rowf("%s\t%s\t%s\t%d\t%d\t%d\t%d\t%+d\t%d/%d\t%d/%d\t%d/%d", account.Account, account.Day, k.Kind,
+			table.Rowf("%s\t%s\t%s\t%d\t%d\t%d\t%d\t%+d\t%d/%d\t%d/%d\t%d/%d", account.Account, account.Day, k.Kind,
 				k.Ours.Sent, k.Ours.Segments, k.Ours.Uncertain, k.Theirs.Sent, k.Difference(), k.Ours.Delivered, k.Theirs.Delivered,
 				k.Ours.Failed, k.Theirs.Failed, k.Ours.Open, k.Theirs.Open)
 		}

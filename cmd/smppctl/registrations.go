@@ -8,29 +8,30 @@ import (
 	"smppbridge/bridge/catalog"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // printRegistrations prints a table of the approved SMS signatures (sender names). It shows
 // their registration state at China's three mobile carriers.
 func printRegistrations(out io.Writer, words *wording.Language, accounts []catalog.Status) error {
-	table, account := newTableIn(out, words), textOrPiped(out, words, words.Text("smppctl.cloud_account"), "account")
+	table, account := cli.NewTableIn(out, words), cli.TextOrPiped(out, words, words.Text("smppctl.cloud_account"), "account")
 	for i := range accounts {
 		c := &accounts[i]
 		if c.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
 			continue
 		}
 		if len(c.Registrations) == 0 {
-			table.rowf("carrier registrations of %s %s: unknown (the node needs the permission dysms:GetSmsSign)", account, c.Account)
+			table.Rowf("carrier registrations of %s %s: unknown (the node needs the permission dysms:GetSmsSign)", account, c.Account)
 			continue
 		}
-		table.rowf("carrier registrations of %s %s", account, c.Account)
-		table.rowf("SIGNATURE\tMOBILE\tUNICOM\tTELECOM\tREASON")
+		table.Rowf("carrier registrations of %s %s", account, c.Account)
+		table.Rowf("SIGNATURE\tMOBILE\tUNICOM\tTELECOM\tREASON")
 		for _, s := range c.Signatures {
 			if !s.State.Passed() {
 				continue
 			}
 			states, reasons := registrationCells(words, c, s.Name)
-			table.rowf("%s\t%s\t%s\t%s\t%s", s.Name, states[0], states[1], states[2], cmp.Or(strings.Join(reasons, "; "), "-"))
+			table.Rowf("%s\t%s\t%s\t%s\t%s", s.Name, states[0], states[1], states[2], cmp.Or(strings.Join(reasons, "; "), "-"))
 		}
 	}
 	return table.Flush()
@@ -41,7 +42,7 @@ func registrationCells(words *wording.Language, c *catalog.Status, signature str
 	for i, r := range c.RegistrationsOf(signature) {
 		states[i] = words.Label("registration.", string(r.State))
 		if r.Reason != "" {
-			reasons = append(reasons, words.Label("registration.", r.Carrier)+": "+oneLine(r.Reason))
+			reasons = append(reasons, words.Label("registration.", r.Carrier)+": "+cli.OneLine(r.Reason))
 		}
 	}
 	return states, reasons

@@ -13,6 +13,7 @@ import (
 
 	"smppbridge/bridge/again"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 var (
@@ -28,7 +29,7 @@ type actionFlags struct {
 }
 
 func (f *actionFlags) add(cmd *cobra.Command) {
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "only count")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the result as JSON; needs --yes or --dry-run")
@@ -56,12 +57,12 @@ type repeatCommand struct {
 	filters       filterFlags
 	copies        bool
 	badNumbers    bool
-	unit          countedPhrase // "message" or "receipt"
-	counted, done string        // texts printed after the unit, such as "resent"
+	unit          cli.CountedPhrase // "message" or "receipt"
+	counted, done string            // texts printed after the unit, such as "resent"
 }
 
 func newResend() *cobra.Command {
-	c := &repeatCommand{op: adminapi.ResendMessages, unit: noun("message"), counted: "can be resent", done: "resent"}
+	c := &repeatCommand{op: adminapi.ResendMessages, unit: cli.Noun("message"), counted: "can be resent", done: "resent"}
 	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without receipts. Their account needs keep_texts.
 
 The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled
@@ -73,14 +74,14 @@ for the account's limits. Each message is resent only once, so you can interrupt
 }
 
 func newRedeliver() *cobra.Command {
-	c := &repeatCommand{op: adminapi.RedeliverReceipts, unit: noun("receipt"), counted: "can be delivered again", done: "queued"}
+	c := &repeatCommand{op: adminapi.RedeliverReceipts, unit: cli.Noun("receipt"), counted: "can be delivered again", done: "queued"}
 	return c.command("redeliver", "Deliver receipts again", `Put the receipts of the selected messages into their account's outbox again. No SMS is sent.
 
 The command counts the receipts and asks for confirmation.`)
 }
 
 func (c *repeatCommand) command(name, short, long string) *cobra.Command {
-	cmd := &cobra.Command{Use: name, Short: short, Long: long + timesHelp, Args: onlyFilterFlags, RunE: c.run}
+	cmd := &cobra.Command{Use: name, Short: short, Long: long + cli.TimesHelp, Args: onlyFilterFlags, RunE: c.run}
 	c.add(cmd)
 	c.filters.add(cmd)
 	return cmd
@@ -111,14 +112,14 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 		return err
 	}
 	warnOfGaps(cmd, counted.Missing)
-	warnOfLag(cmd, counted.Behind)
+	cli.WarnOfLag(cmd, counted.Behind)
 	if counted.Count == 0 {
 		warnOfUnknownNames(cmd)
 	}
 	if err := c.print(cmd.OutOrStdout(), c.counted, counted.Result); err != nil || c.dryRun || counted.Count == 0 {
 		return err
 	}
-	if !c.yes && !confirm(cmd, cmd.Name()+" them?") {
+	if !c.yes && !cli.Confirm(cmd, cmd.Name()+" them?") {
 		return errNothingChanged
 	}
 	req.DryRun, req.EndedBy = false, counted.EndedBy
@@ -133,9 +134,9 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 
 func (c *repeatCommand) print(out io.Writer, words string, r again.Result) error {
 	if r.Segments > 0 {
-		words += fmt.Sprintf(": %s, cost %s", noun("segment").countFor(out, int(r.Segments)), r.Cost)
+		words += fmt.Sprintf(": %s, cost %s", cli.Noun("segment").CountFor(out, int(r.Segments)), r.Cost)
 	}
-	_, err := fmt.Fprintln(out, c.unit.countFor(out, r.Count), words)
+	_, err := fmt.Fprintln(out, c.unit.CountFor(out, r.Count), words)
 	list := func(verb string, counts map[string]int) {
 		for _, name := range slices.Sorted(maps.Keys(counts)) {
 			fmt.Fprintf(out, "%7d %s: %s\n", counts[name], verb, cmp.Or(again.SkipSentence(name), name))

@@ -11,11 +11,12 @@ import (
 	"smppbridge/bridge/dispatch"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newRoutes() *cobra.Command {
-	var f showFlags
-	return f.add(&cobra.Command{
+	var f cli.ShowFlags
+	return f.Add(&cobra.Command{
 		Use:   "routes",
 		Short: "Show the state of each route",
 		Long: `Show the state of each route, as the leader sees it. You can send the command to any node.
@@ -38,9 +39,9 @@ call failed on its way, for example at DNS, a proxy or a firewall.
 For accounts with "quality: prefer", a second table shows each route's share and its reason.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			words := terminalLanguage(cmd)
-			return show(cmd, f, adminapi.ListRoutes, func(out io.Writer, a *adminapi.Routes) error {
-				defer warnOfRefusedAccounts(cmd, f.node)
+			words := cli.TerminalLanguage(cmd)
+			return cli.Show(cmd, f, adminapi.ListRoutes, func(out io.Writer, a *adminapi.Routes) error {
+				defer warnOfRefusedAccounts(cmd, f.Node)
 				defer warnOfFaults(cmd, a.Routes)
 				return printRoutes(out, words, a)
 			}, nil)
@@ -51,19 +52,15 @@ For accounts with "quality: prefer", a second table shows each route's share and
 // routeState returns the state of a route's circuit breaker, unless the route is paused.
 func routeState(out io.Writer, words *wording.Language, r *dispatch.RouteStatus) string {
 	if r.Stopped {
-		return textOrPiped(out, words, words.Text("routes.paused"), "stopped")
+		return cli.TextOrPiped(out, words, words.Text("routes.paused"), "stopped")
 	}
 	return words.Label("circuit.", r.Circuit)
 }
 
-func cloudAccountHeading(out io.Writer, words *wording.Language) string {
-	return textOrPiped(out, words, words.Sprintf("CLOUD ACCOUNT"), "ACCOUNT")
-}
-
 func printRoutes(out io.Writer, words *wording.Language, a *adminapi.Routes) error {
-	table := newTableIn(out, words)
-	zone, suffix := tableZone(out)
-	table.rowf("ROUTE\t%s\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS", cloudAccountHeading(out, words), suffix)
+	table := cli.NewTableIn(out, words)
+	zone, suffix := cli.TableZone(out)
+	table.Rowf("ROUTE\t%s\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS", cli.CloudAccountHeading(out, words), suffix)
 	for i := range a.Routes {
 		r := &a.Routes[i]
 		weight := strconv.Itoa(r.Weight)
@@ -72,10 +69,10 @@ func printRoutes(out io.Writer, words *wording.Language, a *adminapi.Routes) err
 		}
 		since := r.Since.In(zone).Format(time.DateTime)
 		if r.Stopped {
-			since = textOrPiped(out, words, "-", since) // The time belongs to the circuit, not to the pause.
+			since = cli.TextOrPiped(out, words, "-", since) // The time belongs to the circuit, not to the pause.
 		}
-		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, words, r),
-			since, cmp.Or(r.Code, "-"), rateCell(out, r.Rate), r.QPS, r.Running, r.Workers)
+		table.Rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, words, r),
+			since, cmp.Or(r.Code, "-"), cli.RateCell(out, r.Rate), r.QPS, r.Running, r.Workers)
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -85,11 +82,11 @@ func printRoutes(out io.Writer, words *wording.Language, a *adminapi.Routes) err
 
 // warnOfFaults prints why the last call of a route failed on its way, and the cure.
 func warnOfFaults(cmd *cobra.Command, routes []dispatch.RouteStatus) {
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	for i := range routes {
 		if r := &routes[i]; r.Fault != "" {
 			advice := r.Advice
-			if words.Code != english {
+			if words.Code != cli.English {
 				advice = words.Word("fault."+r.Fault, advice)
 			}
 			cmd.PrintErrln(words.Sprintf("smppctl: warning: route %s: %s: %s", r.Name, r.Fault, advice))
@@ -100,8 +97,8 @@ func warnOfFaults(cmd *cobra.Command, routes []dispatch.RouteStatus) {
 // warnOfRefusedAccounts prints the recent errors of cloud accounts. The table of routes can
 // lack them, because a circuit stays closed until calls to several phones have failed.
 func warnOfRefusedAccounts(cmd *cobra.Command, node adminapi.Client) {
-	words := terminalLanguage(cmd)
-	for _, p := range knownProblems(cmd.Context(), node) {
+	words := cli.TerminalLanguage(cmd)
+	for _, p := range cli.KnownProblems(cmd.Context(), node) {
 		if p.Name == "SmppbridgeRouteStopped" {
 			sentence, _ := p.In(words.Code)
 			cmd.PrintErrln(words.Sprintf("smppctl: warning: recent calls failed: %s", sentence))

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 )
 
@@ -54,9 +55,9 @@ The password is read from ` + passwordEnv + ` or from --password-file, never fro
 	flags.StringVar(&f.ucs2, "ucs2", "auto", "when to use UCS-2: auto (if GSM 7-bit lacks a character), always or never")
 	flags.StringVar(&f.cmpp, "cmpp", "", "use CMPP of this `version`, 2 or 3; the password is the secret, and --addr defaults to 127.0.0.1:7890")
 	flags.DurationVar(&f.wait, "wait", time.Minute, "how long to wait for responses and receipts; 0s requests no receipt")
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	for _, name := range []string{"account", "phone", "text"} {
-		must(cmd.MarkFlagRequired(name))
+		cli.Must(cmd.MarkFlagRequired(name))
 	}
 	addListMode(cmd, &f)
 	cmd.MarkFlagsMutuallyExclusive("cmpp", "list")
@@ -87,7 +88,7 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 		return err
 	}
 	defer e.close()
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	fmt.Fprintln(out, words.Sprintf("bound to %s as %s", f.addr, f.systemID))
 	err = e.submit(out, message)
 	if err != nil && ctx.Err() != nil {
@@ -116,7 +117,7 @@ func (f sendFlags) password() (string, error) {
 		return "", textfile.Errorf("read password: %w", err)
 	}
 	defer file.Close()
-	return readPassword(file)
+	return cli.ReadPassword(file)
 }
 
 var errNotDelivered = textfile.Errorf("not delivered")

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 )
@@ -29,8 +30,8 @@ func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.
 // failure here does not change the command's exit code. The result reports whether the reason
 // was printed.
 func explainRefusal(cmd *cobra.Command, f sendFlags) bool {
-	words := terminalLanguage(cmd)
-	if !cmd.Flags().Changed("http") && os.Getenv(httpEnv) == "" && !isLocal(f.addr) { // The message went to a remote node, but --http defaults to this machine. A node on this machine may have a different policy, and would then give a wrong explanation.
+	words := cli.TerminalLanguage(cmd)
+	if !cmd.Flags().Changed("http") && os.Getenv(cli.HTTPEnv) == "" && !isLocal(f.addr) { // The message went to a remote node, but --http defaults to this machine. A node on this machine may have a different policy, and would then give a wrong explanation.
 		cmd.PrintErrln(words.Sprintf("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine"))
 		return false
 	}

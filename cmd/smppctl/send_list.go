@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/sendlist"
 )
 
@@ -51,7 +52,7 @@ func addListMode(cmd *cobra.Command, send *sendFlags) {
 			return
 		}
 		for _, name := range []string{"phone", "text"} {
-			must(flags.SetAnnotation(name, cobra.BashCompOneRequiredFlag, []string{"false"}))
+			cli.Must(flags.SetAnnotation(name, cobra.BashCompOneRequiredFlag, []string{"false"}))
 		}
 		f.Account, f.Text, f.Admin, f.Wait, f.Now = send.systemID, send.text, send.node, send.wait, time.Now
 		cmd.RunE = func(cmd *cobra.Command, _ []string) error { return runSendList(cmd, f, send) }
@@ -70,7 +71,7 @@ func runSendList(cmd *cobra.Command, f listFlags, send *sendFlags) (err error) {
 	if f.Password, err = send.password(); err != nil && !f.dryRun {
 		return err
 	}
-	data, err := readInputFile(cmd, f.File)
+	data, err := cli.ReadInputFile(cmd, f.File)
 	if err != nil {
 		return err
 	}
@@ -83,9 +84,9 @@ func runSendList(cmd *cobra.Command, f listFlags, send *sendFlags) (err error) {
 	if list.PrintPreview(out); f.dryRun {
 		return nil
 	}
-	if n := list.Pending(); n > 0 && !f.yes && !confirm(cmd, fmt.Sprintf("Send %s?", noun("message").count(n))) {
+	if n := list.Pending(); n > 0 && !f.yes && !cli.Confirm(cmd, fmt.Sprintf("Send %s?", cli.Noun("message").Count(n))) {
 		return errors.New("nothing was sent; answer yes, or use --yes")
 	}
-	finishAfterInterrupt(cmd.Context())
+	cli.FinishAfterInterrupt(cmd.Context())
 	return errors.Join(list.Send(cmd.Context(), cmd.ErrOrStderr()), list.Finish(out))
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/fiorix/go-smpp/smpp/pdu"
 	"github.com/fiorix/go-smpp/smpp/pdu/pdufield"
 	"github.com/fiorix/go-smpp/smpp/smpptest"
+
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // A fakeSMSC is an SMPP server with configurable responses.
@@ -61,14 +63,14 @@ func (c *fakeSMSC) handle(conn smpptest.Conn, p pdu.Body) {
 		id := fmt.Sprintf("%010x", len(c.got))
 		resp := pdu.NewSubmitSMResp()
 		resp.Header().Seq, resp.Header().Status = p.Header().Seq, c.status
-		must(resp.Fields().Set(pdufield.MessageID, id))
-		must(conn.Write(resp))
+		cli.Must(resp.Fields().Set(pdufield.MessageID, id))
+		cli.Must(conn.Write(resp))
 		if c.hangUp {
 			_ = conn.Close()
 		}
 		if c.receipt != nil {
 			for _, r := range c.receipt(id) {
-				must(conn.Write(r))
+				cli.Must(conn.Write(r))
 			}
 		}
 	case pdu.DeliverSMRespID:

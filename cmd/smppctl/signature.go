@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newSignature() *cobra.Command {
@@ -24,7 +25,7 @@ If the signature must be added to a route's list too, the command needs the role
 			if err != nil {
 				return f.explain(cmd, err, f.DryRun)
 			}
-			return f.report(cmd, done, translate(cmd, "edit.signature_added", oneLine(done.Name)), f.words(cmd).SignatureUsers(done))
+			return f.report(cmd, done, cli.Translate(cmd, "edit.signature_added", cli.OneLine(done.Name)), f.words(cmd).SignatureUsers(done))
 		},
 
 		ValidArgsFunction: cobra.NoFileCompletions,

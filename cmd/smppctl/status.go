@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 	"sync"
 	"time"
 
@@ -13,16 +12,13 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 )
 
-// statusDetailsTimeout is the timeout of the requests for pauses, routes and message counts.
-// These requests can block while the cluster has no leader.
-const statusDetailsTimeout = 5 * time.Second
-
 func newStatus() *cobra.Command {
 	var node adminapi.Client
-	var style styleFlags
+	var style cli.StyleFlags
 	var ready bool
 	cmd := &cobra.Command{
 		Use:   "status",
@@ -30,27 +26,27 @@ func newStatus() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if ready {
-				return printReady(cmd, node, style.json)
+				return printReady(cmd, node, style.JSON)
 			}
-			if !style.wantsText(cmd) {
-				return show(cmd, showFlags{node, true}, adminapi.GetStatus, nil, nil)
+			if !style.WantsText(cmd) {
+				return cli.Show(cmd, cli.ShowFlags{Node: node, JSON: true}, adminapi.GetStatus, nil, nil)
 			}
-			if err := printStatus(cmd.Context(), cmd.OutOrStdout(), node, terminalLanguage(cmd)); err != nil {
+			if err := printStatus(cmd.Context(), cmd.OutOrStdout(), node, cli.TerminalLanguage(cmd)); err != nil {
 				return err
 			}
 			warnOfSeriousProblems(cmd, node)
 			return nil
 		},
 	}
-	httpFlag(cmd, &node)
-	style.add(cmd)
+	cli.HTTPFlag(cmd, &node)
+	style.Add(cmd)
 	cmd.Flags().BoolVar(&ready, "ready", false, "only ask /readyz: exit with 0 if the node accepts messages, and otherwise with 1")
-	return terminalLangFlag(cmd)
+	return cli.TerminalLangFlag(cmd)
 }
 
 // printReady fails unless the node accepts messages. It needs no login.
 func printReady(cmd *cobra.Command, node adminapi.Client, asJSON bool) error {
-	return show(cmd, showFlags{node, asJSON}, adminapi.GetReady, func(out io.Writer, h *adminapi.Health) error {
+	return cli.Show(cmd, cli.ShowFlags{Node: node, JSON: asJSON}, adminapi.GetReady, func(out io.Writer, h *adminapi.Health) error {
 		_, err := fmt.Fprintln(out, h.Status)
 		return err
 	}, nil)
@@ -64,7 +60,7 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client, words
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, statusDetailsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cli.DetailsTimeout)
 	defer cancel()
 	var pauses, routes, today string
 	var requests sync.WaitGroup
@@ -73,26 +69,26 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client, words
 	requests.Go(func() { today = todaySummary(ctx, node, words) })
 	requests.Wait()
 
-	table, m := newTableIn(out, words), s.Messages
-	table.rowf("node\t%s", nodeSummary(&s, words))
-	table.rowf("version\t%s, policy %d", s.Version, s.PolicyVersion)
+	table, m := cli.NewTableIn(out, words), s.Messages
+	table.Rowf("node\t%s", nodeSummary(&s, words))
+	table.Rowf("version\t%s, policy %d", s.Version, s.PolicyVersion)
 	if s.Leader == "" {
-		table.rowf("cluster\tleader MISSING, %d of %d members reachable", s.Cluster.Heard, s.Cluster.Members)
+		table.Rowf("cluster\tleader MISSING, %d of %d members reachable", s.Cluster.Heard, s.Cluster.Members)
 	} else {
-		table.rowf("cluster\tleader %s, %d of %d members reachable", s.Leader, s.Cluster.Heard, s.Cluster.Members)
+		table.Rowf("cluster\tleader %s, %d of %d members reachable", s.Leader, s.Cluster.Heard, s.Cluster.Members)
 	}
 	if s.SMPPTLS == "none" {
-		table.rowf("binds\t%d in the cluster; this node: %s, TLS none", len(s.Binds), s.SMPP)
+		table.Rowf("binds\t%d in the cluster; this node: %s, TLS none", len(s.Binds), s.SMPP)
 	} else {
-		table.rowf("binds\t%d in the cluster; this node: %s, TLS %s", len(s.Binds), s.SMPP, s.SMPPTLS)
+		table.Rowf("binds\t%d in the cluster; this node: %s, TLS %s", len(s.Binds), s.SMPP, s.SMPPTLS)
 	}
-	table.rowf("routes\t%s", routes)
-	table.rowf("paused\t%s", pauses)
-	table.rowf("backlog\t%d waiting%s, %d sent without a report yet, %d uncertain",
+	table.Rowf("routes\t%s", routes)
+	table.Rowf("paused\t%s", pauses)
+	table.Rowf("backlog\t%d waiting%s, %d sent without a report yet, %d uncertain",
 		m["accepted"]+m["retry"]+m["part"], oldestNote(s.Store.OldestSend, words), m["sending"]+m["sent"], m["uncertain"])
-	table.rowf("outbox\t%s%s", outboxSummary(out, &s, words), oldestNote(s.Store.OldestOutbox, words))
-	table.rowf("today\t%s", today)
-	table.rowf("disk\t%.1f GB free, state file %.1f MB", float64(s.Cluster.DiskFree)/1e9, float64(s.Store.FileSize)/1e6)
+	table.Rowf("outbox\t%s%s", outboxSummary(out, &s, words), oldestNote(s.Store.OldestOutbox, words))
+	table.Rowf("today\t%s", today)
+	table.Rowf("disk\t%.1f GB free, state file %.1f MB", float64(s.Cluster.DiskFree)/1e9, float64(s.Store.FileSize)/1e6)
 	return table.Flush()
 }
 
@@ -100,23 +96,15 @@ func printStatus(ctx context.Context, out io.Writer, node adminapi.Client, words
 // in use until its circuit opens, even if the cloud account has no balance.
 func warnOfSeriousProblems(cmd *cobra.Command, node adminapi.Client) {
 	var serious []string
-	words := terminalLanguage(cmd)
-	for _, p := range knownProblems(cmd.Context(), node) {
+	words := cli.TerminalLanguage(cmd)
+	for _, p := range cli.KnownProblems(cmd.Context(), node) {
 		if p.Severity == adminapi.SeveritySerious {
-			serious = append(serious, map[string]string{english: p.English, "zh": p.Chinese}[words.Code])
+			serious = append(serious, map[string]string{cli.English: p.English, "zh": p.Chinese}[words.Code])
 		}
 	}
 	if len(serious) > 0 {
-		cmd.PrintErrln(words.Text("smppctl.serious", firstThreeIn(words, serious)))
+		cmd.PrintErrln(words.Text("smppctl.serious", cli.FirstThreeIn(words, serious)))
 	}
-}
-
-// knownProblems returns the problems of the cluster, or nil if the node does not list them.
-func knownProblems(ctx context.Context, node adminapi.Client) []adminapi.Problem {
-	ctx, cancel := context.WithTimeout(ctx, statusDetailsTimeout)
-	defer cancel()
-	a, _ := adminapi.ListProblems.Call(ctx, node, adminapi.Empty{}, nil) // An older node has no list of problems.
-	return a.Problems
 }
 
 func nodeSummary(s *adminapi.Status, words *wording.Language) string {
@@ -127,16 +115,16 @@ func nodeSummary(s *adminapi.Status, words *wording.Language) string {
 	if s.Warning != "" {
 		line += words.Sprintf("; warning: %s", s.Warning)
 	}
-	return oneLine(line)
+	return cli.OneLine(line)
 }
 
 // outboxSummary always uses the plural in a pipe, because scripts expect it.
 func outboxSummary(out io.Writer, s *adminapi.Status, words *wording.Language) string {
 	receipts := words.Sprintf("%d receipts", s.Outbox)
-	if s.Outbox == 1 && isTerminal(out) {
+	if s.Outbox == 1 && cli.IsTerminal(out) {
 		receipts = words.Sprintf("1 receipt")
 	}
-	if s.Store.Incoming == 1 && isTerminal(out) {
+	if s.Store.Incoming == 1 && cli.IsTerminal(out) {
 		return words.Sprintf("%s, 1 incoming message", receipts)
 	}
 	return words.Sprintf("%s, %d incoming messages", receipts, s.Store.Incoming)
@@ -164,7 +152,7 @@ func pausesSummary(ctx context.Context, node adminapi.Client, words *wording.Lan
 	for _, b := range a.Brakes {
 		paused = append(paused, words.Word("smppctl.paused."+b.Kind, b.Kind)+" "+b.Name)
 	}
-	return cmp.Or(firstThreeIn(words, paused), words.Text("smppctl.paused.nothing"))
+	return cmp.Or(cli.FirstThreeIn(words, paused), words.Text("smppctl.paused.nothing"))
 }
 
 func routesSummary(ctx context.Context, node adminapi.Client, words *wording.Language) string {
@@ -186,7 +174,7 @@ func routesSummary(ctx context.Context, node adminapi.Client, words *wording.Lan
 	}
 	line := words.Sprintf("%d of %d in use", len(a.Routes)-len(unused), len(a.Routes))
 	if len(unused) > 0 {
-		line += words.Sprintf("; %s", firstThreeIn(words, unused))
+		line += words.Sprintf("; %s", cli.FirstThreeIn(words, unused))
 	}
 	return line
 }
@@ -195,7 +183,7 @@ func todaySummary(ctx context.Context, node adminapi.Client, words *wording.Lang
 	query := journal.CountQuery{Filter: journal.Filter{Since: journal.DayOf(time.Now()).Start()}}
 	a, err := adminapi.CountMessages.Call(ctx, node, query, nil)
 	if err != nil {
-		return words.Text("smppctl.unknown", words.CallError(journalError(err)))
+		return words.Text("smppctl.unknown", words.CallError(cli.JournalError(err)))
 	}
 	line := words.Sprintf("%d accepted, %d delivered, %d failed, %d unknown", a.Total.Accepted, a.Total.Delivered, a.Total.Failed, a.Total.Unknown)
 	if len(a.Missing) > 0 {
@@ -205,14 +193,4 @@ func todaySummary(ctx context.Context, node adminapi.Client, words *wording.Lang
 		line += words.Sprintf("; the journal is %.1f s behind", a.Behind)
 	}
 	return line
-}
-
-func firstThree(items []string) string { return firstThreeIn(wording.Languages()[english], items) }
-
-func firstThreeIn(words *wording.Language, items []string) string {
-	separator := words.Text("smppctl.separator")
-	if len(items) > 3 {
-		return words.Text("edit.more", strings.Join(items[:3], separator), fmt.Sprint(len(items)-3))
-	}
-	return strings.Join(items, separator)
 }

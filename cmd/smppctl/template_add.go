@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func newTemplateAdd() *cobra.Command {
@@ -29,7 +30,7 @@ Accounts without a list of templates can use it at once. Name the other accounts
 			return f.report(cmd, done, describeTemplate(cmd, *done.Template, done.Name)...)
 		},
 
-		ValidArgsFunction: firstArgument(func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+		ValidArgsFunction: cli.FirstArgument(func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
 			return completeApproved(cmd, f.node, prefix)
 		}),
 	}
@@ -40,15 +41,15 @@ Accounts without a list of templates can use it at once. Name the other accounts
 
 // describeTemplate returns the lines that show an added template, and the accounts that may use it.
 func describeTemplate(cmd *cobra.Command, t adminapi.Template, name string) []string {
-	users := translate(cmd, "edit.template_unused")
+	users := cli.Translate(cmd, "edit.template_unused")
 	if len(t.Accounts) > 0 {
-		users = translate(cmd, "edit.template_accounts", wordsOf(cmd).Names(t.Accounts))
+		users = cli.Translate(cmd, "edit.template_accounts", cli.WordsOf(cmd).Names(t.Accounts))
 	}
-	return []string{translate(cmd, "edit.approved", oneLine(cmp.Or(name, t.Code)), oneLine(t.Text)), users}
+	return []string{cli.Translate(cmd, "edit.approved", cli.OneLine(cmp.Or(name, t.Code)), cli.OneLine(t.Text)), users}
 }
 
 func completeApproved(cmd *cobra.Command, node adminapi.Client, prefix string) (codes []string, _ cobra.ShellCompDirective) {
-	ctx, cancel := context.WithTimeout(cmd.Context(), completeTimeout)
+	ctx, cancel := context.WithTimeout(cmd.Context(), cli.CompleteTimeout)
 	defer cancel()
 	catalogs, _ := adminapi.GetCatalog.Call(ctx, node, adminapi.Empty{}, nil) // After an error, nothing is offered.
 	for _, c := range catalogs.Accounts {
@@ -58,5 +59,5 @@ func completeApproved(cmd *cobra.Command, node adminapi.Client, prefix string) (
 			}
 		}
 	}
-	return completions(slices.Compact(slices.Sorted(slices.Values(codes))), prefix)
+	return cli.Completions(slices.Compact(slices.Sorted(slices.Values(codes))), prefix)
 }

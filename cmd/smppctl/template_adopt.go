@@ -12,6 +12,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/adopt"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/configs"
@@ -47,7 +48,7 @@ and --route, and for the only account and the only Alibaba Cloud route of a poli
 	}
 	f.add(cmd)
 	cmd.PreRunE = nil // Only the report of a node needs a known language.
-	cmd.Flags().Var((*nonEmpty)(&f.policy), "policy", "change this policy file or directory instead of the policy in force")
+	cmd.Flags().Var((*cli.NonEmpty)(&f.policy), "policy", "change this policy file or directory instead of the policy in force")
 	cmd.MarkFlagsMutuallyExclusive("policy", "http")
 	cmd.MarkFlagsMutuallyExclusive("policy", "reason")
 	cmd.Flags().StringArrayVar(&f.Accounts, "account", nil, "extend the lists of this system_id; can be repeated")
@@ -64,14 +65,14 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	defer file.Close()
-	f.Drafts = shellWord(path)
+	f.Drafts = cli.ShellWord(path)
 	if f.policy != "" {
 		return f.changeFile(cmd, &file.Content)
 	}
-	if _, err := wording.For(languageOf(cmd)); err != nil {
+	if _, err := wording.For(cli.LanguageOf(cmd)); err != nil {
 		return err
 	}
-	f.node.Language = languageOf(cmd) // for the warnings
+	f.node.Language = cli.LanguageOf(cmd) // for the warnings
 	return f.changeInForce(cmd, &file.Content)
 }
 
@@ -98,7 +99,7 @@ func (f adoptFlags) changeInForce(cmd *cobra.Command, content *drafts.Content) e
 		} else if err != nil {
 			return f.explain(cmd, err, f.DryRun)
 		}
-		lines := []string{translate(cmd, "edit.adopted", change.Added)}
+		lines := []string{cli.Translate(cmd, "edit.adopted", change.Added)}
 		for _, d := range change.Adopted {
 			t, _ := adminapi.TemplateOf(change.Policy, d.Code)
 			t.Text = d.Text // The policy can have the clients' wording.
@@ -113,12 +114,12 @@ func (f adoptFlags) changeFile(cmd *cobra.Command, content *drafts.Content) erro
 	if err != nil {
 		return err
 	}
-	out, words, diff := cmd.OutOrStdout(), terminalLanguage(cmd), change.Diff()
+	out, words, diff := cmd.OutOrStdout(), cli.TerminalLanguage(cmd), change.Diff()
 	fmt.Fprint(out, diff)
 	if err := f.printFindings(cmd, change, content); err != nil {
 		return err
 	}
-	added := noun("template").in(words).countFor(out, change.Added)
+	added := cli.Noun("template").In(words).CountFor(out, change.Added)
 	result := words.Sprintf("%s: %s would be added", f.policy, added)
 	if !f.DryRun {
 		if err := change.Write(); err != nil {
@@ -135,12 +136,12 @@ func (f adoptFlags) changeFile(cmd *cobra.Command, content *drafts.Content) erro
 }
 
 func (f adoptFlags) printFindings(cmd *cobra.Command, change *adopt.Change, content *drafts.Content) error {
-	out, words := cmd.OutOrStdout(), terminalLanguage(cmd)
+	out, words := cmd.OutOrStdout(), cli.TerminalLanguage(cmd)
 	if err := errors.Join(f.lint(out, words, change.Policy), f.coverage(cmd, change.Policy, content)); err != nil {
 		return err
 	}
 	for _, note := range change.Notes {
-		fmt.Fprintln(out, escapeControls(words.Explain(note)))
+		fmt.Fprintln(out, cli.EscapeControls(words.Explain(note)))
 	}
 	return nil
 }
@@ -169,7 +170,7 @@ func (f adoptFlags) coverage(cmd *cobra.Command, p *configs.Policy, content *dra
 	if err != nil {
 		return err
 	}
-	c := &coverage{words: terminalLanguage(cmd), explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
+	c := &coverage{words: cli.TerminalLanguage(cmd), explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
 	if f.texts == "" {
 		fmt.Fprintln(cmd.OutOrStdout(), adopt.Coverage(c.words, x, content))
 		return nil

@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/onboard/infer"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/configs/textfile"
 )
@@ -49,7 +50,7 @@ each SMS signature (sender name).`,
 	}
 	f.source.AddFlags(cmd.Flags())
 	cmd.Flag("from").Usage += `; "node" reads from a node instead`
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().StringVarP(&f.output, "output", "o", "drafts.yaml", "drafts file to create or extend")
 	cmd.Flags().StringVar(&f.rest, "rest", "", "write the texts that match no draft to this file, one per line")
 	cmd.Flags().StringVar(&f.account, "account", "", "with --from node, read only the texts of this system_id")
@@ -87,12 +88,12 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 	if err := file.Save(); err != nil {
 		return err
 	}
-	table := newTableIn(cmd.OutOrStdout(), terminalLanguage(cmd))
+	table := cli.NewTableIn(cmd.OutOrStdout(), cli.TerminalLanguage(cmd))
 	addDraftSummary(table, result, f.rest)
 	addDraftRows(table, result)
 	addDraftSignatures(cmd, table, f.node, result)
-	table.rowf("")
-	table.rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s", f.output, noun("draft").in(table.words).countFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
+	table.Rowf("")
+	table.Rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s", f.output, cli.Noun("draft").In(table.Words).CountFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
 	return table.Flush()
 }
 
@@ -127,7 +128,7 @@ func namesSameFile(a, b string) bool {
 func (f *draftFlags) read(cmd *cobra.Command, paths []string, corpus *infer.Corpus) error {
 	if f.source.Format == fromNode {
 		sample, err := adminapi.ListUnmatchedTexts.Call(cmd.Context(), f.node, adminapi.Empty{}, url.Values{"account": {f.account}})
-		warnOfUnanswered(cmd, terminalLanguage(cmd), sample.Unanswered)
+		cli.WarnOfUnanswered(cmd, cli.TerminalLanguage(cmd), sample.Unanswered)
 		for _, text := range sample.Texts {
 			corpus.Add(text)
 		}
@@ -138,7 +139,7 @@ func (f *draftFlags) read(cmd *cobra.Command, paths []string, corpus *infer.Corp
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", path, summary.In(terminalLanguage(cmd)))
+		fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", path, summary.In(cli.TerminalLanguage(cmd)))
 	}
 	return nil
 }

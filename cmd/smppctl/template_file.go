@@ -16,6 +16,7 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
 	"smppbridge/configs/textfile"
 )
@@ -90,9 +91,9 @@ func (f *apiFlags) add(cmd *cobra.Command) {
 func (f *apiFlags) connect(cmd *cobra.Command) (err error) {
 	if f.keyFile != "" {
 		if f.Keys, err = f.readKey(cmd); err != nil {
-			return errors.New(translate(cmd, "init.bad_key_file", err))
+			return errors.New(cli.Translate(cmd, "init.bad_key_file", err))
 		}
-		f.Flags = " --key-file " + shellWord(f.keyFile)
+		f.Flags = " --key-file " + cli.ShellWord(f.keyFile)
 	}
 	if cmd.Flags().Changed("endpoint") {
 		f.Flags += " --endpoint " + f.Endpoint
@@ -106,7 +107,7 @@ func (f *apiFlags) connect(cmd *cobra.Command) (err error) {
 var finalAnswer = regexp.MustCompile(`(?i)\n(y|yes|n|no)\s*$`)
 
 func (f *apiFlags) readKey(cmd *cobra.Command) (aliyun.Credentials, error) {
-	content, err := readKeyFile(cmd, f.keyFile)
+	content, err := cli.ReadKeyFile(cmd, f.keyFile)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +125,7 @@ func (f *apiFlags) readKey(cmd *cobra.Command) (aliyun.Credentials, error) {
 		}
 	}
 	keys, err := aliyun.ParseKeys(content)
-	return fixedKeys(keys), err
+	return cli.FixedKeys(keys), err
 }
 
 func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
@@ -137,7 +138,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 			return err
 		}
 		defer file.Close()
-		f.Drafts = shellWord(args[0])
+		f.Drafts = cli.ShellWord(args[0])
 	case f.sign.Name == "":
 		return textfile.Errorf("name a drafts file, or pass --sign")
 	}
@@ -148,7 +149,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 		f.Interval = 0
 	}
 	f.Out, f.Confirm = cmd.OutOrStdout(), func() bool { return confirmFiling(cmd) }
-	f.Words = terminalLanguage(cmd)
+	f.Words = cli.TerminalLanguage(cmd)
 	if f.dryRun {
 		planned := false
 		f.Confirm = func() bool { planned = true; return false }
@@ -170,9 +171,9 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 // confirmFiling asks the user to confirm the submission to Alibaba Cloud. It also changes the
 // handling of Ctrl-C. From then on, smppctl finishes the current API call before exiting.
 func confirmFiling(cmd *cobra.Command) bool {
-	fmt.Fprint(cmd.OutOrStdout(), translate(cmd, "draft.go_on"), " [y/N] ")
+	fmt.Fprint(cmd.OutOrStdout(), cli.Translate(cmd, "draft.go_on"), " [y/N] ")
 	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // Missing input counts as "no".
 	fmt.Fprintln(cmd.OutOrStdout())
-	finishAfterInterrupt(cmd.Context())
+	cli.FinishAfterInterrupt(cmd.Context())
 	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(line)))
 }

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
 	"smppbridge/configs/textfile"
 )
@@ -32,7 +33,7 @@ With --key-file or --endpoint, the command queries the API itself and needs no n
 		RunE: f.run,
 	}
 	f.add(cmd)
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().StringVar(&f.account, "cloud-account", "", "the Alibaba Cloud account, if the node uses several")
 	return cmd
 }
@@ -43,7 +44,7 @@ func (f *followAuditFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer file.Close()
-	f.Out, f.Words, f.Drafts = cmd.OutOrStdout(), terminalLanguage(cmd), shellWord(args[0])
+	f.Out, f.Words, f.Drafts = cmd.OutOrStdout(), cli.TerminalLanguage(cmd), cli.ShellWord(args[0])
 	if f.keyFile == "" && !f.Simulator && !cmd.Flags().Changed("endpoint") {
 		err = f.followNode(cmd, file)
 	} else if err = f.connect(cmd); err == nil {
@@ -64,7 +65,7 @@ func (f *followAuditFlags) followNode(cmd *cobra.Command, file *drafts.File) err
 	var names []string
 	for _, c := range catalogs.Accounts {
 		if c.Account == f.account || f.account == "" && len(catalogs.Accounts) == 1 {
-			fmt.Fprintln(f.Out, f.Words.Sprintf("The node's list is from %s (UTC+8).", inChina(c.Seen).Format(time.DateTime)))
+			fmt.Fprintln(f.Out, f.Words.Sprintf("The node's list is from %s (UTC+8).", cli.InChina(c.Seen).Format(time.DateTime)))
 			filing.FollowCatalog(&file.Content, c.Catalog, c.Seen)
 			return file.Save()
 		}

@@ -8,6 +8,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/review"
 	"smppbridge/configs/textfile"
 )
@@ -27,7 +28,7 @@ Give one answer per line. The end of the input quits.
 			if cmd.Flags().Changed("agree-over") && o.AgreeOver < 1 {
 				return textfile.Errorf("--agree-over must be at least 1")
 			}
-			o.Words = terminalLanguage(cmd)
+			o.Words = cli.TerminalLanguage(cmd)
 			return review.Run(append(args, "drafts.yaml")[0], cmd.InOrStdin(), cmd.OutOrStdout(), o)
 		},
 	}
@@ -56,5 +57,5 @@ func lintDrafts(cmd *cobra.Command, f lintFlags) error {
 			return slices.ContainsFunc(catalogs, func(c bridge.CatalogStatus) bool { return signatureState(&c, name) == bridge.AuditPassed })
 		}
 	}
-	return check.Report(cmd.OutOrStdout(), terminalLanguage(cmd), f.drafts, content, approved)
+	return check.Report(cmd.OutOrStdout(), cli.TerminalLanguage(cmd), f.drafts, content, approved)
 }

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func TestDailyUse(t *testing.T) {
@@ -43,7 +45,7 @@ func TestDailyUse(t *testing.T) {
 		out := n.onTerminal("find")
 		wantParts(t, out, "0000000002", "138****0001", "failed")
 		for line := range strings.Lines(out + n.onTerminal("find --refused")) {
-			if displayWidth(strings.TrimRight(line, "\r\n")) > int(n.columns) {
+			if cli.DisplayWidth(strings.TrimRight(line, "\r\n")) > int(n.columns) {
 				t.Errorf("a line is longer than %d columns: %s", n.columns, line)
 			}
 		}

@@ -15,6 +15,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 )
 
@@ -36,7 +37,7 @@ type topView struct {
 func newTop() *cobra.Command {
 	var v topView
 	cmd := &cobra.Command{Use: "top", Short: "Watch the backlog and the busiest accounts", Long: topHelp, Args: cobra.NoArgs, RunE: v.run}
-	httpFlag(cmd, &v.node)
+	cli.HTTPFlag(cmd, &v.node)
 	cmd.Flags().StringVar(&v.by, "by", "account", "group by account, template or route")
 	cmd.Flags().DurationVar(&v.every, "every", 2*time.Second, "time between frames")
 	cmd.Flags().IntVar(&v.frames, "frames", 0, "exit after this number of frames; 0 = never")
@@ -54,7 +55,7 @@ func (v *topView) run(cmd *cobra.Command, _ []string) error {
 		return errors.New("--frames and --rows must not be negative")
 	}
 	ctx, out := cmd.Context(), cmd.OutOrStdout()
-	if !isTerminal(out) && !cmd.Flags().Changed("frames") {
+	if !cli.IsTerminal(out) && !cmd.Flags().Changed("frames") {
 		v.frames = 2
 	}
 	for number := 1; ctx.Err() == nil; number++ {
@@ -81,22 +82,22 @@ func (v *topView) run(cmd *cobra.Command, _ []string) error {
 
 // clearScreen clears the screen if out is a terminal.
 func clearScreen(out io.Writer) {
-	if w, ok := out.(*escapingWriter); ok && isTerminal(out) {
-		fmt.Fprint(w.out, "\x1b[H\x1b[J")
+	if w, ok := out.(*cli.EscapingWriter); ok && cli.IsTerminal(out) {
+		fmt.Fprint(w.Out, "\x1b[H\x1b[J")
 	}
 }
 
 func (v *topView) draw(ctx context.Context, out io.Writer) error {
-	if err := printStatus(ctx, out, v.node, wording.Languages()[english]); err != nil {
+	if err := printStatus(ctx, out, v.node, wording.Languages()[cli.English]); err != nil {
 		return err
 	}
-	table, now := newTable(out), time.Now()
-	table.rowf("")
+	table, now := cli.NewTable(out), time.Now()
+	table.Rowf("")
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // A slow count must not freeze the screen.
 	defer cancel()
 	query := journal.CountQuery{Filter: journal.Filter{Since: journal.DayOf(now).Start()}, By: []string{v.by}}
 	if counts, err := adminapi.CountMessages.Call(ctx, v.node, query, nil); err != nil {
-		table.rowf("no rates: %s", journalError(err).Error())
+		table.Rowf("no rates: %s", cli.JournalError(err).Error())
 	} else {
 		v.addRates(table, counts, now)
 	}
@@ -105,7 +106,7 @@ func (v *topView) draw(ctx context.Context, out io.Writer) error {
 
 // addRates adds a total row and one row for each of the busiest accounts, templates or routes.
 // It saves the message counts, so that the next frame can calculate rates.
-func (v *topView) addRates(table *textTable, counts journal.Counts, now time.Time) {
+func (v *topView) addRates(table *cli.Table, counts journal.Counts, now time.Time) {
 	before := map[string]journal.Sums{}
 	for _, g := range v.last.Groups {
 		before[g.Key[v.by]] = g.Sums
@@ -123,10 +124,10 @@ func (v *topView) addRates(table *textTable, counts journal.Counts, now time.Tim
 		return fmt.Sprintf("%.1f", float64(max(messages, 0))/now.Sub(v.lastAt).Seconds())
 	}
 	row := func(name string, s, old journal.Sums) {
-		table.rowf("%s\t%s\t%s\t%s\t%d\t%d\t%d", name, rate(s.Accepted-old.Accepted), rate(s.Delivered-old.Delivered),
+		table.Rowf("%s\t%s\t%s\t%s\t%d\t%d\t%d", name, rate(s.Accepted-old.Accepted), rate(s.Delivered-old.Delivered),
 			rate(s.Failed-old.Failed), s.Accepted-s.Ended, s.Accepted, s.Failed)
 	}
-	table.rowf("%s\tACCEPTED/S\tDELIVERED/S\tFAILED/S\tUNFINISHED\tTODAY\tFAILED", strings.ToUpper(v.by))
+	table.Rowf("%s\tACCEPTED/S\tDELIVERED/S\tFAILED/S\tUNFINISHED\tTODAY\tFAILED", strings.ToUpper(v.by))
 	row("(total)", counts.Total, v.last.Total)
 	for _, g := range counts.Groups[:min(len(counts.Groups), v.rows)] {
 		row(cmp.Or(g.Key[v.by], "-"), g.Sums, before[g.Key[v.by]])

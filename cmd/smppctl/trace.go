@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/smpp/smpptrace"
 )
 
@@ -42,9 +43,9 @@ Wireshark detects SMPP automatically. If it chooses another protocol because of 
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runTrace(cmd, f) },
 	}
-	cmd.Annotations = map[string]string{finishesAfterInterrupt: "yes"}
+	cmd.Annotations = map[string]string{cli.FinishesAfterInterrupt: "yes"}
 	flags := cmd.Flags()
-	httpFlag(cmd, &f.node)
+	cli.HTTPFlag(cmd, &f.node)
 	flags.StringVar(&f.systemID, "account", "", "system_id of the ESME account")
 	flags.BoolVar(&f.anySystemID, "any-account", false, "accept a system_id that the policy does not have, to see its refused binds")
 	flags.StringVar(&f.number, "phone", "", "source or destination address, in any format")

@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 func walkCommands(cmd *cobra.Command, visit func(*cobra.Command)) {
@@ -74,8 +76,8 @@ func TestFixedValuesComplete(t *testing.T) {
 		"policy rollback --reason ": "",
 	} {
 		out, _ := runCommand(t, "", strings.Split("__complete "+line, " ")...)
-		if got, _, _ := strings.Cut(out, ":"); oneLine(got) != want {
-			t.Errorf("%s: completions = %q, want %q", line, oneLine(got), want)
+		if got, _, _ := strings.Cut(out, ":"); cli.OneLine(got) != want {
+			t.Errorf("%s: completions = %q, want %q", line, cli.OneLine(got), want)
 		}
 	}
 }

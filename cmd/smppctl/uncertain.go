@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 )
 
 // uncertainPage is the maximum number of messages per request.
@@ -18,7 +19,7 @@ const uncertainPage = 1000
 
 func newUncertain() *cobra.Command {
 	var limit int
-	var f showFlags
+	var f cli.ShowFlags
 	cmd := &cobra.Command{
 		Use:   "uncertain",
 		Short: "List the messages whose API call has an unknown outcome",
@@ -34,18 +35,18 @@ The node queries the API about each message before it decides whether to send th
 In a pipe, these columns are named ASKED, THEN and CALL.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if f.json {
-				return show(cmd, f, adminapi.ListUncertain, nil, url.Values{"limit": {fmt.Sprint(limit)}})
+			if f.JSON {
+				return cli.Show(cmd, f, adminapi.ListUncertain, nil, url.Values{"limit": {fmt.Sprint(limit)}})
 			}
-			a, err := fetchUncertain(cmd, f.node, limit)
+			a, err := fetchUncertain(cmd, f.Node, limit)
 			if err != nil {
 				return err
 			}
-			return printUncertain(cmd.OutOrStdout(), terminalLanguage(cmd), &a)
+			return printUncertain(cmd.OutOrStdout(), cli.TerminalLanguage(cmd), &a)
 		},
 	}
 	cmd.Flags().IntVar(&limit, "limit", 100, "maximum number of messages; at most 1000 with --json")
-	return f.add(cmd)
+	return f.Add(cmd)
 }
 
 // fetchUncertain fetches the messages whose API call has an unknown outcome. It reads page by
@@ -72,13 +73,13 @@ func printUncertain(out io.Writer, words *wording.Language, a *adminapi.Uncertai
 		_, err := fmt.Fprintln(out, words.Text("uncertain.none"))
 		return err
 	}
-	table := newTableIn(out, words)
-	zone, suffix := tableZone(out)
-	queryColumns := textOrPiped(out, words, words.Sprintf("NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE"), "ASKED\tTHEN\tCALL")
-	table.rowf(words.Sprintf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s", suffix) + "\t" + queryColumns)
+	table := cli.NewTableIn(out, words)
+	zone, suffix := cli.TableZone(out)
+	queryColumns := cli.TextOrPiped(out, words, words.Sprintf("NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE"), "ASKED\tTHEN\tCALL")
+	table.Rowf(words.Sprintf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s", suffix) + "\t" + queryColumns)
 	for i := range a.Messages {
 		m := &a.Messages[i]
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, cmp.Or(words.ClassName(m.Class), "-"), cmp.Or(m.Route, "-"),
+		table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, cmp.Or(words.ClassName(m.Class), "-"), cmp.Or(m.Route, "-"),
 			m.Since.In(zone).Format(time.DateTime), m.AskAt.In(zone).Format(time.TimeOnly), words.Label("uncertain.then.", m.Then), m.Messages)
 	}
 	if err := table.Flush(); err != nil {

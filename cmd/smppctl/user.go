@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 )
 
@@ -34,8 +35,8 @@ With --account, a user with the role view or operate sees only these accounts an
 	}
 	var u userCommands
 	for _, sub := range []*cobra.Command{u.add(), u.list(), u.role(), u.token(), u.password(), u.remove()} {
-		httpFlag(sub, &u.node)
-		sub.PreRun = func(cmd *cobra.Command, _ []string) { u.node.Language = terminalLanguage(cmd).Code } // for refusals
+		cli.HTTPFlag(sub, &u.node)
+		sub.PreRun = func(cmd *cobra.Command, _ []string) { u.node.Language = cli.TerminalLanguage(cmd).Code } // for refusals
 		cmd.AddCommand(sub)
 	}
 	return cmd
@@ -60,7 +61,7 @@ func (u *userCommands) add() *cobra.Command {
 	cmd.Flags().BoolVar(&req.Token, "token", false, "create a token for scripts instead of a password")
 	cmd.Flags().Var((*validity)(&req.Expires), "expires", expiresUsage)
 	cmd.Flags().StringArrayVar(&req.Accounts, "account", nil, accountUsage)
-	must(cmd.MarkFlagRequired("role"))
+	cli.Must(cmd.MarkFlagRequired("role"))
 	return cmd
 }
 
@@ -75,7 +76,7 @@ func printUser(cmd *cobra.Command, user adminapi.User, err error) error {
 	if err != nil {
 		return err
 	}
-	words := terminalLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	line := words.Text("user.with_role", user.Name, words.Label("role.", user.Role))
 	if user.Accounts != nil {
 		line = words.Sprintf("%s (only %s)", line, strings.Join(user.Accounts, " "))
@@ -96,7 +97,7 @@ func (u *userCommands) list() *cobra.Command {
 		Short: "List the users and their roles",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return show(cmd, showFlags{u.node, asJSON}, adminapi.ListUsers, inLanguage(cmd, printUsers), nil)
+			return cli.Show(cmd, cli.ShowFlags{Node: u.node, JSON: asJSON}, adminapi.ListUsers, cli.InLanguage(cmd, printUsers), nil)
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the node's response as JSON")
@@ -104,23 +105,23 @@ func (u *userCommands) list() *cobra.Command {
 }
 
 func printUsers(out io.Writer, words *wording.Language, all *adminapi.Users) error {
-	table := newTableIn(out, words)
+	table := cli.NewTableIn(out, words)
 	const header = "NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)"
 	anyLimited := slices.ContainsFunc(all.Users, func(u adminapi.User) bool { return u.Accounts != nil })
 	if anyLimited {
-		table.rowf(header + "\tACCOUNTS")
+		table.Rowf(header + "\tACCOUNTS")
 	} else {
-		table.rowf(header)
+		table.Rowf(header)
 	}
 	for _, user := range all.Users {
 		role, login, expires := words.Label("role.", user.Role), words.Text("user.password"), "-"
 		if user.Token {
-			login, expires = words.Text("user.token"), inChina(user.Expires).Format(time.DateTime)
+			login, expires = words.Text("user.token"), cli.InChina(user.Expires).Format(time.DateTime)
 		}
 		if anyLimited {
-			table.rowf("%s\t%s\t%s\t%s\t%s", user.Name, role, login, expires, cmp.Or(strings.Join(user.Accounts, " "), words.Text("user.all_accounts")))
+			table.Rowf("%s\t%s\t%s\t%s\t%s", user.Name, role, login, expires, cmp.Or(strings.Join(user.Accounts, " "), words.Text("user.all_accounts")))
 		} else {
-			table.rowf("%s\t%s\t%s\t%s", user.Name, role, login, expires)
+			table.Rowf("%s\t%s\t%s\t%s", user.Name, role, login, expires)
 		}
 	}
 	return table.Flush()
@@ -173,15 +174,15 @@ func (u *userCommands) password() *cobra.Command {
 
 func (u *userCommands) changeOwnPassword(cmd *cobra.Command) (err error) {
 	var req adminapi.PasswordRequest
-	p, words := newPrompter(cmd), terminalLanguage(cmd)
-	if req.Old, err = p.readHidden(words.Sprintf("old password")); err != nil {
+	p, words := cli.NewPrompter(cmd), cli.TerminalLanguage(cmd)
+	if req.Old, err = p.ReadHidden(words.Sprintf("old password")); err != nil {
 		return err
 	}
-	if req.New, err = p.readHidden(words.Sprintf("new password")); err != nil {
+	if req.New, err = p.ReadHidden(words.Sprintf("new password")); err != nil {
 		return err
 	}
-	if p.terminal {
-		if again, err := p.readHidden(words.Sprintf("new password again")); err != nil || again != req.New {
+	if p.Terminal {
+		if again, err := p.ReadHidden(words.Sprintf("new password again")); err != nil || again != req.New {
 			return textfile.Errorf("the new passwords differ; nothing was changed")
 		}
 	}
@@ -205,7 +206,7 @@ func (u *userCommands) remove() *cobra.Command {
 			if all == (len(args) == 1) {
 				return textfile.Errorf("give either a user's name or --all")
 			}
-			words := terminalLanguage(cmd)
+			words := cli.TerminalLanguage(cmd)
 			op, query := adminapi.RemoveAllUsers, url.Values{"all": {"true"}}
 			done := words.Sprintf("all users were removed; the admin listener needs no login")
 			if !all {

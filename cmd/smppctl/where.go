@@ -15,13 +15,14 @@ import (
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
 
 type whereFlags struct {
 	node    adminapi.Client
-	style   styleFlags
+	style   cli.StyleFlags
 	lang    string
 	account string
 }
@@ -41,17 +42,17 @@ id formats. The text then lists them in the form MESSAGE_ID.NUMBER, which select
 JSON describes the newest request, and has the other messages in same_id.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			f.node.Language = terminalLanguage(cmd).Code
+			f.node.Language = cli.TerminalLanguage(cmd).Code
 			if strings.HasPrefix(args[0], "cmpp:") {
 				return f.show(cmd, args[0])
 			}
 			return suggestFind(f.showIDOrPhone(cmd, args[0]))
 		},
 	}
-	httpFlag(cmd, &f.node)
-	f.style.add(cmd)
-	cmd.Flags().Var((*nonEmpty)(&f.account), "account", "only a message of this account")
-	langFlag(cmd, &f.lang)
+	cli.HTTPFlag(cmd, &f.node)
+	f.style.Add(cmd)
+	cmd.Flags().Var((*cli.NonEmpty)(&f.account), "account", "only a message of this account")
+	cli.LangFlag(cmd, &f.lang)
 	return cmd
 }
 
@@ -70,7 +71,7 @@ func (f *whereFlags) showID(cmd *cobra.Command, id string) error {
 
 func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 	query := url.Values{"explain": {"true"}}
-	if !f.style.wantsText(cmd) {
+	if !f.style.WantsText(cmd) {
 		return f.showJSON(cmd, messageID, query)
 	}
 	query.Set("wait", "true")
@@ -79,10 +80,10 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 		return err
 	}
 	defer warnOfGaps(cmd, m.Missing)
-	defer warnOfLag(cmd, m.Behind)
+	defer cli.WarnOfLag(cmd, m.Behind)
 	// The newest message with this id may belong to another customer, so the user must choose.
 	if isAmbiguous(messageID, &m) {
-		return errors.Join(printSameID(cmd, append(m.SameID, recordOf(&m))), errors.New(translate(cmd, "smppctl.choose_id")))
+		return errors.Join(printSameID(cmd, append(m.SameID, recordOf(&m))), errors.New(cli.Translate(cmd, "smppctl.choose_id")))
 	}
 	defer f.noteLaterRefusal(cmd, &m)
 	others := slices.DeleteFunc(m.SameID, func(r journal.Record) bool { return f.account != "" && r.Account != f.account })
@@ -116,9 +117,9 @@ func (f *whereFlags) showJSON(cmd *cobra.Command, messageID string, query url.Va
 		return err
 	}
 	if m, err := adminapi.GetMessage.Decode(body); err == nil && isAmbiguous(messageID, &m) {
-		cmd.PrintErrln(translate(cmd, "smppctl.shared_id"))
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.shared_id"))
 	}
-	return printIndented(cmd, body)
+	return cli.PrintIndented(cmd, body)
 }
 
 // isAmbiguous reports whether the user's id could also mean a message of another request than m.
@@ -140,10 +141,10 @@ func recordOf(m *adminapi.Message) journal.Record {
 
 // printSameID lists messages, each with the command that shows it.
 func printSameID(cmd *cobra.Command, messages []journal.Record) error {
-	table := newTable(cmd.OutOrStdout())
-	table.rowf("%s", translate(cmd, "smppctl.same_id"))
+	table := cli.NewTable(cmd.OutOrStdout())
+	table.Rowf("%s", cli.Translate(cmd, "smppctl.same_id"))
 	for _, r := range messages {
-		table.rowf("smppctl where %s\t%s\t%s\t%s\t%s", r.Ref(), timeCell(r.AcceptedAt), r.Account, r.Phone, r.State)
+		table.Rowf("smppctl where %s\t%s\t%s\t%s\t%s", r.Ref(), cli.TimeCell(r.AcceptedAt), r.Account, r.Phone, r.State)
 	}
 	return table.Flush()
 }
@@ -187,18 +188,18 @@ func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr erro
 			return nil
 		}
 		warnOfGaps(cmd, page.Missing)
-		warnOfLag(cmd, page.Behind)
+		cli.WarnOfLag(cmd, page.Behind)
 		return errNoSuchID
 	case len(ids) > 1:
-		err := textfile.Errorf("several messages match this id, as a decimal or a hexadecimal number or as a ref; choose one message_id: %s", firstThree(ids))
-		if f.style.wantsText(cmd) {
+		err := textfile.Errorf("several messages match this id, as a decimal or a hexadecimal number or as a ref; choose one message_id: %s", cli.FirstThree(ids))
+		if f.style.WantsText(cmd) {
 			err = errors.Join(printSameID(cmd, page.Messages), err)
 		}
 		return err
 	case oneRequest(page.Messages) && page.Messages[0].Number != 0:
 		return f.show(cmd, page.Messages[len(page.Messages)-1].Ref()) // the first destination of a list
 	case f.account != "":
-		return errors.Join(printSameID(cmd, page.Messages), errors.New(translate(cmd, "smppctl.choose_id")))
+		return errors.Join(printSameID(cmd, page.Messages), errors.New(cli.Translate(cmd, "smppctl.choose_id")))
 	}
 	return f.show(cmd, ids[0])
 }

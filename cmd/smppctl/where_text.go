@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -24,10 +25,10 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 	if m.Progress == "" { // the first release of smppbridge does not send Progress
 		return []string{first}, nil
 	}
-	listWaits := lang != english // messageFacts already explains in English why the message waits
+	listWaits := lang != cli.English // messageFacts already explains in English why the message waits
 	heading, details := words.Summary(m, time.Now(), listWaits)
 	switch {
-	case lang != english:
+	case lang != cli.English:
 		first = heading + errorCodes(&m)
 	case m.Progress == journal.StateDelivered && m.Route != configs.RouteDryRun:
 		details = slices.Insert(details, 0, words.DeliveredIn(m)+".")
@@ -54,35 +55,35 @@ func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
 	if err != nil {
 		return err
 	}
-	table, words := newTable(out), wording.Languages()[lang] // summaryLines has checked lang.
+	table, words := cli.NewTable(out), wording.Languages()[lang] // summaryLines has checked lang.
 	for _, line := range lines {
-		table.rowf("%s", line)
+		table.Rowf("%s", line)
 	}
 	if !m.AsOf.IsZero() {
-		table.rowf("%s", words.Text("where.as_of", timeCell(m.AsOf)))
+		table.Rowf("%s", words.Text("where.as_of", cli.TimeCell(m.AsOf)))
 	}
-	table.rowf("")
+	table.Rowf("")
 	for _, fact := range messageFacts(words, m) {
 		if fact[1] != "" {
-			table.rowf("%s\t%s", words.Word("where.fact."+fact[0], fact[0]), fact[1])
+			table.Rowf("%s\t%s", words.Word("where.fact."+fact[0], fact[0]), fact[1])
 		}
 	}
-	table.rowf("")
+	table.Rowf("")
 	if len(m.Steps) == 0 {
-		table.rowf("%s", words.Text("where.no_steps"))
+		table.Rowf("%s", words.Text("where.no_steps"))
 	}
 	var heading string
 	for _, e := range m.Steps {
-		at := inChina(e.At)
+		at := cli.InChina(e.At)
 		if date := at.Format(time.DateOnly); date != heading {
 			heading = date
-			table.rowf("%s (UTC+8)", date)
+			table.Rowf("%s (UTC+8)", date)
 		}
 		if e.Step == store.StepEnded.String() && m.IsCancelled() {
 			e.Why = "cancelled by " + wording.Canceller(m)
 		}
 		name, details := words.StepCells(m, &e)
-		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), name, cmp.Or(consoleTerms.Replace(details), "-"))
+		table.Rowf("%s\t%s\t%s", at.Format("15:04:05.000"), name, cmp.Or(consoleTerms.Replace(details), "-"))
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -96,27 +97,27 @@ func messageFacts(words *wording.Language, m *adminapi.Message) [][2]string {
 	facts := [][2]string{{"account", m.SystemID}, {"ref", m.ClientRef}, {"template", m.Template}, {"class", words.ClassName(m.Class)}, {"part of", m.PartOf},
 		{"second SMS", m.SecondSMS}, {"second SMS of", m.SecondOf}}
 	if len(m.Steps) == 0 || len(m.Missing) > 0 || m.Behind > 0 {
-		facts = append(facts, [][2]string{{"accepted", timeCell(m.AcceptedAt)}, {"route", m.Route}, {"OutId", m.OutID}, {"BizId", m.BizID}}...)
+		facts = append(facts, [][2]string{{"accepted", cli.TimeCell(m.AcceptedAt)}, {"route", m.Route}, {"OutId", m.OutID}, {"BizId", m.BizID}}...)
 	}
 	if m.Waits == nil {
 		return facts
 	}
 	for _, w := range *m.Waits {
-		if words.Code != english { // The summary has the sentence.
+		if words.Code != cli.English { // The summary has the sentence.
 			details := slices.DeleteFunc([]string{w.Reason, w.Route, w.Code}, func(s string) bool { return s == "" })
 			if !w.Until.IsZero() {
-				details = append(details, words.Text("where.until")+" "+timeCell(w.Until))
+				details = append(details, words.Text("where.until")+" "+cli.TimeCell(w.Until))
 			}
 			facts = append(facts, [2]string{"waits for", strings.Join(details, ", ")})
 			continue
 		}
 		reason := w.Reason
-		for _, detail := range [][2]string{{", route ", w.Route}, {", code ", w.Code}, {", until ", timeCell(w.Until)}} {
+		for _, detail := range [][2]string{{", route ", w.Route}, {", code ", w.Code}, {", until ", cli.TimeCell(w.Until)}} {
 			if detail[1] != "" {
 				reason += detail[0] + detail[1]
 			}
 		}
 		facts = append(facts, [2]string{"waits for", reason + ": " + wording.Wait(w)})
 	}
-	return append(facts, [2]string{"expires", timeCell(m.ExpiresAt)})
+	return append(facts, [2]string{"expires", cli.TimeCell(m.ExpiresAt)})
 }

@@ -48,44 +48,18 @@ var phraseSources = []struct {
 	{"cmd/internal/adminapi/role.go", false},
 	{"cmd/internal/onboard/check/*.go", false},
 	{"cmd/internal/onboard/infer/*.go", false},
-	{"cmd/smppctl/internal/doctor/*.go", false},
-	{"cmd/smppctl/accounts.go", false},
-	{"cmd/smppctl/binds.go", false},
-	{"cmd/smppctl/status.go", false},
 	{"cmd/internal/onboard/drafts/*.go", false},
+	{"cmd/smppctl/*.go", false},
+	{"cmd/smppctl/internal/*/*.go", false},
 	{"cmd/smppctl/internal/onboard/adopt/*.go", false},
 	{"cmd/smppctl/internal/onboard/filing/*.go", false},
 	{"cmd/smppctl/internal/onboard/review/*.go", false},
 	{"cmd/smppctl/internal/onboard/source/*.go", false},
-	{"cmd/smppctl/cancel.go", false},
-	{"cmd/smppctl/catalog.go", false},
-	{"cmd/smppctl/check.go", false},
-	{"cmd/smppctl/cluster_check.go", false},
-	{"cmd/smppctl/cluster_status.go", false},
-	{"cmd/smppctl/coverage.go", false},
-	{"cmd/smppctl/esme.go", false},
-	{"cmd/smppctl/explain.go", false},
-	{"cmd/smppctl/lint*.go", false},
-	{"cmd/smppctl/login.go", false},
-	{"cmd/smppctl/outcomes.go", false},
-	{"cmd/smppctl/policy_apply.go", false},
-	{"cmd/smppctl/policy_show.go", false},
-	{"cmd/smppctl/problems.go", false},
-	{"cmd/smppctl/registrations.go", false},
-	{"cmd/smppctl/routes.go", false},
-	{"cmd/smppctl/send.go", false},
-	{"cmd/smppctl/send_explain.go", false},
-	{"cmd/smppctl/template*.go", false},
-	{"cmd/smppctl/uncertain.go", false},
-	{"cmd/smppctl/user.go", false},
-	{"cmd/smppctl/pause*.go", false},
-	{"cmd/smppctl/bill.go", false},
-	{"cmd/smppctl/where.go", false},
 }
 
 // formatIndex has the position of the format among the arguments of each function that keeps it.
 var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "adminapi.Refuse": 1, "phrasef": 0, "n.await": 1, "report.warn": 0,
-	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0, "rowf": 0, "words.Sprintf": 0,
+	"a.warn": 0, "a.note": 0, "fs.warn": 0, "fs.fail": 0, "d.Note": 0, "p.draft.Note": 0, "Rowf": 0, "words.Sprintf": 0,
 	"sprintf": 0, "counted": 1,
 	"Words.Sprintf": 0, "words().Sprintf": 0, "linef": 0, "l.warn": 1, "l.note": 1, "f.say": 0, "r.say": 0, "r.ask": 0, "c.note": 0}
 
@@ -160,6 +134,7 @@ func formatsInSources(t *testing.T) map[string]string {
 			}
 		}
 		for _, file := range files {
+			tablesAreEnglish := calls(file, "cli.NewTable")
 			for n := range ast.Preorder(file) {
 				call, ok := n.(*ast.CallExpr)
 				if !ok {
@@ -169,10 +144,13 @@ func formatsInSources(t *testing.T) map[string]string {
 				if source.strict && (name == "fmt.Errorf" || name == "errors.New") {
 					t.Errorf("%s: use textfile.Errorf, so that the error can be translated", place)
 				}
-				for _, method := range []string{"addf", "rowf", "words.Sprintf", "Words.Sprintf", "words().Sprintf", "sprintf"} {
+				for _, method := range []string{"addf", "Rowf", "words.Sprintf", "Words.Sprintf", "words().Sprintf", "sprintf"} {
 					if strings.HasSuffix(name, "."+method) {
 						name = method
 					}
+				}
+				if name == "Rowf" && tablesAreEnglish {
+					continue
 				}
 				if i, ok := formatIndex[name]; ok {
 					format := valueOf(call.Args[i], constants)
@@ -185,6 +163,15 @@ func formatsInSources(t *testing.T) map[string]string {
 		}
 	}
 	return formats
+}
+
+func calls(file *ast.File, function string) bool {
+	for n := range ast.Preorder(file) {
+		if call, ok := n.(*ast.CallExpr); ok && types.ExprString(call.Fun) == function {
+			return true
+		}
+	}
+	return false
 }
 
 func parseSources(t *testing.T, positions *token.FileSet, pattern string) (files []*ast.File) {
@@ -227,6 +214,10 @@ func valueOf(e ast.Expr, constants map[string][]ast.Expr) string {
 		return text
 	case *ast.BinaryExpr:
 		return valueOf(e.X, constants) + valueOf(e.Y, constants)
+	case *ast.SelectorExpr:
+		if types.ExprString(e.X) == "cli" {
+			return valueOf(e.Sel, constants)
+		}
 	case *ast.Ident:
 		distance := func(v ast.Expr) int { return int(max(v.Pos()-e.Pos(), e.Pos()-v.Pos())) }
 		if list := constants[e.Name]; list != nil {

@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"fmt"
@@ -12,17 +12,17 @@ import (
 // escapeOutput escapes control characters in all output of cmd. The output contains untrusted
 // text, which could otherwise send escape sequences to the terminal.
 func escapeOutput(cmd *cobra.Command, _ []string) {
-	cmd.SetOut(&escapingWriter{out: cmd.OutOrStdout()})
-	cmd.SetErr(&escapingWriter{out: cmd.ErrOrStderr()})
+	cmd.SetOut(&EscapingWriter{Out: cmd.OutOrStdout()})
+	cmd.SetErr(&EscapingWriter{Out: cmd.ErrOrStderr()})
 }
 
-// An escapingWriter escapes all control characters except line feeds and tabs.
-type escapingWriter struct {
-	out     io.Writer
+// An EscapingWriter escapes all control characters except line feeds and tabs.
+type EscapingWriter struct {
+	Out     io.Writer
 	partial string // incomplete UTF-8 sequence from the previous Write
 }
 
-func (w *escapingWriter) Write(p []byte) (int, error) {
+func (w *EscapingWriter) Write(p []byte) (int, error) {
 	rest, escaped := w.partial+string(p), make([]byte, 0, len(p))
 	for utf8.FullRuneInString(rest) {
 		if rest[0] == '\n' || rest[0] == '\t' {
@@ -32,14 +32,14 @@ func (w *escapingWriter) Write(p []byte) (int, error) {
 		}
 	}
 	w.partial = rest
-	if _, err := w.out.Write(escaped); err != nil {
+	if _, err := w.Out.Write(escaped); err != nil {
 		return 0, err
 	}
 	return len(p), nil
 }
 
-// escapeControls escapes all control characters, including line feeds and tabs.
-func escapeControls(s string) string {
+// EscapeControls escapes all control characters, including line feeds and tabs.
+func EscapeControls(s string) string {
 	escaped := make([]byte, 0, len(s))
 	for s != "" {
 		escaped, s = escapeFirst(escaped, s)

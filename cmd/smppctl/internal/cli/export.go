@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"bufio"
@@ -18,62 +18,63 @@ import (
 	"smppbridge/configs"
 )
 
-// A format is the value of --format.
-type format string
+// A Format is the value of --format.
+type Format string
 
 const (
-	formatTable format = "table"
-	formatCSV   format = "csv"
-	formatJSONL format = "jsonl"
+	FormatTable Format = "table"
+	FormatCSV   Format = "csv"
+	FormatJSONL Format = "jsonl"
 )
 
-func formatFlag(cmd *cobra.Command, f *format) {
-	*f = formatTable
+// FormatFlag adds --format and --json.
+func FormatFlag(cmd *cobra.Command, f *Format) {
+	*f = FormatTable
 	cmd.Flags().Var(f, "format", "table, csv (for spreadsheets) or jsonl (for programs)")
 	cmd.Flags().BoolFunc("json", "short for --format jsonl", func(value string) error {
 		on, err := strconv.ParseBool(value)
 		if on {
-			*f = formatJSONL
+			*f = FormatJSONL
 		}
 		return err
 	})
 	cmd.MarkFlagsMutuallyExclusive("format", "json")
 }
 
-func (f *format) String() string { return string(*f) }
-func (f *format) Type() string   { return "format" }
+func (f *Format) String() string { return string(*f) }
+func (f *Format) Type() string   { return "format" }
 
-func (f *format) Set(s string) error {
-	switch *f = format(strings.ToLower(s)); *f {
-	case formatTable, formatCSV, formatJSONL:
+func (f *Format) Set(s string) error {
+	switch *f = Format(strings.ToLower(s)); *f {
+	case FormatTable, FormatCSV, FormatJSONL:
 		return nil
 	}
 	return errors.New("want table, csv or jsonl")
 }
 
-// isTerminalTable reports whether the output is a table on a terminal. Scripts depend on the
+// IsTerminalTable reports whether the output is a table on a terminal. Scripts depend on the
 // columns of all other output.
-func (f *format) isTerminalTable(cmd *cobra.Command) bool {
-	return *f == formatTable && isTerminal(cmd.OutOrStdout())
+func (f *Format) IsTerminalTable(cmd *cobra.Command) bool {
+	return *f == FormatTable && IsTerminal(cmd.OutOrStdout())
 }
 
-// A column is one column of a table or a CSV file with rows of type T.
-type column[T any] struct {
-	name string
-	cell func(*T) string
+// A Column is one column of a table or a CSV file with rows of type T.
+type Column[T any] struct {
+	Name string
+	Cell func(*T) string
 	// CSV cells are normally escaped, so that a spreadsheet does not run them as formulas. A
 	// numeric column is not escaped. Set this only for numbers and times, never for user input.
-	numeric bool
-	csvOnly bool // hides the column in the table format
+	Numeric bool
+	CSVOnly bool // hides the column in the table format
 }
 
-// An export prints rows in one format. The jsonl format ignores the columns and prints all
+// An Export prints rows in one format. The jsonl format ignores the columns and prints all
 // fields of T.
-type export[T any] struct {
+type Export[T any] struct {
 	out     *bufio.Writer // write errors are reported by Flush
-	format  format
-	columns []column[T]
-	table   *textTable
+	format  Format
+	columns []Column[T]
+	table   *Table
 
 	// On a terminal of this width, the table omits optional columns instead of wrapping.
 	width    int
@@ -81,78 +82,78 @@ type export[T any] struct {
 	shown    []int    // the indexes of the columns that the table has kept
 }
 
-// newExport returns an export that prints to out. The header is not printed until the caller
+// NewExport returns an export that prints to out. The header is not printed until the caller
 // writes rows. So the output stays empty if the caller cannot fetch any rows.
-func newExport[T any](out io.Writer, f format, columns []column[T]) *export[T] {
-	e := &export[T]{out: bufio.NewWriter(out), format: f, width: terminalWidth(out)}
-	e.table = newTable(e.out)
+func NewExport[T any](out io.Writer, f Format, columns []Column[T]) *Export[T] {
+	e := &Export[T]{out: bufio.NewWriter(out), format: f, width: terminalWidth(out)}
+	e.table = NewTable(e.out)
 	var names []string
 	for _, c := range columns {
-		if f == formatCSV || !c.csvOnly {
-			e.columns, names = append(e.columns, c), append(names, c.name)
+		if f == FormatCSV || !c.CSVOnly {
+			e.columns, names = append(e.columns, c), append(names, c.Name)
 		}
 	}
 	switch f {
-	case formatCSV:
+	case FormatCSV:
 		e.out.WriteString(spreadsheet.BOM + spreadsheet.Line(names))
-	case formatTable:
-		e.table.rows = [][]string{strings.Split(strings.ToUpper(strings.Join(names, "\t")), "\t")}
+	case FormatTable:
+		e.table.Rows = [][]string{strings.Split(strings.ToUpper(strings.Join(names, "\t")), "\t")}
 	}
 	return e
 }
 
-// write prints one page of rows. Aligning a table needs all rows, so table output is buffered
+// Write prints one page of rows. Aligning a table needs all rows, so table output is buffered
 // until e.close is called.
-func (e *export[T]) write(rows []T) error {
+func (e *Export[T]) Write(rows []T) error {
 	lines := json.NewEncoder(e.out)
 	lines.SetEscapeHTML(false)
 	for i := range rows {
 		switch e.format {
-		case formatJSONL:
+		case FormatJSONL:
 			if err := lines.Encode(&rows[i]); err != nil {
 				return fmt.Errorf("write the export: %w", err)
 			}
-		case formatCSV:
+		case FormatCSV:
 			e.out.WriteString(spreadsheet.Line(e.cells(&rows[i])))
 		default:
-			e.table.rows = append(e.table.rows, e.cells(&rows[i]))
+			e.table.Rows = append(e.table.Rows, e.cells(&rows[i]))
 		}
 	}
 	return e.out.Flush()
 }
 
-func (e *export[T]) cells(row *T) []string {
+func (e *Export[T]) cells(row *T) []string {
 	cells := make([]string, len(e.columns))
 	for i, c := range e.columns {
-		cells[i] = escapeControls(c.cell(row))
-		if e.format == formatTable {
+		cells[i] = EscapeControls(c.Cell(row))
+		if e.format == FormatTable {
 			cells[i] = cmp.Or(cells[i], "-")
-		} else if !c.numeric {
+		} else if !c.Numeric {
 			cells[i] = spreadsheet.Text(cells[i])
 		}
 	}
 	return cells
 }
 
-// dropping names the columns that a narrow terminal can do without, the least useful first.
-func (e *export[T]) dropping(names ...string) *export[T] {
+// Dropping names the columns that a narrow terminal can do without, the least useful first.
+func (e *Export[T]) Dropping(names ...string) *Export[T] {
 	e.optional = names
 	return e
 }
 
 // chooseColumns returns the indexes of the columns that fit the terminal. A dropped column comes
 // back if dropping a wider one has made room for it.
-func (e *export[T]) chooseColumns() (shown []int) {
+func (e *Export[T]) chooseColumns() (shown []int) {
 	widths, total := make([]int, len(e.columns)), -columnGap
 	for i := range widths {
-		for _, row := range e.table.rows {
-			widths[i] = max(widths[i], displayWidth(row[i])+columnGap)
+		for _, row := range e.table.Rows {
+			widths[i] = max(widths[i], DisplayWidth(row[i])+columnGap)
 		}
 		shown, total = append(shown, i), total+widths[i]
 	}
 	var dropped []int
 	for _, name := range e.optional {
-		if i := slices.IndexFunc(e.columns, func(c column[T]) bool { return c.name == name }); i >= 0 && e.width > 0 && total > e.width {
+		if i := slices.IndexFunc(e.columns, func(c Column[T]) bool { return c.Name == name }); i >= 0 && e.width > 0 && total > e.width {
 			dropped, total = append(dropped, i), total-widths[i]
 		}
 	}
@@ -168,19 +169,19 @@ func (e *export[T]) chooseColumns() (shown []int) {
 
 // fit removes the columns that do not fit from the buffered rows. If the last one is still too
 // long, it continues on the next lines.
-func (e *export[T]) fit() {
+func (e *Export[T]) fit() {
 	if e.shown == nil {
 		e.shown = e.chooseColumns()
 	}
 	var rows [][]string
-	for _, all := range e.table.rows {
+	for _, all := range e.table.Rows {
 		var row []string
 		for _, i := range e.shown {
 			row = append(row, all[i])
 		}
 		rows = append(rows, row)
 	}
-	e.table.rows, e.table.widths = rows, columnWidths(rows, e.table.widths)
+	e.table.Rows, e.table.widths = rows, columnWidths(rows, e.table.widths)
 	room, last := e.width, len(e.shown)-1
 	for _, w := range e.table.widths {
 		room -= w + columnGap
@@ -189,11 +190,11 @@ func (e *export[T]) fit() {
 	if room < minRoom {
 		return
 	}
-	e.table.rows = nil
+	e.table.Rows = nil
 	for _, row := range rows {
 		for rest := row[last]; rest != ""; row = make([]string, len(row)) {
 			row[last], rest = cutToWidth(rest, room)
-			e.table.rows = append(e.table.rows, row)
+			e.table.Rows = append(e.table.Rows, row)
 		}
 	}
 }
@@ -202,7 +203,7 @@ func (e *export[T]) fit() {
 func cutToWidth(s string, width int) (line, rest string) {
 	used := 0
 	for i, r := range s {
-		if used += displayWidth(string(r)); used > width {
+		if used += DisplayWidth(string(r)); used > width {
 			if space := strings.LastIndexByte(s[:i+1], ' '); space > i/2 {
 				return s[:space], s[space+1:]
 			}
@@ -212,9 +213,9 @@ func cutToWidth(s string, width int) (line, rest string) {
 	return s, ""
 }
 
-// close prints the buffered rows. More rows may follow, and line up with these.
-func (e *export[T]) close() error {
-	if e.optional != nil && len(e.table.rows) > 0 {
+// Close prints the buffered rows. More rows may follow, and line up with these.
+func (e *Export[T]) Close() error {
+	if e.optional != nil && len(e.table.Rows) > 0 {
 		e.fit()
 	}
 	if err := e.table.Flush(); err != nil {
@@ -223,13 +224,13 @@ func (e *export[T]) close() error {
 	return e.out.Flush()
 }
 
-// inChina returns t in UTC+8. The message journal and Alibaba Cloud's bills use that time zone.
-func inChina(t time.Time) time.Time { return t.In(configs.ChinaTime) }
+// InChina returns t in UTC+8. The message journal and Alibaba Cloud's bills use that time zone.
+func InChina(t time.Time) time.Time { return t.In(configs.ChinaTime) }
 
-// timeCell formats t in UTC+8. It returns "" for the zero time.
-func timeCell(t time.Time) string {
+// TimeCell formats t in UTC+8. It returns "" for the zero time.
+func TimeCell(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
-	return inChina(t).Format(time.DateTime)
+	return InChina(t).Format(time.DateTime)
 }

@@ -1,4 +1,6 @@
-package main
+// Package cli has what the commands of smppctl share: the client of the admin API and its flags,
+// the language, tables and exports, questions, completion, and the handling of Ctrl-C.
+package cli
 
 import (
 	"bytes"
@@ -18,18 +20,18 @@ import (
 
 // These environment variables hold the defaults of --http and --ca-file.
 const (
-	httpEnv = "SMPPCTL_HTTP"
+	HTTPEnv = "SMPPCTL_HTTP"
 	caEnv   = "SMPPCTL_CA_FILE"
 )
 
-// httpFlag adds the flags --http, --token-file and --ca-file to cmd. The flags configure the
+// HTTPFlag adds the flags --http, --token-file and --ca-file to cmd. The flags configure the
 // given admin API client.
-func httpFlag(cmd *cobra.Command, node *adminapi.Client) {
-	if node.Addr = os.Getenv(httpEnv); node.Addr == "" || isUnusedVolume(node.Addr) {
+func HTTPFlag(cmd *cobra.Command, node *adminapi.Client) {
+	if node.Addr = os.Getenv(HTTPEnv); node.Addr == "" || isUnusedVolume(node.Addr) {
 		node.Addr, node.Socket = adminapi.DefaultAddr, adminapi.DefaultSocket
 	}
-	cmd.Flags().Var(nodeAddress{node}, "http", "address, URL or admin.sock of the node's admin listener; "+httpEnv+" sets the default")
-	credentialFlags(cmd, node)
+	cmd.Flags().Var(nodeAddress{node}, "http", "address, URL or admin.sock of the node's admin listener; "+HTTPEnv+" sets the default")
+	CredentialFlags(cmd, node)
 }
 
 // isUnusedVolume reports whether addr is the container image's default, on a volume where no node
@@ -43,7 +45,8 @@ func isUnusedVolume(addr string) bool {
 	return errors.Is(err, os.ErrNotExist)
 }
 
-func credentialFlags(cmd *cobra.Command, node *adminapi.Client) {
+// CredentialFlags adds the flags for a login and for the node's CA.
+func CredentialFlags(cmd *cobra.Command, node *adminapi.Client) {
 	node.Tokens = adminapi.UserTokens()
 	cmd.Flags().StringVar(&node.Tokens.File, "token-file", "", "file with a token (default: "+adminapi.TokenEnv+", or the token that login saved)")
 	cmd.Flags().StringVar(&node.CAFile, "ca-file", os.Getenv(caEnv), "PEM file of the CA that signed the admin listener's certificate; "+caEnv+" sets the default")
@@ -61,28 +64,28 @@ func (a nodeAddress) Set(addr string) error {
 	return nil
 }
 
-// showFlags are the flags of a command that shows one response of a node.
-type showFlags struct {
-	node adminapi.Client
-	json bool
+// ShowFlags are the flags of a command that shows one response of a node.
+type ShowFlags struct {
+	Node adminapi.Client
+	JSON bool
 }
 
-// add adds the flags to cmd, and returns cmd.
-func (f *showFlags) add(cmd *cobra.Command) *cobra.Command {
-	httpFlag(cmd, &f.node)
-	cmd.Flags().BoolVar(&f.json, "json", false, "print the node's response as JSON")
+// Add adds the flags to cmd, and returns cmd.
+func (f *ShowFlags) Add(cmd *cobra.Command) *cobra.Command {
+	HTTPFlag(cmd, &f.Node)
+	cmd.Flags().BoolVar(&f.JSON, "json", false, "print the node's response as JSON")
 	return cmd
 }
 
-// show calls op. With --json it prints the node's own bytes, and otherwise it calls print.
-func show[Out any](cmd *cobra.Command, f showFlags, op adminapi.Operation[adminapi.Empty, Out],
+// Show calls op. With --json it prints the node's own bytes, and otherwise it calls print.
+func Show[Out any](cmd *cobra.Command, f ShowFlags, op adminapi.Operation[adminapi.Empty, Out],
 	print func(io.Writer, *Out) error, query url.Values, args ...string) error {
-	body, err := op.Raw(cmd.Context(), f.node, adminapi.Empty{}, query, args...)
+	body, err := op.Raw(cmd.Context(), f.Node, adminapi.Empty{}, query, args...)
 	if err != nil {
 		return err
 	}
-	if f.json {
-		return printIndented(cmd, body)
+	if f.JSON {
+		return PrintIndented(cmd, body)
 	}
 	out, err := op.Decode(body)
 	if err != nil {
@@ -91,14 +94,14 @@ func show[Out any](cmd *cobra.Command, f showFlags, op adminapi.Operation[admina
 	return print(cmd.OutOrStdout(), &out)
 }
 
-// inLanguage adapts a function that prints in the command's terminalLanguage to [show].
-func inLanguage[Out any](cmd *cobra.Command, print func(io.Writer, *wording.Language, *Out) error) func(io.Writer, *Out) error {
-	return func(out io.Writer, answer *Out) error { return print(out, terminalLanguage(cmd), answer) }
+// InLanguage adapts a function that prints in the command's TerminalLanguage to [show].
+func InLanguage[Out any](cmd *cobra.Command, print func(io.Writer, *wording.Language, *Out) error) func(io.Writer, *Out) error {
+	return func(out io.Writer, answer *Out) error { return print(out, TerminalLanguage(cmd), answer) }
 }
 
-// printIndented prints a node's JSON response with indentation. It does not decode the JSON, so
+// PrintIndented prints a node's JSON response with indentation. It does not decode the JSON, so
 // large numbers are not rounded.
-func printIndented(cmd *cobra.Command, body []byte) error {
+func PrintIndented(cmd *cobra.Command, body []byte) error {
 	var out bytes.Buffer
 	if err := json.Indent(&out, bytes.TrimSpace(body), "", "  "); err != nil {
 		return fmt.Errorf("read the node's response: %w", err)

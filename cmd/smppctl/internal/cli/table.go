@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"bufio"
@@ -17,49 +17,50 @@ import (
 // columnGap is the minimum number of spaces between two cells.
 const columnGap = 2
 
-// A textTable prints rows with aligned columns. It measures each cell by its width in a
+// A Table prints rows with aligned columns. It measures each cell by its width in a
 // terminal. A Chinese character is twice as wide as a Latin letter.
-type textTable struct {
-	out    io.Writer
-	rows   [][]string
-	words  *wording.Language // translates the formats; nil means English
+type Table struct {
+	Out    io.Writer
+	Rows   [][]string
+	Words  *wording.Language // translates the formats; nil means English
 	widths []int             // the least widths of the columns, for a table that is written in several parts
 }
 
-func newTable(out io.Writer) *textTable { return &textTable{out: out} }
+// NewTable returns a table whose rows stay English.
+func NewTable(out io.Writer) *Table { return &Table{Out: out} }
 
-// rowf adds a row. Tabs in the format string separate the cells. Tabs and line breaks in string
+// Rowf adds a row. Tabs in the format string separate the cells. Tabs and line breaks in string
 // arguments are escaped.
 //
 // A row with only one cell is a heading. Column widths are calculated separately for the rows
 // below each heading.
-func (t *textTable) rowf(format string, args ...any) {
+func (t *Table) Rowf(format string, args ...any) {
 	escaped := make([]any, len(args))
 	for i, arg := range args {
 		escaped[i] = arg
 		if v := reflect.ValueOf(arg); v.Kind() == reflect.String {
-			escaped[i] = escapeControls(v.String())
+			escaped[i] = EscapeControls(v.String())
 		}
 	}
-	row := strings.Split(cmp.Or(t.words, wording.Languages()[english]).Sprintf(format, escaped...), "\t")
-	t.rows = append(t.rows, row)
+	row := strings.Split(cmp.Or(t.Words, wording.Languages()[English]).Sprintf(format, escaped...), "\t")
+	t.Rows = append(t.Rows, row)
 }
 
 // Flush writes the rows.
-func (t *textTable) Flush() error {
-	w := bufio.NewWriter(t.out) // write errors are reported by w.Flush
+func (t *Table) Flush() error {
+	w := bufio.NewWriter(t.Out) // write errors are reported by w.Flush
 	var widths []int
-	for i, row := range t.rows {
-		if i == 0 || len(t.rows[i-1]) == 1 {
-			widths = columnWidths(t.rows[i:], t.widths)
+	for i, row := range t.Rows {
+		if i == 0 || len(t.Rows[i-1]) == 1 {
+			widths = columnWidths(t.Rows[i:], t.widths)
 		}
 		last := len(row) - 1
 		for column, cell := range row[:last] {
-			w.WriteString(cell + strings.Repeat(" ", widths[column]-displayWidth(cell)+columnGap))
+			w.WriteString(cell + strings.Repeat(" ", widths[column]-DisplayWidth(cell)+columnGap))
 		}
 		w.WriteString(row[last] + "\n")
 	}
-	t.rows = nil
+	t.Rows = nil
 	return w.Flush()
 }
 
@@ -75,14 +76,14 @@ func columnWidths(rows [][]string, least []int) []int {
 			if column == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[column] = max(widths[column], displayWidth(cell))
+			widths[column] = max(widths[column], DisplayWidth(cell))
 		}
 	}
 	return widths
 }
 
-// displayWidth returns the width of s in terminal columns.
-func displayWidth(s string) (columns int) {
+// DisplayWidth returns the width of s in terminal columns.
+func DisplayWidth(s string) (columns int) {
 	for _, r := range s {
 		switch kind := width.LookupRune(r).Kind(); {
 		case r > unicode.MaxLatin1 && unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf): // Combining accents and joiners have no width.
@@ -93,4 +94,11 @@ func displayWidth(s string) (columns int) {
 		}
 	}
 	return columns
+}
+
+// NewTableIn returns a table that translates the formats of its rows.
+func NewTableIn(out io.Writer, words *wording.Language) *Table {
+	table := NewTable(out)
+	table.Words = words
+	return table
 }

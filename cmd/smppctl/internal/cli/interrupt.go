@@ -1,0 +1,73 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+)
+
+// cleanupTime is how long smppctl waits for a command after Ctrl-C. The command can use this
+// time to remove temporary files and report its progress.
+const cleanupTime = 200 * time.Millisecond
+
+// FinishesAfterInterrupt is a Cobra annotation. A command with this annotation is allowed to
+// complete its work after the first Ctrl-C.
+const FinishesAfterInterrupt = "finishes-after-interrupt"
+
+// ErrInterrupted is returned if a signal has ended a command.
+var ErrInterrupted = errors.New("interrupted")
+
+// finishesKey is the context key of the *atomic.Bool that FinishAfterInterrupt sets.
+type finishesKey struct{}
+
+// FinishAfterInterrupt allows the running command to complete its work after the first Ctrl-C.
+// It is the run-time equivalent of the annotation FinishesAfterInterrupt.
+func FinishAfterInterrupt(ctx context.Context) {
+	if finishes, ok := ctx.Value(finishesKey{}).(*atomic.Bool); ok {
+		finishes.Store(true)
+	}
+}
+
+// Execute runs the command line in args. A signal cancels the command's context. The command
+// might not notice, for example while it reads standard input. So execute returns after
+// cleanupTime, except for commands marked with FinishesAfterInterrupt. A second signal always
+// ends the wait.
+func Execute(root *cobra.Command, args []string, signals <-chan os.Signal) error {
+	var finishes atomic.Bool
+	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), finishesKey{}, &finishes))
+	defer cancel()
+	// An error from Find is not returned here, because ExecuteContextC below reports the same
+	// error.
+	cmd, _, err := root.Find(args)
+	finishes.Store(err == nil && cmd.Annotations[FinishesAfterInterrupt] != "")
+	root.SetArgs(args)
+	done := make(chan error, 1)
+	go func() { done <- ExecuteAndTranslate(ctx, root) }() // The process may exit before this goroutine ends.
+	select {
+	case err := <-done:
+		return err
+	case <-signals:
+	}
+	cancel()
+	var timeout <-chan time.Time
+	if !finishes.Load() {
+		timeout = time.After(cleanupTime)
+	}
+	select {
+	case err := <-done:
+		return err
+	case <-signals:
+	case <-timeout:
+	}
+	return ErrInterrupted
+}
+
+// ExecuteAndTranslate runs a command, and returns a known error in the command's TerminalLanguage.
+func ExecuteAndTranslate(ctx context.Context, root *cobra.Command) error {
+	cmd, err := root.ExecuteContextC(ctx)
+	return TerminalLanguage(cmd).Translate(err)
+}

@@ -1,0 +1,146 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/mattn/go-isatty"
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"smppbridge/cmd/internal/wording"
+)
+
+// StyleFlags holds the flags --text and --json, which select the output format.
+type StyleFlags struct{ text, JSON bool }
+
+// Add adds --json and --text.
+func (f *StyleFlags) Add(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&f.text, "text", false, "print text (the default on a terminal)")
+	cmd.Flags().BoolVar(&f.JSON, "json", false, "print the node's response as JSON (the default in a pipe or file)")
+	cmd.MarkFlagsMutuallyExclusive("text", "json")
+}
+
+// WantsText reports whether the command should print text instead of JSON.
+func (f *StyleFlags) WantsText(cmd *cobra.Command) bool {
+	return f.text || !f.JSON && IsTerminal(cmd.OutOrStdout())
+}
+
+// IsTerminal reports whether out writes to a terminal.
+func IsTerminal(out io.Writer) bool { return terminalOf(out) != nil }
+
+// terminalOf returns the terminal that out writes to, or nil.
+func terminalOf(out io.Writer) *os.File {
+	if w, ok := out.(*EscapingWriter); ok {
+		out = w.Out
+	}
+	if file, ok := out.(*os.File); ok && isatty.IsTerminal(file.Fd()) {
+		return file
+	}
+	return nil
+}
+
+// terminalWidth returns the number of columns of out, or 0 if there is no limit.
+func terminalWidth(out io.Writer) (columns int) {
+	if file := terminalOf(out); file != nil {
+		columns, _, _ = term.GetSize(int(file.Fd())) // The width is 0 after an error.
+	}
+	return max(columns, 0)
+}
+
+// RateCell formats a number per second. A terminal gets at most one decimal, or two digits below 1.
+func RateCell(out io.Writer, rate float64) string {
+	if IsTerminal(out) {
+		if rate < 1 {
+			return strconv.FormatFloat(rate, 'g', 2, 64)
+		}
+		rate = math.Round(rate*10) / 10
+	}
+	return strconv.FormatFloat(rate, 'f', -1, 64)
+}
+
+// TerminalOrPipe selects the wording for out. Scripts parse the wording for pipes, so that
+// wording must not change.
+func TerminalOrPipe(out io.Writer, terminal, pipe string) string {
+	if IsTerminal(out) {
+		return terminal
+	}
+	return pipe
+}
+
+// A CountedPhrase is a phrase that follows a number, in its singular and plural forms.
+type CountedPhrase struct{ One, Many string }
+
+// Noun returns the phrase for a noun whose plural ends in "s".
+func Noun(singular string) CountedPhrase { return CountedPhrase{singular, singular + "s"} }
+
+// In translates the phrase with the key "counted.SINGULAR".
+func (p CountedPhrase) In(words *wording.Language) CountedPhrase {
+	if words.Code == English {
+		return p
+	}
+	word := words.Label("counted.", p.One)
+	return CountedPhrase{word, word}
+}
+
+// Count returns n followed by the matching form of the phrase.
+func (p CountedPhrase) Count(n int) string {
+	if n == 1 {
+		return "1 " + p.One
+	}
+	return fmt.Sprint(n, " ", p.Many)
+}
+
+// CountFor is like count, but always uses the plural in a pipe, because scripts expect it.
+func (p CountedPhrase) CountFor(out io.Writer, n int) string {
+	p.One = TerminalOrPipe(out, p.One, p.Many)
+	return p.Count(n)
+}
+
+// OneLine collapses white space, so that s fits in a table cell.
+func OneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
+
+// FirstPositions formats up to ten line or column numbers.
+func FirstPositions(positions []int) string {
+	const most = 10
+	var words []string
+	for _, p := range positions[:min(len(positions), most)] {
+		words = append(words, fmt.Sprint(p))
+	}
+	if len(positions) > most {
+		words = append(words, "...")
+	}
+	return strings.Join(words, ", ")
+}
+
+// FirstThree is [FirstThreeIn] in English.
+func FirstThree(items []string) string { return FirstThreeIn(wording.Languages()[English], items) }
+
+// FirstThreeIn lists three items, and counts the others.
+func FirstThreeIn(words *wording.Language, items []string) string {
+	separator := words.Text("smppctl.separator")
+	if len(items) > 3 {
+		return words.Text("edit.more", strings.Join(items[:3], separator), fmt.Sprint(len(items)-3))
+	}
+	return strings.Join(items, separator)
+}
+
+var plainWord = regexp.MustCompile(`^[\pL\pN_./-]+$`)
+
+// ShellWord quotes s for a shell, if necessary.
+func ShellWord(s string) string {
+	if plainWord.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// CloudAccountHeading returns the heading of a column of cloud accounts.
+func CloudAccountHeading(out io.Writer, words *wording.Language) string {
+	return TextOrPiped(out, words, words.Sprintf("CLOUD ACCOUNT"), "ACCOUNT")
+}

@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cluster/gather"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
+)
+
+// WarnOfUnanswered prints a warning to standard error for each node that did not respond.
+func WarnOfUnanswered(cmd *cobra.Command, words *wording.Language, nodes []gather.Unanswered) {
+	for _, u := range nodes {
+		cmd.PrintErrln(UnansweredWarning(words, u))
+	}
+}
+
+// UnansweredWarning returns the warning about a node that did not answer.
+func UnansweredWarning(words *wording.Language, u gather.Unanswered) string {
+	return words.Text("smppctl.unanswered", u.Node, u.Error)
+}
+
+// WarnOfLag prints a warning if the node's journal is some seconds behind.
+func WarnOfLag(cmd *cobra.Command, seconds float64) {
+	if seconds > 0 {
+		cmd.PrintErrln(Translate(cmd, "smppctl.behind", fmt.Sprintf("%.1f", max(seconds, 0.1))))
+	}
+}
+
+// JournalError adds an explanation to err if the node runs an old version that has no journal.
+func JournalError(err error) error {
+	if adminapi.HasStatus(err, http.StatusMethodNotAllowed) {
+		return fmt.Errorf("%w; it runs a version without the journal", err)
+	}
+	return err
+}
+
+// DetailsTimeout is the timeout of the requests for pauses, routes and message counts.
+// These requests can block while the cluster has no leader.
+const DetailsTimeout = 5 * time.Second
+
+// KnownProblems returns the problems of the cluster, or nil if the node does not list them.
+func KnownProblems(ctx context.Context, node adminapi.Client) []adminapi.Problem {
+	ctx, cancel := context.WithTimeout(ctx, DetailsTimeout)
+	defer cancel()
+	a, _ := adminapi.ListProblems.Call(ctx, node, adminapi.Empty{}, nil) // An older node has no list of problems.
+	return a.Problems
+}
+
+// MemberIDs returns the ids of the cluster's members, or nil if the node does not list them. The
+// result is used only for warnings, so a failure changes no exit code.
+func MemberIDs(ctx context.Context, node adminapi.Client) (ids []string) {
+	ctx, cancel := context.WithTimeout(ctx, DetailsTimeout)
+	defer cancel()
+	c, _ := adminapi.GetCluster.Call(ctx, node, adminapi.Empty{}, nil)
+	for _, m := range c.Members {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+// CountOthers returns the number of members besides one. After a change of the members, a follower
+// can still list the old ones.
+func CountOthers(ids []string, besides string) int {
+	return len(slices.DeleteFunc(ids, func(id string) bool { return id == besides }))
+}
+
+// WarnOfTwoVoters warns if a cluster with this number of members stops when any of them stops.
+func WarnOfTwoVoters(cmd *cobra.Command, members int) {
+	if members == 2 {
+		cmd.PrintErrln(TerminalLanguage(cmd).Text("cluster.two_voters"))
+	}
+}
