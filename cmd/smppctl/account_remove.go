@@ -7,10 +7,11 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/watchcmd"
 )
 
 func newAccountList() *cobra.Command {
-	cmd := newAccounts()
+	cmd := watchcmd.NewAccounts()
 	cmd.Use, cmd.Short = "list [SYSTEM_ID]", `The same as "smppctl accounts"`
 	return cmd
 }

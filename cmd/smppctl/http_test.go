@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/watchcmd"
 )
 
 func TestWhereAndStatus(t *testing.T) {
@@ -78,7 +79,7 @@ func TestImageDefaultNeedsANodeOnTheVolume(t *testing.T) {
 	} {
 		t.Setenv("SMPPBRIDGE_VOLUME", c.volume)
 		t.Setenv(cli.HTTPEnv, c.addr)
-		if got := newStatus().Flag("http").DefValue; (got == c.addr) != c.kept {
+		if got := watchcmd.NewStatus().Flag("http").DefValue; (got == c.addr) != c.kept {
 			t.Errorf("%+v: the default of --http is %s", c, got)
 		}
 	}

@@ -51,6 +51,7 @@ import (
 
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/watchcmd"
 )
 
 func main() { os.Exit(run()) }
@@ -89,13 +90,13 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(newHashPassword(), newConfig(), newPolicy(newPolicyInit()), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
+	root.AddCommand(newHashPassword(), newConfig(), newPolicy(newPolicyInit()), newTemplate(), newSend(), newWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
 		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newDeadNumbers(), newIncoming(), newCluster(), newVersion())
 	root.AddCommand(newFind(), newCount(), newCompare(), newBill(), newAuditLog(), newJournal(), newDrain(), newUndrain())
-	root.AddCommand(newAccount(), newAccounts(), newSignature(), newPrice(), newNotify(), newBinds(), newKey())
+	root.AddCommand(newAccount(), watchcmd.NewAccounts(), newSignature(), newPrice(), newNotify(), watchcmd.NewBinds(), newKey())
 	root.AddCommand(newResend(), newRedeliver(), newForget())
 	root.InitDefaultCompletionCmd()
-	root.AddCommand(newInit(), newDoctor(), newTop(), newProblems(), newLogLevel())
+	root.AddCommand(newInit(), newDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), newLogLevel())
 	root.AddCommand(newUser(), newLogin(), newLogout())
 	root.AddCommand(newImport())
 	root.AddCommand(buildinfo.ManCommand())

@@ -8,6 +8,7 @@ import (
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/watchcmd"
 )
 
 func TestRoutesAndWhereExplainShares(t *testing.T) {
@@ -33,7 +34,7 @@ func TestRoutesAndWhereExplainShares(t *testing.T) {
 	}
 
 	out.Reset()
-	err := printChoices(&out, wording.Languages()["zh"], []quality.Choice{choice})
+	err := watchcmd.PrintChoices(&out, wording.Languages()["zh"], []quality.Choice{choice})
 	text = strings.Join(strings.Fields(out.String()), " ")
 	const want = "统计时段 (UTC+8) bank SMS_1 中国移动 a 40.0% 送达率较低 80 / 100 0 4.0 秒"
 	if err != nil || !strings.Contains(text, want) {

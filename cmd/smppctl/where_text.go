@@ -10,6 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/watchcmd"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -88,7 +89,7 @@ func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	return printChoices(out, words, m.Choices)
+	return watchcmd.PrintChoices(out, words, m.Choices)
 }
 
 // messageFacts returns details of a message as name-value pairs. It omits details that the

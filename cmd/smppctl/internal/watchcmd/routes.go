@@ -1,4 +1,4 @@
-package main
+package watchcmd
 
 import (
 	"cmp"
@@ -14,7 +14,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newRoutes() *cobra.Command {
+// NewRoutes returns the command "smppctl routes".
+func NewRoutes() *cobra.Command {
 	var f cli.ShowFlags
 	return f.Add(&cobra.Command{
 		Use:   "routes",

@@ -1,4 +1,4 @@
-package main
+package watchcmd
 
 import (
 	"cmp"
@@ -29,7 +29,8 @@ The figures cover the whole cluster. You can send the command to any node.
   REFUSED  the refused submits of the last 24 hours, since each node's start
   PROBLEM  the most frequent reason of refused submits, refused binds, failed deliver_sm and failed webhooks`
 
-func newAccounts() *cobra.Command {
+// NewAccounts returns the command "smppctl accounts".
+func NewAccounts() *cobra.Command {
 	var f cli.ShowFlags
 	return cli.TerminalLangFlag(f.Add(&cobra.Command{
 		Use:   "accounts [SYSTEM_ID]",

@@ -1,4 +1,4 @@
-package main
+package watchcmd
 
 import (
 	"fmt"
@@ -33,7 +33,8 @@ func printDecisions(out io.Writer, words *wording.Language, heading string, deci
 	return table.Flush()
 }
 
-func printChoices(out io.Writer, words *wording.Language, choices []quality.Choice) error {
+// PrintChoices prints why the calls of a message took their routes.
+func PrintChoices(out io.Writer, words *wording.Language, choices []quality.Choice) error {
 	for _, c := range choices {
 		heading := words.Text("where.call_at", cli.TimeCell(c.At), words.Text("quality.why."+c.Why, c.Route, c.Preferred))
 		if err := printDecisions(out, words, heading, c.Decision); err != nil {

@@ -1,4 +1,6 @@
-package main
+// Package watchcmd has the commands that show the current state: status, problems, top, accounts,
+// binds and routes.
+package watchcmd
 
 import (
 	"cmp"
@@ -16,7 +18,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-func newStatus() *cobra.Command {
+// NewStatus returns the command "smppctl status".
+func NewStatus() *cobra.Command {
 	var node adminapi.Client
 	var style cli.StyleFlags
 	var ready bool

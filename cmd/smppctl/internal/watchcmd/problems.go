@@ -1,4 +1,4 @@
-package main
+package watchcmd
 
 import (
 	"fmt"
@@ -13,7 +13,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newProblems() *cobra.Command {
+// NewProblems returns the command "smppctl problems".
+func NewProblems() *cobra.Command {
 	var f cli.ShowFlags
 	var lang string
 	cmd := &cobra.Command{

@@ -1,4 +1,4 @@
-package main
+package watchcmd
 
 import (
 	"bytes"
@@ -34,7 +34,8 @@ type topView struct {
 	lastAt time.Time
 }
 
-func newTop() *cobra.Command {
+// NewTop returns the command "smppctl top".
+func NewTop() *cobra.Command {
 	var v topView
 	cmd := &cobra.Command{Use: "top", Short: "Watch the backlog and the busiest accounts", Long: topHelp, Args: cobra.NoArgs, RunE: v.run}
 	cli.HTTPFlag(cmd, &v.node)

@@ -1,4 +1,4 @@
-package main
+package watchcmd
 
 import (
 	"cmp"
@@ -12,7 +12,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newBinds() *cobra.Command {
+// NewBinds returns the command "smppctl binds".
+func NewBinds() *cobra.Command {
 	var f cli.ShowFlags
 	return f.Add(&cobra.Command{
 		Use:   "binds [SYSTEM_ID]",
