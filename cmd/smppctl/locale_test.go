@@ -17,6 +17,7 @@ import (
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/findcmd"
 )
 
 func TestLanguageAndTimeZone(t *testing.T) {
@@ -83,7 +84,7 @@ func TestTranslationKeysExist(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, call := range calls.FindAllStringSubmatch(string(source), -1) {
-			if key := call[1]; cli.Translate(newFind(), key) == key {
+			if key := call[1]; cli.Translate(findcmd.NewFind(), key) == key {
 				t.Errorf("%s uses the undefined key %s", name, key)
 			}
 		}

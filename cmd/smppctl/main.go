@@ -51,6 +51,7 @@ import (
 
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/findcmd"
 	"smppbridge/cmd/smppctl/internal/watchcmd"
 )
 
@@ -90,11 +91,11 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(newHashPassword(), newConfig(), newPolicy(newPolicyInit()), newTemplate(), newSend(), newWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
-		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newDeadNumbers(), newIncoming(), newCluster(), newVersion())
-	root.AddCommand(newFind(), newCount(), newCompare(), newBill(), newAuditLog(), newJournal(), newDrain(), newUndrain())
+	root.AddCommand(newHashPassword(), newConfig(), newPolicy(newPolicyInit()), newTemplate(), newSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
+		newOutcomes(), newTrace(), findcmd.NewReconcile(), newOptOut(), newDeadNumbers(), findcmd.NewIncoming(), newCluster(), newVersion())
+	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), newAuditLog(), findcmd.NewJournal(), newDrain(), newUndrain())
 	root.AddCommand(newAccount(), watchcmd.NewAccounts(), newSignature(), newPrice(), newNotify(), watchcmd.NewBinds(), newKey())
-	root.AddCommand(newResend(), newRedeliver(), newForget())
+	root.AddCommand(findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
 	root.InitDefaultCompletionCmd()
 	root.AddCommand(newInit(), newDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), newLogLevel())
 	root.AddCommand(newUser(), newLogin(), newLogout())

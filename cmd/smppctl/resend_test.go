@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/findcmd"
 )
 
 func TestActionsCountAndAsk(t *testing.T) {
@@ -19,7 +21,7 @@ func TestActionsCountAndAsk(t *testing.T) {
 			flags, input string
 			requests     int
 			err          error
-		}{{"", "yes\n", 2, nil}, {"", "", 1, errNothingChanged}, {"--yes", "", 2, nil}, {"--yes --dry-run", "", 1, nil}} {
+		}{{"", "yes\n", 2, nil}, {"", "", 1, findcmd.ErrNothingChanged}, {"--yes", "", 2, nil}, {"--yes --dry-run", "", 1, nil}} {
 			args := strings.Fields(tt.args + " " + mode.flags)
 			addr, got := startFakeNode(t, "POST /v1/messages/"+args[0], answer)
 			out, err := runCommand(t, mode.input, append(args, "--http", addr)...)
@@ -38,8 +40,8 @@ func TestActionsCountAndAsk(t *testing.T) {
 func TestResendFailsIfMessagesAreLeft(t *testing.T) {
 	addr, _ := startFakeNode(t, "POST /v1/messages/resend", `{"count":2}`, `{"count":1,"left":{"daily_quota":1}}`)
 	out, err := runCommand(t, "", "resend", "--account", "shop", "--yes", "--http", addr)
-	if !errors.Is(err, errMessagesLeft) {
-		t.Errorf("error = %v, want %v", err, errMessagesLeft)
+	if !errors.Is(err, findcmd.ErrMessagesLeft) {
+		t.Errorf("error = %v, want %v", err, findcmd.ErrMessagesLeft)
 	}
 	wantParts(t, out, "1 messages resent", "1 left: The account has used up its daily quota.")
 	for flag, want := range map[string]string{"--yes": `"left":{"daily_quota":1}`, "--dry-run": `"count":1`, "--copies": "needs --yes"} {

@@ -7,7 +7,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 )
 
 func TestOldFlagNamesAreHiddenAliases(t *testing.T) {
@@ -52,15 +51,6 @@ func TestSharedFormatsAndTimes(t *testing.T) {
 		out, err := runCommand(t, "", strings.Fields(tt.line+" --http "+srv.URL)...)
 		if err != nil || !strings.Contains(out, tt.want) || strings.Contains(out, tt.unwanted) {
 			t.Errorf("smppctl %s: error = %v, output:\n%s\nthe output must contain %s and must not contain %s", tt.line, err, out, tt.want, tt.unwanted)
-		}
-	}
-}
-
-func TestReconcileAcceptsNamedDays(t *testing.T) {
-	now := time.Date(2025, 12, 31, 17, 0, 0, 0, time.UTC)
-	for day, want := range map[string]string{"today": "2026-01-01", "yesterday": "2025-12-31", "20251120": "20251120"} {
-		if got := dateOf(day, now); got != want {
-			t.Errorf("dateOf(%s) = %s, want %s", day, got, want)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"slices"
@@ -22,7 +22,8 @@ in the policy that was in force when the message was accepted.
 Alibaba Cloud's China site does not charge for a mainland message that it reports as undelivered.
 FREE_SEGMENTS counts these segments. FREE_COST is their price, which COST does not include.`
 
-func newBill() *cobra.Command {
+// NewBill returns the command "smppctl bill".
+func NewBill() *cobra.Command {
 	var f countFlags
 	var account, month string
 	cmd := &cobra.Command{

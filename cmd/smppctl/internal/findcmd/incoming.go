@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"cmp"
@@ -21,7 +21,8 @@ import (
 // incomingPage is the maximum number of messages per request.
 const incomingPage = 100
 
-func newIncoming() *cobra.Command {
+// NewIncoming returns the command "smppctl incoming".
+func NewIncoming() *cobra.Command {
 	var node adminapi.Client
 	var limit int
 	var full, asJSON bool

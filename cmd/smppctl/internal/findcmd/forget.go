@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"fmt"
@@ -14,7 +14,8 @@ const forgottenStays = `The number stays in the state: in this request, in opt-o
 It also stays in Raft's log, for cluster.log_age (24h by default), and in earlier backups.
 A node that cannot erase yet is listed by "smppctl problems".`
 
-func newForget() *cobra.Command {
+// NewForget returns the command "smppctl forget".
+func NewForget() *cobra.Command {
 	var flags actionFlags
 	var req forget.Request
 	cmd := &cobra.Command{
@@ -66,7 +67,7 @@ func runForget(cmd *cobra.Command, flags *actionFlags, req forget.Request) error
 		verb, done = "erase", "erased on this node; other nodes follow within seconds, or when they return"
 	}
 	if !flags.yes && !cli.Confirm(cmd, verb+" all records of this number permanently?") {
-		return errNothingChanged
+		return ErrNothingChanged
 	}
 	req.DryRun = false
 	if _, err := adminapi.ForgetPhone.Call(cmd.Context(), flags.node, req, nil); err != nil {

@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"fmt"
@@ -13,7 +13,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-func newJournal() *cobra.Command {
+// NewJournal returns the command "smppctl journal".
+func NewJournal() *cobra.Command {
 	var f cli.ShowFlags
 	cmd := &cobra.Command{
 		Use:   "journal",

@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"encoding/json"
@@ -13,7 +13,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newReconcile() *cobra.Command {
+// NewReconcile returns the command "smppctl reconcile".
+func NewReconcile() *cobra.Command {
 	var node adminapi.Client
 	var asJSON bool
 	cmd := &cobra.Command{

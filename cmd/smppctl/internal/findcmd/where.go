@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"cmp"
@@ -27,7 +27,8 @@ type whereFlags struct {
 	account string
 }
 
-func newWhere() *cobra.Command {
+// NewWhere returns the command "smppctl where".
+func NewWhere() *cobra.Command {
 	var f whereFlags
 	cmd := &cobra.Command{
 		Use:   "where MESSAGE_ID|PHONE",

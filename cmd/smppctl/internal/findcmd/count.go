@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"cmp"
@@ -39,7 +39,8 @@ func (f *countFlags) add(cmd *cobra.Command) {
 		"columns to group by: account, template, sign, class, route, carrier, within (seconds to the phone), state, err, code, reason, minute, hour, day, month")
 }
 
-func newCount() *cobra.Command {
+// NewCount returns the command "smppctl count".
+func NewCount() *cobra.Command {
 	var f countFlags
 	var selection filterFlags
 	cmd := &cobra.Command{

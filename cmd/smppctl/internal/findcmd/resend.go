@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"cmp"
@@ -17,8 +17,8 @@ import (
 )
 
 var (
-	errNothingChanged = errors.New("not confirmed, so nothing was changed; --yes skips the question")
-	errMessagesLeft   = errors.New("a limit is still used up; run the command again later to send the remaining messages")
+	ErrNothingChanged = errors.New("not confirmed, so nothing was changed; --yes skips the question")
+	ErrMessagesLeft   = errors.New("a limit is still used up; run the command again later to send the remaining messages")
 )
 
 // actionFlags are the flags of commands that count the affected messages and then ask for
@@ -61,7 +61,8 @@ type repeatCommand struct {
 	counted, done string            // texts printed after the unit, such as "resent"
 }
 
-func newResend() *cobra.Command {
+// NewResend returns the command "smppctl resend".
+func NewResend() *cobra.Command {
 	c := &repeatCommand{op: adminapi.ResendMessages, unit: cli.Noun("message"), counted: "can be resent", done: "resent"}
 	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without receipts. Their account needs keep_texts.
 
@@ -73,7 +74,8 @@ for the account's limits. Each message is resent only once, so you can interrupt
 	return cmd
 }
 
-func newRedeliver() *cobra.Command {
+// NewRedeliver returns the command "smppctl redeliver".
+func NewRedeliver() *cobra.Command {
 	c := &repeatCommand{op: adminapi.RedeliverReceipts, unit: cli.Noun("receipt"), counted: "can be delivered again", done: "queued"}
 	return c.command("redeliver", "Deliver receipts again", `Put the receipts of the selected messages into their account's outbox again. No SMS is sent.
 
@@ -100,7 +102,7 @@ func (c *repeatCommand) run(cmd *cobra.Command, _ []string) error {
 		err = c.countAndAsk(cmd, req, &done)
 	}
 	if err == nil && len(done.Left) > 0 {
-		return errMessagesLeft
+		return ErrMessagesLeft
 	}
 	return err
 }
@@ -120,7 +122,7 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 		return err
 	}
 	if !c.yes && !cli.Confirm(cmd, cmd.Name()+" them?") {
-		return errNothingChanged
+		return ErrNothingChanged
 	}
 	req.DryRun, req.EndedBy = false, counted.EndedBy
 	if *done, err = c.op.Call(cmd.Context(), c.node, req, nil); err != nil {

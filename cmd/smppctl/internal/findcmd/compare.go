@@ -1,4 +1,4 @@
-package main
+package findcmd
 
 import (
 	"cmp"
@@ -34,7 +34,8 @@ type compareFlags struct {
 	sameTemplates bool
 }
 
-func newCompare() *cobra.Command {
+// NewCompare returns the command "smppctl compare".
+func NewCompare() *cobra.Command {
 	var f compareFlags
 	cmd := &cobra.Command{
 		Use:     "compare",

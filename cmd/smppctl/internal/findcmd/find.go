@@ -1,4 +1,7 @@
-package main
+// Package findcmd has the commands that search and count messages: find, where, count, compare, bill,
+// incoming, reconcile and journal. Resend, redeliver and forget are here too, because they select
+// messages with the same flags.
+package findcmd
 
 import (
 	"errors"
@@ -30,7 +33,8 @@ type findFlags struct {
 	explained        bool // whether the output has the column "explanation"
 }
 
-func newFind() *cobra.Command {
+// NewFind returns the command "smppctl find".
+func NewFind() *cobra.Command {
 	var f findFlags
 	cmd := &cobra.Command{
 		Use:   "find [VALUE]",
