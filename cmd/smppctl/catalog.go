@@ -20,6 +20,7 @@ import (
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -143,14 +144,14 @@ A template that is not valid in a policy is printed as a comment, with the reaso
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runPull(cmd, f) },
 	}
-	policyOrInForceFlag(cmd, &f.policy)
+	policycmd.PolicyOrInForceFlag(cmd, &f.policy)
 	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().StringVar(&f.account, "cloud-account", "", "only this cloud account")
 	return cmd
 }
 
 func runPull(cmd *cobra.Command, f pullFlags) error {
-	p, err := loadPolicyOrInForce(cmd.Context(), f.node, f.policy)
+	p, err := policycmd.LoadPolicyOrInForce(cmd.Context(), f.node, f.policy)
 	if err != nil {
 		return err
 	}

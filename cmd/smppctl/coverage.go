@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
+	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/configs/textfile"
 )
 
@@ -43,7 +44,7 @@ The command exits with 1 if fewer than --least percent of the texts match.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runCoverage(cmd, f, args[0]) },
 	}
-	policyOrInForceFlag(cmd, &f.policy)
+	policycmd.PolicyOrInForceFlag(cmd, &f.policy)
 	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().StringVar(&f.sign, "sign", "", "SignName for texts without a signature")
 	cmd.Flags().StringVar(&f.account, "account", "", "use the templates, signatures and sign_name of this system_id")

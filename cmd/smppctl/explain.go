@@ -16,6 +16,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/configs/textfile"
 )
 
@@ -83,7 +84,7 @@ func (f explainFlags) explain(ctx context.Context, words *wording.Language, text
 
 // loadExplainer compiles the policy file, or else the policy in force, in the same way as a node.
 func (f explainFlags) loadExplainer(ctx context.Context) (*policy.Explainer, error) {
-	doc, err := loadPolicyOrInForce(ctx, f.node, f.policy)
+	doc, err := policycmd.LoadPolicyOrInForce(ctx, f.node, f.policy)
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +95,7 @@ func (f explainFlags) loadExplainer(ctx context.Context) (*policy.Explainer, err
 	case errors.Is(err, policy.ErrUnknownAccount):
 		return nil, textfile.Errorf("%s has no account %q", f.policy, f.account)
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w", cmp.Or(f.policy, policyInForce), err)
+		return nil, fmt.Errorf("%s: %w", cmp.Or(f.policy, policycmd.InForceName), err)
 	}
 	return x, nil
 }

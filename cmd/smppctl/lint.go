@@ -17,6 +17,7 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -73,7 +74,7 @@ The command exits with 1 if there is a warning.
 }
 
 func (f *lintFlags) register(cmd *cobra.Command) {
-	policyOrInForceFlag(cmd, &f.policy)
+	policycmd.PolicyOrInForceFlag(cmd, &f.policy)
 	cmd.Flags().StringVar(&f.drafts, "drafts", "", "check this file of proposed templates instead of a policy")
 	cmd.MarkFlagsMutuallyExclusive("policy", "drafts")
 	cmd.Flags().StringVar(&f.catalog, "catalog", "", "compare with the saved output of smppctl template list --json")
@@ -88,11 +89,11 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	if f.drafts != "" {
 		return lintDrafts(cmd, f)
 	}
-	p, err := loadPolicyOrInForce(cmd.Context(), f.node, f.policy)
+	p, err := policycmd.LoadPolicyOrInForce(cmd.Context(), f.node, f.policy)
 	if err != nil {
 		return err
 	}
-	set, err := compile(p)
+	set, err := policycmd.Compile(p)
 	if err != nil {
 		return err
 	}
@@ -110,7 +111,7 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 		}
 		l.checkRegistrations(&catalogs[i])
 	}
-	return l.print(cmd.OutOrStdout(), cmp.Or(f.policy, l.words.Label("document.", policyInForce)))
+	return l.print(cmd.OutOrStdout(), cmp.Or(f.policy, l.words.Label("document.", policycmd.InForceName)))
 }
 
 // checkPastedTexts adds the policy's own warnings about texts and signatures.

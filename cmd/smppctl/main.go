@@ -52,6 +52,7 @@ import (
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/findcmd"
+	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/cmd/smppctl/internal/watchcmd"
 )
 
@@ -74,9 +75,9 @@ func exitCode(err error) int {
 	switch {
 	case err == nil:
 		return 0
-	case errors.Is(err, errDegraded), errors.Is(err, errCannotCompare):
+	case errors.Is(err, errDegraded), errors.Is(err, policycmd.ErrCannotCompare):
 		return 2
-	case errors.Is(err, errPolicyConflict), errors.Is(err, errUnavailable):
+	case errors.Is(err, policycmd.ErrPolicyConflict), errors.Is(err, errUnavailable):
 		return 3
 	}
 	return 1
@@ -91,10 +92,10 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(newHashPassword(), newConfig(), newPolicy(newPolicyInit()), newTemplate(), newSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
+	root.AddCommand(policycmd.NewHashPassword(), policycmd.NewConfig(), policycmd.NewPolicy(newPolicyInit()), newTemplate(), newSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
 		newOutcomes(), newTrace(), findcmd.NewReconcile(), newOptOut(), newDeadNumbers(), findcmd.NewIncoming(), newCluster(), newVersion())
 	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), newAuditLog(), findcmd.NewJournal(), newDrain(), newUndrain())
-	root.AddCommand(newAccount(), watchcmd.NewAccounts(), newSignature(), newPrice(), newNotify(), watchcmd.NewBinds(), newKey())
+	root.AddCommand(policycmd.NewAccount(), watchcmd.NewAccounts(), policycmd.NewSignature(), policycmd.NewPrice(), policycmd.NewNotify(), watchcmd.NewBinds(), policycmd.NewKey())
 	root.AddCommand(findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
 	root.InitDefaultCompletionCmd()
 	root.AddCommand(newInit(), newDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), newLogLevel())

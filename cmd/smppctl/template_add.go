@@ -9,10 +9,11 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/policycmd"
 )
 
 func newTemplateAdd() *cobra.Command {
-	var f editFlags
+	var f policycmd.EditFlags
 	var accounts []string
 	cmd := &cobra.Command{
 		Use:   "add CODE",
@@ -23,18 +24,18 @@ Accounts without a list of templates can use it at once. Name the other accounts
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			req := adminapi.NewTemplate{Template: args[0], Accounts: accounts, EditOptions: f.EditOptions}
-			done, err := adminapi.AddTemplate.Call(cmd.Context(), f.node, req, nil)
+			done, err := adminapi.AddTemplate.Call(cmd.Context(), f.Node, req, nil)
 			if err != nil {
-				return f.explain(cmd, err, f.DryRun)
+				return f.Explain(cmd, err, f.DryRun)
 			}
-			return f.report(cmd, done, describeTemplate(cmd, *done.Template, done.Name)...)
+			return f.Report(cmd, done, describeTemplate(cmd, *done.Template, done.Name)...)
 		},
 
 		ValidArgsFunction: cli.FirstArgument(func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
-			return completeApproved(cmd, f.node, prefix)
+			return completeApproved(cmd, f.Node, prefix)
 		}),
 	}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.Flags().StringArrayVar(&accounts, "account", nil, "an `account` that may use the template; can be repeated")
 	return cmd
 }

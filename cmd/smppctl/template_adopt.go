@@ -15,6 +15,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/adopt"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
+	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -24,7 +25,7 @@ const adoptAttempts = 5
 
 type adoptFlags struct {
 	adopt.Options
-	editFlags
+	policycmd.EditFlags
 	policy, texts string
 	show          bool
 }
@@ -46,7 +47,7 @@ and --route, and for the only account and the only Alibaba Cloud route of a poli
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, append(args, "drafts.yaml")[0]) },
 	}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.PreRunE = nil // Only the report of a node needs a known language.
 	cmd.Flags().Var((*cli.NonEmpty)(&f.policy), "policy", "change this policy file or directory instead of the policy in force")
 	cmd.MarkFlagsMutuallyExclusive("policy", "http")
@@ -72,7 +73,7 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 	if _, err := wording.For(cli.LanguageOf(cmd)); err != nil {
 		return err
 	}
-	f.node.Language = cli.LanguageOf(cmd) // for the warnings
+	f.Node.Language = cli.LanguageOf(cmd) // for the warnings
 	return f.changeInForce(cmd, &file.Content)
 }
 
@@ -80,7 +81,7 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 // the new document.
 func (f adoptFlags) changeInForce(cmd *cobra.Command, content *drafts.Content) error {
 	for attempt := 1; ; attempt++ {
-		current, err := fetchPolicy(cmd.Context(), f.node, nil)
+		current, err := policycmd.FetchPolicy(cmd.Context(), f.Node, nil)
 		if err != nil {
 			return textfile.Errorf("%w; to change a policy file instead, pass --policy", err)
 		}
@@ -93,11 +94,11 @@ func (f adoptFlags) changeInForce(cmd *cobra.Command, content *drafts.Content) e
 		}
 		req := adminapi.EditedDocument{Document: change.Document(), Summary: "template adopt", EditOptions: f.EditOptions}
 		req.Base = &current.Version
-		done, err := adminapi.EditPolicy.Call(cmd.Context(), f.node, req, nil)
+		done, err := adminapi.EditPolicy.Call(cmd.Context(), f.Node, req, nil)
 		if _, refusal := adminapi.EditRefusalOf(err); refusal.Version != 0 && attempt < adoptAttempts {
 			continue
 		} else if err != nil {
-			return f.explain(cmd, err, f.DryRun)
+			return f.Explain(cmd, err, f.DryRun)
 		}
 		lines := []string{cli.Translate(cmd, "edit.adopted", change.Added)}
 		for _, d := range change.Adopted {
@@ -105,7 +106,7 @@ func (f adoptFlags) changeInForce(cmd *cobra.Command, content *drafts.Content) e
 			t.Text = d.Text // The policy can have the clients' wording.
 			lines = append(lines, describeTemplate(cmd, t, d.Code)...)
 		}
-		return f.report(cmd, done, lines...)
+		return f.Report(cmd, done, lines...)
 	}
 }
 
@@ -147,7 +148,7 @@ func (f adoptFlags) printFindings(cmd *cobra.Command, change *adopt.Change, cont
 }
 
 func (f adoptFlags) lint(out io.Writer, words *wording.Language, p *configs.Policy) error {
-	set, err := compile(p)
+	set, err := policycmd.Compile(p)
 	if err != nil {
 		return err
 	}

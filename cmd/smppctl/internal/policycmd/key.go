@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"cmp"
@@ -10,7 +10,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newKey() *cobra.Command {
+// NewKey returns the command "smppctl key".
+func NewKey() *cobra.Command {
 	cmd := &cobra.Command{Use: "key", Short: "Manage an account's keys for webhooks and the HTTP API, and its CMPP secret"}
 	cmd.AddCommand(withKeyRequest(adminapi.CreateAccountKey, &cobra.Command{
 		Use:   "new SYSTEM_ID",

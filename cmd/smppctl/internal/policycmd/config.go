@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"errors"
@@ -13,7 +13,8 @@ import (
 	"smppbridge/configs"
 )
 
-func newConfig() *cobra.Command {
+// NewConfig returns the command "smppctl config".
+func NewConfig() *cobra.Command {
 	var noSecrets bool
 	check := &cobra.Command{
 		Use:   "check FILE",

@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"errors"
@@ -20,8 +20,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// errPolicyConflict is returned if the cluster's policy changed after the diff was shown.
-var errPolicyConflict = textfile.Errorf(`nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit`)
+// ErrPolicyConflict is returned if the cluster's policy changed after the diff was shown.
+var ErrPolicyConflict = textfile.Errorf(`nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit`)
 
 type applyFlags struct {
 	node        adminapi.Client
@@ -62,7 +62,7 @@ func newPolicyRollback() *cobra.Command {
 The checks and exit codes are those of "policy apply".`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := fetchPolicy(cmd.Context(), f.node, args)
+			p, err := FetchPolicy(cmd.Context(), f.node, args)
 			if err != nil {
 				return err
 			}
@@ -204,7 +204,7 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (admin
 	case adminapi.HasStatus(err, http.StatusConflict):
 		h, _ := adminapi.ListPolicyVersions.Call(cmd.Context(), f.node, adminapi.Empty{}, withCommands())
 		if req.Base != nil && len(h.Versions) > 0 && h.Versions[0].Version != *req.Base {
-			err = errors.Join(errPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), cli.TerminalLanguage(cmd), h, min(*req.Base, h.Versions[0].Version-1)))
+			err = errors.Join(ErrPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), cli.TerminalLanguage(cmd), h, min(*req.Base, h.Versions[0].Version-1)))
 		}
 	case err != nil && !req.DryRun:
 		err = textfile.Errorf(`%w; the policy may have been applied: see "smppctl policy history"`, err)

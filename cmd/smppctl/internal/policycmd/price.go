@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"errors"
@@ -12,7 +12,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newPrice() *cobra.Command {
+// NewPrice returns the command "smppctl price".
+func NewPrice() *cobra.Command {
 	cmd := &cobra.Command{Use: "price", Short: "List or set the prices that bills and budgets use"}
 	cmd.AddCommand(newPriceList(), newPriceSet())
 	return cmd
@@ -44,7 +45,7 @@ func printPrices(out io.Writer, prices *adminapi.Prices) error {
 }
 
 func newPriceSet() *cobra.Command {
-	var f editFlags
+	var f EditFlags
 	cmd := &cobra.Command{
 		Use:   "set CLASS=PRICE...",
 		Short: "Set the price of one segment in classes",
@@ -61,15 +62,15 @@ Messages keep the price that was in force when they were accepted.`,
 				}
 				req.Prices[class] = price
 			}
-			done, err := adminapi.SetPrices.Call(cmd.Context(), f.node, req, nil)
+			done, err := adminapi.SetPrices.Call(cmd.Context(), f.Node, req, nil)
 			if err != nil {
-				return f.explain(cmd, err, f.DryRun)
+				return f.Explain(cmd, err, f.DryRun)
 			}
-			return f.report(cmd, done, "")
+			return f.Report(cmd, done, "")
 		},
 
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
-	f.add(cmd)
+	f.Add(cmd)
 	return cmd
 }

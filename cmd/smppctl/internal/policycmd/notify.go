@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"fmt"
@@ -9,8 +9,9 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newNotify() *cobra.Command {
-	var f editFlags
+// NewNotify returns the command "smppctl notify".
+func NewNotify() *cobra.Command {
+	var f EditFlags
 	test := &cobra.Command{
 		Use:   "test",
 		Short: "Post a test to the chat group",
@@ -18,8 +19,8 @@ func newNotify() *cobra.Command {
 Any node can become the leader and post problems, so test each node of a cluster.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if _, err := adminapi.TestNotification.Call(cmd.Context(), f.node, adminapi.Empty{}, nil); err != nil {
-				return f.explain(cmd, err, true)
+			if _, err := adminapi.TestNotification.Call(cmd.Context(), f.Node, adminapi.Empty{}, nil); err != nil {
+				return f.Explain(cmd, err, true)
 			}
 			_, err := fmt.Fprintln(cmd.OutOrStdout(), cli.Translate(cmd, "notify.tested"))
 			return err

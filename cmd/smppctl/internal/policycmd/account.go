@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"errors"
@@ -22,43 +22,45 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-func newAccount() *cobra.Command {
+// NewAccount returns the command "smppctl account".
+func NewAccount() *cobra.Command {
 	cmd := &cobra.Command{Use: "account", Short: "List, add, change or remove accounts"}
 	cmd.AddCommand(newAccountList(), newAccountAdd(), newAccountPassword(), newAccountSet(), newAccountRemove())
 	return cmd
 }
 
-// editFlags holds the flags of each command that edits the policy in force.
-type editFlags struct {
+// EditFlags holds the flags of each command that edits the policy in force.
+type EditFlags struct {
 	adminapi.EditOptions
-	node adminapi.Client
+	Node adminapi.Client
 	lang string
 	yes  bool
 }
 
-func (f *editFlags) add(cmd *cobra.Command) {
+// Add adds the flags that all edits share.
+func (f *EditFlags) Add(cmd *cobra.Command) {
 	f.addNodeFlags(cmd)
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "ask no question")
 	cmd.Flags().BoolVar(&f.DryRun, "dry-run", false, "check and show the difference, but change nothing")
 	cmd.Flags().StringVar(&f.Reason, "reason", "", "reason for the change, shown in the history")
 }
 
-func (f *editFlags) addNodeFlags(cmd *cobra.Command) {
-	cli.HTTPFlag(cmd, &f.node)
+func (f *EditFlags) addNodeFlags(cmd *cobra.Command) {
+	cli.HTTPFlag(cmd, &f.Node)
 	cli.LangFlag(cmd, &f.lang)
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
-		f.node.Language = cli.LanguageOf(cmd) // for the warnings
+		f.Node.Language = cli.LanguageOf(cmd) // for the warnings
 		_, err := wording.For(cli.LanguageOf(cmd))
 		return err
 	}
 }
 
-func (*editFlags) words(cmd *cobra.Command) *wording.Language {
+func (*EditFlags) words(cmd *cobra.Command) *wording.Language {
 	return wording.Languages()[cli.LanguageOf(cmd)]
 }
 
-// explain translates the error of an edit.
-func (f *editFlags) explain(cmd *cobra.Command, err error, dryRun bool) error {
+// Explain translates the error of an edit.
+func (f *EditFlags) Explain(cmd *cobra.Command, err error, dryRun bool) error {
 	switch status, refusal := adminapi.EditRefusalOf(err); {
 	case err == nil:
 		return nil
@@ -72,8 +74,8 @@ func (f *editFlags) explain(cmd *cobra.Command, err error, dryRun bool) error {
 	return err
 }
 
-// report prints the result of an edit. The first of the lines shares its line with the version.
-func (f *editFlags) report(cmd *cobra.Command, done adminapi.PolicyEdit, lines ...string) error {
+// Report prints the result of an edit. The first of the lines shares its line with the version.
+func (f *EditFlags) Report(cmd *cobra.Command, done adminapi.PolicyEdit, lines ...string) error {
 	switch {
 	case done.Diff == "":
 		lines = []string{cli.Translate(cmd, "edit.unchanged", done.Version)}
@@ -171,7 +173,7 @@ func completeSettings(cmd *cobra.Command, args []string, prefix string) (list []
 }
 
 type accountAddFlags struct {
-	editFlags
+	EditFlags
 	protocol                         string
 	mainland, ownSecret, ownPassword bool
 	settings                         map[string]*[]string
@@ -197,7 +199,7 @@ A CMPP account needs the role admin. It gets a random secret, or with --secret t
 
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.Flags().StringVar(&f.protocol, "protocol", adminapi.ProtocolSMPP, "smpp (the HTTP API works too), http or cmpp")
 	cli.Must(cmd.RegisterFlagCompletionFunc("protocol", cobra.FixedCompletions(adminapi.Protocols(), cobra.ShellCompDirectiveNoFileComp)))
 	cmd.Flags().BoolVar(&f.mainland, "mainland", false, "answer the question: --mainland or --mainland=false")
@@ -245,9 +247,9 @@ func (f *accountAddFlags) run(cmd *cobra.Command, id string) (err error) {
 	if err != nil {
 		return err
 	}
-	done, err := adminapi.AddAccount.Call(cmd.Context(), f.node, req, nil)
+	done, err := adminapi.AddAccount.Call(cmd.Context(), f.Node, req, nil)
 	if err != nil {
-		return f.explain(cmd, err, f.DryRun)
+		return f.Explain(cmd, err, f.DryRun)
 	}
 	if note != "" && !f.DryRun {
 		defer cmd.PrintErrln(note) // after the result
@@ -263,11 +265,11 @@ func (f *accountAddFlags) run(cmd *cobra.Command, id string) (err error) {
 	for _, protocol := range slices.Sorted(maps.Keys(done.Addresses)) {
 		lines = append(lines, cli.Translate(cmd, "edit.fact", cli.Translate(cmd, "edit.address."+protocol), done.Addresses[protocol]))
 	}
-	return f.report(cmd, done, append(lines, cli.Translate(cmd, "edit.client."+req.Protocol))...)
+	return f.Report(cmd, done, append(lines, cli.Translate(cmd, "edit.client."+req.Protocol))...)
 }
 
 func newAccountPassword() *cobra.Command {
-	var f editFlags
+	var f EditFlags
 	var finish, again, existing bool
 	cmd := &cobra.Command{
 		Use:   "password SYSTEM_ID",
@@ -293,19 +295,19 @@ there are such sessions, or if a client has used it in the last ten minutes.`,
 					return err
 				}
 			}
-			done, err := adminapi.ChangeAccountPassword.Call(cmd.Context(), f.node, req, nil, id)
+			done, err := adminapi.ChangeAccountPassword.Call(cmd.Context(), f.Node, req, nil, id)
 			switch {
 			case err != nil:
-				return f.explain(cmd, err, f.DryRun)
+				return f.Explain(cmd, err, f.DryRun)
 			case finish:
-				return f.report(cmd, done, cli.Translate(cmd, "edit.old_ended", id))
+				return f.Report(cmd, done, cli.Translate(cmd, "edit.old_ended", id))
 			case existing && done.Password == "":
-				return f.report(cmd, done, cli.Translate(cmd, "edit.own_password"), cli.Translate(cmd, "edit.old_works", id))
+				return f.Report(cmd, done, cli.Translate(cmd, "edit.own_password"), cli.Translate(cmd, "edit.old_works", id))
 			}
-			return f.report(cmd, done, cli.Translate(cmd, "edit.new_password", done.Password), cli.Translate(cmd, "edit.old_works", id))
+			return f.Report(cmd, done, cli.Translate(cmd, "edit.new_password", done.Password), cli.Translate(cmd, "edit.old_works", id))
 		},
 	}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.Flags().BoolVar(&finish, "finish", false, "end the old password")
 	cmd.Flags().BoolVar(&again, "again", false, "replace a new password that was lost; the old one keeps working")
 	cmd.Flags().BoolVar(&existing, "password", false, "read the new password from standard input, instead of making one")
@@ -314,12 +316,12 @@ there are such sessions, or if a client has used it in the last ten minutes.`,
 	return cmd
 }
 
-func (f *editFlags) briefReport(cmd *cobra.Command, id string) (accounts.Report, error) {
-	return adminapi.GetAccount.Call(cmd.Context(), f.node, adminapi.Empty{}, url.Values{"brief": {"true"}}, id)
+func (f *EditFlags) briefReport(cmd *cobra.Command, id string) (accounts.Report, error) {
+	return adminapi.GetAccount.Call(cmd.Context(), f.Node, adminapi.Empty{}, url.Values{"brief": {"true"}}, id)
 }
 
 // confirmFinish asks if a client uses the old password, or if a node cannot tell.
-func (f *editFlags) confirmFinish(cmd *cobra.Command, id string) error {
+func (f *EditFlags) confirmFinish(cmd *cobra.Command, id string) error {
 	report, err := f.briefReport(cmd, id)
 	if adminapi.HasStatus(err, http.StatusNotFound) || err == nil && !report.Accounts[0].OldPassword {
 		return nil // The edit gives the error.
@@ -350,7 +352,7 @@ func (f *editFlags) confirmFinish(cmd *cobra.Command, id string) error {
 }
 
 func newAccountSet() *cobra.Command {
-	var f editFlags
+	var f EditFlags
 	cmd := &cobra.Command{
 		Use:   "set SYSTEM_ID KEY=VALUE...",
 		Short: "Change the limits and other settings of an account",
@@ -371,19 +373,19 @@ value restores the default. For system_id, password hashes and default_msg_ids, 
 				}
 				req.Settings[settingKey(name)] = value
 			}
-			done, err := adminapi.ChangeAccount.Call(cmd.Context(), f.node, req, nil, args[0])
+			done, err := adminapi.ChangeAccount.Call(cmd.Context(), f.Node, req, nil, args[0])
 			if err != nil {
-				return f.explain(cmd, err, f.DryRun)
+				return f.Explain(cmd, err, f.DryRun)
 			}
 			if req.Settings["webhook"] != "" {
-				return f.report(cmd, done, "", cli.Translate(cmd, "edit.needs_key", args[0]))
+				return f.Report(cmd, done, "", cli.Translate(cmd, "edit.needs_key", args[0]))
 			}
-			return f.report(cmd, done, "")
+			return f.Report(cmd, done, "")
 		},
 
 		ValidArgsFunction: completeSettings,
 	}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.Flags().BoolVar(&f.EndWaiting, "end-waiting", false, "apply the change even if waiting messages end undelivered")
 	return cmd
 }

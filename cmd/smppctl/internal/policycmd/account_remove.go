@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"errors"
@@ -17,7 +17,7 @@ func newAccountList() *cobra.Command {
 }
 
 func newAccountRemove() *cobra.Command {
-	var f editFlags
+	var f EditFlags
 	cmd := &cobra.Command{
 		Use:   "remove SYSTEM_ID",
 		Short: "Remove an account",
@@ -33,26 +33,26 @@ and dialects go with it. Its records, keys, pauses and opt-outs stay under its n
 					return err
 				}
 			}
-			done, err := adminapi.RemoveAccount.Call(cmd.Context(), f.node, req, nil, id)
+			done, err := adminapi.RemoveAccount.Call(cmd.Context(), f.Node, req, nil, id)
 			if err != nil {
-				return f.explain(cmd, err, f.DryRun)
+				return f.Explain(cmd, err, f.DryRun)
 			}
-			return f.report(cmd, done, cli.Translate(cmd, "edit.removed", id))
+			return f.Report(cmd, done, cli.Translate(cmd, "edit.removed", id))
 		},
 
 		ValidArgsFunction: cli.FirstArgument(cli.CompleteName("account")),
 	}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.Flags().BoolVar(&f.EndWaiting, "end-waiting", false, "remove the account even if its waiting messages end undelivered")
 	return cmd
 }
 
 // confirmRemoval asks only if the account can be removed.
-func (f *editFlags) confirmRemoval(cmd *cobra.Command, id string, req adminapi.AccountRemoval) error {
+func (f *EditFlags) confirmRemoval(cmd *cobra.Command, id string, req adminapi.AccountRemoval) error {
 	req.DryRun = true
-	plan, err := adminapi.RemoveAccount.Call(cmd.Context(), f.node, req, nil, id)
+	plan, err := adminapi.RemoveAccount.Call(cmd.Context(), f.Node, req, nil, id)
 	if err != nil {
-		return f.explain(cmd, err, true)
+		return f.Explain(cmd, err, true)
 	}
 	report, err := f.briefReport(cmd, id)
 	if err != nil {

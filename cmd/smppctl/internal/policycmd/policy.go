@@ -1,4 +1,6 @@
-package main
+// Package policycmd has the commands that check or change the policy: policy, account, signature and
+// price. It also has config, key, notify and hash-password.
+package policycmd
 
 import (
 	"context"
@@ -20,7 +22,8 @@ func printWarnings(cmd *cobra.Command, warnings []string) {
 	}
 }
 
-func newPolicy(initCommand *cobra.Command) *cobra.Command {
+// NewPolicy returns the command "smppctl policy". Its subcommand init comes from package setupcmd.
+func NewPolicy(initCommand *cobra.Command) *cobra.Command {
 	policy := &cobra.Command{Use: "policy", Short: "Show, check or change the cluster's policy"}
 	policy.AddCommand(&cobra.Command{
 		Use:   "check FILE",
@@ -51,7 +54,7 @@ func loadPolicy(path string) (*configs.Policy, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := compile(p); err != nil {
+	if _, err := Compile(p); err != nil {
 		return nil, fileError{path, err}
 	}
 	return p, nil
@@ -70,28 +73,29 @@ func (e fileError) Error() string {
 // Phrase makes the cause translatable, like a result of [textfile.Errorf].
 func (e fileError) Phrase() (format string, args []any) { return "%s: %w", []any{e.path, e.cause} }
 
-// policyOrInForceFlag adds --policy to a command that only reads a policy.
-func policyOrInForceFlag(cmd *cobra.Command, path *string) {
+// PolicyOrInForceFlag adds --policy to a command that only reads a policy.
+func PolicyOrInForceFlag(cmd *cobra.Command, path *string) {
 	// An unset shell variable must not select the policy in force.
 	cmd.Flags().Var((*cli.NonEmpty)(path), "policy", "the policy file (default: the policy in force)")
 }
 
-// loadPolicyOrInForce is like loadPolicy, but fetches the policy in force if path is empty.
-func loadPolicyOrInForce(ctx context.Context, node adminapi.Client, path string) (*configs.Policy, error) {
+// LoadPolicyOrInForce is like loadPolicy, but fetches the policy in force if path is empty.
+func LoadPolicyOrInForce(ctx context.Context, node adminapi.Client, path string) (*configs.Policy, error) {
 	if path != "" {
 		return loadPolicy(path)
 	}
-	p, err := fetchPolicy(ctx, node, nil)
+	p, err := FetchPolicy(ctx, node, nil)
 	if err != nil {
 		return nil, textfile.Errorf("fetch the policy in force, because --policy names no file: %w", err)
 	}
-	return configs.ParseStoredPolicy(policyInForce, []byte(p.Document))
+	return configs.ParseStoredPolicy(InForceName, []byte(p.Document))
 }
 
-const policyInForce = "the policy in force"
+// InForceName stands in for a file name in messages about the policy in force.
+const InForceName = "the policy in force"
 
-// compile compiles the policy's templates in the same way as a node.
-func compile(p *configs.Policy) (*template.Set, error) {
+// Compile compiles the policy's templates in the same way as a node.
+func Compile(p *configs.Policy) (*template.Set, error) {
 	list := make([]template.Template, 0, len(p.Templates))
 	for _, t := range p.Templates {
 		rules := make(map[string]template.VarRule, len(t.Vars))

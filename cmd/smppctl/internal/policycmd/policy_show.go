@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"cmp"
@@ -19,8 +19,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// errCannotCompare makes "policy diff" exit with code 2.
-var errCannotCompare = errors.New("cannot compare")
+// ErrCannotCompare makes "policy diff" exit with code 2.
+var ErrCannotCompare = errors.New("cannot compare")
 
 func newPolicyShow() *cobra.Command {
 	var node adminapi.Client
@@ -29,7 +29,7 @@ func newPolicyShow() *cobra.Command {
 		Short: "Print the policy in force, or an older version",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := fetchPolicy(cmd.Context(), node, args)
+			p, err := FetchPolicy(cmd.Context(), node, args)
 			if err != nil {
 				return err
 			}
@@ -47,9 +47,9 @@ func newPolicyShow() *cobra.Command {
 	return cmd
 }
 
-// fetchPolicy fetches the policy whose version number is args[0]. If args is empty, it fetches
+// FetchPolicy fetches the policy whose version number is args[0]. If args is empty, it fetches
 // the current policy.
-func fetchPolicy(ctx context.Context, node adminapi.Client, args []string) (p adminapi.PolicyDocument, err error) {
+func FetchPolicy(ctx context.Context, node adminapi.Client, args []string) (p adminapi.PolicyDocument, err error) {
 	if len(args) > 0 && !isPolicyVersion(args[0]) {
 		return p, textfile.Errorf(`%q is not a version: see "smppctl policy history"`, args[0])
 	}
@@ -95,7 +95,7 @@ func printPolicyHistory(out io.Writer, words *wording.Language, h adminapi.Polic
 
 func newPolicyDiff() *cobra.Command {
 	var node adminapi.Client
-	trouble := func(_ *cobra.Command, err error) error { return fmt.Errorf("%w: %w", errCannotCompare, err) }
+	trouble := func(_ *cobra.Command, err error) error { return fmt.Errorf("%w: %w", ErrCannotCompare, err) }
 	cmd := &cobra.Command{
 		Use:   "diff [OLD] NEW",
 		Short: "Compare two policies",
@@ -131,11 +131,11 @@ func comparePolicies(ctx context.Context, node adminapi.Client, args []string) (
 	return policytext.Diff(policytext.Text(old), policytext.Text(next), policytext.Parse(old), policytext.Parse(next)), nil
 }
 
-// comparedDocument is like fetchPolicy, but args[0] can also be a file name. A file is
+// comparedDocument is like FetchPolicy, but args[0] can also be a file name. A file is
 // normalized in the same way as a stored policy.
 func comparedDocument(ctx context.Context, node adminapi.Client, args []string) ([]byte, error) {
 	if len(args) == 0 || isPolicyVersion(args[0]) {
-		p, err := fetchPolicy(ctx, node, args)
+		p, err := FetchPolicy(ctx, node, args)
 		return []byte(p.Document), err
 	}
 	b, err := configs.ReadPolicy(args[0])

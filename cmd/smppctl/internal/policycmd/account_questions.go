@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"cmp"
@@ -29,10 +29,10 @@ func (f *accountAddFlags) complete(cmd *cobra.Command, req *adminapi.NewAccount)
 	}
 	probe := *req
 	probe.DryRun = true
-	plan, err := adminapi.AddAccount.Call(cmd.Context(), f.node, probe, nil)
+	plan, err := adminapi.AddAccount.Call(cmd.Context(), f.Node, probe, nil)
 	switch {
 	case err != nil && (askMainland || askSign):
-		return "", f.explain(cmd, err, true)
+		return "", f.Explain(cmd, err, true)
 	case err != nil:
 		return "", nil // The real request gives the error, and is audited.
 	case askMainland:

@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"fmt"
@@ -12,7 +12,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-func newHashPassword() *cobra.Command {
+// NewHashPassword returns the command "smppctl hash-password".
+func NewHashPassword() *cobra.Command {
 	return &cobra.Command{
 		Use:   "hash-password",
 		Short: "Read a password from standard input and print its password_hash for a policy",

@@ -1,4 +1,4 @@
-package main
+package policycmd
 
 import (
 	"github.com/spf13/cobra"
@@ -7,8 +7,9 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newSignature() *cobra.Command {
-	var f editFlags
+// NewSignature returns the command "smppctl signature".
+func NewSignature() *cobra.Command {
+	var f EditFlags
 	var accounts []string
 	add := &cobra.Command{
 		Use:   "add NAME",
@@ -21,16 +22,16 @@ If the signature must be added to a route's list too, the command needs the role
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			req := adminapi.NewSignature{Signature: args[0], Accounts: accounts, EditOptions: f.EditOptions}
-			done, err := adminapi.AddSignature.Call(cmd.Context(), f.node, req, nil)
+			done, err := adminapi.AddSignature.Call(cmd.Context(), f.Node, req, nil)
 			if err != nil {
-				return f.explain(cmd, err, f.DryRun)
+				return f.Explain(cmd, err, f.DryRun)
 			}
-			return f.report(cmd, done, cli.Translate(cmd, "edit.signature_added", cli.OneLine(done.Name)), f.words(cmd).SignatureUsers(done))
+			return f.Report(cmd, done, cli.Translate(cmd, "edit.signature_added", cli.OneLine(done.Name)), f.words(cmd).SignatureUsers(done))
 		},
 
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
-	f.add(add)
+	f.Add(add)
 	add.Flags().StringArrayVar(&accounts, "account", nil, "an `account` that may use the signature; can be repeated")
 	cmd := &cobra.Command{Use: "signature", Short: "Add an approved signature"}
 	cmd.AddCommand(add)
