@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cmd/smppctl/internal/templatecmd"
 	"smppbridge/configs"
 )
 
@@ -98,7 +99,7 @@ func TestTemplatePull(t *testing.T) {
 		t.Errorf("error = %v, want the output to say that the policy already has all templates:\n%s", err, out)
 	}
 	out, err = runCommand(t, "", "template", "lint", "--policy", policy, "--ask", "--http", url)
-	if err != nil && err != errLint || !strings.Contains(out, "2 templates") {
+	if err != nil && err != templatecmd.ErrLint || !strings.Contains(out, "2 templates") {
 		t.Errorf("template lint: error = %v, want 2 templates in the output:\n%s", err, out)
 	}
 }

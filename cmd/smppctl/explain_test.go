@@ -15,6 +15,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/templatecmd"
 )
 
 const explainPolicy = `
@@ -40,7 +41,7 @@ func serveExplain(t *testing.T) (path, url string) {
 	mux.HandleFunc("POST /v1/explain", func(w http.ResponseWriter, r *http.Request) {
 		var req adminapi.ExplainRequest
 		cli.Must(json.NewDecoder(r.Body).Decode(&req))
-		e, err := explainFlags{policy: path, account: req.Account, sign: req.SignName, candidates: req.Candidates}.explain(r.Context(), wording.Languages()[cli.English], req.Text)
+		e, err := templatecmd.ExplainFlags{Policy: path, Account: req.Account, Sign: req.SignName, Candidates: req.Candidates}.Explain(r.Context(), wording.Languages()[cli.English], req.Text)
 		cli.Must(errors.Join(err, json.NewEncoder(w).Encode(e)))
 	})
 	server := httptest.NewServer(mux)
@@ -55,12 +56,12 @@ func TestExplainByFileAndByNode(t *testing.T) {
 		err                 error
 	}{
 		{"client", "您的验证码是4711，请勿泄露。", `match: template SMS_1, signature 测试, parameters {"code":"4711"}` + "\n", nil},
-		{"client", "您的验证码为4711，请勿泄露。", "no match: no_template\n", errNoMatch},
-		{"client", strings.Repeat("长", 5000), "no match: text is longer than any template", errNoMatch},
+		{"client", "您的验证码为4711，请勿泄露。", "no match: no_template\n", templatecmd.ErrNoMatch},
+		{"client", strings.Repeat("长", 5000), "no match: text is longer than any template", templatecmd.ErrNoMatch},
 		{"shop", "明天停水", `fallback: template SMS_2, signature 测试, parameters {"content":"明天停水"}`, nil},
-		{"shop", "周末全场8折，欢迎进店选购，拒收请回复R", "no match: fallback_refused", errNoMatch},
+		{"shop", "周末全场8折，欢迎进店选购，拒收请回复R", "no match: fallback_refused", templatecmd.ErrNoMatch},
 		{"shop", "a\x1b[2J\u009b\u202eb", `{"content":"a\u001b[2J\u009b\u202eb"}`, nil},
-		{"", "明天停水", "no match: no_signature", errNoMatch},
+		{"", "明天停水", "no match: no_signature", templatecmd.ErrNoMatch},
 	} {
 		for _, source := range []string{"--policy=" + path, "--http=" + url} {
 			out, err := runCommand(t, "", "template", "explain", source, "--account", tt.account, tt.text)

@@ -12,6 +12,7 @@ import (
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
+	"smppbridge/cmd/smppctl/internal/templatecmd"
 	"smppbridge/configs"
 )
 
@@ -32,7 +33,7 @@ type rankedSignature struct {
 // Alibaba Cloud has approved it.
 func (f *firstPolicy) rankSignatures(ctx context.Context, client *aliyun.Client, c provider.Catalog) {
 	var err error
-	for _, name := range approvedSignatures(c) {
+	for _, name := range templatecmd.ApprovedSignatures(c) {
 		var list []provider.Registration
 		if err == nil || canAskAgain(err) {
 			list, err = client.Registrations(ctx, firstRoute, name)

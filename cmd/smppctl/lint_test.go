@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/templatecmd"
 )
 
 // writeLargePolicy writes a policy with two templates for each account. In the template texts,
@@ -36,7 +38,7 @@ func TestLintOfManyAccounts(t *testing.T) {
 	for restricted, want := range map[bool]string{true: "never sent for a29: SMS_58", false: "a8, a9 and 20 more: SMS_58"} {
 		path := writeLargePolicy(t, 30, [2]string{"商户#的订单${a}", "商户#的订单${b}"}, restricted)
 		out, err := runCommand(t, "", "template", "lint", "--policy", path)
-		if !errors.Is(err, errLint) || !strings.Contains(out, want) || !strings.Contains(out, " 30 warnings") {
+		if !errors.Is(err, templatecmd.ErrLint) || !strings.Contains(out, want) || !strings.Contains(out, " 30 warnings") {
 			t.Errorf("the output must contain 30 warnings and %q; error = %v, output:\n%s", want, err, out)
 		}
 	}
@@ -64,7 +66,7 @@ func BenchmarkLint(b *testing.B) {
 					root := newRoot()
 					root.SetOut(new(strings.Builder))
 					root.SetArgs([]string{"template", "lint", "--policy", path})
-					if err := root.Execute(); err != nil && !errors.Is(err, errLint) {
+					if err := root.Execute(); err != nil && !errors.Is(err, templatecmd.ErrLint) {
 						b.Fatal(err)
 					}
 				}

@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +17,7 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/templatecmd"
 	"smppbridge/configs"
 )
 
@@ -155,20 +155,20 @@ func (f *firstPolicy) document(c provider.Catalog, hash string) ([]byte, error) 
 	if f.mainlandOnly {
 		ton = "    ton_1: national # all numbers are in the mainland, also if the client marks them as international\n"
 	}
-	fmt.Fprintf(&b, policyHead, scalar(f.systemID), scalar(hash), scalar(cmp.Or(f.sign, f.signs[0].name)), ton, f.classLines(), scalar(f.endpoint))
+	fmt.Fprintf(&b, policyHead, templatecmd.YAMLScalar(f.systemID), templatecmd.YAMLScalar(hash), templatecmd.YAMLScalar(cmp.Or(f.sign, f.signs[0].name)), ton, f.classLines(), templatecmd.YAMLScalar(f.endpoint))
 	if f.plain {
 		b.WriteString("    plain: true\n")
 	}
 	if f.queue != "" {
-		fmt.Fprintf(&b, "queues:\n  - name: %s\n    reports: %s\n", firstRoute, scalar(f.queue))
+		fmt.Fprintf(&b, "queues:\n  - name: %s\n    reports: %s\n", firstRoute, templatecmd.YAMLScalar(f.queue))
 		if f.plain {
-			fmt.Fprintf(&b, "    endpoint: %s\n    token_endpoint: %[1]s\n    plain: true\n", scalar(f.endpoint))
+			fmt.Fprintf(&b, "    endpoint: %s\n    token_endpoint: %[1]s\n    plain: true\n", templatecmd.YAMLScalar(f.endpoint))
 		}
 	}
 	c.Account = configs.DefaultCredential
 	var status bridge.CatalogStatus
 	status.Catalog = c
-	pull(&b, &status, map[string]bool{})
+	templatecmd.WriteApproved(&b, &status, map[string]bool{})
 	return b.Bytes(), nil
 }
 
@@ -179,16 +179,4 @@ func countApproved(c provider.Catalog) (templates int) {
 		}
 	}
 	return templates
-}
-
-// approvedSignatures returns the approved signatures. Those that suit all templates come first.
-func approvedSignatures(c provider.Catalog) (names []string) {
-	for _, codesOnly := range []bool{false, true} {
-		for _, s := range c.Signatures {
-			if s.State == provider.AuditPassed && s.CodesOnly == codesOnly && !slices.Contains(names, s.Name) {
-				names = append(names, s.Name)
-			}
-		}
-	}
-	return names
 }

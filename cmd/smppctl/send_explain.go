@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/templatecmd"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 )
@@ -35,17 +36,17 @@ func explainRefusal(cmd *cobra.Command, f sendFlags) bool {
 		cmd.PrintErrln(words.Sprintf("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine"))
 		return false
 	}
-	ask := explainFlags{node: f.node, account: f.systemID, candidates: adminapi.DefaultCandidates}
-	e, err := ask.explain(cmd.Context(), words, f.text)
+	ask := templatecmd.ExplainFlags{Node: f.node, Account: f.systemID, Candidates: adminapi.DefaultCandidates}
+	e, err := ask.Explain(cmd.Context(), words, f.text)
 	switch {
 	case err != nil:
 	case e.Match != nil:
 		err = textfile.Errorf("the node at %s finds template %s for this text", f.node.Address(), e.Match.Template)
 	default:
-		err = printExplanation(cmd.OutOrStdout(), words, &e)
+		err = templatecmd.PrintExplanation(cmd.OutOrStdout(), words, &e)
 	}
 	if err != nil {
-		cmd.PrintErrln(words.Sprintf("no explanation: %s", escapeInvisible(words.CallError(err))))
+		cmd.PrintErrln(words.Sprintf("no explanation: %s", templatecmd.EscapeInvisible(words.CallError(err))))
 	}
 	return err == nil
 }

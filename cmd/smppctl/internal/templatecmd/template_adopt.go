@@ -1,4 +1,4 @@
-package main
+package templatecmd
 
 import (
 	"cmp"
@@ -154,7 +154,7 @@ func (f adoptFlags) lint(out io.Writer, words *wording.Language, p *configs.Poli
 	}
 	l := &linter{words: words, policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: true}
 	l.lint()
-	if err := l.print(out, cmp.Or(f.policy, words.Sprintf("new policy"))); !errors.Is(err, errLint) {
+	if err := l.print(out, cmp.Or(f.policy, words.Sprintf("new policy"))); !errors.Is(err, ErrLint) {
 		return err
 	}
 	return nil

@@ -1,4 +1,4 @@
-package main
+package templatecmd
 
 import (
 	"cmp"
@@ -83,7 +83,8 @@ func (f *lintFlags) register(cmd *cobra.Command) {
 	cli.HTTPFlag(cmd, &f.node)
 }
 
-var errLint = textfile.Errorf("there are warnings")
+// ErrLint is returned if "template lint" has printed a warning.
+var ErrLint = textfile.Errorf("there are warnings")
 
 func runLint(cmd *cobra.Command, f lintFlags) error {
 	if f.drafts != "" {
@@ -207,7 +208,7 @@ func (l *linter) print(out io.Writer, path string) error {
 		return err
 	}
 	if warnings > 0 {
-		return errLint
+		return ErrLint
 	}
 	return nil
 }

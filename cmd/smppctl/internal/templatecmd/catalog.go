@@ -1,4 +1,4 @@
-package main
+package templatecmd
 
 import (
 	"bytes"
@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
@@ -174,7 +175,7 @@ func runPull(cmd *cobra.Command, f pullFlags) error {
 			continue
 		}
 		found = true
-		pull(&b, c, known)
+		WriteApproved(&b, c, known)
 	}
 	switch {
 	case !found && f.account == "":
@@ -193,14 +194,14 @@ func runPull(cmd *cobra.Command, f pullFlags) error {
 // isOtherProvider reports whether a catalog belongs to a provider other than Alibaba Cloud.
 func isOtherProvider(c bridge.CatalogStatus) bool { return c.Kind != "" }
 
-// pull writes the approved templates and signatures of a cloud account as YAML. It skips the
+// WriteApproved writes the approved templates and signatures of a cloud account as YAML. It skips the
 // names in the map "known". Each written name is added to that map.
-func pull(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
+func WriteApproved(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
 	var signs, templates []string
-	approved := approvedSignatures(c.Catalog)
+	approved := ApprovedSignatures(c.Catalog)
 	for _, s := range c.Signatures {
 		if s.State == bridge.AuditPassed && !known[s.Name] {
-			signs = append(signs, "  - "+scalar(s.Name)+"\n")
+			signs = append(signs, "  - "+YAMLScalar(s.Name)+"\n")
 			known[s.Name] = true
 		}
 	}
@@ -229,7 +230,7 @@ func templateYAML(t *bridge.CatalogTemplate, signatures []string) string {
 	if numbers == "" && class != t.Type {
 		class += " # type in the account: " + cmp.Or(t.Type, "nothing")
 	}
-	lines := []string{"- code: " + cli.OneLine(t.Code), "  text: " + scalar(t.Text), "  class: " + class}
+	lines := []string{"- code: " + cli.OneLine(t.Code), "  text: " + YAMLScalar(t.Text), "  class: " + class}
 	if numbers != "" {
 		lines = append(lines, "  numbers: "+numbers)
 	}
@@ -264,9 +265,9 @@ func templateProblem(t *bridge.CatalogTemplate, signatures []string) string {
 	return ""
 }
 
-// scalar formats text as a one-line YAML scalar. It uses the JSON encoder, because every JSON
+// YAMLScalar formats text as a one-line YAML scalar. It uses the JSON encoder, because every JSON
 // string is also valid YAML.
-func scalar(text string) string {
+func YAMLScalar(text string) string {
 	var b strings.Builder
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
@@ -291,3 +292,15 @@ func loadCatalogs(path string) ([]bridge.CatalogStatus, error) {
 }
 
 var errNoCatalogs = textfile.Errorf("the file has no accounts; create it with `smppctl template list --json`")
+
+// ApprovedSignatures returns the approved signatures. Those that suit all templates come first.
+func ApprovedSignatures(c provider.Catalog) (names []string) {
+	for _, codesOnly := range []bool{false, true} {
+		for _, s := range c.Signatures {
+			if s.State == provider.AuditPassed && s.CodesOnly == codesOnly && !slices.Contains(names, s.Name) {
+				names = append(names, s.Name)
+			}
+		}
+	}
+	return names
+}

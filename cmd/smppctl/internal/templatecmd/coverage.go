@@ -1,4 +1,4 @@
-package main
+package templatecmd
 
 import (
 	"cmp"
@@ -19,7 +19,7 @@ import (
 )
 
 type coverageFlags struct {
-	explainFlags
+	ExplainFlags
 	source source.Options
 	show   bool
 	least  float64
@@ -44,10 +44,10 @@ The command exits with 1 if fewer than --least percent of the texts match.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runCoverage(cmd, f, args[0]) },
 	}
-	policycmd.PolicyOrInForceFlag(cmd, &f.policy)
-	cli.HTTPFlag(cmd, &f.node)
-	cmd.Flags().StringVar(&f.sign, "sign", "", "SignName for texts without a signature")
-	cmd.Flags().StringVar(&f.account, "account", "", "use the templates, signatures and sign_name of this system_id")
+	policycmd.PolicyOrInForceFlag(cmd, &f.Policy)
+	cli.HTTPFlag(cmd, &f.Node)
+	cmd.Flags().StringVar(&f.Sign, "sign", "", "SignName for texts without a signature")
+	cmd.Flags().StringVar(&f.Account, "account", "", "use the templates, signatures and sign_name of this system_id")
 	cmd.Flags().BoolVar(&f.show, "show", false, "print one real text of each shape")
 	f.source.AddFlags(cmd.Flags())
 	cmd.Flags().Float64Var(&f.least, "least", 0, "minimum percentage of texts that must match")

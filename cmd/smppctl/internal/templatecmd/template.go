@@ -1,8 +1,11 @@
-package main
+// Package templatecmd has the subcommands of "smppctl template". The steps from texts to approved
+// templates are in the packages below onboard.
+package templatecmd
 
 import "github.com/spf13/cobra"
 
-func newTemplate() *cobra.Command {
+// NewTemplate returns the command "smppctl template".
+func NewTemplate() *cobra.Command {
 	command := &cobra.Command{Use: "template", Short: "List, add and check templates, and match texts against them"}
 	command.AddCommand(newExplain(), newLint(), newCoverage(), newTemplateList(), newPull(), newTemplateAdd())
 	command.AddCommand(newTemplateDraft(), newTemplateReview(), newTemplateAdopt())
