@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/sendcmd"
 )
 
 func TestAccountsAndTemplatesChangeWithoutAFile(t *testing.T) {
@@ -39,7 +41,7 @@ func TestAccountsAndTemplatesChangeWithoutAFile(t *testing.T) {
 
 	n.run("pause account crm") // The client stays bound while it waits for its receipt.
 	client := n.command("send --account crm --phone 13800138000 --text hello --wait 5m --addr " + n.addrs["SMPP"])
-	client.Env = append(client.Env, passwordEnv+"="+password)
+	client.Env = append(client.Env, sendcmd.PasswordEnv+"="+password)
 	n.check(client.Start())
 	n.eventually("binds", "crm")
 	expect("", "account password crm", `New password: \w{8} .*crm --finish\n$`)

@@ -6,12 +6,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/sendcmd"
 )
 
 func TestCommandsNameTheNextStep(t *testing.T) {
 	n := startDevNode(t)
 	n.usePricedPolicy()
-	t.Setenv(passwordEnv, "secret")
+	t.Setenv(sendcmd.PasswordEnv, "secret")
 	outputAndError := func(args string) string {
 		return fmt.Sprint(runCommand(t, "", strings.Fields(args+" --http "+n.addrs["HTTP"])...))
 	}
@@ -22,9 +24,9 @@ func TestCommandsNameTheNextStep(t *testing.T) {
 	n.run(send + "first")
 	n.eventually("find", "0000000001")
 	wantParts(t, outputAndError(send+"x --account shpo"), "smppctl accounts lists the accounts")
-	t.Setenv(passwordEnv, "wrong")
+	t.Setenv(sendcmd.PasswordEnv, "wrong")
 	wantParts(t, outputAndError(send+"x"), "smppctl accounts shop")
-	t.Setenv(passwordEnv, "secret")
+	t.Setenv(sendcmd.PasswordEnv, "secret")
 	wantParts(t, outputAndError(send+"x --phone 12"), "smppctl find --refused --account shop")
 	wantParts(t, outputAndError("find --phone 0001"), "0000000001", "last four digits")
 	wantParts(t, outputAndError("count --phone 0001"), "last four digits")
@@ -62,7 +64,7 @@ func TestAccountExampleWorksOnDevNode(t *testing.T) {
 	n.check(err)
 	example := regexp.MustCompile(`(?m)^smppctl (account add .*)`).FindSubmatch(page)[1]
 	send := n.command("send --account shop --phone 13800138000 --text hello --addr " + n.addrs["SMPP"])
-	send.Env = append(send.Env, passwordEnv+"="+regexp.MustCompile(`password (\w+)`).FindStringSubmatch(n.run(string(example)))[1])
+	send.Env = append(send.Env, sendcmd.PasswordEnv+"="+regexp.MustCompile(`password (\w+)`).FindStringSubmatch(n.run(string(example)))[1])
 	out, err := send.Output()
 	n.check(err)
 	wantParts(t, string(out), "stat=DELIVRD")

@@ -15,6 +15,7 @@ import (
 
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/sendcmd"
 )
 
 const pricedPolicy = `
@@ -88,7 +89,7 @@ func startDevNode(t *testing.T, flags ...string) *devNode {
 	}
 	n.command = func(args string) *exec.Cmd { // TestMain puts smppctl on the PATH.
 		cmd := exec.CommandContext(ctx, "smppctl", strings.Fields(args)...)
-		cmd.Env, cmd.Stderr = append(os.Environ(), passwordEnv+"=secret", "SMPPCTL_HTTP="+n.addrs["HTTP"]), t.Output()
+		cmd.Env, cmd.Stderr = append(os.Environ(), sendcmd.PasswordEnv+"=secret", "SMPPCTL_HTTP="+n.addrs["HTTP"]), t.Output()
 		return cmd
 	}
 	return n

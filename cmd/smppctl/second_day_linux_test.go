@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppctl/internal/sendcmd"
 	"smppbridge/configs"
 )
 
@@ -22,7 +23,7 @@ func TestSecondDayWithoutAFile(t *testing.T) {
 	}
 	logsIn := func(password string) bool {
 		send := n.command("send --account lis --phone 13800138000 --text hello --addr " + n.addrs["SMPP"])
-		send.Env = append(send.Env, passwordEnv+"="+password)
+		send.Env = append(send.Env, sendcmd.PasswordEnv+"="+password)
 		return send.Run() == nil
 	}
 	wantParts(t, run("\xff\n", "account add lis --password"), "UTF-8")

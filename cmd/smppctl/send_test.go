@@ -16,6 +16,7 @@ import (
 	"github.com/fiorix/go-smpp/smpp/smpptest"
 
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/sendcmd"
 )
 
 // A fakeSMSC is an SMPP server with configurable responses.
@@ -44,7 +45,7 @@ func startSMSC(t *testing.T, c *fakeSMSC) *fakeSMSC {
 	c.Handler = c.handle
 	c.Start()
 	t.Cleanup(c.Close)
-	t.Setenv(passwordEnv, smpptest.DefaultPasswd)
+	t.Setenv(sendcmd.PasswordEnv, smpptest.DefaultPasswd)
 	return c
 }
 
@@ -261,7 +262,7 @@ func TestSendIsRefusedBeforeItBegins(t *testing.T) {
 
 func TestSendWithWrongPassword(t *testing.T) {
 	c := startSMSC(t, &fakeSMSC{})
-	t.Setenv(passwordEnv, "hunter2")
+	t.Setenv(sendcmd.PasswordEnv, "hunter2")
 	_, err := c.send(t, "--text", "x", "--wait", "20s")
 	if err == nil || !strings.HasPrefix(err.Error(), "bind to ") || strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("error = %v, want a bind error that does not contain the password", err)

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/sendcmd"
 )
 
 func TestWhereNamesPauseReasonsAndCanceller(t *testing.T) {
@@ -45,7 +47,7 @@ func TestCommandsExplainLimitsDryRunsAndRefusals(t *testing.T) {
 	wantParts(t, n.eventually("where 0000000002 --text", "phone_limit"), "yet. The phone number has reached its limit of 1 per day")
 	wantParts(t, n.run("where 0000000002 --text --lang zh"), "每日 1 条")
 
-	t.Setenv(passwordEnv, "secret")
+	t.Setenv(sendcmd.PasswordEnv, "secret")
 	out, err := runCommand(t, "", strings.Fields(send+"other")...)
 	if !strings.Contains(out, "no match") || err == nil || strings.Contains(err.Error(), "--refused") {
 		t.Errorf("output = %q, error = %v; want an explanation, and an error that does not suggest --refused", out, err)

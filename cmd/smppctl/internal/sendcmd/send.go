@@ -1,4 +1,5 @@
-package main
+// Package sendcmd has the command "smppctl send", with its clients for SMPP and CMPP.
+package sendcmd
 
 import (
 	"context"
@@ -22,11 +23,12 @@ type sendFlags struct {
 	node                         adminapi.Client
 }
 
-// passwordEnv is the environment variable that holds the password if --password-file is not
+// PasswordEnv is the environment variable that holds the password if --password-file is not
 // set.
-const passwordEnv = "SMPP_PASSWORD"
+const PasswordEnv = "SMPP_PASSWORD"
 
-func newSend() *cobra.Command {
+// NewSend returns the command "smppctl send".
+func NewSend() *cobra.Command {
 	var f sendFlags
 	cmd := &cobra.Command{
 		Use:   "send --account SYSTEM_ID (--phone PHONE --text TEXT | --list FILE)",
@@ -41,14 +43,14 @@ no receipt and succeeds when the message is accepted.
 You can use the account of a client. The command takes only the receipts of its own message, and
 the client keeps its receipts and replies.
 
-The password is read from ` + passwordEnv + ` or from --password-file, never from an argument.`,
+The password is read from ` + PasswordEnv + ` or from --password-file, never from an argument.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runSend(cmd, f) },
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.addr, "addr", "127.0.0.1:2775", "address of the node's SMPP listener")
 	flags.StringVar(&f.systemID, "account", "", "system_id of the ESME account")
-	flags.StringVar(&f.passwordFile, "password-file", "", "file with the password; default: the environment variable "+passwordEnv)
+	flags.StringVar(&f.passwordFile, "password-file", "", "file with the password; default: the environment variable "+PasswordEnv)
 	flags.StringVar(&f.from, "from", "", "sender (source_addr)")
 	flags.StringVar(&f.to, "phone", "", "phone number of the recipient (destination_addr)")
 	flags.StringVar(&f.text, "text", "", "text of the message")
@@ -107,10 +109,10 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 // break at the end of the file.
 func (f sendFlags) password() (string, error) {
 	if f.passwordFile == "" {
-		if p, ok := os.LookupEnv(passwordEnv); ok {
+		if p, ok := os.LookupEnv(PasswordEnv); ok {
 			return p, nil
 		}
-		return "", textfile.Errorf("no password: set %s or --password-file", passwordEnv)
+		return "", textfile.Errorf("no password: set %s or --password-file", PasswordEnv)
 	}
 	file, err := os.Open(f.passwordFile)
 	if err != nil {
