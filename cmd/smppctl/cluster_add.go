@@ -20,6 +20,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
+	"smppbridge/cmd/smppctl/internal/setupcmd"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -79,7 +80,7 @@ func newClusterAdd() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&a.config, "config", serviceConfig, "this node's configuration file")
+	f.StringVar(&a.config, "config", setupcmd.ServiceConfig, "this node's configuration file")
 	f.StringVar(&a.advertise, "advertise", "", "HOST:PORT at which the others reach this node, while it is the only voter (default: the address from which it reaches them)")
 	f.DurationVar(&a.within, "within", time.Hour, "how long the tokens are valid, and how long to wait for the votes")
 	f.BoolVar(&a.two, "two", false, "allow a cluster of two, which stops when either node stops")
@@ -184,7 +185,7 @@ func (a *clusterAdd) openMember(ctx context.Context) (c adminapi.Cluster, err er
 	if err != nil {
 		return c, err
 	}
-	a.member, err = setup.OpenMember(file, file == serviceConfig && setup.ServiceRuns(ctx))
+	a.member, err = setup.OpenMember(file, file == setupcmd.ServiceConfig && setup.ServiceRuns(ctx))
 	if errors.Is(err, fs.ErrNotExist) {
 		return c, a.fail("no_config", err)
 	} else if err != nil {

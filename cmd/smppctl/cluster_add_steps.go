@@ -19,13 +19,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
-)
-
-const (
-	installWithin = 5 * time.Minute // includes the start of the service
-	explainAfter  = 5 * time.Second // a shorter wait needs no explanation
-	// unreachedAfter is when both commands say that the member has not reached the new machine.
-	unreachedAfter = 20 * time.Second
+	"smppbridge/cmd/smppctl/internal/setupcmd"
 )
 
 // An event is news from one new machine.
@@ -73,7 +67,7 @@ func (a *clusterAdd) transfer(ctx context.Context, offers map[newNode]enroll.Off
 	for _, e := range passed {
 		_ = e.conn.Send(enroll.Commit{}) // A broken connection also fails in talk.
 	}
-	installing, cancel := context.WithTimeout(talking, installWithin)
+	installing, cancel := context.WithTimeout(talking, setupcmd.InstallWithin)
 	defer cancel()
 	_, err = a.collect(installing, offers, events, func(e event) {
 		if !e.reply.Started {
@@ -105,7 +99,7 @@ func talk(ctx context.Context, n newNode, token enroll.Token, offer enroll.Offer
 func dialMachine(ctx context.Context, n newNode, token enroll.Token, events chan<- event) *enroll.Conn {
 	var cause atomic.Pointer[error]
 	cause.Store(&os.ErrDeadlineExceeded) // while the first dial hangs
-	silence := time.AfterFunc(unreachedAfter, func() { events <- event{newNode: n, unreached: true, err: *cause.Load()} })
+	silence := time.AfterFunc(setupcmd.UnreachedAfter, func() { events <- event{newNode: n, unreached: true, err: *cause.Load()} })
 	defer silence.Stop()
 	for told := false; ; {
 		conn, err := token.Dial(ctx, n.addr)
@@ -147,7 +141,7 @@ func (a *clusterAdd) collect(ctx context.Context, from map[newNode]enroll.Offer,
 			case e.err != nil:
 				return nil, a.fail("lost", e.id, e.err)
 			case e.reply.Error != "":
-				return nil, errors.Join(printChecks(a.cmd, e.reply.Findings, false), fmt.Errorf("%s: %s", e.id, e.reply.Error))
+				return nil, errors.Join(setupcmd.PrintChecks(a.cmd, e.reply.Findings, false), fmt.Errorf("%s: %s", e.id, e.reply.Error))
 			default:
 				good = append(good, e)
 				each(e)
@@ -160,7 +154,7 @@ func (a *clusterAdd) collect(ctx context.Context, from map[newNode]enroll.Offer,
 // restartMember restarts the node that ran alone, and waits until it has recorded its new address.
 func (a *clusterAdd) restartMember(ctx context.Context) error {
 	if !a.member.Service {
-		a.say("restart", daemonProgram()+" run --config "+cli.ShellWord(a.member.File))
+		a.say("restart", setupcmd.DaemonProgram()+" run --config "+cli.ShellWord(a.member.File))
 	} else if err := setup.Systemctl(ctx, "restart"); err != nil {
 		return fmt.Errorf("%w\n%s", err, cli.Translate(a.cmd, "cluster.see_log"))
 	}
@@ -243,7 +237,7 @@ func (a *clusterAdd) await(ctx context.Context, done func() error) error {
 		if reason == nil || ctx.Err() == nil {
 			reason = err
 		}
-		if reason.Error() != printed && time.Since(since) >= explainAfter {
+		if reason.Error() != printed && time.Since(since) >= setupcmd.ExplainAfter {
 			printed, since = reason.Error(), time.Now()
 			a.say("still_waiting", reason)
 		}

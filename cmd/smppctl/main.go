@@ -54,6 +54,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/findcmd"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/cmd/smppctl/internal/sendcmd"
+	"smppbridge/cmd/smppctl/internal/setupcmd"
 	"smppbridge/cmd/smppctl/internal/templatecmd"
 	"smppbridge/cmd/smppctl/internal/watchcmd"
 )
@@ -94,15 +95,15 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(policycmd.NewHashPassword(), policycmd.NewConfig(), policycmd.NewPolicy(newPolicyInit()), templatecmd.NewTemplate(), sendcmd.NewSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
+	root.AddCommand(policycmd.NewHashPassword(), policycmd.NewConfig(), policycmd.NewPolicy(setupcmd.NewPolicyInit()), templatecmd.NewTemplate(), sendcmd.NewSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
 		newOutcomes(), newTrace(), findcmd.NewReconcile(), newOptOut(), newDeadNumbers(), findcmd.NewIncoming(), newCluster(), newVersion())
 	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), newAuditLog(), findcmd.NewJournal(), newDrain(), newUndrain())
 	root.AddCommand(policycmd.NewAccount(), watchcmd.NewAccounts(), policycmd.NewSignature(), policycmd.NewPrice(), policycmd.NewNotify(), watchcmd.NewBinds(), policycmd.NewKey())
 	root.AddCommand(findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
 	root.InitDefaultCompletionCmd()
-	root.AddCommand(newInit(), newDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), newLogLevel())
+	root.AddCommand(setupcmd.NewInit(), setupcmd.NewDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), newLogLevel())
 	root.AddCommand(newUser(), newLogin(), newLogout())
-	root.AddCommand(newImport())
+	root.AddCommand(setupcmd.NewImport())
 	root.AddCommand(buildinfo.ManCommand())
 	refuseUnknownSubcommands(root)
 	groupCommands(root)

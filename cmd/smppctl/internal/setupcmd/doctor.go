@@ -1,4 +1,4 @@
-package main
+package setupcmd
 
 import (
 	"cmp"
@@ -18,7 +18,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/doctor"
 )
 
-const serviceConfig = "/etc/smppbridge/smppbridged.yaml"
+// ServiceConfig is the configuration of the packaged service.
+const ServiceConfig = "/etc/smppbridge/smppbridged.yaml"
 
 const doctorTimeout = 5 * time.Second
 
@@ -26,7 +27,7 @@ const doctorHelp = `Check configuration, clock, ports, certificates, keys, DNS, 
 Compare the policy file with the policy in force, and the templates with their approved texts.
 Each problem comes with advice. The node may be running or not. Only --send sends an SMS.
 
-FILE defaults to ` + serviceConfig + `. If CREDENTIALS_DIRECTORY is not set,
+FILE defaults to ` + ServiceConfig + `. If CREDENTIALS_DIRECTORY is not set,
 the command looks for the service's secrets beside FILE. Use sudo for access to the secrets.
 
 The command exits with 1 if a check fails. Warnings do not change the exit code.
@@ -36,7 +37,8 @@ first, sends at most three real SMS, and takes about two minutes. It ends with w
 was delivered, and exits with 1 if that SMS failed or an assumption is refuted. It writes
 ` + transcriptFile + `, without private data, and uploads nothing.`
 
-func newDoctor() *cobra.Command {
+// NewDoctor returns the command "smppctl doctor".
+func NewDoctor() *cobra.Command {
 	var flags doctor.Options
 	var asJSON bool
 	var config string
@@ -50,7 +52,7 @@ func newDoctor() *cobra.Command {
 			if flags.Timeout < time.Second {
 				return errors.New("--timeout must be at least 1s")
 			}
-			o := doctorOptions(cmp.Or(append(args, config, serviceConfig)...))
+			o := doctorOptions(cmp.Or(append(args, config, ServiceConfig)...))
 			o.Offline, o.Timeout, o.Node = flags.Offline, flags.Timeout, flags.Node
 			if !asJSON {
 				o.Words = cli.TerminalLanguage(cmd)
@@ -63,7 +65,7 @@ func newDoctor() *cobra.Command {
 				return errors.New(cli.Translate(cmd, "trial.needs_send", trialFlags[i]))
 			}
 			findings := doctor.Run(cmd.Context(), o)
-			if err := cmp.Or(cmd.Context().Err(), printChecks(cmd, findings, asJSON)); err != nil {
+			if err := cmp.Or(cmd.Context().Err(), PrintChecks(cmd, findings, asJSON)); err != nil {
 				return err
 			}
 			if slices.ContainsFunc(findings, func(f doctor.Finding) bool { return f.Result == doctor.Fail }) {
@@ -83,14 +85,15 @@ func newDoctor() *cobra.Command {
 
 func doctorOptions(file string) doctor.Options {
 	o := doctor.Options{File: file, Timeout: doctorTimeout, LookupHost: net.DefaultResolver.LookupHost, FreeBytes: raftlog.FreeBytes, Synchronized: ntp.Synchronized}
-	if file == serviceConfig {
+	if file == ServiceConfig {
 		// The error is ignored. If the system user does not exist, o.User stays nil.
 		o.User, _ = user.Lookup("smppbridge")
 	}
 	return o
 }
 
-func printChecks(cmd *cobra.Command, findings []doctor.Finding, asJSON bool) error {
+// PrintChecks prints doctor's findings.
+func PrintChecks(cmd *cobra.Command, findings []doctor.Finding, asJSON bool) error {
 	out := cmd.OutOrStdout()
 	if asJSON {
 		return json.NewEncoder(out).Encode(findings)

@@ -1,4 +1,4 @@
-package main
+package setupcmd
 
 import (
 	"bytes"
@@ -71,7 +71,8 @@ type initFlags struct {
 	config string
 }
 
-func newPolicyInit() *cobra.Command {
+// NewPolicyInit returns the command "smppctl policy init".
+func NewPolicyInit() *cobra.Command {
 	var f initFlags
 	cmd := &cobra.Command{
 		Use:   "init",

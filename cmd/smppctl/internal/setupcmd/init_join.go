@@ -1,4 +1,4 @@
-package main
+package setupcmd
 
 import (
 	"context"
@@ -94,7 +94,7 @@ func (s *firstSetup) awaitMember(ctx context.Context, folder *setup.Folder, toke
 	s.say("join.waiting", strconv.Itoa(token.Port))
 	ctx, cancel := context.WithTimeout(ctx, joinWithin)
 	defer cancel()
-	silence := time.AfterFunc(unreachedAfter, func() { s.say("join.unreached", strconv.Itoa(token.Port)) })
+	silence := time.AfterFunc(UnreachedAfter, func() { s.say("join.unreached", strconv.Itoa(token.Port)) })
 	defer silence.Stop()
 	conn, err := token.Accept(ctx, l, func(from net.Addr) { s.say("join.refused", from.String()) })
 	if err != nil {
@@ -119,7 +119,7 @@ func (s *firstSetup) checkOffer(ctx context.Context, folder *setup.Folder, offer
 			}
 		}
 	})
-	if err := errors.Join(err, ctx.Err(), printChecks(s.Cmd, findings, false)); err != nil {
+	if err := errors.Join(err, ctx.Err(), PrintChecks(s.Cmd, findings, false)); err != nil {
 		return nil, nil, err
 	}
 	failures = slices.DeleteFunc(findings, func(f doctor.Finding) bool { return f.Result != doctor.Fail })
@@ -144,7 +144,7 @@ func (s *firstSetup) install(ctx context.Context, folder *setup.Folder, files []
 	}
 	s.saySocket(folder)
 	if !folder.Service || !setup.HasSystemd() {
-		s.say("start", daemonProgram()+" run --config "+cli.ShellWord(folder.Path(setup.ConfigFile)))
+		s.say("start", DaemonProgram()+" run --config "+cli.ShellWord(folder.Path(setup.ConfigFile)))
 		return false, nil
 	}
 	if err := setup.Systemctl(ctx, "enable", "--now"); err != nil {
@@ -153,3 +153,10 @@ func (s *firstSetup) install(ctx context.Context, folder *setup.Folder, files []
 	s.say("join.started")
 	return true, nil
 }
+
+const (
+	InstallWithin = 5 * time.Minute // includes the start of the service
+	ExplainAfter  = 5 * time.Second // a shorter wait needs no explanation
+	// UnreachedAfter is when both commands say that the member has not reached the new machine.
+	UnreachedAfter = 20 * time.Second
+)

@@ -1,4 +1,4 @@
-package main
+package setupcmd
 
 import (
 	"errors"
@@ -18,7 +18,8 @@ type gatewayImport struct {
 	allowSMPP, strict              bool
 }
 
-func newImport() *cobra.Command {
+// NewImport returns the command "smppctl import".
+func NewImport() *cobra.Command {
 	var f gatewayImport
 	cmd := &cobra.Command{
 		Use:   "import FILE|DIRECTORY...",

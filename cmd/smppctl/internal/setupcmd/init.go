@@ -1,4 +1,5 @@
-package main
+// Package setupcmd has the commands that set up a node: init, policy init, import and doctor.
+package setupcmd
 
 import (
 	"cmp"
@@ -58,7 +59,8 @@ type firstSetup struct {
 	cli.Prompter
 }
 
-func newInit() *cobra.Command {
+// NewInit returns the command "smppctl init".
+func NewInit() *cobra.Command {
 	s := firstSetup{firstPolicy: firstPolicy{forNode: true}}
 	cmd := &cobra.Command{
 		Use:   "init",
@@ -195,7 +197,7 @@ func (s *firstSetup) explain(err error) error {
 }
 
 func (s *firstSetup) openFolder() (*setup.Folder, error) {
-	o := setup.Options{Dir: filepath.Dir(serviceConfig), Service: s.dir == "", Listen: s.listen, Host: "0.0.0.0", Join: s.join}
+	o := setup.Options{Dir: filepath.Dir(ServiceConfig), Service: s.dir == "", Listen: s.listen, Host: "0.0.0.0", Join: s.join}
 	o.API, o.CMPP = s.api, s.cmpp
 	if !o.Service {
 		if s.plain && !s.console {
@@ -365,7 +367,7 @@ func (s *firstSetup) checkMachine(folder *setup.Folder) {
 	o.Words = cli.TerminalLanguage(s.Cmd)
 	o.Offline = true // checkKey has asked the API.
 	findings := slices.DeleteFunc(doctor.Run(s.Cmd.Context(), o), func(f doctor.Finding) bool { return f.Result != doctor.Fail })
-	_ = printChecks(s.Cmd, findings, false) // The files are written, so the password must still be shown.
+	_ = PrintChecks(s.Cmd, findings, false) // The files are written, so the password must still be shown.
 }
 
 func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
@@ -380,7 +382,7 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	if folder.Service {
 		s.say("start", "systemctl enable --now smppbridged")
 	} else {
-		s.say("start", daemonProgram()+" run --config "+cli.ShellWord(folder.Path(setup.ConfigFile)))
+		s.say("start", DaemonProgram()+" run --config "+cli.ShellWord(folder.Path(setup.ConfigFile)))
 	}
 	if s.console {
 		s.sayConsole(folder)
@@ -398,8 +400,8 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	s.sayLaterSteps(folder)
 }
 
-// daemonProgram returns the name of smppbridged, in the folder from which the user called smppctl.
-func daemonProgram() string {
+// DaemonProgram returns the name of smppbridged, in the folder from which the user called smppctl.
+func DaemonProgram() string {
 	dir, _ := filepath.Split(os.Args[0])
 	return cli.ShellWord(dir + "smppbridged")
 }

@@ -1,4 +1,4 @@
-package main
+package setupcmd
 
 import (
 	"cmp"
@@ -114,7 +114,7 @@ func (s *sendTrial) plan(node *doctor.Node) (o assumptions.Options, err error) {
 	}
 	p := node.Policy
 	if p == nil {
-		return o, errors.Join(printChecks(s.Cmd, node.Faults(), s.asJSON), s.fail("no_policy"))
+		return o, errors.Join(PrintChecks(s.Cmd, node.Faults(), s.asJSON), s.fail("no_policy"))
 	}
 	i := slices.IndexFunc(p.Routes, func(r configs.Route) bool {
 		return r.Kind == configs.KindDysmsapi && (s.route == "" || r.Name == s.route)
@@ -125,7 +125,7 @@ func (s *sendTrial) plan(node *doctor.Node) (o assumptions.Options, err error) {
 	route := &p.Routes[i]
 	keys := node.Keys(s.Cmd.Context(), route.Credentials)
 	if keys == nil {
-		return o, errors.Join(printChecks(s.Cmd, node.Faults(), s.asJSON), s.fail("no_keys", route.Credentials))
+		return o, errors.Join(PrintChecks(s.Cmd, node.Faults(), s.asJSON), s.fail("no_keys", route.Credentials))
 	}
 	o.Route = nodefiles.AliyunRoute(route, keys)
 	for i := range p.Queues {
