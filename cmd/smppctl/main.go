@@ -51,6 +51,7 @@ import (
 
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/clustercmd"
 	"smppbridge/cmd/smppctl/internal/findcmd"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/cmd/smppctl/internal/sendcmd"
@@ -78,9 +79,9 @@ func exitCode(err error) int {
 	switch {
 	case err == nil:
 		return 0
-	case errors.Is(err, errDegraded), errors.Is(err, policycmd.ErrCannotCompare):
+	case errors.Is(err, clustercmd.ErrDegraded), errors.Is(err, policycmd.ErrCannotCompare):
 		return 2
-	case errors.Is(err, policycmd.ErrPolicyConflict), errors.Is(err, errUnavailable):
+	case errors.Is(err, policycmd.ErrPolicyConflict), errors.Is(err, clustercmd.ErrUnavailable):
 		return 3
 	}
 	return 1
@@ -96,8 +97,8 @@ func newRoot() *cobra.Command {
 		SilenceErrors: true,
 	}
 	root.AddCommand(policycmd.NewHashPassword(), policycmd.NewConfig(), policycmd.NewPolicy(setupcmd.NewPolicyInit()), templatecmd.NewTemplate(), sendcmd.NewSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
-		newOutcomes(), newTrace(), findcmd.NewReconcile(), newOptOut(), newDeadNumbers(), findcmd.NewIncoming(), newCluster(), newVersion())
-	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), newAuditLog(), findcmd.NewJournal(), newDrain(), newUndrain())
+		newOutcomes(), newTrace(), findcmd.NewReconcile(), newOptOut(), newDeadNumbers(), findcmd.NewIncoming(), clustercmd.NewCluster(), newVersion())
+	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), newAuditLog(), findcmd.NewJournal(), clustercmd.NewDrain(), clustercmd.NewUndrain())
 	root.AddCommand(policycmd.NewAccount(), watchcmd.NewAccounts(), policycmd.NewSignature(), policycmd.NewPrice(), policycmd.NewNotify(), watchcmd.NewBinds(), policycmd.NewKey())
 	root.AddCommand(findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
 	root.InitDefaultCompletionCmd()

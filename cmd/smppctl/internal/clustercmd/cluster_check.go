@@ -1,4 +1,4 @@
-package main
+package clustercmd
 
 import (
 	"context"
@@ -13,8 +13,8 @@ import (
 
 // `cluster status --check` returns these errors. Each error has its own exit code.
 var (
-	errDegraded    = textfile.Errorf("the cluster is degraded")
-	errUnavailable = textfile.Errorf("the cluster accepts no messages, as far as this node can see")
+	ErrDegraded    = textfile.Errorf("the cluster is degraded")
+	ErrUnavailable = textfile.Errorf("the cluster accepts no messages, as far as this node can see")
 )
 
 // A member is unhealthy if it exceeds one of these limits.
@@ -60,9 +60,9 @@ func checkCluster(ctx context.Context, words *wording.Language, node adminapi.Cl
 	}
 	switch {
 	case ready == 0:
-		return textfile.Errorf("%w: %s", errUnavailable, strings.Join(findings, "; "))
+		return textfile.Errorf("%w: %s", ErrUnavailable, strings.Join(findings, "; "))
 	case len(findings) > 0:
-		return textfile.Errorf("%w: %s", errDegraded, strings.Join(findings, "; "))
+		return textfile.Errorf("%w: %s", ErrDegraded, strings.Join(findings, "; "))
 	}
 	return nil
 }

@@ -1,4 +1,5 @@
-package main
+// Package clustercmd has the commands that maintain nodes: cluster, drain and undrain.
+package clustercmd
 
 import (
 	"context"
@@ -14,7 +15,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newCluster() *cobra.Command {
+// NewCluster returns the command "smppctl cluster".
+func NewCluster() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cluster",
 		Short: "Show and manage the members of a cluster",

@@ -1,4 +1,4 @@
-package main
+package clustercmd
 
 import (
 	"context"
@@ -22,7 +22,8 @@ type drainFlags struct {
 	force         bool
 }
 
-func newDrain() *cobra.Command {
+// NewDrain returns the command "smppctl drain".
+func NewDrain() *cobra.Command {
 	var f drainFlags
 	cmd := &cobra.Command{
 		Use:   "drain",
@@ -92,7 +93,8 @@ func drainProgress(d adminapi.Drain) string {
 	return text
 }
 
-func newUndrain() *cobra.Command {
+// NewUndrain returns the command "smppctl undrain".
+func NewUndrain() *cobra.Command {
 	var node adminapi.Client
 	cmd := &cobra.Command{
 		Use:   "undrain",
