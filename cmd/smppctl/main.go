@@ -57,6 +57,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/sendcmd"
 	"smppbridge/cmd/smppctl/internal/setupcmd"
 	"smppbridge/cmd/smppctl/internal/templatecmd"
+	"smppbridge/cmd/smppctl/internal/usercmd"
 	"smppbridge/cmd/smppctl/internal/watchcmd"
 )
 
@@ -103,7 +104,7 @@ func newRoot() *cobra.Command {
 	root.AddCommand(findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
 	root.InitDefaultCompletionCmd()
 	root.AddCommand(setupcmd.NewInit(), setupcmd.NewDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), newLogLevel())
-	root.AddCommand(newUser(), newLogin(), newLogout())
+	root.AddCommand(usercmd.NewUser(), usercmd.NewLogin(), usercmd.NewLogout())
 	root.AddCommand(setupcmd.NewImport())
 	root.AddCommand(buildinfo.ManCommand())
 	refuseUnknownSubcommands(root)

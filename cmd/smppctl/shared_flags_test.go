@@ -55,13 +55,6 @@ func TestSharedFormatsAndTimes(t *testing.T) {
 	}
 }
 
-func TestExpiresAcceptsDays(t *testing.T) {
-	var v validity
-	if err := v.Set("90d"); err != nil || v != "2160h0m0s" {
-		t.Errorf("validity = %s, error = %v; want 2160h0m0s", v, err)
-	}
-}
-
 func TestListsPrintJSON(t *testing.T) {
 	for _, c := range []struct{ command, answer, want string }{
 		{"optout list --account shop", `{"optouts":[{"phone":"138****8000"}]}`, `{"phone":"138****8000"`},

@@ -1,4 +1,4 @@
-package main
+package usercmd
 
 import (
 	"cmp"
@@ -21,7 +21,8 @@ The other commands send this token only to the address of the login.
 With OpenID Connect, open /login/oidc of the admin listener in a browser. Then run this command
 with --token, and paste the token from that page.`
 
-func newLogin() *cobra.Command {
+// NewLogin returns the command "smppctl login".
+func NewLogin() *cobra.Command {
 	var node adminapi.Client
 	var paste bool
 	cmd := &cobra.Command{
@@ -88,7 +89,8 @@ func obtainToken(p cli.Prompter, node adminapi.Client, args []string, paste bool
 	return login.Token, err
 }
 
-func newLogout() *cobra.Command {
+// NewLogout returns the command "smppctl logout".
+func NewLogout() *cobra.Command {
 	var node adminapi.Client
 	cmd := &cobra.Command{
 		Use:   "logout",

@@ -1,4 +1,5 @@
-package main
+// Package usercmd has the commands login, logout and user.
+package usercmd
 
 import (
 	"cmp"
@@ -25,7 +26,8 @@ const accountUsage = "limit the user to this account; repeat the flag for more a
 // userCommands builds the subcommands of "user".
 type userCommands struct{ node adminapi.Client }
 
-func newUser() *cobra.Command {
+// NewUser returns the command "smppctl user".
+func NewUser() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "user",
 		Short: "Manage the users of the admin listener",
