@@ -53,6 +53,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/clustercmd"
 	"smppbridge/cmd/smppctl/internal/findcmd"
+	"smppbridge/cmd/smppctl/internal/investigatecmd"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/cmd/smppctl/internal/sendcmd"
 	"smppbridge/cmd/smppctl/internal/setupcmd"
@@ -97,13 +98,13 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(policycmd.NewHashPassword(), policycmd.NewConfig(), policycmd.NewPolicy(setupcmd.NewPolicyInit()), templatecmd.NewTemplate(), sendcmd.NewSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
-		newOutcomes(), newTrace(), findcmd.NewReconcile(), newOptOut(), newDeadNumbers(), findcmd.NewIncoming(), clustercmd.NewCluster(), newVersion())
-	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), newAuditLog(), findcmd.NewJournal(), clustercmd.NewDrain(), clustercmd.NewUndrain())
+	root.AddCommand(policycmd.NewHashPassword(), policycmd.NewConfig(), policycmd.NewPolicy(setupcmd.NewPolicyInit()), templatecmd.NewTemplate(), sendcmd.NewSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), investigatecmd.NewUncertain(), newPause(), newResume(), newPauses(), newCancel(),
+		investigatecmd.NewOutcomes(), investigatecmd.NewTrace(), findcmd.NewReconcile(), newOptOut(), newDeadNumbers(), findcmd.NewIncoming(), clustercmd.NewCluster(), newVersion())
+	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), investigatecmd.NewAuditLog(), findcmd.NewJournal(), clustercmd.NewDrain(), clustercmd.NewUndrain())
 	root.AddCommand(policycmd.NewAccount(), watchcmd.NewAccounts(), policycmd.NewSignature(), policycmd.NewPrice(), policycmd.NewNotify(), watchcmd.NewBinds(), policycmd.NewKey())
 	root.AddCommand(findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
 	root.InitDefaultCompletionCmd()
-	root.AddCommand(setupcmd.NewInit(), setupcmd.NewDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), newLogLevel())
+	root.AddCommand(setupcmd.NewInit(), setupcmd.NewDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), investigatecmd.NewLogLevel())
 	root.AddCommand(usercmd.NewUser(), usercmd.NewLogin(), usercmd.NewLogout())
 	root.AddCommand(setupcmd.NewImport())
 	root.AddCommand(buildinfo.ManCommand())

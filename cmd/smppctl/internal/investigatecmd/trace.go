@@ -1,4 +1,6 @@
-package main
+// Package investigatecmd has the commands that investigate problems: trace, loglevel, uncertain,
+// outcomes and audit.
+package investigatecmd
 
 import (
 	"context"
@@ -24,7 +26,8 @@ type traceFlags struct {
 	unmasked, anySystemID    bool
 }
 
-func newTrace() *cobra.Command {
+// NewTrace returns the command "smppctl trace".
+func NewTrace() *cobra.Command {
 	var f traceFlags
 	cmd := &cobra.Command{
 		Use:   "trace --account SYSTEM_ID | --phone PHONE",

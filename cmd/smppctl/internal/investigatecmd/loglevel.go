@@ -1,4 +1,4 @@
-package main
+package investigatecmd
 
 import (
 	"cmp"
@@ -12,7 +12,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newLogLevel() *cobra.Command {
+// NewLogLevel returns the command "smppctl loglevel".
+func NewLogLevel() *cobra.Command {
 	var node adminapi.Client
 	var duration time.Duration
 	cmd := &cobra.Command{

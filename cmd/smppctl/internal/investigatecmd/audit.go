@@ -1,4 +1,4 @@
-package main
+package investigatecmd
 
 import (
 	"bufio"
@@ -19,7 +19,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newAuditLog() *cobra.Command {
+// NewAuditLog returns the command "smppctl audit".
+func NewAuditLog() *cobra.Command {
 	var node adminapi.Client
 	var since, before, by string
 	var style cli.Format

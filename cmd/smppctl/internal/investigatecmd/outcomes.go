@@ -1,4 +1,4 @@
-package main
+package investigatecmd
 
 import (
 	"cmp"
@@ -11,7 +11,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-func newOutcomes() *cobra.Command {
+// NewOutcomes returns the command "smppctl outcomes".
+func NewOutcomes() *cobra.Command {
 	var f cli.ShowFlags
 	return f.Add(&cobra.Command{
 		Use:   "outcomes",

@@ -1,4 +1,4 @@
-package main
+package investigatecmd
 
 import (
 	"cmp"
@@ -17,7 +17,8 @@ import (
 // uncertainPage is the maximum number of messages per request.
 const uncertainPage = 1000
 
-func newUncertain() *cobra.Command {
+// NewUncertain returns the command "smppctl uncertain".
+func NewUncertain() *cobra.Command {
 	var limit int
 	var f cli.ShowFlags
 	cmd := &cobra.Command{
