@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/pausecmd"
 	"smppbridge/configs"
 )
 
@@ -43,7 +44,7 @@ func addCompletions(parent *cobra.Command) {
 			cmd.ValidArgsFunction = cli.FirstArgument(cli.CompleteName("account"))
 		case "NODE":
 			cmd.ValidArgsFunction = cli.FirstArgument(cli.CompleteName("node"))
-		case pauseArguments:
+		case pausecmd.Arguments:
 			cmd.ValidArgsFunction = completeKindAndName
 		}
 	}
@@ -77,7 +78,7 @@ func fixedValues(cmd *cobra.Command, f *pflag.Flag) (values []string) {
 
 func completeKindAndName(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {
-		return cli.Completions(strings.Split("all|"+pauseKinds, "|"), prefix)
+		return cli.Completions(strings.Split("all|"+pausecmd.Kinds, "|"), prefix)
 	}
 	return cli.FirstArgument(cli.CompleteName(args[0]))(cmd, args[1:], prefix)
 }

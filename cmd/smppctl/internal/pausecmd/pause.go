@@ -1,4 +1,5 @@
-package main
+// Package pausecmd has the commands pause, resume, pauses and cancel.
+package pausecmd
 
 import (
 	"cmp"
@@ -16,18 +17,19 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-// pauseKinds lists the kinds of things that can be paused by name.
-const pauseKinds = "account|template|route|prefix"
+// Kinds lists the kinds of things that can be paused by name.
+const Kinds = "account|template|route|prefix"
 
-// pauseArguments is the usage of "pause" and "resume".
-const pauseArguments = "all | " + pauseKinds + " NAME"
+// Arguments is the usage of "pause" and "resume".
+const Arguments = "all | " + Kinds + " NAME"
 
-func newPause() *cobra.Command {
+// NewPause returns the command "smppctl pause".
+func NewPause() *cobra.Command {
 	var node adminapi.Client
 	var reason, by string
 	var refuse bool
 	cmd := &cobra.Command{
-		Use:   "pause " + pauseArguments,
+		Use:   "pause " + Arguments,
 		Short: "Pause all sending, or an account, a template, a route or a prefix",
 		Long: `Pause sending for an ESME account, a template or a route. The pause applies to all nodes and lasts
 until "smppctl resume". You can send the command to any node.
@@ -71,11 +73,12 @@ This pause is not on disk: a node that restarts keeps it only if it reaches a pa
 	return cmd
 }
 
-func newResume() *cobra.Command {
+// NewResume returns the command "smppctl resume".
+func NewResume() *cobra.Command {
 	var expect time.Duration
 	var node adminapi.Client
 	cmd := &cobra.Command{
-		Use:   "resume " + pauseArguments,
+		Use:   "resume " + Arguments,
 		Short: "End the pause of all sending, or of an account, template, route or prefix",
 		Long: `Resume sending for a paused account, template, route or prefix. This also ends the pause that a
 limited user has set on the account.
@@ -130,7 +133,8 @@ func printLimitedPause(cmd *cobra.Command, key string, p *bridge.Brake) {
 	cmd.PrintErrln(sentence)
 }
 
-func newPauses() *cobra.Command {
+// NewPauses returns the command "smppctl pauses".
+func NewPauses() *cobra.Command {
 	var f cli.ShowFlags
 	return f.Add(&cobra.Command{
 		Use:     "pauses",

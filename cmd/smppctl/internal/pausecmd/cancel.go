@@ -1,4 +1,4 @@
-package main
+package pausecmd
 
 import (
 	"fmt"
@@ -14,7 +14,8 @@ import (
 
 var errNotConfirmed = textfile.Errorf("nothing was cancelled")
 
-func newCancel() *cobra.Command {
+// NewCancel returns the command "smppctl cancel".
+func NewCancel() *cobra.Command {
 	var node adminapi.Client
 	var before string
 	var yes, dryRun, outbox bool
