@@ -54,6 +54,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/clustercmd"
 	"smppbridge/cmd/smppctl/internal/findcmd"
 	"smppbridge/cmd/smppctl/internal/investigatecmd"
+	"smppbridge/cmd/smppctl/internal/optoutcmd"
 	"smppbridge/cmd/smppctl/internal/pausecmd"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/cmd/smppctl/internal/sendcmd"
@@ -100,7 +101,7 @@ func newRoot() *cobra.Command {
 		SilenceErrors: true,
 	}
 	root.AddCommand(policycmd.NewHashPassword(), policycmd.NewConfig(), policycmd.NewPolicy(setupcmd.NewPolicyInit()), templatecmd.NewTemplate(), sendcmd.NewSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), investigatecmd.NewUncertain(), pausecmd.NewPause(), pausecmd.NewResume(), pausecmd.NewPauses(), pausecmd.NewCancel(),
-		investigatecmd.NewOutcomes(), investigatecmd.NewTrace(), findcmd.NewReconcile(), newOptOut(), newDeadNumbers(), findcmd.NewIncoming(), clustercmd.NewCluster(), newVersion())
+		investigatecmd.NewOutcomes(), investigatecmd.NewTrace(), findcmd.NewReconcile(), optoutcmd.NewOptOut(), optoutcmd.NewDeadNumbers(), findcmd.NewIncoming(), clustercmd.NewCluster(), newVersion())
 	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), investigatecmd.NewAuditLog(), findcmd.NewJournal(), clustercmd.NewDrain(), clustercmd.NewUndrain())
 	root.AddCommand(policycmd.NewAccount(), watchcmd.NewAccounts(), policycmd.NewSignature(), policycmd.NewPrice(), policycmd.NewNotify(), watchcmd.NewBinds(), policycmd.NewKey())
 	root.AddCommand(findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())

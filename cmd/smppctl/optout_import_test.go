@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/xuri/excelize/v2"
+
+	"smppbridge/cmd/smppctl/internal/optoutcmd"
 )
 
 func emptyWorkbook(t *testing.T) string {
@@ -26,7 +28,7 @@ func TestOptOutSendsTheNumbersThatWereMeant(t *testing.T) {
 		{"import - --sheet May", emptyWorkbook(t), "[]", `there is no sheet "May"`},
 		{"import - --account hongkong", "2027-01-05,6123 4567\n", "add:[61234567]", "1 of 1"},
 		{"import - --dry-run", "phone\n13512340000\n", "[]", "line 2: 135****0000\nlines without a number: 1 (1)"},
-		{"import -", strings.Repeat("13512340000\n", optOutChunk) + "1351234000\n", "[]", "line 1001"},
+		{"import -", strings.Repeat("13512340000\n", optoutcmd.ChunkSize) + "1351234000\n", "[]", "line 1001"},
 	} {
 		srv, bodies := optOutNode(t)
 		out, err := runCommand(t, tt.file, strings.Fields("optout --account shop "+tt.args+" --http "+srv.URL)...)

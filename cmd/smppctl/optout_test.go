@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppctl/internal/optoutcmd"
 )
 
 // optOutNode starts a fake node that returns its opt-out list in two pages. The node records
@@ -80,7 +82,7 @@ func TestOptOutImport(t *testing.T) {
 	srv, bodies := optOutNode(t)
 	file := filepath.Join(t.TempDir(), "numbers.csv")
 	text := "\uFEFF13900000001,Li\r\n\r\n# those of May\n+8613900000002 # Wang\n"
-	for i := range optOutChunk {
+	for i := range optoutcmd.ChunkSize {
 		text += fmt.Sprintf("1391000%04d\n", i)
 	}
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -94,10 +96,10 @@ func TestOptOutImport(t *testing.T) {
 		t.Fatalf("requests = %d, want 2", len(*bodies))
 	}
 	first := (*bodies)[0]["add"].([]any)
-	if len(first) != optOutChunk || first[0] != "13900000001" || first[1] != "+8613900000002" {
+	if len(first) != optoutcmd.ChunkSize || first[0] != "13900000001" || first[1] != "+8613900000002" {
 		t.Errorf("first request: %d numbers, starting with %v; want the file's first 1000 numbers", len(first), first[:2])
 	}
-	_, err = runCommand(t, strings.Repeat("13900000001\n", optOutChunk)+"13999999999\n", "optout", "import", "--account", "shop", "--http", srv.URL, "-")
+	_, err = runCommand(t, strings.Repeat("13900000001\n", optoutcmd.ChunkSize)+"13999999999\n", "optout", "import", "--account", "shop", "--http", srv.URL, "-")
 	if err == nil || !strings.Contains(err.Error(), "lines 1001 to 1001, with 1 numbers") {
 		t.Errorf("error = %v, want it to name line 1001", err)
 	}

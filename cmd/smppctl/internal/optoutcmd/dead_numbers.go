@@ -1,4 +1,4 @@
-package main
+package optoutcmd
 
 import (
 	"cmp"
@@ -20,7 +20,8 @@ type deadNumberFlags struct {
 	format  cli.Format
 }
 
-func newDeadNumbers() *cobra.Command {
+// NewDeadNumbers returns the command "smppctl dead-numbers".
+func NewDeadNumbers() *cobra.Command {
 	var f deadNumberFlags
 	cmd := &cobra.Command{
 		Use:   "dead-numbers",

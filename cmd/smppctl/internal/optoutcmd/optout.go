@@ -1,4 +1,6 @@
-package main
+// Package optoutcmd has the commands for the numbers that an account must not send to: optout and
+// dead-numbers.
+package optoutcmd
 
 import (
 	"cmp"
@@ -24,7 +26,8 @@ type optOutFlags struct {
 	format  cli.Format
 }
 
-func newOptOut() *cobra.Command {
+// NewOptOut returns the command "smppctl optout".
+func NewOptOut() *cobra.Command {
 	var f optOutFlags
 	cmd := &cobra.Command{
 		Use:   "optout",

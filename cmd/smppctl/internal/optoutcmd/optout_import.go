@@ -1,4 +1,4 @@
-package main
+package optoutcmd
 
 import (
 	"fmt"
@@ -15,8 +15,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/numberlist"
 )
 
-// optOutChunk limits how many phone numbers one request contains.
-const optOutChunk = 1000
+// ChunkSize limits how many phone numbers one request contains.
+const ChunkSize = 1000
 
 func newOptOutImport(f *optOutFlags) *cobra.Command {
 	var opts numberlist.Options
@@ -104,7 +104,7 @@ func describeList(out io.Writer, list *numberlist.List) {
 // requests.
 func (f *optOutFlags) addList(cmd *cobra.Command, numbers []numberlist.Number) error {
 	changed := 0
-	for chunk := range slices.Chunk(numbers, optOutChunk) {
+	for chunk := range slices.Chunk(numbers, ChunkSize) {
 		var req adminapi.OptOutRequest
 		for _, n := range chunk {
 			req.Add = append(req.Add, n.Phone)
