@@ -41,7 +41,8 @@ func serveExplain(t *testing.T) (path, url string) {
 	mux.HandleFunc("POST /v1/explain", func(w http.ResponseWriter, r *http.Request) {
 		var req adminapi.ExplainRequest
 		cli.Must(json.NewDecoder(r.Body).Decode(&req))
-		e, err := templatecmd.ExplainFlags{Policy: path, Account: req.Account, Sign: req.SignName, Candidates: req.Candidates}.Explain(r.Context(), wording.Languages()[cli.English], req.Text)
+		flags := templatecmd.ExplainFlags{Policy: path, Account: req.Account, Sign: req.SignName, Candidates: req.Candidates}
+		e, err := flags.Explain(r.Context(), wording.Languages()[cli.English], req.Text)
 		cli.Must(errors.Join(err, json.NewEncoder(w).Encode(e)))
 	})
 	server := httptest.NewServer(mux)

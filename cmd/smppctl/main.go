@@ -36,7 +36,8 @@
 // undelivered message. "policy apply" exits with 3 if another person has changed the policy in the meantime.
 // "cluster status --check" exits with 2 for a degraded cluster and with 3 for an unavailable one.
 //
-// Most files hold the command of the same name. main.go registers the commands, and help.go groups them.
+// The commands are in the packages internal/*cmd, and what they share is in internal/cli. This package
+// registers them, and adds their help and completion. Its tests run the whole program.
 package main
 
 import (
@@ -100,16 +101,22 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(policycmd.NewHashPassword(), policycmd.NewConfig(), policycmd.NewPolicy(setupcmd.NewPolicyInit()), templatecmd.NewTemplate(), sendcmd.NewSend(), findcmd.NewWhere(), watchcmd.NewStatus(), watchcmd.NewRoutes(), investigatecmd.NewUncertain(), pausecmd.NewPause(), pausecmd.NewResume(), pausecmd.NewPauses(), pausecmd.NewCancel(),
-		investigatecmd.NewOutcomes(), investigatecmd.NewTrace(), findcmd.NewReconcile(), optoutcmd.NewOptOut(), optoutcmd.NewDeadNumbers(), findcmd.NewIncoming(), clustercmd.NewCluster(), newVersion())
-	root.AddCommand(findcmd.NewFind(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), investigatecmd.NewAuditLog(), findcmd.NewJournal(), clustercmd.NewDrain(), clustercmd.NewUndrain())
-	root.AddCommand(policycmd.NewAccount(), watchcmd.NewAccounts(), policycmd.NewSignature(), policycmd.NewPrice(), policycmd.NewNotify(), watchcmd.NewBinds(), policycmd.NewKey())
-	root.AddCommand(findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
-	root.InitDefaultCompletionCmd()
-	root.AddCommand(setupcmd.NewInit(), setupcmd.NewDoctor(), watchcmd.NewTop(), watchcmd.NewProblems(), investigatecmd.NewLogLevel())
+	root.AddCommand(setupcmd.NewInit(), setupcmd.NewDoctor(), setupcmd.NewImport())
+	root.AddCommand(policycmd.NewPolicy(setupcmd.NewPolicyInit()), policycmd.NewAccount(), policycmd.NewSignature(), policycmd.NewPrice(),
+		policycmd.NewConfig(), policycmd.NewKey(), policycmd.NewNotify(), policycmd.NewHashPassword())
+	root.AddCommand(templatecmd.NewTemplate())
 	root.AddCommand(usercmd.NewUser(), usercmd.NewLogin(), usercmd.NewLogout())
-	root.AddCommand(setupcmd.NewImport())
-	root.AddCommand(buildinfo.ManCommand())
+	root.AddCommand(sendcmd.NewSend())
+	root.AddCommand(watchcmd.NewStatus(), watchcmd.NewProblems(), watchcmd.NewTop(), watchcmd.NewAccounts(), watchcmd.NewBinds(), watchcmd.NewRoutes())
+	root.AddCommand(findcmd.NewFind(), findcmd.NewWhere(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), findcmd.NewIncoming(),
+		findcmd.NewReconcile(), findcmd.NewJournal(), findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
+	root.AddCommand(investigatecmd.NewTrace(), investigatecmd.NewLogLevel(), investigatecmd.NewUncertain(), investigatecmd.NewOutcomes(),
+		investigatecmd.NewAuditLog())
+	root.AddCommand(pausecmd.NewPause(), pausecmd.NewResume(), pausecmd.NewPauses(), pausecmd.NewCancel())
+	root.AddCommand(optoutcmd.NewOptOut(), optoutcmd.NewDeadNumbers())
+	root.AddCommand(clustercmd.NewCluster(), clustercmd.NewDrain(), clustercmd.NewUndrain())
+	root.AddCommand(newVersion(), buildinfo.ManCommand())
+	root.InitDefaultCompletionCmd()
 	refuseUnknownSubcommands(root)
 	groupCommands(root)
 	cli.AddSharedLang(root)

@@ -14,6 +14,7 @@ var notParsers = map[string]string{
 	"cmd/interop":                      "a test tool",
 	"cmd/internal/nodefiles":           "reads one secret from 4 KiB",
 	"cmd/smppctl/internal/enroll":      "reads only from a peer that has proved the operator's token",
+	"cmd/smppctl/internal/findcmd":     "reads one phone number from 1 KiB",
 	"cmd/smppctl/internal/setup":       "only checks the mode of a file",
 	"cmd/smppload":                     "a test tool",
 	"bridge/catalog":                   "reads its own record",

@@ -94,7 +94,7 @@ func Show[Out any](cmd *cobra.Command, f ShowFlags, op adminapi.Operation[admina
 	return print(cmd.OutOrStdout(), &out)
 }
 
-// InLanguage adapts a function that prints in the command's TerminalLanguage to [show].
+// InLanguage adapts a function that prints in the command's TerminalLanguage to [Show].
 func InLanguage[Out any](cmd *cobra.Command, print func(io.Writer, *wording.Language, *Out) error) func(io.Writer, *Out) error {
 	return func(out io.Writer, answer *Out) error { return print(out, TerminalLanguage(cmd), answer) }
 }

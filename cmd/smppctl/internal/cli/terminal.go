@@ -96,7 +96,7 @@ func (p CountedPhrase) Count(n int) string {
 	return fmt.Sprint(n, " ", p.Many)
 }
 
-// CountFor is like count, but always uses the plural in a pipe, because scripts expect it.
+// CountFor is like Count, but always uses the plural in a pipe, because scripts expect it.
 func (p CountedPhrase) CountFor(out io.Writer, n int) string {
 	p.One = TerminalOrPipe(out, p.One, p.Many)
 	return p.Count(n)

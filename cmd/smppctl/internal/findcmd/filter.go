@@ -133,5 +133,7 @@ func warnOfUnknownNames(cmd *cobra.Command) {
 
 // periodText describes the period of a search.
 func periodText(cmd *cobra.Command, since, before time.Time) string {
-	return cli.Translate(cmd, "smppctl.period", cmp.Or(cli.TimeCell(since), cli.Translate(cmd, "smppctl.beginning")), cmp.Or(cli.TimeCell(before), cli.Translate(cmd, "messages.now")))
+	from := cmp.Or(cli.TimeCell(since), cli.Translate(cmd, "smppctl.beginning"))
+	until := cmp.Or(cli.TimeCell(before), cli.Translate(cmd, "messages.now"))
+	return cli.Translate(cmd, "smppctl.period", from, until)
 }

@@ -121,7 +121,10 @@ func (f *findFlags) refusedColumns() []cli.Column[refused.Record] {
 		{Name: "meaning", CSVOnly: true, Cell: func(r *refused.Record) string { return r.Sentence }},
 	}
 	if f.explained {
-		columns = append(columns, cli.Column[refused.Record]{Name: f.words.Text("smppctl.explanation"), Cell: func(r *refused.Record) string { return f.words.RefusalSentence(*r) }})
+		columns = append(columns, cli.Column[refused.Record]{
+			Name: f.words.Text("smppctl.explanation"),
+			Cell: func(r *refused.Record) string { return f.words.RefusalSentence(*r) },
+		})
 	}
 	return columns
 }

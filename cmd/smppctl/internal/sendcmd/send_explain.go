@@ -32,7 +32,9 @@ func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.
 // was printed.
 func explainRefusal(cmd *cobra.Command, f sendFlags) bool {
 	words := cli.TerminalLanguage(cmd)
-	if !cmd.Flags().Changed("http") && os.Getenv(cli.HTTPEnv) == "" && !isLocal(f.addr) { // The message went to a remote node, but --http defaults to this machine. A node on this machine may have a different policy, and would then give a wrong explanation.
+	if !cmd.Flags().Changed("http") && os.Getenv(cli.HTTPEnv) == "" && !isLocal(f.addr) {
+		// The message went to a remote node, but --http defaults to this machine. A node on this
+		// machine may have a different policy, and would then give a wrong explanation.
 		cmd.PrintErrln(words.Sprintf("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine"))
 		return false
 	}

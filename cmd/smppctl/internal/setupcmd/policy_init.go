@@ -156,7 +156,8 @@ func (f *firstPolicy) document(c provider.Catalog, hash string) ([]byte, error) 
 	if f.mainlandOnly {
 		ton = "    ton_1: national # all numbers are in the mainland, also if the client marks them as international\n"
 	}
-	fmt.Fprintf(&b, policyHead, templatecmd.YAMLScalar(f.systemID), templatecmd.YAMLScalar(hash), templatecmd.YAMLScalar(cmp.Or(f.sign, f.signs[0].name)), ton, f.classLines(), templatecmd.YAMLScalar(f.endpoint))
+	fmt.Fprintf(&b, policyHead, templatecmd.YAMLScalar(f.systemID), templatecmd.YAMLScalar(hash),
+		templatecmd.YAMLScalar(cmp.Or(f.sign, f.signs[0].name)), ton, f.classLines(), templatecmd.YAMLScalar(f.endpoint))
 	if f.plain {
 		b.WriteString("    plain: true\n")
 	}

@@ -93,7 +93,8 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 	addDraftRows(table, result)
 	addDraftSignatures(cmd, table, f.node, result)
 	table.Rowf("")
-	table.Rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s", f.output, cli.Noun("draft").In(table.Words).CountFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
+	table.Rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s",
+		f.output, cli.Noun("draft").In(table.Words).CountFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
 	return table.Flush()
 }
 
