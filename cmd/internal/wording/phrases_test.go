@@ -134,7 +134,7 @@ func formatsInSources(t *testing.T) map[string]string {
 			}
 		}
 		for _, file := range files {
-			tablesAreEnglish := calls(file, "cli.NewTable")
+			tablesAreEnglish := calls(file, "cli.NewTable") && !calls(file, "cli.NewTableIn")
 			for n := range ast.Preorder(file) {
 				call, ok := n.(*ast.CallExpr)
 				if !ok {
