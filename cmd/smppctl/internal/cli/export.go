@@ -21,6 +21,7 @@ import (
 // A Format is the value of --format.
 type Format string
 
+// These are the formats.
 const (
 	FormatTable Format = "table"
 	FormatCSV   Format = "csv"
@@ -103,7 +104,7 @@ func NewExport[T any](out io.Writer, f Format, columns []Column[T]) *Export[T] {
 }
 
 // Write prints one page of rows. Aligning a table needs all rows, so table output is buffered
-// until e.close is called.
+// until Close is called.
 func (e *Export[T]) Write(rows []T) error {
 	lines := json.NewEncoder(e.out)
 	lines.SetEscapeHTML(false)

@@ -33,7 +33,7 @@ func FinishAfterInterrupt(ctx context.Context) {
 }
 
 // Execute runs the command line in args. A signal cancels the command's context. The command
-// might not notice, for example while it reads standard input. So execute returns after
+// might not notice, for example while it reads standard input. So Execute returns after
 // cleanupTime, except for commands marked with FinishesAfterInterrupt. A second signal always
 // ends the wait.
 func Execute(root *cobra.Command, args []string, signals <-chan os.Signal) error {

@@ -3,10 +3,8 @@ package cli
 import (
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/mattn/go-isatty"
@@ -51,17 +49,6 @@ func terminalWidth(out io.Writer) (columns int) {
 		columns, _, _ = term.GetSize(int(file.Fd())) // The width is 0 after an error.
 	}
 	return max(columns, 0)
-}
-
-// RateCell formats a number per second. A terminal gets at most one decimal, or two digits below 1.
-func RateCell(out io.Writer, rate float64) string {
-	if IsTerminal(out) {
-		if rate < 1 {
-			return strconv.FormatFloat(rate, 'g', 2, 64)
-		}
-		rate = math.Round(rate*10) / 10
-	}
-	return strconv.FormatFloat(rate, 'f', -1, 64)
 }
 
 // TerminalOrPipe selects the wording for out. Scripts parse the wording for pipes, so that

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,13 +23,6 @@ func WarnOfUnanswered(cmd *cobra.Command, words *wording.Language, nodes []gathe
 // UnansweredWarning returns the warning about a node that did not answer.
 func UnansweredWarning(words *wording.Language, u gather.Unanswered) string {
 	return words.Text("smppctl.unanswered", u.Node, u.Error)
-}
-
-// WarnOfLag prints a warning if the node's journal is some seconds behind.
-func WarnOfLag(cmd *cobra.Command, seconds float64) {
-	if seconds > 0 {
-		cmd.PrintErrln(Translate(cmd, "smppctl.behind", fmt.Sprintf("%.1f", max(seconds, 0.1))))
-	}
 }
 
 // JournalError adds an explanation to err if the node runs an old version that has no journal.
@@ -63,12 +55,6 @@ func MemberIDs(ctx context.Context, node adminapi.Client) (ids []string) {
 		ids = append(ids, m.ID)
 	}
 	return ids
-}
-
-// CountOthers returns the number of members besides one. After a change of the members, a follower
-// can still list the old ones.
-func CountOthers(ids []string, besides string) int {
-	return len(slices.DeleteFunc(ids, func(id string) bool { return id == besides }))
 }
 
 // WarnOfTwoVoters warns if a cluster with this number of members stops when any of them stops.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -83,7 +84,7 @@ func runJoin(cmd *cobra.Command, f joinFlags, id, addr string) error {
 	if _, err := adminapi.AddMember.Call(ctx, f.node, adminapi.MemberRequest{Node: id, Addr: addr}, nil); err != nil {
 		return err
 	}
-	defer cli.WarnOfTwoVoters(cmd, cli.CountOthers(cli.MemberIDs(ctx, f.node), id)+1)
+	defer cli.WarnOfTwoVoters(cmd, countOthers(cli.MemberIDs(ctx, f.node), id)+1)
 	if f.noWait {
 		fmt.Fprintf(out, "%s is a member; it gets a vote when it has caught up\n", id)
 		return nil
@@ -158,7 +159,7 @@ Empty its data_dir before you join it again.`,
 			}
 			out := cmd.OutOrStdout()
 			_, err = fmt.Fprintln(out, args[0], cli.TerminalOrPipe(out, "was removed from the cluster", "is no member any more"))
-			cli.WarnOfTwoVoters(cmd, cli.CountOthers(cli.MemberIDs(cmd.Context(), node), args[0]))
+			cli.WarnOfTwoVoters(cmd, countOthers(cli.MemberIDs(cmd.Context(), node), args[0]))
 			return err
 		},
 	}
@@ -213,10 +214,16 @@ For maintenance, just stop the node. It stays a member and catches up when it st
 				return err
 			}
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), answer.Left, "has left")
-			cli.WarnOfTwoVoters(cmd, cli.CountOthers(members, answer.Left))
+			cli.WarnOfTwoVoters(cmd, countOthers(members, answer.Left))
 			return err
 		},
 	}
 	cli.HTTPFlag(cmd, &node)
 	return cmd
+}
+
+// countOthers returns the number of members besides one. After a change of the members, a follower
+// can still list the old ones.
+func countOthers(ids []string, besides string) int {
+	return len(slices.DeleteFunc(ids, func(id string) bool { return id == besides }))
 }

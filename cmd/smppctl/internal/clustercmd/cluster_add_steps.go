@@ -22,6 +22,9 @@ import (
 	"smppbridge/cmd/smppctl/internal/setupcmd"
 )
 
+// explainAfter is the shortest wait that needs an explanation.
+const explainAfter = 5 * time.Second
+
 // An event is news from one new machine.
 type event struct {
 	newNode
@@ -237,7 +240,7 @@ func (a *clusterAdd) await(ctx context.Context, done func() error) error {
 		if reason == nil || ctx.Err() == nil {
 			reason = err
 		}
-		if reason.Error() != printed && time.Since(since) >= setupcmd.ExplainAfter {
+		if reason.Error() != printed && time.Since(since) >= explainAfter {
 			printed, since = reason.Error(), time.Now()
 			a.say("still_waiting", reason)
 		}

@@ -83,7 +83,7 @@ func (f *compareFlags) run(cmd *cobra.Command) error {
 	}
 	warnOfRetention(cmd, counts.KeptFrom)
 	warnOfGaps(cmd, counts.Missing)
-	cli.WarnOfLag(cmd, counts.Behind)
+	warnOfLag(cmd, counts.Behind)
 	return nil
 }
 

@@ -135,7 +135,7 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	}
 	warnOfRetention(cmd, counts.KeptFrom)
 	warnOfGaps(cmd, counts.Missing)
-	cli.WarnOfLag(cmd, counts.Behind)
+	warnOfLag(cmd, counts.Behind)
 	return counts.Total, nil
 }
 

@@ -119,7 +119,7 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		}
 		if query.After == "" {
 			warnOfRetention(cmd, page.KeptFrom)
-			defer cli.WarnOfLag(cmd, page.Behind)
+			defer warnOfLag(cmd, page.Behind)
 			newest = page.Messages
 		}
 		if err := out.Write(messageRows(page.Messages)); err != nil {

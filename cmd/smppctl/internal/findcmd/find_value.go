@@ -98,7 +98,7 @@ func (f *whereFlags) showIDOrPhone(cmd *cobra.Command, value string) error {
 	page, phoneErr := adminapi.FindMessages.Call(cmd.Context(), f.node, journal.Query{Filter: filter, Limit: 1}, nil)
 	if len(page.Messages) > 0 {
 		cmd.PrintErrln(cli.Translate(cmd, "smppctl.newest_to_phone", page.Messages[0].Phone))
-		cli.WarnOfLag(cmd, page.Behind)
+		warnOfLag(cmd, page.Behind)
 		return f.show(cmd, page.Messages[0].Ref())
 	}
 	if !idFirst {

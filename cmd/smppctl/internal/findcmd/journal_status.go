@@ -108,7 +108,7 @@ func backUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
 	for _, g := range s.Missing {
 		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the node's journal has a gap from", gapPeriod(g))
 	}
-	cli.WarnOfLag(cmd, s.Behind)
+	warnOfLag(cmd, s.Behind)
 	for _, d := range b.Damaged {
 		fmt.Fprintf(cmd.ErrOrStderr(), "smppctl: warning: the backup's file of %s was damaged, and was copied again\n", d)
 	}
@@ -120,4 +120,11 @@ func backUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
 	}
 	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: days copied: %d, unchanged: %d\n", dir, b.Copied, b.Unchanged)
 	return err
+}
+
+// warnOfLag prints a warning if the node's journal is some seconds behind.
+func warnOfLag(cmd *cobra.Command, seconds float64) {
+	if seconds > 0 {
+		cmd.PrintErrln(cli.Translate(cmd, "smppctl.behind", fmt.Sprintf("%.1f", max(seconds, 0.1))))
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
+// These errors end a command that has not changed all selected messages.
 var (
 	ErrNothingChanged = errors.New("not confirmed, so nothing was changed; --yes skips the question")
 	ErrMessagesLeft   = errors.New("a limit is still used up; run the command again later to send the remaining messages")
@@ -114,7 +115,7 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 		return err
 	}
 	warnOfGaps(cmd, counted.Missing)
-	cli.WarnOfLag(cmd, counted.Behind)
+	warnOfLag(cmd, counted.Behind)
 	if counted.Count == 0 {
 		warnOfUnknownNames(cmd)
 	}

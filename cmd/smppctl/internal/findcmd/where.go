@@ -81,7 +81,7 @@ func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
 		return err
 	}
 	defer warnOfGaps(cmd, m.Missing)
-	defer cli.WarnOfLag(cmd, m.Behind)
+	defer warnOfLag(cmd, m.Behind)
 	// The newest message with this id may belong to another customer, so the user must choose.
 	if isAmbiguous(messageID, &m) {
 		return errors.Join(printSameID(cmd, append(m.SameID, recordOf(&m))), errors.New(cli.Translate(cmd, "smppctl.choose_id")))
@@ -189,7 +189,7 @@ func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr erro
 			return nil
 		}
 		warnOfGaps(cmd, page.Missing)
-		cli.WarnOfLag(cmd, page.Behind)
+		warnOfLag(cmd, page.Behind)
 		return errNoSuchID
 	case len(ids) > 1:
 		err := textfile.Errorf("several messages match this id, as a decimal or a hexadecimal number or as a ref; choose one message_id: %s", cli.FirstThree(ids))

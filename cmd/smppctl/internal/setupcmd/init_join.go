@@ -155,8 +155,8 @@ func (s *firstSetup) install(ctx context.Context, folder *setup.Folder, files []
 }
 
 const (
-	InstallWithin = 5 * time.Minute // includes the start of the service
-	ExplainAfter  = 5 * time.Second // a shorter wait needs no explanation
-	// UnreachedAfter is when both commands say that the member has not reached the new machine.
+	// InstallWithin limits the installation on a new machine, including the start of the service.
+	InstallWithin = 5 * time.Minute
+	// UnreachedAfter is when "cluster add" and "init --join" say that the member has not reached the new machine.
 	UnreachedAfter = 20 * time.Second
 )

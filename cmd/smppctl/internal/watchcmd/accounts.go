@@ -89,7 +89,7 @@ func accountState(table *cli.Table, a *accounts.Account) string {
 func addAccountRow(table *cli.Table, a *accounts.Account) {
 	rate, used := "-", map[string]string{}
 	if a.Rate > 0 {
-		rate = cli.TerminalOrPipe(table.Out, cli.RateCell(table.Out, a.Rate), fmt.Sprintf("%g", a.Rate)) + "/s"
+		rate = cli.TerminalOrPipe(table.Out, rateCell(table.Out, a.Rate), fmt.Sprintf("%g", a.Rate)) + "/s"
 	}
 	for _, l := range a.Limits {
 		used[l.Name] = table.Words.Sprintf("%d of %d", l.Used, l.Limit)

@@ -3,6 +3,7 @@ package watchcmd
 import (
 	"cmp"
 	"io"
+	"math"
 	"strconv"
 	"time"
 
@@ -73,7 +74,7 @@ func printRoutes(out io.Writer, words *wording.Language, a *adminapi.Routes) err
 			since = cli.TextOrPiped(out, words, "-", since) // The time belongs to the circuit, not to the pause.
 		}
 		table.Rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, words, r),
-			since, cmp.Or(r.Code, "-"), cli.RateCell(out, r.Rate), r.QPS, r.Running, r.Workers)
+			since, cmp.Or(r.Code, "-"), rateCell(out, r.Rate), r.QPS, r.Running, r.Workers)
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -105,4 +106,15 @@ func warnOfRefusedAccounts(cmd *cobra.Command, node adminapi.Client) {
 			cmd.PrintErrln(words.Sprintf("smppctl: warning: recent calls failed: %s", sentence))
 		}
 	}
+}
+
+// rateCell formats a number per second. A terminal gets at most one decimal, or two digits below 1.
+func rateCell(out io.Writer, rate float64) string {
+	if cli.IsTerminal(out) {
+		if rate < 1 {
+			return strconv.FormatFloat(rate, 'g', 2, 64)
+		}
+		rate = math.Round(rate*10) / 10
+	}
+	return strconv.FormatFloat(rate, 'f', -1, 64)
 }
