@@ -76,9 +76,13 @@ func TestChineseSummaryStatesEachFactOnce(t *testing.T) {
 }
 
 func TestTranslationKeysExist(t *testing.T) {
-	names, _ := filepath.Glob("internal/*/*.go") // The pattern is valid.
-	calls := regexp.MustCompile(`(?:Translate\(cmd, |wording\.Text\()"([^"]+)"[,)]`)
-	for _, name := range names {
+	names, _ := filepath.Glob("*.go") // The patterns are valid.
+	inPackages, _ := filepath.Glob("internal/*/*.go")
+	calls := regexp.MustCompile(`(?:Translate\([\w.]+, |\.Text\()"([^"]+)"[,)]`)
+	for _, name := range append(names, inPackages...) {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
 		source, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
