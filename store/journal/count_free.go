@@ -71,7 +71,7 @@ func (c *groupCounter) hidesFailures(conn *sqlite3.Conn, versions []uint64) (boo
 
 // hidesUnpriced reports whether the query groups by "priced", and a row of the table "counts" may
 // mix messages with and without a price. That happens only on a day when a price began or ended.
-// If all of a day's versions are deleted, the sums must do, or most old days would be slow.
+// If the versions with the price are deleted, the sums must do, or most old days would be slow.
 func (c *groupCounter) hidesUnpriced(conn *sqlite3.Conn, versions []uint64) (bool, error) {
 	cost := c.journal.cfg.Cost
 	if cost == nil || len(versions) < 2 || !slices.Contains(c.by, "priced") {
