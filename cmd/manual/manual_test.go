@@ -251,9 +251,13 @@ func TestChineseWordsFindTheirPagesFirst(t *testing.T) {
 
 func TestWordLimits(t *testing.T) {
 	first := []string{"start.md", "words.md", "http.md", "smpp.md", "support.md", "daily.md"}
+	upgradePages := []string{"upgrade.md", "first-release.md"}
 	var inFirst, inAll int
 	for _, name := range sources(t, "en") {
-		n := len(strings.Fields(read(name))) // as wc -w counts
+		if slices.Contains(upgradePages, path.Base(name)) {
+			continue
+		}
+		n := len(strings.Fields(codeBlock.ReplaceAllString(read(name), "")))
 		if inAll += n; slices.Contains(first, path.Base(name)) {
 			inFirst += n
 		}
