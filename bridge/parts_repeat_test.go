@@ -81,6 +81,13 @@ var repeatScripts = []struct {
 	{"a refused last part again, with an equal end", "", 2, "a1 x2 b1 x2! other x2", "a1x2 b1x2", "DDD-D"},
 	{"an equal beginning that is never completed", "", 2, "x1 a2 x1 b2!", "x1a2", "DDE-"},
 
+	{"equal beginnings after an unfinished text", "", 3, "x1 a2 2s x1 b2 b3 x1 c2 c3", "x1b2b3 x1c2c3", "DE=DDDDD"},
+	{"equal beginnings after a refused end", "", 3, "x1 a2 a3! x1 b2 b3", "x1b2b3", "DE-=DD"},
+	{"equal beginnings after a lost middle", "", 3, "x1 a2 a3 x1 b3 2s x1 c2 c3", "x1a2a3 x1c2c3", "DDDEEDDD"},
+	{"two texts again, before the last part", "", 3, "x1 a2 a3 x1 b2 reconnect x1 a2 a3 x1 b2 b3", "x1a2a3 x1b2b3", "DDDDD=DDDDD"},
+	{"an unfinished text again, in a full window", ", window: 2", 3, "z1 z2 z3 deliver a1 a2 2s a1 a2 a3", "a1a2a3 z1z2z3", "DDDDD==D"},
+	{"one beginning pays the rate for one text", ", rate: 1, burst: 1", 3, "x1 a2 x1 b2 b3 a2 a3 x1", "x1b2b3", "DE=DD=ED"},
+
 	{"a repeat needs no quota", ", daily_quota: 2", 2, "a1 a2 a1 a2 a1", "a1a2", "DDDDD"},
 	{"a repeat needs no rate and no window", ", rate: 1, burst: 1, window: 2", 2, "a1 a2 a1 a2", "a1a2", "DDDD"},
 	{"a repeat frees no window", ", window: 2", 2, "a1 a2 deliver b1 b2 a1 a2 c1-", "a1a2 b1b2", "DDDDDD-"},
@@ -114,9 +121,9 @@ type repeater struct {
 func TestDedupeJudgesWholeTexts(t *testing.T) {
 	for _, tt := range repeatScripts {
 		t.Run(tt.name, func(t *testing.T) {
-			version := uint64(store.WholeTextVersion)
+			version := uint64(store.Version)
 			if strings.Contains(tt.script, "upgrade") {
-				version--
+				version = store.WholeTextVersion - 1
 			}
 			settings := tt.settings
 			if !strings.HasPrefix(settings, "dedupe") {
@@ -159,7 +166,7 @@ func (p *repeater) play(step string, total uint8) {
 	case step == "later":
 		p.schedule = "000000000100000R"
 	case step == "upgrade":
-		if _, err := p.node.Apply(&store.Raise{Version: store.WholeTextVersion}); err != nil {
+		if _, err := p.node.Apply(&store.Raise{Version: store.Version}); err != nil {
 			p.t.Fatal(err)
 		}
 		pass(time.Second)

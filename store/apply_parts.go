@@ -1,17 +1,12 @@
 package store
 
 import (
-	"bytes"
 	"encoding/binary"
 	"fmt"
 )
 
 // PartsVersion is the minimum cluster version for messages with a PartsTimeout.
 const PartsVersion = 4
-
-// defaultPartsTimeout is the default timeout for the missing parts of a long message, in ms. It applies
-// if the parts have neither a PartsTimeout nor a validity period.
-const defaultPartsTimeout = 24 * 3600 * 1000
 
 // A partSet lists the received parts of one long message. It holds an 8-byte message number for
 // each part, or 0 for a missing part. It is stored in the parts bucket.
@@ -40,32 +35,6 @@ func (s partSet) numbers() []Number {
 	return numbers
 }
 
-// acceptPart stores one part of a long message under message number n. It handles only parts
-// without a PartsTimeout; see parts_accept.go for the others.
-//
-// The part is added to the newest partSet with the same reference number. If that set already
-// has a part with the same Seq, the client has probably reused the reference number. The part
-// then starts a new set.
-func (t *txn) acceptPart(n Number, raw []byte, v *messageView, counted bool) {
-	m, err := decodeMessage(raw)
-	if err != nil {
-		t.fail(err)
-		return
-	}
-	status := Status{State: StatePart, Counted: counted}
-	key, set := t.newestSet(&m)
-	if set == nil || set.number(m.Segment.Seq) != 0 {
-		key, set = partsKey(&m, n), make(partSet, 8*int(m.Segment.Total))
-		status.Action, status.DueAt = ActionParts, t.at+defaultPartsTimeout
-		if v.expires > 0 {
-			status.DueAt = v.expires
-		}
-	}
-	set.set(m.Segment.Seq, n)
-	t.create(n, raw, v, status)
-	t.keepOrJoin(key, set)
-}
-
 // keepOrJoin joins the parts into one message if the set is complete. Otherwise it stores the
 // set.
 func (t *txn) keepOrJoin(key []byte, set partSet) (joined bool) {
@@ -79,37 +48,6 @@ func (t *txn) keepOrJoin(key []byte, set partSet) (joined bool) {
 		t.join(set)
 	}
 	return true
-}
-
-// newestSet returns a copy of the newest partSet that the part m could belong to, or nil.
-func (t *txn) newestSet(m *Message) (key []byte, set partSet) {
-	last := partsKey(m, 1<<64-1)
-	c := t.bucket(bktParts).Cursor()
-	if k, _ := c.Seek(last[:len(last)-8]); !bytes.HasPrefix(k, last[:len(last)-8]) {
-		return nil, nil
-	}
-	var v []byte
-	// The key "last" never exists, so Seek stops just after the newest set.
-	k, _ := c.Seek(last)
-	if k == nil {
-		k, v = c.Last()
-	} else {
-		k, v = c.Prev()
-	}
-	// Prev returns nil when it reaches a bbolt page that this transaction has emptied. Skip
-	// such pages. Otherwise the result would depend on the page layout, which differs between
-	// nodes.
-	for k == nil && t.meta.clusterVersion >= PartsVersion {
-		k, v = c.Prev()
-	}
-	if len(k) != len(last) || !bytes.Equal(k[:len(k)-8], last[:len(k)-8]) {
-		return nil, nil
-	}
-	if len(v) != 8*int(m.Segment.Total) {
-		t.fail(fmt.Errorf("set of parts has %d bytes: %w", len(v), errCodec))
-		return nil, nil
-	}
-	return bytes.Clone(k), bytes.Clone(v)
 }
 
 // join creates one message from all parts of a long message, unless it is a duplicate.

@@ -42,7 +42,12 @@ func (s *partSubmission) apply() AcceptItem {
 	// Delete up to two expired records. Each part adds at most one record, so expired records
 	// do not accumulate.
 	dropHistories(t, 2)
-	h, p := loadHistory(t, &s.message), newArrival(t, &s.message, t.at)
+	h := loadHistory(t, &s.message)
+	p := h.newArrival(t, &s.message, t.at)
+	for _, half := range s.split(h, p) { // One of them replaces the whole set.
+		t.put(bktParts, partsKey(&s.message, half.id()), half)
+		s.extend(half.id())
+	}
 	i, duplicateOf := s.findMessage(h, p)
 	if i < 0 {
 		return AcceptItem{Code: AcceptDuplicate, Number: duplicateOf}
@@ -89,7 +94,9 @@ func (s *partSubmission) preview() *chargeSet {
 	if s.message, err = decodeMessage(s.raw); err != nil {
 		return nil
 	}
-	h, p := loadHistory(s.t, &s.message), newArrival(s.t, &s.message, s.t.at)
+	h := loadHistory(s.t, &s.message)
+	p := h.newArrival(s.t, &s.message, s.t.at)
+	s.split(h, p)
 	i, duplicateOf := s.findMessage(h, p)
 	if i < 0 || s.free {
 		return nil
@@ -137,14 +144,19 @@ func (s *partSubmission) admit(x *longMessage) AcceptItem {
 		x.set = 0
 		s.returnAllowance()
 	} else if x.set != n {
-		was, _ := t.status(x.set)
-		_, first := t.message(x.set)
-		next := was
-		next.DueAt = s.deadline(first.expires)
-		t.move(x.set, &was, next)
-		t.steps.change(x.set, ReasonPart, &was, &next)
+		s.extend(x.set)
 	}
 	return AcceptItem{Code: AcceptOK, Number: n}
+}
+
+// extend lets the set with the given id wait for a further part from now on.
+func (s *partSubmission) extend(set Number) {
+	was, _ := s.t.status(set)
+	_, first := s.t.message(set)
+	next := was
+	next.Action, next.DueAt = ActionParts, s.deadline(first.expires)
+	s.t.move(set, &was, next)
+	s.t.steps.change(set, ReasonPart, &was, &next)
 }
 
 // deadline returns the time at which the long message expires if no further part is accepted.

@@ -144,33 +144,6 @@ func loadHistory(t *txn, m *Message) *partsHistory {
 	return h
 }
 
-// adoptSet handles a long message that was still incomplete when the cluster was upgraded.
-// Before cluster version 4, the store kept no partsHistory. If the newest partSet holds parts
-// from that time, adoptSet adds them to h. The client can then complete the message.
-func (h *partsHistory) adoptSet(t *txn, m *Message) {
-	key, set := t.newestSet(m)
-	if set == nil {
-		return
-	}
-	i := slices.IndexFunc(h.messages, func(x longMessage) bool { return x.set == setNumber(key) })
-	numbers := set.numbers()
-	slices.Sort(numbers)
-	for _, n := range numbers {
-		if i >= 0 && slices.ContainsFunc(h.messages[i].parts, func(p seenPart) bool { return p.number == n }) {
-			continue
-		}
-		part, err := decodeMessage(t.get(bktMessages, key8(uint64(n))))
-		if t.fail(err); err != nil || part.PartsTimeout > 0 {
-			return
-		}
-		if i < 0 {
-			i, h.messages = len(h.messages), append(h.messages, longMessage{set: setNumber(key)})
-		}
-		status, _ := t.status(n)
-		h.messages[i].add(newArrival(t, &part, status.AcceptedAt), n)
-	}
-}
-
 // save stores h after a part was added to h.messages[i].
 func (h *partsHistory) save(t *txn, i int, timeout int64) {
 	last := h.messages[i]

@@ -8,6 +8,8 @@ import (
 // not enough, because many clients use the same number for every message. If the match is
 // unclear, the part starts a new long message. That message may stay incomplete and expire with
 // a failure receipt. Such a failure is better than sending a mix of two messages.
+//
+// parts_in_order.go keeps these guesses away from a text that arrives in order.
 
 // These constants limit the time between two parts of a long message. The limit is
 // Message.PartsTimeout divided by the constant. The examples assume a timeout of 5 minutes.
@@ -30,12 +32,14 @@ type arrival struct {
 	from    sessionKey
 	timeout int64
 	binds   []Bind // the binds of the part's account
+	history *partsHistory
+	version uint64 // of the cluster
 }
 
-func newArrival(t *txn, m *Message, at int64) *arrival {
+func (h *partsHistory) newArrival(t *txn, m *Message, at int64) *arrival {
 	p := &arrival{
 		seq: m.Segment.Seq, digest: m.RefusedPart, at: at, timeout: m.PartsTimeout, binds: t.binds[m.Account],
-		from: sessionKey{m.Origin.Node, m.Origin.Incarnation, m.Origin.Session},
+		from: sessionKey{m.Origin.Node, m.Origin.Incarnation, m.Origin.Session}, history: h, version: t.meta.clusterVersion,
 	}
 	if p.digest == 0 {
 		p.digest = PartDigest(m.Text)
@@ -57,29 +61,23 @@ func (h *partsHistory) match(p *arrival) int {
 	if i := h.newest(p, p.repeatsAccepted); i >= 0 {
 		return i
 	}
-	var begun longMessage
-	if i := h.newest(p, p.followsRepeat); i >= 0 && !h.messages[i].spread {
-		// The parts before p were identical to parts of an existing message, so they were
-		// treated as resubmissions. But p differs from that message. The client is therefore
-		// sending a second long message with the same beginning.
-		x := &h.messages[i]
-		if !slices.ContainsFunc(x.parts, func(s seenPart) bool { return s.seq >= p.seq && s.number != 0 }) {
-			x.parts = x.before(p.seq)
+	if p.version < inOrderVersion {
+		if i := h.matchAfterRepeat(p); i >= 0 {
 			return i
 		}
-		begun.parts = x.before(p.seq)
-		for j, s := range begun.parts {
-			// An accepted part belongs to the first message. The second message gets only a
-			// placeholder, so that no other part takes this position.
-			if s.number != 0 {
-				begun.parts[j] = seenPart{seq: s.seq}
-			}
-		}
-	} else if i := h.newest(p, p.repeatsJoined); i >= 0 {
+	}
+	var begun longMessage
+	if i := h.newest(p, p.trailsJoined); i >= 0 {
+		// Only the same beginning may complete this message.
 		for _, s := range h.messages[i].before(p.seq) {
 			begun.parts = append(begun.parts, seenPart{seq: s.seq, digest: s.digest})
 		}
 	}
+	return h.begin(p, begun)
+}
+
+// begin adds the long message that p begins, and returns its index.
+func (h *partsHistory) begin(p *arrival, begun longMessage) int {
 	for i := range h.messages {
 		x := &h.messages[i]
 		x.abandoned = x.abandoned || x.lastFrom == p.from || p.reconnected(x)
@@ -109,10 +107,10 @@ func (p *arrival) fits(x *longMessage) bool {
 	if s := x.part(p.seq); x.abandoned || s != nil && (s.number != 0 || s.digest != p.digest) {
 		return false
 	}
-	if p.seq == 1 && p.reconnected(x) { // part 1 from a restarted client begins a new long message
-		return false
-	}
-	if p.seq > 1 && x.part(p.seq-1) != nil {
+	switch {
+	case p.seq == 1: // Part 1 from a restarted client begins a new long message.
+		return p.within(x, outOfOrderFraction) && !p.reconnected(x) && !p.strayed(x)
+	case x.part(p.seq-1) != nil:
 		return p.within(x, inOrderFraction)
 	}
 	return p.within(x, outOfOrderFraction)
@@ -153,11 +151,12 @@ func (p *arrival) repeatsAccepted(x *longMessage) bool {
 	return !x.joined || p.followsRepeat(x) || p.reconnected(x)
 }
 
-// repeatsJoined reports whether p is a copy of a part of the completed message x. Such a copy
-// must not become part of the next long message. Part 1 never counts as a copy. All parts of x
+// trailsJoined reports whether p is a copy of a later part of the completed message x, or follows
+// the retry that has completed x. Such a part must not join the next long message. All parts of x
 // must have arrived in order on p's session.
-func (p *arrival) repeatsJoined(x *longMessage) bool {
-	return x.joined && !x.spread && x.lastFrom == p.from && p.equalsAccepted(x)
+func (p *arrival) trailsJoined(x *longMessage) bool {
+	ownText := x.joined && !x.spread && x.lastFrom == p.from
+	return ownText && (p.equalsAccepted(x) || p.version >= inOrderVersion && p.followsRepeat(x))
 }
 
 func (p *arrival) equalsAccepted(x *longMessage) bool {
@@ -195,12 +194,13 @@ func (x *longMessage) before(seq uint8) []seenPart {
 func (x *longMessage) add(p *arrival, n Number) {
 	seen := seenPart{seq: p.seq, digest: p.digest, number: n, refused: n == 0}
 	s := x.part(p.seq)
+	resumes := p.version >= inOrderVersion && (s != nil && s.number != 0 || p.reconnected(x))
 	if x.repeated = s != nil; x.repeated {
 		*s = seen
 	} else {
 		x.parts = append(x.parts, seen)
 		x.unordered = x.unordered || int(p.seq) != len(x.parts)
 	}
-	x.spread = x.spread || x.lastSeq != 0 && x.lastFrom != p.from
+	x.spread = x.spread || x.lastSeq != 0 && x.lastFrom != p.from && !resumes
 	x.lastAt, x.lastFrom, x.lastSeq, x.abandoned = p.at, p.from, p.seq, false
 }

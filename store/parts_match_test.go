@@ -69,8 +69,9 @@ func (h *harness) wantNoPartsAfter(ms int64) {
 // later resubmits most of those. The store must assemble a message if and only if all its parts
 // were accepted.
 func TestRandomParts(t *testing.T) {
-	for seed := range uint64(20) {
-		h, rnd := newHarness(t), rand.New(rand.NewPCG(seed, 14))
+	for seed := range uint64(40) {
+		h, rnd := newHarness(t), rand.New(rand.NewPCG(seed/2, 14))
+		h.apply(&Raise{Version: inOrderVersion - seed%2})
 		var got, want []string
 		var again []func()
 		for i := range 30 {
@@ -82,7 +83,7 @@ func TestRandomParts(t *testing.T) {
 			submit = func(j int) {
 				m := timedPart(7, uint8(total), uint8(j+1), whole[5*j:5*j+5])
 				m.Origin.Node = fmt.Sprint("n", rnd.IntN(3))
-				if h.now += rnd.Int64N(1000); rnd.IntN(4) == 0 {
+				if h.now += rnd.Int64N(backToBack/2); rnd.IntN(4) == 0 {
 					m = refusedPart(m)
 				}
 				if h.offer(m, 20) {
@@ -155,6 +156,19 @@ func TestSetOfARepeatedPart(t *testing.T) {
 	if got, err := h.SetOf(repeated); got != first {
 		t.Errorf("SetOf(resubmitted part) = %s, %v; want %s", got, err, first)
 	}
+}
+
+func TestBothHalvesOfASplitSetExpire(t *testing.T) {
+	h := newest(t)
+	parts := h.accept(timedPart(1, 3, 2, "a2"), timedPart(1, 3, 1, "b1"))
+	h.offer(refusedPart(timedPart(1, 3, 2, "b2")), 10)
+	h.restart()
+	for _, n := range parts {
+		if got, err := h.SetOf(n); got != n {
+			t.Errorf("SetOf(%s) = %s, %v; want a set of its own", n, got, err)
+		}
+	}
+	h.wantNoPartsAfter(300_000)
 }
 
 func TestHistoryIsBounded(t *testing.T) {

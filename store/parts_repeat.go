@@ -123,7 +123,8 @@ func (s *partSubmission) judgedAsWhole(h *partsHistory, p *arrival, earlier Numb
 	if waiting >= 0 {
 		x := &h.messages[waiting]
 		if original = t.presumed(x.set).of; original == 0 {
-			return 0, p.seq == 1 && s.isAnothers(x, p)
+			// Another text with this beginning could fill a gap in x without contradicting it.
+			return 0, p.seq == 1 && (s.isAnothers(x, p) || x.hasGap() && p.strayed(x))
 		}
 	}
 	if _, stored := t.status(original); !stored {
@@ -190,6 +191,9 @@ func (s *partSubmission) presumeLeftovers(h *partsHistory, x *longMessage, n Num
 	}
 	status, _ := t.status(n)
 	for _, y := range h.messages {
+		if t.meta.clusterVersion >= inOrderVersion {
+			y.parts = slices.DeleteFunc(slices.Clone(y.parts), func(p seenPart) bool { return p.digest == 0 }) // left by split
+		}
 		if y.set != 0 && x.hasPartsOf(&y) {
 			t.setPresumed(y.set, presumedRepeat{of: status.Whole, unpaid: t.presumed(y.set).unpaid})
 		}

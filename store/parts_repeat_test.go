@@ -24,14 +24,8 @@ func (h *harness) endWhole(part Number, e Ending) {
 	h.apply(&Close{Items: []CloseItem{{Number: whole, Revision: h.status(whole).Revision, Ending: e}}})
 }
 
-func atWholeTextVersion(t *testing.T) *harness {
-	h := newHarness(t)
-	h.apply(&Raise{Version: WholeTextVersion})
-	return h
-}
-
 func TestRepeatsLeaveNoRecords(t *testing.T) {
-	h := atWholeTextVersion(t)
+	h := newest(t)
 	original := h.textOf(1, "ab")
 	h.textOf(1, "ab")
 	h.textOf(2, "ab")
@@ -45,7 +39,7 @@ func TestRepeatsLeaveNoRecords(t *testing.T) {
 }
 
 func TestRepeatOfAPurgedTextIsUnknown(t *testing.T) {
-	h := atWholeTextVersion(t)
+	h := newest(t)
 	parts := []Message{dedupedPart(1, 1, "a"), dedupedPart(1, 2, "b")}
 	parts[0].Wants, parts[1].Wants = 0, 0
 	h.endWhole(h.accept(parts...)[0], EndDelivered)
@@ -63,7 +57,7 @@ func TestRepeatOfAPurgedTextIsUnknown(t *testing.T) {
 // Two texts share a part, and the newer one fails.
 func TestSharedPartIsForgottenOnAllNodes(t *testing.T) {
 	repeat := func(restart bool) AcceptItem {
-		h := atWholeTextVersion(t)
+		h := newest(t)
 		h.textOf(1, "ax")
 		h.now++
 		h.endWhole(h.textOf(1, "bx")[0], EndDeleted)
@@ -79,7 +73,7 @@ func TestSharedPartIsForgottenOnAllNodes(t *testing.T) {
 }
 
 func TestRefusedGroupStoresNoRepeat(t *testing.T) {
-	h := atWholeTextVersion(t)
+	h := newest(t)
 	h.textOf(1, "ab")
 	other := dedupedPart(1, 1, "z")
 	other.Dest.Addr, other.Grouped = "13900000000", true
@@ -93,7 +87,7 @@ func TestRefusedGroupStoresNoRepeat(t *testing.T) {
 }
 
 func TestFreeRepeatsAreBounded(t *testing.T) {
-	h := atWholeTextVersion(t)
+	h := newest(t)
 	h.textOf(1, "ab")
 	spent := Charge{Key: "refused-parts/shop", Amount: refusalsBurst - 1, Rules: []Rule{{Kind: RuleBucket, Limit: refusalsPerSecond, Period: 1000, Burst: refusalsBurst}}}
 	h.offerEach([]Charge{spent}, multi("1"))
@@ -125,7 +119,7 @@ func TestEqualOctetsAreNoRepeatIfAFieldDiffers(t *testing.T) {
 		"TON":         func(m *Message) { m.Source.TON++ },
 		"send time":   func(m *Message) { m.SendAt = t0 + 1000 },
 	} {
-		h := atWholeTextVersion(t)
+		h := newest(t)
 		h.textOf(1, "ab")
 		parts := []Message{dedupedPart(2, 1, "a"), dedupedPart(2, 2, "b")}
 		change(&parts[0])
@@ -162,7 +156,7 @@ func TestRepeatGetsTheResultOfASecondWay(t *testing.T) {
 		"the second SMS was delivered": {before: []report{{1, EndDelivered}}},
 		"the first SMS has failed":     {before: []report{{0, EndUndeliverable}}, after: []report{{1, EndDelivered}}},
 	} {
-		h := atWholeTextVersion(t)
+		h := newest(t)
 		send := func(n Number) Number {
 			h.finish(Outcome{Attempt: h.begin(n).ID, Kind: OutcomeAccepted})
 			return n
@@ -197,7 +191,7 @@ func TestSharedPartKeepsItsRecordsBeforeTheUpgrade(t *testing.T) {
 
 // The receipts are queued while the last part's submit_multi is still being accepted.
 func TestRepeatForSeveralPhonesHasReceiptsWithItsMessageIDs(t *testing.T) {
-	h := atWholeTextVersion(t)
+	h := newest(t)
 	submit := func(ref uint16, seq uint8) []Number {
 		first, second := dedupedPart(ref, seq, "a"), dedupedPart(ref, seq, "a")
 		second.Dest.Addr, second.Phone, second.Grouped, second.Digest[15] = "13900000000", "13900000000", true, 1
