@@ -67,7 +67,7 @@ func (h *partsHistory) contradicted(p *arrival) int {
 	inOrder := !overtaken && p.follows(x) && p.within(x, inOrderFraction) && len(x.before(p.seq)) == int(p.seq)-1
 	// A client retries refused parts at any time, also between the parts of another text.
 	awaitsRetry := slices.ContainsFunc(x.parts, func(s seenPart) bool { return s.refused })
-	followsRetry := awaitsRetry && (x.unordered || h.newest(p, p.fits) >= 0)
+	followsRetry := awaitsRetry && (x.unordered || x.spread || h.newest(p, p.fits) >= 0)
 	isRetry := h.newest(p, p.repeatsRefused) >= 0
 	if !inOrder || isRetry || followsRetry {
 		return -1
