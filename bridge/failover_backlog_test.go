@@ -159,13 +159,15 @@ func TestLateAccountFaultMovesToAnotherAccount(t *testing.T) {
 			case c.Route == "a1" && phone == "13900000099":
 				<-late
 				return provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: "isv.AMOUNT_NOT_ENOUGH", Err: "045", Whole: true}
-			case c.Route == "a1":
+			case c.Route == "a1" && phone != "13900000098":
 				return unreachable
 			}
 			return goesWell(c)
 		}
 		e := r.bind("any", smpp.Transmitter)
 		r.Resume()
+		e.accepted("知hello", to(98)) // ends the caution of a1
+		pass(time.Millisecond)
 		n := e.accepted("知hello", to(99))
 		pass(time.Millisecond)
 		e.submits("知hello", 10)

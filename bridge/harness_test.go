@@ -61,7 +61,9 @@ func (a *api) Send(_ context.Context, c provider.Call) provider.Answer {
 // Find implements Sender.
 func (a *api) Find(_ context.Context, _, outID, _ string, _ time.Time) (provider.Found, error) {
 	a.mu.Lock()
-	a.finds++
+	if outID != pingID {
+		a.finds++
+	}
 	find := a.find
 	a.mu.Unlock()
 	if find != nil {
@@ -75,6 +77,9 @@ func (a *api) called() []provider.Call {
 	defer a.mu.Unlock()
 	return append([]provider.Call(nil), a.calls...)
 }
+
+// pingID is the OutId that a ping asks for. Pings do not count as queries about messages.
+const pingID = "0"
 
 func (a *api) asked() int {
 	a.mu.Lock()

@@ -49,6 +49,9 @@ func (a *detailsAPI) say(outID string) provider.Found {
 
 // Find implements Sender.
 func (a *detailsAPI) Find(_ context.Context, route, outID, phone string, _ time.Time) (provider.Found, error) {
+	if outID == pingID {
+		return provider.Found{}, nil
+	}
 	if err := a.ask(route, phone); err != nil {
 		return provider.Found{}, err
 	}

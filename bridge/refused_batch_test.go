@@ -187,16 +187,19 @@ func TestRefusedBatchWaitsForAReference(t *testing.T) {
 }
 
 func TestRefusedBatchFollowsItsClass(t *testing.T) {
-	for class, want := range map[string][2]int{", wait_after_refusal: true": {19, 1}, ", on_uncertain: report": {0, 0}} {
+	for class, want := range map[string]struct{ first, sent, rejected int }{
+		", wait_after_refusal: true": {0, 19, 1},
+		", on_uncertain: report":     {1, 1, 0}, // A new leader sends the first such message alone.
+	} {
 		batchRefusal{messages: 20, class: class}.play(t, func(r *rig, check func(int, int)) {
 			pass(time.Second)
 			// Once queries find this later message, the bridge knows that the query results are
 			// up to date.
 			r.bind("any", smpp.Transmitter).accepted("知hello", to(50))
 			r.jump(8, 30*time.Second)
-			check(1, 0)
+			check(1+want.first, 0)
 			r.jump(4, 30*time.Second)
-			check(1+want[0], want[1])
+			check(1+want.sent, want.rejected)
 		})
 	}
 }

@@ -67,10 +67,24 @@ func before(it *store.DueItem) store.DueCursor {
 func less(a, b store.DueCursor) bool { return a.At < b.At || a.At == b.At && a.Number < b.Number }
 
 // putBack records that p still waits for a route, so that a later round reads p again.
-func (q *backlog) putBack(p *plannedMessage) {
-	at := before(&p.DueItem)
-	if old, waits := q.waiting[p.group()]; !waits || less(at, old) {
-		q.waiting[p.group()] = at
+func (q *backlog) putBack(p *plannedMessage) { q.waitFrom(p.group(), before(&p.DueItem)) }
+
+// waitFrom records that a group has waiting messages after the cursor.
+func (q *backlog) waitFrom(w group, at store.DueCursor) {
+	if old, waits := q.waiting[w]; !waits || less(at, old) {
+		q.waiting[w] = at
+	}
+}
+
+// releaseHeld returns the messages that a caution has held to their usual groups, once a route can
+// take one of them. They keep their places there.
+func (q *backlog) releaseHeld(routes *routeStates, now time.Time) {
+	for w, at := range q.waiting {
+		if w.held && routes.hasRoom(w, now) {
+			delete(q.waiting, w)
+			w.held = false
+			q.waitFrom(w, at)
+		}
 	}
 }
 
@@ -93,8 +107,9 @@ func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 		q.rewind(now.Add(-rewindAge).UnixMilli())
 		q.rewound = now
 	}
+	q.releaseHeld(pl.routes, now)
 	for w, at := range q.waiting {
-		if pl.routes.hasRoom(w, now) {
+		if !w.held && pl.routes.hasRoom(w, now) {
 			q.sources = append(q.sources, source{routes: &w, at: at})
 			// If this round leaves some of the group's messages unsent, endRound adds the group
 			// to q.waiting again.
@@ -144,9 +159,7 @@ func (q *backlog) endRound() {
 			q.readTo = s.at
 			continue
 		}
-		if old, waits := q.waiting[*s.routes]; !waits || less(s.at, old) {
-			q.waiting[*s.routes] = s.at
-		}
+		q.waitFrom(*s.routes, s.at)
 	}
 	for i := range q.ready {
 		if p := &q.ready[i]; p.state != inCall {

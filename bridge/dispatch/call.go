@@ -18,6 +18,7 @@ type call struct {
 	route      *policy.Route
 	key        batchKey
 	probe      bool   // whether the call tests the route's half-open circuit breaker
+	risky      bool   // see caution
 	generation uint64 // value of circuit.generation when the call was planned
 	planned    time.Time
 	turnBefore uint64 // value of backlog.lastTurn when the call was planned
@@ -75,7 +76,8 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 	first := q.ready[i] // a copy: q.ready may be reallocated below
 	maxCount := min(first.batchSize(), maxRoundMessages-dr.members)
 	c := newCall(&q.ready[i], r)
-	if maxCount <= 1 || !pl.routes.takesBatches(r, &first) {
+	c.risky = pl.routes.risks(&first, r, dr.now)
+	if maxCount <= 1 || c.risky || !pl.routes.takesBatches(r, &first) {
 		return c, nil
 	}
 	c.members = slices.Grow(c.members, min(maxCount, len(q.ready)-i)-1)
@@ -97,7 +99,8 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 		// One member's second 403 page makes the whole call uncertain (see doubt).
 		isAlike := p.template == first.template && p.group() == first.group() && p.preferred == first.preferred &&
 			p.Status.Blocked == first.Status.Blocked
-		if p.state == notTried && isAlike && !p.Status.Alone && !phones[phone] && !pl.routes.hasFailed(p.Number, r) {
+		fits := p.state == notTried && isAlike && !p.Status.Alone && !phones[phone]
+		if fits && !pl.routes.hasFailed(p.Number, r) && !pl.routes.risks(p, r, dr.now) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)
 			taken = append(taken, at)

@@ -13,12 +13,13 @@ import (
 type group struct {
 	policy.RouteChoice
 	refused  bool // whether the provider refused the previous attempt to send these messages
+	held     bool // whether they wait for the caution of a route
 	abroad   bool
 	assigned *policy.Route // route chosen by a percentage split of the traffic, or nil
 }
 
 func (p *plannedMessage) group() group {
-	return group{RouteChoice: p.routes, refused: p.refused, abroad: p.abroad(), assigned: p.assigned}
+	return group{RouteChoice: p.routes, refused: p.refused, held: p.held, abroad: p.abroad(), assigned: p.assigned}
 }
 
 // phone returns the recipient's phone number in a form that is unique across countries.
@@ -70,11 +71,11 @@ func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route,
 	}
 }
 
-// paced reports whether group w must wait before it uses route x. The wait slows down the
+// paced reports whether a message must wait before it uses route x. The wait slows down the
 // retries of messages that the provider has refused. Other messages are not affected. The
 // caller must hold s.mu.
-func (s *routeStates) paced(x *routeState, w group) bool {
-	return w.refused && s.node.Steady().Before(x.refusedUntil)
+func (s *routeStates) paced(x *routeState, refused bool) bool {
+	return refused && s.node.Steady().Before(x.refusedUntil)
 }
 
 // anyWorks reports whether one of the routes takes the group's messages as soon as it has free capacity.
@@ -97,7 +98,8 @@ func (s *routeStates) hasRoom(w group, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for r, x := range s.healthy(w, nil) {
-		if x.room(r, now) > 0 && !s.paced(x, w) {
+		stillHeld := w.held && x.caution.full()
+		if x.room(r, now) > 0 && !s.paced(x, w.refused) && !stillHeld {
 			return true
 		}
 	}
@@ -116,6 +118,7 @@ func (s *routeStates) accountHasRoom(a *policy.Account, now time.Time) bool {
 }
 
 // choose returns a route that has free capacity for a message, or nil if there is none now.
+// It sets p.held if the message waits for a caution.
 func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 	if p.routes.MustWait(now) {
 		return nil
@@ -126,25 +129,35 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 	if p.preferred != nil && s.canUsePreferred(p, failed, now) {
 		return p.preferred
 	}
-	best := s.withMostCredit(p.group(), failed, now)
+	if best := s.withMostCredit(p, failed, now); best != nil {
+		return best
+	}
+	for r, x := range s.healthy(p.group(), failed) {
+		p.held = p.held || s.holdsBack(p, r, x, now)
+	}
+	if p.held || len(failed) == 0 {
+		return nil
+	}
 	// The first try avoided the routes on which this message failed. If the other routes are
 	// all busy, allow the failed routes too.
-	if best == nil && len(failed) > 0 {
-		best = s.withMostCredit(p.group(), nil, now)
-	}
-	return best
+	return s.withMostCredit(p, nil, now)
+}
+
+// takes reports whether the healthy route r can start a call with p now. The caller must hold s.mu.
+func (s *routeStates) takes(p *plannedMessage, r *policy.Route, x *routeState, now time.Time) bool {
+	return x.room(r, now) > 0 && !s.paced(x, p.refused) && !s.holdsBack(p, r, x, now)
 }
 
 // withMostCredit chooses a route by smooth weighted round-robin. Each route has a counter,
 // called its credit. Every route with free capacity first adds its weight to its credit. The
 // route with the highest credit wins. The winner's credit then drops by the sum of the added
 // weights. The caller must hold s.mu.
-func (s *routeStates) withMostCredit(w group, failed []string, now time.Time) *policy.Route {
+func (s *routeStates) withMostCredit(p *plannedMessage, failed []string, now time.Time) *policy.Route {
 	var best *policy.Route
 	var bestState *routeState
 	total := 0
-	for r, x := range s.healthy(w, failed) {
-		if x.room(r, now) == 0 || s.paced(x, w) {
+	for r, x := range s.healthy(p.group(), failed) {
+		if !s.takes(p, r, x, now) {
 			continue
 		}
 		x.credit += r.Weight

@@ -68,6 +68,6 @@ func (s *routeStates) learnConfirmed(results *outcome.Outcomes) {
 		default:
 			x.circuit.until = now
 		}
-		x.outages = nil
+		x.outages, x.caution.answered = nil, true
 	}
 }

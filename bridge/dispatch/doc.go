@@ -25,6 +25,7 @@
 //	fair_share.go    divides the calls among priority levels (lanes) and among accounts
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight
+//	caution.go       risks few messages that cannot be resent until a route has answered this leader
 //	percentages.go   gives a route a fixed percentage of the messages, or the share that package quality sets
 //	call.go          puts messages with the same template into one call
 //	newest.go        holds back or ends a message if a newer one to the same phone was tried (newest_only)
@@ -77,7 +78,7 @@
 //   - A call that gets no connection within 2 s opens the circuit at once. The route is then probed
 //     every 2 s without a message, and its messages wait for that instead of a backoff.
 //   - Circuits, rates and backlog cursors exist only in the leader's memory. A new leader
-//     starts without them.
+//     starts without them, and with a caution for each route.
 //
 // # Adding a provider
 //

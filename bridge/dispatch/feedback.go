@@ -14,6 +14,7 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	defer s.mu.Unlock()
 	x, now := s.states[c.route.Name], s.node.Steady()
 	defer x.standing.learn(c, a, &x.circuit) // after the circuit has changed
+	x.caution.learn(c, a)
 	s.noteCall(&x.history, c, a, now)
 	s.learnBatchDenial(&x.batchDenial, c, a, now)
 	if a.Kind == store.OutcomeAccepted {

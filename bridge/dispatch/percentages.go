@@ -54,7 +54,7 @@ type PreferFunc func(routes policy.RouteChoice, t *policy.Template, n store.Numb
 func (s *routeStates) canUsePreferred(p *plannedMessage, failed []string, now time.Time) bool {
 	for r, x := range s.healthy(p.group(), failed) {
 		if r == p.preferred {
-			return x.room(r, now) > 0 && !s.paced(x, p.group())
+			return s.takes(p, r, x, now)
 		}
 	}
 	return false

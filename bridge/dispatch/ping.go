@@ -7,6 +7,7 @@ import (
 	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -45,7 +46,7 @@ func (s *routeStates) claimPing(r *policy.Route) bool {
 	if s.monitor == nil || x.paused || now.Before(x.nextPing) {
 		return false
 	}
-	if !s.awaitsAnswer(r, x) && !s.monitor.WantsRecheck(r.Name) {
+	if !s.awaitsAnswer(r, x) && !s.cautionWantsPing(r, x, now) && !s.monitor.WantsCheck(r.Name) {
 		return false
 	}
 	x.nextPing = now.Add(liveness.PingEvery)
@@ -71,11 +72,20 @@ func (s *routeStates) spares(dr *roundPlan, p *plannedMessage, r *policy.Route) 
 	if !s.awaitsAnswer(r, x) {
 		return false
 	}
-	now, class := dr.now, dr.policy.ClassOf(p.Message)
-	expires := p.template.ValidityOf(&p.Message, &p.Status).Until()
-	expiresWithin := func(d time.Duration) bool { return expires != 0 && now.Add(d).UnixMilli() >= expires }
+	waited := min(dr.now.Sub(store.FromMillis(p.DueAt)), s.node.Steady().Sub(x.circuit.since))
+	return !s.canBeResent(p, r, dr.now) && !p.expiredAt(dr.now.Add(lastChance)) && waited < maxPingWait
+}
 
-	canBeResent := class.OnUncertain == "resend" && s.monitor.ProvesUnsent(r.Name) && !expiresWithin(class.ResendAfter.Std())
-	waited := min(now.Sub(store.FromMillis(p.DueAt)), s.node.Steady().Sub(x.circuit.since))
-	return !canBeResent && !expiresWithin(lastChance) && waited < maxPingWait
+// canBeResent reports whether p would get another call if route r lost this one.
+func (s *routeStates) canBeResent(p *plannedMessage, r *policy.Route, now time.Time) bool {
+	class := s.current.Load().ClassOf(p.Message)
+	provesUnsent := hasQueries(r) && s.monitor.ProvesUnsent(r.Name)
+	return class.OnUncertain == "resend" && provesUnsent && !p.expiredAt(now.Add(class.ResendAfter.Std()))
+}
+
+func hasQueries(r *policy.Route) bool { return r.Kind != configs.KindSMPP }
+
+func (p *plannedMessage) expiredAt(t time.Time) bool {
+	expires := p.validity().Until()
+	return expires != 0 && t.UnixMilli() >= expires
 }

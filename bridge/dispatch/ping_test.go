@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,6 +32,12 @@ var pingPolicy = strings.NewReplacer(
 
 var errSilent = errors.New("no answer")
 
+var lostCall = provider.Answer{Kind: store.OutcomeUncertain, Code: "server_error", Outage: true, Whole: true}
+
+func onRoute(name string) func(provider.Call) bool {
+	return func(c provider.Call) bool { return c.Route == name }
+}
+
 type denial struct{ error }
 
 func (denial) Denied() bool { return true }
@@ -39,6 +46,8 @@ func (denial) Denied() bool { return true }
 type pingRig struct {
 	*refusingRig
 	monitor *liveness.Monitor
+
+	callTime atomic.Int64 // the duration of a call
 
 	queryMu  sync.Mutex
 	queryErr error         // guarded by queryMu
@@ -50,15 +59,23 @@ type pingRig struct {
 // inPingRig runs f in fake time, after route a1 has sent one message.
 func inPingRig(t *testing.T, name string, f func(*testing.T, *pingRig)) {
 	t.Helper()
+	underNewLeader(t, name, pingPolicy, func(t *testing.T, r *pingRig) {
+		r.wantSent(time.Second, r.acceptTo("main", "知hello", 0))
+		f(t, r)
+	})
+}
+
+// underNewLeader runs f in fake time, before any call or query.
+func underNewLeader(t *testing.T, name, doc string, f func(*testing.T, *pingRig)) {
+	t.Helper()
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
-			r := &pingRig{refusingRig: &refusingRig{rig: newRig(t, pingPolicy)}}
+			r := &pingRig{refusingRig: &refusingRig{rig: newRig(t, doc)}}
 			r.monitor = liveness.NewMonitor(r, r.querierOf, r.node.Steady)
 			r.sender, r.routes.monitor = r.monitor, r.monitor
 			ended := make(chan error)
 			go func() { ended <- r.run(t.Context()) }()
 			t.Cleanup(func() { <-ended })
-			r.wantSent(time.Second, r.acceptTo("main", "知hello", 0))
 			f(t, r)
 		})
 	})
@@ -72,6 +89,14 @@ func (r *pingRig) querierOf(string) provider.Querier {
 	}
 	return nil
 }
+
+// Send implements provider.Sender.
+func (r *pingRig) Send(ctx context.Context, c provider.Call) provider.Answer {
+	time.Sleep(time.Duration(r.callTime.Load()))
+	return r.refusingRig.Send(ctx, c)
+}
+
+func (r *pingRig) callsTake(d time.Duration) { r.callTime.Store(int64(d)) }
 
 // Query implements provider.Querier.
 func (r *pingRig) Query(ctx context.Context, _ provider.Query) (provider.Found, error) {
@@ -113,8 +138,7 @@ func (r *pingRig) poll() {
 // beginOutage makes all calls of route a1 fail, and opens its circuit.
 func (r *pingRig) beginOutage() {
 	r.queriesEnd(errSilent, 0)
-	r.fail(provider.Answer{Kind: store.OutcomeUncertain, Code: "server_error", Outage: true, Whole: true},
-		func(c provider.Call) bool { return c.Route == "a1" })
+	r.fail(lostCall, onRoute("a1"))
 	r.accept("main", "码lost", circuitFailures)
 	pass(atOnce)
 	r.wantOpen("a1", true)
@@ -235,9 +259,8 @@ func TestQueriesThatSayNothingAboutSending(t *testing.T) {
 		earlier []func(*pingRig)
 		probes  bool
 	}{
-		{"no query was made", nil, false},
-		{"the only query was cancelled", []func(*pingRig){cancelledPoll}, false},
-		{"no query was ever answered", []func(*pingRig){failedPoll}, true},
+		{"the check was the only query", nil, false},
+		{"sending worked after a cancelled query", []func(*pingRig){cancelledPoll, send}, false},
 		{"a query was the first to find the outage", []func(*pingRig){(*pingRig).poll, failedPoll}, false},
 		{"sending worked after a failed query", []func(*pingRig){(*pingRig).poll, failedPoll, send}, true},
 		{"queries work again", []func(*pingRig){failedPoll, send, (*pingRig).endOutage, (*pingRig).poll}, false},
@@ -361,11 +384,60 @@ func TestRateOfPings(t *testing.T) {
 			}
 		})
 	})
-	inPingRig(t, "one after the outage, if queries stay blocked", func(t *testing.T, r *pingRig) {
+	inPingRig(t, "three after the outage, if queries stay blocked", func(t *testing.T, r *pingRig) {
 		r.beginOutage()
 		pass(10 * time.Second)
 		r.fail(provider.Answer{}, noCalls)
 		r.accept("main", "知hello", 2)
-		wantQueries(r, 1, func() { pass(time.Minute) })
+		wantQueries(r, 3, func() { pass(time.Minute) })
 	})
+}
+
+func TestCheckOfQueries(t *testing.T) {
+	send := func(r *pingRig) { r.wantSent(atOnce, r.acceptTo("main", "码1234", 8)) }
+	block := func(r *pingRig) { r.queriesEnd(errSilent, 0) }
+	drop := func(r *pingRig) { r.queriesEnd(errSilent, 5*time.Second) }
+	allow := func(r *pingRig) { r.queriesEnd(nil, 0) }
+	wait := func(*pingRig) { pass(11 * time.Minute) }
+	callHangs := func(r *pingRig) {
+		r.fail(lostCall, allCalls)
+		r.callsTake(10 * time.Second)
+		r.acceptTo("main", "码1234", 7)
+		pass(10 * time.Second)
+		r.callsTake(0)
+	}
+	type steps []func(*pingRig)
+	for _, tt := range []struct {
+		name    string
+		earlier steps
+		probes  bool
+	}{
+		{"a gateway refuses queries", steps{block, send, wait}, true},
+		{"a gateway drops queries", steps{drop, send, wait}, true},
+		{"the gateway comes later", steps{send, block, wait, send, wait, send}, true},
+		{"the gateway is opened", steps{block, send, wait, allow, send}, false},
+		{"one ping fails between two calls", steps{block, send, send, allow, wait}, false},
+		{"the outage begins with the check", steps{block, send}, false},
+		{"the API hangs from the check on", steps{drop, send, callHangs}, false},
+	} {
+		underNewLeader(t, tt.name, pingPolicy, func(t *testing.T, r *pingRig) {
+			for _, step := range tt.earlier {
+				step(r)
+			}
+			r.beginOutage()
+			r.wantTried(3*firstOpenPeriod, r.acceptTo("main", "码1234", 9), tt.probes)
+		})
+	}
+	for name, err := range map[string]error{"checks are rare": nil, "failed checks are rare": errSilent} {
+		underNewLeader(t, name, pingPolicy, func(t *testing.T, r *pingRig) {
+			r.queriesEnd(err, 0)
+			for range 9 {
+				send(r)
+				pass(time.Minute)
+			}
+			if got := r.queryCount(); got > 3 {
+				t.Errorf("%d queries, want at most 3", got)
+			}
+		})
+	}
 }

@@ -70,6 +70,7 @@ type plannedMessage struct {
 	from      *backlog      // the backlog that an unsent message returns to
 	state     roundState
 	refused   bool // whether the provider refused the previous attempt
+	held      bool // whether it waits for the caution of a route
 	size      int  // number of segments; set when the call begins
 
 	cost      billing.Amount // amount charged to the account's budget

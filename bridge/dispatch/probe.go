@@ -150,7 +150,7 @@ func (q *backlog) waitsFor(r *policy.Route) store.DueCursor {
 func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.paced(s.get(r), p.group()) {
+	if s.paced(s.get(r), p.refused) {
 		return false
 	}
 	for _, x := range s.healthy(p.group(), nil) {

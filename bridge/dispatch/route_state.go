@@ -16,6 +16,7 @@ import (
 type routeState struct {
 	running int // API calls in flight
 	circuit circuit
+	caution caution
 	rate    rate
 	credit  int  // counter for the weighted round-robin (see withMostCredit)
 	paused  bool // whether an operator has paused the route
@@ -79,6 +80,7 @@ func (s *routeStates) get(r *policy.Route) *routeState {
 	x := s.states[r.Name]
 	if x == nil {
 		x = &routeState{circuit: circuit{since: s.node.Steady()}, singly: make(map[string]bool), faultsLogged: make(map[string]time.Time)}
+		x.caution.since = x.circuit.since
 		s.states[r.Name] = x
 	}
 	return x
@@ -120,6 +122,7 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 		if x.circuit.tryHalfOpen(steady) {
 			s.logCircuit(r.Name, x)
 		}
+		s.startCaution(r, x, steady)
 		if (x.circuit.state != circuitOpen || x.circuit.exempt != exemptNone) && !x.paused {
 			c.room += x.room(r, now)
 		}
@@ -144,8 +147,8 @@ func (s *routeStates) dropRemoved(pol *policy.Policy) {
 }
 
 // untilRoom returns how long the dispatcher may sleep. A route can be waiting for its rate
-// limit, a retry delay, a ping or its circuit breaker. The sleep ends with the first of these waits, or
-// after state.IdleScanInterval at the latest.
+// limit, a retry delay, a ping, its caution or its circuit breaker. The sleep ends with the first of
+// these waits, or after state.IdleScanInterval at the latest.
 func (s *routeStates) untilRoom() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -159,6 +162,9 @@ func (s *routeStates) untilRoom() time.Duration {
 			wait = min(wait, left)
 		}
 		if left := x.nextPing.Sub(steady); left > 0 {
+			wait = min(wait, left)
+		}
+		if left := x.caution.next.Sub(steady); left > 0 {
 			wait = min(wait, left)
 		}
 		if left := x.circuit.until.Sub(steady); x.circuit.state == circuitOpen && left > 0 {
@@ -194,6 +200,7 @@ func (s *routeStates) claim(c *call) {
 	s.running++
 	s.batches[c.key]++
 	c.generation, c.planned = x.circuit.generation, s.node.Steady()
+	x.caution.begin(c)
 	if c.probe {
 		x.circuit.probing = true
 	}
@@ -215,7 +222,9 @@ func (s *routeStates) release(c *call) {
 // breaker's trial call, the next round plans a new trial.
 func (s *routeStates) abandon(c *call) {
 	s.mu.Lock()
-	s.states[c.route.Name].circuit.skip(c)
+	x := s.states[c.route.Name]
+	x.circuit.skip(c)
+	x.caution.end(c, false)
 	s.mu.Unlock()
 	s.release(c)
 }

@@ -16,6 +16,13 @@ import (
 // PingEvery is the interval of pings. It fits the lowest query_qps.
 const PingEvery = time.Second
 
+// A check finds out whether queries work while sending does. A site whose reports are pushed makes
+// no other queries before an outage.
+const (
+	checkAfter = 10 * time.Minute // an accepted call starts a check after this time without a check or an answered query
+	checkPings = 3                // the first answer ends a check
+)
+
 // noCall is the id that a ping asks for. No call has it.
 const noCall = "0"
 
@@ -33,11 +40,13 @@ type Monitor struct {
 // A history is what the calls and queries of one route have shown. Calls send SMS, and queries
 // only read. A query has the time of its start, because a slow one can end after a later one.
 type history struct {
+	calling  int       // calls in flight
 	worked   bool      // whether any call was accepted
 	failing  bool      // whether the latest call found an outage
 	failedAt time.Time // when a call last found an outage
 
-	// These fields are the recipient of that call, as in provider.Recipient. Pings ask about it.
+	// These fields are the recipient of that call, or of a later one that started a check. They are
+	// as in provider.Recipient. Pings ask about it.
 	phone, international string
 
 	askedAt      time.Time // the latest query that was no ping
@@ -47,11 +56,16 @@ type history struct {
 	// blocked is true if queries got no answer while sending worked. They then say nothing about
 	// sending. A filter may allow only the calls that send.
 	blocked bool
-	recheck bool // whether one more ping must show that blocked is true after an outage too
+
+	checkedAt time.Time // the start of the latest check
+	pingsLeft int       // of that check
 }
 
 // silent reports whether the latest query got no answer.
 func (h *history) silent() bool { return h.unansweredAt.After(h.answeredAt) }
+
+// answers reports whether the latest query was answered, and began at the given time or later.
+func (h *history) answers(since time.Time) bool { return !h.answeredAt.Before(since) && !h.silent() }
 
 // NewMonitor returns a Monitor for sender. The function querierOf may be nil.
 func NewMonitor(sender provider.Sender, querierOf func(route string) provider.Querier, steady func() time.Time) *Monitor {
@@ -80,12 +94,17 @@ func (m *Monitor) update(route string, change func(*history)) {
 // queries since the given time. It is false if queries say nothing about sending.
 func (m *Monitor) Down(route string, since time.Time) bool {
 	h := m.of(route)
-	answers := !h.answeredAt.Before(since) && !h.silent()
-	return h.failing && !h.blocked && !answers
+	return h.failing && !h.blocked && !h.answers(since)
 }
 
-// WantsRecheck reports whether a route needs one more ping, although it sends again.
-func (m *Monitor) WantsRecheck(route string) bool { return m.of(route).recheck }
+// Answers reports whether a route's API has been answering queries since the given time.
+func (m *Monitor) Answers(route string, since time.Time) bool {
+	h := m.of(route)
+	return h.answers(since)
+}
+
+// WantsCheck reports whether a route needs a ping, although it sends.
+func (m *Monitor) WantsCheck(route string) bool { return m.of(route).pingsLeft > 0 }
 
 // ProvesUnsent reports whether a route's queries can prove that a call was not executed. Only then
 // can the bridge send an uncertain message again.
@@ -98,7 +117,7 @@ func (m *Monitor) Ping(ctx context.Context, route string) {
 	if began.Sub(h.askedAt) < PingEvery {
 		return
 	}
-	m.update(route, func(h *history) { h.recheck = false })
+	m.update(route, func(h *history) { h.pingsLeft = max(h.pingsLeft-1, 0) })
 	var err error
 	if q := m.querierOf(route); q != nil {
 		_, err = q.Query(ctx, provider.Query{Route: route, BizID: noCall, International: h.international, Begun: time.Now()})
@@ -114,21 +133,26 @@ func (m *Monitor) Ping(ctx context.Context, route string) {
 // Send implements provider.Sender.
 func (m *Monitor) Send(ctx context.Context, c provider.Call) provider.Answer {
 	before, began := m.of(c.Route), m.steady()
+	m.update(c.Route, func(h *history) { h.calling++ })
 	a := m.sender.Send(ctx, c)
 	accepted := a.Kind == store.OutcomeAccepted
 	refused := a.Kind == store.OutcomeRejected || a.Account || a.Declined || a.Throttled
 	m.update(c.Route, func(h *history) {
+		h.calling--
 		switch {
 		case a.Outage && !a.Declined:
 			h.failing, h.failedAt = true, m.steady()
 			h.phone, h.international = c.Recipients[0].Phone, c.Recipients[0].International
 		case began.Before(h.failedAt): // a late answer from before the outage
 		case accepted:
-			if before.silent() && h.silent() {
-				// At the end of an outage, this call may only have been faster than the next query.
-				h.blocked, h.recheck = true, h.recheck || h.failing
+			seemsBlocked := before.silent() && h.silent()
+			// The query may have failed by chance, or in an outage that has just ended.
+			needsProof := seemsBlocked && (!h.blocked || h.failing)
+			if needsProof || began.Sub(later(h.checkedAt, h.answeredAt)) >= checkAfter {
+				h.checkedAt, h.pingsLeft = began, checkPings
+				h.phone, h.international = c.Recipients[0].Phone, c.Recipients[0].International
 			}
-			h.worked, h.failing = true, false
+			h.worked, h.failing, h.blocked = true, false, h.blocked || seemsBlocked
 		case refused:
 			h.failing = false
 		}
@@ -183,7 +207,7 @@ func (m *Monitor) noteQuery(route string, began time.Time, err error) {
 	m.update(route, func(h *history) {
 		switch {
 		case err == nil || denied(err):
-			h.answeredAt, h.blocked, h.recheck = later(h.answeredAt, began), false, false
+			h.answeredAt, h.blocked, h.pingsLeft = later(h.answeredAt, began), false, 0
 		case errors.Is(err, provider.ErrCannotAsk):
 			h.askedAt = time.Time{} // No query was made, so it cannot stand in for a ping.
 		case errors.Is(err, context.Canceled):
@@ -191,8 +215,8 @@ func (m *Monitor) noteQuery(route string, began time.Time, err error) {
 			h.unansweredAt = later(h.unansweredAt, began)
 			// If queries were answered before, this one may be the first sign of an outage. Only
 			// the next accepted call tells.
-			onlySuccesses := h.worked && h.failedAt.IsZero()
-			if h.answeredAt.IsZero() && onlySuccesses {
+			onlySuccesses := h.worked && h.failedAt.IsZero() && h.calling == 0
+			if h.answeredAt.IsZero() && onlySuccesses && h.pingsLeft == 0 {
 				h.blocked = true
 			}
 		}
