@@ -36,6 +36,7 @@ func newTrio(t *testing.T) *trio {
 		m := newMonitor(key, api, newPolicy())
 		m.Cluster = r.cluster.Node(i)
 		m.MayLead = func() bool { return true }
+		m.Hold = func(_ context.Context, f func() error) error { return f() }
 		m.Ask = func(ctx context.Context, member string, req Request) (*Report, error) {
 			return r.monitors[member[1]-'1'].Answer(ctx, req), nil
 		}
@@ -61,7 +62,6 @@ func (r *trio) look(wantLeader, wantFaults string, routes ...dispatch.RouteStatu
 	m := r.monitors[r.cluster.Leader()]
 	r.cluster.Eventually("contact with both voters", func() bool { return len(m.otherVoters()) == 2 })
 	m.Routes = func() []dispatch.RouteStatus { return routes }
-	m.Hold = func(_ context.Context, f func() error) error { return f() }
 	term, cancel := context.WithCancel(r.t.Context())
 	defer cancel()
 	go func() { // ends with the term or the look
@@ -212,6 +212,26 @@ func TestUnreachableAPI(t *testing.T) {
 	r.fail(page)
 	r.monitors[0].tryRoutes(t.Context(), named([]string{"main"}))
 	r.look("n2", "", accepted("main", 0))
+}
+
+// A transfer with calls in flight would make them uncertain.
+func TestHandoverWaitsForTheCallsInFlight(t *testing.T) {
+	r := newTrio(t)
+	holds := 0
+	r.monitors[0].Hold = func(_ context.Context, f func() error) error {
+		holds++
+		ledBefore := r.cluster.Node(0).IsLeader()
+		err := f()
+		if leads := r.cluster.Node(0).IsLeader(); !ledBefore || leads {
+			t.Errorf("n1 leads before the hold: %t, and at its end: %t; want the transfer within it", ledBefore, leads)
+		}
+		return err
+	}
+	r.fail(aliyunsim.Fault{Kind: aliyunsim.FaultHTML502}, 0)
+	r.look("n2", "n1 api_unreachable", unanswered())
+	if holds != 1 {
+		t.Errorf("the calls were held %d times, want 1", holds)
+	}
 }
 
 func TestSecondTurnOnceAnHour(t *testing.T) {
