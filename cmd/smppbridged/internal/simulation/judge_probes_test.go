@@ -39,14 +39,19 @@ func (j *judge) findPingWaits(route string) (list spans) {
 // mayAwaitPing returns the periods in which the message can have waited for the route's ping.
 func (j *judge) mayAwaitPing(m *message, route string) spans {
 	until := j.expiry(m).to - lastChance
-	reports := j.anyVersion(span{m.submitted(), until}, func(s *settings) bool { return !s.classes[m.class].resend })
-	mayBeSecondSMS := j.hasSecondWay(m) && slices.ContainsFunc(m.calls, (*call).atTencent)
-	if !reports && !mayBeSecondSMS && route != tencentRoute {
+	if !j.mayLackResend(m, route, span{m.submitted(), until}) {
 		return nil
 	}
 	list := slices.Clone(j.pingWaits[route])
 	list.endAt(until)
 	return list
+}
+
+// mayLackResend reports whether a lost call on the route can have been the message's last in the period.
+func (j *judge) mayLackResend(m *message, route string, period span) bool {
+	reports := j.anyVersion(period, func(s *settings) bool { return !s.classes[m.class].resend })
+	mayBeSecondSMS := j.hasSecondWay(m) && slices.ContainsFunc(m.calls, (*call).atTencent)
+	return reports || mayBeSecondSMS || route == tencentRoute
 }
 
 // checkProbes checks that no message is spent on a known outage. With checkWaits, it follows that a code
@@ -76,15 +81,20 @@ func (j *judge) knowsOutage(c *call) bool {
 	failed := filter(j.calls, func(o *call) bool {
 		return o.node == c.node && o.route == c.route && o.at > since && counted.contains(at(o.ended))
 	})
-	phones := map[string]bool{}
-	for _, o := range failed {
-		phones[o.members[0].phone] = true
-	}
-	if len(phones) < circuitFailures {
+	if !opensCircuit(failed) {
 		return false
 	}
 	first := slices.MinFunc(failed, func(a, b *call) int { return cmp.Compare(a.ended, b.ended) })
 	return !j.maySuspectFilter(c, first.ended)
+}
+
+// opensCircuit reports whether the failed calls went to enough phones.
+func opensCircuit(failed []*call) bool {
+	phones := map[string]bool{}
+	for _, c := range failed {
+		phones[c.members[0].phone] = true
+	}
+	return len(phones) >= circuitFailures
 }
 
 // maySuspectFilter reports whether the call's node can have concluded that a filter blocks its queries,

@@ -99,6 +99,9 @@ func (j *judge) allClosed(m *message, routes []string) spans {
 	for _, route := range routes {
 		list = list.intersect(slices.Concat(j.closures[route], j.mayAwaitPing(m, route)))
 	}
+	for _, route := range routes { // A caution moves no message to a route of a lower priority.
+		list = append(list, j.mayAwaitCaution(m, route)...)
+	}
 	return list
 }
 

@@ -26,6 +26,7 @@ type judge struct {
 	falls           []fall
 	closures        map[string]spans // by route
 	pingWaits       map[string]spans // by route
+	cautions        map[string]spans // by route
 	outboxObstacles []spans          // by account
 	waits           map[*message][]wait
 }
@@ -37,7 +38,7 @@ func newJudge(s *simulation) *judge {
 	j := &judge{
 		world: s.world, history: &s.history, errorf: s.t.Errorf,
 		offended: map[*message]bool{}, byPhone: map[string][]*message{},
-		closures: map[string]spans{}, pingWaits: map[string]spans{}, waits: map[*message][]wait{},
+		closures: map[string]spans{}, pingWaits: map[string]spans{}, cautions: map[string]spans{}, waits: map[*message][]wait{},
 	}
 	for _, m := range j.messages {
 		j.byPhone[m.phone] = append(j.byPhone[m.phone], m)
@@ -45,6 +46,7 @@ func newJudge(s *simulation) *judge {
 	j.leaderless, j.falls, j.longSearches = j.findLeaderless(), j.findFalls(), j.findLongSearches()
 	for route := range routeAddrs {
 		j.closures[route], j.pingWaits[route] = j.findClosures(route), j.findPingWaits(route)
+		j.cautions[route] = j.findCautions(route)
 	}
 	for account := range j.first.accounts {
 		j.outboxObstacles = append(j.outboxObstacles, j.findOutboxObstacles(account))
@@ -66,6 +68,9 @@ func (j *judge) run() {
 		j.checkReceipts(m)
 		j.checkResultTime(m)
 		j.checkTruth(m)
+	}
+	for route := range routeAddrs {
+		j.checkSpentCodes(route)
 	}
 	j.checkDeadlines()
 	j.checkIDs()

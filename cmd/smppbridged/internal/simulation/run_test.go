@@ -190,15 +190,37 @@ func (s *simulation) runCalm() {
 }
 
 // runLongOutage lets the main route lose all calls while the only traffic is a few codes. Their first
-// calls open the circuit, and only the later codes could be its probes.
+// calls open the circuit, and only the later codes could be its probes. Mostly, the leader changes meanwhile.
 func (s *simulation) runLongOutage(d *dice) {
 	length := d.duration(10*sec, 24*sec)
 	end := s.now() + length
 	s.actors.Go(func() { s.providers.fail(mainRoute, answerLost, length) })
+	var changing sync.WaitGroup
+	defer changing.Wait()
+	if change := d.fork("change of leader"); change.percent(80) {
+		changing.Go(func() { s.changeLeaderInOutage(change) })
+	}
 	for i := 0; s.now() < end; i++ {
 		if time.Sleep(100 * ms); i > 2*circuitFailures {
 			time.Sleep(d.duration(sec, 3*sec))
 		}
+		s.submitCodes(d, 1)
+	}
+}
+
+// changeLeaderInOutage ends the leader's term while codes wait behind its open circuit. Further codes
+// follow, because a spare route may have taken the first ones.
+func (s *simulation) changeLeaderInOutage(d *dice) {
+	time.Sleep(2 * callTimeout)
+	s.submitCodes(d, 2*circuitFailures)
+	time.Sleep(sec)
+	nodes := s.members()
+	pick(d, s.restartNode, s.killNode, s.transfer)(d, slices.Index(nodes[:], s.leader()))
+	s.submitCodes(d, 2*circuitFailures)
+}
+
+func (s *simulation) submitCodes(d *dice, n int) {
+	for range n {
 		m := s.traffic.plain(s.traffic.anyAccount(d), otp, s.traffic.newPhone(goodSuffix))
 		s.traffic.begin(d, func(d *dice) { s.traffic.clients[m.account].submit(d, m) })
 	}

@@ -1,0 +1,71 @@
+package simulation
+
+import "slices"
+
+// This file has the rules of "A new leader starts carefully" in bridge/dispatch/README.md.
+const riskEvery = 2 * sec
+
+// callsIn returns the calls of a term on a route. The monitoring sees the term's beginning late.
+func (j *judge) callsIn(t *term, route string) []*call {
+	led := span{t.from - commitWithin, t.to}
+	return filter(j.calls, func(c *call) bool { return c.node == t.node && c.route == route && led.contains(at(c.at)) })
+}
+
+// findCautions returns the periods in which a leader's first calls on the route can have held others back.
+func (j *judge) findCautions(route string) (list spans) {
+	for _, t := range j.terms {
+		var waits spans
+		answered := t.to
+		for _, c := range j.callsIn(t, route) {
+			if c.at < answered {
+				waits = append(waits, span{c.at - commitWithin, max(c.ended, c.at+riskEvery)})
+			}
+			if c.answer == answerOK {
+				answered = min(answered, c.ended)
+			}
+		}
+		waits.endAt(answered)
+		list = append(list, waits...)
+	}
+	return list
+}
+
+// mayAwaitCaution returns the periods in which the route's caution can have held the message.
+func (j *judge) mayAwaitCaution(m *message, route string) spans {
+	tooLateToResend := j.expiry(m).from - j.classOf(m).resendAfter
+	return filter(j.cautions[route], func(s span) bool { return s.to >= tooLateToResend || j.mayLackResend(m, route, s) })
+}
+
+// checkSpentCodes counts the messages that each leader has spent on an outage that is older than its
+// term. They may only suffice to open the circuit. checkProbes judges the calls after that.
+func (j *judge) checkSpentCodes(route string) {
+	for _, f := range j.outagesOf(route) {
+		for _, t := range j.terms {
+			if f.outage != answerLost || !f.contains(span{t.from - commitWithin, t.from}) {
+				continue
+			}
+			spent := j.spentBy(filter(j.callsIn(t, route), func(c *call) bool { return c.at < f.to }))
+			if len(spent) > circuitFailures {
+				j.offence(spent[circuitFailures], "the new leader %s has spent %d messages on the outage of route %s", t.node, len(spent), route)
+			}
+		}
+	}
+}
+
+// spentBy returns the messages that cannot be resent, and that lost calls have carried before the circuit
+// opened. As for the circuit, each phone counts once.
+func (j *judge) spentBy(lost []*call) (spent []*message) {
+	for _, c := range lost {
+		decided := span{c.at - j.callLag(c), c.at}
+		if opensCircuit(filter(lost, func(o *call) bool { return o.ended < decided.from })) {
+			break
+		}
+		for _, m := range c.members {
+			resends := !c.atTencent() && j.anyVersion(decided, func(s *settings) bool { return s.classes[m.class].resend })
+			if !resends && !slices.ContainsFunc(spent, func(o *message) bool { return o.phone == m.phone }) {
+				spent = append(spent, m)
+			}
+		}
+	}
+	return spent
+}
