@@ -12,3 +12,9 @@ func (n *Node) AskVote(p Peer, index, term uint64) (granted bool) {
 	var resp raft.RequestVoteResponse
 	return n.trans.RequestVote(raft.ServerID(p.ID), raft.ServerAddress(p.Addr), req, &resp) == nil && resp.Granted
 }
+
+// MayTransferTo reports whether this node leads, and no transfer to the voter has just failed.
+func (n *Node) MayTransferTo(id raft.ServerID) bool {
+	r := n.lead.current()
+	return r != nil && r.failed.check(id, n.raft.LastIndex()) == nil
+}

@@ -19,6 +19,8 @@ import (
 type leaderTerm struct {
 	ready chan struct{} // closed when this node has applied all commands of earlier leaders
 	ended chan struct{} // closed when this node has lost leadership
+
+	failed failedTransfers
 }
 
 // awaitReady returns when the term is ready. Its error wraps ErrNotLeader if the term has ended, or if r is nil.

@@ -169,7 +169,7 @@ func (n *Node) Remove(ctx context.Context, id string) error {
 
 // Transfer hands leadership to the given voter. An empty id selects the most up-to-date voter.
 // The transfer is refused if that voter is unreachable, lags too much, has a wrong clock, or is
-// low on disk space.
+// low on disk space. A transfer that fails is not repeated, and counts as refused.
 func (n *Node) Transfer(ctx context.Context, id string) error {
 	if err := n.requestChange(ctx, change{op: opTransfer, node: id, addr: n.LeaderID()}); err != nil {
 		return fmt.Errorf("transfer leadership: %w", err)

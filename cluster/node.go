@@ -154,7 +154,7 @@ func (n *Node) openPort(logger hclog.Logger) (err error) {
 }
 
 func (n *Node) transport() raft.Transport {
-	inner := raftTransport{n.trans, newUnreachablePeers(n.retryAbandoned), n.wal.Synced, n.raftState}
+	inner := raftTransport{n.trans, newUnreachablePeers(n.retryAbandoned), n.wal.Synced, n.raftState, n.electionTimeout}
 	gate := voteGate{inner, n.dataGuard, make(chan raft.RPC)}
 	n.wg.Go(func() { gate.pass(n.stop) })
 	return voteTimer{gate, n}

@@ -14,8 +14,8 @@ import (
 // default of 50 ms would slow down Node.Sync and delay receipts on followers.
 const commitNotice = 5 * time.Millisecond
 
-// raftTransport wraps Raft's transport with three workarounds. They concern hanging pipelines
-// (this file), retries (retry_peer.go) and heartbeats (heartbeat.go).
+// raftTransport wraps Raft's transport with four workarounds. They concern hanging pipelines
+// (this file), retries (retry_peer.go), heartbeats (heartbeat.go) and transfers (transfer_failed.go).
 //
 // When a follower rejects entries or a connection ends, Raft stops reading the pipeline's
 // answers but does not close the pipeline. A concurrent AppendEntries call then blocks forever
@@ -26,6 +26,8 @@ type raftTransport struct {
 	unreachable *unreachablePeers
 	synced      func() uint64                      // index up to which this node's log is on its disk
 	state       func() (term uint64, follows bool) // Raft's term, and whether this node is a follower
+
+	electionTimeout func() time.Duration
 }
 
 // AppendEntriesPipeline implements raft.Transport.

@@ -22,7 +22,7 @@ func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 	defer from.CloseStreams()               // Close leaves the pooled connections open.
 	addr := raft.ServerAddress(freeAddr(t)) // no listener yet
 	var over atomic.Bool
-	tr := raftTransport{from, newUnreachablePeers(func(id raft.ServerID, term uint64) bool { return id != "n2" || term != 3 || over.Load() }), allSynced, nil}
+	tr := raftTransport{from, newUnreachablePeers(func(id raft.ServerID, term uint64) bool { return id != "n2" || term != 3 || over.Load() }), allSynced, nil, nil}
 	send := func(req raft.AppendEntriesRequest) error {
 		req.Term = 3
 		return tr.AppendEntries("n2", addr, &req, &raft.AppendEntriesResponse{})
@@ -107,7 +107,7 @@ func TestCommitIndexIsProven(t *testing.T) {
 			from, to := recordingPeer(t, got)
 			req := raft.AppendEntriesRequest{Term: 3, PrevLogEntry: tt.prev, Entries: tt.entries, LeaderCommitIndex: tt.commit}
 			tr := raftTransport{from, newUnreachablePeers(func(raft.ServerID, uint64) bool { return false }),
-				func() uint64 { return tt.synced }, nil}
+				func() uint64 { return tt.synced }, nil, nil}
 			if err := tr.AppendEntries("n2", to, &req, &raft.AppendEntriesResponse{}); err != nil {
 				t.Fatal(err)
 			}

@@ -2,6 +2,8 @@ package cluster_test
 
 import (
 	"errors"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -60,6 +62,47 @@ func TestTransferToADeadNodeIsRefused(t *testing.T) {
 		t.Error("the leader lost leadership after a refused transfer")
 	}
 	number(t, c.Propose(acceptCommand("x", 1, "after it")))
+}
+
+func TestTransferToAHangingDiskIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	c, disks, leader, hanging, healthy := withSlowDisks(t, stableLeader)
+	defer disks[hanging].hold()()
+	for i, want := range []string{"hand over to", "has not caught up"} {
+		c.Propose(acceptText(uint64(2 + i)))
+		var err error
+		c.Eventually("the node to answer", func() bool {
+			err = c.Node(healthy).Transfer(timeoutContext(t), c.Peer(hanging).ID)
+			return err == nil || !strings.Contains(err.Error(), "does not answer")
+		})
+		if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), want) {
+			t.Fatalf("transfer %d = %v, want a refusal with %q", i+1, err, want)
+		}
+	}
+	if err := c.Node(leader).StepDown(timeoutContext(t)); err != nil {
+		t.Fatal(err)
+	}
+	c.Eventually("the healthy node to lead", c.Node(healthy).IsLeader)
+}
+
+// Raft gives the transfer up while the successor still stores its vote.
+func TestLateElectionCompletesATransfer(t *testing.T) {
+	t.Parallel()
+	var slow atomic.Pointer[clustertest.Cluster]
+	c := startWithLeader(t, func(cfg *cluster.Config) {
+		firstLeads(cfg)
+		cfg.BeforeStableWrite(func() {
+			if cfg.NodeID != "n2" {
+				return
+			}
+			if c := slow.Swap(nil); c != nil {
+				c.Eventually("the transfer to time out", func() bool { return !c.Node(0).MayTransferTo("n2") })
+			}
+		})
+	})
+	c.Agree()
+	slow.Store(c)
+	handTo(t, c.Node(0), "n2")
 }
 
 func TestStepDown(t *testing.T) {

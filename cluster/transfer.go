@@ -15,9 +15,14 @@ import (
 // maxLag is how many log entries a node may be behind when it becomes a voter or the leader.
 const maxLag = 1000
 
+// lateElectionWait is how long a transfer can still succeed after Raft has given it up. A successor
+// with a slow disk starts its election late. Raft takes writes during this wait.
+const lateElectionWait = 2 * time.Second
+
 // handOver transfers leadership to the given voter. An empty id selects the most up-to-date
 // voter. On success, handOver returns when this node is no longer the leader. If the transfer
-// fails, this node stays the leader.
+// fails, this node stays the leader, and the error wraps ErrRefused. Callers may repeat the call at
+// once: see failedTransfers.
 //
 // Before the transfer, handOver checks that the successor responds and is up to date. Raft
 // accepts no proposals during a transfer, so a dead or lagging successor would block the
@@ -37,23 +42,52 @@ func (n *Node) handOver(ctx context.Context, id string) error {
 		return err
 	}
 	var errs []error
+	var wait time.Duration
 	for _, s := range next {
-		err := n.await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address))
-		if err == nil {
-			select {
-			case <-r.ended:
-				n.log.Info("leadership handed over", "node", n.cfg.NodeID, "to", string(s.ID))
-				return nil
-			case <-ctx.Done():
-				return ctx.Err()
-			}
+		tried, err := n.transferTo(ctx, r, s)
+		if err == nil || ctx.Err() != nil || errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrRaftShutdown) {
+			return err
 		}
-		errs = append(errs, fmt.Errorf("hand over to %s: %w", s.ID, err))
-		if ctx.Err() != nil || errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrRaftShutdown) {
+		if tried {
+			wait = lateElectionWait
+		}
+		errs = append(errs, err)
+	}
+	select {
+	case <-r.ended:
+		return nil
+	case <-ctx.Done():
+	case <-time.After(wait):
+	}
+	return refused("no voter can take over: %w", errors.Join(errs...))
+}
+
+// transferTo makes at most one attempt to hand the term r over to s.
+func (n *Node) transferTo(ctx context.Context, r *leaderTerm, s raft.Server) (tried bool, err error) {
+	for {
+		if err := r.failed.check(s.ID, n.peers.get(string(s.ID)).status.applied); err != nil {
+			return false, err
+		}
+		err = n.await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address))
+		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) { // Raft reports a failure before that transfer ends.
 			break
 		}
+		if !pause(ctx, retryPause) {
+			return false, err
+		}
 	}
-	return errors.Join(errs...)
+	if err != nil {
+		own, _ := n.store.Applied()
+		r.failed.note(s.ID, own)
+		return true, fmt.Errorf("hand over to %s: %w", s.ID, err)
+	}
+	select {
+	case <-r.ended:
+		n.log.Info("leadership handed over", "node", n.cfg.NodeID, "to", string(s.ID))
+		return true, nil
+	case <-ctx.Done():
+		return true, ctx.Err()
+	}
 }
 
 // yield transfers leadership for one of the leader's periodic tasks. It does not use the task's

@@ -1,0 +1,71 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// transferRetryDelay is the least time between a failed transfer and the next one to that voter.
+const transferRetryDelay = 5 * time.Second
+
+// failedTransfers holds the last failed transfer to each voter in one term.
+//
+// Raft takes no writes during a transfer. In raft 1.7.3, a second transfer to a voter whose
+// replication is stuck even blocks them beyond its timeout, until the replication goes on.
+type failedTransfers struct {
+	mu   sync.Mutex
+	last map[raft.ServerID]failedTransfer // guarded by mu
+}
+
+type failedTransfer struct {
+	at      time.Time
+	applied uint64 // the leader's applied index at that time
+}
+
+func (f *failedTransfers) note(id raft.ServerID, applied uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.last == nil {
+		f.last = make(map[raft.ServerID]failedTransfer)
+	}
+	f.last[id] = failedTransfer{at: time.Now(), applied: applied}
+}
+
+// check returns an error if a voter with the given applied index must not be tried again yet.
+func (f *failedTransfers) check(id raft.ServerID, applied uint64) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch last := f.last[id]; {
+	case applied < last.applied:
+		return fmt.Errorf("a transfer to %s has failed, and it has not caught up since: check its disk", id)
+	case time.Since(last.at) < transferRetryDelay:
+		return fmt.Errorf("a transfer to %s has just failed: try again in %v", id, transferRetryDelay)
+	}
+	return nil
+}
+
+var errNoElection = errors.New("the node does not start an election")
+
+// TimeoutNow implements raft.Transport. A node whose disk hangs does not answer this request, and
+// raft 1.7.3 takes no writes until the call returns, even after the transfer has timed out.
+func (t raftTransport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
+	var answer raft.TimeoutNowResponse
+	done := make(chan error, 1)
+	go func() { done <- t.NetworkTransport.TimeoutNow(id, target, args, &answer) }() // ends with the transport's timeout
+	select {
+	case err := <-done:
+		*resp = answer
+		return err
+	case <-time.After(t.electionTimeout()):
+		return errNoElection
+	}
+}
+
+// electionTimeout returns Raft's current election timeout, which is also that of a transfer.
+func (n *Node) electionTimeout() time.Duration {
+	return n.running.Load().ReloadableConfig().ElectionTimeout
+}
