@@ -12,7 +12,8 @@ const (
 	maxHeldBytes = maxShare // maximum total size of the requests in move.held
 
 	// With Options.NoUnbind, nothing tells the ESME to stop, and the close cuts off a submit that is on
-	// its way. So the session waits for a pause of movePause after a response, but at most movePauseWait.
+	// its way. So the session waits for a pause of movePause after a response. After movePauseWait, any
+	// idle moment will do. After a further moveIdleWait, the session refuses submits to become idle.
 	movePause     = 200 * time.Millisecond
 	movePauseWait = 5 * time.Second
 )
@@ -70,7 +71,9 @@ func (m *move) tickLocked(s *Session, elapsed time.Duration) {
 	m.waited += elapsed
 	idle, limit := s.inflight == 0, moveIdleWait
 	if s.opts.NoUnbind {
-		idle, limit = idle && !time.Now().Before(m.pauseEnds), movePauseWait
+		paused := !time.Now().Before(m.pauseEnds)
+		anyMoment := m.waited >= movePauseWait && inCall(s.reads.n.Load()) // A busy reader may have further submits.
+		idle, limit = idle && (paused || anyMoment), movePauseWait+moveIdleWait
 	}
 	if s.delivering == 0 && (idle || m.waited >= limit) {
 		s.draining, m.started = true, true
@@ -79,11 +82,16 @@ func (m *move) tickLocked(s *Session, elapsed time.Duration) {
 	}
 }
 
-// restartPauseLocked begins the pause again, if the session waits for one.
-func (m *move) restartPauseLocked() {
+// answeredLocked is called after each response. If the session waits for a pause, the pause begins
+// again. The ticker would miss the idle moments of a busy session, so the session can also end here.
+func (m *move) answeredLocked(s *Session) {
 	if m.pauseTimer != nil {
 		m.pauseEnds = time.Now().Add(movePause)
 		m.pauseTimer.Reset(movePause)
+		m.tickLocked(s, 0)
+	}
+	if m.started {
+		s.closeIfDrainedLocked()
 	}
 }
 

@@ -156,6 +156,45 @@ func TestMoveWithoutUnbindEndsAfterFiveSeconds(t *testing.T) {
 	})
 }
 
+// The client submits every 25 ms, and a submit is open at each tick of the server.
+func TestMoveOfABusyClientRefusesFewSubmits(t *testing.T) {
+	const every = 25 * time.Millisecond
+	for name, tt := range map[string]struct {
+		commit            time.Duration
+		accepted, refused int
+	}{
+		"short idle moments": {20 * time.Millisecond, 200, 0},
+		"never idle":         {40 * time.Millisecond, 280, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			testMoveOf(t, "nounbind", tt.accepted, func(r moveRig) {
+				r.backend.hold = true
+				go func() { // ends with the connection
+					submit := &smpp.SubmitSM{DestinationAddr: "13900000000", ShortMessage: "x"}
+					time.Sleep(every / 2)
+					for seq := uint32(2); ; seq++ {
+						if _, err := r.Conn().Write(smpp.Append(nil, smpp.StatusOK, seq, submit)); err != nil {
+							return
+						}
+						time.AfterFunc(tt.commit, func() { _ = r.backend.answer(1) }) // A refused submit needs no answer.
+						time.Sleep(every)
+					}
+				}()
+				statuses := map[smpp.Status]int{}
+				for range tt.accepted + tt.refused {
+					h, _ := r.Expect(smpp.SubmitSMRespID)
+					statuses[h.Status]++
+				}
+				if got := statuses[smpp.StatusThrottled]; got != tt.refused {
+					r.t.Errorf("refused submits = %d, want %d", got, tt.refused)
+				}
+				r.wantClosedAfter(0)
+				r.Close()
+			})
+		})
+	}
+}
+
 func TestSecondMoveWaitsForAPauseOfItsOwn(t *testing.T) {
 	testMoveOf(t, "nounbind", 20, func(r moveRig) {
 		r.submitEvery(190*time.Millisecond, 10)

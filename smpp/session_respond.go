@@ -78,8 +78,8 @@ func (s *Session) answeredLocked(start int, mark uint64) {
 	s.traceSent(s.out[start:])
 	s.outMark = max(s.outMark, mark)
 	s.timers.unreadUntil = s.timers.clock + s.opts.ResponseTimeout
-	s.move.restartPauseLocked()
 	s.queuedLocked()
+	s.move.answeredLocked(s)
 	s.unbindIfIdleLocked()
 }
 
