@@ -60,6 +60,7 @@ func TestDecodeJoined(t *testing.T) {
 		{"unlabelled ASCII", 0, run(3, "\xe9 ") + run(0, "j_d@x.cn"), "é j_d@x.cn"},
 		{"unlabelled between labelled parts", 0, run(8, "\xff\xfe\x01\x78") + run(0, "4\x00") + run(8, "\x36\x65"), "码4收"},
 		{"zeros after another alphabet", 0, run(1, "a") + run(0, "\x00b"), "a@b"},
+		{"a character that spans two alphabets", smpp.AlphabetLatin1, run(15, "\xd2") + run(0, "\xbb"), "一"},
 		{"a character that spans two codings", smpp.AlphabetGBK, run(15, "\xd2") + run(0, "\xbb"), "一"},
 	} {
 		if got, err := DecodeJoined(0xA0, tt.alphabet, tt.octets); err != nil || got != tt.want {
