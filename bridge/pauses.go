@@ -7,13 +7,14 @@ import (
 	"slices"
 
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/policy"
 	"smppbridge/store"
 )
 
 // There are two kinds of pause. The method Pause stops all sending on one node. The method
-// SetBrake pauses an account, a template or a route on all nodes. The second kind is also
-// called a "brake".
+// SetBrake stores a pause for all nodes: of an account, a template, a route, or of the kind "all"
+// without a name. The second kind is also called a "brake".
 
 // Pause stops sending on this node. Messages are still accepted and queued.
 func (b *Bridge) Pause() { b.dispatcher.Pause() }
@@ -21,7 +22,7 @@ func (b *Bridge) Pause() { b.dispatcher.Pause() }
 // Resume restarts sending after Pause.
 func (b *Bridge) Resume() { b.dispatcher.Resume() }
 
-// Paused reports whether Pause is in effect.
+// Paused reports whether Pause or a stored pause of all sending is in effect.
 func (b *Bridge) Paused() bool { return b.dispatcher.Paused() }
 
 // Maximum lengths of the text fields of a pause, in bytes.
@@ -45,7 +46,7 @@ func (b *Bridge) Brakes() ([]Brake, error) {
 	}
 	list := slices.Clone(pauses.List)
 	for i := range list {
-		if list[i].Kind == policy.PauseAccount {
+		if list[i].Kind == policy.PauseAccount || list[i].Kind == pauseall.Kind {
 			list[i].Waiting = b.countWaiting(list[i].Name)
 		}
 	}
@@ -53,11 +54,11 @@ func (b *Bridge) Brakes() ([]Brake, error) {
 }
 
 // countWaiting returns the number of an account's queued messages, including messages that are
-// not due yet.
+// not due yet. An empty name stands for all accounts.
 func (b *Bridge) countWaiting(account string) (count int) {
 	for _, lane := range dispatch.Lanes {
 		for _, a := range b.state.Store.DueAccounts(lane) {
-			if a.Account == account {
+			if a.Account == account || account == "" {
 				count += a.Count
 			}
 		}
@@ -103,6 +104,14 @@ func (b *Bridge) checkPause(x *Brake) error {
 			return ErrTooOld
 		}
 		known = pol.Accounts[account] != nil
+	case pauseall.Kind:
+		if x.Name != "" || x.Mode != policy.PauseHold {
+			return fmt.Errorf("%w; the kind all has no name, and the mode hold", ErrBadBrake)
+		}
+		if b.state.Store.ClusterVersion() < pauseall.Version {
+			return ErrTooOld
+		}
+		known = true
 	default:
 		return fmt.Errorf("kind %q: %w; use account, template, route or prefix", x.Kind, ErrBadBrake)
 	}
@@ -122,6 +131,9 @@ func (b *Bridge) checkPause(x *Brake) error {
 // ReleaseBrake ends the pause of an account, a template or a route. It returns false if there
 // was no such pause.
 func (b *Bridge) ReleaseBrake(ctx context.Context, kind, name string) (was bool, err error) {
+	if kind == pauseall.Kind && b.state.Store.ClusterVersion() < pauseall.Version {
+		return false, nil
+	}
 	wasLimited := false
 	if kind == policy.PauseAccount {
 		if wasLimited, err = b.ReleaseBrake(ctx, policy.PauseLimited, name); err != nil {

@@ -1,8 +1,11 @@
 package bridge
 
 import (
+	"slices"
+
 	"github.com/prometheus/client_golang/prometheus"
 
+	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/policy"
 )
 
@@ -19,9 +22,9 @@ func newPauseGauges(b *Bridge) *pauseGauges {
 	return &pauseGauges{
 		b: b,
 		pauses: prometheus.NewDesc("smppbridge_bridge_brakes",
-			"Accounts, templates and routes that operators have paused.", []string{"kind", "mode"}, nil),
+			"Accounts, templates and routes that operators have paused. The kind all is the pause of all sending.", []string{"kind", "mode"}, nil),
 		waiting: prometheus.NewDesc("smppbridge_bridge_braked_messages",
-			"Waiting messages of paused accounts.", nil, nil),
+			"Waiting messages of paused accounts, or of all accounts during a stored pause of all sending.", nil, nil),
 	}
 }
 
@@ -37,7 +40,7 @@ func (g *pauseGauges) Collect(ch chan<- prometheus.Metric) {
 	counts := map[labels]int{
 		{policy.PauseAccount, policy.PauseHold}: 0, {policy.PauseAccount, policy.PauseRefuse}: 0,
 		{policy.PauseTemplate, policy.PauseHold}: 0, {policy.PauseTemplate, policy.PauseRefuse}: 0,
-		{policy.PauseRoute, policy.PauseHold}: 0,
+		{policy.PauseRoute, policy.PauseHold}: 0, {pauseall.Kind, policy.PauseHold}: 0,
 	}
 	waiting := 0
 	list, err := g.b.Brakes()
@@ -51,6 +54,12 @@ func (g *pauseGauges) Collect(ch chan<- prometheus.Metric) {
 			counts[labels{x.Kind, x.Mode}]++
 		}
 		waiting += x.Waiting
+	}
+	if g.b.Paused() { // also if the pause is not stored
+		counts[labels{pauseall.Kind, policy.PauseHold}] = 1
+	}
+	if i := slices.IndexFunc(list, func(x Brake) bool { return x.Kind == pauseall.Kind }); i >= 0 {
+		waiting = list[i].Waiting // It includes the paused accounts.
 	}
 	for l, n := range counts {
 		ch <- prometheus.MustNewConstMetric(g.pauses, prometheus.GaugeValue, float64(n), l.kind, l.mode)

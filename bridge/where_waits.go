@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -114,6 +115,9 @@ func (x *waitExplainer) addDetails(list []Wait, m *store.Message) {
 			w.Limit, w.Per = reachedLimit(x.state.Store, t.PhoneCharges(choice.Account, m))
 		}
 		if kind, paused := strings.CutSuffix(w.Reason, "_paused"); paused && pauses != nil {
+			if w.Reason == "sending_paused" {
+				kind = pauseall.Kind
+			}
 			name := map[string]string{
 				policy.PauseAccount: m.Account, policy.PauseTemplate: t.Code, policy.PauseRoute: w.Route,
 				policy.PausePrefix: policy.PrefixName(m.Account, choice.Account.InternationalNumber(m)),

@@ -634,7 +634,7 @@ groups:
         for: 1h
         labels: {severity: warn}
         annotations:
-          summary: Messages wait because an account, a template or a route has been paused for an hour.
+          summary: Messages wait because an account, a template, a route or all sending has been paused for an hour.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#braked'
 
       - alert: SmppbridgeNumbersAmbiguous

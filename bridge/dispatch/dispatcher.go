@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
+	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -32,7 +33,7 @@ type Dispatcher struct {
 	outcomes *outcome.Outcomes
 	prefer   PreferFunc
 	metrics  *dispatchMetrics
-	paused   atomic.Bool
+	paused   pauseall.State
 	turn     chan struct{}              // taken for a round or a Hold (capacity 1)
 	leading  atomic.Pointer[leadership] // nil while this node does not lead
 }
@@ -41,6 +42,7 @@ type Dispatcher struct {
 func NewDispatcher(o Options) *Dispatcher {
 	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer)}
 	d.turn = make(chan struct{}, 1)
+	d.paused.Policy = o.Policy
 	if o.Registerer != nil {
 		o.Registerer.MustRegister(newRouteGauges(d))
 	}
@@ -66,15 +68,15 @@ func (d *Dispatcher) UsePolicy(p *policy.Policy) { d.metrics.start(p) }
 
 // Pause stops this node from sending messages. New messages are still accepted, but they wait
 // until Resume is called. API calls in flight finish normally.
-func (d *Dispatcher) Pause() { d.paused.Store(true) }
+func (d *Dispatcher) Pause() { d.paused.InMemory.Store(true) }
 
 // Resume restarts sending after Pause. Waiting messages are sent immediately.
 func (d *Dispatcher) Resume() {
-	d.paused.Store(false)
+	d.paused.InMemory.Store(false)
 	if l := d.leading.Load(); l != nil {
 		state.Signal(l.routes.freed)
 	}
 }
 
-// Paused reports whether sending is paused.
+// Paused reports whether all sending is paused, by Pause or by a stored pause.
 func (d *Dispatcher) Paused() bool { return d.paused.Load() }

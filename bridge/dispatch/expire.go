@@ -3,9 +3,9 @@ package dispatch
 import (
 	"context"
 	"fmt"
-	"sync/atomic"
 	"time"
 
+	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
@@ -30,7 +30,7 @@ type expirer struct {
 	node    *state.Node
 	current *policy.Current
 	results *outcome.Outcomes
-	paused  *atomic.Bool // see Dispatcher.Pause
+	paused  *pauseall.State // see Dispatcher.Pause
 
 	lane int
 	// account is the account that is being scanned. It is "" when the scan enters a new lane (a

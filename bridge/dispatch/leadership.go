@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"smppbridge/bridge/internal/liveness"
+	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
@@ -27,8 +27,8 @@ type leadership struct {
 	current *policy.Current
 	sender  provider.Sender
 	metrics *dispatchMetrics
-	paused  *atomic.Bool  // see Dispatcher.Pause
-	turn    chan struct{} // see Dispatcher.Hold
+	paused  *pauseall.State // see Dispatcher.Pause
+	turn    chan struct{}   // see Dispatcher.Hold
 
 	routes   *routeStates
 	recorder *recorder

@@ -144,12 +144,15 @@ func (o *operator) restoreBackup(ctx context.Context, n *node) error {
 	backUp := func(ctx context.Context) error {
 		return eventually(ctx, func() error { return n.smppctl(ctx, "cluster", "snapshot", file) })
 	}
-	return inOrder(ctx, o.buildBacklog, backUp, o.sendSome(post(adminapi.Resume, n)), empty(all...), o.recoverAt(host, "--backup", file))
+	resume := post(adminapi.Resume, n) // The backup has the pause too.
+	return inOrder(ctx, o.buildBacklog, backUp, o.sendSome(resume), empty(all...), o.recoverAt(host, "--backup", file), resume)
 }
 
 func (o *operator) restoreCopies(ctx context.Context, _ *node) error {
 	all := o.cluster.nodes
-	return inOrder(ctx, o.buildBacklog, kill(all...), keepCopy(all...), o.sendSome(start(all...)), putBack(all...), o.recoverNewest(all))
+	resume := post(adminapi.Resume, all[0]) // The copies have the pause too.
+	restart := func(ctx context.Context) error { return inOrder(ctx, start(all...), resume) }
+	return inOrder(ctx, o.buildBacklog, kill(all...), keepCopy(all...), o.sendSome(restart), putBack(all...), o.recoverNewest(all), resume)
 }
 
 // buildBacklog prepares for a backup. It pauses sending and waits until unsent messages have

@@ -48,7 +48,8 @@ func (n *node) markStarted() {
 	s.Messages = lookup.Messages{Bridge: n.bridge, Store: n.store, Journal: n.journal, Sync: n.cluster.Sync, Cache: new(lookup.Cache)}
 	s.SMPP, s.SMPPTLS = addrText(n.smppAddr), addrText(n.smppTLSAddr)
 	s.CMPP, s.API = addrText(n.cmppAddr), addrText(n.apiAddr)
-	s.Warning, s.SetPaused, s.AskRoutes, s.Leave = n.warning, n.setPaused, n.askRoutes, n.requestLeave
+	s.Warning, s.AskRoutes, s.Leave = n.warning, n.askRoutes, n.requestLeave
+	s.PauseAll, s.ResumeAll = n.pauseAll, n.resumeAll
 	n.up.Store(true)
 }
 
@@ -116,7 +117,8 @@ func newProblemMonitor(n *node) *problems.Monitor {
 			}
 			list, err := n.bridge.Brakes()
 			if n.bridge.Paused() {
-				list = append(list, bridge.Brake{Kind: adminapi.KindCluster})
+				stored, _ := n.storedPause()
+				list = append(list, bridge.Brake{Kind: adminapi.KindCluster, At: stored.At})
 			}
 			admin.MaskPauses(list)
 			return list, err

@@ -136,9 +136,12 @@ func TestAnotherAccountsGroupDoesNotExist(t *testing.T) {
 func TestLimitedUserSeesThatAllSendingIsPaused(t *testing.T) {
 	t.Parallel()
 	s := startDepartments(t)
-	s.root.expect(200, "POST /v1/pause", `POST /v1/brakes {"kind":"route","name":"sim"}`)
+	s.root.expect(200, "POST /v1/pause?reason=desk", `POST /v1/brakes {"kind":"route","name":"sim"}`)
 	c := s.user("li", "view", "lab")
 	c.browse(200, "/").shows("All sending is paused", "!no known problems", "!Route sim")
+	if body := c.expect(200, "GET /v1/brakes").body; !strings.Contains(body, `"all"`) || strings.Contains(body, "desk") {
+		t.Errorf("pauses = %s, want the pause of all sending without its reason", body)
+	}
 	want(t, "the problem links to the routes", strings.Contains(c.expect(200, "GET /").body, `href="/routes"`), false)
 }
 

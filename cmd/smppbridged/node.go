@@ -221,6 +221,10 @@ func start(ctx context.Context, opts options) (*node, error) {
 	n.undo.add("leadership", stepDownWithin, n.stepDown)
 	go n.audit.Run(n.ending)
 	go n.problems.Run(n.ending)
+	if n.bridge.Paused() {
+		_, stored := n.storedPause()
+		n.log.Warn("all sending is paused; to end the pause, run: smppctl resume all", "stored", stored)
+	}
 	n.markStarted()
 	n.systemd.ready("ready")
 	n.log.Info("node started", "node", n.opts.NodeID, "smpp", addrText(n.smppAddr), "smpp_tls", addrText(n.smppTLSAddr), "cmpp", addrText(n.cmppAddr), "http", n.httpAddr.String(), "api", addrText(n.apiAddr))

@@ -70,6 +70,7 @@ func testOldState(t *testing.T, nodes []*system, beforeStart func()) {
 	}
 	run := func(to string) (id string) {
 		startAll(t, nodes)
+		s.postToAllMembers("/v1/resume")
 		c := s.bind("test", smpp.Transceiver)
 		for _, id := range ids {
 			want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)

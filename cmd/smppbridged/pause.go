@@ -3,35 +3,40 @@ package main
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
+
+	"smppbridge/bridge"
+	"smppbridge/cmd/internal/adminapi"
 )
 
-// A pause stops the sending of SMS. It applies to the whole cluster, because any member may
-// become the leader and start to send. The member that gets the request forwards it to all
-// other members. A starting node queries the other members to learn whether they are paused.
+// The pause of all sending applies to the whole cluster, because any member may become the leader.
+// It begins as a flag in the memory of each member that can be reached, which needs no majority.
+// A starting node copies that flag from the other members.
 //
-// This pause is not in the replicated state, so it ends if all nodes are down at the same time.
-// A member that missed the request will send messages if it becomes the leader. The HTTP
-// response lists the members that were not reached.
+// The pause is also stored like the other pauses. The record then replaces the flags, so that a
+// member that misses the resume does not stay paused.
 
-// subjectPause identifies pause requests between nodes. A request is a single byte: pauseOff,
-// pauseOn or pauseAsk. The response is the node's state after the request, pauseOn or pauseOff.
+// subjectPause identifies pause requests between nodes. A request is one of the bytes below. The
+// response is pauseOn if only the flag pauses the node, and otherwise pauseOff.
 const subjectPause = "pause"
 
 const (
-	pauseOff = '0'
-	pauseOn  = '1'
-	pauseAsk = '?'
+	pauseOff    = '0'
+	pauseOn     = '1'
+	pauseAsk    = '?'
+	pauseStored = 's' // the record replaces the flag; since cluster version 8
 )
 
-// pauseWithin is the timeout for a member's response.
+// pauseWithin is the timeout for a member's response, and for a commit. A request has at most two
+// such steps in a row, because smppctl waits for 10 s.
 const pauseWithin = 3 * time.Second
 
-var errPauseRequest = errors.New("a pause request must be one byte: 0, 1 or ?")
+var errPauseRequest = errors.New("a pause request must be one byte: 0, 1, ? or s")
 
 // answerPause handles a pause request from another member.
-func (n *node) answerPause(_ context.Context, _ string, request []byte) ([]byte, error) {
+func (n *node) answerPause(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	if len(request) != 1 {
 		return nil, errPauseRequest
 	}
@@ -40,14 +45,37 @@ func (n *node) answerPause(_ context.Context, _ string, request []byte) ([]byte,
 		n.bridge.Resume()
 	case pauseOn:
 		n.bridge.Pause()
+	case pauseStored:
+		n.preferStoredPause(ctx)
 	case pauseAsk:
 	default:
 		return nil, errPauseRequest
 	}
-	if n.bridge.Paused() {
+	if _, stored := n.storedPause(); !stored && n.bridge.Paused() {
 		return []byte{pauseOn}, nil
 	}
 	return []byte{pauseOff}, nil
+}
+
+// storedPause returns the pause of all sending in this node's store.
+func (n *node) storedPause() (_ bridge.Brake, found bool) {
+	list, _ := n.bridge.Brakes() // It fails only while the store closes.
+	if i := slices.IndexFunc(list, adminapi.IsPauseOfAll); i >= 0 {
+		return list[i], true
+	}
+	return bridge.Brake{}, false
+}
+
+// preferStoredPause clears the flag, if this node is up to date and has the stored pause.
+func (n *node) preferStoredPause(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, pauseWithin)
+	defer cancel()
+	if n.cluster.Sync(ctx) != nil {
+		return
+	}
+	if _, stored := n.storedPause(); stored {
+		n.bridge.Resume()
+	}
 }
 
 // pauseAnswer is the response of one member.
@@ -92,13 +120,38 @@ func (n *node) inheritPause(ctx context.Context) error {
 	return nil
 }
 
-// setPaused pauses or resumes this node, and then all other members.
-func (n *node) setPaused(ctx context.Context, paused bool) (notReached []string) {
-	request, apply := byte(pauseOff), n.bridge.Resume
-	if paused {
-		request, apply = pauseOn, n.bridge.Pause
+// pauseAll pauses this node and the other members, and stores the pause. After an error, the flags
+// remain, and the record may still be committed.
+func (n *node) pauseAll(ctx context.Context, pause bridge.Brake) (notReached []string, err error) {
+	n.bridge.Pause()
+	var others sync.WaitGroup // A silent member must not delay the commit.
+	others.Go(func() { notReached = n.tellOthers(ctx, pauseOn) })
+	committing, cancel := context.WithTimeout(ctx, pauseWithin)
+	defer cancel()
+	err = n.bridge.SetBrake(committing, pause)
+	others.Wait()
+	if err == nil {
+		others.Go(func() { n.askPause(ctx, pauseStored) }) // A member that misses it keeps both forms.
+		n.preferStoredPause(ctx)
+		others.Wait()
 	}
-	apply()
+	return notReached, err
+}
+
+// resumeAll ends both forms of the pause. After an error, the record may remain.
+func (n *node) resumeAll(ctx context.Context) (notReached []string, err error) {
+	committing, cancel := context.WithTimeout(ctx, pauseWithin)
+	defer cancel()
+	wasStored, err := n.bridge.ReleaseBrake(committing, adminapi.PauseKindAll, "")
+	if wasStored {
+		_ = n.cluster.Sync(committing) // only so that the response shows the new state
+	}
+	n.bridge.Resume()
+	return n.tellOthers(ctx, pauseOff), err
+}
+
+// tellOthers sets or clears the flags of the other members.
+func (n *node) tellOthers(ctx context.Context, request byte) (notReached []string) {
 	for _, a := range n.askPause(ctx, request) {
 		if a.err != nil {
 			n.log.WarnContext(ctx, "a member did not confirm the pause or resume", "node", a.node, "err", a.err)

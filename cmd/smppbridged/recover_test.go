@@ -101,6 +101,7 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 	}
 	left.wantRecoverError(exitUsage, "start it", "--yes")
 	left.start()
+	left.postToAllMembers("/v1/resume") // It has missed the end of the pause.
 	r := left.bind("test", smpp.Receiver)
 	for _, id := range append(sent, unsent...) {
 		want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
@@ -148,7 +149,7 @@ func TestBackupAndRestore(t *testing.T) {
 	c := s.bind("test", smpp.Transceiver)
 	before := c.mustSubmit("13900000001", "private before")
 	c.receipt(before)
-	s.mustRequest(http.MethodPost, "/v1/pause", "", http.StatusOK, nil)
+	s.storePause("")
 	open := c.mustSubmit("13900000002", "private open")
 	backup := s.backUp()
 	s.mustRequest(http.MethodPost, "/v1/resume", "", http.StatusOK, nil)
@@ -177,6 +178,8 @@ func TestBackupAndRestore(t *testing.T) {
 		}
 	}
 	s.start()
+	want(t, "the backup has the pause", s.bridge.Paused(), true)
+	s.postToAllMembers("/v1/resume")
 	want(t, "state of the message that was accepted before the backup", s.state(before), store.StateFinal)
 	n, err := store.ParseNumber(after)
 	want(t, "error", err, nil)

@@ -53,6 +53,18 @@ func TestPauseAndResume(t *testing.T) {
 	}
 }
 
+const notStored = `This pause is not stored, so a restart can end it. To store it, run "smppctl pause all" when the cluster has a leader and cluster version 8 or later.` + "\n"
+
+func TestPauseAllSendsItsReason(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `{"paused":true,"stored":%v}`, r.URL.RawQuery == "by=ops&reason=leak")
+	}))
+	defer node.Close()
+	if out, err := runCommand(t, "", "pause", "all", "--by", "ops", "--reason", "leak", "--http", node.URL); err != nil || strings.Contains(out, notStored) {
+		t.Errorf("output = %q, error = %v; want a stored pause", out, err)
+	}
+}
+
 func TestPauseAllAndResumeAll(t *testing.T) {
 	t.Setenv("SMPPCTL_LANG", "zh") // A pipe stays English.
 	const silent = `{"error":"not reached","not_reached":["n3","n2"]}`
@@ -64,9 +76,9 @@ func TestPauseAllAndResumeAll(t *testing.T) {
 		want         string
 	}{
 		{"pause all", 200, `{"paused":true}`, false, true, "All sending is paused"},
-		{"pause all --lang zh", 200, `{"paused":true}`, false, true, "单节点一旦重启就会恢复发送"},
-		{"pause all --reason leak", 200, `{"paused":true}`, false, true, "keeps neither"},
-		{"pause all --by ops", 200, `{"paused":true}`, false, true, "keeps neither"},
+		{"pause all --lang zh", 200, `{"paused":true}`, false, true, "没有写入磁盘"},
+		{"pause all", 502, `{"stored":true,"not_reached":["n3"]}`, true, true, "holds for every node"},
+		{"resume all", 502, `{"store_error":"no leader","not_reached":["n2","n3"]}`, true, true, "may still be paused"},
 		{"pause all --refuse", 200, `{}`, true, false, "nothing was paused"},
 		{"pause all", 502, silent, true, true, "no answer from n2, n3; the other nodes are paused"},
 		{"pause all --lang zh", 502, silent, true, true, "节点 n2, n3 没有响应"},
@@ -84,7 +96,8 @@ func TestPauseAllAndResumeAll(t *testing.T) {
 		}))
 		out, err := runCommand(t, "", append(args, "--http", node.URL)...)
 		node.Close()
-		if (exitCode(err) == 1) != tt.fails || called != tt.calls || !strings.Contains(fmt.Sprint(out, err), tt.want) || tt.fails && out != "" {
+		claimsSuccess := strings.Contains(out, "resume all") || strings.Contains(out, "has ended")
+		if (exitCode(err) == 1) != tt.fails || called != tt.calls || !strings.Contains(fmt.Sprint(out, err), tt.want) || tt.fails && claimsSuccess {
 			t.Errorf("%s with the status %d: output = %q, error = %v, called = %v; want %q", tt.command, tt.status, out, err, called, tt.want)
 		}
 	}
@@ -95,8 +108,9 @@ func TestPausesDuringAPauseOfAll(t *testing.T) {
 	const paused = "this node is paused: it sends no messages while it is the leader\n"
 	for _, tt := range []struct{ answer, flags, want string }{
 		{`{}`, "", "nothing is stopped\n"},
-		{`{"paused":true}`, "", paused + "nothing is stopped\n"},
-		{`{"paused":true}`, "--lang zh", "本节点已暂停全部发送，可用 smppctl resume all 恢复\n没有其他暂停\n"},
+		{`{"paused":true}`, "", paused + notStored},
+		{`{"paused":true,"brakes":[{"kind":"all","mode":"hold","waiting":5}]}`, "", paused + "KIND NAME MODE SINCE BY WAITING REASON all - hold 0001-01-01 00:00:00 - 5 -"},
+		{`{"paused":true}`, "--lang zh", "本节点已暂停全部发送，可用 smppctl resume all 恢复\n这次暂停没有写入磁盘，重启后可能失效。请在集群有主节点、且集群版本不低于 8 时运行 smppctl pause all，即可保存。\n没有其他暂停\n"},
 		{`{"paused":true,"brakes":[{"kind":"route","name":"main"}]}`, "", paused + "KIND NAME MODE SINCE BY WAITING REASON route main 0001-01-01 00:00:00 - - -"},
 	} {
 		addr, _ := startFakeNode(t, "GET /v1/brakes", tt.answer)

@@ -111,12 +111,12 @@ func AnswerIn(err error) (status int, translation string) {
 	return refusal.code, body.Translation
 }
 
-// NotReachedIn returns the sorted members that did not answer, if err is the result of [Pause] or [Resume].
-func NotReachedIn(err error) []string {
+// PausedIn returns the response in an error of [Pause] or [Resume], with sorted members.
+func PausedIn(err error) (body Paused) {
 	refusal, _ := errors.AsType[statusError](err)
-	var body Paused
-	_ = json.Unmarshal([]byte(refusal.body), &body) // Other errors name no members.
-	return slices.Sorted(slices.Values(body.NotReached))
+	_ = json.Unmarshal([]byte(refusal.body), &body) // Other errors have no such response.
+	slices.Sort(body.NotReached)
+	return body
 }
 
 // reason formats the JSON of an [Error] as a suffix for an error message.

@@ -134,7 +134,7 @@ var (
 	// PreviewMessages is ExplainText for a request with Messages.
 	PreviewMessages = Operation[ExplainRequest, Preview](ExplainText)
 	Pause           = define[Empty, Paused](Spec{Pattern: "POST /v1/pause", ID: "pause", Role: Operate, Urgent: true,
-		Answers: map[int]any{502: Paused{}}, Summary: "Pause all sending"})
+		Answers: map[int]any{502: Paused{}}, Query: "by reason", Summary: "Pause all sending"})
 	Resume = define[Empty, Paused](Spec{Pattern: "POST /v1/resume", ID: "resume", Role: Operate, Urgent: true,
 		Answers: map[int]any{502: Paused{}}, Summary: "End the pause of all sending"})
 	ListBrakes = define[Empty, Brakes](Spec{Pattern: "GET /v1/brakes", ID: "listBrakes", Role: View,

@@ -32,7 +32,17 @@ type Paused struct {
 	Error      string   `json:"error,omitempty"`
 	NotReached []string `json:"not_reached,omitempty"`
 	Paused     bool     `json:"paused"`
+	// Stored is true if the request has stored a pause, which holds on all members and after restarts.
+	Stored bool `json:"stored,omitempty"`
+	// StoreError says why the pause or its end may not be stored.
+	StoreError string `json:"store_error,omitempty"`
 }
+
+// PauseKindAll is the kind of the stored pause of all sending in [Brakes].
+const PauseKindAll = "all"
+
+// IsPauseOfAll reports whether p is the stored pause of all sending.
+func IsPauseOfAll(p bridge.Brake) bool { return p.Kind == PauseKindAll }
 
 // ChangedBrake is the response to a request that sets or releases a brake.
 type ChangedBrake struct {

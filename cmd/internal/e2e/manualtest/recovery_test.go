@@ -178,7 +178,7 @@ func TestOnlyServerDies(t *testing.T) {
 	s.start()
 
 	s.await("smppctl user list", "duty1")
-	s.shell("smppctl resume account lab")
+	s.shell("smppctl resume account lab; smppctl resume all")
 	s.submit("shop", fresh)
 	for _, phone := range []string{sentBefore, sentAfter, neverSent, fresh} {
 		s.awaitDelivery(phone)

@@ -19,6 +19,7 @@
 '%s, 1 incoming message': '%s，1 条上行短信'
 '%s, %d incoming messages': '%s，%d 条上行短信'
 ' (oldest %s)': '（最久 %s）'
+'ALL SENDING': '全部发送'
 'ALL SENDING while this node leads': '全部发送（本节点为主节点期间）'
 '%s is paused': '%s 已暂停'
 '%s fails with errors': '%s 调用失败'

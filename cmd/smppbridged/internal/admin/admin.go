@@ -94,8 +94,9 @@ type Server struct {
 	SMPP, SMPPTLS string          // the listeners' addresses
 	CMPP, API     string
 	Warning       func() error // describes problems that do not affect readiness
-	// SetPaused pauses or resumes sending on all members.
-	SetPaused func(ctx context.Context, paused bool) (notReached []string)
+	// PauseAll and ResumeAll pause and resume sending on all members. The error is that of the commit.
+	PauseAll  func(context.Context, bridge.Brake) (notReached []string, err error)
+	ResumeAll func(context.Context) (notReached []string, err error)
 	// AskRoutes returns the leader's adminapi.Routes as JSON.
 	AskRoutes func(ctx context.Context, leader string) ([]byte, error)
 	// Leave stops the node, and waits until it has left its cluster or ctx ends.
@@ -169,8 +170,8 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.GetPrices, s.prices)
 	handleEdit(m, adminapi.SetPrices, s.setPrices)
 
-	handle(m, adminapi.Pause, s.setPaused(true))
-	handle(m, adminapi.Resume, s.setPaused(false))
+	handle(m, adminapi.Pause, s.pauseAll)
+	handle(m, adminapi.Resume, s.resumeAll)
 	handle(m, adminapi.ListBrakes, s.brakes)
 	handle(m, adminapi.SetBrake, s.setBrake, s.permitPause)
 	handle(m, adminapi.ReleaseBrake, s.releaseBrake, s.permitResume)

@@ -172,7 +172,7 @@ func (s *Server) ownProblems(r request, list []adminapi.Problem) []adminapi.Prob
 	return kept
 }
 
-// ownPauses returns the pauses of a limited caller's accounts, and of their prefixes and templates.
+// ownPauses returns the pauses of a limited caller's accounts, of their prefixes and templates, and of all sending.
 func (s *Server) ownPauses(r request, list []bridge.Brake) []bridge.Brake {
 	kept, scope, templates := []bridge.Brake{}, r.Caller().Accounts, s.templatesOf(r)
 	for _, p := range list {
@@ -183,6 +183,8 @@ func (s *Server) ownPauses(r request, list []bridge.Brake) []bridge.Brake {
 		case p.Kind == policy.PauseTemplate && templates[p.Name]:
 			p.By, p.Reason = "", "" // The reason can be about another account.
 			kept = append(kept, p)
+		case adminapi.IsPauseOfAll(p):
+			kept = append(kept, bridge.Brake{Kind: p.Kind, Mode: p.Mode, At: p.At})
 		}
 	}
 	return kept

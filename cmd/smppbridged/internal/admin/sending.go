@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -36,20 +35,6 @@ const (
 	dayFormat     = "20060102"
 )
 
-func (s *Server) setPaused(paused bool) func(request, empty) (adminapi.Paused, error) {
-	return func(r request, _ empty) (out adminapi.Paused, err error) {
-		out.NotReached = s.SetPaused(r.Context(), paused)
-		out.Paused = s.Bridge.Paused()
-		s.Log.InfoContext(r.Context(), "sending paused or resumed", "paused", out.Paused, "not_reached", len(out.NotReached))
-		if len(out.NotReached) == 0 {
-			return out, nil
-		}
-		err = fmt.Errorf("not reached: %v; the request has no effect while one of these members is the leader, so repeat it when they are reachable", out.NotReached)
-		out.Error = err.Error()
-		return out, &adminapi.Refusal{Status: http.StatusBadGateway, Err: err, Body: out}
-	}
-}
-
 // brakes lists the pauses of parts of the traffic. The API calls such a pause a "brake".
 func (s *Server) brakes(r request, _ empty) (out adminapi.Brakes, err error) {
 	ctx, cancel := context.WithTimeout(r.Context(), commitWithin)
@@ -79,6 +64,9 @@ func (s *Server) setBrake(r request, req adminapi.BrakeRequest) (adminapi.Change
 	defer cancel()
 	c := r.Caller()
 	out := adminapi.ChangedBrake{Kind: req.Kind, Name: req.Name, Mode: req.Mode}
+	if req.Kind == adminapi.PauseKindAll {
+		return out, badRequest(`to pause all sending, run "smppctl pause all" without a name, or call POST /v1/pause`)
+	}
 	err := s.Bridge.SetBrake(ctx, bridge.Brake{Kind: req.Kind, Name: req.Name, Mode: req.Mode, By: c.NameOr(req.By), Reason: req.Reason, Limited: c.IsLimited()})
 	if err == nil && !c.IsLimited() {
 		out.LimitedPause, _ = s.limitedPause(ctx, req.Kind, req.Name) // The pause is set, and a resume reads again.

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -59,7 +60,7 @@ func (q request) isSet(field string) bool { return q.body[field] != nil }
 
 func (q request) text(field string) string {
 	s, _ := q.body[field].(string)
-	return s
+	return cmp.Or(s, q.parameter(field))
 }
 
 // parameter returns the value of a query parameter, if the operation declares it.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,11 +46,12 @@ With --refuse, submits to the prefix get ESME_RSUBMITFAIL.
 
 "pause all" stops all sending. It exits with 1 if a node did not answer. It needs no majority, but a
 node refuses it until it has had one since its start: then ask another node.
-This pause is not on disk: a node that restarts keeps it only if it reaches a paused node.`,
+Without a majority, or below cluster version 8, the pause is not stored, and the command says so.
+A node that restarts then keeps the pause only if it reaches a paused node.`,
 		Args: allOrKindAndName,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if isAll(args) {
-				return pauseAll(cmd, node)
+				return pauseAll(cmd, node, by, reason)
 			}
 			words := cli.TerminalLanguage(cmd)
 			kind := words.Label("smppctl.paused.", args[0])
@@ -86,7 +88,8 @@ limited user has set on the account.
 A first campaign to a country looks like SMS pumping. Announce it beforehand with --expect and a
 NAME like shop:+852. The prefix must be a country code, and need not be paused.
 
-"resume all" ends only the pause of "pause all". It exits with 1 if a node did not answer.`,
+"resume all" ends only the pause of "pause all". It exits with 1 if a node did not answer.
+A stored pause can end only while the cluster has a majority.`,
 		Args: allOrKindAndName,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if isAll(args) {
@@ -141,6 +144,7 @@ func NewPauses() *cobra.Command {
 		Aliases: []string{"brakes"},
 		Short:   "List the paused accounts, templates, routes and prefixes",
 		Long: `List the paused accounts, templates, routes and prefixes, with the start, author and reason of each pause.
+The row of the kind "all" is the stored pause of "smppctl pause all".
 WAITING is the number of unsent messages of a paused account. An account has two rows if an operator
 of all accounts and a limited user have both paused it. The first row is in force.`,
 		Args: cobra.NoArgs,
@@ -151,14 +155,17 @@ of all accounts and a limited user have both paused it. The first row is in forc
 }
 
 func printPauses(out io.Writer, words *wording.Language, a *adminapi.Brakes) error {
-	none := words.Sprintf("nothing is paused")
+	none := cli.TextOrPiped(out, words, words.Sprintf("nothing is paused"), "nothing is stopped")
 	if a.Paused {
-		fmt.Fprintln(out, cli.TextOrPiped(out, words, words.Sprintf(`all sending is paused on this node, until "smppctl resume all"`),
-			"this node is paused: it sends no messages while it is the leader"))
-		none = words.Sprintf("there is no other pause")
+		line := words.Sprintf(`all sending is paused, until "smppctl resume all"`)
+		if !slices.ContainsFunc(a.Brakes, adminapi.IsPauseOfAll) {
+			line = words.Sprintf(`all sending is paused on this node, until "smppctl resume all"`) + "\n" + notStored(words)
+		}
+		fmt.Fprintln(out, cli.TextOrPiped(out, words, line, "this node is paused: it sends no messages while it is the leader"))
+		none = cli.TextOrPiped(out, words, words.Sprintf("there is no other pause"), notStored(words))
 	}
 	if len(a.Brakes) == 0 {
-		_, err := fmt.Fprintln(out, cli.TextOrPiped(out, words, none, "nothing is stopped"))
+		_, err := fmt.Fprintln(out, none)
 		return err
 	}
 	table := cli.NewTableIn(out, words)
@@ -167,11 +174,11 @@ func printPauses(out io.Writer, words *wording.Language, a *adminapi.Brakes) err
 	for i := range a.Brakes {
 		b := &a.Brakes[i]
 		waiting := "-"
-		if b.Kind == "account" {
+		if b.Kind == "account" || b.Waiting > 0 {
 			waiting = fmt.Sprint(b.Waiting)
 		}
 		for ; b != nil; b = b.Covers {
-			table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", words.Label("smppctl.paused.", b.Kind), b.Name, words.Label("smppctl.pause_mode.", b.Mode),
+			table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", words.Label("smppctl.paused.", b.Kind), cmp.Or(b.Name, "-"), words.Label("smppctl.pause_mode.", b.Mode),
 				b.At.In(zone).Format(time.DateTime), cmp.Or(b.By, "-"), waiting, cmp.Or(cli.OneLine(b.Reason), "-"))
 		}
 	}

@@ -3,11 +3,13 @@ package pausecmd
 import (
 	"errors"
 	"fmt"
+	"net/url"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
@@ -21,27 +23,34 @@ func allOrKindAndName(cmd *cobra.Command, args []string) error {
 }
 
 // pauseAll asks one node, which passes the pause on to the other members over the cluster's port.
-func pauseAll(cmd *cobra.Command, node adminapi.Client) error {
+func pauseAll(cmd *cobra.Command, node adminapi.Client, by, reason string) error {
 	words := cli.TerminalLanguage(cmd)
 	if refuse, _ := cmd.Flags().GetBool("refuse"); refuse {
 		return errors.New(words.Sprintf(`nothing was paused: "pause all" cannot refuse submits; run it without --refuse`))
 	}
-	_, err := adminapi.Pause.Call(cmd.Context(), node, adminapi.Empty{}, nil)
-	silent := adminapi.NotReachedIn(err)
-	if err != nil && len(silent) == 0 {
-		return err
+	done, err := adminapi.Pause.Call(cmd.Context(), node, adminapi.Empty{}, url.Values{"by": {by}, "reason": {reason}})
+	if err != nil {
+		done = adminapi.PausedIn(err)
 	}
-	if cmd.Flags().Changed("reason") || cmd.Flags().Changed("by") { // In an emergency, these flags must not prevent the pause.
-		cmd.PrintErrln(words.Sprintf("This pause keeps neither --reason nor --by."))
+	silent := done.NotReached
+	switch {
+	case err != nil && len(silent) == 0:
+		return err
+	case !done.Stored:
+		defer cmd.PrintErrln(notStored(words)) // after the result
+	case len(silent) > 0:
+		return errors.New(words.Sprintf("no answer from %s. All sending is paused nevertheless: the pause is stored, and holds for every node", strings.Join(silent, ", ")))
 	}
 	if len(silent) > 0 {
 		return errors.New(words.Sprintf("no answer from %s; the other nodes are paused. A node that missed the pause sends while it is the leader: "+
 			"stop it, or repeat this command when it answers", strings.Join(silent, ", ")))
 	}
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf(`All sending is paused, until "smppctl resume all". New messages are accepted and wait. Calls in progress finish.`))
-	cmd.PrintErrln(words.Sprintf("A node that restarts keeps this pause only if it reaches a paused node, so a restart of the only node ends it. " +
-		`"smppctl pause route NAME" survives restarts.`))
 	return err
+}
+
+func notStored(words *wording.Language) string {
+	return words.Sprintf(`This pause is not stored, so a restart can end it. To store it, run "smppctl pause all" when the cluster has a leader and cluster version 8 or later.`)
 }
 
 func resumeAll(cmd *cobra.Command, node adminapi.Client) error {
@@ -50,7 +59,11 @@ func resumeAll(cmd *cobra.Command, node adminapi.Client) error {
 		return errors.New(words.Sprintf("nothing was resumed: --expect needs a prefix"))
 	}
 	_, err := adminapi.Resume.Call(cmd.Context(), node, adminapi.Empty{}, nil)
-	if silent := adminapi.NotReachedIn(err); len(silent) > 0 {
+	failed := adminapi.PausedIn(err)
+	if failed.StoreError != "" {
+		return errors.New(words.Sprintf("sending may still be paused: a majority of the nodes must confirm the end of a stored pause. Repeat this command when the cluster has a leader"))
+	}
+	if silent := failed.NotReached; len(silent) > 0 {
 		return errors.New(words.Sprintf("no answer from %s; the other nodes have resumed. A node that is still paused sends nothing while it is the leader, "+
 			"and pauses the nodes that restart: repeat this command when it answers", strings.Join(silent, ", ")))
 	}
