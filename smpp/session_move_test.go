@@ -169,7 +169,9 @@ func TestMoveOfABusyClientRefusesFewSubmits(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			testMoveOf(t, "nounbind", tt.accepted, func(r moveRig) {
 				r.backend.hold = true
-				go func() { // ends with the connection
+				defer time.Sleep(time.Second) // The goroutine ends, also after a failure.
+				defer r.Close()
+				go func() {
 					submit := &smpp.SubmitSM{DestinationAddr: "13900000000", ShortMessage: "x"}
 					time.Sleep(every / 2)
 					for seq := uint32(2); ; seq++ {
@@ -189,7 +191,6 @@ func TestMoveOfABusyClientRefusesFewSubmits(t *testing.T) {
 					r.t.Errorf("refused submits = %d, want %d", got, tt.refused)
 				}
 				r.wantClosedAfter(0)
-				r.Close()
 			})
 		})
 	}
