@@ -101,7 +101,9 @@ func Draft(d *drafts.Draft) (fs Findings) {
 	if n := len(d.UsedVariables()); d.Type() == drafts.OTP && n != 1 {
 		fs.fail("is a one-time code with %d variables: the API requires exactly one", n)
 	}
-	if _, _, found := template.FindCode(d.Text); found && d.Class != drafts.OTP {
+	if d.KeepOTP {
+		fs.warn("is a notice with a code in it: the auditor may refuse it, and ask for a template with only the code")
+	} else if _, _, found := template.FindCode(d.Text); found && d.Class != drafts.OTP {
 		fs.warn("gives a one-time code, but has the class %s, which can be sent late or twice", d.Class)
 	}
 	if _, _, found := FindPrivate(drafts.Placeholder.ReplaceAllString(d.Text, "§")); found {
@@ -113,10 +115,14 @@ func Draft(d *drafts.Draft) (fs Findings) {
 	}
 	fs = append(fs, Clients(d)...)
 	if !d.International {
+		fs.risks(d)
 		fs.billing(d)
 	}
 	for _, note := range d.Notes {
 		fs.add(false, d.CauseOf(note))
+	}
+	if err := Unsendable(d); err != nil {
+		fs.add(false, err)
 	}
 	return fs
 }
@@ -167,7 +173,8 @@ func (fs *Findings) variable(d *drafts.Draft, v drafts.Variable) {
 			fs.fail("${%s} has an entry under hotlines that is no landline or service number; mobile numbers cannot be declared", v.Name)
 		}
 	}
-	if n := max(v.Seen, len(v.Values)); n > 0 && n <= fewValues && d.Texts >= manyTexts {
+	isTime := strings.HasPrefix(v.Name, "time") // It has other values tomorrow.
+	if n := max(v.Seen, len(v.Values)); n > 0 && n <= fewValues && d.Texts >= manyTexts && !isTime {
 		values := ""
 		if len(v.Values) > 0 {
 			values = " (" + strings.Join(v.Values, " | ") + ")"

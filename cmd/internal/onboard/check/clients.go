@@ -48,10 +48,8 @@ func Clients(d *drafts.Draft) (fs Findings) {
 			fs.fail("${%s} gets no value, because client_text does not have it", v.Name)
 		}
 	}
-	for _, v := range client.UsedVariables() {
-		if !d.Uses(v.Name) {
-			fs.warn("leaves out ${%s}: phones do not get that part of the clients' texts", v.Name)
-		}
+	for _, v := range d.Dropped() {
+		fs.warn("leaves out ${%s}: phones do not get that part of the clients' texts", v.Name)
 	}
 	if n := len(d.Samples) - len(Matching(client, d.Samples)); n > 0 {
 		fs.warn("does not match %d of its %d samples: check the variables, or put the clients' wording into client_text", n, len(d.Samples))
@@ -70,19 +68,4 @@ func Matching(d *drafts.Draft, texts []string) []string {
 		_, err := set.Match(text, template.Options{Sign: defaultSign})
 		return err != nil
 	})
-}
-
-// Example returns d.Text with a sample value in place of each variable. The values satisfy the
-// variables' rules if possible.
-func Example(d *drafts.Draft) string {
-	text := d.Text
-	for _, v := range d.UsedVariables() {
-		placeholder := "${" + v.Name + "}"
-		a, _ := drafts.LookupAttribute(d.Class, v.Attribute)
-		n := min(max(v.Min, a.Min, 1), maxContent)
-		values := []string{a.Example, strings.Repeat("1", n), strings.Repeat("某", n)}
-		fitting := Matching(&drafts.Draft{Text: placeholder, Variables: []drafts.Variable{v}}, values)
-		text = strings.Replace(text, placeholder, append(fitting, a.Example)[0], 1)
-	}
-	return text
 }

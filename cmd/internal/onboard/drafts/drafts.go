@@ -4,6 +4,7 @@
 //
 //   - drafts.go: the content of the file
 //   - attribute.go: the variable attributes of Alibaba Cloud
+//   - whole.go: the choice between a shortened one-time code and its whole text
 //   - name.go: the name of a filed template
 //   - file.go: locking, loading and saving
 //   - parse.go: decoding and validation
@@ -15,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,6 +34,9 @@ const (
 
 // OptOut is the opt-out notice with which Alibaba Cloud requires a promotion to end.
 const OptOut = "拒收请回复R"
+
+// Separators are the marks that are left over when a clause is cut from the end of a text.
+const Separators = "，,；;、/ \t\r\n"
 
 // FilingFlags are the flags without which "smppctl template file" refuses. Hints show them.
 const FilingFlags = "--key-file AccessKey.csv --website https://YOUR-SITE"
@@ -92,6 +97,7 @@ type Draft struct {
 	Agreed      bool       `yaml:"agreed"`            // true if the user has agreed to submit the draft
 
 	International bool `yaml:"international,omitempty"` // true if the template is for numbers outside mainland China
+	KeepOTP       bool `yaml:"keep_otp,omitempty"`      // true for a notice that gets the class otp in the policy
 
 	State     State     `yaml:"state,omitempty"`
 	Code      string    `yaml:"code,omitempty"`       // TemplateCode that Alibaba Cloud assigned
@@ -101,6 +107,9 @@ type Draft struct {
 	Reason    string    `yaml:"reason,omitempty"`     // reason for a rejection
 
 	Line int `yaml:"-"` // line number of the draft when the file was read
+	// Former has the drafts that earlier releases made for the same texts, if they differ. A template
+	// may have been filed under one of their names.
+	Former []*Draft `yaml:"-"`
 
 	causes []error // of the notes that Note has added
 }
@@ -121,7 +130,15 @@ type Variable struct {
 	// Hotlines lists the company's phone numbers that the variable can hold. They are declared to
 	// Alibaba Cloud with the template.
 	Hotlines []string `yaml:"hotlines,omitempty"`
+	Holds    string   `yaml:"holds,omitempty"`   // values that Alibaba Cloud objects to
+	Example  string   `yaml:"example,omitempty"` // an invented value, which the auditor gets
 }
+
+// These are the values of Variable.Holds.
+const (
+	Mobiles   = "mobiles"   // mobile numbers for the reader to call
+	Addresses = "addresses" // a web or IP address in every value
+)
 
 // Placeholder matches a ${name} variable. The first submatch is the name.
 var Placeholder = regexp.MustCompile(`\$\{([^{}]*)\}`)
@@ -154,10 +171,12 @@ func (d *Draft) Type() string {
 	return d.Class
 }
 
-// Note adds a warning to d.Notes.
+// Note adds a warning to d.Notes, unless it is there already.
 func (d *Draft) Note(format string, args ...any) {
 	cause := textfile.Errorf(format, args...)
-	d.Notes, d.causes = append(d.Notes, cause.Error()), append(d.causes, cause)
+	if !slices.Contains(d.Notes, cause.Error()) {
+		d.Notes, d.causes = append(d.Notes, cause.Error()), append(d.causes, cause)
+	}
 }
 
 // CauseOf returns a note as an error. That error can be translated, unless the note is from a file.
@@ -223,6 +242,13 @@ func (d *Draft) ForClients() *Draft {
 
 // Uses reports whether Text contains the named variable.
 func (d *Draft) Uses(name string) bool { return strings.Contains(d.Text, "${"+name+"}") }
+
+// IsVerbatim reports whether the draft was made of identical texts. Nothing then shows which words
+// belong to a customer, so the fixed text can have a name.
+func (d *Draft) IsVerbatim() bool {
+	mayVary := slices.ContainsFunc(d.ForClients().UsedVariables(), func(v Variable) bool { return v.Seen != 1 })
+	return d.Texts > 1 && (len(d.Samples) == 1 || !mayVary)
+}
 
 // AwaitsFiling reports whether the draft should be submitted to Alibaba Cloud.
 func (d *Draft) AwaitsFiling() bool {

@@ -14,9 +14,12 @@
 //   - merge.go: detecting damaged texts, and merging clusters of the same template
 //   - propose.go: keeping the classes apart, and splitting or omitting catch-all drafts
 //   - layout.go: choosing the fixed text, which never has a customer's values
+//   - weekday.go: making a variable of a weekday that is a date
+//   - long.go: making fixed text of a recurring value that is too long for a variable
 //   - words.go: moving the border of a variable out of a Chinese word
 //   - wording.go: choosing the message class of a draft, and the text that the class allows
 //   - doubt.go: warning if that class may be wrong
 //   - variable.go: choosing the names, kinds and attributes of variables
+//   - example.go: inventing values for the auditor
 //   - infer.go: selecting drafts, and counting the texts that each draft matches
 package infer

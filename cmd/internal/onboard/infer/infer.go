@@ -100,16 +100,18 @@ func (c *Corpus) Infer(o Options) (*Result, error) {
 // be templates.
 func draftFrom(texts []string, minPercent float64, existing matcher) (m matcher, omitted []proposal, err error) {
 	needed := max(minTexts, int(math.Ceil(minPercent/100*float64(len(texts)))))
-	known := map[string]bool{}
+	known := map[string]*drafts.Draft{}
 	for _, d := range existing.drafts {
-		known[d.ForClients().Text] = true
+		known[d.ForClients().Text] = d
 	}
 	var list []*drafts.Draft
 	for _, p := range propose(texts, needed) {
 		if text := p.draft.ForClients().Text; p.unusable != nil {
 			omitted = append(omitted, p)
-		} else if !known[text] {
-			known[text], list = true, append(list, p.draft)
+		} else if same := known[text]; same != nil {
+			same.Former = append(same.Former, p.draft.Former...)
+		} else {
+			known[text], list = p.draft, append(list, p.draft)
 		}
 	}
 	if m, err = newMatcher(list); err != nil {

@@ -45,7 +45,7 @@ func mineByClass(texts []string) []cluster {
 		if !optOut {
 			plain = append(plain, text)
 		} else if before, found := cutOptOut(text); found {
-			text = strings.TrimRight(before, separators)
+			text = strings.TrimRight(before, drafts.Separators)
 			ended, separator[text] = append(ended, text), before[len(text):]
 		} else {
 			other = append(other, text)
@@ -84,15 +84,19 @@ func (c cluster) propose(needed int) (list []proposal) {
 		}
 		return list
 	}
-	whole := c.judge(l.finish(c.optOut))
-	if whole.unusable != errCatchAll || l.hasNames() {
-		return []proposal{whole}
-	}
-	for _, e := range c.entries {
-		if part := c; len(e.texts) >= needed {
-			part.pattern, part.entries = e.tokens, []*entry{e}
-			list, whole.texts = append(list, part.propose(needed)...), whole.texts-len(e.texts)
+	finished := l.finish(c.optOut)
+	whole := c.judge(finished)
+	if whole.unusable == errCatchAll && !l.hasNames() {
+		for _, e := range c.entries {
+			if part := c; len(e.texts) >= needed {
+				part.pattern, part.entries = e.tokens, []*entry{e}
+				list = append(list, part.propose(needed)...)
+				whole.texts -= len(e.texts)
+			}
 		}
+	}
+	if whole.texts >= needed && !c.damaged {
+		list = append(list, c.splitLong(finished, &whole, needed)...)
 	}
 	if whole.texts >= needed {
 		list = append(list, whole)
@@ -124,8 +128,20 @@ func (c cluster) byWordsAtCode() (groups [][]string) {
 	return groups
 }
 
-// judge makes the draft of a layout, and decides whether it can be a template.
+// judge makes the draft of a layout, with variables for its weekdays if enough fixed text remains.
 func (c cluster) judge(l layout) proposal {
+	plain := c.judgeAsIs(l)
+	if freed, found := l.freeWeekdays(); found && plain.unusable == nil {
+		if p := c.judgeAsIs(freed); p.unusable == nil {
+			p.draft.Former = []*drafts.Draft{plain.draft}
+			return p
+		}
+	}
+	return plain
+}
+
+// judgeAsIs makes the draft of a layout, and decides whether it can be a template.
+func (c cluster) judgeAsIs(l layout) proposal {
 	p := proposal{draft: c.draft(l), texts: l.texts}
 	fixed, variable, open := l.wording(p.draft)
 	lostCode := l.codeSlot() < 0 && slices.Contains(c.pattern, oneTimeCode) // it was joined with its neighbour

@@ -37,6 +37,10 @@ var (
 	personName  = regexp.MustCompile(nameForm)
 	amountValue = regexp.MustCompile(amountForm)
 
+	mobileNumber = regexp.MustCompile(`\b(86)?1[3-9]\d[ -]?\d{4}[ -]?\d{4}\b`)
+	// noContact matches the words before a number that the reader is not asked to call.
+	noContact = regexp.MustCompile(`((您|绑定|注册|充值)的?(手机号?码?|号码)|[账帐用]户名?|[账帐单编卡]号|订单|尊敬的)[为是:： ]*$`)
+
 	// meanings lists the most specific meanings first.
 	meanings = []meaning{
 		newMeaning("code", "numberCaptcha", ``, ``),
@@ -90,17 +94,23 @@ func describeVariable(class, before, after string, s slot) drafts.Variable {
 			break
 		}
 	}
+	if v.Name == "text" && s.token == dateTime && most(values, weekday) {
+		v.Name = "time"
+	}
 	if class == drafts.OTP {
 		v.Name = "code"
 	}
 	rule, _ := template.AttributeRule(v.Attribute)
-	addresses, amounts := 0, rule.Kind == template.Any
+	addresses, mobiles, amounts := 0, 0, rule.Kind == template.Any
 	for value, n := range counts {
 		if utf8.RuneCountInString(value) > rule.Max {
 			v.TooLong += n
 		}
 		if template.HasURL(value) {
 			addresses += n
+		}
+		if mobileNumber.MatchString(value) {
+			mobiles += n
 		}
 		amounts = amounts && amountValue.MatchString(value)
 	}
@@ -111,6 +121,12 @@ func describeVariable(class, before, after string, s slot) drafts.Variable {
 		rule.Kind = template.Free
 	}
 	v.Kind, v.Min, v.Max = rule.Kind.String(), rule.Min, rule.Max
+	switch {
+	case addresses == len(values):
+		v.Holds = drafts.Addresses
+	case 5*mobiles > len(values) && !noContact.MatchString(before):
+		v.Holds = drafts.Mobiles
+	}
 	switch {
 	case s.private || s.token == oneTimeCode: // Nobody should be advised to make them fixed text.
 		v.Seen = 0

@@ -48,6 +48,7 @@ func (c cluster) draft(l layout) *drafts.Draft {
 			class = drafts.Notice
 		}
 		v := describeVariable(class, l.fixed[i], l.fixed[i+1], s)
+		v.Example = inventValue(v, l.fixed[i], l.fixed[i+1], s.values)
 		if class != drafts.OTP {
 			if uses[v.Name]++; uses[v.Name] > 1 {
 				v.Name += strconv.Itoa(uses[v.Name])
@@ -98,15 +99,13 @@ func keepOnlyCode(d *drafts.Draft) {
 	if !template.MentionsCode(strings.Join(kept, "")) {
 		kept[slices.IndexFunc(kept, func(clause string) bool { return strings.Contains(clause, code) })] = plain
 	}
-	d.ClientText, d.Text = d.Text, strings.Trim(strings.Join(kept, ""), separators)
+	d.ClientText, d.Text = d.Text, strings.Trim(strings.Join(kept, ""), drafts.Separators)
 	d.Note("is shorter than the clients' texts, because the class otp allows no other variable, link, phone number or opt-out notice; " +
 		"as a notice it could be sent late or twice")
 }
 
 // condition matches a clause that makes no sense without the next one.
 var condition = regexp.MustCompile(`^\s*(如|若|为了?|If )[^$]*[，,]$`)
-
-const separators = "，,；;、/ \t\r\n"
 
 // clauses splits a text after each punctuation mark that is outside brackets.
 func clauses(text string) (list []string) {
@@ -133,7 +132,7 @@ func moveOptOut(d *drafts.Draft) {
 	if !found || !strings.ContainsFunc(d.Text[from:to], isHan) {
 		return
 	}
-	text := strings.Trim(strings.TrimRight(d.Text[:from], separators)+" "+strings.TrimLeft(d.Text[to:], "。.！!"+separators), separators)
+	text := strings.Trim(strings.TrimRight(d.Text[:from], drafts.Separators)+" "+strings.TrimLeft(d.Text[to:], "。.！!"+drafts.Separators), drafts.Separators)
 	d.ClientText, d.Text = d.Text, text+" "+drafts.OptOut
 	d.Note("is a promotion because the clients' texts have an opt-out notice, which the draft moves to the end")
 }

@@ -47,8 +47,15 @@
 '${%s} gets no value, because client_text does not have it': 'client_text 中没有 ${%s}，该变量无法取值'
 'leaves out ${%s}: phones do not get that part of the clients'' texts': '省略了 ${%s}，手机不会收到原文的这一部分'
 'does not match %d of its %d samples: check the variables, or put the clients'' wording into client_text': '%[2]d 条样本中有 %[1]d 条不匹配：请检查变量，或把原文的措辞写入 client_text'
+'is a notice with a code in it: the auditor may refuse it, and ask for a template with only the code': '通知短信中含有验证码，审核可能不通过，并要求改用只含验证码的模板'
+'has the mark #, which Alibaba Cloud''s rules forbid: delete it from the text that you file': '含有阿里云规范禁止的符号 #，申请时请从模板内容中删去'
+'has a variable behind %s, which looks like a short link: Alibaba Cloud allows that only behind your company''s own domain': '%s 疑似短链接，其后带有变量；阿里云只允许在本单位自有域名之后使用变量'
+'has an e-mail or street address, but a one-time code may name no contact: delete it from the text that you file': '含有邮箱或地址，而验证码模板不能含有任何联系方式，申请时请从模板内容中删去'
+'has mobile numbers in ${%s}: Alibaba Cloud allows none as a contact, and they cannot be declared; use a landline or service number, or delete that part from the text that you file': '${%s} 的取值含有手机号，阿里云不允许用手机号作联系方式，也无法报备；请改用固定电话或服务号码，或在申请时删去这部分内容'
+'${%s} has a web or IP address in every text, and no template can carry such values: have the application leave them out, or replace them with names such as db01 or 10-0-1-7': '每条短信的 ${%s} 都含有网址或 IP 地址，任何模板都无法发送此类取值；请让业务系统去掉，或改写成 db01、10-0-1-7 这样的名称'
 
 # The drafter's notes.
+'has a part as fixed text that is too long for a variable: check that it is not about one customer': '有一段内容过长，不能作为变量，已写成固定文字；请确认其中没有某位客户的个人信息'
 'cannot have the class otp, which takes only codes of 4 to 6 letters or digits': '不能申请为验证码模板，验证码只能是 4 至 6 位字母或数字'
 'has web or IP addresses in ${%s}: Alibaba Cloud usually refuses to send such values': '${%s} 的取值含有网址或 IP 地址，阿里云通常拒绝发送'
 'is shorter than the clients'' texts, because the class otp allows no other variable, link, phone number or opt-out notice; as a notice it could be sent late or twice': '草稿比原文短，因为验证码模板不能含有其他变量、链接、电话号码或退订提示；若申请为通知短信，则可能延迟或重复发送'
