@@ -87,6 +87,7 @@ var adminCalls = []adminCall{
 	{"operate", 200, `POST /v1/accounts/test/settings {"settings":{"rate":"9"},"dry_run":true}`},
 	{"admin", 200, `POST /v1/accounts/test/settings {"settings":{"webhook":"http://127.0.0.1:1/","bind.types":"http"},"dry_run":true}`},
 	{"operate", 200, `POST /v1/accounts/test/password {"step":"begin","dry_run":true}`},
+	{"operate", 200, `POST /v1/accounts/otp/templates {"templates":[{"template":"SMS_100000001"}],"dry_run":true}`},
 	{"operate", 200, `POST /v1/templates {"template":"SMS_100000001","dry_run":true}`},
 	{"operate", 200, `POST /v1/accounts/slow/remove {"dry_run":true}`},
 	{"operate", 200, `POST /v1/signatures {"signature":"速通银行","dry_run":true}`},

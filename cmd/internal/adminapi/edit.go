@@ -80,17 +80,46 @@ type AccountPassword struct {
 	EditOptions
 }
 
-// NewTemplate is the body of POST /v1/templates.
-type NewTemplate struct {
-	Template string   `json:"template"`           // an approved TemplateCode
-	Accounts []string `json:"accounts,omitempty"` // the accounts whose lists of templates get it
-	// Signatures are approved SignNames that Accounts get in the same policy version.
-	Signatures []string `json:"signatures,omitempty"`
+// A TemplateChoice names an approved template, and says how the policy uses it.
+type TemplateChoice struct {
+	Template string `json:"template"` // an approved TemplateCode
 
 	// These fields count only if the policy lacks the template. ClientText is the clients' wording,
 	// if the approved text does not match it. Kinds has the kind of each variable (default: any).
+	// KeepOTP gives the class otp to a template that was approved as a notice.
 	ClientText string            `json:"client_text,omitempty"`
 	Kinds      map[string]string `json:"kinds,omitempty"`
+	KeepOTP    bool              `json:"keep_otp,omitempty"`
+}
+
+// TemplateChoices is a list of templates to add.
+type TemplateChoices []TemplateChoice
+
+// String lists the codes, for the audit log and the history.
+func (list TemplateChoices) String() string {
+	codes := make([]string, len(list))
+	for i, c := range list {
+		codes[i] = c.Template
+	}
+	return strings.Join(codes, ", ")
+}
+
+// NewTemplate is the body of POST /v1/templates.
+type NewTemplate struct {
+	TemplateChoice
+	Accounts []string `json:"accounts,omitempty"` // the accounts whose lists of templates get it
+	// Signatures are approved SignNames that Accounts get in the same policy version.
+	Signatures []string `json:"signatures,omitempty"`
+	EditOptions
+}
+
+// MaxNewTemplates limits NewTemplates.Templates, because the node reads the document again for each.
+const MaxNewTemplates = 200
+
+// NewTemplates is the body of POST /v1/accounts/{id}/templates.
+type NewTemplates struct {
+	Templates  TemplateChoices `json:"templates"`
+	Signatures []string        `json:"signatures,omitempty"` // approved SignNames that the account gets too
 	EditOptions
 }
 

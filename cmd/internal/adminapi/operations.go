@@ -254,6 +254,8 @@ var (
 		Required: "prices", Summary: "Set the prices of classes"})
 	AddTemplate = defineEdit[NewTemplate](Spec{Pattern: "POST /v1/templates", ID: "addTemplate",
 		Required: "template", Summary: "Add a template that Alibaba Cloud has approved"})
+	AddAccountTemplates = defineEdit[NewTemplates](Spec{Pattern: "POST /v1/accounts/{id}/templates", ID: "addAccountTemplates",
+		Required: "templates", Summary: "Give an account several approved templates in one policy version, or none of them"})
 )
 
 func defineEdit[In any](s Spec) Operation[In, PolicyEdit] {

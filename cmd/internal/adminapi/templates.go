@@ -16,6 +16,8 @@ type Template struct {
 	Code  string `json:"code"`
 	Text  string `json:"text"`
 	Class string `json:"class"`
+	// ApprovedText is the wording that phones get, if Text is another wording of the clients.
+	ApprovedText string `json:"approved_text,omitempty"`
 	// Accounts lists the ESME accounts that may use the template. GET /v1/templates omits this
 	// field.
 	Accounts []string `json:"accounts,omitempty"`
@@ -25,7 +27,7 @@ type Template struct {
 func TemplatesOf(p *configs.Policy) Templates {
 	list := make([]Template, len(p.Templates))
 	for i, t := range p.Templates {
-		list[i] = Template{Code: t.Code, Text: t.Text, Class: t.Class}
+		list[i] = Template{Code: t.Code, Text: t.Text, Class: t.Class, ApprovedText: t.ApprovedText}
 	}
 	return Templates{list}
 }
@@ -36,7 +38,7 @@ func TemplateOf(p *configs.Policy, code string) (_ Template, found bool) {
 	if at < 0 {
 		return Template{}, false
 	}
-	t := Template{Code: code, Text: p.Templates[at].Text, Class: p.Templates[at].Class}
+	t := Template{Code: code, Text: p.Templates[at].Text, Class: p.Templates[at].Class, ApprovedText: p.Templates[at].ApprovedText}
 	for i := range p.Accounts {
 		if a := &p.Accounts[i]; len(a.Templates) == 0 || slices.Contains(a.Templates, code) {
 			t.Accounts = append(t.Accounts, a.SystemID)

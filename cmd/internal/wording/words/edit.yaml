@@ -32,6 +32,9 @@ edit.template_rejected: ["Alibaba Cloud has rejected {1}.", "{1} 未通过阿里
 edit.template_withdrawn: ["{1} is withdrawn at Alibaba Cloud.", "{1} 已在阿里云撤回。"]
 edit.template_text: ["The text of {1} is not stored, because the cloud account has too many templates. Add it to the policy by hand.", "云账号的模板过多，未保存 {1} 的内容。请手动将其写入策略。"]
 edit.refused: ["Not sent: {1}. {2}", "未发送：{1}。{2}"]
+edit.many_templates: ["Name 1 to {1} templates at a time.", "一次可添加 1 至 {1} 个模板。"]
+edit.template_twice: ["The list has the template {1} twice.", "模板 {1} 在列表中重复出现。"]
+edit.keep_otp: ["{1} is not approved as a notice, so it cannot get the class otp.", "{1} 不是通知模板，不能设为验证码类别（otp）。"]
 edit.many_signatures: ["Name at most {1} signatures at a time.", "一次最多添加 {1} 个签名。"]
 edit.many_accounts: ["Name at most {1} accounts at a time.", "一次最多选择 {1} 个账号。"]
 

@@ -19,6 +19,7 @@ import (
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/missing"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
@@ -228,7 +229,7 @@ func previewMessages(x *policy.Explainer, req *adminapi.ExplainRequest) adminapi
 			p.Messages[i].Refused = err.Error()
 			continue
 		}
-		text, _ := a.TemplateSet.Text(t.Code, msg.Params)
+		text := missing.Fill(t.Approved(), msg.Params)
 		segments := dispatch.Segments(a, t, msg)
 		p.Messages[i] = adminapi.MessagePreview{Phone: msg.Phone, Text: "【" + msg.SignName + "】" + text,
 			Segments: segments, Cost: billing.AmountOf(t.ClassRules.Cost) * billing.Amount(segments)}

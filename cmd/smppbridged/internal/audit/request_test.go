@@ -79,7 +79,8 @@ func fill(t *testing.T, v reflect.Value) {
 		v.Set(reflect.New(v.Type().Elem()))
 		return
 	}
-	for _, example := range []any{true, "x", 7, []string{"x"}, map[string]string{"x": "x"}, time.Unix(1, 0)} {
+	for _, example := range []any{true, "x", 7, []string{"x"}, map[string]string{"x": "x"}, time.Unix(1, 0),
+		adminapi.TemplateChoices{{Template: "x"}}} {
 		if x := reflect.ValueOf(example); x.CanConvert(v.Type()) {
 			v.Set(x.Convert(v.Type()))
 			return

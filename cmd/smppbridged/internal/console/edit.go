@@ -28,6 +28,7 @@ func (c *Console) addFormPages() {
 	c.handle("POST /accounts/{id}/texts/collect", adminapi.Operate, collectTexts)
 	c.handle("POST /accounts/{id}/texts/check", adminapi.Operate, checkApprovals)
 	c.handle("POST /accounts/{id}/texts/add", adminapi.Operate, addTemplateForTexts)
+	c.handle("POST /accounts/{id}/texts/add-all", adminapi.Operate, addAllForTexts)
 	c.handle("GET /templates/{code}/add", adminapi.Operate, newTemplatePage)
 	c.handle("POST /templates/{code}/add", adminapi.Operate, addTemplate)
 	c.handle("GET /signatures/add", adminapi.Operate, newSignaturePage)

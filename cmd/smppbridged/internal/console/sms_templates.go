@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/missing"
 	"smppbridge/store/journal"
 )
 
@@ -117,6 +119,7 @@ type templateView struct {
 	Heading string
 	// The template's text consists of Literals[0], Variables[0], Literals[1], and so on.
 	Literals, Variables []string
+	PhoneTexts          []phoneText // the approved wordings that differ from it
 	MoreAccounts        int
 	Approvals           []templateApproval
 	Problems            problemList
@@ -126,6 +129,31 @@ type templateView struct {
 	Today               shareChart
 	Traffic             traffic
 	Explain             explainView
+}
+
+// A phoneText is an approved wording, with the clients' values that it lacks.
+type phoneText struct {
+	Text    string
+	Dropped []string
+}
+
+// phoneTexts trusts Alibaba Cloud's lists more than the policy, because Alibaba Cloud writes the SMS.
+func phoneTexts(t adminapi.Template, approvals []templateApproval) (list []phoneText) {
+	var texts []string
+	for _, a := range approvals {
+		if a.Text != "" && !slices.Contains(texts, a.Text) {
+			texts = append(texts, a.Text)
+		}
+	}
+	if texts == nil && t.ApprovedText != "" {
+		texts = []string{t.ApprovedText}
+	}
+	for _, text := range texts {
+		if strings.TrimSpace(text) != strings.TrimSpace(t.Text) {
+			list = append(list, phoneText{text, missing.Dropped(t.Text, text)})
+		}
+	}
+	return list
 }
 
 func templatePage(r *request) error {
@@ -150,6 +178,7 @@ func templatePage(r *request) error {
 	v.Approvals, v.Problems = approvals[code], r.problems().about(adminapi.KindTemplate, code)
 	v.Today, v.Traffic = newShareChart(r, code), r.traffic(when, journal.Filter{Template: code})
 	v.Literals, v.Variables = templateVariable.Split(v.Text, -1), append(templateVariable.FindAllString(v.Text, -1), "")
+	v.PhoneTexts = phoneTexts(template, v.Approvals)
 	v.Explain.Accounts = r.caller.Accounts
 	if len(v.Accounts) == 1 {
 		v.Explain.Account = v.Accounts[0]

@@ -50,7 +50,8 @@ func newTemplatePage(r *request) error { return showNewTemplate(r, formFault{}) 
 
 func showNewTemplate(r *request, fault formFault) error {
 	code := r.PathValue("code")
-	plan, err := adminapi.AddTemplate.Call(r.Context(), r, adminapi.NewTemplate{Template: code, EditOptions: adminapi.EditOptions{DryRun: true}}, nil)
+	req := adminapi.NewTemplate{TemplateChoice: adminapi.TemplateChoice{Template: code}, EditOptions: adminapi.EditOptions{DryRun: true}}
+	plan, err := adminapi.AddTemplate.Call(r.Context(), r, req, nil)
 	if err != nil {
 		f := r.faultOf(err)
 		return &statusError{Status: f.Status, Text: f.Text}
@@ -73,7 +74,8 @@ func showNewTemplate(r *request, fault formFault) error {
 
 func addTemplate(r *request) error {
 	code := r.PathValue("code")
-	done, err := adminapi.AddTemplate.Call(r.Context(), changing{r}, adminapi.NewTemplate{Template: code, Accounts: r.PostForm["account"]}, nil)
+	req := adminapi.NewTemplate{TemplateChoice: adminapi.TemplateChoice{Template: code}, Accounts: r.PostForm["account"]}
+	done, err := adminapi.AddTemplate.Call(r.Context(), changing{r}, req, nil)
 	if err != nil {
 		return showNewTemplate(r, r.editFault(err))
 	}

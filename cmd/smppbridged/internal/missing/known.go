@@ -23,12 +23,14 @@ const maxGuessed = 100 // signatures that only the texts have
 // A Template is a template of the policy, or an approved one that the policy lacks.
 type Template struct {
 	template.Template
+	Approved    string // the wording that phones get
 	Name, Class string
 	Abroad      bool // it is not for mainland numbers
 	InPolicy    bool
-	Differs     bool // Alibaba Cloud lists another text than the policy
-	allowed     bool // the account may use it
-	withdrawn   bool // no cloud account of the account's routes sends it
+	Differs     bool   // Alibaba Cloud lists another text than the policy
+	listedAs    string // its type at Alibaba Cloud, or ""
+	allowed     bool   // the account may use it
+	withdrawn   bool   // no cloud account of the account's routes sends it
 }
 
 // A Signature is a sender name, as the account and Alibaba Cloud know it.
@@ -36,6 +38,14 @@ type Signature struct {
 	Name              string
 	State             provider.AuditState // empty if Alibaba Cloud does not list it
 	InPolicy, Allowed bool
+	CodesOnly         bool                    // it is approved for one-time codes only
+	Unregistered      []provider.Registration // at the carriers that are known not to deliver it
+	unconfirmed       bool                    // a carrier's registration is unknown
+}
+
+// Suits reports whether Alibaba Cloud accepts the signature with a type of template.
+func (s Signature) Suits(templateType string) bool {
+	return !s.CodesOnly || templateType != configs.ClassNotice && templateType != configs.ClassPromotion
 }
 
 // Obtainable reports whether a change of the policy is enough to use the signature.
@@ -47,7 +57,7 @@ type known struct {
 	doc       *configs.Policy
 	account   *policy.Account
 	templates map[string]*Template
-	signs     map[string]provider.AuditState
+	signs     map[string]Signature
 	// unadopted has Alibaba Cloud's templates that the policy lacks, by code. filings has them in
 	// order, the most advanced first.
 	unadopted map[string]*provider.CatalogTemplate
@@ -56,6 +66,7 @@ type known struct {
 	listed, guessed []string // signatures of the policy and Alibaba Cloud, and those of the texts
 
 	approved, withoutRules matcher // both for all entries of templates
+	mainland, abroad       matcher // the two parts of approved
 	pending, rejected      matcher
 }
 
@@ -65,7 +76,7 @@ type filing struct {
 }
 
 // catalogsOf selects the catalogs of the Alibaba Cloud accounts that send for an account. If it has no
-// such route, as in a dry run, all of Alibaba Cloud's catalogs count.
+// such route, all of Alibaba Cloud's catalogs count.
 func catalogsOf(a *policy.Account, all []catalog.Status) []catalog.Status {
 	all = slices.DeleteFunc(slices.Clone(all), func(c catalog.Status) bool { return c.Kind != "" })
 	routes := slices.DeleteFunc(slices.Clone(a.AllowedRoutes), func(r *policy.Route) bool { return r.Kind != configs.KindDysmsapi })
@@ -75,7 +86,7 @@ func catalogsOf(a *policy.Account, all []catalog.Status) []catalog.Status {
 }
 
 func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.Status, guessed []string) *known {
-	k := &known{doc: doc, account: account, templates: map[string]*Template{}, signs: map[string]provider.AuditState{},
+	k := &known{doc: doc, account: account, templates: map[string]*Template{}, signs: map[string]Signature{},
 		unadopted: map[string]*provider.CatalogTemplate{},
 		listed:    append([]string{unsigned}, doc.Signatures...)}
 	var cloud []*provider.CatalogTemplate
@@ -83,9 +94,9 @@ func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.S
 		for i := range c.Templates {
 			cloud = append(cloud, &c.Templates[i])
 		}
-		for _, s := range c.Signatures {
-			if isSignature(s.Name) && !k.signs[s.Name].Passed() {
-				k.signs[s.Name], k.listed = s.State, append(k.listed, s.Name)
+		for name, s := range signaturesOf(&c) {
+			if isSignature(name) && !k.signs[name].State.Passed() {
+				k.signs[name], k.listed = s, append(k.listed, name)
 			}
 		}
 	}
@@ -104,6 +115,8 @@ func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.S
 		}
 	}
 	k.approved, k.withoutRules = k.compile(approved...), k.compile(withoutRules...)
+	k.mainland = k.approved.only(func(code string) bool { return !k.templates[code].Abroad })
+	k.abroad = k.approved.only(func(code string) bool { return k.templates[code].Abroad })
 	return k
 }
 
@@ -114,7 +127,7 @@ func (k *known) addPolicy(catalogs []catalog.Status) {
 		}
 		compiled, _ := k.account.TemplateSet.Lookup(t.Code)
 		sends := func(c catalog.Status) bool { return c.Lacking.Templates[t.Code] == "" }
-		k.templates[t.Code] = &Template{Template: compiled, Class: t.Class, InPolicy: true,
+		k.templates[t.Code] = &Template{Template: compiled, Approved: t.Approved(), Class: t.Class, InPolicy: true,
 			Abroad:    cmp.Or(t.Numbers, k.doc.Classes[t.Class].Numbers) == configs.NumbersInternational,
 			Differs:   slices.ContainsFunc(catalogs, func(c catalog.Status) bool { return slices.Contains(c.Differs, t.Code) }),
 			allowed:   k.account.MayUseTemplate(t.Code),
@@ -127,8 +140,8 @@ func (k *known) addCloud(cloud []*provider.CatalogTemplate) {
 	var pending, rejected []template.Template
 	for _, c := range cloud {
 		plain := template.Template{Code: c.Code, Text: c.Text}
-		if t := k.templates[c.Code]; t != nil {
-			t.Name = cmp.Or(t.Name, c.Name)
+		if t := k.templates[c.Code]; t != nil && t.listedAs == "" {
+			t.Name, t.listedAs, t.Approved = c.Name, c.Type, cmp.Or(c.Text, t.Approved)
 		}
 		_, inPolicy := k.account.TemplateSet.Lookup(c.Code)
 		if inPolicy || k.unadopted[c.Code] != nil || progress(c) == 0 || takesAnyText(c.Text) || !isValid(plain, nil) {
@@ -142,7 +155,12 @@ func (k *known) addCloud(cloud []*provider.CatalogTemplate) {
 			rejected = append(rejected, plain)
 		default:
 			class, _ := policytext.TemplateClass(c)
-			k.templates[c.Code] = &Template{Template: plain, Name: c.Name, Class: class, Abroad: c.Type == configs.ClassInternational}
+			if name := codeVariable(c); name != "" {
+				rule, _ := template.AttributeRule(codeAttribute)
+				plain.Vars = map[string]template.VarRule{name: rule}
+			}
+			k.templates[c.Code] = &Template{Template: plain, Approved: c.Text, Name: c.Name, Class: class, listedAs: c.Type,
+				Abroad: c.Type == configs.ClassInternational}
 		}
 	}
 	k.pending, k.rejected = k.compile(pending...), k.compile(rejected...)
@@ -187,13 +205,14 @@ func (k *known) signature(name string) Signature {
 	if name == unsigned {
 		return Signature{}
 	}
-	inPolicy := k.account.TemplateSet.HasSignature(name)
-	allowed := inPolicy && (len(k.account.Signatures) == 0 || slices.Contains(k.account.Signatures, name))
-	return Signature{Name: name, State: k.signs[name], InPolicy: inPolicy, Allowed: allowed}
+	s := k.signs[name]
+	s.Name, s.InPolicy = name, k.account.TemplateSet.HasSignature(name)
+	s.Allowed = s.InPolicy && (len(k.account.Signatures) == 0 || slices.Contains(k.account.Signatures, name))
+	return s
 }
 
 // nearest returns the approved template that nearly matches a text, or nil.
-func (k *known) nearest(m member) *Template {
+func (k *known) nearest(m *member) *Template {
 	if m.refuser != "" {
 		return k.templates[m.refuser]
 	}
@@ -204,28 +223,6 @@ func (k *known) nearest(m member) *Template {
 		return k.templates[like.Code]
 	}
 	return nil
-}
-
-// filingsOf returns the templates that have a draft's wording or its name. The name stays when a
-// person corrects the wording for the auditor.
-func (k *known) filingsOf(d *drafts.Draft) (list []*provider.CatalogTemplate) {
-	wording, name := wordingOf(d.Text), d.Name()
-	for _, c := range k.filings {
-		if c.wording == wording || c.Name == name {
-			list = append(list, c.CatalogTemplate)
-		}
-	}
-	return list
-}
-
-// rewordingsOf returns the codes of the templates that have a draft's name, but other fixed text.
-func (k *known) rewordingsOf(d *drafts.Draft) (codes []string) {
-	for _, c := range k.filingsOf(d) {
-		if text, fits := clientText(d, c.Text); fits && text != c.Text && c.Name == d.Name() {
-			codes = append(codes, c.Code)
-		}
-	}
-	return codes
 }
 
 // filedFor returns a template in review that would take a text, or else a rejected one, or nil.
@@ -244,6 +241,7 @@ type matcher struct {
 	// can also be a part of a template.
 	listing, guessing *template.Set
 	options           template.Options
+	keep              func(code string) bool // nil for all templates
 }
 
 func (k *known) compile(templates ...template.Template) matcher {
@@ -268,17 +266,30 @@ func (k *known) newSet(templates []template.Template, signatures []string) *temp
 	return set
 }
 
+// only returns a matcher for the templates that pass a test.
+func (m matcher) only(keep func(code string) bool) matcher {
+	m.keep = keep
+	return m
+}
+
+func (m matcher) matchIn(set *template.Set, text string) (template.Match, error) {
+	if m.keep != nil {
+		m.options.Allowed = set.Narrow(nil, m.keep)
+	}
+	return set.Match(text, m.options)
+}
+
 func (m matcher) match(text string) (template.Match, error) {
-	match, err := m.listing.Match(text, m.options)
+	match, err := m.matchIn(m.listing, text)
 	if err != nil && m.guessing != m.listing {
-		return m.guessing.Match(text, m.options)
+		return m.matchIn(m.guessing, text)
 	}
 	return match, err
 }
 
 func (m matcher) mismatch(code, text string) error {
 	if _, ok := m.guessing.Lookup(code); !ok {
-		return m.listing.Mismatch(code, text, m.options)
+		return m.listing.MaskedMismatch(code, text, m.options)
 	}
-	return m.guessing.Mismatch(code, text, m.options)
+	return m.guessing.MaskedMismatch(code, text, m.options)
 }

@@ -1,84 +1,44 @@
-// Package missing finds out what an account lacks for the texts in its sample: a template that
-// Alibaba Cloud has approved, a new template, or something else. It stores nothing.
+// Package missing finds out which of an account's texts would be sent, and what the others lack: a
+// template that Alibaba Cloud has approved, a new template, or something else. It stores nothing.
 //
+//   - report.go: the result
 //   - missing.go: sorting the texts into groups
+//   - verdict.go: whether a text would be sent
 //   - known.go: the templates and signatures of the policy and of Alibaba Cloud
+//   - draft.go: drafts, and the templates that were filed for them
 //   - offer.go: what adding an approved template would change
-//   - mask.go: hiding the values in an example
+//   - batch.go: the offers that one button can add
+//   - mask.go: examples, with their values hidden
 package missing
 
 import (
 	"cmp"
 	"errors"
 	"slices"
-	"time"
 
 	"smppbridge/bridge/catalog"
-	"smppbridge/bridge/policy"
-	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/onboard/infer"
 	"smppbridge/configs"
 )
 
-const (
-	// maxDraftedBytes limits time and memory. The sample is in random order, so the shares of the
-	// groups stay right if its end is not read.
-	maxDraftedBytes = 5 << 19
-	maxGroups       = 50
-)
+const maxGroups = 50 // besides those with an offer
 
-// A Report describes a sample. It has customers' data, and must not be logged.
-type Report struct {
-	Texts    int // number of texts that were read
-	Matching int // those that the account can send by now, with a template of their own
-	Rest     int // those that fit no group
-	Groups   []*Group
-	Listed   time.Time // when Alibaba Cloud's lists were fetched, or zero if the node has none
-}
-
-// A Cause says why the texts of a group cannot be sent with a template of their own.
-type Cause string
-
-// These are the values of Group.Cause.
-const (
-	Approved     Cause = "approved"      // Template is approved, but the account cannot use it
-	Near         Cause = "near"          // Template nearly matches
-	KindRefuses  Cause = "kind"          // only the policy's rule for a variable of Template is in the way
-	BadValue     Cause = "bad_value"     // no variable takes a value of this length
-	Link         Cause = "link"          // the texts have web addresses, and no draft fits them
-	NoTemplate   Cause = "no_template"   // no template is near
-	BadCharacter Cause = "bad_character" // a value has a web address, an emoji or the like
-	NoSignature  Cause = "no_signature"  // neither the texts nor the account name a signature
-	BadSignature Cause = "signature"     // the account cannot use Signature
-	Withdrawn    Cause = "withdrawn"     // the account has Template, but Alibaba Cloud does not send it
-)
-
-// A Group holds texts that have the same cure.
-type Group struct {
-	Cause     Cause
-	Texts     int
-	Example   string    // one of the texts, masked
-	Template  *Template // the one that Cause names, or nil
-	Mismatch  error     // why Template does not match the example; it can be translated
-	Signature Signature // for BadSignature and for a Draft
-	Offer     *Offer    // for Approved
-
-	Draft *drafts.Draft             // for NoTemplate and Near, if there are enough similar texts
-	Filed *provider.CatalogTemplate // filed for the texts, but unapproved or with other variables
-
-	members []member
-}
-
-// A member is a text that needs a cure.
+// A member is one of the texts.
 type member struct {
 	text     string
-	fallback bool   // a template for any text takes it now
+	count    int // 1, and the undrafted texts that it stands for
+	today    verdict
+	fallback bool   // a template for any text sends it now
 	refuser  string // the code of a template that refuses only a value
-	// direct is the text's group, unless its draft shows that the group's template was reworded.
+	// direct is the text's group, if the group's template was filed for a draft. The person may have
+	// reworded it, which only the draft can show.
 	direct *groupKey
 }
+
+func (m *member) isSent() bool { return m.today.isSent() || m.fallback }
 
 // A groupKey identifies a group without a draft.
 type groupKey struct {
@@ -89,72 +49,86 @@ type groupKey struct {
 
 type finder struct {
 	*known
+	judge   *judge
 	report  Report
 	byKey   map[groupKey]*Group
-	lacking []member // all texts but Report.Matching
+	members []*member
 }
 
-// Find sorts a random sample of an account's texts into groups, the largest first.
+// Find judges an account's texts, and sorts those that need a cure into groups, the largest first.
+// The texts must be in random order.
 func Find(doc *configs.Policy, account string, catalogs []catalog.Status, texts []string) (Report, error) {
-	x, err := policy.NewExplainer(doc, account, "")
+	j, err := newJudge(doc, account, cloudsOf(catalogs))
 	if err != nil {
 		return Report{}, err
 	}
-	catalogs = catalogsOf(x.Account(), catalogs)
-	f := &finder{known: newKnown(doc, x.Account(), catalogs, infer.Signatures(texts)), byKey: map[groupKey]*Group{}}
+	catalogs = catalogsOf(j.Account(), catalogs)
+	f := &finder{known: newKnown(doc, j.Account(), catalogs, infer.Signatures(texts)), judge: j, byKey: map[groupKey]*Group{}}
+	f.report = Report{Texts: len(texts), Counts: map[Outcome]int{}, Reworded: map[string]int{}, Unconfirmed: map[string]int{}}
 	if len(catalogs) > 0 {
 		f.report.Listed = slices.MinFunc(catalogs, func(a, b catalog.Status) int { return a.Seen.Compare(b.Seen) }).Seen
 	}
-	var unknown []member
-	for size := 0; f.report.Texts < len(texts) && size < maxDraftedBytes; f.report.Texts++ {
-		m := member{text: texts[f.report.Texts]}
-		if !f.place(&m) {
-			unknown, size = append(unknown, m), size+len(m.text)
+	var unknown []*member
+	for _, text := range texts {
+		m := &member{text: text, count: 1, today: j.decide(text)}
+		f.members = append(f.members, m)
+		if !f.place(m) {
+			unknown = append(unknown, m)
 		}
 	}
 	if err := f.draft(unknown); err != nil {
 		return Report{}, err
 	}
+	f.findTwins()
 	f.finish()
 	return f.report, nil
 }
 
-// place counts a text that a known template fits, or puts it into its group. It returns false if
-// the text may need a new template.
+// place counts a text that would be sent, or puts it into its group. It returns false if the text
+// must go to the drafter.
 func (f *finder) place(m *member) bool {
-	own, err := f.account.MatchText(m.text)
-	if t := f.templates[own.Code]; err == nil && t != nil {
-		if t.withdrawn {
-			f.add(groupKey{cause: Withdrawn, code: t.Code}, *m)
-		} else {
-			f.report.Matching++
+	own := f.templates[m.today.code]
+	// A fallback template's values are long by design.
+	m.fallback = own == nil && (m.today.isSent() || m.today.obstacle.cause == LongValue)
+	if m.isSent() && m.today.unconfirmed {
+		f.report.Unconfirmed[m.today.sign]++
+	}
+	switch {
+	case own != nil && m.today.isSent():
+		f.report.Counts[Sent]++
+		if own.Text != own.Approved {
+			f.report.Reworded[own.Code]++
 		}
 		return true
+	case own != nil:
+		f.addObstructed(m)
+		return true
 	}
-	m.fallback = err == nil
 	key, found := f.causeOf(m)
 	if c := f.unadopted[key.code]; found && c != nil && drafts.IsDraftName(c.Name) {
-		// A word that was deleted beside a variable would become a part of its value.
 		m.direct, m.refuser, found = &key, "", false
 	}
 	if found {
-		f.add(key, *m)
+		f.add(key, m)
 	}
-	f.lacking = append(f.lacking, *m)
 	return found
 }
 
 // causeOf matches a text to all approved templates, whether the account has them or not.
 func (f *finder) causeOf(m *member) (_ groupKey, found bool) {
-	match, err := f.approved.match(m.text)
-	if miss, _ := errors.AsType[*template.NoMatch](err); miss != nil && miss.Code != "" {
+	match, err := f.mainland.match(m.text)
+	if refusedValue(err) == nil && err != nil {
+		match, err = f.abroad.match(m.text)
+	}
+	if miss := refusedValue(err); miss != nil {
 		m.refuser = miss.Code
 		loose, err := f.withoutRules.match(m.text)
-		anyKind, _ := errors.AsType[*template.NoMatch](err)
+		anyKind := refusedValue(err)
 		if miss.Reason == template.BadCharacter || anyKind != nil && anyKind.Reason == template.BadCharacter {
 			return groupKey{cause: BadCharacter, code: miss.Code}, true
 		}
-		return groupKey{KindRefuses, miss.Code, miss.Variable}, err == nil && loose.Code == miss.Code
+		onlyKind := err == nil && loose.Code == miss.Code && !f.judge.refusesCode(loose)
+		return groupKey{KindRefuses, miss.Code, miss.Variable}, onlyKind
 	}
 	if err != nil {
 		return groupKey{}, false
@@ -167,10 +141,18 @@ func (f *finder) causeOf(m *member) (_ groupKey, found bool) {
 	return key, key.cause != Approved || !t.allowed
 }
 
+// refusedValue returns a matcher's error if a template's fixed text fits, or else nil.
+func refusedValue(err error) *template.NoMatch {
+	if miss, ok := errors.AsType[*template.NoMatch](err); ok && miss.Code != "" {
+		return miss
+	}
+	return nil
+}
+
 // hidesOtherClass reports whether a value holds a whole one-time code or an opt-out notice, which
 // the template's class would not handle.
 func hidesOtherClass(t *Template, match template.Match) bool {
-	for _, value := range valuesOf(match) {
+	for _, value := range valuesOf(match.Params) {
 		_, _, code := template.FindCode(value)
 		_, _, optOut := template.FindOptOut(value)
 		if code && t.Class != configs.ClassOTP || optOut && t.Class != configs.ClassPromotion {
@@ -185,20 +167,26 @@ func keyOf(t *Template, sign Signature) groupKey {
 	switch {
 	case sign.Name == "":
 		return groupKey{cause: NoSignature}
+	case !sign.Suits(t.listedAs):
+		return groupKey{cause: CodesOnly, other: sign.Name}
 	case !sign.Allowed && (t.allowed || !sign.Obtainable()):
 		return groupKey{cause: BadSignature, other: sign.Name}
 	case t.withdrawn:
 		return groupKey{cause: Withdrawn, code: t.Code}
+	case t.allowed && t.Abroad:
+		return groupKey{cause: OnlyAbroad, code: t.Code}
 	}
 	return groupKey{cause: Approved, code: t.Code}
 }
 
-func (f *finder) add(key groupKey, members ...member) *Group {
+func (f *finder) add(key groupKey, members ...*member) *Group {
 	g := f.byKey[key]
 	if g == nil {
 		g = &Group{Cause: key.cause, Template: f.templates[key.code]}
-		if key.cause == BadSignature {
+		if key.cause.isAboutSignature() {
 			g.Signature = f.signature(key.other)
+		} else if g.Template != nil {
+			g.Variable = key.other
 		}
 		f.byKey[key], f.report.Groups = g, append(f.report.Groups, g)
 	}
@@ -206,105 +194,69 @@ func (f *finder) add(key groupKey, members ...member) *Group {
 	return g
 }
 
-// draft makes a group for each draft. It groups the other texts by the template that they resemble.
-func (f *finder) draft(members []member) error {
-	texts := make([]string, len(members))
-	for i, m := range members {
-		texts[i] = m.text
+// addObstructed groups a text that the bridge accepts, but that would not arrive.
+func (f *finder) addObstructed(m *member) {
+	if g := f.add(m.today.obstacle, m); g.Cause.isAboutSignature() {
+		// Another cloud account can know the signature in a better state than the route's.
+		g.Signature = m.today.cloud.signature(m.today.sign)
 	}
-	draftOf := map[string]*drafts.Draft{}
-	result, err := infer.CorpusOf(texts).Infer(infer.Options{MinPercent: infer.DefaultMinPercent,
-		Matched: func(text string, d *drafts.Draft) { draftOf[text] = d }})
-	if err != nil {
-		return err
-	}
-	byDraft := map[*drafts.Draft][]member{}
-	rewordings := map[*drafts.Draft][]string{}
-	for _, d := range result.Drafts {
-		rewordings[d] = f.rewordingsOf(d)
-	}
-	var direct []member
-	for _, m := range members {
-		if d := draftOf[m.text]; m.direct == nil || slices.Contains(rewordings[d], m.direct.code) {
-			byDraft[d] = append(byDraft[d], m)
-		} else {
-			direct = append(direct, m)
-		}
-	}
-	for _, d := range result.Drafts {
-		if len(byDraft[d]) > 0 {
-			f.addDraft(d, byDraft[d])
-		}
-	}
-	for _, m := range direct {
-		f.add(*m.direct, m)
-	}
-	for _, m := range byDraft[nil] {
-		switch near, filed := f.nearest(m), f.filedFor(m.text); {
-		case filed != nil:
-			f.add(groupKey{cause: NoTemplate, other: filed.Code}, m).Filed = filed
-		case m.refuser != "":
-			f.add(groupKey{cause: BadValue, code: m.refuser}, m)
-		case near != nil:
-			f.add(groupKey{cause: Near, code: near.Code}, m)
-		case template.HasURL(m.text):
-			f.add(groupKey{cause: Link}, m)
-		default:
-			f.report.Rest++
-		}
-	}
-	return nil
 }
 
-func (f *finder) addDraft(d *drafts.Draft, members []member) {
-	first := members[0]
-	if t := f.templates[first.refuser]; t != nil && wordingOf(t.Text) == wordingOf(d.ForClients().Text) {
-		f.add(groupKey{cause: BadValue, code: t.Code}, members...) // The same template would refuse the value again.
-		return
-	}
-	d.Signature = cmp.Or(d.Signature, f.account.SignName)
-	var filed *provider.CatalogTemplate
-	for _, c := range f.filingsOf(d) {
-		text, fits := clientText(d, c.Text)
-		if t := f.templates[c.Code]; t != nil && fits && f.byKey[groupKey{cause: Approved, code: t.Code}] == nil {
-			// The approved text does not match the clients' texts, as for a shortened one-time code.
-			g := f.add(keyOf(t, f.signature(d.Signature)), members...)
-			if g.Cause == Approved {
-				g.Offer = &Offer{ClientText: text}
-			}
-			return
+// findTwins offers the templates for abroad whose texts have another template for the mainland.
+// The texts do not tell where they go.
+func (f *finder) findTwins() {
+	for _, m := range f.members {
+		match, err := f.abroad.match(m.text)
+		if err != nil {
+			continue
 		}
-		if c.State == provider.AuditPending || filed == nil && (!c.State.Passed() || !fits) {
-			filed = c
+		t := f.templates[match.Code]
+		key := keyOf(t, f.signature(match.SignName))
+		if key.cause == Approved && f.byKey[key] == nil && !hidesOtherClass(t, match) {
+			f.add(groupKey{cause: Twin, code: t.Code}, &member{text: m.text, count: 1})
 		}
 	}
-	if other := f.filedFor(first.text); filed == nil || other != nil && other.State == provider.AuditPending {
-		filed = other
-	}
-	g := &Group{Cause: NoTemplate, Template: f.nearest(first), Signature: f.signature(d.Signature), Draft: d, Filed: filed, members: members}
-	if g.Template != nil {
-		g.Cause = Near
-	}
-	f.report.Groups = append(f.report.Groups, g)
 }
 
-// finish keeps the largest groups, and describes them.
+// finish counts the groups' texts, keeps the largest groups, and describes them.
 func (f *finder) finish() {
 	groups := f.report.Groups
-	slices.SortStableFunc(groups, func(a, b *Group) int { return cmp.Compare(len(b.members), len(a.members)) })
-	f.report.Groups = groups[:min(len(groups), maxGroups)]
-	for _, g := range groups[len(f.report.Groups):] {
-		f.report.Rest += len(g.members)
+	for _, g := range groups {
+		g.Outcome = g.outcome()
+		for _, m := range g.members {
+			g.Texts += m.count
+			if m.fallback {
+				g.Fallback += m.count
+			}
+			if g.Cause != Twin {
+				f.report.count(g.Outcome, m)
+			}
+		}
 	}
+	slices.SortStableFunc(groups, func(a, b *Group) int { return cmp.Compare(b.Texts, a.Texts) })
+	var offered, others []*Group
+	f.report.Groups = slices.DeleteFunc(groups, func(g *Group) bool {
+		switch hasOffer := g.Cause == Approved || g.Cause == Twin; {
+		case hasOffer && len(offered) < adminapi.MaxNewTemplates:
+			offered = append(offered, g)
+			return false
+		case !hasOffer && len(others) < maxGroups:
+			others = append(others, g)
+			return false
+		case g.Cause != Twin:
+			f.report.Rest += g.Texts
+		}
+		return true
+	})
+	f.offer(offered)
 	for _, g := range f.report.Groups {
 		first := g.members[0].text
-		g.Texts, g.Example = len(g.members), f.masked(g, first)
+		if g.Draft == nil || !g.Draft.IsVerbatim() {
+			g.Example = f.masked(g, first)
+		}
 		switch g.Cause {
 		case Near, KindRefuses, BadValue, BadCharacter:
 			g.Mismatch = f.approved.mismatch(g.Template.Code, first)
-		case Approved:
-			f.offer(g)
 		}
 	}
-	f.findOverlaps()
 }

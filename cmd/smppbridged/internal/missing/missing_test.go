@@ -74,7 +74,7 @@ func describe(r Report) string {
 			parts = append(parts, fmt.Sprintf(format, args...))
 		}
 	}
-	add(r.Matching > 0, "%d match;", r.Matching)
+	add(r.Counts[Sent] > 0, "%d match;", r.Counts[Sent])
 	add(r.Rest > 0, "%d rest;", r.Rest)
 	for _, g := range r.Groups {
 		add(true, "%d %s", g.Texts, g.Cause)
@@ -93,12 +93,14 @@ func describe(r Report) string {
 		if o := g.Offer; o != nil {
 			add(true, "accepts %d", o.Accepts)
 			add(o.Fallback > 0, "fallback %d", o.Fallback)
+			add(o.Takes > 0, "takes %d", o.Takes)
+			add(g.Unchanged != nil, "or unchanged")
 			add(o.Misfits > 0, "misfits %d", o.Misfits)
 			add(o.ClientText != "", "as %s", o.ClientText)
 			add(o.Variables != nil, "%v", o.Variables)
 			add(o.Others != nil, "for %v", o.Others)
 			for _, s := range o.Signatures {
-				add(true, "with %s", s.Name)
+				add(!s.Allowed, "with %s", s.Name)
 			}
 			for _, pair := range o.Overlaps {
 				add(true, "%s>%s", pair.Winner, pair.Loser)
@@ -151,25 +153,25 @@ func TestGroups(t *testing.T) {
 		{"shortened code approved", "his", fill(login, 40), []string{"V passed 验证码${number}，5分钟内有效。"},
 			"40 approved V accepts 40 as 您正在登录${number_}，验证码${number}，5分钟内有效。 [{number_ [alnum any]} {number [alnum any]}] for [all];"},
 		{"one template has one wording", "his", append(fill(login, 40), fill("验证码{code}，5分钟内有效。", 3)...), []string{"V passed 验证码${x}，5分钟内有效。"},
-			`40 near V (at character 1 the template has "验证码", but the text has "您正在登录T101，验证"…) ` +
+			`40 near V (at character 1 the template has "验证码", but the text has "字a9，字9，9字。") ` +
 				"draft 【青禾医院】验证码${code}，5分钟内有效。; 3 approved V accepts 3 [{x [alnum any]}] for [all];"},
 
 		{"a word differs", "his", fill("{name}，您的检查报告已出，请到自助机打印。", 20), nil,
 			`20 near SMS_REPORT (the text does not end with "，您的检验报告已出，请到自助机打印。" after ${name}) draft 【青禾医院】${name}，您的检查报告已出，请到自助机打印。;`},
 		{"a word differs once", "his", fill("{name}，您的检查报告已出，请到自助机打印。", 1), nil,
 			`1 near SMS_REPORT (the text does not end with "，您的检验报告已出，请到自助机打印。" after ${name});`},
-		{"the kind refuses", "his", fill("您的验证码是A{code}，请勿泄露。", 5), nil, `5 kind SMS_CODE (code = "A100003": "A" is not of kind digits);`},
+		{"the kind refuses", "his", fill("您的验证码是A{code}，请勿泄露。", 5), nil, `5 kind SMS_CODE (code = "a9": "a" is not of kind digits);`},
 		{"no kind takes the value", "his", fill("您的验证码是www.example.com，请勿泄露。", 5), nil,
-			`5 bad_character SMS_CODE (code = "www.example.com": "w" is not of kind digits);`},
+			`5 bad_character SMS_CODE (code = "a.a.a": "a" is not of kind digits);`},
 		{"a long value", "his", fill(strings.Repeat("{code}", 6)+"，您的检验报告已出，请到自助机打印。", 20), nil,
-			`20 bad_value SMS_REPORT (name = "` + strings.Repeat("100003", 6) + `": 36 characters long, not 1 to 35);`},
+			`20 bad_value SMS_REPORT (name = "9": 36 characters long, not 1 to 35);`},
 		{"a link without a draft", "his", fill("详见 https://t{code}.example.cn/"+strings.Repeat("{code}", 7), 2), nil, "2 link;"},
 		{"a broad template hides no code", "his", append(fill("温馨提示：验证码{code}，请勿告诉他人。", 20), fill("温馨提示：{name}请挪车。", 2)...),
 			[]string{"V passed 温馨提示：${a}"},
 			"20 no_template draft 【青禾医院】温馨提示：验证码${code}，请勿告诉他人。; 2 approved V accepts 22 misfits 20 [{a [any]}] for [all];"},
 		{"a broad template hides no promotion", "his", fill("温馨提示：体检套餐{amount}元，拒收请回复R", 1), []string{"V passed 温馨提示：${a}"}, "1 rest;"},
 		{"a web address", "his", fill("www.example.com，您的检验报告已出，请到自助机打印。", 5), nil,
-			`5 bad_character SMS_REPORT (name = "www.example.com": holds a URL or an IP address, which the API rejects in variables);`},
+			`5 bad_character SMS_REPORT (name = "a.a.a": holds a URL or an IP address, which the API rejects in variables);`},
 
 		{"signature not allowed", "his", fill("【青禾体检】您的验证码是{code}，请勿泄露。", 5), nil, "5 signature 青禾体检 true;"},
 		{"signature comes with the template", "his", fill("【青禾药房】"+report, 5), nil, "5 approved SMS_REPORT accepts 5 with 青禾药房;"},
@@ -213,7 +215,7 @@ func TestGroupsUnderOtherPolicies(t *testing.T) {
 		{"a signature that only the policy lists", "his", "【青禾急诊】您的验证码是{code}，请勿泄露。", broad,
 			func(p *configs.Policy) { p.Signatures = append(p.Signatures, "青禾急诊") }, "2 signature 青禾急诊 true;"},
 		{"traditional characters", "his", "劉偉，您的处方已出，请到自助机打印。", broad, func(p *configs.Policy) { p.RefuseTraditional = true },
-			`2 bad_character V (a = "劉偉": holds traditional Chinese characters, which the API rejects in variables);`},
+			`2 bad_character V (a = "字": holds traditional Chinese characters, which the API rejects in variables);`},
 	} {
 		doc := parsePolicy(t)
 		tt.change(doc)
@@ -236,7 +238,9 @@ func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
 
 		// These templates match the texts.
 		"V passed " + visit: "20 approved V accepts 20" + kinds,
-		"V passed ${name}您好，您已成功预约${time}门诊，请提前取号。":        "20 approved V accepts 20 as " + visit + kinds,
+		"V passed ${name}您好，您已成功预约${time}门诊，请提前取号。":        "20 approved V accepts 20 or unchanged as " + visit + kinds,
+		"V passed ${name}您好，您已成功预约${what}门诊，请提前取号。":        "20 approved V accepts 20 [{name [name any]} {what [any]}] for [all];",
+		"V passed ${name}心内科门诊，请提前取号。":                     "20 approved V accepts 20 [{name [any]}] for [all];",
 		"V passed ${name}您好，您已${how}预约${time}心内科门诊，请提前取号。": "20 approved V accepts 20 [{name [name any]} {how [any]} {time [time any]}] for [all];",
 	} {
 		c := cloudAccount("first", entry)
@@ -295,9 +299,10 @@ func TestExamplesShowOnlyTheWording(t *testing.T) {
 }
 
 func TestLargeSamplesAreLimited(t *testing.T) {
-	texts := fill("{name}"+strings.Repeat("。", 600), 2000)
-	if r, err := Find(parsePolicy(t), "his", nil, texts); err != nil || r.Texts != 1+maxDraftedBytes/len(texts[0]) {
-		t.Errorf("error %v, read %d texts of %d bytes; want %d bytes in all", err, r.Texts, len(texts[0]), maxDraftedBytes)
+	texts := append(fill("{name}"+strings.Repeat("。", 600), 2000), "您的验证码是1234，请勿泄露。")
+	r, undrafted := find(t, parsePolicy(t), "his", cloudAccount("first"), texts), 1999-maxDraftedBytes/len(texts[0])
+	if r.Estimated != undrafted || r.Counts[Sent] != 1 {
+		t.Errorf("%d texts were not drafted, and the counts are %v; want %d, and the last text sent", r.Estimated, r.Counts, undrafted)
 	}
 	texts = nil
 	for i := range maxGroups + 5 {

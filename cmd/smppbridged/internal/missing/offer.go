@@ -9,35 +9,61 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/onboard/infer"
+	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // An Offer says what happens if the account gets an approved template.
 type Offer struct {
 	ClientText string      // the wording that the policy must match, if it is not the approved one
 	Variables  []Variable  // only if the policy lacks the template
-	Signatures []Signature // the account gets them too
+	Signatures []Signature // those of the texts; the account gets the ones that it lacks
+	GivesCode  bool        // the template is a new notice with a code, so it can get the class otp
+	KeepOTP    bool        // that class is preselected
 
-	Accepts  int      // number of texts in the sample that the template would take
+	Change     *Change // nil if phones get all texts as they are
+	Overfilled string  // the variable whose values break the attribute of its draft
+
+	Accepts  int      // number of texts that the template would take
 	Fallback int      // those of them that a template for any text takes now
 	Misfits  int      // those of them that look like one-time codes or promotions of their own
+	Takes    int      // number of texts that it would take from the account's other templates
 	Others   []string // the other accounts that get the template
 	Overlaps []template.Overlap
 
 	matching template.Template
 }
 
-// A Variable has the kind that its values in the sample suggest, followed by wider kinds.
+// A Variable has the kind that its values suggest, followed by wider kinds.
 type Variable struct {
 	Name  string
 	Kinds []string
 }
 
-// offer completes g.Offer, except for its overlaps.
-func (f *finder) offer(g *Group) {
-	g.Offer = cmp.Or(g.Offer, &Offer{})
-	o := g.Offer
-	o.matching = g.Template.Template
-	o.matching.Text = cmp.Or(o.ClientText, o.matching.Text)
+// offer completes the offers of groups, and the batch.
+func (f *finder) offer(groups []*Group) {
+	if len(groups) == 0 {
+		return
+	}
+	offers := map[string]*Offer{}
+	for _, g := range groups {
+		g.Offer = cmp.Or(g.Offer, &Offer{})
+		f.describe(g, g.Offer)
+		offers[g.Template.Code] = g.Offer
+		if g.Unchanged != nil {
+			f.describe(g, g.Unchanged)
+			f.compare(map[string]*Offer{g.Template.Code: g.Unchanged})
+		}
+	}
+	f.compare(offers)
+	f.report.Batch = f.batch(groups)
+}
+
+// describe fills in what an offer means for the group's own texts.
+func (f *finder) describe(g *Group, o *Offer) {
+	t := g.Template
+	o.matching = t.Template
+	o.matching.Text = cmp.Or(o.ClientText, t.Text)
 	alone := f.compile(o.matching)
 	values := map[string][]string{}
 	for _, m := range g.members {
@@ -45,57 +71,128 @@ func (f *finder) offer(g *Group) {
 		if err != nil {
 			continue
 		}
-		for name, value := range valuesOf(match) {
+		for name, value := range valuesOf(match.Params) {
 			values[name] = append(values[name], value)
 		}
-		if sign := f.signature(match.SignName); !sign.Allowed && sign.Obtainable() && !slices.Contains(o.Signatures, sign) {
+		if sign := f.signature(match.SignName); (sign.Allowed || sign.Obtainable()) && !o.hasSignature(sign.Name) {
 			o.Signatures = append(o.Signatures, sign)
 		}
 	}
-	if !g.Template.InPolicy {
-		o.guessKinds(values)
+	if !t.InPolicy {
+		o.guessKinds(values, codeVariable(f.unadopted[t.Code]))
+		_, _, hasCode := template.FindCode(t.Text)
+		o.GivesCode = hasCode && t.Class == configs.ClassNotice
+		asCode := drafts.Draft{Class: drafts.OTP, ClientText: o.matching.Text}
+		o.KeepOTP = o.GivesCode && drafts.IsDraftName(t.Name) && !asCode.PrefersWhole()
 		for i := range f.doc.Accounts {
 			if a := &f.doc.Accounts[i]; len(a.Templates) == 0 && a.SystemID != f.account.SystemID {
 				o.Others = append(o.Others, a.SystemID)
 			}
 		}
 	}
-	f.countAccepted(g.Template, o)
+	o.Change = f.changeOf(o.matching, t.Approved, g.members)
 }
 
-func valuesOf(match template.Match) (values map[string]string) {
-	_ = json.Unmarshal([]byte(match.Params), &values) // The matcher writes valid JSON.
+func (o *Offer) hasSignature(name string) bool {
+	return slices.ContainsFunc(o.Signatures, func(s Signature) bool { return s.Name == name })
+}
+
+func valuesOf(params string) (values map[string]string) {
+	_ = json.Unmarshal([]byte(params), &values) // The matcher writes valid JSON.
 	return values
 }
 
-// widerKinds lists the steps between a kind and the kind "any".
-var widerKinds = map[string][]string{"decimal": {"number"}}
+const decimal = "decimal" // the kind that sends an amount without its commas
 
-func (o *Offer) guessKinds(values map[string][]string) {
-	literals := drafts.Placeholder.Split(o.matching.Text, -1)
+// widerKinds lists the steps between a kind and the kind "any".
+var widerKinds = map[string][]string{decimal: {"number"}, codeAttribute: {"alnum"}}
+
+func (o *Offer) guessKinds(values map[string][]string, codeVariable string) {
+	text := o.matching.Text
 	o.matching.Vars = map[string]template.VarRule{}
-	for i, name := range variablesOf(o.matching.Text) {
-		kind := infer.GuessKind(literals[i], literals[i+1], values[name])
-		o.matching.Vars[name], _ = template.ParseRule(kind, 0, 0) // The drafter names valid kinds.
+	for _, name := range variablesOf(text) {
+		var kind string
+		switch {
+		case name == codeVariable:
+			kind = codeAttribute
+		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]):
+			kind = decimal
+		default:
+			kind = guessKind(text, name, values[name])
+		}
+		o.matching.Vars[name], _ = template.ParseRule(kind, 0, 0) // These kinds are valid.
 		kinds := slices.Concat([]string{kind}, widerKinds[kind], []string{template.Any.String()})
 		o.Variables = append(o.Variables, Variable{name, slices.Compact(kinds)})
 	}
 }
 
-// countAccepted also counts texts of other groups, because a more specific template may stay missing.
-func (f *finder) countAccepted(t *Template, o *Offer) {
-	alone := f.compile(o.matching)
-	for _, m := range f.lacking {
-		match, err := alone.listing.Match(m.text, alone.options)
-		if err != nil {
-			continue
+// guessKind calls infer.GuessKind for a variable of a template's text.
+func guessKind(text, name string, values []string) string {
+	literals, i := drafts.Placeholder.Split(text, -1), slices.Index(variablesOf(text), name)
+	return infer.GuessKind(literals[i], literals[i+1], values)
+}
+
+// isAmount reports whether numbers have fractions, or stand beside a word for money. Otherwise they
+// can be lists, such as 101,102.
+func isAmount(text, name string, numbers []string) bool {
+	plain := make([]string, len(numbers))
+	for i, n := range numbers {
+		plain[i] = strings.TrimLeft(strings.ReplaceAll(strings.Map(textfile.HalfWidth, n), ",", ""), "+-")
+	}
+	return guessKind(text, name, plain) == decimal
+}
+
+// fitsKind reports whether the bridge accepts all values with a valid kind.
+func fitsKind(kind string, values []string) bool {
+	rule, _ := template.ParseRule(kind, 0, 0)
+	set, _ := template.New([]template.Template{{Code: kind, Text: "${v}", Vars: map[string]template.VarRule{"v": rule}}}, nil)
+	return !slices.ContainsFunc(values, func(value string) bool {
+		_, err := set.Params(kind, map[string]string{"v": value})
+		return err != nil
+	})
+}
+
+// compare fills in what offers mean for all texts, and for the templates of the policy.
+func (f *finder) compare(offers map[string]*Offer) {
+	var list []template.Template
+	for code, t := range f.templates {
+		if o := offers[code]; o != nil {
+			list = append(list, o.matching)
+		} else if t.InPolicy {
+			list = append(list, t.Template)
 		}
-		if sign := f.signature(match.SignName); !sign.Allowed && !slices.Contains(o.Signatures, sign) {
+	}
+	all := f.compile(list...)
+	for _, m := range f.members {
+		f.countAccepted(offers, all, m)
+	}
+	f.findOverlaps(offers, all.listing)
+}
+
+// countAccepted counts a text for each offer that would take it, because a more specific template
+// may stay missing.
+func (f *finder) countAccepted(offers map[string]*Offer, all matcher, m *member) {
+	var counted []string
+	rivals := all.only(func(code string) bool {
+		return offers[code] != nil && !slices.Contains(counted, code) || code == m.today.code
+	})
+	for {
+		match, err := rivals.matchIn(rivals.listing, m.text)
+		if err != nil || match.Code == m.today.code {
+			return
+		}
+		counted = append(counted, match.Code)
+		o, t := offers[match.Code], f.templates[match.Code]
+		if !f.signature(match.SignName).Allowed && !o.hasSignature(match.SignName) {
 			continue
 		}
 		o.Accepts++
-		if m.fallback {
+		switch {
+		case t.Abroad: // It takes no text to the mainland.
+		case m.fallback:
 			o.Fallback++
+		case f.templates[m.today.code] != nil:
+			o.Takes++
 		}
 		if hidesOtherClass(t, match) {
 			o.Misfits++
@@ -104,27 +201,13 @@ func (f *finder) countAccepted(t *Template, o *Offer) {
 }
 
 // findOverlaps compares each offered template with the other templates of the accounts that get it.
-func (f *finder) findOverlaps() {
-	offers := map[string]*Offer{}
-	var list []template.Template
-	for _, g := range f.report.Groups {
-		if g.Offer != nil {
-			offers[g.Template.Code], list = g.Offer, append(list, g.Offer.matching)
-		}
-	}
-	if len(offers) == 0 {
-		return
-	}
-	for _, t := range f.templates {
-		if t.InPolicy && offers[t.Code] == nil {
-			list = append(list, t.Template)
-		}
-	}
+func (f *finder) findOverlaps(offers map[string]*Offer, all *template.Set) {
 	meets := func(offered, other string) bool {
 		o, t := offers[offered], f.templates[other]
-		return o != nil && (t.allowed || t.InPolicy && len(o.Others) > 0)
+		sameSide := t.Abroad == f.templates[offered].Abroad
+		return o != nil && sameSide && (t.allowed || t.InPolicy && len(o.Others) > 0)
 	}
-	overlaps, _ := f.newSet(list, nil).Overlaps(func(a, b string) bool { return meets(a, b) || meets(b, a) })
+	overlaps, _ := all.Overlaps(func(a, b string) bool { return meets(a, b) || meets(b, a) })
 	for _, pair := range overlaps {
 		if meets(pair.Winner, pair.Loser) {
 			offers[pair.Winner].Overlaps = append(offers[pair.Winner].Overlaps, pair)
@@ -140,31 +223,4 @@ func variablesOf(text string) (names []string) {
 		names = append(names, found[1])
 	}
 	return names
-}
-
-// clientText returns the clients' wording of a draft, with the variables' names in the text that
-// was filed for it. It fails unless it is certain which value each of these variables gets.
-func clientText(d *drafts.Draft, filed string) (_ string, fits bool) {
-	taken := variablesOf(filed)
-	old, renamed := variablesOf(d.Text), taken
-	if wordingOf(filed) != wordingOf(d.Text) { // The order can have changed, so only names tell.
-		old = slices.DeleteFunc(old, func(name string) bool { return slices.Contains(taken, name) })
-		renamed = slices.DeleteFunc(slices.Clone(taken), d.Uses)
-		switch {
-		case len(renamed) == 0:
-			return d.ForClients().Text, true
-		case len(renamed) > 1 || len(old) != 1:
-			return "", false
-		}
-	}
-	return drafts.Placeholder.ReplaceAllStringFunc(d.ForClients().Text, func(placeholder string) string {
-		name := strings.Trim(placeholder, "${}")
-		if i := slices.Index(old, name); i >= 0 {
-			return "${" + renamed[i] + "}"
-		}
-		for slices.Contains(renamed, name) {
-			name += "_"
-		}
-		return "${" + name + "}"
-	}), true
 }

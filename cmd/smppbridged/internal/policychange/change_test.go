@@ -85,10 +85,10 @@ func TestOnlyAnApprovedTemplateWithATextIsAdded(t *testing.T) {
 
 func TestAddedCodeForAbroadKeepsItsNumbers(t *testing.T) {
 	approved := provider.CatalogTemplate{Type: configs.ClassInternational, Text: "Your verification code is ${code}."}
-	class, numbers := policytext.TemplateClass(&approved)
+	entry := TemplateFor(&approved, adminapi.TemplateChoice{Template: "SMS_2"})
 	d := draft{old: &configs.Policy{}, text: "templates:\n  - {code: SMS_1, text: a, class: notice}\n"}
-	added := adminapi.Template{Code: "SMS_2", Text: approved.Text, Class: class}
-	err := d.addTemplate(added, templateEntry(added, numbers, adminapi.NewTemplate{}), provider.AuditPassed, nil)
+	added := adminapi.Template{Code: "SMS_2", Text: approved.Text}
+	err := d.addTemplate(added, policytext.TemplateEntry(&entry), provider.AuditPassed, nil)
 	p, parseErr := configs.ParsePolicy("new", []byte(d.text))
 	if err != nil || parseErr != nil || p.Templates[1].Class != configs.ClassOTP || p.Templates[1].Numbers != configs.NumbersInternational {
 		t.Errorf("errors = %v, %v; policy:\n%s", err, parseErr, d.text)
@@ -99,5 +99,12 @@ func TestMemberChecksTheCredentialsOfQueues(t *testing.T) {
 	s := &Service{Options: Options{Config: &configs.Node{}}}
 	if answer, err := s.answerCheck(t.Context(), "", []byte(`{"Queues":["absent"]}`)); err != nil || !strings.Contains(string(answer), "absent") {
 		t.Errorf("answer = %s, error = %v; want a fault that names the credentials", answer, err)
+	}
+}
+
+func TestAPromotionCannotGetTheClassOTP(t *testing.T) {
+	entry := TemplateFor(&provider.CatalogTemplate{Type: configs.ClassPromotion}, adminapi.TemplateChoice{KeepOTP: true})
+	if entry.Class != configs.ClassPromotion {
+		t.Errorf("class = %s, want promotion, so that opt-outs apply", entry.Class)
 	}
 }

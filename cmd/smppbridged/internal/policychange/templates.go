@@ -2,6 +2,7 @@ package policychange
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -23,56 +24,108 @@ const askWithin = 45 * time.Second // timeout for fetching the catalogs
 // AddTemplate adds a template that Alibaba Cloud has approved, and lets accounts use it. If the
 // policy already has the template, only the accounts change.
 func (s *Service) AddTemplate(ctx context.Context, req adminapi.NewTemplate) (adminapi.PolicyEdit, error) {
-	if len(req.Accounts) > maxTemplateAccounts {
-		return adminapi.PolicyEdit{}, Refuse(http.StatusBadRequest, "accounts", "many_accounts", strconv.Itoa(maxTemplateAccounts))
+	one := adminapi.NewTemplates{Templates: adminapi.TemplateChoices{req.TemplateChoice}, Signatures: req.Signatures, EditOptions: req.EditOptions}
+	return s.AddTemplates(ctx, one, req.Accounts...)
+}
+
+// AddTemplates is like AddTemplate, for several templates in one policy version. If one of them is
+// refused, nothing changes.
+func (s *Service) AddTemplates(ctx context.Context, req adminapi.NewTemplates, accounts ...string) (none adminapi.PolicyEdit, err error) {
+	switch {
+	case len(accounts) > maxTemplateAccounts:
+		return none, Refuse(http.StatusBadRequest, "accounts", "many_accounts", strconv.Itoa(maxTemplateAccounts))
+	case len(req.Signatures) > maxTemplateAccounts:
+		return none, Refuse(http.StatusBadRequest, "signatures", "many_signatures", strconv.Itoa(maxTemplateAccounts))
+	case len(req.Templates) == 0 || len(req.Templates) > adminapi.MaxNewTemplates:
+		return none, Refuse(http.StatusBadRequest, "templates", "many_templates", strconv.Itoa(adminapi.MaxNewTemplates))
 	}
-	if len(req.Signatures) > maxTemplateAccounts {
-		return adminapi.PolicyEdit{}, Refuse(http.StatusBadRequest, "signatures", "many_signatures", strconv.Itoa(maxTemplateAccounts))
-	}
-	code := strings.TrimSpace(textfile.Fold(req.Template))
-	isApproved := func() bool {
-		t, _ := s.approval(code)
-		return t.State.Passed()
-	}
-	if _, known := adminapi.TemplateOf(policytext.Parse(s.Store.Policy().Doc), code); !known {
-		if err := s.askProvider(ctx, code, isApproved); err != nil {
-			return adminapi.PolicyEdit{}, err
+	var choices adminapi.TemplateChoices
+	for _, c := range req.Templates {
+		c.Template = strings.TrimSpace(textfile.Fold(c.Template))
+		if slices.ContainsFunc(choices, func(earlier adminapi.TemplateChoice) bool { return earlier.Template == c.Template }) {
+			return none, Refuse(http.StatusBadRequest, "templates", "template_twice", shorten(c.Template))
 		}
+		choices = append(choices, c)
 	}
-	command := adminapi.NewPolicyCommand(adminapi.CommandTemplateAdd, shorten(code))
+	if err := s.askAboutTemplates(ctx, choices); err != nil {
+		return none, err
+	}
+	command := adminapi.NewPolicyCommand(adminapi.CommandTemplateAdd, shortenCodes(choices))
 	return s.edit(ctx, req.EditOptions, command, func(d *draft) error {
-		approved, cloudAccounts := s.approval(code)
-		t, known := adminapi.TemplateOf(d.old, code)
-		if !known {
-			class, numbers := policytext.TemplateClass(&approved)
-			t = adminapi.Template{Code: code, Text: approved.Text, Class: class}
-			if err := d.addTemplate(t, templateEntry(t, numbers, req), approved.State, cloudAccounts); err != nil {
+		for _, c := range choices {
+			t, name, err := s.allowTemplate(d, c, accounts)
+			if err != nil {
 				return err
+			}
+			if len(choices) == 1 {
+				d.answer.Template, d.answer.Name = &t, name
 			}
 		}
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(req.Signatures))) {
-			if _, err := s.allowSignature(d, name, req.Accounts); err != nil {
+			if _, err := s.allowSignature(d, name, accounts); err != nil {
 				return err
 			}
 		}
-		for _, id := range req.Accounts {
+		for _, id := range accounts {
 			if _, err := d.account(id); err != nil {
 				return err
 			}
 		}
-		t.Accounts = nil
-		for i := range d.old.Accounts {
-			switch a := &d.old.Accounts[i]; {
-			case len(a.Templates) == 0 || slices.Contains(a.Templates, code):
-				t.Accounts = append(t.Accounts, a.SystemID)
-			case len(d.old.Accounts) == 1 || slices.Contains(req.Accounts, a.SystemID):
-				t.Accounts = append(t.Accounts, a.SystemID)
-				d.keep(policytext.Append(d.text, policytext.Path{"accounts", a.SystemID, "templates"}, policytext.Quote(code)))
-			}
-		}
-		d.answer.Template, d.answer.Name = &t, approved.Name
 		return nil
 	})
+}
+
+// shortenCodes names the first templates for the history, and counts the others.
+func shortenCodes(choices adminapi.TemplateChoices) string {
+	const named = 3
+	if len(choices) <= named {
+		return shorten(choices.String())
+	}
+	return fmt.Sprintf("%s (+%d)", shorten(choices[:named].String()), len(choices)-named)
+}
+
+// askAboutTemplates calls askProvider once, if a new template is not known to be approved.
+func (s *Service) askAboutTemplates(ctx context.Context, choices adminapi.TemplateChoices) error {
+	doc := policytext.Parse(s.Store.Policy().Doc)
+	for _, c := range choices {
+		isApproved := func() bool {
+			t, _ := s.approval(c.Template)
+			return t.State.Passed()
+		}
+		if _, known := adminapi.TemplateOf(doc, c.Template); !known && !isApproved() {
+			return s.askProvider(ctx, c.Template, isApproved)
+		}
+	}
+	return nil
+}
+
+// allowTemplate adds a template to the policy and to the lists of accounts. It also returns the
+// template's name at Alibaba Cloud.
+func (s *Service) allowTemplate(d *draft, c adminapi.TemplateChoice, accounts []string) (t adminapi.Template, name string, err error) {
+	code := c.Template
+	approved, cloudAccounts := s.approval(code)
+	t, known := adminapi.TemplateOf(d.old, code)
+	if !known {
+		entry := TemplateFor(&approved, c)
+		t = adminapi.Template{Code: code, Text: approved.Text, Class: entry.Class}
+		if err := d.addTemplate(t, policytext.TemplateEntry(&entry), approved.State, cloudAccounts); err != nil {
+			return t, "", err
+		}
+		if c.KeepOTP && t.Class != configs.ClassOTP {
+			return t, "", Refuse(http.StatusBadRequest, "keep_otp", "keep_otp", code)
+		}
+	}
+	t.Accounts = nil
+	for i := range d.old.Accounts {
+		switch a := &d.old.Accounts[i]; {
+		case len(a.Templates) == 0 || slices.Contains(a.Templates, code):
+			t.Accounts = append(t.Accounts, a.SystemID)
+		case len(d.old.Accounts) == 1 || slices.Contains(accounts, a.SystemID):
+			t.Accounts = append(t.Accounts, a.SystemID)
+			d.keep(policytext.Append(d.text, policytext.Path{"accounts", a.SystemID, "templates"}, policytext.Quote(code)))
+		}
+	}
+	return t, approved.Name, nil
 }
 
 // askProvider fetches the catalogs again, unless they have the approval of a template or signature.
@@ -112,16 +165,20 @@ func (s *Service) approval(code string) (found provider.CatalogTemplate, cloudAc
 	return found, cloudAccounts
 }
 
-// templateEntry returns the policy's entry for an approved template.
-func templateEntry(t adminapi.Template, numbers string, req adminapi.NewTemplate) string {
-	entry := configs.Template{Code: t.Code, Text: t.Text, Class: t.Class, Numbers: numbers, Vars: map[string]configs.VarRule{}}
-	if req.ClientText != "" {
-		entry.Text, entry.ApprovedText = req.ClientText, t.Text
+// TemplateFor returns the policy's entry for an approved template.
+func TemplateFor(approved *provider.CatalogTemplate, c adminapi.TemplateChoice) configs.Template {
+	entry := configs.Template{Code: c.Template, Text: approved.Text, Vars: map[string]configs.VarRule{}}
+	entry.Class, entry.Numbers = policytext.TemplateClass(approved)
+	if c.KeepOTP && entry.Class == configs.ClassNotice {
+		entry.Class = configs.ClassOTP
 	}
-	for name, kind := range req.Kinds {
+	if c.ClientText != "" {
+		entry.Text, entry.ApprovedText = c.ClientText, approved.Text
+	}
+	for name, kind := range c.Kinds {
 		entry.Vars[name] = configs.VarRule{Kind: kind}
 	}
-	return policytext.TemplateEntry(&entry)
+	return entry
 }
 
 func (d *draft) addTemplate(t adminapi.Template, entry string, state provider.AuditState, cloudAccounts []string) error {

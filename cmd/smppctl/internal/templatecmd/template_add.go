@@ -23,7 +23,7 @@ Accounts without a list of templates can use it at once. Name the other accounts
 		Example: "  smppctl template add SMS_480010003 --account crm",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			req := adminapi.NewTemplate{Template: args[0], Accounts: accounts, EditOptions: f.EditOptions}
+			req := adminapi.NewTemplate{TemplateChoice: adminapi.TemplateChoice{Template: args[0]}, Accounts: accounts, EditOptions: f.EditOptions}
 			done, err := adminapi.AddTemplate.Call(cmd.Context(), f.Node, req, nil)
 			if err != nil {
 				return f.Explain(cmd, err, f.DryRun)

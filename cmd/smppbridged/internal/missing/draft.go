@@ -1,0 +1,233 @@
+package missing
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/infer"
+)
+
+const maxDraftedBytes = 5 << 19 // limits time and memory
+
+// draft makes a group for each draft. It groups the other texts by the template that they resemble.
+func (f *finder) draft(members []*member) error {
+	members, direct := f.limit(members)
+	texts := make([]string, len(members))
+	for i, m := range members {
+		texts[i] = m.text
+	}
+	draftOf := map[string]*drafts.Draft{}
+	result, err := infer.CorpusOf(texts).Infer(infer.Options{MinPercent: infer.DefaultMinPercent,
+		Matched: func(text string, d *drafts.Draft) { draftOf[text] = d }})
+	if err != nil {
+		return err
+	}
+	ties := map[*drafts.Draft][]tie{}
+	for _, d := range result.Drafts {
+		ties[d] = f.tiesOf(d)
+	}
+	byDraft := map[*drafts.Draft][]*member{}
+	for _, m := range members {
+		d := draftOf[m.text]
+		reworded := func(t tie) bool { return t.Code == m.direct.code && t.rewords() }
+		if m.direct != nil && (m.direct.cause == Approved || !slices.ContainsFunc(ties[d], reworded)) {
+			direct = append(direct, m)
+		} else {
+			byDraft[d] = append(byDraft[d], m)
+		}
+	}
+	for _, m := range direct { // They come first, because a template has only one wording.
+		f.add(*m.direct, m)
+	}
+	for _, d := range result.Drafts {
+		f.reviewDirect(ties[d])
+		if len(byDraft[d]) > 0 {
+			f.addDraft(d, ties[d], byDraft[d])
+		}
+	}
+	for _, m := range byDraft[nil] {
+		f.addUndrafted(m)
+	}
+	return nil
+}
+
+// limit selects the texts for the drafter. They are in random order, so each further text is
+// counted with a selected one, unless it has an approved template.
+func (f *finder) limit(members []*member) (selected, direct []*member) {
+	size, byFallback := 0, map[bool][]*member{}
+	for _, m := range members {
+		approved := m.direct != nil && m.direct.cause == Approved
+		switch peers, full := byFallback[m.fallback], size >= maxDraftedBytes; {
+		case full && approved:
+			direct = append(direct, m)
+		case full && len(peers) > 0:
+			peers[f.report.Estimated%len(peers)].count++
+			f.report.Estimated++
+		default:
+			selected, size = append(selected, m), size+len(m.text)
+			if !approved {
+				byFallback[m.fallback] = append(peers, m)
+			}
+		}
+	}
+	return selected, direct
+}
+
+// A tie connects a draft with a template that has its wording or its name. The name stays when a
+// person corrects the wording for the auditor.
+type tie struct {
+	*provider.CatalogTemplate
+	draft      *drafts.Draft // the form of the draft that was filed
+	clientText string        // empty unless it is certain which value each variable gets
+}
+
+func (t tie) rewords() bool { return t.clientText != "" && t.clientText != t.Text }
+
+// tiesOf returns the ties of each form of a draft. The whole text comes first, because it loses nothing.
+func (k *known) tiesOf(d *drafts.Draft) (ties []tie) {
+	for _, form := range append([]*drafts.Draft{d.Whole(), d}, d.Former...) {
+		if form == nil {
+			continue
+		}
+		wording, name := wordingOf(form.Text), form.Name()
+		for _, c := range k.filings {
+			if c.wording == wording || c.Name == name {
+				ties = append(ties, tie{c.CatalogTemplate, form, clientText(form, c.Text)})
+			}
+		}
+	}
+	return ties
+}
+
+// reviewDirect prefers the tie to a direct match that cannot be sent, and offers both.
+func (f *finder) reviewDirect(ties []tie) {
+	for _, t := range ties {
+		g := f.byKey[groupKey{cause: Approved, code: t.Code}]
+		if g == nil || g.Offer != nil {
+			continue
+		}
+		if name := f.overfilled(t, g); name != "" {
+			g.Offer, g.Unchanged = &Offer{ClientText: t.clientText}, &Offer{Overfilled: name}
+		}
+	}
+}
+
+// overfilled finds the variable that keeps a direct match from being sent. A word that was deleted
+// beside it has become a part of its values, so most of them break the draft's attribute. It returns
+// "" if the person has joined variables, or has made room for other words.
+func (f *finder) overfilled(t tie, g *Group) string {
+	if !t.rewords() || len(Dropped(t.clientText, t.Text)) > 0 {
+		return ""
+	}
+	direct, tied := f.compile(g.Template.Template), f.compile(template.Template{Code: t.Code, Text: t.clientText})
+	variables, misfits := t.draft.UsedVariables(), map[string]int{}
+	for _, m := range g.members {
+		if _, err := tied.match(m.text); err != nil {
+			return ""
+		}
+		match, _ := direct.match(m.text) // After an error, there are no values.
+		values := valuesOf(match.APIParams())
+		for _, v := range variables {
+			attribute, _ := drafts.LookupAttribute(t.draft.Class, v.Attribute)
+			if value, kept := values[v.Name]; kept && !attribute.Fits(value) {
+				misfits[v.Name]++
+			}
+		}
+	}
+	for _, v := range variables {
+		if 2*misfits[v.Name] > len(g.members) {
+			return v.Name
+		}
+	}
+	return ""
+}
+
+func (f *finder) addDraft(d *drafts.Draft, ties []tie, members []*member) {
+	first := members[0]
+	// A template for codes cannot carry a longer code, but a notice with the same wording can.
+	needsNotice := func(t *Template) bool { return t != nil && t.listedAs == drafts.OTP && d.Class != drafts.OTP }
+	if t := f.templates[first.refuser]; t != nil && wordingOf(t.Text) == wordingOf(d.ForClients().Text) && !needsNotice(t) {
+		f.add(groupKey{cause: BadValue, code: t.Code}, members...) // The same template would refuse the value again.
+		return
+	}
+	d.Signature = cmp.Or(d.Signature, f.account.SignName)
+	var approved, filed tie
+	for _, c := range ties {
+		t := f.templates[c.Code]
+		switch taken := f.byKey[groupKey{cause: Approved, code: c.Code}] != nil; {
+		case t == nil || c.clientText == "":
+			if filed.draft == nil || c.State == provider.AuditPending {
+				filed = c
+			}
+		case taken || needsNotice(t) && c.Code == first.refuser:
+		case approved.draft == nil || f.templates[approved.Code].Abroad:
+			approved = c
+		}
+	}
+	if approved.draft != nil { // Its text does not match the clients' texts, as for a shortened one-time code.
+		g := f.add(keyOf(f.templates[approved.Code], f.signature(d.Signature)), members...)
+		if g.Cause == Approved {
+			g.Offer, g.Signature = &Offer{ClientText: approved.clientText}, f.signature(d.Signature)
+			g.Whole = approved.draft.Whole()
+		}
+		return
+	}
+	g := &Group{Cause: NoTemplate, Template: f.nearest(first), Signature: f.signature(d.Signature),
+		Draft: d, Whole: d.Whole(), Filed: filed.CatalogTemplate, members: members}
+	if other := f.filedFor(first.text); g.Filed == nil || other != nil && other.State == provider.AuditPending {
+		g.Filed = other
+	}
+	if g.Template != nil {
+		g.Cause = Near
+	}
+	f.report.Groups = append(f.report.Groups, g)
+}
+
+func (f *finder) addUndrafted(m *member) {
+	switch near, filed := f.nearest(m), f.filedFor(m.text); {
+	case filed != nil:
+		f.add(groupKey{cause: NoTemplate, other: filed.Code}, m).Filed = filed
+	case m.refuser != "":
+		f.add(groupKey{cause: BadValue, code: m.refuser}, m)
+	case near != nil:
+		f.add(groupKey{cause: Near, code: near.Code}, m)
+	case m.today.obstacle.cause.isAboutSignature(): // Otherwise the fallback template would send it.
+		f.addObstructed(m)
+	case template.HasURL(m.text):
+		f.add(groupKey{cause: Link}, m)
+	default:
+		f.report.Rest += m.count
+		f.report.count(Rare, m)
+	}
+}
+
+// clientText returns the clients' wording of a draft, with the variables' names in the text that
+// was filed for it. It returns "" unless it is certain which value each of these variables gets.
+func clientText(d *drafts.Draft, filed string) string {
+	taken := variablesOf(filed)
+	old, renamed := variablesOf(d.Text), taken
+	if wordingOf(filed) != wordingOf(d.Text) { // The order can have changed, so only names tell.
+		old = slices.DeleteFunc(old, func(name string) bool { return slices.Contains(taken, name) })
+		renamed = slices.DeleteFunc(slices.Clone(taken), d.Uses)
+		switch {
+		case len(renamed) == 0:
+			return d.ForClients().Text
+		case len(renamed) > 1 || len(old) != 1:
+			return ""
+		}
+	}
+	return drafts.Placeholder.ReplaceAllStringFunc(d.ForClients().Text, func(placeholder string) string {
+		name := strings.Trim(placeholder, "${}")
+		if i := slices.Index(old, name); i >= 0 {
+			return "${" + renamed[i] + "}"
+		}
+		for slices.Contains(renamed, name) {
+			name += "_"
+		}
+		return "${" + name + "}"
+	})
+}
