@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/smppctl/internal/xlsx"
+	"smppbridge/cmd/internal/xlsx"
 	"smppbridge/configs/testdata/memtest"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"smppbridge/cmd/internal/spreadsheet"
-	"smppbridge/cmd/smppctl/internal/xlsx"
+	"smppbridge/cmd/internal/xlsx"
 	"smppbridge/configs/textfile"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"smppbridge/cmd/smppctl/internal/xlsx"
+	"smppbridge/cmd/internal/xlsx"
 )
 
 // readWorkbook returns the phone numbers in one sheet of an .xlsx file. It includes hidden rows

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/smppctl/internal/xlsx"
+	"smppbridge/cmd/internal/xlsx"
 )
 
 // zipOf returns an archive with the given names and contents.

@@ -10,6 +10,7 @@ import (
 	"github.com/gopacket/gopacket/layers"
 	"github.com/gopacket/gopacket/pcapgo"
 
+	"smppbridge/cmd/internal/onboard/export"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 )
@@ -18,14 +19,10 @@ import (
 // the other fields.
 const maxPDU = 72 << 10
 
-func isPcapng(head string) bool {
-	return hasPrefix(head, "\n\r\r\n") && hasPrefix(head[min(len(head), 8):], "\x1a\x2b\x3c\x4d", "\x4d\x3c\x2b\x1a")
-}
-
 // readCapture reads a pcap or pcapng file and extracts the messages that ESMEs submitted. It
 // looks at all TCP connections, on any port.
 func (r *reader) readCapture() error {
-	r.summary.Format = "pcap"
+	r.Summary.Format = "pcap"
 	packets, link, err := r.openCapture()
 	if err != nil {
 		return textfile.Errorf("this is not a valid pcap or pcapng file; capture with tcpdump -w")
@@ -38,12 +35,12 @@ func (r *reader) readCapture() error {
 		case err == io.EOF:
 			return nil
 		case errors.Is(err, io.ErrUnexpectedEOF): // The capture was interrupted or is still running.
-			r.skip(skipMalformed)
+			r.Skip(skipMalformed)
 			return nil
 		case err != nil:
 			return textfile.Errorf("packet %d: %w", n, err)
 		case info.CaptureLength < info.Length:
-			r.skip(skipSnapped)
+			r.Skip(skipSnapped)
 		}
 		if len(info.AncillaryData) > 0 { // Each interface of a pcapng file has its own link type.
 			link, _ = info.AncillaryData[0].(layers.LinkType)
@@ -55,17 +52,17 @@ func (r *reader) readCapture() error {
 		if tcp, ok := packet.Layer(layers.LayerTypeTCP).(*layers.TCP); ok && packet.NetworkLayer() != nil {
 			a.add(packet.NetworkLayer().NetworkFlow(), tcp)
 		} else {
-			r.skip(skipNotTCP)
+			r.Skip(skipNotTCP)
 		}
 	}
 }
 
 func (r *reader) openCapture() (gopacket.PacketDataSource, layers.LinkType, error) {
-	if isPcapng(r.head) {
-		packets, err := pcapgo.NewNgReader(r.in, pcapgo.NgReaderOptions{WantMixedLinkType: true})
+	if export.IsPcapng(r.Head) {
+		packets, err := pcapgo.NewNgReader(r.In, pcapgo.NgReaderOptions{WantMixedLinkType: true})
 		return packets, 0, err
 	}
-	packets, err := pcapgo.NewReader(r.in)
+	packets, err := pcapgo.NewReader(r.In)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -114,7 +111,7 @@ func (r *reader) readPDU(hosts string, h smpp.Header, body []byte) {
 	const messageTypeBits = 0x3c // mask for the message type in esm_class (SMPP 3.4, 5.2.12)
 	pdu, err := smpp.Decode(h, body)
 	if err != nil {
-		r.skip(skipMalformed)
+		r.Skip(skipMalformed)
 		return
 	}
 	switch p := pdu.(type) {
@@ -124,13 +121,13 @@ func (r *reader) readPDU(hosts string, h smpp.Header, body []byte) {
 		r.message(fmt.Sprint(hosts, p.Destinations[:min(1, len(p.Destinations))]), &p.Message)
 	case *smpp.DataSM:
 		if m, err := p.Submit(); err != nil {
-			r.skip(skipMalformed)
+			r.Skip(skipMalformed)
 		} else if m.ESMClass&messageTypeBits != 0 {
-			r.skip(skipIncoming)
+			r.Skip(skipIncoming)
 		} else {
 			r.message(hosts, &m)
 		}
 	default:
-		r.skip(skipIncoming)
+		r.Skip(skipIncoming)
 	}
 }

@@ -6,32 +6,30 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"smppbridge/cmd/internal/onboard/export"
 	"smppbridge/smpp"
 )
 
-var (
-	jasminLine    = regexp.MustCompile(`(?:SMS-M[TO]|DLR|SMPPC) \[[cu]id:`)
-	hiddenContent = regexp.MustCompile(`^b?'?\*\* \d+ byte content \*\*`)
-)
+var hiddenContent = regexp.MustCompile(`^b?'?\*\* \d+ byte content \*\*`)
 
 func (r *reader) readJasmin() {
-	r.summary.Format = "jasmin"
-	for line := range r.lines {
+	r.Summary.Format = "jasmin"
+	for line := range r.Lines {
 		fields, content, found := strings.Cut(line, "[content:")
 		switch status := logField(fields, "status"); {
-		case isBlank(line):
+		case export.IsBlank(line):
 		case containsAny(fields, "SMS-MO [", "DLR ["):
-			r.skip(skipIncoming)
+			r.Skip(skipIncoming)
 		case !strings.Contains(fields, "SMS-MT ["):
-			r.skip(skipOther)
+			r.Skip(skipOther)
 		case !found:
-			r.skip(skipMalformed)
+			r.Skip(skipMalformed)
 		case hiddenContent.MatchString(content):
-			r.skip(skipPrivacy)
+			r.Skip(skipPrivacy)
 		case strings.Contains(fields, "SMS-MT [uid:"):
-			r.skip(skipJasminAPI)
+			r.Skip(skipJasminAPI)
 		case status != "" && !strings.HasSuffix(status, "ESME_ROK"):
-			r.skip(skipFailed)
+			r.Skip(skipFailed)
 		default:
 			r.jasminMessage(fields, content)
 		}
@@ -41,9 +39,9 @@ func (r *reader) readJasmin() {
 func (r *reader) jasminMessage(fields, content string) {
 	switch octets, ok := jasminContent(content); {
 	case !ok:
-		r.skip(skipMalformed)
+		r.Skip(skipMalformed)
 	case lostCharacters(octets):
-		r.skip(skipLost)
+		r.Skip(skipLost)
 	default:
 		r.message("", &smpp.SubmitSM{SourceAddr: logField(fields, "from"), DestinationAddr: logField(fields, "to"), ShortMessage: octets})
 	}
@@ -52,11 +50,11 @@ func (r *reader) jasminMessage(fields, content string) {
 // jasminContent decodes the value of the "content" field in a Jasmin log line. s must begin
 // with that value, which is either a Python string literal or unquoted text.
 func jasminContent(s string) (string, bool) {
-	isUnicode := hasPrefix(s, `u'`, `u"`)
-	if isUnicode || hasPrefix(s, `b'`, `b"`) {
+	isUnicode := export.HasPrefix(s, `u'`, `u"`)
+	if isUnicode || export.HasPrefix(s, `b'`, `b"`) {
 		s = s[1:]
 	}
-	if hasPrefix(s, `'`, `"`) {
+	if export.HasPrefix(s, `'`, `"`) {
 		return unquotePython(s[1:], s[0], isUnicode)
 	}
 	if end := fieldEnd.FindStringIndex(s); end != nil {

@@ -8,19 +8,14 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"smppbridge/cmd/internal/onboard/export"
 	"smppbridge/smpp"
 )
 
-const smsboxMarker = "send-SMS request added - "
-
-// maxTextLines limits how many lines one SMS text can span in a log or a CSV file.
-const maxTextLines = 100
-
 var (
-	kannelLine = regexp.MustCompile(`(?:SMS|DLR) \[SMSC:|\] \[msg:|Sent SMS \[|:\d\d Log begins|` + smsboxMarker)
 	// kannelEvent matches lines that certainly start a new log entry. Such a line ends the
 	// previous smsbox entry, even if that entry was truncated.
-	kannelEvent = regexp.MustCompile(`\[SMSC:|SMS HTTP-request |Log begins|Log ends|` + smsboxMarker)
+	kannelEvent = regexp.MustCompile(`\[SMSC:|SMS HTTP-request |Log begins|Log ends|` + export.SmsboxMarker)
 	requestEnd  = regexp.MustCompile(`'(?: \[\w+:[^\]]*\])* *$`)
 	timestamp   = regexp.MustCompile(`^(?:\d{4}-\d\d-\d\d[ T]|\w{3} +\d+ )\d\d:\d\d:\d\d`)
 	fieldEnd    = regexp.MustCompile(`\] \[\w+:|\]\s*$`)
@@ -30,27 +25,27 @@ var (
 // each message, sometimes to the same file. To avoid duplicates, only the entries of one
 // program are read.
 func (r *reader) readKannel(format string) {
-	if format == "smsbox" || format == "kannel" && strings.Contains(r.head, smsboxMarker) {
+	if format == "smsbox" || format == "kannel" && strings.Contains(r.Head, export.SmsboxMarker) {
 		r.readSmsbox()
 		return
 	}
-	r.summary.Format = "kannel (bearerbox)"
-	for line := range r.lines {
+	r.Summary.Format = "kannel (bearerbox)"
+	for line := range r.Lines {
 		fields, rest, found := strings.Cut(line, "[msg:")
 		switch {
-		case isBlank(line):
-		case strings.Contains(fields, smsboxMarker):
-			r.skip(skipSmsbox)
+		case export.IsBlank(line):
+		case strings.Contains(fields, export.SmsboxMarker):
+			r.Skip(skipSmsbox)
 		case containsAny(fields, "Receive ", "Received ", "DLR SMS"):
-			r.skip(skipIncoming)
+			r.Skip(skipIncoming)
 		case containsAny(fields, "FAILED ", "REJECTED ", "DISCARDED ", "DROPPED ", "EXPIRED "):
-			r.skip(skipFailed)
+			r.Skip(skipFailed)
 		case found:
 			r.bearerboxMessage(fields, rest)
 		case strings.Contains(fields, "Sent SMS"):
-			r.skip(skipLogFormat)
+			r.Skip(skipLogFormat)
 		default:
-			r.skip(skipOther)
+			r.Skip(skipOther)
 		}
 	}
 }
@@ -66,7 +61,7 @@ func (r *reader) bearerboxMessage(fields, rest string) {
 	wantHex := coding == "1" || coding == "2" || !hasFlags && len(body) > 12
 	switch {
 	case !ok:
-		r.skip(skipMalformed)
+		r.Skip(skipMalformed)
 		return
 	case err == nil && (len(octets) == length || length < 0 && wantHex):
 		m.ShortMessage = string(octets)
@@ -74,10 +69,10 @@ func (r *reader) bearerboxMessage(fields, rest string) {
 			m.DataCoding = smpp.DataCodingUCS2
 		}
 	case coding == "2":
-		r.skip(skipMalformed)
+		r.Skip(skipMalformed)
 		return
 	case lostCharacters(body):
-		r.skip(skipLost)
+		r.Skip(skipLost)
 		return
 	}
 	udhField := logField(after+fields, "udh")
@@ -111,12 +106,12 @@ func cutMessage(s string) (body string, length int, after string, ok bool) {
 // readSmsbox reads the send-SMS requests in a log of smsbox. One request can span several
 // lines, because its text can contain line breaks.
 func (r *reader) readSmsbox() {
-	r.summary.Format = "kannel (smsbox)"
+	r.Summary.Format = "kannel (smsbox)"
 	var request []string
-	for line := range r.lines {
+	for line := range r.Lines {
 		if n := len(request); n > 0 {
 			ended := kannelEvent.MatchString(line) || timestamp.MatchString(line) && requestEnd.MatchString(request[n-1])
-			if !ended && n < maxTextLines {
+			if !ended && n < export.MaxTextLines {
 				request = append(request, line)
 				continue
 			}
@@ -124,15 +119,15 @@ func (r *reader) readSmsbox() {
 			request = request[:0]
 		}
 		switch {
-		case isBlank(line):
-		case strings.Contains(line, smsboxMarker):
+		case export.IsBlank(line):
+		case strings.Contains(line, export.SmsboxMarker):
 			request = append(request, line)
 		case containsAny(line, "SMS HTTP-request ", "Receive "):
-			r.skip(skipIncoming)
+			r.Skip(skipIncoming)
 		case strings.Contains(line, "[msg:"):
-			r.skip(skipBearerbox)
+			r.Skip(skipBearerbox)
 		default:
-			r.skip(skipOther)
+			r.Skip(skipOther)
 		}
 	}
 	if len(request) > 0 {
@@ -144,20 +139,20 @@ func (r *reader) readSmsbox() {
 // contain quotes. So the search for the closing quote begins at the last line.
 func (r *reader) smsboxRequest(lines []string) {
 	for ; len(lines) > 1 && !requestEnd.MatchString(lines[len(lines)-1]); lines = lines[:len(lines)-1] {
-		if !isBlank(lines[len(lines)-1]) {
-			r.skip(skipOther)
+		if !export.IsBlank(lines[len(lines)-1]) {
+			r.Skip(skipOther)
 		}
 	}
 	_, quoted, _ := strings.Cut(strings.Join(lines, "\n"), " request: '")
 	end := requestEnd.FindStringIndex(quoted)
 	if end == nil {
-		r.skip(skipMalformed)
+		r.Skip(skipMalformed)
 		return
 	}
 	// Smsbox logs a text only up to its first zero byte. UCS-2 often contains zero bytes, so a
 	// logged UCS-2 text can be incomplete.
 	if raw := quoted[:end[0]]; raw == "<< UDH >>" || looksLikeUTF16(raw) || looksLikeUTF16(raw+"\x00") && !utf8.ValidString(raw) {
-		r.skip(skipNotLogged)
+		r.Skip(skipNotLogged)
 	} else {
 		r.message("", &smpp.SubmitSM{ShortMessage: raw})
 	}

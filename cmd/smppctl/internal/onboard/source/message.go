@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/cmd/internal/onboard/export"
 	"smppbridge/smpp"
 )
 
@@ -32,7 +32,7 @@ type partKey struct {
 func (r *reader) message(sender string, m *smpp.SubmitSM) {
 	concat, octets, isPart, err := m.SegmentIn(alphabets[r.opts.Alphabet])
 	if err != nil {
-		r.skip(skipMalformed)
+		r.Skip(skipMalformed)
 		return
 	}
 	if isPart {
@@ -42,12 +42,12 @@ func (r *reader) message(sender string, m *smpp.SubmitSM) {
 		}
 	}
 	switch text, ok := r.decodeMessage(m.DataCoding, octets); {
-	case !ok || strings.ContainsFunc(text, isControl):
-		r.skip(skipEncoding)
+	case !ok || strings.ContainsFunc(text, export.IsControl):
+		r.Skip(export.SkipEncoding)
 	case text != "" && strings.Trim(text, "*") == "":
-		r.skip(skipMasked)
+		r.Skip(skipMasked)
 	default:
-		r.emit(text)
+		r.Emit(text)
 	}
 }
 
@@ -61,7 +61,7 @@ func (r *reader) join(addresses string, concat smpp.Concat, octets string) (stri
 		}
 		// A new message reuses the reference number, so the incomplete old message is dropped.
 		r.removeParts(key)
-		r.skip(skipParts)
+		r.Skip(skipParts)
 	}
 	if r.partBytes > maxPartBytes {
 		r.dropParts()
@@ -92,7 +92,7 @@ func (r *reader) removeParts(key partKey) string {
 func (r *reader) dropParts() {
 	for key := range r.parts {
 		r.removeParts(key)
-		r.skip(skipParts)
+		r.Skip(skipParts)
 	}
 }
 
@@ -107,19 +107,19 @@ func (r *reader) decodeMessage(dataCoding byte, octets string) (string, bool) {
 		switch {
 		case looksLikeUTF16(octets):
 			dataCoding = smpp.DataCodingUCS2
-		case !isASCII(trimmed) || !strings.ContainsFunc(trimmed, isControl):
-			return r.decode(trimmed)
+		case !export.IsASCII(trimmed) || !strings.ContainsFunc(trimmed, export.IsControl):
+			return r.Decode(trimmed)
 		} // Other data_coding 0 texts are decoded as GSM 7-bit below.
 	}
 	text, err := smpp.DecodeText(dataCoding, zero, octets)
 	switch {
 	case err != nil:
 	case dataCoding == smpp.DataCodingUCS2:
-		r.summary.addEncoding("UTF-16")
+		r.Summary.AddEncoding("UTF-16")
 	case dataCoding == smpp.DataCodingGBK:
-		r.summary.addEncoding("GB18030")
+		r.Summary.AddEncoding("GB18030")
 	case dataCoding == smpp.DataCodingDefault:
-		r.summary.addEncoding(zero.String())
+		r.Summary.AddEncoding(zero.String())
 	}
 	return strings.TrimRight(text, "\x00"), err == nil
 }
@@ -128,7 +128,7 @@ func (r *reader) decodeMessage(dataCoding byte, octets string) (string, bool) {
 // enough, because two ASCII letters can also decode to a Chinese character. The function
 // therefore requires some octets outside printable ASCII.
 func looksLikeUTF16(octets string) bool {
-	if len(octets)%2 != 0 || utf8.ValidString(octets) && !strings.ContainsFunc(octets, isControl) {
+	if len(octets)%2 != 0 || utf8.ValidString(octets) && !strings.ContainsFunc(octets, export.IsControl) {
 		return false
 	}
 	unprintable := 0
@@ -146,48 +146,9 @@ func looksLikeUTF16(octets string) bool {
 	return err == nil && unprintable*6 >= len(octets)
 }
 
-// decode converts UTF-8 or GB18030 text to UTF-8. For other encodings, it returns the unchanged
-// input and false.
-func (r *reader) decode(raw string) (string, bool) {
-	if isASCII(raw) {
-		return raw, true
-	}
-	// A short GBK text can be valid UTF-8 by chance. Such false UTF-8 usually consists of
-	// one-byte and two-byte characters. So in a GBK file, a text needs a longer character to
-	// count as UTF-8.
-	if utf8.ValidString(raw) && (!r.gbk || strings.ContainsFunc(raw, func(c rune) bool { return utf8.RuneLen(c) > 2 })) {
-		if !r.utf16 {
-			r.summary.addEncoding("UTF-8")
-		}
-		return raw, true
-	}
-	if !r.gbk && !isGB18030(raw) {
-		return raw, false
-	}
-	text, err := smpp.DecodeText(smpp.DataCodingGBK, 0, raw)
-	if err != nil {
-		return raw, false
-	}
-	r.summary.addEncoding("GB18030")
-	return text, true
-}
-
-// isGB18030 reports whether s is GB18030 text. It returns false for damaged UTF-8, although
-// such bytes are often valid GB18030.
-func isGB18030(s string) bool {
-	_, err := textfile.Decode([]byte(strings.ReplaceAll(s, "\x00", "")))
-	return err == nil && !utf8.ValidString(s)
-}
-
-func isASCII(s string) bool {
-	return !strings.ContainsFunc(s, func(c rune) bool { return c >= utf8.RuneSelf })
-}
-
-func isControl(c rune) bool { return c < ' ' && (c < '\t' || c > '\r') }
-
 // lostCharacters reports whether much of a logged text was replaced with question marks or
 // dots.
 func lostCharacters(text string) bool {
 	replaced := strings.Count(text, "?") + strings.Count(text, ".")
-	return isASCII(text) && replaced*5 >= len(text) && (strings.Contains(text, "????") || strings.Contains(text, "......"))
+	return export.IsASCII(text) && replaced*5 >= len(text) && (strings.Contains(text, "????") || strings.Contains(text, "......"))
 }

@@ -3,10 +3,13 @@ package source
 import (
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/internal/onboard/export"
 )
 
 func TestMarkedPartsAreJoinedOrCounted(t *testing.T) {
 	t.Parallel()
+	const minPartLength, partRows = 50, 30
 	long := strings.Repeat("长", minPartLength)
 	for _, tt := range []struct {
 		rows, want string
@@ -19,7 +22,7 @@ func TestMarkedPartsAreJoinedOrCounted(t *testing.T) {
 		{"手机,内容|13800000001,[1/2]to be |13800000002,[1/2]丙|13800000001,[2/2]joined|13800000002,[2/2]丁", "to be joined|丙丁", 0},
 	} {
 		got, s, err := readAll(strings.ReplaceAll(tt.rows, "|", "\n"), Options{})
-		if strings.Join(got, "|") != tt.want || s.Skipped[skipPartRows] != tt.missing || err != nil {
+		if strings.Join(got, "|") != tt.want || s.Skipped[export.SkipPartRows] != tt.missing || err != nil {
 			t.Errorf("%s: texts = %q, %v, %v; want %s, and %d skipped parts", tt.rows, got, s, err, tt.want, tt.missing)
 		}
 	}
@@ -37,8 +40,9 @@ func TestUnquotedCommasWithoutAHeader(t *testing.T) {
 		{"13800000001,张三,您的订单#已经发货。,发送成功", "", "您的订单#已经发货。", ""},
 	} {
 		fill := func(s, n string) string { return strings.ReplaceAll(s, "#", n) }
-		got, s, err := readAll(fill(tt.row, "1")+"\n"+fill(tt.row, "2")+"\n"+fill(tt.row, "3"), Options{Column: tt.column})
-		if err != nil || len(got) != 3 || got[0] != fill(tt.want, "1") || !strings.Contains(s.Remark, tt.remark) || tt.remark == "" && s.Remark != "" {
+		got, s, err := readAll(fill(tt.row, "1")+"\n"+fill(tt.row, "2")+"\n"+fill(tt.row, "3"), Options{Options: export.Options{Column: tt.column}})
+		_, remark, _ := strings.Cut(s.String(), "\n")
+		if err != nil || len(got) != 3 || got[0] != fill(tt.want, "1") || !strings.Contains(remark, tt.remark) || tt.remark == "" && remark != "" {
 			t.Errorf("%s: texts = %q, %v, %v; want %s, and a remark with %q", tt.row, got, s, err, tt.want, tt.remark)
 		}
 	}

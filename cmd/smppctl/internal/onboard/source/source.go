@@ -1,40 +1,47 @@
 package source
 
 import (
-	"bufio"
 	"cmp"
-	"compress/gzip"
+	"errors"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 
-	"smppbridge/cmd/smppctl/internal/xlsx"
+	"smppbridge/cmd/internal/onboard/export"
+	"smppbridge/cmd/internal/xlsx"
 	"smppbridge/configs/textfile"
 )
 
-// headSize is the number of bytes that are read to detect the format and the encoding. It is
-// also the maximum line length.
-const headSize = 256 << 10
+// These are the reasons for skipping a line of a log, a message or a packet.
+const (
+	skipOther     = "lines without a message"
+	skipIncoming  = "receipts and incoming messages"
+	skipFailed    = "failed or rejected messages"
+	skipMalformed = "truncated or malformed records"
+	skipParts     = "long messages with missing parts"
+	skipLost      = "texts that the log replaced with ? or dots"
+	skipBearerbox = "bearerbox lines (read them with --from bearerbox)"
+	skipSmsbox    = "smsbox lines (read them with --from smsbox)"
+	skipNotLogged = "UCS-2 or UDH messages (use bearerbox's access log)"
+	skipLogFormat = "lines without [msg:%L:%b] (see access-log-format)"
+	skipPrivacy   = "texts hidden by log_privacy"
+	skipJasminAPI = "lines of other Jasmin logs (use messages.log)"
+	skipMasked    = "masked texts (trace with --unmasked)"
+	skipTLS       = "TCP streams encrypted with TLS"
+	skipGap       = "gaps in TCP streams"
+	skipSnapped   = "truncated packets (capture with -s 0)"
+	skipNotTCP    = "packets without a readable TCP header"
+)
 
 const formatNames = "kannel, bearerbox, smsbox, jasmin, pcap, text, csv or xlsx"
 
 // Options control how a file is read. With the zero value, the format, column, sheet and
 // alphabet are detected automatically.
 type Options struct {
+	export.Options
 	Format   string // one of the names in formatNames
-	Column   string // name or number of the column that has the texts
-	Sheet    string // name of the sheet of an .xlsx file
-	Null     bool   // texts end with a NUL byte instead of a line break
 	Alphabet string // alphabet of data_coding 0 in a packet capture (see alphabetNames)
-
-	// Damaged is an optional callback for plain text files. It receives each line that cannot
-	// be decoded. Without the callback, such lines are skipped.
-	Damaged func(line int, raw string)
-
-	namedCSV bool // the file name ends with .csv or .tsv
 }
 
 // A FlagSet defines command-line flags. The result of cobra's Command.Flags implements it.
@@ -54,18 +61,17 @@ func (o *Options) AddFlags(flags FlagSet) {
 
 // ReadFile is like [Read], but opens the named file. The name "-" means stdin. Errors include
 // the file name.
-func ReadFile(name string, stdin io.Reader, o Options, each func(text string)) (Summary, error) {
+func ReadFile(name string, stdin io.Reader, o Options, each func(text string)) (export.Summary, error) {
 	in := stdin
 	if name != "-" {
 		file, err := os.Open(name)
 		if err != nil {
-			return Summary{}, err
+			return export.Summary{}, err
 		}
 		defer file.Close()
 		in = file
 	}
-	ext := filepath.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))
-	o.namedCSV = ext == ".csv" || ext == ".tsv"
+	o.Name = name
 	s, err := Read(in, o, each)
 	if err != nil {
 		return s, fmt.Errorf("%s: %w", name, err)
@@ -75,90 +81,46 @@ func ReadFile(name string, stdin io.Reader, o Options, each func(text string)) (
 
 // A reader holds the state of one call of Read.
 type reader struct {
-	opts    Options
-	each    func(text string)
-	summary Summary
-
-	in   *bufio.Reader
-	head string // the first bytes of the input
-	err  error  // the first read error
-
-	lineEnd byte
-	line    int  // number of the last line that was read
-	utf16   bool // the input is converted from UTF-16
-	gbk     bool // the input begins with GB18030 text
+	*export.Reader
+	opts Options
 
 	parts     map[partKey]map[uint8]string // received parts of incomplete messages
 	partBytes int                          // estimated memory use of the stored parts
-
-	row     int            // number of rows or plain lines that were read
-	partial []*partialText // long messages of which some rows were read
 }
 
 // Read extracts the SMS texts from the input, and passes each to the callback. Blank texts are
 // omitted.
-func Read(in io.Reader, o Options, each func(text string)) (Summary, error) {
-	r := &reader{opts: o, each: each, summary: Summary{Skipped: map[string]int{}}, parts: map[partKey]map[uint8]string{}}
+func Read(in io.Reader, o Options, each func(text string)) (export.Summary, error) {
 	if _, known := alphabets[o.Alphabet]; !known && o.Alphabet != "" {
-		return r.summary, textfile.Errorf("unknown --alphabet %q; use %s", o.Alphabet, alphabetNames)
+		return export.Summary{}, textfile.Errorf("unknown --alphabet %q; use %s", o.Alphabet, alphabetNames)
 	}
-	if err := r.open(in); err != nil {
-		return r.summary, err
+	file, err := export.Open(in, o.Options, each)
+	if err != nil {
+		return export.Summary{}, err
 	}
-	err := r.read()
+	r := &reader{Reader: file, opts: o, parts: map[partKey]map[uint8]string{}}
+	err = r.read()
 	r.dropParts()
-	r.dropRows(func(*partialText) bool { return true })
-	return r.summary, cmp.Or(r.err, err)
-}
-
-// open sets the input and decompresses it if necessary.
-func (r *reader) open(in io.Reader) error {
-	r.setInput(in)
-	if hasPrefix(r.head, "\x1f\x8b") {
-		unzipped, err := gzip.NewReader(r.in)
-		if err != nil {
-			return textfile.Errorf("read as gzip: %w", err)
-		}
-		r.setInput(unzipped)
+	err = cmp.Or(r.Err(), err)
+	if curable, ok := errors.AsType[export.OptionError](err); ok {
+		err = textfile.Errorf("%w; %w", err, curable.Advice)
 	}
-	const tarMagicOffset = 257
-	if hasPrefix(r.head, "\xfd7zXZ", "\x28\xb5\x2f\xfd", "BZh91AY", "7z\xbc\xaf", "Rar!\x1a") ||
-		hasPrefix(r.head[min(len(r.head), tarMagicOffset):], "ustar\x00", "ustar  \x00") {
-		return textfile.Errorf("this kind of archive is not supported; unpack it first")
-	}
-	return r.err
-}
-
-func (r *reader) setInput(in io.Reader) {
-	r.in = bufio.NewReaderSize(in, headSize)
-	head, err := r.in.Peek(headSize)
-	r.head = string(head)
-	if err == io.EOF {
-		// The whole input is already in r.head, so read from there. Reading a terminal again
-		// after EOF would block.
-		r.in.Reset(strings.NewReader(r.head))
-	} else {
-		r.err = cmp.Or(r.err, err)
-	}
+	return r.Summary, err
 }
 
 func (r *reader) read() error {
-	format := cmp.Or(strings.ToLower(r.opts.Format), binaryFormat(r.head))
+	format := cmp.Or(strings.ToLower(r.opts.Format), r.Format())
 	switch format {
 	case "pcap", "pcapng":
 		return r.readCapture()
 	case "xlsx":
-		return r.readWorkbook()
+		return r.Read(format)
 	}
-	if actual := binaryFormat(r.head); actual != "" {
-		if err := xlsx.CheckFileType([]byte(r.head)); err != nil {
+	if r.Binary != "" {
+		if err := xlsx.CheckFileType([]byte(r.Head)); err != nil {
 			return err
 		}
-		return textfile.Errorf("the file's format is %s, not %s; omit --from", actual, format)
-	}
-	r.prepareLines()
-	if format == "" {
-		format = r.textFormat()
+		return textfile.Errorf("the file's format is %s, not %s; omit --from", r.Binary, format)
 	}
 	switch format {
 	case "kannel", "bearerbox", "smsbox":
@@ -166,56 +128,11 @@ func (r *reader) read() error {
 	case "jasmin":
 		r.readJasmin()
 	case "text", "txt":
-		r.readPlain()
+		return r.Read("text")
 	case "csv", "tsv":
-		return r.readCSV()
+		return r.Read("csv")
 	default:
 		return textfile.Errorf("unknown --from %q; use %s", format, formatNames)
 	}
 	return nil
-}
-
-// binaryFormat recognizes a file by its magic number. It returns "" for a text file.
-func binaryFormat(head string) string {
-	switch {
-	case hasPrefix(head, "\xa1\xb2\xc3\xd4", "\xd4\xc3\xb2\xa1", "\xa1\xb2\x3c\x4d", "\x4d\x3c\xb2\xa1"), isPcapng(head):
-		return "pcap"
-	case xlsx.IsWorkbook([]byte(head)):
-		return "xlsx"
-	}
-	return ""
-}
-
-func (r *reader) textFormat() string {
-	switch {
-	case r.opts.Null:
-		return "text"
-	case r.opts.Column != "":
-		return "csv"
-	case kannelLine.MatchString(r.head):
-		return "kannel"
-	case jasminLine.MatchString(r.head):
-		return "jasmin"
-	}
-	if _, certain := r.findDelimiter(); certain || r.opts.namedCSV {
-		return "csv"
-	}
-	return "text"
-}
-
-func (r *reader) emit(text string) {
-	if isBlank(text) {
-		r.skip(skipEmpty)
-		return
-	}
-	r.summary.Texts++
-	r.each(text)
-}
-
-func (r *reader) skip(reason string) { r.summary.Skipped[reason]++ }
-
-func isBlank(s string) bool { return strings.TrimSpace(s) == "" }
-
-func hasPrefix(s string, prefixes ...string) bool {
-	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(s, p) })
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/unicode"
 
+	"smppbridge/cmd/internal/onboard/export"
 	"smppbridge/cmd/internal/onboard/textgen"
 	"smppbridge/cmd/internal/spreadsheet"
 	"smppbridge/smpp"
@@ -48,12 +49,12 @@ func zipped(s string) string {
 	return b.String()
 }
 
-func readAll(file string, o Options) (texts []string, s Summary, err error) {
+func readAll(file string, o Options) (texts []string, s export.Summary, err error) {
 	s, err = Read(strings.NewReader(file), o, func(text string) { texts = append(texts, text) })
 	return texts, s, err
 }
 
-func check(t *testing.T, file string, o Options, want []string, skipped skips) Summary {
+func check(t *testing.T, file string, o Options, want []string, skipped skips) export.Summary {
 	t.Helper()
 	got, s, err := readAll(file, o)
 	if err != nil || len(got) != len(want) || s.Texts != len(want) || !maps.Equal(s.Skipped, skipped) {
@@ -150,7 +151,7 @@ func TestRoundTrip(t *testing.T) {
 func TestReadStreamsAndReportsReadErrors(t *testing.T) {
 	failure := errors.New("disk failure")
 	for name, record := range recordForms {
-		file := strings.Repeat(record(code), 2*headSize/len(record(code)))
+		file := strings.Repeat(record(code), 2*export.HeadSize/len(record(code)))
 		s, err := Read(io.MultiReader(strings.NewReader(file), iotest.ErrReader(failure)), Options{}, func(string) {})
 		if !errors.Is(err, failure) || s.Texts == 0 {
 			t.Errorf("%s: texts = %d, error = %v; want some texts and then the read error", name, s.Texts, err)
@@ -173,7 +174,7 @@ func TestDamagedFilesGiveValidTexts(t *testing.T) {
 		}
 		got, _, _ := readAll(string(file[:len(file)-r.IntN(100)]), Options{})
 		for _, text := range got {
-			if isBlank(text) || strings.ToValidUTF8(text, "") != text {
+			if export.IsBlank(text) || strings.ToValidUTF8(text, "") != text {
 				t.Fatalf("file %d: text = %q, want non-blank UTF-8", i, text)
 			}
 		}
@@ -205,7 +206,7 @@ func TestLogsAndPlainText(t *testing.T) {
 		"Jasmin events": {jasmin("** 12 byte content **") + strings.Replace(jasmin("'a'"), "ROK", "RTHROTTLED", 1) + "SMS-MO [cid:a]\nSMS-MT [uid:a] [content:..]\n",
 			nil, skips{skipPrivacy: 1, skipFailed: 1, skipIncoming: 1, skipJasminAPI: 1}},
 		"commas in texts":         {"验证码1234,请勿泄露\n余额1,234.50元\n", []string{"验证码1234,请勿泄露", "余额1,234.50元"}, nil},
-		"long line":               {code + "\n" + strings.Repeat("a", 3*headSize) + "\n" + parcel, []string{code, parcel}, skips{skipLong: 1}},
+		"long line":               {code + "\n" + strings.Repeat("a", 3*export.HeadSize) + "\n" + parcel, []string{code, parcel}, skips{export.SkipLong: 1}},
 		"GBK that is valid UTF-8": {gbk(code + "\n女士\n"), []string{code, "女士"}, nil},
 		"empty file":              {},
 	} {
@@ -219,15 +220,15 @@ func TestTables(t *testing.T) {
 		file, column, want string
 		skipped            skips
 	}{
-		{"发送记录\n\n手机;短信内容\n13800138000;$1\n;\n手机;短信内容\n13800138001;$2\n", "", `column 2 "短信内容"`, skips{skipTitle: 2}},
-		{"id\tnr\nkey\t\n1\t$1  \n2\t$2\x00\n3\tNULL\n4\t\\N\n5\t\n", "", `column 2 "nr"`, skips{skipEmpty: 4}},
+		{"发送记录\n\n手机;短信内容\n13800138000;$1\n;\n手机;短信内容\n13800138001;$2\n", "", `column 2 "短信内容"`, skips{export.SkipTitle: 2}},
+		{"id\tnr\nkey\t\n1\t$1  \n2\t$2\x00\n3\tNULL\n4\t\\N\n5\t\n", "", `column 2 "nr"`, skips{export.SkipEmpty: 4}},
 		{"$1|2026/3/1 8:00\n$2|2026/3/1 8:01\n", "", "column 1;", nil},
 		{"内容\n\"$1\"\n$2\n", "", `column 1 "内容"`, nil},
-		{"Note,text\n$1,a b\n$2,c d\nx,y,z\n", "note", `column 1 "Note"`, skips{skipWide: 1}},
+		{"Note,text\n$1,a b\n$2,c d\nx,y,z\n", "note", `column 1 "Note"`, skips{export.SkipWide: 1}},
 		{"$2$2,$1\n$1$1,$2\n", "2", "column 2;", nil},
 	} {
 		t.Run(tt.want, func(t *testing.T) {
-			s := check(t, gbk(fill(tt.file)), Options{Column: tt.column}, []string{code, parcel}, tt.skipped)
+			s := check(t, gbk(fill(tt.file)), Options{Options: export.Options{Column: tt.column}}, []string{code, parcel}, tt.skipped)
 			if want := "read as csv, encoding GB18030, " + tt.want; !strings.HasPrefix(s.String(), want) {
 				t.Errorf("summary = %q, want the prefix %q", s, want)
 			}
@@ -244,10 +245,10 @@ func TestWorkbook(t *testing.T) {
 		must(0, book.SetSheetRow("明细", fmt.Sprint("B", i+1), &row))
 	}
 	file := must(book.WriteToBuffer()).String()
-	if s := check(t, file, Options{}, []string{code, "甲\n乙"}, skips{skipTitle: 1, skipSheet: 1}); s.Sheet != "明细" || s.Column != 3 {
+	if s := check(t, file, Options{}, []string{code, "甲\n乙"}, skips{export.SkipTitle: 1, export.SkipSheet: 1}); s.Sheet != "明细" || s.Column != 3 {
 		t.Errorf("summary = %v, want sheet 明细 and column 3", s)
 	}
-	check(t, file, Options{Sheet: "Sheet1"}, []string{"说明"}, nil)
+	check(t, file, Options{Options: export.Options{Sheet: "Sheet1"}}, []string{"说明"}, nil)
 }
 
 func TestErrors(t *testing.T) {
@@ -260,8 +261,8 @@ func TestErrors(t *testing.T) {
 		{code, Options{Alphabet: "big5"}, "unknown --alphabet"},
 		{code, Options{Format: "pcap"}, "not a valid pcap"},
 		{capture(0, nil), Options{Format: "kannel"}, "format is pcap"},
-		{"id,text\n1," + code, Options{Column: "3"}, "no column 3"},
-		{"id,text\n1," + code, Options{Column: "body"}, `no column "body"`},
+		{"id,text\n1," + code, Options{Options: export.Options{Column: "3"}}, "no column 3"},
+		{"id,text\n1," + code, Options{Options: export.Options{Column: "body"}}, `no column "body"`},
 		{"id,text\n1,\"" + code + "\n2,b\n", Options{}, "line 2: a quoted cell"},
 		{zipped(code)[:30], Options{}, "unexpected EOF"},
 		{notepad(code+"\n"+code) + "x", Options{}, "line 2: not text"},

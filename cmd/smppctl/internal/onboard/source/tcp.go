@@ -6,6 +6,7 @@ import (
 	"github.com/gopacket/gopacket"
 	"github.com/gopacket/gopacket/layers"
 
+	"smppbridge/cmd/internal/onboard/export"
 	"smppbridge/smpp"
 )
 
@@ -86,14 +87,14 @@ func (a *assembler) advance(s *stream, limit int) {
 				break
 			}
 			if s.isSMPP {
-				a.reader.skip(skipGap)
+				a.reader.Skip(skipGap)
 			}
 			s.started, s.next, s.buffer, s.aligned = true, g.seq, nil, false
 		}
 		s.waiting = slices.Delete(s.waiting, 0, 1)
 		a.buffered -= len(g.data) + segmentOverhead
 		unread := g.data[min(len(g.data), distance(s.next, g.seq)):]
-		s.isTLS = s.isTLS || hasPrefix(string(unread[:min(len(unread), 2)]), "\x16\x03", "\x17\x03")
+		s.isTLS = s.isTLS || export.HasPrefix(string(unread[:min(len(unread), 2)]), "\x16\x03", "\x17\x03")
 		s.next += uint32(len(unread))
 		s.buffer = append(s.buffer, unread...)
 		a.reader.readPDUs(s)
@@ -106,9 +107,9 @@ func (a *assembler) finish(s *stream) {
 	a.advance(s, 0)
 	a.buffered -= len(s.buffer)
 	if s.isTLS && !s.isSMPP {
-		a.reader.skip(skipTLS)
+		a.reader.Skip(skipTLS)
 	} else if len(s.buffer) >= smpp.HeaderLen {
-		a.reader.skip(skipMalformed)
+		a.reader.Skip(skipMalformed)
 	}
 }
 

@@ -3,6 +3,7 @@
 // is written to disk, and errors contain no cell's value.
 //
 //	workbook.go  Open reads the list of sheets, the shared texts and the formats
+//	part.go      streams the XML of a part, within limits
 //	file_type.go recognises the files of spreadsheets, also those that it cannot read
 //	formula.go   recognises formulas that no spreadsheet has computed
 //	sheet.go     reads the rows of a sheet
@@ -17,24 +18,20 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/xml"
-	"errors"
-	"fmt"
-	"io"
 	"path"
 	"regexp"
 	"strconv"
 	"strings"
 
-	"golang.org/x/net/html/charset"
+	"smppbridge/configs/textfile"
 )
-
-// MaxUnpacked limits the total size of the parts that are read. They stay in memory.
-const MaxUnpacked = 512 << 20
 
 // A Workbook is an open .xlsx file.
 type Workbook struct {
 	Sheets []*Sheet // at least one
 
+	limits      Limits
+	kept        int                  // estimated memory of all but the cells
 	parts       map[string]*zip.File // the parts that are not read yet, by lower-case path
 	texts       []string             // the shared texts
 	formats     []*format            // by the index of a cell's style
@@ -45,15 +42,18 @@ type Workbook struct {
 }
 
 // Open reads everything but the sheets' cells.
-func Open(data []byte) (*Workbook, error) {
+func Open(data []byte) (*Workbook, error) { return OpenWithin(data, Limits{}) }
+
+// OpenWithin is like Open, with lower limits.
+func OpenWithin(data []byte, limits Limits) (*Workbook, error) {
 	if err := CheckFileType(data); err != nil {
 		return nil, err
 	}
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
-		return nil, fmt.Errorf("read as .xlsx: %w", err)
+		return nil, textfile.Errorf("read as .xlsx: %w", errDamaged)
 	}
-	w := &Workbook{parts: map[string]*zip.File{}}
+	w := &Workbook{limits: limits, parts: map[string]*zip.File{}}
 	for _, f := range archive.File {
 		w.parts[partName("", f.Name)] = f
 	}
@@ -61,10 +61,10 @@ func Open(data []byte) (*Workbook, error) {
 		return nil, err
 	}
 	if err := w.readIndex(); err != nil {
-		return nil, fmt.Errorf("read as .xlsx: %w", err)
+		return nil, textfile.Errorf("read as .xlsx: %w", err)
 	}
 	if len(w.Sheets) == 0 {
-		return nil, errors.New("this ZIP archive is not an .xlsx file; unpack it first")
+		return nil, textfile.Errorf("this ZIP archive is not an .xlsx file; unpack it first")
 	}
 	return w, nil
 }
@@ -78,7 +78,7 @@ func (w *Workbook) Sheet(name string) (*Sheet, error) {
 		}
 		names = append(names, s.Name)
 	}
-	return nil, fmt.Errorf("there is no sheet %q; the sheets are %q", name, names)
+	return nil, textfile.Errorf("there is no sheet %q; the sheets are %q", name, names)
 }
 
 func (w *Workbook) readIndex() error {
@@ -92,7 +92,7 @@ func (w *Workbook) readIndex() error {
 		return err
 	}
 	return cmp.Or(
-		w.eachTag(main, func(_ *xml.Decoder, tag xml.StartElement) error {
+		w.eachTag(main, func(_ *decoder, tag xml.StartElement) error {
 			switch tag.Name.Local {
 			case "workbookPr":
 				w.date1904 = w.date1904 || isTrue(attr(tag, "date1904"))
@@ -104,12 +104,13 @@ func (w *Workbook) readIndex() error {
 			}
 			return nil
 		}),
-		w.eachTag(cmp.Or(links["/sharedStrings"], "xl/sharedstrings.xml"), func(d *xml.Decoder, tag xml.StartElement) error {
+		w.eachTag(cmp.Or(links["/sharedStrings"], "xl/sharedstrings.xml"), func(d *decoder, tag xml.StartElement) error {
 			if tag.Name.Local != "si" {
 				return nil
 			}
 			text, _, err := readText(d)
 			w.texts = append(w.texts, text)
+			w.kept += len(text)
 			return err
 		}),
 		w.readFormats(cmp.Or(links["/styles"], "xl/styles.xml")))
@@ -120,7 +121,7 @@ func (w *Workbook) readIndex() error {
 func (w *Workbook) readLinks(part string) (map[string]string, error) {
 	dir, name := path.Split(part)
 	links := map[string]string{}
-	return links, w.eachTag(dir+"_rels/"+name+".rels", func(_ *xml.Decoder, tag xml.StartElement) error {
+	return links, w.eachTag(dir+"_rels/"+name+".rels", func(_ *decoder, tag xml.StartElement) error {
 		if tag.Name.Local == "Relationship" && len(dir) < 256 {
 			target := partName(dir, attr(tag, "Target"))
 			links[attr(tag, "Id")], links["/"+path.Base(attr(tag, "Type"))] = target, target
@@ -132,7 +133,7 @@ func (w *Workbook) readLinks(part string) (map[string]string, error) {
 func (w *Workbook) readFormats(part string) error {
 	byID := map[string]*format{}
 	section := ""
-	return w.eachTag(part, func(_ *xml.Decoder, tag xml.StartElement) error {
+	return w.eachTag(part, func(_ *decoder, tag xml.StartElement) error {
 		switch id := attr(tag, "numFmtId"); tag.Name.Local {
 		case "numFmts", "cellStyleXfs", "cellXfs", "dxfs":
 			section = tag.Name.Local
@@ -160,56 +161,8 @@ func partName(dir, target string) string {
 	return strings.ToLower(path.Join("/", dir, target)[1:])
 }
 
-// unpack returns a part's content, or nil for a missing part. It returns each part only once, so
-// that many links to one part cannot multiply the work.
-func (w *Workbook) unpack(name string) ([]byte, error) {
-	f := w.parts[name]
-	if f == nil {
-		return nil, nil
-	}
-	if f.UncompressedSize64 > uint64(MaxUnpacked-w.unpacked) { // archive/zip enforces this size
-		return nil, errors.New("the workbook is larger than 512 MiB unpacked; save the sheet as CSV")
-	}
-	delete(w.parts, name)
-	r, err := f.Open()
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	content, err := io.ReadAll(r)
-	w.unpacked += len(content)
-	return content, err
-}
-
-func (w *Workbook) eachTag(part string, visit func(*xml.Decoder, xml.StartElement) error) error {
-	content, err := w.unpack(part)
-	if err != nil {
-		return err
-	}
-	for d := newDecoder(content); err == nil; {
-		var token xml.Token
-		token, err = d.Token()
-		if tag, ok := token.(xml.StartElement); ok {
-			err = visit(d, tag)
-		}
-	}
-	if err != io.EOF {
-		return fmt.Errorf("%s: %w", part, errDamaged)
-	}
-	return nil
-}
-
 // errDamaged replaces the errors of encoding/xml, which can quote a cell.
-var errDamaged = errors.New("the file is damaged; open it in a spreadsheet and save it again")
-
-func newDecoder(content []byte) *xml.Decoder {
-	d := xml.NewDecoder(bytes.NewReader(content))
-	d.CharsetReader = func(label string, in io.Reader) (io.Reader, error) {
-		d.CharsetReader = nil // each further declaration would add a layer of decoding
-		return charset.NewReaderLabel(label, in)
-	}
-	return d
-}
+var errDamaged = textfile.Errorf("the file is damaged; open it in a spreadsheet and save it again")
 
 func attr(tag xml.StartElement, name string) string {
 	for _, a := range tag.Attr {
@@ -227,11 +180,11 @@ var escapedRune = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 
 // readText reads to the end of the current cell or shared text, and returns its value. It
 // leaves out formulas and phonetic guides. The result "formula" is the tag of a formula, or nil.
-func readText(d *xml.Decoder) (_ string, formula *xml.StartElement, _ error) {
+func readText(d *decoder) (_ string, formula *xml.StartElement, _ error) {
 	var text []byte
 	inValue, inGuide := false, false
 	for depth := 1; depth > 0; {
-		token, err := d.Token()
+		token, err := d.inner()
 		if err != nil {
 			return "", nil, errDamaged
 		}

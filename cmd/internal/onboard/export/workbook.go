@@ -1,11 +1,11 @@
-package source
+package export
 
 import (
 	"cmp"
 	"io"
 	"iter"
 
-	"smppbridge/cmd/smppctl/internal/xlsx"
+	"smppbridge/cmd/internal/xlsx"
 	"smppbridge/configs/textfile"
 )
 
@@ -15,33 +15,36 @@ const maxWorkbook = 256 << 20
 
 // readWorkbook reads the sheet Options.Sheet. By default, it reads the sheet with the most
 // text.
-func (r *reader) readWorkbook() error {
-	r.summary.Format = "xlsx"
-	data, err := io.ReadAll(io.LimitReader(r.in, maxWorkbook+1))
+func (r *Reader) readWorkbook() error {
+	r.Summary.Format = "xlsx"
+	data, err := io.ReadAll(io.LimitReader(r.In, maxWorkbook+1))
 	if err != nil || len(data) > maxWorkbook {
 		return cmp.Or(err, textfile.Errorf("the workbook is larger than 256 MiB; save it as CSV"))
 	}
-	book, err := xlsx.Open(data)
+	book, err := xlsx.OpenWithin(data, r.opts.Workbook)
 	if err != nil {
 		return err
+	}
+	for _, sheet := range book.Sheets {
+		r.Summary.Sheets = append(r.Summary.Sheets, sheet.Name)
 	}
 	sheet, err := r.chooseSheet(book)
 	if err != nil {
 		return err
 	}
-	r.summary.Sheet = sheet.Name
+	r.Summary.Sheet = sheet.Name
 	next, stop := r.sheetRows(sheet)
 	defer stop()
 	sample := readSample(next)
 	t, err := findTable(sample, r.opts.Column)
 	if err != nil {
-		return textfile.Errorf("sheet %q: %w", r.summary.Sheet, err)
+		return textfile.Errorf("sheet %q: %w", r.Summary.Sheet, err)
 	}
 	r.readTable(t, sample, next)
 	return nil
 }
 
-func (r *reader) chooseSheet(book *xlsx.Workbook) (*xlsx.Sheet, error) {
+func (r *Reader) chooseSheet(book *xlsx.Workbook) (*xlsx.Sheet, error) {
 	if r.opts.Sheet != "" {
 		return book.Sheet(r.opts.Sheet)
 	}
@@ -54,7 +57,7 @@ func (r *reader) chooseSheet(book *xlsx.Workbook) (*xlsx.Sheet, error) {
 			continue
 		}
 		if best > 0 {
-			r.skip(skipSheet)
+			r.Skip(SkipSheet)
 		}
 		if t.score > best {
 			chosen, best = sheet, t.score
@@ -65,10 +68,10 @@ func (r *reader) chooseSheet(book *xlsx.Workbook) (*xlsx.Sheet, error) {
 
 // sheetRows returns a function that reads the next non-empty row. That function stores errors
 // in r.err.
-func (r *reader) sheetRows(sheet *xlsx.Sheet) (next func() []string, stop func()) {
+func (r *Reader) sheetRows(sheet *xlsx.Sheet) (next func() []string, stop func()) {
 	pull, stop := iter.Pull2(sheet.Rows())
 	return func() []string {
-		for row, err, ok := pull(); ok; row, err, ok = pull() {
+		for row, err, ok := pull(); ok && r.err == nil; row, err, ok = pull() {
 			r.err = cmp.Or(r.err, err)
 			values := make([]string, len(row.Cells))
 			for i, c := range row.Cells {

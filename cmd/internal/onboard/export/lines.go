@@ -1,4 +1,4 @@
-package source
+package export
 
 import (
 	"bufio"
@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/spreadsheet"
 	"smppbridge/configs/textfile"
+	"smppbridge/smpp"
 )
 
 // These are the byte order marks of UTF-16.
@@ -18,16 +19,16 @@ const littleEndian, bigEndian = "\xff\xfe", "\xfe\xff"
 // prepareLines detects the input's encoding and line terminator. If the input is UTF-16,
 // prepareLines converts all of it to UTF-8. Other input is decoded later, one SMS text at a
 // time, because a log file can mix encodings.
-func (r *reader) prepareLines() {
+func (r *Reader) prepareLines() {
 	if mark := r.utf16Mark(); mark != "" {
 		r.utf16 = true
-		r.summary.addEncoding("UTF-16")
-		r.setInput(fromUTF16(r.in, mark))
+		r.Summary.AddEncoding("UTF-16")
+		r.setInput(fromUTF16(r.In, mark))
 	}
 	switch {
 	case r.opts.Null:
 		r.lineEnd = 0
-	case strings.Contains(r.head, "\r") && !strings.Contains(strings.TrimSuffix(r.head, "\n"), "\n"):
+	case strings.Contains(r.Head, "\r") && !strings.Contains(strings.TrimSuffix(r.Head, "\n"), "\n"):
 		r.lineEnd = '\r'
 	default:
 		r.lineEnd = '\n'
@@ -37,21 +38,21 @@ func (r *reader) prepareLines() {
 
 // utf16Mark detects the byte order of UTF-16 input and returns the matching byte order mark. It
 // returns "" if the input is not UTF-16.
-func (r *reader) utf16Mark() string {
-	if hasPrefix(r.head, littleEndian, bigEndian) {
-		return r.head[:2]
+func (r *Reader) utf16Mark() string {
+	if HasPrefix(r.Head, littleEndian, bigEndian) {
+		return r.Head[:2]
 	}
 	var zeros [2]int // number of zero bytes at even and at odd offsets
-	for i := range len(r.head) {
-		if r.head[i] == 0 {
+	for i := range len(r.Head) {
+		if r.Head[i] == 0 {
 			zeros[i%2]++
 		}
 	}
-	threshold := max(1, len(r.head)/200, 2*min(zeros[0], zeros[1]))
+	threshold := max(1, len(r.Head)/200, 2*min(zeros[0], zeros[1]))
 	switch {
 	case r.opts.Null || max(zeros[0], zeros[1]) <= threshold:
 		return ""
-	case utf8.ValidString(r.head) && zeros[0]+zeros[1] < len(r.head)/20:
+	case utf8.ValidString(r.Head) && zeros[0]+zeros[1] < len(r.Head)/20:
 		return ""
 	case zeros[1] > zeros[0]:
 		return littleEndian
@@ -105,10 +106,10 @@ func (c *chunkReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// headLines returns the complete lines in r.head, which holds the first bytes of the input.
-func (r *reader) headLines() []string {
-	lines := strings.Split(strings.TrimLeft(r.head, spreadsheet.BOM), string(r.lineEnd))
-	if len(r.head) == headSize {
+// headLines returns the complete lines in r.Head, which holds the first bytes of the input.
+func (r *Reader) headLines() []string {
+	lines := strings.Split(strings.TrimLeft(r.Head, spreadsheet.BOM), string(r.lineEnd))
+	if len(r.Head) == HeadSize {
 		return lines[:len(lines)-1]
 	}
 	return lines
@@ -116,13 +117,13 @@ func (r *reader) headLines() []string {
 
 // nextLine returns the next line without its line end. It returns false at the end of the
 // input and after a read error.
-func (r *reader) nextLine() (string, bool) {
-	data, err := r.in.ReadSlice(r.lineEnd)
+func (r *Reader) nextLine() (string, bool) {
+	data, err := r.In.ReadSlice(r.lineEnd)
 	line := string(data)
 	if err == bufio.ErrBufferFull {
-		r.skip(skipLong)
+		r.Skip(SkipLong)
 		for line = ""; err == bufio.ErrBufferFull; {
-			_, err = r.in.ReadSlice(r.lineEnd)
+			_, err = r.In.ReadSlice(r.lineEnd)
 		}
 	}
 	if err != io.EOF {
@@ -137,7 +138,8 @@ func (r *reader) nextLine() (string, bool) {
 	return strings.TrimLeft(strings.TrimRight(line, "\r"+dosEndOfFile), spreadsheet.BOM), len(data) > 0 && r.err == nil
 }
 
-func (r *reader) lines(yield func(string) bool) {
+// Lines yields the remaining lines. Only UTF-16 is decoded.
+func (r *Reader) Lines(yield func(string) bool) {
 	for {
 		if line, ok := r.nextLine(); !ok || !yield(line) {
 			return
@@ -146,17 +148,58 @@ func (r *reader) lines(yield func(string) bool) {
 }
 
 // readPlain reads a file that has one text per line.
-func (r *reader) readPlain() {
-	r.summary.Format = "text"
-	for line := range r.lines {
-		switch text, ok := r.decode(line); {
-		case isBlank(text):
+func (r *Reader) readPlain() {
+	r.Summary.Format = "text"
+	for line := range r.Lines {
+		switch text, ok := r.Decode(line); {
+		case IsBlank(text):
 		case ok:
 			r.emitRow(text, "")
 		case r.opts.Damaged != nil:
 			r.opts.Damaged(r.line, line)
 		default:
-			r.skip(skipEncoding)
+			r.Skip(SkipEncoding)
 		}
 	}
 }
+
+// Decode converts UTF-8 or GB18030 text to UTF-8. For other encodings, it returns the unchanged
+// input and false.
+func (r *Reader) Decode(raw string) (string, bool) {
+	if IsASCII(raw) {
+		return raw, true
+	}
+	// A short GBK text can be valid UTF-8 by chance. Such false UTF-8 usually consists of
+	// one-byte and two-byte characters. So in a GBK file, a text needs a longer character to
+	// count as UTF-8.
+	if utf8.ValidString(raw) && (!r.gbk || strings.ContainsFunc(raw, func(c rune) bool { return utf8.RuneLen(c) > 2 })) {
+		if !r.utf16 {
+			r.Summary.AddEncoding("UTF-8")
+		}
+		return raw, true
+	}
+	if !r.gbk && !isGB18030(raw) {
+		return raw, false
+	}
+	text, err := smpp.DecodeText(smpp.DataCodingGBK, 0, raw)
+	if err != nil {
+		return raw, false
+	}
+	r.Summary.AddEncoding("GB18030")
+	return text, true
+}
+
+// isGB18030 reports whether s is GB18030 text. It returns false for damaged UTF-8, although
+// such bytes are often valid GB18030.
+func isGB18030(s string) bool {
+	_, err := textfile.Decode([]byte(strings.ReplaceAll(s, "\x00", "")))
+	return err == nil && !utf8.ValidString(s)
+}
+
+// IsASCII reports whether s has only ASCII characters.
+func IsASCII(s string) bool {
+	return !strings.ContainsFunc(s, func(c rune) bool { return c >= utf8.RuneSelf })
+}
+
+// IsControl reports whether c is a control character other than a tab or a line break.
+func IsControl(c rune) bool { return c < ' ' && (c < '\t' || c > '\r') }

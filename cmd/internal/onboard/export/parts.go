@@ -1,4 +1,4 @@
-package source
+package export
 
 import (
 	"regexp"
@@ -62,11 +62,11 @@ type partialText struct {
 
 // emitRow emits the text of a row. If the text is marked as a part, the whole message is emitted
 // when its last part has been read. The phone number may be empty.
-func (r *reader) emitRow(text, phone string) {
+func (r *Reader) emitRow(text, phone string) {
 	r.row++
 	p, marked := parsePart(text)
 	if !marked {
-		r.emit(text)
+		r.Emit(text)
 		return
 	}
 	r.dropRows(func(m *partialText) bool { return m.until < r.row })
@@ -75,7 +75,7 @@ func (r *reader) emitRow(text, phone string) {
 	}
 	i := slices.IndexFunc(r.partial, func(m *partialText) bool { return same(m) && m.parts[p.seq-1] == "" })
 	if p.trailing && i < 0 && (p.seq == p.total || utf8.RuneCountInString(p.text) < minPartLength) {
-		r.emit(text)
+		r.Emit(text)
 		return
 	}
 	if i < 0 {
@@ -88,23 +88,23 @@ func (r *reader) emitRow(text, phone string) {
 	m.parts[p.seq-1], m.rows, m.until = strings.Clone(p.text), m.rows+1, r.row+partRows
 	if phone != "" {
 		m.until = r.row + partRowsWithPhone
-	} else if r.summary.Skipped[skipPartRows] > r.summary.Joined+partRows {
+	} else if r.Summary.Skipped[SkipPartRows] > r.Summary.Joined+partRows {
 		m.until = r.row + 1 // Most parts are scattered, so near parts often share a reference by chance.
 	}
 	if m.rows >= p.total {
 		r.partial = slices.Delete(r.partial, i, i+1)
-		r.summary.Joined += m.rows
-		r.emit(strings.TrimSpace(strings.Join(m.parts, "")))
+		r.Summary.Joined += m.rows
+		r.Emit(strings.TrimSpace(strings.Join(m.parts, "")))
 	}
 }
 
 // dropRows discards incomplete messages, and counts their rows as skipped.
-func (r *reader) dropRows(drop func(*partialText) bool) {
+func (r *Reader) dropRows(drop func(*partialText) bool) {
 	r.partial = slices.DeleteFunc(r.partial, func(m *partialText) bool {
 		if !drop(m) {
 			return false
 		}
-		r.summary.Skipped[skipPartRows] += m.rows
+		r.Summary.Skipped[SkipPartRows] += m.rows
 		return true
 	})
 }

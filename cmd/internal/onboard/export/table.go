@@ -1,4 +1,4 @@
-package source
+package export
 
 import (
 	"regexp"
@@ -13,8 +13,10 @@ import (
 )
 
 const (
-	sampleRows = 500 // number of rows used to detect the header and the text column
-	maxTitles  = 20  // maximum number of rows above the header
+	sampleRows   = 500      // number of rows used to detect the header and the text column
+	sampleBytes  = 16 << 20 // memory for these rows
+	cellOverhead = 16       // memory of an empty cell
+	maxTitles    = 20       // maximum number of rows above the header
 )
 
 var (
@@ -47,7 +49,7 @@ func isDataRow(row []string) bool    { return slices.ContainsFunc(row, isPhoneOr
 
 func filledCells(row []string) (n int) {
 	for _, cell := range row {
-		if !isBlank(cell) {
+		if !IsBlank(cell) {
 			n++
 		}
 	}
@@ -69,7 +71,7 @@ func findTable(rows [][]string, column string) (table, error) {
 	switch {
 	case byName:
 		if t.column = slices.IndexFunc(t.header, isName); t.column < 0 {
-			return t, textfile.Errorf("there is no column %q; give --column a name from the header or a number", column)
+			return t, OptionError{textfile.Errorf("there is no column %q", column), textfile.Errorf("give --column a name from the header or a number")}
 		}
 	case column != "":
 		if t.column = number - 1; number < 1 || number > t.width {
@@ -82,7 +84,7 @@ func findTable(rows [][]string, column string) (table, error) {
 			}
 		}
 		if t.score == 0 && t.width > 1 {
-			return t, textfile.Errorf("found no column with texts; choose one with --column")
+			return t, OptionError{textfile.Errorf("found no column with texts"), textfile.Errorf("choose one with --column")}
 		}
 	}
 	t.score = t.scoreColumn(rows, t.column)
@@ -155,7 +157,7 @@ func (t table) scoreColumn(rows [][]string, column int) (score int) {
 			continue
 		}
 		cell := strings.TrimSpace(row[column])
-		if seen[cell] && !named || isASCII(cell) && !strings.Contains(cell, " ") {
+		if seen[cell] && !named || IsASCII(cell) && !strings.Contains(cell, " ") {
 			continue
 		}
 		seen[cell] = true
@@ -174,13 +176,16 @@ func (t table) scoreColumn(rows [][]string, column int) (score int) {
 // readTable emits the text of every row. It starts with the rows in sample, which were already
 // read to detect the layout. The function "next" supplies the remaining rows, and returns nil
 // at the end.
-func (r *reader) readTable(t table, sample [][]string, next func() []string) {
-	r.summary.Column = t.column + 1
+func (r *Reader) readTable(t table, sample [][]string, next func() []string) {
+	r.Summary.Column = t.column + 1
 	if t.header != nil {
-		r.summary.ColumnName = cleanCell(t.header[t.column])
+		r.Summary.ColumnName = cleanCell(t.header[t.column])
+	}
+	for _, name := range t.header {
+		r.Summary.Header = append(r.Summary.Header, cleanCell(name))
 	}
 	for range t.start - 1 {
-		r.skip(skipTitle)
+		r.Skip(SkipTitle)
 	}
 	for _, row := range sample[t.start:] {
 		r.readRow(t, row)
@@ -190,12 +195,12 @@ func (r *reader) readTable(t table, sample [][]string, next func() []string) {
 	}
 }
 
-func (r *reader) readRow(t table, row []string) {
+func (r *Reader) readRow(t table, row []string) {
 	if end := len(row) - t.after; t.spilled && end > t.column {
 		row[t.column] = strings.TrimRight(strings.Join(row[t.column:end], t.delimiter), t.delimiter)
 	} else if t.delimiter != "" && filledCells(row[min(len(row), t.width):]) > 0 {
 		if t.column != t.width-1 {
-			r.skip(skipWide)
+			r.Skip(SkipWide)
 			return
 		}
 		// The text contained the delimiter and had no quotes, so it was split into several
@@ -204,13 +209,13 @@ func (r *reader) readRow(t table, row []string) {
 	}
 	switch {
 	case t.isTotal(row):
-		r.skip(skipTotal)
+		r.Skip(SkipTotal)
 	case t.column >= len(row) || row[t.column] == "NULL" || row[t.column] == `\N`:
-		r.skip(skipEmpty)
+		r.Skip(SkipEmpty)
 	case slices.Equal(row, t.header):
-		r.skip(skipTitle)
+		r.Skip(SkipTitle)
 	case !utf8.ValidString(row[t.column]):
-		r.skip(skipEncoding)
+		r.Skip(SkipEncoding)
 	default:
 		text := strings.Trim(row[t.column], " \x00") // Database exports pad fixed-width columns with spaces or NULs.
 		phone := ""
@@ -229,7 +234,7 @@ func (r *reader) readRow(t table, row []string) {
 // isTotal reports whether a row has totals. A name or a text can begin like a total's label, so
 // the label or the text must be a mere count.
 func (t table) isTotal(row []string) bool {
-	first := slices.IndexFunc(row, func(cell string) bool { return !isBlank(cell) })
+	first := slices.IndexFunc(row, func(cell string) bool { return !IsBlank(cell) })
 	if first < 0 {
 		return false
 	}
@@ -241,8 +246,12 @@ func (t table) isTotal(row []string) bool {
 }
 
 func readSample(next func() []string) (rows [][]string) {
+	size := 0
 	for row := next(); row != nil; row = next() {
-		if rows = append(rows, row); len(rows) == sampleRows {
+		for _, cell := range row {
+			size += cellOverhead + len(cell)
+		}
+		if rows = append(rows, row); len(rows) == sampleRows || size > sampleBytes {
 			break
 		}
 	}

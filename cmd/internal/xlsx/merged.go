@@ -48,7 +48,7 @@ func (s *Sheet) MergedRows() iter.Seq2[Row, error] {
 
 // areas returns the merged cells from top to bottom. The file lists them after the rows.
 func (s *Sheet) areas() (list []area) {
-	d := newDecoder(s.content[max(0, bytes.LastIndex(s.content, []byte("sheetData>"))):])
+	d := xml.NewDecoder(bytes.NewReader(s.mergeTags))
 	for token, err := d.RawToken(); err == nil; token, err = d.RawToken() { // Rows reports the error
 		if tag, ok := token.(xml.StartElement); ok && tag.Name.Local == "mergeCell" {
 			var a area

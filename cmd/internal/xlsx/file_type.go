@@ -2,9 +2,9 @@ package xlsx
 
 import (
 	"bytes"
-	"errors"
-	"fmt"
 	"regexp"
+
+	"smppbridge/configs/textfile"
 )
 
 // These are the first bytes of .xlsx and .xls files.
@@ -30,17 +30,17 @@ func IsWorkbook(data []byte) bool {
 	return bytes.HasPrefix(data, []byte(xlsxMagic)) || bytes.HasPrefix(data, []byte(xlsMagic)) || isMarkup(data)
 }
 
-func unreadable(fileType string) error {
-	return fmt.Errorf("this is %s; open it in a spreadsheet, and save it as .xlsx or CSV", fileType)
+func unreadable(fileType error) error {
+	return textfile.Errorf("this is %s; open it in a spreadsheet, and save it as .xlsx or CSV", fileType)
 }
 
 // CheckFileType refuses the workbooks that are no ZIP archives.
 func CheckFileType(data []byte) error {
 	switch {
 	case bytes.HasPrefix(data, []byte(xlsMagic)):
-		return errors.New("this is an .xls file or has a password; save it as .xlsx or CSV without a password")
+		return textfile.Errorf("this is an .xls file or has a password; save it as .xlsx or CSV without a password")
 	case isMarkup(data):
-		return unreadable("an HTML or XML file")
+		return unreadable(textfile.Errorf("an HTML or XML file"))
 	}
 	return nil
 }
@@ -49,9 +49,9 @@ func CheckFileType(data []byte) error {
 func (w *Workbook) checkArchiveType() error {
 	switch {
 	case w.parts["xl/workbook.bin"] != nil:
-		return unreadable("an .xlsb file")
+		return unreadable(textfile.Errorf("an .xlsb file"))
 	case w.parts["content.xml"] != nil && w.parts["meta-inf/manifest.xml"] != nil:
-		return unreadable("an OpenDocument file (.ods)")
+		return unreadable(textfile.Errorf("an OpenDocument file (.ods)"))
 	}
 	return nil
 }

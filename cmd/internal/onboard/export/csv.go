@@ -1,9 +1,7 @@
-package source
+package export
 
 import (
-	"cmp"
 	"encoding/csv"
-	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -19,29 +17,29 @@ const noDelimiter = '\x1f'
 // wideComma is the comma of Chinese texts. People also type it between cells.
 const wideComma = '，'
 
-func (r *reader) newCSV(in io.Reader, delimiter rune) *csv.Reader {
+func (r *Reader) newCSV(in io.Reader, delimiter rune) *csv.Reader {
 	c := csv.NewReader(in)
 	c.Comma, c.FieldsPerRecord, c.LazyQuotes = delimiter, -1, true
 	// A space after a delimiter may be padding, or part of an unquoted SMS text. A row such as
 	// `1, "text"` proves that the file uses padding. Spaces are trimmed only in such files.
-	c.TrimLeadingSpace = delimiter != '\t' && strings.Contains(r.head, string(delimiter)+` "`)
+	c.TrimLeadingSpace = delimiter != '\t' && strings.Contains(r.Head, string(delimiter)+` "`)
 	return c
 }
 
 // findDelimiter returns the most likely delimiter and reports whether the file is certainly a
 // table. Commas alone prove nothing, because SMS texts contain commas too. The proof is a
 // header row, or a column of phone numbers, dates or row numbers.
-func (r *reader) findDelimiter() (delimiter rune, certain bool) {
+func (r *Reader) findDelimiter() (delimiter rune, certain bool) {
 	lines := r.headLines()
 	lines = lines[:min(len(lines), sampleRows)]
 	for i := range lines {
-		lines[i], _ = r.decode(lines[i])
+		lines[i], _ = r.Decode(lines[i])
 	}
 	delimiter = noDelimiter
 	for _, d := range "\t;|," {
 		rows := r.splitLines(lines, d)
 		width, regular, data := commonWidth(rows), 0, 0
-		if len(rows) > 1 && len(rows[0]) == 1 && isTextHeader(rows[0][0]) && !isASCII(rows[0][0]) {
+		if len(rows) > 1 && len(rows[0]) == 1 && isTextHeader(rows[0][0]) && !IsASCII(rows[0][0]) {
 			certain = true
 		}
 		for i, row := range rows {
@@ -72,14 +70,14 @@ func (r *reader) findDelimiter() (delimiter rune, certain bool) {
 }
 
 // splitLines returns the rows that are not empty.
-func (r *reader) splitLines(lines []string, delimiter rune) [][]string {
+func (r *Reader) splitLines(lines []string, delimiter rune) [][]string {
 	rows, _ := r.newCSV(strings.NewReader(strings.Join(lines, "\n")), delimiter).ReadAll() // With LazyQuotes, parsing cannot fail.
 	return slices.DeleteFunc(rows, func(row []string) bool { return filledCells(row) == 0 })
 }
 
 // hasWideHeader reports whether a header proves that wideComma separates the cells. It has only
 // labels, and names the text column. It is the first row with several cells, or data follows it.
-func (r *reader) hasWideHeader(rows [][]string) bool {
+func (r *Reader) hasWideHeader(rows [][]string) bool {
 	isName, _ := columnName(r.opts.Column)
 	first := slices.IndexFunc(rows, func(row []string) bool { return filledCells(row) > 1 })
 	for i, row := range rows[:min(len(rows), maxTitles+1)] {
@@ -97,8 +95,8 @@ func isSuccessor(cell, previous string) bool {
 	return err == nil && cell == strconv.Itoa(n+1)
 }
 
-func (r *reader) readCSV() error {
-	r.summary.Format = "csv"
+func (r *Reader) readCSV() error {
+	r.Summary.Format = "csv"
 	delimiter, _ := r.findDelimiter()
 	next := r.csvRows(delimiter)
 	sample := readSample(next)
@@ -113,10 +111,10 @@ func (r *reader) readCSV() error {
 		first, after, spilled := t.findSpill(sample)
 		if spilled && r.opts.Column == "" {
 			t.column, t.after, t.spilled = first, after, true
-			r.summary.Remark = fmt.Sprintf("the texts have %q without quotes, so the columns after column %d were joined to it", t.delimiter, first+1)
+			r.Summary.SpilledAt = t.delimiter
 		}
-		if spilled && !t.spilled || !strings.Contains(r.head, `"`) && t.wordsBeside(sample) {
-			r.summary.Remark = "the neighbouring columns have words that were not read; if they belong to the texts, put the texts in quotes"
+		if spilled && !t.spilled || !strings.Contains(r.Head, `"`) && t.wordsBeside(sample) {
+			r.Summary.WordsBeside = true
 		}
 	}
 	r.readTable(t, sample, next)
@@ -126,18 +124,18 @@ func (r *reader) readCSV() error {
 // csvRows returns a function that reads the next non-empty row. That function stores errors in
 // r.err. An unclosed quote is an error, because all following rows would become part of one
 // cell.
-func (r *reader) csvRows(delimiter rune) func() []string {
+func (r *Reader) csvRows(delimiter rune) func() []string {
 	var lines, quotes int // number of lines and quotes in the current row
 	c := r.newCSV(&chunkReader{next: func() (string, error) {
 		line, ok := r.nextLine()
-		if !ok || lines > maxTextLines {
+		if !ok || lines > MaxTextLines {
 			return "", io.EOF
 		}
 		if lines > 0 || line != "" {
 			lines++
 		}
 		quotes += strings.Count(line, `"`)
-		line, _ = r.decode(line) // readRow skips undecodable texts later.
+		line, _ = r.Decode(line) // readRow skips undecodable texts later.
 		return line + "\n", nil
 	}}, delimiter)
 	return func() []string {
@@ -149,9 +147,9 @@ func (r *reader) csvRows(delimiter rune) func() []string {
 				return nil
 			case err != nil:
 				r.err = err
-			case lines > maxTextLines || lines > 1 && quotes%2 == 1:
+			case lines > MaxTextLines || lines > 1 && quotes%2 == 1:
 				line, _ := c.FieldPos(0)
-				r.err = cmp.Or(r.err, textfile.Errorf("line %d: a quoted cell does not end; close its quote, or use --from text", line))
+				r.Stop(OptionError{textfile.Errorf("line %d: a quoted cell does not end", line), textfile.Errorf("close its quote, or use --from text")})
 			case filledCells(row) > 0:
 				return row
 			}

@@ -1,22 +1,25 @@
 package xlsx
 
 import (
+	"archive/zip"
+	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/xml"
-	"errors"
-	"fmt"
 	"io"
 	"iter"
 	"math"
 	"strconv"
 	"strings"
 	"time"
+
+	"smppbridge/configs/textfile"
 )
 
 const maxColumn = 16_384 // XFD
 
 // ErrMostlyEmpty means that the cells are out of proportion to the size of the file.
-var ErrMostlyEmpty = errors.New("the workbook has too many empty cells between its columns; delete the columns far to the right, or save the sheet as CSV")
+var ErrMostlyEmpty = textfile.Errorf("the workbook has too many empty cells between its columns; delete the columns far to the right, or save the sheet as CSV")
 
 // A Sheet is one sheet of a workbook.
 type Sheet struct {
@@ -25,11 +28,13 @@ type Sheet struct {
 	// HiddenColumns has the hidden columns, counted from 1. Rows fills it.
 	HiddenColumns map[int]bool
 
-	book     *Workbook
-	path     string
-	content  []byte
-	used     cost
-	formulas formulas
+	book        *Workbook
+	path        string
+	part        *zip.File // set by load
+	mergeTags   []byte    // the XML that lists the merged cells
+	recalculate bool      // the sheet asks the spreadsheet to compute its formulas
+	used        cost
+	formulas    formulas
 }
 
 // A Row is a line of a sheet that has at least one value.
@@ -65,16 +70,39 @@ func (s *Sheet) spend(cells, text int) error {
 	case !w.Fits(w.used.cells):
 		return ErrMostlyEmpty
 	case w.used.text > 64<<20+16*w.unpacked:
-		return errors.New("the workbook repeats long texts in too many cells; delete those columns, or save the sheet as CSV")
+		return textfile.Errorf("the workbook repeats long texts in too many cells; delete those columns, or save the sheet as CSV")
 	}
 	return nil
 }
 
+// load finds the tags that follow the rows, but are needed to read them. It also verifies the
+// part's checksum.
 func (s *Sheet) load() (err error) {
-	if s.content == nil {
-		s.content, err = s.book.unpack(s.path)
+	if s.part != nil {
+		return nil
 	}
-	return err
+	if s.part, err = s.book.take(s.path); err != nil {
+		return err
+	}
+	content, err := unpack(s.part)
+	if err != nil {
+		return err
+	}
+	defer content.Close()
+	for tags := bufio.NewReader(content); ; {
+		switch tag, err := tags.ReadSlice('>'); {
+		case err == io.EOF:
+			return nil
+		case err != nil && err != bufio.ErrBufferFull:
+			return errDamaged
+		case bytes.HasSuffix(tag, []byte("sheetData>")):
+			s.mergeTags = nil
+		case bytes.Contains(tag, []byte("mergeCell")):
+			s.mergeTags = append(s.mergeTags, tag...)
+		case bytes.Contains(tag, []byte("sheetCalcPr")) && sheetRecalculates.Match(tag):
+			s.recalculate = true
+		}
+	}
 }
 
 // Rows returns the rows as they are stored. An error ends the sequence.
@@ -92,15 +120,20 @@ func (s *Sheet) readRows(yield func(Row) bool) error {
 	if err := s.load(); err != nil {
 		return err
 	}
+	content, err := unpack(s.part)
+	if err != nil {
+		return err
+	}
+	defer content.Close()
 	s.formulas = s.newFormulas()
 	var row Row
 	column := 0
-	for d := newDecoder(s.content); ; {
-		token, err := d.Token()
+	for d := newDecoder(content); ; {
+		token, err := d.next()
 		if err == io.EOF {
 			return nil
 		} else if err != nil {
-			return fmt.Errorf("after line %d: %w", row.Line, errDamaged)
+			return textfile.Errorf("after line %d: %w", row.Line, errDamaged)
 		}
 		if end, ok := token.(xml.EndElement); ok && end.Name.Local == "row" {
 			if len(row.Cells) > 0 && !yield(row) {
@@ -124,7 +157,7 @@ func (s *Sheet) readRows(yield func(Row) bool) error {
 				column, _ = position(attr(tag, "r"))
 			}
 			if err := s.addCell(&row, column, d, tag); err != nil {
-				return fmt.Errorf("line %d, column %d: %w", row.Line, column, err)
+				return textfile.Errorf("line %d, column %d: %w", row.Line, column, err)
 			}
 		}
 	}
@@ -165,7 +198,7 @@ func position(name string) (column, line int) {
 	return column, line
 }
 
-func (s *Sheet) addCell(row *Row, column int, d *xml.Decoder, tag xml.StartElement) error {
+func (s *Sheet) addCell(row *Row, column int, d *decoder, tag xml.StartElement) error {
 	text, formula, err := readText(d)
 	if err = cmp.Or(err, s.noteArray(formula)); err != nil {
 		return err

@@ -23,7 +23,7 @@ type formulas struct {
 }
 
 func (s *Sheet) newFormulas() formulas {
-	return formulas{recalculate: s.book.recalculate || sheetRecalculates.Match(s.content), arrayEnds: map[int]int{}}
+	return formulas{recalculate: s.book.recalculate || s.recalculate, arrayEnds: map[int]int{}}
 }
 
 // noteArray records the cells of an array formula.

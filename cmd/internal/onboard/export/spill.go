@@ -1,4 +1,4 @@
-package source
+package export
 
 import (
 	"regexp"
@@ -11,7 +11,7 @@ var sentencePiece = regexp.MustCompile(`(?i:^(dear|hi|hello)\b|\b(your?|please|t
 
 // hasWords reports whether a cell can be a piece of a message.
 func hasWords(cell string) bool {
-	return !isPhoneOrDate(cell) && (!isASCII(cell) || strings.Contains(cell, " ") || sentencePiece.MatchString(cell))
+	return !isPhoneOrDate(cell) && (!IsASCII(cell) || strings.Contains(cell, " ") || sentencePiece.MatchString(cell))
 }
 
 // findSpill finds the cells over which the texts are spread, in a CSV file that has no header
