@@ -15,6 +15,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/cmd/smppbridged/internal/problems"
+	"smppbridge/cmd/smppbridged/internal/upload"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp/smpptrace"
@@ -126,6 +127,13 @@ func newProblemMonitor(n *node) *problems.Monitor {
 
 func newUnmatchedRecorder(n *node) *unmatched.Recorder {
 	return unmatched.New(unmatched.Options{Dir: filepath.Join(n.opts.DataDir, "unmatched"), Nodes: n.allNodes(), Log: n.log, Now: n.cluster.Now})
+}
+
+func (n *node) startUploads(context.Context) error {
+	uploads := upload.New(upload.Options{Dir: filepath.Join(n.opts.DataDir, "uploads"), Node: n.opts.NodeID, Cluster: n.cluster, Store: n.store, Log: n.log})
+	n.admin.api.Uploads = uploads
+	n.undo.add("uploads", closeWithin, background(uploads.Run))
+	return nil
 }
 
 // startTracer starts the recorder of PDU traces. Until a trace is requested, the recorder only

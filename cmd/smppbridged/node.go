@@ -199,6 +199,7 @@ func components(n *node) []component {
 		{"drain", n.attachDrainer},
 		{"certificate expiry", n.watchExpiry},
 		{"trace", n.startTracer},
+		{"uploads", n.startUploads},
 		{"journal copies", n.startCopies},
 	}
 }

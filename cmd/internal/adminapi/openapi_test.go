@@ -42,6 +42,10 @@ var parameters = map[string]struct{ kind, description string }{
 	"explain": {"boolean", "Also set waited_for, pause_reasons, cause_ended, same_id, cancelled_by, operator and receipt_waits, which takes longer."},
 	"check":   {"boolean", "First read each changed day file, so that damage shows as a gap."},
 	"wait":    {"boolean", "Wait until the journal has the latest steps."},
+
+	"filename": {"string", "The name of the file. The endings .csv and .tsv mean a table."},
+	"column":   {"string", "The name or number of the column that has the texts. By default, it is detected."},
+	"sheet":    {"string", "The sheet of an .xlsx file. By default, it is detected."},
 }
 
 func TestOpenAPIIsCurrent(t *testing.T) {
@@ -98,6 +102,9 @@ func describe(t *testing.T, op *adminapi.Spec, schemas huma.Registry) *huma.Oper
 	if op.In != nil {
 		o.RequestBody = &huma.RequestBody{Required: true, Content: content(schemas, op, op.In)}
 		schemas.Schema(op.In, false, "").Required = strings.Fields(op.Required)
+	}
+	if op.TakesFile {
+		o.RequestBody = &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{"application/octet-stream": {}}}
 	}
 	answers := map[int][]reflect.Type{op.Success: {op.Out}}
 	for status, body := range op.Answers {

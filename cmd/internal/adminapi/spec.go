@@ -41,6 +41,8 @@ type Spec struct {
 	Timeout time.Duration // how long a Client waits (default: 10 s)
 	Secret  bool          // a Client refuses plain HTTP to other hosts, and follows no redirects
 
+	// TakesFile means that the body is not JSON. The operation's function reads it.
+	TakesFile bool
 	// BadBody is the error for a body that cannot be decoded. The default lists the fields of In.
 	// After a final colon follows the decoder's error, which can quote the body.
 	BadBody string

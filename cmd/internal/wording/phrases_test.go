@@ -49,6 +49,9 @@ var phraseSources = []struct {
 	{"cmd/internal/onboard/check/*.go", false},
 	{"cmd/internal/onboard/infer/*.go", false},
 	{"cmd/internal/onboard/drafts/*.go", false},
+	{"cmd/internal/onboard/export/*.go", false},
+	{"cmd/internal/xlsx/*.go", false},
+	{"cmd/smppbridged/internal/upload/*.go", false},
 	{"cmd/smppctl/*.go", false},
 	{"cmd/smppctl/internal/*/*.go", false},
 	{"cmd/smppctl/internal/onboard/adopt/*.go", false},
@@ -66,8 +69,8 @@ var formatIndex = map[string]int{"textfile.Errorf": 0, "term": 0, "addf": 1, "ad
 var (
 	verb    = regexp.MustCompile(`%([.\d]*)(?:\[(\d)\])?([a-zA-Z%])`)
 	hasWord = regexp.MustCompile(`[a-z]{2}|[A-Z]{4}`)
-	// skipReason matches the constants of package source, which are map keys before they are shown.
-	skipReason = regexp.MustCompile(`^skip[A-Z]`)
+	// skipReason matches the constants of the readers of texts, which are map keys before they are shown.
+	skipReason = regexp.MustCompile(`^[sS]kip[A-Z]`)
 )
 
 func TestEachFormatHasItsChinese(t *testing.T) {

@@ -273,7 +273,6 @@
 # Reading logs, captures and tables.
 'this is not a valid pcap or pcapng file; capture with tcpdump -w': '这不是有效的 pcap 或 pcapng 文件；请用 `tcpdump -w` 抓包'
 'packet %d: %w': '第 %d 个数据包：%w'
-'line %d: a quoted cell does not end; close its quote, or use --from text': '第 %d 行：单元格的引号没有闭合；请补上引号，或使用 --from text'
 'unknown --alphabet %q; use %s': '--alphabet %q 有误，可选：%s'
 'read as gzip: %w': '无法按 gzip 读取：%w'
 'this kind of archive is not supported; unpack it first': '不支持这种压缩包，请先解压'
@@ -311,8 +310,6 @@
 '%s; texts: %d': '%s；共 %d 条短信'
 '  joined parts of long messages: %d': '  已合并的长短信分段：%d'
 '  skipped %s: %d': '  已跳过%s：%d'
-'there is no column %q; give --column a name from the header or a number': '没有列 %q；请用 --column 指定表头中的名称或列号'
 'there is no column %d; the columns are 1 to %d': '没有第 %d 列；列号应为 1 至 %d'
-'found no column with texts; choose one with --column': '未找到含有短信的列；请用 --column 指定'
 'the workbook is larger than 256 MiB; save it as CSV': '工作簿超过 256 MiB；请另存为 CSV'
 'sheet %q: %w': '工作表 %q：%w'

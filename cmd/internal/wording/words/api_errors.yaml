@@ -31,5 +31,6 @@ api_status.403: ["Ask an administrator for access.", "无权执行此操作，�
 api_status.404: ["Check the name or the id.", "对象不存在，请核对名称或编号。"]
 api_status.409: ["Check the current state.", "当前状态下无法执行，请先核对最新状态。"]
 api_status.429: ["Try again later.", "请求过于频繁，请稍后再试。"]
+api_status.507: ["Check the free space and the permissions of the node's data directory.", "节点无法写入文件，请检查数据目录的剩余空间和权限。"]
 api_status.other: ["The node could not complete the request.", "节点未能完成请求。"]
 api_status.original: ["{1} Details: {2}", "{1}技术详情：{2}"]

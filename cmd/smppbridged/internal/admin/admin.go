@@ -5,6 +5,7 @@
 //	node.go      health, status, settings and the log level
 //	messages.go  searches, repeats, cancellations and the journal
 //	accounts.go  accounts, their keys and their lists of phone numbers
+//	upload.go    texts from an account's old system
 //	outbox.go    drops the receipts and replies that wait for an account
 //	client.go    what an account's client needs to connect
 //	edit.go      changes of single accounts, templates, signatures and prices in the policy
@@ -49,6 +50,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/cmd/smppbridged/internal/problems"
+	"smppbridge/cmd/smppbridged/internal/upload"
 	"smppbridge/configs"
 	"smppbridge/smpp/smpptrace"
 	"smppbridge/store"
@@ -87,6 +89,7 @@ type Server struct {
 	Accounts      *accounts.Reporter
 	Refused       *refused.Log
 	Unmatched     *unmatched.Recorder
+	Uploads       *upload.Service
 	Tracer        *smpptrace.Recorder
 	Messages      lookup.Messages
 	Copies        *journal.Copies // nil if the journal is disabled
@@ -105,6 +108,7 @@ type Server struct {
 	// cannot reuse freed pages and grows.
 	snapshots sync.Mutex
 	cursors   access.Cursors
+	uploading sync.Mutex // held while a file is read, which takes much memory
 	secrets   sync.Mutex // held from the check of a CMPP secret's version to its change
 }
 
@@ -151,6 +155,9 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.SetCMPPSecret, s.setCMPPSecret)
 	handle(m, adminapi.ListBinds, s.binds)
 	handle(m, adminapi.ListUnmatchedTexts, s.unmatched)
+	handle(m, adminapi.PutUpload, s.putUpload)
+	handle(m, adminapi.GetUpload, s.upload)
+	handle(m, adminapi.DeleteUpload, s.deleteUpload)
 	handle(m, adminapi.ListOptOuts, s.optOuts)
 	handle(m, adminapi.ChangeOptOuts, s.changeOptOuts)
 	handle(m, adminapi.ListDeadNumbers, s.deadNumbers)

@@ -24,6 +24,7 @@ var excused = map[string]string{
 	"addAccount password":            "a password",
 	"changeAccountPassword password": "a password",
 	"changeAccount was":              "the policy's history keeps the old values",
+	"putUpload filename":             "it can name a person",
 	"sendTest params":                "the text of a message",
 	"findMessages after":             "each page has its own entry",
 	"findRefused after":              "each page has its own entry",

@@ -16,7 +16,7 @@ func (c *Console) addAssets() {
 	styles = slices.DeleteFunc(styles, func(name string) bool { return name == baseStyles })
 	c.assets = map[string]string{
 		"css": c.addAsset("console.css", "text/css; charset=utf-8", append(joinFiles(baseStyles), joinFiles(styles...)...)),
-		"js":  c.addAsset("console.js", "text/javascript; charset=utf-8", joinFiles("static/console.js", "static/editor.js")),
+		"js":  c.addAsset("console.js", "text/javascript; charset=utf-8", joinFiles("static/console.js", "static/editor.js", "static/upload.js")),
 		"svg": c.addAsset("icon.svg", "image/svg+xml", joinFiles("static/icon.svg")),
 	}
 }

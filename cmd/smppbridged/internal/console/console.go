@@ -151,7 +151,7 @@ func (r *request) PathValue(wildcard string) string {
 }
 
 func (r *request) readForm() error {
-	if r.Method == http.MethodPost {
+	if r.Method == http.MethodPost && r.Pattern != uploadPattern { // readUploadForm has its own limit.
 		limit := int64(maxFormBytes)
 		if r.section() == "policy" {
 			limit = maxPolicyFormBytes

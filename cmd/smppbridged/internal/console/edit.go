@@ -24,6 +24,8 @@ func (c *Console) addFormPages() {
 	c.handle("POST /accounts/{id}/remove", adminapi.Operate, removeAccount)
 	c.handle("POST /accounts/{id}/secret", adminapi.Admin, changeSecret)
 	c.handle("POST /accounts/{id}/key", adminapi.Admin, createFirstKey)
+	c.handle(uploadPattern, adminapi.Admin, uploadTexts)
+	c.handle(uploadPattern+"/delete", adminapi.Admin, deleteUpload)
 	c.handle("GET /accounts/{id}/texts", adminapi.Operate, textsPage)
 	c.handle("POST /accounts/{id}/texts/collect", adminapi.Operate, collectTexts)
 	c.handle("POST /accounts/{id}/texts/check", adminapi.Operate, checkApprovals)

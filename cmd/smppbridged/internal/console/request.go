@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"time"
 
@@ -46,7 +47,7 @@ func (r *request) Exchange(ctx context.Context, op *adminapi.Spec, path string, 
 	if err != nil {
 		return nil, err
 	}
-	return r.exchange(ctx, op.Method(), path, encoded)
+	return r.exchange(ctx, op.Method(), path, bytes.NewReader(encoded))
 }
 
 // A changing request is for calls that modify something. It clears the query cache, so that the
@@ -78,14 +79,14 @@ func (r shared) Exchange(ctx context.Context, op *adminapi.Spec, path string, bo
 		// Other viewers wait for this result, so the query continues if this viewer disconnects.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sharedQueryWithin)
 		defer cancel()
-		return r.exchange(ctx, op.Method(), path, encoded)
+		return r.exchange(ctx, op.Method(), path, bytes.NewReader(encoded))
 	})
 }
 
 // exchange returns the raw response of the admin API.
-func (r *request) exchange(ctx context.Context, method, path string, body []byte) ([]byte, error) {
+func (r *request) exchange(ctx context.Context, method, path string, body io.Reader) ([]byte, error) {
 	ctx = wording.NewContext(access.WithCaller(ctx, r.caller), r.words)
-	in, err := http.NewRequestWithContext(ctx, method, path, bytes.NewReader(body))
+	in, err := http.NewRequestWithContext(ctx, method, path, body)
 	if err != nil {
 		return nil, r.refuse(http.StatusBadRequest, "error.form")
 	}

@@ -1,0 +1,32 @@
+package adminapi
+
+import "time"
+
+// These are the limits of [PutUpload].
+const (
+	MaxUploadBytes  = 128 << 20
+	MaxUploadTexts  = 500_000
+	UploadKeptTexts = 20_000
+	UploadDays      = 35 // outlasts an audit of three weeks, and a second attempt
+)
+
+// An Upload has texts from an account's old system.
+type Upload struct {
+	At      time.Time `json:"at"`
+	Expires time.Time `json:"expires"`
+	// Unavailable means that no node that answers has the texts. The fields below are then empty.
+	Unavailable bool `json:"unavailable,omitempty"`
+
+	File      string   `json:"file,omitempty"`
+	Format    string   `json:"format,omitempty"` // text, csv or xlsx
+	Encodings []string `json:"encodings,omitempty"`
+	Sheet     string   `json:"sheet,omitempty"`
+	Sheets    []string `json:"sheets,omitempty"`
+	Column    int      `json:"column,omitempty"` // counted from 1
+	Header    []string `json:"header,omitempty"` // the names of all columns
+	Notes     []string `json:"notes,omitempty"`  // what was joined or skipped, in the caller's language
+
+	Total int      `json:"total"`           // number of texts in the file
+	Kept  int      `json:"kept"`            // number of texts that were drawn from them
+	Texts []string `json:"texts,omitempty"` // only with full=true; in random order
+}

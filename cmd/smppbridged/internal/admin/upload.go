@@ -1,0 +1,74 @@
+package admin
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+
+	"smppbridge/bridge"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/export"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/upload"
+)
+
+func (s *Server) putUpload(r request, _ empty) (out adminapi.Upload, err error) {
+	id := r.PathValue("id")
+	if s.accountNamed(id) == nil {
+		return out, bridge.ErrNoAccount
+	}
+	s.uploading.Lock()
+	content, err := upload.Read(r.Body, export.Options{Name: r.Query("filename"), Column: r.Query("column"), Sheet: r.Query("sheet")})
+	s.uploading.Unlock()
+	if err != nil {
+		return out, wording.FromContext(r.Context()).WithTranslation(adminapi.WithStatus(http.StatusBadRequest, err))
+	}
+	switch err := s.Uploads.Put(r.Context(), id, content); {
+	case errors.Is(err, upload.ErrNotStored):
+		return out, adminapi.WithStatus(http.StatusInsufficientStorage, err)
+	case err != nil:
+		return out, err
+	}
+	return s.describeUpload(r, false)
+}
+
+func (s *Server) upload(r request, _ empty) (adminapi.Upload, error) {
+	return s.describeUpload(r, r.Query("full") == "true")
+}
+
+func (s *Server) describeUpload(r request, withTexts bool) (out adminapi.Upload, err error) {
+	record, err := s.Uploads.Find(r.Context(), r.PathValue("id"))
+	if err != nil {
+		return out, err
+	}
+	if record == nil {
+		return out, adminapi.Refuse(http.StatusNotFound, "the account has no uploaded texts")
+	}
+	content, err := s.Uploads.Content(r.Context(), record)
+	unavailable := errors.Is(err, upload.ErrNoCopy)
+	if err != nil && !unavailable {
+		return out, err
+	}
+	read := content.Summary
+	out = adminapi.Upload{
+		At: record.At, Expires: record.Expires, Unavailable: unavailable,
+		File: content.Name, Format: read.Format, Encodings: read.Encodings,
+		Sheet: read.Sheet, Sheets: read.Sheets, Column: read.Column, Header: read.Header,
+		Total: read.Texts, Kept: len(content.Texts),
+	}
+	delete(read.Skipped, export.SkipSheet) // Its note names a flag of smppctl, and Sheets tells more.
+	for _, note := range read.Notes(wording.FromContext(r.Context())) {
+		out.Notes = append(out.Notes, strings.TrimSpace(note))
+	}
+	if withTexts {
+		out.Texts = content.Texts
+	}
+	return out, nil
+}
+
+func (s *Server) deleteUpload(r request, _ empty) (empty, error) {
+	if s.accountNamed(r.PathValue("id")) == nil {
+		return empty{}, bridge.ErrNoAccount
+	}
+	return empty{}, s.Uploads.Delete(r.Context(), r.PathValue("id"))
+}

@@ -1,0 +1,162 @@
+package console
+
+import (
+	"bytes"
+	"compress/flate"
+	"errors"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs/textfile"
+)
+
+const (
+	uploadPattern = "POST /accounts/{id}/texts/upload"
+	fromSample    = "?from=sample"
+	maxFieldBytes = 200
+)
+
+// An uploadView shows the texts that an admin has brought, and the form for them.
+type uploadView struct {
+	adminapi.Upload
+	URL, Query string
+	Allowed    bool
+	Shown      bool     // the page is about Texts, and not about the sample
+	Sources    []choice // the upload and the sample, if the account has both
+	Columns    []uploadColumn
+	Delete     panel
+	Limits     uploadLimits
+}
+
+type uploadColumn struct {
+	Number int
+	Name   string
+}
+
+type uploadLimits struct{ MiB, Texts, Kept, Days int }
+
+// sourceQuery keeps the choice of the sample in the page's links.
+func sourceQuery(r *request) string {
+	if r.URL.Query().Get("from") == "sample" {
+		return fromSample
+	}
+	return ""
+}
+
+// readUpload describes an account's upload. It reads the texts only if the page shows them, because
+// that is audited.
+func readUpload(r *request, id string, collects bool) (v uploadView, err error) {
+	v = uploadView{URL: textsURL(id), Query: sourceQuery(r), Allowed: r.caller.Role >= adminapi.GetUpload.Role,
+		Limits: uploadLimits{adminapi.MaxUploadBytes >> 20, adminapi.MaxUploadTexts, adminapi.UploadKeptTexts, adminapi.UploadDays}}
+	if !v.Allowed {
+		return v, nil
+	}
+	v.Upload, err = adminapi.GetUpload.Call(r.Context(), r, adminapi.Empty{}, nil, id)
+	if wantsSample := collects && v.Query != ""; v.Kept > 0 && !wantsSample {
+		v.Upload, err = adminapi.GetUpload.Call(r.Context(), r, adminapi.Empty{}, url.Values{"full": {"true"}}, id)
+	}
+	if statusOf(err) == http.StatusNotFound {
+		return v, nil
+	}
+	v.Shown = len(v.Texts) > 0
+	if collects && v.Kept > 0 {
+		v.Sources = []choice{
+			{Label: r.t("upload.source"), URL: v.URL, Current: v.Shown},
+			{Label: r.t("upload.source_sample"), URL: v.URL + fromSample, Current: !v.Shown},
+		}
+	}
+	for i, name := range v.Header {
+		v.Columns = append(v.Columns, uploadColumn{i + 1, name})
+	}
+	v.Delete = panel{Label: r.t("upload.delete") + "…", Effect: r.t("upload.delete_effect"), Button: r.t("upload.delete"),
+		URL: v.URL + "/upload/delete", Danger: true, Allowed: true}
+	return v, err
+}
+
+func uploadTexts(r *request) error {
+	id := r.PathValue("id")
+	form, err := readUploadForm(r)
+	if err == nil {
+		_, err = r.exchange(r.Context(), adminapi.PutUpload.Method(), adminapi.PutUpload.Path(form.query, id), flate.NewReader(&form.packed))
+	}
+	if err == nil {
+		return r.redirect(textsURL(id))
+	}
+	fault, outcome := r.faultOf(err), "upload.refused"
+	if fault.Status == http.StatusServiceUnavailable {
+		outcome = "upload.uncertain"
+	}
+	fault.Text = r.t(outcome) + "\n" + fault.Text
+	return showTexts(r, fault)
+}
+
+// An uploadForm holds the file until the fields behind it have arrived. The file has phone numbers
+// and more, so it waits in memory, compressed, and never on the disk.
+type uploadForm struct {
+	query   url.Values
+	packed  bytes.Buffer
+	sources int // how many of the file and the pasted text are filled in
+}
+
+func readUploadForm(r *request) (*uploadForm, error) {
+	body := r.Body
+	r.Body = http.MaxBytesReader(r.w, body, adminapi.MaxUploadBytes+maxFormBytes)
+	form := &uploadForm{query: url.Values{}}
+	parts, err := r.MultipartReader()
+	for err == nil {
+		err = form.readPart(parts)
+	}
+	switch _, tooLarge := errors.AsType[*http.MaxBytesError](err); {
+	case tooLarge:
+		_, _ = io.Copy(io.Discard, body) // A browser shows no answer before it has sent everything.
+		return nil, r.refuse(http.StatusRequestEntityTooLarge, "upload.too_large", adminapi.MaxUploadBytes>>20)
+	case err != io.EOF:
+		return nil, r.refuse(http.StatusBadRequest, "upload.incomplete")
+	case form.sources != 1:
+		return nil, r.refuse(http.StatusBadRequest, "upload.one_source")
+	}
+	return form, nil
+}
+
+func (f *uploadForm) readPart(parts *multipart.Reader) error {
+	part, err := parts.NextPart()
+	if err != nil {
+		return err
+	}
+	switch field := part.FormName(); field {
+	case "column":
+		value, err := io.ReadAll(io.LimitReader(part, maxFieldBytes))
+		f.query.Set(field, strings.TrimSpace(textfile.Fold(string(value))))
+		return err
+	case "sheet":
+		value, err := io.ReadAll(io.LimitReader(part, maxFieldBytes))
+		f.query.Set(field, string(value))
+		return err
+	case "file", "texts":
+		return f.pack(part)
+	}
+	return nil
+}
+
+func (f *uploadForm) pack(part *multipart.Part) error {
+	w, _ := flate.NewWriter(&f.packed, flate.BestSpeed) // The level is valid.
+	size, err := io.Copy(w, part)
+	if err != nil || size == 0 && part.FileName() == "" {
+		return err
+	}
+	f.sources++
+	f.query.Set("filename", part.FileName())
+	return w.Close()
+}
+
+func deleteUpload(r *request) error {
+	id := r.PathValue("id")
+	if _, err := adminapi.DeleteUpload.Call(r.Context(), r, adminapi.Empty{}, nil, id); err != nil {
+		return showTexts(r, r.faultOf(err))
+	}
+	return r.redirect(textsURL(id))
+}
