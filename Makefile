@@ -150,6 +150,7 @@ ifndef OLD
 	$(GO) test -run '^$$' -bench . -benchmem ./smpp ./store ./cluster ./bridge/template ./bridge/aliyun/...
 	$(GO) test -run '^$$' -bench '^BenchmarkAccept$$' -benchtime 200000x ./cmd/smppbridged
 	$(GO) test -run '^$$' -bench FullSample -benchtime 3x -cpu 1 ./cmd/smppbridged/internal/missing
+	$(GO) test -bench Month -benchtime 1x ./cmd/internal/e2e/uploadbench
 	out=$$($(GO) test -count=1 -run '^TestHostile$$' -v ./cmd/internal/e2e/hostile -judge); status=$$?; \
 		printf '%s\n' "$$out" | grep -E ' p99 |want|^(---|FAIL|ok)'; exit $$status
 endif

@@ -32,7 +32,13 @@ func (c userClient) browse(status int, path string, pairs ...string) browsedPage
 		method, form[pairs[i]] = http.MethodPost, append(form[pairs[i]], pairs[i+1])
 	}
 	req, _ := http.NewRequest(method, c.url+path, strings.NewReader(form.Encode()))
-	req.Header = c.with("Content-Type", "application/x-www-form-urlencoded").header
+	return c.open(status, req, "application/x-www-form-urlencoded")
+}
+
+func (c userClient) open(status int, req *http.Request, contentType string) browsedPage {
+	c.t.Helper()
+	method, path := req.Method, req.URL.RequestURI()
+	req.Header = c.with("Content-Type", contentType).header
 	resp, err := c.transport.RoundTrip(req)
 	if err != nil {
 		c.t.Fatal(err)

@@ -1,0 +1,2 @@
+// Package uploadbench measures a real node while an admin uploads a month of texts. "make bench" runs it.
+package uploadbench
