@@ -169,11 +169,11 @@ type Variable struct {
 	// Attribute is the kind of value that the variable accepts. If it is empty or AttributeAny,
 	// the value needs no particular format.
 	Attribute string `json:"attribute,omitempty"`
-	Min       int    `json:"min,omitempty"` // minimum length in characters; 0 means 1 (4 for one-time codes)
-	Max       int    `json:"max,omitempty"` // maximum length in characters; 0 means 35 (6 for one-time codes)
+	Min       int    `json:"min,omitempty"` // minimum length in characters; 0 means the attribute's, or 1
+	Max       int    `json:"max,omitempty"` // maximum length in characters; 0 means the attribute's, or 35
 }
 
-// These are the values of Variable.Attribute.
+// These are values of Variable.Attribute. The API's other attributes, such as "name", are checked too.
 const (
 	AttributeNumberCaptcha = "numberCaptcha"        // 4 to 6 digits
 	AttributeCharacters    = "characterWithNumber2" // 4 to 6 letters or digits

@@ -143,28 +143,6 @@ func unsupported() *apiError {
 	return businessError("isv.UNSUPPORTED_CONTENT", "短信内容中含有不支持发送的字符")
 }
 
-// inAttribute reports whether all characters of value are allowed for the given variable type
-// (attribute).
-func inAttribute(attribute, value string) bool {
-	allowed := ""
-	switch attribute {
-	case AttributeNumberCaptcha:
-		allowed = "0123456789"
-	case AttributeCharacters:
-		allowed = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-	case AttributePhone:
-		allowed = "0123456789-"
-	case AttributeMoney:
-		if strings.Count(value, ".") > 1 {
-			return false
-		}
-		allowed = "0123456789."
-	default:
-		return true
-	}
-	return strings.Trim(value, allowed) == ""
-}
-
 // emoji reports whether r is an emoji or part of an emoji sequence.
 func emoji(r rune) bool {
 	return r >= 0x1F000 && r <= 0x1FAFF || r >= 0x2600 && r <= 0x27BF ||

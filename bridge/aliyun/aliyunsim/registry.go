@@ -122,23 +122,6 @@ func newTemplate(t *Template) (*template, error) {
 	return out, nil
 }
 
-func (v Variable) withDefaults() Variable {
-	captcha := v.Attribute == AttributeNumberCaptcha || v.Attribute == AttributeCharacters
-	if v.Min == 0 {
-		v.Min = 1
-		if captcha {
-			v.Min = 4
-		}
-	}
-	if v.Max == 0 {
-		v.Max = 35
-		if captcha {
-			v.Max = 6
-		}
-	}
-	return v
-}
-
 // maxContent returns the length limit of a whole SMS, including its signature (sender name).
 func (t *template) maxContent() int {
 	if t.MaxContent > 0 {

@@ -75,7 +75,7 @@ func TestSendSmsChecks(t *testing.T) {
 		{"code with a hyphen", withParams(code, "TemplateCode", "SMS_200000003", "TemplateParam", `{"c":"12-B"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
 		{"phone and money", withParams(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"010-12345678","money":"9.50"}`), "OK"},
 		{"bad phone", withParams(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"call me","money":"9"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
-		{"bad money", withParams(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"1","money":"9.5.0"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
+		{"bad money", withParams(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"95500","money":"9.5.0"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
 		{"35 characters", name(strings.Repeat("字", 35)), "OK"},
 		{"36 characters", name(strings.Repeat("字", 36)), "isv.PARAM_LENGTH_LIMIT"},
 		{"nothing", name(""), "isv.PARAM_LENGTH_LIMIT"},
