@@ -77,3 +77,28 @@ func TestFindPrivate(t *testing.T) {
 		}
 	}
 }
+
+func TestRisksAreWarningsForTheMainland(t *testing.T) {
+	for _, tt := range []struct {
+		class, text, finding string
+		want                 bool
+	}{
+		{"notice", "您的工单#${a}已受理", "mark #", true},
+		{"notice", "您的工单＃${a}已受理", "mark #", true},
+		{"notice", "报告见 https://t.cn/${a}", "short link", true},
+		{"notice", "报告见tinyurl.com/r/x${a}", "short link", true},
+		{"notice", "报告见 https://t.cn/a，编号${a}", "short link", false},
+		{"notice", "报告见 https://qinghe.com.cn/${a}", "short link", false},
+		{"otp", "验证码${a}，有疑问请写信至help@example.com", "street address", true},
+		{"otp", "验证码${a}，本店位于幸福路18号", "street address", true},
+		{"otp", "验证码${a}，您正在修改收货地址", "street address", false},
+		{"notice", "订单${a}已到幸福路18号", "street address", false},
+	} {
+		for _, abroad := range []bool{false, true} {
+			found := Draft(&drafts.Draft{Class: tt.class, Text: tt.text, International: abroad})
+			if strings.Contains(fmt.Sprint(found), tt.finding) != (tt.want && !abroad) || found.HasError() {
+				t.Errorf("%+v, abroad %v: findings = %v", tt, abroad, found)
+			}
+		}
+	}
+}

@@ -65,3 +65,21 @@ func (fs *Findings) signature(name string, approved func(string) bool) {
 		fs.fail("has the signature %s, which is not approved", name)
 	}
 }
+
+// Hints returns what the commands say about an unfiled draft besides its findings. A hint does not
+// keep a review from agreeing without a question.
+func Hints(d *drafts.Draft) (hints []error) {
+	if d.State == drafts.InAudit || d.State == drafts.Approved {
+		return nil
+	}
+	if d.IsVerbatim() {
+		hints = append(hints, textfile.Errorf("all its texts are the same, so this is a real text: check it for names before you file it"))
+	}
+	switch {
+	case d.PrefersWhole():
+		hints = append(hints, textfile.Errorf(`the code seems of no use without the rest: answer "whole" in the review to file the whole text as a notice`))
+	case d.Whole() != nil:
+		hints = append(hints, textfile.Errorf(`the answer "whole" in the review files the whole text as a notice, which the auditor may refuse`))
+	}
+	return hints
+}

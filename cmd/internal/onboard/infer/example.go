@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
 )
@@ -40,6 +41,7 @@ var (
 	}
 
 	identifier   = regexp.MustCompile(`^[!-~]*\d[!-~]*$`)
+	withUnit     = regexp.MustCompile(`(?i)^[\d.]+([kmgt]b?|kg|km|ms|ml|kwh|mmol/l)$`)
 	yearValue    = regexp.MustCompile(`^20\d\d$`)
 	calendarUnit = regexp.MustCompile(`^[月日号点时]`)
 	timeNumber   = regexp.MustCompile(`\d\d?[:：]\d\d([:：]\d\d)?|\d+`)
@@ -55,14 +57,17 @@ func inventValue(v drafts.Variable, before, after string, values []string) strin
 		}
 	}
 	switch model := values[0]; {
-	case v.Attribute == "time", isTime(model), most(values, yearValue):
+	case v.Attribute == "time", isTime(model), yearValue.MatchString(model) && most(values, yearValue):
 		return inventTime(model, afterNoon.MatchString(before+model))
-	case v.Name == "phone", v.Name == "email", v.Kind == "free", !most(values, identifier), !identifier.MatchString(model):
+	case v.Name == "phone", v.Name == "email", v.Kind == template.Free.String():
+		return ""
+	case !most(values, identifier), !identifier.MatchString(model):
 		return ""
 	case len(model) <= 2 && calendarUnit.MatchString(after):
 		return "10"
 	default:
-		return inventIdentifier(model)
+		unit := strings.TrimLeft(withUnit.FindString(model), "0123456789.")
+		return inventIdentifier(strings.TrimSuffix(model, unit)) + unit
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/onboard/drafts"
 )
 
 // A longText is a text with a value that no variable can take.
@@ -34,9 +35,7 @@ func (c cluster) splitLong(l layout, whole *proposal, needed int) (list []propos
 	}
 	for _, p := range list {
 		p.draft.Note("has a part as fixed text that is too long for a variable: check that it is not about one customer")
-		for i, v := range whole.draft.Variables {
-			whole.draft.Variables[i].TooLong = max(0, v.TooLong-p.texts)
-		}
+		discountLong(whole.draft.Variables, p.texts)
 	}
 	if whole.unusable != nil && len(list) > 0 { // The long values may have been the only obstacle.
 		list = append(list, usable(propose(short, needed))...)
@@ -45,6 +44,17 @@ func (c cluster) splitLong(l layout, whole *proposal, needed int) (list []propos
 		whole.texts -= p.texts
 	}
 	return list
+}
+
+// discountLong subtracts texts that have got their own draft from the variable with most long values.
+func discountLong(variables []drafts.Variable, texts int) {
+	worst := &variables[0]
+	for i := range variables {
+		if variables[i].TooLong > worst.TooLong {
+			worst = &variables[i]
+		}
+	}
+	worst.TooLong = max(0, worst.TooLong-texts)
 }
 
 // longValue returns the first value of text j that is too long for a variable, or nil.

@@ -124,7 +124,10 @@ func (al *aligner) appendClause(out, a, b pattern) pattern {
 	if a.match(b, nil) {
 		return append(out, a...)
 	}
-	if size := len(a) * len(b); size == 0 || size > maxAlignment || size > shortAlignment && al.spent >= longBudget {
+	if len(a)*len(b) > maxAlignment {
+		return al.appendAroundRun(out, a, b)
+	}
+	if size := len(a) * len(b); size == 0 || size > shortAlignment && al.spent >= longBudget {
 		return nil
 	} else if size > shortAlignment {
 		al.spent += size
@@ -147,6 +150,29 @@ func (al *aligner) appendClause(out, a, b pattern) pattern {
 	}
 	slices.Reverse(out[first:])
 	return out
+}
+
+// appendAroundRun aligns two clauses that are too long for the tables. It looks for a run of tokens
+// that both have, and aligns the parts before and after that run.
+func (al *aligner) appendAroundRun(out, a, b pattern) pattern {
+	const run = 16
+	for i := 0; i+run <= len(a) && al.spent < longBudget; i += run {
+		shared := a[i : i+run]
+		if slices.Contains(shared, gap) {
+			continue
+		}
+		al.spent += len(b)
+		for j := range b {
+			if !b[j:].hasPrefix(shared) {
+				continue
+			}
+			if out = al.appendClause(out, a[:i], b[:j]); out == nil {
+				return nil
+			}
+			return al.appendClause(append(out, shared...), a[i+run:], b[j+run:])
+		}
+	}
+	return nil
 }
 
 // score fills the tables by dynamic programming.

@@ -39,7 +39,7 @@ var (
 
 	mobileNumber = regexp.MustCompile(`\b(86)?1[3-9]\d[ -]?\d{4}[ -]?\d{4}\b`)
 	// noContact matches the words before a number that the reader is not asked to call.
-	noContact = regexp.MustCompile(`((您|绑定|注册|充值)的?(手机号?码?|号码)|[账帐用]户名?|[账帐单编卡]号|订单|尊敬的)[为是:： ]*$`)
+	noContact = regexp.MustCompile(`((您|绑定|注册|充值)的?(手机号?码?|号码)|[账帐用]户名?|[账帐单编卡]号|订单|尊敬的|I[Dd])[为是:： ]*$`)
 
 	// meanings lists the most specific meanings first.
 	meanings = []meaning{

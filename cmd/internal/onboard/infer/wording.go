@@ -100,8 +100,7 @@ func keepOnlyCode(d *drafts.Draft) {
 		kept[slices.IndexFunc(kept, func(clause string) bool { return strings.Contains(clause, code) })] = plain
 	}
 	d.ClientText, d.Text = d.Text, strings.Trim(strings.Join(kept, ""), drafts.Separators)
-	d.Note("is shorter than the clients' texts, because the class otp allows no other variable, link, phone number or opt-out notice; " +
-		"as a notice it could be sent late or twice")
+	d.Note("is shorter than the clients' texts, because the class otp allows no other variable, link, phone number or opt-out notice")
 }
 
 // condition matches a clause that makes no sense without the next one.

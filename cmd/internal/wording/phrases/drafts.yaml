@@ -58,7 +58,7 @@
 'has a part as fixed text that is too long for a variable: check that it is not about one customer': '有一段内容过长，不能作为变量，已写成固定文字；请确认其中没有某位客户的个人信息'
 'cannot have the class otp, which takes only codes of 4 to 6 letters or digits': '不能申请为验证码模板，验证码只能是 4 至 6 位字母或数字'
 'has web or IP addresses in ${%s}: Alibaba Cloud usually refuses to send such values': '${%s} 的取值含有网址或 IP 地址，阿里云通常拒绝发送'
-'is shorter than the clients'' texts, because the class otp allows no other variable, link, phone number or opt-out notice; as a notice it could be sent late or twice': '草稿比原文短，因为验证码模板不能含有其他变量、链接、电话号码或退订提示；若申请为通知短信，则可能延迟或重复发送'
+'is shorter than the clients'' texts, because the class otp allows no other variable, link, phone number or opt-out notice': '草稿比原文短，因为验证码模板不能含有其他变量、链接、电话号码或退订提示'
 'is a promotion because the clients'' texts have an opt-out notice, which the draft moves to the end': '原文含有退订提示，因此属于推广短信，草稿已把提示移到末尾'
 'is one of %d versions, because the class otp allows one variable: a wording without the differing part needs only one template': '验证码模板只允许 1 个变量，因此共需 %d 个模板；若原文去掉变化的部分，则只需一个'
 'has more words in its variables than in its fixed text: it may stand for several templates': '变量的文字多于固定文字，可能需要拆成多个模板'
@@ -69,3 +69,14 @@
 # The signature of a draft.
 'names no signature: the audit needs an approved one': '未指定签名，审核需要已通过的签名'
 'has the signature %s, which is not approved': '签名 %s 尚未通过审核'
+
+# The hints of the commands, and the example for the auditor.
+'  note: %v': '  提示：%v'
+'all its texts are the same, so this is a real text: check it for names before you file it': '这些短信完全相同，草稿就是真实原文，申请前请检查其中是否有姓名等个人信息'
+'the code seems of no use without the rest: answer "whole" in the review to file the whole text as a notice': '只发验证码，收信人可能无法使用；请在 template review 中输入“whole”，把全文申请为通知短信'
+'the answer "whole" in the review files the whole text as a notice, which the auditor may refuse': '在 template review 中输入“whole”可把全文申请为通知短信，但审核可能不通过'
+'the draft is no shortened one-time code': '该草稿不是经过删减的验证码模板'
+'  example: %s': '  示例：    %s'
+'  note: the auditor needs an invented value for ${%s}. Answer "example %[1]s VALUE".': '  提示：审核需要 ${%s} 的虚构取值，请输入“example %[1]s 取值”。'
+'${%s} does not take this value': '${%s} 不接受该取值'
+'       warning: the auditor gets no plausible value for ${%s}; give that variable an example in the drafts file': '       警告：提交审核的示例中 ${%s} 没有合理的取值，请在草稿文件中为该变量填写 example'

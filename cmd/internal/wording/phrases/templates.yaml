@@ -150,8 +150,10 @@
     u                     undo the changes to this draft
     o                     match only the new wording, not the clients' old wording
     w                     widen each name that takes only a few Chinese characters
+    whole                 file the whole text of a shortened code as a notice
     class CLASS           set the class: otp, notice or promotion
     attribute NAME VALUE  set the attribute of a variable
+    example NAME VALUE    set the invented value that the auditor gets
     signature NAME        set the signature for the audit
     description TEXT      explain the purpose to the auditor
 : |2-
@@ -163,8 +165,10 @@
     u                     撤销对该草稿的修改
     o                     只匹配新措辞，不再匹配业务系统的原措辞
     w                     放宽只接受几个汉字的姓名变量
+    whole                 不删减验证码短信，把全文申请为通知短信
     class CLASS           设置类别：otp、notice 或 promotion
     attribute NAME VALUE  设置变量的属性
+    example NAME VALUE    设置提交审核的虚构取值
     signature NAME        设置审核时关联的签名
     description TEXT      向审核人员说明用途
 'Not changed: %v.': '未修改：%v。'

@@ -99,12 +99,13 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 		return err
 	}
 	l := &linter{words: cli.TerminalLanguage(cmd), policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: f.auditRules, smppFallbacks: smppFallbacks(p)}
-	l.lint()
-	l.checkPastedTexts()
 	catalogs, err := f.catalogs(cmd)
 	if err != nil {
 		return err
 	}
+	l.findCodeNotices(catalogs)
+	l.lint()
+	l.checkPastedTexts()
 	for i := range catalogs {
 		l.compare(&catalogs[i])
 		for code, text := range counterpart.LintCatalog(p, &catalogs[i].Catalog) {
@@ -167,6 +168,8 @@ type linter struct {
 	// smppFallbacks holds the fallback templates that an SMPP route can send. These templates
 	// need no approval from Alibaba Cloud.
 	smppFallbacks map[string]bool
+	// codeNotices holds the templates of the class otp that had to be filed as notices.
+	codeNotices map[string]bool
 }
 
 func (l *linter) warn(name, format string, args ...any) {
@@ -307,7 +310,7 @@ func (l *linter) checkClassRules(t *configs.Template) {
 	if _, _, code := template.FindCode(t.Text); code && (t.Class == configs.ClassNotice || l.policy.IsPromotion(t)) {
 		l.warn(t.Code, "gives a one-time code, but has the class %s, which can be sent late or twice", t.Class)
 	}
-	if l.purpose(t) == template.ForAbroad {
+	if l.purpose(t) == template.ForAbroad || l.codeNotices[t.Code] {
 		return
 	}
 	names, _ := l.approvedSet(t).Variables(t.Code)
@@ -366,6 +369,7 @@ func (l *linter) compare(c *bridge.CatalogStatus) {
 		case t.Text != "" && strings.TrimSpace(t.Text) != strings.TrimSpace(p.Approved()):
 			l.warn(p.Code, "has another text in account %s: %q", c.Account, t.Text)
 		case t.Type == "international" && l.purpose(p) == template.ForAbroad:
+		case t.Type == configs.ClassNotice && l.codeNotices[p.Code]:
 		case ok && builtin && t.Type != p.Class && t.Type != "other":
 			l.warn(p.Code, "is of class %s, and account %s has it as %s", p.Class, c.Account, t.Type)
 		}

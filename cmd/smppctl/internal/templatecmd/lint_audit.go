@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge"
 	"smppbridge/bridge/counterpart"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
@@ -80,12 +81,32 @@ func (l *linter) approvedSet(t *configs.Template) *template.Set {
 	return set
 }
 
+// findCodeNotices fills l.codeNotices. Only a catalog tells under which type a template was filed.
+func (l *linter) findCodeNotices(catalogs []bridge.CatalogStatus) {
+	listedAsNotice := map[string]bool{}
+	for _, c := range catalogs {
+		for _, t := range c.Templates {
+			listedAsNotice[t.Code] = t.Type == configs.ClassNotice
+		}
+	}
+	l.codeNotices = map[string]bool{}
+	for i := range l.policy.Templates {
+		t := &l.policy.Templates[i]
+		if t.Class != configs.ClassOTP || !listedAsNotice[t.Code] {
+			continue
+		}
+		_, _, givesCode := template.FindCode(t.Text)
+		asCode := l.approvedSet(t).Lint(t.Code, template.ForCode)
+		l.codeNotices[t.Code] = givesCode && slices.ContainsFunc(asCode, func(f template.Finding) bool { return f.Warning })
+	}
+}
+
 // purpose returns the template's category, which determines Alibaba Cloud's approval rules.
 func (l *linter) purpose(t *configs.Template) template.Purpose {
 	switch {
 	case cmp.Or(t.Numbers, l.policy.Classes[t.Class].Numbers) == configs.NumbersInternational:
 		return template.ForAbroad
-	case t.Class == configs.ClassOTP:
+	case t.Class == configs.ClassOTP && !l.codeNotices[t.Code]:
 		return template.ForCode
 	case l.policy.IsPromotion(t):
 		return template.ForPromotion

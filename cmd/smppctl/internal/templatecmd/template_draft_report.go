@@ -55,6 +55,9 @@ func addDraftRows(table *cli.Table, r *infer.Result) {
 		for _, f := range findings[d] {
 			table.Rowf("\t\t\t  %s", f.In(table.Words))
 		}
+		for _, hint := range check.Hints(d) {
+			table.Rowf("\t\t\t%s", table.Words.Sprintf("  note: %v", hint))
+		}
 	}
 	if len(r.Omitted) > 0 {
 		table.Rowf("")

@@ -152,10 +152,12 @@ func templateEntry(d *drafts.Draft) string {
 	if d.ClientText != "" {
 		t.ApprovedText = d.Text
 	}
-	// d.Type returns the class "international". Write "otp" instead, so that one-time passwords
-	// keep their high priority.
-	if d.International && d.Class == drafts.OTP {
-		t.Class, t.Numbers = d.Class, configs.NumbersInternational
+	// A one-time code keeps its priority, even if it was filed as a notice or for abroad.
+	if d.Class == drafts.OTP || d.Class == drafts.Notice && d.KeepOTP {
+		t.Class = drafts.OTP
+		if d.International {
+			t.Numbers = configs.NumbersInternational
+		}
 	}
 	for _, v := range client.UsedVariables() {
 		t.Vars[v.Name] = configs.VarRule{Kind: v.PolicyKind(), Min: v.Min, Max: v.Max}

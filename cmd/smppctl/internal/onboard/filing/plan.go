@@ -46,6 +46,10 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 		if !d.International && template.HasURL(d.Text) {
 			f.say("       warning: carriers may block an undeclared link; declare its domain in Alibaba Cloud's console")
 		}
+		_, open := check.ForAuditor(d)
+		for _, name := range open {
+			f.say("       warning: the auditor gets no plausible value for ${%s}; give that variable an example in the drafts file", name)
+		}
 		steps = append(steps, step{d.ID, a})
 	}
 	return steps

@@ -25,6 +25,15 @@ func (r *dialogue) change(d *drafts.Draft, answer, argument string) error {
 	case "attribute":
 		name, attribute, _ := strings.Cut(argument, " ")
 		return setAttribute(d, strings.Trim(name, "${}"), strings.TrimSpace(attribute))
+	case "example":
+		name, value, _ := strings.Cut(argument, " ")
+		return setExample(d, strings.Trim(name, "${}"), strings.TrimSpace(value))
+	case "whole":
+		whole := d.Whole()
+		if whole == nil {
+			return textfile.Errorf("the draft is no shortened one-time code")
+		}
+		*d = *whole
 	case "w", "widen":
 		widenNames(d)
 	case "o", "only":
@@ -118,7 +127,7 @@ func setClass(d *drafts.Draft, class string) error {
 	if d.Class == drafts.OTP && class != drafts.OTP && len(d.ForClients().UsedVariables()) > len(d.UsedVariables()) {
 		d.Text, d.ClientText, d.Notes = d.ClientText, "", nil // Only the class otp had no room for the other variables.
 	}
-	d.Class = class
+	d.Class, d.KeepOTP = class, false
 	for i, v := range d.Variables {
 		d.Variables[i].Attribute = drafts.ChooseAttribute(class, nil, v.Attribute)
 	}
@@ -137,10 +146,27 @@ func setAttribute(d *drafts.Draft, name, attribute string) error {
 	next := drafts.Variable{Name: name, Attribute: attribute}
 	if i := slices.IndexFunc(d.Variables, func(v drafts.Variable) bool { return v.Name == name }); i >= 0 {
 		next.Seen, next.Values, next.Hotlines = d.Variables[i].Seen, d.Variables[i].Values, d.Variables[i].Hotlines
+		next.Holds, next.Example = d.Variables[i].Holds, d.Variables[i].Example
 		d.Variables[i] = next
 	} else {
 		d.Variables = append(d.Variables, next)
 	}
+	return nil
+}
+
+func setExample(d *drafts.Draft, name, value string) error {
+	isNamed := func(v drafts.Variable) bool { return v.Name == name }
+	used := d.UsedVariables()
+	i := slices.IndexFunc(used, isNamed)
+	if i < 0 {
+		return textfile.Errorf("the text has no variable %q", name)
+	}
+	v := used[i]
+	if !check.Takes(v, value) {
+		return textfile.Errorf("${%s} does not take this value", name)
+	}
+	v.Example = value
+	d.Variables = append(slices.DeleteFunc(d.Variables, isNamed), v)
 	return nil
 }
 

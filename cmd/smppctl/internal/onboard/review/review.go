@@ -27,8 +27,10 @@ const Help = `  y                     agree: the draft may be filed
   u                     undo the changes to this draft
   o                     match only the new wording, not the clients' old wording
   w                     widen each name that takes only a few Chinese characters
+  whole                 file the whole text of a shortened code as a notice
   class CLASS           set the class: otp, notice or promotion
   attribute NAME VALUE  set the attribute of a variable
+  example NAME VALUE    set the invented value that the auditor gets
   signature NAME        set the signature for the audit
   description TEXT      explain the purpose to the auditor`
 
@@ -186,6 +188,21 @@ func (r *dialogue) show(d *drafts.Draft) {
 		r.say("  %s", f.In(r.words))
 	}
 	r.noteNames(d, r.words.Sprintf(`Answer "w"`))
+	for _, hint := range check.Hints(d) {
+		r.say("  note: %v", hint)
+	}
+	r.showExample(d)
+}
+
+// showExample shows what the auditor gets, and asks for the values that no rule can invent.
+func (r *dialogue) showExample(d *drafts.Draft) {
+	example, open := check.ForAuditor(d)
+	if example != d.Text && !d.IsVerbatim() {
+		r.say("  example: %s", example)
+	}
+	for _, name := range open {
+		r.say(`  note: the auditor needs an invented value for ${%s}. Answer "example %[1]s VALUE".`, name)
+	}
 }
 
 // noteNames says which variables refuse longer names, because a sample seldom has one.

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/smppctl/internal/onboard/adopt"
 )
 
 const file = `drafts:
@@ -137,5 +138,39 @@ func TestANoticeGetsTheVariablesThatACodeLeftOut(t *testing.T) {
 	d := &drafts.Draft{Class: drafts.OTP, Text: "验证码${code}", ClientText: whole}
 	if err := setClass(d, drafts.Notice); err != nil || d.Text != whole || d.ClientText != "" {
 		t.Errorf("draft = %+v, %v; want the text %s", d, err, whole)
+	}
+}
+
+func TestWholeTextIsANoticeThatKeepsItsClass(t *testing.T) {
+	const policy = `signatures: [青禾]
+routes: [{name: main, kind: dysmsapi, account: main}]
+`
+	for input, class := range map[string]string{"whole": "otp", "whole\nclass notice": "notice"} {
+		path := filepath.Join(t.TempDir(), "drafts.yaml")
+		write(t, path, `drafts: [{text: "验证码${code}", client_text: "包裹已到${place}快递柜，验证码${code}", class: otp,
+  variables: [{name: code, attribute: numberCaptcha, kind: digits}, {name: place, attribute: others}]}]`)
+		var out strings.Builder
+		answers := input + "\nwhole\nexample code 东门\nexample x 1\nexample place 东门\ny"
+		if err := Run(path, strings.NewReader(answers), &out, Options{}); err != nil {
+			t.Fatal(err)
+		}
+		for _, want := range []string{`answer "whole"`, "no shortened", `"example place VALUE"`, "does not take", `no variable "x"`, "example: 包裹已到东门快递柜"} {
+			if !strings.Contains(out.String(), want) {
+				t.Errorf("the output lacks %q:\n%s", want, &out)
+			}
+		}
+		c, err := drafts.Load(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		d := c.Drafts[0]
+		d.State, d.Code = drafts.Approved, "SMS_1"
+		change, err := adopt.PrepareDocument(policy, c, adopt.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := change.Policy.Templates[0]; got.Class != class || got.ApprovedText != "" || d.Type() != drafts.Notice || !d.Agreed {
+			t.Errorf("%q: draft %+v gives %+v, want a whole notice of the class %s", input, d, got, class)
+		}
 	}
 }
