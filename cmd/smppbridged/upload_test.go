@@ -85,7 +85,7 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 	operator.browse(200, textsPath).shows("An admin can upload", "!20,001")
 	c.as(rootOf(s).add("chief", "admin", true)).browse(200, textsPath).submit(303, "Delete the upload")
 	want(t, "files after deleting", len(s.uploadFiles()), 0)
-	operator.browse(200, "/audit?since=1h").shows("Upload texts", "Read uploaded texts", "Delete uploaded texts", "!三月", "!private")
+	operator.browse(200, "/audit?since=1h").shows("Upload texts", "Read uploaded texts", "Delete uploaded texts", "!三月", "!471153")
 }
 
 func TestUploadOnThreeNodes(t *testing.T) {

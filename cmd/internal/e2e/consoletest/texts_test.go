@@ -3,13 +3,10 @@ package consoletest
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/chromedp/chromedp"
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/cmd/internal/daemontest"
@@ -47,11 +44,6 @@ func TestRefusedTextsGetTheirTemplates(t *testing.T) {
 		b.see("#collect", "300")
 		b.see("[data-cause=no_template]", "<b>冷库</b>")
 		b.inspect()
-		if *screenshots && b.chinese {
-			b.preferTheme("light")
-			run(b, chromedp.EmulateViewport(desktopWidth, 1020))
-			must(t, os.WriteFile("../../../manual/texts.png", run(b, chromedp.CaptureScreenshot()), 0o644))
-		}
 
 		codes := h.fileDrafts(b)
 		h.audit(codes[0], "AUDIT_STATE_NOT_PASS")
@@ -105,13 +97,21 @@ type hospital struct {
 func newHospital(n *node) *hospital {
 	texts, err := textgen.New(hospitalWordings, 1)
 	must(n.t, err)
-	h := &hospital{node: n, esme: smpptest.Dial(n.t, n.Addr("SMPP")), texts: texts}
+	return &hospital{node: n, texts: texts}
+}
+
+// connect binds anew. The node ends a bind that nobody reads while the browser works.
+func (h *hospital) connect() {
+	if h.esme != nil {
+		h.esme.Close()
+	}
+	h.esme = smpptest.Dial(h.t, h.Addr("SMPP"))
 	h.esme.MustBind(smpp.Transceiver, "otp", "secret")
-	return h
 }
 
 // submit sends new texts, each to another phone, and returns how many were accepted.
 func (h *hospital) submit(count int) (accepted int) {
+	h.connect()
 	h.day++
 	for i, text := range h.texts.Strings(textgen.Options{Count: count, Day: h.day}) {
 		if h.send(fmt.Sprintf("1380%d%06d", h.day, i), text) == smpp.StatusOK {

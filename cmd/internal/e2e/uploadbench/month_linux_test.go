@@ -79,6 +79,8 @@ func measure(b *testing.B, export func(io.Writer) error) {
 		must(b, <-done)
 	}
 	b.ReportMetric(megabytes(b, node, "VmHWM:")-before, "MB-more")
+	must(b, node.Stop())
+	b.ReportMetric((node.Cmd.ProcessState.UserTime() + node.Cmd.ProcessState.SystemTime()).Seconds(), "cpu-s")
 	b.ReportMetric(float64(body.Len())/1e6, "MB-file")
 	b.ReportMetric(float64(slowest.Milliseconds()), "ms-slowest-submit")
 }
@@ -91,7 +93,7 @@ func upload(node *daemontest.Dev, contentType string, form []byte) error {
 	defer resp.Body.Close()
 	page, err := io.ReadAll(resp.Body)
 	if !bytes.Contains(page, []byte("200,000 texts")) || !bytes.Contains(page, []byte(`id="answer"`)) {
-		return fmt.Errorf("%s: the page has no answer for 200,000 texts", resp.Status)
+		return fmt.Errorf("%s: the page has no answer", resp.Status)
 	}
 	return err
 }

@@ -27,7 +27,6 @@
 'an OpenDocument file (.ods)': 'OpenDocument 文件（.ods）'
 
 'texts longer than 2,048 bytes': '超过 2,048 字节的短信'
-'values without a word, such as phone numbers': '不含文字的内容（如手机号）'
 'the file is larger than %d MiB; export a shorter period': '文件超过 %d MiB；请缩短导出的时间范围'
 'the file has more than %d texts; export a shorter period': '文件中的短信超过 %d 条；请缩短导出的时间范围'
 'line %d is not text in UTF-8, UTF-16 or GBK; export the file again': '第 %d 行不是 UTF-8、UTF-16 或 GBK 编码的文本；请重新导出'

@@ -7,6 +7,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -26,11 +27,8 @@ const (
 	maxUnreadablePercent = 10
 )
 
-// These reasons add to those of package export.
-const (
-	skipTooLong = "texts longer than 2,048 bytes"
-	skipNoWords = "values without a word, such as phone numbers"
-)
+// skipTooLong adds to the reasons of package export.
+const skipTooLong = "texts longer than 2,048 bytes"
 
 // Content is the part of a file that is kept.
 type Content struct {
@@ -72,22 +70,24 @@ func read(in io.Reader, o export.Options) (_ Content, err error) {
 	s.Texts = d.seen
 	s.Header = s.Header[:min(len(s.Header), maxNames)]
 	s.Sheets = s.Sheets[:min(len(s.Sheets), maxNames)]
-	return Content{Name: o.Name, Summary: s, Texts: d.texts()}, check(s)
+	return Content{Name: o.Name, Summary: s, Texts: d.texts()}, check(s, d.kept)
 }
 
 // check refuses a file whose figures would mislead.
-func check(s export.Summary) error {
+func check(s export.Summary, texts []string) error {
 	unreadable := s.Skipped[export.SkipEncoding] + s.Skipped[export.SkipLong] + s.Skipped[skipTooLong]
 	wide := s.Skipped[export.SkipWide]
 	all := s.Texts + unreadable + wide
+	// A bare code is a text too, but a column of numbers is the wrong one.
+	hasWords := slices.ContainsFunc(texts, func(text string) bool { return strings.ContainsFunc(text, unicode.IsLetter) })
 	switch {
 	case 100*unreadable > maxUnreadablePercent*all:
 		return textfile.Errorf("%d of %d lines are not SMS texts in UTF-8, UTF-16 or GBK; the file is damaged or has another format", unreadable, all)
 	case 100*wide > maxUnreadablePercent*all:
 		return textfile.Errorf("%d of %d rows have too many cells; put the texts in quotes, or export them as .xlsx", wide, all)
-	case s.Texts == 0 && s.Column > 0:
+	case !hasWords && s.Column > 0:
 		return textfile.Errorf("column %d has no texts", s.Column)
-	case s.Texts == 0:
+	case !hasWords:
 		return textfile.Errorf("found no texts")
 	}
 	return nil
@@ -109,8 +109,6 @@ func (d *draw) add(text string) {
 		d.file.Skip(skipTooLong)
 	case strings.ContainsFunc(text, export.IsControl):
 		d.file.Skip(export.SkipEncoding)
-	case !strings.ContainsFunc(text, unicode.IsLetter):
-		d.file.Skip(skipNoWords)
 	default:
 		d.offer(text)
 	}

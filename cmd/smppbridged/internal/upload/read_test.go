@@ -61,7 +61,7 @@ func row(text string) string { return `<row><c t="str"><v>` + text + "</v></c></
 
 func TestFormatsGiveTheSameTexts(t *testing.T) {
 	for name, file := range map[string]string{
-		"lines":    code + "\r\n\r\n13800138000\r\n" + parcel,
+		"lines":    code + "\r\n\r\n" + parcel,
 		"GBK":      must(simplifiedchinese.GBK.NewEncoder().String(table)),
 		"UTF-16":   must(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(table, ";", "\t"))),
 		"gzip":     zipped(table, 1),
@@ -71,6 +71,12 @@ func TestFormatsGiveTheSameTexts(t *testing.T) {
 		if slices.Sort(c.Texts); err != nil || c.Summary.Texts != 2 || !slices.Equal(c.Texts, []string{parcel, code}) {
 			t.Errorf("%s: content = %+v, error = %v; want the two texts", name, c, err)
 		}
+	}
+}
+
+func TestBareCodesCount(t *testing.T) {
+	if c := must(Read(strings.NewReader(parcel+"\n481516"), export.Options{})); len(c.Texts) != 2 {
+		t.Errorf("texts = %q, want both", c.Texts)
 	}
 }
 
