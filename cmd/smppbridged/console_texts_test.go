@@ -65,7 +65,7 @@ func TestConsoleAddsTheClientsWordingAndASignature(t *testing.T) {
 	wantSMS(s, 1)
 	c.browse(200, "/templates/SMS_100000002").shows("The client writes", "已寄出", "The phone gets", "已发货")
 	c.browse(200, "/templates/SMS_100000001").shows("!The phone gets")
-	c.browse(200, "/test", "account", "otp", "template", "SMS_100000002", "phone", phone, "var.name", "王伟", "var.order", "A1").shows("订单A1已发货")
+	c.browse(200, "/test", "account", "otp", "template", "SMS_100000002", "phone", phone, "var.name", "王伟", "var.order", "A1").shows("订单A1已寄出", "订单A1已发货")
 }
 
 func TestConsoleAddsAllHarmlessTemplates(t *testing.T) {

@@ -50,6 +50,9 @@ type MessagePreview struct {
 	Segments int            `json:"segments"`
 	Cost     billing.Amount `json:"cost"`
 	Refused  string         `json:"refused,omitempty"`
+	// ApprovedText is what the phone gets, if Text has another wording of the clients. Text must stay
+	// as it is, because smppctl derives the refs of a list from it.
+	ApprovedText string `json:"approved_text,omitempty"`
 }
 
 // Explanation is the response to POST /v1/explain. The HTTP status is 200 even if the node

@@ -229,10 +229,13 @@ func previewMessages(x *policy.Explainer, req *adminapi.ExplainRequest) adminapi
 			p.Messages[i].Refused = err.Error()
 			continue
 		}
-		text := missing.Fill(t.Approved(), msg.Params)
+		text, _ := a.TemplateSet.Text(t.Code, msg.Params)
 		segments := dispatch.Segments(a, t, msg)
 		p.Messages[i] = adminapi.MessagePreview{Phone: msg.Phone, Text: "【" + msg.SignName + "】" + text,
 			Segments: segments, Cost: billing.AmountOf(t.ClassRules.Cost) * billing.Amount(segments)}
+		if t.Approved() != t.Text {
+			p.Messages[i].ApprovedText = "【" + msg.SignName + "】" + missing.Fill(t.Approved(), msg.Params)
+		}
 	}
 	return p
 }

@@ -103,32 +103,37 @@ func (k *known) tiesOf(d *drafts.Draft) (ties []tie) {
 	return ties
 }
 
-// reviewDirect prefers the tie to a direct match that cannot be sent, and offers both.
+// reviewDirect checks the templates that match texts as they are, although they were reworded. A
+// word that was deleted beside a variable becomes a part of its values. If Alibaba Cloud would
+// refuse these, the tie is the first choice.
 func (f *finder) reviewDirect(ties []tie) {
 	for _, t := range ties {
 		g := f.byKey[groupKey{cause: Approved, code: t.Code}]
-		if g == nil || g.Offer != nil {
+		if g == nil || g.Offer != nil || !t.rewords() {
 			continue
 		}
-		if name := f.overfilled(t, g); name != "" {
-			g.Offer, g.Unchanged = &Offer{ClientText: t.clientText}, &Offer{Overfilled: name}
+		g.Offer = &Offer{Overfilled: f.overfilled(t, g)}
+		if g.Offer.Overfilled != "" && f.keepsAllValues(t, g) {
+			g.Offer, g.Unchanged, g.verbatim = &Offer{ClientText: t.clientText}, g.Offer, t.draft.IsVerbatim()
 		}
 	}
 }
 
-// overfilled finds the variable that keeps a direct match from being sent. A word that was deleted
-// beside it has become a part of its values, so most of them break the draft's attribute. It returns
-// "" if the person has joined variables, or has made room for other words.
-func (f *finder) overfilled(t tie, g *Group) string {
-	if !t.rewords() || len(Dropped(t.clientText, t.Text)) > 0 {
-		return ""
+// keepsAllValues is false if the person has joined variables, or has made room for other texts.
+func (f *finder) keepsAllValues(t tie, g *Group) bool {
+	tied := f.compile(template.Template{Code: t.Code, Text: t.clientText})
+	refused := func(m *member) bool {
+		_, err := tied.match(m.text)
+		return err != nil
 	}
-	direct, tied := f.compile(g.Template.Template), f.compile(template.Template{Code: t.Code, Text: t.clientText})
+	return len(Dropped(t.clientText, t.Text)) == 0 && !slices.ContainsFunc(g.members, refused)
+}
+
+// overfilled returns a variable that breaks its draft's attribute in most direct matches, or "".
+func (f *finder) overfilled(t tie, g *Group) string {
+	direct := f.compile(g.Template.Template)
 	variables, misfits := t.draft.UsedVariables(), map[string]int{}
 	for _, m := range g.members {
-		if _, err := tied.match(m.text); err != nil {
-			return ""
-		}
 		match, _ := direct.match(m.text) // After an error, there are no values.
 		values := valuesOf(match.APIParams())
 		for _, v := range variables {
@@ -172,12 +177,12 @@ func (f *finder) addDraft(d *drafts.Draft, ties []tie, members []*member) {
 		g := f.add(keyOf(f.templates[approved.Code], f.signature(d.Signature)), members...)
 		if g.Cause == Approved {
 			g.Offer, g.Signature = &Offer{ClientText: approved.clientText}, f.signature(d.Signature)
-			g.Whole = approved.draft.Whole()
+			g.Whole, g.verbatim = approved.draft.Whole(), d.IsVerbatim()
 		}
 		return
 	}
 	g := &Group{Cause: NoTemplate, Template: f.nearest(first), Signature: f.signature(d.Signature),
-		Draft: d, Whole: d.Whole(), Filed: filed.CatalogTemplate, members: members}
+		Draft: d, Whole: d.Whole(), Filed: filed.CatalogTemplate, members: members, verbatim: d.IsVerbatim()}
 	if other := f.filedFor(first.text); g.Filed == nil || other != nil && other.State == provider.AuditPending {
 		g.Filed = other
 	}

@@ -251,12 +251,14 @@ func (f *finder) finish() {
 	f.offer(offered)
 	for _, g := range f.report.Groups {
 		first := g.members[0].text
-		if g.Draft == nil || !g.Draft.IsVerbatim() {
+		if !g.verbatim {
 			g.Example = f.masked(g, first)
 		}
 		switch g.Cause {
 		case Near, KindRefuses, BadValue, BadCharacter:
 			g.Mismatch = f.approved.mismatch(g.Template.Code, first)
+		case OnlyAbroad:
+			g.Filed = f.filedFor(first)
 		}
 	}
 }

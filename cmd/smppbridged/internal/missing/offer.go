@@ -18,6 +18,7 @@ type Offer struct {
 	ClientText string      // the wording that the policy must match, if it is not the approved one
 	Variables  []Variable  // only if the policy lacks the template
 	Signatures []Signature // those of the texts; the account gets the ones that it lacks
+	Amounts    []string    // the variables that reach the phone without their commas
 	GivesCode  bool        // the template is a new notice with a code, so it can get the class otp
 	KeepOTP    bool        // that class is preselected
 
@@ -63,7 +64,15 @@ func (f *finder) offer(groups []*Group) {
 func (f *finder) describe(g *Group, o *Offer) {
 	t := g.Template
 	o.matching = t.Template
-	o.matching.Text = cmp.Or(o.ClientText, t.Text)
+	isDropped := func(name string) bool { return !slices.Contains(variablesOf(t.Approved), name) }
+	if o.ClientText != "" {
+		o.matching.Text, o.matching.Vars = o.ClientText, map[string]template.VarRule{}
+		for _, name := range variablesOf(o.ClientText) {
+			if isDropped(name) { // Alibaba Cloud never sees the value, so it can be an address.
+				o.matching.Vars[name] = template.VarRule{Kind: template.Free}
+			}
+		}
+	}
 	alone := f.compile(o.matching)
 	values := map[string][]string{}
 	for _, m := range g.members {
@@ -80,6 +89,11 @@ func (f *finder) describe(g *Group, o *Offer) {
 	}
 	if !t.InPolicy {
 		o.guessKinds(values, codeVariable(f.unadopted[t.Code]))
+		for _, v := range o.Variables {
+			if v.Kinds[0] == decimal && !isDropped(v.Name) {
+				o.Amounts = append(o.Amounts, v.Name)
+			}
+		}
 		_, _, hasCode := template.FindCode(t.Text)
 		o.GivesCode = hasCode && t.Class == configs.ClassNotice
 		asCode := drafts.Draft{Class: drafts.OTP, ClientText: o.matching.Text}
@@ -115,6 +129,8 @@ func (o *Offer) guessKinds(values map[string][]string, codeVariable string) {
 		switch {
 		case name == codeVariable:
 			kind = codeAttribute
+		case !fitsKind(template.Any.String(), values[name]):
+			kind = template.Free.String()
 		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]):
 			kind = decimal
 		default:

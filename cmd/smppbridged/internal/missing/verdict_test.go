@@ -251,3 +251,26 @@ func TestAWholeTextCanKeepTheClassOTP(t *testing.T) {
 		}
 	}
 }
+
+func TestJoinedVariablesGetAWarning(t *testing.T) {
+	s := newSite(t, approve("V", "notice", "${name}心内科门诊，请提前取号。"), namedAfter(visit))
+	if o := s.find(t, fill(visitText, 20)).Groups[0].Offer; o.Change != nil || o.Overfilled != "name" {
+		t.Errorf("offer %+v; want no change, and a warning about the attribute of ${name}", o)
+	}
+}
+
+func TestADroppedValueCanBeAnAddress(t *testing.T) {
+	texts := fill("您正在从10.0.{amount}登录，验证码{code}，5分钟内有效。", 40)
+	r := newSite(t, approve("V", "otp", "验证码${code}，5分钟内有效。")).find(t, texts)
+	if o := r.Groups[0].Offer; o == nil || o.Accepts != len(texts) {
+		t.Errorf("groups %s; want an offer for all texts", describe(r))
+	}
+}
+
+func TestTheDraftOfAnEarlierReleaseKeepsItsTie(t *testing.T) {
+	texts := fill("{name}您好，您预约了{day}（周一）的门诊，请提前取号。", 40)
+	former := namedAfter("${name}您好，您预约了${time}（周一）的门诊，请提前取号。")
+	if r := newSite(t, approve("V", "notice", "${name}，请于${time}就诊。"), former).find(t, texts); r.Groups[0].Offer == nil {
+		t.Errorf("groups %s; want an offer", describe(r))
+	}
+}
