@@ -75,7 +75,7 @@ func TestRefusedTextsGetTheirTemplates(t *testing.T) {
 			"signature":     "【别家医院】您的验证码是471153，5分钟内有效，请勿泄露。",
 		} {
 			h.send(customerPhone, text)
-			b.follow("#collect a", "")
+			b.follow("#collect .btn", "")
 			b.see("[data-cause="+cause+"]", "")
 		}
 		b.inspect()

@@ -15,7 +15,6 @@ import (
 	"github.com/chromedp/chromedp"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/textgen"
 	"smppbridge/cmd/internal/spreadsheet"
@@ -122,7 +121,9 @@ func (h *hospital) onPhones() map[string]string {
 	resp, err := http.Get("http://" + h.Addr("simulator") + "/sim/ledger")
 	must(h.t, err)
 	defer resp.Body.Close()
-	var ledger struct{ Entries []aliyunsim.Entry }
+	var ledger struct {
+		Entries []struct{ Phone, Template, Params string }
+	}
 	must(h.t, json.NewDecoder(resp.Body).Decode(&ledger))
 	texts := map[string]string{}
 	for _, e := range ledger.Entries {

@@ -14,6 +14,9 @@ import (
 // does not occur in SMS texts, so no line is split.
 const noDelimiter = '\x1f'
 
+// maxRowBytes bounds the memory for a row of several lines.
+const maxRowBytes = 2 * HeadSize
+
 // wideComma is the comma of Chinese texts. People also type it between cells.
 const wideComma = '，'
 
@@ -125,29 +128,31 @@ func (r *Reader) readCSV() error {
 // r.err. An unclosed quote is an error, because all following rows would become part of one
 // cell.
 func (r *Reader) csvRows(delimiter rune) func() []string {
-	var lines, quotes int // number of lines and quotes in the current row
+	var lines, quotes, size int // of the current row
+	endless := func() bool { return lines > MaxTextLines || size > maxRowBytes }
 	c := r.newCSV(&chunkReader{next: func() (string, error) {
 		line, ok := r.nextLine()
-		if !ok || lines > MaxTextLines {
+		if !ok || endless() {
 			return "", io.EOF
 		}
 		if lines > 0 || line != "" {
 			lines++
 		}
+		size += len(line)
 		quotes += strings.Count(line, `"`)
 		line, _ = r.Decode(line) // readRow skips undecodable texts later.
 		return line + "\n", nil
 	}}, delimiter)
 	return func() []string {
 		for r.err == nil {
-			lines, quotes = 0, 0
+			lines, quotes, size = 0, 0, 0
 			row, err := c.Read()
 			switch {
 			case err == io.EOF:
 				return nil
 			case err != nil:
 				r.err = err
-			case lines > MaxTextLines || lines > 1 && quotes%2 == 1:
+			case endless() || lines > 1 && quotes%2 == 1:
 				line, _ := c.FieldPos(0)
 				r.Stop(OptionError{textfile.Errorf("line %d: a quoted cell does not end", line), textfile.Errorf("close its quote, or use --from text")})
 			case filledCells(row) > 0:

@@ -96,6 +96,7 @@ func TestRefusalsNameTheCauseInBothLanguages(t *testing.T) {
 		{code + "\n\xff\xff\n", "", "1 of 2 lines"},
 		{code + "\n" + strings.Repeat("a", maxTextBytes+1), "", "1 of 2 lines"},
 		{"\xff\xfea\x00\n\x00b", "", "line 2 is not text"},
+		{"id,text\n" + strings.Repeat("1,\""+strings.Repeat("a", 200_000)+"\n\",", 3), "", "line 2: a quoted cell"},
 		{"%PDF-1.4\n1 0 obj\n", "", "PDF"},
 		{"<html><table>", "", "HTML"},
 		{"\xD0\xCF\x11\xE0", "", ".xls file"},
