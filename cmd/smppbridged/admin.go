@@ -44,7 +44,7 @@ func (n *node) markOpened() {
 func (n *node) markStarted() {
 	s := n.admin.api
 	s.Bridge, s.Sender, s.Reconciler, s.Policies = n.bridge, n.sender, n.reconciler, n.policies
-	s.Accounts, s.Refused, s.Unmatched = n.accounts, n.refused, n.unmatched
+	s.Accounts, s.Refused, s.Unmatched, s.Uploads = n.accounts, n.refused, n.unmatched, n.uploads
 	s.Tracer, s.Copies, s.Eraser = n.tracer, n.copies, n.eraser
 	s.Messages = lookup.Messages{Bridge: n.bridge, Store: n.store, Journal: n.journal, Sync: n.cluster.Sync, Cache: new(lookup.Cache)}
 	s.SMPP, s.SMPPTLS = addrText(n.smppAddr), addrText(n.smppTLSAddr)
@@ -129,18 +129,13 @@ func newUnmatchedRecorder(n *node) *unmatched.Recorder {
 	return unmatched.New(unmatched.Options{Dir: filepath.Join(n.opts.DataDir, "unmatched"), Nodes: n.allNodes(), Log: n.log, Now: n.cluster.Now})
 }
 
-func (n *node) startUploads(context.Context) error {
-	uploads := upload.New(upload.Options{Dir: filepath.Join(n.opts.DataDir, "uploads"), Node: n.opts.NodeID, Cluster: n.cluster, Store: n.store, Log: n.log})
-	n.admin.api.Uploads = uploads
-	n.undo.add("uploads", closeWithin, background(uploads.Run))
-	return nil
-}
-
-// startTracer starts the recorder of PDU traces. Until a trace is requested, the recorder only
-// removes old trace files.
-func (n *node) startTracer(context.Context) error {
+// startTracerAndUploads starts the recorder of PDU traces. Until a trace is requested, the recorder only
+// removes old trace files. The uploads share its step of the shutdown, whose total time is limited.
+func (n *node) startTracerAndUploads(context.Context) error {
 	n.tracer = smpptrace.NewRecorder(n.server, filepath.Join(n.opts.DataDir, "traces"), n.log)
+	n.uploads = upload.New(upload.Options{Dir: filepath.Join(n.opts.DataDir, "uploads"), Node: n.opts.NodeID, Cluster: n.cluster, Store: n.store, Log: n.log})
 	n.undo.add("trace", closeWithin, background(func(ctx context.Context) {
+		defer background(n.uploads.Run).wait()
 		_ = n.tracer.Run(ctx) // Run returns only when ctx is cancelled.
 	}))
 	return nil

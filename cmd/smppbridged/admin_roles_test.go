@@ -172,7 +172,7 @@ func TestEveryAdminOperationRequiresItsRoleAndIsAudited(t *testing.T) {
 				t.Errorf("the response to %s reveals %q to a user with the role %s", call.request, secret, call.role)
 			}
 		}
-		if req, body := s.newRequest(call.request); body != "" {
+		if req, body := s.newRequest(call.request); body != "" && req.URL.Path != uploadPath { // An upload is not JSON.
 			if err := s.validator.Request(req.Method, req.URL.Path, []byte(body)); err != nil {
 				t.Errorf("%s: %v", call.request, err)
 			}

@@ -33,6 +33,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/loglevel"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/cmd/smppbridged/internal/problems"
+	"smppbridge/cmd/smppbridged/internal/upload"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"
 	"smppbridge/smpp"
@@ -116,6 +117,7 @@ type node struct {
 	accounts   *accounts.Reporter
 	refused    *refused.Log
 	unmatched  *unmatched.Recorder
+	uploads    *upload.Service
 	problems   *problems.Monitor
 	fitness    *fitness.Monitor
 	audit      *audit.Log
@@ -198,8 +200,7 @@ func components(n *node) []component {
 		{"SMPP", n.startSMPP},
 		{"drain", n.attachDrainer},
 		{"certificate expiry", n.watchExpiry},
-		{"trace", n.startTracer},
-		{"uploads", n.startUploads},
+		{"trace", n.startTracerAndUploads},
 		{"journal copies", n.startCopies},
 	}
 }
