@@ -39,7 +39,11 @@ func Text(s string) string {
 
 // Unescape reverses [Text].
 func Unescape(s string) string {
-	return escapedFormula.ReplaceAllString(strings.TrimSuffix(s, "\t"), "$1$2")
+	s = strings.TrimSuffix(s, "\t")
+	if !strings.Contains(s, "'") { // The pattern is slow.
+		return s
+	}
+	return escapedFormula.ReplaceAllString(s, "$1$2")
 }
 
 // Line formats cells as one CSV line. Unlike encoding/csv, it also quotes tabs and semicolons,
