@@ -150,8 +150,10 @@
     u                     undo the changes to this draft
     o                     match only the new wording, not the clients' old wording
     w                     widen each name that takes only a few Chinese characters
+    whole                 file the whole text of a shortened code as a notice
     class CLASS           set the class: otp, notice or promotion
     attribute NAME VALUE  set the attribute of a variable
+    example NAME VALUE    set the invented value that the auditor gets
     signature NAME        set the signature for the audit
     description TEXT      explain the purpose to the auditor
 : |2-
@@ -163,8 +165,10 @@
     u                     撤销对该草稿的修改
     o                     只匹配新措辞，不再匹配业务系统的原措辞
     w                     放宽只接受几个汉字的姓名变量
+    whole                 不删减验证码短信，把全文申请为通知短信
     class CLASS           设置类别：otp、notice 或 promotion
     attribute NAME VALUE  设置变量的属性
+    example NAME VALUE    设置提交审核的虚构取值
     signature NAME        设置审核时关联的签名
     description TEXT      向审核人员说明用途
 'Not changed: %v.': '未修改：%v。'
@@ -273,7 +277,6 @@
 # Reading logs, captures and tables.
 'this is not a valid pcap or pcapng file; capture with tcpdump -w': '这不是有效的 pcap 或 pcapng 文件；请用 `tcpdump -w` 抓包'
 'packet %d: %w': '第 %d 个数据包：%w'
-'line %d: a quoted cell does not end; close its quote, or use --from text': '第 %d 行：单元格的引号没有闭合；请补上引号，或使用 --from text'
 'unknown --alphabet %q; use %s': '--alphabet %q 有误，可选：%s'
 'read as gzip: %w': '无法按 gzip 读取：%w'
 'this kind of archive is not supported; unpack it first': '不支持这种压缩包，请先解压'
@@ -311,8 +314,6 @@
 '%s; texts: %d': '%s；共 %d 条短信'
 '  joined parts of long messages: %d': '  已合并的长短信分段：%d'
 '  skipped %s: %d': '  已跳过%s：%d'
-'there is no column %q; give --column a name from the header or a number': '没有列 %q；请用 --column 指定表头中的名称或列号'
 'there is no column %d; the columns are 1 to %d': '没有第 %d 列；列号应为 1 至 %d'
-'found no column with texts; choose one with --column': '未找到含有短信的列；请用 --column 指定'
 'the workbook is larger than 256 MiB; save it as CSV': '工作簿超过 256 MiB；请另存为 CSV'
 'sheet %q: %w': '工作表 %q：%w'

@@ -18,6 +18,7 @@ import (
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/missing"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
@@ -220,6 +221,9 @@ func previewMessages(x *policy.Explainer, req *adminapi.ExplainRequest) adminapi
 		segments := dispatch.Segments(a, t, msg)
 		p.Messages[i] = adminapi.MessagePreview{Phone: msg.Phone, Text: "【" + msg.SignName + "】" + text,
 			Segments: segments, Cost: billing.AmountOf(t.ClassRules.Cost) * billing.Amount(segments)}
+		if t.Approved() != t.Text {
+			p.Messages[i].ApprovedText = "【" + msg.SignName + "】" + missing.Fill(t.Approved(), msg.Params)
+		}
 	}
 	return p
 }

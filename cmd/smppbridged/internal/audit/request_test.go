@@ -24,6 +24,7 @@ var excused = map[string]string{
 	"addAccount password":            "a password",
 	"changeAccountPassword password": "a password",
 	"changeAccount was":              "the policy's history keeps the old values",
+	"putUpload filename":             "it can name a person",
 	"sendTest params":                "the text of a message",
 	"findMessages after":             "each page has its own entry",
 	"findRefused after":              "each page has its own entry",
@@ -79,7 +80,8 @@ func fill(t *testing.T, v reflect.Value) {
 		v.Set(reflect.New(v.Type().Elem()))
 		return
 	}
-	for _, example := range []any{true, "x", 7, []string{"x"}, map[string]string{"x": "x"}, time.Unix(1, 0)} {
+	for _, example := range []any{true, "x", 7, []string{"x"}, map[string]string{"x": "x"}, time.Unix(1, 0),
+		adminapi.TemplateChoices{{Template: "x"}}} {
 		if x := reflect.ValueOf(example); x.CanConvert(v.Type()) {
 			v.Set(x.Convert(v.Type()))
 			return
