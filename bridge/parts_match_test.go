@@ -72,6 +72,13 @@ var partScripts = []struct {
 	{"middle parts that overtake", "any", 3, "a2 other a1 b2 other b1 b3", "b1b2b3"},
 	{"retry before the middle of another message", "any", 3, "a1! a2 a3! b1 a1 b2 b3 a3", "a1a2a3 b1b2b3"},
 	{"equal first parts, with a retry after both", "any", 2, "x1! a2 x1 b2 x1", "x1a2 x1b2"},
+	{"equal first parts, without a retry", "any", 2, "x1! a2 x1 b2 c1 c2", "c1c2 x1a2"},
+	{"retry behind the first part of another message", "any", 3, "a1 a2! a3 b2 b1 a2 b3", "a1a2a3 b1b2b3"},
+	{"one late part of a client that reverses", "any", 2, "a2 a1 b2 2s b1 20s c2 c1 20s d2 d1", "a1a2 c1c2 d1d2"},
+	{"slow text after a reversed one", "any", 2, "a2 a1 b1 20s b2", "a1a2 b1b2"},
+	{"slow text after a lost first part", "any", 2, "a1 a2 b2 2s c1 20s c2", "a1a2 c1c2"},
+	{"stray part after parts out of order", "any", 4, "a1 a3 a2 b3 a4", ""},
+	{"last part again on another bind, then a lost first part", "any", 3, "a1 a2 other a2 a3 b3 2s other c1 c2 c3", "a1a2a3 c1c2c3"},
 	{"parts_timeout", "patient", 2, "a2 20m a1", "a1a2"},
 }
 

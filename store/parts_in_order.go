@@ -20,12 +20,19 @@ func (p *arrival) strayed(x *longMessage) bool {
 	if p.version < inOrderVersion || p.at-x.lastAt < backToBack {
 		return false
 	}
-	for _, y := range slices.Backward(p.history.messages) {
-		if y.joined {
-			return !p.keepsHabit(x, &y)
-		}
+	if latest := p.history.latestJoined(); latest != nil {
+		return !p.keepsHabit(x, latest)
 	}
 	return slices.ContainsFunc(p.history.messages, func(y longMessage) bool { return y.part(1) != nil && y.differsFrom(x) })
+}
+
+func (h *partsHistory) latestJoined() *longMessage {
+	for i := len(h.messages) - 1; i >= 0; i-- {
+		if h.messages[i].joined {
+			return &h.messages[i]
+		}
+	}
+	return nil
 }
 
 // keepsHabit reports whether x and p come over two sessions or in reverse, as the latest text did.
@@ -37,6 +44,17 @@ func (p *arrival) keepsHabit(x, latest *longMessage) bool {
 	spreads := latest.spread && x.lastFrom != p.from && !continuesLatest
 	reverses := latest.unordered && x.lastSeq == 2 && (x.parts[0].seq > 2 || muchNearerToP)
 	return spreads || reverses
+}
+
+// endsReversed reports whether x may be the late part 1 of a client that reverses its parts. It must
+// not wait long, because that client's next text would complete it, and all later ones would be shifted.
+func (p *arrival) endsReversed(x *longMessage) bool {
+	if p.version < inOrderVersion || x.lastSeq != 1 || x.unordered {
+		return false
+	}
+	lacksFirst := func(y longMessage) bool { return y.part(1) == nil }
+	latest := p.history.latestJoined()
+	return latest != nil && latest.unordered && slices.ContainsFunc(p.history.messages, lacksFirst)
 }
 
 // differsFrom reports whether x and y have different parts at one position.
@@ -63,8 +81,7 @@ func (h *partsHistory) contradicted(p *arrival) int {
 	if taken := x.part(p.seq); taken == nil || taken.digest == p.digest || x.joined {
 		return -1
 	}
-	overtaken := x.spread && !x.repeated
-	inOrder := !overtaken && p.follows(x) && p.within(x, inOrderFraction) && len(x.before(p.seq)) == int(p.seq)-1
+	inOrder := p.follows(x) && p.within(x, inOrderFraction) && x.endsInOrder()
 	// A client retries refused parts at any time, also between the parts of another text.
 	awaitsRetry := slices.ContainsFunc(x.parts, func(s seenPart) bool { return s.refused })
 	followsRetry := awaitsRetry && (x.unordered || x.spread || h.newest(p, p.fits) >= 0)
@@ -73,6 +90,15 @@ func (h *partsHistory) contradicted(p *arrival) int {
 		return -1
 	}
 	return i
+}
+
+// endsInOrder reports whether the latest parts of x came in order from part 1, or were repeated.
+func (x *longMessage) endsInOrder() bool {
+	count := int(x.lastSeq)
+	if len(x.before(x.lastSeq+1)) < count {
+		return false
+	}
+	return x.repeated || !x.spread && x.parts[len(x.parts)-count].seq == 1
 }
 
 // split moves the parts before p out of the text that p contradicts, into a text that p fits. The

@@ -110,7 +110,7 @@ func (p *arrival) fits(x *longMessage) bool {
 	switch {
 	case p.seq == 1: // Part 1 from a restarted client begins a new long message.
 		return p.within(x, outOfOrderFraction) && !p.reconnected(x) && !p.strayed(x)
-	case x.part(p.seq-1) != nil:
+	case x.part(p.seq-1) != nil && !p.endsReversed(x):
 		return p.within(x, inOrderFraction)
 	}
 	return p.within(x, outOfOrderFraction)
@@ -194,7 +194,11 @@ func (x *longMessage) before(seq uint8) []seenPart {
 func (x *longMessage) add(p *arrival, n Number) {
 	seen := seenPart{seq: p.seq, digest: p.digest, number: n, refused: n == 0}
 	s := x.part(p.seq)
-	resumes := p.version >= inOrderVersion && (s != nil && s.number != 0 || p.reconnected(x))
+	isCopy := s != nil && s.number != 0
+	resumes := p.version >= inOrderVersion && (isCopy || p.reconnected(x))
+	if resumes && isCopy && p.seq == 1 { // The client begins again, perhaps with another text.
+		x.spread, x.unordered = false, false
+	}
 	if x.repeated = s != nil; x.repeated {
 		*s = seen
 	} else {

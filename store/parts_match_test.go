@@ -171,6 +171,16 @@ func TestBothHalvesOfASplitSetExpire(t *testing.T) {
 	h.wantNoPartsAfter(300_000)
 }
 
+func TestSplitTextOfAListPassesAFullWindow(t *testing.T) {
+	h := newest(t)
+	window := Charge{Key: OpenKey("shop"), Amount: 1, Rules: []Rule{{Kind: RuleLevel, Limit: 1}}}
+	for _, m := range []Message{timedPart(1, 3, 2, "a2"), timedPart(1, 3, 1, "b1"), timedPart(1, 3, 2, "b2")} {
+		if got := h.offerWhole(window, []Message{m}); got[0] != AcceptOK {
+			t.Errorf("result of %s = %v, want it accepted", m.Text, got[0])
+		}
+	}
+}
+
 func TestHistoryIsBounded(t *testing.T) {
 	h := newHarness(t)
 	c := &Accept{}
