@@ -69,9 +69,10 @@ func (k *caution) end(c *call, uncertain bool) {
 func (k *caution) learn(c *call, a *provider.Answer) {
 	uncertain := a.Kind == store.OutcomeUncertain
 	k.end(c, uncertain)
-	// A refusal without a RequestId may come from our own client or from a proxy.
-	refusedByAPI := a.RequestID != "" && !a.Outage && !uncertain
-	if a.Kind == store.OutcomeAccepted || refusedByAPI {
+	// Our own client and a proxy refuse too, but without a RequestId or a code of the provider.
+	// An unknown code is uncertain like an internal error, but may concern only its message.
+	refusedByAPI := a.Said != "" || a.RequestID != "" && !uncertain
+	if a.Kind == store.OutcomeAccepted || refusedByAPI && !a.Outage {
 		k.answered = true
 	}
 }

@@ -165,6 +165,8 @@ func TestFirstCallFails(t *testing.T) {
 	rejected := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 	rejectedByAPI, errorOfAPI := rejected, lostCall
 	rejectedByAPI.RequestID, errorOfAPI.RequestID = "1", "1"
+	systemError := provider.Answer{Kind: store.OutcomeUncertain, Code: "isp.SYSTEM_ERROR", RequestID: "1"}
+	errorOfCentre := provider.Answer{Kind: store.OutcomeRetry, Said: "ESME_RSYSERR", Err: "021", Outage: true, Declined: true}
 	for _, tt := range []struct {
 		name    string
 		answer  provider.Answer
@@ -173,6 +175,8 @@ func TestFirstCallFails(t *testing.T) {
 	}{
 		{"one stray 503", errorOfAPI, nil, 3 * roundTrip},
 		{"one stray 503, without queries", errorOfAPI, errSilent, riskEvery + roundTrip},
+		{"an internal error with status 200", systemError, errSilent, riskEvery + roundTrip},
+		{"an internal error of a message centre", errorOfCentre, errSilent, 2 * roundTrip},
 		{"the API refuses the message", rejectedByAPI, errSilent, roundTrip},
 		{"our own client refuses the message", rejected, errSilent, 2 * roundTrip},
 	} {
@@ -192,6 +196,21 @@ func TestFirstCallFails(t *testing.T) {
 		r.apply(&store.Finish{Outcomes: []store.Outcome{{Attempt: r.status(codes[0]).Attempt, Kind: store.OutcomeAccepted, BizID: "1"}}})
 		r.wantRisked(time.Second, codes, waitingCodes)
 	})
+}
+
+// These answers open no circuit, so nothing else would end the wait.
+func TestRefusedListDoesNotProlongTheCaution(t *testing.T) {
+	for name, answer := range map[string]provider.Answer{
+		"an unknown code of the API":    {Kind: store.OutcomeUncertain, RequestID: "1", Said: "FailedOperation.New", Whole: true},
+		"a refusal of a message centre": {Kind: store.OutcomeRejected, Ending: store.EndRejected, Said: "ESME_RINVDSTADR", Whole: true},
+	} {
+		underNewLeader(t, name, cautionPolicy, func(t *testing.T, r *pingRig) {
+			r.fail(answer, callsTo("138"))
+			r.callsTake(roundTrip)
+			r.acceptWithPrefix("138", "码1234", 20)
+			r.wantTried(roundTrip, r.acceptTo("main", "码1234", 0), true)
+		})
+	}
 }
 
 func TestMessagesDoNotReturnToAFailedRouteForACaution(t *testing.T) {
