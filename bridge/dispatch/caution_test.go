@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -220,6 +221,22 @@ func TestMessagesDoNotReturnToAFailedRouteForACaution(t *testing.T) {
 		r.fail(provider.Answer{Kind: store.OutcomeRetry, Outage: true, Whole: true}, onRoute("a1"))
 		r.wantSent(time.Second, r.accept("any", "码1234", 3)...)
 		r.wantFailedAtMost(3)
+	})
+	inRigWith(t, "many of them cause no busy loop, and let notices pass", cautionPolicy, func(t *testing.T, r *rig) {
+		r.routes.monitor = liveness.NewMonitor(r, nil, r.node.Steady)
+		r.stateOf("a2").caution.running = circuitFailures
+		for _, n := range r.accept("any", "久hello", backlogReads+100) {
+			r.routes.failed[n] = []string{"a1"}
+		}
+		notice := r.acceptTo("any", "知hello", 9)
+		for range 2 {
+			if _, err := r.leadership.round(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if r.status(notice).Attempt == 0 {
+			t.Error("the notice has had no call after two rounds")
+		}
 	})
 }
 

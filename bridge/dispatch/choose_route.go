@@ -3,6 +3,7 @@ package dispatch
 import (
 	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"smppbridge/bridge/policy"
@@ -12,14 +13,15 @@ import (
 // A group identifies messages that have the same choice of routes.
 type group struct {
 	policy.RouteChoice
-	refused  bool // whether the provider refused the previous attempt to send these messages
-	held     bool // whether they wait for the caution of a route
+	refused  bool   // whether the provider refused the previous attempt to send these messages
+	held     bool   // whether they wait for the caution of a route
+	avoids   string // if held: the routes on which they have just failed, separated by blanks
 	abroad   bool
 	assigned *policy.Route // route chosen by a percentage split of the traffic, or nil
 }
 
 func (p *plannedMessage) group() group {
-	return group{RouteChoice: p.routes, refused: p.refused, held: p.held, abroad: p.abroad(), assigned: p.assigned}
+	return group{RouteChoice: p.routes, refused: p.refused, held: p.held, avoids: p.avoids, abroad: p.abroad(), assigned: p.assigned}
 }
 
 // phone returns the recipient's phone number in a form that is unique across countries.
@@ -97,7 +99,7 @@ func (s *routeStates) hasRoom(w group, now time.Time) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for r, x := range s.healthy(w, nil) {
+	for r, x := range s.healthy(w, strings.Fields(w.avoids)) {
 		stillHeld := w.held && x.caution.full()
 		if x.room(r, now) > 0 && !s.paced(x, w.refused) && !stillHeld {
 			return true
@@ -133,9 +135,12 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 		return best
 	}
 	for r, x := range s.healthy(p.group(), failed) {
-		p.held = p.held || s.holdsBack(p, r, x, now)
+		if s.holdsBack(p, r, x, now) {
+			p.held, p.avoids = true, strings.Join(failed, " ")
+			return nil
+		}
 	}
-	if p.held || len(failed) == 0 {
+	if len(failed) == 0 {
 		return nil
 	}
 	// The first try avoided the routes on which this message failed. If the other routes are

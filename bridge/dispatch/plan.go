@@ -69,9 +69,10 @@ type plannedMessage struct {
 	preferred *policy.Route // the result of planner.prefer, or nil
 	from      *backlog      // the backlog that an unsent message returns to
 	state     roundState
-	refused   bool // whether the provider refused the previous attempt
-	held      bool // whether it waits for the caution of a route
-	size      int  // number of segments; set when the call begins
+	refused   bool   // whether the provider refused the previous attempt
+	held      bool   // whether it waits for the caution of a route
+	avoids    string // see group
+	size      int    // number of segments; set when the call begins
 
 	cost      billing.Amount // amount charged to the account's budget
 	chargedAt time.Time
