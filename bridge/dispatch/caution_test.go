@@ -250,3 +250,15 @@ func TestAbandonedCallRisksNothing(t *testing.T) {
 		}
 	})
 }
+
+func TestOlderCallDoesNotEndTheWaitAfterANewerOne(t *testing.T) {
+	older := &call{risky: true, planned: time.Now()}
+	newer := &call{risky: true, planned: older.planned.Add(riskEvery)}
+	var k caution
+	k.begin(older)
+	k.begin(newer)
+	k.end(older, false)
+	if want := newer.planned.Add(riskEvery); !k.next.Equal(want) {
+		t.Errorf("next risky call at %v, want %v", k.next, want)
+	}
+}
