@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -165,6 +166,8 @@ func TestFirstCallFails(t *testing.T) {
 	rejected := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 	rejectedByAPI, errorOfAPI := rejected, lostCall
 	rejectedByAPI.RequestID, errorOfAPI.RequestID = "1", "1"
+	systemError := provider.Answer{Kind: store.OutcomeUncertain, Code: "isp.SYSTEM_ERROR", RequestID: "1"}
+	errorOfCentre := provider.Answer{Kind: store.OutcomeRetry, Said: "ESME_RSYSERR", Err: "021", Outage: true, Declined: true}
 	for _, tt := range []struct {
 		name    string
 		answer  provider.Answer
@@ -173,6 +176,8 @@ func TestFirstCallFails(t *testing.T) {
 	}{
 		{"one stray 503", errorOfAPI, nil, 3 * roundTrip},
 		{"one stray 503, without queries", errorOfAPI, errSilent, riskEvery + roundTrip},
+		{"an internal error with status 200", systemError, errSilent, riskEvery + roundTrip},
+		{"an internal error of a message centre", errorOfCentre, errSilent, 2 * roundTrip},
 		{"the API refuses the message", rejectedByAPI, errSilent, roundTrip},
 		{"our own client refuses the message", rejected, errSilent, 2 * roundTrip},
 	} {
@@ -194,6 +199,21 @@ func TestFirstCallFails(t *testing.T) {
 	})
 }
 
+// These answers open no circuit, so nothing else would end the wait.
+func TestRefusedListDoesNotProlongTheCaution(t *testing.T) {
+	for name, answer := range map[string]provider.Answer{
+		"an unknown code of the API":    {Kind: store.OutcomeUncertain, RequestID: "1", Said: "FailedOperation.New", Whole: true},
+		"a refusal of a message centre": {Kind: store.OutcomeRejected, Ending: store.EndRejected, Said: "ESME_RINVDSTADR", Whole: true},
+	} {
+		underNewLeader(t, name, cautionPolicy, func(t *testing.T, r *pingRig) {
+			r.fail(answer, callsTo("138"))
+			r.callsTake(roundTrip)
+			r.acceptWithPrefix("138", "码1234", 20)
+			r.wantTried(roundTrip, r.acceptTo("main", "码1234", 0), true)
+		})
+	}
+}
+
 func TestMessagesDoNotReturnToAFailedRouteForACaution(t *testing.T) {
 	underNewLeader(t, "the next route is new", cautionPolicy, func(t *testing.T, r *pingRig) {
 		r.wantSent(time.Second, r.acceptTo("any", "码1234", 9))
@@ -201,6 +221,22 @@ func TestMessagesDoNotReturnToAFailedRouteForACaution(t *testing.T) {
 		r.fail(provider.Answer{Kind: store.OutcomeRetry, Outage: true, Whole: true}, onRoute("a1"))
 		r.wantSent(time.Second, r.accept("any", "码1234", 3)...)
 		r.wantFailedAtMost(3)
+	})
+	inRigWith(t, "many of them cause no busy loop, and let notices pass", cautionPolicy, func(t *testing.T, r *rig) {
+		r.routes.monitor = liveness.NewMonitor(r, nil, r.node.Steady)
+		r.stateOf("a2").caution.running = circuitFailures
+		for _, n := range r.accept("any", "久hello", backlogReads+100) {
+			r.routes.failed[n] = []string{"a1"}
+		}
+		notice := r.acceptTo("any", "知hello", 9)
+		for range 2 {
+			if _, err := r.leadership.round(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if r.status(notice).Attempt == 0 {
+			t.Error("the notice has had no call after two rounds")
+		}
 	})
 }
 
@@ -213,4 +249,16 @@ func TestAbandonedCallRisksNothing(t *testing.T) {
 			t.Errorf("caution = %+v, want no call and no wait", k)
 		}
 	})
+}
+
+func TestOlderCallDoesNotEndTheWaitAfterANewerOne(t *testing.T) {
+	older := &call{risky: true, planned: time.Now()}
+	newer := &call{risky: true, planned: older.planned.Add(riskEvery)}
+	var k caution
+	k.begin(older)
+	k.begin(newer)
+	k.end(older, false)
+	if want := newer.planned.Add(riskEvery); !k.next.Equal(want) {
+		t.Errorf("next risky call at %v, want %v", k.next, want)
+	}
 }
