@@ -148,7 +148,7 @@ func (n *Node) change(ctx context.Context, c change) error {
 		if c.addr != "" && c.addr != n.cfg.NodeID || c.node == n.cfg.NodeID {
 			return nil // the transfer has already happened
 		}
-		return n.handOver(ctx, c.node)
+		return n.handOverOrRefuse(ctx, r, c.node)
 	}
 }
 

@@ -166,12 +166,17 @@ type Config struct {
 	Listener net.Listener
 	Dial     func(addr string, timeout time.Duration) (net.Conn, error)
 
+	// lateElectionWait is how long a transfer can still succeed after Raft has given it up. A successor
+	// with a slow disk starts its election late. Raft takes writes during this wait.
+	lateElectionWait time.Duration
+
 	// step is a test hook. It is called at each point listed in crash_points.go.
 	step func(place string)
 }
 
 func (c Config) withDefaults() Config {
 	orDuration(&c.HeartbeatTimeout, DefaultHeartbeatTimeout)
+	orDuration(&c.lateElectionWait, 2*time.Second)
 	orDuration(&c.ElectionTimeout, max(DefaultElectionTimeout, c.HeartbeatTimeout))
 	orDuration(&c.LeaderLeaseTimeout, min(DefaultLeaderLeaseTimeout, c.HeartbeatTimeout))
 	orDuration(&c.EnqueueTimeout, DefaultEnqueueTimeout)

@@ -1,6 +1,10 @@
 package cluster
 
-import "github.com/hashicorp/raft"
+import (
+	"time"
+
+	"github.com/hashicorp/raft"
+)
 
 // AskVote sends a Raft RequestVote to p. The request's Term is the current term plus 100. The
 // arguments "index" and "term" become LastLogIndex and LastLogTerm.
@@ -13,8 +17,22 @@ func (n *Node) AskVote(p Peer, index, term uint64) (granted bool) {
 	return n.trans.RequestVote(raft.ServerID(p.ID), raft.ServerAddress(p.Addr), req, &resp) == nil && resp.Granted
 }
 
-// MayTransferTo reports whether this node leads, and no transfer to the voter has just failed.
-func (n *Node) MayTransferTo(id raft.ServerID) bool {
+// TransferHasFailed reports whether this node leads, and a transfer has failed in its term.
+func (n *Node) TransferHasFailed() bool {
 	r := n.lead.current()
-	return r != nil && r.failed.check(id, n.raft.LastIndex()) == nil
+	if r == nil {
+		return false
+	}
+	r.failed.mu.Lock()
+	defer r.failed.mu.Unlock()
+	return len(r.failed.last) > 0
 }
+
+// IsCandidate reports whether this node has started an election.
+func (n *Node) IsCandidate() bool { return n.raft.State() == raft.Candidate }
+
+// AwaitLateElections sets how long a failed transfer can still succeed.
+func (c *Config) AwaitLateElections(d time.Duration) { c.lateElectionWait = d }
+
+// AppendBarrier adds an entry to the leader's log, and does not wait for its commit.
+func (n *Node) AppendBarrier() { n.raft.Barrier(0) }

@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"sync/atomic"
@@ -88,21 +89,64 @@ func TestTransferToAHangingDiskIsNotRepeated(t *testing.T) {
 // Raft gives the transfer up while the successor still stores its vote.
 func TestLateElectionCompletesATransfer(t *testing.T) {
 	t.Parallel()
-	var slow atomic.Pointer[clustertest.Cluster]
+	var disk slowDisk
+	var successor atomic.Pointer[cluster.Node]
 	c := startWithLeader(t, func(cfg *cluster.Config) {
 		firstLeads(cfg)
-		cfg.BeforeStableWrite(func() {
-			if cfg.NodeID != "n2" {
-				return
-			}
-			if c := slow.Swap(nil); c != nil {
-				c.Eventually("the transfer to time out", func() bool { return !c.Node(0).MayTransferTo("n2") })
+		cfg.AwaitLateElections(waitTimeout)
+		cfg.BeforeStableWrite(func() { // A follower also writes there, to record the members.
+			if n := successor.Load(); n != nil && n.IsCandidate() && cfg.NodeID == "n2" {
+				disk.append()
 			}
 		})
 	})
 	c.Agree()
-	slow.Store(c)
-	handTo(t, c.Node(0), "n2")
+	successor.Store(c.Node(1))
+	leader := c.Node(0)
+	succeedsAfterFailedTransfer(t, leader, disk.hold(), func(ctx context.Context) error { return leader.Transfer(ctx, "n2") })
+}
+
+// A node that leaves stops in any case. If it gave up, the other one of two would have no majority.
+func TestLeaderThatMustGoTriesAgain(t *testing.T) {
+	t.Parallel()
+	for name, goAway := range map[string]func(*cluster.Node, context.Context) error{
+		"leave": (*cluster.Node).Leave,
+		"stop":  (*cluster.Node).StepDown,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c, disks, old, a, b := withSlowDisks(t, func(cfg *cluster.Config) {
+				stableLeader(cfg)
+				if name == "stop" {
+					cfg.AwaitLateElections(time.Hour) // A stop has no time for that wait.
+				}
+			})
+			leader := c.Node(old)
+			c.Eventually("only two nodes to remain", func() bool { return leader.Remove(timeoutContext(t), c.Peer(b).ID) == nil })
+			release := disks[a].hold()
+			leader.AppendBarrier()
+			succeedsAfterFailedTransfer(t, leader, release, func(ctx context.Context) error { return goAway(leader, ctx) })
+		})
+	}
+}
+
+// succeedsAfterFailedTransfer runs call, and releases the successor's disk when a transfer has failed.
+func succeedsAfterFailedTransfer(t *testing.T, leader *cluster.Node, release func(), call func(context.Context) error) {
+	t.Helper()
+	defer release()
+	ctx, done := timeoutContext(t), make(chan error, 1)
+	go func() {
+		err := call(ctx)
+		for err != nil && ctx.Err() == nil && strings.Contains(err.Error(), "answer") { // on a busy machine
+			err = call(ctx)
+		}
+		done <- err
+	}()
+	clustertest.Eventually(t, "a transfer to fail", leader.TransferHasFailed)
+	release()
+	if err := <-done; err != nil {
+		t.Fatal(err)
+	}
 }
 
 func TestStepDown(t *testing.T) {

@@ -15,14 +15,9 @@ import (
 // maxLag is how many log entries a node may be behind when it becomes a voter or the leader.
 const maxLag = 1000
 
-// lateElectionWait is how long a transfer can still succeed after Raft has given it up. A successor
-// with a slow disk starts its election late. Raft takes writes during this wait.
-const lateElectionWait = 2 * time.Second
-
 // handOver transfers leadership to the given voter. An empty id selects the most up-to-date
 // voter. On success, handOver returns when this node is no longer the leader. If the transfer
-// fails, this node stays the leader, and the error wraps ErrRefused. Callers may repeat the call at
-// once: see failedTransfers.
+// fails, this node stays the leader. Callers may repeat the call at once: see failedTransfers.
 //
 // Before the transfer, handOver checks that the successor responds and is up to date. Raft
 // accepts no proposals during a transfer, so a dead or lagging successor would block the
@@ -41,25 +36,41 @@ func (n *Node) handOver(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	var errs []error
-	var wait time.Duration
+	var failed transferError
 	for _, s := range next {
 		tried, err := n.transferTo(ctx, r, s)
 		if err == nil || ctx.Err() != nil || errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrRaftShutdown) {
 			return err
 		}
-		if tried {
-			wait = lateElectionWait
+		failed.error = errors.Join(failed.error, err)
+		failed.tried = failed.tried || tried
+	}
+	return failed
+}
+
+// A transferError means that voters seem able to lead, but the transfers to them have failed.
+type transferError struct {
+	error
+	tried bool // false if all the failures are earlier ones
+}
+
+// handOverOrRefuse is like handOver, but a failed transfer is a refusal. It is for callers that can
+// choose another voter or go on leading. A node that stops or leaves must keep trying instead.
+func (n *Node) handOverOrRefuse(ctx context.Context, r *leaderTerm, id string) error {
+	err := n.handOver(ctx, id)
+	failed, ok := errors.AsType[transferError](err)
+	if !ok {
+		return err
+	}
+	if failed.tried {
+		select {
+		case <-r.ended:
+			return nil
+		case <-ctx.Done():
+		case <-time.After(n.cfg.lateElectionWait):
 		}
-		errs = append(errs, err)
 	}
-	select {
-	case <-r.ended:
-		return nil
-	case <-ctx.Done():
-	case <-time.After(wait):
-	}
-	return refused("no voter can take over: %w", errors.Join(errs...))
+	return refused("no voter can take over: %w", err)
 }
 
 // transferTo makes at most one attempt to hand the term r over to s.
@@ -112,7 +123,7 @@ func (n *Node) yieldTo(r *leaderTerm, id string) error {
 	if n.lead.current() != r {
 		return ErrNotLeader
 	}
-	return n.handOver(ctx, id)
+	return n.handOverOrRefuse(ctx, r, id)
 }
 
 // successors returns the voters that can lead, the most up-to-date voter first. If id is not

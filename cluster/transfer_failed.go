@@ -10,7 +10,8 @@ import (
 )
 
 // transferRetryDelay is the least time between a failed transfer and the next one to that voter.
-const transferRetryDelay = 5 * time.Second
+// A second attempt must fit into stepDownLimit.
+const transferRetryDelay = time.Second
 
 // failedTransfers holds the last failed transfer to each voter in one term.
 //
