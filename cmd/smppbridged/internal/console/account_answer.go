@@ -123,7 +123,7 @@ func newGroupView(r *request, account string, g *missing.Group) groupView {
 		}
 		return &offerForm{o, g.Template, textsURL(account) + "/add" + sourceQuery(r), r.words.Names(o.Others)}
 	}
-	v := groupView{Group: g, Account: account, Add: offer(g.Offer), OtherAdd: offer(g.Unchanged),
+	v := groupView{Group: g, Account: account, Add: offer(g.Offer), OtherAdd: offer(g.OtherOffer),
 		Form: newDraftForm(r, g.Draft, g.Signature), OtherForm: newDraftForm(r, g.Whole, g.Signature)}
 	if g.Mismatch != nil {
 		v.Difference = r.words.Explain(g.Mismatch)

@@ -35,7 +35,7 @@ func (g *Group) isHarmless() bool {
 	o := g.Offer
 	rewords := o.ClientText != "" || o.Change != nil && o.Change.Rewords
 	displaces := slices.ContainsFunc(o.Overlaps, func(pair template.Overlap) bool { return pair.Winner == g.Template.Code })
-	return !g.Template.Abroad && !rewords && !displaces && o.Takes+o.Fallback+o.Misfits == 0
+	return !g.Template.Abroad && !rewords && !displaces && o.Overfilled == "" && o.Takes+o.Fallback+o.Misfits == 0
 }
 
 // try returns the batch of groups, unless it would change a text that is sent today.

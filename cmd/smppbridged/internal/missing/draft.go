@@ -104,8 +104,8 @@ func (k *known) tiesOf(d *drafts.Draft) (ties []tie) {
 }
 
 // reviewDirect checks the templates that match texts as they are, although they were reworded. A
-// word that was deleted beside a variable becomes a part of its values. If Alibaba Cloud would
-// refuse these, the tie is the first choice.
+// part that was deleted beside a variable ends up in its values. Alibaba Cloud refuses these unless
+// the person has widened the attribute. The catalog does not tell, so the tie is offered too.
 func (f *finder) reviewDirect(ties []tie) {
 	for _, t := range ties {
 		g := f.byKey[groupKey{cause: Approved, code: t.Code}]
@@ -113,20 +113,30 @@ func (f *finder) reviewDirect(ties []tie) {
 			continue
 		}
 		g.Offer = &Offer{Overfilled: f.overfilled(t, g)}
-		if g.Offer.Overfilled != "" && f.keepsAllValues(t, g) {
-			g.Offer, g.Unchanged, g.verbatim = &Offer{ClientText: t.clientText}, g.Offer, t.draft.IsVerbatim()
+		if g.Offer.Overfilled == "" {
+			continue
+		}
+		g.OtherOffer, g.verbatim = &Offer{ClientText: t.clientText}, t.draft.IsVerbatim()
+		if f.looksShortened(t, g) {
+			g.Offer, g.OtherOffer = g.OtherOffer, g.Offer
 		}
 	}
 }
 
-// keepsAllValues is false if the person has joined variables, or has made room for other texts.
-func (f *finder) keepsAllValues(t tie, g *Group) bool {
+// looksShortened is false if the person may have joined variables, or has made room for other texts.
+func (f *finder) looksShortened(t tie, g *Group) bool {
 	tied := f.compile(template.Template{Code: t.Code, Text: t.clientText})
 	refused := func(m *member) bool {
 		_, err := tied.match(m.text)
 		return err != nil
 	}
-	return len(Dropped(t.clientText, t.Text)) == 0 && !slices.ContainsFunc(g.members, refused)
+	dropped := Dropped(t.clientText, t.Text)
+	for _, v := range t.draft.UsedVariables() {
+		if v.Holds == drafts.Mobiles { // The draft's warning advises to delete it.
+			dropped = slices.DeleteFunc(dropped, func(name string) bool { return name == "${"+v.Name+"}" })
+		}
+	}
+	return len(dropped) == 0 && !slices.ContainsFunc(g.members, refused)
 }
 
 // overfilled returns a variable that breaks its draft's attribute in most direct matches, or "".

@@ -94,7 +94,7 @@ func describe(r Report) string {
 			add(true, "accepts %d", o.Accepts)
 			add(o.Fallback > 0, "fallback %d", o.Fallback)
 			add(o.Takes > 0, "takes %d", o.Takes)
-			add(g.Unchanged != nil, "or unchanged")
+			add(g.OtherOffer != nil && g.OtherOffer.ClientText == "", "or unchanged")
 			add(o.Misfits > 0, "misfits %d", o.Misfits)
 			add(o.ClientText != "", "as %s", o.ClientText)
 			add(o.Variables != nil, "%v", o.Variables)

@@ -51,9 +51,9 @@ func (f *finder) offer(groups []*Group) {
 		g.Offer = cmp.Or(g.Offer, &Offer{})
 		f.describe(g, g.Offer)
 		offers[g.Template.Code] = g.Offer
-		if g.Unchanged != nil {
-			f.describe(g, g.Unchanged)
-			f.compare(map[string]*Offer{g.Template.Code: g.Unchanged})
+		if g.OtherOffer != nil {
+			f.describe(g, g.OtherOffer)
+			f.compare(map[string]*Offer{g.Template.Code: g.OtherOffer})
 		}
 	}
 	f.compare(offers)

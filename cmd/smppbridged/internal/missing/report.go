@@ -87,8 +87,8 @@ type Group struct {
 	Mismatch  error     // why Template does not match the example; it is masked, and can be translated
 	Signature Signature // the one that Cause names, or that of a draft
 
-	Offer     *Offer // for Approved and Twin
-	Unchanged *Offer // the second choice, if Offer rewords texts that Template matches as they are
+	Offer      *Offer // for Approved and Twin
+	OtherOffer *Offer // the second choice, if the attribute of an overfilled variable decides
 
 	Draft *drafts.Draft             // for NoTemplate and Near, if there are enough similar texts
 	Whole *drafts.Draft             // the whole text as a notice, if Draft or Offer keeps only its code

@@ -233,7 +233,7 @@ func TestOffersShowTheirChange(t *testing.T) {
 func TestAWidenedVariableKeepsItsDirectMatch(t *testing.T) {
 	s := newSite(t, approve("V", "notice", strings.Replace(visit, "心内科", "", 1)), namedAfter(visit))
 	r := s.find(t, fill(visitText, 200), []string{"王伟您好，您已成功预约下周的儿童保健专家特需门诊，请提前取号。"})
-	if r.Batch.Sent != r.Texts {
+	if o := r.Groups[0].Offer; o.Change != nil || o.Accepts != r.Texts {
 		t.Errorf("groups %s; want all texts unchanged", describe(r))
 	}
 }
@@ -252,10 +252,21 @@ func TestAWholeTextCanKeepTheClassOTP(t *testing.T) {
 	}
 }
 
-func TestJoinedVariablesGetAWarning(t *testing.T) {
-	s := newSite(t, approve("V", "notice", "${name}心内科门诊，请提前取号。"), namedAfter(visit))
-	if o := s.find(t, fill(visitText, 20)).Groups[0].Offer; o.Change != nil || o.Overfilled != "name" {
-		t.Errorf("offer %+v; want no change, and a warning about the attribute of ${name}", o)
+func TestAnOverfilledVariableNeedsADecision(t *testing.T) {
+	for _, tt := range []struct {
+		text, filed string
+		shortens    bool // the first choice does
+	}{
+		{visitText, "${name}心内科门诊，请提前取号。", false},
+		{"您的包裹已到驿站，取件码{code}，快递员电话13912{code}。", "您的包裹已到驿站，取件码${code}。", true},
+	} {
+		texts := fill(tt.text, 20)
+		draft := newSite(t).find(t, texts).Groups[0].Draft
+		r := newSite(t, approve("V", "notice", tt.filed), namedAfter(draft.Text)).find(t, texts)
+		g := r.Groups[0]
+		if shortens := g.Offer.Change != nil; shortens != tt.shortens || g.OtherOffer == nil || r.Batch.Groups != nil {
+			t.Errorf("%s: groups %s, batch %v; want two choices, no batch, and shortens = %v", tt.filed, describe(r), r.Batch.Request, tt.shortens)
+		}
 	}
 }
 
