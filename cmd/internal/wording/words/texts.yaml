@@ -142,6 +142,7 @@ texts.takes: ["{1} of them have another template today, and would leave it.", "�
 texts.fallback: ["{1} of them would leave the fallback template.", "其中 {1} 条将不再使用兜底模板。"]
 texts.misfits: ["{1} of them look like one-time codes or promotions, which this class does not protect. Give them their own template first.", "其中 {1} 条像是验证码或推广短信，不适合该模板的类别。请先为它们申请专用模板。"]
 texts.others: ["These accounts get it too, because they may use all templates: {1}.", "以下账号可使用全部模板，因此也会得到该模板：{1}。"]
+texts.diverted: ["Similar texts of these accounts would leave their fallback template, and can then be refused: {1}. To prevent that, first list their “templates” in the policy.", "以下账号的同类短信将不再使用兜底模板，可能因此被拒：{1}。如需避免，请先在策略中为它们列出 templates。"]
 texts.no_others: ["No other account gets it.", "其他账号不会因此得到该模板。"]
 texts.adds_signature: ["The approved signature 【{1}】 is added too. Each account without a list of signatures can then use it.", "同时添加已审核的签名【{1}】。未限定签名的账号此后都可以使用它。"]
 texts.allows_signature: ["The account also gets the signature 【{1}】.", "同时允许该账号使用签名【{1}】。"]

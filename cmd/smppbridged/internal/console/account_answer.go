@@ -52,6 +52,7 @@ type offerForm struct {
 	Template *missing.Template
 	URL      string
 	Gainers  string // the other accounts that get the template
+	AtRisk   string // Offer.Diverted, in words
 }
 
 // A draftForm has a draft's answers to the form in Alibaba Cloud's console.
@@ -121,7 +122,7 @@ func newGroupView(r *request, account string, g *missing.Group) groupView {
 		if o == nil {
 			return nil
 		}
-		return &offerForm{o, g.Template, textsURL(account) + "/add" + sourceQuery(r), r.words.Names(o.Others)}
+		return &offerForm{o, g.Template, textsURL(account) + "/add" + sourceQuery(r), r.words.Names(o.Others), r.words.Names(o.Diverted)}
 	}
 	v := groupView{Group: g, Account: account, Add: offer(g.Offer), OtherAdd: offer(g.OtherOffer),
 		Form: newDraftForm(r, g.Draft, g.Signature), OtherForm: newDraftForm(r, g.Whole, g.Signature)}

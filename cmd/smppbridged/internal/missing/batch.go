@@ -35,7 +35,9 @@ func (g *Group) isHarmless() bool {
 	o := g.Offer
 	rewords := o.ClientText != "" || o.Change != nil && o.Change.Rewords
 	displaces := slices.ContainsFunc(o.Overlaps, func(pair template.Overlap) bool { return pair.Winner == g.Template.Code })
-	return !g.Template.Abroad && !rewords && !displaces && o.Overfilled == "" && o.Takes+o.Fallback+o.Misfits == 0
+	takesTexts := displaces || o.Takes+o.Fallback > 0 || len(o.Diverted) > 0
+	fitsValues := o.Overfilled == "" && o.Misfits == 0
+	return !g.Template.Abroad && !rewords && !takesTexts && fitsValues
 }
 
 // try returns the batch of groups, unless it would change a text that is sent today.

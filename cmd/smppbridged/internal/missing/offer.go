@@ -30,6 +30,7 @@ type Offer struct {
 	Misfits  int      // those of them that look like one-time codes or promotions of their own
 	Takes    int      // number of texts that it would take from the account's other templates
 	Others   []string // the other accounts that get the template
+	Diverted []string // those of them that can send such texts with a template for any text now
 	Overlaps []template.Overlap
 
 	matching template.Template
@@ -98,13 +99,26 @@ func (f *finder) describe(g *Group, o *Offer) {
 		o.GivesCode = hasCode && t.Class == configs.ClassNotice
 		asCode := drafts.Draft{Class: drafts.OTP, ClientText: o.matching.Text}
 		o.KeepOTP = o.GivesCode && drafts.IsDraftName(t.Name) && !asCode.PrefersWhole()
-		for i := range f.doc.Accounts {
-			if a := &f.doc.Accounts[i]; len(a.Templates) == 0 && a.SystemID != f.account.SystemID {
-				o.Others = append(o.Others, a.SystemID)
-			}
-		}
+		o.Others, o.Diverted = f.otherGainers()
 	}
 	o.Change = f.changeOf(o.matching, t.Approved, g.members)
+}
+
+// otherGainers returns the other accounts that get each new template, and those of them that have
+// a template for any text.
+func (k *known) otherGainers() (all, diverted []string) {
+	hasCatchAll := slices.ContainsFunc(k.doc.Templates, func(t configs.Template) bool { return takesAnyText(t.Text) })
+	for i := range k.doc.Accounts {
+		a := &k.doc.Accounts[i]
+		if len(a.Templates) > 0 || a.SystemID == k.account.SystemID {
+			continue
+		}
+		all = append(all, a.SystemID)
+		if hasCatchAll || a.FallbackTemplate != "" {
+			diverted = append(diverted, a.SystemID)
+		}
+	}
+	return all, diverted
 }
 
 func (o *Offer) hasSignature(name string) bool {

@@ -43,6 +43,7 @@ func newSite(t *testing.T, changes ...func(*site)) *site {
 	s := &site{Policy: parsePolicy(t), cloud: cloudAccount("first")}
 	s.his = &s.Accounts[0]
 	s.his.Templates = []string{"SMS_CODE", "SMS_REPORT"}
+	s.Accounts[2].Templates = []string{"SMS_ANY"}
 	approve("SMS_CODE", "otp", s.Templates[0].Text)(s)
 	approve("SMS_REPORT", "notice", s.Templates[2].Text)(s)
 	register(provider.RegistrationDone)(s)
@@ -86,6 +87,10 @@ func register(atUnicom provider.RegistrationState) func(*site) {
 	}
 }
 
+// openNeighbour lets another account use all templates.
+func openNeighbour(s *site) { s.Accounts[2].Templates = nil }
+
+func noCatchAll(s *site)   { s.Templates[1].Text = "通知：${content}（完）" }
 func codesOnly(s *site)    { s.cloud.Signatures[0].CodesOnly = true }
 func withFallback(s *site) { s.his.FallbackTemplate = "SMS_ANY" }
 
@@ -188,8 +193,11 @@ func TestTheBatchHasOnlyHarmlessOffers(t *testing.T) {
 		{"takes from the fallback", []string{visitText, "动态码{code}。"}, changes{visits, approve("W", "otp", "动态码${n}。"), withFallback}, "W [] 20"},
 		{"loses an overlap", []string{visitText, "已退款1元，请查收。"},
 			changes{visits, adopt("notice", "已退款${n}，请查收。", "pick_up_code"), approve("W", "notice", "已退款${n}，请查收。")}, "V, W [] 40"},
-		{"wins an overlap in another account", []string{visitText, "已退款1元，请查收。"}, changes{visits, approve("W", "notice", refund),
+		{"wins an overlap in another account", []string{visitText, "已退款1元，请查收。"}, changes{openNeighbour, noCatchAll, visits, approve("W", "notice", refund),
 			adopt("notice", "已退款${n}，请查收。", "any"), func(s *site) { s.his.Templates = s.his.Templates[:2] }}, "V [] 20"},
+		{"another account's catch-all", []string{visitText}, changes{visits, openNeighbour}, " [] 0"},
+		{"another account's fallback", []string{visitText}, changes{visits, openNeighbour, noCatchAll,
+			func(s *site) { s.Accounts[2].FallbackTemplate = "SMS_ANY" }}, " [] 0"},
 		{"hides a code", []string{"提示：验证码{code}，请勿告诉他人。", "提示：请挪车"}, changes{approve("W", "notice", "提示：${n}")}, " [] 0"},
 		{"a label becomes a signature", []string{"【青禾药房】已退款1元，请查收。", "请取药（青禾药房）", visitText},
 			changes{approve("W", "notice", refund), adopt("notice", "请取${n}", "any"), visits}, "V [] 40"},
