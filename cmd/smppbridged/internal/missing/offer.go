@@ -3,6 +3,7 @@ package missing
 import (
 	"cmp"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,7 +37,7 @@ type Offer struct {
 	matching template.Template
 }
 
-// A Variable has the kind that its values suggest, followed by wider kinds.
+// A Variable has the kind that its values suggest, followed by the other choices.
 type Variable struct {
 	Name  string
 	Kinds []string
@@ -145,13 +146,16 @@ func (o *Offer) guessKinds(values map[string][]string, codeVariable string) {
 			kind = codeAttribute
 		case !fitsKind(template.Any.String(), values[name]):
 			kind = template.Free.String()
-		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]):
+		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]) && !mayBeLists(values[name]):
 			kind = decimal
 		default:
 			kind = guessKind(text, name, values[name])
 		}
 		o.matching.Vars[name], _ = template.ParseRule(kind, 0, 0) // These kinds are valid.
 		kinds := slices.Concat([]string{kind}, widerKinds[kind], []string{template.Any.String()})
+		if mayBeLists(values[name]) && isAmount(text, name, values[name]) {
+			kinds = append(kinds, decimal)
+		}
 		o.Variables = append(o.Variables, Variable{name, slices.Compact(kinds)})
 	}
 }
@@ -170,6 +174,21 @@ func isAmount(text, name string, numbers []string) bool {
 		plain[i] = strings.TrimLeft(strings.ReplaceAll(strings.Map(textfile.HalfWidth, n), ",", ""), "+-")
 	}
 	return guessKind(text, name, plain) == decimal
+}
+
+var evenList = regexp.MustCompile(`^\d{3}(,\d{3})+$`)
+
+// mayBeLists reports whether commas occur only in values such as 101,102. Among real amounts, some
+// have a fraction or a shorter first group.
+func mayBeLists(values []string) (found bool) {
+	for _, value := range values {
+		if value = strings.Map(textfile.HalfWidth, value); evenList.MatchString(value) {
+			found = true
+		} else if strings.ContainsAny(value, ",.") {
+			return false
+		}
+	}
+	return found
 }
 
 // fitsKind reports whether the bridge accepts all values with a valid kind.

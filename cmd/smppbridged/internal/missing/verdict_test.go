@@ -238,6 +238,15 @@ func TestOffersShowTheirChange(t *testing.T) {
 	}
 }
 
+func TestAListBesideAWordForMoneyKeepsItsCommas(t *testing.T) {
+	for other, want := range map[string]string{"100": "[number any decimal]", "1,200": "[decimal number any]", "9.50": "[decimal number any]"} {
+		r := newSite(t, approve("V", "notice", "餐费为${n}元")).find(t, []string{"餐费为150,200元", "餐费为" + other + "元"})
+		if got := fmt.Sprint(r.Groups[0].Offer.Variables[0].Kinds); got != want {
+			t.Errorf("150,200 and %s: got %s, want %s", other, got, want)
+		}
+	}
+}
+
 func TestAWidenedVariableKeepsItsDirectMatch(t *testing.T) {
 	s := newSite(t, approve("V", "notice", strings.Replace(visit, "心内科", "", 1)), namedAfter(visit))
 	r := s.find(t, fill(visitText, 200), []string{"王伟您好，您已成功预约下周的儿童保健专家特需门诊，请提前取号。"})
