@@ -3,6 +3,7 @@ package missing
 import (
 	"cmp"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -30,12 +31,13 @@ type Offer struct {
 	Misfits  int      // those of them that look like one-time codes or promotions of their own
 	Takes    int      // number of texts that it would take from the account's other templates
 	Others   []string // the other accounts that get the template
+	Diverted []string // those of them that can send such texts with a template for any text now
 	Overlaps []template.Overlap
 
 	matching template.Template
 }
 
-// A Variable has the kind that its values suggest, followed by wider kinds.
+// A Variable has the kind that its values suggest, followed by the other choices.
 type Variable struct {
 	Name  string
 	Kinds []string
@@ -51,9 +53,9 @@ func (f *finder) offer(groups []*Group) {
 		g.Offer = cmp.Or(g.Offer, &Offer{})
 		f.describe(g, g.Offer)
 		offers[g.Template.Code] = g.Offer
-		if g.Unchanged != nil {
-			f.describe(g, g.Unchanged)
-			f.compare(map[string]*Offer{g.Template.Code: g.Unchanged})
+		if g.OtherOffer != nil {
+			f.describe(g, g.OtherOffer)
+			f.compare(map[string]*Offer{g.Template.Code: g.OtherOffer})
 		}
 	}
 	f.compare(offers)
@@ -98,13 +100,26 @@ func (f *finder) describe(g *Group, o *Offer) {
 		o.GivesCode = hasCode && t.Class == configs.ClassNotice
 		asCode := drafts.Draft{Class: drafts.OTP, ClientText: o.matching.Text}
 		o.KeepOTP = o.GivesCode && drafts.IsDraftName(t.Name) && !asCode.PrefersWhole()
-		for i := range f.doc.Accounts {
-			if a := &f.doc.Accounts[i]; len(a.Templates) == 0 && a.SystemID != f.account.SystemID {
-				o.Others = append(o.Others, a.SystemID)
-			}
-		}
+		o.Others, o.Diverted = f.otherGainers()
 	}
 	o.Change = f.changeOf(o.matching, t.Approved, g.members)
+}
+
+// otherGainers returns the other accounts that get each new template, and those of them that have
+// a template for any text.
+func (k *known) otherGainers() (all, diverted []string) {
+	hasCatchAll := slices.ContainsFunc(k.doc.Templates, func(t configs.Template) bool { return takesAnyText(t.Text) })
+	for i := range k.doc.Accounts {
+		a := &k.doc.Accounts[i]
+		if len(a.Templates) > 0 || a.SystemID == k.account.SystemID {
+			continue
+		}
+		all = append(all, a.SystemID)
+		if hasCatchAll || a.FallbackTemplate != "" {
+			diverted = append(diverted, a.SystemID)
+		}
+	}
+	return all, diverted
 }
 
 func (o *Offer) hasSignature(name string) bool {
@@ -131,13 +146,16 @@ func (o *Offer) guessKinds(values map[string][]string, codeVariable string) {
 			kind = codeAttribute
 		case !fitsKind(template.Any.String(), values[name]):
 			kind = template.Free.String()
-		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]):
+		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]) && !mayBeLists(values[name]):
 			kind = decimal
 		default:
 			kind = guessKind(text, name, values[name])
 		}
 		o.matching.Vars[name], _ = template.ParseRule(kind, 0, 0) // These kinds are valid.
 		kinds := slices.Concat([]string{kind}, widerKinds[kind], []string{template.Any.String()})
+		if mayBeLists(values[name]) && isAmount(text, name, values[name]) {
+			kinds = append(kinds, decimal)
+		}
 		o.Variables = append(o.Variables, Variable{name, slices.Compact(kinds)})
 	}
 }
@@ -156,6 +174,21 @@ func isAmount(text, name string, numbers []string) bool {
 		plain[i] = strings.TrimLeft(strings.ReplaceAll(strings.Map(textfile.HalfWidth, n), ",", ""), "+-")
 	}
 	return guessKind(text, name, plain) == decimal
+}
+
+var evenList = regexp.MustCompile(`^\d{3}(,\d{3})+$`)
+
+// mayBeLists reports whether commas occur only in values such as 101,102. Among real amounts, some
+// have a fraction or a shorter first group.
+func mayBeLists(values []string) (found bool) {
+	for _, value := range values {
+		if value = strings.Map(textfile.HalfWidth, value); evenList.MatchString(value) {
+			found = true
+		} else if strings.ContainsAny(value, ",.") {
+			return false
+		}
+	}
+	return found
 }
 
 // fitsKind reports whether the bridge accepts all values with a valid kind.

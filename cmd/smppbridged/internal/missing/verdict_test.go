@@ -43,6 +43,7 @@ func newSite(t *testing.T, changes ...func(*site)) *site {
 	s := &site{Policy: parsePolicy(t), cloud: cloudAccount("first")}
 	s.his = &s.Accounts[0]
 	s.his.Templates = []string{"SMS_CODE", "SMS_REPORT"}
+	s.Accounts[2].Templates = []string{"SMS_ANY"}
 	approve("SMS_CODE", "otp", s.Templates[0].Text)(s)
 	approve("SMS_REPORT", "notice", s.Templates[2].Text)(s)
 	register(provider.RegistrationDone)(s)
@@ -86,6 +87,10 @@ func register(atUnicom provider.RegistrationState) func(*site) {
 	}
 }
 
+// openNeighbour lets another account use all templates.
+func openNeighbour(s *site) { s.Accounts[2].Templates = nil }
+
+func noCatchAll(s *site)   { s.Templates[1].Text = "通知：${content}（完）" }
 func codesOnly(s *site)    { s.cloud.Signatures[0].CodesOnly = true }
 func withFallback(s *site) { s.his.FallbackTemplate = "SMS_ANY" }
 
@@ -188,8 +193,11 @@ func TestTheBatchHasOnlyHarmlessOffers(t *testing.T) {
 		{"takes from the fallback", []string{visitText, "动态码{code}。"}, changes{visits, approve("W", "otp", "动态码${n}。"), withFallback}, "W [] 20"},
 		{"loses an overlap", []string{visitText, "已退款1元，请查收。"},
 			changes{visits, adopt("notice", "已退款${n}，请查收。", "pick_up_code"), approve("W", "notice", "已退款${n}，请查收。")}, "V, W [] 40"},
-		{"wins an overlap in another account", []string{visitText, "已退款1元，请查收。"}, changes{visits, approve("W", "notice", refund),
+		{"wins an overlap in another account", []string{visitText, "已退款1元，请查收。"}, changes{openNeighbour, noCatchAll, visits, approve("W", "notice", refund),
 			adopt("notice", "已退款${n}，请查收。", "any"), func(s *site) { s.his.Templates = s.his.Templates[:2] }}, "V [] 20"},
+		{"another account's catch-all", []string{visitText}, changes{visits, openNeighbour}, " [] 0"},
+		{"another account's fallback", []string{visitText}, changes{visits, openNeighbour, noCatchAll,
+			func(s *site) { s.Accounts[2].FallbackTemplate = "SMS_ANY" }}, " [] 0"},
 		{"hides a code", []string{"提示：验证码{code}，请勿告诉他人。", "提示：请挪车"}, changes{approve("W", "notice", "提示：${n}")}, " [] 0"},
 		{"a label becomes a signature", []string{"【青禾药房】已退款1元，请查收。", "请取药（青禾药房）", visitText},
 			changes{approve("W", "notice", refund), adopt("notice", "请取${n}", "any"), visits}, "V [] 40"},
@@ -230,10 +238,19 @@ func TestOffersShowTheirChange(t *testing.T) {
 	}
 }
 
+func TestAListBesideAWordForMoneyKeepsItsCommas(t *testing.T) {
+	for other, want := range map[string]string{"100": "[number any decimal]", "1,200": "[decimal number any]", "9.50": "[decimal number any]"} {
+		r := newSite(t, approve("V", "notice", "餐费为${n}元")).find(t, []string{"餐费为150,200元", "餐费为" + other + "元"})
+		if got := fmt.Sprint(r.Groups[0].Offer.Variables[0].Kinds); got != want {
+			t.Errorf("150,200 and %s: got %s, want %s", other, got, want)
+		}
+	}
+}
+
 func TestAWidenedVariableKeepsItsDirectMatch(t *testing.T) {
 	s := newSite(t, approve("V", "notice", strings.Replace(visit, "心内科", "", 1)), namedAfter(visit))
 	r := s.find(t, fill(visitText, 200), []string{"王伟您好，您已成功预约下周的儿童保健专家特需门诊，请提前取号。"})
-	if r.Batch.Sent != r.Texts {
+	if o := r.Groups[0].Offer; o.Change != nil || o.Accepts != r.Texts {
 		t.Errorf("groups %s; want all texts unchanged", describe(r))
 	}
 }
@@ -252,10 +269,21 @@ func TestAWholeTextCanKeepTheClassOTP(t *testing.T) {
 	}
 }
 
-func TestJoinedVariablesGetAWarning(t *testing.T) {
-	s := newSite(t, approve("V", "notice", "${name}心内科门诊，请提前取号。"), namedAfter(visit))
-	if o := s.find(t, fill(visitText, 20)).Groups[0].Offer; o.Change != nil || o.Overfilled != "name" {
-		t.Errorf("offer %+v; want no change, and a warning about the attribute of ${name}", o)
+func TestAnOverfilledVariableNeedsADecision(t *testing.T) {
+	for _, tt := range []struct {
+		text, filed string
+		shortens    bool // the first choice does
+	}{
+		{visitText, "${name}心内科门诊，请提前取号。", false},
+		{"您的包裹已到驿站，取件码{code}，快递员电话13912{code}。", "您的包裹已到驿站，取件码${code}。", true},
+	} {
+		texts := fill(tt.text, 20)
+		draft := newSite(t).find(t, texts).Groups[0].Draft
+		r := newSite(t, approve("V", "notice", tt.filed), namedAfter(draft.Text)).find(t, texts)
+		g := r.Groups[0]
+		if shortens := g.Offer.Change != nil; shortens != tt.shortens || g.OtherOffer == nil || r.Batch.Groups != nil {
+			t.Errorf("%s: groups %s, batch %v; want two choices, no batch, and shortens = %v", tt.filed, describe(r), r.Batch.Request, tt.shortens)
+		}
 	}
 }
 
