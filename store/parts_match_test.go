@@ -83,7 +83,7 @@ func TestRandomParts(t *testing.T) {
 			submit = func(j int) {
 				m := timedPart(7, uint8(total), uint8(j+1), whole[5*j:5*j+5])
 				m.Origin.Node = fmt.Sprint("n", rnd.IntN(3))
-				if h.now += rnd.Int64N(backToBack/2); rnd.IntN(4) == 0 {
+				if h.now += rnd.Int64N(backToBack / 2); rnd.IntN(4) == 0 {
 					m = refusedPart(m)
 				}
 				if h.offer(m, 20) {
