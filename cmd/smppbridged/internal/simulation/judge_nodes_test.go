@@ -75,7 +75,11 @@ func (j *judge) findFalls() (list []fall) {
 	for _, f := range j.faults {
 		for _, t := range j.terms {
 			if f.is(absences) && f.hits(t.node) && f.contains(at(t.to)) {
-				list = append(list, fall{span{max(f.from-commitWithin, t.from-commitWithin), t.to}, f})
+				end := t.to
+				if f.kind == blackout { // The term's record ends with the stop, but no node takes over.
+					end = min(end+stepDownWithin, f.to)
+				}
+				list = append(list, fall{span{max(f.from-commitWithin, t.from-commitWithin), end}, f})
 			}
 		}
 	}

@@ -241,11 +241,14 @@ func (n *node) kill() {
 	})
 }
 
+// stepDownWithin is how long a stopping leader goes on while it looks for a successor.
+const stepDownWithin = 3 * sec
+
 // stop ends the node like SIGTERM.
 func (n *node) stop() {
 	n.ended.Store(true)
 	if n.cluster.IsLeader() {
-		ctx, cancel := context.WithTimeout(context.Background(), 3*sec)
+		ctx, cancel := context.WithTimeout(context.Background(), stepDownWithin)
 		defer cancel()
 		_ = n.cluster.StepDown(ctx) // Otherwise the others elect a leader.
 	}
