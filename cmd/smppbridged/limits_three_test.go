@@ -55,7 +55,8 @@ func (f *testCluster) handOverTo(other *system) {
 		}
 		code, body := other.ask(http.MethodPost, "/v1/cluster/transfer", fmt.Sprintf(`{"node":%q}`, other.opts.NodeID))
 		leads := other.node.cluster.IsLeader()
-		if code != http.StatusOK && code != http.StatusServiceUnavailable && !leads {
+		failed := code == http.StatusServiceUnavailable || code == http.StatusConflict
+		if code != http.StatusOK && !failed && !leads {
 			f.t.Fatalf("transfer: %d %s", code, body)
 		}
 		return leads

@@ -167,7 +167,10 @@ func TestBindsWithTheLeader(t *testing.T) {
 	bound := func() int { return len(centre.node.store.Binds("test")) }
 	want(t, "binds", bound(), 1)
 	f.handOver()
-	leader.eventually("the new leader is bound, and the old one is not", func() bool { return !leader.node.upstream.Bound("centre") && bound() == 1 })
+	leader.eventually("the new leader is bound, and the old one is not", func() bool {
+		next, _ := f.leader() // The centre's count alone can still be that of the old bind.
+		return next.node.upstream.Bound("centre") && !leader.node.upstream.Bound("centre") && bound() == 1
+	})
 	id := e.mustSubmit("13912345678", "two")
 	want(t, "state of the message after the handover", e.receipt(id).State, smpp.StateDelivered)
 	n, err := store.ParseNumber(id)
