@@ -1,8 +1,8 @@
 package cluster_test
 
 import (
+	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -49,7 +49,7 @@ func handTo(t *testing.T, via *cluster.Node, id string) {
 	t.Helper()
 	clustertest.Eventually(t, "the handover to "+id, func() bool {
 		err := via.Transfer(timeoutContext(t), id)
-		if err != nil && !strings.Contains(err.Error(), "does not answer") {
+		if err != nil && !errors.Is(err, cluster.ErrRefused) {
 			t.Fatal(err)
 		}
 		return err == nil

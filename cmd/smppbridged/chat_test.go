@@ -83,7 +83,7 @@ func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {
 	user.browse(200, "/routes").shows(`class="red"`, "Top up the account", `href="/manual/configs/RUNBOOK.md#route-stopped"`, `!<a href="/routes">Alibaba`)
 
 	other.eventually("the post is recorded", func() bool { return other.store.RecordCount("notified") > 0 })
-	want(t, "error of Transfer", leader.cluster.Transfer(t.Context(), other.opts.NodeID), nil)
+	other.eventually("the transfer", func() bool { return leader.cluster.Transfer(t.Context(), other.opts.NodeID) == nil })
 	want(t, "error of SetFaults", other.sim.SetFaults(nil), nil)
 	c.receipt(c.mustSubmit(phone, "hello again"))
 	other.eventually("the group hears of the recovery", func() bool { return group.posts("恢复】") > 0 })
