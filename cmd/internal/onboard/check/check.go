@@ -29,6 +29,8 @@ type Finding struct {
 	Error bool   // whether the problem prevents submitting the draft
 	Text  string // description, such as "has a link"
 	Cause error  // Text in a form that can be translated
+
+	advice bool // see NeedsReview
 }
 
 func (f Finding) String() string { return f.In(wording.Languages()[wording.English]) }
@@ -54,7 +56,7 @@ func (fs *Findings) fail(format string, args ...any) { fs.add(true, textfile.Err
 func (fs *Findings) warn(format string, args ...any) { fs.add(false, textfile.Errorf(format, args...)) }
 
 func (fs *Findings) add(isError bool, cause error) {
-	*fs = append(*fs, Finding{isError, cause.Error(), cause})
+	*fs = append(*fs, Finding{Error: isError, Text: cause.Error(), Cause: cause})
 }
 
 // All checks each draft and compares the drafts with each other. It does not check SMS
@@ -115,7 +117,12 @@ func Draft(d *drafts.Draft) (fs Findings) {
 	}
 	fs = append(fs, Clients(d)...)
 	if !d.International {
-		fs.risks(d)
+		var risks Findings
+		risks.risks(d)
+		for _, f := range risks {
+			f.advice = true
+			fs = append(fs, f)
+		}
 		fs.billing(d)
 	}
 	for _, note := range d.Notes {
@@ -174,13 +181,30 @@ func (fs *Findings) variable(d *drafts.Draft, v drafts.Variable) {
 		}
 	}
 	isTime := strings.HasPrefix(v.Name, "time") // It has other values tomorrow.
-	if n := max(v.Seen, len(v.Values)); n > 0 && n <= fewValues && d.Texts >= manyTexts && !isTime {
+	if n, few := countValues(d, v); few && !isTime {
 		values := ""
 		if len(v.Values) > 0 {
 			values = " (" + strings.Join(v.Values, " | ") + ")"
 		}
 		fs.warn("${%s} has only %d different values%s: consider one template per value", v.Name, n, values)
 	}
+}
+
+func countValues(d *drafts.Draft, v drafts.Variable) (n int, few bool) {
+	n = max(v.Seen, len(v.Values))
+	return n, n > 0 && n <= fewValues && d.Texts >= manyTexts
+}
+
+// NeedsReview reports whether "review --agree-over" asks about a draft with these findings. Scripts
+// pipe their answers in order, so adding or removing a warning must not change the result.
+func NeedsReview(d *drafts.Draft, fs Findings) bool {
+	for _, v := range d.UsedVariables() {
+		oneWeekday := len(v.Values) == 1 && !strings.ContainsAny(v.Values[0], "0123456789")
+		if _, few := countValues(d, v); few && !oneWeekday {
+			return true
+		}
+	}
+	return slices.ContainsFunc(fs, func(f Finding) bool { return !f.advice })
 }
 
 // HotlineType returns Alibaba Cloud's type of a phone number, or "" if it cannot be declared.

@@ -99,9 +99,12 @@ func Run(path string, in io.Reader, out io.Writer, o Options) error {
 func (r *dialogue) agreeOver(texts int) error {
 	n := 0
 	for d, findings := range check.All(r.file.Drafts) {
-		if d.State == drafts.Unfiled && !d.Agreed && d.Texts > texts && len(findings) == 0 {
+		if d.State == drafts.Unfiled && !d.Agreed && d.Texts > texts && !check.NeedsReview(d, findings) {
 			d.Agreed = true
 			n++
+			for _, f := range findings {
+				r.say("%s:%d: draft %d: %s", r.path, d.Line, d.ID, r.words.Explain(f.Cause))
+			}
 			r.noteNames(d, r.words.Sprintf(`Set "agreed: false" in draft %d, review it, and answer "w"`, d.ID))
 		}
 	}

@@ -174,3 +174,20 @@ routes: [{name: main, kind: dysmsapi, account: main}]
 		}
 	}
 }
+
+func TestAgreeOverAsksTheReleasedQuestions(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "drafts.yaml")
+	write(t, path, `drafts:
+- {id: 1, texts: 40, class: notice, text: "您的工单#${number}已受理，请耐心等待。", variables: [{name: number, attribute: other_number2}]}
+- {id: 2, texts: 40, class: notice, text: "会议定于${time}召开，请准时参加。", variables: [{name: time, attribute: time, values: [3月1日]}]}
+- {id: 3, texts: 40, class: notice, text: "图书应于${time}归还，请勿逾期。", variables: [{name: time, attribute: time, values: [周一]}]}`)
+	var out strings.Builder
+	if err := Run(path, strings.NewReader("s\ns\ns\n"), &out, Options{AgreeOver: 5}); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"draft 1: has the mark #", "Agreed to 2 drafts", "Draft 2:"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+}
