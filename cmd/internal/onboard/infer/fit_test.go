@@ -23,7 +23,7 @@ func TestWeekdayIsADate(t *testing.T) {
 	tomorrow := strings.NewReplacer("#", "1", "周一", "周二", "期日", "期一", "拜天", "拜一", "Monday", "Tuesday", "Mon", "Tue")
 	for _, day := range []string{
 		"3月1日（周一）", "3月1日周一上午", "2027-03-01 星期日 0#:30", "本周一", "礼拜天", "周一三点", "3月1日周一闭馆",
-		"周一出发，星期日返回", "3月1日（周一）至3月7日（星期日）", "on Monday", "Mon 1 March",
+		"周一出发，星期日返回", "3月1日（周一）至3月7日（星期日）", "on Monday", "Mon 1 March", "周一一早",
 	} {
 		text := fmt.Sprintf(form, day)
 		d := onlyDraft(t, text)
@@ -33,10 +33,14 @@ func TestWeekdayIsADate(t *testing.T) {
 	}
 	for _, words := range []string{
 		"周一至周五营业", "星期一到五", "周一、周三", "周六日", "每周三", "周一闭馆", "两周一换", "本周一共", "Mon-Fri", "Monday to Friday", "Black Friday",
+		"周天明医生", "周六福珠宝", "本周天气晴", "本周日程", "周三维彩超", "Sun Life", "周日不营业", "每周二上午、周四下午", "周一到周五8:00-17:00，周六8:00-12:00",
 	} {
 		if d := onlyDraft(t, fmt.Sprintf(form, words)); !strings.Contains(d.Text, words) || d.Former != nil {
 			t.Errorf("draft = %q, want %s as fixed text", d.Text, words)
 		}
+	}
+	if d := onlyDraft(t, "您正在登录周三多商城，验证码######。"); d.ClientText != "" {
+		t.Errorf("draft = %q, want the whole text", d.Text)
 	}
 	if d := onlyDraft(t, "您的验证码###### 周一失效"); d.Class != drafts.OTP {
 		t.Errorf("a code beside a weekday has the class %s, want otp", d.Class)
