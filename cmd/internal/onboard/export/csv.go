@@ -72,6 +72,15 @@ func (r *Reader) findDelimiter() (delimiter rune, certain bool) {
 	return delimiter, certain
 }
 
+// DeclaresTable reports whether the input has tabs, or a header that names the text column.
+func (r *Reader) DeclaresTable() bool {
+	delimiter, _ := r.findDelimiter()
+	lines := r.headLines()
+	head, _ := r.Decode(strings.Join(lines[:min(len(lines), maxTitles+1)], "\n"))
+	cells := slices.Concat(r.splitLines([]string{head}, delimiter)...)
+	return delimiter == '\t' || slices.ContainsFunc(cells, isTextHeader)
+}
+
 // splitLines returns the rows that are not empty.
 func (r *Reader) splitLines(lines []string, delimiter rune) [][]string {
 	rows, _ := r.newCSV(strings.NewReader(strings.Join(lines, "\n")), delimiter).ReadAll() // With LazyQuotes, parsing cannot fail.

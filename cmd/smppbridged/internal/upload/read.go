@@ -63,7 +63,12 @@ func read(in io.Reader, o export.Options) (_ Content, err error) {
 	if export.HasPrefix(d.file.Head, "%PDF-", `{\rtf`, `{"`, `[{`, "{\n", "[\n", "{\r", "[\r") {
 		return Content{}, textfile.Errorf("this is PDF, RTF or JSON; export the texts as .xlsx, CSV or plain text")
 	}
-	if err := d.file.Read(d.file.Format()); err != nil {
+	format := d.file.Format()
+	// A pasted text can have a date or a phone number between commas, like a row of a table.
+	if pasted := o.Name == "" && o.Column == ""; pasted && format == "csv" && !d.file.DeclaresTable() {
+		format = "text"
+	}
+	if err := d.file.Read(format); err != nil {
 		return Content{}, err
 	}
 	s := d.file.Summary

@@ -151,3 +151,19 @@ func TestSharedTextsAreLimited(t *testing.T) {
 		t.Errorf("error = %v, want the limit", err)
 	}
 }
+
+func TestPastedTextsStayWhole(t *testing.T) {
+	const alert, courier = "PROBLEM|db01|2026-03-01 10:00|disk is full", "请联系快递员,13800138000"
+	for _, tt := range []struct{ line, name, column, want string }{
+		{alert, "", "", alert},
+		{courier, "", "", courier},
+		{courier, "a.txt", "", "请联系快递员"},
+		{courier, "", "1", "请联系快递员"},
+		{"13800138000\t" + code, "", "", code},
+	} {
+		c := must(Read(strings.NewReader(strings.Repeat(tt.line+"\n", 3)), export.Options{Name: tt.name, Column: tt.column}))
+		if c.Texts[0] != tt.want {
+			t.Errorf("%+v: text = %q", tt, c.Texts[0])
+		}
+	}
+}
