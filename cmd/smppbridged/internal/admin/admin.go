@@ -108,7 +108,7 @@ type Server struct {
 	// cannot reuse freed pages and grows.
 	snapshots sync.Mutex
 	cursors   access.Cursors
-	uploading sync.Mutex // held while a file is read, which takes much memory
+	uploading sync.Mutex // held while a file is parsed, which takes much memory
 	secrets   sync.Mutex // held from the check of a CMPP secret's version to its change
 }
 

@@ -2,13 +2,16 @@ package admin
 
 import (
 	"errors"
+	"io"
 	"net/http"
 	"strings"
+	"sync"
 
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/export"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/httpserver"
 	"smppbridge/cmd/smppbridged/internal/upload"
 )
 
@@ -17,9 +20,7 @@ func (s *Server) putUpload(r request, _ empty) (out adminapi.Upload, err error) 
 	if s.accountNamed(id) == nil {
 		return out, bridge.ErrNoAccount
 	}
-	s.uploading.Lock()
-	content, err := upload.Read(r.Body, export.Options{Name: r.Query("filename"), Column: r.Query("column"), Sheet: r.Query("sheet")})
-	s.uploading.Unlock()
+	content, err := s.readUpload(httpserver.LongBody(r.W, r.Body), export.Options{Name: r.Query("filename"), Column: r.Query("column"), Sheet: r.Query("sheet")})
 	if err != nil {
 		return out, wording.FromContext(r.Context()).WithTranslation(adminapi.WithStatus(http.StatusBadRequest, err))
 	}
@@ -30,6 +31,24 @@ func (s *Server) putUpload(r request, _ empty) (out adminapi.Upload, err error) 
 		return out, err
 	}
 	return s.describeUpload(r, false)
+}
+
+func (s *Server) readUpload(body io.Reader, o export.Options) (upload.Content, error) {
+	s.uploading.Lock()
+	defer s.uploading.Unlock()
+	return upload.Read(unlockedReader{body, &s.uploading}, o)
+}
+
+// An unlockedReader releases a lock while it waits, so that a slow client delays no other.
+type unlockedReader struct {
+	in   io.Reader
+	held *sync.Mutex
+}
+
+func (r unlockedReader) Read(p []byte) (int, error) {
+	r.held.Unlock()
+	defer r.held.Lock()
+	return r.in.Read(p)
 }
 
 func (s *Server) upload(r request, _ empty) (adminapi.Upload, error) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/httpserver"
 	"smppbridge/configs/textfile"
 )
 
@@ -103,7 +104,7 @@ type uploadForm struct {
 }
 
 func readUploadForm(r *request) (*uploadForm, error) {
-	body := r.Body
+	body := httpserver.LongBody(r.w, r.Body)
 	r.Body = http.MaxBytesReader(r.w, body, adminapi.MaxUploadBytes+maxFormBytes)
 	form := &uploadForm{query: url.Values{}}
 	parts, err := r.MultipartReader()

@@ -90,3 +90,26 @@ func TestRequestLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestLongBodyEndsOnlyWhenTheClientStalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, read := make(pipeListener), make(chan int64, 1)
+		srv := New(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			n, _ := io.Copy(io.Discard, LongBody(w, r.Body))
+			read <- n
+		}), Options{Name: "test", MaxConnections: 2, Operators: true})
+		go srv.Serve(l)
+		defer srv.Close()
+		client, server := net.Pipe()
+		l <- server
+		fmt.Fprint(client, "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n")
+		for range 5 {
+			time.Sleep(time.Minute)
+			fmt.Fprint(client, "a")
+		}
+		if n := <-read; n != 5 {
+			t.Errorf("read %d bytes, want 5", n)
+		}
+		time.Sleep(time.Hour)
+	})
+}
