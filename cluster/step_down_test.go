@@ -1,7 +1,10 @@
 package cluster_test
 
 import (
+	"context"
 	"errors"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -60,6 +63,90 @@ func TestTransferToADeadNodeIsRefused(t *testing.T) {
 		t.Error("the leader lost leadership after a refused transfer")
 	}
 	number(t, c.Propose(acceptCommand("x", 1, "after it")))
+}
+
+func TestTransferToAHangingDiskIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	c, disks, leader, hanging, healthy := withSlowDisks(t, stableLeader)
+	defer disks[hanging].hold()()
+	for i, want := range []string{"hand over to", "has not caught up"} {
+		c.Propose(acceptText(uint64(2 + i)))
+		var err error
+		c.Eventually("the node to answer", func() bool {
+			err = c.Node(healthy).Transfer(timeoutContext(t), c.Peer(hanging).ID)
+			return err == nil || !strings.Contains(err.Error(), "does not answer")
+		})
+		if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), want) {
+			t.Fatalf("transfer %d = %v, want a refusal with %q", i+1, err, want)
+		}
+	}
+	if err := c.Node(leader).StepDown(timeoutContext(t)); err != nil {
+		t.Fatal(err)
+	}
+	c.Eventually("the healthy node to lead", c.Node(healthy).IsLeader)
+}
+
+// Raft gives the transfer up while the successor still stores its vote.
+func TestLateElectionCompletesATransfer(t *testing.T) {
+	t.Parallel()
+	var disk slowDisk
+	var successor atomic.Pointer[cluster.Node]
+	c := startWithLeader(t, func(cfg *cluster.Config) {
+		firstLeads(cfg)
+		cfg.AwaitLateElections(waitTimeout)
+		cfg.BeforeStableWrite(func() { // A follower also writes there, to record the members.
+			if n := successor.Load(); n != nil && n.IsCandidate() && cfg.NodeID == "n2" {
+				disk.append()
+			}
+		})
+	})
+	c.Agree()
+	successor.Store(c.Node(1))
+	leader := c.Node(0)
+	succeedsAfterFailedTransfer(t, leader, disk.hold(), func(ctx context.Context) error { return leader.Transfer(ctx, "n2") })
+}
+
+// A node that leaves stops in any case. If it gave up, the other one of two would have no majority.
+func TestLeaderThatMustGoTriesAgain(t *testing.T) {
+	t.Parallel()
+	for name, goAway := range map[string]func(*cluster.Node, context.Context) error{
+		"leave": (*cluster.Node).Leave,
+		"stop":  (*cluster.Node).StepDown,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c, disks, old, a, b := withSlowDisks(t, func(cfg *cluster.Config) {
+				stableLeader(cfg)
+				if name == "stop" {
+					cfg.AwaitLateElections(time.Hour) // A stop has no time for that wait.
+				}
+			})
+			leader := c.Node(old)
+			c.Eventually("only two nodes to remain", func() bool { return leader.Remove(timeoutContext(t), c.Peer(b).ID) == nil })
+			release := disks[a].hold()
+			leader.AppendBarrier()
+			succeedsAfterFailedTransfer(t, leader, release, func(ctx context.Context) error { return goAway(leader, ctx) })
+		})
+	}
+}
+
+// succeedsAfterFailedTransfer runs call, and releases the successor's disk when a transfer has failed.
+func succeedsAfterFailedTransfer(t *testing.T, leader *cluster.Node, release func(), call func(context.Context) error) {
+	t.Helper()
+	defer release()
+	ctx, done := timeoutContext(t), make(chan error, 1)
+	go func() {
+		err := call(ctx)
+		for err != nil && ctx.Err() == nil && strings.Contains(err.Error(), "answer") { // on a busy machine
+			err = call(ctx)
+		}
+		done <- err
+	}()
+	clustertest.Eventually(t, "a transfer to fail", leader.TransferHasFailed)
+	release()
+	if err := <-done; err != nil {
+		t.Fatal(err)
+	}
 }
 
 func TestStepDown(t *testing.T) {

@@ -17,7 +17,7 @@ const maxLag = 1000
 
 // handOver transfers leadership to the given voter. An empty id selects the most up-to-date
 // voter. On success, handOver returns when this node is no longer the leader. If the transfer
-// fails, this node stays the leader.
+// fails, this node stays the leader. Callers may repeat the call at once: see failedTransfers.
 //
 // Before the transfer, handOver checks that the successor responds and is up to date. Raft
 // accepts no proposals during a transfer, so a dead or lagging successor would block the
@@ -36,24 +36,69 @@ func (n *Node) handOver(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	var errs []error
+	var failed transferError
 	for _, s := range next {
-		err := n.await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address))
-		if err == nil {
-			select {
-			case <-r.ended:
-				n.log.Info("leadership handed over", "node", n.cfg.NodeID, "to", string(s.ID))
-				return nil
-			case <-ctx.Done():
-				return ctx.Err()
-			}
+		tried, err := n.transferTo(ctx, r, s)
+		if err == nil || ctx.Err() != nil || errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrRaftShutdown) {
+			return err
 		}
-		errs = append(errs, fmt.Errorf("hand over to %s: %w", s.ID, err))
-		if ctx.Err() != nil || errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrRaftShutdown) {
-			break
+		failed.error = errors.Join(failed.error, err)
+		failed.tried = failed.tried || tried
+	}
+	return failed
+}
+
+// A transferError means that voters seem able to lead, but the transfers to them have failed.
+type transferError struct {
+	error
+	tried bool // false if all the failures are earlier ones
+}
+
+// handOverOrRefuse is like handOver, but a failed transfer is a refusal. It is for callers that can
+// choose another voter or go on leading. A node that stops or leaves must keep trying instead.
+func (n *Node) handOverOrRefuse(ctx context.Context, r *leaderTerm, id string) error {
+	err := n.handOver(ctx, id)
+	failed, ok := errors.AsType[transferError](err)
+	if !ok {
+		return err
+	}
+	if failed.tried {
+		select {
+		case <-r.ended:
+			return nil
+		case <-ctx.Done():
+		case <-time.After(n.cfg.lateElectionWait):
 		}
 	}
-	return errors.Join(errs...)
+	return refused("no voter can take over: %w", err)
+}
+
+// transferTo makes at most one attempt to hand the term r over to s.
+func (n *Node) transferTo(ctx context.Context, r *leaderTerm, s raft.Server) (tried bool, err error) {
+	for {
+		if err := r.failed.check(s.ID, n.peers.get(string(s.ID)).status.applied); err != nil {
+			return false, err
+		}
+		err = n.await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address))
+		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) { // Raft reports a failure before that transfer ends.
+			break
+		}
+		if !pause(ctx, retryPause) {
+			return false, err
+		}
+	}
+	if err != nil {
+		own, _ := n.store.Applied()
+		r.failed.note(s.ID, own)
+		return true, fmt.Errorf("hand over to %s: %w", s.ID, err)
+	}
+	select {
+	case <-r.ended:
+		n.log.Info("leadership handed over", "node", n.cfg.NodeID, "to", string(s.ID))
+		return true, nil
+	case <-ctx.Done():
+		return true, ctx.Err()
+	}
 }
 
 // yield transfers leadership for one of the leader's periodic tasks. It does not use the task's
@@ -78,7 +123,7 @@ func (n *Node) yieldTo(r *leaderTerm, id string) error {
 	if n.lead.current() != r {
 		return ErrNotLeader
 	}
-	return n.handOver(ctx, id)
+	return n.handOverOrRefuse(ctx, r, id)
 }
 
 // successors returns the voters that can lead, the most up-to-date voter first. If id is not
