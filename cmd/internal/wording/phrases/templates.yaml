@@ -139,6 +139,7 @@
 'Next: smppctl template file %s %s': '下一步：smppctl template file %s %s'
 'Set "agreed: false" in draft %d, review it, and answer "w"': '在草稿 %d 中设置 "agreed: false"，重新审阅并回答 "w"'
 'Agreed to %d drafts with more than %d texts and no warning.': '已确认 %d 个草稿，它们各有超过 %d 条短信且没有警告。'
+'The advice above did not count as a warning. Read it before you file these drafts.': '以上建议未计为警告，请在送审这些草稿之前阅读。'
 '[y]es [e]dit [s]kip [j]oin [q]uit [?]': '[y]确认 [e]修改 [s]跳过 [j]合并 [q]退出 [?]帮助'
 'This draft has errors. Edit it or skip it.': '该草稿存在错误，请修改或跳过。'
 ? |2-

@@ -33,7 +33,7 @@ Give one answer per line. The end of the input quits.
 		},
 	}
 	cmd.Flags().BoolVar(&o.Rejected, "rejected", false, "review the drafts that Alibaba Cloud has rejected")
-	cmd.Flags().IntVar(&o.AgreeOver, "agree-over", 0, "first agree to all drafts with more than this number of texts and no warning")
+	cmd.Flags().IntVar(&o.AgreeOver, "agree-over", 0, "first agree to all drafts with more than this number of texts and no warning; mere advice, as about # or a short link, is only printed")
 	cmd.Flags().BoolVar(&o.International, "international", false, "review the drafts as templates for numbers outside mainland China")
 	cmd.MarkFlagsMutuallyExclusive("rejected", "agree-over")
 	cmd.MarkFlagsMutuallyExclusive("international", "agree-over")

@@ -37,8 +37,8 @@ const Help = `  y                     agree: the draft may be filed
 // Options control which drafts are reviewed, and how.
 type Options struct {
 	Rejected bool // review rejected and cancelled drafts instead of new ones
-	// AgreeOver accepts frequently used drafts without a prompt. Such a draft must be new, pass
-	// all checks, and cover more than AgreeOver SMS texts. Zero turns this off.
+	// AgreeOver accepts frequently used drafts without a prompt. Such a draft must be new, need
+	// no review, and cover more than AgreeOver SMS texts. Zero turns this off.
 	AgreeOver int
 
 	International bool // mark accepted drafts for use outside mainland China
@@ -97,11 +97,12 @@ func Run(path string, in io.Reader, out io.Writer, o Options) error {
 }
 
 func (r *dialogue) agreeOver(texts int) error {
-	n := 0
+	n, advised := 0, false
 	for d, findings := range check.All(r.file.Drafts) {
 		if d.State == drafts.Unfiled && !d.Agreed && d.Texts > texts && !check.NeedsReview(d, findings) {
 			d.Agreed = true
 			n++
+			advised = advised || len(findings) > 0
 			for _, f := range findings {
 				r.say("%s:%d: draft %d: %s", r.path, d.Line, d.ID, r.words.Explain(f.Cause))
 			}
@@ -109,6 +110,9 @@ func (r *dialogue) agreeOver(texts int) error {
 		}
 	}
 	r.say("Agreed to %d drafts with more than %d texts and no warning.", n, texts)
+	if advised {
+		r.say("The advice above did not count as a warning. Read it before you file these drafts.")
+	}
 	return r.file.Save()
 }
 

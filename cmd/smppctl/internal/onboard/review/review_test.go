@@ -185,7 +185,7 @@ func TestAgreeOverAsksTheReleasedQuestions(t *testing.T) {
 	if err := Run(path, strings.NewReader("s\ns\ns\n"), &out, Options{AgreeOver: 5}); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"draft 1: has the mark #", "Agreed to 2 drafts", "Draft 2:"} {
+	for _, want := range []string{"draft 1: has the mark #", "Agreed to 2 drafts", "The advice above", "Draft 2:"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the output lacks %q:\n%s", want, &out)
 		}
