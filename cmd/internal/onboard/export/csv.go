@@ -138,9 +138,11 @@ func (r *Reader) readCSV() error {
 // cell.
 func (r *Reader) csvRows(delimiter rune) func() []string {
 	var lines, quotes, size int // of the current row
+	var atEnd bool              // Only a row with an open quote reads beyond the last line.
 	endless := func() bool { return lines > MaxTextLines || size > maxRowBytes }
 	c := r.newCSV(&chunkReader{next: func() (string, error) {
 		line, ok := r.nextLine()
+		atEnd = !ok
 		if !ok || endless() {
 			return "", io.EOF
 		}
@@ -164,6 +166,9 @@ func (r *Reader) csvRows(delimiter rune) func() []string {
 			case endless() || lines > 1 && quotes%2 == 1:
 				line, _ := c.FieldPos(0)
 				r.Stop(OptionError{textfile.Errorf("line %d: a quoted cell does not end", line), textfile.Errorf("close its quote, or use --from text")})
+			case r.opts.RefuseCut && atEnd && quotes%2 == 1:
+				line, _ := c.FieldPos(0)
+				r.Stop(textfile.Errorf("line %d ends inside a quoted cell; the file seems cut off, so export it again", line))
 			case filledCells(row) > 0:
 				return row
 			}

@@ -56,6 +56,7 @@ type Options struct {
 	// be decoded. Without the callback, such lines are skipped.
 	Damaged func(line int, raw string)
 
+	RefuseCut   bool  // fail if the input ends inside a character or a quoted cell
 	MaxUnzipped int64 // if set, a gzip file with more bytes fails with an *http.MaxBytesError
 	Workbook    xlsx.Limits
 }

@@ -130,6 +130,11 @@ func (r *Reader) nextLine() (string, bool) {
 		r.err = cmp.Or(r.err, err)
 	}
 	r.line++
+	if r.opts.RefuseCut && err == io.EOF {
+		if _, ok := r.Decode(line); !ok {
+			r.Stop(textfile.Errorf("line %d has a broken character and no end; the file seems cut off, so export it again", r.line))
+		}
+	}
 	line = strings.TrimSuffix(line, string(r.lineEnd))
 	if r.lineEnd == '\r' {
 		line = strings.Trim(line, "\n")

@@ -34,5 +34,7 @@
 '%d of %d lines are not SMS texts in UTF-8, UTF-16 or GBK; the file is damaged or has another format': '%[2]d 行中有 %[1]d 行不是 UTF-8、UTF-16 或 GBK 编码的短信；文件已损坏，或是其他格式'
 '%d of %d rows have too many cells; put the texts in quotes, or export them as .xlsx': '%[2]d 行中有 %[1]d 行的单元格过多；请给短信加上引号，或导出为 .xlsx'
 'the file is incomplete or damaged; export it again': '文件不完整或已损坏；请重新导出'
+'line %d has a broken character and no end; the file seems cut off, so export it again': '第 %d 行有残缺的字符且没有结束；文件可能被截断，请重新导出'
+'line %d ends inside a quoted cell; the file seems cut off, so export it again': '第 %d 行的引号没有闭合；文件可能被截断，请重新导出'
 'column %d has no texts': '第 %d 列中没有短信'
 'found no texts': '未找到短信'

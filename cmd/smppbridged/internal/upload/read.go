@@ -54,6 +54,7 @@ func Read(in io.Reader, o export.Options) (Content, error) {
 }
 
 func read(in io.Reader, o export.Options) (_ Content, err error) {
+	o.RefuseCut = true
 	o.MaxUnzipped = adminapi.MaxUploadBytes
 	o.Workbook = xlsx.Limits{Unpacked: maxUnpacked, Kept: maxValues}
 	d := draw{random: rand.New(rand.NewPCG(1, 1))}

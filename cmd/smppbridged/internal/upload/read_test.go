@@ -74,6 +74,14 @@ func TestFormatsGiveTheSameTexts(t *testing.T) {
 	}
 }
 
+func TestWholeLastRowNeedsNoLineEnd(t *testing.T) {
+	for _, cell := range []string{code, `"a, b"`, `a 5" disk`, `"Dune" is due`, "\xc4\xfa\xb5\xc4"} {
+		if c, err := Read(strings.NewReader("id,text\n1,a\n2,"+cell), export.Options{}); err != nil || len(c.Texts) != 2 {
+			t.Errorf("%q: texts = %q, error = %v; want two texts", cell, c.Texts, err)
+		}
+	}
+}
+
 func TestBareCodesCount(t *testing.T) {
 	if c := must(Read(strings.NewReader(parcel+"\n481516"), export.Options{})); len(c.Texts) != 2 {
 		t.Errorf("texts = %q, want both", c.Texts)
@@ -97,6 +105,9 @@ func TestRefusalsNameTheCauseInBothLanguages(t *testing.T) {
 		{code + "\n" + strings.Repeat("a", maxTextBytes+1), "", "1 of 2 lines"},
 		{"\xff\xfea\x00\n\x00b", "", "line 2 is not text"},
 		{"id,text\n" + strings.Repeat("1,\""+strings.Repeat("a", 200_000)+"\n\",", 3), "", "line 2: a quoted cell"},
+		{"id,text\n1,a\n2,\"" + code, "", "line 3 ends inside a quoted cell"},
+		{"id,text\n1,a\n2,您的验证\xe7\xa0", "", "line 3 has a broken character"},
+		{"id,text\n1,a\n2,\xc4\xfa\xb5\xc4\xd1", "", "line 3 has a broken character"},
 		{"%PDF-1.4\n1 0 obj\n", "", "PDF"},
 		{"<html><table>", "", "HTML"},
 		{"\xD0\xCF\x11\xE0", "", ".xls file"},
