@@ -74,6 +74,14 @@ func TestFormatsGiveTheSameTexts(t *testing.T) {
 	}
 }
 
+func TestWholeLastRowNeedsNoLineEnd(t *testing.T) {
+	for _, cell := range []string{code, `"a, b"`, `a 5" disk`, `"Dune" is due`, "\xc4\xfa\xb5\xc4"} {
+		if c, err := Read(strings.NewReader("id,text\n1,a\n2,"+cell), export.Options{}); err != nil || len(c.Texts) != 2 {
+			t.Errorf("%q: texts = %q, error = %v; want two texts", cell, c.Texts, err)
+		}
+	}
+}
+
 func TestBareCodesCount(t *testing.T) {
 	if c := must(Read(strings.NewReader(parcel+"\n481516"), export.Options{})); len(c.Texts) != 2 {
 		t.Errorf("texts = %q, want both", c.Texts)
@@ -97,6 +105,9 @@ func TestRefusalsNameTheCauseInBothLanguages(t *testing.T) {
 		{code + "\n" + strings.Repeat("a", maxTextBytes+1), "", "1 of 2 lines"},
 		{"\xff\xfea\x00\n\x00b", "", "line 2 is not text"},
 		{"id,text\n" + strings.Repeat("1,\""+strings.Repeat("a", 200_000)+"\n\",", 3), "", "line 2: a quoted cell"},
+		{"id,text\n1,a\n2,\"" + code, "", "line 3 ends inside a quoted cell"},
+		{"id,text\n1,a\n2,您的验证\xe7\xa0", "", "line 3 has a broken character"},
+		{"id,text\n1,a\n2,\xc4\xfa\xb5\xc4\xd1", "", "line 3 has a broken character"},
 		{"%PDF-1.4\n1 0 obj\n", "", "PDF"},
 		{"<html><table>", "", "HTML"},
 		{"\xD0\xCF\x11\xE0", "", ".xls file"},
@@ -149,5 +160,21 @@ func TestSharedTextsAreLimited(t *testing.T) {
 	file := []byte(workbook(strings.Repeat("<si><t>"+code+"</t></si>", 20_000), ""))
 	if _, err := xlsx.OpenWithin(file, xlsx.Limits{Kept: 1 << 20}); err == nil || !strings.Contains(err.Error(), "more than 1 MiB") {
 		t.Errorf("error = %v, want the limit", err)
+	}
+}
+
+func TestPastedTextsStayWhole(t *testing.T) {
+	const alert, courier = "PROBLEM|db01|2026-03-01 10:00|disk is full", "请联系快递员,13800138000"
+	for _, tt := range []struct{ line, name, column, want string }{
+		{alert, "", "", alert},
+		{courier, "", "", courier},
+		{courier, "a.txt", "", "请联系快递员"},
+		{courier, "", "1", "请联系快递员"},
+		{"13800138000\t" + code, "", "", code},
+	} {
+		c := must(Read(strings.NewReader(strings.Repeat(tt.line+"\n", 3)), export.Options{Name: tt.name, Column: tt.column}))
+		if c.Texts[0] != tt.want {
+			t.Errorf("%+v: text = %q", tt, c.Texts[0])
+		}
 	}
 }
