@@ -18,6 +18,7 @@ import (
 	"smppbridge/bridge/delivery"
 	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/internal/liveness"
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -131,6 +132,7 @@ type Bridge struct {
 	catalogs   *catalog.Accounts
 	quality    *quality.Controller
 	dead       *deadnumbers.Recorder
+	streaks    *streak.Counts
 	operations *operations
 	waits      *waitExplainer
 }
@@ -154,6 +156,8 @@ func New(cfg Config) (*Bridge, error) {
 		OnRefusal: cfg.OnRefusal, Tracer: cfg.Tracer, QueueOctets: cfg.QueueOctets, Registerer: cfg.Registerer})
 	b.operations = newOperations(b.state, b.policy)
 	b.Pumping, b.dead = pumping.NewDetector(b.state, b.policy, cfg.Registerer), deadnumbers.NewRecorder(b.state)
+	b.streaks = streak.In(cfg.Registerer, b.state)
+	b.streaks.ObserveBeside(b.dead)
 	b.Again = &again.Repeater{Node: b.state, Policy: b.policy, Acceptor: b.acceptor}
 	b.courier = delivery.NewCourier(b.state, b.policy, b.sessions, cfg.Session.ResponseTimeout, cfg.Registerer)
 	b.courier.OnIncoming = cfg.OnIncoming
@@ -201,6 +205,7 @@ func (b *Bridge) usePolicy(p *policy.Policy) {
 	b.sessions.UsePolicy(p)
 	b.quality.PolicyChanged()
 	b.dead.UsePolicy(p.Doc)
+	b.streaks.Retain(func(account string) bool { return p.Accounts[account] != nil })
 	if b.cfg.Unmatched != nil {
 		b.cfg.Unmatched.UsePolicy(p.Doc)
 	}

@@ -273,6 +273,46 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unmatched'
 
+      # The time of an account's last failure, for a day or until a success. It outlasts a node's restart.
+      - record: smppbridge:open_failure
+        expr: >-
+          max by (account, kind) (smppbridge_bridge_last_failure_timestamp_seconds or smppbridge:open_failure) > time() - 86400
+          unless max by (account, kind) (smppbridge_bridge_last_success_timestamp_seconds)
+            >= max by (account, kind) (smppbridge_bridge_last_failure_timestamp_seconds or smppbridge:open_failure)
+
+      - alert: SmppbridgeAccountRefused
+        # The terms are: refusals in a row; a batch with more refused than accepted messages; no success since then.
+        expr: >-
+          sum by (account) (smppbridge_bridge_recent_failures{kind="submit"}) >= 10
+          or (sum by (account) (
+            (smppbridge_bridge_invalid_submits_total unless smppbridge_bridge_invalid_submits_total offset 5m
+              and on (instance) up{job="smppbridge"} offset 5m == 1)
+            or increase(smppbridge_bridge_invalid_submits_total[5m])) >= 20)
+          > (sum by (account) (
+            (smppbridge_bridge_submits_total{status="ESME_ROK"} unless smppbridge_bridge_submits_total offset 5m
+              and on (instance) up{job="smppbridge"} offset 5m == 1)
+            or increase(smppbridge_bridge_submits_total{status="ESME_ROK"}[5m]))
+            or 0 * sum by (account) (smppbridge_bridge_invalid_submits_total))
+          or max by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+            and on (account) smppbridge:open_failure{kind="submit"}
+        for: 2m
+        keep_firing_for: 5m
+        labels: {severity: page, follows: template}
+        annotations:
+          summary: All or most submits of {{ $labels.account }} are refused.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-refused'
+
+      - alert: SmppbridgeLoginsFail
+        expr: >-
+          sum by (account) (smppbridge_bridge_recent_failures{kind="login"}) >= 10
+          or max by (account) (ALERTS{alertname="SmppbridgeLoginsFail",alertstate="firing"})
+            and on (account) smppbridge:open_failure{kind="login"}
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: The client of {{ $labels.account }} cannot log in.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#logins-fail'
+
       - alert: SmppbridgeAccountThrottled
         expr: >-
           sum by (account) (rate(smppbridge_bridge_submits_total{status="ESME_RTHROTTLED"}[15m]))
@@ -284,11 +324,14 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-throttled'
 
       - alert: SmppbridgeBindsRefused
-        expr: sum by (reason) (rate(smppbridge_bridge_binds_refused_total[5m])) > 0.1
+        expr: >-
+          sum by (reason) (rate(smppbridge_bridge_binds_refused_total[5m])) > 0.1
+          or sum by (account) (smppbridge_bridge_recent_failures{kind="any_login"}) >= 10
+            unless on (account) ALERTS{alertname="SmppbridgeLoginsFail"}
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: Many binds are refused ({{ $labels.reason }}).
+          summary: Many binds are refused ({{ or $labels.reason $labels.account }}).
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#binds-refused'
 
       - alert: SmppbridgePasswordGuessing
@@ -417,19 +460,25 @@ groups:
         # A series begins with its first messages, which increase() misses. "unless ... offset" counts them.
         # Fewer than three failures raise no alert: one wrong number of a quiet account is no outage.
         # SmppbridgeTemplateBlocked covers the errors 031 and 032.
+        # The other omitted errors are the recipients' own; the kind "phone" counts them among the last 12 phones.
+        # The kind "message" covers a quiet account's last 100 messages. The last term waits for deliveries.
         expr: >-
           (sum by (account) (
-            (smppbridge_bridge_results_total{state="failed",error!~"031|032"} unless smppbridge_bridge_results_total offset 5m
+            (smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"} unless smppbridge_bridge_results_total offset 5m
               and on (instance) up{job="smppbridge"} offset 5m == 1)
-            or increase(smppbridge_bridge_results_total{state="failed",error!~"031|032"}[5m])) >= 3)
+            or increase(smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"}[5m])) >= 3)
           / sum by (account) (
             (smppbridge_bridge_results_total{state!="cancelled"} unless smppbridge_bridge_results_total offset 5m
               and on (instance) up{job="smppbridge"} offset 5m == 1)
             or increase(smppbridge_bridge_results_total{state!="cancelled"}[5m])) > 0.05
+          or max by (account) (smppbridge_bridge_recent_failures{kind="message"}) >= 10
+          or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
+          or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+            and on (account) smppbridge:open_failure{kind=~"message|phone"}
         for: 2m
         labels: {severity: page, follows: api}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the messages of {{ $labels.account }} fail."
+          summary: Many messages of {{ $labels.account }} fail.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-fail'
 
       - alert: SmppbridgeResultsUnknown
@@ -477,7 +526,15 @@ groups:
 
       - alert: SmppbridgeRouteStopped
         # One refused message does not count if the route sends the others.
-        expr: smppbridge:account_refusals > 0 unless on (route) max by (route) (smppbridge_bridge_route_refused) == 0
+        # The alert stays while the route exists or no node leads. If the route sends, a day without a refusal ends it.
+        expr: >-
+          (smppbridge:account_refusals > 0
+            or max by (route, code) (ALERTS{alertname="SmppbridgeRouteStopped"})
+              unless on (route) (max by (route) (ALERTS{alertname="SmppbridgeRouteStopped"})
+                and on () smppbridge_bridge_route_circuit unless on (route) smppbridge_bridge_route_circuit)
+              unless on (route) (increase(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m]) > 0
+                unless on (route) max_over_time(smppbridge:account_refusals[1d]) > 0))
+          unless on (route) max by (route) (smppbridge_bridge_route_refused) == 0
         keep_firing_for: 12m
         labels: {severity: page, cause: account}
         annotations:

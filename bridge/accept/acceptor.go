@@ -54,7 +54,7 @@ type Acceptor struct {
 
 // NewAcceptor returns an Acceptor. The caller must start Run before the first submit.
 func NewAcceptor(o Options) *Acceptor {
-	a := &Acceptor{node: o.Node, policy: o.Policy, sessions: o.Sessions, statusOf: o.StatusOf, metrics: newAcceptMetrics(o.Registerer)}
+	a := &Acceptor{node: o.Node, policy: o.Policy, sessions: o.Sessions, statusOf: o.StatusOf, metrics: newAcceptMetrics(o.Registerer, o.Node)}
 	a.onRefusal, a.tracer = o.OnRefusal, o.Tracer
 	a.batcher = newBatcher(a, o.QueueOctets, o.Registerer)
 	a.acks = newAcks(a, o.Registerer)

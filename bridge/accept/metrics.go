@@ -7,7 +7,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/state"
 	"smppbridge/smpp"
 )
 
@@ -16,6 +19,8 @@ import (
 type acceptMetrics struct {
 	submits    *prometheus.CounterVec
 	duplicates *prometheus.CounterVec
+	invalid    *prometheus.CounterVec
+	streaks    *streak.Counts
 	unsettled  prometheus.Counter
 	latency    prometheus.Histogram
 
@@ -23,7 +28,7 @@ type acceptMetrics struct {
 	ok map[string]prometheus.Counter // each account's ESME_ROK counter, guarded by mu
 }
 
-func newAcceptMetrics(reg prometheus.Registerer) *acceptMetrics {
+func newAcceptMetrics(reg prometheus.Registerer, node *state.Node) *acceptMetrics {
 	f := promauto.With(reg)
 	return &acceptMetrics{
 		submits: f.NewCounterVec(prometheus.CounterOpts{
@@ -32,6 +37,10 @@ func newAcceptMetrics(reg prometheus.Registerer) *acceptMetrics {
 		duplicates: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_duplicates_total",
 			Help: "Duplicate submits that received the message_id of the original message, by account."}, []string{"account"}),
+		invalid: f.NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_invalid_submits_total",
+			Help: "Messages refused for their text, fields or number, by account. Each number of a list counts."}, []string{"account"}),
+		streaks: streak.In(reg, node),
 		unsettled: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unsettled_total",
 			Help: "Submits whose session was closed without a response because the outcome of the commit was unknown."}),
@@ -70,6 +79,7 @@ func (m *acceptMetrics) countOK(account string) {
 		m.mu.Unlock()
 	}
 	c.Inc()
+	m.streaks.Accepted(account, streak.Submit)
 }
 
 func (m *acceptMetrics) duplicate(account string) { m.duplicates.WithLabelValues(account).Inc() }
@@ -77,6 +87,22 @@ func (m *acceptMetrics) duplicate(account string) { m.duplicates.WithLabelValues
 // refused counts a refused submit by its status.
 func (m *acceptMetrics) refused(account string, status smpp.Status) {
 	m.submits.WithLabelValues(account, status.String()).Inc()
+}
+
+// refusedFor counts one refused destination for the alert AccountRefused.
+func (m *acceptMetrics) refusedFor(account string, reason refusal.Reason, at time.Time) {
+	switch reason.Name {
+	case refusal.OptedOut.Name, refusal.DeadNumber.Name, refusal.RepeatedNumber.Name, refusal.AccountRemoved.Name,
+		refusal.AccountPaused.Name, refusal.TemplatePaused.Name, refusal.PrefixPaused.Name, refusal.Draining.Name:
+		// These refusals are intended.
+	case refusal.Rate.Name, refusal.Cap.Name, refusal.Budget.Name, refusal.Window.Name, refusal.SendFailed.Name, "overloaded", "unavailable":
+		// These have their own alerts.
+	case refusal.DailyQuota.Name, refusal.Withdrawn.Name:
+		m.streaks.Refused(account, streak.Submit, at)
+	default:
+		m.streaks.Refused(account, streak.Submit, at)
+		m.invalid.WithLabelValues(account).Inc()
+	}
 }
 
 // ackMetrics holds the metrics for ESME accounts with the setting "ack: submitted". This

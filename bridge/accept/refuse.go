@@ -76,6 +76,7 @@ const maxRecordedDigits = 20
 // recordRefusal counts a refused message for its account, and passes it to Options.OnRefusal.
 func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
 	reason, now := refusal.Of(err), a.node.Now()
+	a.metrics.refusedFor(c.Account, reason, now)
 	detail := refusalDetail(reason, phone, err)
 	if cure := a.policy.Cure(c.Account, err); cure != "" {
 		detail = strings.TrimPrefix(detail+"; "+cure, "; ")

@@ -28,6 +28,15 @@ func (r *Registry) Bind(ctx context.Context, s *smpp.Session, req *smpp.Bind) (s
 		}
 		err = r.add(ctx, acct, s, Client{peer.Addr, req.SystemType, req.Type == smpp.Transceiver}, hash)
 	}
+	switch {
+	case req.SystemType == TestSystemType: // An operator's test says nothing about the client.
+	case err == nil:
+		r.countLogin(acct, peer.Network())
+	case cmpp != nil:
+		r.countRefusedLogin(acct, peer, attempt{proves: func() bool { return r.hasSecret(acct, cmpp) }}, err)
+	default:
+		r.countRefusedLogin(acct, peer, attempt{password: req.Password}, err)
+	}
 	if err != nil {
 		r.metrics.refused.WithLabelValues(policy.RefusalReason(err)).Inc()
 		r.recordRefusal(ctx, refusalKind{operation: refusal.OpBind, network: peer.Network()}, acct, s.RemoteAddr(), err)

@@ -25,15 +25,18 @@ var errNoSecret = errors.New("the account has no CMPP secret yet")
 
 // checkCMPP is like checkAccount, but checks the login's authenticator instead of a password.
 func (r *Registry) checkCMPP(ctx context.Context, peer *policy.Peer, acct *policy.Account, conn layer.CMPP, strict bool) error {
-	secrets := accountkey.CMPPSecrets(r.node.Store, acct.SystemID, r.node.Now())
-	proves := func() bool {
-		return slices.ContainsFunc(secrets, func(secret accountkey.Key) bool { return conn.Authenticate(string(secret)) })
-	}
+	proves := func() bool { return r.hasSecret(acct, conn) }
 	err := r.checkAccount(ctx, peer, acct, attempt{proves: proves, unlocks: true}, strict)
-	if len(secrets) == 0 && errors.Is(err, policy.RefusedPassword) {
+	if errors.Is(err, policy.RefusedPassword) && len(accountkey.CMPPSecrets(r.node.Store, acct.SystemID, r.node.Now())) == 0 {
 		return errors.Join(&smpp.StatusError{Status: smpp.StatusInvPaswd, Err: errNoSecret}, err)
 	}
 	return err
+}
+
+// hasSecret reports whether a login was made with one of the account's secrets.
+func (r *Registry) hasSecret(acct *policy.Account, conn layer.CMPP) bool {
+	secrets := accountkey.CMPPSecrets(r.node.Store, acct.SystemID, r.node.Now())
+	return slices.ContainsFunc(secrets, func(secret accountkey.Key) bool { return conn.Authenticate(string(secret)) })
 }
 
 // startCMPP makes the layer count ignored input among the account's problems, and returns the

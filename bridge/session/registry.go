@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
@@ -91,6 +92,10 @@ type Registry struct {
 	metrics   *metrics
 	sessions  sync.Map // maps a session id (uint64) to its *Session
 	lastUses  sync.Map // maps an accountPassword to the time.Time of its last use
+
+	streaks    *streak.Counts
+	addresses  *loginAddresses
+	unverified chan unverifiedLogin
 }
 
 // NewRegistry makes a Registry without sessions. DeliverTo must be called before the first bind.
@@ -100,6 +105,10 @@ func NewRegistry(node *state.Node, current *policy.Current, options smpp.Options
 		passwords: newPasswords(runtime.GOMAXPROCS(0) / 2),
 		lockout:   newLockout(node.Now),
 		refusals:  newRefusalLog(node.Log, node.Now),
+
+		streaks:    streak.In(reg, node),
+		addresses:  &loginAddresses{node: node, policy: current},
+		unverified: make(chan unverifiedLogin, maxUnverified),
 	}
 	r.metrics = newMetrics(reg, r.lockout)
 	if reg != nil {
@@ -120,6 +129,8 @@ func (r *Registry) Run(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return r.pruneRefused(ctx) })
 	g.Go(func() error { return r.keepBinds(ctx) })
+	g.Go(func() error { return r.addresses.run(ctx) })
+	g.Go(func() error { return r.verifyRefused(ctx) })
 	return g.Wait()
 }
 

@@ -5,6 +5,7 @@ import (
 	"net"
 	"time"
 
+	"smppbridge/bridge/accountkey"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 )
@@ -30,12 +31,23 @@ func (r *Registry) Authenticate(ctx context.Context, req Request) (*policy.Accou
 	acct := pol.Accounts[req.SystemID]
 	if err := r.checkRequest(ctx, pol, acct, req); err != nil {
 		r.recordRefusal(ctx, refusalKind{operation: refusal.OpHTTP, network: req.Peer.Network()}, acct, req.From, err)
+		r.countRefusedRequest(acct, req, err)
 		return nil, err
 	}
+	r.countLogin(acct, req.Peer.Network())
 	if req.Password != "" {
 		r.notePassword(acct, req.Password)
 	}
 	return acct, nil
+}
+
+func (r *Registry) countRefusedRequest(acct *policy.Account, req Request, err error) {
+	switch {
+	case req.Signature == nil || req.Password != "":
+		r.countRefusedLogin(acct, req.Peer, attempt{password: req.Password}, err)
+	case len(accountkey.Valid(r.node.Store, req.SystemID, r.node.Now())) > 0: // An operator may have disabled the keys.
+		r.countRefusedLogin(acct, req.Peer, attempt{proves: func() bool { return req.Signature() == nil }}, err)
+	}
 }
 
 func (r *Registry) checkRequest(ctx context.Context, pol *policy.Policy, acct *policy.Account, req Request) (err error) {

@@ -274,7 +274,7 @@ func (n *node) startBridge(start context.Context) error {
 		Store:   n.store,
 		Sender:  n.kinds, QuerierOf: n.kinds.QuerierOf,
 		Catalog: n.kinds, AskEarly: true,
-		Leading: []func(context.Context) error{n.leadKinds, reconcile, trials.Run, newNotifier(n).Lead, n.fitness.Lead},
+		Leading: []func(context.Context) error{n.leadKinds, reconcile, trials.Run, newNotifier(n).Lead, n.fitness.Lead, n.problems.Lead},
 		Session: smpp.Options{
 			EnquireLink:     n.opts.SMPP.EnquireLink.Std(),
 			ResponseTimeout: n.opts.SMPP.ResponseTimeout.Std(),

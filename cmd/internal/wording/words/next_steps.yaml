@@ -27,6 +27,8 @@ next.LogBroken: ["Start journald, then restart the node. Sending is not affected
 next.NotifyFails: ["The node's log has the robot's error code. Check the URL, the secret, and the robot's keyword and allowed addresses.", "机器人的错误码见节点日志。请检查 URL、加签密钥，以及机器人的关键词和 IP 白名单。"]
 next.SubmitsRefused: ["Check whether a route is down, or a node's disk is full or slow.", "请检查是否有通道故障，或节点磁盘已满、过慢。"]
 next.TextsUnmatched: ["An admin can collect the texts on the account's page Refused texts in the console. It adds approved templates, and drafts the missing ones.", "管理员可在控制台该账号的“被拒短信”页收集这些短信，添加已审核的模板，并为其余短信生成模板草稿。"]
+next.AccountRefused: ["See the reasons on the account's page, or with: smppctl accounts {1}. Correct the client or the policy. The client must then submit the refused messages again.", "请在账号页查看拒绝原因，或运行 smppctl accounts {1}。修正客户端或策略后，被拒绝的短信需要由客户端重新提交。"]
+next.LoginsFail: ["See the reason and the address on the account's page, or with: smppctl accounts {1}. If the client is yours, correct its password or the account's bind settings.", "请在账号页查看原因和来源地址，或运行 smppctl accounts {1}。如果是自己的客户端，请修正它的密码或该账号的 bind 设置。"]
 next.AccountThrottled: ["See on the account's page which limit is reached. Raise it, or have the client slow down.", "请在账号页查看达到了哪项限额，然后调高限额或让客户端放慢速度。"]
 next.PasswordGuessing: ["The log names the addresses. Block them at the firewall, or allow the account only from its own addresses.", "来源地址见日志。请在防火墙上拦截，或只允许该账号从指定地址连接。"]
 next.MessagesWait: ["Open a waiting message. Its page says what it waits for.", "请打开一条等待中的短信，页面会说明等待的原因。"]

@@ -24,6 +24,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/problems"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -155,12 +156,17 @@ func (t *term) round(ctx context.Context) error {
 	t.failed = 0
 	t.failing.Set(0)
 	for _, c := range changes {
-		delete(t.absent, c.key)
-		if t.known[c.key], t.unsaved[c.key] = c.sentence, c.sentence; c.sentence == "" {
-			delete(t.known, c.key)
-		}
+		t.note(c)
 	}
 	return nil
+}
+
+// note records a change that needs no further post.
+func (t *term) note(c change) {
+	delete(t.absent, c.key)
+	if t.known[c.key], t.unsaved[c.key] = c.sentence, c.sentence; c.sentence == "" {
+		delete(t.known, c.key)
+	}
 }
 
 // A change is the start or the end of a problem.
@@ -191,16 +197,28 @@ func (t *term) started(list adminapi.Problems) (changes []change) {
 	return changes
 }
 
+// symptomOf maps a lasting alert to one that comes and goes with the traffic meanwhile. For example,
+// no message waits once all have expired.
+var symptomOf = map[string]string{
+	"SmppbridgeRouteStopped":    "SmppbridgeMessagesWait",
+	"SmppbridgeTemplateBlocked": "SmppbridgeMessagesWait",
+	"SmppbridgeMessagesFail":    "SmppbridgeTemplateDeliversLess",
+}
+
+// ended returns the all-clears. It forgets a problem that has only lapsed, so that a recurrence is
+// posted.
 func (t *term) ended(list adminapi.Problems) (changes []change) {
 	// A problem can be missing from the list because its node is silent, or because a worse
 	// problem of the same object hides it.
 	listed, recovered := map[string]bool{}, map[string]time.Time{}
+	symptoms := map[string]bool{}
 	for _, node := range list.Unanswered {
 		listed[keyOf(adminapi.Problem{Kind: adminapi.KindNode, Object: node})] = true
 	}
 	for _, p := range list.Problems {
 		if key := keyOf(p); p.Severity == adminapi.SeveritySerious {
 			listed[key], listed[objectOf(key)] = true, p.Kind == adminapi.KindNode || p.Kind == adminapi.KindRoute
+			symptoms[symptomOf[p.Name]] = true
 		}
 	}
 	for _, p := range list.Recovered {
@@ -208,13 +226,17 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(t.known)) {
 		at, proven := recovered[key]
-		if t.absent[key]++; listed[key] || listed[objectOf(key)] && !proven {
+		alert := strings.TrimPrefix(key, objectOf(key))
+		if t.absent[key]++; listed[key] || symptoms[alert] || listed[objectOf(key)] && !proven {
 			t.absent[key] = 0
 		}
 		switch {
 		case proven && t.absent[key] >= recoveredAfter:
 			changes = append(changes, change{key: key, text: t.words.Text("notify.recovered", t.known[key], wording.MinuteOnDay(at, list.At))})
-		case t.absent[key] >= absentAfter && t.rounds >= settledAfter:
+		case t.absent[key] < absentAfter || t.rounds < settledAfter:
+		case problems.NeedsProof(alert):
+			t.note(change{key: key})
+		default:
 			changes = append(changes, change{key: key, text: t.words.Text("notify.ended", t.known[key])})
 		}
 	}

@@ -107,3 +107,25 @@ func TestManyProblemsShareAPost(t *testing.T) {
 	}
 	g.expect(20, "Further changes")
 }
+
+func TestLapseIsSilentAndRecurrenceIsPosted(t *testing.T) {
+	g, p := newGroup(t), serious("account", "shop")
+	p.Name = "SmppbridgeAccountRefused"
+	for range 2 {
+		g.list.Problems = []adminapi.Problem{p}
+		g.expect(1, "[Serious] shop")
+		g.list.Problems = nil
+		g.expect(settledAfter)
+	}
+}
+
+func TestSymptomEndsOnlyWithItsCause(t *testing.T) {
+	g, cause, symptom := newGroup(t), serious("route", "r"), serious("cluster", "")
+	cause.Name, symptom.Name = "SmppbridgeRouteStopped", "SmppbridgeMessagesWait"
+	g.list.Problems = []adminapi.Problem{cause, symptom}
+	g.expect(1, "[Serious]")
+	g.list.Problems = g.list.Problems[:1]
+	g.expect(settledAfter)
+	g.list.Problems = nil
+	g.expect(absentAfter, "[No longer detected]")
+}

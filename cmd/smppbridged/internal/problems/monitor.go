@@ -32,6 +32,7 @@ type Cluster interface {
 	ID() string
 	Members() []cluster.Member
 	Now() time.Time
+	Propose(context.Context, store.Command) (store.Result, error)
 }
 
 // Options holds the data sources that a Monitor reads.
@@ -49,16 +50,18 @@ type Monitor struct {
 	started  time.Time
 	readings *gather.List[query, reading]
 	links    *gather.List[struct{}, missingLinks]
+	changes  chan *store.Put // holds the latest changes of the lasting problems, for Lead
 
-	evaluation singleflight.Group // guards the field "active"
+	evaluation singleflight.Group // guards the fields below
 	active     map[problemKey]finding
+	stored     map[problemKey]finding // the registry's problems at the last evaluation
 }
 
 type problemKey struct{ name, kind, object string }
 
 // New returns a Monitor and registers its handler for queries from other nodes.
 func New(o Options) *Monitor {
-	m := &Monitor{opts: o, started: time.Now()}
+	m := &Monitor{opts: o, started: time.Now(), active: map[problemKey]finding{}, changes: make(chan *store.Put, 1)}
 	s := &sampler{node: o.Cluster.ID(), metrics: o.Metrics, series: map[*measure]*series{}}
 	// Members that are down are not queried, so that their timeouts do not delay the result.
 	nodes := gather.Nodes{Transport: o.Cluster, Self: s.node, Members: func() []string { return m.memberIDs(false) }}
@@ -99,6 +102,11 @@ func (m *Monitor) List(ctx context.Context) (adminapi.Problems, error) {
 }
 
 func (m *Monitor) evaluate(ctx context.Context) (adminapi.Problems, error) {
+	stored, err := m.recorded()
+	if err != nil {
+		return adminapi.Problems{}, err
+	}
+	m.adopt(stored)
 	links := make(chan []finding, 1)
 	go func() { links <- m.linkFindings(ctx) }() // ends within answerWithin
 	readings, failed := m.collect(ctx)
@@ -116,7 +124,8 @@ func (m *Monitor) evaluate(ctx context.Context) (adminapi.Problems, error) {
 		found = append(found, r.combine(readings[r.id()], e.nodes)...)
 	}
 	m.track(found, e, now)
-	m.dropRemovedAccounts()
+	m.dropRemoved()
+	m.offerChanges()
 	return adminapi.Problems{At: now, Problems: m.sorted(false), Recovered: m.sorted(true), Unanswered: unanswered}, nil
 }
 
@@ -139,13 +148,15 @@ func (m *Monitor) collect(ctx context.Context) (byRule map[string][]reading, fai
 		suspects[x.Rule] = append(suspects[x.Rule], x.Object)
 	}
 	for _, f := range m.active {
-		if f.rule.keep > 0 {
+		if f.rule.keep > 0 || f.lasts() {
 			suspects[f.rule.id()] = append(suspects[f.rule.id()], f.Object)
 		}
 	}
 	for _, r := range metricRules {
-		if objects := suspects[r.id()]; r.over != nil && len(objects) > 0 {
-			suspects[r.over.id()] = append(suspects[r.over.id()], objects...)
+		if objects := suspects[r.id()]; len(objects) > 0 {
+			for _, w := range r.witnesses() {
+				suspects[w.id()] = append(suspects[w.id()], objects...)
+			}
 		}
 	}
 	for id, objects := range suspects {
@@ -161,12 +172,12 @@ func (m *Monitor) collect(ctx context.Context) (byRule map[string][]reading, fai
 }
 
 // combine applies the rule to the readings of all nodes that answered. It adds up the increases
-// of counters, and takes the maximum of gauges.
+// of counters and the partial gauges, and takes the maximum of other gauges.
 func (r *rule) combine(readings []reading, nodes int) (list []finding) {
 	totals, lowest := map[string]reading{}, math.Inf(1)
 	for _, x := range readings {
 		t := totals[x.Object]
-		if t.Base += x.Base; r.value.window > 0 {
+		if t.Base += x.Base; r.value.window > 0 || r.value.partial {
 			t.Value += x.Value
 		} else {
 			t.Value = max(t.Value, x.Value)
@@ -192,37 +203,64 @@ type evidence struct {
 	nodes    int                  // number of nodes that answered
 }
 
+// of returns the readings of a rule for one object.
+func (e evidence) of(r *rule, object string) []reading {
+	return slices.DeleteFunc(slices.Clone(e.readings[r.id()]), func(x reading) bool { return x.Object != object })
+}
+
 // isOver reports whether the readings show that the cause of f is over. Missing readings show
 // nothing, because their node may be down.
 func (e evidence) isOver(f finding) bool {
 	r := cmp.Or(f.rule.over, f.rule)
-	own := slices.DeleteFunc(slices.Clone(e.readings[r.id()]), func(x reading) bool { return x.Object != f.Object })
+	own := e.of(r, f.Object)
 	return len(own) > 0 && (len(r.combine(own, e.nodes)) > 0) == (f.rule.over != nil)
+}
+
+// kept returns the earlier problems that stay listed even if their conditions are false now.
+func (m *Monitor) kept(e evidence, now time.Time) map[problemKey]finding {
+	kept := map[problemKey]finding{}
+	for key, f := range m.active {
+		switch {
+		case f.lasts() && inPolicy(f, m.opts.Policy()):
+			if f, listed := e.outlast(f, now); listed {
+				kept[key] = f
+			}
+		case !f.Pending && !f.hidden && now.Sub(f.seen).Abs() < f.rule.keep:
+			if f.RecoveredAt.IsZero() && e.isOver(f) {
+				f.RecoveredAt = now
+			}
+			kept[key] = f
+		}
+	}
+	return kept
 }
 
 // track updates m.active with the latest findings. An ongoing problem keeps its start time.
 func (m *Monitor) track(found []finding, e evidence, now time.Time) {
-	active, holds := map[problemKey]finding{}, map[problemKey]bool{}
-	for key, f := range m.active {
-		if !f.Pending && !f.hidden && now.Sub(f.seen).Abs() < f.rule.keep {
-			if f.RecoveredAt.IsZero() && e.isOver(f) {
-				f.RecoveredAt = now // Reset below, if the condition is still true.
-			}
-			active[key] = f
-		}
-	}
+	active, holds := m.kept(e, now), map[problemKey]bool{}
 	for _, f := range slices.Backward(found) {
 		key, before := f.key(), m.active[f.key()]
-		if holds[key] = true; f.rule.partly != nil && e.isOver(f) {
-			if active[key].Severity == adminapi.SeveritySerious {
-				continue // It is listed as recovered.
+		holds[key] = true
+		if f.rule.partly != nil {
+			// A new leader knows nothing until its first call, so the last verdict stands.
+			worked := before.Severity == adminapi.SeverityWarning || !before.RecoveredAt.IsZero()
+			if e.isOver(f) || worked && len(e.of(f.rule.over, f.Object)) == 0 {
+				if active[key].Severity == adminapi.SeveritySerious {
+					continue // It is listed as recovered.
+				}
+				f = f.rule.partly.found(f.Object, f.Value, f.Since)
 			}
-			f = f.rule.partly.found(f.Object, f.Value, f.Since)
+		}
+		if kept := active[key].rule; kept != nil && kept.afterwards != nil && kept != f.rule {
+			continue // The other variant would end with an all-clear.
 		}
 		if !before.RecoveredAt.IsZero() || before.Severity != f.Severity {
 			before.Since = now
 		}
-		f.Since, f.seen = cmp.Or(f.Since, before.Since, now).UTC(), now
+		f.Since, f.seen, f.failed = cmp.Or(f.Since, before.Since, now).UTC(), now, now
+		if s := f.rule.streak; s != nil && f.rule.value.window == 0 {
+			f.failed = e.latest(s.lastFailure, f.Object)
+		}
 		f.Pending = now.Sub(f.Since) < f.rule.wait
 		active[key] = f
 	}
@@ -235,9 +273,9 @@ func (m *Monitor) track(found []finding, e evidence, now time.Time) {
 	m.active = active
 }
 
-// dropRemovedAccounts forgets the problems of accounts that the policy lacks. Their pauses, receipts
-// and metrics outlast a removal.
-func (m *Monitor) dropRemovedAccounts() {
+// dropRemoved forgets the problems of accounts, and the refusals of routes, that the policy lacks.
+// Their pauses, receipts and metrics outlast a removal.
+func (m *Monitor) dropRemoved() {
 	p := m.opts.Policy()
 	if p == nil {
 		return
@@ -246,7 +284,9 @@ func (m *Monitor) dropRemovedAccounts() {
 	for i := range p.Accounts {
 		known[p.Accounts[i].SystemID] = true
 	}
-	maps.DeleteFunc(m.active, func(key problemKey, _ finding) bool { return key.kind == adminapi.KindAccount && !known[key.object] })
+	maps.DeleteFunc(m.active, func(key problemKey, f finding) bool {
+		return key.kind == adminapi.KindAccount && !known[key.object] || key.name == "RouteStopped" && !inPolicy(f, p)
+	})
 }
 
 // sorted returns the current or the recovered problems by severity. Within a severity, problems

@@ -15,10 +15,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/state"
 	"smppbridge/bridge/statetest"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 type handler = func(context.Context, string, []byte) ([]byte, error)
@@ -28,6 +30,8 @@ type network struct {
 	t       testing.TB
 	members []cluster.Member
 	nodes   map[string]*node
+	state   *state.Node // shared by both nodes
+	policy  *configs.Policy
 }
 
 type node struct {
@@ -62,16 +66,23 @@ func (n *node) Ask(ctx context.Context, to, subject string, request []byte) ([]b
 	return n.nodes[to].handlers[subject](ctx, n.id, request)
 }
 
+func (n *node) Propose(ctx context.Context, cmd store.Command) (store.Result, error) {
+	return n.state.Cluster.Propose(ctx, cmd)
+}
+
 func newNetwork(t testing.TB) *network {
-	w := &network{t, []cluster.Member{{ID: "a"}, {ID: "b", Leader: true}}, map[string]*node{}}
-	st := statetest.OpenStore(t)
+	w := &network{t, []cluster.Member{{ID: "a"}, {ID: "b", Leader: true}}, map[string]*node{}, statetest.NewNode(t), nil}
+	w.start()
+	return w
+}
+
+func (w *network) start() {
 	for _, m := range w.members {
 		n := &node{network: w, id: m.ID, registry: prometheus.NewRegistry(), metrics: map[string]*prometheus.GaugeVec{}}
 		n.handlers = map[string]handler{}
-		n.monitor = New(Options{n, st, n.registry, func() ([]bridge.Brake, error) { return nil, nil }, func() *configs.Policy { return nil }})
+		n.monitor = New(Options{n, w.state.Store, n.registry, func() ([]bridge.Brake, error) { return nil, nil }, func() *configs.Policy { return w.policy }})
 		w.nodes[m.ID] = n
 	}
-	return w
 }
 
 // set sets metric values. Its argument has entries of the form "NODE METRIC VALUE LABEL=X ...",
@@ -120,7 +131,7 @@ func (w *network) expect(want string) adminapi.Problems {
 func TestConditions(t *testing.T) {
 	const (
 		throttled = "a bridge_submits_total 6 account=x status=ESME_RTHROTTLED;"
-		failed    = "a bridge_results_total 2 account=x state=failed error=101"
+		failed    = "a bridge_results_total 2 account=x state=failed error=111"
 		retried   = "b bridge_outcomes_total 6 route=r outcome=retry"
 		accepted  = "b bridge_outcomes_total 91 route=r outcome=accepted"
 		reported  = accepted + "; a bridge_reports_total 1"
@@ -137,7 +148,15 @@ func TestConditions(t *testing.T) {
 		{"throttled", throttled + "b bridge_submits_total 5 account=x status=ESME_ROK", "AccountThrottled:x"},
 		{"throttled on one node only", throttled + "b bridge_submits_total 6 account=x status=ESME_ROK", ""},
 		{"two failures", failed, ""},
-		{"failures under two leaders", failed + "; b bridge_results_total 1 account=x state=failed error=102", "MessagesFail:x"},
+		{"failures under two leaders", failed + "; b bridge_results_total 1 account=x state=failed error=199", "MessagesFail:x"},
+		{"phones off", "a bridge_results_total 9 account=x state=failed error=101", ""},
+		{"the same results on two nodes", "a bridge_recent_failures 9 account=x kind=phone; b bridge_recent_failures 9 account=x kind=phone", ""},
+		{"refusals on two nodes", "a bridge_recent_failures 5 account=x kind=submit; b bridge_recent_failures 5 account=x kind=submit", "AccountRefused:x"},
+		{"refused batch", "a bridge_invalid_submits_total 20 account=x; b bridge_submits_total 19 account=x status=ESME_ROK", "AccountRefused:x"},
+		{"half of a batch", "a bridge_invalid_submits_total 20 account=x; b bridge_submits_total 20 account=x status=ESME_ROK", ""},
+		{"too few for a batch", "a bridge_invalid_submits_total 19 account=x", ""},
+		{"logins of strangers", "a bridge_recent_failures 10 account=x kind=any_login", "BindsRefused:x"},
+		{"logins of the client", "a bridge_recent_failures 10 account=x kind=any_login; a bridge_recent_failures 10 account=x kind=login", "LoginsFail:x"},
 		{"blocked template", "b bridge_results_total 9 account=x state=failed error=031; b bridge_template_results_total 9 template=T error=031", "TemplateBlocked:T"},
 		{"failing route", retried, "RouteFails:r"},
 		{"few retries", retried + ";" + reported, ""},

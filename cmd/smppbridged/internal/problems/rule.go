@@ -35,6 +35,10 @@ type rule struct {
 	partly *rule
 	// explained is true if even such a warning of the rule "cause" explains this problem.
 	explained bool
+	// streak replaces over for a problem of an account: a success after its start is the proof.
+	streak *streak
+	// If afterwards is set, that success turns the problem into this warning instead of ending it.
+	afterwards *rule
 
 	// The base is optional. For example, shareAbove compares value/base with the limit.
 	value, base measure
@@ -53,6 +57,7 @@ type measure struct {
 	window  time.Duration // period for measuring an increase, or 0 for a gauge
 	filters []filter
 	until   bool // the gauge is a Unix time, and the value is the number of seconds until then
+	partial bool // the gauges of the nodes add up
 }
 
 type filter struct {
@@ -87,6 +92,7 @@ const (
 	reaches
 	below
 	shareAbove
+	aboveBase        // the value exceeds the base
 	aboveWithBase    // the value exceeds the limit, and the base is positive
 	aboveWithoutBase // the value exceeds the limit, and the base is 0
 	aboveOtherNode   // the value exceeds the limit, and another node has a lower value
@@ -102,6 +108,8 @@ func (r *rule) holds(x reading) bool {
 		return x.Value < r.limit
 	case shareAbove:
 		return x.Base > 0 && x.Value/x.Base > r.limit
+	case aboveBase:
+		return x.Value > x.Base
 	case aboveWithBase:
 		return x.Value > r.limit && x.Base > 0
 	case aboveWithoutBase:
@@ -117,6 +125,10 @@ type finding struct {
 	seen time.Time // time of the last evaluation in which the condition was true
 	// hidden is true if another problem is the cause of this one.
 	hidden bool
+
+	// These fields matter for a lasting problem.
+	failed    time.Time // time of the last failure
+	withdrawn bool      // the leader has just removed its record
 }
 
 func (f finding) key() problemKey {

@@ -65,7 +65,7 @@ var (
 		name: "TemplateDelivers", kind: adminapi.KindTemplate,
 		value: increase("bridge_template_results_total", 5, with("error", "000")),
 	}
-	proofRules   = []*rule{accountAccepted, routeSends, templateDelivers}
+	proofRules   = append([]*rule{accountAccepted, routeSends, templateDelivers}, streakRules...)
 	sampledRules = slices.Concat(metricRules, proofRules)
 )
 
@@ -176,10 +176,10 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, memberRules, []
 	zh: "短信等待发送：最久已等待 {minutes} 分钟",
 }, {
 	name: "MessagesFail", kind: adminapi.KindAccount, serious: true, wait: 2 * time.Minute,
-	value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032")),
-	base:  increase("bridge_results_total", 5, without("state", "cancelled")), test: shareAbove, limit: 0.05, atLeast: 3,
-	en: "{object}: {percent}% of the messages fail, not counting cancelled ones",
-	zh: "{object}：{percent}% 的短信失败（不含已撤销的）",
+	value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032|"+recipientErrors)), streak: messages,
+	base: increase("bridge_results_total", 5, without("state", "cancelled")), test: shareAbove, limit: 0.05, atLeast: 3,
+	en: "{object}: {percent}% of the messages fail, not counting cancelled ones and the recipients' own errors",
+	zh: "{object}：{percent}% 的短信失败（不含已撤销的，以及关机、空号等接收方原因）",
 }, {
 	name: "ResultsUnknown", kind: adminapi.KindAccount, wait: 15 * time.Minute,
 	value: increase("bridge_results_total", 5, with("state", "unknown")),
@@ -329,4 +329,4 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, memberRules, []
 	value: gauge("journal_disk_shortfall_bytes"),
 	en:    "The journal of node {object} will need {MiB} MiB more than the disk has",
 	zh:    "节点 {object} 的短信记录将超出磁盘容量 {MiB} MiB",
-}})
+}}, accountRules)

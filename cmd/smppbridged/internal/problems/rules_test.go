@@ -16,7 +16,7 @@ import (
 // cluster member.
 const leftToPrometheus = `MemberMissing
 LeadershipUnstable ClockOff VersionsMixed ProposalsUnknown ApplySlow
-StateFileLarge MessageLogDrops AcceptSlow SubmitsUnsettled BindsRefused SessionsReplaced AnswersLate
+StateFileLarge MessageLogDrops AcceptSlow SubmitsUnsettled SessionsReplaced AnswersLate
 AdminTokenExpires ConnectionsRefused SessionsCut HTTPConnectionsDropped HTTPAccessRefused HTTPSlow HTTPErrors ApiSlow
 CallbackSlow PushesNotCommitted CallbackRefused WebhookEventsWait ReportsOnlyOnRequest
 ReconcileDiffers IncomingLost JournalsDiffer JournalImportStuck`
@@ -94,6 +94,9 @@ func compareWithAlert(t *testing.T, r *rule, a alert) {
 		limit = fmt.Sprint("> ", r.limit)
 	}
 	parts := []string{limit + " "}
+	if r.atLeast > 0 {
+		parts = append(parts, fmt.Sprint(">= ", r.atLeast))
+	}
 	for _, m := range []measure{r.value, r.base} {
 		parts = append(parts, m.metric)
 		if m.window > 0 && m.window < time.Hour {

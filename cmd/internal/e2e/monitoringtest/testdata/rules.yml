@@ -84,3 +84,81 @@ tests:
       - expr: count by (alertname, route) (ALERTS{route!=""})
         eval_time: 9m
         exp_samples: [{labels: '{alertname="SmppbridgeRouteStopped",route="s"}', value: 1}]
+  - name: a has some phones off; b has nearly all off; a carrier blocks the quiet c
+    interval: 1m
+    input_series:
+      - {series: 'up{job="smppbridge"}', values: 1x30}
+      - {series: 'smppbridge_bridge_results_total{account="a",state="failed",error="101"}', values: 0+3x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="phone"}', values: 9x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="message"}', values: 9x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="b",kind="phone"}', values: 10x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="c",kind="message"}', values: 10x10}
+      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="c",kind="message"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{account="b"}', value: 1}, {labels: '{account="c"}', value: 1}]
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{account="c"}', value: 1}]
+  - name: refusals add up, and outlast a restart until a success or for a day
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="submit",instance="1"}', values: 5x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="submit",instance="2"}', values: 5x5}
+      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="a",kind="submit"}', values: 1x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="b",kind="submit"}', values: 9x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="c",kind="login"}', values: 10x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="c",kind="any_login"}', values: 10x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="d",kind="any_login"}', values: 10x5}
+      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="c",kind="login"}', values: 1x5}
+      - {series: 'smppbridge_bridge_last_success_timestamp_seconds{account="c",kind="login"}', values: _x40 2400x5}
+    promql_expr_test:
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeBindsRefused",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{labels: '{account="d"}', value: 1}]
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{labels: '{account="a"}', value: 1}]
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeLoginsFail",alertstate="firing"})
+        eval_time: 39m
+        exp_samples: [{labels: '{account="c"}', value: 1}]
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeLoginsFail",alertstate="firing"})
+        eval_time: 42m
+        exp_samples: []
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+        eval_time: 23h
+        exp_samples: [{labels: '{account="a"}', value: 1}]
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+        eval_time: 24h10m
+        exp_samples: []
+  - name: between two scrapes, most of a batch of a is refused, little of b, and all of c
+    interval: 1m
+    input_series:
+      - {series: 'up{job="smppbridge"}', values: 1x30}
+      - {series: 'smppbridge_bridge_invalid_submits_total{account="a"}', values: _x10 450x9}
+      - {series: 'smppbridge_bridge_submits_total{account="a",status="ESME_ROK"}', values: _x10 50x9}
+      - {series: 'smppbridge_bridge_invalid_submits_total{account="b"}', values: _x10 50x9}
+      - {series: 'smppbridge_bridge_submits_total{account="b",status="ESME_ROK"}', values: _x10 450x9}
+      - {series: 'smppbridge_bridge_invalid_submits_total{account="c"}', values: 1x9 500x9}
+    promql_expr_test:
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{labels: '{account="a"}', value: 1}, {labels: '{account="c"}', value: 1}]
+  - name: the balance stays empty across a long restart; then s sends, and t is removed
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_aliyun_calls_total{route="r",code="isv.AMOUNT_NOT_ENOUGH"}', values: 0 1x9}
+      - {series: 'smppbridge_aliyun_calls_total{route="s",code="isv.AMOUNT_NOT_ENOUGH"}', values: 0 1x9}
+      - {series: 'smppbridge_aliyun_calls_total{route="t",code="isv.AMOUNT_NOT_ENOUGH"}', values: 0 1x9}
+      - {series: 'smppbridge_bridge_route_circuit{route="r",state="closed"}', values: 1x10 _x30 1x60}
+      - {series: 'smppbridge_bridge_route_circuit{route="s",state="closed"}', values: 1x10 _x30 1x60}
+      - {series: 'smppbridge_bridge_route_circuit{route="t",state="closed"}', values: 1x10 _x30 1x20}
+      - {series: 'smppbridge_bridge_route_refused{route="s"}', values: 1x10 _x50 0x40}
+    promql_expr_test:
+      - expr: count by (route) (ALERTS{alertname="SmppbridgeRouteStopped",alertstate="firing"})
+        eval_time: 59m
+        exp_samples: [{labels: '{route="r"}', value: 1}, {labels: '{route="s"}', value: 1}, {labels: '{route="t"}', value: 1}]
+      - expr: count by (route) (ALERTS{alertname="SmppbridgeRouteStopped",alertstate="firing"})
+        eval_time: 90m
+        exp_samples: [{labels: '{route="r"}', value: 1}]

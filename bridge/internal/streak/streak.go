@@ -1,0 +1,169 @@
+// Package streak exports the latest failures of each account as metrics. It counts attempts instead
+// of minutes, so the alerts also work for an account with ten messages an hour.
+//
+//	streak.go   counts refused submits and logins, and exports all counts
+//	results.go  counts failed messages and phones
+package streak
+
+import (
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"smppbridge/bridge/state"
+)
+
+// A Kind is a sort of attempt.
+type Kind int
+
+// Each node counts the submits and logins that it refuses, and the results of the whole cluster.
+const (
+	Submit   Kind = iota // refused submits since the last accepted one
+	Login                // refused logins of the account's own client, while the account has no bind
+	AnyLogin             // all refused logins since the last accepted one
+	message              // failures among the latest messages, without the recipients' own errors
+	phone                // recipients' own errors among the latest phones
+	kinds
+)
+
+var kindNames = [kinds]string{"submit", "login", "any_login", "message", "phone"}
+
+const (
+	maxRefusals = 100 // a count stops here
+	// These periods end the export, so that an idle account has no series.
+	showFailuresFor = 24 * time.Hour
+	showSuccessFor  = time.Hour
+)
+
+// Counts holds the streaks of all accounts on one node.
+type Counts struct {
+	node     *state.Node
+	accounts sync.Map // maps a system_id to its *account
+
+	failures, lastFailure, lastSuccess *prometheus.Desc
+}
+
+// An account holds its times in Unix ms.
+type account struct {
+	mu                       sync.Mutex // guards all fields
+	lastFailure, lastSuccess [kinds]int64
+	refusals                 [message][]int64 // the time of each refusal
+	results
+}
+
+// In returns the Counts of a node's registry, and registers them at the first call. The registry may
+// be nil.
+func In(reg prometheus.Registerer, node *state.Node) *Counts {
+	desc := func(name, help string) *prometheus.Desc {
+		return prometheus.NewDesc("smppbridge_bridge_"+name, help, []string{"account", "kind"}, nil)
+	}
+	c := &Counts{
+		node: node,
+		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login); "+
+			"failures among the cluster's last 100 messages (message) and 12 phones (phone). Absent after a day without a failure."),
+		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
+		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures. Absent after an hour."),
+	}
+	if reg == nil {
+		return c
+	}
+	if earlier, ok := errors.AsType[prometheus.AlreadyRegisteredError](reg.Register(c)); ok {
+		return earlier.ExistingCollector.(*Counts)
+	}
+	return c
+}
+
+// lock returns an account, which the caller must unlock.
+func (c *Counts) lock(name string) *account {
+	v, ok := c.accounts.Load(name)
+	if !ok {
+		v, _ = c.accounts.LoadOrStore(name, new(account))
+	}
+	a := v.(*account)
+	a.mu.Lock()
+	return a
+}
+
+// Refused counts an attempt that was refused at the given time.
+func (c *Counts) Refused(name string, k Kind, at time.Time) {
+	a, ms := c.lock(name), at.UnixMilli()
+	defer a.mu.Unlock()
+	if ms < a.lastSuccess[k] {
+		return
+	}
+	a.lastFailure[k] = ms
+	a.refusals[k] = append(a.refusals[k], ms)
+	if len(a.refusals[k]) > maxRefusals {
+		a.refusals[k] = a.refusals[k][1:]
+	}
+}
+
+// Accepted ends a streak of the kind Submit or Login.
+func (c *Counts) Accepted(name string, k Kind) {
+	a := c.lock(name)
+	defer a.mu.Unlock()
+	a.lastSuccess[k], a.refusals[k] = c.node.Now().UnixMilli(), nil
+	if k == Login {
+		a.refusals[AnyLogin] = nil
+	}
+}
+
+func (a *account) forgetRefusalsBefore(success int64) {
+	for k := range a.refusals {
+		a.refusals[k] = slices.DeleteFunc(a.refusals[k], func(at int64) bool { return at < success })
+	}
+}
+
+// Retain forgets the accounts that no longer exist.
+func (c *Counts) Retain(exists func(name string) bool) {
+	for name := range c.accounts.Range {
+		if !exists(name.(string)) {
+			c.accounts.Delete(name)
+		}
+	}
+}
+
+// Describe implements prometheus.Collector.
+func (c *Counts) Describe(ch chan<- *prometheus.Desc) {
+	ch <- c.failures
+	ch <- c.lastFailure
+	ch <- c.lastSuccess
+}
+
+// Collect implements prometheus.Collector.
+func (c *Counts) Collect(ch chan<- prometheus.Metric) {
+	for name := range c.accounts.Range {
+		for _, m := range c.metricsOf(name.(string)) {
+			ch <- m
+		}
+	}
+}
+
+func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
+	now, binds := c.node.Now(), c.node.Store.Binds(name)
+	a := c.lock(name)
+	defer a.mu.Unlock()
+	if len(binds) > 0 { // perhaps on another node
+		a.refusals[Login] = nil
+	}
+	counts := [kinds]int{message: len(a.failed), phone: a.failedPhones()}
+	for k, times := range a.refusals {
+		counts[k] = len(times)
+	}
+	for k, count := range counts {
+		add := func(d *prometheus.Desc, value float64) {
+			list = append(list, prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, name, kindNames[k]))
+		}
+		if count > 0 && now.Sub(time.UnixMilli(a.lastFailure[k])) < showFailuresFor {
+			add(c.failures, float64(count))
+			add(c.lastFailure, float64(a.lastFailure[k])/1000)
+		}
+		if now.Sub(time.UnixMilli(a.lastSuccess[k])) < showSuccessFor {
+			add(c.lastSuccess, float64(a.lastSuccess[k])/1000)
+		}
+	}
+	return list
+}

@@ -1,0 +1,81 @@
+package session
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state"
+	"smppbridge/store"
+)
+
+// In this space of the registry, each account has its networks, with blanks between them.
+const addressSpace = "login-addresses"
+
+// loginAddresses stores the addresses from which each account has logged in. A wrong password often
+// shows only when the client binds again, after a restart or on another node.
+type loginAddresses struct {
+	node    *state.Node
+	policy  *policy.Current
+	unsaved sync.Map // its keys are the sources of the latest logins
+	pruned  uint64   // the last version of the policy whose removed accounts have no records
+}
+
+func (l *loginAddresses) add(s source) { l.unsaved.LoadOrStore(s, nil) }
+
+// The method "stored" returns the networks of an account, oldest first.
+func (l *loginAddresses) stored(account string) []string {
+	record, _ := l.node.Store.Record(addressSpace, account)
+	return strings.Fields(string(record.Value))
+}
+
+// run saves the new addresses until ctx ends. No login waits for it.
+func (l *loginAddresses) run(ctx context.Context) error {
+	return state.Every(ctx, time.Second, nil, func() {
+		if err := l.save(ctx); err != nil && ctx.Err() == nil {
+			l.node.Log.DebugContext(ctx, "cannot store the addresses of logins yet", "err", err)
+		}
+	})
+}
+
+func (l *loginAddresses) save(ctx context.Context) error {
+	put, pol := &store.Put{}, l.policy.Load()
+	if pol.Version == 0 || l.node.Store.ClusterVersion() < store.Since(put) {
+		return nil
+	}
+	changed := map[string][]string{}
+	for key := range l.unsaved.Range {
+		s := key.(source)
+		networks := l.stored(s.account)
+		if pol.Accounts[s.account] == nil || slices.Contains(networks, s.network.String()) {
+			l.unsaved.Delete(key)
+			continue
+		}
+		changed[s.account] = append(changed[s.account], s.network.String())
+	}
+	for account, added := range changed {
+		networks := append(l.stored(account), added...)
+		networks = networks[max(len(networks)-maxTrusted, 0):]
+		put.Items = append(put.Items, store.PutItem{Space: addressSpace, Key: account, Value: []byte(strings.Join(networks, " "))})
+	}
+	if pol.Version != l.pruned {
+		records, err := l.node.Store.Records(addressSpace, "", l.node.Store.RecordCount(addressSpace))
+		if err != nil {
+			return err
+		}
+		for _, r := range records {
+			if pol.Accounts[r.Key] == nil {
+				put.Items = append(put.Items, store.PutItem{Space: addressSpace, Key: r.Key})
+			}
+		}
+	}
+	if len(put.Items) == 0 {
+		l.pruned = pol.Version
+		return nil
+	}
+	_, err := l.node.Commit(ctx, put)
+	return err
+}

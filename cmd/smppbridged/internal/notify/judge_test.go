@@ -1,0 +1,218 @@
+package notify
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"smppbridge/bridge"
+	"smppbridge/bridge/statetest"
+	"smppbridge/cluster"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/problems"
+	"smppbridge/cmd/smppbridged/internal/problems/sitetest"
+	"smppbridge/configs"
+)
+
+const (
+	minutesADay = 24 * 60
+	batchMinute = 8 * 60 // A fifth of a day's messages comes in this minute.
+)
+
+// A siteFault turns a share of the attempts into one event.
+type siteFault struct {
+	name      string
+	event     sitetest.Event
+	share     float64
+	onlyBatch bool
+	alert     string // with the party that it must name
+}
+
+var siteFaults = []siteFault{
+	{"empty balance", sitetest.NoBalance, 1, false, "route/sim/SmppbridgeRouteStopped"},
+	{"revoked key", sitetest.KeyRevoked, 1, false, "route/sim/SmppbridgeRouteStopped"},
+	{"one carrier blocks", sitetest.CarrierBlocks, 0.2, false, "account/otp/SmppbridgeMessagesFail"},
+	{"wrong password", sitetest.WrongPassword, 1, false, "account/otp/SmppbridgeLoginsFail"},
+	{"changed wording", sitetest.BadText, 1, false, "account/otp/SmppbridgeAccountRefused"},
+	{"changed numbers", sitetest.BadNumber, 1, false, "account/otp/SmppbridgeAccountRefused"},
+	{"refused batch", sitetest.BadText, 0.9, true, "account/otp/SmppbridgeAccountRefused"},
+}
+
+// TestJudge plays sites against the real rules, and judges what their chat groups read. Without
+// JUDGE_SEED in the environment, it plays single days, and the faults only at the smallest site.
+func TestJudge(t *testing.T) {
+	sizes, healthyDays, faultDays := []int{200, 5000, 200_000}, 28, 3
+	seed, err := strconv.ParseUint(os.Getenv("JUDGE_SEED"), 10, 64)
+	brief := err != nil
+	if brief {
+		sizes, healthyDays, faultDays = sizes[:2], 1, 1
+	}
+	table := "| messages a day | fault | serious posts | minutes from the tenth harm | all-clears during the fault | right |\n" +
+		strings.Repeat("| --- ", 6) + "|\n"
+	row := func(size int, name string, alarms int, delay, allClears any, right bool) {
+		table += fmt.Sprintf("| %d | %s | %d | %v | %v | %t |\n", size, name, alarms, delay, allClears, right)
+		if !right {
+			t.Fail()
+		}
+	}
+	for _, size := range sizes {
+		synctest.Test(t, func(t *testing.T) {
+			s := newJudgedSite(t, size, seed)
+			s.play(healthyDays * minutesADay)
+			row(size, fmt.Sprintf("none in %d days", healthyDays), s.alarms, "", "", s.alarms <= 1)
+		})
+		if brief && size > sizes[0] {
+			continue
+		}
+		for _, f := range siteFaults {
+			synctest.Test(t, func(t *testing.T) {
+				s := newJudgedSite(t, size, seed)
+				s.play(3*60 + s.random.IntN(8*60))
+				s.fault, s.alarms, s.allClears = f, 0, 0
+				s.play(faultDays * minutesADay)
+				if s.toldAt == 0 {
+					row(size, f.name, s.alarms, "never", s.allClears, false)
+					return
+				}
+				delay := s.toldAt - s.tenthAt
+				row(size, f.name, s.alarms, delay, s.allClears, delay <= 30 && s.allClears == 0)
+				s.fault = siteFault{}
+				s.playUntilClear()
+			})
+		}
+	}
+	t.Logf("seed %d:\n%s", seed, table)
+}
+
+// A loneMember is a cluster of one node.
+type loneMember struct{ *statetest.Cluster }
+
+func (loneMember) ID() string                { return "n1" }
+func (loneMember) Members() []cluster.Member { return []cluster.Member{{ID: "n1", Leader: true}} }
+
+// A judgedSite has modelled metrics, and a real store, monitor and notifier.
+type judgedSite struct {
+	t       *testing.T
+	size    int
+	random  *rand.Rand
+	cluster loneMember
+	fault   siteFault
+
+	node *sitetest.Node
+	stop func()
+
+	minute            int // since the first midnight
+	harmed            int
+	tenthAt, toldAt   int // minutes
+	alarms, allClears int
+}
+
+func newJudgedSite(t *testing.T, size int, seed uint64) *judgedSite {
+	s := &judgedSite{t: t, size: size, random: rand.New(rand.NewPCG(seed, uint64(size))), minute: 6 * 60}
+	s.cluster = loneMember{statetest.NewNode(t).Cluster.(*statetest.Cluster)}
+	s.start()
+	return s
+}
+
+// start starts the node, which remembers only its store.
+func (s *judgedSite) start() {
+	s.node = sitetest.NewNode()
+	monitor := problems.New(problems.Options{
+		Cluster: s.cluster, Store: s.cluster.Store, Metrics: s.node,
+		Pauses: func() ([]bridge.Brake, error) { return nil, nil }, Policy: func() *configs.Policy { return nil },
+	})
+	var list adminapi.Problems
+	notifier := New(Options{
+		Config: configs.Notify{Language: "en", URLFile: "unused"}, Cluster: s.cluster, Store: s.cluster.Store, Log: slog.New(slog.DiscardHandler),
+		Problems: func(ctx context.Context) (_ adminapi.Problems, err error) {
+			if time.Since(list.At) >= time.Minute { // The metrics change once a minute.
+				list, err = monitor.List(ctx)
+			}
+			return list, err
+		},
+	})
+	notifier.post = func(_ context.Context, text string) error {
+		s.alarms += strings.Count(text, "[Serious]")
+		s.allClears += strings.Count(text, "[Recovered") + strings.Count(text, "[No longer")
+		return nil
+	}
+	ctx, cancel := context.WithCancel(s.t.Context())
+	s.stop = cancel
+	go func() { _ = monitor.Lead(ctx) }()
+	go func() { _ = notifier.Lead(ctx) }()
+}
+
+// play plays minutes. The node restarts each night, once the group knows of a fault.
+func (s *judgedSite) play(minutes int) {
+	for range minutes {
+		if s.minute++; s.minute%minutesADay == 3*60 && s.toldAt > 0 {
+			s.stop()
+			s.start()
+		}
+		s.playTraffic()
+		s.node.Retry()
+		synctest.Wait()
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		if _, told := s.cluster.Store.Record(space, s.fault.alert); told && s.toldAt == 0 {
+			s.toldAt = s.minute
+		}
+	}
+}
+
+func (s *judgedSite) playUntilClear() {
+	for mended := s.minute; s.cluster.Store.RecordCount(space) > 0; s.play(1) {
+		if s.minute > mended+minutesADay {
+			s.t.Fatal("a problem is still open a day after the cure")
+		}
+	}
+}
+
+func (s *judgedSite) playTraffic() {
+	perMinute := 0.79 * float64(s.size) / (15 * 60)
+	if hour := s.minute % minutesADay / 60; hour < 7 || hour >= 22 {
+		perMinute = 0.01 * float64(s.size) / (9 * 60)
+	}
+	if s.minute%minutesADay == batchMinute {
+		for range s.size / 5 {
+			s.attempt(true)
+		}
+	}
+	for at := s.random.ExpFloat64(); at < perMinute; at += s.random.ExpFloat64() {
+		s.attempt(false)
+	}
+	if scanned := s.random.IntN(6*60) == 0; scanned { // This scanner even knows the system_id.
+		for range 50 {
+			s.node.Play(sitetest.Stranger)
+		}
+	}
+}
+
+// attempt plays a client that logs in for one message.
+func (s *judgedSite) attempt(inBatch bool) {
+	event := sitetest.Delivered
+	switch percent := s.random.IntN(100); {
+	case (inBatch || !s.fault.onlyBatch) && s.random.Float64() < s.fault.share:
+		event = s.fault.event
+		if s.harmed++; s.harmed == 10 {
+			s.tenthAt = s.minute
+		}
+	case percent < 3:
+		event = sitetest.PhoneOff
+	case percent < 5:
+		event = sitetest.OptedOut
+	case percent < 6:
+		event = sitetest.BadNumber
+	}
+	if event != sitetest.WrongPassword {
+		s.node.Play(sitetest.Login)
+	}
+	s.node.Play(event)
+}

@@ -1,0 +1,168 @@
+package problems
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
+)
+
+const noBalance = "b aliyun_calls_total 1 route=r code=isv.AMOUNT_NOT_ENOUGH; b bridge_route_refused 1 route=r"
+
+// inCluster runs f while node "a" stores the lasting problems.
+func inCluster(t *testing.T, f func(*testing.T, *network)) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newNetwork(t)
+		w.restart()
+		f(t, w)
+	})
+}
+
+// restart gives both nodes a new monitor and empty metrics.
+func (w *network) restart() {
+	synctest.Wait()
+	w.start()
+	leader := w.nodes["a"].monitor
+	go func() { _ = leader.Lead(w.t.Context()) }()
+}
+
+func (w *network) fail(kind string, count int) {
+	w.set(fmt.Sprintf("b bridge_recent_failures %d account=x kind=%s; b bridge_last_failure_timestamp_seconds %d account=x kind=%[2]s",
+		count, kind, time.Now().Unix()))
+}
+
+func (w *network) succeed(kind string) {
+	w.set(fmt.Sprintf("a bridge_last_success_timestamp_seconds %d account=x kind=%s", time.Now().Unix(), kind))
+}
+
+// after lets hours pass, and checks the problems and the number of recovered ones.
+func (w *network) after(hours time.Duration, want string, recovered int) {
+	w.t.Helper()
+	time.Sleep(hours * time.Hour)
+	if got := w.expect(want).Recovered; len(got) != recovered {
+		w.t.Fatalf("recovered = %+v, want %d", got, recovered)
+	}
+}
+
+func TestRefusedCloudAccountStays(t *testing.T) {
+	for name, end := range map[string]func(*network){
+		"until a send succeeds": func(w *network) {
+			w.set("a bridge_route_refused 0 route=r")
+			w.after(0, "", 1)
+		},
+		"until the route is removed": func(w *network) {
+			w.policy = &configs.Policy{}
+			w.after(0, "", 0)
+			w.policy = nil
+		},
+		"for a day if only messages abroad were refused": func(w *network) {
+			w.set("b bridge_route_refused 1 route=r; b bridge_route_circuit 1 route=r state=closed; b bridge_outcomes_total 1 route=r outcome=accepted")
+			w.after(0, "", 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inCluster(t, func(t *testing.T, w *network) {
+				w.set(noBalance)
+				w.run(30)
+				w.restart()
+				w.after(100, "RouteStopped:r", 0)
+				end(w)
+				w.restart()
+				w.after(0, "", 0)
+			})
+		})
+	}
+}
+
+func TestElectionDoesNotUndoARecovery(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		w.set(noBalance)
+		w.run(1)
+		w.set("b bridge_route_refused 0 route=r")
+		w.run(1)
+		w.nodes["b"].metrics["smppbridge_bridge_route_refused"].Reset()
+		w.after(0, "", 1)
+	})
+}
+
+func TestFollowerThatMissedTheProofFollowsTheLeader(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		onFollower := func(want int) {
+			t.Helper()
+			if list, err := w.nodes["b"].monitor.List(t.Context()); err != nil || len(list.Problems) != want {
+				t.Fatalf("problems = %+v, %v; want %d", list.Problems, err, want)
+			}
+		}
+		w.set(noBalance)
+		w.run(10)
+		onFollower(1)
+		w.set("b bridge_route_refused 0 route=r")
+		w.run(1)
+		w.nodes["b"].metrics["smppbridge_bridge_route_refused"].Reset()
+		onFollower(0)
+	})
+}
+
+func TestStreakEndsWithASuccessOrASilentDay(t *testing.T) {
+	for kind, problem := range map[string]string{"submit": "AccountRefused:x", "login": "LoginsFail:x", "message": "MessagesFail:x", "phone": "MessagesFail:x"} {
+		inCluster(t, func(t *testing.T, w *network) {
+			w.fail(kind, 9)
+			w.expect("")
+			w.succeed(kind) // An earlier success proves nothing.
+			w.fail(kind, 10)
+			if p := w.expect(problem).Problems[0]; !p.Pending || p.Severity != adminapi.SeveritySerious {
+				t.Errorf("problem = %+v, want a serious and pending one", p)
+			}
+			w.run(3)
+			w.fail(kind, 0)
+			w.after(23, problem, 0)
+			w.fail(kind, 1)
+			w.run(1)
+			w.restart()
+			w.after(23, problem, 0)
+			w.after(1, "", 0)
+
+			w.fail(kind, 10)
+			w.run(3)
+			w.restart()
+			w.succeed(kind)
+			w.after(0, "", 1)
+			w.after(1, "", 0)
+		})
+	}
+}
+
+func TestRefusedBatchBecomesAWarning(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		severity := func(want string) {
+			t.Helper()
+			if p := w.expect("AccountRefused:x").Problems[0]; p.Severity != want || p.Pending {
+				t.Fatalf("problem = %+v, want a %s one", p, want)
+			}
+		}
+		for _, total := range []int{500, 1000} {
+			w.set(fmt.Sprint("b bridge_invalid_submits_total ", total, " account=x"))
+			w.fail("submit", 100)
+			w.run(30)
+			severity(adminapi.SeveritySerious)
+			w.fail("submit", 0)
+			w.succeed("submit")
+			severity(adminapi.SeverityWarning)
+		}
+		w.restart()
+		w.after(23, "AccountRefused:x", 0)
+		w.after(1, "", 0)
+	})
+}
+
+func TestBlockedTemplateLapses(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		w.set("a bridge_template_results_total 1 template=T error=032")
+		w.run(10)
+		w.after(23, "TemplateBlocked:T", 0)
+		w.after(1, "", 0)
+	})
+}

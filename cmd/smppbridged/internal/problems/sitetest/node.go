@@ -1,0 +1,211 @@
+// Package sitetest models the metrics of a node with one account and one route, so that a test can
+// play weeks of traffic in fake time. TestJudge in package notify does that.
+// TestJudgeCountsLikeANode in the daemon compares the model with a real node.
+package sitetest
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	dto "github.com/prometheus/client_model/go"
+)
+
+// These are the names in the site's policy.
+const (
+	Account  = "otp"
+	Route    = "sim"
+	Template = "SMS_100000001"
+)
+
+// An Event is an attempt of a client, with its fate. Each message goes to another phone.
+type Event int
+
+// These are the events.
+const (
+	Delivered Event = iota
+	PhoneOff
+	CarrierBlocks // the signature is not registered
+	NoBalance
+	KeyRevoked
+	OptedOut
+	BadNumber
+	BadText
+	Login
+	WrongPassword // from the client's address, while the account has no bind
+	Stranger      // a wrong password from another address
+)
+
+// Codes has the provider's code for each event that needs one.
+var Codes = map[Event]string{
+	PhoneOff: "MOBILE_NOT_ON_SERVICE", CarrierBlocks: "PORT_NOT_REGISTERED",
+	NoBalance: "isv.AMOUNT_NOT_ENOUGH", KeyRevoked: "InvalidAccessKeyId",
+}
+
+const (
+	validity = 5 * time.Minute
+	account  = " account=" + Account
+	route    = " route=" + Route
+)
+
+// A Node is the model. Its series have names like "bridge_outcomes_total route=sim outcome=retry".
+type Node struct {
+	mu                       sync.Mutex // guards all fields
+	series                   map[string]float64
+	failed                   map[string][]bool // the attempts that still count, by kind
+	lastFailure, lastSuccess map[string]time.Time
+	waiting                  []time.Time // messages that the provider refuses, by their acceptance
+	refusal                  Event       // its reason
+	refused                  int         // such messages since the last accepted one
+}
+
+// NewNode returns a node that has just started.
+func NewNode() *Node {
+	return &Node{series: map[string]float64{}, failed: map[string][]bool{}, lastFailure: map[string]time.Time{}, lastSuccess: map[string]time.Time{}}
+}
+
+// Play counts an event.
+func (n *Node) Play(e Event) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	switch e {
+	case Delivered:
+		n.send("delivered error=000")
+		n.note("message", false, 100)
+		n.note("phone", false, 12)
+		if list := n.failed["message"]; len(list) >= 50 && failures(list[len(list)-50:]) == 0 {
+			clear(list)
+			n.lastSuccess["message"] = time.Now()
+		}
+		if list := n.failed["phone"]; len(list)-failures(list) >= 6 {
+			n.lastSuccess["phone"] = time.Now()
+		}
+	case PhoneOff:
+		n.send("failed error=101")
+		n.note("phone", true, 12)
+	case CarrierBlocks:
+		n.send("failed error=111")
+		n.note("message", true, 100)
+	case NoBalance, KeyRevoked:
+		n.accept()
+		n.waiting, n.refusal = append(n.waiting, time.Now()), e
+		n.refuseCall()
+		if n.refused++; n.refused > 1 || n.series["aliyun_calls_total"+route+" code=OK"] == 0 {
+			n.series["bridge_route_refused"+route] = 1
+		}
+	case OptedOut:
+		n.series["bridge_submits_total"+account+" status=ESME_RINVDSTADR"]++
+	case BadNumber:
+		n.refuse("ESME_RINVDSTADR")
+	case BadText:
+		n.refuse("ESME_RINVDFTMSGID")
+		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
+	case Login:
+		n.failed["login"], n.failed["any_login"], n.lastSuccess["login"] = nil, nil, time.Now()
+	case WrongPassword:
+		n.note("login", true, 100)
+		n.note("any_login", true, 100)
+	case Stranger:
+		n.note("any_login", true, 100)
+	}
+}
+
+func (n *Node) note(kind string, failed bool, keep int) {
+	list := append(n.failed[kind], failed)
+	n.failed[kind] = list[max(len(list)-keep, 0):]
+	if failed {
+		n.lastFailure[kind] = time.Now()
+	}
+}
+
+func failures(list []bool) (count int) {
+	for _, failed := range list {
+		if failed {
+			count++
+		}
+	}
+	return count
+}
+
+func (n *Node) accept() {
+	n.series["bridge_submits_total"+account+" status=ESME_ROK"]++
+	n.failed["submit"], n.lastSuccess["submit"] = nil, time.Now()
+}
+
+func (n *Node) refuse(status string) {
+	n.series["bridge_submits_total"+account+" status="+status]++
+	n.series["bridge_invalid_submits_total"+account]++
+	n.note("submit", true, 100)
+}
+
+func (n *Node) send(result string) {
+	n.accept()
+	n.series["aliyun_calls_total"+route+" code=OK"]++
+	n.series["bridge_outcomes_total"+route+" outcome=accepted"]++
+	n.series["bridge_reports_total"]++
+	n.series["bridge_route_refused"+route] = 0
+	n.waiting, n.refused, n.failed["any_login"] = nil, 0, nil
+	n.finish(result)
+}
+
+func (n *Node) finish(result string) {
+	n.series["bridge_results_total"+account+" state="+result]++
+	n.series["bridge_template_results_total template="+Template+" state="+result]++
+}
+
+func (n *Node) refuseCall() {
+	n.series["aliyun_calls_total"+route+" code="+Codes[n.refusal]]++
+	n.series["bridge_outcomes_total"+route+" outcome=retry"]++
+}
+
+// Retry lets the old waiting messages expire, and tries one of the others.
+func (n *Node) Retry() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for len(n.waiting) > 0 && time.Since(n.waiting[0]) >= validity {
+		n.waiting = n.waiting[1:]
+		n.finish("failed error=117")
+	}
+	n.series["bridge_queue_oldest_seconds"] = 0
+	if len(n.waiting) > 0 {
+		n.series["bridge_queue_oldest_seconds"] = time.Since(n.waiting[0]).Seconds()
+		n.refuseCall()
+	}
+}
+
+// Gather implements prometheus.Gatherer. It exports counters as gauges.
+func (n *Node) Gather() ([]*dto.MetricFamily, error) {
+	families := map[string]*dto.MetricFamily{}
+	for series, value := range n.values() {
+		words, m := strings.Fields(series), &dto.Metric{Gauge: &dto.Gauge{Value: &value}}
+		for _, pair := range words[1:] {
+			name, value, _ := strings.Cut(pair, "=")
+			m.Label = append(m.Label, &dto.LabelPair{Name: &name, Value: &value})
+		}
+		name := "smppbridge_" + words[0]
+		if families[name] == nil {
+			families[name] = &dto.MetricFamily{Name: &name}
+		}
+		families[name].Metric = append(families[name].Metric, m)
+	}
+	return slices.Collect(maps.Values(families)), nil
+}
+
+func (n *Node) values() map[string]float64 {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	values := maps.Clone(n.series)
+	for kind, list := range n.failed {
+		labels := account + " kind=" + kind
+		if at := n.lastFailure[kind]; failures(list) > 0 && time.Since(at) < 24*time.Hour {
+			values["bridge_recent_failures"+labels] = float64(failures(list))
+			values["bridge_last_failure_timestamp_seconds"+labels] = float64(at.Unix())
+		}
+		if at := n.lastSuccess[kind]; time.Since(at) < time.Hour {
+			values["bridge_last_success_timestamp_seconds"+labels] = float64(at.Unix())
+		}
+	}
+	return values
+}

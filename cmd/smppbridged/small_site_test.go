@@ -1,0 +1,177 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/problems/sitetest"
+	"smppbridge/smpp"
+	"smppbridge/smpp/smpptest"
+)
+
+var (
+	judgedMetric = regexp.MustCompile(`^smppbridge_(aliyun_calls_total|bridge_((invalid_)?submits_total|unmatched_total|outcomes_total|` +
+		`(template_)?results_total|route_refused|recent_failures|last_(failure|success)_timestamp_seconds))$`)
+	dependsOnTime = regexp.MustCompile(`timestamp|retry|isv\.|InvalidAccessKeyId`)
+)
+
+// judgedSeries lists the series of the judge that are not 0, with the values that no timing changes.
+func judgedSeries(t *testing.T, g prometheus.Gatherer) string {
+	families, err := g.Gather()
+	want(t, "error of Gather", err, nil)
+	var lines []string
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			value, labels := m.GetGauge().GetValue()+m.GetCounter().GetValue(), map[string]string{}
+			if value == 0 || !judgedMetric.MatchString(f.GetName()) {
+				continue
+			}
+			for _, l := range m.GetLabel() {
+				labels[l.GetName()] = l.GetValue()
+			}
+			line := fmt.Sprint(f.GetName(), " ", labels)
+			if !dependsOnTime.MatchString(line) {
+				line += fmt.Sprint(" ", value)
+			}
+			lines = append(lines, line)
+		}
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, "\n")
+}
+
+func (s *system) bindWithWrongPassword() {
+	e := smpptest.Dial(s.t, s.smppAddr.String())
+	defer e.Close()
+	want(s.t, "bind status", e.Bind(smpp.Transceiver, sitetest.Account, "wrong"), smpp.StatusInvPaswd)
+}
+
+func (s *system) awaitUnbound() {
+	s.hangUp()
+	s.eventually("the account has no bind", func() bool { return len(s.store.Binds(sitetest.Account)) == 0 })
+}
+
+// playEvent makes an event of the judge happen.
+func (s *system) playEvent(e sitetest.Event, to string) {
+	text := "您的验证码是" + privateCode + "，5分钟内有效，请勿泄露。"
+	var faults aliyunsim.Faults
+	switch e {
+	case sitetest.Login:
+		s.bind(sitetest.Account, smpp.Transceiver)
+		return
+	case sitetest.WrongPassword, sitetest.Stranger: // The address is a stranger's until the first login.
+		s.awaitUnbound()
+		s.bindWithWrongPassword()
+		return
+	case sitetest.PhoneOff, sitetest.CarrierBlocks:
+		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultReportFail, Code: sitetest.Codes[e]}}
+	case sitetest.NoBalance:
+		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: sitetest.Codes[e]}}
+	case sitetest.KeyRevoked:
+		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultGateway, Code: "InvalidAccessKeyId.NotFound", Status: 404, Action: "*"}}
+	case sitetest.OptedOut:
+		_, err := s.bridge.SetOptOuts(s.t.Context(), sitetest.Account, []string{to}, true)
+		want(s.t, "error of SetOptOuts", err, nil)
+	case sitetest.BadNumber:
+		to = "139****0000"
+	case sitetest.BadText:
+		text = "another wording"
+	}
+	want(s.t, "error of SetFaults", s.sim.SetFaults(faults), nil)
+	c, waits := s.clients[0], e == sitetest.NoBalance || e == sitetest.KeyRevoked
+	if status, id := c.submit(to, text); status == smpp.StatusOK && !waits {
+		c.receipt(id)
+	}
+}
+
+func TestJudgeCountsLikeANode(t *testing.T) {
+	t.Parallel()
+	type events = []sitetest.Event
+	healthy := events{sitetest.Stranger, sitetest.Login, sitetest.BadNumber, sitetest.PhoneOff, sitetest.Delivered, sitetest.OptedOut}
+	for _, c := range []struct {
+		name            string
+		tenTimes        events
+		problem, object string
+	}{
+		{"empty balance", events{sitetest.NoBalance}, "RouteStopped", "sim"},
+		{"revoked key", events{sitetest.KeyRevoked}, "RouteStopped", "sim"},
+		{"one carrier blocks", events{sitetest.CarrierBlocks, sitetest.Delivered}, "MessagesFail", "otp"},
+		{"all phones off", events{sitetest.PhoneOff}, "MessagesFail", "otp"},
+		{"wrong password", events{sitetest.WrongPassword}, "LoginsFail", "otp"},
+		{"changed wording", events{sitetest.BadText}, "AccountRefused", "otp"},
+		{"changed numbers", events{sitetest.BadNumber}, "AccountRefused", "otp"},
+		{"refused batch", events{sitetest.BadText, sitetest.BadText, sitetest.Delivered}, "AccountRefused", "otp"},
+		{"scanner", events{sitetest.Stranger}, "BindsRefused", "otp"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s, model := startSystem(t, withoutBatching, func(o *options) {
+				o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, opt_out: {classes: [otp]},"), 1)
+			}), sitetest.NewNode()
+			all := slices.Repeat(c.tenTimes, 10)
+			if all[0] != sitetest.Stranger {
+				all = slices.Concat(healthy, all)
+			}
+			for i, e := range all {
+				model.Play(e)
+				s.playEvent(e, fmt.Sprintf("139%08d", i))
+			}
+			modelled, got := judgedSeries(t, model), ""
+			defer func() { t.Log("the node has:\n" + got) }()
+			s.eventually("the series of the model:\n"+modelled, func() bool {
+				got = judgedSeries(t, s.registry)
+				return got == modelled
+			})
+			awaitProblem(s, c.problem, c.object)
+		})
+	}
+}
+
+func TestRestartForgetsNeitherTheBalanceNorTheClient(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	s.playEvent(sitetest.Login, "")
+	s.playEvent(sitetest.NoBalance, phone)
+	s.eventually("the problem and the address are stored", func() bool {
+		decoded[adminapi.Problems](s, "/v1/problems")
+		return s.store.RecordCount("problems") > 0 && s.store.RecordCount("login-addresses") > 0
+	})
+	s.opts.Paused = true // No new refusal may raise the problem again.
+	s.restart()
+	want(t, "the balance is listed", listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), "RouteStopped", "sim"), true)
+	for range 10 {
+		s.playEvent(sitetest.WrongPassword, "")
+	}
+	awaitProblem(s, "LoginsFail", "otp")
+}
+
+func TestRefusedRequestsAddUpInACluster(t *testing.T) {
+	t.Parallel()
+	f := startThree(t, devAccounts(t))
+	third := f.nodes[2]
+	newApplication(third, "web").send(plainSMS).is(200, 0)
+	for _, s := range f.nodes[:2] {
+		s.eventually("the address is stored", func() bool { return s.store.RecordCount("login-addresses") > 0 })
+		newApplication(s, "otp").send(plainSMSTo(phoneList(5)))
+		for range 5 {
+			application{t, s, "web", "wrong"}.send(plainSMS)
+		}
+	}
+	awaitProblem(third, "AccountRefused", "otp")
+	awaitProblem(third, "LoginsFail", "web")
+
+	third.playEvent(sitetest.Login, "")
+	third.playEvent(sitetest.Delivered, phone)
+	newApplication(third, "web").send(plainSMS).is(200, 0)
+	third.eventually("successes on another node end both problems", func() bool {
+		list := decoded[adminapi.Problems](third, "/v1/problems")
+		return !listsProblem(list, "AccountRefused", "otp") && !listsProblem(list, "LoginsFail", "web")
+	})
+}
