@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 // The provider is unreachable, so the circuit breaker of route a1 opens. Bridge.Routes and the
@@ -54,6 +55,30 @@ func TestRoutesAreShown(t *testing.T) {
 		r.stopRun()
 		if _, ok := r.Routes(); ok {
 			t.Error("Routes returned ok = true after the bridge stopped")
+		}
+	}, func(c *Config) { c.Registerer = reg })
+}
+
+// At a quiet site, no second message may come to confirm that the balance is empty.
+func TestLoneRefusalCountsIfNothingIsAcceptedAfterIt(t *testing.T) {
+	reg := prometheus.NewRegistry()
+	inWays(t, func(t *testing.T, r *rig) {
+		r.api.send = func(provider.Call) provider.Answer {
+			if len(r.api.called()) <= 1 {
+				return provider.Answer{Kind: store.OutcomeAccepted, BizID: "1^0"}
+			}
+			return provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: "isv.AMOUNT_NOT_ENOUGH", Err: "045", Whole: true}
+		}
+		e := r.bind("main", smpp.Transmitter)
+		r.Resume()
+		e.submits("知hello", 1)
+		pass(time.Second)
+		e.submits("知hello", 1)
+		for _, value := range []string{"0", "1"} {
+			pass(2 * time.Minute)
+			if want := `smppbridge_bridge_route_refused{route="a1"} ` + value; !strings.Contains(metricsPage(t, reg), want) {
+				t.Errorf("missing metric line: %s", want)
+			}
 		}
 	}, func(c *Config) { c.Registerer = reg })
 }

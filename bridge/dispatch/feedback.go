@@ -13,6 +13,9 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x, now := s.states[c.route.Name], s.node.Steady()
+	if x.standing.mainland == 0 {
+		x.refusedSince = now
+	}
 	defer x.standing.learn(c, a, &x.circuit) // after the circuit has changed
 	x.caution.learn(c, a)
 	s.noteCall(&x.history, c, a, now)

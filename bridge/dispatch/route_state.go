@@ -40,6 +40,7 @@ type routeState struct {
 	refusedUntil time.Time // earliest time for the next retry of a refused message
 	batchDenial  batchDenial
 	standing     standing
+	refusedSince time.Time // time of the first refusal in standing.mainland
 	history      callHistory
 	// The set "singly" holds the templates for which the provider has refused a batch call.
 	// Their messages are sent one by one until a call succeeds.

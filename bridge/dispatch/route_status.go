@@ -37,8 +37,9 @@ type RouteStatus struct {
 
 	Calls RecentCalls `json:"-"`
 
-	offline  bool // see circuit.offline
-	standing standing
+	offline      bool // see circuit.offline
+	standing     standing
+	stillRefused bool // see loneRefusalWait
 }
 
 // Routes returns the state of the policy's routes. Only the leader has this state, so ok is
@@ -63,6 +64,7 @@ func (d *Dispatcher) Routes() (list []RouteStatus, ok bool) {
 			Stopped: x.paused, Fault: x.fault, Advice: fault.Advice(x.fault), offline: x.circuit.offline, standing: x.standing,
 			Calls: states.recentCalls(r, pol, d.Paused()),
 		}
+		s.stillRefused = x.standing.mainland > 0 && steady.Sub(x.refusedSince) >= loneRefusalWait
 		if x.circuit.state == circuitOpen {
 			s.Until = now.Add(x.circuit.until.Sub(steady))
 		}
@@ -125,7 +127,7 @@ func (f *routeGauges) Collect(ch chan<- prometheus.Metric) {
 		if r.offline {
 			gauge(f.offline, 1, r.Name, r.Fault)
 		}
-		if r.standing.refused(r.Circuit == circuitClosed.String()) {
+		if r.stillRefused || r.standing.refused(r.Circuit == circuitClosed.String()) {
 			gauge(f.refused, 1, r.Name)
 		} else if r.standing.known() {
 			gauge(f.refused, 0, r.Name)

@@ -1,9 +1,15 @@
 package dispatch
 
 import (
+	"time"
+
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
+
+// loneRefusalWait is how long one refused mainland message may be an exception. If the provider accepts
+// nothing meanwhile, it refuses the account. The alert RouteStopped looks back only five minutes.
+const loneRefusalWait = 3 * time.Minute
 
 // A standing tells a provider that refuses a route's account from one that refuses a single
 // message with an error of the account. Only monitoring uses it.

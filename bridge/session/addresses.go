@@ -24,7 +24,11 @@ type loginAddresses struct {
 	pruned  uint64   // the last version of the policy whose removed accounts have no records
 }
 
-func (l *loginAddresses) add(s source) { l.unsaved.LoadOrStore(s, nil) }
+func (l *loginAddresses) add(s source) {
+	if s.network.IsValid() {
+		l.unsaved.LoadOrStore(s, nil)
+	}
+}
 
 // The method "stored" returns the networks of an account, oldest first.
 func (l *loginAddresses) stored(account string) []string {

@@ -76,7 +76,7 @@ func (s *system) playEvent(e sitetest.Event, to string) {
 	case sitetest.NoBalance:
 		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: sitetest.Codes[e]}}
 	case sitetest.KeyRevoked:
-		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultGateway, Code: "InvalidAccessKeyId.NotFound", Status: 404, Action: "*"}}
+		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultGateway, Code: sitetest.Codes[e], Status: 404, Action: "*"}}
 	case sitetest.OptedOut:
 		_, err := s.bridge.SetOptOuts(s.t.Context(), sitetest.Account, []string{to}, true)
 		want(s.t, "error of SetOptOuts", err, nil)
@@ -159,7 +159,7 @@ func TestRefusedRequestsAddUpInACluster(t *testing.T) {
 	newApplication(third, "web").send(plainSMS).is(200, 0)
 	for _, s := range f.nodes[:2] {
 		s.eventually("the address is stored", func() bool { return s.store.RecordCount("login-addresses") > 0 })
-		newApplication(s, "otp").send(plainSMSTo(phoneList(5)))
+		newApplication(s, "otp").send(plainSMSTo("[" + phoneList(5) + "]"))
 		for range 5 {
 			application{t, s, "web", "wrong"}.send(plainSMS)
 		}

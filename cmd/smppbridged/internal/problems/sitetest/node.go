@@ -41,7 +41,7 @@ const (
 // Codes has the provider's code for each event that needs one.
 var Codes = map[Event]string{
 	PhoneOff: "MOBILE_NOT_ON_SERVICE", CarrierBlocks: "PORT_NOT_REGISTERED",
-	NoBalance: "isv.AMOUNT_NOT_ENOUGH", KeyRevoked: "InvalidAccessKeyId",
+	NoBalance: "isv.AMOUNT_NOT_ENOUGH", KeyRevoked: "InvalidAccessKeyId.NotFound",
 }
 
 const (
@@ -171,6 +171,9 @@ func (n *Node) Retry() {
 	n.series["bridge_queue_oldest_seconds"] = 0
 	if len(n.waiting) > 0 {
 		n.series["bridge_queue_oldest_seconds"] = time.Since(n.waiting[0]).Seconds()
+		if time.Since(n.waiting[0]) >= 3*time.Minute {
+			n.series["bridge_route_refused"+route] = 1
+		}
 		n.refuseCall()
 	}
 }
