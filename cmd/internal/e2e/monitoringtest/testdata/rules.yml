@@ -106,7 +106,7 @@ tests:
     input_series:
       - {series: 'smppbridge_bridge_recent_failures{account="a",kind="submit",instance="1"}', values: 5x5}
       - {series: 'smppbridge_bridge_recent_failures{account="a",kind="submit",instance="2"}', values: 5x5}
-      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="a",kind="submit"}', values: 1x5}
+      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="a",kind="submit"}', values: -82800x5} # 23 hours ago
       - {series: 'smppbridge_bridge_recent_failures{account="b",kind="submit"}', values: 9x5}
       - {series: 'smppbridge_bridge_recent_failures{account="c",kind="login"}', values: 10x5}
       - {series: 'smppbridge_bridge_recent_failures{account="c",kind="any_login"}', values: 10x5}
@@ -127,10 +127,10 @@ tests:
         eval_time: 42m
         exp_samples: []
       - expr: count by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
-        eval_time: 23h
+        eval_time: 59m
         exp_samples: [{labels: '{account="a"}', value: 1}]
       - expr: count by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
-        eval_time: 24h10m
+        eval_time: 70m
         exp_samples: []
   - name: between two scrapes, most of a batch of a is refused, little of b, and all of c
     interval: 1m
