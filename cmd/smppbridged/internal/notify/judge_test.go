@@ -8,6 +8,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -56,7 +57,7 @@ func TestJudge(t *testing.T) {
 	}
 	table := "| messages a day | fault | serious posts | minutes from the tenth harm | all-clears during the fault | right |\n" +
 		strings.Repeat("| --- ", 6) + "|\n"
-	row := func(size int, name string, alarms int, delay, allClears any, right bool) {
+	row := func(size int, name string, alarms int64, delay, allClears any, right bool) {
 		table += fmt.Sprintf("| %d | %s | %d | %v | %v | %t |\n", size, name, alarms, delay, allClears, right)
 		if !right {
 			t.Fail()
@@ -66,7 +67,7 @@ func TestJudge(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newJudgedSite(t, size, seed)
 			s.play(healthyDays * minutesADay)
-			row(size, fmt.Sprintf("none in %d days", healthyDays), s.alarms, "", "", s.alarms <= 1)
+			row(size, fmt.Sprintf("none in %d days", healthyDays), s.alarms.Load(), "", "", s.alarms.Load() <= 1)
 		})
 		if brief && size > sizes[0] {
 			continue
@@ -75,14 +76,16 @@ func TestJudge(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newJudgedSite(t, size, seed)
 				s.play(3*60 + s.random.IntN(8*60))
-				s.fault, s.alarms, s.allClears = f, 0, 0
+				s.fault = f
+				s.alarms.Store(0)
+				s.allClears.Store(0)
 				s.play(faultDays * minutesADay)
 				if s.toldAt == 0 {
-					row(size, f.name, s.alarms, "never", s.allClears, false)
+					row(size, f.name, s.alarms.Load(), "never", s.allClears.Load(), false)
 					return
 				}
 				delay := s.toldAt - s.tenthAt
-				row(size, f.name, s.alarms, delay, s.allClears, delay <= 30 && s.allClears == 0)
+				row(size, f.name, s.alarms.Load(), delay, s.allClears.Load(), delay <= 30 && s.allClears.Load() == 0)
 				s.fault = siteFault{}
 				s.playUntilClear()
 			})
@@ -111,7 +114,7 @@ type judgedSite struct {
 	minute            int // since the first midnight
 	harmed            int
 	tenthAt, toldAt   int // minutes
-	alarms, allClears int
+	alarms, allClears atomic.Int64
 }
 
 func newJudgedSite(t *testing.T, size int, seed uint64) *judgedSite {
@@ -139,8 +142,8 @@ func (s *judgedSite) start() {
 		},
 	})
 	notifier.post = func(_ context.Context, text string) error {
-		s.alarms += strings.Count(text, "[Serious]")
-		s.allClears += strings.Count(text, "[Recovered") + strings.Count(text, "[No longer")
+		s.alarms.Add(int64(strings.Count(text, "[Serious]")))
+		s.allClears.Add(int64(strings.Count(text, "[Recovered") + strings.Count(text, "[No longer")))
 		return nil
 	}
 	ctx, cancel := context.WithCancel(s.t.Context())
