@@ -77,6 +77,7 @@ type Monitor struct {
 	mu         sync.Mutex
 	verdicts   map[string]verdict // guarded by mu; by the route's name
 	sendFaults map[string]result  // guarded by mu; what real sends have shown, by the route's name
+	refusedAt  time.Time          // guarded by mu; the last fault sendsRefused
 	search     Search             // guarded by mu
 
 	gaveSecondTurn time.Time // used only by Lead

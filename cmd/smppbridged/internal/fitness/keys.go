@@ -207,8 +207,15 @@ func (m *Monitor) publishFaults() {
 	for _, v := range m.verdicts {
 		found[v.result] = 1
 	}
+	if time.Since(m.refusedAt) >= refusalLasts {
+		m.forgetRefusals()
+	}
 	for _, fault := range m.sendFaults {
-		found[fault] = 1
+		// Until another member has sent, the refusal is a problem of the route.
+		unproven := fault == sendsRefused && slices.Contains(m.search.Failed, m.Cluster.ID())
+		if !unproven {
+			found[fault] = 1
+		}
 	}
 	for _, fault := range append([]result{sendsRefused, apiUnreachable}, faults...) {
 		m.unfit.WithLabelValues(string(fault)).Set(found[fault])

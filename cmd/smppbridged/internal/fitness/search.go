@@ -1,7 +1,6 @@
 package fitness
 
 import (
-	"maps"
 	"slices"
 	"time"
 )
@@ -98,6 +97,6 @@ func (m *Monitor) adopt(s Search) {
 	}
 	m.search = s
 	if slices.Contains(s.Cleared, m.Cluster.ID()) {
-		maps.DeleteFunc(m.sendFaults, func(_ string, fault result) bool { return fault == sendsRefused })
+		m.forgetRefusals()
 	}
 }

@@ -3,6 +3,7 @@ package fitness
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -21,6 +22,9 @@ const (
 	reachTries  = 6               // so that an API that loses some calls counts as reached
 	reachEvery  = time.Second / 4 // the API allows 10 lists per second
 	reachWithin = 6 * time.Second // for all tries; longer than another member has for its own
+
+	// Only a leader can disprove its refusal, so the fault ends after this time.
+	refusalLasts = 24 * time.Hour
 )
 
 var errRouteWorks = errors.New("the route works again")
@@ -28,8 +32,9 @@ var errRouteWorks = errors.New("the route works again")
 // A sendWatch follows the real sends during one term as leader.
 type sendWatch struct {
 	*Monitor
-	looked time.Time            // the previous look at the routes
-	tried  map[string]time.Time // the last attempt to hand over, by route
+	looked  time.Time            // the previous look at the routes
+	tried   map[string]time.Time // the last attempt to hand over, by route
+	refused []string             // the routes on which this leader was refused like a member that hands over
 }
 
 // watchSends runs a sendWatch until ctx ends.
@@ -45,6 +50,9 @@ func (w *sendWatch) look(ctx context.Context) {
 	w.looked = time.Now()
 	routes := w.Routes()
 	for _, r := range routes {
+		if refusal, _ := accounterror.Of(r.Calls.Code); refusal.Cause.DependsOnMachine {
+			w.refused = with(w.refused, r.Name)
+		}
 		if works := !r.Calls.AcceptedAt.IsZero() && r.Calls.FirstFailure.IsZero(); works {
 			w.noteAccepted(r.Name)
 		}
@@ -60,12 +68,19 @@ func (w *sendWatch) look(ctx context.Context) {
 	}
 }
 
-func (m *Monitor) noteAccepted(route string) {
-	m.setSendFault(route, unknown)
-	s := m.currentSearch()
-	if next, changed := s.sentBy(m.Cluster.ID()); changed && s.Route == route {
-		m.revise(next)
+func (w *sendWatch) noteAccepted(route string) {
+	w.setSendFault(route, unknown)
+	s := w.currentSearch()
+	next, changed := s.sentBy(w.Cluster.ID())
+	if !changed || s.Route != route {
+		return
 	}
+	// After a repair for all members, a success says nothing against the earlier leaders.
+	late := len(s.validAt(w.Cluster.Now()).Failed) < len(s.Failed)
+	if late || slices.Contains(w.refused, route) {
+		next.Cleared = slices.Concat(s.Cleared, s.Failed)
+	}
+	w.revise(next)
 }
 
 // suspect returns the fault of this node that could explain a route's stuck messages, or unknown.
@@ -206,8 +221,16 @@ func (m *Monitor) setSendFault(route string, fault result) {
 		return
 	}
 	m.sendFaults[route] = fault
+	if fault == sendsRefused {
+		m.refusedAt = time.Now()
+	}
 	if v, known := m.verdicts[route]; known {
 		v.next = time.Now() // A try can end this fault, or find its cause; see record.
 		m.verdicts[route] = v
 	}
+}
+
+// forgetRefusals ends the fault sendsRefused on all routes. The caller must hold m.mu.
+func (m *Monitor) forgetRefusals() {
+	maps.DeleteFunc(m.sendFaults, func(_ string, fault result) bool { return fault == sendsRefused })
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/dispatch"
 	"smppbridge/cluster"
@@ -299,4 +301,38 @@ func TestAllAreRefusedWhileTheFirstIsDrained(t *testing.T) {
 	r.look("n3", "", refused(denied))
 	r.monitors[0].MayLead = func() bool { return true }
 	r.look("n1", "", refused(denied))
+}
+
+func TestRefusedMemberIsNamedOnlyWithEvidence(t *testing.T) {
+	r := newTrio(t)
+	first, second := r.monitors[0], r.monitors[1]
+	single := refused(denied)
+	single.Calls.Stuck = false
+	for _, tt := range []struct {
+		name       string
+		age        time.Duration // of the handover
+		refusedAgo time.Duration
+		seen       []dispatch.RouteStatus // by the successor
+		want       float64
+	}{
+		{name: "no member has sent"},
+		{name: "the successor sends", seen: []dispatch.RouteStatus{accepted("main", 0)}, want: 1},
+		{name: "it was refused too", seen: []dispatch.RouteStatus{single, accepted("main", 0)}},
+		{name: "it sends much later", age: searchLasts, seen: []dispatch.RouteStatus{accepted("main", 0)}},
+		{name: "a day has passed", refusedAgo: refusalLasts, seen: []dispatch.RouteStatus{accepted("main", 0)}},
+	} {
+		first.setSendFault("main", sendsRefused)
+		first.refusedAt = first.refusedAt.Add(-tt.refusedAgo)
+		first.revise(Search{}.passedOn("n1", "n2", "main", first.Cluster.Now().Add(-tt.age)))
+		second.adopt(first.currentSearch())
+		w := &sendWatch{Monitor: second}
+		for _, route := range tt.seen {
+			second.Routes = func() []dispatch.RouteStatus { return []dispatch.RouteStatus{route} }
+			w.look(t.Context())
+		}
+		first.adopt(second.currentSearch())
+		if got := testutil.ToFloat64(first.unfit.WithLabelValues(string(sendsRefused))); got != tt.want {
+			t.Errorf("%s: metric = %v, want %v", tt.name, got, tt.want)
+		}
+	}
 }
