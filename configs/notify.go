@@ -6,10 +6,18 @@ type Notify struct {
 	// secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; set it on all nodes; empty = no posts
 	URLFile  string `yaml:"url_file"`
 	Language string `yaml:"language"` // language of the posts: zh (default), en
+	// time in UTC+8, such as "09:00", of a daily post with yesterday's figures and the open problems; empty = none
+	DailyAt string `yaml:"daily_at"`
 }
 
 func (n Notify) check(c *checker) {
 	if n.Language != "" && n.Language != "zh" && n.Language != "en" {
 		c.addf("notify.language", "%q is unknown; allowed: zh, en", n.Language)
+	}
+	if _, err := ParseTimeOfDay(n.DailyAt); err != nil {
+		c.addf("notify.daily_at", "%v", err)
+	}
+	if n.DailyAt != "" && n.URLFile == "" {
+		c.addf("notify.daily_at", "needs notify.url_file")
 	}
 }

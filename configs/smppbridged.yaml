@@ -278,6 +278,8 @@ notify:
   url_file: ""
   # language of the posts: zh (default), en
   language: zh
+  # time in UTC+8, such as "09:00", of a daily post with yesterday's figures and the open problems; empty = none
+  daily_at: ""
 
 # how long messages in a final state can be looked up; default 72h
 retention: 72h

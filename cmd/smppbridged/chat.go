@@ -1,11 +1,24 @@
 package main
 
-import "smppbridge/cmd/smppbridged/internal/notify"
+import (
+	"smppbridge/cmd/smppbridged/internal/lookup"
+	"smppbridge/cmd/smppbridged/internal/notify"
+)
 
-// newNotifier returns the part of the leader that posts serious problems to a chat group.
+// newNotifier returns the part of the leader that posts serious problems to a chat group. The
+// node keeps it for the daily post.
 func newNotifier(n *node) *notify.Notifier {
-	return notify.New(notify.Options{
+	n.notifier = notify.New(notify.Options{
 		Config: n.opts.Notify, Node: n.opts.NodeID, Cluster: n.cluster, Store: n.store, Problems: n.problems.List,
 		Log: n.log, Metrics: n.registry, Every: n.opts.NotifyEvery,
 	})
+	return n.notifier
+}
+
+func newDailyPost(n *node) *notify.Daily {
+	return &notify.Daily{
+		Notifier: n.notifier, Refused: n.refused, Ready: n.up.Load, IsLeader: n.cluster.IsLeader, Now: n.cluster.Now,
+		Messages: lookup.Messages{Bridge: n.bridge, Store: n.store, Journal: n.journal, Sync: n.cluster.Sync},
+		Currency: func() string { return n.admin.api.Policy().Currency },
+	}
 }

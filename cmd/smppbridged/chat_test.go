@@ -16,6 +16,7 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp"
+	"smppbridge/store/journal"
 )
 
 // A chatGroup is a group of WeCom with a robot.
@@ -92,4 +93,40 @@ func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {
 	leader.eventually("the former leader's page has no problem", func() bool {
 		return !strings.Contains(userAt(t, leader.httpAddr.String()).browse(200, "/routes").html, "Top up the account")
 	})
+}
+
+// reports returns the daily posts about a day.
+func (g *chatGroup) reports(day journal.Day) []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(g.texts), func(post string) bool { return !strings.Contains(post, "【日报】"+day.String()) })
+}
+
+func TestDailyPostCountsYesterday(t *testing.T) {
+	t.Parallel()
+	today := journal.DayOf(time.Now())
+	if time.Until(today.End()) < 5*time.Minute {
+		t.Skip("the messages could fall on two days")
+	}
+	var group chatGroup
+	s := startSystem(t, group.connect(t), func(o *options) { o.Notify.DailyAt = "00:00" })
+	s.eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
+	s.restart()
+
+	c := s.bind("test", smpp.Transceiver)
+	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 1})
+	for _, text := range []string{"one", "two", "three"} {
+		c.receipt(c.mustSubmit(phone, text))
+	}
+	s.bind("otp", smpp.Transmitter).submit(phone, "no template")
+	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+	awaitProblem(s, "Braked", "otp")
+	s.importAll()
+
+	tomorrow := newDailyPost(s.node)
+	tomorrow.Now = today.End
+	defer background(tomorrow.Run).wait()
+	s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
+	wantTexts(t, group.reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "【警告】账号 otp 已暂停", "!偏低")
+	want(t, "posts across the restart", len(group.reports(today-1)), 1)
 }

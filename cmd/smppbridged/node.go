@@ -31,6 +31,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/drain"
 	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
+	"smppbridge/cmd/smppbridged/internal/notify"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/cmd/smppbridged/internal/problems"
 	"smppbridge/cmd/smppbridged/internal/upload"
@@ -120,6 +121,7 @@ type node struct {
 	uploads    *upload.Service
 	problems   *problems.Monitor
 	fitness    *fitness.Monitor
+	notifier   *notify.Notifier
 	audit      *audit.Log
 
 	queues *aliyun.Queues
@@ -321,6 +323,7 @@ func (n *node) runBridge() {
 	n.undo.add("bridge", bridgeWithin, background(func(ctx context.Context) {
 		defer stopOthers()
 		defer background(n.fitness.Run).wait()
+		defer background(newDailyPost(n).Run).wait()
 		if err := n.bridge.Run(ctx); err != nil {
 			n.fail("bridge", err)
 		}

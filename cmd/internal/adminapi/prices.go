@@ -31,10 +31,20 @@ type PriceChange struct {
 
 // UnpricedClasses returns the sorted classes that have sent messages without a price.
 func UnpricedClasses(ctx context.Context, node Asker, messages journal.Filter) (classes []string, err error) {
-	counts, err := CountMessages.Call(ctx, node, journal.CountQuery{Filter: messages, By: []string{"class", "route", "priced"}}, nil)
+	counts, err := CountMessages.Call(ctx, node, PricesQuery(messages), nil)
 	if HasStatus(err, http.StatusBadRequest) { // An older node lacks that column, and can only judge whole days.
 		counts, err = CountMessages.Call(ctx, node, journal.CountQuery{Filter: messages, By: []string{"class", "route", "day"}}, nil)
 	}
+	return UnpricedIn(counts), err
+}
+
+// PricesQuery counts messages in the groups that [UnpricedIn] needs.
+func PricesQuery(messages journal.Filter) journal.CountQuery {
+	return journal.CountQuery{Filter: messages, By: []string{"class", "route", "priced"}}
+}
+
+// UnpricedIn returns the classes of the counted messages that were sent without a price.
+func UnpricedIn(counts journal.Counts) (classes []string) {
 	for _, g := range counts.Groups {
 		billed := g.Segments > 0 && g.Key["route"] != configs.RouteDryRun
 		if billed && g.Cost+g.FreeCost == 0 && g.Key["class"] != "" {
@@ -42,5 +52,5 @@ func UnpricedClasses(ctx context.Context, node Asker, messages journal.Filter) (
 		}
 	}
 	slices.Sort(classes)
-	return slices.Compact(classes), err
+	return slices.Compact(classes)
 }

@@ -54,3 +54,4 @@
 'the message_id is empty': 'message_id 不能为空'
 'several messages match this id, as a decimal or a hexadecimal number or as a ref; choose one message_id: %s': '该编号按十进制、十六进制或 ref 理解时对应多条短信，请选择一个 message_id：%s'
 '--month %q: want "this", "last", or a month such as 2026-01': '--month %q 有误，应为 this（本月）、last（上月）或 2026-01 这样的月份'
+'needs notify.url_file': '需要同时设置 notify.url_file'

@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 )
 
@@ -28,7 +29,7 @@ type statisticsView struct {
 	Total     statisticsRow
 	Notes     []string
 	ExportURL string
-	Currency  currency
+	Currency  wording.Currency
 	Unpriced  string // names the classes whose messages have no price
 	Prices    link
 }
@@ -36,7 +37,7 @@ type statisticsView struct {
 type statisticsRow struct {
 	tally
 	Name, URL string
-	Currency  currency
+	Currency  wording.Currency
 }
 
 // statisticsURL returns the page Statistics for the account or template of f.

@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/textfile"
 )
 
@@ -24,7 +25,7 @@ type testView struct {
 	Variables  []string
 	Signatures []string
 	DryRun     bool
-	Currency   currency
+	Currency   wording.Currency
 	Preview    *adminapi.MessagePreview
 	Fault      formFault
 }

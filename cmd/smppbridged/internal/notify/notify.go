@@ -4,8 +4,10 @@
 // Only the leader posts. The replicated state records which problems the group knows, so a new
 // leader goes on where the old one stopped. A post can be repeated if its answer is lost.
 //
-//	notify.go  decides what to post
-//	robot.go   sends a text to a robot
+//	notify.go      decides what to post
+//	daily.go       makes the daily post, from any member
+//	daily_text.go  collects its figures
+//	robot.go       sends a text to a robot
 package notify
 
 import (
@@ -77,7 +79,7 @@ func New(o Options) *Notifier {
 		opts: o, words: languageOf(o.Config),
 		post: func(ctx context.Context, text string) error { return post(ctx, o.Config, text) },
 		failing: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
-			Name: "smppbridge_notify_failing", Help: "1 if the last post to the chat group failed. Leader only."}),
+			Name: "smppbridge_notify_failing", Help: "1 if the last post to the chat group failed."}),
 	}
 }
 

@@ -21,6 +21,9 @@ import (
 
 const answerWithin = 10 * time.Second
 
+// An uncertainError is the error of a post that the group may have got.
+type uncertainError struct{ error }
+
 // post sends a text to the robot. It reads the robot's file each time, so a new URL needs no
 // restart. Its errors quote neither the URL nor the answer, which can repeat the URL.
 func post(ctx context.Context, cfg configs.Notify, text string) error {
@@ -40,7 +43,11 @@ func post(ctx context.Context, cfg configs.Notify, text string) error {
 	}
 	resp, failure := client.Do(ctx, req, time.Time{})
 	if failure != nil {
-		return fmt.Errorf("no answer from %s: %s %s", robot.Service, failure.Code, failure.Detail)
+		err := fmt.Errorf("no answer from %s: %s %s", robot.Service, failure.Code, failure.Detail)
+		if failure.NotSent() {
+			return err
+		}
+		return uncertainError{err}
 	}
 	// The robots report most errors with the status 200.
 	var answer struct{ ErrCode, Code, StatusCode *int }
@@ -49,7 +56,11 @@ func post(ctx context.Context, cfg configs.Notify, text string) error {
 	case err == nil && code != nil && *code != 0:
 		return fmt.Errorf("%s refuses the post with the code %d%s", robot.Service, *code, meaning(*code))
 	case err != nil || code == nil || resp.Status != http.StatusOK:
-		return fmt.Errorf("the answer is not from %s: HTTP status %d", robot.Service, resp.Status)
+		err := fmt.Errorf("the answer is not from %s: HTTP status %d", robot.Service, resp.Status)
+		if resp.Status == http.StatusOK || resp.Status == http.StatusGatewayTimeout {
+			return uncertainError{err}
+		}
+		return err
 	}
 	return nil
 }

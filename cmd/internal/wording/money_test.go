@@ -1,4 +1,4 @@
-package console
+package wording
 
 import (
 	"strings"
@@ -9,7 +9,7 @@ import (
 
 func TestTotalsAreRoundedAndPricesAreNot(t *testing.T) {
 	for _, c := range []struct {
-		currency     currency
+		currency     Currency
 		amount       float64
 		total, price string
 	}{

@@ -1,0 +1,163 @@
+package notify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"smppbridge/bridge/statetest"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
+	"smppbridge/store"
+	"smppbridge/store/journal"
+)
+
+// A site is a cluster that posts at 09:00. Its clock begins at 08:00.
+type site struct {
+	t       *testing.T
+	cluster *statetest.Cluster
+	list    adminapi.Problems
+	posts   int
+	answer  error
+}
+
+func newSite(t *testing.T) *site {
+	s := &site{t: t, cluster: statetest.NewNode(t).Cluster.(*statetest.Cluster)}
+	s.cluster.Ahead.Store(int64(time.Until(journal.DayOf(time.Now()).End().Add(8 * time.Hour))))
+	return s
+}
+
+// member starts a process.
+func (s *site) member(leads bool) *Daily {
+	n := New(Options{
+		Config: configs.Notify{Language: "en", DailyAt: "09:00"}, Cluster: s.cluster, Store: s.cluster.Store,
+		Problems: func(context.Context) (adminapi.Problems, error) { return s.list, nil },
+	})
+	n.post = func(context.Context, string) error {
+		s.posts++
+		return s.answer
+	}
+	return &Daily{Notifier: n, Ready: func() bool { return true }, IsLeader: func() bool { return leads }, Now: s.cluster.Now}
+}
+
+// expect advances the clock, gives each member a round, and counts the posts.
+func (s *site) expect(after time.Duration, posts int, members ...*Daily) {
+	s.t.Helper()
+	s.cluster.Ahead.Add(int64(after))
+	s.posts = 0
+	var err error
+	for _, d := range members {
+		err = errors.Join(err, d.round(s.t.Context()))
+	}
+	if s.posts != posts {
+		s.t.Fatalf("posts = %d, want %d; error: %v", s.posts, posts, err)
+	}
+}
+
+func TestDailyPostComesOnce(t *testing.T) {
+	s := newSite(t)
+	leader, follower := s.member(true), s.member(false)
+	s.expect(0, 0, leader, follower)
+	s.expect(time.Hour, 0, follower)
+	s.expect(0, 1, leader, leader)
+	s.expect(time.Hour, 0, leader, follower, s.member(true))
+	s.expect(24*time.Hour, 1, follower, follower) // The leader has an older program.
+	s.expect(72*time.Hour, 1, s.member(true), leader)
+	if n := s.cluster.Store.RecordCount(dailySpace); n != 1 {
+		t.Errorf("records = %d, want 1", n)
+	}
+
+	// Another member claims the post while the leader counts.
+	leader.opts.Problems = func(ctx context.Context) (adminapi.Problems, error) { return s.list, follower.round(ctx) }
+	s.expect(24*time.Hour, 1, leader, leader)
+}
+
+func TestDailyPostIsRepeatedOnlyIfItHasFailed(t *testing.T) {
+	s := newSite(t)
+	d := s.member(true)
+	expectFailing := func(want float64) {
+		t.Helper()
+		if got := testutil.ToFloat64(d.failing); got != want {
+			t.Errorf("metric = %v, want %v", got, want)
+		}
+	}
+	s.answer = errors.New("refused")
+	s.expect(time.Hour, 1, d, d)
+	s.expect(retryStep, 1, d)
+	s.expect(retryStep, 0, d)
+	expectFailing(1)
+	s.answer = nil
+	s.expect(retryStep, 1, s.member(true), d)
+	expectFailing(0)
+
+	s.answer = uncertainError{errors.New("no answer")}
+	s.expect(24*time.Hour, 1, d)
+	s.expect(time.Hour, 0, d, s.member(true))
+	expectFailing(1)
+}
+
+func TestDailyPostSurvivesFailedCommits(t *testing.T) {
+	for _, fate := range []statetest.Fate{statetest.Refused, statetest.Lost, statetest.Hidden} {
+		s := newSite(t)
+		d, commits := s.member(true), 0
+		s.cluster.Decide(func(store.Command) statetest.Fate {
+			if commits++; commits == 1 || commits == 3 { // the claim, and the record of its failure
+				return fate
+			}
+			return statetest.Applied
+		})
+		s.answer = errors.New("refused")
+		s.expect(time.Hour, 0, d)
+		s.expect(0, 1, d, d)
+		s.answer = nil
+		s.expect(time.Hour, 1, d, d)
+	}
+}
+
+func TestDailyPostListsTheProblemsThatFit(t *testing.T) {
+	s := newSite(t)
+	warning := serious("account", "13800138000")
+	warning.Severity = adminapi.SeverityWarning
+	s.list = adminapi.Problems{Problems: []adminapi.Problem{serious("node", "n2"), warning}, Unanswered: []string{"n2"}}
+	for i := range 200 {
+		s.list.Problems = append(s.list.Problems, serious("account", fmt.Sprint("账号", i)))
+	}
+	text := s.member(true).report(t.Context(), 0)
+	for _, want := range []string{"no figures", "answered: n2", "problems: 202", "[Serious] n2", "[Warning] 138****8000", "lists the other"} {
+		if !strings.Contains(text, want) || len(text) > maxText {
+			t.Errorf("post of %d bytes = %q, want %q in it", len(text), text, want)
+		}
+	}
+}
+
+func TestPostKnowsWhetherItMayHaveArrived(t *testing.T) {
+	const closed, dropped = -1, 0
+	for status, want := range map[int]bool{closed: false, dropped: true, 200: true, 503: false, 504: true} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if status == dropped {
+				panic(http.ErrAbortHandler)
+			}
+			w.WriteHeader(status)
+		}))
+		defer server.Close()
+		if status == closed {
+			server.Close()
+		}
+		file := filepath.Join(t.TempDir(), "robot")
+		if err := os.WriteFile(file, []byte(server.URL+"/robot/send?access_token="+token), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := post(t.Context(), configs.Notify{URLFile: file}, "text"); err == nil || errors.As(err, new(uncertainError)) != want {
+			t.Errorf("status %d: error = %#v, want uncertain = %t", status, err, want)
+		}
+	}
+}
