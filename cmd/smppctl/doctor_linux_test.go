@@ -63,6 +63,7 @@ var doctorCases = []struct {
 	{want: "ok keys", detail: "the API accepts"},
 	{want: "warn certificates", detail: "Renew"},
 	{want: "warn clock", detail: "NTP"},
+	{want: "warn notify", detail: "nobody is told"},
 	{want: "warn configuration", detail: "chown service"},
 	{old: "max_sessions", new: "max_sesions", want: "fail configuration"},
 	{old: "sign_name", new: "sign_nam", want: "fail policy"},

@@ -126,6 +126,9 @@ func Run(ctx context.Context, o Options) []Finding {
 	} else {
 		d.add(Warn, "clock", d.sprintf("NTP has not synchronised the clock"), d.sprintf(clockAdvice))
 	}
+	if d.cfg.Notify.URLFile == "" {
+		d.add(Warn, "notify", d.text("doctor.nobody_told"), d.text("doctor.nobody_told.advice"))
+	}
 	keys := d.checkSecrets()
 	if !d.Offline {
 		d.checkEndpoints(ctx, endpoints, keys)

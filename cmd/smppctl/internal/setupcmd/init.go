@@ -398,6 +398,9 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 		s.say("try", cli.ShellWord(os.Args[0])+" doctor --send PHONE "+cli.ShellWord(folder.Path(setup.ConfigFile)))
 	}
 	s.sayLaterSteps(folder)
+	if folder.Node.Notify.URLFile == "" {
+		s.say("nobody_told")
+	}
 }
 
 // DaemonProgram returns the name of smppbridged, in the folder from which the user called smppctl.
