@@ -147,6 +147,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
 	if cfg.Registerer != nil {
 		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
+		cfg.Registerer.MustRegister(newOutboxGauge(b.state, b.policy))
 		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, cfg.Registerer).count)
 	}
 	b.sessions = session.NewRegistry(b.state, b.policy, cfg.Session, cfg.Registerer)

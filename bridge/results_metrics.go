@@ -6,18 +6,21 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"smppbridge/bridge/internal/unroutable"
 	"smppbridge/bridge/policy"
 	"smppbridge/store"
 )
 
-// errCodeRemoved is the "err" of a message whose account has left the policy. Other causes share it.
-const errCodeRemoved = "031"
+// errCodeTemplate is the "err" of a template that the provider refuses. The bridge also uses it if
+// the policy lacks a message's account, template or route.
+const errCodeTemplate = "031"
 
 // resultMetrics counts messages by final state. There are many possible combinations of account
 // and error code, so each series is created only on first use.
 type resultMetrics struct {
 	policy                *policy.Current
 	byAccount, byTemplate *prometheus.CounterVec
+	unroutable            *prometheus.CounterVec
 }
 
 func newResultMetrics(current *policy.Current, reg prometheus.Registerer) *resultMetrics {
@@ -30,25 +33,30 @@ func newResultMetrics(current *policy.Current, reg prometheus.Registerer) *resul
 		policy:     current,
 		byAccount:  counter("smppbridge_bridge_results_total", "account"),
 		byTemplate: counter("smppbridge_bridge_template_results_total", "template"),
+		unroutable: unroutable.Counter(reg),
 	}
 }
 
-// count adds messages to both counters. Two labels come from outside: f.Template from an ESME,
+// count adds messages to the counters. Two labels come from outside: f.Template from an ESME,
 // and f.Err from an upstream SMSC. Unexpected values are replaced with "other", to limit the
 // number of series.
 func (m *resultMetrics) count(f store.FinalCount) {
-	p := m.policy.Load()
-	if p == nil || p.Templates[f.Template] == nil {
-		f.Template = "other"
-	}
 	if len(f.Err) > 3 || strings.Trim(f.Err, "0123456789") != "" {
 		f.Err = "other"
 	}
 	state := resultState(f.Ending)
 	m.byAccount.WithLabelValues(f.Account, state, f.Err).Add(float64(f.Count))
-	// A template's err 031 raises an alert, but the removal of an account is no fault of the template.
-	if removed := p != nil && p.Accounts[f.Account] == nil; removed && f.Err == errCodeRemoved {
+	p := m.policy.Load()
+	// A template's err 031 raises an alert that blames the provider.
+	if ownRefusal := f.Ending == store.EndRejected && !f.Answered; ownRefusal && f.Err == errCodeTemplate {
+		accountRemoved := p != nil && p.Accounts[f.Account] == nil
+		if !accountRemoved && !f.Joined && f.Template != "" {
+			m.unroutable.WithLabelValues(f.Template).Add(float64(f.Count)) // The policy had it at the submit.
+		}
 		return
+	}
+	if p == nil || p.Templates[f.Template] == nil {
+		f.Template = "other"
 	}
 	m.byTemplate.WithLabelValues(f.Template, state, f.Err).Add(float64(f.Count))
 }

@@ -67,3 +67,41 @@ func TestResultsCountOnceInACluster(t *testing.T) {
 		}
 	})
 }
+
+func TestOwnRefusalsBlameNoTemplate(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		e := bindWithProviders(r)
+		noRoute := func(m *smpp.SubmitSM) { m.DestinationAddr = "+447700900123" }
+		e.accepted("bye Li", noRoute)
+		e.accepted("hello ", sar(1, 2, 1), noRoute)
+		e.accepted("Li", sar(1, 2, 2), noRoute)
+		e.accepted("no ", sar(2, 2, 1))
+		e.accepted("template", sar(2, 2, 2))
+		pass(time.Second)
+		for series, want := range map[string]float64{
+			"results_total error=031": 3, "template_results_total": 0,
+			"unroutable_total": 2, "unroutable_total template=SMS_2": 1, "unroutable_total template=SMS_3": 1,
+		} {
+			words := strings.Fields(series)
+			if got := r.metric(words[0], words[1:]...); got != want {
+				t.Errorf("%s = %v, want %v", series, got, want)
+			}
+		}
+	})
+}
+
+func TestExpiredReceiptsOfARemovedAccountAreNotCounted(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		bindWithProviders(r).accepted("bye Li", func(m *smpp.SubmitSM) { m.DestinationAddr, m.RegisteredDelivery = "+447700900123", 1 })
+		pass(time.Second)
+		r.putPolicy(strings.Replace(providersPolicy, "system_id: any", "system_id: other", 1))
+		if r.metric("outbox_receipts") != 1 {
+			t.Fatal("no receipt waits")
+		}
+		r.jump(8, 10*time.Hour)
+		pass(20 * time.Second)
+		if left, counted := r.metric("outbox_receipts"), r.metric("receipts_total", "result=expired"); left+counted > 0 {
+			t.Errorf("receipts = %v, counted as expired = %v; want none", left, counted)
+		}
+	})
+}

@@ -106,11 +106,12 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#versions-mixed'
 
       - alert: SmppbridgeClusterCertificateExpires
-        expr: min by (instance, node) (smppbridge_cluster_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
-        for: 1h
+        expr: >-
+          min by (instance, node) (smppbridge_cluster_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+          unless on (instance) smppbridge_cluster_certificate_expiry_timestamp_seconds - time() >= smppbridge_cluster_certificate_lifetime_seconds / 4
         labels: {severity: page}
         annotations:
-          summary: The certificate between nodes of {{ or $labels.node $labels.instance }}, or its CA, expires within two weeks.
+          summary: The certificate between nodes of {{ or $labels.node $labels.instance }}, or its CA, {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cluster-certificate-expires'
 
       - alert: SmppbridgePolicyFileBlocked
@@ -316,11 +317,12 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#answers-are-late'
 
       - alert: SmppbridgeCertificateExpires
-        expr: min by (instance, node) (smppbridge_smpp_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
-        for: 1h
-        labels: {severity: warn}
+        expr: >-
+          min by (instance, node) (smppbridge_smpp_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+          unless on (instance) smppbridge_smpp_certificate_expiry_timestamp_seconds - time() >= smppbridge_smpp_certificate_lifetime_seconds / 4
+        labels: {severity: page}
         annotations:
-          summary: The certificate of SMPP over TLS on {{ or $labels.node $labels.instance }} expires within two weeks.
+          summary: The certificate of SMPP over TLS on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeAdminOpen
@@ -339,19 +341,21 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#token-expires'
 
       - alert: SmppbridgeAdminCertificateExpires
-        expr: min by (instance, node) (smppbridge_admin_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
-        for: 1h
-        labels: {severity: warn}
+        expr: >-
+          min by (instance, node) (smppbridge_admin_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+          unless on (instance) smppbridge_admin_certificate_expiry_timestamp_seconds - time() >= smppbridge_admin_certificate_lifetime_seconds / 4
+        labels: {severity: page}
         annotations:
-          summary: The certificate of the admin listener on {{ or $labels.node $labels.instance }} expires within two weeks.
+          summary: The certificate of the admin listener on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeHTTPCertificateExpires
-        expr: min by (instance, node) (smppbridge_api_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
-        for: 1h
-        labels: {severity: warn}
+        expr: >-
+          min by (instance, node) (smppbridge_api_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+          unless on (instance) smppbridge_api_certificate_expiry_timestamp_seconds - time() >= smppbridge_api_certificate_lifetime_seconds / 4
+        labels: {severity: page}
         annotations:
-          summary: The certificate of the HTTP API on {{ or $labels.node $labels.instance }} expires within two weeks.
+          summary: The certificate of the HTTP API on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeConnectionsRefused
@@ -689,12 +693,18 @@ groups:
             (smppbridge_bridge_template_results_total{error=~"031|032"} unless smppbridge_bridge_template_results_total offset 5m
               and on (instance) up{job="smppbridge"} offset 5m == 1)
             or increase(smppbridge_bridge_template_results_total{error=~"031|032"}[5m])) > 0
-          or (max by (template) (ALERTS{alertname="SmppbridgeTemplateBlocked"})
-            and on () (max(smppbridge_bridge_catalog_unsendable) > 0) <= count(ALERTS{alertname="SmppbridgeTemplateBlocked"}))
+          or (max by (template) (ALERTS{alertname="SmppbridgeTemplateBlocked",origin=""})
+            and on () (max(smppbridge_bridge_catalog_unsendable) > 0) <= count(ALERTS{alertname="SmppbridgeTemplateBlocked",origin=""}))
+          or label_replace(sum by (template) (
+            (smppbridge_bridge_unroutable_total unless smppbridge_bridge_unroutable_total offset 5m
+              and on (instance) up{job="smppbridge"} offset 5m == 1)
+            or increase(smppbridge_bridge_unroutable_total[5m])) > 0, "origin", "policy", "", "")
         keep_firing_for: 10m
         labels: {severity: page, cause: template}
         annotations:
-          summary: "Alibaba Cloud refuses the template {{ $labels.template }} or its signature."
+          summary: >-
+            {{ if $labels.origin }}Accepted messages fail, because the policy lacks the template {{ $labels.template }} or a route for them.
+            {{- else }}Alibaba Cloud refuses the template {{ $labels.template }} or its signature.{{ end }}
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-blocked'
 
       - alert: SmppbridgeTemplateWithdrawn

@@ -10,6 +10,8 @@ type FinalCount struct {
 	Ending   Ending
 	Err      string
 	Count    int
+	Answered bool // the result comes with a code of the provider
+	Joined   bool // the messages came in parts
 }
 
 // finalsObserver holds the arguments of ObserveFinals.
@@ -46,13 +48,17 @@ func (t *txn) countFinal(raw []byte, last AttemptID, e *end) {
 	if len(template) == 0 && last != 0 {
 		template = []byte(t.attemptHead(last).template)
 	}
+	answered, joined := e.code != "", v.flags&hasParts != 0
 	// Consecutive messages usually have the same result, so try to reuse the last FinalCount.
 	if n := len(t.finals); n > 0 {
 		f := &t.finals[n-1]
-		if f.Account == string(v.account) && f.Template == string(template) && f.Ending == e.ending && f.Err == e.err {
+		sameResult := f.Ending == e.ending && f.Err == e.err && f.Answered == answered
+		if f.Account == string(v.account) && f.Template == string(template) && f.Joined == joined && sameResult {
 			f.Count++
 			return
 		}
 	}
-	t.finals = append(t.finals, FinalCount{Account: string(v.account), Template: string(template), Ending: e.ending, Err: e.err, Count: 1})
+	t.finals = append(t.finals, FinalCount{
+		Account: string(v.account), Template: string(template), Ending: e.ending, Err: e.err, Count: 1, Answered: answered, Joined: joined,
+	})
 }

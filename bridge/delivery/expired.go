@@ -46,6 +46,9 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 		}
 		c.node.Log.WarnContext(ctx, "dropped receipts or incoming messages that were not fetched in time",
 			"system_id", account, "count", len(old))
+		if p := c.policy.Load(); p != nil && p.Accounts[account] == nil {
+			continue // These counters raise alerts, and a removed account has no client.
+		}
 		c.metrics.receipts.WithLabelValues("expired").Add(float64(receipts))
 		c.metrics.deliveries.WithLabelValues("expired").Add(float64(len(old) - receipts))
 	}

@@ -99,6 +99,10 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	t, routes, err := p.TemplateAndRoutes(m)
 	if err != nil {
 		c.ReportRefusedText(m.Account, err)
+		// A second SMS, which avoids a company, is optional.
+		if joined := len(m.Parts) > 0; joined && m.AvoidCompany == "" && errors.Is(err, ErrNoRoute) {
+			c.metrics.unroutable.WithLabelValues(m.TemplateCode).Inc()
+		}
 		return nil, RouteChoice{}, &End{store.EndRejected, planErrCode(err)}
 	}
 	switch v := t.ValidityOf(m, s); {

@@ -4,12 +4,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"smppbridge/bridge/internal/unroutable"
 	"smppbridge/bridge/template"
 )
 
 // policyMetrics count refused messages and opt-outs.
 type policyMetrics struct {
 	unmatched  *prometheus.CounterVec
+	unroutable *prometheus.CounterVec
 	capped     *prometheus.CounterVec
 	paused     *prometheus.CounterVec
 	choices    *prometheus.CounterVec
@@ -19,6 +21,7 @@ type policyMetrics struct {
 func newPolicyMetrics(reg prometheus.Registerer, pauseKinds, choosers []string) *policyMetrics {
 	f := promauto.With(reg)
 	m := &policyMetrics{
+		unroutable: unroutable.Counter(reg),
 		unmatched: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unmatched_total",
 			Help: "Texts refused because no template matches, by reason. Includes joined long messages."}, []string{"account", "reason"}),

@@ -1,8 +1,6 @@
 package state
 
 import (
-	"time"
-
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/store"
@@ -11,25 +9,23 @@ import (
 // gauges is a Prometheus collector for the numbers of stored messages, receipts and binds. The
 // numbers are read at each scrape.
 type gauges struct {
-	st  *store.Store
-	now func() time.Time
+	st *store.Store
 
-	messages, uncertain, outbox, outboxOldest, incoming, unowned, binds *prometheus.Desc
+	messages, uncertain, outbox, incoming, unowned, binds *prometheus.Desc
 }
 
-func newGauges(st *store.Store, now func() time.Time) *gauges {
+func newGauges(st *store.Store) *gauges {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc("smppbridge_bridge_"+name, help, labels, nil)
 	}
 	return &gauges{
-		st: st, now: now,
-		messages:     desc("queue_messages", "Messages in the store by state.", "state"),
-		uncertain:    desc("uncertain_messages", "Messages that may or may not have been sent."),
-		outbox:       desc("outbox_receipts", "Receipts waiting to be delivered."),
-		outboxOldest: desc("outbox_oldest_seconds", "Age of the oldest receipt or incoming message waiting."),
-		incoming:     desc("incoming_waiting", "Incoming messages waiting to be delivered."),
-		unowned:      desc("incoming_unowned", "Incoming messages that are kept because no account owns them."),
-		binds:        desc("binds", "Bound sessions on all nodes."),
+		st:        st,
+		messages:  desc("queue_messages", "Messages in the store by state.", "state"),
+		uncertain: desc("uncertain_messages", "Messages that may or may not have been sent."),
+		outbox:    desc("outbox_receipts", "Receipts waiting to be delivered."),
+		incoming:  desc("incoming_waiting", "Incoming messages waiting to be delivered."),
+		unowned:   desc("incoming_unowned", "Incoming messages that are kept because no account owns them."),
+		binds:     desc("binds", "Bound sessions on all nodes."),
 	}
 }
 
@@ -39,7 +35,6 @@ func (f *gauges) Describe(ch chan<- *prometheus.Desc) { prometheus.DescribeByCol
 // Collect implements prometheus.Collector.
 func (f *gauges) Collect(ch chan<- prometheus.Metric) {
 	g := f.st.Figures()
-	now := f.now().UnixMilli()
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
@@ -48,17 +43,7 @@ func (f *gauges) Collect(ch chan<- prometheus.Metric) {
 	}
 	gauge(f.uncertain, float64(g.Messages[store.StateUncertain]))
 	gauge(f.outbox, float64(g.Outbox))
-	gauge(f.outboxOldest, age(now, g.OldestOutbox))
 	gauge(f.incoming, float64(g.Incoming))
 	gauge(f.unowned, float64(g.Unowned))
 	gauge(f.binds, float64(g.Binds))
-}
-
-// age returns the age of a timestamp in seconds. It returns 0 if the timestamp is unset or in
-// the future.
-func age(now, at int64) float64 {
-	if at == 0 || at > now {
-		return 0
-	}
-	return float64(now-at) / 1000
 }

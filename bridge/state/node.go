@@ -115,7 +115,7 @@ func NewNode(o Options) *Node {
 	}
 	n.jumps = newClockJumps(n.Clock, o.Steady)
 	if o.Registerer != nil {
-		o.Registerer.MustRegister(newGauges(o.Store, o.Now))
+		o.Registerer.MustRegister(newGauges(o.Store))
 	}
 	return n
 }

@@ -49,9 +49,12 @@ func TestEndWaitingEndsScheduledMessagesAtOnce(t *testing.T) {
 	want(t, "the template is blamed", listsProblem(list, "TemplateBlocked", "SMS_100000003"), false)
 	want(t, "the removed account has a problem", listsProblem(list, "Braked", "test"), false)
 	want(t, "another account keeps its problem", listsProblem(list, "Braked", "otp"), true)
+	const noneWaits = "outbox_oldest_seconds 0\n"
+	wantTexts(t, root.expect(200, "GET /metrics").body, noneWaits)
 
 	undo, _ := postPolicy(s, adminapi.PolicyRequest{Version: 1}, 200)
 	wantTexts(t, fmt.Sprint(undo.Warnings), "!the name test")
+	s.eventually("the receipt counts again", func() bool { return !strings.Contains(root.expect(200, "GET /metrics").body, noneWaits) })
 	r := s.bind("test", smpp.Receiver).receipt(removed)
 	want(t, "receipt", fmt.Sprint(r.State, " ", r.Err), fmt.Sprint(smpp.StateRejected, " 031"))
 
@@ -63,6 +66,7 @@ func TestEndWaitingEndsScheduledMessagesAtOnce(t *testing.T) {
 	want(t, "err without a route", codes.receipt(code).Err, "031")
 	want(t, "a message that can still be sent has ended", s.state(kept) == store.StateFinal, false)
 	awaitProblem(s, "TemplateBlocked", "SMS_100000001")
+	wantTexts(t, fmt.Sprint(problemsFor(root)), "the policy lacks", "!Alibaba Cloud refuses")
 }
 
 // The first part alone matches only the removed template, but the whole text matches another one.

@@ -85,6 +85,7 @@ func watchHTTPCertificates(srv *http.Server, c *certs.Server, reg prometheus.Reg
 		Name: "smppbridge_" + listener + "_certificate_expiry_timestamp_seconds",
 		Help: "Unix time when the TLS certificate of this HTTP listener expires.",
 	}, func() float64 { return float64(c.NotAfter().Unix()) }))
+	registerLifetime(reg, listener, c.Config())
 	ctx, cancel := context.WithCancel(context.Background())
 	srv.RegisterOnShutdown(cancel)
 	go func() { _ = c.Run(ctx) }() // Run returns only when ctx is cancelled.

@@ -2,11 +2,14 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/certs"
@@ -90,4 +93,17 @@ func expiringCertificates(n *node, now time.Time) []string {
 	}
 	slices.Sort(warnings)
 	return slices.Compact(warnings)
+}
+
+// registerLifetime exports the lifetime of the certificate that a listener presents. The
+// configuration comes from package certs.
+func registerLifetime(reg prometheus.Registerer, listener string, server *tls.Config) {
+	reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "smppbridge_" + listener + "_certificate_lifetime_seconds",
+		Help: "Length of the validity period of this listener's TLS certificate.",
+	}, func() float64 {
+		current, _ := server.GetConfigForClient(new(tls.ClientHelloInfo)) // It only reads a pointer.
+		leaf := current.Certificates[0].Leaf
+		return leaf.NotAfter.Sub(leaf.NotBefore).Seconds()
+	}))
 }

@@ -13,11 +13,12 @@ import (
 )
 
 // writeCertificates writes the files name.pem, name.key and name.ca. The certificates are valid for
-// the given number of days.
+// the given number of further days.
 func writeCertificates(t *testing.T, name string, days int) {
 	t.Helper()
-	lasts := time.Duration(days) * 24 * time.Hour
-	ca, err := certs.NewAuthority(time.Now(), lasts+time.Hour)
+	const age = 90 * 24 * time.Hour
+	issued, lasts := time.Now().Add(-age), age+time.Duration(days)*24*time.Hour
+	ca, err := certs.NewAuthority(issued, lasts+time.Hour)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +26,7 @@ func writeCertificates(t *testing.T, name string, days int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pair, err := ca.Issue("n1", []string{"localhost"}, time.Now(), lasts)
+	pair, err := ca.Issue("n1", []string{"localhost"}, issued, lasts)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,6 +72,8 @@ func TestExpiringCertificatesAreNamed(t *testing.T) {
 	if _, err := s.certificates.Reload(); err != nil {
 		t.Fatal(err)
 	}
+	_, metrics := s.admin("GET", "/metrics") // The lifetimes are 180 and 99 days.
+	wantTexts(t, metrics, "smpp_certificate_lifetime_seconds 1.55", "cluster_certificate_lifetime_seconds 8.55")
 	got := strings.Join(expiringCertificates(s.node, time.Now().AddDate(0, 0, 10)), "\n")
 	if strings.Contains(got, in("smpp")) || !strings.Contains(got, in("peer.pem")+" expired at") {
 		t.Errorf("want a warning that peer.pem expired, and none for the renewed SMPP certificates; got:\n%s", got)

@@ -24,6 +24,7 @@ func (n *node) clusterTLS(cfg *cluster.Config) error {
 	}
 	n.peers = peers
 	cfg.ServerTLS, cfg.ClientTLS = peers.Server(), peers.Client()
+	registerLifetime(n.registry, "cluster", cfg.ServerTLS)
 	n.undo.add("cluster certificates", time.Second, background(func(ctx context.Context) {
 		_ = peers.Run(ctx) // Run returns only when ctx is cancelled.
 	}))

@@ -131,6 +131,7 @@ func (n *node) tlsConfig() (*tls.Config, error) {
 		return nil, err
 	}
 	n.certificates = certificates
+	registerLifetime(n.registry, "smpp", certificates.Config())
 	return certificates.Config(), nil
 }
 

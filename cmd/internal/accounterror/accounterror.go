@@ -39,6 +39,7 @@ var (
 	Suspended    = Cause{"cause.suspended", "next.RouteStopped.balance", false}
 	Limit        = Cause{"cause.limit", "next.RouteStopped.limit", false}
 	NotOpened    = Cause{"cause.not_opened", "next.RouteStopped.not_opened", false}
+	WrongAccount = Cause{"cause.wrong_account", "next.RouteStopped.wrong_account", false}
 	Restricted   = Cause{"cause.restricted", "next.RouteStopped", false}
 	OtherAPI     = Cause{"cause.other_api", "next.RouteStopped.endpoint", false}
 	BadKey       = Cause{"cause.bad_key", "next.RouteStopped.key", true}
@@ -76,7 +77,7 @@ var lasting = []Error{
 
 	{"isv.PRODUCT_UN_SUBSCRIPT", NotOpened, "cure.not_opened", true},
 	{"isv.PRODUCT_UNSUBSCRIBE", NotOpened, "cure.not_opened", true},
-	{"isv.ACCOUNT_NOT_EXISTS", NotOpened, "cure.not_opened", true},
+	{"isv.ACCOUNT_NOT_EXISTS", WrongAccount, "cure.wrong_account", true},
 	{"isv.ACCOUNT_*", Restricted, "cure.restricted", false},
 	{"isv.SECURITY_FROZEN_ACCOUNT", Restricted, "cure.restricted", false},
 	{"InvalidVersion", OtherAPI, "cure.other_api", false},

@@ -1,11 +1,13 @@
 # The words for the table in package accounterror, by cause.
 #   cause.*  names the cause, after a colon.
 #   next.*   is the cure for running nodes, in problems and "smppctl where".
+#            With the suffix .failed, it is for a message that waits no more.
 #   cure.*   is the cure for this machine, in "smppctl init" and "smppctl doctor". With the suffix
 #            .query, it follows doctor's own query, and names the credentials or the action.
 cause.no_balance: ["the balance is too low", "余额不足"]
 cause.suspended: ["the service is suspended, so check the balance", "业务停机，请检查余额"]
 next.RouteStopped.balance: ["Top up the account in the provider's console. Waiting messages are then sent by themselves.", "请到服务商控制台充值。充值后，等待中的短信会自动发出。"]
+next.RouteStopped.balance.failed: ["Top up the account in the provider's console.", "请到服务商控制台充值。"]
 cure.no_balance: ["The cloud account's balance is too low, or its service is suspended. Top it up.", "云账号余额不足或业务已停机，请充值。"]
 
 cause.bad_key: ["the credentials are missing, wrong or expired", "密钥缺失、错误或已过期"]
@@ -47,8 +49,13 @@ cause.not_opened: ["the SMS service is not opened", "尚未开通短信服务"]
 next.RouteStopped.not_opened: ["Open the SMS service in Alibaba Cloud's console, or use a key of the cloud account that has it.", "请在阿里云控制台开通短信服务，或改用已开通该服务的云账号的密钥。"]
 cure.not_opened: ["The SMS service is not opened for this cloud account. Open it in Alibaba Cloud's SMS console.", "该云账号尚未开通短信服务，请在阿里云短信控制台开通。"]
 
+cause.wrong_account: ["the cloud account or its AccessKey is wrong", "使用了错误的云账号或 AccessKey"]
+next.RouteStopped.wrong_account: ["Put a key of the cloud account that owns the signatures into the key file of each node. If systemd passes the file, restart the nodes.", "请把签名所属云账号的密钥写入各节点的密钥文件。如果文件由 systemd 传入，还需重启节点。"]
+cure.wrong_account: ["The cloud account or its AccessKey is wrong. Use a key of the cloud account that owns the signatures.", "使用了错误的云账号或 AccessKey，请改用签名所属云账号的密钥。"]
+
 cause.restricted: ["the cloud account is frozen or restricted", "云账号被冻结或受限"]
 next.RouteStopped: ["Check the account's state in the provider's console. Messages wait and are retried.", "请在服务商控制台检查账号状态。短信会等待并自动重试。"]
+next.RouteStopped.failed: ["Check the account's state in the provider's console.", "请在服务商控制台检查账号状态。"]
 cure.restricted: ["The cloud account is frozen or restricted. Check its state in Alibaba Cloud's console.", "云账号被冻结或受限，请在阿里云控制台检查账号状态。"]
 
 cause.other_api: ["the endpoint belongs to another API", "服务地址属于其他 API"]

@@ -41,12 +41,13 @@ var accountCauses = func() (list []*rule) {
 		accountRefusal("tencent", "tencent", "", with("class", "account"), "", ""))
 }()
 
-// releasedVariants has the names by which members of cluster version 6 exchange the readings for a
+// releasedVariants has the names by which members of older releases exchange the readings for a
 // cause, where these differ from its codes. They are only names, and select nothing.
 var releasedVariants = map[accounterror.Cause]string{
 	accounterror.BadKey:     `InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials`,
 	accounterror.Permission: `isp\.RAM_PERMISSION_DENY|NoPermission.*`,
 	accounterror.Limit:      `isv\.(DAY|MONTH)_LIMIT_CONTROL`,
+	accounterror.NotOpened:  `isv\.PRODUCT_UN_SUBSCRIPT|isv\.PRODUCT_UNSUBSCRIBE|isv\.ACCOUNT_NOT_EXISTS`,
 }
 
 func accountCause(provider, variant, codes string, cause accounterror.Cause) *rule {

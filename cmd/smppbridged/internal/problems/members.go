@@ -44,9 +44,22 @@ func memberDiffers(setting, en, zh string) *rule {
 		value: gauge("member_differs", with("setting", setting)), en: en, zh: zh}
 }
 
+// expires returns the rule for a listener's certificate. A short-lived certificate is always in its
+// last 14 days, so it must also be in the last quarter of its lifetime.
 func expires(name, listener, en, zh string) *rule {
-	return &rule{name: name, kind: adminapi.KindNode, serious: listener == "cluster", wait: time.Hour, next: "CertificateExpires",
-		value: timeUntil(listener + "_certificate_expiry_timestamp_seconds"), test: below, limit: 14 * 86400,
-		en: en + " of node {object} is valid for only {hours} more hours",
-		zh: "节点 {object} 的" + zh + "有效期仅剩 {hours} 小时"}
+	en, zh = en+" of node {object} ", "节点 {object} 的"+zh
+	return &rule{
+		name: name, kind: adminapi.KindNode, serious: true, next: "CertificateExpires",
+		value: timeUntil(listener + "_certificate_expiry_timestamp_seconds"), limit: 14 * 86400,
+		base: gauge(listener + "_certificate_lifetime_seconds"), test: belowQuarter,
+		describe: func(secondsLeft float64) (string, string) {
+			switch {
+			case secondsLeft <= 0:
+				return en + "has expired", zh + "已过期"
+			case secondsLeft < 2*3600:
+				return en + "expires within two hours", zh + "将在 2 小时内过期"
+			}
+			return en + "is valid for only {hours} more hours", zh + "有效期仅剩 {hours} 小时"
+		},
+	}
 }

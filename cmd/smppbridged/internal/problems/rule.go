@@ -44,6 +44,8 @@ type rule struct {
 
 	en, zh string // English and Chinese descriptions, with placeholders such as {object}
 	next   string // key of the next step, without "next.", if it is not the name
+	// If describe is set, it replaces en and zh with descriptions that depend on the value.
+	describe func(value float64) (en, zh string)
 }
 
 // A measure selects time series of a metric. The series are summed per object, for example per
@@ -90,6 +92,7 @@ const (
 	aboveWithBase    // the value exceeds the limit, and the base is positive
 	aboveWithoutBase // the value exceeds the limit, and the base is 0
 	aboveOtherNode   // the value exceeds the limit, and another node has a lower value
+	belowQuarter     // the value is below the limit, and below a quarter of the base if there is one
 )
 
 func (r *rule) id() string { return r.name + "/" + r.variant }
@@ -100,6 +103,8 @@ func (r *rule) holds(x reading) bool {
 		return x.Value >= r.limit
 	case below:
 		return x.Value < r.limit
+	case belowQuarter:
+		return x.Value < r.limit && (x.Base == 0 || x.Value < x.Base/4)
 	case shareAbove:
 		return x.Base > 0 && x.Value/x.Base > r.limit
 	case aboveWithBase:
@@ -129,9 +134,13 @@ func (f finding) key() problemKey {
 // The method "found" builds the finding for an object that meets the rule's condition. The
 // argument "start" is when the problem began, or zero if that is unknown.
 func (r *rule) found(object string, value float64, start time.Time) finding {
+	en, zh := r.en, r.zh
+	if r.describe != nil {
+		en, zh = r.describe(value)
+	}
 	p := adminapi.Problem{
 		Name: "Smppbridge" + r.name, Severity: adminapi.SeverityWarning, Kind: r.kind, Object: object,
-		Since: start, Value: value, English: sentence(r.en, object, value), Chinese: sentence(r.zh, object, value),
+		Since: start, Value: value, English: sentence(en, object, value), Chinese: sentence(zh, object, value),
 	}
 	words, next := wording.Languages(), "next."+cmp.Or(r.next, r.name)
 	p.NextEnglish, p.NextChinese = words[wording.English].Text(next, object), words["zh"].Text(next, object)

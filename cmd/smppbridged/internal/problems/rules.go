@@ -285,6 +285,11 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, memberRules, []
 	en: "Alibaba Cloud refuses the template {object} or its signature",
 	zh: "阿里云拒绝了模板 {object} 或其签名",
 }, {
+	name: "TemplateBlocked", variant: "policy", kind: adminapi.KindTemplate, serious: true, keep: 10 * time.Minute,
+	value: increase("bridge_unroutable_total", 5), over: templateDelivers, next: "TemplateBlocked.policy",
+	en: "Accepted messages of the template {object} have failed, because the policy lacks the template or a route for them",
+	zh: "模板 {object} 的已受理短信发送失败：策略中缺少该模板或可用的通道",
+}, {
 	name: "TemplateDeliversLess", kind: adminapi.KindTemplate, serious: true, wait: 2 * time.Minute,
 	value: gauge("journal_template_delivered_drop_ratio"), limit: 0.15,
 	en: "{object}: the delivered share is {percent} percentage points below usual",
