@@ -122,3 +122,32 @@ func TestForgetReachesAllNodes(t *testing.T) {
 	c.receipt(c.mustSubmit(phone, "later"))
 	s.wantVisible("2 3 3")
 }
+
+func TestNextStepNamesResendOnlyWhereItWorks(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, func(o *options) {
+		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, keep_texts: true,"), 1)
+	})
+	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.SMS_TEMPLATE_ILLEGAL", Count: 3})
+	failed := func(c *client, text string) string {
+		id := c.mustSubmit(phone, text)
+		c.receipt(id)
+		return id
+	}
+	keeps := s.bind("test", smpp.Transceiver)
+	notice, code, erased := failed(keeps, "hello"), failed(keeps, markedText), failed(s.bind("narrow", smpp.Transceiver), "hello")
+	s.importAll()
+	awaitProblem(s, "TemplateBlocked", "SMS_100000003")
+	wantTexts(t, fmt.Sprint(problemsFor(rootOf(s))), "Alibaba Cloud refuses", "!the policy lacks")
+
+	expect := func(id, repeat string) {
+		s.eventually(id+" has the repeat "+repeat, func() bool {
+			return decoded[adminapi.Message](s, "/v1/messages/"+id+"?explain=true").Repeat == repeat
+		})
+	}
+	expect(notice, adminapi.RepeatByResend)
+	expect(code, adminapi.RepeatBySubmit)
+	expect(erased, adminapi.RepeatBySubmit)
+	s.mustRequest("POST", "/v1/messages/resend", `{"id":"`+notice+`"}`, 200, nil)
+	expect(notice, adminapi.RepeatDone)
+}

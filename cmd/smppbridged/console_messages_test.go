@@ -149,3 +149,14 @@ func TestConsoleOrdersRefusalsAndMessages(t *testing.T) {
 	otp.submit(phone, "hello")
 	user.browse(200, "/messages/"+id).shows("refused a later message", "No template matches")
 }
+
+func TestUnknownIDNamesTheFirstKeptDay(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	const id, notKept = "00000000ff", "keeps no messages from before 20"
+	user := userAt(t, s.httpAddr.String())
+	user.browse(404, "/messages/"+id).shows(notKept, "!records are complete")
+	user.browse(200, "/messages?id="+id).shows(notKept, "!records are complete")
+	user.browse(200, "/messages", "q", id).shows(notKept)
+	wantTexts(t, rootOf(s).expect(404, "GET /v1/messages/"+id).body, "kept_from")
+}

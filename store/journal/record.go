@@ -71,7 +71,7 @@ type Page struct {
 	Behind float64 `json:"behind_seconds,omitempty"`
 
 	// KeptFrom is the start of the oldest day within the retention period. It is set only if
-	// the search starts before that day.
+	// the search starts before that day, or if an id or a ref without a period is not found.
 	KeptFrom time.Time `json:"kept_from,omitzero"`
 }
 

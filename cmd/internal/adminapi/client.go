@@ -111,6 +111,13 @@ func AnswerIn(err error) (status int, translation string) {
 	return refusal.code, body.Translation
 }
 
+// NotFoundIn returns the response in an error of [GetMessage].
+func NotFoundIn(err error) (body MessageNotFound) {
+	refusal, _ := errors.AsType[statusError](err)
+	_ = json.Unmarshal([]byte(refusal.body), &body) // Other errors have no such response.
+	return body
+}
+
 // PausedIn returns the response in an error of [Pause] or [Resume], with sorted members.
 func PausedIn(err error) (body Paused) {
 	refusal, _ := errors.AsType[statusError](err)

@@ -43,6 +43,8 @@ type Message struct {
 	// bridge. Its pause has ended, or the account has since delivered the same template to the
 	// same phone.
 	CauseEnded bool `json:"cause_ended,omitempty"`
+	// Repeat says how an expired or rejected message can be sent again. It is empty if that is unknown.
+	Repeat string `json:"repeat,omitempty"`
 	// SameID lists the other messages with this message_id. They are the other destinations of
 	// one request, or messages of accounts with another id format.
 	SameID []journal.Record `json:"same_id,omitempty"`
@@ -70,12 +72,21 @@ func (m *Message) IsCancelled() bool {
 	return store.Ending(m.Ending) == store.EndDeleted && m.Err <= "000" && m.Code == ""
 }
 
+// These are the values of Message.Repeat.
+const (
+	RepeatByResend = "resend" // "smppctl resend" would send it
+	RepeatBySubmit = "submit" // only the client can
+	RepeatDone     = "resent" // an operator or the client has done so
+)
+
 // MessageNotFound is the response to GET /v1/messages/{id} with status 404.
 type MessageNotFound struct {
 	Error string `json:"error"`
 	// Missing lists the periods that the journal does not cover. The message may have been
 	// accepted during such a period.
 	Missing []journal.Gap `json:"missing,omitempty"`
+	// KeptFrom is the start of the journal's first kept day. The message may be older.
+	KeptFrom time.Time `json:"kept_from,omitzero"`
 }
 
 // NoMessage returns a MessageNotFound. It repeats the journal's gaps in the Error field,

@@ -40,7 +40,7 @@ var parameters = map[string]struct{ kind, description string }{
 	"since":   {"string", "The earliest time, in RFC 3339 format."},
 	"to":      {"string", "The last day in UTC+8. The default is today."},
 	"version": {"integer", "A policy version. The default is the version in force."},
-	"explain": {"boolean", "Also set waited_for, pause_reasons, cause_ended, same_id, cancelled_by, operator and receipt_waits, which takes longer."},
+	"explain": {"boolean", "Also set waited_for, pause_reasons, cause_ended, repeat, same_id, cancelled_by, operator and receipt_waits, which takes longer."},
 	"check":   {"boolean", "First read each changed day file, so that damage shows as a gap."},
 	"wait":    {"boolean", "Wait until the journal has the latest steps."},
 

@@ -227,7 +227,22 @@ func (l *Language) messageStep(a advice, m journal.Record) string {
 	if !known || !blamesRoute {
 		return l.nextStep(a, m.Account)
 	}
-	return l.Text("staff.label", l.Text("staff.account_error", l.Text(e.Cause.Clause), l.Text(e.Cause.Step)))
+	cure := l.Text(e.Cause.Step)
+	if m.State == journal.StateFailed {
+		cure = l.Word(e.Cause.Step+".failed", cure)
+	}
+	return l.Text("staff.label", l.Text("staff.account_error", l.Text(e.Cause.Clause), cure))
+}
+
+// withRepeat adds to the next step of a failed message how it can still reach the phone. It does so
+// only if the cause was on our side.
+func (l *Language) withRepeat(step string, a advice, live adminapi.Message) string {
+	asksForNew := a.staff == "expired_paused" || a.staff == "fixed"
+	onlyMends := slices.Contains([]string{"cloud_account", "approval", "temporary", "expired_unsent"}, a.staff)
+	if onlyMends || asksForNew && live.Repeat == adminapi.RepeatByResend {
+		return l.Text("staff.then."+cmp.Or(live.Repeat, "ended"), step, live.Ref())
+	}
+	return step
 }
 
 // lastCode returns the provider's code for the last call of a message, or "".

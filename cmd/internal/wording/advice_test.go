@@ -92,6 +92,11 @@ func TestNextStepNamesTheAccountError(t *testing.T) {
 		{"another provider", journal.Record{Steps: answers("AuthFailure")}, adminapi.Message{}, "must fix the cloud account"},
 		{"wrong endpoint", journal.Record{State: journal.StateWaiting, Steps: answers("InvalidVersion")}, retried, "route's endpoint"},
 		{"the cause has ended", journal.Record{Steps: answers("InvalidAccessKeyId")}, adminapi.Message{CauseEnded: true}, "seems to be over"},
+		{"wrong account", journal.Record{Code: "isv.ACCOUNT_NOT_EXISTS"}, adminapi.Message{}, "account or its AccessKey is wrong"},
+		{"still waiting", journal.Record{State: journal.StateWaiting, Code: "isv.AMOUNT_NOT_ENOUGH"}, retried, "sent by themselves"},
+		{"an older node", journal.Record{Code: "isv.ACCOUNT_ABNORMAL"}, adminapi.Message{}, "console. This message has ended, and"},
+		{"no text", journal.Record{Code: "isv.OUT_OF_SERVICE"}, adminapi.Message{Repeat: adminapi.RepeatBySubmit}, "console. This message has ended, so the client"},
+		{"kept text", journal.Record{}, adminapi.Message{Repeat: adminapi.RepeatByResend, CauseEnded: true}, "smppctl resend --id"},
 	} {
 		c.m.State, c.m.Err = cmp.Or(c.m.State, journal.StateFailed), cmp.Or(c.live.Err, "060")
 		if got := wordingFor(t, "en").Summarize(c.m, c.live, time.Now()).NextStep; !strings.Contains(got, c.want) {

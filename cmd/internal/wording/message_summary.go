@@ -27,6 +27,9 @@ func (l *Language) Summarize(m journal.Record, live adminapi.Message, now time.T
 	accepted := FormatTime(m.AcceptedAt, "01-02 15:04")
 	advice := adviceForMessage(m, live, now)
 	s := Summary{Heading: l.Text("message."+m.State, l.failureClause(m)), NextStep: l.messageStep(advice, m)}
+	if m.State == journal.StateFailed {
+		s.NextStep = l.withRepeat(s.NextStep, advice, live)
+	}
 	s.Customer = strings.TrimSpace(l.Text("customer."+m.State, accepted, l.customerAdvice(advice)))
 	// This message repeats a one-time code. The first SMS may have arrived, so a failure text
 	// would mislead the customer.

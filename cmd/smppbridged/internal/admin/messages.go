@@ -30,10 +30,15 @@ const (
 func (s *Server) where(r request, _ empty) (adminapi.Message, error) {
 	m, err := s.Messages.Where(r.Context(), r.PathValue("id"), r.Query("wait") == "true")
 	if errors.Is(err, store.ErrNotFound) {
-		return m, &adminapi.Refusal{Status: http.StatusNotFound, Err: err, Body: adminapi.NoMessage(err, m.Missing)}
+		body := adminapi.NoMessage(err, m.Missing)
+		if j := s.Messages.Journal; j != nil {
+			body.KeptFrom = j.FirstDay().Start()
+		}
+		return m, &adminapi.Refusal{Status: http.StatusNotFound, Err: err, Body: body}
 	}
 	if err == nil && r.Query("explain") == "true" {
 		s.Messages.Explain(r.Context(), &m)
+		m.Repeat = s.Messages.Repeat(r.Context(), &m)
 	}
 	if r.Caller().Role < adminapi.ListAudit.Role {
 		m.Operator = "" // The name comes from the audit log.

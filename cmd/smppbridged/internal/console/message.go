@@ -33,6 +33,8 @@ type messageView struct {
 	IsTest, TemplateGone   bool
 	Unmasked, CanOperate   bool
 	KeepsTexts, CodeMasked bool
+
+	keptFrom time.Time // see journal.Page
 }
 
 // messagePage shows one message. For a GET request, the phone number is masked. For a POST
@@ -44,7 +46,7 @@ func messagePage(r *request) error {
 		return err
 	}
 	if v.MessageID == "" {
-		none := newSearchView(r, journal.Page{Missing: missing}, journal.Page{})
+		none := newSearchView(r, journal.Page{Missing: missing, KeptFrom: v.keptFrom}, journal.Page{})
 		return r.render(page{Template: "messages_search.html", Title: none.Heading, Status: http.StatusNotFound, View: none})
 	}
 	v.URL, v.Day, v.Notes = messageURL(v.Record), wording.FormatTime(v.AcceptedAt, time.DateOnly), missingRecordNotes(r, missing)
@@ -89,6 +91,7 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 	if err != nil && statusOf(err) != http.StatusConflict {
 		return live, nil, err
 	}
+	v.keptFrom = found.KeptFrom
 	id, number := journal.SplitRef(ref)
 	if list := found.Messages; len(list) > 0 {
 		v.Record = list[max(0, slices.IndexFunc(list, func(m journal.Record) bool { return m.ShortRef() == ref }))]

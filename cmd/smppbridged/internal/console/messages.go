@@ -101,7 +101,7 @@ func (v *messagesView) load(r *request, f journal.Filter) error {
 	v.addActions(r, f, counts)
 	if found.Next != "" {
 		v.OlderURL = messagesURL(f) + "&after=" + url.QueryEscape(found.Next)
-	} else if found.KeptFrom.IsZero() && f.Since.After(allDays) {
+	} else if !found.KeptFrom.After(found.Since) && f.Since.After(allDays) {
 		f.Since = allDays
 		v.AllDaysURL = messagesURL(f)
 	}
@@ -140,11 +140,11 @@ func searchedPeriod(r *request, found journal.Page, before time.Time) string {
 	if found.Since.IsZero() {
 		return ""
 	}
-	period := r.t("messages.period", wording.FormatTime(cmp.Or(found.KeptFrom, found.Since), layout), wording.FormatTime(cmp.Or(before, r.now), layout))
-	if !found.KeptFrom.IsZero() {
-		period += " " + r.t("messages.not_kept")
+	until := wording.FormatTime(cmp.Or(before, r.now), layout)
+	if found.KeptFrom.After(found.Since) {
+		return r.t("messages.period", wording.FormatTime(found.KeptFrom, layout), until) + " " + r.t("messages.not_kept")
 	}
-	return period
+	return r.t("messages.period", wording.FormatTime(found.Since, layout), until)
 }
 
 func stateLinks(f journal.Filter, sums journal.Sums) (links []stateLink) {

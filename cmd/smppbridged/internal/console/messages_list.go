@@ -3,6 +3,7 @@ package console
 import (
 	"slices"
 	"strconv"
+	"time"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
@@ -17,6 +18,7 @@ const maxRefusedRows = 20
 type messageList struct {
 	Rows    []messageRow
 	Notes   []string
+	NotKept string // names the first kept day, if an older message could explain an empty list
 	Refused refused.Page
 	Replies refused.Page
 	Blocks  *phoneBlocks
@@ -39,6 +41,9 @@ func findMessages(r *request, q journal.Query) (journal.Page, error) {
 func newMessageList(r *request, found journal.Page) messageList {
 	list := messageList{Notes: append(missingRecordNotes(r, found.Missing), lagNotes(r, found.Behind)...)}
 	if len(found.Messages) == 0 {
+		if !found.KeptFrom.IsZero() {
+			list.NotKept = r.t("period.not_kept", wording.FormatTime(found.KeptFrom, time.DateOnly))
+		}
 		return list
 	}
 	// An error is ignored, because the list is usable without the names of the templates.

@@ -43,6 +43,9 @@ func (m Messages) Find(ctx context.Context, q journal.Query) (journal.Page, erro
 	page, err := m.Journal.Find(ctx, q)
 	page.Missing = append(page.Missing, behind...)
 	page.KeptFrom = m.keptFrom(page.Since)
+	if byName := q.ID != "" || q.Ref != ""; byName && q.Since.IsZero() && len(page.Messages) == 0 {
+		page.KeptFrom = m.Journal.FirstDay().Start() // The message may be older.
+	}
 	return page, err
 }
 

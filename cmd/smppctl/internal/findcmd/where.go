@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -25,6 +26,8 @@ type whereFlags struct {
 	style   cli.StyleFlags
 	lang    string
 	account string
+
+	keptFrom time.Time // the journal's first day, if the last lookup has found nothing
 }
 
 // NewWhere returns the command "smppctl where".
@@ -44,6 +47,7 @@ JSON describes the newest request, and has the other messages in same_id.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f.node.Language = cli.TerminalLanguage(cmd).Code
+			defer func() { warnOfRetention(cmd, f.keptFrom) }()
 			if strings.HasPrefix(args[0], "cmpp:") {
 				return f.show(cmd, args[0])
 			}
@@ -70,7 +74,8 @@ func (f *whereFlags) showID(cmd *cobra.Command, id string) error {
 	return err
 }
 
-func (f *whereFlags) show(cmd *cobra.Command, messageID string) error {
+func (f *whereFlags) show(cmd *cobra.Command, messageID string) (err error) {
+	defer func() { f.keptFrom = adminapi.NotFoundIn(err).KeptFrom }()
 	query := url.Values{"explain": {"true"}}
 	if !f.style.WantsText(cmd) {
 		return f.showJSON(cmd, messageID, query)
@@ -190,6 +195,7 @@ func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr erro
 		}
 		warnOfGaps(cmd, page.Missing)
 		warnOfLag(cmd, page.Behind)
+		f.keptFrom = page.KeptFrom
 		return errNoSuchID
 	case len(ids) > 1:
 		err := textfile.Errorf("several messages match this id, as a decimal or a hexadecimal number or as a ref; choose one message_id: %s", cli.FirstThree(ids))
