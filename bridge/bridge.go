@@ -147,17 +147,17 @@ func New(cfg Config) (*Bridge, error) {
 	b.cfg.Sender = monitor
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
+	b.streaks = streak.In(cfg.Registerer, b.state)
 	if cfg.Registerer != nil {
 		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
 		cfg.Registerer.MustRegister(newOutboxGauge(b.state, b.policy))
-		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, cfg.Registerer).count)
+		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, b.streaks, cfg.Registerer).count)
 	}
 	b.sessions = session.NewRegistry(b.state, b.policy, cfg.Session, cfg.Registerer)
 	b.acceptor = accept.NewAcceptor(accept.Options{Node: b.state, Policy: b.policy, Sessions: b.sessions, StatusOf: cfg.StatusOf,
 		OnRefusal: cfg.OnRefusal, Tracer: cfg.Tracer, QueueOctets: cfg.QueueOctets, Registerer: cfg.Registerer})
 	b.operations = newOperations(b.state, b.policy)
 	b.Pumping, b.dead = pumping.NewDetector(b.state, b.policy, cfg.Registerer), deadnumbers.NewRecorder(b.state)
-	b.streaks = streak.In(cfg.Registerer, b.state)
 	b.streaks.ObserveBeside(b.dead)
 	b.Again = &again.Repeater{Node: b.state, Policy: b.policy, Acceptor: b.acceptor}
 	b.courier = delivery.NewCourier(b.state, b.policy, b.sessions, cfg.Session.ResponseTimeout, cfg.Registerer)

@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/internal/unroutable"
 	"smppbridge/bridge/policy"
 	"smppbridge/store"
@@ -19,11 +20,12 @@ const errCodeTemplate = "031"
 // and error code, so each series is created only on first use.
 type resultMetrics struct {
 	policy                *policy.Current
+	streaks               *streak.Counts
 	byAccount, byTemplate *prometheus.CounterVec
 	unroutable            *prometheus.CounterVec
 }
 
-func newResultMetrics(current *policy.Current, reg prometheus.Registerer) *resultMetrics {
+func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prometheus.Registerer) *resultMetrics {
 	counter := func(name, by string) *prometheus.CounterVec {
 		return promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 			Name: name, Help: "Messages that reached a final state while this node was the leader, by " + by + ", final state and the err of the receipt.",
@@ -31,6 +33,7 @@ func newResultMetrics(current *policy.Current, reg prometheus.Registerer) *resul
 	}
 	return &resultMetrics{
 		policy:     current,
+		streaks:    streaks,
 		byAccount:  counter("smppbridge_bridge_results_total", "account"),
 		byTemplate: counter("smppbridge_bridge_template_results_total", "template"),
 		unroutable: unroutable.Counter(reg),
@@ -46,6 +49,9 @@ func (m *resultMetrics) count(f store.FinalCount) {
 	}
 	state := resultState(f.Ending)
 	m.byAccount.WithLabelValues(f.Account, state, f.Err).Add(float64(f.Count))
+	if f.Joined && f.Ending == store.EndDelivered {
+		m.streaks.DeliveredLongTexts(f.Account, f.Count)
+	}
 	p := m.policy.Load()
 	// A template's err 031 raises an alert that blames the provider.
 	if ownRefusal := f.Ending == store.EndRejected && !f.Answered; ownRefusal && f.Err == errCodeTemplate {

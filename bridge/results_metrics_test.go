@@ -79,7 +79,7 @@ func TestOwnRefusalsBlameNoTemplate(t *testing.T) {
 		e.accepted("template", sar(2, 2, 2))
 		pass(time.Second)
 		for series, want := range map[string]float64{
-			"results_total error=031": 3, "template_results_total": 0,
+			"results_total error=031": 3, "template_results_total": 0, "recent_failures kind=long_text": 1,
 			"unroutable_total": 2, "unroutable_total template=SMS_2": 1, "unroutable_total template=SMS_3": 1,
 		} {
 			words := strings.Fields(series)

@@ -282,9 +282,12 @@ groups:
             >= max by (account, kind) (smppbridge_bridge_last_failure_timestamp_seconds or smppbridge:open_failure)
 
       - alert: SmppbridgeAccountRefused
-        # The terms are: refusals in a row; a batch with more refused than accepted messages; no success since then.
+        # The terms are: refusals in a row; refused texts between accepted ones; refused long texts;
+        # a batch with more refused than accepted messages; no success since then.
         expr: >-
           sum by (account) (smppbridge_bridge_recent_failures{kind="submit"}) >= 10
+          or max by (account) (smppbridge_bridge_recent_failures{kind="text"}) >= 10
+          or sum by (account) (smppbridge_bridge_recent_failures{kind="long_text"}) >= 10
           or (sum by (account) (
             (smppbridge_bridge_invalid_submits_total unless smppbridge_bridge_invalid_submits_total offset 5m
               and on (instance) up{job="smppbridge"} offset 5m == 1)
@@ -300,7 +303,7 @@ groups:
         keep_firing_for: 5m
         labels: {severity: page, follows: template}
         annotations:
-          summary: All or most submits of {{ $labels.account }} are refused.
+          summary: Many messages of {{ $labels.account }} are refused.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-refused'
 
       - alert: SmppbridgeLoginsFail

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 // acceptMetrics counts submits by their response status. Each label value is a constant or a
@@ -62,13 +63,14 @@ func (m *acceptMetrics) start(p *policy.Policy) {
 	}
 }
 
-func (m *acceptMetrics) accepted(account string, took time.Duration) {
-	m.countOK(account)
+func (m *acceptMetrics) accepted(s *submission, took time.Duration) {
+	m.countOK(s)
 	m.latency.Observe(took.Seconds())
 }
 
 // countOK counts a submit that was answered with ESME_ROK.
-func (m *acceptMetrics) countOK(account string) {
+func (m *acceptMetrics) countOK(s *submission) {
+	account := s.account.SystemID
 	m.mu.RLock()
 	c := m.ok[account]
 	m.mu.RUnlock()
@@ -79,7 +81,9 @@ func (m *acceptMetrics) countOK(account string) {
 		m.mu.Unlock()
 	}
 	c.Inc()
-	m.streaks.Accepted(account, streak.Submit)
+	if whole := s.message.Segment == (store.Segment{}); whole { // The joined text can still be refused.
+		m.streaks.Accepted(account, streak.Submit)
+	}
 }
 
 func (m *acceptMetrics) duplicate(account string) { m.duplicates.WithLabelValues(account).Inc() }

@@ -10,6 +10,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/session"
+	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 )
 
@@ -77,6 +78,9 @@ const maxRecordedDigits = 20
 func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
 	reason, now := refusal.Of(err), a.node.Now()
 	a.metrics.refusedFor(c.Account, reason, now)
+	if _, unmatched := errors.AsType[*template.NoMatch](err); unmatched {
+		a.metrics.streaks.RefusedText(c.Account)
+	}
 	detail := refusalDetail(reason, phone, err)
 	if cure := a.policy.Cure(c.Account, err); cure != "" {
 		detail = strings.TrimPrefix(detail+"; "+cure, "; ")

@@ -70,14 +70,14 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	if c.Done != nil {
 		defer c.Done()
 	}
-	if !h.mayUse(c.Account, d) {
-		h.note(c, refusal.OpHTTP, "dialect", "the account's key dialects does not list "+d.Name)
-		return Sent{}, errWrongLogin
-	}
 	client := accept.Client{Account: c.Account, From: c.From, Traceparent: r.Header.Get("Traceparent")}
 	send := request{phones: q.Phones, draft: q.Draft}
 	send.identify(c, r)
 	switch {
+	case !h.mayUse(c.Account, d):
+		detail := errors.New("the account's key dialects does not list " + d.Name)
+		h.note(c, refusal.OpHTTP, "dialect", detail.Error())
+		return Sent{}, h.refuseMalformed(client, &send, errWrongLogin, detail)
 	case q.Fault != nil:
 		return Sent{}, h.refuseMalformed(client, &send, &Error{Code: q.Fault.Code, Message: q.Fault.Message}, faultDetail(q.Fault))
 	case q.Nothing:
@@ -99,7 +99,7 @@ func (h *handler) mayUse(account string, d *dialect.Dialect) bool {
 func faultDetail(f *dialect.Fault) error { return errors.New("field " + f.Message) }
 
 // errWrongLogin equals the answer to a wrong password, so it does not confirm a guessed one.
-var errWrongLogin error = &Error{Code: smpp.StatusInvPaswd, Message: "the account, password or signature is wrong"}
+var errWrongLogin = &Error{Code: smpp.StatusInvPaswd, Message: "the account, password or signature is wrong"}
 
 // note tells the operator of something that the caller's answer does not show.
 func (h *handler) note(c Caller, operation, reason, detail string) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/billing"
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
 	"smppbridge/bridge/template"
@@ -48,6 +49,7 @@ type Current struct {
 	node    *state.Node
 	hooks   Hooks
 	metrics *policyMetrics
+	streaks *streak.Counts
 	// Changed signals the dispatcher when the policy or the list of pauses changes. The channel
 	// has capacity 1.
 	Changed chan struct{}
@@ -77,7 +79,7 @@ type unusablePolicy struct {
 // before it is used.
 func NewCurrent(node *state.Node, hooks Hooks, reg prometheus.Registerer) *Current {
 	metrics := newPolicyMetrics(reg, []string{PauseAccount, PauseTemplate}, []string{byMessage, ChosenByOperator})
-	c := &Current{node: node, hooks: hooks, metrics: metrics, Changed: make(chan struct{}, 1)}
+	c := &Current{node: node, hooks: hooks, metrics: metrics, streaks: streak.In(reg, node), Changed: make(chan struct{}, 1)}
 	c.Budgets = billing.NewBudgets(node, reg)
 	if reg != nil {
 		reg.MustRegister(newTONGauge(c))

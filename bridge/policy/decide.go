@@ -100,8 +100,8 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	if err != nil {
 		c.ReportRefusedText(m.Account, err)
 		// A second SMS, which avoids a company, is optional.
-		if joined := len(m.Parts) > 0; joined && m.AvoidCompany == "" && errors.Is(err, ErrNoRoute) {
-			c.metrics.unroutable.WithLabelValues(m.TemplateCode).Inc()
+		if joined := len(m.Parts) > 0; joined && m.AvoidCompany == "" {
+			c.countUnsentLongText(m, err)
 		}
 		return nil, RouteChoice{}, &End{store.EndRejected, planErrCode(err)}
 	}
@@ -121,6 +121,15 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	pauses := c.paused.Load()
 	routes.paused = pauses.Has(PauseTemplate, t.Code) || pauses.PrefixMode(routes.Account, m) != ""
 	return t, routes, nil
+}
+
+func (c *Current) countUnsentLongText(m *store.Message, err error) {
+	switch {
+	case errors.Is(err, ErrNoRoute):
+		c.metrics.unroutable.WithLabelValues(m.TemplateCode).Inc()
+	case !errors.Is(err, ErrUnknownAccount) && planErrCode(err) == errCodeNoTemplate:
+		c.streaks.RefusedLongText(m.Account)
+	}
 }
 
 // optedOutBeforeSend reports whether an opt-out stops an accepted message with template t.

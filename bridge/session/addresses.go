@@ -36,6 +36,13 @@ func (l *loginAddresses) stored(account string) []string {
 	return strings.Fields(string(record.Value))
 }
 
+// isFull reports whether an account has no room for an address now. A client with a large pool of
+// addresses must not cause a commit for each login.
+func (l *loginAddresses) isFull(account string) bool {
+	record, _ := l.node.Store.Record(addressSpace, account)
+	return len(l.stored(account)) >= maxTrusted && l.node.Now().Sub(time.UnixMilli(record.At)) < time.Hour
+}
+
 // run saves the new addresses until ctx ends. No login waits for it.
 func (l *loginAddresses) run(ctx context.Context) error {
 	return state.Every(ctx, time.Second, nil, func() {
@@ -54,7 +61,7 @@ func (l *loginAddresses) save(ctx context.Context) error {
 	for key := range l.unsaved.Range {
 		s := key.(source)
 		networks := l.stored(s.account)
-		if pol.Accounts[s.account] == nil || slices.Contains(networks, s.network.String()) {
+		if pol.Accounts[s.account] == nil || slices.Contains(networks, s.network.String()) || l.isFull(s.account) {
 			l.unsaved.Delete(key)
 			continue
 		}

@@ -35,9 +35,19 @@ func (r *Registry) countLogin(acct *policy.Account, from netip.Prefix) {
 // countRefusedLogin counts a refusal for an account, which may be nil. The attempt needs only its
 // password, or the function "proves".
 func (r *Registry) countRefusedLogin(acct *policy.Account, peer *policy.Peer, a attempt, err error) {
-	if _, refused := errors.AsType[*policy.Refusal](err); !refused || acct == nil {
-		return
+	if _, refused := errors.AsType[*policy.Refusal](err); refused && acct != nil {
+		r.countRefusal(acct, peer, a, acct.Access.Check(peer) != nil)
 	}
+}
+
+func (r *Registry) countUnchecked(account, password string, from netip.Addr) {
+	if acct := r.policy.Load().Accounts[account]; acct != nil {
+		r.countRefusal(acct, policy.NewHTTPPeer(from, false), attempt{password: password}, true)
+	}
+}
+
+// countRefusal counts a refused login. A barred one would also be refused with the right password.
+func (r *Registry) countRefusal(acct *policy.Account, peer *policy.Peer, a attempt, barred bool) {
 	name, now := acct.SystemID, r.node.Now()
 	// After an error, the previous pauses stay in effect.
 	if pauses, _ := r.policy.LoadPauses(); pauses.Has(policy.PauseAccount, name) {
@@ -54,7 +64,7 @@ func (r *Registry) countRefusedLogin(acct *policy.Account, peer *policy.Peer, a 
 	switch {
 	case right || knownAddress:
 		r.streaks.Refused(name, streak.Login, now)
-	case !checked && a.proves == nil && acct.Access.Check(peer) != nil:
+	case !checked && a.proves == nil && barred:
 		select {
 		case r.unverified <- unverifiedLogin{name, a, now}:
 		default:

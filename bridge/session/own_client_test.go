@@ -1,6 +1,8 @@
 package session
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -74,6 +76,26 @@ func TestAddressesLeaveWithTheirAccount(t *testing.T) {
 		pass(5 * time.Second)
 		if got := r.addresses.stored("near"); len(got) != 0 {
 			t.Errorf("addresses after the removal = %v, want none", got)
+		}
+	})
+}
+
+func TestPoolOfAddressesIsStoredOnceAnHour(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		stores := func(host int) bool {
+			address := fmt.Sprint("192.0.2.", host)
+			r.bindFrom(address, "near", rigPassword)
+			pass(3 * time.Second)
+			return slices.Contains(r.addresses.stored("near"), address+"/32")
+		}
+		for host := 1; host <= maxTrusted+1; host++ {
+			if got := stores(host); got != (host <= maxTrusted) {
+				t.Fatalf("address %d is stored = %v", host, got)
+			}
+		}
+		pass(time.Hour)
+		if !stores(200) || len(r.addresses.stored("near")) != maxTrusted {
+			t.Errorf("addresses = %v, want the new one in place of the oldest", r.addresses.stored("near"))
 		}
 	})
 }

@@ -110,6 +110,7 @@ func NewRegistry(node *state.Node, current *policy.Current, options smpp.Options
 		addresses:  &loginAddresses{node: node, policy: current},
 		unverified: make(chan unverifiedLogin, maxUnverified),
 	}
+	r.streaks.RefusedUnchecked = r.countUnchecked
 	r.metrics = newMetrics(reg, r.lockout)
 	if reg != nil {
 		reg.MustRegister(oldPasswordSessions{r})

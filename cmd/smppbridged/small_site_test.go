@@ -80,6 +80,17 @@ func (s *system) playEvent(e sitetest.Event, to string) {
 	case sitetest.OptedOut:
 		_, err := s.bridge.SetOptOuts(s.t.Context(), sitetest.Account, []string{to}, true)
 		want(s.t, "error of SetOptOuts", err, nil)
+	case sitetest.BadLongText:
+		var id string
+		for part := range byte(2) {
+			_, id = s.clients[0].submit(to, "another wording", func(m *smpp.SubmitSM) {
+				m.ESMClass, m.ShortMessage = 0x40, string([]byte{5, 0, 3, 1, 2, part + 1})+m.ShortMessage
+			})
+		}
+		s.clients[0].receipt(id)
+		return
+	case sitetest.OtherCarrier:
+		to = "189" + to[3:]
 	case sitetest.BadNumber:
 		to = "139****0000"
 	case sitetest.BadText:
@@ -103,12 +114,15 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 	}{
 		{"empty balance", events{sitetest.NoBalance}, "RouteStopped", "sim"},
 		{"revoked key", events{sitetest.KeyRevoked}, "RouteStopped", "sim"},
-		{"one carrier blocks", events{sitetest.CarrierBlocks, sitetest.Delivered}, "MessagesFail", "otp"},
+		{"one carrier blocks", events{sitetest.CarrierBlocks, sitetest.OtherCarrier}, "MessagesFail", "otp"},
 		{"all phones off", events{sitetest.PhoneOff}, "MessagesFail", "otp"},
 		{"wrong password", events{sitetest.WrongPassword}, "LoginsFail", "otp"},
 		{"changed wording", events{sitetest.BadText}, "AccountRefused", "otp"},
+		{"one wording of two", events{sitetest.BadText, sitetest.Delivered}, "AccountRefused", "otp"},
+		{"changed long texts", events{sitetest.BadLongText}, "AccountRefused", "otp"},
+		{"changed long texts between short ones", events{sitetest.BadLongText, sitetest.Delivered}, "AccountRefused", "otp"},
 		{"changed numbers", events{sitetest.BadNumber}, "AccountRefused", "otp"},
-		{"refused batch", events{sitetest.BadText, sitetest.BadText, sitetest.Delivered}, "AccountRefused", "otp"},
+		{"refused batch", events{sitetest.BadNumber, sitetest.BadNumber, sitetest.Delivered}, "AccountRefused", "otp"},
 		{"scanner", events{sitetest.Stranger}, "BindsRefused", "otp"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -174,4 +188,13 @@ func TestRefusedRequestsAddUpInACluster(t *testing.T) {
 		list := decoded[adminapi.Problems](third, "/v1/problems")
 		return !listsProblem(list, "AccountRefused", "otp") && !listsProblem(list, "LoginsFail", "web")
 	})
+}
+
+func TestUnlistedDialectIsSerious(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, devAccounts(t, "old, dialects: [kannel, key]"), addDialects)
+	for range 10 {
+		s.callDialect("GET /cgi-bin/sendsms?text=private&to=13800138000&pass=PW&user=test", "")
+	}
+	awaitProblem(s, "AccountRefused", "test")
 }

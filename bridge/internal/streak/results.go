@@ -11,16 +11,14 @@ import (
 const (
 	latestMessages = 100
 	latestPhones   = 12
-	// A few deliveries prove nothing while one carrier of three fails. This many in a row do.
-	deliveriesAsProof = 50
+	prefixDigits   = 3 // These digits usually tell the carrier of a mainland number.
 )
 
 // The type "results" holds the latest final states of an account's messages.
 type results struct {
-	messages  int           // the number of counted messages
-	failed    []int         // the positions of the failures among the latest of them
-	delivered int           // the deliveries since the last of these failures
-	phones    []phoneResult // in the order of acceptance
+	messages     window
+	failedPrefix string        // of the last failed message, until a message with this prefix is delivered
+	phones       []phoneResult // in the order of acceptance
 }
 
 type phoneResult struct {
@@ -54,17 +52,19 @@ func (o observer) Observe(x store.PhoneResult) {
 func (c *Counts) observe(x store.PhoneResult) {
 	a := c.lock(x.Account)
 	defer a.mu.Unlock()
-	a.forgetRefusalsBefore(x.AcceptedAt) // Another node may have accepted the message.
+	// The message may have come in parts, or through another node.
+	a.forgetRefusalsBefore(x.AcceptedAt)
+	a.lastSuccess[Submit] = max(a.lastSuccess[Submit], x.AcceptedAt)
 	switch {
 	case x.Ending == store.EndDelivered:
-		a.addMessage(x.At, false)
+		a.addMessage(x, false)
 		a.addPhone(x, false)
 	case x.Ending == store.EndUnknown, x.Ending == store.EndDeleted:
 	case isRecipientError(x.Err):
 		a.addPhone(x, true)
 	case x.Ending == store.EndExpired, x.Err == "031", x.Err == "032": // The route or the template has an alert.
 	default:
-		a.addMessage(x.At, true)
+		a.addMessage(x, true)
 	}
 }
 
@@ -78,19 +78,17 @@ func isRecipientError(err string) bool {
 	return false
 }
 
-func (a *account) addMessage(at int64, failed bool) {
-	a.messages++
-	if len(a.failed) > 0 && a.failed[0] <= a.messages-latestMessages {
-		a.failed = a.failed[1:]
-	}
+// addMessage takes only many deliveries as a success, and one must be at the carrier that has failed.
+// A sorted list can have thousands of numbers of another carrier in a row.
+func (a *account) addMessage(x store.PhoneResult, failed bool) {
+	prefix := x.Phone[:min(len(x.Phone), prefixDigits)]
 	if failed {
-		a.failed = append(a.failed, a.messages)
-		a.delivered, a.lastFailure[message] = 0, at
-		return
+		a.failedPrefix, a.lastFailure[message] = prefix, x.At
+	} else if prefix == a.failedPrefix {
+		a.failedPrefix = ""
 	}
-	a.delivered++
-	if a.delivered >= deliveriesAsProof {
-		a.failed, a.lastSuccess[message] = nil, at
+	if clean := a.messages.add(failed, latestMessages); clean && a.failedPrefix == "" {
+		a.messages.failed, a.lastSuccess[message] = nil, x.At
 	}
 }
 

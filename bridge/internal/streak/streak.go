@@ -3,10 +3,13 @@
 //
 //	streak.go   counts refused submits and logins, and exports all counts
 //	results.go  counts failed messages and phones
+//	texts.go    counts refused texts between accepted ones
+//	window.go   holds the failures among the latest attempts
 package streak
 
 import (
 	"errors"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -26,10 +29,12 @@ const (
 	AnyLogin             // all refused logins since the last accepted one
 	message              // failures among the latest messages, without the recipients' own errors
 	phone                // recipients' own errors among the latest phones
+	text                 // refused texts among the latest submits
+	longText             // refused texts among the latest joined ones, on the leader
 	kinds
 )
 
-var kindNames = [kinds]string{"submit", "login", "any_login", "message", "phone"}
+var kindNames = [kinds]string{"submit", "login", "any_login", "message", "phone", "text", "long_text"}
 
 const (
 	maxRefusals = 100 // a count stops here
@@ -40,6 +45,10 @@ const (
 
 // Counts holds the streaks of all accounts on one node.
 type Counts struct {
+	// RefusedUnchecked counts a login that was refused before any check of its account. Package session
+	// sets it before the first login.
+	RefusedUnchecked func(account, password string, from netip.Addr)
+
 	node     *state.Node
 	accounts sync.Map // maps a system_id to its *account
 
@@ -51,6 +60,7 @@ type account struct {
 	mu                       sync.Mutex // guards all fields
 	lastFailure, lastSuccess [kinds]int64
 	refusals                 [message][]int64 // the time of each refusal
+	texts, longTexts         window
 	results
 }
 
@@ -61,8 +71,11 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 		return prometheus.NewDesc("smppbridge_bridge_"+name, help, []string{"account", "kind"}, nil)
 	}
 	c := &Counts{
+		RefusedUnchecked: func(string, string, netip.Addr) {},
+
 		node: node,
 		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login); "+
+			"refused texts among its last 200 submits (text) and 100 joined texts (long_text); "+
 			"failures among the cluster's last 100 messages (message) and 12 phones (phone). Absent after a day without a failure."),
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
 		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures. Absent after an hour."),
@@ -108,6 +121,8 @@ func (c *Counts) Accepted(name string, k Kind) {
 	a.lastSuccess[k], a.refusals[k] = c.node.Now().UnixMilli(), nil
 	if k == Login {
 		a.refusals[AnyLogin] = nil
+	} else {
+		a.addText(text, a.lastSuccess[k], false)
 	}
 }
 
@@ -149,7 +164,10 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 	if len(binds) > 0 { // perhaps on another node
 		a.refusals[Login] = nil
 	}
-	counts := [kinds]int{message: len(a.failed), phone: a.failedPhones()}
+	counts := [kinds]int{message: len(a.messages.failed), phone: a.failedPhones(), longText: len(a.longTexts.failed)}
+	if a.texts.runs() >= runsAsEvidence {
+		counts[text] = len(a.texts.failed)
+	}
 	for k, times := range a.refusals {
 		counts[k] = len(times)
 	}

@@ -30,13 +30,23 @@ func TestCounts(t *testing.T) {
 		{"blocked " + times("delivered ", 50), ""},
 		{times("blocked "+times("delivered ", 19), 10), "message=5"},
 		{"refused removed", ""},
+		{"blocked " + times("other-carrier ", 50), "message=1"},
+		{"blocked " + times("other-carrier ", 50) + "delivered", ""},
+		{times("text text accepted ", 2), ""},
+		{times("text text accepted ", 3), "text=6"},
+		{times("accepted text ", 3) + times("accepted ", 99), "text=3"},
+		{times("accepted text ", 3) + times("accepted ", 100), ""},
+		{times("text "+times("accepted ", 39), 10), "text=5"},
+		{"long long", "long_text=2 submit=2"},
+		{"long " + times("accepted delivered ", 200), "long_text=1"},
+		{"long delivered 50-long", ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			reg := prometheus.NewPedanticRegistry()
 			c := In(reg, statetest.NewNode(t))
 			for i, event := range strings.Fields(test.history) {
 				time.Sleep(time.Second)
-				play(c, event, fmt.Sprint(i))
+				play(c, event, fmt.Sprint("139", i))
 			}
 			families, err := reg.Gather()
 			var got []string
@@ -64,6 +74,14 @@ func play(c *Counts, event, phone string) {
 		c.Refused("a", Submit, time.Now())
 	case "accepted":
 		c.Accepted("a", Submit)
+	case "text":
+		c.RefusedText("a")
+	case "long":
+		c.RefusedLongText("a")
+	case "50-long":
+		c.DeliveredLongTexts("a", 50)
+	case "other-carrier":
+		result("189", now, store.EndDelivered, "000")
 	case "day":
 		time.Sleep(24 * time.Hour)
 	case "removed":

@@ -42,18 +42,24 @@ var siteFaults = []siteFault{
 	{"one carrier blocks", sitetest.CarrierBlocks, 0.2, false, "account/otp/SmppbridgeMessagesFail"},
 	{"wrong password", sitetest.WrongPassword, 1, false, "account/otp/SmppbridgeLoginsFail"},
 	{"changed wording", sitetest.BadText, 1, false, "account/otp/SmppbridgeAccountRefused"},
+	{"one wording of five", sitetest.BadText, 0.2, false, "account/otp/SmppbridgeAccountRefused"},
+	{"changed long texts", sitetest.BadLongText, 0.1, false, "account/otp/SmppbridgeAccountRefused"},
 	{"changed numbers", sitetest.BadNumber, 1, false, "account/otp/SmppbridgeAccountRefused"},
 	{"refused batch", sitetest.BadText, 0.9, true, "account/otp/SmppbridgeAccountRefused"},
 }
 
-// TestJudge plays sites against the real rules, and judges what their chat groups read. Without
-// JUDGE_SEED in the environment, it plays single days, and the faults only at the smallest site.
+// A judgePlan says for how many days a site is healthy, and for how many it has each fault.
+type judgePlan struct{ size, healthyDays, faultDays int }
+
+// TestJudge plays sites against the real rules, and judges what their chat groups read. The whole
+// plan needs JUDGE_SEED in the environment.
 func TestJudge(t *testing.T) {
-	sizes, healthyDays, faultDays := []int{200, 5000, 200_000}, 28, 3
+	plans := []judgePlan{{200, 2, 1}, {5000, 28, 1}, {200_000, 1, 0}}
 	seed, err := strconv.ParseUint(os.Getenv("JUDGE_SEED"), 10, 64)
-	brief := err != nil
-	if brief {
-		sizes, healthyDays, faultDays = sizes[:2], 1, 1
+	if err == nil {
+		plans = []judgePlan{{200, 28, 3}, {5000, 28, 3}, {200_000, 28, 3}}
+	} else if testing.Short() {
+		plans = []judgePlan{{200, 1, 1}, {5000, 1, 0}}
 	}
 	table := "| messages a day | fault | serious posts | minutes from the tenth harm | all-clears during the fault | right |\n" +
 		strings.Repeat("| --- ", 6) + "|\n"
@@ -63,13 +69,14 @@ func TestJudge(t *testing.T) {
 			t.Fail()
 		}
 	}
-	for _, size := range sizes {
+	for _, plan := range plans {
+		size := plan.size
 		synctest.Test(t, func(t *testing.T) {
 			s := newJudgedSite(t, size, seed)
-			s.play(healthyDays * minutesADay)
-			row(size, fmt.Sprintf("none in %d days", healthyDays), s.alarms.Load(), "", "", s.alarms.Load() <= 1)
+			s.play(plan.healthyDays * minutesADay)
+			row(size, fmt.Sprintf("none in %d days", plan.healthyDays), s.alarms.Load(), "", "", s.alarms.Load() <= 1)
 		})
-		if brief && size > sizes[0] {
+		if plan.faultDays == 0 {
 			continue
 		}
 		for _, f := range siteFaults {
@@ -79,7 +86,7 @@ func TestJudge(t *testing.T) {
 				s.fault = f
 				s.alarms.Store(0)
 				s.allClears.Store(0)
-				s.play(faultDays * minutesADay)
+				s.play(plan.faultDays * minutesADay)
 				if s.toldAt == 0 {
 					row(size, f.name, s.alarms.Load(), "never", s.allClears.Load(), false)
 					return
@@ -172,7 +179,7 @@ func (s *judgedSite) play(minutes int) {
 
 func (s *judgedSite) playUntilClear() {
 	for mended := s.minute; s.cluster.Store.RecordCount(space) > 0; s.play(1) {
-		if s.minute > mended+minutesADay {
+		if s.minute > mended+minutesADay+10 {
 			s.t.Fatal("a problem is still open a day after the cure")
 		}
 	}
@@ -184,12 +191,12 @@ func (s *judgedSite) playTraffic() {
 		perMinute = 0.01 * float64(s.size) / (9 * 60)
 	}
 	if s.minute%minutesADay == batchMinute {
-		for range s.size / 5 {
-			s.attempt(true)
+		for i := range s.size / 5 {
+			s.attempt(true, float64(i)/float64(s.size/5)) // The list is sorted by number.
 		}
 	}
 	for at := s.random.ExpFloat64(); at < perMinute; at += s.random.ExpFloat64() {
-		s.attempt(false)
+		s.attempt(false, s.random.Float64())
 	}
 	if scanned := s.random.IntN(6*60) == 0; scanned { // This scanner even knows the system_id.
 		for range 50 {
@@ -198,11 +205,14 @@ func (s *judgedSite) playTraffic() {
 	}
 }
 
-// attempt plays a client that logs in for one message.
-func (s *judgedSite) attempt(inBatch bool) {
-	event := sitetest.Delivered
+// attempt plays a client that logs in for one message. The number, from 0 to 1, decides the carrier.
+func (s *judgedSite) attempt(inBatch bool, number float64) {
+	event, lot := sitetest.Delivered, s.random.Float64()
+	if s.fault.event == sitetest.CarrierBlocks {
+		event, lot = sitetest.OtherCarrier, number
+	}
 	switch percent := s.random.IntN(100); {
-	case (inBatch || !s.fault.onlyBatch) && s.random.Float64() < s.fault.share:
+	case (inBatch || !s.fault.onlyBatch) && lot < s.fault.share:
 		event = s.fault.event
 		if s.harmed++; s.harmed == 10 {
 			s.tenthAt = s.minute

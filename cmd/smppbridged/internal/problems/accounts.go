@@ -23,14 +23,16 @@ func newStreak(kind string) *streak {
 var (
 	submits, logins  = newStreak("submit"), newStreak("login")
 	messages, phones = newStreak("message"), newStreak("phone")
+	texts, longTexts = newStreak("text"), newStreak("long_text")
 
 	streakRules = []*rule{
 		submits.lastFailure, submits.lastSuccess, logins.lastFailure, logins.lastSuccess,
 		messages.lastFailure, messages.lastSuccess, phones.lastFailure, phones.lastSuccess,
+		texts.lastFailure, texts.lastSuccess, longTexts.lastFailure, longTexts.lastSuccess,
 	}
 )
 
-// recentFailures measures results, of which each node sees all.
+// recentFailures measures failures among the latest attempts. The highest count of a node decides.
 func recentFailures(kind string) measure { return gauge("bridge_recent_failures", with("kind", kind)) }
 
 // recentRefusals measures refusals, of which each node sees its own.
@@ -40,20 +42,30 @@ func recentRefusals(kind string) measure {
 	return m
 }
 
-// batchWasRefused follows a refused batch. Other accepted messages do not show that the next batch
+// refusedEarlier follows a refused batch or wording. Other accepted messages do not show that the next one
 // will pass, so they give no all-clear.
-var batchWasRefused = &rule{
+var refusedEarlier = &rule{
 	name: "AccountRefused", variant: "past", kind: adminapi.KindAccount,
-	en: "{object} submits successfully, but a batch was refused for its texts, fields or numbers in the last 24 hours",
-	zh: "{object} 目前可以正常提交，但最近 24 小时内有一批短信因内容、字段或号码有误被拒绝",
+	en: "{object} submits successfully, but many messages were refused for their texts, fields or numbers in the last 24 hours",
+	zh: "{object} 目前可以正常提交，但最近 24 小时内有多条短信因内容、字段或号码有误被拒绝",
 }
 
 // accountRules find the accounts whose messages do not go out, however few they send.
 var accountRules = []*rule{{
+	name: "AccountRefused", variant: "long", kind: adminapi.KindAccount, serious: true, wait: 2 * time.Minute, keep: 5 * time.Minute,
+	value: recentRefusals("long_text"), atLeast: 10, streak: longTexts, afterwards: refusedEarlier, next: "TextsUnmatched",
+	en: "{object}: {count} of the latest long texts were accepted but not sent, because they match no template",
+	zh: "{object}：最近有 {count} 条长短信已受理，但因没有匹配的模板而未发送",
+}, {
+	name: "AccountRefused", variant: "texts", kind: adminapi.KindAccount, serious: true, wait: 2 * time.Minute, keep: 5 * time.Minute,
+	value: recentFailures("text"), atLeast: 10, streak: texts, afterwards: refusedEarlier,
+	en: "{object}: {count} of the latest submits match no template, or have wrong values for it",
+	zh: "{object}：最近有 {count} 条短信因没有匹配的模板或变量取值有误被拒绝",
+}, {
 	name: "AccountRefused", variant: "batch", kind: adminapi.KindAccount, serious: true, wait: 2 * time.Minute, keep: 5 * time.Minute,
 	value: increase("bridge_invalid_submits_total", 5),
 	base:  increase("bridge_submits_total", 5, with("status", "ESME_ROK")), test: aboveBase, atLeast: 20,
-	streak: submits, afterwards: batchWasRefused,
+	streak: submits, afterwards: refusedEarlier,
 	en: "{object}: most submits were refused for their texts, fields or numbers: {count} in 5 minutes",
 	zh: "{object}：大部分短信因内容、字段或号码有误被拒绝，5 分钟内共 {count} 条",
 }, {

@@ -26,7 +26,7 @@ func NeedsProof(alert string) bool {
 
 // lasts reports whether f stays listed after its condition has become false.
 func (f finding) lasts() bool {
-	return NeedsProof(f.Name) && f.rule.serious && !f.Pending || f.rule == batchWasRefused
+	return NeedsProof(f.Name) && f.rule.serious && !f.Pending || f.rule == refusedEarlier
 }
 
 // witnesses returns the rules whose readings decide when a problem of r ends.

@@ -39,7 +39,7 @@ func (m *Monitor) recorded() (map[problemKey]finding, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the lasting problems: %w", err)
 	}
-	found, rules := map[problemKey]finding{}, append([]*rule{batchWasRefused}, metricRules...)
+	found, rules := map[problemKey]finding{}, append([]*rule{refusedEarlier}, metricRules...)
 	for _, stored := range records {
 		var x record
 		if json.Unmarshal(stored.Value, &x) != nil {

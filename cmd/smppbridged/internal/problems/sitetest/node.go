@@ -25,7 +25,8 @@ type Event int
 
 // These are the events.
 const (
-	Delivered Event = iota
+	Delivered    Event = iota
+	OtherCarrier       // delivered, by a carrier that never blocks
 	PhoneOff
 	CarrierBlocks // the signature is not registered
 	NoBalance
@@ -33,6 +34,7 @@ const (
 	OptedOut
 	BadNumber
 	BadText
+	BadLongText // in two parts
 	Login
 	WrongPassword // from the client's address, while the account has no bind
 	Stranger      // a wrong password from another address
@@ -59,6 +61,7 @@ type Node struct {
 	waiting                  []time.Time // messages that the provider refuses, by their acceptance
 	refusal                  Event       // its reason
 	refused                  int         // such messages since the last accepted one
+	blocked                  bool        // the carrier has delivered nothing since it blocked a message
 }
 
 // NewNode returns a node that has just started.
@@ -71,11 +74,12 @@ func (n *Node) Play(e Event) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	switch e {
-	case Delivered:
+	case Delivered, OtherCarrier:
+		n.blocked = n.blocked && e == OtherCarrier
 		n.send("delivered error=000")
 		n.note("message", false, 100)
 		n.note("phone", false, 12)
-		if list := n.failed["message"]; len(list) >= 50 && failures(list[len(list)-50:]) == 0 {
+		if list := n.failed["message"]; !n.blocked && len(list) >= 50 && failures(list[len(list)-50:]) == 0 {
 			clear(list)
 			n.lastSuccess["message"] = time.Now()
 		}
@@ -87,6 +91,7 @@ func (n *Node) Play(e Event) {
 		n.note("phone", true, 12)
 	case CarrierBlocks:
 		n.send("failed error=111")
+		n.blocked = true
 		n.note("message", true, 100)
 	case NoBalance, KeyRevoked:
 		n.accept()
@@ -102,6 +107,13 @@ func (n *Node) Play(e Event) {
 	case BadText:
 		n.refuse("ESME_RINVDFTMSGID")
 		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
+		n.note("text", true, 200)
+	case BadLongText:
+		n.series["bridge_submits_total"+account+" status=ESME_ROK"] += 2
+		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
+		n.series["bridge_results_total"+account+" state=failed error=031"]++
+		n.note("submit", true, 100)
+		n.note("long_text", true, 100)
 	case Login:
 		n.failed["login"], n.failed["any_login"], n.lastSuccess["login"] = nil, nil, time.Now()
 	case WrongPassword:
@@ -132,6 +144,11 @@ func failures(list []bool) (count int) {
 func (n *Node) accept() {
 	n.series["bridge_submits_total"+account+" status=ESME_ROK"]++
 	n.failed["submit"], n.lastSuccess["submit"] = nil, time.Now()
+	n.note("text", false, 200)
+	if list := n.failed["text"]; len(list) >= 100 && !slices.Contains(list[len(list)-100:], true) {
+		clear(list)
+		n.lastSuccess["text"] = time.Now()
+	}
 }
 
 func (n *Node) refuse(status string) {
@@ -202,7 +219,9 @@ func (n *Node) values() map[string]float64 {
 	values := maps.Clone(n.series)
 	for kind, list := range n.failed {
 		labels := account + " kind=" + kind
-		if at := n.lastFailure[kind]; failures(list) > 0 && time.Since(at) < 24*time.Hour {
+		runs := failures(slices.Compact(slices.Clone(list)))
+		shown := runs >= 3 || runs > 0 && kind != "text"
+		if at := n.lastFailure[kind]; shown && time.Since(at) < 24*time.Hour {
 			values["bridge_recent_failures"+labels] = float64(failures(list))
 			values["bridge_last_failure_timestamp_seconds"+labels] = float64(at.Unix())
 		}
