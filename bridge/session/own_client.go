@@ -36,7 +36,8 @@ func (r *Registry) countLogin(acct *policy.Account, from netip.Prefix) {
 // password, or the function "proves".
 func (r *Registry) countRefusedLogin(acct *policy.Account, peer *policy.Peer, a attempt, err error) {
 	if _, refused := errors.AsType[*policy.Refusal](err); refused && acct != nil {
-		r.countRefusal(acct, peer, a, acct.Access.Check(peer) != nil)
+		locked := errors.Is(err, policy.RefusedPairLocked) || errors.Is(err, policy.RefusedAddressLocked) || errors.Is(err, policy.RefusedAccountLocked)
+		r.countRefusal(acct, peer, a, locked || acct.Access.Check(peer) != nil)
 	}
 }
 
@@ -58,13 +59,17 @@ func (r *Registry) countRefusal(acct *policy.Account, peer *policy.Peer, a attem
 		return
 	}
 	a.hash, a.oldHash = acct.PasswordHash, acct.OldPasswordHash
-	right, checked := r.passwords.cached(a)
+	right, _ := r.passwords.cached(a)
 	knownAddress := r.lockout.trusts(source{account: name, network: peer.Network()}) ||
 		slices.Contains(r.addresses.stored(name), peer.Network().String())
 	switch {
-	case right || knownAddress:
+	case knownAddress || right && !barred:
 		r.streaks.Refused(name, streak.Login, now)
-	case !checked && a.proves == nil && barred:
+	case barred && !r.policy.Load().Doc.StrictLockout:
+		// The metrics show the verdict, so even a cached password waits for its turn.
+		if a.proves != nil {
+			a.proves = func() bool { return right } // The connection may be gone by then.
+		}
 		select {
 		case r.unverified <- unverifiedLogin{name, a, now}:
 		default:

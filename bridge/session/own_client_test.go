@@ -32,6 +32,16 @@ func TestOwnClientIsToldFromStrangers(t *testing.T) {
 	never := func(*rig) {}
 	loggedIn := func(r *rig) { r.bindFrom(usual, "near", rigPassword) }
 	bound := func(r *rig) { r.bind(usual, "near", smpp.Transmitter).answering() }
+	strict := func(r *rig) {
+		r.putPolicy("strict_lockout: true\n" + rigPolicy)
+		loggedIn(r)
+	}
+	guessing := func(r *rig) {
+		loggedIn(r)
+		for i := range 10 {
+			r.bindFrom(barred, "near", fmt.Sprint(i))
+		}
+	}
 	paused := func(r *rig) {
 		if _, err := r.node.PutRecord(r.t.Context(), store.PutItem{Space: policy.SpacePause, Key: "account/near", Value: []byte("hold")}); err != nil {
 			r.t.Fatal(err)
@@ -48,6 +58,8 @@ func TestOwnClientIsToldFromStrangers(t *testing.T) {
 		{"barred stranger", loggedIn, barred, "no", 0, 10},
 		{"moved client", loggedIn, barred, rigPassword, 10, 10},
 		{"moved client after a restart", never, barred, rigPassword, 10, 10},
+		{"a guesser must wait for the verdict", guessing, barred, rigPassword, 0, 20},
+		{"strict lockout", strict, barred, rigPassword, 0, 10},
 		{"bound account", bound, usual, "no", 0, 10},
 		{"paused account", paused, barred, rigPassword, 0, 0},
 	} {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/alexedwards/argon2id"
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/accountkey"
@@ -40,7 +41,9 @@ accounts:
 // These are the peer addresses of the tests' requests.
 const local, proxy, remote = "127.0.0.1:1", "198.51.100.1:1", "192.0.2.1:1"
 
-func newGuard(t testing.TB, insecure bool) *Guard {
+func newGuard(t testing.TB, insecure bool) *Guard { return newGuardIn(t, insecure, nil) }
+
+func newGuardIn(t testing.TB, insecure bool, reg prometheus.Registerer) *Guard {
 	t.Helper()
 	node := statetest.NewNode(t)
 	hash, hashErr := argon2id.CreateHash("secret", &argon2id.Params{Memory: 8, Iterations: 1, Parallelism: 1, SaltLength: 16, KeyLength: 32})
@@ -52,7 +55,7 @@ func newGuard(t testing.TB, insecure bool) *Guard {
 		t.Fatal(err)
 	}
 	cfg := configs.API{Insecure: insecure, Proxy: configs.HTTPProxy{From: []string{"198.51.100.0/24"}}}
-	return NewGuard(node, session.NewRegistry(node, current, smpp.Options{}, nil), cfg, nil)
+	return NewGuard(node, session.NewRegistry(node, current, smpp.Options{}, reg), cfg, reg)
 }
 
 // request returns a GET request. The argument "login" has the form "account:password". The
@@ -214,5 +217,16 @@ func BenchmarkKnownPassword(b *testing.B) {
 			b.Fatal(err)
 		}
 		caller.Done()
+	}
+}
+
+func TestPlainHTTPCountsAsARefusedLogin(t *testing.T) {
+	reg := prometheus.NewRegistry()
+	g := newGuardIn(t, false, reg)
+	wantStatus(t, g, request("https", remote, "any:secret", ""), http.StatusOK)
+	wantStatus(t, g, request("http", remote, "any:secret", ""), http.StatusForbidden)
+	wantStatus(t, g, request("http", remote, "unknown:secret", ""), http.StatusForbidden)
+	if n, err := testutil.GatherAndCount(reg, "smppbridge_bridge_recent_failures"); n != 2 {
+		t.Errorf("series = %d, %v; want the kinds login and any_login of one account", n, err)
 	}
 }

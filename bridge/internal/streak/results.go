@@ -17,6 +17,7 @@ const (
 // The type "results" holds the latest final states of an account's messages.
 type results struct {
 	messages     window
+	expired      bool          // a message has expired since the last counted one
 	failedPrefix string        // of the last failed message, until a message with this prefix is delivered
 	phones       []phoneResult // in the order of acceptance
 }
@@ -62,7 +63,9 @@ func (c *Counts) observe(x store.PhoneResult) {
 	case x.Ending == store.EndUnknown, x.Ending == store.EndDeleted:
 	case isRecipientError(x.Err):
 		a.addPhone(x, true)
-	case x.Ending == store.EndExpired, x.Err == "031", x.Err == "032": // The route or the template has an alert.
+	case x.Ending == store.EndExpired: // The route has an alert.
+		a.expired = true
+	case x.Err == "031", x.Err == "032": // So has the template.
 	default:
 		a.addMessage(x, true)
 	}
@@ -87,7 +90,10 @@ func (a *account) addMessage(x store.PhoneResult, failed bool) {
 	} else if prefix == a.failedPrefix {
 		a.failedPrefix = ""
 	}
-	if clean := a.messages.add(failed, latestMessages); clean && a.failedPrefix == "" {
+	clean := a.messages.add(failed, latestMessages)
+	outageIsOver := a.expired && len(a.messages.failed) == 0
+	a.expired = false
+	if outageIsOver || clean && a.failedPrefix == "" {
 		a.messages.failed, a.lastSuccess[message] = nil, x.At
 	}
 }

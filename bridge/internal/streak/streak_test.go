@@ -104,3 +104,15 @@ func play(c *Counts, event, phone string) {
 		result(phone, now, store.EndUnknown, "099")
 	}
 }
+
+func TestOneDeliveryEndsOnlyAnOutage(t *testing.T) {
+	for history, want := range map[string]bool{"expired delivered": true, "delivered": false, "blocked expired delivered": false} {
+		c := In(nil, statetest.NewNode(t))
+		for event := range strings.FieldsSeq(history) {
+			play(c, event, "139")
+		}
+		if got := c.lock("a").lastSuccess[message] > 0; got != want {
+			t.Errorf("after %q: success = %v, want %v", history, got, want)
+		}
+	}
+}

@@ -61,8 +61,9 @@ func (e evidence) outlast(f finding, now time.Time) (_ finding, listed bool) {
 	}
 	over := f.rule.over != nil && e.isOver(f)
 	if s := f.rule.streak; s != nil {
-		f.failed = later(f.failed, e.latest(s.lastFailure, f.Object))
-		over = e.latest(s.lastSuccess, f.Object).After(f.Since)
+		failure, success := e.latest(s.lastFailure, f.Object), e.latest(s.lastSuccess, f.Object)
+		f.failed = later(f.failed, failure)
+		over = success.After(f.Since) && !success.Before(failure)
 	}
 	switch {
 	case over && f.rule.afterwards == nil:

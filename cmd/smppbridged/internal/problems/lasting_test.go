@@ -166,3 +166,14 @@ func TestBlockedTemplateLapses(t *testing.T) {
 		w.after(1, "", 0)
 	})
 }
+
+func TestSuccessBeforeTheLastFailureIsNoRecovery(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		w.fail("message", 10)
+		w.run(4)
+		w.succeed("message")
+		w.run(1)
+		w.fail("message", 9)
+		w.after(0, "MessagesFail:x", 0)
+	})
+}

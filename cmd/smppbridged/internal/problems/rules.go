@@ -176,10 +176,11 @@ var metricRules = slices.Concat(accountCauses, connectionCauses, memberRules, []
 	zh: "短信等待发送：最久已等待 {minutes} 分钟",
 }, {
 	name: "MessagesFail", kind: adminapi.KindAccount, serious: true, wait: 2 * time.Minute,
-	value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032|"+recipientErrors)), streak: messages,
-	base: increase("bridge_results_total", 5, without("state", "cancelled")), test: shareAbove, limit: 0.05, atLeast: 3,
-	en: "{object}: {percent}% of the messages fail, not counting cancelled ones and the recipients' own errors",
-	zh: "{object}：{percent}% 的短信失败（不含已撤销的，以及关机、空号等接收方原因）",
+	value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032|"+recipientErrors)),
+	base:  increase("bridge_results_total", 5, without("state", "cancelled")), test: shareAbove, limit: 0.05, atLeast: 3,
+	streak: messages,
+	en:     "{object}: {percent}% of the messages fail, not counting cancelled ones and the recipients' own errors",
+	zh:     "{object}：{percent}% 的短信失败（不含已撤销的，以及关机、空号等接收方原因）",
 }, {
 	name: "ResultsUnknown", kind: adminapi.KindAccount, wait: 15 * time.Minute,
 	value: increase("bridge_results_total", 5, with("state", "unknown")),
