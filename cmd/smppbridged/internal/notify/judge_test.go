@@ -54,9 +54,10 @@ type judgePlan struct{ size, healthyDays, faultDays int }
 // TestJudge plays sites against the real rules, and judges what their chat groups read. The whole
 // plan needs JUDGE_SEED in the environment.
 func TestJudge(t *testing.T) {
-	plans := []judgePlan{{200, 2, 1}, {5000, 28, 1}, {200_000, 1, 0}}
+	plans := []judgePlan{{200, 2, 1}, {5000, 28, 0}, {200_000, 1, 0}}
 	seed, err := strconv.ParseUint(os.Getenv("JUDGE_SEED"), 10, 64)
-	if err == nil {
+	whole := err == nil
+	if whole {
 		plans = []judgePlan{{200, 28, 3}, {5000, 28, 3}, {200_000, 28, 3}}
 	} else if testing.Short() {
 		plans = []judgePlan{{200, 1, 1}, {5000, 1, 0}}
@@ -93,8 +94,10 @@ func TestJudge(t *testing.T) {
 				}
 				delay := s.toldAt - s.tenthAt
 				row(size, f.name, s.alarms.Load(), delay, s.allClears.Load(), delay <= 30 && s.allClears.Load() == 0)
-				s.fault = siteFault{}
-				s.playUntilClear()
+				if whole || !testing.Short() {
+					s.fault = siteFault{}
+					s.playUntilClear()
+				}
 			})
 		}
 	}

@@ -162,3 +162,14 @@ tests:
       - expr: count by (route) (ALERTS{alertname="SmppbridgeRouteStopped",alertstate="firing"})
         eval_time: 90m
         exp_samples: [{labels: '{route="r"}', value: 1}]
+  - name: a wording of a and the long texts of b have changed; c has a few bad texts on each node
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="text"}', values: 10x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="b",kind="long_text"}', values: 10x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="c",kind="text",instance="1"}', values: 9x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="c",kind="text",instance="2"}', values: 9x5}
+    promql_expr_test:
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{labels: '{account="a"}', value: 1}, {labels: '{account="b"}', value: 1}]
