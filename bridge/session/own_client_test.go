@@ -38,6 +38,7 @@ func TestOwnClientIsToldFromStrangers(t *testing.T) {
 	}
 	guessing := func(r *rig) {
 		loggedIn(r)
+		pass(time.Second) // The bind ends.
 		for i := range 10 {
 			r.bindFrom(barred, "near", fmt.Sprint(i))
 		}
