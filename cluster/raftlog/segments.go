@@ -129,9 +129,8 @@ func (f *segmentFiles) fill(pause time.Duration) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	zeros := make([]byte, zeroPiece)
 	for left := f.size; left > 0; left -= zeroPiece {
-		if _, err := file.Write(zeros[:min(left, zeroPiece)]); err != nil {
+		if err := writeZeros(file, min(left, zeroPiece)); err != nil {
 			return err
 		}
 		if pause == 0 {
@@ -147,6 +146,19 @@ func (f *segmentFiles) fill(pause time.Duration) (err error) {
 		}
 	}
 	return file.Sync()
+}
+
+// writeZeros writes one page at a time. Linux can cache a larger write as one unit (a folio). It
+// then counts that whole unit as written for each small append.
+func writeZeros(file *os.File, size int64) error {
+	page := int64(os.Getpagesize())
+	zeros := make([]byte, page)
+	for ; size > 0; size -= page {
+		if _, err := file.Write(zeros[:min(size, page)]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Create implements types.VFS.
