@@ -44,7 +44,8 @@ type fsm struct {
 	progress  progress
 	commits   atomic.Uint64
 	entries   atomic.Uint64
-	applyTime atomic.Int64 // in nanoseconds
+	changes   atomic.Uint64 // like entries, but without the purges that deleted no message
+	applyTime atomic.Int64  // in nanoseconds
 	restores  atomic.Uint64
 }
 
@@ -127,6 +128,7 @@ func (f *fsm) stage(logs []*raft.Log) ([]store.Result, error) {
 		f.size.Add(int64(size))
 		f.pending.Add(int64(len(logs)))
 		f.entries.Add(uint64(len(logs)))
+		f.changes.Add(countChanges(results))
 	}
 	return results, err
 }

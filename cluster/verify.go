@@ -14,11 +14,26 @@ import (
 //  1. The leader proposes a Mark command, which makes each node record a hash of its state.
 //  2. The leader polls these hashes and proposes a Verify command with the majority's hash.
 //  3. A node with a different hash stops when it applies Verify. This includes the leader.
+//
+// An idle cluster commits a Purge every few seconds. A comparison after each would triple its disk
+// writes. So a Purge that deleted no message starts none. The next comparison covers it, because
+// the hash includes all earlier commands.
 type auditor struct {
 	node     *Node
 	mark     uint64    // index of the current Mark command, or 0 between comparisons
 	at       time.Time // when the last Mark was proposed
-	compared uint64    // last log index that needs no further comparison
+	began    uint64    // fsm.changes at that time
+	compared uint64    // the value of fsm.changes that needs no further comparison
+}
+
+// countChanges returns the number of results that call for a comparison.
+func countChanges(results []store.Result) (n uint64) {
+	for _, r := range results {
+		if purge, isPurge := r.(*store.PurgeResult); !isPurge || purge.Messages > 0 {
+			n++
+		}
+	}
+	return n
 }
 
 // audit starts or continues a comparison. It runs periodically on the leader.
@@ -31,10 +46,11 @@ func (a *auditor) audit(_ context.Context, r *leaderTerm) error {
 	if a.mark != 0 {
 		return a.countVotes(r, others, quorum)
 	}
-	if applied, _ := n.store.Applied(); applied == a.compared || time.Since(a.at) < n.cfg.MarkInterval {
+	changes := n.fsm.changes.Load()
+	if changes == a.compared || time.Since(a.at) < n.cfg.MarkInterval {
 		return nil
 	}
-	a.at = time.Now()
+	a.at, a.began = time.Now(), changes
 	if _, err := n.commit(r, &store.Mark{}); err != nil {
 		return fmt.Errorf("mark: %w", err)
 	}
@@ -93,10 +109,6 @@ func (a *auditor) verify(r *leaderTerm, hash uint64, differ int) error {
 	if _, err := n.commit(r, &store.Verify{Mark: mark, Hash: hash}); err != nil {
 		return fmt.Errorf("verify: %w", err)
 	}
-	if applied, _ := n.store.Applied(); applied == mark+1 {
-		// No command came between Mark and Verify. So no new comparison is needed until the
-		// next command.
-		a.compared = applied
-	}
+	a.compared = a.began + 2 // Mark and Verify themselves need no comparison.
 	return nil
 }

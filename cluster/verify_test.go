@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"testing"
 	"time"
@@ -74,5 +75,24 @@ func TestStateHashNeedsAMajority(t *testing.T) {
 				t.Errorf("fatal errors = %v (ErrDiverged expected: %v)", got, test.fatal)
 			}
 		})
+	}
+}
+
+func TestPurgeOfMessagesIsAChange(t *testing.T) {
+	if got := countChanges([]store.Result{&store.PurgeResult{Messages: 3}, &store.PurgeResult{}}); got != 1 {
+		t.Errorf("changes = %d, want 1", got)
+	}
+}
+
+// NewAuditor returns a function that runs one turn of a new auditor, without the pause between
+// comparisons. It reports whether a comparison is running afterwards.
+func (n *Node) NewAuditor() func() (running bool, err error) {
+	a := &auditor{node: n}
+	return func() (bool, error) {
+		if a.mark == 0 {
+			a.at = time.Time{}
+		}
+		err := a.audit(context.Background(), n.lead.current())
+		return a.mark != 0, err
 	}
 }
