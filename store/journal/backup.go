@@ -40,6 +40,7 @@ func (c *Copies) Export(ctx context.Context, d Day) (*os.File, error) {
 		return nil, err
 	}
 	err = c.j.readInTurns(ctx, d, true, func(conn *sqlite3.Conn) error { return conn.Exec("VACUUM INTO " + sqlite3.Quote(file.Name())) })
+	c.j.dropIdle(d) // see readOnce
 	if err := errors.Join(err, os.Remove(file.Name())); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}

@@ -496,3 +496,19 @@ func TestErasureReachesRefsInTheBackup(t *testing.T) {
 	n.must(n.Erase(t.Context(), day, map[string]int64{phone(10): 1, phone(11): day.End().UnixMilli()}))
 	n.expect(importNoon, "SELECT phone, instr(steps, '*') > 0 FROM messages WHERE number = 10", phone(10)+" 1")
 }
+
+// Each open connection holds memory, so a backup must not collect one for each day.
+func TestBackupKeepsNoConnection(t *testing.T) {
+	n := loneNode(t, 0, 1)
+	expectNone := func(step string, err error) {
+		t.Helper()
+		if err != nil || len(n.idle) > 0 {
+			t.Fatalf("after the %s: connections = %d, error = %v; want none", step, len(n.idle), err)
+		}
+	}
+	expectNone("check", n.copies.Check(t.Context()))
+	_, err := n.copies.Status(t.Context())
+	expectNone("inventory", err)
+	file, err := n.copies.Export(t.Context(), dayAt(importNoon))
+	expectNone("export", errors.Join(err, file.Close()))
+}

@@ -27,12 +27,13 @@ func (f *dayFiles) isDamage(d Day, err error) bool {
 func (f *dayFiles) noteDamage(d Day, err *error) {
 	if f.isDamage(d, *err) {
 		f.damaged.Store(d, *err)
+		f.forgetContent(d)
 	}
 }
 
 // checkDay reads the whole file of day d. It returns sqlite3.CORRUPT unless the pages are sound,
 // the indexes have all rows, and the rows add up to the tables of sums. The error omits SQLite's
-// findings, which could contain personal data.
+// findings, which could contain personal data. The caller must close conn, whose cache grows.
 func checkDay(conn *sqlite3.Conn, d Day) error {
 	const counted = "(SELECT total(accepted), total(ended), total(delivered), total(segments), total(cost) FROM counts)"
 	checks := [][2]string{
@@ -45,7 +46,7 @@ func checkDay(conn *sqlite3.Conn, d Day) error {
 	if has {
 		checks = append(checks, [2]string{"sums by minute", "SELECT total(messages) = 3 * (SELECT total(accepted) FROM counts) FROM minutes"})
 	}
-	if err = errors.Join(err, conn.Exec("PRAGMA cache_size = -32768")); err != nil {
+	if err = errors.Join(err, conn.Exec("PRAGMA cache_size = -8192")); err != nil {
 		return err
 	}
 	for _, c := range checks {
@@ -55,7 +56,7 @@ func checkDay(conn *sqlite3.Conn, d Day) error {
 			return fmt.Errorf("check the %s: %w", c[0], sqlite3.CORRUPT)
 		}
 	}
-	return conn.Exec("PRAGMA cache_size = -512; PRAGMA shrink_memory")
+	return nil
 }
 
 // asDamage turns the error for a missing table or column into sqlite3.CORRUPT.
@@ -106,7 +107,7 @@ func checkFile(ctx context.Context, j *Journal, d Day) error {
 		}
 	}
 	j.seen.Delete(d) // use no cached pages
-	if err := j.Read(ctx, d, func(conn *sqlite3.Conn) error { return checkDay(conn, d) }); err != nil {
+	if err := j.readOnce(ctx, d, func(conn *sqlite3.Conn) error { return checkDay(conn, d) }); err != nil {
 		return err
 	}
 	hold, err := j.Hold(ctx)
@@ -114,7 +115,7 @@ func checkFile(ctx context.Context, j *Journal, d Day) error {
 		return err
 	}
 	defer hold.Release()
-	return j.Read(ctx, d, func(conn *sqlite3.Conn) error {
+	return j.readOnce(ctx, d, func(conn *sqlite3.Conn) error {
 		if err := j.recordLoss(conn, d); err != nil {
 			return err
 		}

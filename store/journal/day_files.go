@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -39,11 +38,14 @@ type dayFiles struct {
 	seen   sync.Map
 	losses atomic.Int64 // how often a file was found to have lost rows
 
+	ranges    numberRanges
+	summaries sync.Map // maps a Day to its stampedSummary
+
 	mu sync.Mutex
 	// locks holds one lock per file, and is guarded by mu. Readers of a file take the read
 	// lock, and swapDay takes the write lock.
 	locks map[Day]*sync.RWMutex
-	exist map[Day]bool     // guarded by mu
+	exist []Day            // sorted; guarded by mu
 	idle  map[Day]idleConn // guarded by mu; nil after Close
 }
 
@@ -55,13 +57,14 @@ type idleConn struct {
 func openDayFiles(dir string) (*dayFiles, error) {
 	f := &dayFiles{
 		dir: dir, readers: make(chan struct{}, maxReaders),
-		locks: map[Day]*sync.RWMutex{}, exist: map[Day]bool{}, idle: map[Day]idleConn{},
+		locks: map[Day]*sync.RWMutex{}, idle: map[Day]idleConn{},
+		ranges: numberRanges{known: map[Day]numberRange{}},
 	}
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		name, isDB := strings.CutSuffix(e.Name(), ".db")
 		if d, err := ParseDay(name); isDB && err == nil {
-			f.exist[d] = true
+			f.exist = append(f.exist, d) // ReadDir sorts by name
 		}
 	}
 	return f, err
@@ -71,7 +74,7 @@ func openDayFiles(dir string) (*dayFiles, error) {
 func (f *dayFiles) Days() []Day {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return slices.Sorted(maps.Keys(f.exist))
+	return slices.Clone(f.exist)
 }
 
 // Path returns the name of a day's file.
@@ -80,7 +83,7 @@ func (f *dayFiles) Path(d Day) string { return filepath.Join(f.dir, d.String()+"
 func (f *dayFiles) hasDay(d Day) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.exist[d]
+	return slices.Contains(f.exist, d)
 }
 
 func (f *dayFiles) lockOf(d Day) *sync.RWMutex {
@@ -95,7 +98,17 @@ func (f *dayFiles) lockOf(d Day) *sync.RWMutex {
 // Read calls the callback with a connection to a day's file. Running statements are interrupted
 // when ctx ends. The callback must close its statements. It must not change the file or call
 // Read.
-func (f *dayFiles) Read(ctx context.Context, d Day, read func(*sqlite3.Conn) error) (err error) {
+func (f *dayFiles) Read(ctx context.Context, d Day, read func(*sqlite3.Conn) error) error {
+	return f.withConn(ctx, d, true, read)
+}
+
+// readOnce is like Read, but closes the connection. It is for work that passes over all days. A
+// connection keeps all the memory that it has ever needed, even after PRAGMA shrink_memory.
+func (f *dayFiles) readOnce(ctx context.Context, d Day, read func(*sqlite3.Conn) error) error {
+	return f.withConn(ctx, d, false, read)
+}
+
+func (f *dayFiles) withConn(ctx context.Context, d Day, keep bool, read func(*sqlite3.Conn) error) (err error) {
 	defer wrapDayError(d, &err)
 	select {
 	case f.readers <- struct{}{}:
@@ -127,7 +140,7 @@ func (f *dayFiles) Read(ctx context.Context, d Day, read func(*sqlite3.Conn) err
 		err = read(conn)
 	}
 	conn.SetInterrupt(context.Background())
-	if err == nil && f.keepIdle(d, conn) {
+	if err == nil && keep && f.keepIdle(d, conn) {
 		return nil
 	}
 	return errors.Join(err, closeConn(conn))
@@ -150,6 +163,12 @@ func (f *dayFiles) takeIdle(d Day) *sqlite3.Conn {
 	conn := f.idle[d].conn
 	delete(f.idle, d)
 	return conn
+}
+
+func (f *dayFiles) dropIdle(d Day) {
+	if conn := f.takeIdle(d); conn != nil {
+		_ = closeConn(conn) // the next connection reports any fault
+	}
 }
 
 func (f *dayFiles) keepIdle(d Day, conn *sqlite3.Conn) bool {
@@ -189,6 +208,7 @@ func (f *dayFiles) writeDay(d Day, change func(*sqlite3.Conn) error) (err error)
 			return err
 		}
 	}
+	defer f.forgetContent(d)
 	f.closeIfChanged(d)
 	conn, err := openDayFile(f.Path(d), `PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
 		PRAGMA cache_size = -32768; PRAGMA journal_size_limit = 0; PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE`)
@@ -218,6 +238,12 @@ func (f *dayFiles) writeDay(d Day, change func(*sqlite3.Conn) error) (err error)
 		f.saved.setMark(d, &mark)
 	}
 	return err
+}
+
+// forgetContent drops what is remembered of a day's file, after a change or damage.
+func (f *dayFiles) forgetContent(d Day) {
+	f.ranges.forget(d)
+	f.summaries.Delete(d)
 }
 
 // createDay creates an empty day file under a temporary name and then renames it. So a day file
@@ -257,10 +283,8 @@ func (f *dayFiles) swapDay(d Day, existsAfter bool, swap func() error) error {
 	lock := f.lockOf(d)
 	lock.Lock()
 	defer lock.Unlock()
-	if conn := f.takeIdle(d); conn != nil {
-		// The error is ignored, because the old file is discarded.
-		_ = closeConn(conn)
-	}
+	defer f.forgetContent(d)
+	f.dropIdle(d)
 	if err := errors.Join(os.RemoveAll(f.Path(d)+"-wal"), os.RemoveAll(f.Path(d)+"-shm")); err != nil {
 		return err
 	}
@@ -268,8 +292,11 @@ func (f *dayFiles) swapDay(d Day, existsAfter bool, swap func() error) error {
 		return err
 	}
 	f.mu.Lock()
-	if f.exist[d] = true; !existsAfter {
-		delete(f.exist, d)
+	switch i, existed := slices.BinarySearch(f.exist, d); {
+	case existsAfter && !existed:
+		f.exist = slices.Insert(f.exist, i, d)
+	case !existsAfter && existed:
+		f.exist = slices.Delete(f.exist, i, i+1)
 	}
 	f.mu.Unlock()
 	if !existsAfter {

@@ -82,16 +82,15 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 		if err != nil {
 			return false, err
 		}
-		var numbers []store.Number
 		// Each pair is a message number and an id format. The number alone is not enough,
 		// because another day's database may use it with a different format.
 		var pairs []string
 		for _, r := range rows {
-			numbers = append(numbers, cmp.Or(r.whole, r.Number))
+			s.numbers = append(s.numbers, cmp.Or(r.whole, r.Number))
 			pairs = append(pairs, fmt.Sprintf("(%d, %d)", cmp.Or(r.whole, r.Number), r.shape))
 		}
-		if numbers != nil {
-			s.details = s.details.and("number IN (" + joinNumbers(numbers) + ") AND (number, shape) IN (VALUES " + strings.Join(pairs, ",") + ")")
+		if s.numbers != nil {
+			s.details = s.details.and("number IN (" + joinNumbers(s.numbers) + ") AND (number, shape) IN (VALUES " + strings.Join(pairs, ",") + ")")
 			return true, nil
 		}
 	}
@@ -172,20 +171,31 @@ func (e Event) hasProviderID(id string) bool {
 	return slices.ContainsFunc([]string{e.OutID, e.RequestID, e.BizID, short}, func(s string) bool { return strings.EqualFold(s, id) })
 }
 
-// rowsWithID returns the rows that have one of the given message_ids. It searches all days. The
+// rowsWithID returns the rows that have one of the given message_ids, from all days. The
 // newest rows come first, but the destinations of a submit_multi keep their order.
 func (s *search) rowsWithID(ctx context.Context, spellings []formattedID) (rows []foundRow, err error) {
 	if spellings == nil {
 		return nil, nil
 	}
-	for _, d := range slices.Backward(s.journal.Days()) {
+	rows, err = s.rowsInRanges(ctx, spellings)
+	// A look at every file costs too much for each search, but "no such message" must be certain.
+	if err == nil && len(rows) == 0 && s.journal.forgetStaleRanges() {
+		return s.rowsInRanges(ctx, spellings)
+	}
+	return rows, err
+}
+
+// rowsInRanges is like rowsWithID, but trusts the known numberRanges.
+func (s *search) rowsInRanges(ctx context.Context, spellings []formattedID) (rows []foundRow, err error) {
+	days := s.journal.ranges.filter(s.journal.Days(), mayHaveID(spellings))
+	for _, d := range slices.Backward(days) {
 		err := s.read(ctx, d, func(conn *sqlite3.Conn) error {
 			for _, sp := range spellings {
 				if err := sp.each(conn, func(r foundRow) bool { rows = append(rows, r); return true }); err != nil {
 					return err
 				}
 			}
-			return nil
+			return s.journal.learnRange(conn, d)
 		})
 		if err != nil {
 			return nil, err
@@ -193,6 +203,16 @@ func (s *search) rowsWithID(ctx context.Context, spellings []formattedID) (rows 
 	}
 	slices.SortStableFunc(rows, func(a, b foundRow) int { return b.AcceptedAt.Compare(a.AcceptedAt) })
 	return withinScope(ctx, rows), nil
+}
+
+// mayHaveID returns a test for the ranges that contain a number with one of the message_ids.
+func mayHaveID(spellings []formattedID) func(numberRange) bool {
+	return func(r numberRange) bool {
+		return slices.ContainsFunc(spellings, func(sp formattedID) bool {
+			n, err := sp.shape.Parse(sp.id, r.high)
+			return err == nil && r.has(n)
+		})
+	}
 }
 
 // The method "each" visits a day's rows that have this message_id. Short id formats wrap

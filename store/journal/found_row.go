@@ -75,12 +75,12 @@ func (j *Journal) shown(row foundRow, unmasked bool) Record {
 
 // rowsNear returns the rows with the given message numbers. The journal is stored by day, and
 // the parts of a multipart message may have arrived on different days. rowsNear therefore
-// searches all days, starting with those closest to the given time.
+// searches all days that may have them, starting with those closest to the given time.
 func (s *search) rowsNear(ctx context.Context, near time.Time, numbers ...store.Number) (rows []foundRow, err error) {
 	if len(numbers) == 0 {
 		return nil, nil
 	}
-	days, day := s.journal.Days(), DayOf(near)
+	days, day := s.journal.daysWith(numbers), DayOf(near)
 	slices.SortFunc(days, func(a, b Day) int { return cmp.Compare(max(a-day, day-a), max(b-day, day-b)) })
 	return s.rowsOf(ctx, days, numbers...)
 }

@@ -29,8 +29,8 @@ func (j *Journal) FirstDay() Day {
 // keptDays returns the maximum number of calendar days that the retention period overlaps.
 func (c *Config) keptDays() int { return int((c.Retention.Milliseconds()+dayMillis-1)/dayMillis) + 1 }
 
-// housekeeping removes the files of expired days and watches the free disk space. Only
-// Journal.Run uses this type.
+// housekeeping removes the files of expired days, keeps the numberRanges current and watches the
+// free disk space. Only Journal.Run uses this type.
 type housekeeping struct {
 	j            *Journal
 	last         time.Time // when expire last ran
@@ -41,9 +41,11 @@ type housekeeping struct {
 
 func (h *housekeeping) run(ctx context.Context) {
 	err := h.j.closeIdle(false)
+	h.j.forgetStaleRanges()
 	if !h.started || time.Since(h.last) >= expireEvery {
 		h.started = true
 		err = errors.Join(err, h.expire(ctx))
+		h.j.learnRanges(ctx)
 	}
 	if err := errors.Join(err, h.measure()); err != nil && ctx.Err() == nil {
 		h.j.metrics.errors.Inc()

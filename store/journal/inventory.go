@@ -63,8 +63,7 @@ func takeInventory(ctx context.Context, j *Journal) (Inventory, error) {
 func summarizeDays(ctx context.Context, f *dayFiles, faults map[Day]error) []DaySummary {
 	days := []DaySummary{}
 	for _, d := range f.Days() {
-		s := DaySummary{Day: d}
-		err := f.Read(ctx, d, s.read)
+		s, err := f.summarize(ctx, d)
 		if err == nil {
 			err = faults[d]
 		}
@@ -77,6 +76,32 @@ func summarizeDays(ctx context.Context, f *dayFiles, faults map[Day]error) []Day
 		days = append(days, s)
 	}
 	return days
+}
+
+// A stampedSummary is valid while its file has this settledStamp.
+type stampedSummary struct {
+	DaySummary
+	stamp string
+}
+
+// summarize opens the file of day d only if it has changed. The members compare all their days
+// every ten minutes, and SQLite creates two more files whenever it opens one.
+func (f *dayFiles) summarize(ctx context.Context, d Day) (DaySummary, error) {
+	stamp := settledStamp(f.Path(d))
+	if kept, ok := f.summaries.Load(d); ok && kept.(stampedSummary).stamp == stamp {
+		return kept.(stampedSummary).clone(), nil
+	}
+	s := DaySummary{Day: d}
+	err := f.readOnce(ctx, d, s.read)
+	if err == nil && stamp != "" {
+		f.summaries.Store(d, stampedSummary{s.clone(), stamp})
+	}
+	return s, err
+}
+
+func (s DaySummary) clone() DaySummary {
+	s.Imported = maps.Clone(s.Imported)
+	return s
 }
 
 func (s *DaySummary) read(conn *sqlite3.Conn) (err error) {

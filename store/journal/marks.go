@@ -90,9 +90,7 @@ func (f *dayFiles) closeIfChanged(d Day) (stamp string, changed bool) {
 	if seen, _ := f.seen.Load(d); seen == stamp {
 		return stamp, false
 	}
-	if conn := f.takeIdle(d); conn != nil {
-		_ = closeConn(conn) // the next connection reports any fault
-	}
+	f.dropIdle(d)
 	return stamp, true
 }
 

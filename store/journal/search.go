@@ -59,15 +59,16 @@ type search struct {
 	journal       *Journal
 	since, before time.Time // a zero time means no limit
 	state         string
-	keys          condition // condition that works on both tables, "messages" and "counts"
-	details       condition // condition on the other columns of "messages", except "state" and "accepted"
-	personal      bool      // the filter has a phone number, an id or a ref
-	bulk          bool      // the search has a filter without these; see readInTurns
-	byID          bool      // the filter has an id
-	byRef         bool      // the filter has a ref
-	providerID    string    // optional OutId, BizId or RequestId to search for
-	gaps          []Gap     // periods whose events are unreadable
-	behind        float64   // see Page.Behind
+	keys          condition      // condition that works on both tables, "messages" and "counts"
+	details       condition      // condition on the other columns of "messages", except "state" and "accepted"
+	personal      bool           // the filter has a phone number, an id or a ref
+	bulk          bool           // the search has a filter without these; see readInTurns
+	byID          bool           // the filter has an id
+	byRef         bool           // the filter has a ref
+	providerID    string         // optional OutId, BizId or RequestId to search for
+	numbers       []store.Number // the messages with the filter's message_id
+	gaps          []Gap          // periods whose events are unreadable
+	behind        float64        // see Page.Behind
 }
 
 // newSearch validates f and translates it to SQL. New message events reach the journal's
@@ -146,9 +147,13 @@ func (s *search) addColumns(f Filter) error {
 	return err
 }
 
-// days returns the stored days that overlap the searched period, newest first.
+// days returns the stored days that overlap the searched period and may have its id, newest first.
 func (s *search) days() (days []Day) {
-	for _, d := range slices.Backward(s.journal.Days()) {
+	stored := s.journal.Days()
+	if byMessageID := s.byID && s.providerID == ""; byMessageID {
+		stored = s.journal.daysWith(s.numbers)
+	}
+	for _, d := range slices.Backward(stored) {
 		if d.End().After(s.since) && (s.before.IsZero() || d.Start().Before(s.before)) {
 			days = append(days, d)
 		}
