@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
@@ -35,7 +36,12 @@ const consoleBenchTemplates = 200
 // BenchmarkConsole measures the response time of each console page with an empty query cache.
 // It also measures the CPU usage while the Overview page stays open.
 func BenchmarkConsole(b *testing.B) {
-	handler := startConsoleBenchNode(b).admin.server.Handler
+	n := startConsoleBenchNode(b, *consoleAccounts, generateJournal(b, cmp.Or(*consoleDir, b.TempDir())))
+	counts, err := n.journal.Count(b.Context(), journal.CountQuery{Filter: journal.Filter{Since: time.Now().AddDate(0, 0, -30)}})
+	if err != nil || counts.Total.Accepted < int64(*consoleMessages) {
+		b.Fatalf("messages in the journal = %d, error = %v; want at least %d", counts.Total.Accepted, err, *consoleMessages)
+	}
+	handler := n.admin.server.Handler
 	for _, page := range [][2]string{
 		{"overview", "/"}, {"messages", "/messages"}, {"failed", "/messages?state=failed&err=111"},
 		{"phone", "/messages?same_phone=0000001000"}, {"message", "/messages/0000001000"},
@@ -117,9 +123,9 @@ func benchMust(b *testing.B, err error) {
 	}
 }
 
-// startConsoleBenchNode starts a node with a large policy and a generated journal (the
+// startConsoleBenchNode starts a node with so many accounts and a generated journal (the
 // searchable message history).
-func startConsoleBenchNode(b *testing.B) *node {
+func startConsoleBenchNode(b *testing.B, accounts int, dayFiles []string) *node {
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
 	sim, err := startSimulator(b.Context(), anyPort, log)
@@ -128,31 +134,28 @@ func startConsoleBenchNode(b *testing.B) *node {
 	opts, err := devOptions(devFlags{smpp: anyPort, http: anyPort, callback: anyPort, cluster: anyPort, data: b.TempDir()}, sim.addr)
 	benchMust(b, err)
 	hash := regexp.MustCompile(`\$argon2id[^"]+`).Find(opts.Policy)
-	opts.Log, opts.Policy = log, consoleBenchPolicy(sim.addr, hash)
+	opts.Log, opts.Policy = log, consoleBenchPolicy(sim.addr, hash, accounts)
+	opts.Journal.Retention = configs.Duration(366 * 24 * time.Hour)
 	dir := filepath.Join(opts.DataDir, journalName)
 	benchMust(b, os.Mkdir(dir, 0o700))
-	for _, path := range generateJournal(b, cmp.Or(*consoleDir, b.TempDir())) {
+	for _, path := range dayFiles {
 		day, err := os.ReadFile(path)
 		benchMust(b, errors.Join(err, os.WriteFile(filepath.Join(dir, filepath.Base(path)), day, 0o600)))
 	}
 	n, err := start(context.WithoutCancel(b.Context()), opts)
 	benchMust(b, err)
 	b.Cleanup(func() { benchMust(b, n.wait(b.Context())) })
-	counts, err := n.journal.Count(b.Context(), journal.CountQuery{Filter: journal.Filter{Since: time.Now().AddDate(0, 0, -30)}})
-	if err != nil || counts.Total.Accepted < int64(*consoleMessages) {
-		b.Fatalf("messages in the journal = %d, error = %v; want at least %d", counts.Total.Accepted, err, *consoleMessages)
-	}
 	return n
 }
 
-func consoleBenchPolicy(endpoint string, hash []byte) []byte {
+func consoleBenchPolicy(endpoint string, hash []byte, accounts int) []byte {
 	var doc strings.Builder
 	fmt.Fprintf(&doc, "signatures: [阿里云测试]\nsync: {every: 0s}\nroutes: [{name: main, kind: dysmsapi, endpoint: %q, plain: true}]\ntemplates:\n", endpoint)
 	for i := range consoleBenchTemplates {
 		fmt.Fprintf(&doc, "- {code: SMS_%d, class: otp, text: \"服务%d的验证码是${code}。\"}\n", 100_000_000+i, i)
 	}
 	doc.WriteString("accounts:\n")
-	for i := range *consoleAccounts {
+	for i := range accounts {
 		fmt.Fprintf(&doc, "- {system_id: shop%d, password_hash: %q}\n", i, hash)
 	}
 	return []byte(doc.String())
