@@ -320,6 +320,8 @@ func (n *Node) whyNotFollowing() error {
 		return phrasef("node %s is not a member of the cluster, which has %d members", n.cfg.NodeID, len(servers))
 	case leader == "":
 		return n.reach.explain(phrasef("no node leads"))
+	case leader == n.cfg.NodeID: // It has won the election since Ready looked for its term.
+		return phrasef("the new leader is still applying earlier commands")
 	case !n.InTouch():
 		return n.reach.explain(phrasef("%s leads, but does not answer this node", leader))
 	}

@@ -341,3 +341,14 @@ func freeAddr(t *testing.T) string {
 	defer l.Close()
 	return l.Addr().String()
 }
+
+// Ready can find no term, and the node can win the election before Ready asks who leads. The store
+// may then still lack the commands from before the restart.
+func TestLeaderIsNotReadyAsItsOwnFollower(t *testing.T) {
+	s := newTestNode(t, nil)
+	s.start()
+	eventually(t, "the leader's lease", s.node.InTouch)
+	if s.node.whyNotFollowing() == nil {
+		t.Error("the leader counts as a ready follower")
+	}
+}
