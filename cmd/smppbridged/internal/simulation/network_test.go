@@ -79,6 +79,21 @@ func (p *process) kill() {
 	}
 }
 
+// hangUp closes a port and its connections, as the peers see it. The process still reads what they
+// write until they notice, so that the history has the requests that were cut off.
+func (p *process) hangUp(addr string) {
+	p.net.mu.Lock()
+	defer p.net.mu.Unlock()
+	close(p.net.listeners[addr].backlog)
+	delete(p.net.listeners, addr)
+	for s := range p.sockets {
+		if c, ok := s.(*conn); ok && c.addr.String() == addr {
+			c.hungUp = true
+			c.segmentLocked().last = true
+		}
+	}
+}
+
 var errRefused = &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 
 // outsideLatency is the latency of all connections except those between nodes.
@@ -176,6 +191,7 @@ type conn struct {
 	inbox    []segment
 	deadline time.Time
 	closed   bool
+	hungUp   bool // closed only for writing
 }
 
 // A segment is all that was written at one instant. It arrives whole, because yamux holds a mutex
@@ -190,7 +206,7 @@ type segment struct {
 func (c *conn) Write(p []byte) (int, error) {
 	c.owner.net.mu.Lock()
 	defer c.owner.net.mu.Unlock()
-	if c.closed || c.owner.dead {
+	if c.closed || c.hungUp || c.owner.dead {
 		return 0, net.ErrClosed
 	}
 	s := c.segmentLocked()

@@ -76,12 +76,11 @@ type providers struct {
 	tencent  *tencentsim.Server
 	other    *aliyun.Client // the other program, which passes no gateway
 	gateways map[string]http.Handler
-	closers  map[string]func()
 	outage   map[string]string // by route: the answer to all calls; guarded by simulation.mu
 }
 
 func (s *simulation) startProviders(ctx context.Context) *providers {
-	p := &providers{simulation: s, dice: newDice(s.seed, "providers"), closers: map[string]func(){}, outage: map[string]string{}}
+	p := &providers{simulation: s, dice: newDice(s.seed, "providers"), outage: map[string]string{}}
 	p.aliyun = must(aliyunsim.New(p.aliyunConfig()))
 	p.tencent = tencentsim.New(p.tencentConfig())
 	check(os.WriteFile(s.tencentKeyFile(), []byte("sim-key\n"+providerSecret+"\n"), 0o600))
@@ -107,7 +106,7 @@ func (s *simulation) startProviders(ctx context.Context) *providers {
 func (s *simulation) tencentKeyFile() string { return filepath.Join(s.dir, "tencent.key") }
 
 func (p *providers) open(route string) {
-	p.closers[route] = serveHTTP(p.outside, routeAddrs[route], p.gateways[route])
+	serveHTTP(p.outside, routeAddrs[route], p.gateways[route]) // It ends with hangUp or with the process.
 }
 
 // runTencent is separate, because that simulator would spend the days of a blackout polling.
@@ -207,18 +206,17 @@ func (p *providers) sendOtherSMS(phone string, classes ...class) {
 	}
 }
 
-// refusedConnections is the outage in which no call gets an answer or arrives.
+// refusedConnections is the outage in which the port is closed. Calls that are on their way are lost.
 const refusedConnections = "refused connections"
 
 // fail makes a route unusable for a time.
 func (p *providers) fail(route, how string, length time.Duration) {
 	defer p.record(&fault{kind: outages, victims: []string{route}, outage: how, what: "route " + route + " has only " + how})()
+	p.locked(func() { p.outage[route] = how })
+	defer p.locked(func() { delete(p.outage, route) })
 	if how == refusedConnections {
-		p.closers[route]()
+		p.outside.hangUp(routeAddrs[route])
 		defer p.open(route)
-	} else {
-		p.locked(func() { p.outage[route] = how })
-		defer p.locked(func() { delete(p.outage, route) })
 	}
 	time.Sleep(length)
 }
@@ -248,7 +246,7 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 			http.Error(w, "<html>Forbidden</html>", http.StatusForbidden)
 			return
 		}
-		if outage == answerLost || loses() {
+		if outage == answerLost || outage == refusedConnections || loses() {
 			p.lose(r)
 		}
 		time.Sleep(p.dice.duration(0, 30*ms))
@@ -262,6 +260,10 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 			p.lose(r)
 		}
 		if !sleep(r.Context(), p.dice.duration(5*ms, pick(p.dice, 50*ms, 50*ms, 600*ms))) {
+			return
+		}
+		p.locked(func() { outage = p.outage[route] })
+		if outage == refusedConnections {
 			return
 		}
 		p.noteAnswer(c, code)
