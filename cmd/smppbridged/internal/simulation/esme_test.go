@@ -64,6 +64,11 @@ func (e *esme) bind(ctx context.Context, d *dice, kind smpp.BindType) {
 	s := &session{conn: conn, node: n.id(), began: e.now(), sequence: 1, pending: map[uint32]*pendingRequest{}}
 	defer e.locked(func() { e.endLocked(s) })
 	defer context.AfterFunc(ctx, func() { e.locked(s.vanishLocked) })()
+	if kind != smpp.Transmitter {
+		asked := &bind{span: span{e.now(), never}, account: e.account, node: s.node}
+		e.locked(func() { e.asked = append(e.asked, asked) })
+		defer e.locked(func() { asked.to = e.now() })
+	}
 	conn.Write(smpp.Append(nil, 0, 1, &smpp.Bind{Type: kind, SystemID: e.first.accounts[e.account].name, Password: password, InterfaceVersion: 0x34}))
 	reader := smpp.NewReader(conn, 1<<16)
 	if h, _, err := reader.Next(); err != nil || h.Status != smpp.StatusOK {

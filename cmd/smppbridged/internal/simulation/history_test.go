@@ -21,6 +21,7 @@ type history struct {
 	reports  map[reportKey]*push
 	replies  []*reply
 	binds    []*bind
+	asked    []*bind // from the request of such a bind to the end of its connection, also without an answer
 	faults   []*fault
 	terms    []*term
 	pauses   []*pause

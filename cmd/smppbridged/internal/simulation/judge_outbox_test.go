@@ -29,8 +29,12 @@ func (j *judge) findOutboxObstacles(account int) spans {
 	for _, b := range filter(j.binds, func(b *bind) bool { return b.account == account }) {
 		bound = append(bound, b.span)
 		list = append(list, b.silences()...)
+	}
+	for _, b := range filter(j.asked, func(b *bind) bool { return b.account == account }) {
+		// The state has a bind before the client hears of it, and until its end is committed.
+		stored := span{b.from, b.to + commitWithin}
 		for _, f := range j.faults { // The other nodes must be sure that this one has stopped delivering.
-			if leaves := f.is(absences) || f.kind == drains; leaves && f.hits(b.node) && f.overlaps(b.span) {
+			if leaves := f.is(absences) || f.kind == drains; leaves && f.hits(b.node) && f.overlaps(stored) {
 				list = append(list, f.span)
 			}
 		}

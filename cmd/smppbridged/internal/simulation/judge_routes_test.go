@@ -47,6 +47,7 @@ func (j *judge) rests(route string) (list spans) {
 	var (
 		failures, successes int
 		opened              moment        // the last time
+		earliest            moment        // the same, if the later failures were those of older calls
 		rest                time.Duration // 0 while the circuit is closed
 	)
 	for _, c := range calls {
@@ -55,8 +56,11 @@ func (j *judge) rests(route string) (list spans) {
 		case c.fails():
 			failures, successes = failures+1, 0
 			// The report of an unanswered call ends the open period, so a probe can come at once.
-			mayBeProbe := isProbe || rest > 0 && c.at > opened
+			mayBeProbe := isProbe || rest > 0 && c.at > earliest
 			if mayBeProbe || failures >= circuitFailures {
+				if mayBeProbe || rest == 0 {
+					earliest = c.ended
+				}
 				if mayBeProbe {
 					rest = min(2*rest, time.Minute)
 				}

@@ -98,7 +98,7 @@ func (j *judge) newWait(m *message, after, next *call, tries int) wait {
 	if j.hasSecondWay(m) && after != nil && j.mayBeRepetition(m, after) {
 		w.deadline = never // One of the two calls may be the second SMS.
 	}
-	if j.hasSecondWay(m) && j.mayOutlastReport(m, w) {
+	if j.hasSecondWay(m) && (j.mayOutlastReport(m, w) || j.mayOutlastQuota(m, w)) {
 		w.deadline = never
 	}
 	return w
@@ -110,6 +110,13 @@ func (j *judge) mayOutlastReport(m *message, w wait) bool {
 	uncertain := w.after != nil && m.uncertain(w.after) || len(w.falls) > 0
 	reports := func(s *settings) bool { return !s.classes[m.class].resend }
 	return w.next != nil && uncertain && j.anyVersion(span{m.due(), w.next.at}, reports)
+}
+
+// mayOutlastQuota reports whether the wait's call is a second SMS that daily_quota can have prevented
+// at first. A new leader or policy tries again. Tencent Cloud's uncertain call has no other repetition.
+func (j *judge) mayOutlastQuota(m *message, w wait) bool {
+	isSecondSMS := w.next != nil && w.after != nil && w.after.atTencent() && m.uncertain(w.after)
+	return isSecondSMS && j.quotaMayBeUsed(m, span{w.after.at, w.next.at})
 }
 
 // acceptedAt returns the latest moment at which the whole message can have been accepted.
