@@ -208,6 +208,8 @@ func (f *dayFiles) writeDay(d Day, change func(*sqlite3.Conn) error) (err error)
 			return err
 		}
 	}
+	f.ranges.setWriting(d)
+	defer f.ranges.setWriting(0)
 	defer f.forgetContent(d)
 	f.closeIfChanged(d)
 	conn, err := openDayFile(f.Path(d), `PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;

@@ -27,6 +27,7 @@ type numberRanges struct {
 	mu      sync.Mutex
 	known   map[Day]numberRange // guarded by mu
 	changes uint64              // counts the calls of forget; guarded by mu
+	writing Day                 // the day that writeDay has open, or 0; guarded by mu
 }
 
 // filter removes the days whose ranges are known and do not match.
@@ -35,13 +36,20 @@ func (n *numberRanges) filter(days []Day, matches func(numberRange) bool) []Day 
 	defer n.mu.Unlock()
 	return slices.DeleteFunc(days, func(d Day) bool {
 		r, known := n.known[d]
-		return known && !matches(r)
+		return known && d != n.writing && !matches(r)
 	})
 }
 
 // daysWith returns the days that may have one of the numbers, oldest first.
 func (f *dayFiles) daysWith(numbers []store.Number) []Day {
 	return f.ranges.filter(f.Days(), func(r numberRange) bool { return slices.ContainsFunc(numbers, r.has) })
+}
+
+// setWriting suspends the range of day d, because readers see new rows before the writer ends.
+func (n *numberRanges) setWriting(d Day) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.writing = d
 }
 
 // forget must follow each change of a day's file.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/ncruces/go-sqlite3"
+
 	"smppbridge/store"
 )
 
@@ -102,6 +104,10 @@ func TestIDIsFoundInFilledGap(t *testing.T) {
 				whole.must(whole.Sync(t.Context()))
 				late.must(late.copies.round(t.Context()))
 			}
+			// A search that finds nothing looks at the files again, which would hide a stale range.
+			if !slices.Contains(late.daysWith([]store.Number{2}), dayAt(importNoon)) {
+				t.Error("the day keeps its range from before the copy")
+			}
 			late.expectID(t, "0000000002", 2)
 			late.expectID(t, "0000000001", 1)
 		})
@@ -137,4 +143,20 @@ func TestRangeFromBeforeAWriteIsNotKept(t *testing.T) {
 	if len(r.daysWith([]store.Number{1})) == 0 {
 		t.Error("a search would skip the day of the new message")
 	}
+}
+
+// Readers see a row from its commit on, while the writer still syncs and closes the file.
+func TestIDIsFoundBeforeItsWriterEnds(t *testing.T) {
+	r := newSearchRig(t, t.TempDir())
+	r.add(store.Step{Number: 1})
+	r.commitAndImport()
+	r.tidy(t)
+	r.check(r.writeDay(searchDay, func(conn *sqlite3.Conn) error {
+		r.check(conn.Exec("UPDATE messages SET number = 2; COMMIT; BEGIN"))
+		rows, err := (&search{journal: r.Journal}).rowsWithID(t.Context(), exactIDs("0000000002"))
+		if len(rows) != 1 {
+			t.Errorf("rows with the committed id = %d, want 1", len(rows))
+		}
+		return err
+	}))
 }
