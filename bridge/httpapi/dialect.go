@@ -3,14 +3,13 @@ package httpapi
 import (
 	"context"
 	"errors"
-	"net"
 	"net/http"
-	"net/netip"
 	"slices"
 	"strings"
 
 	"smppbridge/bridge/accept"
 	"smppbridge/bridge/httpapi/internal/dialect"
+	"smppbridge/bridge/internal/earlyrefusal"
 	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
 )
@@ -28,7 +27,9 @@ func (h *handler) serveDialect(w http.ResponseWriter, r *http.Request) bool {
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	if !slices.Contains(d.Methods, r.Method) {
-		w.Header().Set("Allow", strings.Join(d.Methods, ", "))
+		list := strings.Join(d.Methods, ", ")
+		recordEarly(r, d.Read(r, nil, h.Now()).Account, "method", "this path allows only "+list)
+		w.Header().Set("Allow", list)
 		w.WriteHeader(http.StatusMethodNotAllowed)
 		return true
 	}
@@ -43,27 +44,25 @@ func (h *handler) serveDialect(w http.ResponseWriter, r *http.Request) bool {
 }
 
 func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect.Dialect) (Sent, error) {
-	body, err := readBody(w, r)
-	if err != nil {
-		return Sent{}, err
-	}
+	body, bad := readBody(w, r)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), answerTimeout)
 	defer cancel()
 	q := d.Read(r, body, h.Now())
+	if bad != nil {
+		detail := bad.Message
+		if bad.Code == smpp.StatusInvCmdLen && d.Like == "alertmanager" {
+			detail += "; set max_alerts to 1 in Alertmanager"
+		}
+		h.recordBadBody(withLogin(r, &q), bad.Code, detail)
+		return Sent{}, bad
+	}
 	if q.Password == "" && q.Fault != nil && q.Fault.Code == smpp.StatusInvOptParStream { // The login may be in the unreadable part.
 		if h.mayUse(q.Account, d) {
-			peer, _ := netip.ParseAddrPort(r.RemoteAddr) // The listener has only TCP addresses.
-			c := Caller{Account: q.Account, From: net.TCPAddrFromAddrPort(peer)}
-			h.note(c, refusal.OpHTTP, "dialect", faultDetail(q.Fault).Error())
+			recordEarly(r, q.Account, "dialect", faultDetail(q.Fault).Error())
 		}
 		return Sent{}, &Error{Code: q.Fault.Code, Message: q.Fault.Message}
 	}
-	login := r.Clone(r.Context())
-	login.SetBasicAuth(q.Account, q.Password)
-	for _, name := range [...]string{"Webhook-Id", "Webhook-Timestamp", "Webhook-Signature"} {
-		login.Header.Del(name) // A dialect has no signed requests.
-	}
-	c, err := h.Authenticate(login, body)
+	c, err := h.Authenticate(withLogin(r, &q), body)
 	if err != nil {
 		return Sent{}, err
 	}
@@ -71,7 +70,9 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 		defer c.Done()
 	}
 	if !h.mayUse(c.Account, d) {
-		h.note(c, refusal.OpHTTP, "dialect", "the account's key dialects does not list "+d.Name)
+		detail := "the account's key dialects does not list " + d.Name
+		h.note(c, refusal.OpHTTP, "dialect", detail)
+		earlyrefusal.Log(ctx, earlyrefusal.Refusal{Account: c.Account, From: c.From, Reason: "dialect", Detail: detail})
 		return Sent{}, errWrongLogin
 	}
 	client := accept.Client{Account: c.Account, From: c.From, Traceparent: r.Header.Get("Traceparent")}
@@ -86,6 +87,16 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 		h.note(c, refusal.OpIgnored, "dlr_url", "the client expects callbacks, but the bridge does not call a dlr-url")
 	}
 	return h.submit(ctx, client, &send, h.Acceptor.SubmitWhole)
+}
+
+// withLogin returns a copy of r that has the dialect's login as Basic authentication.
+func withLogin(r *http.Request, q *dialect.Request) *http.Request {
+	login := r.Clone(r.Context())
+	login.SetBasicAuth(q.Account, q.Password)
+	for _, name := range [...]string{"Webhook-Id", "Webhook-Timestamp", "Webhook-Signature"} {
+		login.Header.Del(name) // A dialect has no signed requests.
+	}
+	return login
 }
 
 // mayUse reports whether an account lists the dialect.

@@ -91,6 +91,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			h.serveReady(w)
 		}
 	case !h.serveDialect(w, r):
+		recordEarly(r, namedAccount(r), "path", "neither the API nor a dialect of the policy has the path")
 		WriteError(w, &Error{Code: smpp.StatusInvCmdID, Message: "no such path; GET /api/sms/openapi.json lists the paths"})
 	}
 }
@@ -102,6 +103,7 @@ func allow(w http.ResponseWriter, r *http.Request, methods ...string) bool {
 		return true
 	}
 	list := strings.Join(methods, ", ")
+	recordEarly(r, namedAccount(r), "method", "this path allows only "+list)
 	w.Header().Set("Allow", list)
 	writeAnswer(w, http.StatusMethodNotAllowed, Answer[any]{Code: smpp.StatusInvCmdID, Message: "this path allows only " + list})
 	return false
@@ -119,9 +121,10 @@ func (h *handler) serveReady(w http.ResponseWriter) {
 // disconnects. The request's messages may still be accepted, and op must then count them in the
 // metrics.
 func (h *handler) serve(w http.ResponseWriter, r *http.Request, op operation) {
-	body, err := readBody(w, r)
-	if err != nil {
-		WriteError(w, err)
+	body, bad := readBody(w, r)
+	if bad != nil {
+		h.recordBadBody(r, bad.Code, bad.Message)
+		WriteError(w, bad)
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), answerTimeout)
@@ -142,13 +145,14 @@ func (h *handler) serve(w http.ResponseWriter, r *http.Request, op operation) {
 	writeAnswer(w, http.StatusOK, answer)
 }
 
-func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+// readBody returns the body. With an error, it returns the beginning.
+func readBody(w http.ResponseWriter, r *http.Request) ([]byte, *Error) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxBody))
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return nil, &Error{Code: smpp.StatusInvCmdLen, Message: "the body is larger than 64 KiB"}
+		return body, &Error{Code: smpp.StatusInvCmdLen, Message: "the body is larger than 64 KiB"}
 	}
 	if err != nil {
-		return nil, badBody("is incomplete")
+		return body, &Error{Code: smpp.StatusInvOptParStream, Message: "the body is incomplete"}
 	}
 	return body, nil
 }

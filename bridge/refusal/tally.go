@@ -13,7 +13,7 @@ import (
 const (
 	OpSubmit  = "submit"
 	OpBind    = "bind"
-	OpHTTP    = "http" // the authentication of an HTTP request
+	OpHTTP    = "http" // an HTTP request that did not become a message
 	OpDeliver = "deliver_sm"
 	OpWebhook = "webhook"
 	OpIgnored = "ignored" // a command or a field that has no effect

@@ -13,6 +13,7 @@ import (
 
 	"smppbridge/bridge/accountkey"
 	"smppbridge/bridge/httpapi"
+	"smppbridge/bridge/internal/earlyrefusal"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/session"
@@ -27,6 +28,13 @@ const (
 	reasonCrossSite = "cross_site"
 	reasonAnonymous = "no_credentials"
 	reasonWindow    = "session_window"
+)
+
+// The caller and the operator both get these texts.
+const (
+	plainHTTP  = "plain HTTP is not allowed from this address; see api.tls and api.insecure in the node's configuration"
+	otherSite  = "requests from a page of another site are not allowed"
+	windowFull = "the account has too many unanswered requests (session.window)"
 )
 
 // wrongCredentials is deliberately vague, so that a caller cannot learn which credential is
@@ -65,19 +73,26 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 	client, sig := g.proxies.ClientOf(r), signatureOf(r)
 	signed := sig != signature{}
 	account, password, ok := r.BasicAuth()
+	from := net.TCPAddrFromAddrPort(client.Addr)
+	record := func(reason, detail string) {
+		earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: from, Reason: reason, Detail: detail})
+	}
 	switch {
 	case client.Exposed && !g.insecure:
 		g.warnPlain(client)
-		return g.refuse(reasonPlain, smpp.StatusBindFail, "plain HTTP is not allowed from this address; see api.tls and api.insecure in the node's configuration")
+		record(reasonPlain, plainHTTP)
+		return g.refuse(reasonPlain, smpp.StatusBindFail, plainHTTP)
 	case g.crossSite(r):
-		return g.refuse(reasonCrossSite, smpp.StatusBindFail, "requests from a page of another site are not allowed")
+		record(reasonCrossSite, otherSite)
+		return g.refuse(reasonCrossSite, smpp.StatusBindFail, otherSite)
 	// Missing credentials do not count as a failed login. Many clients send credentials only
 	// after a 401 response.
 	case !ok || password == "" && !signed:
+		record(reasonAnonymous, "the request has no password")
 		return g.refuse(reasonAnonymous, smpp.StatusInvPaswd, wrongCredentials)
 	}
 	req := session.Request{
-		Peer: policy.NewHTTPPeer(client.Addr.Addr(), client.Encrypted), From: net.TCPAddrFromAddrPort(client.Addr),
+		Peer: policy.NewHTTPPeer(client.Addr.Addr(), client.Encrypted), From: from,
 		SystemID: account, Password: password,
 	}
 	if signed {
@@ -92,7 +107,8 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 		return g.refuse(policy.RefusalReason(err), code, message)
 	}
 	if !g.acquire(acct) {
-		return g.refuse(reasonWindow, smpp.StatusMsgQFul, "the account has too many unanswered requests (session.window)")
+		record(reasonWindow, windowFull)
+		return g.refuse(reasonWindow, smpp.StatusMsgQFul, windowFull)
 	}
 	return httpapi.Caller{Account: acct.SystemID, From: req.From, Nonce: sig.nonce, SignedAt: sig.time(), Done: func() { g.release(acct) }}, nil
 }

@@ -12,7 +12,7 @@ import (
 
 // patternSources lists the code whose stored sentences are translated by details.yaml.
 var patternSources = []string{"bridge/*.go", "bridge/*/*.go", "bridge/internal/*/*.go", "bridge/httpapi/internal/*/*.go", "cmd/smppbridged/internal/*/*.go",
-	"smpp/*.go", "store/*.go", "cluster/*.go", "configs/*.go"}
+	"bridge/httpapi/access/*.go", "smpp/*.go", "store/*.go", "cluster/*.go", "configs/*.go"}
 
 // joinedElsewhere has the pieces that no string has as a whole.
 var joinedElsewhere = []string{"is neither"}

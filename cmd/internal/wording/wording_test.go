@@ -12,7 +12,7 @@ import (
 func TestTranslatedErrorPhrasesExistInTheSource(t *testing.T) {
 	w := wordingFor(t, "zh")
 	var source []byte
-	for _, dir := range []string{"bridge", "bridge/*", "bridge/httpapi/internal/*", "cmd/internal/*", "cmd/smppbridged/internal/*", "store/journal", "smpp/smpptrace", "smpp", "store", "cluster", "configs"} {
+	for _, dir := range []string{"bridge", "bridge/*", "bridge/httpapi/access", "bridge/httpapi/internal/*", "cmd/internal/*", "cmd/smppbridged/internal/*", "store/journal", "smpp/smpptrace", "smpp", "store", "cluster", "configs"} {
 		names, _ := filepath.Glob("../../../" + dir + "/*.go")
 		for _, name := range names {
 			if strings.HasSuffix(name, "_test.go") {

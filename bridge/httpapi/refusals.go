@@ -1,0 +1,51 @@
+package httpapi
+
+import (
+	"cmp"
+	"errors"
+	"net"
+	"net/http"
+	"net/netip"
+
+	"smppbridge/bridge/accept"
+	"smppbridge/bridge/internal/earlyrefusal"
+	"smppbridge/smpp"
+)
+
+// recordEarly shows the operator a refusal that comes before the login.
+func recordEarly(r *http.Request, account, reason, detail string) {
+	earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: peerOf(r), Reason: reason, Detail: detail})
+}
+
+// recordBadBody records a request whose body is too large or incomplete. If its password is right,
+// it counts as a refused message, which the journal keeps and the alerts see.
+func (h *handler) recordBadBody(r *http.Request, code smpp.Status, detail string) {
+	account, password, _ := r.BasicAuth()
+	refused := earlyrefusal.Refusal{Account: account, From: peerOf(r), Reason: "body", Detail: detail}
+	earlyrefusal.Log(r.Context(), refused) // also without an account, whose name may be in the unread part
+
+	// A signature needs the whole body. An incomplete body can end inside the password.
+	canLogIn := password != "" && r.Header.Get("Webhook-Signature") == "" && code == smpp.StatusInvCmdLen
+	if canLogIn {
+		if c, err := h.Authenticate(r, nil); err == nil {
+			if c.Done != nil {
+				defer c.Done()
+			}
+			h.Acceptor.Refused(accept.Client{Account: c.Account, From: c.From}, "", &smpp.StatusError{Status: code, Err: errors.New(detail)})
+			return
+		}
+	}
+	earlyrefusal.Record(r.Context(), refused)
+}
+
+// namedAccount returns the account of a request whose dialect is not known.
+func namedAccount(r *http.Request) string {
+	account, _, _ := r.BasicAuth()
+	query := r.URL.Query()
+	return cmp.Or(account, query.Get("account"), query.Get("username"), query.Get("user"))
+}
+
+func peerOf(r *http.Request) net.Addr {
+	peer, _ := netip.ParseAddrPort(r.RemoteAddr) // The listener has only TCP addresses.
+	return net.TCPAddrFromAddrPort(peer)
+}

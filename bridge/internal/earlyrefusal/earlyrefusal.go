@@ -1,0 +1,73 @@
+// Package earlyrefusal reports the HTTP requests that are refused before they become messages, for
+// example because of their size or their path. Many callers show the answer to nobody. Package
+// session reports failed logins itself.
+//
+// The handler and its guard both refuse such requests, so the Recorder travels in the context.
+package earlyrefusal
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"smppbridge/bridge/refusal"
+)
+
+// A Refusal describes a refused request.
+type Refusal struct {
+	Account string // as the request names it, without proof
+	From    net.Addr
+	Reason  string // one of a fixed set of names
+	Detail  string // never quotes the request
+}
+
+// A Recorder writes refusals to their account and to the log.
+type Recorder struct {
+	HasAccount func(systemID string) bool
+	Tally      *refusal.Tally
+	Log        *slog.Logger
+	Now        func() time.Time
+
+	logged sync.Map // the minute of the last line, by logKey
+}
+
+type logKey struct{ account, reason string }
+
+type contextKey struct{}
+
+// Wrap makes [Record] and [Log] work for the requests of next. Elsewhere they do nothing.
+func (rec *Recorder) Wrap(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), contextKey{}, rec)))
+	})
+}
+
+// Record counts a refusal for its account, and logs it. It ignores a request without a known
+// account, such as a port scanner's.
+func Record(ctx context.Context, r Refusal) {
+	rec, ok := ctx.Value(contextKey{}).(*Recorder)
+	if !ok || !rec.HasAccount(r.Account) {
+		return
+	}
+	rec.Tally.Add(refusal.Event{Account: r.Account, Operation: refusal.OpHTTP, Reason: r.Reason, Detail: r.Detail, From: r.From, At: rec.Now()})
+	Log(ctx, r)
+}
+
+// Log writes at most one line a minute for each account and reason.
+func Log(ctx context.Context, r Refusal) {
+	rec, ok := ctx.Value(contextKey{}).(*Recorder)
+	if !ok {
+		return
+	}
+	if !rec.HasAccount(r.Account) {
+		r.Account = "" // It could be a misplaced password.
+	}
+	minute := rec.Now().Unix() / 60
+	if last, _ := rec.logged.Swap(logKey{r.Account, r.Reason}, minute); last != minute {
+		rec.Log.InfoContext(ctx, "HTTP request refused", "system_id", r.Account, "remote", fmt.Sprint(r.From), "reason", r.Reason, "err", r.Detail)
+	}
+}
