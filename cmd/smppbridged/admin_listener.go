@@ -43,7 +43,7 @@ func (n *node) startAdmin(context.Context) error {
 	if err != nil {
 		return err
 	}
-	handler := admin.GuardHosts(cfg, a.explainWrongPort(pages.Wrap(mux, a.guard.Wrap(mux, mux))))
+	handler := admin.GuardHosts(cfg, a.explainWrongPort(pages.Wrap(mux, a.guard.Wrap(mux, mux))), pages.RefuseOtherSite())
 	a.server, a.socket = n.newHTTPServer("admin", handler), n.newHTTPServer("admin_socket", handler)
 	if cfg.TLS.Used() {
 		if a.certificates, err = nodefiles.HTTPCertificates("http.tls", cfg.TLS, n.log); err != nil {

@@ -24,6 +24,23 @@ func TestAdminGuard(t *testing.T) {
 	guest.with("Origin", "http://127.0.0.1:1").expect(403, "POST /v1/pause")
 }
 
+// A proxy can make the console's own forms look foreign. They stay refused, and a page names the cure.
+func TestConsoleExplainsOtherSite(t *testing.T) {
+	t.Parallel()
+	guest := userAt(t, startSystem(t).httpAddr.String())
+	proxied := guest.with("Origin", "http://10.0.0.1:8090")
+	for _, path := range []string{"/login", "/pause"} {
+		page := proxied.browse(403, path, "kind", "all")
+		page.shows("<h1>", "from http://10.0.0.1:8090, but the Host header is 127.0.0.1:", "Host $http_host;")
+		want(t, "the page has a content policy", page.Header.Get("Content-Security-Policy") != "", true)
+	}
+	proxied.with("Accept-Language", "zh").browse(403, "/login", "name", "a").shows("Host 请求头")
+	proxied.with("Sec-Fetch-Site", "same-site").browse(403, "/login", "name", "a").shows("another site", "!proxy")
+	guest.with("Origin", "null").browse(403, "/login", "name", "a").shows("no-referrer")
+	guest.with("Origin", "http://<i>").browse(403, "/login", "name", "a").shows("!<i>")
+	want(t, "the API answers with JSON", strings.HasPrefix(proxied.expect(403, "POST /v1/pause").body, "{"), true)
+}
+
 // The setting callback.from lists the addresses that may post delivery reports. The node
 // refuses other addresses, even if the URL has the right secret.
 func TestCallbackFrom(t *testing.T) {

@@ -20,16 +20,14 @@ var openPaths = []string{"/healthz", "/readyz", "/metrics"}
 // GuardHosts stops a malicious web page from using an operator's browser to reach the admin
 // API.
 //
-// It refuses cross-origin requests that would change anything. It also checks the Host header
-// to prevent DNS rebinding. The host must be an IP address, "localhost", or a name from the
-// settings http.listen or http.names.
-func GuardHosts(cfg configs.HTTP, h http.Handler) http.Handler {
+// It passes cross-origin requests that would change anything to otherSite, which refuses them. It
+// also checks the Host header to prevent DNS rebinding. The host must be an IP address,
+// "localhost", or a name from the settings http.listen or http.names.
+func GuardHosts(cfg configs.HTTP, h, otherSite http.Handler) http.Handler {
 	own, _, _ := net.SplitHostPort(cfg.Listen)
 	names := append([]string{own}, cfg.HostNames()...)
 	sites := http.NewCrossOriginProtection()
-	sites.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		adminapi.WriteError(w, access.ErrOtherSite)
-	}))
+	sites.SetDenyHandler(otherSite)
 	guarded := sites.Handler(h)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		open := slices.Contains(openPaths, r.URL.Path) || strings.HasPrefix(r.URL.Path, manualPrefix)

@@ -91,12 +91,30 @@ func (c *Console) Wrap(api *http.ServeMux, next http.Handler) http.Handler {
 			}
 			page = missing
 		}
-		w.Header().Set("Content-Security-Policy", contentPolicy)
-		w.Header().Set("Referrer-Policy", "same-origin")
-		w.Header().Set("X-Content-Type-Options", "nosniff")
-		w.Header().Set("Cache-Control", "no-store")
+		setPageHeaders(w)
 		page.ServeHTTP(w, r)
 	})
+}
+
+// RefuseOtherSite returns the handler for requests that failed the check of their origin. A form of
+// the console gets an error page, and any other request gets the admin API's error.
+func (c *Console) RefuseOtherSite() http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, in *http.Request) {
+		if _, pattern := c.mux.Handler(in); pattern == "" {
+			adminapi.WriteError(w, access.ErrOtherSite)
+			return
+		}
+		setPageHeaders(w)
+		r := c.newRequest(w, in)
+		r.showError(r.otherSiteError())
+	})
+}
+
+func setPageHeaders(w http.ResponseWriter) {
+	w.Header().Set("Content-Security-Policy", contentPolicy)
+	w.Header().Set("Referrer-Policy", "same-origin")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Cache-Control", "no-store")
 }
 
 // handle registers a page.
@@ -107,7 +125,7 @@ func (c *Console) handle(pattern string, need adminapi.Role, show func(*request)
 // serve returns the handler of a page. If show returns an error, the user gets an error page.
 func (c *Console) serve(need adminapi.Role, show func(*request) error) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, in *http.Request) {
-		r := &request{Request: in, words: c.languageOf(in), console: c, w: w, now: c.cfg.Now().In(configs.ChinaTime)}
+		r := c.newRequest(w, in)
 		err := r.admit(need)
 		if err == nil {
 			err = r.readForm()
@@ -119,6 +137,10 @@ func (c *Console) serve(need adminapi.Role, show func(*request) error) http.Hand
 			r.showError(err)
 		}
 	})
+}
+
+func (c *Console) newRequest(w http.ResponseWriter, in *http.Request) *request {
+	return &request{Request: in, words: c.languageOf(in), console: c, w: w, now: c.cfg.Now().In(configs.ChinaTime)}
 }
 
 // admit identifies the user and stores the result in r.caller. It returns an error if the user

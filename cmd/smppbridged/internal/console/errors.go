@@ -76,3 +76,16 @@ func missingPage(r *request) error {
 	}
 	return r.refuse(http.StatusNotFound, "error.no_page")
 }
+
+// otherSiteError explains why a form counts as another site's. Over plain HTTP, a browser sends no
+// Sec-Fetch-Site. The check then compares Origin with Host, and a proxy can spoil both.
+func (r *request) otherSiteError() error {
+	switch origin := r.Header.Get("Origin"); {
+	case r.Header.Get("Sec-Fetch-Site") != "":
+		return r.refuse(http.StatusForbidden, "error.other_site")
+	case origin == "null":
+		return r.refuse(http.StatusForbidden, "error.no_origin")
+	default:
+		return r.refuse(http.StatusForbidden, "error.other_host", origin, r.Host)
+	}
+}
