@@ -36,6 +36,9 @@ RELEASED_TESTS = -run '^Test(Released(Files|Admin)|Golden|Metrics$$)|OpenAPI' \
 GOTEST = GOGC=400 $(GO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
 AXE_VERSION = 4.14.1
 AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
+# Uptime Kuma renders its requests with this template engine.
+LIQUID_VERSION = 10.26.0
+LIQUID = $(BIN)/liquid-$(LIQUID_VERSION)/node_modules/liquidjs
 
 .PHONY: go-version install package image package-test build test released history simulate race check fmt vet staticcheck imports demo run interop cluster-test setup-test monitoring-test console-test bench fuzz clean
 
@@ -89,8 +92,11 @@ cluster-test: build $(RELEASED_DAEMON)
 setup-test: build
 	$(GO) test -count=1 -parallel 4 -exec $(abspath cmd/internal/e2e/setuptest/run.sh) ./cmd/internal/e2e/setuptest -bin $(abspath $(BIN)) $(SETUPTESTFLAGS)
 
-monitoring-test: build
-	$(GO) test -count=1 -v -parallel 5 -exec $(abspath cmd/internal/e2e/monitoringtest/run.sh) ./cmd/internal/e2e/monitoringtest -bin $(abspath $(BIN))
+monitoring-test: build $(LIQUID)
+	$(GO) test -count=1 -v -parallel 5 -exec $(abspath cmd/internal/e2e/monitoringtest/run.sh) ./cmd/internal/e2e/monitoringtest -bin $(abspath $(BIN)) -liquid $(abspath $(LIQUID)) $(TESTFLAGS)
+
+$(LIQUID):
+	npm install --prefix $(BIN)/liquid-$(LIQUID_VERSION) --no-save --ignore-scripts --no-audit --no-fund liquidjs@$(LIQUID_VERSION)
 
 # CONSOLETESTFLAGS=-screenshots also rewrites the pictures of the manual.
 console-test: build $(AXE)

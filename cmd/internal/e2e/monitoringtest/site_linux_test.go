@@ -51,12 +51,13 @@ policy: {file: "%s"}
 credentials: {default: {source: file, file: "%s"}}
 `
 
-const policy = `signatures: [阿里云测试]
+const routes = `routes: [{name: main, kind: dysmsapi, endpoint: "ENDPOINT", plain: true, qps: 1000}]
+`
+
+const policy = routes + `signatures: [阿里云测试]
 sync: {every: 1m}
 templates: [{code: ` + template + `, class: notice, text: "${content}", phone_limit: false, vars: {content: {kind: free, max: 1000}}}]
-routes: [{name: main, kind: dysmsapi, endpoint: "%s", plain: true, qps: 1000}]
-accounts: [{system_id: test, password_hash: "%s", sign_name: 阿里云测试, dialects: [alerts]}]
-dialects: [{name: alerts, like: alertmanager}]
+accounts: [{system_id: test, password_hash: HASH, sign_name: 阿里云测试}]
 `
 
 // A site is a test deployment: three nodes, a load generator, the simulated SMS API, Prometheus
@@ -65,6 +66,7 @@ type site struct {
 	t         *testing.T
 	dir       string
 	firstPort int
+	policy    string // with the placeholders ENDPOINT and HASH
 	sim       *aliyunsim.Server
 
 	mu       sync.Mutex
@@ -75,10 +77,10 @@ type site struct {
 // messages.
 func startSite(t *testing.T, firstPort int) *site {
 	needPrograms(t)
-	s := &site{t: t, dir: t.TempDir(), firstPort: firstPort}
+	s := &site{t: t, dir: t.TempDir(), firstPort: firstPort, policy: policy}
 	// Mount a tmpfs, because a slow disk would trigger unwanted alerts.
 	s.mount(s.dir)
-	s.startAPI()
+	s.startAPI(aliyunsim.DevConfig())
 	for i := range 3 {
 		s.mount(s.disk(i))
 		s.startNode(i)
@@ -95,9 +97,9 @@ func startSite(t *testing.T, firstPort int) *site {
 	return s
 }
 
-func (s *site) startAPI() {
+func (s *site) startAPI(cfg aliyunsim.Config) {
 	var err error
-	s.sim, err = aliyunsim.New(aliyunsim.DevConfig())
+	s.sim, err = aliyunsim.New(cfg)
 	s.must(err)
 	l, err := net.Listen("tcp", s.addr(apiPort))
 	s.must(err)
@@ -111,7 +113,7 @@ func (s *site) startNode(i int) {
 	if i == 0 {
 		hash, err := argon2id.CreateHash(secret, &argon2id.Params{Memory: 8 << 10, Iterations: 1, Parallelism: 1, SaltLength: 16, KeyLength: 32})
 		s.must(err)
-		policyFile = s.write("policy.yaml", fmt.Sprintf(policy, s.addr(apiPort), hash))
+		policyFile = s.write("policy.yaml", strings.NewReplacer("ENDPOINT", s.addr(apiPort), "HASH", `"`+hash+`"`).Replace(s.policy))
 	}
 	config := fmt.Sprintf(nodeConfig, i, s.disk(i), s.addr(adminPort+i), s.addr(smppPort+i), s.addr(clusterPort+i), i == 0,
 		s.addr(callbackPort+i), s.addr(sendPort+i), policyFile, s.write(fmt.Sprint("key", i), "sim-key\nsim-secret\n"))
