@@ -25,9 +25,9 @@ func TestEarlyHTTPRefusalsAreRecorded(t *testing.T) {
 		status            int
 		recorded, logged  string
 	}{
-		"large":          {line: send, login: login, body: large, status: 413, recorded: "submit bad_field", logged: "64 KiB"},
-		"alert storm":    {line: "POST /alertmanager", login: login, body: large, status: 413, recorded: "submit bad_field", logged: "max_alerts"},
-		"login in form":  {line: "POST /a", body: "account=any&password=" + rigPassword + "&" + large, status: 413, recorded: "submit bad_field", logged: "64 KiB"},
+		"large":          {line: send, login: login, body: large, status: 413, recorded: "http body, submit bad_field", logged: "64 KiB"},
+		"alert storm":    {line: "POST /alertmanager", login: login, body: large, status: 413, recorded: "http body, submit bad_field", logged: "max_alerts"},
+		"login in form":  {line: "POST /a", body: "account=any&password=" + rigPassword + "&" + large, status: 413, recorded: "http body, submit bad_field", logged: "64 KiB"},
 		"password last":  {line: "POST /a", body: "account=any&" + large + "&password=x", status: 413, recorded: "http body", logged: "64 KiB"},
 		"wrong password": {line: send, login: "any:private", body: large, status: 413, recorded: "http body, http password", logged: "64 KiB"},
 		"no account":     {line: send, login: "private:", body: large, status: 413, logged: "64 KiB"},

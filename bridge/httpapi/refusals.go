@@ -18,24 +18,26 @@ func recordEarly(r *http.Request, account, reason, detail string) {
 }
 
 // recordBadBody records a request whose body is too large or incomplete. If its password is right,
-// it counts as a refused message, which the journal keeps and the alerts see.
+// it also counts as a refused message, which the journal keeps and the alerts see.
 func (h *handler) recordBadBody(r *http.Request, code smpp.Status, detail string) {
 	account, password, _ := r.BasicAuth()
 	refused := earlyrefusal.Refusal{Account: account, From: peerOf(r), Reason: "body", Detail: detail}
+	earlyrefusal.Record(r.Context(), refused)
 	earlyrefusal.Log(r.Context(), refused) // also without an account, whose name may be in the unread part
 
 	// A signature needs the whole body. An incomplete body can end inside the password.
 	canLogIn := password != "" && r.Header.Get("Webhook-Signature") == "" && code == smpp.StatusInvCmdLen
-	if canLogIn {
-		if c, err := h.Authenticate(r, nil); err == nil {
-			if c.Done != nil {
-				defer c.Done()
-			}
-			h.Acceptor.Refused(accept.Client{Account: c.Account, From: c.From}, "", &smpp.StatusError{Status: code, Err: errors.New(detail)})
-			return
-		}
+	if !canLogIn {
+		return
 	}
-	earlyrefusal.Record(r.Context(), refused)
+	c, err := h.Authenticate(r, nil)
+	if err != nil {
+		return
+	}
+	if c.Done != nil {
+		defer c.Done()
+	}
+	h.Acceptor.Refused(accept.Client{Account: c.Account, From: c.From}, "", &smpp.StatusError{Status: code, Err: errors.New(detail)})
 }
 
 // namedAccount returns the account of a request whose dialect is not known.
