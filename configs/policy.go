@@ -171,6 +171,17 @@ type VarRule struct {
 	Kind string `yaml:"kind"` // any (default), digits, alnum, number, decimal, time, phone, name, free, or an attribute of Alibaba Cloud
 	Min  int    `yaml:"min"`  // minimum length in characters; default 1
 	Max  int    `yaml:"max"`  // maximum length in characters; default 35, or 1000 with "kind: free"
+
+	Shorten bool `yaml:"shorten" since:"8"` // shorten free text that would be refused: take out addresses, emoji and 【】, and cut the rest to max
+}
+
+// IsFreeText reports whether the variable's kind allows the key "shorten".
+func (r VarRule) IsFreeText() bool {
+	switch r.Kind {
+	case "", "any", "free", "others", "address", "user_nick":
+		return true
+	}
+	return false
 }
 
 // Sync controls how often the bridge compares the policy with Alibaba Cloud's lists of

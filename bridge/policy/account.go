@@ -32,6 +32,7 @@ type Account struct {
 	// texts are refused.
 	fallback    *Template
 	defaultMsgs map[uint8]string // TemplateCode by sm_default_msg_id
+	shortening  shortening       // for values that do not fit
 	maxText     int              // maximum length of a text that can match, in bytes
 
 	// These fields are used for limits.
@@ -93,6 +94,7 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 		matchOptions:   template.Options{Sign: c.SignName},
 		templateByCode: p.Templates,
 		TemplateSet:    p.templateSet,
+		shortening:     p.shortening,
 		maxText:        p.maxText,
 		caps:           accountCaps{all: p.caps}.forAccount(c.SystemID),
 	}

@@ -13,6 +13,12 @@ import (
 // GSM. But it may be a real page break or line break. The templates decide: the plain octets are
 // used if they fit better than the decoded text.
 func (a *Account) fillFromDecoded(msg *store.Message, text, octets string, n namedContent) (*Template, error) {
+	if a.shortening.chosen != nil && text != octets && a.mayBePlainASCII(msg.DataCoding, octets) {
+		// Shorten neither reading if the other one can be sent whole.
+		if t, err := a.with(a.TemplateSet, a.maxText).fillFromDecoded(msg, text, octets, n); err == nil {
+			return t, nil
+		}
+	}
 	t, err := a.fillFromText(msg, text, n)
 	if err == nil && !a.takesAnyText(t) || text == octets || !a.mayBePlainASCII(msg.DataCoding, octets) {
 		return t, err

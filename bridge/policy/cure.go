@@ -23,6 +23,7 @@ const (
 	cureNotAllowed   = "%s matches, but is not among the account's templates"
 	cureNotInPolicy  = "%s is approved and matches, but is not in the policy"
 	cureOtherText    = "%s is approved and matches, but has another text in the policy"
+	cureShorten      = "if the variable %s of %s is free text, its key shorten would make the value fit"
 	cureSignature    = "the signature %s is approved, but is not in the policy"
 )
 
@@ -60,21 +61,25 @@ func (a *Account) withTONCure(err error, to store.Address, mainland bool) error 
 func (c *Current) Cure(account string, err error) string {
 	curable, _ := errors.AsType[*curableError](err)
 	refused, _ := errors.AsType[*textError](err)
+	unfit, _ := errors.AsType[*unfitError](err)
 	a := c.Load().Accounts[account]
 	switch {
 	case curable != nil && curable.octets == "":
 		return curable.cure
-	case a == nil, curable == nil && refused == nil, !c.refusals.of(account).mayCure(c.node.Steady()):
+	case a == nil, curable == nil && unfit == nil, !c.refusals.of(account).mayCure(c.node.Steady()):
 		return ""
 	}
 	var cure string
 	if refused != nil {
 		cure = c.templateCure(a, refused.text)
 	}
+	if cure == "" && curable != nil {
+		cure = c.alphabetCure(a, curable, refused != nil)
+	}
+	if cure == "" && unfit != nil {
+		cure = unfit.ShortenCure()
+	}
 	if curable != nil {
-		if cure == "" {
-			cure = c.alphabetCure(a, curable, refused != nil)
-		}
 		curable.cure, curable.octets = cure, "" // A submit_multi has one error for all destinations.
 	}
 	return cure

@@ -20,6 +20,7 @@ import (
 //     response reports a failure itself, and no receipt follows. A submit_multi never waits,
 //     so it relies on the receipt. If it counted as a duplicate of a waiting submit_sm, its
 //     ESME would never learn of a failure.
+//   - Named values before they were shortened. See paramsOrShorten.
 //
 // Each field is prefixed with its length, so that the encoding is unambiguous.
 func dedupeDigest(m *store.Message, schedule string) [16]byte {
@@ -34,6 +35,9 @@ func dedupeDigest(m *store.Message, schedule string) [16]byte {
 	for _, field := range [...]string{m.Source.Addr, m.Phone, m.Text, m.SignName, m.TemplateCode, m.Params, schedule} {
 		b = binary.AppendUvarint(b, uint64(len(field)))
 		b = append(b, field...)
+	}
+	if hasUncutHash := m.DedupeFor == 0 && m.Digest != [16]byte{}; hasUncutHash {
+		b = append(b, m.Digest[:]...)
 	}
 	sum := sha256.Sum256(b)
 	return [16]byte(sum[:16])

@@ -74,7 +74,7 @@ func (p *Policy) Explainer(account, sign string) (*Explainer, error) {
 	case p.Doc == nil:
 		return nil, errors.New("no policy is in force")
 	case account == "":
-		a = &Account{TemplateSet: p.templateSet, templateByCode: p.Templates, maxText: p.maxText}
+		a = &Account{TemplateSet: p.templateSet, templateByCode: p.Templates, maxText: p.maxText, shortening: p.shortening}
 	case a == nil:
 		return nil, ErrUnknownAccount
 	}

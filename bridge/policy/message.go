@@ -177,15 +177,16 @@ func (a *Account) fillPart(msg *store.Message, payload string, n namedContent) e
 
 // fillFromText finds the template of a text, and sets template, signature and parameters.
 func (a *Account) fillFromText(msg *store.Message, text string, n namedContent) (*Template, error) {
-	switch {
-	case text == "" && n.code == "":
+	if text == "" && n.code == "" {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvDftMsgID, Err: errNoText}
-	case len(text) > a.maxText:
-		return nil, &smpp.StatusError{Status: smpp.StatusInvMsgLen, Err: a.refuseText(errLongText, text, n.code)}
 	}
-	match, err := a.findTemplate(text, n)
+	match, err := a.findOrShorten(text, n)
 	if err != nil {
-		return nil, &smpp.StatusError{Status: smpp.StatusInvDftMsgID, Err: a.refuseText(err, text, n.code)}
+		status := smpp.StatusInvDftMsgID
+		if errors.Is(err, errLongText) {
+			status = smpp.StatusInvMsgLen
+		}
+		return nil, &smpp.StatusError{Status: status, Err: a.refuseText(a.withShortenCure(err, text, n), text, n.code)}
 	}
 	if n.sign != "" && match.SignName != n.sign {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errOtherSign}
@@ -199,6 +200,9 @@ func (a *Account) fillFromText(msg *store.Message, text string, n namedContent) 
 // findTemplate returns the template that the ESME specified. If the ESME specified none, it
 // returns the best match or the account's fallback template.
 func (a *Account) findTemplate(text string, n namedContent) (template.Match, error) {
+	if len(text) > a.maxText {
+		return template.Match{}, errLongText
+	}
 	opts := a.matchOptions
 	if n.sign != "" {
 		opts.Sign = n.sign

@@ -28,6 +28,7 @@ type Policy struct {
 	ReconcileAt time.Duration
 
 	templateSet *template.Set
+	shortening  shortening
 	maxText     int // length in bytes of the longest text that templateSet can match
 	caps        []compiledCap
 }

@@ -148,7 +148,7 @@ func (p *Policy) addTemplates(doc *configs.Policy) error {
 		return textfile.Errorf("compile templates: %w", err)
 	}
 	p.templateSet, p.maxText = set, set.LongestText()
-	return nil
+	return p.addShortening(doc)
 }
 
 // phoneRules returns a class's per-phone limits. They follow Alibaba Cloud's rules. Minutes and

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -113,7 +112,7 @@ func (a *Account) fillFromParams(msg *store.Message, n namedContent) (*Template,
 	if err != nil {
 		return nil, err
 	}
-	params, err := unlessSure(a.TemplateSet, func(set *template.Set) (string, error) { return set.Params(n.code, values) })
+	params, err := a.paramsOrShorten(msg, n.code, values)
 	if err != nil {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: err}
 	}

@@ -151,6 +151,9 @@ func (m *search) try(p *pattern) {
 	} else {
 		reason, variable = m.set.split(p, m.text, &found)
 	}
+	if variable == fitsAll && m.set.limits != nil {
+		reason, variable = VariableRefused, m.set.shortenValues(m.set.byRank[rank], &found)
+	}
 	switch variable {
 	case fitsNothing:
 	case fitsAll:

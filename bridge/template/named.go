@@ -29,6 +29,8 @@ func (s *Set) Named(code, text string, opts Options) (Match, error) {
 	switch {
 	case miss == nil:
 		return match, nil
+	case s.limits != nil && miss.Variable != "": // Only the template's own words would remain.
+		return Match{}, miss
 	case len(t.names) == 1: // Use the whole text as the value of the only variable.
 		return s.Fill(code, text, opts)
 	case miss.Reason != NoTemplate:

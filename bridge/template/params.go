@@ -7,14 +7,15 @@ import "strings"
 // the map must be exactly the template's variables. The values are checked as in Match. Any
 // error is a *NoMatch.
 func (s *Set) Params(code string, values map[string]string) (string, error) {
-	i, ok := s.byCode[code]
+	index, ok := s.byCode[code]
 	if !ok {
 		return "", &NoMatch{Reason: UnknownTemplate}
 	}
-	t := &s.templates[i]
+	t := &s.templates[index]
 	var b strings.Builder
 	for i, name := range t.names {
 		v, ok := values[name]
+		v = s.shortenValue(index, i, v)
 		rule := t.pattern.rules[i]
 		if number := rule.withLeadingZero("", rule.forAPI(v)); rule.accepts(number) {
 			v = number

@@ -86,7 +86,7 @@ func (sub *Subset) HasSignature(name string) bool {
 }
 
 // belongsTo reports whether the subset was compiled from s. It returns true for a nil subset.
-func (sub *Subset) belongsTo(s *Set) bool { return sub == nil || sub.set == s || sub.set == s.base }
+func (sub *Subset) belongsTo(s *Set) bool { return sub == nil || sub.set.root == s.root }
 
 func (sub *Subset) hasSign(n int32) bool {
 	return sub == nil || sub.signs == nil || sub.signs.has(n)

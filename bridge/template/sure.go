@@ -30,13 +30,8 @@ func (s *Set) Sure() *Set {
 func (s *Set) sureOnly() bool { return s.base != nil }
 
 func (s *Set) compileSure() *Set {
-	sure := &Set{base: s, templates: slices.Clone(s.templates), byCode: s.byCode, byRank: s.byRank,
-		signs: s.signs, signNames: s.signNames, anyCharacter: s.anyCharacter, simplifiedOnly: s.simplifiedOnly}
-	sure.scratch.New = s.scratch.New
-	for i := range sure.templates {
-		t := &sure.templates[i]
-		t.pattern = newPattern(t.pattern.literals, t.pattern.rules)
-	}
+	sure := s.unindexedCopy()
+	sure.base = s
 	sure.buildIndexes()
 	return sure
 }

@@ -34,6 +34,9 @@ type Set struct {
 
 	sure func() *Set // compiles the result of Set.Sure on first use
 	base *Set        // in that result, the Set from which it was compiled
+	root *Set        // the result of New, whose Subsets fit this Set
+	// limits is nil except in a result of Set.Shortening. It has each template's original rules.
+	limits [][]VarRule
 
 	anyCharacter, simplifiedOnly bool
 	optOutVerbs                  bool // true if pattern.optOutVerb is set for any template
@@ -71,6 +74,7 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 		byCode: make(map[string]int32, len(templates)),
 		signs:  make(map[string]int32, len(signatures)),
 	}
+	s.root = s
 	s.scratch.New = func() any { return new(scratch) }
 	for _, option := range options {
 		option(s)
@@ -110,6 +114,18 @@ func (s *Set) buildIndexes() {
 	}
 	s.index, s.normalIndex = newIndex(exact), newIndex(normal)
 	s.words = sync.OnceValue(func() *wordIndex { return newWordIndex(exact) })
+}
+
+// unindexedCopy returns a copy of s in which each template has a new pattern.
+func (s *Set) unindexedCopy() *Set {
+	c := &Set{root: s.root, limits: s.limits, templates: slices.Clone(s.templates), byCode: s.byCode, byRank: s.byRank,
+		signs: s.signs, signNames: s.signNames, anyCharacter: s.anyCharacter, simplifiedOnly: s.simplifiedOnly}
+	c.scratch.New = s.scratch.New
+	for i := range c.templates {
+		t := &c.templates[i]
+		t.pattern = newPattern(t.pattern.literals, t.pattern.rules)
+	}
+	return c
 }
 
 // addSignature adds one signature. It ignores duplicates.

@@ -100,6 +100,8 @@
 '%s is wrong; want %s': '%s 有误，应为%s'
 '%s names no host; allowed: the host:port that the other nodes dial': '%s 缺少主机，应为其他节点可连接的“主机:端口”'
 '%s or %v': '%s 或 %v'
+'shorten is only for free text: a one-time code must arrive whole': 'shorten 只能用于自由文本：验证码必须完整送达'
+'shorten is only for free text: a part of a value of the kind %s would be a wrong value': 'shorten 只能用于自由文本：%s 类型的取值截短后就是错误的值'
 '%s takes %d to %d characters: keep min and max within them, or use a general kind': '%s 的长度为 %d 至 %d 个字符；请让 min 和 max 在此范围内，或改用通用的变量类型'
 '%s.validity: %v is too short to wait for the hours %s of class %s; messages submitted outside them may end unsent': '%[1]s.validity：有效期 %[2]v 太短，等不到类别 %[4]s 的发送时段 %[3]s；在时段之外提交的短信可能未发送就过期'
 '%s: %s is fixed text; write a variable as ${name}': '%s：%s 会被当作固定文字；变量请写成 ${name}'

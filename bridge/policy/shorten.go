@@ -1,0 +1,166 @@
+package policy
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	"smppbridge/bridge/template"
+	"smppbridge/configs"
+	"smppbridge/configs/textfile"
+	"smppbridge/store"
+)
+
+// maxUncutText is the greatest size of a text whose values are shortened, in bytes.
+const maxUncutText = 64 << 10
+
+// shortening holds the template sets for the variables' key "shorten". They get only the messages
+// that no template takes whole.
+type shortening struct {
+	chosen *template.Set // shortens the variables with the key; nil if there is none
+	// possible shortens every variable that could have the key. It serves only for advice.
+	possible func() *template.Set
+}
+
+// addShortening compiles p.shortening. Package configs has checked the kinds and the class.
+func (p *Policy) addShortening(doc *configs.Policy) error {
+	set, templates := p.templateSet, p.Templates
+	used := false
+	for _, t := range doc.Templates {
+		names, _ := set.Variables(t.Code)
+		for _, name := range names {
+			if t.Vars[name].Shorten && holdsCode(t.Text, name) {
+				return textfile.Errorf("template %s: variable %s: %w", t.Code, name,
+					textfile.Errorf("shorten is only for free text: a one-time code must arrive whole"))
+			}
+			used = used || t.Vars[name].Shorten
+		}
+	}
+	if used {
+		p.shortening.chosen = set.Shortening(func(code, name string) bool { return templates[code].Vars[name].Shorten })
+	}
+	p.shortening.possible = sync.OnceValue(func() *template.Set {
+		return set.Shortening(func(code, name string) bool {
+			t := templates[code]
+			return t.Vars[name].IsFreeText() && t.Class != configs.ClassOTP && !holdsCode(t.Text, name)
+		})
+	})
+	return nil
+}
+
+// holdsCode reports whether a template's wording makes a variable a one-time code.
+func holdsCode(text, name string) bool {
+	const sample = "580417"
+	text = strings.Replace(text, "${"+name+"}", sample, 1)
+	from, to, found := template.FindCode(text)
+	return found && strings.Contains(text[from:to], sample)
+}
+
+// with returns a copy of the account that uses only the given set.
+func (a *Account) with(set *template.Set, maxText int) *Account {
+	other := *a
+	other.TemplateSet, other.maxText, other.shortening.chosen = set, maxText, nil
+	return &other
+}
+
+// findOrShorten is like findTemplate, but shortens values if the text cannot go to its phone whole.
+func (a *Account) findOrShorten(text string, n namedContent) (template.Match, error) {
+	match, err := a.findTemplate(text, n)
+	if a.shortening.chosen == nil || err == nil && n.to.allows(a.templateByCode[match.Code]) {
+		return match, err
+	}
+	short, shortErr := a.with(a.shortening.chosen, maxUncutText).findTemplate(text, n)
+	if shortErr == nil || err != nil && a.tellsMore(shortErr) {
+		return short, shortErr
+	}
+	return match, err
+}
+
+// tellsMore reports whether a refusal after shortening has another cause than the shortened value.
+// It is false for templates without the key, whose refusals must not change.
+func (a *Account) tellsMore(err error) bool {
+	miss, ok := errors.AsType[*template.NoMatch](err)
+	if !ok {
+		return false
+	}
+	t := a.templateByCode[miss.Code]
+	if miss.Reason == template.FallbackRefused {
+		t = a.fallback
+	}
+	return t != nil && t.shortens() && !t.Vars[miss.Variable].Shorten
+}
+
+// shortens reports whether a variable of t has the key.
+func (t *Template) shortens() bool {
+	for _, rule := range t.Vars {
+		if rule.Shorten {
+			return true
+		}
+	}
+	return false
+}
+
+// paramsOrShorten returns the TemplateParam for named values. Such a message has no text that
+// keeps what was cut. So msg.Digest gets a hash of the uncut values, as an input of dedupeDigest.
+func (a *Account) paramsOrShorten(msg *store.Message, code string, values map[string]string) (string, error) {
+	build := func(set *template.Set) (string, error) { return set.Params(code, values) }
+	params, err := unlessSure(a.TemplateSet, build)
+	if err == nil {
+		return params, nil
+	}
+	if a.shortening.chosen != nil {
+		params, shortErr := unlessSure(a.shortening.chosen, build)
+		if shortErr == nil {
+			if a.Dedupe > 0 {
+				uncut, _ := json.Marshal(values) // Encoding strings cannot fail.
+				sum := sha256.Sum256(uncut)
+				msg.Digest = [16]byte(sum[:])
+			}
+			return params, nil
+		}
+		if a.tellsMore(shortErr) {
+			err = shortErr
+		}
+	}
+	return "", &unfitError{err, a, func(set *template.Set) (template.Match, error) {
+		params, err := unlessSure(set, build)
+		return template.Match{Code: code, Params: params}, err
+	}}
+}
+
+// withShortenCure lets the refusal of a text name the key.
+func (a *Account) withShortenCure(err error, text string, n namedContent) error {
+	return &unfitError{err, a, func(set *template.Set) (template.Match, error) {
+		return a.with(set, maxUncutText).findTemplate(text, n)
+	}}
+}
+
+// An unfitError is a refusal that the key might cure.
+type unfitError struct {
+	error
+	account *Account
+	retry   func(*template.Set) (template.Match, error)
+}
+
+func (e *unfitError) Unwrap() error { return e.error }
+
+// ShortenCure names a variable that needs the key, or returns "" if the key would not help.
+// Package httpapi calls it too.
+func (e *unfitError) ShortenCure() string {
+	a := e.account
+	match, err := e.retry(a.shortening.possible())
+	if err != nil {
+		return ""
+	}
+	values, _ := parseParams(match.Params) // After an error, there is only no advice.
+	names, _ := a.TemplateSet.Variables(match.Code)
+	for _, name := range names {
+		if strings.Contains(values[name], "…") && !a.templateByCode[match.Code].Vars[name].Shorten {
+			return fmt.Sprintf(cureShorten, name, match.Code)
+		}
+	}
+	return ""
+}

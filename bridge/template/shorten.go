@@ -1,0 +1,171 @@
+package template
+
+import (
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+)
+
+const (
+	// omission stands for each part of a value that is left out. It also keeps the neighbours
+	// apart, so that they form no new number or address.
+	omission = "…"
+	// maxUncut is the greatest length of a value before it is shortened, in characters.
+	maxUncut = 1 << 16
+)
+
+// Shortening returns a Set with the same templates that shortens the values of the chosen
+// variables instead of refusing them. Choose only free text. The Subsets of s also fit that Set.
+//
+// Ask s first: the result may shorten a text that a less specific template would send whole.
+func (s *Set) Shortening(chosen func(code, variable string) bool) *Set {
+	short := s.unindexedCopy()
+	short.limits = make([][]VarRule, len(short.templates))
+	for i, t := range short.templates {
+		short.limits[i] = t.pattern.rules
+		t.pattern.rules = slices.Clone(t.pattern.rules)
+		for v, name := range t.names {
+			if rule := &t.pattern.rules[v]; chosen(t.Code, name) {
+				rule.Kind, rule.Max = Free, maxUncut
+			}
+		}
+	}
+	short.buildIndexes()
+	short.sure = sync.OnceValue(short.compileSure)
+	return short
+}
+
+// shortenValues shortens the chosen values of template number t. It returns the index of a value
+// that cannot be made to fit, or fitsAll.
+func (s *Set) shortenValues(t int32, v *values) (variable int) {
+	for i := range s.limits[t] {
+		if v[i] = s.shortenValue(t, i, v[i]); v[i] == "" {
+			return i
+		}
+	}
+	return fitsAll
+}
+
+// shortenValue returns what is sent for v as variable i of template number t. It returns "" if no
+// letter or digit of a shortened value would remain.
+func (s *Set) shortenValue(t int32, i int, v string) string {
+	if s.limits == nil || s.templates[t].pattern.rules[i].Max != maxUncut {
+		return v
+	}
+	rule := s.limits[t][i]
+	fits := func(v string) bool { return rule.accepts(v) && !s.hasForbidden(rule, v) }
+	if fits(v) {
+		return v
+	}
+	v = withoutRefused(v)
+	if fits(v) && hasWord(v) {
+		return v
+	}
+	// A cut can form an address, as in "a.com|pany", so each result is checked.
+	for _, at := range slices.Backward(cuts(v, rule.Max-1)) {
+		kept := strings.TrimRight(trim(v[:at]), omission)
+		if hasWord(kept) && fits(kept+omission) {
+			return kept + omission
+		}
+	}
+	return ""
+}
+
+func hasWord(v string) bool {
+	return strings.ContainsFunc(v, func(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) })
+}
+
+// wholeNumber matches a number, date, time or version, with a short unit such as "ms".
+var wholeNumber = regexp.MustCompile(`\p{Nd}+(([-.:/．：]|[eE][-+]?)\p{Nd}+|[,，]\p{Nd}{3,})*([%％‰]|[百千万亿]+|[a-zA-Z]{1,3}\b)?` +
+	`|[零〇一二两三四五六七八九十百千万亿点]{2,16}`)
+
+// cuts returns the offsets at which v may be cut so that at most n characters remain. None is
+// inside a number, or between a letter and its accent.
+func cuts(v string, n int) (offsets []int) {
+	numbers := wholeNumber.FindAllStringIndex(v, n)
+	for at, c := range v {
+		if n < 0 {
+			break
+		}
+		n--
+		if len(numbers) > 0 && numbers[0][1] <= at {
+			numbers = numbers[1:]
+		}
+		insideNumber := len(numbers) > 0 && numbers[0][0] < at
+		if !insideNumber && !unicode.IsMark(c) {
+			offsets = append(offsets, at)
+		}
+	}
+	return offsets
+}
+
+var (
+	// omissions matches neighbouring omissions with the white space around them.
+	omissions = regexp.MustCompile(`\s*…[\s…]*`)
+	// maybeIPv6 matches words and colons, with optional brackets, zone and port.
+	maybeIPv6 = regexp.MustCompile(`\[[\w:.%]+\](:\d+)?|\w*(:\w*){2,}(\.\d+)*(%\w+)?`)
+)
+
+// withoutRefused replaces the addresses in v, and the characters that the API rejects.
+func withoutRefused(v string) string {
+	v = strings.Map(func(c rune) rune {
+		if refusedRune(c) {
+			return '…'
+		}
+		return c
+	}, v)
+	v = maybeIPv6.ReplaceAllStringFunc(withoutURLs(v), withoutIPv6)
+	return trim(omissions.ReplaceAllString(v, omission))
+}
+
+// withoutIPv6 replaces the address in a match of maybeIPv6. A colon may join it to a word on either
+// side, as in "host:fe80::1:down".
+func withoutIPv6(match string) string {
+	s, _, _ := strings.Cut(strings.TrimPrefix(match, "["), "]")
+	for _, from := range [...]int{0, strings.IndexByte(s, ':') + 1} {
+		for _, to := range [...]int{len(s), max(from, strings.LastIndexByte(s, ':'))} {
+			_, err := netip.ParseAddr(s[from:to])
+			if err == nil && strings.ContainsFunc(s[from:to], unicode.IsDigit) {
+				return s[:from] + omission + s[to:]
+			}
+		}
+	}
+	return match
+}
+
+// withoutURLs replaces each address that HasURL finds, with its port and path.
+func withoutURLs(v string) string {
+	var b strings.Builder
+	done := 0
+	for i := 0; i < len(v); i++ {
+		if v[i] != '.' && v[i] != ':' || !urlAt(v, i, false) {
+			continue
+		}
+		if end, ok := emailAround(v, i, false); ok {
+			i = end - 1
+			continue
+		}
+		start := i
+		for start > done && (isLetter(v[start-1]) || v[i] == '.' && emailAddress.hasASCII(v[start-1])) {
+			start--
+		}
+		b.WriteString(v[done:start] + omission)
+		done = i + urlLength(v[i:])
+		i = done - 1
+	}
+	return b.String() + v[done:]
+}
+
+// restOfURL matches an address from the dot or colon that urlAt has found. Chinese words end it,
+// unless they are its host name.
+var restOfURL = regexp.MustCompile(`^(((://(www\.)?|\.)(\p{Han}+\.)+(\p{Han}{2}|[\w.-]+)|\.[\w.@+*-]*)(:\d+)?([/?#][!#-;=?-~]*)?|://[!#-;=?-~]*)`)
+
+// urlLength returns the length of the match of restOfURL, without the punctuation after the address.
+func urlLength(v string) int {
+	// A reader keeps the cost independent of the text after the address.
+	end := restOfURL.FindReaderIndex(strings.NewReader(v))[1]
+	return max(1, len(strings.TrimRight(v[:end], ".,;:!?)'")))
+}
