@@ -21,7 +21,7 @@ var liquid = flag.String("liquid", "", "the folder of the npm package liquidjs")
 const (
 	dutyPhone = "13800138000"
 	recipeURL = "https://sms.example.com:8775"
-	gap       = `\.\.\.` // matches the mark for what the bridge left out
+	gap       = "…" // marks what the bridge left out
 )
 
 // A recipeSite is one node with the policy of the manual's recipes.
