@@ -187,11 +187,11 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	case miss != nil && miss.Reason == template.UnknownVariable:
 		return code, "params: the template has no variable " + showName(h.unknownParam(account, q))
 	case code == smpp.StatusInvOptParamVal:
-		return code, "params: " + refusal.Detail(err) + h.variableAdvice(account, miss)
+		return code, "params: " + refusal.Detail(err) + h.variableAdvice(account, miss) + shortenAdvice(err)
 	case miss != nil && miss.Reason == template.NoTemplate:
 		return code, "content: no template of the account fits this text; ask your operator for the exact wording"
 	case miss != nil, code == smpp.StatusInvMsgLen:
-		return code, "content: " + refusal.Detail(err) + h.variableAdvice(account, miss)
+		return code, "content: " + refusal.Detail(err) + h.variableAdvice(account, miss) + shortenAdvice(err)
 	case code == smpp.StatusInvSched:
 		return code, sendAtRange
 	case code == smpp.StatusInvExpiry:
@@ -222,6 +222,17 @@ func (h *handler) variableAdvice(account string, miss *template.NoMatch) string 
 		return "; the value has forbidden content, such as a URL, an IP address, an emoji, 【】 or traditional Chinese"
 	}
 	return "; the value must have " + rule.Describe()
+}
+
+// shortenAdvice returns a suffix for an error text if the policy's key "shorten" would help.
+func shortenAdvice(err error) string {
+	var unfit interface{ ShortenCure() string }
+	if errors.As(err, &unfit) {
+		if cure := unfit.ShortenCure(); cure != "" {
+			return "; " + cure
+		}
+	}
+	return ""
 }
 
 // unknownParam returns the name of a parameter in q that the template does not define. The name

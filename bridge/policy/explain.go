@@ -36,6 +36,7 @@ type TextMatch struct {
 	// bridge converts full-width characters to half-width in one-time codes, amounts and phone
 	// numbers.
 	SentParams string `json:"sent_params,omitempty"`
+	Shortened  bool   `json:"shortened,omitempty"` // the key "shorten" has changed a value in Params
 }
 
 // An Explanation adds the most similar templates to a Verdict. Do not log an Explanation,
@@ -46,6 +47,7 @@ type Explanation struct {
 	Text             string      `json:"text"`                        // text without its signature
 	FallbackTemplate string      `json:"fallback_template,omitempty"` // the account's fallback template
 	Candidates       []Candidate `json:"candidates,omitempty"`        // most similar first
+	Cure             string      `json:"cure,omitempty"`              // set if the key "shorten" would end the refusal
 }
 
 // A Candidate is a template that resembles a text.
@@ -97,12 +99,18 @@ func (x *Explainer) Decide(text string) Verdict {
 			Why: fmt.Sprintf("withdrawn: no provider account of the routes has template %s with signature %s", t.Code, msg.SignName)}
 	}
 	v := Verdict{Match: &TextMatch{Template: t.Code, SignName: msg.SignName, Params: msg.Params}}
-	if found, err := a.MatchText(text); err == nil && found.Params != msg.Params {
+	found, err := a.findTemplate(text, namedContent{})
+	v.Match.Shortened = err != nil
+	if err == nil && found.Params != msg.Params {
 		v.Match.Params, v.Match.SentParams = found.Params, msg.Params
 	}
 	// A text can also match the fallback template in the normal way. Fallback then stays false.
 	if t == a.fallback {
-		if _, err := a.TemplateSet.Match(text, a.matchOptions); err != nil {
+		set := a.TemplateSet
+		if v.Match.Shortened {
+			set = a.shortening.chosen
+		}
+		if _, err := set.Match(text, a.matchOptions); err != nil {
 			v.Match.Fallback, v.Why = true, err.Error()
 		}
 	}
@@ -127,12 +135,17 @@ func (x *Explainer) Explain(text string, n int) Explanation {
 	found := a.TemplateSet.Explain(text, a.matchOptions, n)
 	e := Explanation{Verdict: x.Decide(text), SignName: found.SignName, Text: found.Body, FallbackTemplate: a.FallbackTemplate}
 	for _, c := range found.Candidates {
-		if c.Code == a.FallbackTemplate && e.Why != "" {
+		shortened := e.Match != nil && e.Match.Shortened
+		if c.Code == a.FallbackTemplate && e.Why != "" && !shortened {
 			c.Why = fallbackRemark(e.Refusal)
 		} else if e.Match != nil && c.Code == e.Match.Template {
 			c.Why = ""
 		}
 		e.Candidates = append(e.Candidates, Candidate{Template: c.Code, Text: c.Template, Difference: c.Why})
+	}
+	_, err := a.fillFromText(new(store.Message), text, namedContent{})
+	if unfit, ok := errors.AsType[*unfitError](err); ok {
+		e.Cure = unfit.ShortenCure()
 	}
 	return e
 }

@@ -32,7 +32,7 @@ func (p *Policy) addShortening(doc *configs.Policy) error {
 	for _, t := range doc.Templates {
 		names, _ := set.Variables(t.Code)
 		for _, name := range names {
-			if t.Vars[name].Shorten && holdsCode(t.Text, name) {
+			if t.Vars[name].Shorten && holdsCode(set, t.Text, name) {
 				return textfile.Errorf("template %s: variable %s: %w", t.Code, name,
 					textfile.Errorf("shorten is only for free text: a one-time code must arrive whole"))
 			}
@@ -45,18 +45,19 @@ func (p *Policy) addShortening(doc *configs.Policy) error {
 	p.shortening.possible = sync.OnceValue(func() *template.Set {
 		return set.Shortening(func(code, name string) bool {
 			t := templates[code]
-			return t.Vars[name].IsFreeText() && t.Class != configs.ClassOTP && !holdsCode(t.Text, name)
+			return t.Vars[name].IsFreeText() && t.Class != configs.ClassOTP && !holdsCode(set, t.Text, name)
 		})
 	})
 	return nil
 }
 
-// holdsCode reports whether a template's wording makes a variable a one-time code.
-func holdsCode(text, name string) bool {
+// holdsCode reports whether a template's wording makes a variable a one-time code. Only the sure
+// wordings count: they never change, so a stored policy stays valid.
+func holdsCode(set *template.Set, text, name string) bool {
 	const sample = "580417"
 	text = strings.Replace(text, "${"+name+"}", sample, 1)
 	from, to, found := template.FindCode(text)
-	return found && strings.Contains(text[from:to], sample)
+	return found && strings.Contains(text[from:to], sample) && set.Sure().Nearest(text, template.Options{}).OneTimeCode
 }
 
 // with returns a copy of the account that uses only the given set.

@@ -12,12 +12,14 @@ func (l *Language) Explanation(x *policy.Explainer, text string, e policy.Explan
 	}
 	for i := range e.Candidates {
 		switch c := &e.Candidates[i]; {
+		case c.Difference == "":
 		case c.Template == e.FallbackTemplate && e.Why != "":
 			c.Difference = l.fallbackRemark(e.Refusal)
-		case c.Difference != "":
+		default:
 			c.Difference = l.Explain(x.Mismatch(c.Template, text))
 		}
 	}
+	e.Cure = l.Detail(e.Cure)
 	if e.Refusal != nil && e.Refusal.Reason == "withdrawn" {
 		e.Why = l.Text("explain.withdrawn", e.Refusal.Template)
 	} else {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
@@ -96,6 +97,7 @@ const InForceName = "the policy in force"
 
 // Compile compiles the policy's templates in the same way as a node.
 func Compile(p *configs.Policy) (*template.Set, error) {
+	shortens := false
 	list := make([]template.Template, 0, len(p.Templates))
 	for _, t := range p.Templates {
 		rules := make(map[string]template.VarRule, len(t.Vars))
@@ -105,8 +107,14 @@ func Compile(p *configs.Policy) (*template.Set, error) {
 				return nil, fmt.Errorf("template %s: variable %s: %w", t.Code, name, err)
 			}
 			rules[name] = rule
+			shortens = shortens || v.Shorten
 		}
 		list = append(list, template.Template{Code: t.Code, Text: t.Text, Vars: rules})
+	}
+	if shortens { // Package policy knows which variables are one-time codes.
+		if _, err := policy.NewExplainer(p, "", ""); err != nil {
+			return nil, err
+		}
 	}
 	var options []template.SetOption
 	if p.RefuseTraditional {

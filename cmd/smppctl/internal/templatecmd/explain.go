@@ -126,6 +126,12 @@ func PrintExplanation(out io.Writer, words *wording.Language, e *adminapi.Explan
 	if m != nil && m.Fallback {
 		linef("fallback: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
 	}
+	if m != nil && m.Shortened {
+		linef("%s", words.Text("explain.shortened"))
+	}
+	if e.Cure != "" {
+		linef("%s", e.Cure)
+	}
 	_, err := io.WriteString(out, b.String())
 	return err
 }

@@ -1,0 +1,135 @@
+package policy
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/state"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+const shortenPolicy = `
+signatures: [测试]
+templates:
+  - {code: SMS_ALARM, class: notice, text: "告警：${v}", vars: {v: {max: 5, shorten: true}}}
+  - {code: SMS_COUNT, class: notice, text: "故障${v}，共${n}次", vars: {v: {max: 5, shorten: true}, n: {kind: digits}}}
+  - {code: SMS_PLAIN, class: notice, text: "提醒：${v}", vars: {v: {max: 5}}}
+  - {code: SMS_REST, class: notice, text: "通知：${v}", vars: {v: {max: 10, shorten: true}}}
+  - {code: SMS_ABROAD, class: international, text: "告警：${v}", vars: {v: {max: 20}}}
+routes:
+  - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1"}
+accounts:
+  - {system_id: ops, password_hash: "HASH", sign_name: 测试, dedupe: 60s, templates: [SMS_ALARM, SMS_COUNT, SMS_PLAIN]}
+  - {system_id: rest, password_hash: "HASH", sign_name: 测试, templates: [SMS_ALARM, SMS_REST], fallback_template: SMS_REST}
+  - {system_id: both, password_hash: "HASH", sign_name: 测试}
+`
+
+func preview(a *Account, d Draft) (*store.Message, error) {
+	d.Dest.Addr = "13800138000"
+	m, _, err := (&Explainer{*a}).Preview(&d, time.Now())
+	return m, err
+}
+
+func TestShorten(t *testing.T) {
+	const full, sent = "磁盘空间不足", `SMS_ALARM{"v":"磁盘空间…"}`
+	const cure = "if the variable v of SMS_PLAIN is free text, its key shorten would make the value fit"
+	long := strings.Repeat(full, 300)
+	for i, tt := range []struct {
+		account    string
+		draft      Draft
+		want, cure string
+	}{
+		{"ops", Draft{Text: "告警：" + full}, sent, ""},
+		{"ops", Draft{Text: "[测试]告警: " + long}, sent, ""},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Text: long}, sent, ""},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Text: "告警：" + full}, sent, ""},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Params: `{"v":"` + long + `"}`}, sent, ""},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Text: "告警：🔥"}, "bad_character: template SMS_ALARM, variable v", ""},
+		{"ops", Draft{Text: "故障" + full + "，共用盘，共12次"}, `SMS_COUNT{"v":"磁盘空间…","n":"12"}`, ""},
+		{"ops", Draft{Text: "故障" + full + "，共x次"}, "variable_refused: template SMS_COUNT, variable n", ""},
+		{"ops", Draft{TemplateCode: "SMS_COUNT", Params: `{"v":"` + full + `"}`}, "missing_variable: template SMS_COUNT, variable n", ""},
+		{"ops", Draft{Text: "提醒：" + full}, "variable_refused: template SMS_PLAIN, variable v", cure},
+		{"ops", Draft{Text: "提醒：" + long}, errLongText.Error(), cure},
+		{"ops", Draft{TemplateCode: "SMS_PLAIN", Params: `{"v":"火🔥"}`}, "bad_character: template SMS_PLAIN, variable v", cure},
+		{"ops", Draft{Text: "通知：" + long}, errLongText.Error(), ""},
+		{"both", Draft{Text: "告警：" + full}, sent, ""},
+		{"rest", Draft{Text: "告警：" + full}, `SMS_REST{"v":"告警：磁盘空间不足"}`, ""},
+		{"rest", Draft{Text: "告警：" + long}, sent, ""},
+		{"rest", Draft{Text: long}, `SMS_REST{"v":"磁盘空间不足磁盘空…"}`, ""},
+		{"rest", Draft{Text: long + "，验证码是471123"}, "fallback_refused", ""},
+		{"rest", Draft{Text: long + "，拒收请回复R"}, "fallback_refused", ""},
+	} {
+		a := compile1(t, shortenPolicy, tt.account)
+		c := &Current{node: &state.Node{Steady: time.Now}}
+		c.inForce.Store(&Policy{Accounts: map[string]*Account{tt.account: a}})
+		m, err := preview(a, tt.draft)
+		got := m.TemplateCode + m.Params
+		if err != nil {
+			got = err.Error()
+		}
+		if cure := c.Cure(tt.account, err); got != tt.want || cure != tt.cure {
+			t.Errorf("row %d: got %s with cure %q, want %s with %q", i, got, cure, tt.want, tt.cure)
+		}
+	}
+}
+
+func TestShortenOverSMPP(t *testing.T) {
+	a, submit := compile1(t, shortenPolicy, "ops"), submitSM("告警：见http://a.cn/1详情")
+	const want = `{"v":"见…详情"}`
+	if m, err := a.NewMessage(submit, time.Now()); err != nil || m.Params != want {
+		t.Errorf("one part: %s, %v", m.Params, err)
+	}
+	m := store.Message{DataCoding: smpp.DataCodingUCS2, Text: submit.ShortMessage}
+	if _, err := a.MatchJoined(&m); err != nil || m.Params != want {
+		t.Errorf("joined: %s, %v", m.Params, err)
+	}
+}
+
+func TestDedupeSeesWhatWasCut(t *testing.T) {
+	a := compile1(t, shortenPolicy, "ops")
+	for name, draft := range map[string]func(string) Draft{
+		"text":   func(v string) Draft { return Draft{Text: "告警：" + v} },
+		"params": func(v string) Draft { return Draft{TemplateCode: "SMS_ALARM", Params: `{"v":"` + v + `"}`} },
+	} {
+		first, _ := preview(a, draft("10.0.0.1宕机"))
+		repeat, _ := preview(a, draft("10.0.0.1宕机"))
+		other, _ := preview(a, draft("10.0.0.2宕机"))
+		if first.Digest != repeat.Digest || first.Digest == other.Digest {
+			t.Errorf("%s: first %x, repeat %x, other %x", name, first.Digest, repeat.Digest, other.Digest)
+		}
+	}
+}
+
+func TestShortenOnlyFreeText(t *testing.T) {
+	for _, entry := range []string{
+		`class: otp, text: "提醒：${v}", vars: {v: {shorten: true}}`,
+		`class: notice, text: "验证码是${v}", vars: {v: {shorten: true}}`,
+		`class: notice, text: "提醒：${v}", vars: {v: {kind: money, shorten: true}}`,
+		`class: notice, text: "提醒：${v}", vars: {v: {kind: digits, shorten: true}}`,
+		`class: notice, text: "提醒：${v}", vars: {v: {kind: time, shorten: true}}`,
+	} {
+		text := replaceOne(t, shortenPolicy, `class: notice, text: "提醒：${v}", vars: {v: {max: 5}}`, entry)
+		doc, err := configs.ParseStoredPolicy("policy", []byte(strings.ReplaceAll(text, "HASH", testHash)))
+		if err == nil {
+			_, err = compile(0, doc)
+		}
+		if err == nil || !strings.Contains(err.Error(), "only for free text") {
+			t.Errorf("%s: error = %v", entry, err)
+		}
+	}
+}
+
+func TestExplainShortened(t *testing.T) {
+	x := &Explainer{*compile1(t, shortenPolicy, "ops")}
+	for text, want := range map[string]bool{"告警：磁盘空间不足": true, "告警：磁盘…": false} {
+		if m := x.Explain(text, 1).Match; m == nil || m.Shortened != want {
+			t.Errorf("%s: match = %+v", text, m)
+		}
+	}
+	if e := x.Explain("提醒：磁盘空间不足", 1); !strings.Contains(e.Cure, "shorten") {
+		t.Errorf("cure = %q", e.Cure)
+	}
+}
