@@ -126,7 +126,7 @@ func (a *Account) paramsOrShorten(msg *store.Message, code string, values map[st
 			err = shortErr
 		}
 	}
-	return "", &unfitError{err, a, func(set *template.Set) (template.Match, error) {
+	return "", &unfitError{error: err, account: a, retry: func(set *template.Set) (template.Match, error) {
 		params, err := unlessSure(set, build)
 		return template.Match{Code: code, Params: params}, err
 	}}
@@ -134,7 +134,7 @@ func (a *Account) paramsOrShorten(msg *store.Message, code string, values map[st
 
 // withShortenCure lets the refusal of a text name the key.
 func (a *Account) withShortenCure(err error, text string, n namedContent) error {
-	return &unfitError{err, a, func(set *template.Set) (template.Match, error) {
+	return &unfitError{error: err, account: a, retry: func(set *template.Set) (template.Match, error) {
 		return a.with(set, maxUncutText).findTemplate(text, n)
 	}}
 }
@@ -144,6 +144,9 @@ type unfitError struct {
 	error
 	account *Account
 	retry   func(*template.Set) (template.Match, error)
+
+	once sync.Once // A list has one error for all its numbers.
+	cure string
 }
 
 func (e *unfitError) Unwrap() error { return e.error }
@@ -151,6 +154,11 @@ func (e *unfitError) Unwrap() error { return e.error }
 // ShortenCure names a variable that needs the key, or returns "" if the key would not help.
 // Package httpapi calls it too.
 func (e *unfitError) ShortenCure() string {
+	e.once.Do(func() { e.cure = e.findCure() })
+	return e.cure
+}
+
+func (e *unfitError) findCure() string {
 	a := e.account
 	match, err := e.retry(a.shortening.possible())
 	if err != nil {
