@@ -17,6 +17,7 @@ import (
 
 func TestEarlyHTTPRefusalsAreRecorded(t *testing.T) {
 	const send, login = "POST " + httpapi.PathSend, "any:" + rigPassword
+	const formLogin = "&account=any&password=" + rigPassword
 	large := "content=" + strings.Repeat("o", httpapi.MaxBody)
 	for name, tt := range map[string]struct {
 		line, login, body string
@@ -29,6 +30,8 @@ func TestEarlyHTTPRefusalsAreRecorded(t *testing.T) {
 		"alert storm":    {line: "POST /alertmanager", login: login, body: large, status: 413, recorded: "http body, submit bad_field", logged: "max_alerts"},
 		"login in form":  {line: "POST /a", body: "account=any&password=" + rigPassword + "&" + large, status: 413, recorded: "http body, submit bad_field", logged: "64 KiB"},
 		"password last":  {line: "POST /a", body: "account=any&" + large + "&password=x", status: 413, recorded: "http body", logged: "64 KiB"},
+		"password cut":   {line: "POST /a", body: large[:httpapi.MaxBody-len(formLogin)+1] + formLogin, status: 413, recorded: "http body", logged: "64 KiB"},
+		"account last":   {line: "POST /a", body: "password=" + rigPassword + "&" + large + "&account=any", status: 413, logged: "64 KiB"},
 		"wrong password": {line: send, login: "any:private", body: large, status: 413, recorded: "http body, http password", logged: "64 KiB"},
 		"no account":     {line: send, login: "private:", body: large, status: 413, logged: "64 KiB"},
 		"signed": {line: send, login: login, body: large, status: 413, recorded: "http body", logged: "64 KiB",
@@ -85,6 +88,7 @@ func TestEarlyHTTPRefusalsAreRecorded(t *testing.T) {
 				} else {
 					wantValue(t, "log lines in two minutes", strings.Count(log, tt.logged), 2)
 				}
+				wantValue(t, "a login counts against the address", strings.Contains(log, "unknown account"), false)
 				wantValue(t, "the request is quoted", strings.Contains(fmt.Sprint(log, totals), "private"), false)
 			})
 		})

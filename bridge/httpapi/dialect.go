@@ -45,10 +45,8 @@ func (h *handler) serveDialect(w http.ResponseWriter, r *http.Request) bool {
 
 func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect.Dialect) (Sent, error) {
 	body, bad := readBody(w, r)
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), answerTimeout)
-	defer cancel()
-	q := d.Read(r, body, h.Now())
 	if bad != nil {
+		q := d.Read(r, withoutCutField(body), h.Now())
 		detail := bad.Message
 		if bad.Code == smpp.StatusInvCmdLen && d.Like == "alertmanager" {
 			detail += "; set max_alerts to 1 in Alertmanager"
@@ -56,6 +54,9 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 		h.recordBadBody(withLogin(r, &q), bad.Code, detail)
 		return Sent{}, bad
 	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), answerTimeout)
+	defer cancel()
+	q := d.Read(r, body, h.Now())
 	if q.Password == "" && q.Fault != nil && q.Fault.Code == smpp.StatusInvOptParStream { // The login may be in the unreadable part.
 		if h.mayUse(q.Account, d) {
 			recordEarly(r, q.Account, "dialect", faultDetail(q.Fault).Error())

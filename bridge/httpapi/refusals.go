@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"net"
@@ -25,9 +26,11 @@ func (h *handler) recordBadBody(r *http.Request, code smpp.Status, detail string
 	earlyrefusal.Record(r.Context(), refused)
 	earlyrefusal.Log(r.Context(), refused) // also without an account, whose name may be in the unread part
 
-	// A signature needs the whole body. An incomplete body can end inside the password.
-	canLogIn := password != "" && r.Header.Get("Webhook-Signature") == "" && code == smpp.StatusInvCmdLen
-	if !canLogIn {
+	// A failed login counts towards a lockout, so none may fail for what is in the unread part.
+	hasLogin := password != "" && h.Policy.Load().Accounts[account] != nil
+	signed := r.Header.Get("Webhook-Signature") != ""
+	tooLarge := code == smpp.StatusInvCmdLen
+	if !hasLogin || signed || !tooLarge {
 		return
 	}
 	c, err := h.Authenticate(r, nil)
@@ -38,6 +41,14 @@ func (h *handler) recordBadBody(r *http.Request, code smpp.Status, detail string
 		defer c.Done()
 	}
 	h.Acceptor.Refused(accept.Client{Account: c.Account, From: c.From}, "", &smpp.StatusError{Status: code, Err: errors.New(detail)})
+}
+
+// withoutCutField drops the last field from the beginning of a form. It could be half a password.
+func withoutCutField(beginning []byte) []byte {
+	if i := bytes.LastIndexByte(beginning, '&'); i >= 0 {
+		return beginning[:i]
+	}
+	return beginning
 }
 
 // namedAccount returns the account of a request whose dialect is not known.
