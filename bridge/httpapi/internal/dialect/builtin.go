@@ -166,6 +166,7 @@ func alertContent(d *Dialect, f *form, q *Request, _ time.Time) {
 	var notification struct {
 		Alerts []struct {
 			Status      string
+			Labels      any // Other programs imitate the format, and their labels must not cause a refusal.
 			Annotations map[string]string
 		}
 	}
@@ -174,8 +175,10 @@ func alertContent(d *Dialect, f *form, q *Request, _ time.Time) {
 	}
 	for _, a := range notification.Alerts {
 		if a.Status == "firing" {
+			labels, _ := a.Labels.(map[string]any)
+			name, _ := labels["alertname"].(string)
 			// A YAML block in a rule ends with a line end.
-			q.Draft.Text = cmp.Or(strings.TrimSpace(a.Annotations[d.Fields.Content]), strings.TrimSpace(a.Annotations["summary"]))
+			q.Draft.Text = cmp.Or(strings.TrimSpace(a.Annotations[d.Fields.Content]), strings.TrimSpace(a.Annotations["summary"]), name)
 			if q.Draft.Text == "" {
 				f.refuse(smpp.StatusInvDftMsgID, d.Fields.Content, "the alert needs this annotation, or summary")
 			}
