@@ -134,6 +134,7 @@ func TestAlertmanagerRecipe(t *testing.T) {
 		{"sms", strings.ReplaceAll(s.find("`sms: \"(.*)\"`"), "{{ $labels.job }}", "node"), "故障 node 无响应"},
 		{"summary", longSummary(), "磁盘已满[^a-z0-9]*请尽快清理数据目录.*" + gap},
 		{"summary", "登录验证码 5003 错误增多", "登录验证码 5003 错误增多"},
+		{"description", "没有摘要", "Alert3"},
 	} {
 		s.alert(fmt.Sprint("Alert", i), 1, tt.annotation, tt.text, time.Hour)
 		s.wantSMS(tt.want) // The recipe has two numbers.
@@ -176,7 +177,7 @@ func TestZabbixRecipe(t *testing.T) {
 		{"Problem recovery", "1", "0", "08:01:00", "宕机", "", "已恢复 db1 宕机"},
 		{"Problem", "3", "1", "08:01:00", "宕机", "", "故障 db1 宕机"},
 		{"Problem", "4", "1", "08:01:00", "宕机", "", "故障 db1 宕机"},
-		{"Problem recovery", "3", "1", "08:01:03", "宕机", "", ""}, // overtaken by the next problem
+		{"Problem recovery", "3", "1", "08:01:03", "宕机", "", "仍有故障，另一问题已恢复 db1 宕机"},
 		{"Problem", "5", "1", "08:02:00", "🔥" + longSummary(), "", "故障 db1.*磁盘已满[^a-z0-9]*" + gap},
 	} {
 		eventValue := "1"
