@@ -78,9 +78,18 @@ func hasWord(v string) bool {
 	return strings.ContainsFunc(v, func(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) })
 }
 
-// wholeNumber matches a number, date, time or version, with a short unit such as "ms".
-var wholeNumber = regexp.MustCompile(`\p{Nd}+(([-.:/．：]|[eE][-+]?)\p{Nd}+|[,，]\p{Nd}{3,})*([%％‰]|[百千万亿]+|[a-zA-Z]{1,3}\b)?` +
-	`|[零〇一二两三四五六七八九十百千万亿点]{2,16}`)
+// These are the parts of a number.
+const (
+	firstDigits = `\b\d{1,4}(\p{Zs}\d{3,}){1,5}|\p{Nd}+`
+	moreDigits  = `([-.:/_'－．：／年月点时分hm]|[百千万亿]+|[eE][-+]?)\p{Nd}+`
+	digitGroups = `([,，]\p{Nd}{3,}){1,5}`
+	shortUnit   = `[%％‰]|[百千万亿]+|[a-zA-Z]{1,3}\b`
+)
+
+// wholeNumber matches a number, date, time or version, with a short unit such as "ms". A longer row
+// of digit groups is a list.
+var wholeNumber = regexp.MustCompile(`0[xX][[:xdigit:]]+|[零〇一二两三四五六七八九十百千万亿点]{2,16}|` +
+	`(` + firstDigits + `)(` + moreDigits + `)*(` + digitGroups + `|,\d\d?)?(` + moreDigits + `)*(` + shortUnit + `)?`)
 
 // cuts returns the offsets at which v may be cut so that at most n characters remain. None is
 // inside a number, or between a letter and its accent.
@@ -161,7 +170,7 @@ func withoutURLs(v string) string {
 
 // restOfURL matches an address from the dot or colon that urlAt has found. Chinese words end it,
 // unless they are its host name.
-var restOfURL = regexp.MustCompile(`^(((://(www\.)?|\.)(\p{Han}+\.)+(\p{Han}{2}|[\w.-]+)|\.[\w.@+*-]*)(:\d+)?([/?#][!#-;=?-~]*)?|://[!#-;=?-~]*)`)
+var restOfURL = regexp.MustCompile(`^(((://(www\.)?|\.)(\p{Han}+\.)+(\p{Han}{2}|[\w.-]+)|\.[\w.@+*-]*)(:\d+([.,:]\d+)*)?([/?#][!#-;=?-~]*)?|://[!#-;=?-~]*)`)
 
 // urlLength returns the length of the match of restOfURL, without the punctuation after the address.
 func urlLength(v string) int {

@@ -52,6 +52,8 @@ func TestShortenAlarms(t *testing.T) {
 		{35, "网段10.0.0.0/24不通，找ops@example.com", "网段…不通，找ops@example.com"},
 		{35, "【严重】👨‍👩‍👧 🇨🇳 机房⚠️断电", "…严重…机房…断电"},
 		{35, "负载1🔥2", "负载1…2"},
+		{35, "负载10.0.0.1:95.5%", "负载…%"},
+		{30, "101,102,103,104,105,106,107,108,109", "101,102,103,104,105,106,…"},
 		{5, "磁盘空间不足", "磁盘空间…"},
 		{9, "使用率95.25%已超限", "使用率…"},
 		{10, "使用率95.25%已超限", "使用率95.25%…"},
@@ -69,6 +71,17 @@ func TestShortenAlarms(t *testing.T) {
 	} {
 		if got := shortener(t, tt.max)(tt.value); got != tt.want {
 			t.Errorf("%q in %d characters = %q, want %q", tt.value, tt.max, got, tt.want)
+		}
+	}
+}
+
+func TestShortenNeverInsideANumber(t *testing.T) {
+	for _, number := range []string{"1,234.50", "1.234,56", "1 234 567", "138 0013 8000", "１，２３４．５", "１０：３０", "２０２６－０１－０５",
+		"10点30", "2026年1月15", "3万5千", "1h30m", "0x8007F0A1", "1.5e-9"} {
+		for n := 2; n <= len([]rune(number))+1; n++ {
+			if got := shortener(t, n)("值" + number + "已超限"); got != "值…" {
+				t.Errorf("%s in %d characters = %q", number, n, got)
+			}
 		}
 	}
 }
