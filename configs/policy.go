@@ -175,15 +175,6 @@ type VarRule struct {
 	Shorten bool `yaml:"shorten" since:"8"` // shorten free text that would be refused: take out addresses, emoji and 【】, and cut the rest to max
 }
 
-// IsFreeText reports whether the variable's kind allows the key "shorten".
-func (r VarRule) IsFreeText() bool {
-	switch r.Kind {
-	case "", "any", "free", "others", "address", "user_nick":
-		return true
-	}
-	return false
-}
-
 // Sync controls how often the bridge compares the policy with Alibaba Cloud's lists of
 // templates and SMS signatures (sender names).
 type Sync struct {

@@ -168,13 +168,6 @@ func (c *policyCheck) checkTemplate(key string, t *Template) {
 		c.oneOf(at+".kind", rule.Kind, varKinds...)
 		c.between(at+".max", rule.Max, 1, varFreeMax)
 		c.between(at+".min", rule.Min, 1, max(1, rule.Max))
-		switch {
-		case !rule.Shorten:
-		case t.Class == ClassOTP:
-			c.addf(at+".shorten", "shorten is only for free text: a one-time code must arrive whole")
-		case !rule.IsFreeText():
-			c.addf(at+".shorten", "shorten is only for free text: a part of a value of the kind %s would be a wrong value", rule.Kind)
-		}
 	}
 }
 

@@ -36,7 +36,6 @@ type TextMatch struct {
 	// bridge converts full-width characters to half-width in one-time codes, amounts and phone
 	// numbers.
 	SentParams string `json:"sent_params,omitempty"`
-	Shortened  bool   `json:"shortened,omitempty"` // the key "shorten" has changed a value in Params
 }
 
 // An Explanation adds the most similar templates to a Verdict. Do not log an Explanation,
@@ -100,14 +99,14 @@ func (x *Explainer) Decide(text string) Verdict {
 	}
 	v := Verdict{Match: &TextMatch{Template: t.Code, SignName: msg.SignName, Params: msg.Params}}
 	found, err := a.findTemplate(text, namedContent{})
-	v.Match.Shortened = err != nil
+	shortened := err != nil
 	if err == nil && found.Params != msg.Params {
 		v.Match.Params, v.Match.SentParams = found.Params, msg.Params
 	}
 	// A text can also match the fallback template in the normal way. Fallback then stays false.
 	if t == a.fallback {
 		set := a.TemplateSet
-		if v.Match.Shortened {
+		if shortened {
 			set = a.shortening.chosen
 		}
 		if _, err := set.Match(text, a.matchOptions); err != nil {
@@ -134,8 +133,9 @@ func (x *Explainer) Explain(text string, n int) Explanation {
 	a := &x.account
 	found := a.TemplateSet.Explain(text, a.matchOptions, n)
 	e := Explanation{Verdict: x.Decide(text), SignName: found.SignName, Text: found.Body, FallbackTemplate: a.FallbackTemplate}
+	_, uncutErr := a.findTemplate(text, namedContent{})
+	shortened := e.Match != nil && uncutErr != nil
 	for _, c := range found.Candidates {
-		shortened := e.Match != nil && e.Match.Shortened
 		if c.Code == a.FallbackTemplate && e.Why != "" && !shortened {
 			c.Why = fallbackRemark(e.Refusal)
 		} else if e.Match != nil && c.Code == e.Match.Template {

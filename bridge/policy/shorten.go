@@ -17,6 +17,13 @@ import (
 // maxUncutText is the greatest size of a text whose values are shortened, in bytes.
 const maxUncutText = 64 << 10
 
+// maxAdvisedText is the greatest size of a text whose refusal names the key, in bytes. The search
+// runs for each refusal over HTTP, also if no variable has the key.
+const maxAdvisedText = 8 << 10
+
+// errNotShortened means that the refusal of the uncut message stands. No client sees it.
+var errNotShortened = errors.New("the message must arrive whole")
+
 // shortening holds the template sets for the variables' key "shorten". They get only the messages
 // that no template takes whole.
 type shortening struct {
@@ -25,18 +32,20 @@ type shortening struct {
 	possible func() *template.Set
 }
 
-// addShortening compiles p.shortening. Package configs has checked the kinds and the class.
+// addShortening compiles p.shortening.
 func (p *Policy) addShortening(doc *configs.Policy) error {
 	set, templates := p.templateSet, p.Templates
 	used := false
 	for _, t := range doc.Templates {
 		names, _ := set.Variables(t.Code)
 		for _, name := range names {
-			if t.Vars[name].Shorten && holdsCode(set, t.Text, name) {
-				return textfile.Errorf("template %s: variable %s: %w", t.Code, name,
-					textfile.Errorf("shorten is only for free text: a one-time code must arrive whole"))
+			if !t.Vars[name].Shorten {
+				continue
 			}
-			used = used || t.Vars[name].Shorten
+			if err := checkFreeText(set, &t, name); err != nil {
+				return textfile.Errorf("template %s: variable %s: %w", t.Code, name, err)
+			}
+			used = true
 		}
 	}
 	if used {
@@ -44,20 +53,10 @@ func (p *Policy) addShortening(doc *configs.Policy) error {
 	}
 	p.shortening.possible = sync.OnceValue(func() *template.Set {
 		return set.Shortening(func(code, name string) bool {
-			t := templates[code]
-			return t.Vars[name].IsFreeText() && t.Class != configs.ClassOTP && !holdsCode(set, t.Text, name)
+			return checkFreeText(set, &templates[code].Template, name) == nil
 		})
 	})
 	return nil
-}
-
-// holdsCode reports whether a template's wording makes a variable a one-time code. Only the sure
-// wordings count: they never change, so a stored policy stays valid.
-func holdsCode(set *template.Set, text, name string) bool {
-	const sample = "580417"
-	text = strings.Replace(text, "${"+name+"}", sample, 1)
-	from, to, found := template.FindCode(text)
-	return found && strings.Contains(text[from:to], sample) && set.Sure().Nearest(text, template.Options{}).OneTimeCode
 }
 
 // with returns a copy of the account that uses only the given set.
@@ -73,11 +72,43 @@ func (a *Account) findOrShorten(text string, n namedContent) (template.Match, er
 	if a.shortening.chosen == nil || err == nil && n.to.allows(a.templateByCode[match.Code]) {
 		return match, err
 	}
-	short, shortErr := a.with(a.shortening.chosen, maxUncutText).findTemplate(text, n)
+	short, shortErr := a.shortenText(a.shortening.chosen, text, n)
 	if shortErr == nil || err != nil && a.tellsMore(shortErr) {
 		return short, shortErr
 	}
 	return match, err
+}
+
+// shortenText is findTemplate with a set that shortens.
+func (a *Account) shortenText(set *template.Set, text string, n namedContent) (template.Match, error) {
+	match, err := a.with(set, maxUncutText).findTemplate(text, n)
+	if err != nil {
+		return match, err
+	}
+	t := a.templateByCode[match.Code]
+	caught := n.code == "" && a.takesAnyText(t)
+	if a.cutsOffEssentials(t, text, match.Params) || caught && a.belongsElsewhere(t, text, n) {
+		return template.Match{}, errNotShortened
+	}
+	return match, nil
+}
+
+// shortenParams returns the TemplateParam that a set that shortens makes of named values.
+func (a *Account) shortenParams(set *template.Set, code string, values map[string]string) (string, error) {
+	params, err := paramsIn(set, code, values)
+	if err != nil {
+		return "", err
+	}
+	for _, value := range values {
+		if a.cutsOffEssentials(a.templateByCode[code], value, params) {
+			return "", errNotShortened
+		}
+	}
+	return params, nil
+}
+
+func paramsIn(set *template.Set, code string, values map[string]string) (string, error) {
+	return unlessSure(set, func(set *template.Set) (string, error) { return set.Params(code, values) })
 }
 
 // tellsMore reports whether a refusal after shortening has another cause than the shortened value.
@@ -107,13 +138,12 @@ func (t *Template) shortens() bool {
 // paramsOrShorten returns the TemplateParam for named values. Such a message has no text that
 // keeps what was cut. So msg.Digest gets a hash of the uncut values, as an input of dedupeDigest.
 func (a *Account) paramsOrShorten(msg *store.Message, code string, values map[string]string) (string, error) {
-	build := func(set *template.Set) (string, error) { return set.Params(code, values) }
-	params, err := unlessSure(a.TemplateSet, build)
+	params, err := paramsIn(a.TemplateSet, code, values)
 	if err == nil {
 		return params, nil
 	}
 	if a.shortening.chosen != nil {
-		params, shortErr := unlessSure(a.shortening.chosen, build)
+		params, shortErr := a.shortenParams(a.shortening.chosen, code, values)
 		if shortErr == nil {
 			if a.Dedupe > 0 {
 				uncut, _ := json.Marshal(values) // Encoding strings cannot fail.
@@ -127,7 +157,7 @@ func (a *Account) paramsOrShorten(msg *store.Message, code string, values map[st
 		}
 	}
 	return "", &unfitError{error: err, account: a, retry: func(set *template.Set) (template.Match, error) {
-		params, err := unlessSure(set, build)
+		params, err := a.shortenParams(set, code, values)
 		return template.Match{Code: code, Params: params}, err
 	}}
 }
@@ -135,7 +165,10 @@ func (a *Account) paramsOrShorten(msg *store.Message, code string, values map[st
 // withShortenCure lets the refusal of a text name the key.
 func (a *Account) withShortenCure(err error, text string, n namedContent) error {
 	return &unfitError{error: err, account: a, retry: func(set *template.Set) (template.Match, error) {
-		return a.with(set, maxUncutText).findTemplate(text, n)
+		if len(text) > maxAdvisedText {
+			return template.Match{}, errLongText
+		}
+		return a.shortenText(set, text, n)
 	}}
 }
 

@@ -54,6 +54,7 @@ func TestShorten(t *testing.T) {
 		{"ops", Draft{Text: "提醒：" + full}, "variable_refused: template SMS_PLAIN, variable v", cure},
 		{"ops", Draft{Text: "提醒：" + long}, errLongText.Error(), cure},
 		{"ops", Draft{TemplateCode: "SMS_PLAIN", Params: `{"v":"火🔥"}`}, "bad_character: template SMS_PLAIN, variable v", cure},
+		{"ops", Draft{Text: "提醒：" + long + long}, errLongText.Error(), ""},
 		{"ops", Draft{Text: "通知：" + long}, errLongText.Error(), ""},
 		{"both", Draft{Text: "告警：" + full}, sent, ""},
 		{"rest", Draft{Text: "告警：" + full}, `SMS_REST{"v":"告警：磁盘空间不足"}`, ""},
@@ -110,6 +111,10 @@ func TestShortenOnlyFreeText(t *testing.T) {
 		`class: notice, text: "提醒：${v}", vars: {v: {kind: money, shorten: true}}`,
 		`class: notice, text: "提醒：${v}", vars: {v: {kind: digits, shorten: true}}`,
 		`class: notice, text: "提醒：${v}", vars: {v: {kind: time, shorten: true}}`,
+		`class: notice, text: "支出${v}元", vars: {v: {shorten: true}}`,
+		`class: notice, text: "时间：${v}", vars: {v: {kind: others, shorten: true}}`,
+		`class: notice, text: "提醒：${code}", vars: {code: {shorten: true}}`,
+		`class: notice, text: "提醒：${startTime2}", vars: {startTime2: {shorten: true}}`,
 	} {
 		text := replaceOne(t, shortenPolicy, `class: notice, text: "提醒：${v}", vars: {v: {max: 5}}`, entry)
 		doc, err := configs.ParseStoredPolicy("policy", []byte(strings.ReplaceAll(text, "HASH", testHash)))
@@ -124,12 +129,69 @@ func TestShortenOnlyFreeText(t *testing.T) {
 
 func TestExplainShortened(t *testing.T) {
 	x := &Explainer{*compile1(t, shortenPolicy, "ops")}
-	for text, want := range map[string]bool{"告警：磁盘空间不足": true, "告警：磁盘…": false} {
-		if m := x.Explain(text, 1).Match; m == nil || m.Shortened != want {
-			t.Errorf("%s: match = %+v", text, m)
-		}
+	if e := x.Explain("告警：磁盘空间不足", 1); e.Match == nil || e.Match.Params != `{"v":"磁盘空间…"}` {
+		t.Errorf("match = %+v", e.Match)
 	}
 	if e := x.Explain("提醒：磁盘空间不足", 1); !strings.Contains(e.Cure, "shorten") {
 		t.Errorf("cure = %q", e.Cure)
+	}
+}
+
+const guardedPolicy = `
+signatures: [测试]
+templates:
+  - {code: SMS_ANY, class: notice, text: "${v}", vars: {v: {max: 12, shorten: true}}}
+  - {code: SMS_ALARM, class: notice, text: "告警：${update}", vars: {update: {max: 5, shorten: true}}}
+  - {code: SMS_FREE, class: notice, text: "${v}元数据损坏", vars: {v: {kind: free, shorten: true}}}
+  - {code: SMS_BANK, class: notice, text: "商户${shop}，余额${b}元", vars: {shop: {max: 5}}}
+  - {code: SMS_SALE, class: promotion, text: "周年庆全场商品五折，欢迎光临${shop}"}
+routes:
+  - {name: main, endpoint: "127.0.0.1:1"}
+accounts:
+  - {system_id: all, password_hash: "HASH", sign_name: 测试}
+  - {system_id: rest, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_ANY, fallback_any_text: true}
+`
+
+func TestShortenLeavesOtherTextsAlone(t *testing.T) {
+	const long, alarm, refused = "磁盘空间不足，请尽快处理。", `{"update":"磁盘空间…"}`, ""
+	for _, tt := range []struct {
+		account string
+		draft   Draft
+		want    string
+	}{
+		{"all", Draft{Text: long + long}, `{"v":"磁盘空间不足，请尽快处…"}`},
+		{"all", Draft{Text: long + "确认码471123"}, refused},
+		{"all", Draft{Text: long + "拒收回复2"}, refused},
+		{"all", Draft{TemplateCode: "SMS_ANY", Params: `{"v":"` + long + `验证码471123"}`}, refused},
+		{"all", Draft{Text: "周年庆全场商品六折，欢迎光临本店"}, refused},
+		{"all", Draft{Text: "商户" + long + "，余额5元"}, refused},
+		{"all", Draft{TemplateCode: "SMS_ANY", Text: "商户" + long + "，余额5元"}, `{"v":"商户磁盘空间不足，请尽…"}`},
+		{"rest", Draft{Text: "商户" + long + "，余额5元"}, refused},
+		{"rest", Draft{Text: long + "验证码471123"}, refused},
+		{"rest", Draft{Text: "验证码471123，" + long}, `{"v":"验证码471123，磁…"}`},
+		{"all", Draft{Text: "告警：" + long + "验证码471123"}, refused},
+		{"all", Draft{Text: "告警：" + long + "拒收请回复R"}, refused},
+		{"all", Draft{Text: "告警：" + long + "确认码471123"}, alarm},
+		{"all", Draft{Text: "告警：" + long + "拒收回复2"}, alarm},
+		{"all", Draft{Text: "告警：" + long + "验证码 HTTP 接口超时"}, alarm},
+		{"all", Draft{Text: long + long + long + "主机10.0.0.7元数据损坏"}, `{"v":"` + long + long + long + `主机…"}`},
+	} {
+		if m, err := preview(compile1(t, guardedPolicy, tt.account), tt.draft); m.Params != tt.want {
+			t.Errorf("%s, %s%s: got %q, %v; want %q", tt.account, tt.draft.Text, tt.draft.Params, m.Params, err, tt.want)
+		}
+	}
+}
+
+func TestShortenPrefersAReadingThatFits(t *testing.T) {
+	a := compile1(t, replaceOne(t, asciiPolicy, `"Welcome to ${place}"`, `"Job ${v}", vars: {v: {max: 3, shorten: true}}`), "all")
+	a.matchOptions.Allowed = a.TemplateSet.Narrow(nil, func(code string) bool { return code != "SMS_3" })
+	for octets, want := range map[string]string{
+		"Job [12]: a\fb": `{"id":"12","state":"a\u000cb"}`,
+		"Job S\fren":     `{"v":"Sø…"}`,
+	} {
+		m, err := a.NewMessage(&smpp.SubmitSM{DestinationAddr: "13800138000", DataCoding: smpp.DataCodingASCII, ShortMessage: octets}, fieldNow)
+		if m.Params != want {
+			t.Errorf("%q: got %s, %v; want %s", octets, m.Params, err, want)
+		}
 	}
 }

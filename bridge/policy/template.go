@@ -124,6 +124,9 @@ func (p *Policy) addTemplates(doc *configs.Policy) error {
 			if err != nil {
 				return textfile.Errorf("template %s: variable %s: %w", t.Code, name, err)
 			}
+			if v.Shorten && rule.Kind == template.Free {
+				rule.Kind = template.Any // Otherwise an address would stay, and the provider would refuse it.
+			}
 			rules[name] = rule
 		}
 		list = append(list, template.Template{Code: t.Code, Text: t.Text, Vars: rules})

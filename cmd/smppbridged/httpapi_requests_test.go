@@ -69,6 +69,8 @@ var invalidSMSRequests = []struct {
 	{"letters in a code", "otp", `{"phone":"13800138000","template":"SMS_100000001","params":{"code":"private"}}`, 400, 196, "code; the value must have 4 to 6 digits"},
 	{"short code in a text", "otp", "phone=13800138000&content=您的验证码是12，5分钟内有效，请勿泄露。", 400, 99, "4 to 6 digits"},
 	{"URL in a parameter", "bank", shippedSMS(`"name":"a","order":"http://private.example"`), 400, 196, "such as a URL"},
+	{"emoji in free text", "bank", shippedSMS(`"name":"a🔥","order":"1"`), 400, 196, "variable name of SMS_100000002 is free text, its key shorten"},
+	{"emoji in a text", "bank", "phone=13800138000&content=尊敬的a🔥，您的订单1已发货，请注意查收。", 400, 99, "its key shorten"},
 	{"content with template", "test", plainSMSWith(`"template":"SMS_100000003"`), 400, 196, "template"},
 	{"params without a template", "test", `{"phone":"13800138000","params":{"content":"private"}}`, 400, 196, "params"},
 	{"unknown field", "test", plainSMSWith(`"to":"13800138000"`), 400, 196, "to: unknown field; the fields are phone"},

@@ -111,7 +111,7 @@ func Compile(p *configs.Policy) (*template.Set, error) {
 		}
 		list = append(list, template.Template{Code: t.Code, Text: t.Text, Vars: rules})
 	}
-	if shortens { // Package policy knows which variables are one-time codes.
+	if shortens { // Package policy knows which variables are free text.
 		if _, err := policy.NewExplainer(p, "", ""); err != nil {
 			return nil, err
 		}

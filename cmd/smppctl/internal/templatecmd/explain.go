@@ -126,10 +126,7 @@ func PrintExplanation(out io.Writer, words *wording.Language, e *adminapi.Explan
 	if m != nil && m.Fallback {
 		linef("fallback: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
 	}
-	if m != nil && m.Shortened {
-		linef("%s", words.Text("explain.shortened"))
-	}
-	if e.Cure != "" {
+	if e.Cure != "" && cli.IsTerminal(out) { // The output in a pipe is released.
 		linef("%s", e.Cure)
 	}
 	_, err := io.WriteString(out, b.String())
