@@ -26,6 +26,7 @@ const (
 	// A follower posts if the leader has not, for example because its program is older.
 	followerDelay = time.Minute
 	retryStep     = time.Minute // Each failed attempt adds this to the pause before the next.
+	minWindow     = time.Hour   // A post may be this late, even after midnight.
 	recordWithin  = 2 * time.Second
 )
 
@@ -42,7 +43,7 @@ type Daily struct {
 
 	token      string // marks a claim of this process until its post begins
 	unrecorded string // the key of a failed attempt that the registry still shows as claimed
-	lastFailed string // the key of this process's attempt, if that is the newest and had an error
+	lastFailed string // the key of this process's attempt, if that is the newest and has failed
 }
 
 // Run posts each day until ctx ends. Every member calls it.
@@ -52,7 +53,7 @@ func (d *Daily) Run(ctx context.Context) {
 	}
 	for state.Sleep(ctx, cmp.Or(d.opts.Every, defaultEvery)) {
 		if err := d.round(ctx); err != nil && ctx.Err() == nil {
-			d.opts.Log.WarnContext(ctx, "cannot make the daily post", "err", err)
+			d.opts.Log.WarnContext(ctx, "cannot notify the chat group", "post", "daily", "err", err)
 		}
 	}
 }
@@ -72,8 +73,10 @@ func (d *Daily) round(ctx context.Context) error {
 		d.lastFailed = "" // Another member has taken over.
 		d.failing.Set(0)
 	}
-	today := journal.DayOf(d.Now())
-	key, due := d.nextAttempt(today, attempts)
+	timeOfDay, _ := configs.ParseTimeOfDay(d.opts.Config.DailyAt) // The configuration is valid.
+	pastMidnight := max(0, timeOfDay+minWindow-24*time.Hour)
+	today := journal.DayOf(d.Now().Add(-pastMidnight))
+	key, due := d.nextAttempt(today, timeOfDay, attempts)
 	if !due {
 		return nil
 	}
@@ -86,8 +89,7 @@ func (d *Daily) round(ctx context.Context) error {
 }
 
 // nextAttempt returns the key of the day's next attempt, and whether this member should make it now.
-func (d *Daily) nextAttempt(day journal.Day, attempts []store.Record) (key string, due bool) {
-	timeOfDay, _ := configs.ParseTimeOfDay(d.opts.Config.DailyAt) // The configuration is valid.
+func (d *Daily) nextAttempt(day journal.Day, timeOfDay time.Duration, attempts []store.Record) (key string, due bool) {
 	at := day.Start().Add(timeOfDay)
 	failures := 0
 	for _, a := range attempts {
@@ -134,15 +136,13 @@ func (d *Daily) claim(ctx context.Context, key string, removals []store.PutItem)
 func (d *Daily) attempt(ctx context.Context, key, text string) error {
 	d.token, d.lastFailed = "", ""
 	err := d.post(ctx, text)
-	if err == nil {
+	// A lost answer is only logged: no attempt follows that could end the problem before tomorrow.
+	if err == nil || errors.As(err, new(uncertainError)) {
 		d.failing.Set(0)
-		return nil
+		return err
 	}
-	d.lastFailed = key
+	d.lastFailed, d.unrecorded = key, key
 	d.failing.Set(1)
-	if !errors.As(err, new(uncertainError)) {
-		d.unrecorded = key
-	}
 	return errors.Join(err, d.recordFailure(ctx))
 }
 

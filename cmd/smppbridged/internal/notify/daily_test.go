@@ -102,7 +102,19 @@ func TestDailyPostIsRepeatedOnlyIfItHasFailed(t *testing.T) {
 	s.answer = uncertainError{errors.New("no answer")}
 	s.expect(24*time.Hour, 1, d)
 	s.expect(time.Hour, 0, d, s.member(true))
-	expectFailing(1)
+	expectFailing(0)
+}
+
+func TestLateDailyPostCanCrossMidnight(t *testing.T) {
+	s := newSite(t)
+	d := s.member(false)
+	d.opts.Config.DailyAt = "23:59"
+	s.answer = errors.New("refused")
+	s.expect(16*time.Hour, 1, d, d)
+	s.answer = nil
+	s.expect(retryStep+followerDelay, 1, d, d)
+	s.expect(23*time.Hour, 0, d)
+	s.expect(time.Hour, 1, d, d)
 }
 
 func TestDailyPostSurvivesFailedCommits(t *testing.T) {
