@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
@@ -52,19 +51,28 @@ func surroundCode(set *template.Set, before, after string) bool {
 	return found && strings.Contains(text[from:to], sample) && set.Sure().Nearest(text, template.Options{}).OneTimeCode
 }
 
+// plainCode matches a code that is unlike the ports, statuses and host names in alarms, such as
+// "auth code 40001" or 验证码redis01连接失败.
+var plainCode = regexp.MustCompile(`^\p{Nd}{3}[ -]?\p{Nd}{3,}$`)
+
 // cutsOffEssentials reports whether t with the shortened params lacks the one-time code or the
-// opt-out notice of an uncut text. A template's own words show what the text is, so only the sure
-// wordings count there, and no code without a digit, as in the alarm 验证码 HTTP 接口超时.
+// opt-out notice of an uncut text. Alarms can resemble both. So only sure wordings count if t is
+// the text's own template or has fallback_any_text, and none if such a fallback has fixed words.
 func (a *Account) cutsOffEssentials(t *Template, uncut, params string) bool {
+	unguarded := t == a.fallback && a.FallbackAnyText
+	if unguarded && !isCatchAll(t.Text) {
+		return false
+	}
 	sent, _ := a.TemplateSet.Text(t.Code, params) // The set has just made these params.
 	from, to, hasCode := template.FindCode(uncut)
 	losesCode := hasCode && !strings.Contains(sent, uncut[from:to])
 	losesNotice := hasOptOutNotice(uncut) && !hasOptOutNotice(sent)
-	if loses := losesCode || losesNotice; !loses || a.takesAnyText(t) {
+	doubtCounts := a.takesAnyText(t) && !unguarded
+	if loses := losesCode || losesNotice; !loses || doubtCounts {
 		return loses
 	}
 	sure := a.TemplateSet.Sure().Nearest(uncut, template.Options{})
-	losesSureCode := losesCode && sure.OneTimeCode && strings.ContainsFunc(uncut[from:to], unicode.IsDigit)
+	losesSureCode := losesCode && sure.OneTimeCode && plainCode.MatchString(uncut[from:to])
 	return losesSureCode || losesNotice && sure.OptOut
 }
 

@@ -127,6 +127,18 @@ func TestShortenOnlyFreeText(t *testing.T) {
 	}
 }
 
+func TestShortenSuitsUsualAlarmTemplates(t *testing.T) {
+	for name, text := range map[string]string{
+		"name":    "监控通知：${name}，详情请查看监控平台。",
+		"host":    "验证码服务${host}故障，错误码：${code}",
+		"content": "${content}",
+		"summary": "时间：${time}，告警：${summary}，请在5分钟内处理。",
+	} {
+		entry := `"` + text + `", vars: {` + name + `: {shorten: true}}`
+		compile1(t, replaceOne(t, shortenPolicy, `"提醒：${v}", vars: {v: {max: 5}}`, entry), "ops")
+	}
+}
+
 func TestExplainShortened(t *testing.T) {
 	x := &Explainer{*compile1(t, shortenPolicy, "ops")}
 	if e := x.Explain("告警：磁盘空间不足", 1); e.Match == nil || e.Match.Params != `{"v":"磁盘空间…"}` {
@@ -150,6 +162,8 @@ routes:
 accounts:
   - {system_id: all, password_hash: "HASH", sign_name: 测试}
   - {system_id: rest, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_ANY, fallback_any_text: true}
+  - {system_id: ops, password_hash: "HASH", sign_name: 测试, templates: [SMS_ALARM], fallback_template: SMS_ALARM, fallback_any_text: true}
+  - {system_id: wary, password_hash: "HASH", sign_name: 测试, templates: [SMS_ALARM], fallback_template: SMS_ALARM}
 `
 
 func TestShortenLeavesOtherTextsAlone(t *testing.T) {
@@ -174,6 +188,14 @@ func TestShortenLeavesOtherTextsAlone(t *testing.T) {
 		{"all", Draft{Text: "告警：" + long + "确认码471123"}, alarm},
 		{"all", Draft{Text: "告警：" + long + "拒收回复2"}, alarm},
 		{"all", Draft{Text: "告警：" + long + "验证码 HTTP 接口超时"}, alarm},
+		{"all", Draft{Text: "告警：" + long + "验证码 3000ms 超时"}, alarm},
+		{"all", Draft{Text: "告警：" + long + "auth code 40001"}, alarm},
+		{"all", Draft{Text: "告警：" + long + "your code is 471 123"}, refused},
+		{"rest", Draft{Text: long + "otp-prod01 is down"}, `{"v":"磁盘空间不足，请尽快处…"}`},
+		{"rest", Draft{Text: "告警：" + long + "验证码471123"}, refused},
+		{"ops", Draft{Text: long + "用户回复TD退订失败"}, alarm},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Params: `{"update":"` + long + `auth code 400001"}`}, alarm},
+		{"wary", Draft{Text: long + "确认码4711"}, refused},
 		{"all", Draft{Text: long + long + long + "主机10.0.0.7元数据损坏"}, `{"v":"` + long + long + long + `主机…"}`},
 	} {
 		if m, err := preview(compile1(t, guardedPolicy, tt.account), tt.draft); m.Params != tt.want {
