@@ -66,9 +66,13 @@ func startFailover(t *testing.T, inactive bool) *failover {
 	if err != nil {
 		t.Fatal(err)
 	}
+	timeout := time.Second
+	if inactive { // No call hangs then, and a slow answer must not make a message uncertain.
+		timeout = 20 * time.Second
+	}
 	r.system = newSystem(t, sim, "", func(o *options) {
 		o.Credentials["second"] = key
-		o.Policy = r.policy(o.Policy)
+		o.Policy = r.policy(o.Policy, timeout)
 	})
 	r.start()
 	r.endWithTest()
@@ -76,12 +80,12 @@ func startFailover(t *testing.T, inactive bool) *failover {
 }
 
 // policy replaces the default route in doc with the three test routes.
-func (r *failover) policy(doc []byte) []byte {
+func (r *failover) policy(doc []byte, timeout time.Duration) []byte {
 	const sim = `  - {name: sim, kind: dysmsapi, endpoint: "", plain: true, qps: 100000, workers: 32, timeout: 20s}` + "\n"
 	var routes strings.Builder
 	for i, credentials := range []string{"default", "default", "second"} {
-		fmt.Fprintf(&routes, "  - {name: road%d, endpoint: %q, plain: true, qps: 1000, workers: %d, timeout: 1s, priority: %d, credentials: %s}\n",
-			i, r.endpoints[i].Addr(), routeWorkers, i, credentials)
+		fmt.Fprintf(&routes, "  - {name: road%d, endpoint: %q, plain: true, qps: 1000, workers: %d, timeout: %v, priority: %d, credentials: %s}\n",
+			i, r.endpoints[i].Addr(), routeWorkers, timeout, i, credentials)
 	}
 	if !strings.Contains(string(doc), sim) {
 		r.t.Fatal("the policy has no route to replace")

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
@@ -59,7 +60,11 @@ func TestEveryOutcome(t *testing.T) {
 
 func runOutcomeCases(t *testing.T, cases []apiCase) {
 	sim, addr := newSimulator(t)
-	s := newSystem(t, sim, addr, func(o *options) { o.Policy = outcomePolicy(t, addr, cases) })
+	s := newSystem(t, sim, addr, func(o *options) {
+		o.Policy = outcomePolicy(t, addr, cases)
+		// A client reads only in its turn. After a timeout, its receipt would return to the outbox.
+		o.SMPP.ResponseTimeout = configs.Duration(time.Hour)
+	})
 	s.start()
 	s.endWithTest()
 
