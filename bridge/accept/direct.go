@@ -193,7 +193,7 @@ func (a *Acceptor) fillResults(s *submission, items []store.AcceptItem) {
 }
 
 func (a *Acceptor) countAccepted(s *submission, r Result) {
-	a.metrics.accepted(s, a.arrivals.now(a.node.Now).Sub(s.at))
+	a.metrics.accepted(s.account.SystemID, a.arrivals.now(a.node.Now).Sub(s.at))
 	if r.Duplicate {
 		a.metrics.duplicate(s.account.SystemID)
 	}

@@ -12,7 +12,6 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
 	"smppbridge/smpp"
-	"smppbridge/store"
 )
 
 // acceptMetrics counts submits by their response status. Each label value is a constant or a
@@ -63,14 +62,13 @@ func (m *acceptMetrics) start(p *policy.Policy) {
 	}
 }
 
-func (m *acceptMetrics) accepted(s *submission, took time.Duration) {
-	m.countOK(s)
+func (m *acceptMetrics) accepted(account string, took time.Duration) {
+	m.countOK(account)
 	m.latency.Observe(took.Seconds())
 }
 
 // countOK counts a submit that was answered with ESME_ROK.
-func (m *acceptMetrics) countOK(s *submission) {
-	account := s.account.SystemID
+func (m *acceptMetrics) countOK(account string) {
 	m.mu.RLock()
 	c := m.ok[account]
 	m.mu.RUnlock()
@@ -81,9 +79,7 @@ func (m *acceptMetrics) countOK(s *submission) {
 		m.mu.Unlock()
 	}
 	c.Inc()
-	if whole := s.message.Segment == (store.Segment{}); whole { // The joined text can still be refused.
-		m.streaks.Accepted(account, streak.Submit)
-	}
+	m.streaks.Accepted(account, streak.Submit)
 }
 
 func (m *acceptMetrics) duplicate(account string) { m.duplicates.WithLabelValues(account).Inc() }

@@ -142,13 +142,13 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 	for i, item := range items {
 		switch item.Code {
 		case store.AcceptOK:
-			a.metrics.accepted(sub, now.Sub(sub.at))
+			a.metrics.accepted(sub.account.SystemID, now.Sub(sub.at))
 			if id == 0 {
 				id = item.Number
 			}
 		case store.AcceptDuplicate:
 			a.metrics.duplicate(sub.account.SystemID)
-			a.metrics.accepted(sub, now.Sub(sub.at))
+			a.metrics.accepted(sub.account.SystemID, now.Sub(sub.at))
 			if repeated == 0 {
 				repeated = item.Number
 			}

@@ -79,7 +79,7 @@ func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
 	reason, now := refusal.Of(err), a.node.Now()
 	a.metrics.refusedFor(c.Account, reason, now)
 	if _, unmatched := errors.AsType[*template.NoMatch](err); unmatched {
-		a.metrics.streaks.RefusedText(c.Account)
+		a.metrics.streaks.RefusedText(c.Account, phone, err)
 	}
 	detail := refusalDetail(reason, phone, err)
 	if cure := a.policy.Cure(c.Account, err); cure != "" {

@@ -128,7 +128,7 @@ func (c *Current) countUnsentLongText(m *store.Message, err error) {
 	case errors.Is(err, ErrNoRoute):
 		c.metrics.unroutable.WithLabelValues(m.TemplateCode).Inc()
 	case !errors.Is(err, ErrUnknownAccount) && planErrCode(err) == errCodeNoTemplate:
-		c.streaks.RefusedLongText(m.Account)
+		c.streaks.RefusedLongText(m.Account, m.Phone, m.Text)
 	}
 }
 

@@ -148,6 +148,23 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 	}
 }
 
+func TestNeitherRetriesNorLongTextsAddUpRefusals(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, withoutBatching)
+	s.playEvent(sitetest.Login, "")
+	for i := range 3 {
+		s.playEvent(sitetest.BadText, phone)
+		s.playEvent(sitetest.Delivered, fmt.Sprintf("139%08d", i))
+	}
+	s.playEvent(sitetest.BadNumber, phone)
+	s.clients[0].submit(phone, "a first part", func(m *smpp.SubmitSM) {
+		m.ESMClass, m.ShortMessage = 0x40, string([]byte{5, 0, 3, 1, 2, 1})+m.ShortMessage
+	})
+	if got := judgedSeries(t, s.registry); strings.Contains(got, "recent_failures") {
+		t.Errorf("want no recent failures, got:\n%s", got)
+	}
+}
+
 func TestRestartForgetsNeitherTheBalanceNorTheClient(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

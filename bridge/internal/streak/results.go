@@ -53,9 +53,7 @@ func (o observer) Observe(x store.PhoneResult) {
 func (c *Counts) observe(x store.PhoneResult) {
 	a := c.lock(x.Account)
 	defer a.mu.Unlock()
-	// The message may have come in parts, or through another node.
-	a.forgetRefusalsBefore(x.AcceptedAt)
-	a.lastSuccess[Submit] = max(a.lastSuccess[Submit], x.AcceptedAt)
+	a.forgetRefusalsBefore(x.AcceptedAt) // Another node may have accepted the message.
 	switch {
 	case x.Ending == store.EndDelivered:
 		a.addMessage(x, false)

@@ -60,7 +60,7 @@ type account struct {
 	mu                       sync.Mutex // guards all fields
 	lastFailure, lastSuccess [kinds]int64
 	refusals                 [message][]int64 // the time of each refusal
-	texts, longTexts         window
+	texts, longTexts         textWindow
 	results
 }
 

@@ -37,6 +37,8 @@ func TestCounts(t *testing.T) {
 		{times("accepted text ", 3) + times("accepted ", 99), "text=3"},
 		{times("accepted text ", 3) + times("accepted ", 100), ""},
 		{times("text "+times("accepted ", 39), 10), "text=5"},
+		{"same-long other-long same-long", "long_text=2 submit=2"},
+		{"same-long delivered 50-long same-long", "long_text=1 submit=1"},
 		{"long long", "long_text=2 submit=2"},
 		{"long " + times("accepted delivered ", 200), "long_text=1"},
 		{"long delivered 50-long", ""},
@@ -75,9 +77,13 @@ func play(c *Counts, event, phone string) {
 	case "accepted":
 		c.Accepted("a", Submit)
 	case "text":
-		c.RefusedText("a")
+		c.RefusedText("a", "same", nil)
 	case "long":
-		c.RefusedLongText("a")
+		c.RefusedLongText("a", phone, "same")
+	case "same-long":
+		c.RefusedLongText("a", "same", "same")
+	case "other-long":
+		c.RefusedLongText("a", "same", "other")
 	case "50-long":
 		c.DeliveredLongTexts("a", 50)
 	case "other-carrier":

@@ -109,7 +109,8 @@ func (n *Node) Play(e Event) {
 		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
 		n.note("text", true, 200)
 	case BadLongText:
-		n.series["bridge_submits_total"+account+" status=ESME_ROK"] += 2
+		n.accept()
+		n.accept()
 		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
 		n.series["bridge_results_total"+account+" state=failed error=031"]++
 		n.note("submit", true, 100)
