@@ -162,6 +162,8 @@ func TestEachProviderWhenTheLeaderIsKilled(t *testing.T) {
 		r.connect()
 		codes, faults := codesWithFaults(
 			aliyunsim.Fault{Kind: aliyunsim.FaultHang, Executed: true, DelayMS: 120_000}, aliyunsim.Fault{Kind: aliyunsim.FaultBlackHole})
+		// Until its first answer, the leader would start these calls 2 s apart.
+		r.wantDelivered(r.sendCodes(len(codes)+1, 1)[0])
 		withhold := aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold, Count: 1}
 		faults = append(faults, withhold, withhold)
 		want(t, "error of SetFaults", r.tested.setFaults(faults), nil)
