@@ -26,7 +26,7 @@ func (h *handler) recordBadBody(r *http.Request, code smpp.Status, detail string
 	earlyrefusal.Record(r.Context(), refused)
 	earlyrefusal.Log(r.Context(), refused) // also without an account, whose name may be in the unread part
 
-	// A failed login counts towards a lockout, so none may fail for what is in the unread part.
+	// A failed login counts towards a lockout, so a login is tried only if it was read whole.
 	hasLogin := password != "" && h.Policy.Load().Accounts[account] != nil
 	signed := r.Header.Get("Webhook-Signature") != ""
 	tooLarge := code == smpp.StatusInvCmdLen

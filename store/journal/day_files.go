@@ -242,7 +242,7 @@ func (f *dayFiles) writeDay(d Day, change func(*sqlite3.Conn) error) (err error)
 	return err
 }
 
-// forgetContent drops what is remembered of a day's file, after a change or damage.
+// forgetContent drops the cached range and summary of a day's file, after a change or damage.
 func (f *dayFiles) forgetContent(d Day) {
 	f.ranges.forget(d)
 	f.summaries.Delete(d)

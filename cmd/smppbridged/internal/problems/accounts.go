@@ -35,7 +35,7 @@ var (
 // recentFailures measures failures among the latest attempts. The highest count of a node decides.
 func recentFailures(kind string) measure { return gauge("bridge_recent_failures", with("kind", kind)) }
 
-// recentRefusals measures refusals, of which each node sees its own.
+// recentRefusals measures refusals. Each node counts only its own, so the counts add up.
 func recentRefusals(kind string) measure {
 	m := recentFailures(kind)
 	m.partial = true
