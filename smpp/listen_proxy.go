@@ -2,9 +2,12 @@ package smpp
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"net"
+	"regexp"
 	"sync/atomic"
 
 	"github.com/pires/go-proxyproto"
@@ -19,6 +22,10 @@ var (
 	errNoHeader = errors.New("the load balancer did not send the required PROXY header")
 	errNotTCP   = errors.New("the PROXY header does not describe a TCP connection")
 )
+
+// looseV1 matches a v1 header that may have IPv6 zones, ports with leading zeros, or further
+// fields. The library refuses these, but our releases accept them. The groups are the standard's fields.
+var looseV1 = regexp.MustCompile(`^(PROXY TCP[46]) ([^ %]+)\S* ([^ %]+)\S* 0*(\d+) 0*(\d+)(?: .*)?\r\n$`)
 
 // A proxyConn is a connection from a trusted load balancer. The fields "local" and "rest" are
 // used only by the session's reader goroutine.
@@ -35,8 +42,14 @@ type proxyConn struct {
 //
 // A v1 header must arrive in a single read. The PROXY protocol allows this restriction.
 func (c *proxyConn) readHeader() error {
-	r := bufio.NewReaderSize(c.Conn, maxProxyHeader)
+	var received bytes.Buffer
+	r := bufio.NewReaderSize(io.TeeReader(c.Conn, &received), maxProxyHeader)
 	h, err := proxyproto.Read(r)
+	header := received.Next(received.Len() - r.Buffered())
+	if err != nil && looseV1.Match(header) {
+		standard := looseV1.ReplaceAll(header, []byte("$1 $2 $3 $4 $5\r\n"))
+		h, err = proxyproto.Read(bufio.NewReader(bytes.NewReader(standard)))
+	}
 	switch {
 	case errors.Is(err, proxyproto.ErrNoProxyProtocol):
 		if c.required {
@@ -53,10 +66,8 @@ func (c *proxyConn) readHeader() error {
 		}
 		c.client.Store(client)
 	}
-	if n := r.Buffered(); n > 0 {
-		c.rest = make([]byte, n)
-		_, err = r.Read(c.rest) // reads only buffered bytes, so it cannot block
-		return err
+	if received.Len() > 0 {
+		c.rest = received.Bytes()
 	}
 	return nil
 }

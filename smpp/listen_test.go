@@ -83,6 +83,12 @@ func TestProxyHeader(t *testing.T) {
 	}{
 		{"v1 IPv4", fromLoopback, "PROXY TCP4 198.51.100.7 127.0.0.1 8080 2775\r\n", "198.51.100.7:8080", ""},
 		{"v1 IPv6", fromLoopback, "PROXY TCP6 2001:db8::7 ::1 8080 2775\r\n", "[2001:db8::7]:8080", ""},
+		{"v1 with zones", required, "PROXY TCP6 fe80::7%eth0 fe80::1%eth0 8080 2775\r\n", "[fe80::7]:8080", ""},
+		{"v1 with padded ports", required, "PROXY TCP4 198.51.100.7 127.0.0.1 08080 00000\r\n", "198.51.100.7:8080", ""},
+		{"v1 with a blank at the end", required, "PROXY TCP4 198.51.100.7 127.0.0.1 8080 2775 \r\n", "198.51.100.7:8080", ""},
+		{"v1 with a further field", required, "PROXY TCP4 198.51.100.7 127.0.0.1 8080 2775 vpc-1\r\n", "198.51.100.7:8080", ""},
+		{"v1 with a port out of range", fromLoopback, "PROXY TCP4 198.51.100.7 127.0.0.1 080800 2775\r\n", "", "proxy_header"},
+		{"v1 with the wrong family", fromLoopback, "PROXY TCP6 198.51.100.7 ::1 8080 2775\r\n", "", "proxy_header"},
 		{"v2 IPv4", fromLoopback, v2TCP4, "198.51.100.7:8080", ""},
 		{"v2 IPv6 with parameters", fromLoopback, headerV2 + "\x21\x21\x02\x27" +
 			"\x20\x01\x0D\xB8\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x07" + strings.Repeat("\x00", 15) + "\x01" + "\x1F\x90\x0A\xD7" +
