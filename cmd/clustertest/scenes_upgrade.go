@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
-// rollingUpgrade replaces the previous release with the daemon under test, node by node. During
+// rollingUpgrade replaces a release with the daemon under test, node by node. During
 // the upgrade, old and new nodes take turns as leader. At the end, the cluster version must
 // increase.
 func rollingUpgrade(ctx context.Context, r *round) error {
@@ -49,10 +50,14 @@ func upgrade(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	defer r.endFault(n)
 	if n.index == 0 {
+		old, err := n.clusterStatus(ctx)
+		if err != nil {
+			return err
+		}
 		n.proc.kill()
-		// The previous release keeps no message journal. So messages from before the upgrade
-		// may be missing from the journal.
-		r.book.allowLosses()
+		if old.Supported == store.FirstReleaseVersion { // It keeps no journal.
+			r.book.allowLosses()
+		}
 	} else if err := n.proc.terminate(ctx, stopTimeout); err != nil {
 		return err
 	}
