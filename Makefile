@@ -2,7 +2,9 @@
 # make test    runs the Go tests; LONG=1 adds the slowest ones, and runs the long form of others
 #              PKG=./bridge/outcome tests only that package
 # make released  compares names, data and behaviour with the releases; it needs the git history
-# make check   runs the linters and the race detector; use it before a commit
+# make race    runs the race detector on the packages of a message's way; LONG=1 runs it on everything
+# make check   runs the linters and "make race"; use it before a commit
+# make manual  writes the generated parts of the manual
 # make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
 # make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
 # make setup-test  tests "smppctl cluster add" in network namespaces, and the image with podman (root)
@@ -20,12 +22,23 @@ PROGRAMS = smppbridged smppctl smppload aliyunsim tencentsim
 # The programs are built without cgo, like the packages: the daemon's timer slack needs that. Tests and
 # linters use the same settings, so everything is compiled only once.
 export CGO_ENABLED = 0
-export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
+# Only a debugger reads DWARF: stack traces and profiles work without it. Plain "go build" keeps it.
+export GOFLAGS := -gcflags=all=-dwarf=false -ldflags=-w $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
+# The compiler is faster with fewer garbage collections. Benchmarks must not inherit this setting.
+FASTGO = GOGC=400 $(GO)
 # These packages start first, so that the other tests run while they wait.
 SLOWEST = ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
 	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload
+# Without LONG=1, these packages are not even compiled. Their tests are long, or belong to other targets.
+LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
+	./cmd/smppbridged/internal/simulation ./cmd/clustertest ./cmd/interop
+PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list ./...))
+MESSAGE_WAY = ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/journal \
+	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook)
+# SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
+RACE = -race -shuffle=on -gcflags='github.com/ncruces/go-sqlite3-wasm/...=-dwarf=false -race=false -d=checkptr=0'
 # The race detector's slowest packages need minutes on two cores.
-TESTFLAGS ?= -timeout 15m
+TESTFLAGS ?= -timeout 30m
 RELEASES := $(shell awk '/^[0-9a-f]/ { print $$1 }' cmd/internal/e2e/releasedtest/releases.txt)
 # The commit that cluster-test upgrades from. It is empty in a copy without that history: then no upgrade is played.
 RELEASED ?= $(shell git cat-file -e '$(firstword $(RELEASES))^{commit}' 2>/dev/null && echo $(firstword $(RELEASES)))
@@ -33,18 +46,18 @@ RELEASED_DAEMON = $(RELEASED:%=$(BIN)/released/%/smppbridged)
 # These tests read what releases wrote, or prove that the lists of routes and metrics describe the code.
 RELEASED_TESTS = -run '^Test(Released(Files|Admin)|Golden|Metrics$$)|OpenAPI' \
 	./store ./store/journal ./bridge/httpapi ./cmd/internal/adminapi ./cmd/smppbridged
-GOTEST = GOGC=400 $(GO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
+GOTEST = $(FASTGO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
 AXE_VERSION = 4.14.1
 AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
 # Uptime Kuma renders its requests with this template engine.
 LIQUID_VERSION = 10.26.0
 LIQUID = $(BIN)/liquid-$(LIQUID_VERSION)/node_modules/liquidjs
 
-.PHONY: go-version install package image package-test build test released history simulate race check fmt vet staticcheck imports demo run interop cluster-test setup-test monitoring-test console-test bench fuzz clean
+.PHONY: go-version install package image package-test build test released history simulate race check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test bench fuzz clean
 
 build: go-version
 	@mkdir -p $(BIN)
-	$(GO) build -o $(BIN)/ $(addprefix ./cmd/,$(PROGRAMS))
+	$(FASTGO) build -o $(BIN)/ $(addprefix ./cmd/,$(PROGRAMS))
 
 # Go 1.21 and later download the version in go.mod by themselves, if they are allowed to.
 go-version:
@@ -119,14 +132,18 @@ history:
 # This builds all programs of a release. The folder gets its name only when it is complete.
 $(BIN)/released/%/smppbridged:
 	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive $* | tar -x -C "$$dir" \
-		&& $(GO) build -C "$$dir" -o $(abspath $(@D)).new/ $$(cd "$$dir" && ls -d $(addprefix ./cmd/,$(PROGRAMS)) 2>/dev/null)
+		&& $(FASTGO) build -C "$$dir" -o $(abspath $(@D)).new/ $$(cd "$$dir" && ls -d $(addprefix ./cmd/,$(PROGRAMS)) 2>/dev/null)
 	rm -rf $(@D) && mv $(@D).new $(@D)
 
 run: build
 	$(BIN)/smppbridged dev
 
-test: $(if $(PKG),go-version,build vet imports)
-	$(GOTEST) $(if $(LONG),,-short) $(or $(PKG),$(SLOWEST) ./...)
+test: $(if $(PKG),go-version,build imports $(if $(LONG),vet))
+ifdef LONG
+	$(GOTEST) $(or $(PKG),$(SLOWEST) ./...)
+else
+	@$(GOTEST) -short $(or $(PKG),$(filter-out $(LONG_ONLY),$(SLOWEST) $(PACKAGES)))
+endif
 
 SEEDS ?= 30
 FROM ?= 1
@@ -134,7 +151,7 @@ simulate: go-version
 	$(GO) test -count=1 -v -timeout 0 -run '^TestSimulation$$' ./cmd/smppbridged/internal/simulation -seeds $(SEEDS) -from $(FROM)
 
 race: go-version
-	CGO_ENABLED=1 $(GO) test -race -shuffle=on $(TESTFLAGS) ./...
+	CGO_ENABLED=1 $(GOTEST) -p 2 $(RACE) $(if $(LONG),$(or $(PKG),./...),-short $(or $(PKG),$(MESSAGE_WAY)))
 
 check: fmt vet staticcheck imports race
 
@@ -142,10 +159,10 @@ fmt: go-version
 	@out=$$(gofmt -l $$(git ls-files '*.go')); test -z "$$out" || { echo "not gofmt-ed: $$out"; exit 1; }
 
 vet: go-version
-	$(GO) vet ./...
+	$(FASTGO) vet ./...
 
 staticcheck: go-version
-	$(GO) tool staticcheck ./...
+	$(FASTGO) tool staticcheck ./...
 
 imports: go-version
 	@$(GO) list -f '{{.ImportPath}} {{join .Imports " "}}' ./... | awk -f .ci/imports.awk

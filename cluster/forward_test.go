@@ -211,6 +211,9 @@ func TestLeaderCutOff(t *testing.T) {
 
 // No proposal succeeds on an isolated follower. The leader and the other follower keep working.
 func TestFollowerCutOff(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
 	leader := c.LeaderOf(0, 1, 2)

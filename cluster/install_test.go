@@ -193,6 +193,9 @@ func (p *nodePair) remove() {
 // A node with old data is killed while it installs a snapshot. After a restart it must catch
 // up, reach the same state, and be able to lead.
 func TestKilledAtEachStepOfInstall(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	for _, at := range []string{
 		stepPartReceived, stepReceived, stepSynced, stepRestore, placeRenamed, stepRestored, raftlog.BeforeCut, raftlog.AfterCut,
 	} {

@@ -24,6 +24,9 @@ import (
 // If the outcome of a proposal is unknown, the client either retries or gives up. After the
 // run, the test reads the missing outcomes from the store.
 func TestLimitsAreLinearizable(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
 		fastPolling(cfg)

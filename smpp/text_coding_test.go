@@ -31,6 +31,9 @@ func TestEveryDataCoding(t *testing.T) {
 
 // Every character that an alphabet can encode survives a round trip.
 func TestEveryUnicodeCharacterRoundTrips(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	had := map[byte]int{}
 	for _, coding := range []byte{DataCodingCyrillic, DataCodingHebrew, DataCodingUCS2, DataCodingGBK} {
 		for r := rune(0); r <= utf8.MaxRune; r++ {

@@ -89,6 +89,9 @@ func (h *harness) allStatuses() (statuses map[Number]Status, owners map[uint64]N
 }
 
 func TestEveryChangeHasAStep(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	reasons := map[Reason]bool{}
 	for seed := range uint64(8) {
 		h := newHarness(t)

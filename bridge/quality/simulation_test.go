@@ -129,6 +129,9 @@ func TestEqualRoutesDoNotDrift(t *testing.T) {
 }
 
 func TestWorseRouteLosesTrafficAndRecovers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	for name, worse := range map[string]model{
 		"delivers less":            bad,
 		"delivers nothing":         {},

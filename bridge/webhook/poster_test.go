@@ -300,6 +300,9 @@ func TestRetryAfter(t *testing.T) {
 }
 
 func TestMoreFailedEventsThanFitInMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inRig(t, failBad(400, 14*time.Minute), func(r *rig) {
 		r.queue("web", "bad", maxRetries+50)
 		r.queue("web", "good", 1)

@@ -17,6 +17,9 @@ import (
 )
 
 func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.API.Listen = "127.0.0.1:0" })
 	addrs := map[string]net.Addr{

@@ -102,6 +102,9 @@ func (s *markedSite) wantNoMark(request, answer string) {
 var neverForLimited = regexp.MustCompile(`/(policy|settings|keys|cmpp-secret|trace|routes|cluster|status|audit|users|catalog|journal|days|debug)\b|}/password`)
 
 func TestLimitedUsersFindNoMark(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	s := startMarkedSite(t)
 	mux := s.node.admin.api.Routes()

@@ -104,6 +104,9 @@ func (s *system) playEvent(e sitetest.Event, to string) {
 }
 
 func TestJudgeCountsLikeANode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	type events = []sitetest.Event
 	healthy := events{sitetest.Stranger, sitetest.Login, sitetest.BadNumber, sitetest.PhoneOff, sitetest.Delivered, sitetest.OptedOut}

@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/daemontest"
 )
 
 // A testCluster holds three nodes that share one simulated Alibaba Cloud API.
@@ -32,6 +33,7 @@ func prepareThree(t *testing.T, change ...func(*options)) *testCluster {
 // prepareThreeAt is like prepareThree, but uses an existing simulator.
 func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*options)) *testCluster {
 	t.Helper()
+	daemontest.SkipIfShort(t, "TestThreeNodes", "TestAllStopAndStart", "TestLimitsHoldOnAllNodes")
 	f := &testCluster{t: t, sim: sim}
 	for i := range 3 {
 		s := newSystem(t, sim, addr, change...)

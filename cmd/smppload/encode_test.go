@@ -105,6 +105,7 @@ func TestNumbersCrossParts(t *testing.T) {
 		for lead := 40; lead < 160; lead++ {
 			o := messageOptions{text: strings.Repeat(letter, lead) + "{n}" + letter + "{code}" + strings.Repeat(letter, 90), long: longUDH8, destPrefix: "138"}
 			all := mustTexts(t, o)
+			all.used.Store(1e9) // Otherwise appendTo counts up to the numbers below.
 			want := strings.NewReplacer("{n}", "123456789", "{code}", fmt.Sprint(codeOf(n))).Replace(o.text)
 			decodeParts(t, all, 999_999_999) // Build another message first, to detect leftover digits in a reused buffer.
 			got, _ := decodeParts(t, all, n)

@@ -136,6 +136,7 @@ func install(t *testing.T, sim *aliyunsim.Server) server {
 }
 
 func TestOnlyServerDies(t *testing.T) {
+	daemontest.SkipIfShort(t)
 	const (
 		sentBefore   = "13800130001" // sent before the backup
 		sentAfter    = "13800130002" // waits in the backup, and the old server sends it

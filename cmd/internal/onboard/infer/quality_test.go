@@ -76,6 +76,9 @@ func inferDay(t testing.TB, g *textgen.Generator, day textgen.Options) *Result {
 // from those texts. The drafts must match most of the next day's texts. With -v, the test
 // prints the results.
 func TestQuality(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	clean := measure(t, 0)
 	if clean < 95 {
 		t.Errorf("the drafts match %.2f%% of the next day's texts, want at least 95%%", clean)

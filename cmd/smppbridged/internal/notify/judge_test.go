@@ -56,11 +56,10 @@ type judgePlan struct{ size, healthyDays, faultDays int }
 func TestJudge(t *testing.T) {
 	plans := []judgePlan{{200, 2, 1}, {5000, 28, 0}, {200_000, 1, 0}}
 	seed, err := strconv.ParseUint(os.Getenv("JUDGE_SEED"), 10, 64)
-	whole := err == nil
-	if whole {
+	if err == nil {
 		plans = []judgePlan{{200, 28, 3}, {5000, 28, 3}, {200_000, 28, 3}}
 	} else if testing.Short() {
-		plans = []judgePlan{{200, 1, 1}, {5000, 1, 0}}
+		plans = []judgePlan{{200, 1, 0}, {5000, 1, 0}}
 	}
 	table := "| messages a day | fault | serious posts | minutes from the tenth harm | all-clears during the fault | right |\n" +
 		strings.Repeat("| --- ", 6) + "|\n"
@@ -94,10 +93,8 @@ func TestJudge(t *testing.T) {
 				}
 				delay := s.toldAt - s.tenthAt
 				row(size, f.name, s.alarms.Load(), delay, s.allClears.Load(), delay <= 30 && s.allClears.Load() == 0)
-				if whole || !testing.Short() {
-					s.fault = siteFault{}
-					s.playUntilClear()
-				}
+				s.fault = siteFault{}
+				s.playUntilClear()
 			})
 		}
 	}
