@@ -216,6 +216,8 @@
 // is flushed to bbolt in three cases: the transaction commits, it needs to iterate over the
 // bucket, or the buffer has reached a size limit.
 //
+// A message under a limit per phone keeps about 75 bytes of memory for 25 hours.
+//
 // Store.mu guards the view and the pointer to the current file. No callback runs while this
 // lock is held. After a failed Stage, memory may contain changes that are not in the file. The
 // store then applies no further entries, and the node must stop.

@@ -4,6 +4,9 @@
 // each message is checked against the replicated state before it is resent. This check prevents
 // duplicate SMS.
 //
+// Copies use at most half of the account's rate, but can use up its window and daily quota. A state
+// that is restored from a backup has no record of later copies, so it can resend a message again.
+//
 // # Files of this package
 //
 //	repeater.go   defines the options, the result and the reasons to skip a message

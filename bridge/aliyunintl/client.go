@@ -1,9 +1,11 @@
 // Package aliyunintl sends messages through Alibaba Cloud's international site (Dysmsapi
-// 2018-05-01). README.md explains the setup, and FACTS.md describes the API.
+// 2018-05-01). FACTS.md describes the API.
 //
 // The international site and the China site use the same API gateway. This package therefore
 // relies on package aliyun for credentials, request signing, metrics and delivery reports.
 // Package aliyunsim simulates both sites.
+//
+// The API cannot show that a call was not executed, so an uncertain call is never repeated.
 //
 //	client.go  sends messages and queries their states
 //	codes.go   translates error codes to the China site's error codes

@@ -9,6 +9,10 @@
 // the sum over all nodes. A node only overwrites its own records, so a repeated commit or a
 // leader change cannot count a cost twice.
 //
+// A spent budget still accepts the parts of a long message, because their class is not known yet.
+// A bill names the classes without a price. It can miss one on a day when a price began or ended,
+// once the policy versions with that price are deleted.
+//
 // # Files of this package
 //
 //	amount.go   represents money as an integer

@@ -1,5 +1,9 @@
 // Package deadnumbers keeps each account's list of phone numbers that do not exist. The lists
-// are in the replicated registry. README.md describes the rules.
+// are in the replicated registry.
+//
+// Only err 102 counts, because other errs also cover phones that are off or suspended. Reports of
+// SMPP routes never count, because each message centre has its own codes. A mainland number and a
+// North American number with the same 11 digits share one entry.
 //
 //	list.go      checks, lists and removes numbers
 //	recorder.go  updates the lists from the final states of messages

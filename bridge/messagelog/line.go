@@ -22,7 +22,7 @@ const (
 // line this way is several times faster than using slog.
 type line []byte
 
-// appendLine appends the log line for a message. README.md describes the fields.
+// appendLine appends the log line for a message. cmd/manual/en/monitoring.md has the fields.
 func appendLine(b []byte, m *store.FinalMessage, traceID string) []byte {
 	status := uint8(statusGivenUp)
 	if m.Ending == store.EndDelivered {

@@ -1,9 +1,16 @@
 // Package pumping detects SMS pumping. In this fraud, an attacker triggers many messages to
-// certain phone numbers and receives part of the fees. README.md describes the rules.
+// certain phone numbers and receives part of the fees.
 //
 // The leader counts accepted messages in the background by reading them from the store, so
 // counting does not slow down submits. The leader saves the counts and its read position in the
 // registry, the replicated key-value store. A new leader continues from the saved position.
+//
+// A prefix's limit is a sum. A fixed margin ignores small amounts. A multiple of the prefix's
+// earlier peak allows monthly bills, sales and backlogs. For a block of numbers, a multiple of
+// another busy block's count allows regional campaigns.
+//
+// A submit to a paused prefix gets ESME_RSUBMITFAIL. After ESME_RTHROTTLED, a client might delay
+// its other messages too.
 //
 //	detector.go  reads messages, pauses phone number prefixes and saves the counts
 //	traffic.go   counts an account's messages by prefix, and learns the usual traffic (the baseline)

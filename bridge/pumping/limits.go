@@ -11,7 +11,7 @@ import (
 // These constants are the thresholds for suspecting SMS pumping fraud. They apply to an ESME
 // account's traffic to one prefix. A prefix is a country code or a block of 10,000 phone
 // numbers. The baseline is an account's usual traffic. An account is "learning" until it has a
-// baseline. README.md explains the values. After changing a value, measure the error rates
+// baseline. After changing a value, measure the error rates
 // again with TestErrorRates.
 const (
 	shortMargin = 100 // messages per prefix that are always allowed in 15 minutes

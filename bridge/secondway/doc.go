@@ -9,6 +9,10 @@
 // This package does not save its progress, so a new leader reads the recent attempts again.
 // That is safe, because the store creates at most one second SMS per message.
 //
+// The leader first queries the first provider once, because only the report may be lost. An
+// uncertain second SMS is never repeated. But a node that starts from an old copy of its data,
+// without a recovery, can repeat the second SMS of a code that is still valid.
+//
 //	watcher.go  finds the codes without a report, and queues their second SMS
 //	decide.go   decides whether a code gets a second SMS
 //	cancel.go   prevents the second SMS if the message is cancelled

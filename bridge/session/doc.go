@@ -41,6 +41,12 @@
 //     account has bound from it in the last 30 days. Only binds to this node since its last
 //     restart count, and only if the password has not changed since.
 //
+// Because the correct password works during a lock, a guesser keeps 15 tries a minute. Parallel
+// guesses can use all turns of an address, and then only accounts that know the address can bind.
+//
+// For the alert SmppbridgeLoginsFail, own_client.go also verifies the passwords of some refused
+// logins. A guesser who can read /metrics learns the verdict, so strict_lockout turns this off.
+//
 // # Lifetimes
 //
 // Bind records are replicated. A record is removed when its session ends, when its node

@@ -1,5 +1,5 @@
 // Package tencent is the client for Tencent Cloud SMS, API version 2021-01-11. README.md
-// explains the setup, and FACTS.md describes the API.
+// explains lost answers and the simulator, and FACTS.md describes the API.
 //
 // The API has no idempotency token, so repeating a request can send a duplicate SMS. Queries do
 // not help, because they cannot prove that an SMS was not sent. The client therefore allows a

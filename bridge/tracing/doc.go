@@ -1,4 +1,4 @@
-// Package tracing exports OpenTelemetry traces of sampled messages. See README.md.
+// Package tracing exports OpenTelemetry traces of sampled messages.
 //
 // The sampling decision and the trace ids are computed from the cluster id and the message
 // number. So all nodes get the same values without communication. If a client sends its own
@@ -6,6 +6,10 @@
 //
 // The node that accepts a message exports the submit and commit spans. All nodes see the later
 // events, such as API calls and receipts, but only the leader exports their spans.
+//
+// Each part of a long message is sampled separately, and the API call appears under the first
+// traced part. Spans are lost without being counted in a crash, at a change of leader, and when the
+// node has forgotten a message's trace context (see Tracer.remember).
 //
 //	tracer.go  sampling and ids
 //	parent.go  a client's trace context and its rate limit

@@ -10,7 +10,7 @@ import (
 )
 
 // This file checks when receipts, webhooks and replies come, and when they come again. The times are
-// those of promise 4 and of bridge/delivery/README.md.
+// those of promise 4 and of package delivery.
 const (
 	answerWithin = 23 * sec // the time that a node has for a submit_sm_resp
 	silentAfter  = 3        // unanswered deliver_sm in a row
