@@ -9,7 +9,7 @@
 # make monitoring-test  tests the alerts with Prometheus, Alertmanager and real nodes
 # make console-test  tests the web console in Chromium; it needs npm and a Chinese font
 # make interop runs third-party ESMEs against a node; INTEROPFLAGS=--install installs them (Debian, root)
-# make package builds .deb, .rpm and tarballs in bin/dist
+# make package builds .deb, .rpm and tarballs in bin/dist; VERSION=1.2.0 overrides their version
 # make image   builds the container image smppbridge:latest with podman or docker; ENGINE=docker chooses
 # make install installs below DESTDIR and PREFIX
 GO ?= go
@@ -78,7 +78,8 @@ ifneq ($(RELEASED),)
 endif
 	$(BOX) $(BIN)/box ./test.sh
 
-demo: build
+demo: go-version
+	$(GO) build -o $(BIN)/ ./cmd/smppbridged ./cmd/smppctl
 	@cmd/demo.sh $(BIN)
 
 # Kannel, npm smpp, larvitsmpp, Net::SMPP, gosmpp and go-smpp, captured and dissected by tshark.
