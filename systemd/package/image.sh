@@ -5,12 +5,13 @@ set -eu
 umask 022
 GO=${GO:-go}
 ENGINE=${ENGINE:-$(command -v podman || command -v docker)} || { echo "make image needs podman or docker" >&2; exit 1; }
+. systemd/package/version.sh
 context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT
 root=$context/root
 
 export GO CGO_ENABLED=0 GOOS=linux
-"$GO" build -trimpath -ldflags=-s -o "$root/usr/bin/" ./cmd/smppbridged ./cmd/smppctl
+"$GO" build -trimpath -ldflags="$ldflags" -o "$root/usr/bin/" ./cmd/smppbridged ./cmd/smppctl
 systemd/package/licenses.sh "$root/usr/share/smppbridge/licenses"
 mkdir "$root/etc"
 mkdir -m 0700 "$root/data"
@@ -22,4 +23,6 @@ rm -rf "$root"
 cp systemd/package/Containerfile "$context/"
 
 # podman's own format has no health check.
-BUILDAH_FORMAT=docker $ENGINE build --tag smppbridge:latest --file "$context/Containerfile" "$context"
+BUILDAH_FORMAT=docker $ENGINE build --tag smppbridge:latest --file "$context/Containerfile" \
+	--label "org.opencontainers.image.version=$VERSION" \
+	${commit:+--label "org.opencontainers.image.revision=$commit"} "$context"

@@ -53,6 +53,10 @@ under_binds() {
 step "install, and follow the first page"
 apt-get install -qy ./smppbridge_*.deb >install.log
 grep "smppbridged dev" install.log
+for program in smppbridged smppctl; do
+	read -r _ version _ < <($program version)
+	[ "${version%+dirty}" = "$(dpkg-query -W -f '${Version}' smppbridge)" ]
+done
 grep -q "Node down" /usr/share/smppbridge/configs/RUNBOOK.md
 ls /usr/share/smppbridge/licenses/{go,github.com/hashicorp/raft}/LICENSE
 ls /usr/share/man/man1/smppctl-send.1.gz /usr/share/bash-completion/completions/smppctl

@@ -1,19 +1,51 @@
 // Package buildinfo describes the running program: its version and its man pages.
 package buildinfo
 
-import "runtime/debug"
+import (
+	_ "embed"
+	"runtime/debug"
+	"strings"
+)
 
-// Version returns the module's version and the commit that it was built from.
+//go:embed VERSION
+var number string
+
+// packaged is the result of Version in a package or an image. The linker sets it; see
+// systemd/package/version.sh.
+var packaged string
+
+// Version returns the version number and, if it is known, the commit: "1.2.0 0123456789ab".
+// The number ends with "+dirty" if the sources differed from the commit.
 func Version() string {
+	if packaged != "" {
+		return packaged
+	}
+	version, commit := strings.TrimSpace(number), ""
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return "unknown"
+		return version
 	}
-	v := info.Main.Version
 	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			v += " " + s.Value[:min(len(s.Value), 12)]
+		switch {
+		case s.Key == "vcs.revision":
+			commit = " " + s.Value[:min(len(s.Value), 12)]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			version += "+dirty"
 		}
 	}
-	return v
+	return version + commit
+}
+
+// Display formats the Version of a cluster member for people. A release without a number reports
+// "(devel)" or Go's long pseudo-version. Display calls it 0.0.0, as its packages do.
+func Display(reported string) string {
+	version, commit, _ := strings.Cut(reported, " ")
+	if version != "(devel)" && !strings.HasPrefix(version, "v0.0.0-") {
+		return reported
+	}
+	short := "0.0.0"
+	if strings.HasSuffix(version, "+dirty") {
+		short += "+dirty"
+	}
+	return strings.TrimSpace(short + " " + commit)
 }

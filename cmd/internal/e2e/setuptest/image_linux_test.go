@@ -95,6 +95,7 @@ func TestImage(t *testing.T) {
 		return s.start(stdin, *bin+"/smppctl", append(args, "--http", "https://127.0.0.1:9775", "--ca-file", cert)...)
 	}
 	fromHost("admin\n"+login+"\n", "login").exits(0)
+	s.checkVersion()
 	s.checkLicences()
 	volume := s.docker("", "volume inspect -f {{.Mountpoint}} sms").says(`(?m)^/.*`)
 	s.checkWriters(volume, "13800130011")
@@ -157,6 +158,19 @@ func (s *site) checkWriters(volume, phone string) {
 	s.docker("", "exec sms smppctl doctor --yes --send "+phone).says("Sending")
 	s.eventually("the SMS of doctor --send", func() bool { return s.smsCount(phone) > 0 })
 	s.shell("cd " + volume + " && rm drafts.yaml doctor-transcript.jsonl").exits(0)
+}
+
+// checkVersion compares the image's labels with the version that its programs print.
+func (s *site) checkVersion() {
+	s.t.Helper()
+	labels := s.docker("", "image inspect --format {{.Config.Labels}} smppbridge:latest").exits(0)
+	want := regexp.QuoteMeta(labels.says(`org\.opencontainers\.image\.version:([^ \]]+)`)) + `(?:\+dirty)?`
+	if _, err := os.Stat("../../../../.git"); err == nil {
+		want += " " + labels.says(`org\.opencontainers\.image\.revision:([0-9a-f]{12})`)
+	}
+	for _, program := range []string{"smppbridged", "smppctl"} {
+		s.docker("", "exec sms "+program+" version").exits(0).says(program + " " + want + `\n`)
+	}
 }
 
 // checkLicences compares the image's licence texts with the modules that its programs name.
