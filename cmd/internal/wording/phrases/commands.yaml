@@ -43,6 +43,7 @@
 'cluster %s, epoch %d, lineage %s, version %d, %s, term %d': '集群 %s，纪元 %d，谱系 %s，版本 %d，%s，任期 %d'
 '%s is not ready: %s': '%s 未就绪：%s'
 "NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION": "节点\t地址\t角色\t距上次响应\t待同步日志数\t时钟偏差\t版本"
+"NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION\tPROGRAM": "节点\t地址\t角色\t距上次响应\t待同步日志数\t时钟偏差\t版本\t程序版本"
 
 # send
 'bind to %s: %w': '无法绑定到 %s：%w'

@@ -2,14 +2,17 @@ package clustercmd
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
@@ -26,6 +29,7 @@ func newClusterStatus() *cobra.Command {
   BEHIND   number of log entries by which the member lags the most up-to-date member
   CLOCK    how far the member's clock is ahead of this node's clock
   VERSION  highest cluster version that the member supports; cluster.hold_version keeps it from rising
+  PROGRAM  version and commit of the member's smppbridged; only a terminal gets this column
 
 The cluster version rises when all members support a higher one. Each recovery raises the epoch and
 starts a new lineage. Nodes with different lineages belong to different clusters, even if the clusters
@@ -69,7 +73,11 @@ func runClusterStatus(cmd *cobra.Command, node adminapi.Client, asJSON, check bo
 		return err
 	}
 	if !asJSON {
-		if err := printCluster(cmd.OutOrStdout(), words, &c); err != nil {
+		var programs map[string]string
+		if cli.IsTerminal(cmd.OutOrStdout()) { // Scripts rely on the columns in a pipe.
+			programs = programVersions(cmd.Context(), node)
+		}
+		if err := printCluster(cmd.OutOrStdout(), words, &c, programs); err != nil {
 			return err
 		}
 	}
@@ -90,7 +98,18 @@ func warnAboutSilentMembers(out io.Writer, words *wording.Language, c *adminapi.
 	}
 }
 
-func printCluster(out io.Writer, words *wording.Language, c *adminapi.Cluster) error {
+// programVersions returns the program's version for each member that reports one.
+func programVersions(ctx context.Context, node adminapi.Client) map[string]string {
+	members, _ := adminapi.ListReadiness.Call(ctx, node, adminapi.Empty{}, nil) // After an error, all are unknown.
+	programs := map[string]string{}
+	for _, m := range members {
+		programs[m.Node] = buildinfo.Display(m.Version)
+	}
+	return programs
+}
+
+// printCluster leaves out the column PROGRAM if programs is nil.
+func printCluster(out io.Writer, words *wording.Language, c *adminapi.Cluster, programs map[string]string) error {
 	if c.Member(c.Node) == nil {
 		fmt.Fprintln(out, words.Sprintf("%s is not a member of a cluster. To add it, run on a member: smppctl cluster join %s %s", c.Node, c.Node, c.Addr))
 	} else {
@@ -108,11 +127,19 @@ func printCluster(out io.Writer, words *wording.Language, c *adminapi.Cluster) e
 	}
 	table := cli.NewTableIn(out, words)
 	label := func(cell string) string { return words.Label("member.", cell) } // A figure stays as it is.
-	table.Rowf("NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION")
+	if programs == nil {
+		table.Rowf("NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION")
+	} else {
+		table.Rowf("NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION\tPROGRAM")
+	}
 	for i := range c.Members {
 		m := &c.Members[i]
-		table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.ID, m.Addr, label(memberRole(m)), label(lastContactCell(c, m)),
-			label(lagCell(c, m)), label(clockAhead(c, m)), label(memberVersion(m)))
+		cells := []any{m.ID, m.Addr, label(memberRole(m)), label(lastContactCell(c, m)),
+			label(lagCell(c, m)), label(clockAhead(c, m)), label(memberVersion(m))}
+		if programs != nil {
+			cells = append(cells, label(cmp.Or(programs[m.ID], "unknown")))
+		}
+		table.Rowf("%s"+strings.Repeat("\t%s", len(cells)-1), cells...)
 	}
 	return table.Flush()
 }
