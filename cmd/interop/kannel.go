@@ -20,12 +20,13 @@ import (
 type kannel struct {
 	tools tools
 	dir   string
+	group string // if set, this smsc group replaces those for the job's binds
 }
 
 // kannelRun holds the configuration and state of one run of bearerbox and smsbox.
 type kannelRun struct {
 	Job                   job
-	Dir                   string
+	Dir, Group            string
 	Admin, Boxes, SendSMS int // ports
 
 	callback string // URL for delivery reports
@@ -42,7 +43,7 @@ func (k kannel) run(ctx context.Context, j job, emit func(event), work func(*kan
 	if err != nil {
 		return err
 	}
-	r := &kannelRun{Job: j, Dir: dir, events: newTracker(emit)}
+	r := &kannelRun{Job: j, Dir: dir, Group: k.group, events: newTracker(emit)}
 	if err := freePorts(&r.Admin, &r.Boxes, &r.SendSMS); err != nil {
 		return err
 	}

@@ -49,6 +49,9 @@ func run(ctx context.Context, o options, t tools) (err error) {
 	if strings.Contains(examplesName, o.only) {
 		r.check(examplesName, "ran", r.playExamples(ctx, o.daemon, dir))
 	}
+	if strings.Contains(kannelExampleName, o.only) {
+		r.check(kannelExampleName, "sends a Chinese text and gets its receipt", playKannelExample(ctx, t, o.daemon, dir))
+	}
 	if strings.Contains(sendsmsName, o.only) {
 		r.check(sendsmsName, "ran", r.playSendSMS(ctx, t, d, dir))
 	}

@@ -75,7 +75,7 @@ func (r *report) playSendSMS(ctx context.Context, t tools, d *daemon, dir string
 		return err
 	}
 	j := job{Host: "127.0.0.1", Port: s.SMPP, SystemID: sendsmsLogin, Password: sendsmsLogin, Binds: []string{"transceiver"}, Version: "34"}
-	return kannel{t, dir}.run(ctx, j, func(event) {}, func(k *kannelRun, ctx context.Context) error {
+	return kannel{tools: t, dir: dir}.run(ctx, j, func(event) {}, func(k *kannelRun, ctx context.Context) error {
 		if err := k.online(ctx); err != nil {
 			return fmt.Errorf("bind: %w", err)
 		}

@@ -35,6 +35,7 @@ func findTools(ctx context.Context, cache string) (tools, error) {
 		{&t.bearerbox, "bearerbox", "kannel", "", ""},
 		{&t.smsbox, "smsbox", "kannel", "", ""},
 		{&t.haproxy, "haproxy", "haproxy", "", ""},
+		{new(string), "curl", "curl", "", ""}, // A shell runs it.
 		{&t.node, "node", "nodejs", "", ""},
 		{&t.perl, "perl", "libnet-smpp-perl", "-MNet::SMPP -MJSON::PP -MEncode::GSM0338 -e print(42)", "42"},
 		{&t.perl, "perl", "libnetsds-kannel-perl", "-MNetSDS::Kannel -e print(42)", "42"},

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	kannelExampleName = "Kannel with the manual's group"
+	smppPage          = "cmd/manual/en/smpp.md" // relative to the repository's root
+
+	// The page's request must lead to this SMS.
+	examplePhone = "13800138002"
+	exampleSMS   = `阿里云测试 SMS_100000001 {"code":"360871"}`
+)
+
+// playKannelExample runs the policy, the smsc group and the request of the manual's page. Only the
+// addresses and the login of smsbox are replaced. It needs smppctl beside the daemon.
+func playKannelExample(ctx context.Context, t tools, daemonPath, dir string) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*clientLimit)
+	defer cancel()
+	source, err := os.ReadFile(smppPage)
+	if err != nil {
+		return err
+	}
+	if dir, err = os.MkdirTemp(dir, "kannel-example-"); err != nil {
+		return err
+	}
+	d, err := startDaemon(ctx, daemonPath, dir, "--api", "")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, d.stop()) }()
+	_, port, _ := net.SplitHostPort(d.smpp)
+	page := strings.NewReplacer("127.0.0.1:18080", d.Addr("simulator"), "2775", port).Replace(string(source))
+	policy, group, request := codeBlock(page, "Try it", "yaml"), codeBlock(page, "Kannel", "ini"), codeBlock(page, "Kannel", "sh")
+	if policy == "" || group == "" || request == "" {
+		return fmt.Errorf("%s lacks the policy, the smsc group or the request", smppPage)
+	}
+	if err := d.applyPolicy(ctx, policy); err != nil {
+		return err
+	}
+	events := new(eventLog)
+	k := kannel{tools: t, dir: dir, group: group}
+	err = k.run(ctx, job{Binds: []string{"transceiver"}}, events.add, func(r *kannelRun, ctx context.Context) error {
+		return r.sendExample(ctx, request, events)
+	})
+	if err != nil {
+		return err
+	}
+	sent, err := d.executed(ctx)
+	if err == nil && !slices.Equal(sent[examplePhone], []string{exampleSMS}) {
+		err = fmt.Errorf("the API got %q, want %q for %s", sent, exampleSMS, examplePhone)
+	}
+	return err
+}
+
+// codeBlock returns a section's first code block in a language, or "".
+func codeBlock(page, heading, language string) string {
+	_, section, _ := strings.Cut(page, "\n## "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	_, block, _ := strings.Cut(section, "```"+language+"\n")
+	block, _, _ = strings.Cut(block, "```")
+	return block
+}
+
+func (d *daemon) applyPolicy(ctx context.Context, policy string) error {
+	file := filepath.Join(d.dir, "policy.yaml")
+	if err := os.WriteFile(file, []byte(policy), 0o600); err != nil {
+		return err
+	}
+	smppctl := filepath.Join(filepath.Dir(d.Cmd.Path), "smppctl")
+	out, err := exec.CommandContext(ctx, smppctl, "policy", "apply", file, "--yes", "--http", d.Addr("HTTP")).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("apply the policy: %w: %s", err, out)
+	}
+	return nil
+}
+
+// sendExample runs the page's command, and waits until Kannel reports the delivery.
+func (r *kannelRun) sendExample(ctx context.Context, command string, events *eventLog) error {
+	if err := r.online(ctx); err != nil {
+		return fmt.Errorf("bind: %w", err)
+	}
+	local := strings.NewReplacer("13013", strconv.Itoa(r.SendSMS), "USER", "interop", "PASSWORD", "interop", "http://127.0.0.1:8099/", r.callback)
+	curl := exec.CommandContext(ctx, "sh", "-c", local.Replace(command))
+	curl.Env = []string{"PATH=" + os.Getenv("PATH")} // without the caller's proxy
+	out, err := curl.CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "Accepted") {
+		return errors.Join(fmt.Errorf("curl printed %q, want Accepted", out), err)
+	}
+	if err := poll(ctx, func() bool { return len(events.all()) > 0 }); err != nil {
+		return fmt.Errorf("wait for the call of dlr-url: %w", err)
+	}
+	if e := events.all()[0]; e.Event != eventReceipt || !strings.Contains(e.Text, "stat:DELIVRD err:000") {
+		return fmt.Errorf("dlr-url got %+v, want a receipt with DELIVRD", e)
+	}
+	return nil
+}
