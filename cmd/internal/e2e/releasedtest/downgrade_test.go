@@ -1,0 +1,182 @@
+package releasedtest
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/smpp"
+)
+
+// These tests follow upgrade.md back to the newest release. A restart with other programs stands
+// for the installation of a package.
+
+func TestGoBackWithHeldVersion(t *testing.T) {
+	t.Parallel()
+	old := newestRelease(t)
+	held := workingTree()
+	held.version = old.version
+	key := fromUpgradePage(t, `(?m)^cluster:\n +(.*)`)
+	for name, size := range map[string]int{"one node": 1, "cluster": 3} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := fill(t, old)
+			var nodes []*node
+			for i := 2; i <= size; i++ {
+				nodes = append(nodes, s.join(fmt.Sprint("n", i)))
+			}
+			nodes = append(nodes, s.node)
+			for _, n := range nodes {
+				n.editConfig("cluster: {", "cluster: {"+key+", ")
+			}
+			s.roll(nodes, held)
+			// A new key does no harm once it is removed, although the policy's history keeps it.
+			s.applyPolicy(strings.Replace(s.policy, `ready."`, `ready.", vars: {coupon: {kind: free, shorten: true}}`, 1))
+			s.applyPolicy(s.policy)
+			s.roll(nodes, old)
+			s.wantEachSentOnce()
+			s.awaitJournal()
+		})
+	}
+}
+
+func TestGoBackWithBackup(t *testing.T) {
+	t.Parallel()
+	old := newestRelease(t)
+	if old.version == workingTree().version {
+		t.Skip("the working tree has no new cluster version")
+	}
+	s := fill(t, old)
+	s.smppctl("cluster", "snapshot", s.path("backup"))
+	inBackup := len(s.ids)
+	s.stop(syscall.SIGTERM)
+	s.start(workingTree())
+	s.submitMore()
+	s.wantEachSentOnce()
+	sent := len(s.ids)
+	s.smppctl("pause", "route", "main")
+	s.submitMore() // These messages will be lost.
+	s.awaitJournal()
+	s.stop(syscall.SIGTERM)
+
+	s.wantDataRefusedBy(old)
+	local := strings.NewReplacer("/etc/smppbridge", s.dir, "SNAPSHOT", s.path("backup"))
+	args := local.Replace(fromUpgradePage(t, `(?m)^smppbridged (recover .*)`))
+	output(t, old.command("smppbridged", strings.Fields(args)...))
+	s.start(old)
+
+	s.awaitJournal()
+	s.ids = s.ids[:inBackup]
+	s.wantEachSentOnce() // The receipts come a second time.
+	if got := len(s.sim.Ledger()); got != sent {
+		t.Errorf("the provider has sent %d SMS, want only the %d from before the recovery", got, sent)
+	}
+}
+
+func newestRelease(t *testing.T) build {
+	list := releases(t)
+	return list[len(list)-1]
+}
+
+// fromUpgradePage returns the text that the pattern's group matches in upgrade.md.
+func fromUpgradePage(t *testing.T, pattern string) string {
+	t.Helper()
+	m := regexp.MustCompile(pattern).FindStringSubmatch(workingTree().file(t, "cmd/manual/en/upgrade.md"))
+	if m == nil {
+		t.Fatalf("upgrade.md has no match of %s", pattern)
+	}
+	return m[1]
+}
+
+// roll puts a build on one node after the other. Messages and receipts wait during each restart,
+// and the messages are sent after it.
+func (s *stored) roll(nodes []*node, b build) {
+	s.t.Helper()
+	for _, n := range nodes {
+		n.awaitSuccess("cluster", "status", "--check")
+		if len(nodes) > 1 {
+			n.smppctl("drain", "--grace", "1ms") // No load balancer must notice it.
+		}
+		n.stop(syscall.SIGTERM)
+		n.start(b)
+		n.awaitSuccess("cluster", "status", "--check")
+		s.smppctl("resume", "route", "main")
+		s.await("the waiting messages are final", func() bool {
+			messages, _ := s.backlog()
+			return messages == 0
+		})
+		s.smppctl("pause", "route", "main")
+		s.submitMore()
+	}
+}
+
+func (s *stored) submitMore() {
+	s.t.Helper()
+	sender := dialSMPP(s.node, "shop", smpp.Transmitter, 0x34, nil)
+	defer sender.conn.Close()
+	for range 5 {
+		status, id := s.submit(sender, phone(nationalPrefix, len(s.ids)))
+		if status != smpp.StatusOK {
+			s.t.Fatalf("status of a submit = %v", status)
+		}
+		s.ids = append(s.ids, id)
+	}
+}
+
+// join adds a member with the same build to the node's cluster.
+func (n *node) join(id string) *node {
+	member := newNode(n.t, n.build.version, dataPolicy, false)
+	member.editConfig("node_id: n1", "node_id: "+id)
+	config := member.editConfig("cluster: {", "cluster: {bootstrap: false, ")
+	addr := regexp.MustCompile(`cluster: .*"(.*)"`).FindStringSubmatch(config)[1]
+	joined := make(chan struct{})
+	go func() { // start returns only after the join, and fails without it.
+		defer close(joined)
+		await(func() bool { return n.succeeds("cluster", "join", id, addr) })
+	}()
+	member.start(n.build)
+	<-joined
+	return member
+}
+
+func (n *node) succeeds(args ...string) bool {
+	return n.build.command("smppctl", append(args, "--http", n.http)...).Run() == nil
+}
+
+func (n *node) awaitSuccess(args ...string) {
+	n.t.Helper()
+	n.await(fmt.Sprint("smppctl succeeds with ", args), func() bool { return n.succeeds(args...) })
+}
+
+// editConfig replaces a text in the node's configuration, and returns the result.
+func (n *node) editConfig(from, to string) string {
+	text, err := os.ReadFile(n.path("smppbridged.yaml"))
+	must(n.t, err)
+	config := strings.Replace(string(text), from, to, 1)
+	daemontest.WriteFile(n.t, n.path("smppbridged.yaml"), config)
+	return config
+}
+
+func (n *node) applyPolicy(policy string) {
+	n.t.Helper()
+	daemontest.WriteFile(n.t, n.path("changed.yaml"), policy)
+	n.smppctl("policy", "apply", n.path("changed.yaml"), "--yes")
+}
+
+func (n *node) wantDataRefusedBy(old build) {
+	n.t.Helper()
+	var log strings.Builder
+	run := old.command("smppbridged", "run", "--config", n.path("smppbridged.yaml"))
+	run.Stderr = &log
+	must(n.t, run.Start())
+	defer time.AfterFunc(patience, func() { _ = run.Process.Kill() }).Stop()
+	err := run.Wait()
+	if run.ProcessState.ExitCode() != 65 || !strings.Contains(log.String(), "run a newer release") {
+		n.t.Fatalf("the old program ended with %v, want exit code 65 and the advice to run a newer release:\n%s", err, &log)
+	}
+}
