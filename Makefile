@@ -125,6 +125,10 @@ $(BIN)/released/%/smppbridged:
 run: build
 	$(BIN)/smppbridged dev
 
+# Rewrites the manual's lists of keys, errs and refusals.
+manual: go-version
+	$(GOTEST) ./cmd/manual -run TestGeneratedTextIsCurrent -update
+
 test: $(if $(PKG),go-version,build vet imports)
 	$(GOTEST) $(if $(LONG),,-short) $(or $(PKG),$(SLOWEST) ./...)
 

@@ -6,7 +6,6 @@
 // address and anchor works in both languages. README.md says how to write a page.
 //
 //	manual.go    joins the languages, and installs the files
-//	generate.go  the lists of errs, refusals and keys
 //	render.go    from Markdown to HTML
 //	serve.go     the addresses
 //	search.go    the search
@@ -79,25 +78,28 @@ var pages = sync.OnceValue(func() map[string][]section {
 	all := map[string][]section{}
 	sources, _ := fs.Glob(files, "en/*.md") // a valid pattern gives no error
 	for _, source := range sources {
-		for code, l := range wording.ForConsole() {
+		for code := range wording.ForConsole() {
 			name := code + "/" + path.Base(source)
-			all[name] = compose(read(source), read(name), l)
+			all[name] = compose(read(source), read(name), code)
 		}
 	}
 	return all
 })
 
-// compose returns the sections of an English page, translated where possible, and with the
-// generated lists filled in.
-func compose(english, translation string, l *wording.Language) (sections []section) {
+// marker matches the line before or after a text that "make manual" writes.
+var marker = regexp.MustCompile(`<!-- generated: \w+ -->\n*`)
+
+// compose returns the sections of an English page, translated where possible, and without markers.
+func compose(english, translation, language string) (sections []section) {
 	translated := map[string]section{}
 	// In the repository, a link to an untranslated page leads to en. Here every page exists.
-	for _, s := range split(strings.ReplaceAll(translation, "](../en/", "]("), l.Code) {
+	for _, s := range split(strings.ReplaceAll(translation, "](../en/", "]("), language) {
 		translated[s.anchor] = s
 	}
 	for _, s := range split(english, wording.English) {
 		s = cmp.Or(translated[s.anchor], s)
-		sections = append(sections, split(generate(strings.TrimSpace(s.markdown), l)+"\n\n", s.language)...)
+		s.markdown = strings.TrimSpace(marker.ReplaceAllString(s.markdown, "")) + "\n\n"
+		sections = append(sections, s)
 	}
 	return sections
 }

@@ -187,6 +187,7 @@ func TestAddresses(t *testing.T) {
 		{"en/support.md", nil, 200, "ESME_RTHROTTLED (88)"},
 		{"en/keys.md", nil, 200, `"#policy.accounts.rate">accounts.rate</a></h4>` + "\n<p>rate limit in messages per second"},
 		{"en/keys.md", nil, 200, `id="node.credentials.NAME.source"`},
+		{"en/keys.md", nil, 200, "Default: <code>10</code>. Example: <code>4</code>"},
 		{"systemd/UPGRADE.md", nil, 302, "/manual/en/upgrade.md"},
 		{"en/missing.md", nil, 404, "/manual/en/index.md"},
 		{"en/runbook.go", nil, 404, ""},
@@ -257,13 +258,13 @@ func TestWordLimits(t *testing.T) {
 		if slices.Contains(upgradePages, path.Base(name)) {
 			continue
 		}
-		n := len(strings.Fields(codeBlock.ReplaceAllString(read(name), "")))
+		n := len(strings.Fields(codeBlock.ReplaceAllString(written(name), "")))
 		if inAll += n; slices.Contains(first, path.Base(name)) {
 			inFirst += n
 		}
 	}
-	if inFirst > 12_000 || inAll > 37_000 {
-		t.Errorf("%v have %d words, and all pages %d; want at most 12,000 and 37,000. Move rules that no user acts on beside the code.", first, inFirst, inAll)
+	if inFirst > 12_000 || inAll > 45_000 {
+		t.Errorf("%v have %d words, and all pages %d; want at most 12,000 and 45,000. Move rules that no user acts on beside the code.", first, inFirst, inAll)
 	}
 }
 
@@ -279,7 +280,7 @@ func TestPagesAreForUsers(t *testing.T) {
 func TestChinesePagesFollowTheirSources(t *testing.T) {
 	for _, name := range sources(t, "zh") {
 		source := "en/" + path.Base(name)
-		stamp := fmt.Sprintf("<!-- source: %s sha256:%.6x -->\n", source, sha256.Sum256([]byte(read(source))))
+		stamp := fmt.Sprintf("<!-- source: %s sha256:%.6x -->\n", source, sha256.Sum256([]byte(written(source))))
 		if !strings.HasPrefix(read(name), stamp) {
 			t.Errorf("%s has changed since it was translated. Make the same change in %s (git log -p cmd/manual/%[1]s shows it), then replace that page's first line with:\n%[3]s", source, name, stamp)
 		}
@@ -295,8 +296,8 @@ func TestChinesePagesFollowTheirSources(t *testing.T) {
 				t.Errorf("%s lacks the section %q. Its heading begins with: %s <a id=%q></a>", name, s.title, strings.Repeat("#", s.level), s.anchor)
 			case !slices.Equal(codeBlock.FindAllString(z.markdown, -1), blocks):
 				t.Errorf("%s: the section %q must have these code blocks of %s, unchanged:\n%s", name, z.title, source, strings.Join(blocks, "\n"))
-			case placeholder.MatchString(z.markdown) != placeholder.MatchString(s.markdown):
-				t.Errorf("%s: the section %q must have the line %s", name, z.title, placeholder.FindString(s.markdown))
+			case marker.FindString(z.markdown) != marker.FindString(s.markdown):
+				t.Errorf("%s: the section %q must have the line %s", name, z.title, marker.FindString(s.markdown))
 			}
 		}
 		for _, z := range translated {

@@ -6,6 +6,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -13,12 +14,14 @@ import (
 const root = "../../../.."
 
 var (
-	codeBlock = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)^ *```")
-	codeSpan  = regexp.MustCompile("`([^`]+)`")
-	link      = regexp.MustCompile(`\]\(([^)\s]+)\)`)
-	heading   = regexp.MustCompile(`(?m)^#+ (.*)`)
-	notAnchor = regexp.MustCompile(`[^\pL\d _-]`)
-	listItem  = regexp.MustCompile(`^ *(- |\d+\. )`)
+	codeBlock   = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)^ *```")
+	codeSpan    = regexp.MustCompile("`([^`]+)`")
+	link        = regexp.MustCompile(`\]\(([^)]+)\)`)
+	heading     = regexp.MustCompile(`(?m)^#+ (.*)`)
+	notAnchor   = regexp.MustCompile(`[^\pL\d _-]`)
+	namedAnchor = regexp.MustCompile(`<a id="([^"]+)"></a>`)
+	generated   = regexp.MustCompile(`(?s)<!-- generated: \w+ -->\n.*?<!-- generated: end -->`)
+	listItem    = regexp.MustCompile(`^ *(- |\d+\. )`)
 )
 
 // readFiles reads all files in the repository that have one of the extensions. It returns a map
@@ -55,14 +58,39 @@ func matches(re *regexp.Regexp, text string) (found []string) {
 
 func withoutBlocks(page string) string { return codeBlock.ReplaceAllString(page, "") }
 
-func hasAnchor(page, anchor string) bool {
-	return strings.Contains(page, `<a id="`+anchor+`">`) || slices.ContainsFunc(matches(heading, withoutBlocks(page)), func(title string) bool {
-		return strings.ReplaceAll(notAnchor.ReplaceAllString(strings.ToLower(title), ""), " ", "-") == anchor
-	})
+// anchors returns the anchors that GitHub gives a page. A heading's anchor comes from its visible
+// text, and a repeated one gets a number.
+func anchors(page string) []string {
+	page = withoutBlocks(page)
+	found := matches(namedAnchor, codeSpan.ReplaceAllString(page, ""))
+	seen := map[string]int{}
+	for _, title := range matches(heading, page) {
+		title = link.ReplaceAllString(namedAnchor.ReplaceAllString(title, ""), "")
+		anchor := strings.ReplaceAll(notAnchor.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
+		if seen[anchor]++; seen[anchor] > 1 {
+			anchor += "-" + strconv.Itoa(seen[anchor]-1)
+		}
+		found = append(found, anchor)
+	}
+	return found
 }
 
+func TestAnchorsFollowGitHub(t *testing.T) {
+	const page = "# An account's `ton_1`\n## [Keys](keys.md)\n## Keys\n" +
+		"## <a id=\"install\"></a>安装\n`<a id=\"quoted\"></a>`\n```\n# comment\n```\n"
+	want := []string{"install", "an-accounts-ton_1", "keys", "keys-1", "安装"}
+	if got := anchors(page); !slices.Equal(got, want) {
+		t.Errorf("anchors = %q, want %q", got, want)
+	}
+}
+
+// TestLinks follows each link and picture as a plain Markdown viewer does in a clone.
 func TestLinks(t *testing.T) {
 	pages := readFiles(t, ".md")
+	anchorsOf := map[string][]string{}
+	for name, page := range pages {
+		anchorsOf[name] = anchors(page)
+	}
 	linked := map[string]bool{"README.md": true}
 	for name, page := range pages {
 		for _, target := range matches(link, withoutBlocks(page)) {
@@ -76,9 +104,9 @@ func TestLinks(t *testing.T) {
 				file = path.Join(path.Dir(name), file)
 				linked[file] = true
 			}
-			if _, err := os.Stat(path.Join(root, file)); err != nil {
+			if _, err := fs.Stat(os.DirFS(root), file); err != nil || path.IsAbs(target) {
 				t.Errorf("%s links to the missing file %s", name, file)
-			} else if anchor != "" && !strings.HasSuffix(file, "/keys.md") && !hasAnchor(pages[file], anchor) { // package manual makes and checks the anchors of keys
+			} else if anchor != "" && !slices.Contains(anchorsOf[file], anchor) {
 				t.Errorf("%s links to the missing heading %s", name, target)
 			}
 		}
@@ -110,7 +138,7 @@ func TestPagesAreShort(t *testing.T) {
 	}
 	for name, page := range pages {
 		length := 0
-		for line := range strings.SplitSeq(withoutBlocks(page), "\n") {
+		for line := range strings.SplitSeq(withoutBlocks(generated.ReplaceAllString(page, "")), "\n") {
 			switch {
 			case line == "" || line[0] == '|' || line[0] == '#':
 				length = 0

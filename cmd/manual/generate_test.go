@@ -1,0 +1,260 @@
+package manual
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+
+	"smppbridge/bridge/refusal"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs"
+)
+
+var update = flag.Bool("update", false, "rewrite the generated text of the pages")
+
+// generated matches a generated text with its two markers, and captures its name.
+var generated = regexp.MustCompile(`(?s)<!-- generated: (\w+) -->.*?<!-- generated: end -->`)
+
+// written returns a page in which each generated text is reduced to its first marker.
+func written(name string) string {
+	return generated.ReplaceAllString(read(name), "<!-- generated: $1 -->")
+}
+
+func TestGeneratedTextIsCurrent(t *testing.T) {
+	for _, name := range slices.Concat(sources(t, "en"), sources(t, "zh")) {
+		page, l := read(name), wording.ForConsole()[path.Dir(name)]
+		if marker.MatchString(generated.ReplaceAllString(page, "")) {
+			t.Errorf("%s has a generated text without the line <!-- generated: end -->", name)
+		}
+		want := generated.ReplaceAllStringFunc(page, func(old string) string {
+			list := generated.FindStringSubmatch(old)[1]
+			text := strings.TrimSpace(generate(t, list, l))
+			return fmt.Sprintf("<!-- generated: %s -->\n\n%s\n\n<!-- generated: end -->", list, text)
+		})
+		if page == want {
+			continue
+		}
+		if !*update {
+			t.Errorf("the generated text of cmd/manual/%s is out of date; run `make manual`", name)
+		} else if err := os.WriteFile(name, []byte(want), 0o644); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func generate(t *testing.T, list string, l *wording.Language) string {
+	node, policy := configs.ReferenceFiles()
+	switch list {
+	case "errs":
+		return errTable(l)
+	case "refusals":
+		return refusalTable(l)
+	case "classes":
+		return classTable()
+	case "node":
+		keys := readKeys(t, node)
+		return keyList(list, keys, keys) // A test of package configs compares this file with the defaults.
+	case "policy":
+		return keyList(list, readKeys(t, policy), policyDefaults(t))
+	}
+	t.Fatalf("no generated text has the name %q", list)
+	return ""
+}
+
+func row(cells ...string) string { return "\n| " + strings.Join(cells, " | ") + " |" }
+
+func errTable(l *wording.Language) string {
+	table := row("err", l.Text("manual.meaning"), l.Text("manual.next_step")) + row("---", "---", "---")
+	for _, e := range l.ErrAdvice() {
+		table += row(e.Err, escape(e.Meaning), escape(e.NextStep))
+	}
+	return table[1:]
+}
+
+func refusalTable(l *wording.Language) string {
+	table := row(l.Text("manual.reason"), l.Text("manual.meaning"), l.Text("manual.next_step")) + row("---", "---", "---")
+	for _, r := range refusal.All() {
+		reason := "`" + r.Name + "`"
+		if r.Name != refusal.SendFailed.Name && r.Name != "bad_field" { // these have no fixed status
+			reason += fmt.Sprintf("<br>%v (%d)", r.Status, r.Status)
+		}
+		table += row(reason, escape(l.Word("refusal."+r.Name, r.Sentence)), escape(l.StepFor(r.Name)))
+	}
+	return table[1:]
+}
+
+func classTable() string {
+	table := row("class", "`validity`", "`urgent`", "`on_uncertain`", "`batch`", "`phone_limits`", "`phone_limit_by`")
+	table += row(slices.Repeat([]string{"---"}, 7)...)
+	for _, name := range []string{configs.ClassOTP, configs.ClassNotice, configs.ClassPromotion, configs.ClassInternational} {
+		c := configs.BuiltinClasses()[name]
+		var limits []string
+		for _, l := range c.PhoneLimits {
+			limits = append(limits, fmt.Sprintf("%d per %v", l.Limit, l.Per))
+		}
+		table += fmt.Sprintf("\n| `%s` | %v | %v | %v | %d | %s | %v |", name, c.Validity, c.Urgent,
+			c.OnUncertain, c.Batch, cmp.Or(strings.Join(limits, ", "), "none"), c.PhoneLimitBy)
+	}
+	return table
+}
+
+var codeOrMarkup = regexp.MustCompile("`[^`]+`|[\\\\*_<>\\[\\]|]")
+
+// escape keeps Markdown from interpreting a plain text, except for its `code`.
+func escape(text string) string {
+	return codeOrMarkup.ReplaceAllStringFunc(text, func(match string) string {
+		if len(match) > 1 {
+			return match
+		}
+		return `\` + match
+	})
+}
+
+// namedEntries lists the keys whose entries have names that the user chooses.
+var namedEntries = []string{"credentials", "classes", "vars", "outcomes", "default_msg_ids", "roles"}
+
+// withoutDefault lists the policy's keys that each entry of their list sets for itself.
+var withoutDefault = []string{
+	"accounts.system_id", "accounts.password_hash", "templates.code", "templates.text", "templates.class",
+	"classes.NAME.phone_limits.per", "classes.NAME.phone_limits.limit", "routes.name", "routes.tencent.app_id",
+	"caps.name", "caps.per", "caps.limit", "queues.name", "dialects.name", "dialects.path",
+}
+
+// A yamlKey is a key of a commented YAML file.
+type yamlKey struct {
+	name    string // such as "accounts.rate"
+	comment string // as Markdown
+	value   string // as YAML; empty if other keys are below this key
+}
+
+func indexOfKey(keys []yamlKey, name string) int {
+	return slices.IndexFunc(keys, func(k yamlKey) bool { return k.name == name })
+}
+
+// readKeys returns the keys of a YAML text. If several entries of a list have a key, the first counts.
+func readKeys(t *testing.T, text string) (keys []yamlKey) {
+	var document yaml.Node
+	if err := yaml.Unmarshal([]byte(text), &document); err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(text, "\n")
+	var walk func(n *yaml.Node, prefix string, named bool)
+	walk = func(n *yaml.Node, prefix string, named bool) {
+		if n.Kind != yaml.MappingNode {
+			for _, entry := range n.Content {
+				walk(entry, prefix, false)
+			}
+			return
+		}
+		for pair := range slices.Chunk(n.Content, 2) {
+			key, value := pair[0], pair[1]
+			k := yamlKey{prefix + key.Value, commentAbove(key, lines), inOneLine(t, *value)}
+			if named {
+				k.name, k.comment = prefix+"NAME", "one entry; replace NAME, for example with `"+key.Value+"`\n\n"
+			}
+			if indexOfKey(keys, k.name) < 0 {
+				keys = append(keys, k)
+			}
+			walk(value, k.name+".", !named && slices.Contains(namedEntries, key.Value))
+		}
+	}
+	walk(&document, "", false)
+	return keys
+}
+
+// inOneLine returns a value as YAML, or "" if the value has keys.
+func inOneLine(t *testing.T, value yaml.Node) string {
+	if len(value.Content) > 0 && (value.Kind == yaml.MappingNode || value.Content[0].Kind == yaml.MappingNode) {
+		return ""
+	}
+	value.Style |= yaml.FlowStyle
+	text, err := yaml.Marshal(&value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cmp.Or(strings.TrimSpace(string(text)), "null")
+}
+
+// policyDefaults returns the values that the keys of a policy get if they are left out.
+func policyDefaults(t *testing.T) []yamlKey {
+	const emptyEntries = `{accounts: [{}], templates: [{vars: {a: {}}}], classes: {a: {}}, routes: [{}],
+  caps: [{}], queues: [{}], dialects: [{}], outcomes: {a: {}}}`
+	var p configs.Policy
+	if err := yaml.Unmarshal([]byte(emptyEntries), &p); err != nil {
+		t.Fatal(err)
+	}
+	p.SetDefaults()
+	p.Templates[0].PhoneLimit = new(true) // nil means true
+	p.Routes[0].Account = ""              // SetDefaults has copied the name of the credentials.
+	text, err := yaml.Marshal(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return readKeys(t, string(text))
+}
+
+// keyList returns links to the top-level keys, and a section for each key, with an anchor such as
+// "policy.accounts.rate".
+func keyList(file string, keys, defaults []yamlKey) string {
+	var links []string
+	var sections strings.Builder
+	for _, k := range keys {
+		level, dot := "####", strings.LastIndex(k.name, ".")
+		if dot < 0 {
+			level = "###"
+			links = append(links, fmt.Sprintf("[%s](#%s.%[1]s)", k.name, file))
+		} else if k.comment == "" {
+			k.comment = fmt.Sprintf("see [%s](#%s.%[1]s)\n\n", k.name[:dot], file)
+		}
+		fmt.Fprintf(&sections, "%s <a id=\"%s.%s\"></a>%[3]s\n\n%s", level, file, k.name, k.comment)
+		if k.value != "" {
+			sections.WriteString(defaultAndExample(k, defaults) + "\n\n")
+		}
+	}
+	return strings.Join(links, ",\n") + "\n\n" + sections.String()
+}
+
+func defaultAndExample(k yamlKey, defaults []yamlKey) string {
+	switch i := indexOfKey(defaults, k.name); {
+	case i < 0 || slices.Contains(withoutDefault, k.name):
+		return fmt.Sprintf("No default. Example: `%s`", k.value)
+	case defaults[i].value == k.value:
+		return fmt.Sprintf("Default: `%s`", k.value)
+	default:
+		return fmt.Sprintf("Default: `%s`. Example: `%s`", defaults[i].value, k.value)
+	}
+}
+
+// commentAbove returns the comment above a key as Markdown. Its indented lines are tables.
+func commentAbove(key *yaml.Node, lines []string) string {
+	end := key.Line - 1
+	if !strings.HasPrefix(strings.TrimLeft(lines[end], ` -"`), key.Value) {
+		return "" // The comment belongs to the line's first key.
+	}
+	start := end
+	for start > 0 && strings.HasPrefix(strings.TrimSpace(lines[start-1]), "#") {
+		start--
+	}
+	var comment strings.Builder
+	inTable := false
+	for _, line := range append(lines[start:end:end], "#") {
+		line = strings.TrimPrefix(strings.TrimSpace(line)[1:], " ")
+		if indented := strings.HasPrefix(line, "  "); indented != inTable {
+			comment.WriteString(map[bool]string{true: "\n```\n", false: "```\n\n"}[indented])
+			inTable = indented
+		}
+		if !inTable {
+			line = escape(line)
+		}
+		comment.WriteString(line + "\n")
+	}
+	return strings.TrimLeft(comment.String(), "\n")
+}
