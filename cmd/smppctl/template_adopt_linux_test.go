@@ -53,3 +53,28 @@ drafts:
 	n.run("policy apply --yes " + next)
 	wantTemplateOutput(t, adopt, "", "pass --rehearsal")
 }
+
+// The reader of texts advises flags in its errors, so each command that uses it must have them.
+func TestCommandsTakeTheFlagsThatTheyAdvise(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for name, content := range map[string]string{
+		"policy.yaml": "routes: [{name: main}]\nsignatures: [青禾书店]\n",
+		"d.yaml":      `drafts: [{text: "图书已到店。", class: notice, signature: 青禾书店, state: approved, code: SMS_2}]`,
+		"texts.csv":   "1,1001\n2,1002\n3,1003\n",
+	} {
+		if err := os.WriteFile(dir+"/"+name, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, command := range []string{
+		"adopt DIR/d.yaml --policy DIR/policy.yaml --texts DIR/texts.csv",
+		"coverage --policy DIR/policy.yaml DIR/texts.csv",
+		"draft -o DIR/new.yaml DIR/texts.csv",
+	} {
+		command = strings.ReplaceAll(command, "DIR", dir)
+		wantTemplateOutput(t, command, "", "choose one with --column")
+		wantTemplateOutput(t, command+" --column 2", "", "3 texts")
+		wantTemplateOutput(t, command+" --from text", "", "3 texts")
+	}
+}

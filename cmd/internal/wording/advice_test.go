@@ -44,6 +44,16 @@ func TestCustomerIsToldToRetryOnlyAfterTemporaryRefusals(t *testing.T) {
 	}
 }
 
+// "smppctl where" prints the note too, and has no flag --refused.
+func TestRefusalNoteNamesTheCommandOfItsFlag(t *testing.T) {
+	for _, code := range []string{"en", "zh"} {
+		note := wordingFor(t, code).RefusalNote(refusedFor("no_template", ""), "")
+		if !strings.Contains(note, "smppctl find --refused") {
+			t.Errorf("note = %q; want the whole command", note)
+		}
+	}
+}
+
 func TestTestMessageHasNoCustomer(t *testing.T) {
 	now := time.Now()
 	records := []journal.Record{{State: "delivered"}, {State: "unknown"}, {State: "sent"}, {State: "sent", AcceptedAt: now}, {State: "failed", Err: "107", Code: "X"}}

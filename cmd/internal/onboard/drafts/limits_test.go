@@ -41,5 +41,7 @@ func TestLargeFileIsNeitherReadNorWritten(t *testing.T) {
 	}
 	if _, err := Load(path); err == nil || !strings.Contains(err.Error(), "32 MiB") {
 		t.Errorf("Load = %v, want a refusal that names the limit", err)
+	} else if !strings.Contains(err.Error(), "template draft with --no-samples") {
+		t.Errorf("Load = %v, want the command that has the advised flags", err)
 	}
 }

@@ -29,7 +29,7 @@ func checkSize(data []byte) error {
 		n += bytes.Count(data, []byte{mark})
 	}
 	if len(data) > maxFile || n > maxMarks {
-		return textfile.Errorf("a drafts file may have 32 MiB and 1,000,000 of the characters %s; use several files, --no-samples or a higher --min-percent", marks)
+		return textfile.Errorf("a drafts file may have 32 MiB and 1,000,000 of the characters %s; use several files, or run template draft with --no-samples or a higher --min-percent", marks)
 	}
 	return nil
 }

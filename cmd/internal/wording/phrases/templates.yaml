@@ -32,7 +32,7 @@
 # The drafts file.
 'another command is using %s; wait until it ends': '另一个命令正在使用 %s，请等待其结束'
 '%s was not saved: %w': '未能保存 %s：%w'
-'a drafts file may have 32 MiB and 1,000,000 of the characters %s; use several files, --no-samples or a higher --min-percent': '草稿文件最大 32 MiB，且字符 %s 合计不超过 1,000,000 个；请拆分文件、使用 --no-samples 或调高 --min-percent'
+'a drafts file may have 32 MiB and 1,000,000 of the characters %s; use several files, or run template draft with --no-samples or a higher --min-percent': '草稿文件最大 32 MiB，且字符 %s 合计不超过 1,000,000 个；请拆分文件，或在运行 template draft 时使用 --no-samples 或调高 --min-percent'
 'line 1: this is not a drafts file; want the key "drafts"': '第 1 行：这不是草稿文件，缺少 "drafts" 键'
 'line %d: a second YAML document is not allowed': '第 %d 行：不允许出现第二个 YAML 文档'
 'line %d: more than %d keys': '第 %d 行：键的数量超过 %d 个'

@@ -27,6 +27,7 @@ type adoptFlags struct {
 	adopt.Options
 	policycmd.EditFlags
 	policy, texts string
+	source        source.Options // how to read the texts
 	show          bool
 }
 
@@ -55,6 +56,7 @@ and --route, and for the only account and the only Alibaba Cloud route of a poli
 	cmd.Flags().StringArrayVar(&f.Accounts, "account", nil, "extend the lists of this system_id; can be repeated")
 	cmd.Flags().StringArrayVar(&f.Routes, "route", nil, "extend the lists of this route; can be repeated")
 	cmd.Flags().StringVar(&f.texts, "texts", "", "log, capture or export with texts for the coverage (default: the samples of the drafts)")
+	f.source.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&f.show, "show", false, "with --texts: print real examples of the texts that do not match")
 	cmd.Flags().BoolVar(&f.Rehearsal, "rehearsal", false, "accept the simulator's template codes (only for a test policy)")
 	return cmd
@@ -176,7 +178,7 @@ func (f adoptFlags) coverage(cmd *cobra.Command, p *configs.Policy, content *dra
 		fmt.Fprintln(cmd.OutOrStdout(), adopt.Coverage(c.words, x, content))
 		return nil
 	}
-	if err := c.read(cmd, f.texts, source.Options{}); err != nil {
+	if err := c.read(cmd, f.texts, f.source); err != nil {
 		return err
 	}
 	err = c.print(cmd.OutOrStdout(), coverageFlags{shapes: 10, show: f.show})
