@@ -263,8 +263,8 @@ func TestWordLimits(t *testing.T) {
 			inFirst += n
 		}
 	}
-	if inFirst > 12_000 || inAll > 45_000 {
-		t.Errorf("%v have %d words, and all pages %d; want at most 12,000 and 45,000. Move rules that no user acts on beside the code.", first, inFirst, inAll)
+	if inFirst > 12_000 || inAll > 40_000 {
+		t.Errorf("%v have %d words, and all pages %d; want at most 12,000 and 40,000. Move rules that no user acts on beside the code.", first, inFirst, inAll)
 	}
 }
 
