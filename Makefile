@@ -92,7 +92,7 @@ endif
 	$(BOX) $(BIN)/box ./test.sh
 
 demo: go-version
-	$(GO) build -o $(BIN)/ ./cmd/smppbridged ./cmd/smppctl
+	$(FASTGO) build -o $(BIN)/ ./cmd/smppbridged ./cmd/smppctl
 	@cmd/demo.sh $(BIN)
 
 # Kannel, npm smpp, larvitsmpp, Net::SMPP, gosmpp and go-smpp, captured and dissected by tshark.
@@ -138,6 +138,10 @@ $(BIN)/released/%/smppbridged:
 
 run: build
 	$(BIN)/smppbridged dev
+
+# Rewrites the manual's lists of keys, errs and refusals.
+manual: go-version
+	$(GOTEST) ./cmd/manual -run TestGeneratedTextIsCurrent -update
 
 test: $(if $(PKG),go-version,build imports $(if $(LONG),vet))
 ifdef LONG
