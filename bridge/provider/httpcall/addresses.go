@@ -60,7 +60,7 @@ func (a *addresses) connect(ctx context.Context, address string, found func()) (
 	for _, family := range families {
 		go func() { answers <- a.resolve(ctx, question{family, host}) }()
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	dialCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var (
 		results            = make(chan dialled)
@@ -94,7 +94,7 @@ func (a *addresses) connect(ctx context.Context, address string, found func()) (
 			found()
 			tried, dials, due = append(tried, ip), dials+1, false
 			timer.Reset(stagger)
-			go a.try(ctx, net.JoinHostPort(ip.String(), port), results)
+			go a.try(dialCtx, net.JoinHostPort(ip.String(), port), results)
 		}
 		if lookups+dials == 0 {
 			return nil, cmp.Or[error](dialErr, lookupErr, &net.DNSError{Err: "no address", IsNotFound: true})

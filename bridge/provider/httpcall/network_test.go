@@ -19,6 +19,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"smppbridge/bridge/internal/fault"
@@ -413,4 +414,26 @@ func TestProxyFor(t *testing.T) {
 			t.Errorf("%q: NO_PROXY is ignored", value)
 		}
 	}
+}
+
+// A name server that is always slower than the kept address must still be able to replace it.
+func TestSlowLookupOutlivesTheConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		old, moved := netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2")
+		a := &addresses{
+			kept: map[question][]netip.Addr{{"ip4", "api.test"}: {old}},
+			lookup: func(ctx context.Context, _, _ string) ([]netip.Addr, error) {
+				time.Sleep(2 * stagger)
+				return []netip.Addr{moved}, ctx.Err()
+			},
+			dial: func(context.Context, string, string) (net.Conn, error) { return new(net.TCPConn), nil },
+		}
+		if _, err := a.connect(t.Context(), "api.test:443", func() {}); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * stagger)
+		if got := a.last("api.test"); got[0] != moved {
+			t.Errorf("kept addresses = %v, want %v", got, moved)
+		}
+	})
 }
