@@ -130,7 +130,9 @@ func TestSlowCommitOfAReplyOutlastsTheAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sink := &recorder{link: slow}
 		err := open(t, t.TempDir(), sink).Incoming(t.Context(), messages)
-		if time.Sleep(time.Second); err != nil || len(sink.got.Messages) != 1 {
+		time.Sleep(time.Second)
+		synctest.Wait()
+		if err != nil || len(sink.got.Messages) != 1 {
 			t.Errorf("error = %v, results seen by the sink = %d; want nil and 1", err, len(sink.got.Messages))
 		}
 	})

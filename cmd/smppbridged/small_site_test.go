@@ -136,6 +136,10 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 			if all[0] != sitetest.Stranger {
 				all = slices.Concat(healthy, all)
 			}
+			// A node counts a long text's refusal before or after its last part. A success ends both orders alike.
+			if all[len(all)-1] == sitetest.BadLongText {
+				all = append(all, sitetest.Delivered)
+			}
 			for i, e := range all {
 				model.Play(e)
 				s.playEvent(e, fmt.Sprintf("139%08d", i))
