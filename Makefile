@@ -23,7 +23,8 @@ PROGRAMS = smppbridged smppctl smppload aliyunsim tencentsim
 # linters use the same settings, so everything is compiled only once.
 export CGO_ENABLED = 0
 # Only a debugger reads DWARF: stack traces and profiles work without it. Plain "go build" keeps it.
-export GOFLAGS := -gcflags=all=-dwarf=false -ldflags=-w $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
+# Go compiles several packages at once, so one thread for each (-c=1) saves processor time.
+export GOFLAGS := '-gcflags=all=-dwarf=false -c=1' -ldflags=-w $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
 # The compiler is faster with fewer garbage collections. Benchmarks must not inherit this setting.
 FASTGO = GOGC=400 $(GO)
 # These packages start first, so that the other tests run while they wait.

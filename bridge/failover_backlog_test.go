@@ -17,6 +17,9 @@ import (
 // fail. The second route has no free worker. Failed messages must be retried with a backoff.
 // They must neither wait forever for the second route nor block later messages.
 func TestRetryWhileTheOtherRouteIsFull(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inWays(t, func(t *testing.T, r *rig) {
 		hang, _ := r.gate()
 		tries := make(map[string][]time.Time)

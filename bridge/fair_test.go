@@ -80,6 +80,9 @@ func TestAccountsTakeTurns(t *testing.T) {
 // that is down. This backlog must not delay the same ESME's messages on other routes. The
 // backlog is sent when the route recovers.
 func TestBacklogOfAFailedRouteDelaysNoOtherRoute(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
 		down.Store(true)

@@ -277,6 +277,9 @@ func TestPartIsCancelledWithItsWhole(t *testing.T) {
 // In TestOperationsTakeTurns, one account sends more cancel_sm requests than the node can
 // queue. The node must still read and execute the cancel_sm of a second account.
 func TestOperationsTakeTurns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	address := func(i int) string { return fmt.Sprintf("138001%05d", i) }
 	flood := map[string]func(int, store.Number) smpp.PDU{
 		"by message_id": func(_ int, n store.Number) smpp.PDU { return &smpp.CancelSM{MessageID: n.String()} },

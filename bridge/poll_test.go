@@ -315,6 +315,9 @@ func TestPollFailure(t *testing.T) {
 // TestPollWhenQueriesTimeOut uses a route whose queries all time out. Such queries are slow, so the
 // bridge must send only a few. When the route recovers, the bridge must poll for every message.
 func TestPollWhenQueriesTimeOut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	const messages = 500
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		e := r.bind("any", smpp.Transmitter)

@@ -129,6 +129,9 @@ func (c batchRefusal) play(t *testing.T, f func(r *rig, check func(sent, rejecte
 func lagOf(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
 
 func TestRefusedBatchTakesSeconds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	for name, c := range map[string]batchRefusal{
 		"every batch":         {messages: 1000},
 		"the first message":   {messages: 200, refuses: func(i int) bool { return i%100 == 0 }},

@@ -148,6 +148,9 @@ func TestCancelMany(t *testing.T) {
 // TestCancelManyOrSent calls CancelMany while the dispatcher is sending and retrying messages.
 // Each message must be either sent or cancelled, never both.
 func TestCancelManyOrSent(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inCancel(t, func(t *testing.T, r *rig, e *esme) {
 		r.api.send = func(c provider.Call) provider.Answer { // sending is paused, so this assignment needs no lock
 			time.Sleep(10 * time.Millisecond)

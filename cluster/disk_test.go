@@ -48,6 +48,9 @@ func onDisk(id, dir string, minFree int64) func(*cluster.Config) {
 // continue, and no acknowledged message is lost. After its disk is enlarged, the stopped node
 // restarts from its existing data.
 func TestFullDiskEndsOneNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	for _, role := range []string{"follower", "leader"} {
 		t.Run(role, func(t *testing.T) {
@@ -115,6 +118,9 @@ func TestSnapshotThatDoesNotFit(t *testing.T) {
 // The leader n1 has a nearly full disk, so it hands the leadership over to a node with free
 // space. A transfer back to n1 must be refused.
 func TestLowDiskHandsOver(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	// This is the MinFreeBytes of n1. The value is high, so that n1 reacts long before its disk
 	// is full.

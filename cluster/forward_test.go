@@ -177,6 +177,9 @@ func TestProposeOnEveryNode(t *testing.T) {
 // must continue, and no proposal may hang. After the network is restored, no message may be
 // missing or duplicated.
 func TestLeaderCutOff(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	for _, tt := range []struct {
 		name string

@@ -80,6 +80,9 @@ func TestGenesisNamesTheClusterOnce(t *testing.T) {
 // A cluster begins as one node. Two nodes join and need a snapshot, because old log entries
 // were deleted. Then one node crashes and is replaced.
 func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	c := clustertest.New(t, 1, func(cfg *cluster.Config) {
 		fastPolling(cfg)

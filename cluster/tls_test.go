@@ -181,6 +181,9 @@ func TestStrangersAreKeptOut(t *testing.T) {
 // then get new certificates, and finally drop the old CA. After each step, the test restarts
 // the followers. They must reconnect every time, and the leader must not change.
 func TestCARotation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	old, next := newAuthority(t), newAuthority(t)
 	creds := newCredentials(t, old)

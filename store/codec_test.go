@@ -130,6 +130,9 @@ func TestEncodeProducesNoUndecodableEntry(t *testing.T) {
 // viewMessage must read the same values as decodeMessage. The test also covers finished(),
 // which can erase a message's Text and Params. The other fields must survive the erasure.
 func TestViewAgreesWithMessage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	rnd := rand.New(rand.NewPCG(3, 3))
 	for range 2000 {
 		var m Message

@@ -15,7 +15,7 @@ import (
 func TestInvariants(t *testing.T) {
 	seeds, steps := 10, 300
 	if testing.Short() {
-		seeds = 4
+		seeds = 2
 	}
 	for seed := range uint64(seeds) {
 		h, m := newHarness(t), newModel()

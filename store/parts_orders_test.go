@@ -269,6 +269,9 @@ func compareVersions(t *testing.T, orders []order) (before, now tally, worse map
 }
 
 func TestOrdersWithOwnReferencesStayRight(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	orders := slices.DeleteFunc(clientOrders(false), func(o order) bool { return o.shared > 0 })
 	for total := 2; total <= 3; total++ {
 		for _, steps := range sequences(append(partsOf("A", total), "|", "~", "2s"), 6) {
@@ -287,6 +290,9 @@ func (o order) hasLateFirstPart() bool { return lateFirstPart.MatchString(string
 var lateFirstPart = regexp.MustCompile(`^[^A]*A[23].*s A1|^[^B]*B[23].*s B1|^[^C]*C[23].*s C1`)
 
 func TestOrdersWithAFixedReference(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	before, now, worse := compareVersions(t, sampleOf(slices.DeleteFunc(clientOrders(true), order.hasLateFirstPart)))
 	if now.mixed >= before.mixed || now.lost >= before.lost || now.doubled > before.doubled {
 		t.Error("want fewer mixed and lost texts, and no more doubled ones")

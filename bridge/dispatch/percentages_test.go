@@ -45,6 +45,9 @@ func (r *refusingRig) wantSentByAPI(minCount, maxCount int) {
 }
 
 func TestPercentagesCountMessages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	for _, tt := range []struct {
 		name, text, centre, api string
 		minCount, maxCount      int

@@ -130,6 +130,9 @@ func sendThroughFaults(s *system) map[string]string {
 }
 
 func TestAliyunIntlSendsOnceUnderFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	for loseRequests, timeout := range map[bool]time.Duration{false: 20 * time.Second, true: 2 * time.Second} {
 		t.Run(fmt.Sprint("lose requests ", loseRequests), func(t *testing.T) {

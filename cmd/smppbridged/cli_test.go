@@ -170,10 +170,7 @@ func TestFaultyFiles(t *testing.T) {
 	if err != nil || len(files) < 50 {
 		t.Fatalf("files = %d, error = %v; want at least 50 files", len(files), err)
 	}
-	for i, file := range files {
-		if testing.Short() && i%10 != 0 { // Package configs checks every file, without a process for each.
-			continue
-		}
+	for _, file := range files {
 		name := filepath.Base(file)
 		t.Run(strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
 			text, err := os.ReadFile(file)

@@ -31,7 +31,10 @@ var (
 
 type logBuffer = daemontest.Log
 
-func buildDaemon(t *testing.T) string { return daemontest.Program(t, "smppbridged") }
+func buildDaemon(t *testing.T) string {
+	daemontest.SkipIfShort(t, "TestKilledAtRandomMoments")
+	return daemontest.Program(t, "smppbridged")
+}
 
 // mustReceive receives a value from ch, or fails the test after a timeout.
 func mustReceive[T any](t *testing.T, ch <-chan T, what string) T {

@@ -36,6 +36,9 @@ func (s *system) lastChange() string {
 }
 
 func TestAccountIsAddedAndChanged(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	s := startSystem(t)
 	root := rootOf(s)

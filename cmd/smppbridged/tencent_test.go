@@ -150,6 +150,9 @@ func TestTencentLostAnswerIsQueriedAfterARestart(t *testing.T) {
 // get a receipt, and no phone may get two SMS. If an API call is lost before Tencent executes
 // it, the node cannot tell whether the SMS was sent. The receipt must then say UNKNOWN.
 func TestTencentUnderAllFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	s, sim := startTencentSystem(t, "pull: false", "pull: true", "timeout: 20s", "timeout: 5s")
 	sim.SetCallbackURL(tencentCallbackURL(s))

@@ -55,6 +55,9 @@ func (s *system) uploaded() (u adminapi.Upload) {
 }
 
 func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	s := startSystem(t)
 	c := userAt(t, s.httpAddr.String())

@@ -107,6 +107,9 @@ func randomFilter(all []modelMessage, random *rand.Rand) (f Filter, matches []mo
 }
 
 func TestFindAndCountAgreeWithAModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	r, random := newSearchRig(t, t.TempDir()), rand.New(rand.NewPCG(1, 2))
 	all := addModelMessages(r, random)
 	for _, m := range r.find(Query{Limit: len(all)}).Messages {
@@ -144,6 +147,9 @@ func TestFindAndCountAgreeWithAModel(t *testing.T) {
 }
 
 func TestLimitsOfPagesAndGroups(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	t.Parallel()
 	q := Query{Limit: 10_001}
 	if _, err := q.position(); err != nil || q.Limit != 10_000 {

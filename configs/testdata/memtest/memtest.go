@@ -17,10 +17,10 @@ import (
 // allowance is the memory that any parser may use, however small its input is.
 const allowance = 8 << 20
 
-// Size returns the size of a test's input: limit, but at most 256 KiB with the flag -short.
+// Size returns the size of a test's input: limit, but at most 64 KiB with the flag -short.
 func Size(limit int) int {
 	if testing.Short() {
-		return min(limit, 256<<10)
+		return min(limit, 64<<10)
 	}
 	return limit
 }
