@@ -60,9 +60,11 @@
 // # Timing
 //
 // Receipts stay in the outbox for up to 72 hours. For incoming messages, the account option
-// incoming.keep sets this time. A deliver_sm is retried after a temporary error or a response
-// timeout. The backoff starts at 1 s and doubles up to 5 minutes. After any other error, the
-// entry is dropped. If a bind is lost, another bind gets the entry immediately.
+// incoming.keep sets this time. The cluster's downtime does not count, so an outage loses neither.
+//
+// A deliver_sm is retried after a temporary error or a response timeout. The backoff starts at 1 s
+// and doubles up to 5 minutes. After any other error, the entry is dropped. If a bind is lost,
+// another bind gets the entry immediately.
 //
 // Only the outbox is persistent. Each mailbox has one goroutine, which runs until the Courier
 // stops. A mailbox keeps up to about 4096 entries in memory. If those entries wait for a slow

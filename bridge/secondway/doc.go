@@ -13,6 +13,10 @@
 // uncertain second SMS is never repeated. But a node that starts from an old copy of its data,
 // without a recovery, can repeat the second SMS of a code that is still valid.
 //
+// A code gets no second SMS once its call is 15 minutes old, or if it was accepted before a
+// recovery. If one SMS is delivered while the other still waits, the other ends as NOT_NEEDED.
+// Counts and the message log omit such an unsent SMS.
+//
 //	watcher.go  finds the codes without a report, and queues their second SMS
 //	decide.go   decides whether a code gets a second SMS
 //	cancel.go   prevents the second SMS if the message is cancelled
