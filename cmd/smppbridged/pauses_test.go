@@ -108,9 +108,6 @@ func TestUncertainAnswer(t *testing.T) {
 // A pause that is set on one node applies to all nodes, and it survives a leader change.
 func TestPauseOnThreeNodes(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts three nodes")
-	}
 	f := startThree(t)
 	for _, s := range f.nodes { // A new cluster begins in an old compatibility mode (cluster version), which does not support pauses. Wait until the leader has raised the version.
 		s.eventually("the cluster version is raised", func() bool { return s.store.ClusterVersion() >= store.Version })

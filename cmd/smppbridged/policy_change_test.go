@@ -27,11 +27,7 @@ var policyRate = flag.Int("policy-rate", 120, "messages per second in TestPolicy
 // Sixty sessions keep submitting while the policy changes several times. No submit may be
 // refused, and no session may be closed.
 func TestPolicyChangesUnderLoad(t *testing.T) {
-	const sessions, window = 60, 10
-	changes := 6
-	if testing.Short() {
-		changes = 2
-	}
+	const sessions, window, changes = 60, 10, 6
 	f := startThree(t, func(o *options) { o.Policy = []byte(strings.Replace(string(o.Policy), "binds: 5", "binds: 60", 1)) })
 	f.leader()
 	original := string(f.nodes[0].store.Policy().Doc)
