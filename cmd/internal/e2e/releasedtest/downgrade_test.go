@@ -3,6 +3,7 @@ package releasedtest
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
@@ -75,6 +76,30 @@ func TestGoBackWithBackup(t *testing.T) {
 	s.wantEachSentOnce() // The receipts come a second time.
 	if got := len(s.sim.Ledger()); got != sent {
 		t.Errorf("the provider has sent %d SMS, want only the %d from before the recovery", got, sent)
+	}
+	s.join("n2") // An empty node stands for each other member.
+}
+
+// The example files show every key, so the old smppctl finds all new keys in them.
+func TestGoBackNamesEveryNewKey(t *testing.T) {
+	t.Parallel()
+	old := newestRelease(t)
+	table := fromUpgradePage(t, `(?m)^\| remove new keys from .*\n((?:\|.*\n)+)`)
+	unknownKey := regexp.MustCompile(`(\w+): unknown key`)
+	for _, args := range [][]string{
+		{"policy", "check", filepath.Join(root, "configs/policy.yaml")},
+		{"config", "check", filepath.Join(root, "configs/smppbridged.yaml"), "--no-secrets"},
+	} {
+		out, err := old.command("smppctl", args...).CombinedOutput()
+		keys := unknownKey.FindAllStringSubmatch(string(out), -1)
+		if err != nil && len(keys) == 0 {
+			t.Errorf("smppctl %v ended with %v, and named no unknown key:\n%s", args, err, out)
+		}
+		for _, key := range keys {
+			if !strings.Contains(table, key[1]+"`") {
+				t.Errorf("upgrade.md does not say to remove %s, which %s does not know", key[1], old.commit)
+			}
+		}
 	}
 }
 
