@@ -16,7 +16,7 @@ import (
 type Dialect struct {
 	Name    string        `yaml:"name"`    // unique name, which accounts list in their key "dialects"
 	Like    string        `yaml:"like"`    // built-in dialect that supplies all other keys: kannel, jasmin or alertmanager; empty = none
-	Path    string        `yaml:"path"`    // path of the URL, outside /api/ and /readyz
+	Path    string        `yaml:"path"`    // path of the URL, outside /api/ and /readyz; required unless "like" supplies it
 	Account string        `yaml:"account"` // system_id for callers that send only a key; empty = the request names the account
 	Fields  DialectFields `yaml:"fields"`  // the caller's names of the fields
 	Empty   []string      `yaml:"empty"`   // a request that sets one of these fields is refused; other unknown fields are ignored
@@ -26,11 +26,11 @@ type Dialect struct {
 
 // DialectFields holds a caller's names for the fields of a request.
 type DialectFields struct {
-	Account  string `yaml:"account"`  // empty = account
-	Password string `yaml:"password"` // empty = password
-	Phone    string `yaml:"phone"`    // numbers, separated by commas or semicolons; empty = phone
-	Content  string `yaml:"content"`  // empty = content
-	Ref      string `yaml:"ref"`      // the caller's unique name for a message; empty = none
+	Account  string `yaml:"account"`  // field with the account's system_id; empty = account
+	Password string `yaml:"password"` // field with the account's password; empty = password
+	Phone    string `yaml:"phone"`    // field with the phone numbers, separated by commas or semicolons; empty = phone
+	Content  string `yaml:"content"`  // field with the text of the message; empty = content
+	Ref      string `yaml:"ref"`      // field with the caller's unique name for a message; empty = none
 }
 
 // A DialectAnswer holds the answers that a caller expects.

@@ -144,8 +144,8 @@ type Journal struct {
 
 // Log configures logging.
 type Log struct {
-	Level  string `yaml:"level"`  // debug, info (default), warn, error
-	Format string `yaml:"format"` // json (default), text
+	Level  string `yaml:"level"`  // lowest level that is logged: debug, info (default), warn, error
+	Format string `yaml:"format"` // format of the lines: json (default), text
 }
 
 // A Credential names the source of an AccessKey. The configuration never contains the key

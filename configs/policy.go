@@ -116,8 +116,8 @@ type AccountBind struct {
 type Session struct {
 	Window          int      `yaml:"window"`           // the node stops reading from a session that has this many unanswered requests; default 1000
 	DeliverWindow   int      `yaml:"deliver_window"`   // maximum number of unanswered deliver_sm per session; default 100, but 16 for CMPP
-	EnquireLink     Duration `yaml:"enquire_link"`     // idle time before the node sends enquire_link; 0 = the node's setting
-	ResponseTimeout Duration `yaml:"response_timeout"` // timeout for responses to deliver_sm and enquire_link; 0 = the node's setting
+	EnquireLink     Duration `yaml:"enquire_link"`     // idle time before the node sends enquire_link; 0 = the node's setting, but 3m for CMPP
+	ResponseTimeout Duration `yaml:"response_timeout"` // timeout for responses to deliver_sm and enquire_link; 0 = the node's setting, but 1m for CMPP
 }
 
 // Receipt sets the format of an account's receipts.
@@ -137,7 +137,7 @@ type Receipt struct {
 
 // A Template is a message template that Alibaba Cloud has approved.
 type Template struct {
-	Code       string             `yaml:"code"`        // TemplateCode
+	Code       string             `yaml:"code"`        // TemplateCode that Alibaba Cloud has assigned; other keys refer to the template by this code
 	Text       string             `yaml:"text"`        // approved content with ${name} variables, without the signature
 	Class      string             `yaml:"class"`       // name of the template's class
 	Vars       map[string]VarRule `yaml:"vars"`        // rules by variable name; a variable without a rule gets the defaults

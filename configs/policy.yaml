@@ -63,9 +63,9 @@ accounts:
       window: 1000
       # maximum number of unanswered deliver_sm per session; default 100, but 16 for CMPP
       deliver_window: 100
-      # idle time before the node sends enquire_link; 0 = the node's setting
+      # idle time before the node sends enquire_link; 0 = the node's setting, but 3m for CMPP
       enquire_link: 0s
-      # timeout for responses to deliver_sm and enquire_link; 0 = the node's setting
+      # timeout for responses to deliver_sm and enquire_link; 0 = the node's setting, but 1m for CMPP
       response_timeout: 0s
 
     # URL that receives the final states of the account's messages, and its incoming messages;
@@ -207,7 +207,7 @@ signatures:
 
 # approved templates
 templates:
-  # TemplateCode
+  # TemplateCode that Alibaba Cloud has assigned; other keys refer to the template by this code
   - code: SMS_271530001
     # approved content with ${name} variables, without the signature
     text: 您的验证码是${code}，5分钟内有效，请勿泄露给他人。
@@ -276,7 +276,13 @@ templates:
       signature: ""
     # the same template at Alibaba Cloud's international site; routes of kind aliyun-intl need it only for mainland
     # numbers
-    aliyun_intl: {id: ""}
+    aliyun_intl:
+      # the provider's id of the template, such as SMS_1234567; empty = the provider does not have the template
+      id: ""
+      # content that this provider has approved, used by the lint checks; empty = the template's text
+      text: ""
+      # signature to use at the provider; empty = the message's signature
+      signature: ""
 
   - code: SMS_271530002
     text: 您尾号${card}的账户于${time}支出人民币${amount}元，余额${balance}元。
@@ -566,21 +572,21 @@ dialects:
   - name: his
     # built-in dialect that supplies all other keys: kannel, jasmin or alertmanager; empty = none
     like: ""
-    # path of the URL, outside /api/ and /readyz
+    # path of the URL, outside /api/ and /readyz; required unless "like" supplies it
     path: /sms.aspx
     # system_id for callers that send only a key; empty = the request names the account
     account: ""
     # the caller's names of the fields
     fields:
-      # empty = account
+      # field with the account's system_id; empty = account
       account: account
-      # empty = password
+      # field with the account's password; empty = password
       password: password
-      # numbers, separated by commas or semicolons; empty = phone
+      # field with the phone numbers, separated by commas or semicolons; empty = phone
       phone: mobile
-      # empty = content
+      # field with the text of the message; empty = content
       content: content
-      # the caller's unique name for a message; empty = none
+      # field with the caller's unique name for a message; empty = none
       ref: ""
     # a request that sets one of these fields is refused; other unknown fields are ignored
     empty: [sendTime]

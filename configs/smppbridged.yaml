@@ -70,8 +70,9 @@ http:
   names: []
   # if these files are set, the listener accepts only HTTPS
   tls:
-    # PEM files; paths and reloading work as in smpp.tls
+    # PEM file with the certificate chain; paths and reloading work as in smpp.tls
     cert_file: ""
+    # PEM file with the private key; other users must not be able to read it
     key_file: ""
   # HTTP proxies in front of the listener
   proxy:
@@ -184,12 +185,14 @@ policy:
   # read the file at this interval and apply its changes; needs follow: true; 0s = never
   watch: 0s
 
+# The log of the node's own events.
 log:
-  # debug, info (default), warn, error
+  # lowest level that is logged: debug, info (default), warn, error
   level: info
-  # json (default), text
+  # format of the lines: json (default), text
   format: json
 
+# A file with the results of messages, for log collectors.
 message_log:
   # write one JSON line for each message that ends while this node is the leader; default true
   enabled: true
@@ -258,6 +261,7 @@ credentials:
   #   source: tencent
   #   file: tencent.key
 
+# The record of all messages, for searches and bills.
 journal:
   # record every message and its processing steps in data_dir/journal (about 350 bytes per message); false = record
   # nothing, but keep existing files; default true
@@ -267,6 +271,7 @@ journal:
   # also store the message texts, including one-time codes; use the same value on all nodes; default false
   texts: false
 
+# The export of OpenTelemetry traces. The policy's key "traces" selects the messages.
 traces:
   # full URL of an OTLP/HTTP receiver, such as http://127.0.0.1:4318/v1/traces; empty = no traces
   endpoint: ""

@@ -31,8 +31,9 @@ func written(name string) string {
 func TestGeneratedTextIsCurrent(t *testing.T) {
 	for _, name := range slices.Concat(sources(t, "en"), sources(t, "zh")) {
 		page, l := read(name), wording.ForConsole()[path.Dir(name)]
-		if marker.MatchString(generated.ReplaceAllString(page, "")) {
-			t.Errorf("%s has a generated text without the line <!-- generated: end -->", name)
+		if len(marker.FindAllString(page, -1)) != 2*len(generated.FindAllString(page, -1)) {
+			t.Errorf("%s needs one line <!-- generated: end --> after each generated text", name)
+			continue // An update would delete the written text up to the next such line.
 		}
 		want := generated.ReplaceAllStringFunc(page, func(old string) string {
 			list := generated.FindStringSubmatch(old)[1]
@@ -61,9 +62,9 @@ func generate(t *testing.T, list string, l *wording.Language) string {
 		return classTable()
 	case "node":
 		keys := readKeys(t, node)
-		return keyList(list, keys, keys) // A test of package configs compares this file with the defaults.
+		return keyList(t, list, keys, keys) // A test of package configs compares this file with the defaults.
 	case "policy":
-		return keyList(list, readKeys(t, policy), policyDefaults(t))
+		return keyList(t, list, readKeys(t, policy), policyDefaults(t))
 	}
 	t.Fatalf("no generated text has the name %q", list)
 	return ""
@@ -203,16 +204,17 @@ func policyDefaults(t *testing.T) []yamlKey {
 
 // keyList returns links to the top-level keys, and a section for each key, with an anchor such as
 // "policy.accounts.rate".
-func keyList(file string, keys, defaults []yamlKey) string {
+func keyList(t *testing.T, file string, keys, defaults []yamlKey) string {
 	var links []string
 	var sections strings.Builder
 	for _, k := range keys {
-		level, dot := "####", strings.LastIndex(k.name, ".")
-		if dot < 0 {
+		if k.comment == "" {
+			t.Errorf("the %s key %s needs a comment above it in the YAML file of package configs", file, k.name)
+		}
+		level := "####"
+		if !strings.Contains(k.name, ".") {
 			level = "###"
 			links = append(links, fmt.Sprintf("[%s](#%s.%[1]s)", k.name, file))
-		} else if k.comment == "" {
-			k.comment = fmt.Sprintf("see [%s](#%s.%[1]s)\n\n", k.name[:dot], file)
 		}
 		fmt.Fprintf(&sections, "%s <a id=\"%s.%s\"></a>%[3]s\n\n%s", level, file, k.name, k.comment)
 		if k.value != "" {
@@ -225,6 +227,9 @@ func keyList(file string, keys, defaults []yamlKey) string {
 func defaultAndExample(k yamlKey, defaults []yamlKey) string {
 	switch i := indexOfKey(defaults, k.name); {
 	case i < 0 || slices.Contains(withoutDefault, k.name):
+		if k.value == `""` {
+			return "No default."
+		}
 		return fmt.Sprintf("No default. Example: `%s`", k.value)
 	case defaults[i].value == k.value:
 		return fmt.Sprintf("Default: `%s`", k.value)
