@@ -3,6 +3,7 @@ package smpp
 import (
 	"bufio"
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -23,9 +24,14 @@ var (
 	errNotTCP   = errors.New("the PROXY header does not describe a TCP connection")
 )
 
-// looseV1 matches a v1 header that may have IPv6 zones, ports with leading zeros, or further
-// fields. The library refuses these, but our releases accept them. The groups are the standard's fields.
-var looseV1 = regexp.MustCompile(`^(PROXY TCP[46]) ([^ %]+)\S* ([^ %]+)\S* 0*(\d+) 0*(\d+)(?: .*)?\r\n$`)
+// looseV1 matches a v1 header that may have IPv6 zones, ports with a plus or leading zeros, or
+// further fields. The library refuses these, but our releases accept them.
+// The groups are the standard's fields.
+var looseV1 = regexp.MustCompile(`^(PROXY TCP[46]) ([^ %]+)\S* ([^ %]+)\S* \+?0*(\d+) \+?0*(\d+)(?: .*)?\r\n$`)
+
+// localV2 starts a v2 header with the command LOCAL, as in a health check. The address family
+// follows and means nothing. The library refuses some families that our releases accept.
+const localV2 = "\r\n\r\n\x00\r\nQUIT\n\x20"
 
 // A proxyConn is a connection from a trusted load balancer. The fields "local" and "rest" are
 // used only by the session's reader goroutine.
@@ -45,10 +51,13 @@ func (c *proxyConn) readHeader() error {
 	var received bytes.Buffer
 	r := bufio.NewReaderSize(io.TeeReader(c.Conn, &received), maxProxyHeader)
 	h, err := proxyproto.Read(r)
-	header := received.Next(received.Len() - r.Buffered())
+	header := received.Bytes()[:received.Len()-r.Buffered()]
 	if err != nil && looseV1.Match(header) {
 		standard := looseV1.ReplaceAll(header, []byte("$1 $2 $3 $4 $5\r\n"))
 		h, err = proxyproto.Read(bufio.NewReader(bytes.NewReader(standard)))
+	}
+	if errors.Is(err, proxyproto.ErrUnsupportedAddressFamilyAndProtocol) && bytes.HasPrefix(header, []byte(localV2)) {
+		h, err = &proxyproto.Header{Command: proxyproto.LOCAL}, skipV2Payload(r)
 	}
 	switch {
 	case errors.Is(err, proxyproto.ErrNoProxyProtocol):
@@ -66,10 +75,23 @@ func (c *proxyConn) readHeader() error {
 		}
 		c.client.Store(client)
 	}
-	if received.Len() > 0 {
-		c.rest = received.Bytes()
+	if n := r.Buffered(); n > 0 {
+		c.rest = received.Bytes()[received.Len()-n:]
 	}
 	return nil
+}
+
+// skipV2Payload discards the end of a v2 header: a length, and that many bytes.
+func skipV2Payload(r *bufio.Reader) error {
+	var length uint16
+	if err := binary.Read(r, binary.BigEndian, &length); err != nil {
+		return err
+	}
+	if length > maxProxyHeader {
+		return proxyproto.ErrInvalidLength
+	}
+	_, err := r.Discard(int(length))
+	return err
 }
 
 func (c *proxyConn) Read(p []byte) (int, error) {
