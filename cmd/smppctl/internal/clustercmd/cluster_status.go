@@ -29,7 +29,7 @@ func newClusterStatus() *cobra.Command {
   BEHIND   number of log entries by which the member lags the most up-to-date member
   CLOCK    how far the member's clock is ahead of this node's clock
   VERSION  highest cluster version that the member supports; cluster.hold_version keeps it from rising
-  PROGRAM  version and commit of the member's smppbridged; only a terminal gets this column
+  PROGRAM  version and commit of the member's smppbridged; only on a terminal, while all members respond
 
 The cluster version rises when all members support a higher one. Each recovery raises the epoch and
 starts a new lineage. Nodes with different lineages belong to different clusters, even if the clusters
@@ -75,7 +75,7 @@ func runClusterStatus(cmd *cobra.Command, node adminapi.Client, asJSON, check bo
 	if !asJSON {
 		var programs map[string]string
 		if cli.IsTerminal(cmd.OutOrStdout()) { // Scripts rely on the columns in a pipe.
-			programs = programVersions(cmd.Context(), node)
+			programs = programVersions(cmd.Context(), node, &c)
 		}
 		if err := printCluster(cmd.OutOrStdout(), words, &c, programs); err != nil {
 			return err
@@ -98,8 +98,16 @@ func warnAboutSilentMembers(out io.Writer, words *wording.Language, c *adminapi.
 	}
 }
 
-// programVersions returns the program's version for each member that reports one.
-func programVersions(ctx context.Context, node adminapi.Client) map[string]string {
+// programVersions returns the program's version for each member that reports one. It returns nil if
+// a member is silent: the node would wait for that member, and an outage needs the table at once.
+func programVersions(ctx context.Context, node adminapi.Client, c *adminapi.Cluster) map[string]string {
+	for _, m := range c.Members {
+		if m.HeardMS < 0 || m.HeardMS > maxSilenceMS {
+			return nil
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, cli.DetailsTimeout)
+	defer cancel()
 	members, _ := adminapi.ListReadiness.Call(ctx, node, adminapi.Empty{}, nil) // After an error, all are unknown.
 	programs := map[string]string{}
 	for _, m := range members {
