@@ -10,11 +10,15 @@ own_git() { [ -e .git ] && git "$@" 2>/dev/null; }
 
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(own_git log -1 --format=%ct || date +%s)}
 if [ -z "${VERSION:-}" ]; then
-	number=$(cat cmd/internal/buildinfo/VERSION)
+	number=$(tr - '~' <cmd/internal/buildinfo/VERSION)
 	# A higher tag wins, because a site that tags its clone has installed packages with that number.
 	tag=$(own_git describe --tags --match 'v[0-9]*' --abbrev=0 || true)
-	number=$(printf '%s\n' "$number" "${tag#v}" | tr - '~' | sort -V | tail -n 1)
-	VERSION=$number+$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)
+	highest=$(printf '%s\n' "$number" "${tag#v}" | tr - '~' | sort -V | tail -n 1)
+	VERSION=$highest+$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)
+	# The commit of a higher tag needs no time, and the site's scripts expect file names without it.
+	if [ "$highest" != "$number" ] && own_git describe --tags --match 'v[0-9]*' --exact-match >/dev/null; then
+		VERSION=$highest
+	fi
 fi
 case $VERSION in
 *[[:space:]\']*)
