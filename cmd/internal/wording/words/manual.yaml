@@ -9,5 +9,5 @@ manual.untranslated: ["Some or all of this page is available only in English.", 
 manual.reason: ["reason, status (code)", "原因、状态（code）"]
 manual.meaning: ["meaning", "含义"]
 manual.next_step: ["next step", "下一步"]
-manual.any_account: ["ACCOUNT", "账号"]
+manual.any_account: ["ACCOUNT", "“账号名”"]
 manual.with_code: ["{1}, with a code such as USER_REJECT", "{1}（带有 USER_REJECT 等返回码）"]
