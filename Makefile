@@ -37,7 +37,9 @@ PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list ./...))
 MESSAGE_WAY = ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/journal \
 	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook)
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
-RACE = -race -shuffle=on -gcflags='github.com/ncruces/go-sqlite3-wasm/...=-dwarf=false -race=false -d=checkptr=0'
+# To save time, the short form does not look into bbolt and the YAML parser either.
+RACE_EXCLUDED = github.com/ncruces/go-sqlite3-wasm $(if $(LONG),,go.etcd.io/bbolt go.yaml.in/yaml)
+RACE = -race -shuffle=on $(RACE_EXCLUDED:%=-gcflags='%/...=-dwarf=false -race=false -d=checkptr=0')
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 30m
 RELEASES := $(shell awk '/^[0-9a-f]/ { print $$1 }' cmd/internal/e2e/releasedtest/releases.txt)
@@ -157,7 +159,7 @@ simulate: go-version
 	$(GO) test -count=1 -v -timeout 0 -run '^TestSimulation$$' ./cmd/smppbridged/internal/simulation -seeds $(SEEDS) -from $(FROM)
 
 race: go-version
-	CGO_ENABLED=1 $(GOTEST) -p 2 $(RACE) $(if $(LONG),$(or $(PKG),./...),-short $(or $(PKG),$(MESSAGE_WAY)))
+	CGO_ENABLED=1 $(GOTEST) -p 3 $(RACE) $(if $(LONG),$(or $(PKG),./...),-short $(or $(PKG),$(MESSAGE_WAY)))
 
 check: fmt vet staticcheck imports race
 
