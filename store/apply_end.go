@@ -42,6 +42,9 @@ func fits(flags uint32, e Ending) bool {
 // failed reports whether the message certainly did not reach the phone.
 func (e *end) failed() bool { return e.ending != EndDelivered && e.ending != EndUnknown }
 
+// isOf reports whether e comes from a delivery report for the given attempt.
+func (e *end) isOf(id AttemptID) bool { return e.attempt != nil && e.attempt.id == id }
+
 // wanted reports whether message n gets a receipt.
 func (e *end) wanted(n Number, v *messageView) bool {
 	if e.parts && v.flags&flagOneReceipt != 0 {
@@ -134,20 +137,25 @@ func (t *txn) queueReceipt(n Number, raw []byte, s *Status, code string) (seq ui
 // BizID index. A BizID is the provider's id for an API call, and the index maps it to a send
 // attempt.
 func (t *txn) attemptDone(was *Status, e *end) {
-	last := e.attempt
-	if last == nil || last.id != was.Attempt {
-		a := t.attemptHead(was.Attempt)
-		last = &a
-	}
+	last := t.lastAttempt(was, e)
 	if last.bizID != "" {
 		t.view.bizDone(last.bizID, was.Attempt)
 	}
 	if e.attempt != nil {
 		// The delivery report may refer to an earlier attempt. The statistics then use that
 		// attempt.
-		last = e.attempt
+		last = *e.attempt
 	}
-	t.bookEnd(last, was, e)
+	t.bookEnd(&last, was, e)
+}
+
+// lastAttempt returns at least the head of a message's last attempt. The reports of a batch share
+// one decoded record, so it is not read again for each message.
+func (t *txn) lastAttempt(was *Status, e *end) attemptRecord {
+	if e.isOf(was.Attempt) {
+		return *e.attempt
+	}
+	return t.attemptHead(was.Attempt)
 }
 
 // bizDone decrements the attempt's number of unfinished messages in the BizID index.

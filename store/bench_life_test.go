@@ -12,6 +12,7 @@ import (
 func BenchmarkLifecycle(b *testing.B) {
 	b.Run("plain", lifeLoad{messages: 100}.run)
 	b.Run("steps", lifeLoad{messages: 100, steps: true}.run)
+	b.Run("observed", lifeLoad{messages: 100, steps: true, observed: true}.run)
 	b.Run("purge", lifeLoad{messages: 100, steps: true, purge: true}.run)
 	b.Run("staged", lifeLoad{messages: 100, steps: true, staging: true}.run)
 	b.Run("small", lifeLoad{messages: 5, steps: true}.run)
@@ -21,9 +22,15 @@ func BenchmarkLifecycle(b *testing.B) {
 type lifeLoad struct {
 	messages int  // number of messages in each command
 	steps    bool // whether to record message changes for the journal
+	observed bool // whether a PhoneObserver gets each result, as on a node
 	purge    bool // whether to delete old messages
 	staging  bool // whether five commands share one commit
 }
+
+type idleObserver struct{}
+
+func (idleObserver) Wants([]byte) bool   { return true }
+func (idleObserver) Observe(PhoneResult) {}
 
 func (load lifeLoad) run(b *testing.B) {
 	s, err := Open(filepath.Join(b.TempDir(), "state"), Options{ClusterID: "bench", NoSync: true})
@@ -33,6 +40,9 @@ func (load lifeLoad) run(b *testing.B) {
 	defer s.Close()
 	if load.steps {
 		ReportSteps(s, false, func(*StepBatch) error { return nil })
+	}
+	if load.observed {
+		ObservePhones(s, idleObserver{})
 	}
 	l := &lifecycleDriver{b: b, s: s, now: 1700000000000, staging: load.staging}
 	b.ReportAllocs()

@@ -65,8 +65,8 @@ func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 	if t.phoneObserver == nil || was.Attempt == 0 || !t.phoneObserver.Wants(account) {
 		return
 	}
-	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil {
-		// The attempt's record is missing. Stop here, because t.attemptHead below would fail the
+	if !e.isOf(was.Attempt) && t.get(bktAttempts, key8(uint64(was.Attempt))) == nil {
+		// The attempt's record is missing. Stop here, because t.lastAttempt below would fail the
 		// whole transaction.
 		return
 	}
@@ -74,7 +74,7 @@ func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 	d.skipTexts(d.view().flags)
 	d.skipToPhone()
 	t.phoneObserver.Observe(PhoneResult{
-		Account: string(account), Phone: string(d.octets(maxString)), Route: t.attemptHead(was.Attempt).route,
+		Account: string(account), Phone: string(d.octets(maxString)), Route: t.lastAttempt(was, e).route,
 		Ending: e.ending, Err: e.err, AcceptedAt: was.AcceptedAt, At: t.at,
 	})
 }
