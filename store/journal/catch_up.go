@@ -13,6 +13,8 @@ const (
 	// On a busy node, a search for a phone or an id waits only briefWait, provided that the
 	// journal is less than searchWait behind. A person waits for that answer.
 	briefWait = 100 * time.Millisecond
+	// A node is busy if busyBytes of steps wait. Fewer are imported within milliseconds.
+	busyBytes = importBytes / 4
 	// No search waits for more than maxAwaited bytes of steps, whose import takes seconds.
 	maxAwaited = 64 << 20
 	// pollWait is how long a poll waits for that import. A poll is a lookup that a script
@@ -51,7 +53,7 @@ func (c *catchUp) await(ctx context.Context, j *Journal, personal bool) bool {
 	switch size, _ := j.steps.waiting(j.progress.record.Load().File); {
 	case size > maxAwaited:
 		return false
-	case personal && size >= importBytes/4 && c.keptUp(j):
+	case personal && size >= busyBytes && c.keptUp(j):
 		return c.wait(ctx, j, briefWait)
 	}
 	return c.wait(ctx, j, searchWait)

@@ -66,4 +66,5 @@
 //	count_minutes.go   counts part of a day from the per-minute sums
 //	turns.go           makes long searches, counts and exports take turns
 //	catch_up.go        runs the import before a query, within a time limit
+//	skip_import.go     tells whether a search by phone needs that import
 package journal

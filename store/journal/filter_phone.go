@@ -26,6 +26,12 @@ var (
 //
 // Only digits and "*" are copied from the input, so the SQL is safe without parameters.
 func PhoneCondition(typed string) (string, error) {
+	condition, _, err := readPhone(typed)
+	return condition, err
+}
+
+// readPhone is like PhoneCondition. If the input can mean only one stored phone, it returns that too.
+func readPhone(typed string) (condition, only string, err error) {
 	s := strings.ToLower(strings.TrimSpace(textfile.Fold(typed)))
 	s = phoneNoise.ReplaceAllString(phoneFloat.ReplaceAllString(s, "$1"), "")
 	masked := maskedPhone.FindStringSubmatch(phoneMask.ReplaceAllString(s, "*"))
@@ -33,23 +39,23 @@ func PhoneCondition(typed string) (string, error) {
 	// The input is a mask without any digits. Only short numbers are masked completely, so
 	// match all short numbers.
 	case masked != nil && masked[1] == "*":
-		return "length(phone) BETWEEN 1 AND 9", nil
+		return "length(phone) BETWEEN 1 AND 9", "", nil
 	case masked != nil:
-		return "phone GLOB '" + masked[1] + "'", nil
+		return "phone GLOB '" + masked[1] + "'", "", nil
 	case !wholePhone.MatchString(s):
-		return "", fmt.Errorf("%w: phone must be a whole number, or a masked one such as 138****0000", ErrBadQuery)
+		return "", "", fmt.Errorf("%w: phone must be a whole number, or a masked one such as 138****0000", ErrBadQuery)
 	}
 	digits := provider.BareNumber(strings.TrimLeft(s, "+0"))
 	if phone, err := policy.NormalizePhone(s, 0, "86"); err == nil {
 		digits = phone
 	}
 	if s[0] == '+' || strings.HasPrefix(s, "00") || provider.IsMainlandMobile(digits) {
-		return "phone = '" + digits + "'", nil
+		return "phone = '" + digits + "'", digits, nil
 	}
 	// The user may have left out the country code, which has up to three digits. So the input
 	// is matched against the end of each stored number, which needs a scan. BETWEEN speeds up
 	// the scan by skipping the numbers of mainland China. Those are stored without 86 and begin
 	// with 1.
 	return fmt.Sprintf("(phone IN ('%[1]s', '1%[1]s') OR phone BETWEEN '2' AND ':' AND phone GLOB '*%[1]s' AND length(phone) <= %d)",
-		digits, len(digits)+3), nil
+		digits, len(digits)+3), "", nil
 }

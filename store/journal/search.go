@@ -62,6 +62,7 @@ type search struct {
 	keys          condition      // condition that works on both tables, "messages" and "counts"
 	details       condition      // condition on the other columns of "messages", except "state" and "accepted"
 	personal      bool           // the filter has a phone number, an id or a ref
+	onlyPhone     string         // the result depends on no other phone; may be empty
 	bulk          bool           // the search has a filter without these; see readInTurns
 	byID          bool           // the filter has an id
 	byRef         bool           // the filter has a ref
@@ -91,7 +92,7 @@ func newSearch(ctx context.Context, j *Journal, f Filter, catchUp bool) (*search
 	if err != nil {
 		return nil, err
 	}
-	if catchUp && !j.catchUp.await(ctx, j, s.personal) {
+	if catchUp && !s.canSkipImport(ctx) && !j.catchUp.await(ctx, j, s.personal) {
 		s.noteLag()
 	}
 	if err := s.addSamePhone(ctx, f.SamePhone, f.Account); err != nil {
@@ -140,7 +141,10 @@ func (s *search) addColumns(f Filter) error {
 	if f.Phone == "" {
 		return nil
 	}
-	phone, err := PhoneCondition(f.Phone)
+	phone, only, err := readPhone(f.Phone)
+	if f.ID+f.SamePhone == "" { // An id is looked up among all phones.
+		s.onlyPhone = only
+	}
 	// A masked phone number such as 138****8000 needs a scan. The subquery makes SQLite scan
 	// the index instead of the whole table.
 	s.details = s.details.and("number IN (SELECT number FROM messages INDEXED BY messages_phone WHERE " + phone + ")")

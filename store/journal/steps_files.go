@@ -157,6 +157,17 @@ func (q *stepsFiles) cut(always bool) []*stepsFile {
 	return slices.Clone(q.complete)
 }
 
+// all returns the closed files and the current one, oldest first. The caller may only read them.
+func (q *stepsFiles) all() []*stepsFile {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	files := slices.Clone(q.complete)
+	if q.file != nil {
+		files = append(files, new(q.current))
+	}
+	return files
+}
+
 // remove deletes an imported file. If the file reappears after a crash, a second import changes
 // nothing.
 func (q *stepsFiles) remove(f *stepsFile) error {
