@@ -81,12 +81,13 @@ func (t TLVs) sar() (Concat, error) {
 	if !ok1 || !ok2 || !ok3 {
 		return Concat{}, statusErrorf(StatusMissingOptParam, "sar_msg_ref_num, sar_total_segments and sar_segment_seqnum must be sent together")
 	}
-	if len(ref) != 2 || len(total) != 1 || len(seq) != 1 {
-		return Concat{}, statusErrorf(StatusInvParLen, "a sar_ parameter has a wrong length")
+	err := firstError(TagSARMsgRefNum.checkLength(ref, 2), TagSARTotalSegments.checkLength(total, 1), TagSARSegmentSeqnum.checkLength(seq, 1))
+	if err != nil {
+		return Concat{}, err
 	}
 	c := Concat{Ref: binary.BigEndian.Uint16([]byte(ref)), Total: total[0], Seq: seq[0], Wide: true}
 	if !c.valid() {
-		return Concat{}, statusErrorf(StatusInvOptParamVal, "segment number %d is invalid for a message of %d segments", c.Seq, c.Total)
+		return Concat{}, statusErrorf(StatusInvOptParamVal, "sar_segment_seqnum: segment number %d is invalid for a message of %d segments", c.Seq, c.Total)
 	}
 	return c, nil
 }

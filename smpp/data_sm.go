@@ -73,13 +73,13 @@ func (m *DataSM) Submit() (SubmitSM, error) {
 		return SubmitSM{}, err
 	}
 	ttl, ok := m.TLVs.Get(TagQOSTimeToLive)
-	switch {
-	case !ok:
-	case len(ttl) != 4:
-		return SubmitSM{}, statusErrorf(StatusInvParLen, "qos_time_to_live has %d octets instead of 4", len(ttl))
-	default:
-		s.ValidityPeriod = relativeTime(binary.BigEndian.Uint32([]byte(ttl)))
+	if !ok {
+		return s, nil
 	}
+	if err := TagQOSTimeToLive.checkLength(ttl, 4); err != nil {
+		return SubmitSM{}, err
+	}
+	s.ValidityPeriod = relativeTime(binary.BigEndian.Uint32([]byte(ttl)))
 	return s, nil
 }
 

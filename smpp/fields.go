@@ -134,7 +134,7 @@ func (c *cursor) tlvs() TLVs {
 	case t[0] == 0 && t[1:].valid():
 		return t[1:]
 	}
-	c.fail(StatusInvOptParStream, "an optional parameter reaches beyond the end of the body")
+	c.fail(StatusInvOptParStream, t.overrun())
 	return ""
 }
 

@@ -64,15 +64,38 @@ func (t TLVs) WithByte(tag Tag, value byte) TLVs {
 }
 
 // valid reports whether t is a sequence of whole parameters.
-func (t TLVs) valid() bool {
+func (t TLVs) valid() bool { return t.incomplete() == "" }
+
+// incomplete returns what follows the last whole parameter.
+func (t TLVs) incomplete() TLVs {
 	for len(t) >= tlvHeaderLen {
 		n := tlvHeaderLen + (int(t[2])<<8 | int(t[3]))
 		if n > len(t) {
-			return false
+			break
 		}
 		t = t[n:]
 	}
-	return len(t) == 0
+	return t
+}
+
+// overrun describes the fault of a malformed t. It names only a parameter of the standard, because
+// after a wrong sm_length the octets of the tag belong to the message's text.
+func (t TLVs) overrun() string {
+	const fault = "an optional parameter reaches beyond the end of the body"
+	if rest := t.incomplete(); len(rest) >= 2 {
+		if name, ok := tagNames[Tag(rest[0])<<8|Tag(rest[1])]; ok {
+			return name + ": " + fault
+		}
+	}
+	return fault
+}
+
+// checkLength returns a *StatusError unless the value of this parameter has the given size.
+func (t Tag) checkLength(value string, octets int) error {
+	if len(value) != octets {
+		return statusErrorf(StatusInvParLen, "%v has %d octets instead of %d", t, len(value), octets)
+	}
+	return nil
 }
 
 // check returns a *StatusError if t is malformed.

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"smppbridge/smpp"
@@ -14,7 +15,6 @@ var (
 	errPriority    = errors.New("priority_flag is above 3")
 	errReplace     = errors.New("replace_if_present_flag is not supported")
 	errReplaceFlag = errors.New("replace_if_present_flag is neither 0 nor 1")
-	errParamLength = errors.New("optional parameter has a wrong length")
 	errTooEarly    = errors.New("schedule_delivery_time is too far in the past")
 	errTooLate     = errors.New("schedule_delivery_time is too far ahead")
 )
@@ -52,6 +52,10 @@ func checkFields(m *smpp.SubmitSM, answersAfterCall bool) error {
 	return nil
 }
 
+// maxReference is the maximum size of user_message_reference. The standard has two octets, but
+// some clients send a text such as a GUID.
+const maxReference = 64
+
 // echoedTLVs returns the optional parameters that are copied to the receipt. They help the ESME
 // to match the receipt to its request. user_message_reference is unchanged. The source and
 // destination ports are swapped, like the addresses (SMPP 3.4, 5.3.2.17, 5.3.2.20, 5.3.2.21).
@@ -69,12 +73,22 @@ func echoedTLVs(t smpp.TLVs) (string, error) {
 		if !ok {
 			continue
 		}
-		if len(v) != 2 {
-			return "", &smpp.StatusError{Status: smpp.StatusInvParLen, Err: errParamLength}
+		if err := checkEchoedLength(e.from, len(v)); err != nil {
+			return "", &smpp.StatusError{Status: smpp.StatusInvParLen, Err: err}
 		}
 		back = back.With(e.to, v)
 	}
 	return string(back), nil
+}
+
+func checkEchoedLength(tag smpp.Tag, octets int) error {
+	switch isReference := tag == smpp.TagUserMessageReference; {
+	case isReference && octets > maxReference:
+		return fmt.Errorf("%v has %d octets, more than %d", tag, octets, maxReference)
+	case !isReference && octets != 2:
+		return fmt.Errorf("%v has %d octets instead of 2", tag, octets)
+	}
+	return nil
 }
 
 // These constants limit how far schedule_delivery_time may be in the future and in the past. A

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
 )
 
@@ -39,7 +40,9 @@ var fieldTests = []struct {
 		m.TLVs = m.TLVs.With(tagTemplateCode, "1107").With(tagTemplateParam, "{").With(tagSignName, "?")
 	}, smpp.StatusOK},
 	{"user_message_reference", "any", tlv(smpp.TagUserMessageReference, "\x00\x07"), smpp.StatusOK},
-	{"user_message_reference of one octet", "any", tlv(smpp.TagUserMessageReference, "\x07"), smpp.StatusInvParLen},
+	{"empty user_message_reference", "any", tlv(smpp.TagUserMessageReference, ""), smpp.StatusOK},
+	{"user_message_reference of 64 octets", "any", tlv(smpp.TagUserMessageReference, strings.Repeat("a", 64)), smpp.StatusOK},
+	{"user_message_reference of 65 octets", "any", tlv(smpp.TagUserMessageReference, strings.Repeat("a", 65)), smpp.StatusInvParLen},
 	{"source_port of three octets", "any", tlv(smpp.TagSourcePort, "abc"), smpp.StatusInvParLen},
 	{"empty destination_port", "any", tlv(smpp.TagDestinationPort, ""), smpp.StatusInvParLen},
 	{"short_message and message_payload", "any", tlv(smpp.TagMessagePayload, "hello"), smpp.StatusOptParNotAllwd},
@@ -125,5 +128,35 @@ func TestEcho(t *testing.T) {
 		With(smpp.TagDestinationPort, "\x00\x01").With(smpp.TagSourcePort, "\x00\x02")
 	if got.Echo != string(want) {
 		t.Errorf("Echo = %x, want %x", got.Echo, want)
+	}
+}
+
+func TestRefusalNamesItsParameter(t *testing.T) {
+	var none smpp.TLVs
+	code := none.With(tagTemplateCode, "SMS_1")
+	sar := func(ref, total, seq string) smpp.TLVs {
+		return none.With(smpp.TagSARMsgRefNum, ref).With(smpp.TagSARTotalSegments, total).With(smpp.TagSARSegmentSeqnum, seq)
+	}
+	for tlvs, want := range map[smpp.TLVs]smpp.Tag{
+		none.With(smpp.TagUserMessageReference, strings.Repeat("a", 65)): smpp.TagUserMessageReference,
+		none.With(smpp.TagSourcePort, "abc"):                             smpp.TagSourcePort,
+		none.With(smpp.TagDestinationPort, ""):                           smpp.TagDestinationPort,
+		sar("a", "\x02", "\x01"):                                         smpp.TagSARMsgRefNum,
+		sar("ab", "", "\x01"):                                            smpp.TagSARTotalSegments,
+		sar("ab", "\x02", "ab"):                                          smpp.TagSARSegmentSeqnum,
+		sar("ab", "\x02", "\x03"):                                        smpp.TagSARSegmentSeqnum,
+		none.With(tagTemplateCode, "SMS_0"):                              tagTemplateCode,
+		none.With(tagTemplateParam, "{}"):                                tagTemplateParam,
+		code.With(tagTemplateParam, "{"):                                 tagTemplateParam,
+		code.With(tagTemplateParam, `{"other":"1"}`):                     tagTemplateParam,
+		code.With(tagTemplateParam, "{}") + sar("ab", "\x02", "\x01"):    tagTemplateParam,
+		none.With(tagSignName, "?"):                                      tagSignName,
+	} {
+		m := submitSM("您的验证码是4711。")
+		m.TLVs = tlvs
+		_, err := compile1(t, fieldPolicy, "named").NewMessage(m, fieldNow)
+		if got := refusal.Detail(err); !strings.HasPrefix(got, want.String()) {
+			t.Errorf("parameters %q: detail = %q, want one that names %v", tlvs, got, want)
+		}
 	}
 }

@@ -59,7 +59,7 @@ func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, to destinati
 	}
 	named, err := a.readNamedContent(m)
 	if err != nil {
-		return err
+		return nameParameter(err)
 	}
 	named.to = to
 	*msg = store.Message{
@@ -78,7 +78,7 @@ func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, to destinati
 	}
 	t, err := a.fillText(msg, m, named)
 	if err != nil {
-		return err
+		return nameParameter(err)
 	}
 	msg.Preferred = m.PriorityFlag > 0 && a.Priority != priorityIgnore && !msg.Urgent
 	if msg.Echo, err = echoedTLVs(m.TLVs); err != nil {

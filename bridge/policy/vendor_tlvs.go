@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"unicode/utf8"
 
+	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -34,6 +36,29 @@ var (
 	errParamsPart   = errors.New("parameters in a part of a long message")
 	errParams       = errors.New("parameters are not a JSON object of strings and numbers")
 )
+
+// nameParameter puts the tag before the text of an error that one of our TLVs has caused. The HTTP
+// API shares these errors, and names its own fields.
+func nameParameter(err error) error {
+	refusal, ok := errors.AsType[*smpp.StatusError](err)
+	if !ok {
+		return err
+	}
+	var tag smpp.Tag
+	switch cause := refusal.Err; {
+	case cause == errTwoNames, cause == errTemplateCode:
+		tag = tagTemplateCode
+	case cause == errSignName, cause == errOtherSign:
+		tag = tagSignName
+	case cause == errParamsAlone, cause == errParamsPart, cause == errParams:
+		tag = tagTemplateParam
+	case refusal.Status == smpp.StatusInvOptParamVal && errors.As(cause, new(*template.NoMatch)):
+		tag = tagTemplateParam
+	default:
+		return err
+	}
+	return &smpp.StatusError{Status: refusal.Status, Err: fmt.Errorf("%v: %w", tag, refusal.Err)}
+}
 
 // namedContent holds the template, signature and parameters that an ESME names explicitly. All
 // fields are optional.

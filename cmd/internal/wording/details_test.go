@@ -9,10 +9,12 @@ import (
 func TestRefusalDetailsAreTranslated(t *testing.T) {
 	en, zh := wordingFor(t, "en"), wordingFor(t, "zh")
 	for detail, want := range map[string]string{
-		"daily_quota is 1":                  "每日配额为 1 条",
-		"cap day is 5 per hour":             "总量限制“day”为每小时 5 条",
-		"data_coding 0x04 is not supported": "不支持 data_coding 0x04",
-		"accept 2 messages: a new error":    "受理 2 条短信：a new error",
+		"daily_quota is 1":                      "每日配额为 1 条",
+		"cap day is 5 per hour":                 "总量限制“day”为每小时 5 条",
+		"data_coding 0x04 is not supported":     "不支持 data_coding 0x04",
+		"source_port has 3 octets instead of 2": "source_port 有 3 字节，应为 2 字节",
+		"0x1401: parameters without a template": "0x1401: 提供了参数，但未指定模板",
+		"accept 2 messages: a new error":        "受理 2 条短信：a new error",
 
 		"variable_refused: template A, variable day; nearest permitted template B": "取值不符合变量规则：模板 A，变量 day；最接近的可用模板为 B",
 	} {

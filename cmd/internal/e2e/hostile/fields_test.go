@@ -54,7 +54,7 @@ func parameterCases() []hostileCase {
 		submitRow("a short_message and an empty message_payload", 0, params(param(smpp.TagMessagePayload, ""))),
 		submitRow("text in both short_message and message_payload", smpp.StatusOptParNotAllwd, params(param(smpp.TagMessagePayload, "private"))),
 		submitRow("vendor parameters that the account has not enabled", 0, params(param(0x1400, "SMS_1")+param(0x1401, "{")+param(0x1402, "\xFF"))),
-		submitRow("user_message_reference of three octets", smpp.StatusInvParLen, params(param(smpp.TagUserMessageReference, "abc"))),
+		submitRow("user_message_reference of 65 octets", smpp.StatusInvParLen, params(param(smpp.TagUserMessageReference, strings.Repeat("a", 65)))),
 		submitRow("segment 1 of 0", value, sar("ab", "\x00", "\x01")),
 		submitRow("segment 3 of 2", value, sar("ab", "\x02", "\x03")),
 		submitRow("segment 0 of 2", value, sar("ab", "\x02", "\x00")),

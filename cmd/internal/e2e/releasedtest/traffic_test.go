@@ -73,6 +73,7 @@ var everydayAccounts = []account{
 	{name: "900003", protocol: cmpp3, keys: fallback + ", protocol: cmpp", alphabet: smpp.AlphabetGBK, cases: mixed},
 
 	{name: "lists", protocol: dialect, keys: httpKeys + ", dialects: [kannel], rate: 0.01, burst: 61", cases: lists},
+	{name: "references", protocol: smpp34, cases: references},
 }
 
 const dialectKeys = `dialects:
@@ -289,6 +290,14 @@ func namedTemplates(g *traffic) {
 		named := smpp.TLVs("").With(0x1400, "SMS_PARCEL").With(0x1401, values)
 		g.add("").fields.TLVs = named
 		g.add("").fields.TLVs = named.With(0x1402, "速通商城")
+	}
+	mixed(g)
+}
+
+// references has a user_message_reference of the standard's size, and the sizes that real clients send.
+func references(g *traffic) {
+	for _, reference := range []string{"\x00\x07", "", "\x07", "3f2b8c1e-5d47-4a90-b6e3-0c9d7a1f4e52"} {
+		g.add(codeText).fields.TLVs = smpp.TLVs("").With(smpp.TagUserMessageReference, reference)
 	}
 	mixed(g)
 }
