@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -231,6 +232,34 @@ func TestDefaultsDuringUpgrade(t *testing.T) {
 			}
 			if want := date.Format("submit date:0601021504"); !strings.Contains(m.ShortMessage, want) {
 				t.Errorf("%+v: receipt = %q, want it to contain %s", tt, m.ShortMessage, want)
+			}
+		})
+	}
+}
+
+// TestDecimalReceiptIDs plays a client that reads each message_id as hexadecimal, and each receipt's id
+// as decimal. The ids run past 0x10, which is the first to look like another message's.
+func TestDecimalReceiptIDs(t *testing.T) {
+	for _, version := range []byte{0x33, 0x34} {
+		inRig(t, func(t *testing.T, r *rig) {
+			setKeysOfAny(r, "receipt: {id: decimal}")
+			e := bindVersion(r.dial(), smpp.Transceiver, version)
+			for range 18 {
+				id := submitForID(e)
+				n, err := strconv.ParseUint(id, 16, 64)
+				if err != nil {
+					t.Fatal(err)
+				}
+				e.refuses("query_sm", &smpp.QuerySM{MessageID: id}, smpp.StatusOK)
+				pass(time.Second)
+				r.report(store.Number(n))
+				seq, receipt, m := e.receipt()
+				e.Respond(seq, smpp.StatusOK, &smpp.DeliverSMResp{})
+				want := strconv.FormatUint(n, 10)
+				if tlv, ok := m.TLVs.Get(smpp.TagReceiptedMessageID); receipt.MessageID != want || ok && tlv != want+"\x00" {
+					t.Errorf("version %#x: the receipt for %s has the ids %q and %q, want %s", version, id, receipt.MessageID, tlv, want)
+				}
+				e.refuses("query_sm by the receipt's id", &smpp.QuerySM{MessageID: want}, smpp.StatusInvMsgID)
 			}
 		})
 	}

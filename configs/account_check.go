@@ -135,6 +135,10 @@ func (c *policyCheck) checkQuirks(key string, a *Account) {
 	c.oneOf(key+".priority_flag", a.Priority, "prefer", "ignore")
 	c.oneOf(key+".message_id", a.MessageID, "hex10", "hex8", "dec10")
 	c.oneOf(key+".error_body", a.ErrorBody, "usual", "none", "empty")
+	c.optional(key+".receipt.id", a.Receipt.ID, ReceiptSame, ReceiptDecimal)
+	if a.Receipt.ID == ReceiptDecimal && a.MessageID == "dec10" {
+		c.addf(key+".receipt.id", "converts a hexadecimal message_id, but dec10 is already decimal; remove one of the two keys")
+	}
 	c.oneOf(key+".receipt.parts", a.Receipt.Parts, "each", "last")
 	if _, err := a.Receipt.Location(); err != nil {
 		c.addf(key+".receipt.time_zone", "%v", err)

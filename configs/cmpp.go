@@ -63,6 +63,7 @@ func (c *policyCheck) checkProtocol(key string, a *Account) {
 		{"vendor_tlvs", a.VendorTLVs},
 		{"receipt.text", a.Receipt.Text != nil && !*a.Receipt.Text},
 		{"receipt.tlvs", a.Receipt.TLVs != nil && !*a.Receipt.TLVs},
+		{"receipt.id", a.Receipt.ID == ReceiptDecimal},
 		{"incoming.long", a.Incoming.Long == "payload"},
 	} {
 		if k.set {

@@ -21,6 +21,7 @@ func TestCMPPAccount(t *testing.T) {
 		{old: "cmpp", new: "cmpp, vendor_tlvs: true", fault: "vendor_tlvs"},
 		{old: "cmpp", new: "cmpp, receipt: {text: false}", fault: "receipt.text"},
 		{old: "cmpp", new: "cmpp, receipt: {tlvs: false}", fault: "receipt.tlvs"},
+		{old: "cmpp", new: "cmpp, receipt: {id: decimal}", fault: "receipt.id"},
 		{old: "cmpp", new: "cmpp, incoming: {long: payload}", fault: "incoming.long"},
 		{old: "from", new: "types: [receiver], from", fault: "no receiver"},
 		{old: "from", new: "tls: required, from", fault: "no TLS"},

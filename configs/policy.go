@@ -124,6 +124,9 @@ type Session struct {
 type Receipt struct {
 	Text *bool `yaml:"text"` // put the text of SMPP 3.4, Appendix B, in short_message; default true
 	TLVs *bool `yaml:"tlvs"` // include optional parameters, such as receipted_message_id and message_state; default true
+	// format of the message_id in the text and in receipted_message_id: "same" or empty = as in
+	// submit_sm_resp; "decimal" = the hexadecimal message_id as a decimal number, without leading zeros
+	ID string `yaml:"id" since:"9"`
 	// receipts for a message submitted in parts: "each" (default) = one for every part that
 	// requested a receipt; "last" = only one, with the last part's message_id
 	Parts string `yaml:"parts"`

@@ -152,6 +152,9 @@ accounts:
       text: true
       # include optional parameters, such as receipted_message_id and message_state; default true
       tlvs: true
+      # format of the message_id in the text and in receipted_message_id: "same" or empty = as in submit_sm_resp;
+      # "decimal" = the hexadecimal message_id as a decimal number, without leading zeros
+      id: ""
       # receipts for a message submitted in parts: "each" (default) = one for every part that requested a receipt;
       # "last" = only one, with the last part's message_id
       parts: each

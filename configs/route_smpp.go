@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// These are the values of RouteSMPP.Long, RouteSMPP.ReceiptIDs and RouteSMPP.Signature.
+// These are the values of RouteSMPP.Long, RouteSMPP.ReceiptIDs, Receipt.ID and RouteSMPP.Signature.
 const (
 	LongParts      = "parts"
 	LongPayload    = "payload"

@@ -20,8 +20,9 @@ type receiptForm struct {
 	text, tlvs bool
 	// vendor enables the TLV tagCode. That TLV is optional because some clients crash on
 	// unknown tags.
-	vendor bool
-	zone   *time.Location // time zone of the dates in the text (nil means UTC+8)
+	vendor  bool
+	decimal bool           // see messageID
+	zone    *time.Location // time zone of the dates in the text (nil means UTC+8)
 }
 
 // newReceiptForm returns an account's receipt format. During a cluster upgrade, old and new
@@ -30,10 +31,11 @@ type receiptForm struct {
 func newReceiptForm(a *policy.Account, upgrading bool) receiptForm {
 	c := a.Receipt
 	f := receiptForm{
-		text:   c.Text == nil || *c.Text,
-		tlvs:   c.TLVs == nil || *c.TLVs,
-		vendor: a.VendorTLVs || upgrading,
-		zone:   a.ReceiptZone,
+		text:    c.Text == nil || *c.Text,
+		tlvs:    c.TLVs == nil || *c.TLVs,
+		vendor:  a.VendorTLVs || upgrading,
+		decimal: c.ID == configs.ReceiptDecimal,
+		zone:    a.ReceiptZone,
 	}
 	if upgrading && c.TimeZone == "" {
 		f.zone = time.Local
@@ -42,13 +44,11 @@ func newReceiptForm(a *policy.Account, upgrading bool) receiptForm {
 }
 
 // deliverSM builds the deliver_sm of a receipt. It swaps the addresses of the submit_sm. The
-// message_id has the same format as in the submit_sm_resp, even if the account's settings have
-// changed. The receipt does not quote the message text, because the store has already erased
-// that text.
+// receipt does not quote the message text, because the store has already erased that text.
 func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
 	zone := cmp.Or(f.zone, configs.ChinaTime)
 	receipt := smpp.Receipt{
-		MessageID:  r.Shape.Spell(r.Number),
+		MessageID:  f.messageID(r),
 		Sub:        1,
 		SubmitDate: time.UnixMilli(r.AcceptedAt).In(zone),
 		DoneDate:   time.UnixMilli(r.DoneAt).In(zone),
@@ -84,6 +84,18 @@ func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
 		m.TLVs += smpp.TLVs(tracing.Strip(ref.Strip(r.Echo)))
 	}
 	return m
+}
+
+// messageID returns the id of the submit_sm_resp, even if the account's message_id has changed since.
+// With f.decimal, a hexadecimal id is converted. The result has no leading zeros, because
+// 0000000016 is the message_id of another message.
+func (f receiptForm) messageID(r *store.Receipt) string {
+	id := r.Shape.Spell(r.Number)
+	if !f.decimal || r.Shape == store.ShapeDec10 {
+		return id
+	}
+	n, _ := strconv.ParseUint(id, 16, 64) // Spell has just written these digits.
+	return strconv.FormatUint(n, 10)
 }
 
 // maxAddress is the maximum length of source_addr (SMPP 3.4, 4.6.1).

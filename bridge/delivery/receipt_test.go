@@ -24,6 +24,7 @@ func failed() store.Receipt {
 
 func TestReceiptForm(t *testing.T) {
 	both := receiptForm{text: true, tlvs: true, vendor: true}
+	converts := receiptForm{text: true, tlvs: true, decimal: true}
 	const text = "id:%s sub:001 dlvrd:%s submit date:2601020304 done date:2601020305 stat:%s err:%s text:"
 	spell := func(id, dlvrd, stat, err string) string {
 		return strings.NewReplacer("id:%s", "id:"+id, "dlvrd:%s", "dlvrd:"+dlvrd, "stat:%s", "stat:"+stat, "err:%s", "err:"+err).Replace(text)
@@ -44,6 +45,12 @@ func TestReceiptForm(t *testing.T) {
 		{"8 digits", both, func(r *store.Receipt) { r.Shape = store.ShapeHex8 }, spell("23456789", "000", "UNDELIV", "101"),
 			"\x00\x1E\x00\x0923456789\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x65"},
 		{"decimal", both, func(r *store.Receipt) { r.Shape = store.ShapeDec10 }, spell("4886718345", "000", "UNDELIV", "101"),
+			"\x00\x1E\x00\x0B4886718345\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x65"},
+		{"id converted to decimal", converts, func(r *store.Receipt) { r.Number = 0x1f }, spell("31", "000", "UNDELIV", "101"),
+			"\x00\x1E\x00\x0331\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x65"},
+		{"8 digits are converted after the wrap", converts, func(r *store.Receipt) { r.Shape = store.ShapeHex8 }, spell("591751049", "000", "UNDELIV", "101"),
+			"\x00\x1E\x00\x0A591751049\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x65"},
+		{"an earlier decimal id is not converted", converts, func(r *store.Receipt) { r.Shape = store.ShapeDec10 }, spell("4886718345", "000", "UNDELIV", "101"),
 			"\x00\x1E\x00\x0B4886718345\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x65"},
 		{"error code with letters", both, func(r *store.Receipt) { r.Err = "MK:0001" }, spell("0123456789", "000", "UNDELIV", "MK:"),
 			"\x00\x1E\x00\x0B0123456789\x00" + "\x04\x27\x00\x01\x05"},

@@ -199,6 +199,8 @@ func (t *testBinds) deliver(ctx context.Context, r *testReceipt) (done bool) {
 	if !open {
 		return true
 	}
-	m := c.forms(r.Account).forSession(r.to.Speaks33()).receipt.deliverSM(&r.Receipt)
+	form := c.forms(r.Account).forSession(r.to.Speaks33()).receipt
+	form.decimal = false // "smppctl send" of any release compares the ids as strings.
+	m := form.deliverSM(&r.Receipt)
 	return !errors.Is(r.to.DeliverSM(m, func(smpp.Status, error) {}), smpp.ErrWindowFull)
 }

@@ -18,15 +18,16 @@ import (
 // callback. For a multipart message, it reports only the message_id of the first part. It does
 // not report bind_resp.
 type kannel struct {
-	tools tools
-	dir   string
-	group string // if set, this smsc group replaces those for the job's binds
+	tools  tools
+	dir    string
+	group  string // if set, this smsc group replaces those for the job's binds
+	idType string // optional msg-id-type
 }
 
 // kannelRun holds the configuration and state of one run of bearerbox and smsbox.
 type kannelRun struct {
 	Job                   job
-	Dir, Group            string
+	Dir, Group, IDType    string
 	Admin, Boxes, SendSMS int // ports
 
 	callback string // URL for delivery reports
@@ -43,7 +44,7 @@ func (k kannel) run(ctx context.Context, j job, emit func(event), work func(*kan
 	if err != nil {
 		return err
 	}
-	r := &kannelRun{Job: j, Dir: dir, Group: k.group, events: newTracker(emit)}
+	r := &kannelRun{Job: j, Dir: dir, Group: k.group, IDType: k.idType, events: newTracker(emit)}
 	if err := freePorts(&r.Admin, &r.Boxes, &r.SendSMS); err != nil {
 		return err
 	}

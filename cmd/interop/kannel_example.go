@@ -77,10 +77,15 @@ func (d *daemon) applyPolicy(ctx context.Context, policy string) error {
 	if err := os.WriteFile(file, []byte(policy), 0o600); err != nil {
 		return err
 	}
+	return d.changePolicy(ctx, "policy", "apply", file)
+}
+
+// changePolicy runs a command of smppctl, which must be beside the daemon.
+func (d *daemon) changePolicy(ctx context.Context, args ...string) error {
 	smppctl := filepath.Join(filepath.Dir(d.Cmd.Path), "smppctl")
-	out, err := exec.CommandContext(ctx, smppctl, "policy", "apply", file, "--yes", "--http", d.Addr("HTTP")).CombinedOutput()
+	out, err := exec.CommandContext(ctx, smppctl, append(args, "--yes", "--http", d.Addr("HTTP"))...).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("apply the policy: %w: %s", err, out)
+		return fmt.Errorf("change the policy: %w: %s", err, out)
 	}
 	return nil
 }

@@ -4,7 +4,8 @@
 // python-smpplib if it is installed. HAProxy checks the health of a second node with PROXY
 // headers. The manual's Java and PHP examples use the HTTP API of a third node (see
 // examples.go). A fourth node gets the same HTTP requests as Kannel's smsbox (see sendsms.go).
-// Kannel binds to a fifth node with the manual's smsc group (see kannel_example.go).
+// Kannel binds to a fifth node with the manual's smsc group (see kannel_example.go), and to a
+// sixth with decimal ids in receipts (see kannel_decimal.go).
 //
 // Each client submits short, flash and long texts in all codings that it supports, and one
 // message that must be refused. Every accepted message must get its receipt and reach the API

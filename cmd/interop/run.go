@@ -52,6 +52,9 @@ func run(ctx context.Context, o options, t tools) (err error) {
 	if strings.Contains(kannelExampleName, o.only) {
 		r.check(kannelExampleName, "sends a Chinese text and gets its receipt", playKannelExample(ctx, t, o.daemon, dir))
 	}
+	if strings.Contains(kannelDecimalName, o.only) {
+		r.check(kannelDecimalName, fmt.Sprintf("gets all of %d reports", decimalMessages), playKannelDecimal(ctx, t, o.daemon, dir))
+	}
 	if strings.Contains(sendsmsName, o.only) {
 		r.check(sendsmsName, "ran", r.playSendSMS(ctx, t, d, dir))
 	}

@@ -28,6 +28,7 @@
 '%s has the role admin, which cannot be limited': '%s 的角色是 admin，不能限定账号'
 '%s has two meanings in fields and empty; allowed: one': '%s 在 fields 和 empty 中有两种含义，只能保留一种'
 '%s is already a cap': '已有名为 %s 的总量限制'
+'converts a hexadecimal message_id, but dec10 is already decimal; remove one of the two keys': '用于转换十六进制的 message_id，而 dec10 已经是十进制；请删除其中一项'
 '%s is already a queue': '已有名为 %s 的队列'
 '%s is already a route': '已有名为 %s 的通道'
 '%s is already a template': '模板 %s 重复'

@@ -128,7 +128,7 @@ var settingValues = map[string]string{
 	"bind.types": "transmitter receiver transceiver http", "bind.tls": "any required certificate", "budget.stop": "non_urgent all none",
 	"ack": "stored submitted", "priority_flag": "prefer ignore", "message_id": "hex10 hex8 dec10", "error_body": "usual none empty",
 	"quality": "off prefer", "pumping": "off alert pause", "dead_numbers": "off refuse", "receipt.parts": "each last", "incoming.long": "parts payload",
-	"cmpp_version": "2 3",
+	"cmpp_version": "2 3", "receipt.id": "same decimal",
 }
 
 func settingKey(name string) string {
