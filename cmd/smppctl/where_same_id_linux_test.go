@@ -2,9 +2,12 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -90,5 +93,63 @@ func (n *devNode) sendByHTTP(account, phones string) {
 	n.check(err)
 	if n.check(resp.Body.Close()); resp.StatusCode != http.StatusOK {
 		n.t.Fatalf("status of the send request = %d, want 200", resp.StatusCode)
+	}
+}
+
+func TestWhereFindsTheDecimalIDOfAReceipt(t *testing.T) {
+	t.Parallel()
+	n := startDevNode(t)
+	n.run("account set test receipt.id=decimal --yes")
+	for i := 1; i <= 22; i++ {
+		n.sendByHTTP("test", fmt.Sprintf("1380013%04d", i))
+	}
+	n.eventually("find --id 0000000016", "138****0022")
+	wantParts(t, n.run("where --text 21"), "Message 0000000015 to 138****0021")
+	wantParts(t, n.run("where --text receipt:16"), "Message 0000000010 to 138****0016")
+	wantParts(t, n.run("where --text 0000000016"), "Message 0000000016 to 138****0022")
+	out, err := n.command("where 16 --text").Output()
+	if wantParts(t, string(out), "138****0016", "138****0022"); err == nil {
+		t.Errorf("output = %q; want only a choice", out)
+	}
+	if out, err := runCommand(t, "", "send", "--addr", n.addrs["SMPP"], "--account", "test", "--phone", "13800130023", "--text", "hello",
+		"--password-file", passwordFile(t)); err != nil {
+		t.Errorf("send did not match its receipt: %s, %v", out, err)
+	}
+}
+
+func passwordFile(t *testing.T) string {
+	file := filepath.Join(t.TempDir(), "password")
+	if err := os.WriteFile(file, []byte("secret"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
+// A decimal id of 8 digits has the format of a message_id. And a journal with a gap can lack one of
+// the messages that an id stands for.
+func TestWhereTriesBothReadingsOfAnID(t *testing.T) {
+	for _, c := range []struct{ id, found, want string }{
+		{"10485761", `{"messages":[{"message_id":"0000a00001"}]}`, `"0000a00001"`},
+		{"16", `{"messages":[{"message_id":"0000000016"}],"behind_seconds":5}`, "choose one message_id: 0000000010, 0000000016"},
+	} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			query, _ := io.ReadAll(r.Body)
+			switch id := path.Base(r.URL.Path); {
+			case id == "find" && strings.Contains(string(query), `"ref"`):
+				fmt.Fprint(w, "{}")
+			case id == "find":
+				fmt.Fprint(w, c.found)
+			case len(id) == 10:
+				fmt.Fprintf(w, `{"message_id":%q}`, id)
+			case len(id) == 8:
+				http.Error(w, `{"error":"not found"}`, http.StatusNotFound)
+			default:
+				http.Error(w, `{"error":"invalid syntax"}`, http.StatusBadRequest)
+			}
+		}))
+		out, err := runCommand(t, "", "where", c.id, "--json", "--http", node.Listener.Addr().String())
+		node.Close()
+		wantParts(t, fmt.Sprint(out, err), c.want)
 	}
 }

@@ -67,13 +67,30 @@ func convertedIDs(id string) (list []formattedID) {
 	return list
 }
 
+// receiptPrefix marks an id as the decimal form that receipts have with "receipt: {id: decimal}".
+const receiptPrefix = "receipt:"
+
+// hexadecimalIDs returns the message_ids that a receipt writes as this decimal number.
+func hexadecimalIDs(decimal string) []formattedID {
+	n, err := strconv.ParseUint(decimal, 10, 63)
+	if err != nil || decimal[0] == '0' {
+		return nil
+	}
+	return []formattedID{{store.ShapeHex10, fmt.Sprintf("%010x", n)}, {store.ShapeHex8, fmt.Sprintf("%08x", n)}}
+}
+
 // addID restricts the search to the messages whose message_id is f.ID, and reports whether
 // there are any. If there are none, f.ID may be an id that the SMS provider assigned. The
 // search then looks in the "steps" column, which lists each message's events.
 func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err error) {
 	id := cleanID(f.ID)
 	messageID, number := SplitRef(id)
-	for i, spellings := range [][]formattedID{exactIDs(messageID), convertedIDs(messageID)} {
+	exact := exactIDs(messageID)
+	decimal, fromReceipt := strings.CutPrefix(id, receiptPrefix)
+	if fromReceipt {
+		exact = hexadecimalIDs(cleanID(decimal))
+	}
+	for i, spellings := range [][]formattedID{exact, convertedIDs(messageID)} {
 		rows, err := s.rowsWithID(ctx, spellings)
 		rows = withNumber(rows, number)
 		if err == nil && f.ExactID {
@@ -94,7 +111,7 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 			return true, nil
 		}
 	}
-	if IsRef(id) { // No provider assigns such an id, so the slow search below is needless.
+	if IsRef(id) || fromReceipt { // No provider assigns such an id, so the slow search below is needless.
 		s.details = s.details.and("number IN ()")
 		return true, nil
 	}

@@ -54,6 +54,10 @@ type Message struct {
 	Operator string `json:"operator,omitempty"`
 }
 
+// ReceiptIDPrefix restricts a search by id to the decimal ids of receipts, as in "receipt:16". Only
+// an account with "receipt: {id: decimal}" has them.
+const ReceiptIDPrefix = "receipt:"
+
 // MaxSameID is large enough for all destinations of a submit_multi, which share one message_id.
 const MaxSameID = 300
 

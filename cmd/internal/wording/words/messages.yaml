@@ -16,6 +16,7 @@ messages.searched_as.phone: ["The input was searched as a phone number.", "已�
 messages.searched_as.id: ["The input was searched only as an id: message_id, ref, BizId, OutId, RequestId, or cmpp: and a Msg_Id. For a phone, type the whole number or its last 4 digits.", "仅按编号（message_id、ref、BizId、OutId、RequestId，或以 cmpp: 开头的 Msg_Id）查询。如需按手机号查询，请输入完整号码或后 4 位。"]
 messages.searched_as.both: ["The input was searched as a phone number and as an id.", "已同时按手机号和编号查询。"]
 messages.searched_as.last_digits: ["The input was searched as the last four digits of a phone number. The results can belong to different customers. To search for a message_id, add a leading 0.", "已按手机号后四位查询，结果可能属于不同客户。如需按 message_id 查询，请在前面加 0。"]
+messages.searched_as.last_digits_and_receipt: ["The input was searched as the last four digits of a phone number, and as the decimal id of a receipt. The results can belong to different customers. To search only for the receipt's id, put receipt: before it.", "已同时按手机号后四位和回执中的十进制编号查询，结果可能属于不同客户。如只按回执编号查询，请在前面加 receipt:。"]
 messages.searched_as.masked: ["The input was searched as a masked phone number. The results can belong to different customers.", "已按脱敏手机号查询，结果可能属于不同客户。"]
 messages.no_ref: ["To find the ref of an HTTP request, such as an order number, type the whole ref. Upper and lower case differ.", "按 HTTP 请求的 ref（如订单号）查询时，请输入完整的 ref，区分大小写。"]
 messages.has_refs: ["The results include messages whose HTTP request had this ref.", "结果中包含 HTTP 请求的 ref 与输入相同的短信。"]

@@ -34,7 +34,8 @@ type messageView struct {
 	Unmasked, CanOperate   bool
 	KeepsTexts, CodeMasked bool
 
-	keptFrom time.Time // see journal.Page
+	keptFrom  time.Time // see journal.Page
+	ambiguous bool      // the URL's id fits different message_ids, as a hexadecimal and as a decimal number
 }
 
 // messagePage shows one message. For a GET request, the phone number is masked. For a POST
@@ -44,6 +45,9 @@ func messagePage(r *request) error {
 	live, missing, err := v.load(r)
 	if err != nil {
 		return err
+	}
+	if v.ambiguous {
+		return r.redirect(messagesURL(journal.Filter{ID: r.PathValue("id")}))
 	}
 	if v.MessageID == "" {
 		none := newSearchView(r, journal.Page{Missing: missing, KeptFrom: v.keptFrom}, journal.Page{})
@@ -94,7 +98,9 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 	v.keptFrom = found.KeptFrom
 	id, number := journal.SplitRef(ref)
 	if list := found.Messages; len(list) > 0 {
-		v.Record = list[max(0, slices.IndexFunc(list, func(m journal.Record) bool { return m.ShortRef() == ref }))]
+		named := slices.IndexFunc(list, func(m journal.Record) bool { return m.ShortRef() == ref })
+		v.Record = list[max(0, named)]
+		v.ambiguous = named < 0 && slices.ContainsFunc(list, func(m journal.Record) bool { return m.MessageID != v.MessageID })
 		id = v.ShortRef()
 	}
 	live, err = adminapi.GetMessage.Call(r.Context(), r, adminapi.Empty{}, url.Values{"explain": {"true"}}, id)

@@ -93,7 +93,8 @@ func (v *messagesView) load(r *request, f journal.Filter) error {
 		}
 		v.addRefused(r, refused.Query{SamePhone: f.SamePhone, Account: f.Account, Since: f.Since, Before: f.Before})
 	}
-	v.Heading, v.Period = messagesHeading(r, f, counts.Total.Accepted, phone), searchedPeriod(r, found, f.Before)
+	count := max(counts.Total.Accepted, int64(len(found.Messages))) // A count misses a receipt's id that is also a message_id.
+	v.Heading, v.Period = messagesHeading(r, f, count, phone), searchedPeriod(r, found, f.Before)
 	if counts.Total.Accepted == 0 && len(found.Missing) > 0 {
 		v.Heading = r.t("messages.none_missing")
 	}

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/ref"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
@@ -29,8 +30,8 @@ type searchView struct {
 	// all days were already searched.
 	Input string
 	More  bool
-	// SearchedAs says how the input was interpreted: "phone", "id", "both", "masked" or
-	// "last_digits".
+	// SearchedAs says how the input was interpreted: "phone", "id", "both", "masked",
+	// "last_digits" or "last_digits_and_receipt".
 	SearchedAs string
 	HasRefs    bool // the input is the ref of some rows
 }
@@ -65,7 +66,7 @@ func searchMessages(r *request) error {
 		return r.redirect(messagesURL(journal.Filter{ID: input, Since: since}))
 	}
 	v := newSearchView(r, s.byPhone, s.byID)
-	if v.SearchedAs = s.searchedAs; s.searchedAs != "last_digits" && wording.IsMaskedPhone(s.phone) {
+	if v.SearchedAs = s.searchedAs; !strings.HasPrefix(s.searchedAs, "last_digits") && wording.IsMaskedPhone(s.phone) {
 		v.SearchedAs = "masked"
 	}
 	if v.HasRefs = s.hasRefs; s.phone != "" {
@@ -116,7 +117,13 @@ func searchPhoneAndID(r *request, input string, since time.Time) (s searchResult
 		}
 	}
 	if s.searchedAs == "last_digits" {
-		return s, nil // A message with the same digits in its id would belong to another customer.
+		// A message with the same digits in its id would belong to another customer. But a decimal id of
+		// a receipt has no longer form that the user could enter.
+		s.byID, err = findMessages(r, journal.Query{Filter: journal.Filter{ID: adminapi.ReceiptIDPrefix + input, Since: since}})
+		if s.dropRepeats(); len(s.byID.Messages) > 0 {
+			s.searchedAs = "last_digits_and_receipt"
+		}
+		return s, err
 	}
 	// A search for a provider's message id must read all messages. This slow search is usually
 	// skipped if the input looks like a phone number.
@@ -127,10 +134,15 @@ func searchPhoneAndID(r *request, input string, since time.Time) (s searchResult
 		return s, nil
 	}
 	s.byID, err = findMessages(r, journal.Query{Filter: journal.Filter{ID: input, Since: since}})
+	s.dropRepeats()
+	return s, err
+}
+
+// dropRepeats removes the messages of s.byPhone from s.byID.
+func (s *searchResult) dropRepeats() {
 	s.byID.Messages = slices.DeleteFunc(s.byID.Messages, func(m journal.Record) bool {
 		return slices.ContainsFunc(s.byPhone.Messages, func(found journal.Record) bool { return found.Ref() == m.Ref() })
 	})
-	return s, err
 }
 
 // isOnePhone reports whether all found messages went to the same phone number. It returns false

@@ -54,7 +54,7 @@ func (m Messages) sameID(ctx context.Context, a *adminapi.Message) []journal.Rec
 	if m.Journal == nil || len(a.Steps) == 0 { // A search for an unknown id would read all messages.
 		return nil
 	}
-	page, _ := m.Journal.Find(ctx, journal.Query{Filter: journal.Filter{ID: a.MessageID}, Limit: adminapi.MaxSameID, NoWait: true})
+	page, _ := m.findWithReceiptIDs(ctx, journal.Query{Filter: journal.Filter{ID: a.MessageID}, Limit: adminapi.MaxSameID, NoWait: true})
 	return slices.DeleteFunc(page.Messages, func(r journal.Record) bool { return r.Number == a.Number })
 }
 

@@ -40,7 +40,7 @@ func (m Messages) Find(ctx context.Context, q journal.Query) (journal.Page, erro
 		behind = m.syncWithLeader(ctx)
 	}
 	q.ID = m.journalID(ctx, q.ID)
-	page, err := m.Journal.Find(ctx, q)
+	page, err := m.findWithReceiptIDs(ctx, q)
 	page.Missing = append(page.Missing, behind...)
 	page.KeptFrom = m.keptFrom(page.Since)
 	if byName := q.ID != "" || q.Ref != ""; byName && q.Since.IsZero() && len(page.Messages) == 0 {

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -40,6 +41,7 @@ func NewWhere() *cobra.Command {
 The leading zeros of the message_id are optional. The ref of an HTTP request works too.
 A phone number selects its newest message, unless a message has it as its id.
 Write a Msg_Id of CMPP as cmpp:ID, in decimal, as 16 hexadecimal digits, or as SMSGate's 22 digits.
+The decimal id of a receipt works too. If it is also a hexadecimal id, write it as receipt:ID.
 
 Several messages can have one message_id: the destinations of a list, or messages with different
 id formats. The text then lists them in the form MESSAGE_ID.NUMBER, which selects one. The
@@ -68,10 +70,23 @@ func (f *whereFlags) showID(cmd *cobra.Command, id string) error {
 		return f.searchAndShow(cmd, id, nil)
 	}
 	err := f.show(cmd, id)
-	if adminapi.HasStatus(err, http.StatusBadRequest) || adminapi.HasStatus(err, http.StatusNotFound) && len(f.withRef(cmd, id)) > 0 {
+	if adminapi.HasStatus(err, http.StatusBadRequest) || adminapi.HasStatus(err, http.StatusNotFound) && f.hasOtherMeaning(cmd, id) {
 		err = f.searchAndShow(cmd, id, err)
 	}
 	return err
+}
+
+// hasOtherMeaning reports whether an id in the format of a message_id is a ref, or the decimal id of a receipt.
+func (f *whereFlags) hasOtherMeaning(cmd *cobra.Command, id string) bool {
+	if len(f.withRef(cmd, id)) > 0 {
+		return true
+	}
+	if _, err := strconv.ParseUint(id, 10, 64); err != nil || id[0] == '0' {
+		return false
+	}
+	query := journal.Query{Filter: journal.Filter{ID: adminapi.ReceiptIDPrefix + id}, Limit: 1}
+	page, _ := adminapi.FindMessages.Call(cmd.Context(), f.node, query, nil) // The caller has an error to show.
+	return len(page.Messages) > 0
 }
 
 func (f *whereFlags) show(cmd *cobra.Command, messageID string) (err error) {
@@ -186,29 +201,44 @@ func (f *whereFlags) searchAndShow(cmd *cobra.Command, id string, syntaxErr erro
 	for _, m := range page.Messages {
 		ids = append(ids, m.MessageID)
 	}
+	if f.account == "" && (len(page.Missing) > 0 || page.Behind > 0) {
+		ids = append(ids, f.onlyInState(cmd, id, page.Messages)...)
+	}
 	slices.Sort(ids)
 	switch ids = slices.Compact(ids); {
 	case len(ids) == 0:
-		// The replicated state can have a message that this node's journal lacks.
-		if padded := fmt.Sprintf("%010s", id); f.account == "" && (len(page.Missing) > 0 || page.Behind > 0) && f.show(cmd, padded) == nil {
-			return nil
-		}
 		warnOfGaps(cmd, page.Missing)
 		warnOfLag(cmd, page.Behind)
 		f.keptFrom = page.KeptFrom
 		return errNoSuchID
 	case len(ids) > 1:
 		err := textfile.Errorf("several messages match this id, as a decimal or a hexadecimal number or as a ref; choose one message_id: %s", cli.FirstThree(ids))
-		if f.style.WantsText(cmd) {
+		if f.style.WantsText(cmd) && len(page.Messages) > 0 {
 			err = errors.Join(printSameID(cmd, page.Messages), err)
 		}
 		return err
-	case oneRequest(page.Messages) && page.Messages[0].Number != 0:
+	case len(page.Messages) > 0 && oneRequest(page.Messages) && page.Messages[0].Number != 0:
 		return f.show(cmd, page.Messages[len(page.Messages)-1].Ref()) // the first destination of a list
 	case f.account != "":
 		return errors.Join(printSameID(cmd, page.Messages), errors.New(cli.Translate(cmd, "smppctl.choose_id")))
 	}
 	return f.show(cmd, ids[0])
+}
+
+// onlyInState returns the message_ids that id can stand for, as a hexadecimal or a decimal number, and
+// that the journal did not find. The replicated state can have a message that this node's journal lacks.
+func (f *whereFlags) onlyInState(cmd *cobra.Command, id string, found []journal.Record) []string {
+	ids := []string{fmt.Sprintf("%010s", strings.ToLower(id))}
+	if n, err := strconv.ParseUint(strings.TrimPrefix(id, adminapi.ReceiptIDPrefix), 10, 64); err == nil && id[0] != '0' {
+		ids = append(ids, fmt.Sprintf("%010x", n), fmt.Sprintf("%08x", n))
+	}
+	return slices.DeleteFunc(ids, func(id string) bool {
+		if slices.ContainsFunc(found, func(r journal.Record) bool { return r.MessageID == id || slices.Contains(r.Parts, id) }) {
+			return true
+		}
+		_, err := adminapi.GetMessage.Call(cmd.Context(), f.node, adminapi.Empty{}, nil, id)
+		return err != nil
+	})
 }
 
 // suggestFind adds a hint about "smppctl find" to an error about an unknown or invalid
