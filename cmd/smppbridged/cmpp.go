@@ -42,7 +42,7 @@ func (n *node) cmppAccount(systemID string) cmpplayer.Account {
 // The flag --cmpp of the dev command adds this account to the end of the built-in policy.
 const (
 	devCMPPAccount = "901234"
-	devCMPPPolicy  = `  - {system_id: "` + devCMPPAccount + `", protocol: cmpp, binds: 100, sign_name: 阿里云测试, templates: [SMS_100000003]}` + "\n"
+	devCMPPEntry   = `{system_id: "` + devCMPPAccount + `", protocol: cmpp, binds: 100, sign_name: 阿里云测试, templates: [SMS_100000003]}`
 )
 
 // devCMPPHelp gives the dev command's CMPP account its secret, unless it has one. It returns the

@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
@@ -26,10 +25,7 @@ import (
 //go:embed dev_policy.yaml
 var devPolicy string
 
-const (
-	defaultSimAddr = "127.0.0.1:0"
-	simAddrFile    = "simulator-address" // in the data directory
-)
+const defaultSimAddr = "127.0.0.1:0"
 
 type devFlags struct {
 	smpp, tls, http, callback, cluster, sim, data string
@@ -104,7 +100,8 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 	if f.node > 0 {
 		return devNode(ctx, f, log, out)
 	}
-	sim, err := startSimulatorAtSavedAddress(ctx, f, log)
+	last := lastDevStart(f.data)
+	sim, err := startSimulatorAgain(ctx, f.sim, last.sim, log)
 	if err != nil {
 		return fmt.Errorf("start simulator: %w", err)
 	}
@@ -114,6 +111,8 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 		return err
 	}
 	opts.Log = log
+	now := devStart{sim: sim.addr, webhook: f.webhook, cmpp: f.cmpp != ""}
+	opts.AmendPolicy = func(doc []byte) []byte { return now.amend(doc, last, log) }
 	fingerprint := ""
 	if f.tls != "" {
 		if opts.TLS, fingerprint, err = selfSigned(); err != nil {
@@ -124,8 +123,11 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
-	if err := os.WriteFile(filepath.Join(f.data, simAddrFile), []byte(sim.addr), 0o600); err != nil {
-		log.Warn("simulator address not saved", "err", err)
+	if err := now.save(f.data); err != nil {
+		log.Warn("simulator address and webhook not saved", "err", err)
+	}
+	if n.hasChangedDevPolicy() {
+		fmt.Fprintln(stderr, "The changed policy of the last run stays in force, so the accounts below may differ: see smppctl policy show.")
 	}
 	sim.SetReportURL(fmt.Sprintf("http://%s/callback/%s/smsreport", n.callbackAddr, opts.CallbackSecret))
 	sim.SetIncomingURL(fmt.Sprintf("http://%s/callback/%s/smsup", n.callbackAddr, opts.CallbackSecret))
@@ -150,7 +152,7 @@ func devOptions(f devFlags, sim string) (options, error) {
 	cfg.SMPP.TLS.Listen, cfg.CMPP.Listen = f.tls, f.cmpp
 	policy := devPolicy
 	if f.cmpp != "" {
-		policy += devCMPPPolicy
+		policy += "  - " + devCMPPEntry + "\n"
 	}
 	// Allow plain HTTP on any address, so that the node can run in a container.
 	cfg.API = configs.API{Listen: f.api, Insecure: true}
@@ -175,18 +177,17 @@ type simulator struct {
 	stop func()
 }
 
-// startSimulatorAtSavedAddress reuses the simulator's address of the last run, unless --sim names
-// another one. A policy that the user has applied still has this address as its endpoint.
-func startSimulatorAtSavedAddress(ctx context.Context, f devFlags, log *slog.Logger) (*simulator, error) {
-	saved, err := os.ReadFile(filepath.Join(f.data, simAddrFile))
-	if err == nil && f.sim == defaultSimAddr && strings.HasPrefix(string(saved), "127.0.0.1:") {
-		sim, err := startSimulator(ctx, string(saved), log)
+// startSimulatorAgain reuses the simulator's address of the last run, unless --sim names another one.
+// The user's policy files have this address as their endpoint.
+func startSimulatorAgain(ctx context.Context, listen, last string, log *slog.Logger) (*simulator, error) {
+	if listen == defaultSimAddr && strings.HasPrefix(last, "127.0.0.1:") {
+		sim, err := startSimulator(ctx, last, log)
 		if err == nil {
 			return sim, nil
 		}
-		log.Warn("the simulator gets a new address; if you have applied a policy, update the endpoint of its route", "err", err)
+		log.Warn("the simulator gets a new address; if you have a policy file, update the endpoint of its route", "err", err)
 	}
-	return startSimulator(ctx, f.sim, log)
+	return startSimulator(ctx, listen, log)
 }
 
 func startSimulator(ctx context.Context, listen string, log *slog.Logger) (*simulator, error) {

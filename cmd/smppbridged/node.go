@@ -61,6 +61,8 @@ type options struct {
 	Inherited      []*os.File                       // sockets that systemd kept from the previous process
 	LogQueue       *logQueue                        // source of the log metrics; may be nil
 	DefaultID      bool                             // lets a node_id in the data directory override NodeID
+	// AmendPolicy is set by the dev command. It edits a policy that the user has changed, which Policy then does not replace.
+	AmendPolicy func(doc []byte) []byte
 	// APIAnyPort lets the HTTP API choose a free loopback port if api.listen is taken.
 	APIAnyPort     bool
 	Paused         bool        // starts the node with sending paused

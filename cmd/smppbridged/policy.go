@@ -22,6 +22,12 @@ func (n *node) seedPolicy(ctx context.Context) error {
 	return n.await(ctx, "a leader to commit the policy", func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, syncWithin)
 		defer cancel()
+		if err := n.cluster.Sync(ctx); err != nil {
+			return err
+		}
+		if n.hasChangedDevPolicy() {
+			return n.keepDevPolicy(ctx)
+		}
 		return n.policyFile.Seed(ctx, n.opts.Policy)
 	})
 }
