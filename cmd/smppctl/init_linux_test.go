@@ -164,6 +164,9 @@ func TestInitAnswers(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%+v: %s, %v", c, out, err)
 		}
+		if before, _, _ := strings.Cut(out, "Queue ["); !strings.Contains(before, "second cloud account") {
+			t.Errorf("%+v: no note on other readers of the queue comes before the question:\n%s", c, out)
+		}
 		p, err := configs.LoadPolicy(dir + "/policy.yaml")
 		cli.Must(err)
 		if got := p.Accounts[0].SystemID + " " + p.Accounts[0].TON1 + " " + append(p.Queues, configs.Queue{})[0].Reports; got != c.want {

@@ -5,6 +5,7 @@ init.ask.sign: ["Signature for texts that have none (approved: {2}) [{1}]: ", "�
 init.ask.mainland: ["Does this account send only to the Chinese mainland? [{1}]: ", "该账号是否只发往中国内地？（yes 或 no）[{1}]："]
 init.ask.price: ["Price of one segment to the mainland, such as 0.045, for bills and budgets [{1}]: ", "国内短信每条的单价（如 0.045），用于账单和预算 [{1}]："]
 init.ask.password: ["The client's existing password, if it cannot be changed (Enter makes a new one)", "如客户端无法修改密码，请输入现有密码（直接回车则随机生成）"]
+init.one_reader: ["A cloud account has one report queue and one push URL, and the node deletes each report that it reads.\nIf another program needs this account's reports, use neither: the node then polls. Or give the node a second cloud account.", "一个阿里云账号只有一个状态报告队列和一个推送地址，节点读到的状态报告都会被删除。\n如果其他程序也需要该账号的状态报告，请不要使用队列和推送，节点会主动查询；或者为节点另用一个阿里云账号。"]
 init.ask.queue: ["Delivery reports: paste the SmsReport queue's name from Alibaba Cloud's console.\nWithout one, the node asks for each result. Queue [{1}]: ", "状态报告：请粘贴阿里云控制台中 SmsReport 队列的名称。\n不使用队列时，节点会逐条查询发送结果。队列 [{1}]："]
 init.key_works: ["The key works. Approved: {2}, {1} templates.", "AccessKey 可用。已审核通过：签名 {2}，{1} 个模板。"]
 init.key_works.one: ["The key works. Approved: {2}, {1} template.", "AccessKey 可用。已审核通过：签名 {2}，{1} 个模板。"]

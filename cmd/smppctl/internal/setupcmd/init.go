@@ -87,7 +87,7 @@ func NewInit() *cobra.Command {
 	f.Var((*cli.NonEmpty)(&s.dir), "dir", "folder for the files and the data of a node without systemd")
 	f.Var((*cli.NonEmpty)(&s.listen), "listen", "address for SMPP clients (default 0.0.0.0:2775)")
 	f.StringVar(&s.sign, "sign", "", "signature for texts that have none (default: the first that the carriers have registered)")
-	f.StringVar(&s.queue, "queue", "", "name of the SmsReport queue in Alibaba Cloud's console (default: none)")
+	f.StringVar(&s.queue, "queue", "", "name of the SmsReport queue in Alibaba Cloud's console, which no other program may read (default: none)")
 	f.BoolVar(&s.mainlandOnly, "mainland", false, "the account sends only to the mainland (default: true unless a template goes abroad)")
 	f.BoolVar(&s.console, "console", false, "open the web console to other hosts, with a self-signed certificate and only for users with a login")
 	f.BoolVar(&s.join, "join", false, "get the files from \"smppctl cluster add\" on a member")
@@ -313,6 +313,8 @@ func (s *firstSetup) askQuestions(folder *setup.Folder, c provider.Catalog) erro
 	if err := s.askMainland(c); err != nil {
 		return err
 	}
+	// Scripts read standard output. The flag --queue does not spare the note, because the node has not started yet.
+	s.Cmd.PrintErrln(cli.Translate(s.Cmd, "init.one_reader"))
 	err = s.askUntilValid(func(answer string) error {
 		if s.queue = answer; answer == "none" {
 			s.queue = ""
