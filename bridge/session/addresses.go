@@ -2,6 +2,8 @@ package session
 
 import (
 	"context"
+	"errors"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -15,6 +17,8 @@ import (
 // In this space of the registry, each account has its networks, with blanks between them.
 const addressSpace = "login-addresses"
 
+const listEvery = 10 * time.Second
+
 // loginAddresses stores the addresses from which each account has logged in. A wrong password often
 // shows only when the client binds again, after a restart or on another node.
 type loginAddresses struct {
@@ -22,12 +26,36 @@ type loginAddresses struct {
 	policy  *policy.Current
 	unsaved sync.Map // its keys are the sources of the latest logins
 	pruned  uint64   // the last version of the policy whose removed accounts have no records
+
+	// networks maps the networks of all accounts to the time.Time at which each was last seen. They
+	// outlast the records, because the client of a renamed account goes on with the old system_id.
+	networks sync.Map
+	listed   time.Time // when the records were last copied to networks
 }
 
 func (l *loginAddresses) add(s source) {
-	if s.network.IsValid() {
-		l.unsaved.LoadOrStore(s, nil)
+	if !s.network.IsValid() {
+		return
 	}
+	if _, repeated := l.unsaved.LoadOrStore(s, nil); !repeated {
+		l.networks.Store(s.network.String(), l.node.Now())
+	}
+}
+
+// hasLoggedIn reports whether any account has logged in from a network.
+func (l *loginAddresses) hasLoggedIn(network netip.Prefix) bool {
+	_, ok := l.networks.Load(network.String())
+	return ok
+}
+
+// hasClient reports whether an account has ever logged in.
+func (l *loginAddresses) hasClient(account string) bool {
+	for key := range l.unsaved.Range {
+		if key.(source).account == account {
+			return true
+		}
+	}
+	return len(l.stored(account)) > 0
 }
 
 // The method "stored" returns the networks of an account, oldest first.
@@ -46,10 +74,38 @@ func (l *loginAddresses) isFull(account string) bool {
 // run saves the new addresses until ctx ends. No login waits for it.
 func (l *loginAddresses) run(ctx context.Context) error {
 	return state.Every(ctx, time.Second, nil, func() {
-		if err := l.save(ctx); err != nil && ctx.Err() == nil {
+		if err := errors.Join(l.listNetworks(), l.save(ctx)); err != nil && ctx.Err() == nil {
 			l.node.Log.DebugContext(ctx, "cannot store the addresses of logins yet", "err", err)
 		}
 	})
+}
+
+// listNetworks learns the networks that other nodes and earlier processes have stored.
+func (l *loginAddresses) listNetworks() error {
+	now := l.node.Now()
+	if now.Sub(l.listed).Abs() < listEvery {
+		return nil
+	}
+	records, err := l.records()
+	if err != nil {
+		return err
+	}
+	for _, r := range records {
+		for network := range strings.FieldsSeq(string(r.Value)) {
+			l.networks.Store(network, now)
+		}
+	}
+	for network, seen := range l.networks.Range {
+		if now.Sub(seen.(time.Time)) >= trustedFor {
+			l.networks.Delete(network)
+		}
+	}
+	l.listed = now
+	return nil
+}
+
+func (l *loginAddresses) records() ([]store.Record, error) {
+	return l.node.Store.Records(addressSpace, "", l.node.Store.RecordCount(addressSpace))
 }
 
 func (l *loginAddresses) save(ctx context.Context) error {
@@ -73,7 +129,7 @@ func (l *loginAddresses) save(ctx context.Context) error {
 		put.Items = append(put.Items, store.PutItem{Space: addressSpace, Key: account, Value: []byte(strings.Join(networks, " "))})
 	}
 	if pol.Version != l.pruned {
-		records, err := l.node.Store.Records(addressSpace, "", l.node.Store.RecordCount(addressSpace))
+		records, err := l.records()
 		if err != nil {
 			return err
 		}

@@ -32,10 +32,8 @@ func (r *Registry) Bind(ctx context.Context, s *smpp.Session, req *smpp.Bind) (s
 	case req.SystemType == TestSystemType: // An operator's test says nothing about the client.
 	case err == nil:
 		r.countLogin(acct, peer.Network())
-	case cmpp != nil:
-		r.countRefusedLogin(acct, peer, attempt{proves: func() bool { return r.hasSecret(acct, cmpp) }}, err)
 	default:
-		r.countRefusedLogin(acct, peer, attempt{password: req.Password}, err)
+		r.countRefusedLogin(acct, peer, err)
 	}
 	if err != nil {
 		r.metrics.refused.WithLabelValues(policy.RefusalReason(err)).Inc()

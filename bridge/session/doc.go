@@ -44,8 +44,8 @@
 // Because the correct password works during a lock, a guesser keeps 15 tries a minute. Parallel
 // guesses can use all turns of an address, and then only accounts that know the address can bind.
 //
-// For the alert SmppbridgeLoginsFail, own_client.go also verifies the passwords of some refused
-// logins. A guesser who can read /metrics learns the verdict, so strict_lockout turns this off.
+// For the alerts, own_client.go counts refused logins by their addresses, which addresses.go knows.
+// Whether the password of a barred login was right changes no answer, metric or log line.
 //
 // # Lifetimes
 //

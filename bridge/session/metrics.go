@@ -12,7 +12,8 @@ type metrics struct {
 	replaced prometheus.Counter
 	rebinds  *prometheus.CounterVec
 
-	oldPassword *prometheus.CounterVec
+	oldPassword   *prometheus.CounterVec
+	unknownLogins prometheus.Counter
 }
 
 // The cluster keeps a record of each bind. If these records differ from this node's sessions,
@@ -38,6 +39,9 @@ func newMetrics(reg prometheus.Registerer, l *lockout) *metrics {
 		oldPassword: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_old_password_uses_total",
 			Help: "Binds and HTTP requests whose password matched the account's old_password_hash."}, []string{"account"}),
+		unknownLogins: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_unknown_logins_total",
+			Help: "Binds and HTTP requests with an unknown system_id, from an address that has logged in before."}),
 	}
 	for _, reason := range policy.RefusalReasons {
 		m.refused.WithLabelValues(reason)
@@ -46,7 +50,7 @@ func newMetrics(reg prometheus.Registerer, l *lockout) *metrics {
 		m.rebinds.WithLabelValues(result)
 	}
 	if reg != nil {
-		reg.MustRegister(m.refused, m.replaced, m.rebinds, m.oldPassword)
+		reg.MustRegister(m.refused, m.replaced, m.rebinds, m.oldPassword, m.unknownLogins)
 		for by, count := range l.counts() {
 			reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 				Name: "smppbridge_bridge_lockouts", ConstLabels: prometheus.Labels{"by": by},

@@ -2,10 +2,13 @@ package session
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/smpp"
@@ -36,33 +39,33 @@ func TestOwnClientIsToldFromStrangers(t *testing.T) {
 		r.putPolicy("strict_lockout: true\n" + rigPolicy)
 		loggedIn(r)
 	}
-	guessing := func(r *rig) {
-		loggedIn(r)
-		pass(time.Second) // The bind ends.
-		for i := range 10 {
-			r.bindFrom(barred, "near", fmt.Sprint(i))
+	restarted := func(r *rig) {
+		if _, err := r.node.PutRecord(r.t.Context(), store.PutItem{Space: addressSpace, Key: "near", Value: []byte(usual + "/32")}); err != nil {
+			r.t.Fatal(err)
 		}
 	}
 	paused := func(r *rig) {
+		loggedIn(r)
 		if _, err := r.node.PutRecord(r.t.Context(), store.PutItem{Space: policy.SpacePause, Key: "account/near", Value: []byte("hold")}); err != nil {
 			r.t.Fatal(err)
 		}
 	}
 	for _, c := range []struct {
-		name           string
-		before         func(*rig)
-		from, password string
-		own, all       float64
+		name            string
+		before          func(*rig)
+		from, password  string
+		own, moved, all float64
 	}{
-		{"wrong password at the usual address", loggedIn, usual, "no", 10, 10},
-		{"stranger", loggedIn, allowed, "no", 0, 10},
-		{"barred stranger", loggedIn, barred, "no", 0, 10},
-		{"moved client", loggedIn, barred, rigPassword, 10, 10},
-		{"moved client after a restart", never, barred, rigPassword, 10, 10},
-		{"a guesser must wait for the verdict", guessing, barred, rigPassword, 0, 20},
-		{"strict lockout", strict, barred, rigPassword, 0, 10},
-		{"bound account", bound, usual, "no", 0, 10},
-		{"paused account", paused, barred, rigPassword, 0, 0},
+		{"wrong password at the usual address", loggedIn, usual, "no", 10, 0, 10},
+		{"stranger", loggedIn, allowed, "no", 0, 0, 10},
+		{"barred stranger", loggedIn, barred, "no", 10, 10, 10},
+		{"moved client", loggedIn, barred, rigPassword, 10, 10, 10},
+		{"moved client after a restart", restarted, barred, rigPassword, 10, 10, 10},
+		{"account without a login", never, barred, rigPassword, 0, 0, 10},
+		{"strict lockout", strict, barred, rigPassword, 10, 10, 10},
+		{"bound account", bound, usual, "no", 0, 0, 10},
+		{"bound account and a barred address", bound, barred, rigPassword, 0, 0, 10},
+		{"paused account", paused, barred, rigPassword, 0, 0, 0},
 	} {
 		inRig(t, func(t *testing.T, r *rig) {
 			c.before(r)
@@ -74,8 +77,131 @@ func TestOwnClientIsToldFromStrangers(t *testing.T) {
 			if own, all := r.recentFailures("login"), r.recentFailures("any_login"); own != c.own || all != c.all {
 				t.Errorf("%s: %v of %v refusals count as the client's, want %v of %v", c.name, own, all, c.own, c.all)
 			}
+			if moved := r.recentFailures("new_address"); moved != c.moved {
+				t.Errorf("%s: %v refusals count as a move, want %v", c.name, moved, c.moved)
+			}
 		})
 	}
+}
+
+func TestBarredAddressBesideAWorkingClientIsNoOutage(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		// The client works, and then an address is refused.
+		expect := func(address string, tries int, counted float64) {
+			t.Helper()
+			pass(time.Second)
+			r.bindFrom("192.0.2.1", "near", rigPassword)
+			pass(time.Second)
+			for range tries {
+				pass(30 * time.Second)
+				r.bindFrom(address, "near", rigPassword)
+			}
+			if own, moved := r.recentFailures("login"), r.recentFailures("new_address"); own != counted || moved != counted {
+				t.Errorf("%d tries of %s count as %v logins and %v moves, want %v", tries, address, own, moved, counted)
+			}
+		}
+		for range 3 {
+			expect("198.51.100.1", 9, 9)
+			expect("198.51.100.1", 13, 13) // The alert is still pending.
+		}
+		expect("198.51.100.1", 14, 14)
+		expect("198.51.100.1", 30, 30)
+		expect("198.51.100.1", 10, 0)
+		expect("198.51.100.2", 10, 10)
+		pass(time.Hour)
+		expect("198.51.100.1", 10, 10)
+	})
+}
+
+// visible returns the metrics and the log.
+func (r *rig) visible() string {
+	families, err := r.gatherer.Gather()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	lines := slices.Sorted(strings.Lines(r.logs.String())) // Sessions end in any order.
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			lines = append(lines, fmt.Sprintln(f.GetName(), m.GetLabel(), m.GetGauge().GetValue(), m.GetCounter().GetValue()))
+		}
+	}
+	return strings.Join(lines, "")
+}
+
+func TestBarredPasswordChangesNothing(t *testing.T) {
+	const usual, other = "192.0.2.1", "198.51.100.1"
+	bind := func(r *rig, account, password string) any { return r.bindFrom(other, account, password) }
+	request := func(r *rig, req Request) any {
+		req.Peer = policy.NewHTTPPeer(netip.MustParseAddr(other), false)
+		_, err := r.Authenticate(r.t.Context(), req)
+		return err
+	}
+	withPassword := func(r *rig, account, password string) any {
+		return request(r, Request{SystemID: account, Password: password})
+	}
+	lock := func(r *rig) {
+		for i := range 50 {
+			r.bindFrom(fmt.Sprint("203.0.113.", i), "any", wrongPassword(i))
+		}
+	}
+	for _, c := range []struct {
+		name, account string
+		before        func(*rig)
+		try           func(r *rig, account, password string) any
+	}{
+		{"bind outside bind.from", "near", func(*rig) {}, bind},
+		{"request outside bind.from", "near", func(*rig) {}, withPassword},
+		{"bind without TLS", "tls", func(*rig) {}, bind},
+		{"bind of a locked account", "any", lock, bind},
+		{"request of a locked account", "any", lock, withPassword},
+	} {
+		var seen []string
+		for _, password := range []string{rigPassword, "another"} {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.bindFrom(usual, c.account, rigPassword)
+				pass(2 * time.Second)
+				c.before(r)
+				hashed, answers := r.countHashes(), ""
+				for range 12 {
+					answers += fmt.Sprintln(c.try(r, c.account, password), time.Now())
+					pass(time.Second)
+				}
+				seen = append(seen, fmt.Sprint(answers, hashed(), r.visible()))
+			})
+		}
+		if seen[0] != seen[1] {
+			t.Errorf("%s: the right password gives\n%s\nand a wrong one\n%s", c.name, seen[0], seen[1])
+		}
+	}
+}
+
+func TestUnknownSystemIDCountsAtAnAddressThatHasLoggedIn(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		expect := func(address, account string, more float64) {
+			t.Helper()
+			before := testutil.ToFloat64(r.metrics.unknownLogins)
+			r.bindFrom(address, account, rigPassword)
+			peer := policy.NewHTTPPeer(netip.MustParseAddr(address), false)
+			_, _ = r.Authenticate(t.Context(), Request{Peer: peer, SystemID: account, Signature: func() error { return policy.RefusedSignature }})
+			if got := testutil.ToFloat64(r.metrics.unknownLogins) - before; got != more {
+				t.Errorf("%s at %s: %v logins count, want %v", account, address, got, more)
+			}
+		}
+		expect("192.0.2.1", "typo", 0)
+		expect("192.0.2.1", "near", 0)
+		expect("192.0.2.1", "typo", 2)
+		expect("192.0.2.2", "typo", 0)
+
+		// Another node stores an address, and then the account is renamed.
+		pass(time.Minute)
+		if _, err := r.node.PutRecord(t.Context(), store.PutItem{Space: addressSpace, Key: "near", Value: []byte("192.0.2.2/32")}); err != nil {
+			t.Fatal(err)
+		}
+		pass(time.Minute)
+		r.putPolicy(strings.Replace(rigPolicy, "near", "far", 1))
+		pass(time.Minute)
+		expect("192.0.2.2", "near", 2)
+	})
 }
 
 func TestAddressesLeaveWithTheirAccount(t *testing.T) {

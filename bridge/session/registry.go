@@ -93,9 +93,8 @@ type Registry struct {
 	sessions  sync.Map // maps a session id (uint64) to its *Session
 	lastUses  sync.Map // maps an accountPassword to the time.Time of its last use
 
-	streaks    *streak.Counts
-	addresses  *loginAddresses
-	unverified chan unverifiedLogin
+	streaks   *streak.Counts
+	addresses *loginAddresses
 }
 
 // NewRegistry makes a Registry without sessions. DeliverTo must be called before the first bind.
@@ -106,9 +105,8 @@ func NewRegistry(node *state.Node, current *policy.Current, options smpp.Options
 		lockout:   newLockout(node.Now),
 		refusals:  newRefusalLog(node.Log, node.Now),
 
-		streaks:    streak.In(reg, node),
-		addresses:  &loginAddresses{node: node, policy: current},
-		unverified: make(chan unverifiedLogin, maxUnverified),
+		streaks:   streak.In(reg, node),
+		addresses: &loginAddresses{node: node, policy: current},
 	}
 	r.streaks.RefusedUnchecked = r.countUnchecked
 	r.metrics = newMetrics(reg, r.lockout)
@@ -131,7 +129,6 @@ func (r *Registry) Run(ctx context.Context) error {
 	g.Go(func() error { return r.pruneRefused(ctx) })
 	g.Go(func() error { return r.keepBinds(ctx) })
 	g.Go(func() error { return r.addresses.run(ctx) })
-	g.Go(func() error { return r.verifyRefused(ctx) })
 	return g.Wait()
 }
 

@@ -42,12 +42,11 @@ func (r *Registry) Authenticate(ctx context.Context, req Request) (*policy.Accou
 }
 
 func (r *Registry) countRefusedRequest(acct *policy.Account, req Request, err error) {
-	switch {
-	case req.Signature == nil || req.Password != "":
-		r.countRefusedLogin(acct, req.Peer, attempt{password: req.Password}, err)
-	case len(accountkey.Valid(r.node.Store, req.SystemID, r.node.Now())) > 0: // An operator may have disabled the keys.
-		r.countRefusedLogin(acct, req.Peer, attempt{proves: func() bool { return req.Signature() == nil }}, err)
+	onlySigned := req.Signature != nil && req.Password == ""
+	if acct != nil && onlySigned && len(accountkey.Valid(r.node.Store, req.SystemID, r.node.Now())) == 0 {
+		return // An operator may have disabled the keys.
 	}
+	r.countRefusedLogin(acct, req.Peer, err)
 }
 
 func (r *Registry) checkRequest(ctx context.Context, pol *policy.Policy, acct *policy.Account, req Request) (err error) {

@@ -83,7 +83,7 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 	switch {
 	case client.Exposed && !g.insecure:
 		g.warnPlain(client)
-		g.streaks.RefusedUnchecked(account, password, client.Addr.Addr())
+		g.streaks.RefusedUnchecked(account, client.Addr.Addr())
 		record(reasonPlain, plainHTTP)
 		return g.refuse(reasonPlain, smpp.StatusBindFail, plainHTTP)
 	case g.crossSite(r):

@@ -4,6 +4,7 @@
 //	streak.go   counts refused submits and logins, and exports all counts
 //	results.go  counts failed messages and phones
 //	texts.go    counts refused texts between accepted ones
+//	barred.go   recognises barred addresses that are not an account's client
 //	window.go   holds the failures among the latest attempts
 package streak
 
@@ -24,17 +25,18 @@ type Kind int
 
 // Each node counts the submits and logins that it refuses, and the results of the whole cluster.
 const (
-	Submit   Kind = iota // refused submits since the last accepted one
-	Login                // refused logins of the account's own client, while the account has no bind
-	AnyLogin             // all refused logins since the last accepted one
-	message              // failures among the latest messages, without the recipients' own errors
-	phone                // recipients' own errors among the latest phones
-	text                 // refused texts among the latest submits
-	longText             // refused texts among the latest joined ones, on the leader
+	Submit     Kind = iota // refused submits since the last accepted one
+	Login                  // refused logins of the account's own client, while the account has no bind
+	AnyLogin               // all refused logins since the last accepted one
+	NewAddress             // those of the kind Login that were barred at an address without an earlier login
+	message                // failures among the latest messages, without the recipients' own errors
+	phone                  // recipients' own errors among the latest phones
+	text                   // refused texts among the latest submits
+	longText               // refused texts among the latest joined ones, on the leader
 	kinds
 )
 
-var kindNames = [kinds]string{"submit", "login", "any_login", "message", "phone", "text", "long_text"}
+var kindNames = [kinds]string{"submit", "login", "any_login", "new_address", "message", "phone", "text", "long_text"}
 
 const (
 	maxRefusals = 100 // a count stops here
@@ -47,7 +49,7 @@ const (
 type Counts struct {
 	// RefusedUnchecked counts a login that was refused before any check of its account. Package session
 	// sets it before the first login.
-	RefusedUnchecked func(account, password string, from netip.Addr)
+	RefusedUnchecked func(account string, from netip.Addr)
 
 	node     *state.Node
 	accounts sync.Map // maps a system_id to its *account
@@ -61,6 +63,7 @@ type account struct {
 	lastFailure, lastSuccess [kinds]int64
 	refusals                 [message][]int64 // the time of each refusal
 	texts, longTexts         textWindow
+	barred                   barredLogins
 	results
 }
 
@@ -71,10 +74,10 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 		return prometheus.NewDesc("smppbridge_bridge_"+name, help, []string{"account", "kind"}, nil)
 	}
 	c := &Counts{
-		RefusedUnchecked: func(string, string, netip.Addr) {},
+		RefusedUnchecked: func(string, netip.Addr) {},
 
 		node: node,
-		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login); "+
+		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login, new_address); "+
 			"refused texts among its last 200 submits (text) and 100 joined texts (long_text); "+
 			"failures among the cluster's last 100 messages (message) and 12 phones (phone). Absent after a day without a failure."),
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
@@ -120,13 +123,15 @@ func (c *Counts) Accepted(name string, k Kind) {
 	defer a.mu.Unlock()
 	a.lastSuccess[k], a.refusals[k] = c.node.Now().UnixMilli(), nil
 	if k == Login {
-		a.refusals[AnyLogin] = nil
+		a.refusals[AnyLogin], a.refusals[NewAddress] = nil, nil
+		a.barred.success = a.lastSuccess[k]
 	} else {
 		a.addText(text, a.lastSuccess[k], false)
 	}
 }
 
 func (a *account) forgetRefusalsBefore(success int64) {
+	a.barred.success = max(a.barred.success, success)
 	for k := range a.refusals {
 		a.refusals[k] = slices.DeleteFunc(a.refusals[k], func(at int64) bool { return at < success })
 	}
@@ -162,7 +167,7 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 	a := c.lock(name)
 	defer a.mu.Unlock()
 	if len(binds) > 0 { // perhaps on another node
-		a.refusals[Login] = nil
+		a.refusals[Login], a.refusals[NewAddress] = nil, nil
 	}
 	counts := [kinds]int{message: len(a.messages.failed), phone: a.failedPhones(), longText: len(a.longTexts.failed)}
 	if a.texts.runs() >= runsAsEvidence {
