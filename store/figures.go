@@ -18,8 +18,8 @@ type Figures struct {
 	Incoming     int   // number of incoming messages in the outboxes
 	OldestOutbox int64 // when the oldest outbox entry was queued, or 0
 	Unowned      int   // number of incoming messages without an account (not counted above)
-	Orphans      int
-	OpenAttempts int // number of unfinished API calls that have a provider's ID (BizID)
+	Orphans      int   // number of delivery reports that match no message
+	OpenAttempts int   // number of unfinished API calls that have a provider's ID (BizID)
 	Binds        int
 
 	Index, Term uint64 // position of the last applied Raft log entry
@@ -35,7 +35,7 @@ func (s *Store) Figures() Figures {
 	s.mu.RLock()
 	v := &s.view
 	f := Figures{
-		Messages: v.meta.states, Due: v.meta.due, Orphans: len(v.orphans), OpenAttempts: v.biz.Len(), Binds: v.bindCount,
+		Messages: v.meta.states, Due: v.meta.due, Orphans: v.orphanCount, OpenAttempts: v.biz.Len(), Binds: v.bindCount,
 		Index: v.meta.index, Term: v.meta.term, Clock: v.meta.clock, NextNumber: Number(v.meta.nextNumber + 1), Policy: v.meta.policy,
 	}
 	for _, n := range v.outbox {

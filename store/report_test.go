@@ -98,6 +98,12 @@ func TestOrphans(t *testing.T) {
 	if code := h.report(r); code != ReportApplied {
 		t.Errorf("stored report with a message number: got result %d, want ReportApplied", code)
 	}
+	for _, phone := range []string{"13800000001", "13800000002"} {
+		h.report(DeliveryReport{BizID: "batch", Phone: phone, Ending: EndDelivered})
+	}
+	if f := h.Figures(); f.Orphans != 2 {
+		t.Errorf("got %d unmatched reports, want the 2 of the batch", f.Orphans)
+	}
 	if got, _ := h.Orphans("b1"); len(got) != 0 {
 		t.Errorf("the stored report was not deleted after it was applied")
 	}

@@ -21,11 +21,12 @@ type view struct {
 	incoming      int            // number of incoming messages in all outboxes
 	// biz indexes the API calls that have unfinished messages. The key is the BizID, the
 	// provider's id for the call.
-	biz      *multimap.Map[bizEntry]
-	orphans  map[string][]uint64 // sorted ids of unmatched delivery reports, by BizID
-	due      dueCounts
-	registry registry
-	phones   phoneIndex
+	biz         *multimap.Map[bizEntry]
+	orphans     map[string][]uint64 // sorted ids of unmatched delivery reports, by BizID
+	orphanCount int
+	due         dueCounts
+	registry    registry
+	phones      phoneIndex
 }
 
 // A bizEntry is one API call in the BizID index.
@@ -222,9 +223,11 @@ func (v *view) changeBiz(b bizChange) {
 func (v *view) changeOrphan(o orphanChange) {
 	if !o.gone {
 		v.orphans[o.bizID] = append(v.orphans[o.bizID], o.id)
+		v.orphanCount++
 		return
 	}
 	ids := slices.DeleteFunc(v.orphans[o.bizID], func(id uint64) bool { return id == o.id })
+	v.orphanCount -= len(v.orphans[o.bizID]) - len(ids)
 	if len(ids) == 0 {
 		delete(v.orphans, o.bizID)
 		return

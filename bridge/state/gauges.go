@@ -11,7 +11,7 @@ import (
 type gauges struct {
 	st *store.Store
 
-	messages, uncertain, outbox, incoming, unowned, binds *prometheus.Desc
+	messages, uncertain, outbox, incoming, unowned, orphans, binds *prometheus.Desc
 }
 
 func newGauges(st *store.Store) *gauges {
@@ -25,6 +25,7 @@ func newGauges(st *store.Store) *gauges {
 		outbox:    desc("outbox_receipts", "Receipts waiting to be delivered."),
 		incoming:  desc("incoming_waiting", "Incoming messages waiting to be delivered."),
 		unowned:   desc("incoming_unowned", "Incoming messages that are kept because no account owns them."),
+		orphans:   desc("unmatched_reports", "Delivery reports of the last 72 hours that match no message."),
 		binds:     desc("binds", "Bound sessions on all nodes."),
 	}
 }
@@ -45,5 +46,6 @@ func (f *gauges) Collect(ch chan<- prometheus.Metric) {
 	gauge(f.outbox, float64(g.Outbox))
 	gauge(f.incoming, float64(g.Incoming))
 	gauge(f.unowned, float64(g.Unowned))
+	gauge(f.orphans, float64(g.Orphans))
 	gauge(f.binds, float64(g.Binds))
 }
