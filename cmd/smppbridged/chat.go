@@ -3,6 +3,7 @@ package main
 import (
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/cmd/smppbridged/internal/notify"
+	"smppbridge/configs"
 )
 
 // newNotifier returns the part of the leader that posts serious problems to a chat group. The
@@ -19,6 +20,6 @@ func newDailyPost(n *node) *notify.Daily {
 	return &notify.Daily{
 		Notifier: n.notifier, Refused: n.refused, Ready: n.up.Load, IsLeader: n.cluster.IsLeader, Now: n.cluster.Now,
 		Messages: lookup.Messages{Bridge: n.bridge, Store: n.store, Journal: n.journal, Sync: n.cluster.Sync},
-		Currency: func() string { return n.admin.api.Policy().Currency },
+		Policy:   func() *configs.Policy { return n.admin.api.Policy() },
 	}
 }

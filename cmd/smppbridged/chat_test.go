@@ -15,7 +15,9 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
 	"smppbridge/smpp"
+	"smppbridge/store"
 	"smppbridge/store/journal"
 )
 
@@ -129,4 +131,54 @@ func TestDailyPostCountsYesterday(t *testing.T) {
 	s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
 	wantTexts(t, group.reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "【警告】账号 otp 已暂停", "!偏低")
 	want(t, "posts across the restart", len(group.reports(today-1)), 1)
+}
+
+func TestDailyPostNamesSilentAccounts(t *testing.T) {
+	t.Parallel()
+	today := journal.DayOf(time.Now())
+	daysAgo := map[string][]journal.Day{
+		"died": {14, 7, 1}, phone: {14, 7}, "alive": {14, 7, 0}, "new": {7}, "rare": {14}, "weekdays": {15, 8, 1}, "removed": {14, 7},
+	}
+	for i := range 200 {
+		daysAgo[fmt.Sprint("more-accounts", i)] = []journal.Day{14, 7}
+	}
+	history, err := journal.Open(journal.Config{Dir: t.TempDir()})
+	want(t, "error of Open", err, nil)
+	defer history.Close()
+	policy, batch := &configs.Policy{}, store.StepBatch{Lineage: store.Lineage{1}, Previous: store.Lineage{1}, First: 1}
+	for account, days := range daysAgo {
+		if account != "removed" {
+			policy.Accounts = append(policy.Accounts, configs.Account{SystemID: account})
+		}
+		for _, ago := range days {
+			batch.Last++
+			at := (today - ago).Start().UnixMilli()
+			batch.Add(&store.Step{
+				Kind: store.StepAccepted, State: store.StateAccepted, Index: batch.Last, Number: store.Number(batch.Last),
+				At: at, AcceptedAt: at, Account: account, Phone: phone,
+			})
+		}
+	}
+	want(t, "error of Append", history.Append(&batch), nil)
+	want(t, "error of Sync", history.Sync(t.Context()), nil)
+
+	var group chatGroup
+	s := startSystem(t, group.connect(t), func(o *options) { o.Notify.DailyAt = "00:00" })
+	s.eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
+	wantTexts(t, group.reports(today - 1)[0], "!账号")
+	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+	awaitProblem(s, "Braked", "otp")
+
+	tomorrow := newDailyPost(s.node)
+	tomorrow.Now, tomorrow.Messages.Journal = today.End, history
+	tomorrow.Policy = func() *configs.Policy { return policy }
+	defer background(tomorrow.Run).wait()
+	s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
+	post := group.reports(today)[0]
+	wantTexts(t, post, "客户端："+phone[:3]+"****"+phone[7:]+", died, more-accounts0, ", "账号 otp 已暂停")
+	named := strings.Count(post, "more-accounts")
+	wantTexts(t, post, fmt.Sprintf("另有 %d 个", 200-named))
+	if len(post) > 2048 || named < 50 {
+		t.Errorf("a post of %d bytes names %d accounts; want it to use the room, up to 2048 bytes", len(post), named)
+	}
 }

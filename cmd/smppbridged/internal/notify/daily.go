@@ -36,7 +36,7 @@ type Daily struct {
 	*Notifier
 	Messages lookup.Messages
 	Refused  *refused.Log
-	Currency func() string
+	Policy   func() *configs.Policy
 	Ready    func() bool // whether the node has started
 	IsLeader func() bool
 	Now      func() time.Time

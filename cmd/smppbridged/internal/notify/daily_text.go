@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -19,8 +21,15 @@ const countWithin = time.Minute
 // post would mean a dead node.
 func (d *Daily) report(ctx context.Context, day journal.Day) string {
 	text := heading(d.words, d.opts.Node) + "\n\n" + d.words.Text("notify.daily", day) + "\n"
-	text += strings.Join(d.figures(ctx, day), "\n") + "\n\n"
-	return text + d.openProblems(ctx, maxText-len(text))
+	text += strings.Join(d.figures(ctx, day), "\n")
+	silent, err := d.silentAccounts(ctx, day)
+	if err != nil && !errors.Is(err, lookup.ErrNoJournal) {
+		text += "\n" + d.words.Text("notify.daily.silent.unknown")
+	}
+	// The silent accounts get a third of the room, and what the problems leave.
+	room := maxText - len(text) - len("\n\n")
+	open := d.openProblems(ctx, room-len(d.silentLine(silent, room/3)))
+	return text + d.silentLine(silent, room-len(open)) + "\n\n" + open
 }
 
 func (d *Daily) figures(ctx context.Context, day journal.Day) (lines []string) {
@@ -36,7 +45,7 @@ func (d *Daily) figures(ctx context.Context, day journal.Day) (lines []string) {
 	lines = []string{
 		d.words.Text("notify.daily.messages", sum.Accepted, sum.Delivered, sum.Failed, sum.Accepted-sum.Delivered-sum.Failed),
 		d.words.Text("notify.daily.refused", refusals),
-		d.words.Text("notify.daily.cost", wording.Currency(d.Currency()).Total(sum.Cost)),
+		d.words.Text("notify.daily.cost", wording.Currency(d.Policy().Currency).Total(sum.Cost)),
 	}
 	if classes := adminapi.UnpricedIn(counts); len(classes) > 0 {
 		lines = append(lines, d.words.Text("statistics.unpriced", strings.Join(classes, ", ")))

@@ -7,6 +7,7 @@
 //	notify.go      decides what to post
 //	daily.go       makes the daily post, from any member
 //	daily_text.go  collects its figures
+//	daily_silent.go finds the accounts that have stopped sending
 //	robot.go       sends a text to a robot
 package notify
 
