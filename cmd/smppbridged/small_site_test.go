@@ -188,6 +188,9 @@ func TestRestartForgetsNeitherTheBalanceNorTheClient(t *testing.T) {
 		s.playEvent(sitetest.WrongPassword, "")
 	}
 	awaitProblem(s, "LoginsFail", "otp")
+
+	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+	rootOf(s).browse(200, "/accounts/otp").shows("otp: 2 problems · ")
 }
 
 func TestRefusedRequestsAddUpInACluster(t *testing.T) {

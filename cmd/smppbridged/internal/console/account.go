@@ -99,6 +99,8 @@ func accountPage(r *request) error {
 // "status" is a translation key, or "".
 func objectHeading(r *request, title, status string, problems problemList) string {
 	switch {
+	case status != "" && problems.Class() == "bad":
+		return r.t("account.heading", title, r.t("account.problems", len(problems.Rows))+" · "+r.t(status))
 	case status != "":
 		return r.t("account.heading", title, r.t(status))
 	case len(problems.Rows) > 0:

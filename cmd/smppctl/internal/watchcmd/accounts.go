@@ -20,8 +20,8 @@ import (
 const accountsHelp = `List all accounts, or explain one: why it is throttled, and what its client does wrong.
 The figures cover the whole cluster. You can send the command to any node.
 
-  STATE    "paused", "dry_run", or the reasons that refuse submits at the moment. Otherwise it is
-           "ok", even if messages fail; "smppctl problems" reports failures.
+  STATE    "paused", "dry_run", or the reasons that refuse submits at the moment. On a terminal,
+           also the worst of the account's problems, as in "smppctl problems". Otherwise it is "ok".
   RATE     the allowed messages per second
   QUOTA    today's accepted messages, and the daily quota
   WINDOW   the messages without a final state, and their limit
@@ -43,19 +43,28 @@ func NewAccounts() *cobra.Command {
 			if len(args) == 1 {
 				op = adminapi.GetAccount
 			}
-			return cli.Show(cmd, f, op, func(_ io.Writer, r *accounts.Report) error { return printAccounts(cmd, r, len(args) == 1) }, nil, args...)
+			return cli.Show(cmd, f, op, func(_ io.Writer, r *accounts.Report) error { return printAccounts(cmd, f.Node, r, len(args) == 1) }, nil, args...)
 		},
 	}))
 }
 
-func printAccounts(cmd *cobra.Command, report *accounts.Report, detailed bool) error {
+func printAccounts(cmd *cobra.Command, node adminapi.Client, report *accounts.Report, detailed bool) error {
 	table, add := cli.NewTableIn(cmd.OutOrStdout(), cli.TerminalLanguage(cmd)), addAccountDetails
 	if !detailed {
 		table.Rowf("ACCOUNT\tSTATE\tBINDS\tRATE\tQUOTA\tWINDOW\tOUTBOX\tREFUSED\tPROBLEM")
 		add = addAccountRow
 	}
+	problems := map[string][]adminapi.Problem{}
+	if cli.IsTerminal(table.Out) { // Scripts compare the state in a pipe.
+		for _, p := range cli.KnownProblems(cmd.Context(), node) {
+			if p.Kind == adminapi.KindAccount {
+				problems[p.Object] = append(problems[p.Object], p)
+			}
+		}
+	}
 	for i := range report.Accounts {
-		add(table, &report.Accounts[i])
+		a := &report.Accounts[i]
+		add(table, a, problems[a.SystemID])
 	}
 	err := table.Flush()
 	cli.WarnOfUnanswered(cmd, table.Words, report.Unanswered)
@@ -63,6 +72,23 @@ func printAccounts(cmd *cobra.Command, report *accounts.Report, detailed bool) e
 		cmd.PrintErrln(table.Words.Text("smppctl.warning", table.Words.ReportWarning(w)))
 	}
 	return err
+}
+
+// accountVerdict joins an account's state and its worst problem, which is the first. It returns ""
+// if there is neither.
+func accountVerdict(table *cli.Table, a *accounts.Account, problems []adminapi.Problem) string {
+	state := accountState(table, a)
+	if len(problems) == 0 {
+		return state
+	}
+	worst := table.Words.Word("smppctl.account."+problems[0].Severity, problems[0].Severity)
+	switch {
+	case state == "":
+		return worst
+	case problems[0].Severity == adminapi.SeveritySerious:
+		return worst + ", " + state
+	}
+	return state // A pause is itself a warning.
 }
 
 // accountState returns "" for an account that sends without hindrance.
@@ -86,7 +112,7 @@ func accountState(table *cli.Table, a *accounts.Account) string {
 	return ""
 }
 
-func addAccountRow(table *cli.Table, a *accounts.Account) {
+func addAccountRow(table *cli.Table, a *accounts.Account, problems []adminapi.Problem) {
 	rate, used := "-", map[string]string{}
 	if a.Rate > 0 {
 		rate = cli.TerminalOrPipe(table.Out, rateCell(table.Out, a.Rate), fmt.Sprintf("%g", a.Rate)) + "/s"
@@ -94,7 +120,7 @@ func addAccountRow(table *cli.Table, a *accounts.Account) {
 	for _, l := range a.Limits {
 		used[l.Name] = table.Words.Sprintf("%d of %d", l.Used, l.Limit)
 	}
-	state := cmp.Or(accountState(table, a), table.Words.Text("smppctl.account.ok"))
+	state := cmp.Or(accountVerdict(table, a, problems), table.Words.Text("smppctl.account.ok"))
 	table.Rowf("%s\t%s\t%d of %d\t%s\t%s\t%s\t%d\t%d\t%s", a.SystemID, state, a.Bound, a.BindLimit, rate,
 		cmp.Or(used[refusal.DailyQuota.Name], "-"), cmp.Or(used[refusal.Window.Name], "-"), a.Outbox, a.Refused, cmp.Or(problemCell(table.Words, a), "-"))
 }
@@ -111,9 +137,13 @@ func problemCell(words *wording.Language, a *accounts.Account) string {
 	return words.Word("fault."+operation, operation) + " (" + reason + ")"
 }
 
-func addAccountDetails(table *cli.Table, a *accounts.Account) {
+func addAccountDetails(table *cli.Table, a *accounts.Account, problems []adminapi.Problem) {
 	unhindered := cli.TerminalOrPipe(table.Out, table.Words.Sprintf("no limit or pause blocks it"), table.Words.Text("smppctl.account.ok"))
-	table.Rowf("Account %s: %s", a.SystemID, cmp.Or(accountState(table, a), unhindered))
+	table.Rowf("Account %s: %s", a.SystemID, cmp.Or(accountVerdict(table, a, problems), unhindered))
+	for _, p := range problems {
+		sentence, _ := p.In(table.Words.Code)
+		table.Rowf("- [%s] %s", table.Words.Label("problems.", p.Severity), sentence)
+	}
 	for _, finding := range table.Words.Findings(*a, time.Now()) {
 		table.Rowf("- %s", finding)
 	}
