@@ -175,7 +175,7 @@ type VarRule struct {
 	Min  int    `yaml:"min"`  // minimum length in characters; default 1
 	Max  int    `yaml:"max"`  // maximum length in characters; default 35, or 1000 with "kind: free"
 
-	Shorten bool `yaml:"shorten" since:"8"` // shorten free text that would be refused: take out addresses, emoji and 【】, and cut the rest to max
+	Shorten bool `yaml:"shorten" since:"8"` // shorten free text that would be refused: take out addresses, emoji and symbols such as 【】 and →, and cut the rest to max
 }
 
 // Sync controls how often the bridge compares the policy with Alibaba Cloud's lists of

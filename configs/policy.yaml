@@ -259,7 +259,7 @@ templates:
         min: 4
         # maximum length in characters; default 35, or 1000 with "kind: free"
         max: 6
-        # shorten free text that would be refused: take out addresses, emoji and 【】, and cut the rest to max
+        # shorten free text that would be refused: take out addresses, emoji and symbols such as 【】 and →, and cut the rest to max
         shorten: false
     # apply the class's phone_limits to this template; default true
     phone_limit: true

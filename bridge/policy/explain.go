@@ -100,7 +100,7 @@ func (x *Explainer) Decide(text string) Verdict {
 	v := Verdict{Match: &TextMatch{Template: t.Code, SignName: msg.SignName, Params: msg.Params}}
 	found, err := a.findTemplate(text, namedContent{})
 	shortened := err != nil
-	if err == nil && found.Params != msg.Params {
+	if err == nil && found.Params != msg.Params && found.APIParams() == msg.Params {
 		v.Match.Params, v.Match.SentParams = found.Params, msg.Params
 	}
 	// A text can also match the fallback template in the normal way. Fallback then stays false.

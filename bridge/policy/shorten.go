@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"smppbridge/bridge/internal/symbol"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
@@ -25,8 +26,11 @@ const maxAdvisedText = 8 << 10
 var errNotShortened = errors.New("the message must arrive whole")
 
 // shortening holds the template sets for the variables' key "shorten". They get only the messages
-// that no template takes whole.
+// that cannot be sent whole.
 type shortening struct {
+	// unlimited takes any free text whole. It alone chooses the template of a text that is shortened.
+	unlimited func() *template.Set
+
 	chosen *template.Set // shortens the variables with the key; nil if there is none
 	// possible shortens every variable that could have the key. It serves only for advice.
 	possible func() *template.Set
@@ -45,12 +49,13 @@ func (p *Policy) addShortening(doc *configs.Policy) error {
 			if err := checkFreeText(set, &t, name); err != nil {
 				return textfile.Errorf("template %s: variable %s: %w", t.Code, name, err)
 			}
-			used = true
+			used, templates[t.Code].shortens = true, true
 		}
 	}
 	if used {
 		p.shortening.chosen = set.Shortening(func(code, name string) bool { return templates[code].Vars[name].Shorten })
 	}
+	p.shortening.unlimited = sync.OnceValue(func() *template.Set { return set.Shortening(nil) })
 	p.shortening.possible = sync.OnceValue(func() *template.Set {
 		return set.Shortening(func(code, name string) bool {
 			return checkFreeText(set, &templates[code].Template, name) == nil
@@ -69,8 +74,11 @@ func (a *Account) with(set *template.Set, maxText int) *Account {
 // findOrShorten is like findTemplate, but shortens values if the text cannot go to its phone whole.
 func (a *Account) findOrShorten(text string, n namedContent) (template.Match, error) {
 	match, err := a.findTemplate(text, n)
-	if a.shortening.chosen == nil || err == nil && n.to.allows(a.templateByCode[match.Code]) {
+	if a.shortening.chosen == nil {
 		return match, err
+	}
+	if err == nil && n.to.allows(a.templateByCode[match.Code]) {
+		return a.withoutSymbols(match), nil
 	}
 	short, shortErr := a.shortenText(a.shortening.chosen, text, n)
 	if shortErr == nil || err != nil && a.tellsMore(shortErr) {
@@ -79,9 +87,28 @@ func (a *Account) findOrShorten(text string, n namedContent) (template.Match, er
 	return match, err
 }
 
+// withoutSymbols takes uncommon symbols out of the variables with the key, in a match that fits. If
+// nothing would remain, the match stays as it is, because the provider may take it.
+func (a *Account) withoutSymbols(match template.Match) template.Match {
+	if !a.hasSymbols(match.Code, match.Params) {
+		return match
+	}
+	values, _ := parseParams(match.APIParams()) // After an error, paramsIn misses the values.
+	params, err := paramsIn(a.shortening.chosen, match.Code, values)
+	if err != nil || params == match.APIParams() {
+		return match
+	}
+	return template.Match{SignName: match.SignName, Code: match.Code, Params: params, Index: match.Index}
+}
+
+// hasSymbols reports whether the key may take symbols out of a template's params.
+func (a *Account) hasSymbols(code, params string) bool {
+	return a.shortening.chosen != nil && a.templateByCode[code].shortens && strings.ContainsFunc(params, symbol.Uncommon)
+}
+
 // shortenText is findTemplate with a set that shortens.
 func (a *Account) shortenText(set *template.Set, text string, n namedContent) (template.Match, error) {
-	match, err := a.with(set, maxUncutText).findTemplate(text, n)
+	match, err := a.matchOwnTemplate(set, text, n)
 	if err != nil {
 		return match, err
 	}
@@ -91,6 +118,26 @@ func (a *Account) shortenText(set *template.Set, text string, n namedContent) (t
 		return template.Match{}, errNotShortened
 	}
 	return match, nil
+}
+
+// matchOwnTemplate lets a set that shortens try one template: the named one, or else the one that
+// would win if free text had no limits. Another template could take the fixed words of that one as
+// the end of a value, and cut them off. "The job has not succeeded" would lose its "not".
+func (a *Account) matchOwnTemplate(set *template.Set, text string, n namedContent) (template.Match, error) {
+	short := a.with(set, maxUncutText)
+	if n.code != "" {
+		return short.findTemplate(text, n)
+	}
+	own, err := a.with(a.shortening.unlimited(), maxUncutText).findTemplate(text, n)
+	if err != nil {
+		return template.Match{}, err
+	}
+	short.matchOptions.Allowed = set.Narrow(a.matchOptions.Allowed, func(code string) bool { return code == own.Code })
+	if a.templateByCode[own.Code] != a.fallback {
+		short.fallback = nil
+	}
+	n.to = destination{} // The phone has had its say in the choice.
+	return short.findTemplate(text, n)
 }
 
 // shortenParams returns the TemplateParam that a set that shortens makes of named values.
@@ -122,35 +169,28 @@ func (a *Account) tellsMore(err error) bool {
 	if miss.Reason == template.FallbackRefused {
 		t = a.fallback
 	}
-	return t != nil && t.shortens() && !t.Vars[miss.Variable].Shorten
-}
-
-// shortens reports whether a variable of t has the key.
-func (t *Template) shortens() bool {
-	for _, rule := range t.Vars {
-		if rule.Shorten {
-			return true
-		}
-	}
-	return false
+	return t != nil && t.shortens && !t.Vars[miss.Variable].Shorten
 }
 
 // paramsOrShorten returns the TemplateParam for named values. Such a message has no text that
 // keeps what was cut. So msg.Digest gets a hash of the uncut values, as an input of dedupeDigest.
 func (a *Account) paramsOrShorten(msg *store.Message, code string, values map[string]string) (string, error) {
 	params, err := paramsIn(a.TemplateSet, code, values)
-	if err == nil {
+	if err == nil && !a.hasSymbols(code, params) {
 		return params, nil
 	}
 	if a.shortening.chosen != nil {
-		params, shortErr := a.shortenParams(a.shortening.chosen, code, values)
+		short, shortErr := a.shortenParams(a.shortening.chosen, code, values)
+		if err == nil && (shortErr != nil || short == params) { // as in withoutSymbols
+			return params, nil
+		}
 		if shortErr == nil {
 			if a.Dedupe > 0 {
 				uncut, _ := json.Marshal(values) // Encoding strings cannot fail.
 				sum := sha256.Sum256(uncut)
 				msg.Digest = [16]byte(sum[:])
 			}
-			return params, nil
+			return short, nil
 		}
 		if a.tellsMore(shortErr) {
 			err = shortErr
@@ -199,6 +239,10 @@ func (e *unfitError) findCure() string {
 	}
 	values, _ := parseParams(match.Params) // After an error, there is only no advice.
 	names, _ := a.TemplateSet.Variables(match.Code)
+	// The refused variable comes first. Another one may have lost only symbols, which cause no refusal.
+	if miss, ok := errors.AsType[*template.NoMatch](e.error); ok && miss.Code == match.Code {
+		names = append([]string{miss.Variable}, names...)
+	}
 	for _, name := range names {
 		if strings.Contains(values[name], "…") && !a.templateByCode[match.Code].Vars[name].Shorten {
 			return fmt.Sprintf(cureShorten, name, match.Code)

@@ -217,3 +217,35 @@ func TestShortenPrefersAReadingThatFits(t *testing.T) {
 		}
 	}
 }
+
+func TestShortenTakesOutSymbols(t *testing.T) {
+	for _, tt := range []struct {
+		account string
+		draft   Draft
+		want    string
+	}{
+		{"ops", Draft{Text: "告警：①号→坏"}, `{"v":"…号…坏"}`},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Text: "「库」坏"}, `{"v":"…库…坏"}`},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Params: `{"v":"库→坏"}`}, `{"v":"库…坏"}`},
+		{"ops", Draft{Text: "告警：库→磁盘空间不足"}, `{"v":"库…磁盘…"}`},
+		{"ops", Draft{Text: "故障库→坏,共１２次"}, `{"v":"库…坏","n":"12"}`},
+		{"rest", Draft{Text: "库→坏"}, `{"v":"库…坏"}`},
+		{"ops", Draft{Text: "告警：≥80℃"}, `{"v":"≥80℃"}`},
+		// Symbols cause no refusal: neither without the key, nor if nothing else would remain.
+		{"ops", Draft{Text: "提醒：库→坏"}, `{"v":"库→坏"}`},
+		{"ops", Draft{TemplateCode: "SMS_PLAIN", Params: `{"v":"库→坏"}`}, `{"v":"库→坏"}`},
+		{"ops", Draft{Text: "告警：→"}, `{"v":"→"}`},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Params: `{"v":"→"}`}, `{"v":"→"}`},
+	} {
+		a := compile1(t, shortenPolicy, tt.account)
+		if m, err := preview(a, tt.draft); m.Params != tt.want {
+			t.Errorf("%s%s: got %s, %v; want %s", tt.draft.Text, tt.draft.Params, m.Params, err, tt.want)
+		}
+		if tt.draft.TemplateCode != "" {
+			continue
+		}
+		if v := (&Explainer{*a}).Decide(tt.draft.Text); v.Match == nil || v.Match.Params != tt.want {
+			t.Errorf("%s: explained as %+v, want %s", tt.draft.Text, v.Match, tt.want)
+		}
+	}
+}

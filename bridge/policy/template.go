@@ -22,6 +22,7 @@ type Template struct {
 	PhoneLimits    []store.Rule   // optional limits per phone number
 	hours          configs.Hours  // sending hours
 	promotion      bool           // true for marketing messages, which Alibaba Cloud rejects at night
+	shortens       bool           // true if a variable has the key "shorten"
 }
 
 // edgeGuard is the margin around the boundary between two rate limit windows, in ms. An API

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	"smppbridge/bridge/internal/symbol"
 )
 
 const (
@@ -20,22 +22,47 @@ const (
 // Shortening returns a Set with the same templates that shortens the values of the chosen
 // variables instead of refusing them. Choose only free text. The Subsets of s also fit that Set.
 //
-// Ask s first: the result may shorten a text that a less specific template would send whole.
+// Do not let that Set choose among templates: it may cut off the fixed words of a better one, such
+// as a "not". Ask s first, and then Shortening(nil). That Set takes all free text whole, whatever its
+// length and characters, and so finds the template to which a text belongs.
 func (s *Set) Shortening(chosen func(code, variable string) bool) *Set {
-	short := s.unindexedCopy()
-	short.limits = make([][]VarRule, len(short.templates))
-	for i, t := range short.templates {
-		short.limits[i] = t.pattern.rules
+	if chosen == nil {
+		return s.withoutLimits()
+	}
+	short := s.withRules(func(code, variable string, rule *VarRule) {
+		if chosen(code, variable) {
+			rule.Kind, rule.Max = Free, maxUncut
+		}
+	})
+	for _, t := range s.templates {
+		short.limits = append(short.limits, t.pattern.rules)
+	}
+	return short
+}
+
+func (s *Set) withoutLimits() *Set {
+	wide := s.withRules(func(_, _ string, rule *VarRule) {
+		if rule.Kind == Any || rule.Kind == Free {
+			*rule = VarRule{Kind: Free, Min: defaultMin, Max: maxUncut}
+		}
+	})
+	wide.unlimited = true
+	return wide
+}
+
+// withRules returns a copy of s in which change has edited the rule of each variable.
+func (s *Set) withRules(change func(code, variable string, rule *VarRule)) *Set {
+	c := s.unindexedCopy()
+	c.limits = nil
+	for _, t := range c.templates {
 		t.pattern.rules = slices.Clone(t.pattern.rules)
 		for v, name := range t.names {
-			if rule := &t.pattern.rules[v]; chosen(t.Code, name) {
-				rule.Kind, rule.Max = Free, maxUncut
-			}
+			change(t.Code, name, &t.pattern.rules[v])
 		}
 	}
-	short.buildIndexes()
-	short.sure = sync.OnceValue(short.compileSure)
-	return short
+	c.buildIndexes()
+	c.sure = sync.OnceValue(c.compileSure)
+	return c
 }
 
 // shortenValues shortens the chosen values of template number t. It returns the index of a value
@@ -56,7 +83,9 @@ func (s *Set) shortenValue(t int32, i int, v string) string {
 		return v
 	}
 	rule := s.limits[t][i]
-	fits := func(v string) bool { return rule.accepts(v) && !s.hasForbidden(rule, v) }
+	fits := func(v string) bool {
+		return rule.accepts(v) && !s.hasForbidden(rule, v) && !strings.ContainsFunc(v, symbol.Uncommon)
+	}
 	if fits(v) {
 		return v
 	}
@@ -74,9 +103,9 @@ func (s *Set) shortenValue(t int32, i int, v string) string {
 	return ""
 }
 
-func hasWord(v string) bool {
-	return strings.ContainsFunc(v, func(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) })
-}
+func hasWord(v string) bool { return strings.ContainsFunc(v, inWord) }
+
+func inWord(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) }
 
 // These are the parts of a number.
 const (
@@ -121,7 +150,7 @@ var (
 // withoutRefused replaces the addresses in v, and the characters that the API rejects.
 func withoutRefused(v string) string {
 	v = strings.Map(func(c rune) rune {
-		if refusedRune(c) {
+		if refusedRune(c) || symbol.Uncommon(c) {
 			return '…'
 		}
 		return c

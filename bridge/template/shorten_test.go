@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"smppbridge/bridge/internal/symbol"
 )
 
 // shortener returns a function that shortens a value to n characters, or returns "". It checks
@@ -21,7 +23,7 @@ func shortener(t testing.TB, n int) func(string) string {
 	return func(v string) string {
 		values := map[string]string{"v": v}
 		params, err := short.Params("A", values)
-		if whole, err := set.Params("A", values); err == nil && whole != params {
+		if whole, err := set.Params("A", values); err == nil && whole != params && !strings.ContainsFunc(v, symbol.Uncommon) {
 			t.Fatalf("%q fits, but became %s", v, params)
 		}
 		if err != nil {
@@ -52,6 +54,9 @@ func TestShortenAlarms(t *testing.T) {
 		{35, "网段10.0.0.0/24不通，找ops@example.com", "网段…不通，找ops@example.com"},
 		{35, "【严重】👨‍👩‍👧 🇨🇳 机房⚠️断电", "…严重…机房…断电"},
 		{35, "负载1🔥2", "负载1…2"},
+		{35, "「挂号」①号机房•9m²，up→down™\uFFFD", "…挂号…号机房…9m…，up…down…"},
+		{35, "甲⑫乙⇒丙⟶丁▶戊³己®庚㈠辛\ue000壬◼癸", "甲…乙…丙…丁…戊…己…庚…辛…壬…癸"},
+		{35, "★温度≥80℃±1°，≠￥5×2‰·《Ⅱ》“é”", "…温度≥80℃±1°，≠￥5×2‰·《Ⅱ》“é”"},
 		{35, "负载10.0.0.1:95.5%", "负载…%"},
 		{30, "101,102,103,104,105,106,107,108,109", "101,102,103,104,105,106,…"},
 		{5, "磁盘空间不足", "磁盘空间…"},

@@ -103,8 +103,7 @@ func (t *template) contentProblem() string {
 		return "模板不能只有变量，变量也不能相连"
 	case t.Type == TypeInternational:
 		return ""
-	case strings.ContainsFunc(text, unsupportedRune) || strings.ContainsAny(text, "「」①•→²") ||
-		strings.HasPrefix(text, "[") || strings.HasSuffix(text, "]"):
+	case strings.ContainsFunc(text, unsupportedRune) || strings.HasPrefix(text, "[") || strings.HasSuffix(text, "]"):
 		return "模板含有不支持的字符"
 	case t.Type == TypeCode && (!codeWord.MatchString(text) || linkStart.MatchString(text)):
 		return "验证码模板必须写明验证码，且不能含有链接"
