@@ -141,8 +141,9 @@ type Config struct {
 	PulseInterval time.Duration
 	MarkInterval  time.Duration
 
-	// Version is the highest cluster version that this node supports. It defaults to
-	// store.Version. Tests of rolling upgrades set a lower version.
+	// Version is the highest cluster version to which this node lets the cluster rise. It defaults
+	// to store.Version. An empty node can join a cluster that is already above it, and then holds
+	// that cluster's version.
 	Version uint64
 
 	Log *slog.Logger

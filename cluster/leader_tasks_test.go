@@ -3,7 +3,7 @@ package cluster_test
 import (
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -55,14 +55,16 @@ func TestRollingUpgrade(t *testing.T) {
 		awaitVersion(t, c.Store(i), 2)
 	}
 	c.Propose(down)
-	// A node with the old version can no longer join.
+	// An empty node joins whatever version it was told to hold. It then holds the cluster's version.
 	if i := c.Add(); i != 3 {
 		t.Fatalf("index of the new node = %d, want 3", i)
 	}
-	err := c.Node(0).Join(timeoutContext(t), "n4", c.Peer(3).Addr)
-	if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "version") {
-		t.Errorf("join of an old node = %v, want ErrRefused because of its version", err)
+	if err := c.Node(0).Join(timeoutContext(t), "n4", c.Peer(3).Addr); err != nil {
+		t.Fatalf("join of an empty node that holds the version = %v", err)
 	}
+	clustertest.Eventually(t, "the new node to vote, and to hold version 2", func() bool {
+		return slices.ContainsFunc(c.Node(0).Members(), func(m cluster.Member) bool { return m.ID == "n4" && m.Voter && m.Version == 2 })
+	})
 }
 
 // awaitPolls waits until the leader has polled all members several times. By then, the leader

@@ -105,7 +105,7 @@ func (n *Node) Members() []Member {
 		m.Leader = m.ID == leader
 		m.Unreachable = n.reach.missing(m.ID)
 		if m.ID == n.cfg.NodeID {
-			m.Heard, m.Version = 0, n.cfg.Version
+			m.Heard, m.Version = 0, n.supportedVersion()
 			m.Applied, _ = n.store.Applied()
 		} else if p := n.peers.get(m.ID); !p.heard.IsZero() {
 			now := time.Now()
@@ -118,7 +118,7 @@ func (n *Node) Members() []Member {
 }
 
 func (n *Node) memberFigures(f *Figures) {
-	f.ClusterVersion, f.Supported = n.store.ClusterVersion(), n.cfg.Version
+	f.ClusterVersion, f.Supported = n.store.ClusterVersion(), n.supportedVersion()
 	for _, m := range n.Members() {
 		f.Members++
 		if m.Voter {

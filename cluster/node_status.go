@@ -170,10 +170,13 @@ func (n *Node) answerStatus(_ context.Context, from string, request []byte) ([]b
 }
 
 func (n *Node) ownStatus() nodeStatus {
-	id := n.identity()
+	id, started := n.identity(), n.running.Load() != nil
 	p := nodeStatus{
-		node: id.Node, cluster: id.Cluster, epoch: id.Epoch, lineage: id.Lineage, version: n.cfg.Version,
+		node: id.Node, cluster: id.Cluster, epoch: id.Epoch, lineage: id.Lineage, version: n.supportedVersion(),
 		clock: n.cfg.Now().UnixNano(), founded: len(n.servers()) > 0,
+	}
+	if started && !p.founded { // An empty node may join any cluster that its program can serve.
+		p.version = store.Version
 	}
 	p.applied, _ = n.store.Applied()
 	p.mark, p.hash = n.store.Marked()

@@ -10,7 +10,8 @@ import (
 // raise increases the cluster version when every member supports a higher version. It runs
 // periodically on the leader. A higher version permits commands that older releases cannot
 // apply. An unreachable member may still run an older release. So the version stays unchanged
-// until that member answers or is removed.
+// until that member answers or is removed. An empty member does not show yet whether it holds the
+// version, so the leader waits for that member too.
 func (n *Node) raise(_ context.Context, r *leaderTerm) error {
 	lowest := n.cfg.Version
 	for _, s := range n.servers() {
@@ -18,7 +19,7 @@ func (n *Node) raise(_ context.Context, r *leaderTerm) error {
 			continue
 		}
 		p := n.peers.get(string(s.ID))
-		if !p.heardWithin(n.statusMaxAge()) {
+		if !p.heardWithin(n.statusMaxAge()) || !p.status.founded {
 			return nil
 		}
 		lowest = min(lowest, p.status.version)
@@ -32,6 +33,9 @@ func (n *Node) raise(_ context.Context, r *leaderTerm) error {
 	n.log.Info("cluster version raised", "version", lowest)
 	return nil
 }
+
+// supportedVersion returns the highest cluster version that this node accepts as a member.
+func (n *Node) supportedVersion() uint64 { return max(n.cfg.Version, n.store.ClusterVersion()) }
 
 // checkVersion returns an error if the cluster version is higher than this program supports.
 // The Raft log of such a cluster may contain commands that this program cannot apply.

@@ -106,16 +106,18 @@ func TestVersionIsRaisedForAll(t *testing.T) {
 		name   string
 		ago    time.Duration // time since n2 last answered, or 0 for never
 		others uint64
+		empty  bool
 		want   uint64
 	}{
-		{"n2 has never answered", 0, 0, store.Version - 1},
-		{"n2 has an older version", time.Millisecond, store.Version - 1, store.Version - 1},
-		{"n2 is upgraded, but its status report is old", s.node.statusMaxAge() + time.Minute, store.Version, store.Version - 1},
-		{"n2 is upgraded", time.Millisecond, store.Version, store.Version},
+		{"n2 has never answered", 0, 0, false, store.Version - 1},
+		{"n2 has an older version", time.Millisecond, store.Version - 1, false, store.Version - 1},
+		{"n2 is upgraded, but its status report is old", s.node.statusMaxAge() + time.Minute, store.Version, false, store.Version - 1},
+		{"n2 is empty, and may hold the version", time.Millisecond, store.Version, true, store.Version - 1},
+		{"n2 is upgraded", time.Millisecond, store.Version, false, store.Version},
 	}
 	for _, test := range tests {
 		if test.ago > 0 {
-			s.heard(test.ago, nodeStatus{version: test.others})
+			s.heard(test.ago, nodeStatus{version: test.others, founded: !test.empty})
 		}
 		if err := s.node.raise(t.Context(), s.node.lead.current()); err != nil {
 			t.Errorf("%s: %v", test.name, err)
@@ -124,7 +126,7 @@ func TestVersionIsRaisedForAll(t *testing.T) {
 			t.Errorf("%s: cluster version %d, want %d", test.name, got, test.want)
 		}
 	}
-	s.heard(time.Millisecond, nodeStatus{version: store.Version + 1})
+	s.heard(time.Millisecond, nodeStatus{version: store.Version + 1, founded: true})
 	if err := s.node.raise(t.Context(), s.node.lead.current()); err != nil || s.store.ClusterVersion() != store.Version {
 		t.Errorf("with a newer n2: cluster version = %d, error = %v; want %d", s.store.ClusterVersion(), err, store.Version)
 	}
