@@ -115,7 +115,7 @@ type Cluster struct {
 
 	LogAge Duration `yaml:"log_age"` // how long the Raft log keeps applied entries, which include texts and phone numbers; 10s to 2160h; use the same value on all nodes; default 24h
 
-	HoldVersion bool `yaml:"hold_version"` // keep the current cluster version after all nodes are upgraded, for example to adapt the policy first; default false
+	HoldVersion bool `yaml:"hold_version"` // keep the current cluster version after all nodes are upgraded, and refuse policy keys that it does not know; this keeps a way back; default false
 }
 
 // ClusterTLS names the PEM files for TLS between nodes. `smppctl cluster certs` creates these

@@ -172,8 +172,8 @@ cluster:
   # how long the Raft log keeps applied entries, which include texts and phone numbers; 10s to 2160h; use the same value
   # on all nodes; default 24h
   log_age: 24h
-  # keep the current cluster version after all nodes are upgraded, for example to adapt the policy
-  # first; default false
+  # keep the current cluster version after all nodes are upgraded, and refuse policy keys that it
+  # does not know; this keeps a way back; default false
   hold_version: false
 
 # The policy file.

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -188,14 +187,15 @@ func TestPolicyNeedsCredentialsOnAllNodes(t *testing.T) {
 // During an upgrade, a new key needs the word of every node, because an older one cannot read it.
 func TestNewPolicyKeyNeedsAllNodes(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, func(o *options) { o.Cluster.HoldVersion = true })
-	s, _ := f.leader()
+	f := startThree(t, func(o *options) { o.Cluster.HoldVersion = o.NodeID == "n1" })
+	away, s := f.nodes[0], f.nodes[1]
 	old := string(s.store.Policy().Doc)
 	doc := strings.Replace(old, "plain: true", "plain: true, client: sdk", 1)
-	postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusOK)
-	away := f.nodes[(slices.Index(f.nodes, s)+1)%3]
-	away.stop()
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusBadRequest)
+	want(t, "this response names the node that holds the version: "+body, strings.Contains(body, "n1 holds"), true)
+	away.stop()
+	s.eventually("another leader", func() bool { return s.cluster.IsLeader() || f.nodes[2].cluster.IsLeader() })
+	_, body = postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusBadRequest)
 	want(t, "this response names the node and the key: "+body, strings.Contains(body, away.opts.NodeID+" may not know the key client"), true)
 	postPolicy(s, adminapi.PolicyRequest{Document: old + "# no new key\n", DryRun: true}, http.StatusOK)
 

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -29,21 +30,37 @@ func TestGoBackWithHeldVersion(t *testing.T) {
 			s := fill(t, old)
 			var nodes []*node
 			for i := 2; i <= size; i++ {
-				nodes = append(nodes, s.join(fmt.Sprint("n", i)))
+				nodes = append(nodes, s.join(fmt.Sprint("n", i), old))
 			}
 			nodes = append(nodes, s.node)
 			for _, n := range nodes {
 				n.editConfig("cluster: {", "cluster: {"+key+", ")
 			}
 			s.roll(nodes, held)
-			// A new key does no harm once it is removed, although the policy's history keeps it.
-			s.applyPolicy(strings.Replace(s.policy, `ready."`, `ready.", vars: {coupon: {kind: free, shorten: true}}`, 1))
-			s.applyPolicy(s.policy)
+			s.wantNewKeyRefused()
+			s.applyPolicy(s.policy + "# changed by the new release\n")
+			// A new node holds the version too, and goes back with the others.
+			if size > 1 {
+				nodes = slices.Insert(nodes, 0, s.join("n4", held, key))
+			}
 			s.roll(nodes, old)
 			s.wantEachSentOnce()
 			s.awaitJournal()
 		})
 	}
+}
+
+// The upgrade can move to a new machine, while the old release still leads.
+func TestGoBackAfterJoiningTheOldRelease(t *testing.T) {
+	t.Parallel()
+	old := newestRelease(t)
+	held := workingTree()
+	held.version = old.version
+	s := fill(t, old)
+	member := s.join("n2", held, fromUpgradePage(t, `(?m)^cluster:\n +(.*)`))
+	member.stop(syscall.SIGTERM)
+	member.start(old)
+	s.wantEachSentOnce()
 }
 
 func TestGoBackWithBackup(t *testing.T) {
@@ -77,10 +94,11 @@ func TestGoBackWithBackup(t *testing.T) {
 	if got := len(s.sim.Ledger()); got != sent {
 		t.Errorf("the provider has sent %d SMS, want only the %d from before the recovery", got, sent)
 	}
-	s.join("n2") // An empty node stands for each other member.
+	s.join("n2", old) // An empty node stands for each other member.
 }
 
-// The example files show every key, so the old smppctl finds all new keys in them.
+// The example files show every key, so the old smppctl finds all new keys in them. Without the tag
+// "since", a held cluster would accept a new key of the policy.
 func TestGoBackNamesEveryNewKey(t *testing.T) {
 	t.Parallel()
 	old := newestRelease(t)
@@ -98,6 +116,10 @@ func TestGoBackNamesEveryNewKey(t *testing.T) {
 		for _, key := range keys {
 			if !strings.Contains(table, key[1]+"`") {
 				t.Errorf("upgrade.md does not say to remove %s, which %s does not know", key[1], old.commit)
+			}
+			tags := fmt.Sprintf(`yaml:"%s" since:"%d"`, key[1], workingTree().version)
+			if args[0] == "policy" && !strings.Contains(workingTree().file(t, "configs/policy.go"), tags) {
+				t.Errorf("configs/policy.go has no field with %s", tags)
 			}
 		}
 	}
@@ -153,18 +175,18 @@ func (s *stored) submitMore() {
 	}
 }
 
-// join adds a member with the same build to the node's cluster.
-func (n *node) join(id string) *node {
-	member := newNode(n.t, n.build.version, dataPolicy, false)
+// join adds an empty member to the node's cluster. The keys are for its section "cluster".
+func (n *node) join(id string, b build, keys ...string) *node {
+	member := newNode(n.t, b.version, dataPolicy, false)
 	member.editConfig("node_id: n1", "node_id: "+id)
-	config := member.editConfig("cluster: {", "cluster: {bootstrap: false, ")
+	config := member.editConfig("cluster: {", "cluster: {"+strings.Join(append(keys, "bootstrap: false, "), ", "))
 	addr := regexp.MustCompile(`cluster: .*"(.*)"`).FindStringSubmatch(config)[1]
 	joined := make(chan struct{})
 	go func() { // start returns only after the join, and fails without it.
 		defer close(joined)
 		await(func() bool { return n.succeeds("cluster", "join", id, addr) })
 	}()
-	member.start(n.build)
+	member.start(b)
 	<-joined
 	return member
 }
@@ -191,6 +213,15 @@ func (n *node) applyPolicy(policy string) {
 	n.t.Helper()
 	daemontest.WriteFile(n.t, n.path("changed.yaml"), policy)
 	n.smppctl("policy", "apply", n.path("changed.yaml"), "--yes")
+}
+
+func (s *stored) wantNewKeyRefused() {
+	s.t.Helper()
+	daemontest.WriteFile(s.t, s.path("changed.yaml"), strings.Replace(s.policy, "sign_name:", "receipt: {id: decimal}, sign_name:", 1))
+	out, err := s.build.command("smppctl", "policy", "apply", s.path("changed.yaml"), "--yes", "--http", s.http).CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "cluster.hold_version") {
+		s.t.Fatalf("policy apply with a new key ended with %v, want a refusal that names cluster.hold_version:\n%s", err, out)
+	}
 }
 
 func (n *node) wantDataRefusedBy(old build) {

@@ -318,6 +318,8 @@
 'node %s follows %s: that file needs the change too': '节点 %s 跟随文件 %s，该文件也需要同样修改'
 'node %s may not know the key %s: %w': '节点 %s 可能无法识别配置项 %s：%w'
 'upgrade that node first, or remove the key': '请先升级该节点，或删除该配置项'
+'node %s holds a cluster version that does not know the key %s: %w': '节点 %s 保持的集群版本无法识别配置项 %s：%w'
+'remove the key, or give up the way back: remove cluster.hold_version and restart that node': '请删除该配置项；如果不再需要回退，也可以删除 cluster.hold_version 并重启该节点'
 'all nodes can use new policy keys, but you must remove such keys before a downgrade': '所有节点都能使用新的配置项，但降级之前须先删除这些配置项'
 'the upgrade of the cluster is not complete: older nodes cannot use a policy with new keys': '集群尚未升级完毕，旧版本的节点无法使用含有新配置项的策略'
 '%d waiting messages would lose their account, template or route and end undelivered (%s)': '%d 条等待中的短信将失去账号、模板或通道，不会再发送（%s）'

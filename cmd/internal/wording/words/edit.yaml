@@ -139,6 +139,7 @@ detail.follows: ["node {1} follows {2}: that file needs the change too", "节点
 detail.promotion_hours: ["classes.{1}.hours: Alibaba Cloud takes promotions only from 8:00 to 20:00 (UTC+8); set hours: \"08:00-20:00\", or a part of these hours", "阿里云只在 8:00 至 20:00 接收推广短信。请在策略中将 classes.{1}.hours 设为 \"08:00-20:00\""]
 api_error.admin: ["needs the role admin, but", "此修改涉及 Webhook、通道或消息队列，须由管理员执行。"]
 api_error.new_key: ["may not know the key", "有节点尚未升级，无法识别该设置。请先升级所有节点。"]
+api_error.held_key: ["holds a cluster version that does not know the key", "集群为了能够回退而保持在旧版本，该版本无法识别此设置。如果不再需要回退，请删除各节点的 cluster.hold_version 并逐个重启。"]
 
 # What else a client needs.
 edit.client.smpp: ["Bind as transceiver to get receipts. system_type can be empty. Send Chinese with data_coding 8 (UCS-2).", "以 transceiver 方式连接即可收到回执。system_type 可留空。中文请使用 data_coding 8（UCS-2）。"]

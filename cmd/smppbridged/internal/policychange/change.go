@@ -163,7 +163,7 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest, command
 	case req.Reason != "" && !s.upgraded():
 		return p, adminapi.Refuse(http.StatusConflict, "a reason cannot be stored until all members are upgraded and none has cluster.hold_version: leave it out")
 	}
-	members, err := s.checkMembers(ctx, next, p.answer.Follows)
+	members, err := s.checkMembers(ctx, next, addedKey(cur.Doc, doc, s.Store.ClusterVersion()), p.answer.Follows)
 	if err != nil {
 		return p, err
 	}

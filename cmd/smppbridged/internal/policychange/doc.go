@@ -10,6 +10,7 @@
 //	leftovers.go names what a removed account leaves behind, and what a new one inherits
 //	warnings.go  names the risks of a change
 //	members.go   checks the credentials of all nodes, and waits until they load the new policy
+//	new_keys.go  refuses a key that an older member, or the held cluster version, does not know
 //	history.go   reads the stored versions
 //	follower.go  applies the node's policy file or directory at startup and on SIGHUP
 //	seen_file.go remembers the followed file across a restart

@@ -65,7 +65,7 @@ func (f *Follower) follow(ctx context.Context, cur store.Policy, doc []byte) err
 	switch {
 	case f.changedWhileStopped(cur, doc), cur.Author == f.Config.NodeID:
 		err := f.replace(ctx, cur, doc)
-		if !errors.Is(err, errWaiting) && !errors.Is(err, errNewKey) {
+		if !errors.Is(err, errWaiting) && !errors.Is(err, errNewKey) && !errors.Is(err, errHeld) {
 			return err
 		}
 		f.Log.WarnContext(ctx, "the changed policy file is not applied", "err", err)
@@ -128,7 +128,7 @@ func (f *Follower) reload(ctx context.Context) error {
 // replace commits doc as the version after cur.
 func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) error {
 	if cur.Version != 0 {
-		if err := f.checkKeys(ctx, doc); err != nil {
+		if err := f.checkKeys(ctx, cur.Doc, doc); err != nil {
 			return err
 		}
 	}

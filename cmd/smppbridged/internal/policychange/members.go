@@ -6,13 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"reflect"
-	"strconv"
 	"time"
 
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/configs"
@@ -43,14 +40,15 @@ type checkAnswer struct {
 	Fault   string // error text about missing credentials, or ""
 	Follows string // the member's policy file, set only with policy.follow
 	Version uint64 // the highest cluster version of the member's program; 0 before version 5
+	Held    bool   `json:",omitempty"` // the member has cluster.hold_version; false before version 9
 
 	Fitness *fitness.Report `json:",omitempty"` // nil before version 6
 }
 
 // checkMembers asks each cluster member whether it has the credentials that the new policy
-// needs, and can read its keys. A missing credential or an unknown key is an error. The
+// needs, and allows the key that it adds. A missing credential or a refused key is an error. The
 // files that members follow are added to follows.
-func (s *Service) checkMembers(ctx context.Context, next *configs.Policy, follows map[string]string) (warnings []error, err error) {
+func (s *Service) checkMembers(ctx context.Context, next *configs.Policy, added policyKey, follows map[string]string) (warnings []error, err error) {
 	req := checkRequest{Language: wording.FromContext(ctx).Code}
 	for _, r := range next.Routes {
 		req.Routes = append(req.Routes, routeCredentials{r.Kind, r.Credentials})
@@ -60,11 +58,11 @@ func (s *Service) checkMembers(ctx context.Context, next *configs.Policy, follow
 	}
 	var faults []error
 	allAnswered := true // Nodes of the first release cannot answer a checkRequest.
-	key, since := newestKey(reflect.ValueOf(next))
 	for _, m := range s.Cluster.Members() {
-		switch a, err := askMember(ctx, s.Cluster, m.ID, req); {
-		case since > max(a.Version, s.Store.ClusterVersion()):
-			faults = append(faults, unknownKey(m.ID, key))
+		a, err := askMember(ctx, s.Cluster, m.ID, req)
+		switch keyErr := added.check(m.ID, a); {
+		case keyErr != nil:
+			faults = append(faults, keyErr)
 		case err != nil:
 			allAnswered = false
 			warnings = append(warnings, textfile.Errorf("the credentials of node %s were not checked: %v", m.ID, err))
@@ -88,52 +86,6 @@ func (s *Service) checkMembers(ctx context.Context, next *configs.Policy, follow
 	return warnings, nil
 }
 
-// errNewKey means that a policy file was refused, because an older node could not read it.
-var errNewKey = textfile.Errorf("upgrade that node first, or remove the key")
-
-// checkKeys returns errNewKey if another member may not know a key of doc.
-func (f *Follower) checkKeys(ctx context.Context, doc []byte) error {
-	key, since := newestKey(reflect.ValueOf(policytext.Parse(doc)))
-	for _, m := range f.Cluster.Members() {
-		if m.ID == f.Config.NodeID || since <= f.Store.ClusterVersion() {
-			continue
-		}
-		if a, _ := askMember(ctx, f.Cluster, m.ID, checkRequest{}); since > a.Version { // No answer counts as version 0.
-			return unknownKey(m.ID, key)
-		}
-	}
-	return nil
-}
-
-func unknownKey(member, key string) error {
-	return textfile.Errorf("node %s may not know the key %s: %w", member, key, errNewKey)
-}
-
-// newestKey returns the key in v that needs the highest cluster version, and that version. The
-// tag "since" of a policy's field names it.
-func newestKey(v reflect.Value) (key string, since uint64) {
-	note := func(k string, version uint64) {
-		if version > since {
-			key, since = k, version
-		}
-	}
-	switch v = reflect.Indirect(v); v.Kind() {
-	case reflect.Slice, reflect.Map:
-		for _, element := range v.Seq2() {
-			note(newestKey(element))
-		}
-	case reflect.Struct:
-		for field, value := range v.Fields() {
-			if field.IsExported() && !value.IsZero() {
-				version, _ := strconv.ParseUint(field.Tag.Get("since"), 10, 64) // Most fields have no tag.
-				note(field.Tag.Get("yaml"), version)
-				note(newestKey(value))
-			}
-		}
-	}
-	return key, since
-}
-
 func askMember(ctx context.Context, c *cluster.Node, member string, req checkRequest) (a checkAnswer, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkWithin)
 	defer cancel()
@@ -150,6 +102,11 @@ func AskFitness(ctx context.Context, c *cluster.Node, member string, req fitness
 	return a.Fitness, err
 }
 
+// ownAnswer returns what this node answers about its version.
+func ownAnswer(c *configs.Node) checkAnswer {
+	return checkAnswer{Version: store.Version, Held: c.Cluster.HoldVersion}
+}
+
 func (s *Service) answerCheck(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	var req checkRequest
 	if err := json.Unmarshal(request, &req); err != nil {
@@ -162,7 +119,7 @@ func (s *Service) answerCheck(ctx context.Context, _ string, request []byte) ([]
 	for _, name := range req.Queues {
 		p.Queues = append(p.Queues, configs.Queue{Credentials: name})
 	}
-	a := checkAnswer{Version: store.Version}
+	a := ownAnswer(s.Config)
 	if err := s.Config.CheckPolicy(&p); err != nil {
 		languages := wording.Languages()
 		a.Fault = cmp.Or(languages[req.Language], languages[wording.English]).Explain(err)

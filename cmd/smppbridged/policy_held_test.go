@@ -1,0 +1,116 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+// A newKey is a place in systemPolicy for a key with the tag "since", and the key's zero value.
+type newKey struct {
+	path  policytext.Path
+	value string
+}
+
+func newKeys(t reflect.Type, path policytext.Path) (keys []newKey) {
+	entries := map[string]string{"accounts": "test", "templates": "SMS_100000003", "vars": "content", "classes": "notice", "routes": "sim"}
+	switch t.Kind() {
+	case reflect.Pointer:
+		return newKeys(t.Elem(), path)
+	case reflect.Slice, reflect.Map:
+		return newKeys(t.Elem(), append(path, entries[path[len(path)-1]]))
+	case reflect.Struct:
+		for field := range t.Fields() {
+			at := append(slices.Clone(path), field.Tag.Get("yaml"))
+			if field.Tag.Get("since") != "" {
+				zero, _ := json.Marshal(reflect.Zero(field.Type).Interface())
+				keys = append(keys, newKey{at, string(zero)})
+			}
+			keys = append(keys, newKeys(field.Type, at)...)
+		}
+	}
+	return keys
+}
+
+func (k newKey) addTo(t *testing.T, doc string) string {
+	t.Helper()
+	doc, err := policytext.Set(doc, k.path, k.value)
+	if err != nil {
+		t.Fatalf("set %v: %v", k.path, err)
+	}
+	return doc
+}
+
+func holdVersion(o *options) { o.Cluster.HoldVersion = true }
+
+// An old program fails on a key that it does not know, even if the key has its default value.
+func TestHeldVersionRefusesEveryNewKey(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, holdVersion)
+	plain, first := string(s.opts.Policy), uint64(1)
+	followed := configs.NodePolicy{File: filepath.Join(t.TempDir(), "policy.yaml"), Follow: true}
+	post := func(path string, req any) string {
+		body, _ := json.Marshal(req)
+		return rootOf(s).try("POST " + path + " " + string(body)).body
+	}
+	keys := newKeys(reflect.TypeFor[configs.Policy](), nil)
+	want(t, "some keys have the tag", len(keys) > 0, true)
+	for _, key := range keys {
+		doc := key.addTo(t, plain)
+		write(t, followed.File, doc)
+		for way, answer := range map[string]string{
+			"apply": post("/v1/policy", adminapi.PolicyRequest{Document: doc}),
+			"trial": post("/v1/policy", adminapi.PolicyRequest{Document: doc, First: "test"}),
+			"edit":  post("/v1/policy/edit", adminapi.EditedDocument{Document: doc, Summary: "x", EditOptions: adminapi.EditOptions{Base: &first}}),
+			"file":  fmt.Sprint(s.policyFile.Reload(t.Context(), followed)),
+		} {
+			if !strings.Contains(answer, "n1 holds a cluster version that does not know the key "+key.path[len(key.path)-1]) {
+				t.Errorf("%s with %v: %s", way, key.path, answer)
+			}
+		}
+	}
+	rootOf(s).expect(400, `POST /v1/accounts/test/settings {"settings":{"protocol":"smpp"}}`)
+	want(t, "policy version", s.store.Policy().Version, first)
+}
+
+func TestKeysInForceBlockNoOtherChange(t *testing.T) {
+	t.Parallel()
+	var plain string
+	f := startThree(t, holdVersion, func(o *options) {
+		plain = string(o.Policy)
+		o.Policy = []byte("dialects: []\n" + plain)
+	})
+	s, _ := f.leader()
+	doc := string(s.store.Policy().Doc)
+	// The accounts have another key of that name.
+	postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(doc, "binds: 5", "dialects: []", 1)}, http.StatusBadRequest)
+	f.nodes[(slices.Index(f.nodes, s)+1)%3].stop()
+	postPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
+	reloadWith(s, doc+"# followed\n", true)
+	want(t, "policy version", s.store.Policy().Version, uint64(3))
+	postPolicy(s, adminapi.PolicyRequest{Document: plain}, http.StatusOK)
+	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusBadRequest)
+	want(t, "the refusal of a rollback names the key: "+body, strings.Contains(body, "does not know the key dialects"), true)
+}
+
+func TestFollowedFileWaitsWhileTheVersionIsHeld(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, holdVersion, func(o *options) { o.Node.Policy.Follow = true })
+	s.opts.Policy = append([]byte("currency: CNY\n"), s.opts.Policy...)
+	s.restart()
+	want(t, "policy version while it is held", s.store.Policy().Version, uint64(1))
+	s.opts.Cluster.HoldVersion = false
+	s.restart()
+	want(t, "policy version afterwards", s.store.Policy().Version, uint64(2))
+	s.eventually("the cluster version rises", func() bool { return s.store.ClusterVersion() == store.Version })
+}
