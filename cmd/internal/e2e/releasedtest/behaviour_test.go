@@ -28,6 +28,7 @@ type scene struct {
 var scenes = []*scene{
 	{name: "everyday", policy: "policy.yaml", accounts: everydayAccounts, hasMetrics: true, steps: inRounds},
 	{name: "catch-alls", policy: "neighbours.yaml", accounts: catchAllAccounts, steps: inRounds},
+	{name: "shorten", policy: "shorten.yaml", accounts: shortenAccounts, steps: inRounds},
 	{name: "dest_codes", policy: "neighbours.yaml", accounts: destCodeAccounts, steps: inRounds},
 	{name: "lists", policy: "neighbours.yaml", accounts: listAccounts, steps: inRounds},
 	{name: "rate", policy: "neighbours.yaml", accounts: rateAccounts, steps: inRounds},

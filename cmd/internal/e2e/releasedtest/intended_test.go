@@ -144,6 +144,22 @@ var intended = []difference{
 			return succeeds && strings.HasSuffix(o.situation.name, afterInterruption)
 		},
 	},
+	{
+		reason:  "a failure is not shortened by the template for a success",
+		last:    "e5ac573d",
+		kinds:   []kind{notSent},
+		upgrade: "no longer shortened by another template",
+		applies: func(o outcome) bool { return o.ending == failedEnding && strings.HasPrefix(o.old.sent(), "SMS_DONE ") },
+	},
+	{
+		reason:  "the provider refuses arrows",
+		last:    "e5ac573d",
+		kinds:   []kind{otherContent},
+		upgrade: "also loses symbols",
+		applies: func(o outcome) bool {
+			return strings.Contains(o.text, jobWithSymbol) && o.now.sent() == strings.ReplaceAll(o.old.sent(), "→", "…")
+		},
+	},
 }
 
 // replyMoved reports whether a reply is the same as before, except for the number that it is addressed to.

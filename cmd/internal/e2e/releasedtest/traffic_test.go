@@ -25,6 +25,7 @@ type account struct {
 	name, protocol string
 	keys           string        // of the policy; without "templates", it may use all but the catch-alls
 	alphabet       smpp.Alphabet // as in keys
+	since          int           // the first cluster version that knows its keys and its scene's policy
 	cases          func(*traffic)
 }
 
@@ -91,7 +92,7 @@ func (a *account) isCMPP() bool { return strings.HasPrefix(a.protocol, "CMPP") }
 
 // existsAt reports whether a release with this cluster version has the account's protocol.
 func (a *account) existsAt(version int) bool {
-	return version >= firstWithCMPP || a.isSMPP() || a.protocol == httpAPI
+	return version >= a.since && (version >= firstWithCMPP || a.isSMPP() || a.protocol == httpAPI)
 }
 
 // traffic builds the cases. They depend only on the seed.
