@@ -128,12 +128,18 @@ func (a *Account) matchOwnTemplate(set *template.Set, text string, n namedConten
 	if n.code != "" {
 		return short.findTemplate(text, n)
 	}
-	own, err := a.with(a.shortening.unlimited(), maxUncutText).findTemplate(text, n)
+	winner, err := a.with(a.shortening.unlimited(), maxUncutText).findTemplate(text, n)
 	if err != nil {
 		return template.Match{}, err
 	}
-	short.matchOptions.Allowed = set.Narrow(a.matchOptions.Allowed, func(code string) bool { return code == own.Code })
-	if a.templateByCode[own.Code] != a.fallback {
+	own, to := a.templateByCode[winner.Code], n.to
+	mayTry := func(code string) bool {
+		t := a.templateByCode[code]
+		// A catch-all has no words to lose, so another one of its class may stand in for it.
+		return t == own || isCatchAll(own.Text) && a.takesAnyText(t) && t.Class == own.Class && to.allows(t)
+	}
+	short.matchOptions.Allowed = set.Narrow(a.matchOptions.Allowed, mayTry)
+	if a.fallback != nil && !mayTry(a.fallback.Code) {
 		short.fallback = nil
 	}
 	n.to = destination{} // The phone has had its say in the choice.

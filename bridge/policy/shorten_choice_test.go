@@ -167,3 +167,34 @@ func TestShortenAmongSiblings(t *testing.T) {
 		}
 	}
 }
+
+func TestWhenTheFallbackShortens(t *testing.T) {
+	const policy = `
+signatures: [测试]
+templates:
+  - {code: SMS_OTHER, OTHER}
+  - {code: SMS_ABROAD, class: international, text: "任务${v}执行失败"}
+  - {code: SMS_REST, class: notice, text: "通知：${v}", numbers: NUMBERS, vars: {v: {max: 5, shorten: true}}}
+routes:
+  - {name: main, endpoint: "127.0.0.1:1"}
+accounts:
+  - {system_id: a, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_REST}
+`
+	const job = "任务订单中心的主库"
+	for _, tt := range []struct {
+		other, numbers, text string
+		shortens             bool
+	}{
+		{`class: notice, text: "${v}"`, "mainland", job, true},
+		{`class: notice, text: "${v}"`, "international", job, false},
+		{`class: promotion, text: "${v}"`, "mainland", job, false},
+		// The template for abroad takes this text whole, and so hides the refusal of its own.
+		{`class: notice, text: "任务${v}失败"`, "mainland", job + "执行失败", false},
+	} {
+		doc := strings.NewReplacer("OTHER}", tt.other+", vars: {v: {max: 5}}}", "NUMBERS", tt.numbers).Replace(policy)
+		m, err := preview(compile1(t, doc, "a"), Draft{Text: tt.text})
+		if (m.TemplateCode == "SMS_REST") != tt.shortens || (err == nil) != tt.shortens {
+			t.Errorf("beside %s: got %s, %v; want it shortened: %t", tt.other, m.TemplateCode, err, tt.shortens)
+		}
+	}
+}
