@@ -4,7 +4,7 @@
 # make released  compares names, data and behaviour with the releases; it needs the git history
 # make race    runs the race detector on the packages of a message's way; LONG=1 runs it on everything
 # make check   runs the linters and "make race"; use it before a commit
-# make manual  writes the generated parts of the manual
+# make manual  writes the generated parts of the manual, and configs/alerts.yml
 # make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
 # make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
 # make setup-test  tests "smppctl cluster add" in network namespaces, and the image with podman (root)
@@ -144,7 +144,7 @@ run: build
 
 # Rewrites the manual's lists of keys, errs and refusals.
 manual: go-version
-	$(GOTEST) ./cmd/manual -run TestGeneratedTextIsCurrent -update
+	$(GOTEST) ./cmd/manual -run TestGenerated -update
 
 test: $(if $(PKG),go-version,build imports $(if $(LONG),vet))
 ifdef LONG

@@ -2,6 +2,7 @@
 # severity page: wake the operator on duty. severity warn: look at it today.
 # The rules need Prometheus 2.42 or later, and the nodes of one cluster as job "smppbridge".
 # The manual's monitoring.md explains the labels "cause" and "follows". A cause must fire before its consequences.
+# In the source tree, "make manual" writes this file from cmd/internal/alerts.
 groups:
   - name: smppbridge-system
     rules:
@@ -30,7 +31,7 @@ groups:
         expr: max(max_over_time(smppbridge_cluster_term[15m])) - min(min_over_time(smppbridge_cluster_term[15m])) > 3
         labels: {severity: warn, follows: cluster}
         annotations:
-          summary: "{{ $value }} elections within 15 minutes."
+          summary: '{{ $value }} elections within 15 minutes.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#leadership-unstable'
 
       - alert: SmppbridgeMemberMissing
@@ -175,7 +176,7 @@ groups:
         expr: increase(smppbridge_bridge_late_rounds_total[5m]) > 1
         labels: {severity: page}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} accepts messages, but its commits are too slow for sending."
+          summary: '{{ or $labels.node $labels.instance }} accepts messages, but its commits are too slow for sending.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#leader-too-slow'
 
       - alert: SmppbridgeStateFileLarge
@@ -201,7 +202,7 @@ groups:
         keep_firing_for: 10m
         labels: {severity: page, cause: disk}
         annotations:
-          summary: "The disk of {{ or $labels.node $labels.instance }} is full. The node refuses messages or has stopped."
+          summary: The disk of {{ or $labels.node $labels.instance }} is full. The node refuses messages or has stopped.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-full'
 
       - alert: SmppbridgeLogBroken
@@ -209,7 +210,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "Node {{ or $labels.node $labels.instance }} cannot write its log."
+          summary: Node {{ or $labels.node $labels.instance }} cannot write its log.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#log-broken'
 
       - alert: SmppbridgeNotifyFails
@@ -217,7 +218,7 @@ groups:
         for: 2m
         labels: {severity: warn}
         annotations:
-          summary: "Node {{ or $labels.node $labels.instance }} cannot post to the chat group."
+          summary: Node {{ or $labels.node $labels.instance }} cannot post to the chat group.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#notify-fails'
 
       - alert: SmppbridgeLogDiskNearlyFull
@@ -225,7 +226,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "The disk for the message log of {{ or $labels.node $labels.instance }} has {{ $value | humanize1024 }}B left."
+          summary: The disk for the message log of {{ or $labels.node $labels.instance }} has {{ $value | humanize1024 }}B left.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#log-disk-nearly-full'
 
       - alert: SmppbridgeMessageLogDrops
@@ -233,7 +234,7 @@ groups:
         for: 2m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "Node {{ or $labels.node $labels.instance }} loses lines of the message log."
+          summary: Node {{ or $labels.node $labels.instance }} loses lines of the message log.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#message-log-drops'
 
   - name: smppbridge-accept
@@ -254,14 +255,14 @@ groups:
         for: 5m
         labels: {severity: page, follows: api disk cluster}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of submit_sm are refused because the bridge is full or cannot commit."
+          summary: '{{ $value | humanizePercentage }} of submit_sm are refused because the bridge is full or cannot commit.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-refused'
 
       - alert: SmppbridgeSubmitsUnsettled
         expr: sum(increase(smppbridge_bridge_unsettled_total[15m])) > 0
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value | humanize }} submit_sm were left unanswered; their ESMEs may send these messages again."
+          summary: '{{ $value | humanize }} submit_sm were left unanswered; their ESMEs may send these messages again.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-unsettled'
 
       - alert: SmppbridgeTextsUnmatched
@@ -271,7 +272,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it."
+          summary: '{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unmatched'
 
       # The time of an account's last failure, for a day or until a success. It outlasts a node's restart.
@@ -425,7 +426,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: "The HTTP API of {{ or $labels.node $labels.instance }} is at its connection limit."
+          summary: The HTTP API of {{ or $labels.node $labels.instance }} is at its connection limit.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-connections-dropped'
 
       - alert: SmppbridgeHTTPAccessRefused
@@ -433,7 +434,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: "The HTTP API denies access to many requests ({{ $labels.reason }})."
+          summary: The HTTP API denies access to many requests ({{ $labels.reason }}).
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-access-refused'
 
       - alert: SmppbridgeHTTPSlow
@@ -441,7 +442,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: cluster}
         annotations:
-          summary: "One request in a hundred to the HTTP API takes more than {{ $value | humanizeDuration }}."
+          summary: One request in a hundred to the HTTP API takes more than {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-slow'
 
       - alert: SmppbridgeHTTPErrors
@@ -449,7 +450,7 @@ groups:
         for: 5m
         labels: {severity: page, follows: disk cluster}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the requests to the HTTP API get a 5xx status."
+          summary: '{{ $value | humanizePercentage }} of the requests to the HTTP API get a 5xx status.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-errors'
 
   - name: smppbridge-send
@@ -495,7 +496,7 @@ groups:
         for: 15m
         labels: {severity: warn, follows: api}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the messages of {{ $labels.account }} end as UNKNOWN."
+          summary: '{{ $value | humanizePercentage }} of the messages of {{ $labels.account }} end as UNKNOWN.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#results-unknown'
 
       - alert: SmppbridgeApiSlow
@@ -545,7 +546,7 @@ groups:
         keep_firing_for: 12m
         labels: {severity: page, cause: account}
         annotations:
-          summary: "The API refuses the account of {{ $labels.route }}: {{ $labels.code }}."
+          summary: 'The API refuses the account of {{ $labels.route }}: {{ $labels.code }}.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#route-stopped'
 
       - alert: SmppbridgeApiThrottles
@@ -555,7 +556,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the calls through {{ $labels.route }} are throttled; its qps is set too high."
+          summary: '{{ $value | humanizePercentage }} of the calls through {{ $labels.route }} are throttled; its qps is set too high.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#api-throttles'
 
       - alert: SmppbridgeCallsRejected
@@ -565,7 +566,7 @@ groups:
         for: 15m
         labels: {severity: warn, follows: template}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the calls through {{ $labels.route }} are rejected permanently."
+          summary: '{{ $value | humanizePercentage }} of the calls through {{ $labels.route }} are rejected permanently.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#calls-rejected'
 
       - alert: SmppbridgeUncertainMessages
@@ -600,7 +601,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms."
+          summary: '{{ or $labels.node $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-slow'
 
       - alert: SmppbridgePushesNotCommitted
@@ -608,14 +609,14 @@ groups:
         for: 5m
         labels: {severity: warn, follows: disk cluster}
         annotations:
-          summary: "{{ $value }} pushes wait on the disk of {{ or $labels.node $labels.instance }}."
+          summary: '{{ $value }} pushes wait on the disk of {{ or $labels.node $labels.instance }}.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pushes-not-committed'
 
       - alert: SmppbridgeCallbackRefused
         expr: sum(increase(smppbridge_aliyun_reports_total{result=~"forbidden|malformed"}[15m])) > 0
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value | humanize }} requests at the callback listener were not Alibaba Cloud's, or its secret is wrong there."
+          summary: '{{ $value | humanize }} requests at the callback listener were not Alibaba Cloud''s, or its secret is wrong there.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-refused'
 
       - alert: SmppbridgeReceiptsWait
@@ -647,7 +648,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the receipts end undelivered."
+          summary: '{{ $value | humanizePercentage }} of the receipts end undelivered.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#receipts-refused'
 
       - alert: SmppbridgeReportsOnlyOnRequest
@@ -658,7 +659,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the delivery reports come only by polling."
+          summary: '{{ $value | humanizePercentage }} of the delivery reports come only by polling.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeQueueFails
@@ -678,7 +679,7 @@ groups:
           > on (account) max by (account) (smppbridge_bridge_reconcile_uncertain_segments) + 10
         labels: {severity: warn}
         annotations:
-          summary: "{{ $labels.account }} counts {{ $value }} segments more or less than were sent here yesterday."
+          summary: '{{ $labels.account }} counts {{ $value }} segments more or less than were sent here yesterday.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#counts-differ'
 
       - alert: SmppbridgeIncomingLost
@@ -687,7 +688,7 @@ groups:
           + sum(increase(smppbridge_bridge_incoming_deliveries_total{result=~"expired|refused"}[1h])) > 0
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value | humanize }} incoming messages had no owner, or their ESME did not accept them."
+          summary: '{{ $value | humanize }} incoming messages had no owner, or their ESME did not accept them.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#incoming-messages'
 
   - name: smppbridge-brake
@@ -705,7 +706,7 @@ groups:
         expr: max by (account) (smppbridge_bridge_ton_ambiguous) > 0
         labels: {severity: page}
         annotations:
-          summary: "Numbers with TON 1 of {{ $labels.account }} may be in China or in North America. Set its ton_1."
+          summary: Numbers with TON 1 of {{ $labels.account }} may be in China or in North America. Set its ton_1.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#numbers-ambiguous'
 
       - alert: SmppbridgePumping
@@ -713,28 +714,28 @@ groups:
         keep_firing_for: 5m
         labels: {severity: page}
         annotations:
-          summary: "Traffic of {{ $labels.account }} to {{ $labels.prefix }} looks like SMS pumping. If it is paused by mistake, get its NAME from smppctl pauses, and run: smppctl resume prefix NAME"
+          summary: 'Traffic of {{ $labels.account }} to {{ $labels.prefix }} looks like SMS pumping. If it is paused by mistake, get its NAME from smppctl pauses, and run: smppctl resume prefix NAME'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pumping'
 
       - alert: SmppbridgeCapReached
         expr: sum by (cap) (increase(smppbridge_bridge_caps_refused_total[5m])) > 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $value | humanize }} messages were refused by the cap {{ $labels.cap }}."
+          summary: '{{ $value | humanize }} messages were refused by the cap {{ $labels.cap }}.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cap-reached'
 
       - alert: SmppbridgeBudgetNearlySpent
         expr: max by (account) (smppbridge_bridge_budget_warning) > 0
         labels: {severity: warn}
         annotations:
-          summary: "{{ $labels.account }} has nearly spent its daily or monthly budget."
+          summary: '{{ $labels.account }} has nearly spent its daily or monthly budget.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#budget-nearly-spent'
 
       - alert: SmppbridgeBudgetSpent
         expr: max by (account) (smppbridge_bridge_budget_used_ratio) >= 1
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.account }} has spent {{ $value | humanizePercentage }} of its daily or monthly budget."
+          summary: '{{ $labels.account }} has spent {{ $value | humanizePercentage }} of its daily or monthly budget.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#budget-spent'
 
       - alert: SmppbridgeTemplateDeliversLess
@@ -742,7 +743,7 @@ groups:
         for: 2m
         labels: {severity: page, follows: template}
         annotations:
-          summary: "The delivered share of {{ $labels.template }} is {{ $value | humanize }} percentage points below its last seven days."
+          summary: The delivered share of {{ $labels.template }} is {{ $value | humanize }} percentage points below its last seven days.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-delivers-less'
 
       - alert: SmppbridgeTemplateBlocked
@@ -772,21 +773,21 @@ groups:
         for: 1m
         labels: {severity: page, follows: template}
         annotations:
-          summary: "{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved. See smppctl template list."
+          summary: '{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved. See smppctl template list.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-withdrawn'
 
       - alert: SmppbridgeTemplateVariablesDiffer
         expr: max by (account) (smppbridge_bridge_catalog_variable_mismatches) > 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} templates have other variables in the provider account {{ $labels.account }} than in the policy."
+          summary: '{{ $value }} templates have other variables in the provider account {{ $labels.account }} than in the policy.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-variables-differ'
 
       - alert: SmppbridgeSignatureUnregistered
         expr: max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0
         labels: {severity: warn}
         annotations:
-          summary: "A signature of the Alibaba Cloud account {{ $labels.account }} is not registered at the carrier {{ $labels.carrier }}."
+          summary: A signature of the Alibaba Cloud account {{ $labels.account }} is not registered at the carrier {{ $labels.carrier }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#signature-unregistered'
 
       - alert: SmppbridgeUpstreamUnbound
@@ -804,7 +805,7 @@ groups:
         for: 1h
         labels: {severity: warn}
         annotations:
-          summary: "The journal of {{ or $labels.node $labels.instance }} has a new gap, or a gap that another node does not have."
+          summary: The journal of {{ or $labels.node $labels.instance }} has a new gap, or a gap that another node does not have.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-gap'
 
       - alert: SmppbridgeJournalDamaged
@@ -812,7 +813,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} has a damaged journal day that no member could repair."
+          summary: '{{ or $labels.node $labels.instance }} has a damaged journal day that no member could repair.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-damaged'
 
       - alert: SmppbridgeJournalsDiffer
@@ -820,7 +821,7 @@ groups:
         for: 30m
         labels: {severity: warn}
         annotations:
-          summary: "The journal of {{ or $labels.node $labels.instance }} counts {{ $value }} days differently from another member."
+          summary: The journal of {{ or $labels.node $labels.instance }} counts {{ $value }} days differently from another member.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journals-differ'
 
       - alert: SmppbridgeJournalImportStuck
@@ -828,7 +829,7 @@ groups:
         for: 15m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} cannot import steps into its journal."
+          summary: '{{ or $labels.node $labels.instance }} cannot import steps into its journal.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-import-stuck'
 
       - alert: SmppbridgeErasurePending
@@ -836,7 +837,7 @@ groups:
         for: 15m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "Node {{ or $labels.node $labels.instance }} cannot erase a forgotten phone number."
+          summary: Node {{ or $labels.node $labels.instance }} cannot erase a forgotten phone number.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#erasure-pending'
 
       - alert: SmppbridgeJournalOutgrowsDisk
@@ -844,5 +845,5 @@ groups:
         for: 6h
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: "The journal of {{ or $labels.node $labels.instance }} will need {{ $value | humanize1024 }}B more than the disk has."
+          summary: The journal of {{ or $labels.node $labels.instance }} will need {{ $value | humanize1024 }}B more than the disk has.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-outgrows-disk'

@@ -23,9 +23,10 @@ var update = flag.Bool("update", false, "rewrite the generated text of the pages
 // generated matches a generated text with its two markers, and captures its name.
 var generated = regexp.MustCompile(`(?s)<!-- generated: (\w+) -->.*?<!-- generated: end -->`)
 
-// written returns a page in which each generated text is reduced to its first marker.
+// written returns a page in which each generated text is reduced to its first marker, without
+// the lines that name alerts.
 func written(name string) string {
-	return generated.ReplaceAllString(read(name), "<!-- generated: $1 -->")
+	return generated.ReplaceAllString(alertLines.ReplaceAllString(read(name), ""), "<!-- generated: $1 -->")
 }
 
 func TestGeneratedTextIsCurrent(t *testing.T) {
@@ -40,14 +41,22 @@ func TestGeneratedTextIsCurrent(t *testing.T) {
 			text := strings.TrimSpace(generate(t, list, l))
 			return fmt.Sprintf("<!-- generated: %s -->\n\n%s\n\n<!-- generated: end -->", list, text)
 		})
-		if page == want {
-			continue
+		if path.Base(name) == "runbook.md" {
+			want = nameAlerts(want, l)
 		}
-		if !*update {
-			t.Errorf("the generated text of cmd/manual/%s is out of date; run `make manual`", name)
-		} else if err := os.WriteFile(name, []byte(want), 0o644); err != nil {
-			t.Error(err)
-		}
+		keepCurrent(t, name, page, want)
+	}
+}
+
+// keepCurrent fails if a file differs from its generated text. With -update, it rewrites the file.
+func keepCurrent(t *testing.T, name, text, want string) {
+	if text == want {
+		return
+	}
+	if !*update {
+		t.Errorf("the generated text of %s is out of date; run `make manual`", path.Join("cmd/manual", name))
+	} else if err := os.WriteFile(name, []byte(want), 0o644); err != nil {
+		t.Error(err)
 	}
 }
 

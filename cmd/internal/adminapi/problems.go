@@ -1,10 +1,6 @@
 package adminapi
 
-import (
-	"regexp"
-	"strings"
-	"time"
-)
+import "time"
 
 // Severities of a [Problem]. In configs/alerts.yml, they are called "page" and "warn".
 const (
@@ -31,7 +27,7 @@ type Problems struct {
 	Recovered []Problem `json:"recovered,omitempty"`
 }
 
-// A Problem is an active alert about one object. The alerts are defined in configs/alerts.yml.
+// A Problem is an active alert about one object. Package alerts defines the alerts.
 type Problem struct {
 	Name     string    `json:"name"`             // the alert's name, such as SmppbridgeNodeDown
 	Severity string    `json:"severity"`         // "serious" or "warning"
@@ -56,17 +52,6 @@ func (p Problem) In(language string) (sentence, next string) {
 		return p.Chinese, p.NextChinese
 	}
 	return p.English, p.NextEnglish
-}
-
-var innerCapital = regexp.MustCompile(`\B[A-Z]`)
-
-// Runbook returns the problem's section of the runbook, as a link relative to the manual's root.
-func (p Problem) Runbook() string {
-	name := strings.TrimPrefix(p.Name, "Smppbridge")
-	if name == "AdminCertificateExpires" || name == "HTTPCertificateExpires" {
-		name = "CertificateExpires" // The three listeners share a section.
-	}
-	return "configs/RUNBOOK.md#" + strings.ToLower(innerCapital.ReplaceAllString(name, "-$0"))
 }
 
 // ManualRoot returns the URL of the node's manual. A browser cannot open a Unix socket, so for a

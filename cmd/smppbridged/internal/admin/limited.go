@@ -10,6 +10,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
 )
 
@@ -159,8 +160,9 @@ func hideOperations(m *adminapi.Message) {
 func (s *Server) ownProblems(r request, list []adminapi.Problem) []adminapi.Problem {
 	kept, names := []adminapi.Problem{}, adminapi.NamesOf(s.policyOf(r))
 	for _, p := range list {
-		isOwn, isPause := slices.Contains(names[p.Kind], p.Object), p.Name == "SmppbridgeBraked"
-		stops := isPause || p.Name == "SmppbridgeTemplateBlocked"
+		effect := alerts.Of(p.Name).Effect
+		isOwn, isPause := slices.Contains(names[p.Kind], p.Object), effect == alerts.Paused
+		stops := isPause || effect == alerts.StopsTemplate
 		switch {
 		case p.Kind == adminapi.KindAccount && isOwn:
 			kept = append(kept, p)

@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/dispatch"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -42,7 +43,7 @@ func (s *Server) outages(r request, all []adminapi.Problem) (list []adminapi.Pro
 func outageOf(account string, since time.Time) adminapi.Problem {
 	en, zh := wording.Languages()[wording.English], wording.Languages()["zh"]
 	return adminapi.Problem{
-		Name: "SmppbridgeMessagesWait", Severity: adminapi.SeveritySerious, Kind: adminapi.KindAccount, Object: account, Since: since,
+		Name: alerts.MessagesWait.FullName(), Severity: adminapi.SeveritySerious, Kind: adminapi.KindAccount, Object: account, Since: since,
 		English: en.Text("problems.outage", account), NextEnglish: en.Text("problems.outage_next"),
 		Chinese: zh.Text("problems.outage", account), NextChinese: zh.Text("problems.outage_next"),
 	}
@@ -50,11 +51,11 @@ func outageOf(account string, since time.Time) adminapi.Problem {
 
 // delaysMessages reports whether a problem can hold up the messages of any account.
 func delaysMessages(p adminapi.Problem) bool {
-	return p.Kind == adminapi.KindRoute || stopsCluster(p) || p.Name == "SmppbridgeMessagesWait"
+	return p.Kind == adminapi.KindRoute || stopsCluster(p) || alerts.Of(p.Name).Effect == alerts.DelaysMessages
 }
 
 func stopsCluster(p adminapi.Problem) bool {
-	return p.Name == "SmppbridgeNoLeader" || p.Name == "SmppbridgeLeaderTooSlow"
+	return alerts.Of(p.Name).Effect == alerts.StopsCluster
 }
 
 // stoppedSince reports whether the cluster, or each of the account's routes, has stopped sending.
@@ -70,7 +71,7 @@ func stoppedSince(p *configs.Policy, a *configs.Account, causes []adminapi.Probl
 			continue
 		}
 		i := slices.IndexFunc(causes, func(c adminapi.Problem) bool {
-			stops := c.Severity == adminapi.SeveritySerious || c.Name == "SmppbridgeBraked"
+			stops := c.Severity == adminapi.SeveritySerious || alerts.Of(c.Name).Effect == alerts.Paused
 			return stops && c.Kind == adminapi.KindRoute && c.Object == route.Name
 		})
 		if i < 0 {

@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/smpp/smpptrace"
 	"smppbridge/store/journal"
@@ -113,7 +114,7 @@ func objectHeading(r *request, title, status string, problems problemList) strin
 
 func accountFigures(r *request, a *accounts.Account, problems problemList) (outbox, refused figure) {
 	outbox = figure{Label: r.t("accounts.outbox"), Value: wording.FormatNumber(a.Outbox)}
-	outbox.Class = problems.where(func(p *problemRow) bool { return p.Name == "SmppbridgeReceiptsWait" }).Class()
+	outbox.Class = problems.classOf(alerts.Outbox)
 	if a.Outbox > 0 {
 		outbox.URL = messagesURL(journal.Filter{Account: a.SystemID, Receipt: "waiting"})
 	}

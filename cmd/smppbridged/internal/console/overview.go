@@ -1,9 +1,8 @@
 package console
 
 import (
-	"slices"
-
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 )
@@ -80,10 +79,6 @@ func (t traffic) markFigures(list problemList) {
 	if t.Period.Name != periodHour && t.Period.Name != "today" {
 		return // The alerts are about the present.
 	}
-	class := func(names ...string) string {
-		return list.where(func(p *problemRow) bool { return slices.Contains(names, p.Name) }).Class()
-	}
 	delivered, open := &t.Figures[0], &t.Figures[2]
-	delivered.Class = class("SmppbridgeMessagesFail", "SmppbridgeResultsUnknown", "SmppbridgeTemplateDeliversLess", "SmppbridgeTemplateBlocked")
-	open.Class = class("SmppbridgeMessagesWait", "SmppbridgeUncertainMessages", "SmppbridgeNoReports")
+	delivered.Class, open.Class = list.classOf(alerts.Delivered), list.classOf(alerts.Unfinished)
 }

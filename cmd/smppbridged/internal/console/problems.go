@@ -1,10 +1,12 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -21,6 +23,7 @@ type problemList struct {
 
 type problemRow struct {
 	adminapi.Problem
+	Alert                   *alerts.Alert
 	Sentence, NextStep, URL string
 	Start, End              string
 	Serious                 bool
@@ -37,7 +40,7 @@ func (r *request) problems() problemList {
 	}
 	var list problemList
 	for _, p := range answer.Problems {
-		if p.Name == "SmppbridgeNodeDown" {
+		if alerts.Of(p.Name).Effect == alerts.NodeSilent {
 			answer.Unanswered = slices.DeleteFunc(answer.Unanswered, func(node string) bool { return node == p.Object })
 		}
 		list.Rows = append(list.Rows, r.problemRow(p))
@@ -50,11 +53,11 @@ func (r *request) problems() problemList {
 }
 
 func (r *request) problemRow(p adminapi.Problem) problemRow {
-	row := problemRow{Problem: p, URL: problemURL(p), Serious: p.Severity == adminapi.SeveritySerious,
+	row := problemRow{Problem: p, Alert: alerts.Of(p.Name), URL: problemURL(p), Serious: p.Severity == adminapi.SeveritySerious,
 		Start: wording.MinuteOnDay(p.Since, r.now), End: wording.MinuteOnDay(p.RecoveredAt, r.now)}
 	row.Sentence, row.NextStep = p.In(r.words.Code)
 	row.Here = row.URL == r.URL.EscapedPath() || !r.audience().offers(row.URL)
-	if p.Name == "SmppbridgeTextsUnmatched" && r.canOperate() && !r.caller.IsLimited() {
+	if row.Alert.Effect == alerts.TextsNeedMapping && r.canOperate() && !r.caller.IsLimited() {
 		row.Cure = new(r.linkTo(textsURL(p.Object), "texts.label"))
 	}
 	return row
@@ -68,17 +71,7 @@ func problemURL(p adminapi.Problem) string {
 	case adminapi.KindNode, adminapi.KindRoute:
 		return "/" + p.Kind + "s"
 	}
-	switch strings.TrimPrefix(p.Name, "Smppbridge") {
-	case "NoLeader", "StatesDiffer":
-		return "/nodes"
-	case "TemplateWithdrawn", "TemplateVariablesDiffer", "SignatureUnregistered":
-		return "/templates"
-	case "PolicyTrialUndone":
-		return "/policy"
-	case "MessagesWait", "UncertainMessages", "OutIdsMissing", "NoReports", "QueueFails", "Braked":
-		return "/routes"
-	}
-	return "/accounts"
+	return cmp.Or(alerts.Of(p.Name).Page, "/accounts")
 }
 
 // about returns the problems of one account, template, node or route.
@@ -108,6 +101,11 @@ func (l problemList) rank() int {
 
 // Class returns the CSS class of the worst problem.
 func (l problemList) Class() string { return []string{"", "warn", "bad"}[l.rank()] }
+
+// classOf returns the CSS class for a figure: that of the worst problem that concerns it.
+func (l problemList) classOf(figure alerts.Figure) string {
+	return l.where(func(p *problemRow) bool { return p.Alert.Figure == figure }).Class()
+}
 
 // Shown returns the problems to display, at most maxShownProblems.
 func (l problemList) Shown() []problemRow { return l.Rows[:min(len(l.Rows), maxShownProblems)] }

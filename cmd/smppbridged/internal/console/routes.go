@@ -8,6 +8,7 @@ import (
 	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 )
 
 const maxShownRoutes = 100
@@ -69,7 +70,7 @@ func (r *request) routeTable(list problemList) routeTable {
 		if !own.Failed {
 			// Use the problem list to decide whether the route is paused. That list is updated
 			// sooner than RouteStatus.
-			route.Stopped = slices.ContainsFunc(own.Rows, func(p problemRow) bool { return p.Name == "SmppbridgeBraked" })
+			route.Stopped = slices.ContainsFunc(own.Rows, func(p problemRow) bool { return p.Alert.Effect == alerts.Paused })
 		}
 		row := routeRow{RouteStatus: route, State: r.t("routes.works"), Class: own.Class(), Limit: int64(route.Rate), rank: own.rank()}
 		switch {

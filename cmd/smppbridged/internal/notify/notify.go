@@ -26,8 +26,8 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppbridged/internal/problems"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -200,14 +200,6 @@ func (t *term) started(list adminapi.Problems) (changes []change) {
 	return changes
 }
 
-// symptomOf maps a lasting alert to one that comes and goes with the traffic meanwhile. For example,
-// no message waits once all have expired.
-var symptomOf = map[string]string{
-	"SmppbridgeRouteStopped":    "SmppbridgeMessagesWait",
-	"SmppbridgeTemplateBlocked": "SmppbridgeMessagesWait",
-	"SmppbridgeMessagesFail":    "SmppbridgeTemplateDeliversLess",
-}
-
 // ended returns the all-clears. It forgets a problem that has only lapsed, so that a recurrence is
 // posted.
 func (t *term) ended(list adminapi.Problems) (changes []change) {
@@ -221,7 +213,7 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 	for _, p := range list.Problems {
 		if key := keyOf(p); p.Severity == adminapi.SeveritySerious {
 			listed[key], listed[objectOf(key)] = true, p.Kind == adminapi.KindNode || p.Kind == adminapi.KindRoute
-			symptoms[symptomOf[p.Name]] = true
+			symptoms[alerts.Of(p.Name).Symptom] = true
 		}
 	}
 	for _, p := range list.Recovered {
@@ -229,15 +221,15 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(t.known)) {
 		at, proven := recovered[key]
-		alert := strings.TrimPrefix(key, objectOf(key))
-		if t.absent[key]++; listed[key] || symptoms[alert] || listed[objectOf(key)] && !proven {
+		alert := alerts.Of(strings.TrimPrefix(key, objectOf(key)))
+		if t.absent[key]++; listed[key] || symptoms[alert.Name] || listed[objectOf(key)] && !proven {
 			t.absent[key] = 0
 		}
 		switch {
 		case proven && t.absent[key] >= recoveredAfter:
 			changes = append(changes, change{key: key, text: t.words.Text("notify.recovered", t.known[key], wording.MinuteOnDay(at, list.At))})
 		case t.absent[key] < absentAfter || t.rounds < settledAfter:
-		case problems.NeedsProof(alert):
+		case alert.Ends == alerts.WithSuccess:
 			t.note(change{key: key})
 		default:
 			changes = append(changes, change{key: key, text: t.words.Text("notify.ended", t.known[key])})

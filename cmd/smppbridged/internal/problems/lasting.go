@@ -2,10 +2,10 @@ package problems
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
 )
 
@@ -14,32 +14,9 @@ const (
 	recoveredFor = 10 * time.Minute // how long a lasting problem is listed as recovered
 )
 
-// NeedsProof reports whether an alert is about refusals, which also stop when nobody tries. Only an
-// entry in Problems.Recovered shows that its cause is over.
-func NeedsProof(alert string) bool {
-	switch strings.TrimPrefix(alert, "Smppbridge") {
-	case "RouteStopped", "TemplateBlocked", "AccountRefused", "LoginsFail", "MessagesFail":
-		return true
-	}
-	return false
-}
-
 // lasts reports whether f stays listed after its condition has become false.
 func (f finding) lasts() bool {
-	return NeedsProof(f.Name) && f.rule.serious && !f.Pending || f.rule == refusedEarlier
-}
-
-// witnesses returns the rules whose readings decide when a problem of r ends.
-func (r *rule) witnesses() []*rule {
-	switch {
-	case r.streak != nil:
-		return []*rule{r.streak.lastFailure, r.streak.lastSuccess}
-	case r.over == accountAccepted:
-		return []*rule{accountAccepted, routeSends}
-	case r.over != nil:
-		return []*rule{r.over}
-	}
-	return nil
+	return f.rule.Ends == alerts.WithSuccess && !f.Pending
 }
 
 // inPolicy reports whether the route or template of f still exists. It is true for other objects.
@@ -57,32 +34,32 @@ func inPolicy(f finding, p *configs.Policy) bool {
 // outlast returns what becomes of a lasting problem if its condition is false now.
 func (e evidence) outlast(f finding, now time.Time) (_ finding, listed bool) {
 	if !f.RecoveredAt.IsZero() {
-		return f, now.Sub(f.RecoveredAt).Abs() < max(f.rule.keep, recoveredFor)
+		return f, now.Sub(f.RecoveredAt).Abs() < max(f.rule.Keep, recoveredFor)
 	}
-	over := f.rule.over != nil && e.isOver(f)
-	if s := f.rule.streak; s != nil {
-		failure, success := e.latest(s.lastFailure, f.Object), e.latest(s.lastSuccess, f.Object)
+	over := f.rule.Over != nil && e.isOver(f)
+	if s := f.rule.Streak; s != nil {
+		failure, success := e.latest(s.LastFailure, f.Object), e.latest(s.LastSuccess, f.Object)
 		f.failed = later(f.failed, failure)
 		over = success.After(f.Since) && !success.Before(failure)
 	}
 	switch {
-	case over && f.rule.afterwards == nil:
+	case over && f.rule.Afterwards == nil:
 		f.RecoveredAt = now
 		return f, true
-	case over && now.Sub(f.seen) >= f.rule.keep:
-		warning := f.rule.afterwards.found(f.Object, f.Value, f.Since)
+	case over && now.Sub(f.seen) >= f.rule.Keep:
+		warning := newFinding(f.rule.Afterwards, f.Object, f.Value, f.Since)
 		warning.failed = f.failed
 		return warning, true
 	case f.withdrawn:
 		return f, false
 	}
-	// A route that sends has refused only some messages, such as those abroad.
-	mayLapse := f.Kind != adminapi.KindRoute || len(routeSends.combine(e.of(routeSends, f.Object), e.nodes)) > 0
+	traffic := f.rule.Traffic
+	mayLapse := traffic == nil || len(combine(traffic, e.of(traffic, f.Object), e.nodes)) > 0
 	return f, !mayLapse || now.Sub(f.failed) < lapseAfter
 }
 
 // latest returns the latest of the Unix times that the nodes have read for a rule.
-func (e evidence) latest(r *rule, object string) (at time.Time) {
+func (e evidence) latest(r *alerts.Condition, object string) (at time.Time) {
 	for _, x := range e.of(r, object) {
 		at = later(at, time.UnixMilli(int64(1000*x.Value)))
 	}

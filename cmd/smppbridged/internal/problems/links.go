@@ -7,13 +7,8 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 )
-
-var linkMissing = &rule{
-	name: "LinkMissing", kind: adminapi.KindNode, serious: true, wait: time.Minute,
-	en: "Node {object} cannot reach {members}, although both sides run: the loss of another node can stop the cluster",
-	zh: "节点 {object} 无法连接仍在运行的 {members}：如果再有其他节点故障，集群可能停止服务",
-}
 
 // A missingLinks value lists the running voters that one node cannot connect to.
 type missingLinks struct {
@@ -48,7 +43,7 @@ func (m *Monitor) linkFindings(ctx context.Context) (list []finding) {
 		for _, member := range l.Members {
 			names = append(names, fmt.Sprintf("%s (%s)", member.ID, member.Addr))
 		}
-		f := linkMissing.found(l.Node, float64(len(names)), time.Time{})
+		f := newFinding(alerts.LinkMissing.Conditions[0], l.Node, float64(len(names)), time.Time{})
 		f.English = strings.ReplaceAll(f.English, "{members}", strings.Join(names, ", "))
 		f.Chinese = strings.ReplaceAll(f.Chinese, "{members}", strings.Join(names, "、"))
 		list = append(list, f)

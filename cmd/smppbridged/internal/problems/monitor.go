@@ -17,6 +17,7 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -62,7 +63,7 @@ type problemKey struct{ name, kind, object string }
 // New returns a Monitor and registers its handler for queries from other nodes.
 func New(o Options) *Monitor {
 	m := &Monitor{opts: o, started: time.Now(), active: map[problemKey]finding{}, changes: make(chan *store.Put, 1)}
-	s := &sampler{node: o.Cluster.ID(), metrics: o.Metrics, series: map[*measure]*series{}}
+	s := &sampler{node: o.Cluster.ID(), metrics: o.Metrics, series: map[*alerts.Measure]*series{}}
 	// Members that are down are not queried, so that their timeouts do not delay the result.
 	nodes := gather.Nodes{Transport: o.Cluster, Self: s.node, Members: func() []string { return m.memberIDs(false) }}
 	m.readings = gather.NewList(nodes, "alert-readings", s.readings)
@@ -121,7 +122,7 @@ func (m *Monitor) evaluate(ctx context.Context) (adminapi.Problems, error) {
 	found = slices.Concat(found, m.memberFindings(members, now), pauseFindings(pauses), receipts)
 	e := evidence{readings, len(members) - len(unanswered)}
 	for _, r := range metricRules {
-		found = append(found, r.combine(readings[r.id()], e.nodes)...)
+		found = append(found, combine(r, readings[r.ID()], e.nodes)...)
 	}
 	m.track(found, e, now)
 	m.dropRemoved()
@@ -148,14 +149,14 @@ func (m *Monitor) collect(ctx context.Context) (byRule map[string][]reading, fai
 		suspects[x.Rule] = append(suspects[x.Rule], x.Object)
 	}
 	for _, f := range m.active {
-		if f.rule.keep > 0 || f.lasts() {
-			suspects[f.rule.id()] = append(suspects[f.rule.id()], f.Object)
+		if f.rule.Keep > 0 || f.lasts() {
+			suspects[f.rule.ID()] = append(suspects[f.rule.ID()], f.Object)
 		}
 	}
 	for _, r := range metricRules {
-		if objects := suspects[r.id()]; len(objects) > 0 {
-			for _, w := range r.witnesses() {
-				suspects[w.id()] = append(suspects[w.id()], objects...)
+		if objects := suspects[r.ID()]; len(objects) > 0 {
+			for _, w := range r.Witnesses() {
+				suspects[w.ID()] = append(suspects[w.ID()], objects...)
 			}
 		}
 	}
@@ -173,11 +174,11 @@ func (m *Monitor) collect(ctx context.Context) (byRule map[string][]reading, fai
 
 // combine applies the rule to the readings of all nodes that answered. It adds up the increases
 // of counters and the partial gauges, and takes the maximum of other gauges.
-func (r *rule) combine(readings []reading, nodes int) (list []finding) {
+func combine(r *alerts.Condition, readings []reading, nodes int) (list []finding) {
 	totals, lowest := map[string]reading{}, math.Inf(1)
 	for _, x := range readings {
 		t := totals[x.Object]
-		if t.Base += x.Base; r.value.window > 0 || r.value.partial {
+		if t.Base += x.Base; r.Value.Window > 0 || r.Value.Partial {
 			t.Value += x.Value
 		} else {
 			t.Value = max(t.Value, x.Value)
@@ -186,13 +187,13 @@ func (r *rule) combine(readings []reading, nodes int) (list []finding) {
 	}
 	for object, t := range totals {
 		isLowest := len(readings) >= nodes && t.Value == lowest
-		if !r.holds(t) || t.Value < r.atLeast || r.test == aboveOtherNode && isLowest {
+		if !r.Holds(t.Value, t.Base) || t.Value < r.AtLeast || r.Test == alerts.AboveOtherNode && isLowest {
 			continue
 		}
-		if r.test == shareAbove {
+		if r.Test == alerts.ShareAbove {
 			t.Value /= t.Base
 		}
-		list = append(list, r.found(object, t.Value, time.Time{}))
+		list = append(list, newFinding(r, object, t.Value, time.Time{}))
 	}
 	return list
 }
@@ -204,16 +205,16 @@ type evidence struct {
 }
 
 // of returns the readings of a rule for one object.
-func (e evidence) of(r *rule, object string) []reading {
-	return slices.DeleteFunc(slices.Clone(e.readings[r.id()]), func(x reading) bool { return x.Object != object })
+func (e evidence) of(r *alerts.Condition, object string) []reading {
+	return slices.DeleteFunc(slices.Clone(e.readings[r.ID()]), func(x reading) bool { return x.Object != object })
 }
 
 // isOver reports whether the readings show that the cause of f is over. Missing readings show
 // nothing, because their node may be down.
 func (e evidence) isOver(f finding) bool {
-	r := cmp.Or(f.rule.over, f.rule)
+	r := cmp.Or(f.rule.Over, f.rule)
 	own := e.of(r, f.Object)
-	return len(own) > 0 && (len(r.combine(own, e.nodes)) > 0) == (f.rule.over != nil)
+	return len(own) > 0 && (len(combine(r, own, e.nodes)) > 0) == (f.rule.Over != nil)
 }
 
 // kept returns the earlier problems that stay listed even if their conditions are false now.
@@ -225,7 +226,7 @@ func (m *Monitor) kept(e evidence, now time.Time) map[problemKey]finding {
 			if f, listed := e.outlast(f, now); listed {
 				kept[key] = f
 			}
-		case !f.Pending && !f.hidden && now.Sub(f.seen).Abs() < f.rule.keep:
+		case !f.Pending && !f.hidden && now.Sub(f.seen).Abs() < f.rule.Keep:
 			if f.RecoveredAt.IsZero() && e.isOver(f) {
 				f.RecoveredAt = now
 			}
@@ -241,33 +242,33 @@ func (m *Monitor) track(found []finding, e evidence, now time.Time) {
 	for _, f := range slices.Backward(found) {
 		key, before := f.key(), m.active[f.key()]
 		holds[key] = true
-		if f.rule.partly != nil {
+		if f.rule.Partly != nil {
 			// A new leader knows nothing until its first call, so the last verdict stands.
 			worked := before.Severity == adminapi.SeverityWarning || !before.RecoveredAt.IsZero()
-			if e.isOver(f) || worked && len(e.of(f.rule.over, f.Object)) == 0 {
+			if e.isOver(f) || worked && len(e.of(f.rule.Over, f.Object)) == 0 {
 				if active[key].Severity == adminapi.SeveritySerious {
 					continue // It is listed as recovered.
 				}
-				f = f.rule.partly.found(f.Object, f.Value, f.Since)
+				f = newFinding(f.rule.Partly, f.Object, f.Value, f.Since)
 			}
 		}
-		if kept := active[key].rule; kept != nil && kept.afterwards != nil && kept != f.rule {
+		if kept := active[key].rule; kept != nil && kept.Afterwards != nil && kept != f.rule {
 			continue // The other variant would end with an all-clear.
 		}
 		if !before.RecoveredAt.IsZero() || before.Severity != f.Severity {
 			before.Since = now
 		}
 		f.Since, f.seen, f.failed = cmp.Or(f.Since, before.Since, now).UTC(), now, now
-		if s := f.rule.streak; s != nil && f.rule.value.window == 0 {
-			f.failed = e.latest(s.lastFailure, f.Object)
+		if s := f.rule.Streak; s != nil && f.rule.Value.Window == 0 {
+			f.failed = e.latest(s.LastFailure, f.Object)
 		}
-		f.Pending = now.Sub(f.Since) < f.rule.wait
+		f.Pending = now.Sub(f.Since) < f.rule.Wait
 		active[key] = f
 	}
 	for key, f := range active {
-		key.name = f.rule.cause
+		key.name = f.rule.Cause
 		cause := active[key]
-		f.hidden = cause.Severity == adminapi.SeveritySerious && cause.RecoveredAt.IsZero() || f.rule.explained && holds[key]
+		f.hidden = cause.Severity == adminapi.SeveritySerious && cause.RecoveredAt.IsZero() || f.rule.Explained && holds[key]
 		active[f.key()] = f
 	}
 	m.active = active
@@ -285,7 +286,7 @@ func (m *Monitor) dropRemoved() {
 		known[p.Accounts[i].SystemID] = true
 	}
 	maps.DeleteFunc(m.active, func(key problemKey, f finding) bool {
-		return key.kind == adminapi.KindAccount && !known[key.object] || key.name == "RouteStopped" && !inPolicy(f, p)
+		return key.kind == adminapi.KindAccount && !known[key.object] || f.rule.Effect == alerts.CloudRefuses && !inPolicy(f, p)
 	})
 }
 

@@ -19,6 +19,7 @@ import (
 	"smppbridge/bridge/statetest"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -338,7 +339,7 @@ func BenchmarkSample(b *testing.B) {
 		w.set(fmt.Sprintf("a bridge_submits_total 99 account=%d status=ESME_ROK; a bridge_results_total 98 account=%[1]d state=delivered error=000;"+
 			"a bridge_results_total 1 account=%[1]d state=failed error=101", i))
 	}
-	s := &sampler{metrics: w.nodes["a"].registry, series: map[*measure]*series{}}
+	s := &sampler{metrics: w.nodes["a"].registry, series: map[*alerts.Measure]*series{}}
 	for b.Loop() {
 		s.expires = time.Time{}
 		if list, err := s.readings(b.Context(), nil); len(list) > 0 || err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	"smppbridge/store"
@@ -39,14 +38,14 @@ func (m *Monitor) recorded() (map[problemKey]finding, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the lasting problems: %w", err)
 	}
-	found, rules := map[problemKey]finding{}, append([]*rule{refusedEarlier}, metricRules...)
+	found := map[problemKey]finding{}
 	for _, stored := range records {
 		var x record
 		if json.Unmarshal(stored.Value, &x) != nil {
 			continue
 		}
-		if i := slices.IndexFunc(rules, func(r *rule) bool { return r.id() == x.Rule }); i >= 0 {
-			f := rules[i].found(x.Object, x.Value, x.Since)
+		if r := ruleByID(x.Rule); r != nil {
+			f := newFinding(r, x.Object, x.Value, x.Since)
 			f.failed = x.Failed
 			found[f.key()] = f
 		}
@@ -85,7 +84,7 @@ func (m *Monitor) offerChanges() {
 	for key, f := range m.active {
 		stored := m.stored[key]
 		if outdated := stored.rule != f.rule || f.failed.Sub(stored.failed) > rewriteAfter; outdated && open(f) {
-			value, _ := json.Marshal(record{f.rule.id(), f.Object, f.Value, f.Since, f.failed}) // The value is finite.
+			value, _ := json.Marshal(record{f.rule.ID(), f.Object, f.Value, f.Since, f.failed}) // The value is finite.
 			items = append(items, store.PutItem{Space: space, Key: key.String(), Value: value})
 		}
 	}

@@ -3,6 +3,7 @@ package problems
 import (
 	"context"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 )
 
 const (
@@ -41,8 +43,14 @@ type query map[string][]string
 
 // A series holds the current and past values of one metric, for each object.
 type series struct {
+	filters []filter
 	current map[string]float64
 	past    []sample // oldest first (past[0] is the baseline for increases)
+}
+
+type filter struct {
+	alerts.Filter
+	pattern *regexp.Regexp
 }
 
 type sample struct {
@@ -57,7 +65,7 @@ type sampler struct {
 
 	mu      sync.Mutex // guards the fields below
 	expires time.Time
-	series  map[*measure]*series
+	series  map[*alerts.Measure]*series
 }
 
 func (s *sampler) readings(_ context.Context, q query) (list []reading, err error) {
@@ -67,17 +75,16 @@ func (s *sampler) readings(_ context.Context, q query) (list []reading, err erro
 		return nil, err
 	}
 	for _, r := range sampledRules {
-		id, value, base := r.id(), s.series[&r.value], s.series[&r.base]
-		read := func(object string) reading { return reading{id, object, value.of(object), base.of(object)} }
+		id, value, base := r.ID(), s.series[&r.Value], s.series[&r.Base]
 		objects := q[id]
-		if len(q) == 0 && !slices.Contains(proofRules, r) {
-			objects = slices.DeleteFunc(slices.Collect(maps.Keys(value.current)), func(o string) bool { return !r.holds(read(o)) })
+		if len(q) == 0 && !slices.Contains(witnesses, r) {
+			objects = slices.DeleteFunc(slices.Collect(maps.Keys(value.current)), func(o string) bool { return !r.Holds(value.of(o), base.of(o)) })
 			slices.Sort(objects)
 			objects = objects[:min(len(objects), maxObjects)]
 		}
 		for _, object := range objects {
 			if _, measured := value.current[object]; measured || base.of(object) > 0 {
-				list = append(list, read(object))
+				list = append(list, reading{id, object, value.of(object), base.of(object)})
 			}
 		}
 	}
@@ -100,25 +107,25 @@ func (s *sampler) refresh() error {
 		count += len(f.GetMetric())
 	}
 	for _, r := range sampledRules {
-		for _, m := range []*measure{&r.value, &r.base} {
+		for _, m := range []*alerts.Measure{&r.Value, &r.Base} {
 			if s.series[m] == nil {
-				s.series[m] = &series{past: []sample{{}}} // counters start at 0
+				s.series[m] = newSeries(m.Filters)
 			}
-			values := s.sumByObject(byName[m.metric], m.filters, r.kind)
-			if m.until {
+			values := s.sumByObject(byName[m.Metric], s.series[m], r.About)
+			if m.Until {
 				countDown(values, now)
 			}
-			s.series[m].add(sample{now, values}, m.window)
+			s.series[m].add(sample{now, values}, m.Window)
 		}
 	}
 	s.expires = now.Add(min(time.Duration(count/1000)*reusePer1000Series, maxReuse))
 	return nil
 }
 
-func (s *sampler) sumByObject(metrics []*dto.Metric, filters []filter, kind string) map[string]float64 {
+func (s *sampler) sumByObject(metrics []*dto.Metric, of *series, kind string) map[string]float64 {
 	sums := map[string]float64{}
 	for _, m := range metrics {
-		if slices.ContainsFunc(filters, func(f filter) bool { return f.pattern.MatchString(label(m, f.label)) != f.matches }) {
+		if !of.selects(m) {
 			continue
 		}
 		object := label(m, kind)
@@ -145,6 +152,18 @@ func label(m *dto.Metric, name string) string {
 		}
 	}
 	return ""
+}
+
+func newSeries(filters []alerts.Filter) *series {
+	s := &series{past: []sample{{}}} // counters start at 0
+	for _, f := range filters {
+		s.filters = append(s.filters, filter{f, regexp.MustCompile("^(?:" + f.Pattern + ")$")})
+	}
+	return s
+}
+
+func (s *series) selects(m *dto.Metric) bool {
+	return !slices.ContainsFunc(s.filters, func(f filter) bool { return f.pattern.MatchString(label(m, f.Label)) != f.Matches })
 }
 
 // add stores a sample. The window is the period over which a counter's increase is measured.

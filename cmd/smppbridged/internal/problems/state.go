@@ -5,6 +5,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/cluster"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/store"
 )
 
@@ -18,13 +19,14 @@ func (m *Monitor) silent(member cluster.Member) bool {
 }
 
 func (m *Monitor) memberFindings(members []cluster.Member, now time.Time) (list []finding) {
+	nodeBehind := alerts.NodeBehind.Conditions[0]
 	hasLeader, applied := false, uint64(0)
 	for _, member := range members {
 		hasLeader = hasLeader || member.Leader
 		applied = max(applied, member.Applied)
 	}
 	if !hasLeader {
-		list = append(list, noLeader.found("", 0, time.Time{}))
+		list = append(list, newFinding(alerts.NoLeader.Conditions[0], "", 0, time.Time{}))
 	}
 	for _, member := range members {
 		switch behind := float64(applied - member.Applied); {
@@ -34,9 +36,9 @@ func (m *Monitor) memberFindings(members []cluster.Member, now time.Time) (list 
 			if silence < 0 {
 				silence = time.Since(m.started)
 			}
-			list = append(list, nodeDown.found(member.ID, silence.Seconds(), now.Add(-silence)))
-		case member.Heard >= 0 && behind > nodeBehind.limit:
-			list = append(list, nodeBehind.found(member.ID, behind, time.Time{}))
+			list = append(list, newFinding(alerts.NodeDown.Conditions[0], member.ID, silence.Seconds(), now.Add(-silence)))
+		case member.Heard >= 0 && behind > nodeBehind.Limit:
+			list = append(list, newFinding(nodeBehind, member.ID, behind, time.Time{}))
 		}
 	}
 	return list
@@ -46,9 +48,9 @@ func (m *Monitor) memberFindings(members []cluster.Member, now time.Time) (list 
 // message.
 func pauseFindings(pauses []bridge.Brake) (list []finding) {
 	for _, p := range pauses {
-		for _, r := range pauseRules {
-			if r.kind == p.Kind {
-				list = append(list, r.found(p.Name, float64(p.Waiting), p.At))
+		for _, r := range alerts.Braked.Conditions {
+			if r.About == p.Kind {
+				list = append(list, newFinding(r, p.Name, float64(p.Waiting), p.At))
 			}
 		}
 	}
@@ -58,6 +60,7 @@ func pauseFindings(pauses []bridge.Brake) (list []finding) {
 // receiptFindings lists the accounts whose receipts have waited too long. It reads the store
 // instead of the metrics, because the metric for waiting receipts has no account label.
 func receiptFindings(st *store.Store, now time.Time) (list []finding, err error) {
+	receiptsWait := alerts.ReceiptsWait.Conditions[0]
 	for _, account := range st.OutboxAccounts() {
 		oldest, err := st.Outbox(account, 0, 1)
 		if err != nil {
@@ -67,8 +70,8 @@ func receiptFindings(st *store.Store, now time.Time) (list []finding, err error)
 			continue
 		}
 		queued := store.FromMillis(oldest[0].QueuedAt)
-		if age := now.Sub(queued).Seconds(); age > receiptsWait.limit && len(list) < maxObjects {
-			list = append(list, receiptsWait.found(account, age, queued.Add(time.Duration(receiptsWait.limit)*time.Second)))
+		if age := now.Sub(queued).Seconds(); age > receiptsWait.Limit && len(list) < maxObjects {
+			list = append(list, newFinding(receiptsWait, account, age, queued.Add(time.Duration(receiptsWait.Limit)*time.Second)))
 		}
 	}
 	return list, nil

@@ -1,11 +1,10 @@
 package clustercmd
 
 import (
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
@@ -13,7 +12,7 @@ import (
 func warnOfOddMembers(cmd *cobra.Command, node adminapi.Client) {
 	words := cli.TerminalLanguage(cmd)
 	for _, p := range cli.KnownProblems(cmd.Context(), node) {
-		if slices.Contains([]string{"SmppbridgeMemberUnfit", "SmppbridgeMemberDiffers", "SmppbridgeLinkMissing"}, p.Name) {
+		if alerts.Of(p.Name).Effect == alerts.MemberOdd {
 			sentence, _ := p.In(words.Code)
 			cmd.PrintErrln(words.Text("cluster.warning", sentence))
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
@@ -83,7 +84,7 @@ func printRunbookLinks(cmd *cobra.Command, node adminapi.Client, problems []admi
 	for _, p := range problems {
 		if !listed[p.Name] {
 			listed[p.Name] = true
-			table.Rowf("  %s\t%s", p.Name, root+p.Runbook())
+			table.Rowf("  %s\t%s", p.Name, root+alerts.Of(p.Name).Runbook())
 			if _, next := p.In(cli.LanguageOf(cmd)); next != "" { // An older node has none.
 				table.Rowf("  \t%s", next)
 			}

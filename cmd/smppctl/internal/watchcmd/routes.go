@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/dispatch"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
@@ -101,7 +102,7 @@ func warnOfFaults(cmd *cobra.Command, routes []dispatch.RouteStatus) {
 func warnOfRefusedAccounts(cmd *cobra.Command, node adminapi.Client) {
 	words := cli.TerminalLanguage(cmd)
 	for _, p := range cli.KnownProblems(cmd.Context(), node) {
-		if p.Name == "SmppbridgeRouteStopped" {
+		if alerts.Of(p.Name).Effect == alerts.CloudRefuses {
 			sentence, _ := p.In(words.Code)
 			cmd.PrintErrln(words.Sprintf("smppctl: warning: recent calls failed: %s", sentence))
 		}

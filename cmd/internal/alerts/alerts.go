@@ -1,0 +1,155 @@
+// Package alerts is the catalogue of problems. Each has one entry, an [Alert], with all that the
+// programs know about it. Other code asks the entry, and compares no names.
+//
+// An entry has two conditions, written by hand: one for the node, which the daemon's package
+// problems evaluates, and one in PromQL. `make manual` writes configs/alerts.yml from the entries,
+// and the runbook's lines that name alerts. The sentences are in package wording: problem.NAME in
+// words/alerts.yaml, and next.NAME in words/next_steps.yaml.
+//
+//	alerts.go      an entry, and the list of all
+//	condition.go   a condition for the node, and the problem that it raises
+//	prometheus.go  a rule for Prometheus, and the text of alerts.yml
+//
+// Each other file has the entries of one subject.
+package alerts
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// prefix begins the name of each alert in Prometheus and in the admin API.
+const prefix = "Smppbridge"
+
+// An Alert is an entry of the catalogue. It is read-only.
+type Alert struct {
+	Name    string // without the prefix "Smppbridge"
+	About   string // the kind of the affected object, such as adminapi.KindRoute
+	Serious bool
+	Wait    time.Duration // how long a problem is pending; Prometheus's "for"
+	Keep    time.Duration // how long it stays after its condition; Prometheus's "keep_firing_for"
+	Ends    Ending
+
+	// Cause names the alert for the underlying problem, which hides this one for the same object.
+	Cause string
+	// Symptom names an alert that comes and goes with the traffic while this one lasts.
+	Symptom string
+	Effect  Effect
+
+	Page    string // the console's page for a problem of the cluster (default: /accounts)
+	Figure  Figure
+	Section string // the anchor in the runbook, if it does not follow from the name
+
+	// Conditions are the node's alternatives. The first that holds describes the problem. An alert
+	// without any exists only in Prometheus.
+	Conditions []*Condition
+	Prometheus Rule
+}
+
+// An Ending is the way in which a problem ends.
+type Ending int
+
+const (
+	// WithCondition ends a problem when its condition is false.
+	WithCondition Ending = iota
+	// WithSuccess is for refusals, which also stop when nobody tries. Only a success shows that the
+	// cause is over.
+	WithSuccess
+)
+
+// An Effect tells what a problem means, for the code that treats some problems specially.
+type Effect int
+
+// These are the effects.
+const (
+	Paused           Effect = iota + 1 // an operator has stopped the object's messages
+	StopsTemplate                      // no message of the template is sent
+	StopsCluster                       // no message is sent
+	DelaysMessages                     // the messages of any account may wait
+	NodeSilent                         // the node does not answer
+	MemberOdd                          // the member cannot do all that the others can
+	CloudRefuses                       // the provider refuses the route's account
+	TextsNeedMapping                   // the account's refused texts lead to the cure
+)
+
+// A Figure is a number in the console that takes the colour of a problem.
+type Figure int
+
+// These are the figures.
+const (
+	Delivered  Figure = iota + 1 // the delivered messages
+	Unfinished                   // the messages that are not final
+	Outbox                       // an account's waiting receipts
+)
+
+// A group is a group of rules in alerts.yml.
+type group struct {
+	name   string
+	alerts []*Alert
+}
+
+var groups = []group{
+	{"system", slices.Concat(clusterAlerts, diskAlerts)},
+	{"accept", slices.Concat(submitAlerts, sessionAlerts, listenerAlerts)},
+	{"send", slices.Concat(messageAlerts, routeAlerts)},
+	{"report", reportAlerts},
+	{"brake", slices.Concat(limitAlerts, templateAlerts)},
+	{"journal", journalAlerts},
+}
+
+var all = func() (list []*Alert) {
+	for _, g := range groups {
+		for _, a := range g.alerts {
+			for _, c := range a.Conditions {
+				c.attach(a)
+			}
+			list = append(list, a)
+		}
+	}
+	return list
+}()
+
+// These entries have problems that code finds in the cluster's state, without metrics.
+var (
+	NodeDown     = Of("NodeDown")
+	NoLeader     = Of("NoLeader")
+	NodeBehind   = Of("NodeBehind")
+	LinkMissing  = Of("LinkMissing")
+	ReceiptsWait = Of("ReceiptsWait")
+	Braked       = Of("Braked")
+	MessagesWait = Of("MessagesWait")
+)
+
+// All returns the entries in the order of alerts.yml.
+func All() []*Alert { return all }
+
+// Of returns the entry for a name, with or without its prefix. A name that only another release
+// knows gets an entry with nothing else.
+func Of(name string) *Alert {
+	name = strings.TrimPrefix(name, prefix)
+	for _, a := range all {
+		if a.Name == name {
+			return a
+		}
+	}
+	return &Alert{Name: name}
+}
+
+// FullName returns the name that Prometheus and the admin API show.
+func (a *Alert) FullName() string { return prefix + a.Name }
+
+// OnlyInPrometheus reports whether a node never lists the alert.
+func (a *Alert) OnlyInPrometheus() bool { return len(a.Conditions) == 0 }
+
+var innerWord = regexp.MustCompile(`\B[A-Z][a-z]`)
+
+// Anchor returns the anchor of the alert's section in the runbook.
+func (a *Alert) Anchor() string {
+	return cmp.Or(a.Section, strings.ToLower(innerWord.ReplaceAllString(a.Name, "-$0")))
+}
+
+// Runbook returns the link to that section, relative to the manual's root.
+func (a *Alert) Runbook() string { return "configs/RUNBOOK.md#" + a.Anchor() }

@@ -1,0 +1,122 @@
+package alerts
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+func TestEntriesNameOnlyOtherEntries(t *testing.T) {
+	names := []string{NodeDown.Name, NoLeader.Name, NodeBehind.Name, LinkMissing.Name, ReceiptsWait.Name, Braked.Name, MessagesWait.Name}
+	for _, a := range All() {
+		names = append(names, a.Cause, a.Symptom)
+	}
+	for _, name := range names {
+		if name != "" && Of(name).OnlyInPrometheus() {
+			t.Errorf("the node has no alert %s", name)
+		}
+	}
+}
+
+func TestUnknownNameGetsAnEmptyEntry(t *testing.T) {
+	a := Of("SmppbridgeOfNextYear")
+	if a.Effect != 0 || a.Runbook() != "configs/RUNBOOK.md#of-next-year" {
+		t.Errorf("entry = %+v with the link %s", a, a.Runbook())
+	}
+}
+
+func TestEachConditionHasItsWords(t *testing.T) {
+	missing := regexp.MustCompile(`^(problem|next)\.|\{`)
+	for _, a := range All() {
+		for _, c := range a.Conditions {
+			for _, c := range []*Condition{c, c.Partly, c.Afterwards} {
+				if c == nil {
+					continue
+				}
+				p := c.Problem("x", 1, time.Time{})
+				for _, text := range []string{p.English, p.Chinese, p.NextEnglish, p.NextChinese} {
+					if missing.MatchString(strings.ReplaceAll(text, "{members}", "")) {
+						t.Errorf("%s lacks words: %s", c.ID(), text)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestBothConditionsHaveTheSameTerms(t *testing.T) {
+	recorded := map[string]string{}
+	for _, a := range All() {
+		if r := a.Prometheus.Record; r != nil {
+			recorded[r.Name] = r.Expr
+		}
+		expr := a.Prometheus.Expr
+		for name, definition := range recorded {
+			expr = strings.ReplaceAll(expr, name, definition)
+		}
+		expr = strings.Join(strings.Fields(expr), " ") + " "
+		for _, c := range a.Conditions {
+			for _, term := range termsOf(c) {
+				if !strings.Contains(expr, term) {
+					t.Errorf("%s: the PromQL lacks %q", c.ID(), term)
+				}
+			}
+			if c.About == adminapi.KindNode && !strings.Contains(a.Prometheus.Summary, "$labels.node") {
+				t.Errorf("%s: the problem names the node's id, but the alert's summary does not", a.Name)
+			}
+		}
+	}
+}
+
+// termsOf returns the limits, metrics, windows and labels of a condition, as PromQL spells them.
+func termsOf(c *Condition) []string {
+	limit, special := map[float64]string{
+		0: "", 1: "", 0.15: "> 15", 90: "> 0.1", 6 * 3600: "> 6 * 3600", 256 << 20: "< 256 * 1024 * 1024", 5 << 30: "< 5 * 1024 * 1024 * 1024",
+		14 * 86400: "< 14 * 86400",
+	}[c.Limit]
+	if !special {
+		limit = fmt.Sprint("> ", c.Limit)
+	}
+	terms := []string{limit + " "}
+	if c.AtLeast > 0 {
+		terms = append(terms, fmt.Sprint(">= ", c.AtLeast))
+	}
+	for _, m := range []Measure{c.Value, c.Base} {
+		terms = append(terms, m.Metric)
+		if m.Window > 0 && m.Window < time.Hour {
+			terms = append(terms, fmt.Sprintf("[%.0fm]", m.Window.Minutes()))
+		}
+		for _, f := range m.Filters {
+			// Prometheus needs no variant for each cause. Package accounterror compares the codes.
+			if namesCause := c.Separate || len(c.Inserts) > 0 && f.Label != "class"; !namesCause {
+				terms = append(terms, f.Label, fmt.Sprintf("%q", f.Pattern))
+			}
+		}
+	}
+	return terms
+}
+
+func TestTemplateWithdrawnNamesTheListCommand(t *testing.T) {
+	p := Of("TemplateWithdrawn").Conditions[0].Problem("", 1, time.Time{})
+	for _, text := range []string{p.English, p.Chinese} {
+		if !strings.Contains(text, "smppctl template list") {
+			t.Errorf("the text %q does not name smppctl template list", text)
+		}
+	}
+}
+
+// During an upgrade, a member names the cause only if the leader's condition has the same id.
+func TestAccountCausesKeepTheirReleasedIDs(t *testing.T) {
+	for variant := range strings.FieldsSeq(`isv\.AMOUNT_NOT_ENOUGH isv\.OUT_OF_SERVICE InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials
+		SignatureDoesNotMatch|IncompleteSignature isp\.RAM_PERMISSION_DENY|NoPermission.* isv\.DENY_IP_RANGE isv\.(DAY|MONTH)_LIMIT_CONTROL
+		InvalidTimeStamp.* FailedOperation\.InsufficientBalanceInSmsPackage AuthFailure tencent`) {
+		if !slices.ContainsFunc(Of("RouteStopped").Conditions, func(c *Condition) bool { return c.Variant == variant }) {
+			t.Errorf("no condition has the variant %s", variant)
+		}
+	}
+}

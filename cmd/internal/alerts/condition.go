@@ -1,0 +1,200 @@
+package alerts
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
+)
+
+// A Condition is one way in which a node finds a problem. It is read-only.
+type Condition struct {
+	*Alert // is set by the catalogue
+
+	// Variant distinguishes the conditions of one alert. It is part of the id, so it never changes.
+	Variant string
+	// About replaces that of the alert. The kinds "route", "account" and "template" also name the
+	// metric's label that identifies the object.
+	About string
+	// Separate lists this variant beside the other variants that hold for the same object.
+	Separate bool
+	// Explained is true if even a warning of the alert's cause explains this problem.
+	Explained bool
+
+	// Value is empty if code finds the problem. Base is optional.
+	Value, Base Measure
+	Test        Test
+	Limit       float64
+	AtLeast     float64 // the least value, over all nodes, that raises the problem
+
+	// Over is the proof that the problem has recovered, once its condition is false. A condition on
+	// a gauge needs none.
+	Over *Condition
+	// Traffic shows that the object is in use. If it is set, the problem lapses only then.
+	Traffic *Condition
+	// If Partly is set, Over can also be true together with the condition. The problem then affects
+	// single messages, and this warning describes it.
+	Partly *Condition
+	// Streak replaces Over: a success after the problem's start is the proof.
+	Streak *Streak
+	// If Afterwards is set, that success turns the problem into this warning instead of ending it.
+	Afterwards *Condition
+
+	Words    string                     // key of the sentence, without "problem." (default: NAME or NAME.VARIANT)
+	WordsFor func(value float64) string // replaces Words, if the sentence depends on the value
+	Inserts  []string                   // keys of the words for {1} and {2} in the sentence
+	Next     string                     // key of the next step, without "next." (default: NAME)
+}
+
+// attach makes c a condition of a.
+func (c *Condition) attach(a *Alert) {
+	c.Alert, c.About = a, cmp.Or(c.About, a.About)
+	if c.Partly != nil {
+		c.Partly.attach(&Alert{Name: a.Name, About: a.About, Effect: a.Effect})
+	}
+	if c.Afterwards != nil {
+		c.Afterwards.attach(&Alert{Name: a.Name, About: a.About, Ends: a.Ends})
+	}
+}
+
+// witness returns a condition that raises no problem. Its readings help to decide when one ends.
+func witness(name, about string, c Condition) *Condition {
+	c.attach(&Alert{Name: name, About: about})
+	return &c
+}
+
+// ID returns the name under which members exchange the condition's readings, and store its problems.
+func (c *Condition) ID() string { return c.Name + "/" + c.Variant }
+
+// Witnesses returns the conditions whose readings decide when a problem of c ends.
+func (c *Condition) Witnesses() (list []*Condition) {
+	if c.Streak != nil {
+		list = append(list, c.Streak.LastFailure, c.Streak.LastSuccess)
+	}
+	for _, w := range []*Condition{c.Over, c.Traffic} {
+		if w != nil {
+			list = append(list, w)
+		}
+	}
+	return list
+}
+
+// A Measure selects series of a metric. They are summed for each object, such as a route.
+type Measure struct {
+	Metric  string        // without the prefix "smppbridge_"
+	Window  time.Duration // the period of a counter's increase, or 0 for a gauge
+	Filters []Filter
+	Until   bool // the gauge is a Unix time, and the value is the number of seconds until then
+	Partial bool // the gauges of the nodes add up
+}
+
+// A Filter selects the series whose whole label matches a regular expression, or the others.
+type Filter struct {
+	Label, Pattern string
+	Matches        bool
+}
+
+func gauge(metric string, filters ...Filter) Measure {
+	return Measure{Metric: metric, Filters: filters}
+}
+
+func timeUntil(metric string) Measure { return Measure{Metric: metric, Until: true} }
+
+func increase(metric string, minutes time.Duration, filters ...Filter) Measure {
+	return Measure{Metric: metric, Window: minutes * time.Minute, Filters: filters}
+}
+
+func with(label, pattern string) Filter { return Filter{label, pattern, true} }
+
+func without(label, pattern string) Filter { return Filter{label, pattern, false} }
+
+// A Streak reads the times of an account's latest failure and success, for one kind of attempt.
+type Streak struct{ LastFailure, LastSuccess *Condition }
+
+func streakOf(kind string) *Streak {
+	read := func(name, metric string) *Condition {
+		return witness(name, adminapi.KindAccount, Condition{Variant: kind, Value: gauge(metric, with("kind", kind))})
+	}
+	return &Streak{read("LastFailure", "bridge_last_failure_timestamp_seconds"), read("LastSuccess", "bridge_last_success_timestamp_seconds")}
+}
+
+// recentFailures measures failures among the latest attempts. The highest count of a node decides.
+func recentFailures(kind string) Measure { return gauge("bridge_recent_failures", with("kind", kind)) }
+
+// recentRefusals measures refusals. Each node counts only its own, so the counts add up.
+func recentRefusals(kind string) Measure {
+	m := recentFailures(kind)
+	m.Partial = true
+	return m
+}
+
+// A Test is the way in which a condition compares the measured value with its limit.
+type Test int
+
+// These are the tests.
+const (
+	Above Test = iota
+	Reaches
+	Below
+	ShareAbove       // the value, divided by the base, exceeds the limit
+	AboveBase        // the value exceeds the base
+	AboveWithBase    // the value exceeds the limit, and the base is positive
+	AboveWithoutBase // the value exceeds the limit, and the base is 0
+	AboveOtherNode   // the value exceeds the limit, and another node has a lower value
+	BelowQuarter     // the value is below the limit, and below a quarter of the base if there is one
+)
+
+// Holds applies the test. The caller checks AtLeast and the values of other nodes.
+func (c *Condition) Holds(value, base float64) bool {
+	switch c.Test {
+	case Reaches:
+		return value >= c.Limit
+	case Below:
+		return value < c.Limit
+	case BelowQuarter:
+		return value < c.Limit && (base == 0 || value < base/4)
+	case ShareAbove:
+		return base > 0 && value/base > c.Limit
+	case AboveBase:
+		return value > base
+	case AboveWithBase:
+		return value > c.Limit && base > 0
+	case AboveWithoutBase:
+		return value > c.Limit && base == 0
+	}
+	return value > c.Limit
+}
+
+// Problem describes an object that meets the condition. The start is zero if it is unknown.
+func (c *Condition) Problem(object string, value float64, start time.Time) adminapi.Problem {
+	en, zh := wording.Languages()[wording.English], wording.Languages()["zh"]
+	next := "next." + cmp.Or(c.Next, c.Name)
+	p := adminapi.Problem{
+		Name: c.FullName(), Severity: adminapi.SeverityWarning, Kind: c.About, Object: object, Since: start, Value: value,
+		English: c.sentence(en, object, value), NextEnglish: en.Text(next, object),
+		Chinese: c.sentence(zh, object, value), NextChinese: zh.Text(next, object),
+	}
+	if c.Serious {
+		p.Severity = adminapi.SeveritySerious
+	}
+	return p
+}
+
+func (c *Condition) sentence(words *wording.Language, object string, value float64) string {
+	key := cmp.Or(c.Words, strings.TrimSuffix(c.Name+"."+c.Variant, "."))
+	if c.WordsFor != nil {
+		key = c.WordsFor(value)
+	}
+	var inserts []any
+	for _, insert := range c.Inserts {
+		inserts = append(inserts, words.Word(insert, ""))
+	}
+	whole := func(v float64) string { return fmt.Sprint(int64(v)) }
+	return strings.NewReplacer(
+		"{object}", object, "{count}", whole(value), "{percent}", fmt.Sprintf("%.1f", 100*value),
+		"{ms}", whole(1000*value), "{minutes}", whole(value/60), "{hours}", whole(value/3600), "{MiB}", whole(value/(1<<20)),
+	).Replace(strings.TrimSpace(words.Text("problem."+key, inserts...)))
+}

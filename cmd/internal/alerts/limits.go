@@ -1,0 +1,60 @@
+package alerts
+
+import (
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// limitAlerts are about pauses, caps and budgets.
+var limitAlerts = []*Alert{{
+	Name: "Braked", Wait: time.Hour,
+	Effect: Paused, Page: "/routes",
+	Conditions: []*Condition{
+		{About: adminapi.KindAccount, Words: "Braked.account"},
+		{About: adminapi.KindTemplate, Words: "Braked.template"},
+		{About: adminapi.KindRoute, Words: "Braked.route"},
+		{About: adminapi.KindCluster, Words: "Braked.cluster"},
+	},
+	Prometheus: Rule{
+		Note:    "The pause may have been forgotten.",
+		Expr:    `max(smppbridge_bridge_brakes) > 0 and on () max(smppbridge_bridge_braked_messages) > 0`,
+		Summary: "Messages wait because an account, a template, a route or all sending has been paused for an hour.",
+	},
+}, {
+	Name: "NumbersAmbiguous", About: adminapi.KindAccount, Serious: true,
+	Conditions: []*Condition{{Value: gauge("bridge_ton_ambiguous")}},
+	Prometheus: Rule{
+		Expr:    `max by (account) (smppbridge_bridge_ton_ambiguous) > 0`,
+		Summary: "Numbers with TON 1 of {{ $labels.account }} may be in China or in North America. Set its ton_1.",
+	},
+}, {
+	Name: "Pumping", About: adminapi.KindAccount, Serious: true, Keep: 5 * time.Minute,
+	Conditions: []*Condition{{Value: gauge("pumping_suspected")}},
+	Prometheus: Rule{
+		Expr:    `max by (account, prefix) (smppbridge_pumping_suspected) > 0`,
+		Summary: "Traffic of {{ $labels.account }} to {{ $labels.prefix }} looks like SMS pumping. If it is paused by mistake, get its NAME from smppctl pauses, and run: smppctl resume prefix NAME",
+	},
+}, {
+	Name: "CapReached", About: adminapi.KindCluster, Serious: true,
+	Conditions: []*Condition{{Value: increase("bridge_caps_refused_total", 5)}},
+	Prometheus: Rule{
+		Expr:    `sum by (cap) (increase(smppbridge_bridge_caps_refused_total[5m])) > 0`,
+		Summary: "{{ $value | humanize }} messages were refused by the cap {{ $labels.cap }}.",
+	},
+}, {
+	Name: "BudgetNearlySpent", About: adminapi.KindAccount,
+	Cause:      "BudgetSpent",
+	Conditions: []*Condition{{Value: gauge("bridge_budget_warning")}},
+	Prometheus: Rule{
+		Expr:    `max by (account) (smppbridge_bridge_budget_warning) > 0`,
+		Summary: "{{ $labels.account }} has nearly spent its daily or monthly budget.",
+	},
+}, {
+	Name: "BudgetSpent", About: adminapi.KindAccount, Serious: true,
+	Conditions: []*Condition{{Value: gauge("bridge_budget_used_ratio"), Test: Reaches, Limit: 1}},
+	Prometheus: Rule{
+		Expr:    `max by (account) (smppbridge_bridge_budget_used_ratio) >= 1`,
+		Summary: "{{ $labels.account }} has spent {{ $value | humanizePercentage }} of its daily or monthly budget.",
+	},
+}}

@@ -1,0 +1,75 @@
+package alerts
+
+import (
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// messageAlerts are about accepted messages that wait or fail.
+var messageAlerts = []*Alert{{
+	Name: "MessagesWait", About: adminapi.KindCluster, Serious: true, Wait: 2 * time.Minute,
+	Effect: DelaysMessages, Page: "/routes", Figure: Unfinished,
+	Conditions: []*Condition{{Value: gauge("bridge_queue_oldest_seconds"), Limit: 60}},
+	Prometheus: Rule{
+		Note:    "A one-time code lives for five minutes.",
+		Expr:    `max(smppbridge_bridge_queue_oldest_seconds) > 60`,
+		Summary: "The oldest message that should have been sent waits for {{ $value | humanizeDuration }}.",
+		Follows: "api template cluster",
+	},
+}, {
+	Name: "MessagesFail", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute,
+	Ends: WithSuccess, Symptom: "TemplateDeliversLess", Figure: Delivered,
+	Conditions: []*Condition{{
+		Value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032|"+recipientErrors)),
+		Base:  increase("bridge_results_total", 5, without("state", "cancelled")), Test: ShareAbove, Limit: 0.05, AtLeast: 3,
+		Streak: streakOf("message"),
+	}, {
+		Variant: "latest",
+		Value:   recentFailures("message"), AtLeast: 10, Streak: streakOf("message"),
+	}, {
+		Variant: "phones",
+		Value:   recentFailures("phone"), AtLeast: 10, Streak: streakOf("phone"),
+	}},
+	Prometheus: Rule{
+		Note: `
+			A series begins with its first messages, which increase() misses. "unless ... offset" counts them.
+			Fewer than three failures raise no alert: one wrong number of a quiet account is no outage.
+			SmppbridgeTemplateBlocked covers the errors 031 and 032.
+			The other omitted errors are the recipients' own; the kind "phone" counts them among the last 12 phones.
+			The kind "message" covers a quiet account's last 100 messages. The last term waits for deliveries.`,
+		Expr: `
+			(sum by (account) (
+			  (smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"} unless smppbridge_bridge_results_total offset 5m
+			    and on (instance) up{job="smppbridge"} offset 5m == 1)
+			  or increase(smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"}[5m])) >= 3)
+			/ sum by (account) (
+			  (smppbridge_bridge_results_total{state!="cancelled"} unless smppbridge_bridge_results_total offset 5m
+			    and on (instance) up{job="smppbridge"} offset 5m == 1)
+			  or increase(smppbridge_bridge_results_total{state!="cancelled"}[5m])) > 0.05
+			or max by (account) (smppbridge_bridge_recent_failures{kind="message"}) >= 10
+			or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
+			or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+			  and on (account) smppbridge:open_failure{kind=~"message|phone"}`,
+		Summary: "Many messages of {{ $labels.account }} fail.",
+		Follows: "api",
+	},
+}, {
+	Name: "ResultsUnknown", About: adminapi.KindAccount, Wait: 15 * time.Minute,
+	Figure: Delivered,
+	Conditions: []*Condition{{
+		Value: increase("bridge_results_total", 5, with("state", "unknown")),
+		Base:  increase("bridge_results_total", 5), Test: ShareAbove, Limit: 0.05, AtLeast: 3,
+	}},
+	Prometheus: Rule{
+		Expr: `
+			(sum by (account) (increase(smppbridge_bridge_results_total{state="unknown"}[5m])) >= 3)
+			/ sum by (account) (increase(smppbridge_bridge_results_total[5m])) > 0.05`,
+		Summary: "{{ $value | humanizePercentage }} of the messages of {{ $labels.account }} end as UNKNOWN.",
+		Follows: "api",
+	},
+}}
+
+// recipientErrors matches the errs of receipts that are about one phone. Package streak has the same
+// list.
+const recipientErrors = "033|038|039|040|043|10[1-7]"

@@ -1,0 +1,114 @@
+package alerts
+
+import (
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// reportAlerts are about delivery reports, receipts and messages from phones.
+var reportAlerts = []*Alert{{
+	Name: "NoReports", About: adminapi.KindCluster, Serious: true, Wait: 5 * time.Minute,
+	Page: "/routes", Figure: Unfinished,
+	Conditions: []*Condition{{
+		Value: increase("bridge_outcomes_total", 15, with("outcome", "accepted")),
+		Base:  increase("bridge_reports_total", 15), Test: AboveWithoutBase, Limit: 0.1 * 15 * 60,
+	}},
+	Prometheus: Rule{
+		Expr: `
+			sum(rate(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m])) > 0.1
+			and on () sum(rate(smppbridge_bridge_reports_total[15m])) == 0`,
+		Summary: "Messages are sent and no delivery report comes back.",
+		Follows: "api cluster",
+	},
+}, {
+	Name: "CallbackSlow", Wait: 5 * time.Minute,
+	Prometheus: Rule{
+		Expr:    `histogram_quantile(0.99, sum by (instance, node, le) (rate(smppbridge_aliyun_callback_seconds_bucket[5m]))) > 0.5`,
+		Summary: "{{ or $labels.node $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms.",
+	},
+}, {
+	Name: "PushesNotCommitted", Wait: 5 * time.Minute,
+	Prometheus: Rule{
+		Expr:    `smppbridge_spool_pushes > 0`,
+		Summary: "{{ $value }} pushes wait on the disk of {{ or $labels.node $labels.instance }}.",
+		Follows: "disk cluster",
+	},
+}, {
+	Name: "CallbackRefused",
+	Prometheus: Rule{
+		Expr:    `sum(increase(smppbridge_aliyun_reports_total{result=~"forbidden|malformed"}[15m])) > 0`,
+		Summary: "{{ $value | humanize }} requests at the callback listener were not Alibaba Cloud's, or its secret is wrong there.",
+	},
+}, {
+	Name: "ReceiptsWait", About: adminapi.KindAccount, Wait: 10 * time.Minute,
+	Figure:     Outbox,
+	Conditions: []*Condition{{Limit: 6 * 3600}},
+	Prometheus: Rule{
+		Expr:    `max(smppbridge_bridge_outbox_oldest_seconds) > 6 * 3600`,
+		Summary: "A receipt waits for its ESME for {{ $value | humanizeDuration }}.",
+	},
+}, {
+	Name: "WebhookEventsWait", Wait: 5 * time.Minute,
+	Prometheus: Rule{
+		Expr:    `min by (account) (smppbridge_webhook_oldest_seconds) > 600`,
+		Summary: "An event has waited for the webhook of {{ $labels.account }} for {{ $value | humanizeDuration }}.",
+		Follows: "cluster",
+	},
+}, {
+	Name: "WebhookKeyMissing", About: adminapi.KindAccount, Wait: 2 * time.Minute,
+	Conditions: []*Condition{{Value: gauge("webhook_key_missing")}},
+	Prometheus: Rule{
+		Expr:    `max by (account) (smppbridge_webhook_key_missing) > 0`,
+		Summary: "Events of {{ $labels.account }} wait, because the account has no key to sign them.",
+	},
+}, {
+	Name: "ReceiptsRefused", About: adminapi.KindCluster, Wait: 15 * time.Minute,
+	Conditions: []*Condition{{
+		Value: increase("bridge_receipts_total", 15, with("result", "refused|expired")),
+		Base:  increase("bridge_receipts_total", 15), Test: ShareAbove, Limit: 0.05,
+	}},
+	Prometheus: Rule{
+		Expr:    `sum(rate(smppbridge_bridge_receipts_total{result=~"refused|expired"}[15m])) / sum(rate(smppbridge_bridge_receipts_total[15m])) > 0.05`,
+		Summary: "{{ $value | humanizePercentage }} of the receipts end undelivered.",
+	},
+}, {
+	Name: "ReportsOnlyOnRequest", Wait: 15 * time.Minute,
+	Section: "no-reports",
+	Prometheus: Rule{
+		Note: "Polled reports are two minutes late and cost a query each.",
+		Expr: `
+			sum(rate(smppbridge_bridge_polls_total{result="ended"}[30m]))
+			/ sum(rate(smppbridge_bridge_reports_total{result="applied"}[30m])) > 0.5`,
+		Summary: "{{ $value | humanizePercentage }} of the delivery reports come only by polling.",
+	},
+}, {
+	Name: "QueueFails", About: adminapi.KindCluster, Serious: true, Wait: 10 * time.Minute,
+	Page:       "/routes",
+	Conditions: []*Condition{{Value: gauge("aliyun_queue_failing")}},
+	Prometheus: Rule{
+		Expr: `
+			sum by (queue) (increase(smppbridge_aliyun_queue_requests_total{result="failed"}[15m])) > 0
+			unless on (queue) sum by (queue) (increase(smppbridge_aliyun_queue_requests_total{request="receive",result="ok"}[15m])) > 0
+			or max by (queue) (smppbridge_aliyun_queue_failing) > 0`,
+		Summary: "The message queue {{ $labels.queue }} cannot be read.",
+	},
+}, {
+	Name:    "ReconcileDiffers",
+	Section: "counts-differ",
+	Prometheus: Rule{
+		Expr: `
+			max by (account) (abs(smppbridge_bridge_reconcile_difference_messages{kind="all"}))
+			> on (account) max by (account) (smppbridge_bridge_reconcile_uncertain_segments) + 10`,
+		Summary: "{{ $labels.account }} counts {{ $value }} segments more or less than were sent here yesterday.",
+	},
+}, {
+	Name:    "IncomingLost",
+	Section: "incoming-messages",
+	Prometheus: Rule{
+		Expr: `
+			sum(increase(smppbridge_bridge_incoming_total{result=~"nobody|bad"}[1h]))
+			+ sum(increase(smppbridge_bridge_incoming_deliveries_total{result=~"expired|refused"}[1h])) > 0`,
+		Summary: "{{ $value | humanize }} incoming messages had no owner, or their ESME did not accept them.",
+	},
+}}

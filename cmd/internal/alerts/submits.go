@@ -1,0 +1,102 @@
+package alerts
+
+import (
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// submitAlerts are about submits that are refused or slow.
+var submitAlerts = []*Alert{{
+	Name: "AcceptSlow", Serious: true, Wait: 5 * time.Minute,
+	Section: "accepting-is-slow",
+	Prometheus: Rule{
+		Note:    "A slow submit_sm_resp makes ESMEs resubmit, which doubles messages.",
+		Expr:    `histogram_quantile(0.99, sum by (le) (rate(smppbridge_bridge_accept_seconds_bucket[5m]))) > 0.5`,
+		Summary: "One submit_sm in a hundred waits more than {{ $value | humanizeDuration }} for its answer.",
+		Follows: "cluster",
+	},
+}, {
+	Name: "SubmitsRefused", About: adminapi.KindCluster, Serious: true, Wait: 5 * time.Minute,
+	Conditions: []*Condition{{
+		Value: increase("bridge_submits_total", 5, with("status", "ESME_RSYSERR|ESME_RMSGQFUL")),
+		Base:  increase("bridge_submits_total", 5), Test: ShareAbove, Limit: 0.01,
+	}},
+	Prometheus: Rule{
+		Expr: `
+			sum(rate(smppbridge_bridge_submits_total{status=~"ESME_RSYSERR|ESME_RMSGQFUL"}[5m]))
+			/ sum(rate(smppbridge_bridge_submits_total[5m])) > 0.01`,
+		Summary: "{{ $value | humanizePercentage }} of submit_sm are refused because the bridge is full or cannot commit.",
+		Follows: "api disk cluster",
+	},
+}, {
+	Name: "SubmitsUnsettled",
+	Prometheus: Rule{
+		Expr:    `sum(increase(smppbridge_bridge_unsettled_total[15m])) > 0`,
+		Summary: "{{ $value | humanize }} submit_sm were left unanswered; their ESMEs may send these messages again.",
+	},
+}, {
+	Name: "TextsUnmatched", About: adminapi.KindAccount, Wait: 15 * time.Minute,
+	Effect: TextsNeedMapping,
+	Conditions: []*Condition{{
+		Value: increase("bridge_unmatched_total", 15),
+		Base:  increase("bridge_submits_total", 15), Test: ShareAbove, Limit: 0.05,
+	}},
+	Prometheus: Rule{
+		Expr: `
+			sum by (account) (rate(smppbridge_bridge_unmatched_total[15m]))
+			/ sum by (account) (rate(smppbridge_bridge_submits_total[15m])) > 0.05`,
+		Summary: "{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it.",
+	},
+}, {
+	Name: "AccountRefused", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute, Keep: 5 * time.Minute,
+	Ends: WithSuccess,
+	Conditions: []*Condition{{
+		Variant: "long",
+		Value:   recentRefusals("long_text"), AtLeast: 10, Streak: streakOf("long_text"), Afterwards: refusedEarlier, Next: "TextsUnmatched",
+	}, {
+		Variant: "texts",
+		Value:   recentFailures("text"), AtLeast: 10, Streak: streakOf("text"), Afterwards: refusedEarlier,
+	}, {
+		Variant: "batch",
+		Value:   increase("bridge_invalid_submits_total", 5),
+		Base:    increase("bridge_submits_total", 5, with("status", "ESME_ROK")), Test: AboveBase, AtLeast: 20,
+		Streak: streakOf("submit"), Afterwards: refusedEarlier,
+	}, {
+		Value: recentRefusals("submit"), AtLeast: 10, Streak: streakOf("submit"),
+	}},
+	Prometheus: Rule{
+		Record: &Recording{
+			Name: "smppbridge:open_failure",
+			Note: "The time of an account's last failure, for a day or until a success. It outlasts a node's restart.",
+			Expr: `
+				max by (account, kind) (smppbridge_bridge_last_failure_timestamp_seconds or smppbridge:open_failure) > time() - 86400
+				unless max by (account, kind) (smppbridge_bridge_last_success_timestamp_seconds)
+				  >= max by (account, kind) (smppbridge_bridge_last_failure_timestamp_seconds or smppbridge:open_failure)`,
+		},
+		Note: `
+			The terms are: refusals in a row; refused texts between accepted ones; refused long texts;
+			a batch with more refused than accepted messages; no success since then.`,
+		Expr: `
+			sum by (account) (smppbridge_bridge_recent_failures{kind="submit"}) >= 10
+			or max by (account) (smppbridge_bridge_recent_failures{kind="text"}) >= 10
+			or sum by (account) (smppbridge_bridge_recent_failures{kind="long_text"}) >= 10
+			or (sum by (account) (
+			  (smppbridge_bridge_invalid_submits_total unless smppbridge_bridge_invalid_submits_total offset 5m
+			    and on (instance) up{job="smppbridge"} offset 5m == 1)
+			  or increase(smppbridge_bridge_invalid_submits_total[5m])) >= 20)
+			> (sum by (account) (
+			  (smppbridge_bridge_submits_total{status="ESME_ROK"} unless smppbridge_bridge_submits_total offset 5m
+			    and on (instance) up{job="smppbridge"} offset 5m == 1)
+			  or increase(smppbridge_bridge_submits_total{status="ESME_ROK"}[5m]))
+			  or 0 * sum by (account) (smppbridge_bridge_invalid_submits_total))
+			or max by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+			  and on (account) smppbridge:open_failure{kind="submit"}`,
+		Summary: "Many messages of {{ $labels.account }} are refused.",
+		Follows: "template",
+	},
+}}
+
+// refusedEarlier follows a refused batch or wording. Other accepted messages do not show that the next one
+// will pass, so they give no all-clear.
+var refusedEarlier = &Condition{Variant: "past"}

@@ -1,0 +1,85 @@
+package alerts
+
+import (
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// templateAlerts are about templates and signatures.
+var templateAlerts = []*Alert{{
+	Name: "TemplateDeliversLess", About: adminapi.KindTemplate, Serious: true, Wait: 2 * time.Minute,
+	Figure:     Delivered,
+	Conditions: []*Condition{{Value: gauge("journal_template_delivered_drop_ratio"), Limit: 0.15}},
+	Prometheus: Rule{
+		Expr:    `100 * max by (template) (smppbridge_journal_template_delivered_drop_ratio) > 15`,
+		Summary: "The delivered share of {{ $labels.template }} is {{ $value | humanize }} percentage points below its last seven days.",
+		Follows: "template",
+	},
+}, {
+	Name: "TemplateBlocked", About: adminapi.KindTemplate, Serious: true, Keep: 10 * time.Minute,
+	Ends: WithSuccess, Symptom: "MessagesWait", Effect: StopsTemplate, Figure: Delivered,
+	Conditions: []*Condition{{
+		Value: increase("bridge_template_results_total", 5, with("error", "031|032")), Over: templateDelivers,
+	}, {
+		Variant: "policy",
+		Value:   increase("bridge_unroutable_total", 5), Over: templateDelivers, Next: "TemplateBlocked.policy",
+	}},
+	Prometheus: Rule{
+		Note: `
+			The refusals end when the catalog sync notices the block. The last term then keeps the alert firing,
+			unless the catalog has more unsendable templates than there are alerts.`,
+		Expr: `
+			sum by (template) (
+			  (smppbridge_bridge_template_results_total{error=~"031|032"} unless smppbridge_bridge_template_results_total offset 5m
+			    and on (instance) up{job="smppbridge"} offset 5m == 1)
+			  or increase(smppbridge_bridge_template_results_total{error=~"031|032"}[5m])) > 0
+			or (max by (template) (ALERTS{alertname="SmppbridgeTemplateBlocked",origin=""})
+			  and on () (max(smppbridge_bridge_catalog_unsendable) > 0) <= count(ALERTS{alertname="SmppbridgeTemplateBlocked",origin=""}))
+			or label_replace(sum by (template) (
+			  (smppbridge_bridge_unroutable_total unless smppbridge_bridge_unroutable_total offset 5m
+			    and on (instance) up{job="smppbridge"} offset 5m == 1)
+			  or increase(smppbridge_bridge_unroutable_total[5m])) > 0, "origin", "policy", "", "")`,
+		Summary: `
+			{{ if $labels.origin }}Accepted messages fail, because the policy lacks the template {{ $labels.template }} or a route for them.
+			{{- else }}Alibaba Cloud refuses the template {{ $labels.template }} or its signature.{{ end }}`,
+		Cause: "template",
+	},
+}, {
+	Name: "TemplateWithdrawn", About: adminapi.KindCluster, Serious: true, Wait: time.Minute,
+	Page:       "/templates",
+	Conditions: []*Condition{{Value: gauge("bridge_catalog_unsendable")}},
+	Prometheus: Rule{
+		Expr:    `max by (kind) (smppbridge_bridge_catalog_unsendable) > 0`,
+		Summary: "{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved. See smppctl template list.",
+		Follows: "template",
+	},
+}, {
+	Name: "TemplateVariablesDiffer", About: adminapi.KindCluster, Serious: true,
+	Page:       "/templates",
+	Conditions: []*Condition{{Value: gauge("bridge_catalog_variable_mismatches")}},
+	Prometheus: Rule{
+		Expr:    `max by (account) (smppbridge_bridge_catalog_variable_mismatches) > 0`,
+		Summary: "{{ $value }} templates have other variables in the provider account {{ $labels.account }} than in the policy.",
+	},
+}, {
+	Name: "SignatureUnregistered", About: adminapi.KindCluster,
+	Page:       "/templates",
+	Conditions: []*Condition{{Value: gauge("bridge_catalog_registrations", with("state", "not_submitted|refused|lapsed"))}},
+	Prometheus: Rule{
+		Expr:    `max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0`,
+		Summary: "A signature of the Alibaba Cloud account {{ $labels.account }} is not registered at the carrier {{ $labels.carrier }}.",
+	},
+}, {
+	Name: "UpstreamUnbound", About: adminapi.KindRoute, Serious: true, Wait: time.Minute,
+	Conditions: []*Condition{{Value: gauge("upstream_bound"), Test: Below, Limit: 1}},
+	Prometheus: Rule{
+		Expr:    `max by (route) (smppbridge_upstream_bound) == 0`,
+		Summary: "No node is bound to the message centre of {{ $labels.route }}.",
+		Cause:   "api", Follows: "cluster",
+	},
+}}
+
+var templateDelivers = witness("TemplateDelivers", adminapi.KindTemplate, Condition{
+	Value: increase("bridge_template_results_total", 5, with("error", "000")),
+})
