@@ -172,7 +172,7 @@ func TestAnswerReportsThrottlingAndOutage(t *testing.T) {
 		code              string
 		throttled, outage bool
 	}{
-		{200, "OK", false, false}, {200, "isp.SYSTEM_ERROR", false, false}, {200, "isv.AMOUNT_NOT_ENOUGH", false, false},
+		{200, "OK", false, false}, {200, "isp.SYSTEM_ERROR", false, true}, {200, "isv.AMOUNT_NOT_ENOUGH", false, false},
 		{400, "Throttling", true, false}, {400, "Throttling.New", true, false}, {429, "TooMany", true, false},
 		{503, "Throttling.User", true, false}, {500, "InternalError", false, true}, {503, "Unknown", false, true},
 		{500, "isv.MOBILE_NUMBER_ILLEGAL", false, true}, {408, "RequestTimeout", false, true},

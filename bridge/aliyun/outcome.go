@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/store"
@@ -50,6 +51,12 @@ const (
 	codeCountOver    = "isv.MOBILE_COUNT_OVER_LIMIT"
 	codeTokenExpired = "InvalidSecurityToken.Expired"
 	codeTokenMissing = "MissingSecurityToken"
+
+	codeSystemError   = "isp.SYSTEM_ERROR"
+	codeGatewayError  = "isp.GATEWAY_ERROR"
+	codeUnknownError  = "isp.UNKNOWN"
+	codeUnavailable   = "ServiceUnavailable" // a prefix
+	codeInternalError = "InternalError"      // a prefix
 )
 
 // A row describes how one result code is handled.
@@ -85,11 +92,13 @@ type ended struct {
 // answer converts a finished call into the Answer for the dispatcher.
 func (t *Table) answer(e ended, now time.Time) provider.Answer {
 	r := t.lookup(e.code, e.status)
+	// Any other class is the operator's verdict that the code means something else.
+	internal := isInternalError(e.code) && !e.guessed && (r.class == classUncertain || r.class == classRetry)
 	a := provider.Answer{
 		Code: r.code, Err: r.err,
 		Whole:     e.recipients <= 1 || t.appliesToAll(r, e.status),
 		Throttled: r.class == classThrottle || r.code == httpcall.ProxyLimit,
-		Outage:    r.class != classThrottle && outage(r.code, e.status),
+		Outage:    internal || r.class != classThrottle && outage(r.code, e.status),
 	}
 	switch r.class {
 	case classOK:
@@ -107,7 +116,7 @@ func (t *Table) answer(e ended, now time.Time) provider.Answer {
 	case classRetry, classThrottle:
 		a.Kind = store.OutcomeRetry
 	}
-	a.Cause = &callError{action: e.action, code: r.code, status: e.status, detail: e.detail}
+	a.Cause = &callError{action: e.action, code: r.code, status: e.status, detail: e.detail, internal: internal}
 	return a
 }
 
@@ -126,6 +135,16 @@ func outage(code string, status int) bool {
 		return true
 	}
 	return status >= 500 || status == 408 || status == 499
+}
+
+// isInternalError reports whether the table lists the code as a fault inside Alibaba Cloud. The family
+// "isp." does not count, because its unknown codes may concern only their message.
+func isInternalError(code string) bool {
+	switch builtin.lookup(code, 0).code {
+	case codeSystemError, codeGatewayError, codeUnknownError, codeUnavailable, codeInternalError:
+		return true
+	}
+	return false
 }
 
 // phoneLimitCode finds out whether a phone number reached its minute, hour or daily limit, and
@@ -168,7 +187,12 @@ type callError struct {
 	detail string
 	said   string // the API's whole code, which Error leaves out; see AnsweredCode
 	denied bool
+
+	internal bool // whether the code is one of the API's internal errors
 }
+
+// Is makes an internal error match fault.ErrInternal.
+func (e *callError) Is(target error) bool { return e.internal && target == fault.ErrInternal }
 
 // Denied reports whether the API itself has refused a query. Package liveness uses it.
 func (e *callError) Denied() bool { return e.denied }

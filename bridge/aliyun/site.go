@@ -50,7 +50,7 @@ func (c *Client) siteAnswer(call provider.Call, got reply) provider.Answer {
 		if table.unknownCode("isp."+strings.TrimPrefix(f.code, "isv."), call.Recipients) != "" {
 			said, f.detail = f.code, "unknown code "+f.code
 		}
-		f.code = "isp.UNKNOWN"
+		f.code, f.guessed = codeUnknownError, true
 	}
 	a := c.answer(call, f)
 	a.Said, a.RequestID = said, f.requestID

@@ -37,9 +37,9 @@ var rows = []row{
 
 	// These are internal errors of Alibaba Cloud. The API's documentation advises a retry, but
 	// a retry could send the SMS twice. So the outcome counts as uncertain.
-	{"isp.SYSTEM_ERROR", classUncertain, store.EndUndeliverable, "021", csSysErr},
-	{"isp.GATEWAY_ERROR", classUncertain, store.EndUndeliverable, "024", csSysErr},
-	{"isp.UNKNOWN", classUncertain, store.EndUndeliverable, "022", csSysErr},
+	{codeSystemError, classUncertain, store.EndUndeliverable, "021", csSysErr},
+	{codeGatewayError, classUncertain, store.EndUndeliverable, "024", csSysErr},
+	{codeUnknownError, classUncertain, store.EndUndeliverable, "022", csSysErr},
 
 	// Each call has a new nonce. So something on the way repeated the request, and the API may
 	// have executed the first copy.
@@ -127,8 +127,8 @@ var rows = []row{
 var families = []row{
 	{"isp.", classUncertain, store.EndUndeliverable, "021", csSysErr},
 	{"Throttling", classThrottle, store.EndRejected, "096", csThrottle},
-	{"ServiceUnavailable", classUncertain, store.EndUndeliverable, "021", csSysErr},
-	{"InternalError", classUncertain, store.EndUndeliverable, "021", csSysErr},
+	{codeUnavailable, classUncertain, store.EndUndeliverable, "021", csSysErr},
+	{codeInternalError, classUncertain, store.EndUndeliverable, "021", csSysErr},
 	{"InvalidAccessKeyId", classAccount, store.EndRejected, "060", csSysErr},
 	{"InvalidSecurityToken", classAccount, store.EndRejected, "060", csSysErr},
 	{"InvalidTimeStamp", classAccount, store.EndRejected, "061", csSysErr},

@@ -141,6 +141,15 @@ func TestUnclearAnswersAreUncertain(t *testing.T) {
 	}
 }
 
+func TestOnlyKnownInternalErrorsAreOutages(t *testing.T) {
+	for code, want := range map[string]bool{"SYSTEM_ERROR": true, "UNKNOWN": true, "NEW_CODE": false, "BAD_471153": false, "DATA_NOT_EXIST": false} {
+		a := respond(t, 200, fmt.Sprintf(`{"ResponseCode":%q}`, code)).Send(t.Context(), textCall("6591234567"))
+		if a.Outage != want {
+			t.Errorf("code %s: Outage = %t, want %t", code, a.Outage, want)
+		}
+	}
+}
+
 func TestQuery(t *testing.T) {
 	c, _ := simulate(t, "sim-secret")
 	for number, want := range map[string]store.Ending{"6591234561": store.EndDelivered, "6591234562": store.EndUndeliverable, "6591234563": 0} {

@@ -100,7 +100,7 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 		isAlike := p.template == first.template && p.group() == first.group() && p.preferred == first.preferred &&
 			p.Status.Blocked == first.Status.Blocked
 		fits := p.state == notTried && isAlike && !p.Status.Alone && !phones[phone]
-		if fits && !pl.routes.hasFailed(p.Number, r) && !pl.routes.risks(p, r, dr.now) {
+		if fits && !pl.routes.hasFailed(p.Number, r) && !pl.routes.risks(p, r, dr.now) && !pl.routes.isSuspect(p, r) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)
 			taken = append(taken, at)

@@ -59,6 +59,8 @@ type circuit struct {
 	code      string        // API error code that opened the circuit
 	exempt    exemption     // exemptNone while the circuit is closed
 
+	suspectsRest bool // whether restSuspects has handled the last probe
+
 	// generation increases with each state change. The result of an API call is ignored if the
 	// state has changed since the call began. Otherwise late failures would keep the circuit
 	// open for longer.
@@ -74,6 +76,7 @@ func (c *circuit) wantsProbe() bool { return c.state == circuitHalfOpen && !c.pr
 func (c *circuit) become(s circuitState, now time.Time) {
 	c.state, c.since = s, now
 	c.failures, c.successes, c.probing, c.offline = 0, 0, false, false
+	c.suspectsRest = false
 	c.generation++
 }
 
@@ -93,11 +96,26 @@ func (c *circuit) trip(now time.Time, why string) bool {
 	if c.state == circuitOpen {
 		return false
 	}
-	c.openFor = min(max(2*c.openFor, firstOpenPeriod), maxOpenPeriod)
-	c.code, c.until = why, now.Add(c.openFor)
+	c.code = why
+	c.startNextPeriod(now)
 	c.become(circuitOpen, now)
 	return true
 }
+
+func (c *circuit) startNextPeriod(now time.Time) {
+	c.openFor = min(max(2*c.openFor, firstOpenPeriod), maxOpenPeriod)
+	c.until = now.Add(c.openFor)
+}
+
+// restSuspects handles a probe that may have failed because of its phone (see suspects.go). The circuit
+// stays half-open, and only such phones wait for the next open period.
+func (c *circuit) restSuspects(now time.Time) {
+	c.probing, c.suspectsRest = false, true
+	c.startNextPeriod(now)
+}
+
+// suspectsWait reports whether the period of restSuspects is running.
+func (c *circuit) suspectsWait(now time.Time) bool { return c.suspectsRest && now.Before(c.until) }
 
 // disconnect opens the circuit until reconnect is called.
 func (c *circuit) disconnect(now time.Time, why string) {
@@ -133,7 +151,7 @@ func (c *circuit) success(turn uint64, now time.Time) bool {
 	if turn != c.generation {
 		return false
 	}
-	c.failures, c.probing = 0, false
+	c.failures, c.probing, c.suspectsRest = 0, false, false
 	if c.state != circuitHalfOpen {
 		return false
 	}

@@ -17,6 +17,12 @@ import (
 // given error code. apiAnswer returns the client's interpretation of that response.
 func apiAnswer(t *testing.T, code string, status, recipients int) provider.Answer {
 	t.Helper()
+	return apiAnswerWith(t, nil, code, status, recipients)
+}
+
+// apiAnswerWith is like apiAnswer, with the policy's outcomes.
+func apiAnswerWith(t *testing.T, outcomes map[string]aliyun.Outcome, code string, status, recipients int) provider.Answer {
+	t.Helper()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)
 		fmt.Fprintf(w, `{"Code":%q,"BizId":"1^0"}`, code)
@@ -32,6 +38,11 @@ func apiAnswer(t *testing.T, code string, status, recipients int) provider.Answe
 	if err != nil {
 		t.Fatal(err)
 	}
+	table, err := aliyun.NewTable(outcomes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	client.SetOutcomes(table)
 	c := provider.Call{OutID: "1", Route: "a1", Template: "SMS_2"}
 	for i := range recipients {
 		c.Recipients = append(c.Recipients, provider.Recipient{Phone: fmt.Sprintf("139%08d", i), SignName: "测试", Params: "{}"})

@@ -17,6 +17,7 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 		x.refusedSince = now
 	}
 	defer x.standing.learn(c, a, &x.circuit) // after the circuit has changed
+	defer x.suspects.learn(c, a)
 	x.caution.learn(c, a)
 	s.noteCall(&x.history, c, a, now)
 	s.learnBatchDenial(&x.batchDenial, c, a, now)
@@ -32,6 +33,8 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	case isRefusal(a):
 		s.learnRefusal(x, c, a, now)
 	case c.generation != x.circuit.generation:
+	case c.probe && x.blamesPhone(c, a):
+		x.circuit.restSuspects(now)
 	case a.Outage:
 		s.learnOutage(x, c, a, now)
 	case a.Throttled || a.Kind == store.OutcomeAccepted || a.Kind == store.OutcomeRejected:
@@ -61,8 +64,10 @@ func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, n
 // against the route's circuit breaker. A failure after the request was sent counts only once
 // per phone number, because one bad message could be the cause. The caller must hold s.mu.
 func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
-	p, written := &c.members[0], a.Kind != store.OutcomeRetry
-	counts := x.outages.add(p.phone()) || !written
+	p, written := &c.members[0], a.Kind != store.OutcomeRetry || isInternalError(a)
+	// Batches with different first phones can share the phone that makes them fail.
+	repeatsBatch := len(c.members) > 1 && x.suspects.explain(c, a)
+	counts := !repeatsBatch && x.outages.add(p.phone()) || !written
 	closed := x.circuit.closed()
 	if (c.probe || closed && counts) && x.circuit.failure(c.generation, now, a.Code) {
 		s.logCircuit(c.route.Name, x)

@@ -48,7 +48,8 @@ func (s *routeStates) takesBatches(r *policy.Route, p *plannedMessage) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.get(r)
-	return x.circuit.closed() && !x.singly[p.template.Code] && !s.node.Steady().Before(x.batchDenial.until)
+	sentSingly := x.singly[p.template.Code] || x.suspects.has(p)
+	return x.circuit.closed() && !sentSingly && !s.node.Steady().Before(x.batchDenial.until)
 }
 
 // mustSplit reports whether the messages of a failed batch must be retried separately. If a

@@ -16,6 +16,7 @@ import (
 // in one lane (priority level). These constants limit the search.
 const (
 	probeReads       = 64               // maximum number of messages read per backlog
+	deepProbeReads   = 1024             // the same while suspects wait, because their messages can fill the first reads
 	probeBacklogs    = 32               // maximum number of backlogs searched per lane
 	urgentProbeDelay = 10 * time.Second // delay before an urgent message may be a probe (see mayProbe)
 )
@@ -55,12 +56,16 @@ func (s *routeStates) wantsProbe(r *policy.Route, now time.Time) bool {
 
 // probeCandidate returns a message for probing route r, or nil. It prefers messages that may be
 // batched, then other non-urgent messages, then urgent messages (see mayProbe). The last resort
-// is a message that the provider has refused before. Even such a probe is useful, because a
-// route cannot recover without one. A repeated refusal does not count as a failure of the
-// route. Messages that wait for a ping (see ping.go) are left out.
+// is a message that the provider has refused before, or whose phone has got an internal error. Even
+// such a probe is useful, because a route cannot recover without one. A repeated refusal does not
+// count as a failure of the route. Messages that wait for a ping (see ping.go) are left out.
 func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessage, error) {
 	var second, retry *plannedMessage
-	turn := pl.routes.searchTurn(r)
+	turn, reads := pl.routes.searchTurn(r), probeReads
+	suspectsWait := pl.routes.suspectsWait(r)
+	if suspectsWait {
+		reads = deepProbeReads
+	}
 	for i := len(Lanes) - 1; i >= 0; i-- {
 		for _, q := range dr.backlogsFor(i, r, turn) {
 			from := q.waitsFor(r)
@@ -68,7 +73,7 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 			if from.At < pl.unchecked {
 				from = store.DueCursor{At: pl.unchecked}
 			}
-			items, _, err := pl.node.Store.DueOf(q.lane, q.name, from, dr.now.UnixMilli(), probeReads)
+			items, _, err := pl.node.Store.DueOf(q.lane, q.name, from, dr.now.UnixMilli(), reads)
 			if err != nil {
 				return nil, err
 			}
@@ -79,8 +84,10 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 					continue
 				}
 				p.from, p.refused = q, pl.routes.wasRefused(&p.Status)
-				switch urgent := q.lane == store.ActionUrgent; {
-				case p.refused:
+				urgent, suspect := q.lane == store.ActionUrgent, pl.routes.failedAlone(&p, r)
+				switch {
+				case suspect && suspectsWait:
+				case p.refused || suspect:
 					if retry == nil && pl.routes.mayProbe(&p, r) {
 						retry = &p
 					}
@@ -93,6 +100,13 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 		}
 	}
 	return cmp.Or(second, retry), nil
+}
+
+// suspectsWait is circuit.suspectsWait for route r.
+func (s *routeStates) suspectsWait(r *policy.Route) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.get(r).circuit.suspectsWait(s.node.Steady())
 }
 
 // searchTurn counts a new probe search for r, and returns the number of earlier searches.

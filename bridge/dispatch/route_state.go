@@ -37,6 +37,7 @@ type routeState struct {
 	outages      failedPhones // recipients of API calls that got no usable answer
 	refusals     failedPhones // recipients of API calls that were refused with refusalCode
 	refusalCode  string
+	suspects     suspects
 	refusedUntil time.Time // earliest time for the next retry of a refused message
 	batchDenial  batchDenial
 	standing     standing
@@ -81,6 +82,7 @@ func (s *routeStates) get(r *policy.Route) *routeState {
 	x := s.states[r.Name]
 	if x == nil {
 		x = &routeState{circuit: circuit{since: s.node.Steady()}, singly: make(map[string]bool), faultsLogged: make(map[string]time.Time)}
+		x.suspects = make(suspects)
 		x.caution.since = x.circuit.since
 		s.states[r.Name] = x
 	}

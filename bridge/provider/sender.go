@@ -92,8 +92,8 @@ type Answer struct {
 	// Throttled is true if the call exceeded the provider account's rate limit. The route then
 	// slows down.
 	Throttled bool
-	// Outage is true when the route may be down: no connection, no answer, a 5xx, or an answer that
-	// cannot be read.
+	// Outage is true when the route may be down: no connection, no answer, a 5xx, a known internal
+	// error of the provider, or an answer that cannot be read.
 	Outage bool
 	// Declined is true if the provider has read the message and reported an internal error.
 	// Outage is then also true, and Kind is OutcomeRetry. The error might affect only this

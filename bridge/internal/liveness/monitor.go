@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -45,7 +46,7 @@ type history struct {
 	failing  bool      // whether the latest call found an outage
 	failedAt time.Time // when a call last found an outage
 
-	// These fields are the recipient of that call, or of a later one that started a check. They are
+	// These fields are the recipient of the latest call that was accepted or found an outage. They are
 	// as in provider.Recipient. Pings ask about it.
 	phone, international string
 
@@ -142,7 +143,10 @@ func (m *Monitor) Send(ctx context.Context, c provider.Call) provider.Answer {
 		switch {
 		case a.Outage && !a.Declined:
 			h.failing, h.failedAt = true, m.steady()
-			h.phone, h.international = c.Recipients[0].Phone, c.Recipients[0].International
+			// If the phone causes an internal error, its queries may fail too.
+			if !h.worked || !errors.Is(a.Cause, fault.ErrInternal) {
+				h.phone, h.international = c.Recipients[0].Phone, c.Recipients[0].International
+			}
 		case began.Before(h.failedAt): // a late answer from before the outage
 		case accepted:
 			seemsBlocked := before.silent() && h.silent()
@@ -150,8 +154,8 @@ func (m *Monitor) Send(ctx context.Context, c provider.Call) provider.Answer {
 			needsProof := seemsBlocked && (!h.blocked || h.failing)
 			if needsProof || began.Sub(later(h.checkedAt, h.answeredAt)) >= checkAfter {
 				h.checkedAt, h.pingsLeft = began, checkPings
-				h.phone, h.international = c.Recipients[0].Phone, c.Recipients[0].International
 			}
+			h.phone, h.international = c.Recipients[0].Phone, c.Recipients[0].International
 			h.worked, h.failing, h.blocked = true, false, h.blocked || seemsBlocked
 		case refused:
 			h.failing = false

@@ -14,6 +14,7 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyunintl"
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/tencent"
@@ -132,6 +133,33 @@ func TestLateAnswerDoesNotEndAnOutage(t *testing.T) {
 			t.Error("a call from before the outage has ended it")
 		}
 	})
+}
+
+// A phoneQuerier notes the phone of the latest query.
+type phoneQuerier struct{ phone string }
+
+func (p *phoneQuerier) Query(_ context.Context, q provider.Query) (provider.Found, error) {
+	p.phone = q.International
+	return provider.Found{}, nil
+}
+
+func TestPingAvoidsThePhoneOfAnInternalError(t *testing.T) {
+	bad := provider.Call{Route: "r", Recipients: []provider.Recipient{{International: "8613977000000"}}}
+	sender := fakeSender{answer: func(c provider.Call) provider.Answer {
+		if c.Recipients[0].International == bad.Recipients[0].International {
+			return provider.Answer{Kind: store.OutcomeUncertain, Outage: true, Cause: fault.ErrInternal}
+		}
+		return provider.Answer{Kind: store.OutcomeAccepted}
+	}}
+	asked := new(phoneQuerier)
+	m := liveness.NewMonitor(sender, func(string) provider.Querier { return asked }, time.Now)
+	for _, first := range []provider.Call{bad, call} { // At first, no other phone is known.
+		m.Send(t.Context(), first)
+		m.Send(t.Context(), bad)
+		if m.Ping(t.Context(), "r"); asked.phone != first.Recipients[0].International {
+			t.Errorf("the ping asks about %s, want %s", asked.phone, first.Recipients[0].International)
+		}
+	}
 }
 
 func TestRefusedCallEndsAnOutage(t *testing.T) {

@@ -47,6 +47,8 @@ func lostCalls(g *traffic) {
 	}
 	g.addLost(couponText, aliyunsim.FaultError500, false)
 	g.addLost(couponText, aliyunsim.FaultDrop, true)
+	g.addLost(codeText, aliyunsim.FaultBusiness, false).lost.Code = "isp.SYSTEM_ERROR"
+	g.addLost(codeText, aliyunsim.FaultBusiness, true).lost.Code = "isp.GATEWAY_ERROR"
 }
 
 // lostAnswers is for a provider without OutIds. There, the call's own row looks like another program's.

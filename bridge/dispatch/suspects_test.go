@@ -1,0 +1,198 @@
+package dispatch
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+const (
+	systemError = "isp.SYSTEM_ERROR"
+	badPhone    = 77_000_000
+)
+
+var toBadPhone = callsTo("13977")
+
+// withInternalError runs f with the client's answer to an internal error, for both classes that count.
+func withInternalError(t *testing.T, name string, f func(*testing.T, *pingRig, provider.Answer)) {
+	t.Helper()
+	for _, class := range []string{"uncertain", "retry"} {
+		answer := apiAnswerWith(t, map[string]aliyun.Outcome{systemError: {Class: class}}, systemError, http.StatusOK, 1)
+		inPingRig(t, name+", "+class, func(t *testing.T, r *pingRig) { f(t, r, answer) })
+	}
+}
+
+// acceptSpaced accepts n messages to different phones, each after the call of the one before.
+func (r *pingRig) acceptSpaced(account, text string, firstPhone, n int) (numbers []store.Number) {
+	for i := range n {
+		numbers = append(numbers, r.acceptTo(account, text, firstPhone+i))
+		pass(atOnce / 3)
+	}
+	return numbers
+}
+
+// acceptBatch accepts one message for each phone, which can share a call.
+func (r *pingRig) acceptBatch(phones ...int) []store.Number {
+	var messages []store.Submission
+	for _, phone := range phones {
+		messages = append(messages, r.submission("main", "批hello", phone))
+	}
+	return r.commit(messages)
+}
+
+func TestWhichCodesOpenTheCircuit(t *testing.T) {
+	for _, tt := range []struct {
+		code, class string
+		opens       bool
+	}{
+		{systemError, "", true},
+		{systemError, "retry", true},
+		{"isp.GATEWAY_ERROR", "", true},
+		{"isp.UNKNOWN", "", true},
+		{"InternalError", "", true},
+		{"ServiceUnavailable.Busy", "retry", true},
+		{systemError, "permanent", false},
+		{"isp.NEW_CODE", "", false},
+		{"isp.NEW_CODE", "retry", false},
+		{"isv.NEW_CODE", "uncertain", false},
+		{"SignatureNonceUsed", "", false},
+	} {
+		answer := apiAnswerWith(t, map[string]aliyun.Outcome{tt.code: {Class: tt.class}}, tt.code, http.StatusOK, 1)
+		inPingRig(t, tt.code+" "+tt.class, func(t *testing.T, r *pingRig) {
+			r.fail(answer, onRoute("a1"))
+			r.acceptSpaced("any", "码hello", 1, circuitFailures-1)
+			r.wantOpen("a1", false)
+			r.acceptSpaced("any", "码hello", 10, 1)
+			r.wantOpen("a1", tt.opens)
+		})
+	}
+}
+
+func TestOutageWithInternalErrors(t *testing.T) {
+	withInternalError(t, "a spare route takes over, and the first returns", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, onRoute("a1"))
+		r.wantSent(0, r.acceptSpaced("any", "码hello", 1, 40)[circuitFailures:]...)
+		r.wantFailedAtMost(circuitFailures)
+		r.endOutage()
+		pass(firstOpenPeriod)
+		r.acceptSpaced("any", "知hello", 100, circuitSuccesses)
+		r.wantOpen("a1", false)
+	})
+	withInternalError(t, "batches", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		r.accept("main", "批hello", 10*circuitFailures)
+		pass(atOnce)
+		r.wantOpen("a1", true)
+	})
+	withInternalError(t, "only the same few phones get messages", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		for range 10 {
+			r.acceptSpaced("main", "久hello", 1, circuitFailures)
+		}
+		pass(2 * time.Minute)
+		r.wantFailedAtMost(circuitFailures + 4) // after 5, 15, 35 and 75 s
+		r.endOutage()
+		pass(maxOpenPeriod)
+		r.wantOpen("a1", false)
+	})
+	withInternalError(t, "each probe has a new phone", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.beginOutage()
+		r.queriesEnd(nil, 0)
+		r.fail(a, allCalls)
+		r.acceptSpaced("main", "久hello", 100, 20)
+		pass(2 * time.Minute)
+		r.wantFailedAtMost(circuitFailures + 5)
+	})
+	answer := apiAnswer(t, systemError, http.StatusOK, 1)
+	underNewLeader(t, "under a new leader", pingPolicy, func(t *testing.T, r *pingRig) {
+		r.fail(answer, allCalls)
+		r.accept("main", "码hello", 40)
+		pass(firstOpenPeriod - time.Second)
+		r.wantOpen("a1", true)
+		r.wantFailedAtMost(circuitFailures)
+	})
+}
+
+func TestBadPhoneHarmsNoOther(t *testing.T) {
+	withInternalError(t, "at ten messages an hour", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, toBadPhone)
+		for range 2 * circuitFailures {
+			r.acceptTo("main", "码hello", badPhone)
+			pass(6 * time.Minute)
+			r.wantOpen("a1", false)
+		}
+		r.wantSent(atOnce, r.acceptTo("main", "码hello", 1))
+	})
+	withInternalError(t, "in batches that run together", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, toBadPhone)
+		r.callsTake(time.Second)
+		for i := range circuitFailures - 1 { // one for each worker
+			phones := []int{100 * i, badPhone}
+			for len(phones) < 10 {
+				phones = append(phones, 100*i+len(phones))
+			}
+			r.acceptBatch(phones...)
+			pass(atOnce / 3)
+		}
+		r.acceptTo("main", "知hello", badPhone)
+		for range 30 {
+			pass(atOnce / 3)
+			r.wantOpen("a1", false)
+		}
+	})
+	withInternalError(t, "in later batches", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, toBadPhone)
+		first := r.acceptBatch(1, badPhone, 2)
+		pass(atOnce)
+		r.wantSent(atOnce, r.acceptBatch(3, badPhone)[0])
+		r.wantSent(atOnce, r.acceptBatch(badPhone, 4)[1])
+		if a.Kind == store.OutcomeRetry {
+			r.wantSent(time.Second, first[0], first[2])
+		}
+	})
+	withInternalError(t, "as the probe after an outage of another kind", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.beginOutage()
+		r.queriesEnd(nil, 0)
+		r.fail(a, toBadPhone)
+		r.acceptTo("main", "知hello", badPhone)
+		r.wantSent(firstOpenPeriod+time.Second, r.acceptSpaced("main", "码hello", 100, 3)...)
+		r.wantOpen("a1", false)
+	})
+	withInternalError(t, "as the second probe", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		r.acceptSpaced("main", "码hello", 1, circuitFailures)
+		r.fail(a, toBadPhone)
+		r.acceptTo("main", "知hello", 10)
+		r.acceptTo("main", "知hello", badPhone)
+		r.wantSent(firstOpenPeriod, r.acceptSpaced("main", "码hello", 100, 3)...)
+	})
+	withInternalError(t, "with a backlog of probes", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		r.acceptSpaced("main", "知hello", badPhone, 1)
+		r.acceptSpaced("main", "码hello", 1, circuitFailures-1)
+		r.fail(a, toBadPhone)
+		for range 2 * probeReads {
+			r.acceptTo("main", "知hello", badPhone)
+		}
+		r.wantSent(firstOpenPeriod+time.Second, r.acceptSpaced("main", "知hello", 100, 3)...)
+		r.wantOpen("a1", false)
+	})
+}
+
+func TestAcceptedCallEndsTheSuspicion(t *testing.T) {
+	withInternalError(t, "one phone", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		r.acceptSpaced("main", "码hello", 1, 1)
+		r.endOutage()
+		r.wantSent(atOnce, r.acceptTo("main", "码hello", 1))
+		batch := r.acceptBatch(1, 2)
+		r.wantSent(atOnce, batch...)
+		if r.status(batch[0]).Attempt != r.status(batch[1]).Attempt {
+			t.Error("the phone's message has joined no batch")
+		}
+	})
+}
