@@ -74,6 +74,7 @@ func (o *Outcomes) AskNow(ctx context.Context, pol *policy.Policy, numbers []sto
 	asking, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
 	f, ended := findings{policy: pol}, make(map[store.Number]bool)
+	var mu sync.Mutex // guards f and ended
 	var g errgroup.Group
 	g.SetLimit(askParallel)
 	for _, n := range numbers {
@@ -87,8 +88,8 @@ func (o *Outcomes) AskNow(ctx context.Context, pol *policy.Policy, numbers []sto
 				return err
 			}
 			if found, err := o.ask(asking, pol, &a, &m); err == nil && found.Final {
-				f.mu.Lock()
-				defer f.mu.Unlock()
+				mu.Lock()
+				defer mu.Unlock()
 				f.reports, ended[n] = append(f.reports, reportFound(&store.DueItem{Number: n, Message: m, Status: status}, &a, found)), true
 			}
 			return nil

@@ -128,10 +128,7 @@ func (p *poller) askEarly(ctx context.Context) error {
 			p.addToGroup(r, &u)
 		}
 	}
-	if err := p.askGroups(ctx, r); err != nil {
-		return err
-	}
-	return o.commitFindings(ctx, &r.findings)
+	return p.askGroups(ctx, r)
 }
 
 // isDueEarly reports whether a message has reached an age of askEarlyAfter since its last query.

@@ -34,6 +34,7 @@
 //	after_recovery.go  resolves messages that a lost node may have sent before the cluster was recovered
 //	call_time.go       decides whether a call's stored time is reliable, and how old the call is
 //	old_state.go       checks at startup whether the state file is an old copy with messages that were already sent
+//	query_pool.go      runs queries side by side, and commits each result as soon as it is there
 //	query_budget.go    limits how often each route is queried, and skips routes that do not answer
 //	route_names.go     records the Alibaba Cloud account of each route, because queries must use the same account
 //	reap.go            handles timeouts and purges old messages
@@ -64,4 +65,8 @@
 // time, the API is queried once more before the message ends. Messages with a final state are
 // purged after Options.Retention. Without pushed reports, Options.AskEarly adds queries after 10,
 // 30 and 60 seconds.
+//
+// Uncertain urgent messages have a pool of queries of their own, so no list delays them. Among the
+// polls of a round, theirs go first. A slow query delays only its own message, or its refused batch. The
+// limit is a pool with 32 slow queries at once, or with 8 on a route that has stopped answering.
 package outcome

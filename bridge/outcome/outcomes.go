@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -51,6 +52,7 @@ type Outcomes struct {
 	sender  provider.Sender
 	byBizID provider.BizIDFinder // may be nil
 	queries *queryBudget
+	asking  sync.Map // the subjects of the running queryJobs
 	metrics *outcomeMetrics
 
 	querierOf  func(route string) provider.Querier

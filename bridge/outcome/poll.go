@@ -4,9 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -58,15 +57,21 @@ func retryPoll(age time.Duration) time.Duration {
 // reaches the age reportWithin, the poller gives up and sets the final state "unknown".
 type poller struct {
 	outcomes *Outcomes
+	pool     *queryPool
 	cursor   store.DueCursor // where the next pollOnce starts its second page
 
 	earlyCursor store.DueCursor // where the next askEarly starts
 	askedEarly  map[store.Number]earlyQuery
 }
 
+func newPoller(o *Outcomes) *poller {
+	return &poller{outcomes: o, pool: newQueryPool(o), askedEarly: make(map[store.Number]earlyQuery)}
+}
+
 // poll runs a poller while this node is the leader.
 func (o *Outcomes) poll(ctx context.Context) error {
-	p := &poller{outcomes: o, askedEarly: make(map[store.Number]earlyQuery)}
+	p := newPoller(o)
+	defer p.pool.wait()
 	return state.Every(ctx, pollEvery, nil, func() {
 		if err := errors.Join(p.pollOnce(ctx), p.askEarly(ctx)); err != nil && ctx.Err() == nil {
 			o.node.Log.WarnContext(ctx, "cannot poll for missing delivery reports", "err", err)
@@ -89,12 +94,12 @@ type queryKey struct {
 	single       store.Number // a message that cannot share a query, or 0
 }
 
-// A pollRound holds the messages and the query results of one call of pollOnce.
+// A pollRound holds the messages of one call of pollOnce.
 type pollRound struct {
-	findings
-	order  []queryKey // keys of the groups, longest-waiting first
-	groups map[queryKey][]unreported
-	early  bool // the round of askEarly
+	findings            // the messages that end without a query
+	order    []queryKey // keys of the groups, longest-waiting first
+	groups   map[queryKey][]unreported
+	early    bool // the round of askEarly
 }
 
 // pollOnce polls two pages of due messages. The first page always holds the oldest messages.
@@ -132,10 +137,7 @@ func (p *poller) pollOnce(ctx context.Context) error {
 		}
 		p.addToGroup(r, &u)
 	}
-	if err := p.askGroups(ctx, r); err != nil {
-		return err
-	}
-	return p.outcomes.commitFindings(ctx, &r.findings)
+	return p.askGroups(ctx, r)
 }
 
 func (p *poller) describe(it *store.DueItem) (unreported, error) {
@@ -149,8 +151,11 @@ func (p *poller) describe(it *store.DueItem) (unreported, error) {
 // addToGroup adds a message to its query group. A message that has waited too long gets the
 // final state "unknown" instead.
 func (p *poller) addToGroup(r *pollRound, u *unreported) {
+	if _, busy := p.outcomes.asking.Load(u.Number); busy {
+		return
+	}
 	if u.waited >= reportWithin {
-		p.endUnknown(r, u)
+		p.endUnknown(&r.findings, u)
 		return
 	}
 	a := &u.attempt
@@ -169,28 +174,41 @@ func (p *poller) addToGroup(r *pollRound, u *unreported) {
 }
 
 // endUnknown gives a message the final state "unknown".
-func (p *poller) endUnknown(r *pollRound, u *unreported) {
+func (p *poller) endUnknown(f *findings, u *unreported) {
 	p.outcomes.metrics.unreported(reportWithin)
-	r.ending = append(r.ending, store.CloseItem{
+	f.ending = append(f.ending, store.CloseItem{
 		Number: u.Number, Revision: u.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
 }
 
-// askGroups makes one query per group, within the query rate limit of each route. It skips
-// routes that do not answer. Skipped groups are tried again in a later round.
+// askGroups starts one query per group, urgent messages first, within the query rate limit of each
+// route. It skips routes that do not answer. Skipped groups are tried again in a later round.
 func (p *poller) askGroups(ctx context.Context, r *pollRound) error {
-	g, gctx := errgroup.WithContext(ctx)
-	g.SetLimit(findParallel)
+	var urgent, others []queryKey
 	for _, key := range r.order {
+		if slices.ContainsFunc(r.groups[key], func(u unreported) bool { return isUrgent(r.policy, &u.Message) }) {
+			urgent = append(urgent, key)
+		} else {
+			others = append(others, key)
+		}
+	}
+	for _, key := range append(urgent, others...) {
 		if !p.outcomes.queries.responsive(key.route) || !p.outcomes.queries.take(key.route, queryQPS(r.policy, key.route)) {
 			continue
 		}
-		g.Go(func() error { return p.askGroup(gctx, r, key) })
+		job := queryJob{route: key.route, ask: func(ctx context.Context, f *findings) error { return p.askGroup(ctx, r, key, f) }}
+		for _, u := range r.groups[key] {
+			job.subjects = append(job.subjects, u.Number)
+			if r.early {
+				p.askedEarly[u.Number] = earlyQuery{u.age, u.DueAt}
+			}
+		}
+		p.pool.start(ctx, job)
 	}
-	return g.Wait()
+	return p.outcomes.commitFindings(ctx, &r.findings)
 }
 
 // askGroup makes one query and decides the next step for each message of the group.
-func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey) error {
+func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey, f *findings) error {
 	group := r.groups[key]
 	began := p.outcomes.node.Steady()
 	found, err := p.find(ctx, r.policy, key, group)
@@ -201,10 +219,8 @@ func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey) error
 	if err != nil && !errors.Is(err, provider.ErrCannotAsk) {
 		p.outcomes.node.Log.InfoContext(ctx, "cannot query messages without a report", "route", key.route, "count", len(group), "err", err)
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	for i := range group {
-		p.decide(r, &group[i], found[group[i].attempt.OutID], err)
+		p.decide(f, r.early, &group[i], found[group[i].attempt.OutID], err)
 	}
 	return nil
 }
@@ -242,21 +258,19 @@ func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, gro
 }
 
 // decide records the next step for a message after a query. The provider has already accepted
-// the message, so it is never resent, even if the query found nothing. The caller must hold
-// r.mu.
-func (p *poller) decide(r *pollRound, u *unreported, found provider.Found, err error) {
+// the message, so it is never resent, even if the query found nothing.
+func (p *poller) decide(f *findings, early bool, u *unreported, found provider.Found, err error) {
 	item := store.FoundItem{Number: u.Number, Revision: u.Status.Revision}
 	wait := NextPoll(u.age)
 	if err == nil && found.Final {
 		p.outcomes.sources.noteAnswer(u.attempt.Route)
 	}
 	switch {
-	case r.early && err == nil && found.Final:
+	case early && err == nil && found.Final:
 		p.outcomes.metrics.polled(pollEnded)
-		r.reports = append(r.reports, reportFound(&u.DueItem, &u.attempt, found))
+		f.reports = append(f.reports, reportFound(&u.DueItem, &u.attempt, found))
 		return
-	case r.early:
-		p.askedEarly[u.Number] = earlyQuery{u.age, u.DueAt}
+	case early:
 		return
 	case errors.Is(err, provider.ErrCannotAsk): // the route cannot be queried, so wait for a delivery report
 		wait = reportWithin - u.waited
@@ -266,10 +280,10 @@ func (p *poller) decide(r *pollRound, u *unreported, found provider.Found, err e
 	case found.Final:
 		p.outcomes.metrics.polled(pollEnded)
 		p.outcomes.metrics.unreported(u.age)
-		r.reports = append(r.reports, reportFound(&u.DueItem, &u.attempt, found))
+		f.reports = append(f.reports, reportFound(&u.DueItem, &u.attempt, found))
 		return
 	case u.age >= reportWithin:
-		p.endUnknown(r, u)
+		p.endUnknown(f, u)
 		return
 	case found.Known:
 		p.outcomes.metrics.polled(pollWaiting)
@@ -279,5 +293,5 @@ func (p *poller) decide(r *pollRound, u *unreported, found provider.Found, err e
 		p.outcomes.metrics.unreported(u.age)
 	}
 	item.DueAt = p.outcomes.node.Now().Add(wait).UnixMilli()
-	r.found = append(r.found, item)
+	f.found = append(f.found, item)
 }

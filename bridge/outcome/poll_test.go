@@ -141,11 +141,12 @@ func TestStuckRouteBlocksNoPoll(t *testing.T) {
 			for range defaultQueryQPS {
 				r.queries.spend("api", defaultQueryQPS)
 			}
-			p := poller{outcomes: r.Outcomes}
+			p := newPoller(r.Outcomes)
 			for range 2 {
 				if err := p.pollOnce(t.Context()); err != nil {
 					t.Fatal(err)
 				}
+				p.pool.wait()
 			}
 			if !slices.Equal(r.api.asked, []string{"other"}) {
 				t.Errorf("queries went to %v, want one to the other route", r.api.asked)
@@ -202,8 +203,8 @@ func TestPollTakesOnlyAFinalResult(t *testing.T) {
 		{name: "a regular result", found: final, reports: 1, overdue: 1},
 	} {
 		inRig(t, tt.name, func(t *testing.T, r *rig) {
-			p, round := poller{outcomes: r.Outcomes, askedEarly: map[store.Number]earlyQuery{}}, pollRound{early: tt.early}
-			p.decide(&round, &unreported{attempt: store.Attempt{Route: "api"}}, tt.found, tt.err)
+			p, round := newPoller(r.Outcomes), findings{}
+			p.decide(&round, tt.early, &unreported{attempt: store.Attempt{Route: "api"}}, tt.found, tt.err)
 			overdue := int(testutil.ToFloat64(r.metrics.ages.WithLabelValues(ageLabel(0))))
 			if len(round.reports) != tt.reports || overdue != tt.overdue {
 				t.Errorf("reports = %d, counted as overdue = %d; want %d and %d", len(round.reports), overdue, tt.reports, tt.overdue)

@@ -77,6 +77,14 @@ func (q *queryBudget) responsive(route string) bool {
 	return b == nil || !q.steady().Before(b.skipUntil)
 }
 
+// hangs reports whether the latest maxUnanswered queries of a route got no answer.
+func (q *queryBudget) hangs(route string) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	b := q.buckets[route]
+	return b != nil && b.unanswered >= maxUnanswered
+}
+
 // noteResult records the result and duration of a query. The caller must have called q.take or
 // q.spend.
 func (q *queryBudget) noteResult(route string, err error, took time.Duration) {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -56,28 +58,40 @@ type refusedBatch struct {
 	// results shows that the results are up to date.
 	reference store.AttemptID
 	pattern   batchPattern
-	confirmAt time.Time // end of the safety margin, on the monotonic clock
-	released  bool      // whether the missing members were scheduled for a retry
+	confirmAt time.Time   // end of the safety margin, on the monotonic clock
+	released  atomic.Bool // whether the missing members were scheduled for a retry
 }
 
-// refusedBatches holds the batches that are being resolved. Only the goroutine of
-// Outcomes.resolve uses the map.
-type refusedBatches map[store.AttemptID]*refusedBatch
+// refusedBatches holds the batches that are being resolved. Only one queryJob at a time changes a batch.
+type refusedBatches struct {
+	mu        sync.Mutex
+	byAttempt map[store.AttemptID]*refusedBatch // guarded by mu
+}
+
+func newRefusedBatches() *refusedBatches {
+	return &refusedBatches{byAttempt: make(map[store.AttemptID]*refusedBatch)}
+}
 
 // forgetDone removes the finished batches. A batch is finished when its retries are scheduled
 // or its resend_after time has passed.
-func (all refusedBatches) forgetDone(now time.Time) {
-	maps.DeleteFunc(all, func(_ store.AttemptID, b *refusedBatch) bool { return b.released || !now.Before(b.forgetAt) })
+func (all *refusedBatches) forgetDone(now time.Time) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	maps.DeleteFunc(all.byAttempt, func(_ store.AttemptID, b *refusedBatch) bool {
+		return b.released.Load() || !now.Before(b.forgetAt)
+	})
 }
 
 // refusedBatchOf returns the refused batch that contained the given message. The result is nil
 // if the message must be resolved individually.
-func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all refusedBatches) *refusedBatch {
+func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all *refusedBatches) *refusedBatch {
 	class := pol.ClassOf(it.Message)
 	if !it.Status.Alone || it.Status.Held || !class.ResendsRefusedBatch() {
 		return nil
 	}
-	if b := all[it.Status.Attempt]; b != nil || len(all) >= maxBatches {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if b := all.byAttempt[it.Status.Attempt]; b != nil || len(all.byAttempt) >= maxBatches {
 		return b
 	}
 	// Status.Alone keeps a message out of batches. So if the message's last API call was a
@@ -90,8 +104,9 @@ func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all ref
 	if left <= 0 {
 		return nil
 	}
-	all[a.ID] = &refusedBatch{attempt: a, answered: store.FromMillis(it.Status.ChangedAt), forgetAt: o.node.Steady().Add(left)}
-	return all[a.ID]
+	b := &refusedBatch{attempt: a, answered: store.FromMillis(it.Status.ChangedAt), forgetAt: o.node.Steady().Add(left)}
+	all.byAttempt[a.ID] = b
+	return b
 }
 
 // resolveBatch queries all uncertain members of a batch and decides their next step.
@@ -104,14 +119,14 @@ func (o *Outcomes) resolveBatch(ctx context.Context, b *refusedBatch, f *finding
 	if p := count.pattern(len(b.attempt.Members)); p != b.pattern {
 		o.beginMargin(ctx, f.policy, b, p)
 	}
-	b.released = b.pattern != patternNone && !asked.Before(b.confirmAt)
+	b.released.Store(b.pattern != patternNone && !asked.Before(b.confirmAt))
 	wait := max(0, min(b.confirmAt.Sub(o.node.Steady()), b.forgetAt.Sub(o.node.Steady())))
 	for i := range queries {
 		q := &queries[i]
 		k := o.factsOf(ctx, q, &b.attempt)
 		if b.pattern != patternNone && k.listing == notListed {
 			k.batchRefused = f.policy.ClassOf(q.Message).ResendsRefusedBatch()
-			k.batchSure, k.batchWait = b.released, wait
+			k.batchSure, k.batchWait = b.released.Load(), wait
 		}
 		o.takeStep(q, &b.attempt, k, f)
 	}

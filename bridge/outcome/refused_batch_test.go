@@ -27,7 +27,7 @@ func TestMessageIsResolvedWithItsBatch(t *testing.T) {
 		inRig(t, tt.name, func(t *testing.T, r *rig) {
 			it := r.item(r.refusedCall().Members[0].Number)
 			tt.change(it)
-			if got := r.refusedBatchOf(it, r.pol, refusedBatches{}) != nil; got != tt.want {
+			if got := r.refusedBatchOf(it, r.pol, newRefusedBatches()) != nil; got != tt.want {
 				t.Errorf("resolved with its batch = %t, want %t", got, tt.want)
 			}
 		})

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -17,34 +16,99 @@ import (
 )
 
 const (
-	maxResolved  = 64 // maximum number of messages per run of resolveOnce
-	findParallel = 8  // maximum number of concurrent queries
+	resolvePage = 256 // messages per read
+	// commitLag is how long after its due time a message can appear in the store's list.
+	commitLag = 5 * time.Second
 )
 
-// resolve queries the provider about uncertain attempts while this node is the leader. A
+// A resolver queries the provider about uncertain attempts while this node is the leader. A
 // message is resent only after two successful queries have found no record of the attempt.
+type resolver struct {
+	outcomes *Outcomes
+	pool     *queryPool
+	batches  *refusedBatches
+
+	// An urgent resolver takes only urgent messages, so that they never wait for the others. It does not
+	// read a long list again and again. Any message that it misses is left to the other resolver.
+	urgent bool
+	from   store.DueCursor // where its next pass begins
+}
+
+// resolve runs a resolver for all messages, and one for the urgent ones.
 func (o *Outcomes) resolve(ctx context.Context) error {
 	changed, stop := o.node.Store.Watch(store.WatchResolve)
 	defer stop()
-	timer := time.NewTicker(state.IdleScanInterval)
-	defer timer.Stop()
-	batches := make(refusedBatches)
-	for {
-		batches.forgetDone(o.node.Steady())
-		more, err := o.resolveOnce(ctx, batches)
-		if err != nil && ctx.Err() == nil {
-			o.node.Log.WarnContext(ctx, "cannot resolve uncertain attempts", "err", err)
+	batches := newRefusedBatches()
+	all := resolver{outcomes: o, pool: newQueryPool(o), batches: batches}
+	urgent := resolver{outcomes: o, pool: newQueryPool(o), batches: batches, urgent: true}
+	var g errgroup.Group
+	g.Go(func() error { return all.run(ctx, changed) })
+	g.Go(func() error { return urgent.run(ctx, nil) })
+	return g.Wait()
+}
+
+func (r *resolver) run(ctx context.Context, changed <-chan struct{}) error {
+	defer r.pool.wait()
+	return state.Every(ctx, state.IdleScanInterval, changed, func() {
+		if err := r.pass(ctx); err != nil && ctx.Err() == nil {
+			r.outcomes.node.Log.WarnContext(ctx, "cannot resolve uncertain attempts", "err", err)
 		}
-		if more && err == nil {
-			continue
+	})
+}
+
+// pass starts the queries of the messages that are due, oldest first.
+func (r *resolver) pass(ctx context.Context) error {
+	o, now := r.outcomes, r.outcomes.node.Clock()
+	r.batches.forgetDone(o.node.Steady())
+	for cursor, more := r.from, true; more && ctx.Err() == nil; {
+		items, end, err := o.node.Store.DueOf(store.ActionResolve, "", cursor, now.UnixMilli(), resolvePage)
+		pol, ok := o.policy.LoadLatest()
+		if err != nil || !ok {
+			return err
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-timer.C:
-		case <-changed:
+		for i := range items {
+			if !r.urgent || isUrgent(pol, &items[i].Message) {
+				r.start(ctx, &items[i], o.refusedBatchOf(&items[i], pol, r.batches))
+			}
 		}
+		cursor, more = end, len(items) == resolvePage
 	}
+	if r.urgent {
+		r.from = store.DueCursor{At: now.Add(-commitLag).UnixMilli()}
+	}
+	return nil
+}
+
+// isUrgent also knows a long text, whose class was unknown at its acceptance.
+func isUrgent(pol *policy.Policy, m *store.Message) bool { return m.Urgent || pol.ClassOf(*m).Urgent }
+
+// start begins the query of one message, or the queries of its refused batch b, which may be nil.
+func (r *resolver) start(ctx context.Context, it *store.DueItem, b *refusedBatch) {
+	o := r.outcomes
+	a, _ := o.node.Store.Attempt(it.Status.Attempt) // The job reads it again, and reports an error.
+	job := queryJob{subjects: []any{it.Number}, route: a.Route}
+	if b != nil {
+		job.subjects, job.parallel = []any{b.attempt.ID}, true
+	}
+	job.ask = func(ctx context.Context, f *findings) error {
+		// A report or another query may have come while the message waited for its turn.
+		_, status, err := o.node.Store.Lookup(it.Number)
+		pol, ok := o.policy.LoadLatest()
+		switch {
+		case errors.Is(err, store.ErrNotFound):
+			return nil
+		case err != nil:
+			return fmt.Errorf("uncertain message %s: %w", it.Number, err)
+		case !ok || status.Revision != it.Status.Revision:
+			return nil
+		}
+		f.policy = pol
+		if b != nil {
+			return o.resolveBatch(ctx, b, f)
+		}
+		return o.resolveOne(ctx, it, f)
+	}
+	r.pool.start(ctx, job)
 }
 
 // findings are the results of queries. They are committed together.
@@ -53,44 +117,22 @@ type findings struct {
 	// the policy under which the messages were accepted.
 	policy *policy.Policy
 
-	mu      sync.Mutex
-	found   []store.FoundItem
-	reports []store.DeliveryReport
-	ending  []store.CloseItem
-	noOutID int // how many of these endings have a row without an OutId as their cause
+	found      []store.FoundItem
+	reports    []store.DeliveryReport
+	ending     []store.CloseItem
+	unresolved int // how many of these endings belong to uncertain messages
+	noOutID    int // how many of those have a row without an OutId as their cause
+
+	resendsBatch bool // whether a message is resent that can join a batch again
 }
 
-func (o *Outcomes) resolveOnce(ctx context.Context, batches refusedBatches) (more bool, err error) {
-	items, err := o.node.Store.Due(store.ActionResolve, o.node.Clock().UnixMilli(), maxResolved)
-	if err != nil || len(items) == 0 {
-		return false, err
-	}
-	pol, ok := o.policy.LoadLatest()
-	if !ok {
-		return false, nil
-	}
-	f := findings{policy: pol}
-	g, gctx := errgroup.WithContext(ctx)
-	g.SetLimit(findParallel)
-	begun := make(map[*refusedBatch]bool)
-	for i := range items {
-		switch b := o.refusedBatchOf(&items[i], pol, batches); {
-		case b == nil:
-			g.Go(func() error { return o.resolveOne(gctx, &items[i], &f) })
-		case !begun[b]:
-			begun[b] = true
-			g.Go(func() error { return o.resolveBatch(gctx, b, &f) })
-		}
-	}
-	if err := g.Wait(); err != nil {
-		return false, err
-	}
-	if err := o.commitFindings(ctx, &f); err != nil {
-		return false, err
-	}
-	o.metrics.unresolved.Add(float64(len(f.ending)))
-	o.metrics.noOutID.Add(float64(f.noOutID))
-	return len(items) == maxResolved, nil
+// add appends the results of other to f.
+func (f *findings) add(other *findings) {
+	f.found = append(f.found, other.found...)
+	f.reports = append(f.reports, other.reports...)
+	f.ending = append(f.ending, other.ending...)
+	f.unresolved += other.unresolved
+	f.noOutID += other.noOutID
 }
 
 // resolveOne queries one message and decides its next step.
@@ -165,18 +207,18 @@ func (o *Outcomes) takeStep(q *query, a *store.Attempt, k facts, f *findings) {
 
 	next, wait := decide(k)
 
-	f.mu.Lock()
-	defer f.mu.Unlock()
 	switch next {
 	case takeResult:
 		f.reports = append(f.reports, reportFound(q.DueItem, a, q.found))
 	case endUnknown:
+		f.unresolved++
 		if k.mayBeListed {
 			f.noOutID++
 		}
 		f.ending = append(f.ending, store.CloseItem{
 			Number: q.Number, Revision: q.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
 	case askAgain, awaitReport, resend:
+		f.resendsBatch = f.resendsBatch || next == resend && len(a.Members) > 1 && !q.Status.Alone
 		f.found = append(f.found, store.FoundItem{
 			Number: q.Number, Revision: q.Status.Revision, Sent: next == awaitReport, Retry: next == resend,
 			DueAt: o.node.Now().Add(wait).UnixMilli()})
@@ -234,7 +276,7 @@ func (o *Outcomes) commitFindings(ctx context.Context, f *findings) error {
 		if err := o.CommitReports(ctx, &store.Report{Reports: f.reports}); err != nil {
 			return err
 		}
-		// Wait until the local store has applied the delivery reports. Otherwise resolveOnce
+		// Wait until the local store has applied the delivery reports. Otherwise the next pass
 		// would query the same messages again.
 		if err := o.node.CatchUp(ctx); err != nil {
 			return err
@@ -249,6 +291,8 @@ func (o *Outcomes) commitFindings(ctx context.Context, f *findings) error {
 		if _, err := o.node.Cluster.Propose(ctx, &store.Close{Items: f.ending}); err != nil {
 			return fmt.Errorf("end %d messages as unknown: %w", len(f.ending), err)
 		}
+		o.metrics.unresolved.Add(float64(f.unresolved))
+		o.metrics.noOutID.Add(float64(f.noOutID))
 	}
 	return nil
 }

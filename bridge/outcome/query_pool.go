@@ -1,0 +1,148 @@
+package outcome
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+const (
+	findParallel = 8  // maximum number of a pool's jobs that ask, not counting the slow ones
+	maxSlow      = 24 // maximum number of slow jobs that have given up their place
+	maxJobs      = 64 // maximum number of all its jobs, also of those that wait for their commit
+
+	// gatherFor is how long the resend of a batch's member waits for the others, so that they can share a call again.
+	gatherFor = 500 * time.Millisecond
+)
+
+// A queryJob asks the provider, and adds the results to its findings.
+type queryJob struct {
+	subjects []any  // its messages (store.Number), or its refused batch (store.AttemptID)
+	route    string // the route that it asks
+	parallel bool   // whether it makes many queries at once
+	ask      func(context.Context, *findings) error
+}
+
+// A queryPool runs a bounded number of queryJobs, and commits the findings of each without waiting for
+// the others. A job gives up its place after slowQuery, unless it makes many queries at once, or all
+// queries of its route hang. More queries would then only add to the load.
+type queryPool struct {
+	outcomes *Outcomes
+	running  sync.WaitGroup
+	// These channels are semaphores.
+	jobs, places, slow, committing chan struct{}
+
+	mu   sync.Mutex
+	next *sharedCommit // guarded by mu
+}
+
+// A sharedCommit collects the findings of several jobs.
+type sharedCommit struct {
+	findings
+	owner chan struct{} // the job that fills it makes the commit
+	done  chan struct{} // closed after the commit, also if it has failed
+}
+
+func newSharedCommit() *sharedCommit {
+	return &sharedCommit{owner: make(chan struct{}, 1), done: make(chan struct{})}
+}
+
+func newQueryPool(o *Outcomes) *queryPool {
+	return &queryPool{
+		outcomes: o, next: newSharedCommit(),
+		jobs: make(chan struct{}, maxJobs), places: make(chan struct{}, findParallel),
+		slow: make(chan struct{}, maxSlow), committing: make(chan struct{}, 1),
+	}
+}
+
+// start waits for a free place, and starts the job. It leaves out a job whose first subject is in a
+// running job of any pool. The end of ctx ends the jobs, and so the wait.
+func (p *queryPool) start(ctx context.Context, job queryJob) {
+	asking := &p.outcomes.asking
+	if _, busy := asking.Load(job.subjects[0]); busy || ctx.Err() != nil {
+		return
+	}
+	p.jobs <- struct{}{}
+	p.places <- struct{}{}
+	// The subject is claimed only now, so that another pool can take it during the wait.
+	if _, busy := asking.LoadOrStore(job.subjects[0], true); busy {
+		<-p.places
+		<-p.jobs
+		return
+	}
+	for _, subject := range job.subjects[1:] {
+		asking.Store(subject, true)
+	}
+	p.running.Go(func() {
+		var f findings
+		err := p.ask(ctx, job, &f)
+		if err == nil {
+			err = p.commit(ctx, &f)
+		}
+		if err != nil && ctx.Err() == nil {
+			p.outcomes.node.Log.WarnContext(ctx, "cannot complete a status query", "err", err)
+		}
+		for _, subject := range job.subjects {
+			asking.Delete(subject)
+		}
+		<-p.jobs
+	})
+}
+
+// ask runs the job's queries, and frees its place.
+func (p *queryPool) ask(ctx context.Context, job queryJob, f *findings) error {
+	held := make(chan chan struct{}, 1) // the semaphore that a slow job holds
+	timer := time.AfterFunc(slowQuery, func() { held <- p.stepAside(job) })
+	err := job.ask(ctx, f)
+	if timer.Stop() {
+		held <- p.places
+	}
+	semaphore := <-held
+	<-semaphore
+	return err
+}
+
+// stepAside gives the place of a slow job to the next one, if it may. It returns the semaphore that
+// the job holds afterwards.
+func (p *queryPool) stepAside(job queryJob) chan struct{} {
+	if job.parallel || p.outcomes.queries.hangs(job.route) {
+		return p.places
+	}
+	select {
+	case p.slow <- struct{}{}:
+		<-p.places
+		return p.slow
+	default:
+		return p.places
+	}
+}
+
+// commit returns after the commit of f. The jobs that end during a commit share the next one.
+func (p *queryPool) commit(ctx context.Context, f *findings) error {
+	p.mu.Lock()
+	shared := p.next
+	shared.add(f)
+	gathers := f.resendsBatch && len(shared.found) < maxJobs
+	p.mu.Unlock()
+	if gathers {
+		select {
+		case <-shared.done:
+		case <-time.After(gatherFor):
+		}
+	}
+	select {
+	case <-shared.done:
+		return nil
+	case shared.owner <- struct{}{}:
+		defer close(shared.done)
+	}
+	p.committing <- struct{}{}
+	defer func() { <-p.committing }()
+	p.mu.Lock()
+	p.next = newSharedCommit()
+	p.mu.Unlock()
+	return p.outcomes.commitFindings(ctx, &shared.findings)
+}
+
+// wait returns when all jobs have ended.
+func (p *queryPool) wait() { p.running.Wait() }
