@@ -97,16 +97,34 @@ func TestFixedSeedsCoverTheFeatures(t *testing.T) {
 }
 
 func runSeed(ctx context.Context, t *testing.T, seed uint64, dir string) error {
-	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.timeout=5m", fmt.Sprint("-seed=", seed))
+	logs := filepath.Join(dir, "nodes.log")
+	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.timeout=5m", fmt.Sprint("-seed=", seed), "-log="+logs)
 	// Fake time moves only when all goroutines wait, so further processors would mostly spin.
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=800", dirVariable+"="+dir)
 	out, err := cmd.CombinedOutput()
+	if ctx.Err() != nil { // Another seed has failed.
+		return ctx.Err()
+	}
 	if err != nil {
-		return fmt.Errorf("seed %d: %w\n%s\nthe world:\n%s\nrepeat it with: make simulate FROM=%d SEEDS=1", seed, err, out, drawWorld(seed), seed)
+		return fmt.Errorf("seed %d: %w\n%s\nthe world:\n%s\nthe nodes' logs: %s\nrepeat it with: make simulate FROM=%d SEEDS=1",
+			seed, err, out, drawWorld(seed), keepLogs(logs, seed), seed)
 	}
 	used := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 	t.Logf("seed %d passed in %v of processor time", seed, used.Round(10*time.Millisecond))
 	return nil
+}
+
+// keepLogs copies the logs of a failed seed to a file that outlasts the test, because the failure may
+// not repeat. It returns the file's name, or why there is none.
+func keepLogs(logs string, seed uint64) string {
+	lines, err := os.ReadFile(logs)
+	if err != nil {
+		return err.Error()
+	}
+	kept := must(os.CreateTemp("", fmt.Sprintf("smppbridge-seed-%d-*.log", seed)))
+	defer kept.Close()
+	must(kept.Write(lines))
+	return kept.Name()
 }
 
 // dirVariable passes a seed's folder to its process, so that the folder is removed after a crash too.
