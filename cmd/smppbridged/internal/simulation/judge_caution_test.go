@@ -41,7 +41,8 @@ func (j *judge) mayAwaitCaution(m *message, route string) spans {
 func (j *judge) checkSpentCodes(route string) {
 	for _, f := range j.outagesOf(route) {
 		for _, t := range j.terms {
-			if f.outage != answerLost || !f.contains(span{t.from - commitWithin, t.from}) {
+			spends := f.outage == answerLost || f.outage == answerInternal
+			if !spends || !f.contains(span{t.from - commitWithin, t.from}) {
 				continue
 			}
 			spent := j.spentBy(filter(j.callsIn(t, route), func(c *call) bool { return c.at < f.to }))

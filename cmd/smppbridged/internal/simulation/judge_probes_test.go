@@ -88,6 +88,31 @@ func (j *judge) knowsOutage(c *call) bool {
 	return !j.maySuspectFilter(c, first.ended)
 }
 
+// checkInternalErrors checks that the API's own errors open the circuit. The route then gets only probes,
+// at most two between two open periods.
+func (j *judge) checkInternalErrors(route string) {
+	for _, f := range filter(j.outagesOf(route), func(f *fault) bool { return f.outage == answerInternal }) {
+		for _, t := range j.terms {
+			// Until then, the late answer to an earlier call can reset the count.
+			period := span{max(f.from, t.from) + slowestAnswer, f.to}
+			var failed, probes []*call
+			for _, c := range filter(j.callsIn(t, route), func(c *call) bool { return period.contains(at(c.at)) }) {
+				if opensCircuit(filter(failed, func(o *call) bool { return o.ended < c.at-j.callLag(c) })) {
+					probes = append(probes, c)
+				}
+				if len(c.members) == 1 && !j.mayLoseAnswer(c) { // Batches that share a phone count once.
+					failed = append(failed, c)
+				}
+			}
+			for i := 2; i < len(probes); i++ {
+				if c := probes[i]; c.at < probes[i-2].at+firstRest {
+					j.offence(c.members[0], "call %s goes to route %s, although its internal errors must have opened the circuit", c.outID, route)
+				}
+			}
+		}
+	}
+}
+
 // opensCircuit reports whether the failed calls went to enough phones.
 func opensCircuit(failed []*call) bool {
 	phones := map[string]bool{}

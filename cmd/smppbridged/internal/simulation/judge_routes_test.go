@@ -138,7 +138,7 @@ func (j *judge) queryObstacles(m *message, retryAfter time.Duration) spans {
 			list = append(list, span{s.to, s.to + j.classOf(m).resendAfter})
 		}
 	}
-	for _, f := range j.outagesOf(mainRoute) {
+	for _, f := range filter(j.outagesOf(mainRoute), func(f *fault) bool { return f.outage != answerInternal }) {
 		end := f.to + callTimeout + retryAfter
 		if f.outage == answerLost {
 			end += skipQueriesFor

@@ -71,6 +71,7 @@ func (j *judge) run() {
 	}
 	for route := range routeAddrs {
 		j.checkSpentCodes(route)
+		j.checkInternalErrors(route)
 	}
 	j.checkDeadlines()
 	j.checkIDs()

@@ -63,6 +63,7 @@ const (
 	answerIllegal    = "isv.MOBILE_NUMBER_ILLEGAL"
 	answerPhoneLimit = "isv.BUSINESS_LIMIT_CONTROL"
 	answerArrears    = "isv.AMOUNT_NOT_ENOUGH"
+	answerInternal   = "isp.SYSTEM_ERROR" // it is unusable too
 	answerThrottled  = "Throttling.User"
 	answerTooFast    = "RequestLimitExceeded"
 )
@@ -244,6 +245,11 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 		if outage == answerBlocked {
 			p.noteAnswer(c, answerBlocked)
 			http.Error(w, "<html>Forbidden</html>", http.StatusForbidden)
+			return
+		}
+		if outage == answerInternal && c != nil { // Queries work.
+			p.noteAnswer(c, answerInternal)
+			fmt.Fprintf(w, `{"Code":%q,"RequestId":"00000000-0000-0000-0000-000000000000"}`, answerInternal)
 			return
 		}
 		if outage == answerLost || outage == refusedConnections || loses() {

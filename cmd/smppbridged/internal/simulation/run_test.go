@@ -173,6 +173,9 @@ func (s *simulation) runStorm(d *dice) {
 		if s.has(outages) && outage.percent(80) {
 			time.Sleep(outage.duration(0, stormLength/2))
 			route, how := pick(outage, mainRoute, mainRoute, mainRoute, tencentRoute), pick(outage, refusedConnections, answerLost, answerBlocked)
+			if route == mainRoute && s.has(internalErrors) && outage.percent(50) {
+				how = answerInternal
+			}
 			s.providers.fail(route, how, pick(outage, outage.duration(sec, 4*sec), 8*sec))
 		}
 	})
@@ -189,12 +192,16 @@ func (s *simulation) runCalm() {
 	s.locked(s.checkTextsErased)
 }
 
-// runLongOutage lets the main route lose all calls while the only traffic is a few codes. Their first
+// runLongOutage lets the main route fail all calls while the only traffic is a few codes. Their first
 // calls open the circuit, and only the later codes could be its probes. Mostly, the leader changes meanwhile.
 func (s *simulation) runLongOutage(d *dice) {
 	length := d.duration(10*sec, 24*sec)
 	end := s.now() + length
-	s.actors.Go(func() { s.providers.fail(mainRoute, answerLost, length) })
+	how := answerLost
+	if s.has(internalErrors) {
+		how = answerInternal
+	}
+	s.actors.Go(func() { s.providers.fail(mainRoute, how, length) })
 	var changing sync.WaitGroup
 	defer changing.Wait()
 	if change := d.fork("change of leader"); change.percent(80) {

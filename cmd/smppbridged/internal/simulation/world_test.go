@@ -103,6 +103,7 @@ const (
 	lostReports    feature = "lost reports"
 	outages        feature = "outages"
 	longOutage     feature = "a long outage"   // at a quiet time, with codes that can wait
+	internalErrors feature = "internal errors" // in outages, the API answers each call with its own error
 	otherProgram   feature = "another program" // it uses the same cloud account, without OutIds
 	partialBatches feature = "partial batches"
 	providerLimits feature = "the provider's limits"
@@ -217,6 +218,9 @@ func drawWorld(seed uint64) *world {
 		if d.percent(c.percent) {
 			w.features = append(w.features, c.feature)
 		}
+	}
+	if seed%3 == 1 {
+		w.features = append(w.features, internalErrors)
 	}
 	w.first.qps = 1000
 	if seed%4 == 3 { // By chance, thirty seeds could have too few backlogs.
