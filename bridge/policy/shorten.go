@@ -87,23 +87,32 @@ func (a *Account) findOrShorten(text string, n namedContent) (template.Match, er
 	return match, err
 }
 
-// withoutSymbols takes uncommon symbols out of the variables with the key, in a match that fits. If
-// nothing would remain, the match stays as it is, because the provider may take it.
+// withoutSymbols takes uncommon symbols out of the variables with the key, in a match that fits.
 func (a *Account) withoutSymbols(match template.Match) template.Match {
 	if !a.hasSymbols(match.Code, match.Params) {
 		return match
 	}
-	values, _ := parseParams(match.APIParams()) // After an error, paramsIn misses the values.
-	params, err := paramsIn(a.shortening.chosen, match.Code, values)
+	params, err := paramsIn(a.shortening.chosen, match.Code, valuesOf(match.APIParams()))
 	if err != nil || params == match.APIParams() {
 		return match
 	}
 	return template.Match{SignName: match.SignName, Code: match.Code, Params: params, Index: match.Index}
 }
 
-// hasSymbols reports whether the key may take symbols out of a template's params.
+// hasSymbols reports whether the key may take symbols out of a template's params. Only the
+// mainland's service refuses them.
 func (a *Account) hasSymbols(code, params string) bool {
-	return a.shortening.chosen != nil && a.templateByCode[code].shortens && strings.ContainsFunc(params, symbol.Uncommon)
+	if a.shortening.chosen == nil {
+		return false
+	}
+	t := a.templateByCode[code]
+	return t.shortens && t.AllowedNumbers != numbersInternational && strings.ContainsFunc(params, symbol.Uncommon)
+}
+
+// valuesOf decodes a TemplateParam that package template has written.
+func valuesOf(params string) (values map[string]string) {
+	_ = json.Unmarshal([]byte(params), &values) // That package writes valid JSON.
+	return values
 }
 
 // shortenText is findTemplate with a set that shortens.
@@ -128,11 +137,11 @@ func (a *Account) matchOwnTemplate(set *template.Set, text string, n namedConten
 	if n.code != "" {
 		return short.findTemplate(text, n)
 	}
-	winner, err := a.with(a.shortening.unlimited(), maxUncutText).findTemplate(text, n)
+	own, err := a.ownTemplate(text, n)
 	if err != nil {
 		return template.Match{}, err
 	}
-	own, to := a.templateByCode[winner.Code], n.to
+	to := n.to
 	mayTry := func(code string) bool {
 		t := a.templateByCode[code]
 		// A catch-all has no words to lose, so another one of its class may stand in for it.
@@ -144,6 +153,26 @@ func (a *Account) matchOwnTemplate(set *template.Set, text string, n namedConten
 	}
 	n.to = destination{} // The phone has had its say in the choice.
 	return short.findTemplate(text, n)
+}
+
+// ownTemplate returns the template that would win if free text had no limits.
+func (a *Account) ownTemplate(text string, n namedContent) (*Template, error) {
+	wide := a.with(a.shortening.unlimited(), maxUncutText)
+	winner, err := wide.findTemplate(text, n)
+	if err != nil {
+		return nil, err
+	}
+	own := a.templateByCode[winner.Code]
+	if !isCatchAll(own.Text) {
+		return own, nil
+	}
+	// Without limits, a catch-all would hide each template whose punctuation differs from the text.
+	hasWords := func(code string) bool { return !isCatchAll(a.templateByCode[code].Text) }
+	wide.matchOptions.Allowed, wide.fallback = wide.TemplateSet.Narrow(a.matchOptions.Allowed, hasWords), nil
+	if worded, err := wide.findTemplate(text, n); err == nil && n.to.allows(a.templateByCode[worded.Code]) {
+		return a.templateByCode[worded.Code], nil
+	}
+	return own, nil
 }
 
 // shortenParams returns the TemplateParam that a set that shortens makes of named values.
@@ -243,7 +272,7 @@ func (e *unfitError) findCure() string {
 	if err != nil {
 		return ""
 	}
-	values, _ := parseParams(match.Params) // After an error, there is only no advice.
+	values := valuesOf(match.Params)
 	names, _ := a.TemplateSet.Variables(match.Code)
 	// The refused variable comes first. Another one may have lost only symbols, which cause no refusal.
 	if miss, ok := errors.AsType[*template.NoMatch](e.error); ok && miss.Code == match.Code {

@@ -123,6 +123,8 @@ templates:
   - {code: SMS_UP, class: notice, text: "告警：${v}，已恢复。", vars: {v: {max: 5, shorten: true}}}
   - {code: SMS_PAIR, class: notice, text: "告警：${a}；${b}", vars: {a: {max: 2}, b: {max: 2}}}
   - {code: SMS_HOST, class: notice, text: "故障${v}于${host}", vars: {v: {max: 5, shorten: true}, host: {max: 2}}}
+  - {code: SMS_PASSED, class: notice, text: "${v}审核通过。", vars: {v: {max: 5, shorten: true}}}
+  - {code: SMS_FAILED, class: notice, text: "${v}未审核通过。", vars: {v: {kind: unit_name}}}
   - {code: SMS_ANY, class: notice, text: "${v}", vars: {v: {max: 5}}}
 routes:
   - {name: main, endpoint: "127.0.0.1:1"}
@@ -142,8 +144,10 @@ func TestShortenAmongSiblings(t *testing.T) {
 		{"", "任务🔥未执行成功。", "", ""},
 		{"", "任务http://a.cn/1稍后执行成功。", "", ""}, // Nothing would remain of its own template's value.
 		{"SMS_GOOD", "任务" + long + "未执行成功。", `SMS_GOOD{"v":"订单中心…"}`, ""},
-		// More fixed words beat an exact match, but more punctuation does not.
-		{"", "告警：" + long + ",已恢复", `SMS_UP{"v":"订单中心…"}`, ""},
+		{"", long + long + long + long + "未审核通过。", "", ""}, // It is too long for a unit_name.
+		// As for a short text, an exact match beats one that ignores punctuation.
+		{"", "告警：" + long + "，已恢复。", `SMS_UP{"v":"订单中心…"}`, ""},
+		{"", "告警：" + long + ",已恢复", `SMS_DOWN{"v":"订单中心…"}`, ""},
 		{"", "告警:" + long, `SMS_DOWN{"v":"订单中心…"}`, ""},
 		{"", "告警：" + long + ";坏", `SMS_DOWN{"v":"订单中心…"}`, ""},
 		{"", "告警：库→；" + long, "", "b of SMS_PAIR"},

@@ -16,13 +16,14 @@ signatures: [测试]
 templates:
   - {code: SMS_ALARM, class: notice, text: "告警：${v}", vars: {v: {max: 5, shorten: true}}}
   - {code: SMS_COUNT, class: notice, text: "故障${v}，共${n}次", vars: {v: {max: 5, shorten: true}, n: {kind: digits}}}
+  - {code: SMS_TREND, class: notice, text: "趋势${t}，${v}", vars: {t: {shorten: true}, v: {max: 5, shorten: true}}}
   - {code: SMS_PLAIN, class: notice, text: "提醒：${v}", vars: {v: {max: 5}}}
   - {code: SMS_REST, class: notice, text: "通知：${v}", vars: {v: {max: 10, shorten: true}}}
   - {code: SMS_ABROAD, class: international, text: "告警：${v}", vars: {v: {max: 20}}}
 routes:
   - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1"}
 accounts:
-  - {system_id: ops, password_hash: "HASH", sign_name: 测试, dedupe: 60s, templates: [SMS_ALARM, SMS_COUNT, SMS_PLAIN]}
+  - {system_id: ops, password_hash: "HASH", sign_name: 测试, dedupe: 60s, templates: [SMS_ALARM, SMS_COUNT, SMS_TREND, SMS_PLAIN]}
   - {system_id: rest, password_hash: "HASH", sign_name: 测试, templates: [SMS_ALARM, SMS_REST], fallback_template: SMS_REST}
   - {system_id: both, password_hash: "HASH", sign_name: 测试}
 `
@@ -224,7 +225,10 @@ func TestShortenTakesOutSymbols(t *testing.T) {
 		draft   Draft
 		want    string
 	}{
-		{"ops", Draft{Text: "告警：①号→坏"}, `{"v":"…号…坏"}`},
+		{"ops", Draft{Text: "告警：①号→"}, `{"v":"(1)号…"}`},
+		{"ops", Draft{Text: "告警：坏\uFFFD字"}, `{"v":"坏…字"}`},
+		{"ops", Draft{Text: "趋势→，库→坏"}, `{"t":"→","v":"库…坏"}`},
+		{"ops", Draft{Text: "趋势→，磁盘空间不足"}, `{"t":"→","v":"磁盘空间…"}`},
 		{"ops", Draft{TemplateCode: "SMS_ALARM", Text: "「库」坏"}, `{"v":"…库…坏"}`},
 		{"ops", Draft{TemplateCode: "SMS_ALARM", Params: `{"v":"库→坏"}`}, `{"v":"库…坏"}`},
 		{"ops", Draft{Text: "告警：库→磁盘空间不足"}, `{"v":"库…磁盘…"}`},
@@ -247,5 +251,23 @@ func TestShortenTakesOutSymbols(t *testing.T) {
 		if v := (&Explainer{*a}).Decide(tt.draft.Text); v.Match == nil || v.Match.Params != tt.want {
 			t.Errorf("%s: explained as %+v, want %s", tt.draft.Text, v.Match, tt.want)
 		}
+	}
+}
+
+func TestSymbolsStayInATemplateForAbroad(t *testing.T) {
+	a := compile1(t, strings.Replace(shortenPolicy, "{max: 20}", "{max: 20, shorten: true}", 1), "both")
+	d := Draft{Text: "告警：Acme®→", Dest: store.Address{TON: 1, Addr: "85261234567"}}
+	if m, _, err := (&Explainer{*a}).Preview(&d, time.Now()); err != nil || m.Params != `{"v":"Acme®→"}` {
+		t.Errorf("got %+v, %v; want the value unchanged", m, err)
+	}
+}
+
+// Another digest would let a repeat pass dedupe after the key is set.
+func TestUnchangedValuesKeepTheirDigest(t *testing.T) {
+	d := Draft{TemplateCode: "SMS_ALARM", Params: `{"v":"→"}`}
+	with, err := preview(compile1(t, shortenPolicy, "ops"), d)
+	without, _ := preview(compile1(t, strings.ReplaceAll(shortenPolicy, "shorten: true", "shorten: false"), "ops"), d)
+	if err != nil || with.Digest != without.Digest {
+		t.Errorf("digest = %x, %v; want %x as without the key", with.Digest, err, without.Digest)
 	}
 }

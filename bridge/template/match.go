@@ -79,8 +79,6 @@ type search struct {
 	brackets sides     // sides (front, back) at which a template must have a bracket
 	// withOptOut is true while the normalized text still has its opt-out notice.
 	withOptOut bool
-	// minLetters is the number of letters that a template needs to replace an exact match, or 0.
-	minLetters int
 
 	best       int32 // rank of the best match so far, initially len(set.byRank)
 	bestValues values
@@ -121,8 +119,6 @@ func (m *search) run(r strippedText, opts Options) (Match, *NoMatch) {
 			m.visit(normal)
 			m.withOptOut = false
 		}
-	} else if s.unlimited {
-		m.preferMoreWords(normal)
 	}
 	if m.best == before {
 		return Match{}, m.miss(r)
@@ -136,18 +132,6 @@ func (m *search) run(r strippedText, opts Options) (Match, *NoMatch) {
 	return match, nil
 }
 
-// preferMoreWords replaces an exact match by a template that has more fixed words, and differs from
-// the text only in spacing or punctuation. A value that holds such words could lose them by a cut.
-func (m *search) preferMoreWords(normal *bucket) {
-	work := m.work()
-	work.text = normalize(m.text, work)
-	work.text.cutEnding(m.set.sureOnly())
-	m.text = work.text.text
-	m.minLetters = m.set.templates[m.set.byRank[m.best]].pattern.letters() + 1
-	m.visit(normal)
-	m.minLetters = 0
-}
-
 // try compares the text with one candidate.
 func (m *search) try(p *pattern) {
 	rank := m.allowed.first(p.ranks, m.best)
@@ -155,9 +139,6 @@ func (m *search) try(p *pattern) {
 		rank = m.only.rank
 	}
 	if rank < 0 || rank >= m.best || m.brackets != 0 && !p.hasBrackets(m.brackets) || m.withOptOut && !p.optOutVerb {
-		return
-	}
-	if m.minLetters > 0 && p.exact.letters() < m.minLetters {
 		return
 	}
 	var (

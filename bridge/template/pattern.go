@@ -40,18 +40,6 @@ func newPattern(literals []string, rules []VarRule) *pattern {
 	return p
 }
 
-// letters returns the number of letters and digits in the literals.
-func (p *pattern) letters() (n int) {
-	for _, literal := range p.literals {
-		for _, c := range literal {
-			if inWord(c) {
-				n++
-			}
-		}
-	}
-	return n
-}
-
 // key returns a string that is the same for patterns with the same literals and rules.
 func (p *pattern) key() string { return fmt.Sprintf("%q%v", p.literals, p.rules) }
 

@@ -41,13 +41,14 @@ func (s *Set) Shortening(chosen func(code, variable string) bool) *Set {
 }
 
 func (s *Set) withoutLimits() *Set {
-	wide := s.withRules(func(_, _ string, rule *VarRule) {
-		if rule.Kind == Any || rule.Kind == Free {
+	return s.withRules(func(_, _ string, rule *VarRule) {
+		switch rule.Kind {
+		case Any, Free:
 			*rule = VarRule{Kind: Free, Min: defaultMin, Max: maxUncut}
+		case Name, unitName: // A name is free text with fewer characters.
+			rule.Min, rule.Max = defaultMin, maxUncut
 		}
 	})
-	wide.unlimited = true
-	return wide
 }
 
 // withRules returns a copy of s in which change has edited the rule of each variable.
@@ -83,18 +84,24 @@ func (s *Set) shortenValue(t int32, i int, v string) string {
 		return v
 	}
 	rule := s.limits[t][i]
-	fits := func(v string) bool {
-		return rule.accepts(v) && !s.hasForbidden(rule, v) && !strings.ContainsFunc(v, symbol.Uncommon)
-	}
-	if fits(v) {
+	fits := func(v string) bool { return rule.accepts(v) && !s.hasForbidden(rule, v) }
+	if fits(v) && !strings.ContainsFunc(v, symbol.Uncommon) {
 		return v
 	}
-	v = withoutRefused(v)
+	short := cutToFit(withoutRefused(v), rule.Max, fits)
+	if short == "" && fits(v) { // The provider may take its symbols.
+		return v
+	}
+	return short
+}
+
+// cutToFit returns v or its longest beginning that fits and has a letter or digit, or "".
+func cutToFit(v string, maxLength int, fits func(string) bool) string {
 	if fits(v) && hasWord(v) {
 		return v
 	}
 	// A cut can form an address, as in "a.com|pany", so each result is checked.
-	for _, at := range slices.Backward(cuts(v, rule.Max-1)) {
+	for _, at := range slices.Backward(cuts(v, maxLength-1)) {
 		kept := strings.TrimRight(trim(v[:at]), omission)
 		if hasWord(kept) && fits(kept+omission) {
 			return kept + omission
@@ -103,14 +110,14 @@ func (s *Set) shortenValue(t int32, i int, v string) string {
 	return ""
 }
 
-func hasWord(v string) bool { return strings.ContainsFunc(v, inWord) }
-
-func inWord(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) }
+func hasWord(v string) bool {
+	return strings.ContainsFunc(v, func(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) })
+}
 
 // These are the parts of a number.
 const (
 	firstDigits = `\b\d{1,4}(\p{Zs}\d{3,}){1,5}|\p{Nd}+`
-	moreDigits  = `([-.:/_'－．：／年月点时分hm]|[百千万亿]+|[eE][-+]?)\p{Nd}+`
+	moreDigits  = `([-.:/_'－．：／年月点时分hm]|[百千万亿]+|m?\^[-+]?|[eE][-+]?)\p{Nd}+`
 	digitGroups = `([,，]\p{Nd}{3,}){1,5}`
 	shortUnit   = `[%％‰]|[百千万亿]+|[a-zA-Z]{1,3}\b`
 )
@@ -150,11 +157,11 @@ var (
 // withoutRefused replaces the addresses in v, and the characters that the API rejects.
 func withoutRefused(v string) string {
 	v = strings.Map(func(c rune) rune {
-		if refusedRune(c) || symbol.Uncommon(c) {
+		if refusedRune(c) {
 			return '…'
 		}
 		return c
-	}, v)
+	}, symbol.Replace(v, omission))
 	v = maybeIPv6.ReplaceAllStringFunc(withoutURLs(v), withoutIPv6)
 	return trim(omissions.ReplaceAllString(v, omission))
 }

@@ -37,8 +37,6 @@ type Set struct {
 	root *Set        // the result of New, whose Subsets fit this Set
 	// limits is nil except in a result of Set.Shortening. It has each template's original rules.
 	limits [][]VarRule
-	// unlimited is true in the result of Set.Shortening(nil).
-	unlimited bool
 
 	anyCharacter, simplifiedOnly bool
 	optOutVerbs                  bool // true if pattern.optOutVerb is set for any template
@@ -121,8 +119,7 @@ func (s *Set) buildIndexes() {
 // unindexedCopy returns a copy of s in which each template has a new pattern.
 func (s *Set) unindexedCopy() *Set {
 	c := &Set{root: s.root, limits: s.limits, templates: slices.Clone(s.templates), byCode: s.byCode, byRank: s.byRank,
-		signs: s.signs, signNames: s.signNames, anyCharacter: s.anyCharacter, simplifiedOnly: s.simplifiedOnly,
-		unlimited: s.unlimited}
+		signs: s.signs, signNames: s.signNames, anyCharacter: s.anyCharacter, simplifiedOnly: s.simplifiedOnly}
 	c.scratch.New = s.scratch.New
 	for i := range c.templates {
 		t := &c.templates[i]

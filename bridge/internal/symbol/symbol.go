@@ -1,33 +1,62 @@
-// Package symbol recognises the symbols that the policy's key "shorten" takes out of a value.
+// Package symbol removes the symbols that Alibaba Cloud refuses from a value with the policy's key
+// "shorten".
 //
 // Alibaba Cloud refuses "uncommon characters" with isv.UNSUPPORTED_CONTENT. It publishes only
 // examples: 「」 ² • ① → ™ and U+FFFD. So each example stands for its class here. The classes are too
-// uncertain to refuse a message.
+// uncertain to refuse a message, or to lose a quantity: numbers are spelled out, and signs such as
+// ㎡ ₂ ½ ℃ ≥ ↑ are in no class.
 package symbol
 
-import "unicode"
+import (
+	"regexp"
+	"strings"
+	"unicode"
 
-// Uncommon reports whether c is of such a class. Signs of arithmetic, currencies and degrees are
-// not, because a value would change its meaning without them.
+	"golang.org/x/text/unicode/norm"
+)
+
+// Uncommon reports whether c is of such a class.
 func Uncommon(c rune) bool {
-	switch {
-	case c <= unicode.MaxASCII, 0x4E00 <= c && c <= 0x9FFF: // the common case
-		return false
-	case c == '°', c == '℃', c == '℉':
-		return false
-	}
-	// So has pictures, shapes and marks such as ™. No has raised and enclosed numbers. Co is for private use.
-	return unicode.In(c, unicode.So, unicode.No, unicode.Co, ornaments)
+	return c > unicode.MaxASCII && unicode.In(c, uncommon, unicode.Co) // Co is for private use.
 }
 
-// ornaments has the classes that share a Unicode category with common characters.
-var ornaments = &unicode.RangeTable{R16: []unicode.Range16{
+var uncommon = &unicode.RangeTable{R16: []unicode.Range16{
+	{Lo: '©', Hi: '®', Stride: '®' - '©'},
+	{Lo: '²', Hi: '³', Stride: 1},
+	{Lo: '¹', Hi: '¹', Stride: 1},
 	{Lo: '•', Hi: '‣', Stride: 1},
-	{Lo: 0x2190, Hi: 0x21FF, Stride: 1}, // arrows
-	{Lo: 0x25A0, Hi: 0x25FF, Stride: 1}, // shapes that serve as bullets
-	{Lo: 0x27F0, Hi: 0x27FF, Stride: 1}, // long arrows
-	{Lo: 0x2900, Hi: 0x297F, Stride: 1}, // more arrows
+	{Lo: '⁰', Hi: '⁰', Stride: 1},
+	{Lo: '⁴', Hi: '⁻', Stride: 1},
+	{Lo: '™', Hi: '™', Stride: 1},
+	{Lo: '←', Hi: '↔', Stride: 2}, // without ↑ and ↓
+	{Lo: '⇄', Hi: '⇆', Stride: 2},
+	{Lo: '⇐', Hi: '⇔', Stride: 2},
+	{Lo: 0x2460, Hi: 0x25FF, Stride: 1}, // enclosed numbers and letters, lines and shapes
+	{Lo: '⟵', Hi: '⟿', Stride: 1},
 	{Lo: '「', Hi: '』', Stride: 1},
+	{Lo: 0x3200, Hi: 0x32BF, Stride: 1}, // more enclosed numbers and words
 	{Lo: '｢', Hi: '｣', Stride: 1},
-	{Lo: '￩', Hi: '￬', Stride: 1}, // half-width arrows
+	{Lo: 0xFFFC, Hi: 0xFFFD, Stride: 1},
 }}
+
+var raised = regexp.MustCompile(`[⁺⁻⁰¹²³⁴-⁹]+`)
+
+// Replace returns v without uncommon symbols. 10⁻³ becomes 10^-3, and ① becomes (1). Any other symbol
+// becomes the omission.
+func Replace(v, omission string) string {
+	v = raised.ReplaceAllStringFunc(v, func(power string) string {
+		return "^" + strings.ReplaceAll(norm.NFKC.String(power), "−", "-")
+	})
+	var b strings.Builder
+	for _, c := range v {
+		switch {
+		case !Uncommon(c):
+			b.WriteRune(c)
+		case unicode.IsNumber(c) && !norm.NFKC.IsNormalString(string(c)):
+			b.WriteString("(" + strings.Trim(norm.NFKC.String(string(c)), "().") + ")")
+		default:
+			b.WriteString(omission)
+		}
+	}
+	return b.String()
+}
