@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -19,9 +20,9 @@ const (
 	webhookFile = "webhook-flag"
 )
 
-// devFlagsAuthor is the author of a version that the flags have edited. Like an operator's name it
-// has a slash, so the next start keeps that version too.
-const devFlagsAuthor = "dev/flags"
+// devFlagsAuthor is the author of a version that the flags have edited. It counts as an operator,
+// so the next start keeps that version too.
+const devFlagsAuthor = policychange.OperatorPrefix + "[flags of dev]"
 
 // A devStart holds the values of one start that are part of the policy.
 type devStart struct {
@@ -55,6 +56,10 @@ func (s devStart) amend(doc []byte, last devStart, log *slog.Logger) []byte {
 			return
 		}
 		text = edited
+	}
+	usesSim := func(r configs.Route) bool { return r.Endpoint == s.sim || last.sim != "" && r.Endpoint == last.sim }
+	if !slices.ContainsFunc(p.Routes, usesSim) {
+		log.Warn("no route of the changed policy leads to the simulator; to use it, make it the endpoint of a route", "endpoint", s.sim)
 	}
 	for _, r := range p.Routes {
 		if last.sim != "" && r.Endpoint == last.sim && s.sim != last.sim {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -74,7 +75,8 @@ func TestHeldVersionRefusesEveryNewKey(t *testing.T) {
 			"edit":  post("/v1/policy/edit", adminapi.EditedDocument{Document: doc, Summary: "x", EditOptions: adminapi.EditOptions{Base: &first}}),
 			"file":  fmt.Sprint(s.policyFile.Reload(t.Context(), followed)),
 		} {
-			if !strings.Contains(answer, "n1 holds a cluster version that does not know the key "+key.path[len(key.path)-1]) {
+			_, name, _ := strings.Cut(answer, "n1 holds a cluster version that does not know the key ")
+			if name, _, _ = strings.Cut(name, ":"); name == "id" || !strings.HasSuffix(strings.Join(key.path, "."), cmp.Or(name, "none")) {
 				t.Errorf("%s with %v: %s", way, key.path, answer)
 			}
 		}

@@ -61,4 +61,5 @@ func TestSearchFindsTheDecimalIDOfAReceipt(t *testing.T) {
 	user.browse(200, "/messages", "q", "1235").shows("!00000004d3", "!decimal id of a receipt")
 	user.browse(303, "/messages/16").leadsTo("/messages?id=16")
 	user.browse(200, "/messages?id=10485761").shows("2 messages", "0000a00001")
+	user.browse(200, "/messages?id=receipt:22").shows("!1 message")
 }

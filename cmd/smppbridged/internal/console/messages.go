@@ -93,7 +93,10 @@ func (v *messagesView) load(r *request, f journal.Filter) error {
 		}
 		v.addRefused(r, refused.Query{SamePhone: f.SamePhone, Account: f.Account, Since: f.Since, Before: f.Before})
 	}
-	count := max(counts.Total.Accepted, int64(len(found.Messages))) // A count misses a receipt's id that is also a message_id.
+	count := counts.Total.Accepted
+	if found.Next == "" && r.FormValue("after") == "" && f.ID != "" { // A count does not know whose receipts have decimal ids.
+		count = int64(len(found.Messages))
+	}
 	v.Heading, v.Period = messagesHeading(r, f, count, phone), searchedPeriod(r, found, f.Before)
 	if counts.Total.Accepted == 0 && len(found.Missing) > 0 {
 		v.Heading = r.t("messages.none_missing")

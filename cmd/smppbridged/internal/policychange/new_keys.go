@@ -27,7 +27,7 @@ var (
 // A policyKey is a key whose field has the tag "since". The zero value is no key.
 type policyKey struct {
 	section reflect.Type
-	name    string
+	name    string // with the sections of its entry, such as receipt.id
 	since   uint64 // the first cluster version that knows the key
 }
 
@@ -47,30 +47,30 @@ func addedKey(inForce, next []byte, clusterVersion uint64) (added policyKey) {
 }
 
 func keysOf(doc []byte) []policyKey {
-	return appendKeys(nil, policytext.Root(policytext.Text(doc)), reflect.TypeFor[configs.Policy]())
+	return appendKeys(nil, policytext.Root(policytext.Text(doc)), reflect.TypeFor[configs.Policy](), "")
 }
 
-// appendKeys appends the further keys below n, which holds a value of the type t.
-func appendKeys(keys []policyKey, n *yaml.Node, t reflect.Type) []policyKey {
+// appendKeys appends the further keys below n, which holds a value of the type t. Their names get the prefix.
+func appendKeys(keys []policyKey, n *yaml.Node, t reflect.Type, prefix string) []policyKey {
 	if n == nil {
 		return keys
 	}
 	switch t.Kind() {
 	case reflect.Pointer:
-		return appendKeys(keys, n, t.Elem())
+		return appendKeys(keys, n, t.Elem(), prefix)
 	case reflect.Slice, reflect.Map: // The names in a map have no fields, so they add nothing.
 		for _, element := range n.Content {
-			keys = appendKeys(keys, element, t.Elem())
+			keys = appendKeys(keys, element, t.Elem(), "")
 		}
 	case reflect.Struct:
 		for field := range t.Fields() {
-			key := policyKey{section: t, name: field.Tag.Get("yaml")}
+			key := policyKey{section: t, name: prefix + field.Tag.Get("yaml")}
 			key.since, _ = strconv.ParseUint(field.Tag.Get("since"), 10, 64) // Most fields have no tag.
-			value := policytext.Field(n, key.name)
+			value := policytext.Field(n, field.Tag.Get("yaml"))
 			if value != nil && key.since != 0 && !slices.Contains(keys, key) {
 				keys = append(keys, key)
 			}
-			keys = appendKeys(keys, value, field.Type)
+			keys = appendKeys(keys, value, field.Type, key.name+".")
 		}
 	}
 	return keys
