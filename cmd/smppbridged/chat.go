@@ -18,7 +18,7 @@ func newNotifier(n *node) *notify.Notifier {
 
 func newDailyPost(n *node) *notify.Daily {
 	return &notify.Daily{
-		Notifier: n.notifier, Refused: n.refused, Ready: n.up.Load, IsLeader: n.cluster.IsLeader, Now: n.cluster.Now,
+		Notifier: n.notifier, Refused: n.refused, Ready: n.up.Load, LeaderID: n.cluster.LeaderID, Now: n.cluster.Now,
 		Messages: lookup.Messages{Bridge: n.bridge, Store: n.store, Journal: n.journal, Sync: n.cluster.Sync},
 		Policy:   func() *configs.Policy { return n.admin.api.Policy() },
 	}

@@ -38,7 +38,7 @@ type Daily struct {
 	Refused  *refused.Log
 	Policy   func() *configs.Policy
 	Ready    func() bool // whether the node has started
-	IsLeader func() bool
+	LeaderID func() string
 	Now      func() time.Time
 
 	token      string // marks a claim of this process until its post begins
@@ -102,7 +102,7 @@ func (d *Daily) nextAttempt(day journal.Day, timeOfDay time.Duration, attempts [
 		failures++
 		at = store.FromMillis(a.At).Add(time.Duration(failures) * retryStep)
 	}
-	if !d.IsLeader() {
+	if d.LeaderID() != d.opts.Node {
 		at = at.Add(followerDelay)
 	}
 	return fmt.Sprintf("%s/%03d", day, failures), !d.Now().Before(at)

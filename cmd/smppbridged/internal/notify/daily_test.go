@@ -16,6 +16,7 @@ import (
 
 	"smppbridge/bridge/statetest"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -38,7 +39,12 @@ func newSite(t *testing.T) *site {
 
 // member starts a process.
 func (s *site) member(leads bool) *Daily {
+	leader := "another"
+	if leads {
+		leader = "self"
+	}
 	n := New(Options{
+		Node: "self",
 		Config: configs.Notify{Language: "en", DailyAt: "09:00"}, Cluster: s.cluster, Store: s.cluster.Store,
 		Problems: func(context.Context) (adminapi.Problems, error) { return s.list, nil },
 	})
@@ -46,7 +52,7 @@ func (s *site) member(leads bool) *Daily {
 		s.posts++
 		return s.answer
 	}
-	return &Daily{Notifier: n, Ready: func() bool { return true }, IsLeader: func() bool { return leads }, Now: s.cluster.Now}
+	return &Daily{Notifier: n, Ready: func() bool { return true }, LeaderID: func() string { return leader }, Now: s.cluster.Now}
 }
 
 // expect advances the clock, gives each member a round, and counts the posts.
@@ -147,6 +153,18 @@ func TestDailyPostListsTheProblemsThatFit(t *testing.T) {
 	for _, want := range []string{"no figures", "answered: n2", "problems: 202", "[Serious] n2", "[Warning] 138****8000", "lists the other"} {
 		if !strings.Contains(text, want) || len(text) > maxText {
 			t.Errorf("post of %d bytes = %q, want %q in it", len(text), text, want)
+		}
+	}
+}
+
+func TestDailyPostDoesNotBlameItself(t *testing.T) {
+	s := newSite(t)
+	for _, node := range []string{"self", "another", "third"} {
+		s.list.Problems = append(s.list.Problems, alerts.NotifyFails.Conditions[0].Problem(node, 1, time.Time{}))
+	}
+	for leads, want := range map[bool]string{true: "problems: 0", false: "problems: 1\n[Warning] Node another cannot post"} {
+		if text := s.member(leads).report(t.Context(), 0); !strings.Contains(text, want) {
+			t.Errorf("post = %q, want %q in it", text, want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/store/journal"
@@ -81,6 +82,7 @@ func (d *Daily) openProblems(ctx context.Context, room int) string {
 	if err != nil {
 		return d.words.Text("notify.daily.problems_unknown")
 	}
+	list.Problems = slices.DeleteFunc(slices.Clone(list.Problems), d.endsWithThePost)
 	text := d.words.Text("notify.daily.problems", len(list.Problems))
 	if len(list.Unanswered) > 0 {
 		text = d.words.Text("notify.daily.unanswered", strings.Join(list.Unanswered, ", ")) + "\n" + text
@@ -98,4 +100,10 @@ func (d *Daily) openProblems(ctx context.Context, room int) string {
 		text += line
 	}
 	return text
+}
+
+// endsWithThePost reports whether p is over once the group reads this post. Only the leader makes
+// other posts, so a follower can have failed at this one only.
+func (d *Daily) endsWithThePost(p adminapi.Problem) bool {
+	return alerts.Of(p.Name) == alerts.NotifyFails && (p.Object == d.opts.Node || p.Object != d.LeaderID())
 }
