@@ -310,12 +310,13 @@ groups:
       - alert: SmppbridgeLoginsFail
         expr: >-
           sum by (account) (smppbridge_bridge_recent_failures{kind="login"}) >= 10
+          or sum by (account) (smppbridge_bridge_recent_failures{kind="new_address"}) >= 10
           or max by (account) (ALERTS{alertname="SmppbridgeLoginsFail",alertstate="firing"})
             and on (account) smppbridge:open_failure{kind="login"}
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: The client of {{ $labels.account }} cannot log in.
+          summary: The client of {{ $labels.account }} cannot log in, or a stranger knows its system_id.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#logins-fail'
 
       - alert: SmppbridgeAccountThrottled
@@ -338,6 +339,13 @@ groups:
         annotations:
           summary: Many binds are refused ({{ or $labels.reason $labels.account }}).
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#binds-refused'
+
+      - alert: SmppbridgeUnknownAccount
+        expr: sum(increase(smppbridge_bridge_unknown_logins_total[15m])) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: An address that has logged in before now uses an unknown system_id.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#unknown-account'
 
       - alert: SmppbridgePasswordGuessing
         expr: max(smppbridge_bridge_lockouts{by="account"}) > 0
@@ -611,6 +619,14 @@ groups:
         annotations:
           summary: '{{ $value }} pushes wait on the disk of {{ or $labels.node $labels.instance }}.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pushes-not-committed'
+
+      - alert: SmppbridgeReportsUnmatched
+        expr: max(smppbridge_bridge_unmatched_reports) >= 20
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: '{{ $value }} delivery reports match no message. Another program may be losing them.'
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#reports-unmatched'
 
       - alert: SmppbridgeCallbackRefused
         expr: sum(increase(smppbridge_aliyun_reports_total{result=~"forbidden|malformed"}[15m])) > 0

@@ -58,6 +58,9 @@ const (
 	// WithSuccess is for refusals, which also stop when nobody tries. Only a success shows that the
 	// cause is over.
 	WithSuccess
+	// AfterADay is for a warning about single events. It stays for a day after the last, so that the
+	// daily post has it.
+	AfterADay
 )
 
 // An Effect tells what a problem means, for the code that treats some problems specially.
@@ -122,6 +125,9 @@ var (
 	Braked       = Of("Braked")
 	MessagesWait = Of("MessagesWait")
 )
+
+// NotifyFails is the entry for failed posts to the chat group.
+var NotifyFails = Of("NotifyFails")
 
 // All returns the entries in the order of alerts.yml.
 func All() []*Alert { return all }

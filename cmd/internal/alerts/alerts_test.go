@@ -77,7 +77,7 @@ func TestBothConditionsHaveTheSameTerms(t *testing.T) {
 func termsOf(c *Condition) []string {
 	limit, special := map[float64]string{
 		0: "", 1: "", 0.15: "> 15", 90: "> 0.1", 6 * 3600: "> 6 * 3600", 256 << 20: "< 256 * 1024 * 1024", 5 << 30: "< 5 * 1024 * 1024 * 1024",
-		14 * 86400: "< 14 * 86400",
+		14 * 86400: "< 14 * 86400", 10 << 30: "> 10 * 1024 * 1024 * 1024",
 	}[c.Limit]
 	if !special {
 		limit = fmt.Sprint("> ", c.Limit)

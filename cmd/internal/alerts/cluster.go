@@ -106,7 +106,9 @@ var clusterAlerts = []*Alert{{
 		Summary: "Nodes that applied the same log have different states.",
 	},
 }, {
-	Name: "VersionsMixed", Wait: 24 * time.Hour,
+	Name: "VersionsMixed", About: adminapi.KindCluster, Wait: 24 * time.Hour,
+	Page: "/nodes",
+	Conditions: []*Condition{{Value: gauge("cluster_version_supported"), Base: gauge("cluster_version"), Test: AboveBase}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_cluster_version_supported) > min(smppbridge_cluster_version)`,
 		Summary: "Nodes run different programs, or one that was upgraded does not answer.",

@@ -33,7 +33,12 @@ var journalAlerts = []*Alert{{
 		Summary: "The journal of {{ or $labels.node $labels.instance }} counts {{ $value }} days differently from another member.",
 	},
 }, {
-	Name: "JournalImportStuck", Wait: 15 * time.Minute,
+	Name: "JournalImportStuck", About: adminapi.KindNode, Wait: 15 * time.Minute,
+	Conditions: []*Condition{
+		{Value: gauge("journal_unwritable_files")},
+		{Variant: "errors", Words: "JournalImportStuck", Value: increase("journal_import_errors_total", 5)},
+		{Variant: "backlog", Value: gauge("journal_backlog_bytes"), Limit: 10 << 30},
+	},
 	Prometheus: Rule{
 		Expr:    `smppbridge_journal_unwritable_files > 0 or increase(smppbridge_journal_import_errors_total[5m]) > 0 or min_over_time(smppbridge_journal_backlog_bytes[1h]) > 10 * 1024 * 1024 * 1024`,
 		Summary: "{{ or $labels.node $labels.instance }} cannot import steps into its journal.",

@@ -24,8 +24,9 @@ var listenerAlerts = []*Alert{{
 		Summary: "There are no users, so other hosts can administer node {{ or $labels.node $labels.instance }} without a login.",
 	},
 }, {
-	Name: "AdminTokenExpires", Wait: time.Hour,
-	Section: "token-expires",
+	Name: "AdminTokenExpires", About: adminapi.KindCluster, Wait: time.Hour,
+	Page: "/nodes", Section: "token-expires",
+	Conditions: []*Condition{{Value: timeUntil("admin_token_expiry_timestamp_seconds"), Test: Below, Limit: 14 * 86400}},
 	Prometheus: Rule{
 		Expr:    `min(smppbridge_admin_token_expiry_timestamp_seconds) - time() < 14 * 86400`,
 		Summary: "A script's token for the admin listener expires within two weeks.",

@@ -28,14 +28,25 @@ var reportAlerts = []*Alert{{
 		Summary: "{{ or $labels.node $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms.",
 	},
 }, {
-	Name: "PushesNotCommitted", Wait: 5 * time.Minute,
+	Name: "PushesNotCommitted", About: adminapi.KindNode, Wait: 5 * time.Minute,
+	Conditions: []*Condition{{Value: gauge("spool_pushes")}},
 	Prometheus: Rule{
 		Expr:    `smppbridge_spool_pushes > 0`,
 		Summary: "{{ $value }} pushes wait on the disk of {{ or $labels.node $labels.instance }}.",
 		Follows: "disk cluster",
 	},
 }, {
-	Name: "CallbackRefused",
+	Name: "ReportsUnmatched", About: adminapi.KindCluster, Wait: 10 * time.Minute,
+	Page: "/routes",
+	Conditions: []*Condition{{Value: gauge("bridge_unmatched_reports"), AtLeast: 20}},
+	Prometheus: Rule{
+		Expr:    `max(smppbridge_bridge_unmatched_reports) >= 20`,
+		Summary: "{{ $value }} delivery reports match no message. Another program may be losing them.",
+	},
+}, {
+	Name: "CallbackRefused", About: adminapi.KindCluster,
+	Ends: AfterADay, Page: "/routes",
+	Conditions: []*Condition{{Value: increase("aliyun_reports_total", 15, with("result", "forbidden|malformed"))}},
 	Prometheus: Rule{
 		Expr:    `sum(increase(smppbridge_aliyun_reports_total{result=~"forbidden|malformed"}[15m])) > 0`,
 		Summary: "{{ $value | humanize }} requests at the callback listener were not Alibaba Cloud's, or its secret is wrong there.",
@@ -49,7 +60,9 @@ var reportAlerts = []*Alert{{
 		Summary: "A receipt waits for its ESME for {{ $value | humanizeDuration }}.",
 	},
 }, {
-	Name: "WebhookEventsWait", Wait: 5 * time.Minute,
+	Name: "WebhookEventsWait", About: adminapi.KindAccount, Wait: 5 * time.Minute,
+	Cause: "WebhookKeyMissing", Figure: Outbox,
+	Conditions: []*Condition{{Value: gauge("webhook_oldest_seconds"), Limit: 600, Explained: true}},
 	Prometheus: Rule{
 		Expr:    `min by (account) (smppbridge_webhook_oldest_seconds) > 600`,
 		Summary: "An event has waited for the webhook of {{ $labels.account }} for {{ $value | humanizeDuration }}.",
@@ -103,8 +116,15 @@ var reportAlerts = []*Alert{{
 		Summary: "{{ $labels.account }} counts {{ $value }} segments more or less than were sent here yesterday.",
 	},
 }, {
-	Name:    "IncomingLost",
-	Section: "incoming-messages",
+	Name:    "IncomingLost", About: adminapi.KindCluster,
+	Ends: AfterADay, Section: "incoming-messages",
+	Conditions: []*Condition{
+		{Separate: true, Value: increase("bridge_incoming_total", 60, with("result", "nobody|bad"))},
+		{
+			Variant: "delivery", Separate: true, Next: "IncomingLost.delivery",
+			Value: increase("bridge_incoming_deliveries_total", 60, with("result", "expired|refused")),
+		},
+	},
 	Prometheus: Rule{
 		Expr: `
 			sum(increase(smppbridge_bridge_incoming_total{result=~"nobody|bad"}[1h]))

@@ -10,13 +10,17 @@ import (
 var sessionAlerts = []*Alert{{
 	Name: "LoginsFail", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute,
 	Ends:       WithSuccess,
-	Conditions: []*Condition{{Value: recentRefusals("login"), AtLeast: 10, Streak: streakOf("login")}},
+	Conditions: []*Condition{
+		{Variant: "moved", Value: recentRefusals("new_address"), AtLeast: 10, Streak: streakOf("login"), Next: "LoginsFail.moved"},
+		{Value: recentRefusals("login"), AtLeast: 10, Streak: streakOf("login")},
+	},
 	Prometheus: Rule{
 		Expr: `
 			sum by (account) (smppbridge_bridge_recent_failures{kind="login"}) >= 10
+			or sum by (account) (smppbridge_bridge_recent_failures{kind="new_address"}) >= 10
 			or max by (account) (ALERTS{alertname="SmppbridgeLoginsFail",alertstate="firing"})
 			  and on (account) smppbridge:open_failure{kind="login"}`,
-		Summary: "The client of {{ $labels.account }} cannot log in.",
+		Summary: "The client of {{ $labels.account }} cannot log in, or a stranger knows its system_id.",
 	},
 }, {
 	Name: "AccountThrottled", About: adminapi.KindAccount, Wait: 15 * time.Minute,
@@ -40,6 +44,14 @@ var sessionAlerts = []*Alert{{
 			or sum by (account) (smppbridge_bridge_recent_failures{kind="any_login"}) >= 10
 			  unless on (account) ALERTS{alertname="SmppbridgeLoginsFail"}`,
 		Summary: "Many binds are refused ({{ or $labels.reason $labels.account }}).",
+	},
+}, {
+	Name: "UnknownAccount", About: adminapi.KindCluster,
+	Ends: AfterADay,
+	Conditions: []*Condition{{Value: increase("bridge_unknown_logins_total", 15)}},
+	Prometheus: Rule{
+		Expr:    `sum(increase(smppbridge_bridge_unknown_logins_total[15m])) > 0`,
+		Summary: "An address that has logged in before now uses an unknown system_id.",
 	},
 }, {
 	Name: "PasswordGuessing", About: adminapi.KindCluster, Wait: 2 * time.Minute,

@@ -44,6 +44,8 @@ problem.AccountRefused: ["{object}: at least {count} submits in a row were refus
 # sessions.go
 problem.LoginsFail: ["The client of {object} cannot log in: at least {count} logins in a row were refused", "{object} 的客户端无法登录：已连续至少 {count} 次被拒绝"]
 problem.AccountThrottled: ["{object}: {percent}% of the submits are throttled", "{object}：{percent}% 的提交被限流"]
+problem.LoginsFail.moved: ["At least {count} logins as {object} were refused at a new address, and its client is not connected. Either the client has moved, or a stranger knows its system_id", "以 {object} 的名义从新地址登录已至少 {count} 次被拒绝，且其客户端未连接。可能是客户端换了地址，也可能是陌生人知道了它的 system_id"]
+problem.UnknownAccount: ["In the last 24 hours, an address that has logged in before used an unknown system_id", "最近 24 小时内，有曾经登录成功的地址使用了不存在的 system_id"]
 problem.BindsRefused: ["At least {count} logins as {object} were refused, perhaps those of a stranger or a second client", "以 {object} 的名义登录已至少 {count} 次被拒绝，可能来自陌生地址或另一个客户端"]
 problem.PasswordGuessing: ["The password of an account is being guessed from many addresses", "有多个地址正在猜测某个账号的密码"]
 
@@ -83,6 +85,16 @@ problem.OutIdsMissing: ["Alibaba Cloud lists SMS without their OutIds, so uncert
 # reports.go
 problem.NoReports: ["Messages are sent, but no delivery report comes back", "短信已发出，但没有收到任何状态报告"]
 problem.ReceiptsWait: ["{object} does not collect its receipts: the oldest has waited {hours} hours", "{object} 未接收回执：最久已等待 {hours} 小时"]
+problem.ReportsUnmatched: ["{count} delivery reports of the last three days match no message, so another program may be losing them", "最近三天有 {count} 条状态报告找不到对应的短信，可能是其他程序的报告被本网关取走了"]
+problem.CallbackRefused: ["In the last 24 hours, the callback listener refused pushes with a wrong secret or an unreadable body", "最近 24 小时内，回调端口因密钥有误或内容无法解析而拒收了推送"]
+problem.PushesNotCommitted: ["Pushed reports or replies wait on the disk of node {object}: {count}", "节点 {object} 的磁盘上有 {count} 次推送尚未写入集群"]
+problem.IncomingLost: ["In the last 24 hours, messages from phones had no owner or were invalid", "最近 24 小时内，有上行短信找不到归属账号，或格式有误"]
+problem.IncomingLost.delivery: ["In the last 24 hours, messages from phones expired, or a client refused them", "最近 24 小时内，有上行短信过期未投递，或被客户端拒收"]
+problem.WebhookEventsWait: ["Events wait for the webhook of {object}: the oldest has waited {minutes} min", "{object} 的 Webhook 事件积压：最久已等待 {minutes} 分钟"]
+problem.JournalImportStuck: ["Node {object} cannot import into its journal, so searches lack recent messages", "节点 {object} 无法导入短信记录，最近的短信因此查不到"]
+problem.JournalImportStuck.backlog: ["{MiB} MiB wait to be imported into the journal of node {object}", "节点 {object} 有 {MiB} MiB 的短信记录等待导入"]
+problem.AdminTokenExpires: ["A script's token expires within two weeks, or has expired", "有脚本的令牌将在两周内过期，或已经过期"]
+problem.VersionsMixed: ["An upgrade is unfinished: a node supports a newer cluster version than the one in use", "升级尚未完成：有节点支持的集群版本高于当前使用的版本"]
 problem.WebhookKeyMissing: ["{object} has no key to sign its webhook events", "{object} 没有用于签署 webhook 事件的密钥"]
 problem.ReceiptsRefused: ["{percent}% of the receipts are refused or expire", "{percent}% 的回执被拒收或已过期"]
 problem.QueueFails: ["A message queue of Alibaba Cloud cannot be read", "无法读取阿里云的消息队列"]

@@ -16,7 +16,7 @@ const (
 
 // lasts reports whether f stays listed after its condition has become false.
 func (f finding) lasts() bool {
-	return f.rule.Ends == alerts.WithSuccess && !f.Pending
+	return f.rule.Ends != alerts.WithCondition && !f.Pending
 }
 
 // inPolicy reports whether the route or template of f still exists. It is true for other objects.

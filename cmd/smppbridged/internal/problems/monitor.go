@@ -178,11 +178,7 @@ func combine(r *alerts.Condition, readings []reading, nodes int) (list []finding
 	totals, lowest := map[string]reading{}, math.Inf(1)
 	for _, x := range readings {
 		t := totals[x.Object]
-		if t.Base += x.Base; r.Value.Window > 0 || r.Value.Partial {
-			t.Value += x.Value
-		} else {
-			t.Value = max(t.Value, x.Value)
-		}
+		t.Value, t.Base = total(r.Value, t.Value, x.Value), total(r.Base, t.Base, x.Base)
 		totals[x.Object], lowest = t, min(lowest, x.Value)
 	}
 	for object, t := range totals {
@@ -196,6 +192,14 @@ func combine(r *alerts.Condition, readings []reading, nodes int) (list []finding
 		list = append(list, newFinding(r, object, t.Value, time.Time{}))
 	}
 	return list
+}
+
+// total joins the values of two nodes.
+func total(m alerts.Measure, a, b float64) float64 {
+	if m.Window > 0 || m.Partial {
+		return a + b
+	}
+	return max(a, b)
 }
 
 // An evidence holds the readings of one evaluation.

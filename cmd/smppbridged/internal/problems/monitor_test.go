@@ -158,6 +158,19 @@ func TestConditions(t *testing.T) {
 		{"too few for a batch", "a bridge_invalid_submits_total 19 account=x", ""},
 		{"logins of strangers", "a bridge_recent_failures 10 account=x kind=any_login", "BindsRefused:x"},
 		{"logins of the client", "a bridge_recent_failures 10 account=x kind=any_login; a bridge_recent_failures 10 account=x kind=login", "LoginsFail:x"},
+		{"pushes on a disk", "a spool_pushes 0; b spool_pushes 1", "PushesNotCommitted:b"},
+		{"accepted pushes", "a aliyun_reports_total 9 result=ok; a bridge_incoming_total 1 result=queued", ""},
+		{"waiting events", "a webhook_oldest_seconds 601 account=x; a webhook_oldest_seconds 600 account=y", "WebhookEventsWait:x"},
+		{"events without a key", "a webhook_oldest_seconds 601 account=x; a webhook_key_missing 1 account=x", "WebhookKeyMissing:x"},
+		{"unwritable journal", "b journal_unwritable_files 1", "JournalImportStuck:b"},
+		{"failed import", "b journal_import_errors_total 1", "JournalImportStuck:b"},
+		{"journal's backlog", "a journal_backlog_bytes 1e9; b journal_backlog_bytes 2e10", "JournalImportStuck:b"},
+		{"no token, and a valid one", "a admin_token_expiry_timestamp_seconds +Inf; b admin_token_expiry_timestamp_seconds 9e9", ""},
+		{"token that one node lacks", "a admin_token_expiry_timestamp_seconds +Inf; b admin_token_expiry_timestamp_seconds 1", "AdminTokenExpires:"},
+		{"one upgraded node", "a cluster_version 8; a cluster_version_supported 9; b cluster_version 8; b cluster_version_supported 8", "VersionsMixed:"},
+		{"node that lags behind an upgrade", "a cluster_version 8; a cluster_version_supported 9; b cluster_version 9; b cluster_version_supported 9", ""},
+		{"few unmatched reports", "a bridge_unmatched_reports 19; b bridge_unmatched_reports 19", ""},
+		{"many unmatched reports", "a bridge_unmatched_reports 20", "ReportsUnmatched:"},
 		{"blocked template", "b bridge_results_total 9 account=x state=failed error=031; b bridge_template_results_total 9 template=T error=031", "TemplateBlocked:T"},
 		{"failing route", retried, "RouteFails:r"},
 		{"few retries", retried + ";" + reported, ""},
@@ -345,5 +358,40 @@ func BenchmarkSample(b *testing.B) {
 		if list, err := s.readings(b.Context(), nil); len(list) > 0 || err != nil {
 			b.Fatalf("readings = %v, %v; want none", list, err)
 		}
+	}
+}
+
+func TestWarningAboutAnEventStaysForADay(t *testing.T) {
+	for series, problem := range map[string]string{
+		"b aliyun_reports_total 1 result=forbidden":           "CallbackRefused:",
+		"b bridge_incoming_total 1 result=nobody":             "IncomingLost:",
+		"b bridge_incoming_deliveries_total 1 result=expired": "IncomingLost:",
+		"b bridge_unknown_logins_total 1":                     "UnknownAccount:",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newNetwork(t)
+			w.set(series)
+			w.expect(problem)
+			if _, err := w.nodes["a"].Propose(t.Context(), <-w.nodes["a"].monitor.changes); err != nil {
+				t.Fatal(err)
+			}
+			w.start() // A restart resets the metrics.
+			time.Sleep(lapseAfter - time.Minute)
+			w.expect(problem)
+			time.Sleep(2 * time.Minute)
+			w.expect("")
+		})
+	}
+}
+
+func TestMovedClientHasBothReadings(t *testing.T) {
+	for count, moved := range map[string]bool{"9": false, "10": true} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newNetwork(t)
+			w.set("a bridge_recent_failures 10 account=x kind=login; a bridge_recent_failures " + count + " account=x kind=new_address")
+			if p := w.expect("LoginsFail:x").Problems[0]; strings.Contains(p.English, "has moved, or a stranger") != moved {
+				t.Errorf("%s refusals at a new address: %s", count, p.English)
+			}
+		})
 	}
 }

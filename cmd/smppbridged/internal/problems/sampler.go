@@ -3,6 +3,7 @@ package problems
 import (
 	"context"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -137,9 +138,9 @@ func (s *sampler) sumByObject(metrics []*dto.Metric, of *series, kind string) ma
 	return sums
 }
 
-// countDown replaces Unix times with the seconds until then. It drops the time 0, which means never.
+// countDown replaces Unix times with the seconds until then. It drops 0 and infinity, which mean never.
 func countDown(times map[string]float64, now time.Time) {
-	maps.DeleteFunc(times, func(_ string, at float64) bool { return at == 0 })
+	maps.DeleteFunc(times, func(_ string, at float64) bool { return at == 0 || math.IsInf(at, 1) })
 	for object := range times {
 		times[object] -= float64(now.Unix())
 	}

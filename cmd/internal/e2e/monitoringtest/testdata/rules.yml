@@ -19,6 +19,18 @@ tests:
       - expr: count(ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
         eval_time: 10m
         exp_samples: [{labels: '{}', value: 1}]
+  - name: reports match no message, and a known address uses an unknown system_id
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_unmatched_reports', values: 19x14 20x15}
+      - {series: 'smppbridge_bridge_unknown_logins_total', values: 0x19 1x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname=~"SmppbridgeReportsUnmatched|SmppbridgeUnknownAccount"})
+        eval_time: 14m
+        exp_samples: []
+      - expr: count(ALERTS{alertname=~"SmppbridgeReportsUnmatched|SmppbridgeUnknownAccount",alertstate="firing"})
+        eval_time: 27m
+        exp_samples: [{labels: '{}', value: 2}]
   - name: a new Prometheus does not count old failures
     interval: 1m
     input_series:
