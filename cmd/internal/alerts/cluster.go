@@ -107,7 +107,7 @@ var clusterAlerts = []*Alert{{
 	},
 }, {
 	Name: "VersionsMixed", About: adminapi.KindCluster, Wait: 24 * time.Hour,
-	Page: "/nodes",
+	Page:       "/nodes",
 	Conditions: []*Condition{{Value: gauge("cluster_version_supported"), Base: gauge("cluster_version"), Test: AboveBase}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_cluster_version_supported) > min(smppbridge_cluster_version)`,

@@ -37,7 +37,7 @@ var reportAlerts = []*Alert{{
 	},
 }, {
 	Name: "ReportsUnmatched", About: adminapi.KindCluster, Wait: 10 * time.Minute,
-	Page: "/routes",
+	Page:       "/routes",
 	Conditions: []*Condition{{Value: gauge("bridge_unmatched_reports"), AtLeast: 20}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_bridge_unmatched_reports) >= 20`,
@@ -116,7 +116,7 @@ var reportAlerts = []*Alert{{
 		Summary: "{{ $labels.account }} counts {{ $value }} segments more or less than were sent here yesterday.",
 	},
 }, {
-	Name:    "IncomingLost", About: adminapi.KindCluster,
+	Name: "IncomingLost", About: adminapi.KindCluster,
 	Ends: AfterADay, Section: "incoming-messages",
 	Conditions: []*Condition{
 		{Separate: true, Value: increase("bridge_incoming_total", 60, with("result", "nobody|bad"))},

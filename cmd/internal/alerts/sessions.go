@@ -9,7 +9,7 @@ import (
 // sessionAlerts are about the clients' logins and sessions.
 var sessionAlerts = []*Alert{{
 	Name: "LoginsFail", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute,
-	Ends:       WithSuccess,
+	Ends: WithSuccess,
 	Conditions: []*Condition{
 		{Variant: "moved", Value: recentRefusals("new_address"), AtLeast: 10, Streak: streakOf("login"), Next: "LoginsFail.moved"},
 		{Value: recentRefusals("login"), AtLeast: 10, Streak: streakOf("login")},
@@ -47,7 +47,7 @@ var sessionAlerts = []*Alert{{
 	},
 }, {
 	Name: "UnknownAccount", About: adminapi.KindCluster,
-	Ends: AfterADay,
+	Ends:       AfterADay,
 	Conditions: []*Condition{{Value: increase("bridge_unknown_logins_total", 15)}},
 	Prometheus: Rule{
 		Expr:    `sum(increase(smppbridge_bridge_unknown_logins_total[15m])) > 0`,

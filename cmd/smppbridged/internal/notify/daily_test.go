@@ -44,7 +44,7 @@ func (s *site) member(leads bool) *Daily {
 		leader = "self"
 	}
 	n := New(Options{
-		Node: "self",
+		Node:   "self",
 		Config: configs.Notify{Language: "en", DailyAt: "09:00"}, Cluster: s.cluster, Store: s.cluster.Store,
 		Problems: func(context.Context) (adminapi.Problems, error) { return s.list, nil },
 	})
