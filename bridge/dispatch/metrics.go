@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
@@ -20,6 +21,7 @@ type dispatchMetrics struct {
 	rounds   prometheus.Counter
 	late     prometheus.Counter
 	batches  prometheus.Histogram
+	events   *prometheus.GaugeVec
 	segments *prometheus.CounterVec
 	cost     *prometheus.CounterVec
 
@@ -47,6 +49,9 @@ func newDispatchMetrics(reg prometheus.Registerer) *dispatchMetrics {
 		batches: f.NewHistogram(prometheus.HistogramOpts{
 			Name: "smppbridge_bridge_call_messages", Help: "Number of messages per API call.",
 			Buckets: []float64{1, 2, 5, 10, 20, 50, 100}}),
+		events: f.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "smppbridge_bridge_route_event_timestamp_seconds",
+			Help: "Time of this node's last call with each outcome, and of its last probe that has reconnected the route."}, []string{"route", "event"}),
 		segments: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_segments_total",
 			Help: "Segments of messages that the API accepted."}, []string{"account", "template"}),
@@ -70,6 +75,11 @@ func (m *dispatchMetrics) start(p *policy.Policy) {
 func (m *dispatchMetrics) outcome(route string, k store.OutcomeKind, messages int) {
 	m.outcomes.WithLabelValues(route, outcomeName(k)).Inc()
 	m.batches.Observe(float64(messages))
+}
+
+// happened notes the time of an outcome or a reconnection. Their order shows whether a route has recovered.
+func (m *dispatchMetrics) happened(route, event string, at time.Time) {
+	m.events.WithLabelValues(route, event).Set(float64(at.UnixMilli()) / 1000)
 }
 
 // deferred updates the counter of postponed sends. An API call that hit the route's rate limit

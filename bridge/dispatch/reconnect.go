@@ -41,12 +41,17 @@ func (l *leadership) watchConnection(ctx context.Context, c *call, a *provider.A
 	x.circuit.disconnect(s.node.Steady(), a.Code)
 	s.logCircuit(c.route.Name, x)
 	generation, r := x.circuit.generation, a.Reconnector
-	l.calls.Go(func() { s.reconnect(ctx, c.route, x, generation, r, before) })
+	l.calls.Go(func() {
+		if s.reconnect(ctx, c.route, x, generation, r, before) {
+			l.metrics.happened(c.route.Name, "reconnected", l.node.Now())
+		}
+	})
 }
 
 // reconnect probes a route until it connects, ctx ends, or the route's circuit changes for another
-// reason. The parameter "before" is the circuit as it was when the connection failed.
-func (s *routeStates) reconnect(ctx context.Context, route *policy.Route, x *routeState, generation uint64, r provider.Reconnector, before circuit) {
+// reason. The parameter "before" is the circuit as it was when the connection failed. It reports
+// whether a probe has connected.
+func (s *routeStates) reconnect(ctx context.Context, route *policy.Route, x *routeState, generation uint64, r provider.Reconnector, before circuit) (connected bool) {
 	for failed, again := 0, true; again; failed++ {
 		s.mu.Lock()
 		now := s.node.Steady()
@@ -54,13 +59,14 @@ func (s *routeStates) reconnect(ctx context.Context, route *policy.Route, x *rou
 		x.nextReconnect = now.Add(wait + reconnectEvery)
 		s.mu.Unlock()
 		if !state.Sleep(ctx, wait) {
-			return
+			return false
 		}
 		// r knows only the old endpoint. After a change, the next message tries the new one.
 		name, ok := "", s.endpointChanged(route)
 		if !ok {
 			probe, cancel := context.WithTimeout(ctx, reconnectEvery)
 			name, ok = r.Reconnect(probe)
+			connected = ok
 			cancel()
 		}
 		s.mu.Lock()
@@ -77,6 +83,7 @@ func (s *routeStates) reconnect(ctx context.Context, route *policy.Route, x *rou
 		}
 		s.mu.Unlock()
 	}
+	return connected
 }
 
 func (s *routeStates) endpointChanged(old *policy.Route) bool {

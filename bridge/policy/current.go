@@ -82,7 +82,7 @@ func NewCurrent(node *state.Node, hooks Hooks, reg prometheus.Registerer) *Curre
 	c := &Current{node: node, hooks: hooks, metrics: metrics, streaks: streak.In(reg, node), Changed: make(chan struct{}, 1)}
 	c.Budgets = billing.NewBudgets(node, reg)
 	if reg != nil {
-		reg.MustRegister(newTONGauge(c))
+		reg.MustRegister(newTONGauge(c), newCapGauge(c))
 	}
 	return c
 }

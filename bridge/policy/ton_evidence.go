@@ -210,7 +210,7 @@ func (e *tonEvidence) isAmbiguous(shown tonForm) bool {
 	return shown == formsMixed || shown == 0 && tonForm(e.seen.Load())&formAmbiguous != 0
 }
 
-// A tonGauge is a metric with one series for each account that needs the option ton_1.
+// A tonGauge is a metric with one series for each account that needs the option ton_1, or surely does not.
 type tonGauge struct {
 	current *Current
 	desc    *prometheus.Desc
@@ -218,7 +218,7 @@ type tonGauge struct {
 
 func newTONGauge(c *Current) tonGauge {
 	return tonGauge{c, prometheus.NewDesc("smppbridge_bridge_ton_ambiguous",
-		"1 if the account needs the option ton_1, because the country of its numbers with TON 1 is unclear.", []string{"account"}, nil)}
+		"1 if the account needs the option ton_1, because the country of its numbers with TON 1 is unclear. 0 if it is clear.", []string{"account"}, nil)}
 }
 
 // Describe implements prometheus.Collector.
@@ -231,8 +231,11 @@ func (g tonGauge) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 	for id, a := range p.Accounts {
-		if a.TON1 == "" && a.CountryCode == "86" && a.evidence.isAmbiguous(a.evidence.shown()) {
+		switch shown := a.evidence.shown(); {
+		case a.TON1 == "" && a.CountryCode == "86" && a.evidence.isAmbiguous(shown):
 			ch <- prometheus.MustNewConstMetric(g.desc, prometheus.GaugeValue, 1, id)
+		case a.TON1 != "" || a.CountryCode != "86" || shown != 0:
+			ch <- prometheus.MustNewConstMetric(g.desc, prometheus.GaugeValue, 0, id)
 		}
 	}
 }

@@ -22,7 +22,10 @@ func (s sample) share() float64 { return 1 - float64(s.lost)/float64(s.messages)
 
 // samples holds the message counts of one template. The week is the baseline. The other three
 // periods end at the current time.
-type samples struct{ week, tenMinutes, hour, sixHours sample }
+type samples struct {
+	week, tenMinutes, hour, sixHours sample
+	latest                           sample // the last minRecent final messages of sixHours
+}
 
 // drop returns how far the delivery rate has fallen, or 0. The ten-minute sample detects a
 // sudden drop early. The one-hour sample includes failures that are reported late. The six-hour

@@ -29,6 +29,7 @@ type Monitor struct {
 	journal *journal.Journal
 	log     *slog.Logger
 	gauge   *prometheus.GaugeVec
+	latest  *prometheus.GaugeVec
 	fallen  map[string]bool // the templates that the gauge currently exports
 }
 
@@ -38,7 +39,11 @@ func NewMonitor(j *journal.Journal, log *slog.Logger, reg prometheus.Registerer)
 		Name: "smppbridge_journal_template_delivered_drop_ratio",
 		Help: "The template's delivered share of the last seven days minus its recent share. Absent unless the drop is significant.",
 	}, []string{"template"})}
-	reg.MustRegister(m.gauge)
+	m.latest = prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "smppbridge_journal_template_latest_drop_ratio",
+		Help: "The template's delivered share of the last seven days minus that of its last 50 final messages. Absent if six hours have fewer.",
+	}, []string{"template"})
+	reg.MustRegister(m.gauge, m.latest)
 	return m
 }
 
@@ -76,5 +81,17 @@ func (m *Monitor) update(ctx context.Context, now time.Time) error {
 		}
 	}
 	m.fallen = fallen
+	m.exportLatest(templates)
 	return err
+}
+
+// exportLatest exports the evidence of a recovery. The drop is none, because it also vanishes when a
+// template is not used.
+func (m *Monitor) exportLatest(templates map[string]*samples) {
+	m.latest.Reset()
+	for template, s := range templates {
+		if s.latest.messages == minRecent && s.week.messages >= minWeek {
+			m.latest.WithLabelValues(template).Set(s.week.share() - s.latest.share())
+		}
+	}
 }

@@ -88,15 +88,46 @@ func TestDropOfTheDeliveredShare(t *testing.T) {
 				if err := m.update(t.Context(), now.Add(time.Duration(7*i)*hour)); err != nil {
 					t.Fatal(err)
 				}
-				got := 0.0
-				if families, _ := reg.Gather(); len(families) > 0 {
-					got = families[0].GetMetric()[0].GetGauge().GetValue()
-				}
+				got, _ := gathered(reg, "smppbridge_journal_template_delivered_drop_ratio")
 				if math.Abs(got-want) > 0.001 {
 					t.Errorf("after %d hours, the metric shows a drop of %.3f in the delivery rate, want %.3f", 7*i, got, want)
 				}
 			}
 		})
+	}
+}
+
+func gathered(reg *prometheus.Registry, name string) (value float64, ok bool) {
+	families, _ := reg.Gather()
+	for _, f := range families {
+		if f.GetName() == name {
+			return f.GetMetric()[0].GetGauge().GetValue(), true
+		}
+	}
+	return 0, false
+}
+
+func TestOnlyTheLatestResultsShowARecovery(t *testing.T) {
+	const minute, hour = time.Minute, time.Hour
+	usual, failed := traffic{7 * 24 * hour, 900, 100, 0, "main"}, traffic{2 * hour, 0, 60, 0, "main"}
+	for _, tt := range []struct {
+		name    string
+		hour    int
+		traffic []traffic
+		want    float64 // 0 for no value
+	}{
+		{"silence after good hours", 15, []traffic{usual, {5 * hour, 2000, 0, 0, "main"}, failed}, 0.9},
+		{"no results yet", 15, []traffic{usual, failed, {minute, 0, 0, 100, "main"}}, 0.9},
+		{"deliveries after midnight", 1, []traffic{usual, {2 * hour, 90, 10, 0, "main"}, {minute, 50, 0, 0, "main"}}, -0.1},
+		{"too few", 15, []traffic{usual, {minute, 49, 0, 0, "main"}}, 0},
+	} {
+		now, reg := time.Date(2026, 1, 20, tt.hour, 0, 0, 0, configs.ChinaTime), prometheus.NewRegistry()
+		if err := NewMonitor(journalWith(t, now, tt.traffic), slog.New(slog.DiscardHandler), reg).update(t.Context(), now); err != nil {
+			t.Fatal(err)
+		}
+		if got, ok := gathered(reg, "smppbridge_journal_template_latest_drop_ratio"); ok != (tt.want != 0) || math.Abs(got-tt.want) > 0.001 {
+			t.Errorf("%s: drop = %.3f, %v; want %.3f", tt.name, got, ok, tt.want)
+		}
 	}
 }
 

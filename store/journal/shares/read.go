@@ -26,7 +26,7 @@ const weekQuery = `SELECT template_code, sum(ended - cancelled), sum(ended - can
 // recentQuery lists messages, newest first. The caller stops reading at the first row that is
 // too old. The condition "OR accepted < %d" deliberately lets such rows through. If old rows
 // were filtered out, SQLite would scan the whole table for further matches.
-const recentQuery = `SELECT template_code, accepted, ended > 0 AND state != '` + journal.StateDelivered + `'
+const recentQuery = `SELECT template_code, accepted, ended > 0 AND state != '` + journal.StateDelivered + `', ended > 0
 	FROM messages WHERE ` + journal.CountedSQL + ` AND ` + called + ` AND NOT (state = 'failed' AND err = '000' AND ending = 4)
 	OR accepted < %d ORDER BY number DESC LIMIT %d`
 
@@ -48,7 +48,7 @@ func read(ctx context.Context, j *journal.Journal, now time.Time) (map[string]*s
 	}
 	since := now.Add(-6 * time.Hour)
 	query := fmt.Sprintf(recentQuery, since.UnixMilli(), maxRows)
-	for day := journal.DayOf(since); day <= today && len(templates) > 0; day++ {
+	for day := today; day >= journal.DayOf(since) && len(templates) > 0; day-- {
 		err = errors.Join(err, eachRow(ctx, j, day, query, func(row *sqlite3.Stmt) bool {
 			accepted := row.ColumnInt64(1)
 			if accepted < since.UnixMilli() {
@@ -56,6 +56,9 @@ func read(ctx context.Context, j *journal.Journal, now time.Time) (map[string]*s
 			}
 			if s := templates[string(row.ColumnRawText(0))]; s != nil {
 				s.addRecent(now.Sub(time.UnixMilli(accepted)), row.ColumnInt64(2))
+				if row.ColumnBool(3) && s.latest.messages < minRecent {
+					s.latest.add(1, row.ColumnInt64(2))
+				}
 			}
 			return true
 		}))
