@@ -35,6 +35,9 @@ type Problem struct {
 	Object   string    `json:"object,omitempty"` // name of the node, route, account or template
 	Since    time.Time `json:"since"`
 	Value    float64   `json:"value"` // measured value, in a unit that depends on the alert
+	// Extent grows when the problem affects more, such as all submits instead of some. It is comparable
+	// only for the same alert and object.
+	Extent int `json:"extent,omitempty"`
 	// Pending is true while the problem is younger than the duration in the alert's "for"
 	// clause.
 	Pending bool   `json:"pending"`

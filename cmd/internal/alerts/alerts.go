@@ -32,6 +32,7 @@ type Alert struct {
 	Wait    time.Duration // how long a problem is pending; Prometheus's "for"
 	Keep    time.Duration // how long it stays after its condition; Prometheus's "keep_firing_for"
 	Ends    Ending
+	Streak  *Streak // for the conditions that have none
 
 	// Cause names the alert for the underlying problem, which hides this one for the same object.
 	Cause string
@@ -43,21 +44,28 @@ type Alert struct {
 	Figure  Figure
 	Section string // the anchor in the runbook, if it does not follow from the name
 
-	// Conditions are the node's alternatives. The first that holds describes the problem. An alert
-	// without any exists only in Prometheus.
+	// Conditions are the node's alternatives. Each starts and ends by itself, and the problem ends with
+	// the last. The largest describes the problem, or else the first. An alert without any exists only
+	// in Prometheus.
 	Conditions []*Condition
 	Prometheus Rule
 }
 
-// An Ending is the way in which a problem ends.
+// An Ending is the way in which a problem ends on a node. Silence is no recovery, so each serious
+// condition names one.
 type Ending int
 
 const (
-	// WithCondition ends a problem when its condition is false.
+	// WithCondition ends a warning when its condition is false.
 	WithCondition Ending = iota
-	// WithSuccess is for refusals, which also stop when nobody tries. Only a success shows that the
-	// cause is over.
+	// WithState is for a state, such as a full disk. If only an attempt reveals the state, the condition
+	// needs a proof of its end.
+	WithState
+	// WithSuccess is for failed attempts, which also stop when nobody tries. The condition needs a
+	// proof: a success of the same kind.
 	WithSuccess
+	// AfterQuiet is for an event, which ends when it has not recurred for a while.
+	AfterQuiet
 	// AfterADay is for a warning about single events. It stays for a day after the last, so that the
 	// daily post has it.
 	AfterADay
@@ -149,6 +157,9 @@ func (a *Alert) FullName() string { return prefix + a.Name }
 
 // OnlyInPrometheus reports whether a node never lists the alert.
 func (a *Alert) OnlyInPrometheus() bool { return len(a.Conditions) == 0 }
+
+// Lasts reports whether only a proof shows that the alert's problem has recovered.
+func (a *Alert) Lasts() bool { return slices.ContainsFunc(a.Conditions, (*Condition).Lasts) }
 
 var innerWord = regexp.MustCompile(`\B[A-Z][a-z]`)
 

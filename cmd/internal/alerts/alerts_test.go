@@ -2,6 +2,7 @@ package alerts
 
 import (
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -39,10 +40,31 @@ func TestEachConditionHasItsWords(t *testing.T) {
 					continue
 				}
 				p := c.Problem("x", 1, time.Time{})
-				for _, text := range []string{p.English, p.Chinese, p.NextEnglish, p.NextChinese} {
+				for _, text := range []string{p.English, p.Chinese, p.NextEnglish, p.NextChinese, c.Quieted(p).English} {
 					if missing.MatchString(strings.ReplaceAll(text, "{members}", "")) {
 						t.Errorf("%s lacks words: %s", c.ID(), text)
 					}
+				}
+			}
+		}
+	}
+}
+
+// Other tests compare these lists with a running node.
+func TestProofsReadKnownMetrics(t *testing.T) {
+	var known []string
+	for _, name := range []string{"metrics.txt", "metrics_of_policies.txt"} {
+		text, err := os.ReadFile("../../../configs/testdata/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		known = append(known, strings.Fields(string(text))...)
+	}
+	for _, a := range All() {
+		for _, c := range a.Conditions {
+			for _, w := range c.Witnesses() {
+				if !slices.Contains(known, "smppbridge_"+w.Value.Metric) {
+					t.Errorf("%s reads the unknown metric %s", w.ID(), w.Value.Metric)
 				}
 			}
 		}

@@ -9,6 +9,7 @@ import (
 // clusterAlerts are about the members of the cluster, and their agreement.
 var clusterAlerts = []*Alert{{
 	Name: "NodeDown", About: adminapi.KindNode, Serious: true, Wait: time.Minute,
+	Ends:       WithState,
 	Effect:     NodeSilent,
 	Conditions: []*Condition{{}},
 	Prometheus: Rule{
@@ -18,6 +19,7 @@ var clusterAlerts = []*Alert{{
 	},
 }, {
 	Name: "NoLeader", About: adminapi.KindCluster, Serious: true, Wait: 30 * time.Second,
+	Ends:   WithState,
 	Effect: StopsCluster, Page: "/nodes",
 	Conditions: []*Condition{{}},
 	Prometheus: Rule{
@@ -43,6 +45,7 @@ var clusterAlerts = []*Alert{{
 	},
 }, {
 	Name: "LinkMissing", About: adminapi.KindNode, Serious: true, Wait: time.Minute,
+	Ends:       WithState,
 	Effect:     MemberOdd,
 	Conditions: []*Condition{{}},
 	Prometheus: Rule{
@@ -73,6 +76,7 @@ var clusterAlerts = []*Alert{{
 	},
 }, {
 	Name: "OutOfTouch", About: adminapi.KindNode, Serious: true, Wait: 30 * time.Second,
+	Ends:       WithState,
 	Conditions: []*Condition{{Value: gauge("cluster_in_touch"), Test: Below, Limit: 1}},
 	Prometheus: Rule{
 		Expr:    `smppbridge_cluster_in_touch == 0`,
@@ -94,12 +98,13 @@ var clusterAlerts = []*Alert{{
 	},
 }, {
 	Name: "StatesDiffer", About: adminapi.KindCluster, Serious: true,
+	Ends: WithState,
 	Page: "/nodes",
 	Conditions: []*Condition{{
 		Value: gauge("cluster_diverged_members"),
 	}, {
 		Variant: "undecided",
-		Value:   increase("cluster_undecided_total", 60),
+		Value:   increase("cluster_undecided_total", 60), Ends: AfterQuiet, Extent: nearlyAll,
 	}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_cluster_diverged_members) > 0 or sum(increase(smppbridge_cluster_undecided_total[1h])) > 0`,
@@ -115,6 +120,7 @@ var clusterAlerts = []*Alert{{
 	},
 }, {
 	Name: "ClusterCertificateExpires", About: adminapi.KindNode, Serious: true,
+	Ends:       WithState,
 	Conditions: []*Condition{certificateExpires("cluster")},
 	Prometheus: Rule{
 		Expr: `

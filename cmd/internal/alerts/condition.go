@@ -3,6 +3,7 @@ package alerts
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +20,8 @@ type Condition struct {
 	// About replaces that of the alert. The kinds "route", "account" and "template" also name the
 	// metric's label that identifies the object.
 	About string
+	// Label names a label whose values start and end the cluster's problem each by itself.
+	Label string
 	// Separate lists this variant beside the other variants that hold for the same object.
 	Separate bool
 	// Explained is true if even a warning of the alert's cause explains this problem.
@@ -30,21 +33,25 @@ type Condition struct {
 	Limit       float64
 	AtLeast     float64 // the least value, over all nodes, that raises the problem
 
-	// Over is the proof that the problem has recovered, once its condition is false. A condition on
-	// a gauge needs none.
+	// Extent ranks the sizes of an alert's problems (default: 0). The chat group is told when it grows.
+	Extent func(value float64) int
+
+	Ends Ending // replaces that of the alert
+	// Over is the proof that the problem has recovered, once its condition is false.
 	Over *Condition
 	// Traffic shows that the object is in use. If it is set, the problem lapses only then.
 	Traffic *Condition
 	// If Partly is set, Over can also be true together with the condition. The problem then affects
 	// single messages, and this warning describes it.
 	Partly *Condition
-	// Streak replaces Over: a success after the problem's start is the proof.
+	// Streak is another proof: a success after the last failure. It replaces Over if it knows any success.
 	Streak *Streak
 	// If Afterwards is set, that success turns the problem into this warning instead of ending it.
 	Afterwards *Condition
 
 	Words    string                     // key of the sentence, without "problem." (default: NAME or NAME.VARIANT)
 	WordsFor func(value float64) string // replaces Words, if the sentence depends on the value
+	Quiet    string                     // replaces both while the problem lasts beyond its condition
 	Inserts  []string                   // keys of the words for {1} and {2} in the sentence
 	Next     string                     // key of the next step, without "next." (default: NAME)
 }
@@ -52,6 +59,7 @@ type Condition struct {
 // attach makes c a condition of a.
 func (c *Condition) attach(a *Alert) {
 	c.Alert, c.About = a, cmp.Or(c.About, a.About)
+	c.Ends, c.Streak = cmp.Or(c.Ends, a.Ends), cmp.Or(c.Streak, a.Streak)
 	if c.Partly != nil {
 		c.Partly.attach(&Alert{Name: a.Name, About: a.About, Effect: a.Effect})
 	}
@@ -69,18 +77,27 @@ func witness(name, about string, c Condition) *Condition {
 // ID returns the name under which members exchange the condition's readings, and store its problems.
 func (c *Condition) ID() string { return c.Name + "/" + c.Variant }
 
+// Lasts reports whether the problem outlasts its condition, and also restarts and elections. It ends
+// with its proof, or lapses a day after its last failure.
+func (c *Condition) Lasts() bool {
+	hasProof := c.Over != nil || c.Streak != nil
+	return c.Ends == WithSuccess || c.Ends == AfterADay || c.Ends == WithState && hasProof
+}
+
 // Witnesses returns the conditions whose readings decide when a problem of c ends.
-func (c *Condition) Witnesses() (list []*Condition) {
+func (c *Condition) Witnesses() []*Condition {
+	list := []*Condition{c.Over, c.Traffic}
 	if c.Streak != nil {
 		list = append(list, c.Streak.LastFailure, c.Streak.LastSuccess)
 	}
-	for _, w := range []*Condition{c.Over, c.Traffic} {
-		if w != nil {
-			list = append(list, w)
-		}
-	}
-	return list
+	return slices.DeleteFunc(list, func(w *Condition) bool { return w == nil })
 }
+
+// nearlyAll is the extent of a condition under which nearly all attempts fail.
+func nearlyAll(float64) int { return 1 }
+
+// byCount is the extent of a condition whose value is the number of affected things.
+func byCount(value float64) int { return int(value) - 1 }
 
 // A Measure selects series of a metric. They are summed for each object, such as a route.
 type Measure struct {
@@ -89,6 +106,7 @@ type Measure struct {
 	Filters []Filter
 	Until   bool // the gauge is a Unix time, and the value is the number of seconds until then
 	Partial bool // the gauges of the nodes add up
+	Latest  bool // the series are Unix times, so the highest replaces their sum
 }
 
 // A Filter selects the series whose whole label matches a regular expression, or the others.
@@ -103,6 +121,10 @@ func gauge(metric string, filters ...Filter) Measure {
 
 func timeUntil(metric string) Measure { return Measure{Metric: metric, Until: true} }
 
+func latest(metric string, filters ...Filter) Measure {
+	return Measure{Metric: metric, Filters: filters, Latest: true}
+}
+
 func increase(metric string, minutes time.Duration, filters ...Filter) Measure {
 	return Measure{Metric: metric, Window: minutes * time.Minute, Filters: filters}
 }
@@ -111,7 +133,8 @@ func with(label, pattern string) Filter { return Filter{label, pattern, true} }
 
 func without(label, pattern string) Filter { return Filter{label, pattern, false} }
 
-// A Streak reads the times of an account's latest failure and success, for one kind of attempt.
+// A Streak reads the times of an object's latest failure and success, for one kind of attempt. Without
+// LastFailure, the failure goes on as long as the condition holds.
 type Streak struct{ LastFailure, LastSuccess *Condition }
 
 func streakOf(kind string) *Streak {
@@ -179,6 +202,18 @@ func (c *Condition) Problem(object string, value float64, start time.Time) admin
 	}
 	if c.Serious {
 		p.Severity = adminapi.SeveritySerious
+	}
+	if c.Extent != nil {
+		p.Extent = c.Extent(value)
+	}
+	return p
+}
+
+// Quieted returns a problem of c as it is listed when the condition no longer holds.
+func (c *Condition) Quieted(p adminapi.Problem) adminapi.Problem {
+	if c.Quiet != "" {
+		all := wording.Languages()
+		p.English, p.Chinese = all[wording.English].Text("problem."+c.Quiet), all["zh"].Text("problem."+c.Quiet)
 	}
 	return p
 }

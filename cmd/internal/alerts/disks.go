@@ -23,6 +23,7 @@ var diskAlerts = []*Alert{{
 	},
 }, {
 	Name: "LeaderTooSlow", About: adminapi.KindNode, Serious: true,
+	Ends:       AfterQuiet,
 	Effect:     StopsCluster,
 	Conditions: []*Condition{{Value: increase("bridge_late_rounds_total", 5), Limit: 1}},
 	Prometheus: Rule{
@@ -37,6 +38,7 @@ var diskAlerts = []*Alert{{
 	},
 }, {
 	Name: "DiskNearlyFull", About: adminapi.KindNode, Serious: true, Wait: 5 * time.Minute,
+	Ends:       WithState,
 	Cause:      "DiskFull",
 	Conditions: []*Condition{{Value: gauge("cluster_disk_free_bytes"), Test: Below, Limit: 5 << 30}},
 	Prometheus: Rule{
@@ -47,6 +49,7 @@ var diskAlerts = []*Alert{{
 	},
 }, {
 	Name: "DiskFull", About: adminapi.KindNode, Serious: true, Keep: 10 * time.Minute,
+	Ends:       WithState,
 	Conditions: []*Condition{{Value: gauge("cluster_disk_free_bytes"), Test: Below, Limit: 256 << 20}},
 	Prometheus: Rule{
 		Note:    "A full disk stops the node, so the rule uses the last scraped value.",

@@ -23,13 +23,15 @@ var limitAlerts = []*Alert{{
 	},
 }, {
 	Name: "NumbersAmbiguous", About: adminapi.KindAccount, Serious: true,
-	Conditions: []*Condition{{Value: gauge("bridge_ton_ambiguous")}},
+	Ends:       WithState,
+	Conditions: []*Condition{{Value: gauge("bridge_ton_ambiguous"), Over: numbersClear}},
 	Prometheus: Rule{
 		Expr:    `max by (account) (smppbridge_bridge_ton_ambiguous) > 0`,
 		Summary: "Numbers with TON 1 of {{ $labels.account }} may be in China or in North America. Set its ton_1.",
 	},
 }, {
 	Name: "Pumping", About: adminapi.KindAccount, Serious: true, Keep: 5 * time.Minute,
+	Ends:       AfterQuiet,
 	Conditions: []*Condition{{Value: gauge("pumping_suspected")}},
 	Prometheus: Rule{
 		Expr:    `max by (account, prefix) (smppbridge_pumping_suspected) > 0`,
@@ -37,7 +39,8 @@ var limitAlerts = []*Alert{{
 	},
 }, {
 	Name: "CapReached", About: adminapi.KindCluster, Serious: true,
-	Conditions: []*Condition{{Value: increase("bridge_caps_refused_total", 5)}},
+	Ends:       WithState,
+	Conditions: []*Condition{{Label: "cap", Value: increase("bridge_caps_refused_total", 5), Over: capHasRoom, Quiet: "CapReached.quiet"}},
 	Prometheus: Rule{
 		Expr:    `sum by (cap) (increase(smppbridge_bridge_caps_refused_total[5m])) > 0`,
 		Summary: "{{ $value | humanize }} messages were refused by the cap {{ $labels.cap }}.",
@@ -52,9 +55,16 @@ var limitAlerts = []*Alert{{
 	},
 }, {
 	Name: "BudgetSpent", About: adminapi.KindAccount, Serious: true,
+	Ends:       WithState,
 	Conditions: []*Condition{{Value: gauge("bridge_budget_used_ratio"), Test: Reaches, Limit: 1}},
 	Prometheus: Rule{
 		Expr:    `max by (account) (smppbridge_bridge_budget_used_ratio) >= 1`,
 		Summary: "{{ $labels.account }} has spent {{ $value | humanizePercentage }} of its daily or monthly budget.",
 	},
 }}
+
+var (
+	// A node that has restarted exports nothing until the account submits again.
+	numbersClear = witness("NumbersClear", adminapi.KindAccount, Condition{Value: gauge("bridge_ton_ambiguous"), Test: Below, Limit: 1})
+	capHasRoom   = witness("CapHasRoom", adminapi.KindCluster, Condition{Label: "cap", Value: gauge("bridge_cap_remaining_messages")})
+)

@@ -9,6 +9,7 @@ import (
 // listenerAlerts are about the listeners for SMPP, HTTP and the admin API.
 var listenerAlerts = []*Alert{{
 	Name: "CertificateExpires", About: adminapi.KindNode, Serious: true,
+	Ends:       WithState,
 	Conditions: []*Condition{certificateExpires("smpp")},
 	Prometheus: Rule{
 		Expr: `
@@ -33,6 +34,7 @@ var listenerAlerts = []*Alert{{
 	},
 }, {
 	Name: "AdminCertificateExpires", About: adminapi.KindNode, Serious: true,
+	Ends:       WithState,
 	Section:    "certificate-expires",
 	Conditions: []*Condition{certificateExpires("admin")},
 	Prometheus: Rule{
@@ -43,6 +45,7 @@ var listenerAlerts = []*Alert{{
 	},
 }, {
 	Name: "HTTPCertificateExpires", About: adminapi.KindNode, Serious: true,
+	Ends:       WithState,
 	Section:    "certificate-expires",
 	Conditions: []*Condition{certificateExpires("api")},
 	Prometheus: Rule{
@@ -98,6 +101,12 @@ func certificateExpires(listener string) *Condition {
 		Value: timeUntil(listener + "_certificate_expiry_timestamp_seconds"), Limit: 14 * 86400,
 		Base: gauge(listener + "_certificate_lifetime_seconds"), Test: BelowQuarter,
 		Inserts: []string{"problem.certificate." + listener}, Next: "CertificateExpires",
+		Extent: func(secondsLeft float64) int {
+			if secondsLeft <= 0 {
+				return 1
+			}
+			return 0
+		},
 		WordsFor: func(secondsLeft float64) string {
 			switch {
 			case secondsLeft <= 0:

@@ -4,13 +4,15 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
 )
 
 // messageAlerts are about accepted messages that wait or fail.
 var messageAlerts = []*Alert{{
 	Name: "MessagesWait", About: adminapi.KindCluster, Serious: true, Wait: 2 * time.Minute,
+	Ends: WithSuccess, Streak: &Streak{LastSuccess: lastSend},
 	Effect: DelaysMessages, Page: "/routes", Figure: Unfinished,
-	Conditions: []*Condition{{Value: gauge("bridge_queue_oldest_seconds"), Limit: 60}},
+	Conditions: []*Condition{{Value: gauge("bridge_queue_oldest_seconds"), Limit: 60, Quiet: "MessagesWait.quiet"}},
 	Prometheus: Rule{
 		Note:    "A one-time code lives for five minutes.",
 		Expr:    `max(smppbridge_bridge_queue_oldest_seconds) > 60`,
@@ -29,7 +31,7 @@ var messageAlerts = []*Alert{{
 		Value:   recentFailures("message"), AtLeast: 10, Streak: streakOf("message"),
 	}, {
 		Variant: "phones",
-		Value:   recentFailures("phone"), AtLeast: 10, Streak: streakOf("phone"),
+		Value:   recentFailures("phone"), AtLeast: 10, Streak: streakOf("phone"), Extent: nearlyAll,
 	}},
 	Prometheus: Rule{
 		Note: `
@@ -69,6 +71,10 @@ var messageAlerts = []*Alert{{
 		Follows: "api",
 	},
 }}
+
+var lastSend = witness("LastSend", adminapi.KindCluster, Condition{
+	Value: latest(routeEvents, with("event", "accepted"), without("route", configs.RouteDryRun)),
+})
 
 // recipientErrors matches the errs of receipts that are about one phone. Package streak has the same
 // list.

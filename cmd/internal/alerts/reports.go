@@ -9,10 +9,12 @@ import (
 // reportAlerts are about delivery reports, receipts and messages from phones.
 var reportAlerts = []*Alert{{
 	Name: "NoReports", About: adminapi.KindCluster, Serious: true, Wait: 5 * time.Minute,
+	Ends: WithSuccess,
 	Page: "/routes", Figure: Unfinished,
 	Conditions: []*Condition{{
 		Value: increase("bridge_outcomes_total", 15, with("outcome", "accepted")),
 		Base:  increase("bridge_reports_total", 15), Test: AboveWithoutBase, Limit: 0.1 * 15 * 60,
+		Over: reportMatches,
 	}},
 	Prometheus: Rule{
 		Expr: `
@@ -97,8 +99,9 @@ var reportAlerts = []*Alert{{
 	},
 }, {
 	Name: "QueueFails", About: adminapi.KindCluster, Serious: true, Wait: 10 * time.Minute,
+	Ends:       WithState,
 	Page:       "/routes",
-	Conditions: []*Condition{{Value: gauge("aliyun_queue_failing")}},
+	Conditions: []*Condition{{Value: gauge("aliyun_queue_failing"), Extent: byCount}},
 	Prometheus: Rule{
 		Expr: `
 			sum by (queue) (increase(smppbridge_aliyun_queue_requests_total{result="failed"}[15m])) > 0
@@ -132,3 +135,7 @@ var reportAlerts = []*Alert{{
 		Summary: "{{ $value | humanize }} incoming messages had no owner, or their ESME did not accept them.",
 	},
 }}
+
+var reportMatches = witness("ReportMatches", adminapi.KindCluster, Condition{
+	Value: increase("bridge_reports_total", 5, with("result", "applied")),
+})

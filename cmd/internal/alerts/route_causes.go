@@ -8,10 +8,18 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
+const routeEvents = "bridge_route_event_timestamp_seconds"
+
 var (
 	accountAccepted = witness("AccountAccepted", adminapi.KindRoute, Condition{
 		Value: gauge("bridge_route_refused"), Test: Below, Limit: 1,
 	})
+	// routeCalls takes a new connection for a success, because it cures the calls that got none.
+	routeCalls = &Streak{
+		witness("LastFailedCall", adminapi.KindRoute, Condition{Value: latest(routeEvents, with("event", "retry|uncertain"))}),
+		witness("LastGoodCall", adminapi.KindRoute, Condition{Value: latest(routeEvents, with("event", "accepted|reconnected"))}),
+	}
+	// routeSends also works with a leader of an older release, which exports no times.
 	routeSends = witness("RouteSends", adminapi.KindRoute, Condition{
 		Value: gauge("bridge_route_circuit", with("state", "closed")),
 		Base:  increase("bridge_outcomes_total", 5, with("outcome", "accepted")), Test: AboveWithBase,
@@ -25,7 +33,7 @@ func connectionFaults() (list []*Condition) {
 		handshake not_tls unknown_ca certificate_name certificate_time .*`) {
 		list = append(list, &Condition{
 			Variant: name,
-			Value:   gauge("bridge_route_disconnected", with("fault", name)), Over: routeSends,
+			Value:   gauge("bridge_route_disconnected", with("fault", name)), Ends: WithState, Over: routeSends,
 			Words: "RouteFails.connect", Inserts: []string{"fault." + name}, Next: "RouteFails.connect",
 		})
 	}

@@ -18,6 +18,7 @@ var routeAlerts = []*Alert{{
 	},
 }, {
 	Name: "RouteFails", About: adminapi.KindRoute, Serious: true, Wait: time.Minute, Keep: 10 * time.Minute,
+	Ends: WithSuccess, Streak: routeCalls, Symptom: "MessagesWait",
 	Cause: "RouteStopped",
 	Conditions: append(connectionFaults(), []*Condition{{
 		Value: increase("bridge_outcomes_total", 5, with("outcome", "retry|uncertain")),

@@ -18,6 +18,7 @@ var submitAlerts = []*Alert{{
 	},
 }, {
 	Name: "SubmitsRefused", About: adminapi.KindCluster, Serious: true, Wait: 5 * time.Minute,
+	Ends: WithSuccess, Streak: overloads,
 	Conditions: []*Condition{{
 		Value: increase("bridge_submits_total", 5, with("status", "ESME_RSYSERR|ESME_RMSGQFUL")),
 		Base:  increase("bridge_submits_total", 5), Test: ShareAbove, Limit: 0.01,
@@ -61,9 +62,9 @@ var submitAlerts = []*Alert{{
 		Variant: "batch",
 		Value:   increase("bridge_invalid_submits_total", 5),
 		Base:    increase("bridge_submits_total", 5, with("status", "ESME_ROK")), Test: AboveBase, AtLeast: 20,
-		Streak: streakOf("submit"), Afterwards: refusedEarlier,
+		Streak: streakOf("submit"), Afterwards: refusedEarlier, Extent: nearlyAll,
 	}, {
-		Value: recentRefusals("submit"), AtLeast: 10, Streak: streakOf("submit"),
+		Value: recentRefusals("submit"), AtLeast: 10, Streak: streakOf("submit"), Extent: nearlyAll,
 	}},
 	Prometheus: Rule{
 		Record: &Recording{
@@ -96,6 +97,11 @@ var submitAlerts = []*Alert{{
 		Follows: "template",
 	},
 }}
+
+var overloads = &Streak{
+	witness("LastOverload", adminapi.KindCluster, Condition{Value: latest("bridge_last_failure_timestamp_seconds", with("kind", "overload"))}),
+	witness("LastSubmit", adminapi.KindCluster, Condition{Value: latest("bridge_last_success_timestamp_seconds", with("kind", "submit"))}),
+}
 
 // refusedEarlier follows a refused batch or wording. Other accepted messages do not show that the next one
 // will pass, so they give no all-clear.

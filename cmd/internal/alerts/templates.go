@@ -9,8 +9,9 @@ import (
 // templateAlerts are about templates and signatures.
 var templateAlerts = []*Alert{{
 	Name: "TemplateDeliversLess", About: adminapi.KindTemplate, Serious: true, Wait: 2 * time.Minute,
+	Ends:       WithSuccess,
 	Figure:     Delivered,
-	Conditions: []*Condition{{Value: gauge("journal_template_delivered_drop_ratio"), Limit: 0.15}},
+	Conditions: []*Condition{{Value: gauge("journal_template_delivered_drop_ratio"), Limit: 0.15, Over: deliversAsUsual}},
 	Prometheus: Rule{
 		Expr:    `100 * max by (template) (smppbridge_journal_template_delivered_drop_ratio) > 15`,
 		Summary: "The delivered share of {{ $labels.template }} is {{ $value | humanize }} percentage points below its last seven days.",
@@ -47,8 +48,9 @@ var templateAlerts = []*Alert{{
 	},
 }, {
 	Name: "TemplateWithdrawn", About: adminapi.KindCluster, Serious: true, Wait: time.Minute,
+	Ends:       WithState,
 	Page:       "/templates",
-	Conditions: []*Condition{{Value: gauge("bridge_catalog_unsendable")}},
+	Conditions: []*Condition{{Value: gauge("bridge_catalog_unsendable"), Extent: byCount}},
 	Prometheus: Rule{
 		Expr:    `max by (kind) (smppbridge_bridge_catalog_unsendable) > 0`,
 		Summary: "{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved. See smppctl template list.",
@@ -56,8 +58,9 @@ var templateAlerts = []*Alert{{
 	},
 }, {
 	Name: "TemplateVariablesDiffer", About: adminapi.KindCluster, Serious: true,
+	Ends:       WithState,
 	Page:       "/templates",
-	Conditions: []*Condition{{Value: gauge("bridge_catalog_variable_mismatches")}},
+	Conditions: []*Condition{{Value: gauge("bridge_catalog_variable_mismatches"), Extent: byCount}},
 	Prometheus: Rule{
 		Expr:    `max by (account) (smppbridge_bridge_catalog_variable_mismatches) > 0`,
 		Summary: "{{ $value }} templates have other variables in the provider account {{ $labels.account }} than in the policy.",
@@ -72,6 +75,7 @@ var templateAlerts = []*Alert{{
 	},
 }, {
 	Name: "UpstreamUnbound", About: adminapi.KindRoute, Serious: true, Wait: time.Minute,
+	Ends:       WithState,
 	Conditions: []*Condition{{Value: gauge("upstream_bound"), Test: Below, Limit: 1}},
 	Prometheus: Rule{
 		Expr:    `max by (route) (smppbridge_upstream_bound) == 0`,
@@ -82,4 +86,8 @@ var templateAlerts = []*Alert{{
 
 var templateDelivers = witness("TemplateDelivers", adminapi.KindTemplate, Condition{
 	Value: increase("bridge_template_results_total", 5, with("error", "000")),
+})
+
+var deliversAsUsual = witness("DeliversAsUsual", adminapi.KindTemplate, Condition{
+	Value: gauge("journal_template_latest_drop_ratio"), Test: Below, Limit: 0.05,
 })

@@ -61,6 +61,7 @@ problem.AdminOpen: ["There are no users, so other hosts can administer node {obj
 
 # messages.go
 problem.MessagesWait: ["Messages wait to be sent: the oldest has waited {minutes} min", "短信等待发送：最久已等待 {minutes} 分钟"]
+problem.MessagesWait.quiet: ["Messages have waited too long, and none has been sent since", "短信曾长时间等待发送，此后还没有短信发出"]
 problem.MessagesFail: ["{object}: {percent}% of the messages fail, not counting cancelled ones and the recipients' own errors", "{object}：{percent}% 的短信失败（不含已撤销的，以及关机、空号等接收方原因）"]
 problem.MessagesFail.latest: ["{object}: the provider or a carrier failed {count} of the latest messages", "{object}：最近的短信中有 {count} 条在服务商或运营商处失败"]
 problem.MessagesFail.phones: ["{object}: nearly all of the latest phones are reported as unreachable, invalid or blocked", "{object}：最近发送的号码几乎全部因关机、空号或被拦截等原因失败"]
@@ -107,6 +108,7 @@ problem.Braked.cluster: ["All sending is paused", "所有发送已暂停"]
 problem.NumbersAmbiguous: ["{object} needs the setting ton_1: its numbers may be Chinese or North American", "{object} 需要设置 ton_1：无法区分中国号码与北美号码"]
 problem.Pumping: ["{object}: unusual traffic to a phone number prefix suggests SMS pumping", "{object}：发往某号段的短信量异常，疑似短信盗刷"]
 problem.CapReached: ["A cap of the policy refuses messages: {count} in 5 minutes", "已达到策略中的上限：5 分钟内拒绝了 {count} 条短信"]
+problem.CapReached.quiet: ["A cap of the policy has refused messages, and is still used up", "策略中的上限曾拒绝短信，目前仍已用满"]
 problem.BudgetNearlySpent: ["{object} has nearly spent its budget", "{object} 的预算即将用完"]
 problem.BudgetSpent: ["{object} has spent its budget", "{object} 的预算已用完"]
 

@@ -1,5 +1,6 @@
 # Posts to a chat group.
 notify.started: ["[Serious] {1} (since {2} UTC+8)\nNext step: {3}", "【严重】{1}（自 {2}）\n下一步：{3}"]
+notify.grown: ["[Serious, and worse now] {1} (since {2} UTC+8)\nNext step: {3}", "【严重·影响扩大】{1}（自 {2}）\n下一步：{3}"]
 notify.recovered: ["[Recovered at {2} UTC+8] {1}", "【已于 {2} 恢复】{1}"]
 notify.ended: ["[No longer detected] {1}", "【告警解除】{1}"]
 notify.more: ["Further changes: {1}. The console lists the current problems.", "另有 {1} 项变化，当前问题见控制台。"]

@@ -1,4 +1,4 @@
-// Package notify tells a chat group when a serious problem starts and ends. It posts to a group
+// Package notify tells a chat group when a serious problem starts, grows and ends. It posts to a group
 // robot of DingTalk, WeCom or Feishu.
 //
 // Only the leader posts. The replicated state records which problems the group knows, so a new
@@ -18,6 +18,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -36,10 +37,11 @@ const (
 	// A round makes at most one post. The robots allow 20 posts a minute.
 	defaultEvery = 10 * time.Second
 	// These constants count rounds.
-	retryAfter     = 6  // after a failed post
-	recoveredAfter = 2  // a recovered problem has ended
-	absentAfter    = 6  // a problem that is no longer listed has ended
-	settledAfter   = 18 // a new leader has had the time to see the problems again
+	retryAfter     = 6   // after a failed post
+	recoveredAfter = 2   // a recovered problem has ended
+	absentAfter    = 6   // a problem that is no longer listed has ended
+	settledAfter   = 18  // a new leader has had the time to see the problems again
+	shrunkAfter    = 360 // a problem is smaller than its last post said, so that new growth is posted
 
 	maxText     = 2048 // WeCom's limit, in bytes
 	maxSentence = 800  // in bytes
@@ -48,6 +50,8 @@ const (
 
 	// In this space of the registry, each problem that the group knows has its sentence.
 	space = "notified"
+	// In this one, it has its extent, unless that is 0.
+	extentSpace = "notified-extent"
 )
 
 // Cluster commits commands. *cluster.Node implements it.
@@ -103,11 +107,19 @@ func Test(ctx context.Context, cfg configs.Notify, node string) error {
 // A term holds what one leader knows about the group.
 type term struct {
 	*Notifier
-	known   map[string]string // the sentence of each problem whose start was posted
-	unsaved map[string]string // changes of known that the registry lacks; "" is a removal
-	absent  map[string]int    // for how many rounds a known problem has not been listed
+	known   map[string]*told // the problems whose start was posted
+	unsaved map[string]bool  // the keys whose entry in known has changed since the last save
 	rounds  int
 	failed  int // the round of the last post, if it failed
+}
+
+// A told value holds what the group has read about a problem, and what has happened since.
+type told struct {
+	sentence string
+	extent   int
+
+	absent, smaller int       // for how many rounds the problem has not been listed, or has had a lower extent
+	recovered       time.Time // zero without a proof
 }
 
 // Lead posts until ctx ends. Only the leader calls it.
@@ -117,7 +129,7 @@ func (n *Notifier) Lead(ctx context.Context) error {
 		return nil
 	}
 	defer n.failing.Set(0)
-	t := term{Notifier: n, unsaved: map[string]string{}, absent: map[string]int{}}
+	t := term{Notifier: n, unsaved: map[string]bool{}}
 	for {
 		select {
 		case <-ctx.Done():
@@ -136,9 +148,11 @@ func (t *term) round(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		t.known = map[string]string{}
+		t.known = map[string]*told{}
 		for _, r := range records {
-			t.known[r.Key] = string(r.Value)
+			stored, _ := t.opts.Store.Record(extentSpace, r.Key)
+			extent, _ := strconv.Atoi(string(stored.Value))
+			t.known[r.Key] = &told{sentence: string(r.Value), extent: extent}
 		}
 	}
 	list, err := t.opts.Problems(ctx)
@@ -166,17 +180,17 @@ func (t *term) round(ctx context.Context) error {
 
 // note records a change that needs no further post.
 func (t *term) note(c change) {
-	delete(t.absent, c.key)
-	if t.known[c.key], t.unsaved[c.key] = c.sentence, c.sentence; c.sentence == "" {
+	t.known[c.key], t.unsaved[c.key] = c.told, true
+	if c.told == nil {
 		delete(t.known, c.key)
 	}
 }
 
-// A change is the start or the end of a problem.
+// A change is the start, the growth or the end of a problem.
 type change struct {
-	key      string
-	sentence string // empty for an end
-	text     string // for the group
+	key  string
+	told *told  // nil for an end
+	text string // for the group
 }
 
 // keyOf returns a problem's key in the registry: its kind, its object, and the alert's name.
@@ -185,19 +199,41 @@ func keyOf(p adminapi.Problem) string { return p.Kind + "/" + p.Object + "/" + p
 // objectOf returns the part of a key before the alert's name.
 func objectOf(key string) string { return key[:strings.LastIndexByte(key, '/')+1] }
 
+// started returns the problems that are new, or larger than the group knows.
 func (t *term) started(list adminapi.Problems) (changes []change) {
 	for _, p := range list.Problems {
-		if p.Severity != adminapi.SeveritySerious || p.Pending || t.known[keyOf(p)] != "" {
+		if p.Severity != adminapi.SeveritySerious || p.Pending {
 			continue
+		}
+		key, words := keyOf(p), "notify.started"
+		if known := t.known[key]; known != nil {
+			if p.Extent <= known.extent {
+				t.watchShrinking(key, p.Extent)
+				continue
+			}
+			words = "notify.grown"
 		}
 		sentence, next := p.In(t.words.Code)
 		if provider.IsMainlandMobile(p.Object) { // an account can be named after a phone number
 			sentence, next = provider.MaskNumbersIn(sentence), provider.MaskNumbersIn(next)
 		}
 		sentence = strings.ToValidUTF8(sentence[:min(len(sentence), maxSentence)], "")
-		changes = append(changes, change{keyOf(p), sentence, t.words.Text("notify.started", sentence, wording.MinuteOnDay(p.Since, list.At), next)})
+		text := t.words.Text(words, sentence, wording.MinuteOnDay(p.Since, list.At), next)
+		changes = append(changes, change{key, &told{sentence: sentence, extent: p.Extent}, text})
 	}
 	return changes
+}
+
+// watchShrinking lowers the known extent of a problem that has stayed below it. The delay keeps a
+// problem that wavers from being posted again and again.
+func (t *term) watchShrinking(key string, extent int) {
+	known := t.known[key]
+	if known.smaller++; extent == known.extent {
+		known.smaller = 0
+	}
+	if known.smaller >= shrunkAfter {
+		t.note(change{key: key, told: &told{sentence: known.sentence, extent: extent}})
+	}
 }
 
 // ended returns the all-clears. It forgets a problem that has only lapsed, so that a recurrence is
@@ -205,8 +241,7 @@ func (t *term) started(list adminapi.Problems) (changes []change) {
 func (t *term) ended(list adminapi.Problems) (changes []change) {
 	// A problem can be missing from the list because its node is silent, or because a worse
 	// problem of the same object hides it.
-	listed, recovered := map[string]bool{}, map[string]time.Time{}
-	symptoms := map[string]bool{}
+	listed, symptoms := map[string]bool{}, map[string]bool{}
 	for _, node := range list.Unanswered {
 		listed[keyOf(adminapi.Problem{Kind: adminapi.KindNode, Object: node})] = true
 	}
@@ -217,22 +252,27 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 		}
 	}
 	for _, p := range list.Recovered {
-		recovered[keyOf(p)] = p.RecoveredAt
+		if known := t.known[keyOf(p)]; known != nil {
+			known.recovered = p.RecoveredAt
+		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(t.known)) {
-		at, proven := recovered[key]
-		alert := alerts.Of(strings.TrimPrefix(key, objectOf(key)))
-		if t.absent[key]++; listed[key] || symptoms[alert.Name] || listed[objectOf(key)] && !proven {
-			t.absent[key] = 0
+		known, alert := t.known[key], alerts.Of(strings.TrimPrefix(key, objectOf(key)))
+		if listed[key] {
+			known.recovered = time.Time{}
+		}
+		proven := !known.recovered.IsZero()
+		if known.absent++; listed[key] || symptoms[alert.Name] || listed[objectOf(key)] && !proven {
+			known.absent = 0
 		}
 		switch {
-		case proven && t.absent[key] >= recoveredAfter:
-			changes = append(changes, change{key: key, text: t.words.Text("notify.recovered", t.known[key], wording.MinuteOnDay(at, list.At))})
-		case t.absent[key] < absentAfter || t.rounds < settledAfter:
-		case alert.Ends == alerts.WithSuccess:
+		case proven && known.absent >= recoveredAfter:
+			changes = append(changes, change{key: key, text: t.words.Text("notify.recovered", known.sentence, wording.MinuteOnDay(known.recovered, list.At))})
+		case known.absent < absentAfter || t.rounds < settledAfter:
+		case alert.Lasts():
 			t.note(change{key: key})
 		default:
-			changes = append(changes, change{key: key, text: t.words.Text("notify.ended", t.known[key])})
+			changes = append(changes, change{key: key, text: t.words.Text("notify.ended", known.sentence)})
 		}
 	}
 	return changes
@@ -259,8 +299,15 @@ func (t *term) save(ctx context.Context) error {
 	if len(t.unsaved) == 0 || t.opts.Store.ClusterVersion() < store.Since(put) {
 		return nil
 	}
-	for key, sentence := range t.unsaved {
-		put.Items = append(put.Items, store.PutItem{Space: space, Key: key, Value: []byte(sentence)})
+	for key := range t.unsaved {
+		sentence, extent := store.PutItem{Space: space, Key: key}, store.PutItem{Space: extentSpace, Key: key}
+		if known := t.known[key]; known != nil {
+			sentence.Value = []byte(known.sentence)
+			if known.extent > 0 {
+				extent.Value = []byte(strconv.Itoa(known.extent))
+			}
+		}
+		put.Items = append(put.Items, sentence, extent)
 	}
 	ctx, cancel := context.WithTimeout(ctx, defaultEvery)
 	defer cancel()

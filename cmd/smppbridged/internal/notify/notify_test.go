@@ -26,9 +26,9 @@ type group struct {
 }
 
 func newGroup(t *testing.T) *group {
-	g := &group{t: t}
-	g.term = term{unsaved: map[string]string{}, absent: map[string]int{}, Notifier: New(Options{
-		Config: configs.Notify{Language: "en"}, Store: statetest.OpenStore(t), Log: slog.New(slog.DiscardHandler),
+	g, node := &group{t: t}, statetest.NewNode(t)
+	g.term = term{unsaved: map[string]bool{}, Notifier: New(Options{
+		Config: configs.Notify{Language: "en"}, Cluster: node.Cluster, Store: node.Store, Log: slog.New(slog.DiscardHandler),
 		Problems: func(context.Context) (adminapi.Problems, error) { return g.list, nil },
 	})}
 	g.post = func(_ context.Context, text string) error {
@@ -121,11 +121,36 @@ func TestLapseIsSilentAndRecurrenceIsPosted(t *testing.T) {
 
 func TestSymptomEndsOnlyWithItsCause(t *testing.T) {
 	g, cause, symptom := newGroup(t), serious("route", "r"), serious("cluster", "")
-	cause.Name, symptom.Name = "SmppbridgeRouteStopped", "SmppbridgeMessagesWait"
+	cause.Name, symptom.Name = "SmppbridgeRouteFails", "SmppbridgeMessagesWait"
 	g.list.Problems = []adminapi.Problem{cause, symptom}
 	g.expect(1, "[Serious]")
-	g.list.Problems = g.list.Problems[:1]
+	symptom.RecoveredAt = time.Now()
+	g.list.Problems, g.list.Recovered = g.list.Problems[:1], []adminapi.Problem{symptom}
 	g.expect(settledAfter)
-	g.list.Problems = nil
-	g.expect(absentAfter, "[No longer detected]")
+	g.list = adminapi.Problems{}
+	g.expect(absentAfter, "[Recovered")
+}
+
+func TestGrowthIsPostedOnce(t *testing.T) {
+	g := newGroup(t)
+	show := func(extent, rounds int, texts ...string) {
+		t.Helper()
+		p := serious("account", "shop")
+		p.Extent = extent
+		g.list.Problems = []adminapi.Problem{p}
+		g.expect(rounds, texts...)
+	}
+	show(0, 2, "[Serious] shop")
+	show(1, 2, "worse now] shop")
+	for range 2 {
+		show(0, shrunkAfter-1)
+		show(1, 1)
+	}
+	if err := g.save(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	g.known = nil // A new leader reads the registry.
+	show(1, 1)
+	show(0, shrunkAfter)
+	show(1, 1, "worse now] shop")
 }

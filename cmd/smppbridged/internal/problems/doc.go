@@ -5,13 +5,14 @@
 // members, so the evaluation works without a leader or a majority. A problem is listed
 // immediately. It is marked as pending until the duration in the rule's "for" field has passed.
 // While Prometheus would keep an alert firing, its problem is listed as recovered if the metrics
-// show that the cause is over. A problem of refusals lasts beyond its condition, because silence is no
-// recovery. README.md has the reasons for these rules.
+// show that the cause is over. A problem of failed attempts lasts beyond its condition, because silence
+// is no recovery. README.md has the reasons for these rules.
 //
 // # Files of this package
 //
-//	monitor.go  combines the members' samples and tracks when each problem began
-//	lasting.go  decides when a problem of refusals ends
+//	monitor.go  combines the members' samples into findings
+//	track.go    follows each finding, and makes problems of them
+//	lasting.go  decides when a lasting problem ends
 //	records.go  keeps such problems across restarts and elections
 //	sampler.go  samples this node's metrics
 //	state.go    finds problems in the member list and the replicated state

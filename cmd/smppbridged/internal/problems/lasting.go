@@ -16,10 +16,10 @@ const (
 
 // lasts reports whether f stays listed after its condition has become false.
 func (f finding) lasts() bool {
-	return f.rule.Ends != alerts.WithCondition && !f.Pending
+	return f.rule.Lasts() && f.raised
 }
 
-// inPolicy reports whether the route or template of f still exists. It is true for other objects.
+// inPolicy reports whether the route, template or cap of f still exists. It is true for other objects.
 func inPolicy(f finding, p *configs.Policy) bool {
 	switch {
 	case p == nil:
@@ -27,6 +27,8 @@ func inPolicy(f finding, p *configs.Policy) bool {
 		return slices.ContainsFunc(p.Routes, func(r configs.Route) bool { return r.Name == f.Object })
 	case f.Kind == adminapi.KindTemplate:
 		return slices.ContainsFunc(p.Templates, func(t configs.Template) bool { return t.Code == f.Object })
+	case f.rule.Label == "cap":
+		return slices.ContainsFunc(p.Caps, func(c configs.Cap) bool { return c.Name == f.Object })
 	}
 	return true
 }
@@ -36,19 +38,16 @@ func (e evidence) outlast(f finding, now time.Time) (_ finding, listed bool) {
 	if !f.RecoveredAt.IsZero() {
 		return f, now.Sub(f.RecoveredAt).Abs() < max(f.rule.Keep, recoveredFor)
 	}
-	over := f.rule.Over != nil && e.isOver(f)
-	if s := f.rule.Streak; s != nil {
-		failure, success := e.latest(s.LastFailure, f.Object), e.latest(s.LastSuccess, f.Object)
-		f.failed = later(f.failed, failure)
-		over = success.After(f.Since) && !success.Before(failure)
-	}
+	f = e.noteFailure(f)
+	f.failed = later(f.failed, f.attempted)
+	over := e.provesRecovery(f)
 	switch {
 	case over && f.rule.Afterwards == nil:
 		f.RecoveredAt = now
 		return f, true
 	case over && now.Sub(f.seen) >= f.rule.Keep:
 		warning := newFinding(f.rule.Afterwards, f.Object, f.Value, f.Since)
-		warning.failed = f.failed
+		warning.failed, warning.raised = f.failed, true
 		return warning, true
 	case f.withdrawn:
 		return f, false
@@ -56,6 +55,32 @@ func (e evidence) outlast(f finding, now time.Time) (_ finding, listed bool) {
 	traffic := f.rule.Traffic
 	mayLapse := traffic == nil || len(combine(traffic, e.of(traffic, f.Object), e.nodes)) > 0
 	return f, !mayLapse || now.Sub(f.failed) < lapseAfter
+}
+
+// noteFailure keeps the time of the last failed attempt, because its node may forget it.
+func (e evidence) noteFailure(f finding) finding {
+	if s := f.rule.Streak; s != nil && s.LastFailure != nil {
+		f.attempted = later(f.attempted, e.latest(s.LastFailure, f.Object))
+	}
+	return f
+}
+
+// provesRecovery reports whether the readings have the proof that the rule of f asks for.
+func (e evidence) provesRecovery(f finding) bool {
+	var success time.Time
+	s := f.rule.Streak
+	if s != nil {
+		success = e.latest(s.LastSuccess, f.Object)
+	}
+	switch {
+	case success.IsZero():
+		return f.rule.Over != nil && e.isOver(f)
+	case s.LastFailure == nil:
+		return success.After(f.seen)
+	case f.attempted.IsZero():
+		return success.After(f.Since)
+	}
+	return !success.Before(f.attempted)
 }
 
 // latest returns the latest of the Unix times that the nodes have read for a rule.

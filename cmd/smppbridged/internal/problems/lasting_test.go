@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -175,5 +176,51 @@ func TestSuccessBeforeTheLastFailureIsNoRecovery(t *testing.T) {
 		w.run(1)
 		w.fail("message", 9)
 		w.after(0, "MessagesFail:x", 0)
+	})
+}
+
+func TestEachCapEndsByItself(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		extent := func(want int) {
+			t.Helper()
+			if p := w.expect("CapReached:").Problems[0]; p.Extent != want {
+				t.Fatalf("problem = %+v, want the extent %d", p, want)
+			}
+		}
+		w.set("b bridge_cap_remaining_messages 0 cap=unused; b bridge_cap_remaining_messages 0 cap=abroad; b bridge_caps_refused_total 1 cap=abroad")
+		w.run(30)
+		extent(0)
+		w.set("b bridge_cap_remaining_messages 9 cap=all; b bridge_caps_refused_total 1 cap=all")
+		w.run(4)
+		extent(1)
+		w.run(4)
+		extent(0)
+		w.set("b bridge_cap_remaining_messages 5 cap=abroad")
+		w.after(0, "", 1)
+
+		w.set("b bridge_cap_remaining_messages 0 cap=abroad; b bridge_caps_refused_total 2 cap=abroad")
+		w.run(30)
+		w.policy = &configs.Policy{}
+		w.after(0, "", 0)
+	})
+}
+
+func TestWaitingMessagesRecoverWithARealSend(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		send := func(route string) {
+			w.set(fmt.Sprintf("b bridge_route_event_timestamp_seconds %d route=%s event=accepted", time.Now().Unix(), route))
+		}
+		send("r")
+		send("s")
+		w.set("b bridge_queue_oldest_seconds 61")
+		w.run(4)
+		w.set("b bridge_queue_oldest_seconds 0")
+		w.run(1)
+		send(configs.RouteDryRun)
+		if p := w.expect("MessagesWait:").Problems[0]; !strings.Contains(p.English, "none has been sent since") {
+			t.Errorf("after the expiry: problem = %+v", p)
+		}
+		send("r")
+		w.after(0, "", 1)
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"time"
@@ -54,15 +53,13 @@ type Monitor struct {
 	changes  chan *store.Put // holds the latest changes of the lasting problems, for Lead
 
 	evaluation singleflight.Group // guards the fields below
-	active     map[problemKey]finding
-	stored     map[problemKey]finding // the registry's problems at the last evaluation
+	active     map[findingID]finding
+	stored     map[findingID]finding // the registry's findings at the last evaluation
 }
-
-type problemKey struct{ name, kind, object string }
 
 // New returns a Monitor and registers its handler for queries from other nodes.
 func New(o Options) *Monitor {
-	m := &Monitor{opts: o, started: time.Now(), active: map[problemKey]finding{}, changes: make(chan *store.Put, 1)}
+	m := &Monitor{opts: o, started: time.Now(), active: map[findingID]finding{}, changes: make(chan *store.Put, 1)}
 	s := &sampler{node: o.Cluster.ID(), metrics: o.Metrics, series: map[*alerts.Measure]*series{}}
 	// Members that are down are not queried, so that their timeouts do not delay the result.
 	nodes := gather.Nodes{Transport: o.Cluster, Self: s.node, Members: func() []string { return m.memberIDs(false) }}
@@ -127,7 +124,8 @@ func (m *Monitor) evaluate(ctx context.Context) (adminapi.Problems, error) {
 	m.track(found, e, now)
 	m.dropRemoved()
 	m.offerChanges()
-	return adminapi.Problems{At: now, Problems: m.sorted(false), Recovered: m.sorted(true), Unanswered: unanswered}, nil
+	open, recovered := m.problems(now)
+	return adminapi.Problems{At: now, Problems: open, Recovered: recovered, Unanswered: unanswered}, nil
 }
 
 // collect fetches metric readings from the members, and groups them by alert rule. It uses two
@@ -219,94 +217,4 @@ func (e evidence) isOver(f finding) bool {
 	r := cmp.Or(f.rule.Over, f.rule)
 	own := e.of(r, f.Object)
 	return len(own) > 0 && (len(combine(r, own, e.nodes)) > 0) == (f.rule.Over != nil)
-}
-
-// kept returns the earlier problems that stay listed even if their conditions are false now.
-func (m *Monitor) kept(e evidence, now time.Time) map[problemKey]finding {
-	kept := map[problemKey]finding{}
-	for key, f := range m.active {
-		switch {
-		case f.lasts() && inPolicy(f, m.opts.Policy()):
-			if f, listed := e.outlast(f, now); listed {
-				kept[key] = f
-			}
-		case !f.Pending && !f.hidden && now.Sub(f.seen).Abs() < f.rule.Keep:
-			if f.RecoveredAt.IsZero() && e.isOver(f) {
-				f.RecoveredAt = now
-			}
-			kept[key] = f
-		}
-	}
-	return kept
-}
-
-// track updates m.active with the latest findings. An ongoing problem keeps its start time.
-func (m *Monitor) track(found []finding, e evidence, now time.Time) {
-	active, holds := m.kept(e, now), map[problemKey]bool{}
-	for _, f := range slices.Backward(found) {
-		key, before := f.key(), m.active[f.key()]
-		holds[key] = true
-		if f.rule.Partly != nil {
-			// A new leader knows nothing until its first call, so the last verdict stands.
-			worked := before.Severity == adminapi.SeverityWarning || !before.RecoveredAt.IsZero()
-			if e.isOver(f) || worked && len(e.of(f.rule.Over, f.Object)) == 0 {
-				if active[key].Severity == adminapi.SeveritySerious {
-					continue // It is listed as recovered.
-				}
-				f = newFinding(f.rule.Partly, f.Object, f.Value, f.Since)
-			}
-		}
-		if kept := active[key].rule; kept != nil && kept.Afterwards != nil && kept != f.rule {
-			continue // The other variant would end with an all-clear.
-		}
-		if !before.RecoveredAt.IsZero() || before.Severity != f.Severity {
-			before.Since = now
-		}
-		f.Since, f.seen, f.failed = cmp.Or(f.Since, before.Since, now).UTC(), now, now
-		if s := f.rule.Streak; s != nil && f.rule.Value.Window == 0 {
-			f.failed = e.latest(s.LastFailure, f.Object)
-		}
-		f.Pending = now.Sub(f.Since) < f.rule.Wait
-		active[key] = f
-	}
-	for key, f := range active {
-		key.name = f.rule.Cause
-		cause := active[key]
-		f.hidden = cause.Severity == adminapi.SeveritySerious && cause.RecoveredAt.IsZero() || f.rule.Explained && holds[key]
-		active[f.key()] = f
-	}
-	m.active = active
-}
-
-// dropRemoved forgets the problems of accounts, and the refusals of routes, that the policy lacks.
-// Their pauses, receipts and metrics outlast a removal.
-func (m *Monitor) dropRemoved() {
-	p := m.opts.Policy()
-	if p == nil {
-		return
-	}
-	known := make(map[string]bool, len(p.Accounts))
-	for i := range p.Accounts {
-		known[p.Accounts[i].SystemID] = true
-	}
-	maps.DeleteFunc(m.active, func(key problemKey, f finding) bool {
-		return key.kind == adminapi.KindAccount && !known[key.object] || f.rule.Effect == alerts.CloudRefuses && !inPolicy(f, p)
-	})
-}
-
-// sorted returns the current or the recovered problems by severity. Within a severity, problems
-// that affect more traffic come first.
-func (m *Monitor) sorted(recovered bool) []adminapi.Problem {
-	list := []adminapi.Problem{}
-	for _, f := range m.active {
-		if !f.hidden && f.RecoveredAt.IsZero() != recovered {
-			list = append(list, f.Problem)
-		}
-	}
-	kinds := []string{adminapi.KindCluster, adminapi.KindNode, adminapi.KindRoute, adminapi.KindTemplate, adminapi.KindAccount}
-	slices.SortFunc(list, func(a, b adminapi.Problem) int {
-		return cmp.Or(cmp.Compare(a.Severity, b.Severity), slices.Index(kinds, a.Kind)-slices.Index(kinds, b.Kind),
-			cmp.Compare(a.Name, b.Name), cmp.Compare(a.Object, b.Object), cmp.Compare(a.English, b.English))
-	})
-	return list
 }

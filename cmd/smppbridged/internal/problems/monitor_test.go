@@ -204,13 +204,11 @@ func TestProblemBeginsAndEnds(t *testing.T) {
 		if !first.Pending || first.English != "Route r: 75.0% of the calls fail" {
 			t.Errorf("new problem = %+v, want a pending problem with 75%%", first)
 		}
-		// After 12 minutes, the alert's condition no longer holds. The problem stays listed
-		// because of the alert's keep_firing_for period.
-		w.run(12)
+		w.run(12) // The condition no longer holds.
 		if p := w.expect("RouteFails:r").Problems[0]; p.Pending || !p.Since.Equal(first.Since) {
 			t.Errorf("after 12 minutes: Pending = %v, Since = %v; want false and %v", p.Pending, p.Since, first.Since)
 		}
-		w.run(5)
+		w.set("b bridge_route_circuit 1 route=r state=closed; b bridge_outcomes_total 82 route=r outcome=accepted")
 		w.expect("")
 	})
 }

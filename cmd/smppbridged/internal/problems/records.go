@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"time"
 
 	"smppbridge/store"
@@ -24,12 +25,13 @@ type record struct {
 	Value  float64   `json:"value"`
 	Since  time.Time `json:"since"`
 	Failed time.Time `json:"failed"`
+	Also   []record  `json:"also,omitempty"` // the problem's other findings
 }
 
 func (k problemKey) String() string { return k.kind + "/" + k.object + "/" + k.name }
 
 // recorded returns the stored problems. It skips the records that only another release can read.
-func (m *Monitor) recorded() (map[problemKey]finding, error) {
+func (m *Monitor) recorded() (map[findingID]finding, error) {
 	count := m.opts.Store.RecordCount(space)
 	if count == 0 {
 		return nil, nil
@@ -38,23 +40,25 @@ func (m *Monitor) recorded() (map[problemKey]finding, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the lasting problems: %w", err)
 	}
-	found := map[problemKey]finding{}
+	found := map[findingID]finding{}
 	for _, stored := range records {
 		var x record
 		if json.Unmarshal(stored.Value, &x) != nil {
 			continue
 		}
-		if r := ruleByID(x.Rule); r != nil {
-			f := newFinding(r, x.Object, x.Value, x.Since)
-			f.failed = x.Failed
-			found[f.key()] = f
+		for _, x := range append(x.Also, x) {
+			if r := ruleByID(x.Rule); r != nil {
+				f := newFinding(r, x.Object, x.Value, x.Since)
+				f.seen, f.failed, f.raised = x.Failed, x.Failed, true
+				found[f.id] = f
+			}
 		}
 	}
 	return found, nil
 }
 
 // adopt adds the stored problems to m.active, and marks those that the leader has ended.
-func (m *Monitor) adopt(stored map[problemKey]finding) {
+func (m *Monitor) adopt(stored map[findingID]finding) {
 	for key, f := range m.active {
 		_, was := m.stored[key]
 		_, is := stored[key]
@@ -72,21 +76,22 @@ func (m *Monitor) adopt(stored map[problemKey]finding) {
 // offerChanges hands the differences between m.active and the registry to Lead. They replace an
 // earlier offer.
 func (m *Monitor) offerChanges() {
-	open := func(f finding) bool {
-		return f.rule != nil && f.lasts() && f.RecoveredAt.IsZero() && inPolicy(f, m.opts.Policy())
-	}
-	var items []store.PutItem
-	for key := range m.stored {
-		if !open(m.active[key]) {
-			items = append(items, store.PutItem{Space: space, Key: key.String()})
+	open := maps.Clone(m.active)
+	maps.DeleteFunc(open, func(_ findingID, f finding) bool { return !f.lasts() || !f.isOpen() || !inPolicy(f, m.opts.Policy()) })
+	outdated := map[problemKey]bool{}
+	for id, f := range m.stored {
+		if _, stays := open[id]; !stays {
+			outdated[f.key()] = true
 		}
 	}
-	for key, f := range m.active {
-		stored := m.stored[key]
-		if outdated := stored.rule != f.rule || f.failed.Sub(stored.failed) > rewriteAfter; outdated && open(f) {
-			value, _ := json.Marshal(record{f.rule.ID(), f.Object, f.Value, f.Since, f.failed}) // The value is finite.
-			items = append(items, store.PutItem{Space: space, Key: key.String(), Value: value})
+	for id, f := range open {
+		if stored, ok := m.stored[id]; !ok || f.failed.Sub(stored.failed) > rewriteAfter {
+			outdated[f.key()] = true
 		}
+	}
+	groups, items := byProblem(open), []store.PutItem{}
+	for key := range outdated {
+		items = append(items, store.PutItem{Space: space, Key: key.String(), Value: encode(groups[key])})
 	}
 	select {
 	case <-m.changes:
@@ -95,6 +100,20 @@ func (m *Monitor) offerChanges() {
 	if len(items) > 0 {
 		m.changes <- &store.Put{Items: items}
 	}
+}
+
+// encode returns the record for the findings of one problem, or nil if there are none.
+func encode(group []finding) []byte {
+	if len(group) == 0 {
+		return nil
+	}
+	var list []record
+	for _, f := range group {
+		list = append(list, record{Rule: f.rule.ID(), Object: f.Object, Value: f.Value, Since: f.Since, Failed: f.failed})
+	}
+	list[0].Also = list[1:]
+	value, _ := json.Marshal(list[0]) // The values are finite.
+	return value
 }
 
 // Lead stores the lasting problems until ctx ends. Only the leader calls it.

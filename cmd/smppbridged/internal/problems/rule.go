@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -40,28 +41,74 @@ func ruleByID(id string) *alerts.Condition {
 	return nil
 }
 
-// A finding is a problem and the rule that found it.
+// A finding is what one rule says about one object. The findings of an alert's rules make one problem.
 type finding struct {
 	adminapi.Problem
-	rule *alerts.Condition
-	seen time.Time // time of the last evaluation in which the condition was true
+	id   findingID
+	rule *alerts.Condition // that of the id, or its warning Partly
+	seen time.Time         // time of the last evaluation in which the condition was true
 	// hidden is true if another problem is the cause of this one.
 	hidden bool
+	// raised is true once the finding has been neither pending nor hidden.
+	raised bool
 
 	// These fields matter for a lasting problem.
-	failed    time.Time // time of the last failure
+	failed    time.Time // time of the last failure, or an estimate
+	attempted time.Time // the latest time that the streak's LastFailure has shown
 	withdrawn bool      // the leader has just removed its record
+}
+
+type findingID struct {
+	rule   *alerts.Condition
+	object string
 }
 
 // newFinding returns the finding for an object that meets a condition. The start is zero if it is
 // unknown.
 func newFinding(r *alerts.Condition, object string, value float64, start time.Time) finding {
-	return finding{Problem: r.Problem(object, value, start), rule: r}
+	return finding{Problem: r.Problem(object, value, start), id: findingID{r, object}, rule: r}
 }
 
+func (f finding) isOpen() bool { return f.RecoveredAt.IsZero() }
+
+type problemKey struct{ name, kind, object string }
+
+// key returns the problem that f belongs to.
 func (f finding) key() problemKey {
+	key := problemKey{f.rule.Name, f.Kind, f.Object}
 	if f.rule.Separate {
-		return problemKey{f.rule.ID(), f.Kind, f.Object}
+		key.name = f.rule.ID()
 	}
-	return problemKey{f.rule.Name, f.Kind, f.Object}
+	if f.rule.Label != "" {
+		key.object = ""
+	}
+	return key
+}
+
+// byProblem groups findings. In each group, the one that describes the problem is the first.
+func byProblem(findings map[findingID]finding) map[problemKey][]finding {
+	groups := map[problemKey][]finding{}
+	for _, f := range findings {
+		groups[f.key()] = append(groups[f.key()], f)
+	}
+	for _, group := range groups {
+		slices.SortFunc(group, func(a, b finding) int {
+			return cmp.Or(
+				a.RecoveredAt.Compare(b.RecoveredAt), cmp.Compare(a.Severity, b.Severity), falseFirst(a.Pending, b.Pending),
+				b.Extent-a.Extent, b.seen.Compare(a.seen), a.position()-b.position(), cmp.Compare(a.Object, b.Object))
+		})
+	}
+	return groups
+}
+
+func (f finding) position() int { return slices.Index(f.id.rule.Conditions, f.id.rule) }
+
+func falseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	}
+	return 1
 }

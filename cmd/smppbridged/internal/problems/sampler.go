@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -112,7 +113,7 @@ func (s *sampler) refresh() error {
 			if s.series[m] == nil {
 				s.series[m] = newSeries(m.Filters)
 			}
-			values := s.sumByObject(byName[m.Metric], s.series[m], r.About)
+			values := s.sumByObject(byName[m.Metric], m, cmp.Or(r.Label, r.About))
 			if m.Until {
 				countDown(values, now)
 			}
@@ -123,17 +124,21 @@ func (s *sampler) refresh() error {
 	return nil
 }
 
-func (s *sampler) sumByObject(metrics []*dto.Metric, of *series, kind string) map[string]float64 {
+func (s *sampler) sumByObject(metrics []*dto.Metric, of *alerts.Measure, kind string) map[string]float64 {
 	sums := map[string]float64{}
 	for _, m := range metrics {
-		if !of.selects(m) {
+		if !s.series[of].selects(m) {
 			continue
 		}
 		object := label(m, kind)
 		if kind == adminapi.KindNode {
 			object = s.node
 		}
-		sums[object] += m.GetGauge().GetValue() + m.GetCounter().GetValue()
+		if value := m.GetGauge().GetValue() + m.GetCounter().GetValue(); of.Latest {
+			sums[object] = max(sums[object], value)
+		} else {
+			sums[object] += value
+		}
 	}
 	return sums
 }

@@ -162,6 +162,7 @@ func (n *Node) send(result string) {
 	n.accept()
 	n.series["aliyun_calls_total"+route+" code=OK"]++
 	n.series["bridge_outcomes_total"+route+" outcome=accepted"]++
+	n.series["bridge_route_event_timestamp_seconds"+route+" event=accepted"] = float64(time.Now().Unix())
 	n.series["bridge_reports_total"]++
 	n.series["bridge_route_refused"+route] = 0
 	n.waiting, n.refused, n.failed["any_login"] = nil, 0, nil
@@ -176,6 +177,7 @@ func (n *Node) finish(result string) {
 func (n *Node) refuseCall() {
 	n.series["aliyun_calls_total"+route+" code="+Codes[n.refusal]]++
 	n.series["bridge_outcomes_total"+route+" outcome=retry"]++
+	n.series["bridge_route_event_timestamp_seconds"+route+" event=retry"] = float64(time.Now().Unix())
 }
 
 // Retry lets the old waiting messages expire, and tries one of the others.
