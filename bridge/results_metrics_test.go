@@ -90,6 +90,38 @@ func TestOwnRefusalsBlameNoTemplate(t *testing.T) {
 	})
 }
 
+func TestPhonesLackAReportUntilOneIsPolled(t *testing.T) {
+	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
+		e := r.bind("any", smpp.Transmitter)
+		for _, n := range []int{1, 2, 3, 3} {
+			e.accepted("hello", phoneOf(n))
+			pass(time.Second)
+		}
+		r.skim(14 * time.Minute)
+		wantValue(t, "phones after 14 minutes", r.metric("unreported_phones"), 0)
+		r.skim(2 * time.Minute)
+		wantValue(t, "phones after 16 minutes", r.metric("unreported_phones"), 3)
+		r.bind("any", smpp.Transmitter).accepted("hello", phoneOf(4))
+		pass(time.Second)
+		a.end(4)
+		r.skim(3 * time.Minute)
+		wantValue(t, "phones after a polled report", r.metric("unreported_phones"), 0)
+	})
+}
+
+func TestFailuresBeforeACallCountByPhone(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		e := r.bind("any", smpp.Transmitter)
+		for reference, n := range []int{1, 1, 1, 2} {
+			e.accepted("the second part never comes", sar(uint16(1+reference), 2, 1), phoneOf(n))
+		}
+		for r.metric("results_total", "state=failed") < 4 {
+			r.skim(time.Minute)
+		}
+		wantValue(t, "failed phones", r.metric("distinct_failures", "kind=message"), 2)
+	})
+}
+
 func TestExpiredReceiptsOfARemovedAccountAreNotCounted(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		bindWithProviders(r).accepted("bye Li", func(m *smpp.SubmitSM) { m.DestinationAddr, m.RegisteredDelivery = "+447700900123", 1 })

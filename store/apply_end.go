@@ -265,6 +265,9 @@ func (t *txn) deliveryReport(d *DeliveryReport, a *attemptRecord) ReportCode {
 		t.book(a, m, &Status{})
 	}
 	t.final(d.Number, &was, end{attempt: a, ending: d.Ending, err: d.Err, code: d.Code, doneAt: d.DoneAt})
+	if o, ok := t.phoneObserver.(fullObserver); ok {
+		o.ObserveReport(a.route)
+	}
 	t.view.touch(WatchOutcome)
 	return ReportApplied
 }

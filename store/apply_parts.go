@@ -143,6 +143,7 @@ func (t *txn) endSet(first Number, e end) {
 		return
 	}
 	t.countFinal(raw, 0, &e)
+	t.observePhone(raw, []byte(m.Account), &Status{}, &e)
 	e.incomplete = first
 	t.endTogether(set.numbers(), e)
 }

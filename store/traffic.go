@@ -52,6 +52,14 @@ type PhoneObserver interface {
 	Observe(PhoneResult)
 }
 
+// A fullObserver is a PhoneObserver with further methods, under the same rules.
+type fullObserver interface {
+	// ObserveUnsent receives the final state of a message that ended before any call.
+	ObserveUnsent(PhoneResult)
+	// ObserveReport receives the route of each delivery report that ends a message.
+	ObserveReport(route string)
+}
+
 // ObservePhones registers an observer. It replaces any earlier observer.
 func ObservePhones(s *Store, o PhoneObserver) {
 	s.turn.Lock()
@@ -62,7 +70,17 @@ func ObservePhones(s *Store, o PhoneObserver) {
 // observePhone tells the PhoneObserver that a message has reached its final state. It changes
 // nothing in the store.
 func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
-	if t.phoneObserver == nil || was.Attempt == 0 || !t.phoneObserver.Wants(account) {
+	if t.phoneObserver == nil || !t.phoneObserver.Wants(account) {
+		return
+	}
+	d := decoder{b: raw}
+	d.skipTexts(d.view().flags)
+	d.skipToPhone()
+	x := PhoneResult{Account: string(account), Phone: string(d.octets(maxString)), Ending: e.ending, Err: e.err, AcceptedAt: was.AcceptedAt, At: t.at}
+	if was.Attempt == 0 {
+		if o, ok := t.phoneObserver.(fullObserver); ok {
+			o.ObserveUnsent(x)
+		}
 		return
 	}
 	if !e.isOf(was.Attempt) && t.get(bktAttempts, key8(uint64(was.Attempt))) == nil {
@@ -70,11 +88,6 @@ func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 		// whole transaction.
 		return
 	}
-	d := decoder{b: raw}
-	d.skipTexts(d.view().flags)
-	d.skipToPhone()
-	t.phoneObserver.Observe(PhoneResult{
-		Account: string(account), Phone: string(d.octets(maxString)), Route: t.lastAttempt(was, e).route,
-		Ending: e.ending, Err: e.err, AcceptedAt: was.AcceptedAt, At: t.at,
-	})
+	x.Route = t.lastAttempt(was, e).route
+	t.phoneObserver.Observe(x)
 }

@@ -123,6 +123,9 @@ func (a *Acceptor) decideSubmission(sub *submission) bool {
 		return false
 	}
 	sub.account = acct
+	// The policy reports a malformed text. A part's header is left out, because a repeat has another.
+	_, text, _, _ := sub.submitSM().SegmentIn(acct.Alphabet)
+	sub.text = a.metrics.streaks.Hash(text)
 	if sub.multi != nil {
 		return a.decideMulti(sub)
 	}

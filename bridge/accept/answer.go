@@ -86,7 +86,7 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 			q.acceptor.acks.await(s, item.Number)
 			return
 		}
-		q.acceptor.metrics.accepted(s.account.SystemID, now.Sub(s.at))
+		q.acceptor.metrics.accepted(s.account.SystemID, s.to(s.message.Phone), now.Sub(s.at))
 		s.accepted(s.message.Shape.Spell(item.Number))
 	case store.AcceptOverLimit:
 		q.acceptor.refuse(s, q.acceptor.policy.OverLimitError(s.account, s.caps, item.Limit))

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
@@ -72,7 +73,7 @@ func (a *Acceptor) Submit(ctx context.Context, account string, drafts []policy.D
 		if r.Err != nil {
 			a.metrics.refused(account, smpp.StatusOf(r.Err, smpp.StatusSysErr))
 		} else {
-			a.countAccepted(sub, r)
+			a.countAccepted(sub, streak.Message{}, r)
 		}
 	}
 	return sub.direct.results, nil
@@ -192,8 +193,8 @@ func (a *Acceptor) fillResults(s *submission, items []store.AcceptItem) {
 	}
 }
 
-func (a *Acceptor) countAccepted(s *submission, r Result) {
-	a.metrics.accepted(s.account.SystemID, a.arrivals.now(a.node.Now).Sub(s.at))
+func (a *Acceptor) countAccepted(s *submission, msg streak.Message, r Result) {
+	a.metrics.accepted(s.account.SystemID, msg, a.arrivals.now(a.node.Now).Sub(s.at))
 	if r.Duplicate {
 		a.metrics.duplicate(s.account.SystemID)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/ref"
 	"smppbridge/bridge/refusal"
@@ -37,6 +38,7 @@ func (a *Acceptor) SubmitWhole(ctx context.Context, c Client, d policy.Draft, to
 }
 
 func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to []string, whole bool) ([]Result, error) {
+	text := a.metrics.streaks.Hash(d.TemplateCode + d.Text + d.Params)
 	sub, err := a.submitDirect(ctx, c.Account, ctx.Done(), func(s *submission) {
 		s.direct.client = c
 		s.decideList(a.policy, d, to)
@@ -47,7 +49,7 @@ func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to 
 	if err != nil {
 		if !errors.Is(err, ErrUnsettled) {
 			for _, phone := range to {
-				a.Refused(c, phone, err)
+				a.refuseDirect(c, phone, text, err)
 			}
 		}
 		return nil, err
@@ -61,9 +63,9 @@ func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to 
 			*r = Result{Err: sub.direct.refusal, OverLimit: true}
 		}
 		if r.Err != nil {
-			a.Refused(c, to[i], r.Err)
+			a.refuseDirect(c, to[i], text, r.Err)
 		} else {
-			a.countAccepted(sub, *r)
+			a.countAccepted(sub, streak.Message{Phone: a.phoneOf(c.Account, 0, to[i]), Text: text}, *r)
 		}
 	}
 	return sub.direct.results, nil

@@ -1,6 +1,7 @@
 package accept
 
 import (
+	"errors"
 	"sync"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
+	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 )
 
@@ -62,13 +64,13 @@ func (m *acceptMetrics) start(p *policy.Policy) {
 	}
 }
 
-func (m *acceptMetrics) accepted(account string, took time.Duration) {
-	m.countOK(account)
+func (m *acceptMetrics) accepted(account string, msg streak.Message, took time.Duration) {
+	m.countOK(account, msg)
 	m.latency.Observe(took.Seconds())
 }
 
 // countOK counts a submit that was answered with ESME_ROK.
-func (m *acceptMetrics) countOK(account string) {
+func (m *acceptMetrics) countOK(account string, msg streak.Message) {
 	m.mu.RLock()
 	c := m.ok[account]
 	m.mu.RUnlock()
@@ -79,7 +81,7 @@ func (m *acceptMetrics) countOK(account string) {
 		m.mu.Unlock()
 	}
 	c.Inc()
-	m.streaks.Accepted(account, streak.Submit)
+	m.streaks.AcceptedSubmit(account, msg)
 }
 
 func (m *acceptMetrics) duplicate(account string) { m.duplicates.WithLabelValues(account).Inc() }
@@ -89,18 +91,26 @@ func (m *acceptMetrics) refused(account string, status smpp.Status) {
 	m.submits.WithLabelValues(account, status.String()).Inc()
 }
 
-// refusedFor counts one refused destination for the alert AccountRefused.
-func (m *acceptMetrics) refusedFor(account string, reason refusal.Reason, at time.Time) {
+// refusedFor counts one refused destination for the alerts AccountRefused and SubmitsRefused.
+func (m *acceptMetrics) refusedFor(account string, msg streak.Message, reason refusal.Reason, err error, at time.Time) {
+	if reason.Status == smpp.StatusMsgQFul || reason.Status == smpp.StatusSysErr {
+		m.streaks.RefusedSubmit(account, msg, streak.Overload, at)
+		return
+	}
 	switch reason.Name {
 	case refusal.OptedOut.Name, refusal.DeadNumber.Name, refusal.RepeatedNumber.Name, refusal.AccountRemoved.Name,
 		refusal.AccountPaused.Name, refusal.TemplatePaused.Name, refusal.PrefixPaused.Name, refusal.Draining.Name:
 		// These refusals are intended.
-	case refusal.Rate.Name, refusal.Cap.Name, refusal.Budget.Name, refusal.Window.Name, refusal.SendFailed.Name, "overloaded", "unavailable":
+	case refusal.Rate.Name, refusal.Cap.Name, refusal.Budget.Name, refusal.Window.Name, refusal.SendFailed.Name:
 		// These have their own alerts.
 	case refusal.DailyQuota.Name, refusal.Withdrawn.Name:
-		m.streaks.Refused(account, streak.Submit, at)
+		m.streaks.RefusedSubmit(account, msg, streak.Barred, at)
 	default:
-		m.streaks.Refused(account, streak.Submit, at)
+		cause := streak.Invalid
+		if _, unmatched := errors.AsType[*template.NoMatch](err); unmatched {
+			cause = streak.Unmatched
+		}
+		m.streaks.RefusedSubmit(account, msg, cause, at)
 		m.invalid.WithLabelValues(account).Inc()
 	}
 }

@@ -142,13 +142,13 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 	for i, item := range items {
 		switch item.Code {
 		case store.AcceptOK:
-			a.metrics.accepted(sub.account.SystemID, now.Sub(sub.at))
+			a.metrics.accepted(sub.account.SystemID, sub.to(sub.multi.messages[i].Phone), now.Sub(sub.at))
 			if id == 0 {
 				id = item.Number
 			}
 		case store.AcceptDuplicate:
 			a.metrics.duplicate(sub.account.SystemID)
-			a.metrics.accepted(sub.account.SystemID, now.Sub(sub.at))
+			a.metrics.accepted(sub.account.SystemID, sub.to(sub.multi.messages[i].Phone), now.Sub(sub.at))
 			if repeated == 0 {
 				repeated = item.Number
 			}
@@ -180,7 +180,7 @@ func (a *Acceptor) failed(sub *submission) (list []smpp.Unsuccess) {
 		st := smpp.StatusOf(err, smpp.StatusSysErr)
 		a.metrics.refused(sub.session.Account, st)
 		d := &sub.multi.pdu.Destinations[i]
-		a.recordRefusal(clientOf(sub.session), a.phoneOf(sub.session.Account, d.TON, d.Addr), err)
+		a.recordRefusal(clientOf(sub.session), sub.to(a.phoneOf(sub.session.Account, d.TON, d.Addr)), err)
 		u := smpp.Unsuccess{TON: d.TON, NPI: d.NPI, Addr: d.Addr, Status: st}
 		if d.List != "" {
 			u.Addr = d.List

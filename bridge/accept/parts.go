@@ -37,10 +37,7 @@ func (a *Acceptor) setPartsTimeout(m *store.Message, acct *policy.Account) {
 // refusedParts returns one placeholder message for each destination of s. The placeholders tell
 // the store that s was refused. The result is nil if s is not a part of a long message.
 func (a *Acceptor) refusedParts(s *submission) []store.Message {
-	pdu := &s.pdu
-	if s.multi != nil {
-		pdu = &s.multi.pdu.Message
-	}
+	pdu := s.submitSM()
 	if s.account == nil || !a.tracksParts() {
 		return nil
 	}

@@ -6,11 +6,11 @@ import (
 	"net"
 	"strings"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/session"
-	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 )
 
@@ -30,12 +30,12 @@ func (a *Acceptor) refuse(sub *submission, err error) {
 	switch {
 	case sub.multi != nil:
 		for _, to := range sub.multi.pdu.Destinations {
-			a.recordRefusal(clientOf(s), a.phoneOf(s.Account, to.TON, to.Addr), err)
+			a.recordRefusal(clientOf(s), sub.to(a.phoneOf(s.Account, to.TON, to.Addr)), err)
 		}
 	case sub.message.Phone != "":
-		a.recordRefusal(clientOf(s), sub.message.Phone, err)
+		a.recordRefusal(clientOf(s), sub.to(sub.message.Phone), err)
 	default:
-		a.recordRefusal(clientOf(s), a.phoneOf(s.Account, sub.pdu.DestAddrTON, sub.pdu.DestinationAddr), err)
+		a.recordRefusal(clientOf(s), sub.to(a.phoneOf(s.Account, sub.pdu.DestAddrTON, sub.pdu.DestinationAddr)), err)
 	}
 	s.Respond(sub.request, reason.Status, "", 0)
 }
@@ -50,7 +50,7 @@ func (a *Acceptor) SessionRefused(s *smpp.Session, to smpp.Destination, err erro
 	if smpp.StatusOf(err, smpp.StatusSysErr) == refusal.Draining.Status {
 		err = refusal.Draining.Because(errDraining)
 	}
-	a.recordRefusal(clientOf(sess), a.phoneOf(sess.Account, to.TON, to.Addr), err)
+	a.recordRefusal(clientOf(sess), streak.Message{Phone: a.phoneOf(sess.Account, to.TON, to.Addr)}, err)
 }
 
 // A Client is the sender of a submit.
@@ -65,23 +65,28 @@ func clientOf(s *session.Session) Client { return Client{Account: s.Account, Fro
 // Refused counts and records a refused message from a source other than SMPP, such as the HTTP
 // API. The destination may be empty.
 func (a *Acceptor) Refused(c Client, to string, err error) {
+	var text streak.Hash
+	if e, ok := errors.AsType[streak.TextError](err); ok {
+		text = a.metrics.streaks.Hash(e.RefusedText())
+	}
+	a.refuseDirect(c, to, text, err)
+}
+
+func (a *Acceptor) refuseDirect(c Client, to string, text streak.Hash, err error) {
 	a.metrics.refused(c.Account, smpp.StatusOf(err, smpp.StatusSysErr))
 	a.traceRefusal(c, httpSpan, err)
 	phone := a.phoneOf(c.Account, 0, to)
-	a.recordRefusal(c, phone[:min(len(phone), maxRecordedDigits)], err)
+	a.recordRefusal(c, streak.Message{Phone: phone[:min(len(phone), maxRecordedDigits)], Text: text}, err)
 }
 
 // maxRecordedDigits is the maximum number of digits recorded for an invalid destination.
 const maxRecordedDigits = 20
 
 // recordRefusal counts a refused message for its account, and passes it to Options.OnRefusal.
-func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
+func (a *Acceptor) recordRefusal(c Client, msg streak.Message, err error) {
 	reason, now := refusal.Of(err), a.node.Now()
-	a.metrics.refusedFor(c.Account, reason, now)
-	if _, unmatched := errors.AsType[*template.NoMatch](err); unmatched {
-		a.metrics.streaks.RefusedText(c.Account, phone, err)
-	}
-	detail := refusalDetail(reason, phone, err)
+	a.metrics.refusedFor(c.Account, msg, reason, err, now)
+	detail := refusalDetail(reason, msg.Phone, err)
 	if cure := a.policy.Cure(c.Account, err); cure != "" {
 		detail = strings.TrimPrefix(detail+"; "+cure, "; ")
 	}
@@ -92,7 +97,7 @@ func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
 	if a.onRefusal != nil {
 		a.onRefusal(refusal.Submit{
 			At: now, Account: c.Account, Status: reason.Status.String(), Reason: reason.Name, Detail: detail,
-			Phone: strings.Clone(phone), // a substring would keep the whole PDU in memory
+			Phone: strings.Clone(msg.Phone), // a substring would keep the whole PDU in memory
 		})
 	}
 }

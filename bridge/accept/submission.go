@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/session"
 	"smppbridge/smpp"
@@ -18,8 +19,9 @@ type submission struct {
 	at      time.Time
 	account *policy.Account
 	message store.Message
-	caps    uint64 // bit mask of the policy's limits that apply
-	multi   *multi // set only for a submit_multi
+	text    streak.Hash // of the text as the client has sent it
+	caps    uint64      // bit mask of the policy's limits that apply
+	multi   *multi      // set only for a submit_multi
 	// direct is set only by Acceptor.Submit. The session and request fields are then empty.
 	direct   *direct
 	memBytes int64  // bytes counted against the submission queue's memory limit
@@ -50,6 +52,19 @@ func (s *submission) estimateMemory() {
 func (s *submission) dropTexts() {
 	m := &s.message
 	s.pdu, s.message = smpp.SubmitSM{}, store.Message{Shape: m.Shape, AnswerBy: m.AnswerBy, Origin: m.Origin, Phone: strings.Clone(m.Phone)}
+}
+
+// submitSM returns the fields that all destinations of s share.
+func (s *submission) submitSM() *smpp.SubmitSM {
+	if s.multi != nil {
+		return &s.multi.pdu.Message
+	}
+	return &s.pdu
+}
+
+// to identifies the message of s to one phone, so that the alerts can tell its repeats.
+func (s *submission) to(phone string) streak.Message {
+	return streak.Message{Phone: phone, Text: s.text}
 }
 
 // messages returns the number of messages that s adds to a store.Accept command.

@@ -40,7 +40,7 @@ type Dispatcher struct {
 
 // NewDispatcher returns a Dispatcher that is idle until Lead is called.
 func NewDispatcher(o Options) *Dispatcher {
-	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer)}
+	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer, o.Node)}
 	d.turn = make(chan struct{}, 1)
 	d.paused.Policy = o.Policy
 	if o.Registerer != nil {
@@ -56,6 +56,7 @@ func (d *Dispatcher) Lead(ctx context.Context) error {
 	l := newLeadership(d)
 	d.leading.Store(l)
 	defer d.leading.Store(nil)
+	defer d.metrics.streaks.StoppedCalling()
 	s := &expirer{node: d.node, current: d.policy, results: d.outcomes, paused: &d.paused}
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return l.run(ctx) })

@@ -8,7 +8,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -24,6 +27,7 @@ type dispatchMetrics struct {
 	events   *prometheus.GaugeVec
 	segments *prometheus.CounterVec
 	cost     *prometheus.CounterVec
+	streaks  *streak.Counts
 
 	mu      sync.RWMutex
 	byBatch map[batchKey]segmentCounters // guarded by mu
@@ -33,7 +37,7 @@ type dispatchMetrics struct {
 // label lookup for each API call.
 type segmentCounters struct{ segments, cost prometheus.Counter }
 
-func newDispatchMetrics(reg prometheus.Registerer) *dispatchMetrics {
+func newDispatchMetrics(reg prometheus.Registerer, node *state.Node) *dispatchMetrics {
 	f := promauto.With(reg)
 	return &dispatchMetrics{
 		outcomes: f.NewCounterVec(prometheus.CounterOpts{
@@ -58,6 +62,7 @@ func newDispatchMetrics(reg prometheus.Registerer) *dispatchMetrics {
 		cost: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_cost_total",
 			Help: "Cost of the accepted segments, at the price of their route or template class."}, []string{"account", "template"}),
+		streaks: streak.In(reg, node),
 		byBatch: make(map[batchKey]segmentCounters),
 	}
 }
@@ -80,6 +85,15 @@ func (m *dispatchMetrics) outcome(route string, k store.OutcomeKind, messages in
 // happened notes the time of an outcome or a reconnection. Their order shows whether a route has recovered.
 func (m *dispatchMetrics) happened(route, event string, at time.Time) {
 	m.events.WithLabelValues(route, event).Set(float64(at.UnixMilli()) / 1000)
+}
+
+// answered passes an API call to the counts behind the alerts RouteFails and NoReports.
+func (m *dispatchMetrics) answered(c *call, a *provider.Answer, now time.Time) {
+	phones := make([]string, len(c.members))
+	for i := range c.members {
+		phones[i] = c.members[i].phone()
+	}
+	m.streaks.Called(c.route.Name, phones, a, now.Sub(c.planned))
 }
 
 // deferred updates the counter of postponed sends. An API call that hit the route's rate limit

@@ -73,14 +73,15 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	client := accept.Client{Account: c.Account, From: c.From, Traceparent: r.Header.Get("Traceparent")}
 	send := request{phones: q.Phones, draft: q.Draft}
 	send.identify(c, r)
+	content := q.Draft.Text + q.Draft.Params
 	switch {
 	case !h.mayUse(c.Account, d):
 		detail := errors.New("the account's key dialects does not list " + d.Name)
 		h.note(c, refusal.OpHTTP, "dialect", detail.Error())
 		earlyrefusal.Log(ctx, earlyrefusal.Refusal{Account: c.Account, From: c.From, Reason: "dialect", Detail: detail.Error()})
-		return Sent{}, h.refuseMalformed(client, &send, errWrongLogin, detail)
+		return Sent{}, h.refuseMalformed(client, &send, errWrongLogin, malformed{detail, content})
 	case q.Fault != nil:
-		return Sent{}, h.refuseMalformed(client, &send, &Error{Code: q.Fault.Code, Message: q.Fault.Message}, faultDetail(q.Fault))
+		return Sent{}, h.refuseMalformed(client, &send, &Error{Code: q.Fault.Code, Message: q.Fault.Message}, malformed{faultDetail(q.Fault), content})
 	case q.Nothing:
 		return Sent{}, nil
 	case q.Callback:

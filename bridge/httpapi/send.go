@@ -23,11 +23,20 @@ import (
 // client gets the detailed error, which can quote parts of the request body.
 var errMalformed = errors.New("HTTP request is malformed; its answer names the field")
 
+// The type "malformed" adds a request's content to an error, so that the alerts can tell its repeats.
+type malformed struct {
+	error
+	content string // must not be logged
+}
+
+// RefusedText implements streak.TextError.
+func (e malformed) RefusedText() string { return e.content }
+
 func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []byte) (Answer[any], error) {
 	client := accept.Client{Account: c.Account, From: c.From, Traceparent: r.Header.Get("Traceparent")}
 	q, bad := decodeRequest(body, r.Header.Get("Content-Type"))
 	if bad = cmp.Or(bad, checkQuery(r)); bad != nil {
-		return Answer[any]{}, h.refuseMalformed(client, &q, bad, errMalformed)
+		return Answer[any]{}, h.refuseMalformed(client, &q, bad, malformed{errMalformed, string(body)})
 	}
 	q.identify(c, r)
 	switch sent, err := h.submit(ctx, client, &q, h.Acceptor.SubmitList); {
@@ -42,7 +51,7 @@ func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []by
 
 // refuseMalformed records a refusal with the given detail for each number of a malformed request,
 // and returns bad.
-func (h *handler) refuseMalformed(client accept.Client, q *request, bad *Error, detail error) error {
+func (h *handler) refuseMalformed(client accept.Client, q *request, bad *Error, detail malformed) error {
 	if q.phones == nil {
 		q.phones = []string{""}
 	}

@@ -42,9 +42,6 @@ type textError struct {
 
 func (e *textError) Unwrap() error { return e.error }
 
-// RefusedText implements streak.TextError.
-func (e *textError) RefusedText() string { return e.text }
-
 // refuseText wraps err in a textError.
 func (a *Account) refuseText(err error, text, namedCode string) error {
 	if miss, ok := errors.AsType[*template.NoMatch](err); ok && miss.Code != "" && miss.Code != a.FallbackTemplate {

@@ -2,7 +2,6 @@ package streak
 
 import (
 	"cmp"
-	"hash/crc32"
 	"slices"
 
 	"smppbridge/store"
@@ -16,15 +15,21 @@ const (
 
 // The type "results" holds the latest final states of an account's messages.
 type results struct {
-	messages     window
-	expired      bool          // a message has expired since the last counted one
-	failedPrefix string        // of the last failed message, until a message with this prefix is delivered
-	phones       []phoneResult // in the order of acceptance
+	messages, newMessages messageWindow
+	lastFailed            Hash          // the phone of the last failure in newMessages, until it gets a message
+	phones                []phoneResult // in the order of acceptance
+	failed                distinct      // the phones of the failures that count for the share of five minutes
+}
+
+type messageWindow struct {
+	window
+	expired      bool   // a message has expired since the last counted one
+	failedPrefix string // of the last failed message, until a message with this prefix is delivered
 }
 
 type phoneResult struct {
 	acceptedAt int64
-	hash       uint32 // of the phone number
+	hash       Hash // of the phone number
 	failed     bool
 }
 
@@ -50,24 +55,45 @@ func (o observer) Observe(x store.PhoneResult) {
 	}
 }
 
-func (c *Counts) observe(x store.PhoneResult) {
-	a := c.lock(x.Account)
+// ObserveUnsent receives the final state of a message that ended before any call.
+func (o observer) ObserveUnsent(x store.PhoneResult) {
+	a := o.counts.lock(x.Account)
 	defer a.mu.Unlock()
+	a.addFailed(x, o.counts.Hash(x.Phone))
+}
+
+// ObserveReport receives each report that ends a message.
+func (o observer) ObserveReport(route string) { o.counts.reported(route) }
+
+func (c *Counts) observe(x store.PhoneResult) {
+	a, phone := c.lock(x.Account), c.Hash(x.Phone)
+	defer a.mu.Unlock()
+	a.addFailed(x, phone)
 	a.forgetRefusalsBefore(x.AcceptedAt) // Another node may have accepted the message.
 	switch {
 	case x.Ending == store.EndDelivered:
-		a.addMessage(x, false)
-		a.addPhone(x, false)
+		a.addMessage(x, false, phone)
+		a.addPhone(x, false, phone)
 	case x.Ending == store.EndUnknown, x.Ending == store.EndDeleted:
 	case isRecipientError(x.Err):
-		a.addPhone(x, true)
+		a.addPhone(x, true, phone)
 	case x.Ending == store.EndExpired: // The route has an alert.
-		a.expired = true
-	case x.Err == "031", x.Err == "032": // So has the template.
+		a.messages.expired, a.newMessages.expired = true, true
+	case isTemplateError(x.Err): // So has the template.
 	default:
-		a.addMessage(x, true)
+		a.addMessage(x, true, phone)
 	}
 }
+
+// addFailed selects the same failures as the share of the alert MessagesFail.
+func (a *account) addFailed(x store.PhoneResult, phone Hash) {
+	failed := x.Ending != store.EndDelivered && x.Ending != store.EndUnknown && x.Ending != store.EndDeleted
+	if failed && !isRecipientError(x.Err) && !isTemplateError(x.Err) {
+		a.failed.add(phone, x.At)
+	}
+}
+
+func isTemplateError(err string) bool { return err == "031" || err == "032" }
 
 // isRecipientError reports whether a receipt's err is about one phone. The alert MessagesFail has
 // the same list.
@@ -79,27 +105,41 @@ func isRecipientError(err string) bool {
 	return false
 }
 
-// addMessage takes only many deliveries as a success, and one must be at the carrier that has failed.
+func (a *account) addMessage(x store.PhoneResult, failed bool, phone Hash) {
+	a.addMessageTo(message, &a.messages, x, failed, 0)
+	// A phone that keeps failing alone must not hold off the success.
+	if failed && phone == a.lastFailed {
+		return
+	}
+	if failed {
+		a.lastFailed = phone
+	} else if phone == a.lastFailed {
+		a.lastFailed = 0
+	}
+	a.addMessageTo(newMessage, &a.newMessages, x, failed, phone)
+}
+
+// addMessageTo takes only many deliveries as a success, and one must be at the carrier that has failed.
 // A sorted list can have thousands of numbers of another carrier in a row.
-func (a *account) addMessage(x store.PhoneResult, failed bool) {
+func (a *account) addMessageTo(k Kind, w *messageWindow, x store.PhoneResult, failed bool, phone Hash) {
 	prefix := x.Phone[:min(len(x.Phone), prefixDigits)]
 	if failed {
-		a.failedPrefix, a.lastFailure[message] = prefix, x.At
-	} else if prefix == a.failedPrefix {
-		a.failedPrefix = ""
+		w.failedPrefix, a.lastFailure[k] = prefix, x.At
+	} else if prefix == w.failedPrefix {
+		w.failedPrefix = ""
 	}
-	clean := a.messages.add(failed, latestMessages)
-	outageIsOver := a.expired && len(a.messages.failed) == 0
-	a.expired = false
-	if outageIsOver || clean && a.failedPrefix == "" {
-		a.messages.failed, a.lastSuccess[message] = nil, x.At
+	clean := w.add(failed, phone, latestMessages)
+	outageIsOver := w.expired && len(w.failed) == 0
+	w.expired = false
+	if outageIsOver || clean && w.failedPrefix == "" {
+		w.failed, a.lastSuccess[k] = nil, x.At
 	}
 }
 
 // addPhone keeps the phones whose messages were accepted last. The order of the results would
 // mislead: the few failures of a large batch can arrive together, hours after its deliveries.
-func (a *account) addPhone(x store.PhoneResult, failed bool) {
-	p := phoneResult{x.AcceptedAt, crc32.ChecksumIEEE([]byte(x.Phone)), failed}
+func (a *account) addPhone(x store.PhoneResult, failed bool, hash Hash) {
+	p := phoneResult{x.AcceptedAt, hash, failed}
 	if i := slices.IndexFunc(a.phones, func(q phoneResult) bool { return q.hash == p.hash }); i >= 0 {
 		if a.phones[i].acceptedAt > p.acceptedAt {
 			return

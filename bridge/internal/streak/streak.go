@@ -1,15 +1,19 @@
 // Package streak exports the latest failures of each account as metrics. It counts attempts instead
-// of minutes, so the alerts also work for an account with ten messages an hour.
+// of minutes, so the alerts also work for an account with ten messages an hour. It tells repeats from
+// different failures, so that one phone, text or call raises no alert.
 //
-//	streak.go   counts refused submits and logins, and exports all counts
-//	results.go  counts failed messages and phones
-//	texts.go    counts refused texts between accepted ones
-//	barred.go   recognises barred addresses that are not an account's client
-//	window.go   holds the failures among the latest attempts
+//	streak.go    counts refusals in a row, and exports all counts
+//	submits.go   counts refused messages
+//	results.go   counts failed messages and phones
+//	routes.go    counts failed calls, and phones without a report
+//	barred.go    recognises barred addresses that are not an account's client
+//	window.go    holds the failures among the latest attempts
+//	distinct.go  holds the latest different failures
 package streak
 
 import (
 	"errors"
+	"hash/maphash"
 	"net/netip"
 	"slices"
 	"sync"
@@ -29,20 +33,25 @@ const (
 	Login                  // refused logins of the account's own client, while the account has no bind
 	AnyLogin               // all refused logins since the last accepted one
 	NewAddress             // those of the kind Login that were barred at an address without an earlier login
+	newSubmit              // like Submit, without the messages that were first refused before that success
+	overload               // like newSubmit, for the cause Overload
 	message                // failures among the latest messages, without the recipients' own errors
+	newMessage             // like message, but each phone counts once
 	phone                  // recipients' own errors among the latest phones
 	text                   // refused texts among the latest submits
 	longText               // refused texts among the latest joined ones, on the leader
 	kinds
 )
 
-var kindNames = [kinds]string{"submit", "login", "any_login", "new_address", "message", "phone", "text", "long_text"}
+var kindNames = [kinds]string{"submit", "login", "any_login", "new_address", "new_submit", "overload", "message", "new_message", "phone", "text", "long_text"}
 
 const (
 	maxRefusals = 100 // a count stops here
 	// These periods end the export, so that an idle account has no series.
 	showFailuresFor = 24 * time.Hour
 	showSuccessFor  = time.Hour
+	// showRowFor is shorter, for failures that the client cannot cure. It may be idle when they are over.
+	showRowFor = 10 * time.Minute
 )
 
 // Counts holds the streaks of all accounts on one node.
@@ -52,9 +61,12 @@ type Counts struct {
 	RefusedUnchecked func(account string, from netip.Addr)
 
 	node     *state.Node
+	seed     maphash.Seed
 	accounts sync.Map // maps a system_id to its *account
+	routes   routes
 
-	failures, lastFailure, lastSuccess *prometheus.Desc
+	failures, lastFailure, lastSuccess, distinct *prometheus.Desc
+	failedPhones, failedCalls, unreported        *prometheus.Desc
 }
 
 // An account holds its times in Unix ms.
@@ -62,26 +74,37 @@ type account struct {
 	mu                       sync.Mutex // guards all fields
 	lastFailure, lastSuccess [kinds]int64
 	refusals                 [message][]int64 // the time of each refusal
-	texts, longTexts         textWindow
 	barred                   barredLogins
+	submits
 	results
 }
 
 // In returns the Counts of a node's registry, and registers them at the first call. The registry may
-// be nil.
+// be nil. The constructors that need the Counts are released, so they cannot get a further parameter.
 func In(reg prometheus.Registerer, node *state.Node) *Counts {
-	desc := func(name, help string) *prometheus.Desc {
-		return prometheus.NewDesc("smppbridge_bridge_"+name, help, []string{"account", "kind"}, nil)
+	labelled := func(name, help string, labels ...string) *prometheus.Desc {
+		return prometheus.NewDesc("smppbridge_bridge_"+name, help, labels, nil)
 	}
+	desc := func(name, help string) *prometheus.Desc { return labelled(name, help, "account", "kind") }
 	c := &Counts{
 		RefusedUnchecked: func(string, netip.Addr) {},
 
-		node: node,
+		node: node, seed: maphash.MakeSeed(), routes: routes{failing: map[string]*failedCalls{}},
 		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login, new_address); "+
 			"refused texts among its last 200 submits (text) and 100 joined texts (long_text); "+
-			"failures among the cluster's last 100 messages (message) and 12 phones (phone). Absent after a day without a failure."),
+			"failures among the cluster's last 100 messages (message) and 12 phones (phone). "+
+			"new_submit omits the messages that were first refused before that success, and new_message counts each phone once. "+
+			"overload is like new_submit, for ESME_RMSGQFUL and ESME_RSYSERR. Absent after a day without a failure, overload after 10 minutes."),
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
 		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures. Absent after an hour."),
+		distinct: desc("distinct_failures", "Different failures of the last 5 minutes, or +Inf from 100 on: pairs of phone and text that this node refused "+
+			"(invalid, overload), and the cluster's failed phones without the recipients' own errors (message). Absent after 15 minutes."),
+		failedPhones: labelled("route_failed_phones", "Different phones in this node's retried or uncertain calls of the last 5 minutes, "+
+			"or +Inf from 100 on. A call has one phone. Absent after 15 minutes.", "route"),
+		failedCalls: labelled("route_failed_calls", "Throttled calls and calls without a usable answer since the last one that the API accepted or rejected, "+
+			"up to 100. Absent after 10 minutes. Leader only.", "route"),
+		unreported: labelled("unreported_phones", "Different phones that this node sent to over 15 minutes ago, with no report for any message since, "+
+			"up to 100. It is 0 after 30 minutes without a call."),
 	}
 	if reg == nil {
 		return c
@@ -105,8 +128,12 @@ func (c *Counts) lock(name string) *account {
 
 // Refused counts an attempt that was refused at the given time.
 func (c *Counts) Refused(name string, k Kind, at time.Time) {
-	a, ms := c.lock(name), at.UnixMilli()
+	a := c.lock(name)
 	defer a.mu.Unlock()
+	a.refuse(k, at.UnixMilli())
+}
+
+func (a *account) refuse(k Kind, ms int64) {
 	if ms < a.lastSuccess[k] {
 		return
 	}
@@ -117,7 +144,7 @@ func (c *Counts) Refused(name string, k Kind, at time.Time) {
 	}
 }
 
-// Accepted ends a streak of the kind Submit or Login.
+// Accepted ends a streak of the kind Login.
 func (c *Counts) Accepted(name string, k Kind) {
 	a := c.lock(name)
 	defer a.mu.Unlock()
@@ -125,13 +152,12 @@ func (c *Counts) Accepted(name string, k Kind) {
 	if k == Login {
 		a.refusals[AnyLogin], a.refusals[NewAddress] = nil, nil
 		a.barred.success = a.lastSuccess[k]
-	} else {
-		a.addText(text, a.lastSuccess[k], false)
 	}
 }
 
 func (a *account) forgetRefusalsBefore(success int64) {
 	a.barred.success = max(a.barred.success, success)
+	a.acceptedAt = max(a.acceptedAt, success)
 	for k := range a.refusals {
 		a.refusals[k] = slices.DeleteFunc(a.refusals[k], func(at int64) bool { return at < success })
 	}
@@ -148,9 +174,9 @@ func (c *Counts) Retain(exists func(name string) bool) {
 
 // Describe implements prometheus.Collector.
 func (c *Counts) Describe(ch chan<- *prometheus.Desc) {
-	ch <- c.failures
-	ch <- c.lastFailure
-	ch <- c.lastSuccess
+	for _, d := range []*prometheus.Desc{c.failures, c.lastFailure, c.lastSuccess, c.distinct, c.failedPhones, c.failedCalls, c.unreported} {
+		ch <- d
+	}
 }
 
 // Collect implements prometheus.Collector.
@@ -160,6 +186,13 @@ func (c *Counts) Collect(ch chan<- prometheus.Metric) {
 			ch <- m
 		}
 	}
+	for _, m := range c.routeMetrics() {
+		ch <- m
+	}
+}
+
+func gauge(d *prometheus.Desc, value float64, labels ...string) prometheus.Metric {
+	return prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 }
 
 func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
@@ -169,16 +202,19 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 	if len(binds) > 0 { // perhaps on another node
 		a.refusals[Login], a.refusals[NewAddress] = nil, nil
 	}
-	counts := [kinds]int{message: len(a.messages.failed), phone: a.failedPhones(), longText: len(a.longTexts.failed)}
+	counts := [kinds]int{message: len(a.messages.failed), newMessage: len(a.newMessages.failed), phone: a.failedPhones(), longText: len(a.longTexts.failed)}
 	if a.texts.runs() >= runsAsEvidence {
 		counts[text] = len(a.texts.failed)
 	}
 	for k, times := range a.refusals {
 		counts[k] = len(times)
 	}
+	if olderThan(showRowFor, a.lastFailure[overload], now.UnixMilli()) {
+		counts[overload] = 0
+	}
 	for k, count := range counts {
 		add := func(d *prometheus.Desc, value float64) {
-			list = append(list, prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, name, kindNames[k]))
+			list = append(list, gauge(d, value, name, kindNames[k]))
 		}
 		if count > 0 && now.Sub(time.UnixMilli(a.lastFailure[k])) < showFailuresFor {
 			add(c.failures, float64(count))
@@ -186,6 +222,11 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 		}
 		if now.Sub(time.UnixMilli(a.lastSuccess[k])) < showSuccessFor {
 			add(c.lastSuccess, float64(a.lastSuccess[k])/1000)
+		}
+	}
+	for kind, d := range map[string]distinct{"invalid": a.invalid, "overload": a.overload, "message": a.failed} {
+		if count, shown := d.count(now.UnixMilli()); shown {
+			list = append(list, gauge(c.distinct, count, name, kind))
 		}
 	}
 	return list

@@ -2,6 +2,7 @@ package streak
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -9,7 +10,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/statetest"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -43,27 +46,97 @@ func TestCounts(t *testing.T) {
 		{"long " + times("accepted delivered ", 200), "long_text=1"},
 		{"long delivered 50-long", ""},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			reg := prometheus.NewPedanticRegistry()
-			c := In(reg, statetest.NewNode(t))
-			for i, event := range strings.Fields(test.history) {
-				time.Sleep(time.Second)
-				play(c, event, fmt.Sprint("139", i))
-			}
-			families, err := reg.Gather()
-			var got []string
-			for _, f := range families {
-				for _, m := range f.GetMetric() {
-					if f.GetName() == "smppbridge_bridge_recent_failures" {
-						got = append(got, fmt.Sprint(m.GetLabel()[1].GetValue(), "=", m.GetGauge().GetValue()))
-					}
+		expect(t, test.history, `^recent_failures (submit|message|phone|text|long_text)`, test.want)
+	}
+}
+
+func TestRepeats(t *testing.T) {
+	times := strings.Repeat
+	for _, test := range []struct{ history, series, want string }{
+		{times("same-text ", 10), "failures new_submit", "new_submit=10"},
+		{"same-text accepted " + times("same-text ", 10), "failures .*submit", "submit=10"},
+		{"same-text delivered same-text", "failures new_submit", ""}, // through another node
+		{"same-text accepted same-text other-text other-phone", "failures new_submit", "new_submit=2"},
+		{"same-text same-accepted same-text", "failures new_submit", "new_submit=1"},
+		{"same-text accepted day same-text", "failures new_submit", "new_submit=1"},
+		{"same-text accepted " + times("text same-text accepted ", 150) + "same-text", "failures new_submit", ""},
+		{"blank accepted blank", "failures new_submit", "new_submit=1"},
+		{"long", "failures new_submit", "new_submit=1"},
+		{times("same-text accepted ", 10) + "other-text accepted other-phone", "failures text", "text=3"},
+
+		{times("same-text ", 30) + "other-text other-phone quota", "invalid", "invalid=3"},
+		{times("text ", 99), "invalid", "invalid=99"},
+		{times("text ", 101), "invalid", "invalid=+Inf"},
+		{"text 5m", "invalid", "invalid=0"},
+		{"text 5m 5m 5m", "invalid", ""},
+
+		{times("same-full ", 10), "failures", "overload=1 overload=10"},
+		{"same-full accepted same-full full", "failures", "overload=2 overload=1"},
+		{"full 5m 5m", "recent", ""},
+
+		{times("same-blocked delivered ", 10), "failures .*message", "message=1 message=10 new_message=1"},
+		{times("same-blocked other-blocked ", 100) + "blocked", "failures new_message", "new_message=3"},
+		{"blocked " + times("same-blocked other-blocked ", 100), "failures new_message", "new_message=3"},
+		{"blocked " + times("same-blocked delivered ", 50), "failures new_message", ""},
+		{"same-blocked same-delivered " + times("delivered ", 49) + "same-blocked", "failures new_message", "new_message=1"},
+		{"expired unsent off unknown template delivered", "distinct", "message=2"},
+	} {
+		expect(t, test.history, test.series, test.want)
+	}
+}
+
+func TestRoutes(t *testing.T) {
+	times := strings.Repeat
+	for _, test := range []struct{ history, series, want string }{
+		{"lost-batch", "route_failed", "r=1 r=1"},
+		{times("same-down ", 3), "route_failed", "r=3 r=1"},
+		{"down sent throttled", "route_failed", "r=1 r=2"},
+		{"down rejected", "failed_calls", ""},
+		{"down no-balance", "route_failed", "r=1 r=2"},
+		{"down election", "failed_calls", ""},
+		{"down 5m 5m", "route_failed", "r=0"},
+		{"down day down", "failed_calls", "r=2"},
+
+		{times("sent ", 10) + "5m 5m", "unreported", "=0"},
+		{times("sent ", 10) + "5m 5m 5m sent", "unreported", "=10"},
+		{times("same-sent ", 10) + "5m 5m 5m", "unreported", "=1"},
+		{"sent-batch 5m 5m 5m", "unreported", "=2"},
+		{"sent 5m 5m 5m report", "unreported", "=0"},
+		{"sent dry-sent dry-report rejected 5m 5m 5m", "unreported", "=1"},
+		{"report overtaken 5m 5m 5m", "unreported", "=0"},
+		{"sent day", "unreported", "=0"},
+		{"sent day sent", "unreported", "=1"},
+	} {
+		expect(t, test.history, test.series, test.want)
+	}
+}
+
+// expect plays a history, and compares the series whose name and last label match a pattern.
+func expect(t *testing.T, history, pattern, want string) {
+	synctest.Test(t, func(t *testing.T) {
+		reg := prometheus.NewPedanticRegistry()
+		c := In(reg, statetest.NewNode(t))
+		for i, event := range strings.Fields(history) {
+			time.Sleep(time.Second)
+			play(c, event, fmt.Sprint("139", i))
+		}
+		families, err := reg.Gather()
+		var got []string
+		for _, f := range families {
+			for _, m := range f.GetMetric() {
+				label := ""
+				for _, l := range m.GetLabel() {
+					label = l.GetValue()
+				}
+				if regexp.MustCompile(pattern).MatchString(strings.TrimPrefix(f.GetName(), "smppbridge_bridge_") + " " + label) {
+					got = append(got, fmt.Sprint(label, "=", m.GetGauge().GetValue()))
 				}
 			}
-			if strings.Join(got, " ") != test.want || err != nil {
-				t.Errorf("after %q: counts = %v, %v; want %q", test.history, got, err, test.want)
-			}
-		})
-	}
+		}
+		if strings.Join(got, " ") != want || err != nil {
+			t.Errorf("after %q: %s = %v, %v; want %q", history, pattern, got, err, want)
+		}
+	})
 }
 
 func play(c *Counts, event, phone string) {
@@ -71,19 +144,65 @@ func play(c *Counts, event, phone string) {
 	result := func(phone string, acceptedAt int64, ending store.Ending, err string) {
 		c.observe(store.PhoneResult{Account: "a", Phone: phone, Ending: ending, Err: err, AcceptedAt: acceptedAt, At: now})
 	}
+	if rest, ok := strings.CutPrefix(event, "same-"); ok {
+		event, phone = rest, "139"
+	}
+	refuse := func(phone, text string, cause Cause) {
+		c.RefusedSubmit("a", Message{phone, c.Hash(text)}, cause, time.Now())
+	}
+	call := func(answer provider.Answer, phones ...string) { c.Called("r", append(phones, phone), &answer, 0) }
+	accepted := provider.Answer{Kind: store.OutcomeAccepted}
 	switch event {
 	case "refused":
-		c.Refused("a", Submit, time.Now())
+		refuse(phone, "same", Invalid)
 	case "accepted":
-		c.Accepted("a", Submit)
+		c.AcceptedSubmit("a", Message{phone, c.Hash("same")})
 	case "text":
-		c.RefusedText("a", "same", nil)
+		refuse(phone, "same", Unmatched)
+	case "other-text":
+		refuse("139", "other", Unmatched)
+	case "other-phone":
+		refuse("138", "same", Unmatched)
+	case "blank":
+		refuse("", "", Invalid)
+	case "quota":
+		refuse(phone, "same", Barred)
+	case "full":
+		refuse(phone, "same", Overload)
+	case "sent":
+		call(accepted)
+	case "sent-batch":
+		call(accepted, "138")
+	case "overtaken":
+		c.Called("r", []string{phone}, &accepted, 2*time.Second)
+	case "dry-sent":
+		c.Called(configs.RouteDryRun, []string{phone}, &accepted, 0)
+	case "rejected":
+		call(provider.Answer{Kind: store.OutcomeRejected})
+	case "down":
+		call(provider.Answer{Kind: store.OutcomeRetry, Outage: true})
+	case "throttled":
+		call(provider.Answer{Kind: store.OutcomeRetry, Throttled: true})
+	case "no-balance":
+		call(provider.Answer{Kind: store.OutcomeRetry, Account: true})
+	case "lost-batch":
+		call(provider.Answer{Kind: store.OutcomeUncertain}, "137", "138")
+	case "election":
+		c.StoppedCalling()
+	case "report":
+		observer{counts: c}.ObserveReport("r")
+	case "dry-report":
+		observer{counts: c}.ObserveReport(configs.RouteDryRun)
+	case "unsent":
+		observer{counts: c}.ObserveUnsent(store.PhoneResult{Account: "a", Phone: phone, Ending: store.EndExpired, Err: "045", At: now})
+	case "other-blocked":
+		result("139x", now, store.EndRejected, "111")
+	case "5m":
+		time.Sleep(5 * time.Minute)
 	case "long":
 		c.RefusedLongText("a", phone, "same")
-	case "same-long":
-		c.RefusedLongText("a", "same", "same")
 	case "other-long":
-		c.RefusedLongText("a", "same", "other")
+		c.RefusedLongText("a", "139", "other")
 	case "50-long":
 		c.DeliveredLongTexts("a", 50)
 	case "other-carrier":

@@ -24,7 +24,8 @@ func (s sample) share() float64 { return 1 - float64(s.lost)/float64(s.messages)
 // periods end at the current time.
 type samples struct {
 	week, tenMinutes, hour, sixHours sample
-	latest                           sample // the last minRecent final messages of sixHours
+	latest                           sample          // the last minRecent final messages of sixHours
+	lostPhones                       map[uint32]bool // the hashes of the phones that lost a recent message
 }
 
 // drop returns how far the delivery rate has fallen, or 0. The ten-minute sample detects a

@@ -22,6 +22,9 @@ type traffic struct {
 	route                   string
 }
 
+// onePhone is a route whose messages all go to the same phone.
+const onePhone = "one-phone"
+
 // journalWith returns a journal that contains the given messages. The list must be sorted
 // oldest first.
 func journalWith(t *testing.T, now time.Time, list []traffic) *journal.Journal {
@@ -37,7 +40,10 @@ func journalWith(t *testing.T, now time.Time, list []traffic) *journal.Journal {
 		for i := range x.delivered + x.failed + x.open {
 			number++
 			s := store.Step{Kind: store.StepAccepted, State: store.StateAccepted, Index: 1, Number: number,
-				At: at, AcceptedAt: at, Account: "shop", TemplateCode: "SMS_1"}
+				At: at, AcceptedAt: at, Account: "shop", TemplateCode: "SMS_1", Phone: fmt.Sprint("139", number)}
+			if x.route == onePhone {
+				s.Phone = "139"
+			}
 			batch.Add(&s)
 			if s.Kind, s.State, s.Route = store.StepCall, store.StateSending, x.route; x.route != "" {
 				s.Attempt = 1
@@ -75,6 +81,8 @@ func TestDropOfTheDeliveredShare(t *testing.T) {
 		{"rare template", 15, []traffic{usual, {5 * hour, 0, 60, 0, "main"}}, 0.9},
 		{"recovered", 15, []traffic{usual, {2 * hour, 0, 100, 0, "main"}, {minute, 60, 0, 0, "main"}}, 0},
 		{"delivery reports are pending", 15, []traffic{usual, {minute, 0, 60, 540, "main"}}, 0},
+		{"one phone is off", 15, []traffic{usual, {5 * minute, 60, 0, 0, "main"}, {minute, 0, 60, 0, onePhone}}, 0},
+		{"one phone gets its messages", 15, []traffic{usual, {5 * minute, 60, 0, 0, onePhone}, {minute, 0, 40, 0, "main"}}, 0.3},
 		{"few messages", 15, []traffic{usual, {minute, 0, 30, 0, "main"}}, 0},
 		{"chance", 15, []traffic{poor, {minute, 17, 43, 0, "main"}}, 0},
 		{"too few messages in the last week", 15, []traffic{{8 * day, 900, 0, 0, "main"}, {day, 20, 0, 0, "main"}, {minute, 0, 100, 0, "main"}}, 0},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
@@ -26,7 +27,7 @@ const weekQuery = `SELECT template_code, sum(ended - cancelled), sum(ended - can
 // recentQuery lists messages, newest first. The caller stops reading at the first row that is
 // too old. The condition "OR accepted < %d" deliberately lets such rows through. If old rows
 // were filtered out, SQLite would scan the whole table for further matches.
-const recentQuery = `SELECT template_code, accepted, ended > 0 AND state != '` + journal.StateDelivered + `', ended > 0
+const recentQuery = `SELECT template_code, accepted, ended > 0 AND state != '` + journal.StateDelivered + `', ended > 0, phone
 	FROM messages WHERE ` + journal.CountedSQL + ` AND ` + called + ` AND NOT (state = 'failed' AND err = '000' AND ending = 4)
 	OR accepted < %d ORDER BY number DESC LIMIT %d`
 
@@ -54,7 +55,7 @@ func read(ctx context.Context, j *journal.Journal, now time.Time) (map[string]*s
 			if accepted < since.UnixMilli() {
 				return false
 			}
-			if s := templates[string(row.ColumnRawText(0))]; s != nil {
+			if s := templates[string(row.ColumnRawText(0))]; s != nil && !s.isRepeat(row.ColumnBool(2), row.ColumnRawText(4)) {
 				s.addRecent(now.Sub(time.UnixMilli(accepted)), row.ColumnInt64(2))
 				if row.ColumnBool(3) && s.latest.messages < minRecent {
 					s.latest.add(1, row.ColumnInt64(2))
@@ -64,6 +65,21 @@ func read(ctx context.Context, j *journal.Journal, now time.Time) (map[string]*s
 		}))
 	}
 	return templates, err
+}
+
+// isRepeat reports whether a message was lost, and a later one to the same phone too. One phone that
+// is off counts once, however many messages it gets.
+func (s *samples) isRepeat(lost bool, phone []byte) bool {
+	if !lost || len(phone) == 0 { // The number may be forgotten.
+		return false
+	}
+	if s.lostPhones == nil {
+		s.lostPhones = map[uint32]bool{}
+	}
+	hash := crc32.ChecksumIEEE(phone)
+	seen := s.lostPhones[hash]
+	s.lostPhones[hash] = true
+	return seen
 }
 
 // addRecent counts one message. The argument "lost" is 1 if the message is final but was not
