@@ -252,10 +252,12 @@ groups:
         expr: >-
           sum(rate(smppbridge_bridge_submits_total{status=~"ESME_RSYSERR|ESME_RMSGQFUL"}[5m]))
           / sum(rate(smppbridge_bridge_submits_total[5m])) > 0.01
+          and (sum(smppbridge_bridge_distinct_failures{kind="overload"}) >= 3 or absent(sum(smppbridge_bridge_distinct_failures{kind="overload"})))
+          or sum(smppbridge_bridge_recent_failures{kind="overload"}) >= 10
         for: 5m
         labels: {severity: page, follows: api disk cluster}
         annotations:
-          summary: '{{ $value | humanizePercentage }} of submit_sm are refused because the bridge is full or cannot commit.'
+          summary: Many submit_sm are refused because the bridge is full or cannot commit.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-refused'
 
       - alert: SmppbridgeSubmitsUnsettled
@@ -286,7 +288,7 @@ groups:
         # The terms are: refusals in a row; refused texts between accepted ones; refused long texts;
         # a batch with more refused than accepted messages; no success since then.
         expr: >-
-          sum by (account) (smppbridge_bridge_recent_failures{kind="submit"}) >= 10
+          sum by (account) (smppbridge_bridge_recent_failures{kind="new_submit"}) >= 10
           or max by (account) (smppbridge_bridge_recent_failures{kind="text"}) >= 10
           or sum by (account) (smppbridge_bridge_recent_failures{kind="long_text"}) >= 10
           or (sum by (account) (
@@ -298,6 +300,7 @@ groups:
               and on (instance) up{job="smppbridge"} offset 5m == 1)
             or increase(smppbridge_bridge_submits_total{status="ESME_ROK"}[5m]))
             or 0 * sum by (account) (smppbridge_bridge_invalid_submits_total))
+          unless sum by (account) (smppbridge_bridge_distinct_failures{kind="invalid"}) < 20
           or max by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
             and on (account) smppbridge:open_failure{kind="submit"}
         for: 2m
@@ -474,10 +477,10 @@ groups:
 
       - alert: SmppbridgeMessagesFail
         # A series begins with its first messages, which increase() misses. "unless ... offset" counts them.
-        # Fewer than three failures raise no alert: one wrong number of a quiet account is no outage.
+        # Fewer than three failed phones raise no alert: one wrong number of a quiet account is no outage.
         # SmppbridgeTemplateBlocked covers the errors 031 and 032.
         # The other omitted errors are the recipients' own; the kind "phone" counts them among the last 12 phones.
-        # The kind "message" covers a quiet account's last 100 messages. The last term waits for deliveries.
+        # The kind "new_message" covers a quiet account's last 100 messages. The last term waits for deliveries.
         expr: >-
           (sum by (account) (
             (smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"} unless smppbridge_bridge_results_total offset 5m
@@ -487,10 +490,11 @@ groups:
             (smppbridge_bridge_results_total{state!="cancelled"} unless smppbridge_bridge_results_total offset 5m
               and on (instance) up{job="smppbridge"} offset 5m == 1)
             or increase(smppbridge_bridge_results_total{state!="cancelled"}[5m])) > 0.05
-          or max by (account) (smppbridge_bridge_recent_failures{kind="message"}) >= 10
+          unless max by (account) (smppbridge_bridge_distinct_failures{kind="message"}) < 3
+          or max by (account) (smppbridge_bridge_recent_failures{kind="new_message"}) >= 10
           or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
           or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
-            and on (account) smppbridge:open_failure{kind=~"message|phone"}
+            and on (account) smppbridge:open_failure{kind=~"new_message|phone"}
         for: 2m
         labels: {severity: page, follows: api}
         annotations:
@@ -529,9 +533,11 @@ groups:
         expr: >-
           sum by (route) (rate(smppbridge_bridge_outcomes_total{outcome=~"retry|uncertain"}[5m]))
           / sum by (route) (rate(smppbridge_bridge_outcomes_total[5m])) > 0.5
+          unless sum by (route) (smppbridge_bridge_route_failed_phones) < 3
           unless on (route) smppbridge:account_refusals > 0
           or (max by (route) (smppbridge_bridge_route_circuit{state="closed"}) == 0
             and sum by (route) (rate(smppbridge_bridge_outcomes_total{outcome=~"retry|uncertain"}[5m])) > 0)
+          or max by (route) (smppbridge_bridge_route_failed_calls) >= 3
           or max by (route) (smppbridge_bridge_route_disconnected) > 0
         for: 1m
         keep_firing_for: 10m
@@ -595,8 +601,10 @@ groups:
   - name: smppbridge-report
     rules:
       - alert: SmppbridgeNoReports
+        # The second term covers a leader of an older release, which counts no phones.
         expr: >-
-          sum(rate(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m])) > 0.1
+          max(smppbridge_bridge_unreported_phones) >= 10
+          or sum(rate(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m]) unless on (instance) smppbridge_bridge_unreported_phones) > 0.1
           and on () sum(rate(smppbridge_bridge_reports_total[15m])) == 0
         for: 5m
         labels: {severity: page, follows: api cluster}

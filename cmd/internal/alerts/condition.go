@@ -32,6 +32,9 @@ type Condition struct {
 	Test        Test
 	Limit       float64
 	AtLeast     float64 // the least value, over all nodes, that raises the problem
+	// Different counts the different phones or messages in the value. Repeats do not help to reach
+	// AtLeast. If a node lacks this gauge, all count as different.
+	Different Measure
 
 	// Extent ranks the sizes of an alert's problems (default: 0). The chat group is told when it grows.
 	Extent func(value float64) int
@@ -147,6 +150,10 @@ func streakOf(kind string) *Streak {
 // recentFailures measures failures among the latest attempts. The highest count of a node decides.
 func recentFailures(kind string) Measure { return gauge("bridge_recent_failures", with("kind", kind)) }
 
+func distinctFailures(kind string) Measure {
+	return gauge("bridge_distinct_failures", with("kind", kind))
+}
+
 // recentRefusals measures refusals. Each node counts only its own, so the counts add up.
 func recentRefusals(kind string) Measure {
 	m := recentFailures(kind)
@@ -162,12 +169,11 @@ const (
 	Above Test = iota
 	Reaches
 	Below
-	ShareAbove       // the value, divided by the base, exceeds the limit
-	AboveBase        // the value exceeds the base
-	AboveWithBase    // the value exceeds the limit, and the base is positive
-	AboveWithoutBase // the value exceeds the limit, and the base is 0
-	AboveOtherNode   // the value exceeds the limit, and another node has a lower value
-	BelowQuarter     // the value is below the limit, and below a quarter of the base if there is one
+	ShareAbove     // the value, divided by the base, exceeds the limit
+	AboveBase      // the value exceeds the base
+	AboveWithBase  // the value exceeds the limit, and the base is positive
+	AboveOtherNode // the value exceeds the limit, and another node has a lower value
+	BelowQuarter   // the value is below the limit, and below a quarter of the base if there is one
 )
 
 // Holds applies the test. The caller checks AtLeast and the values of other nodes.
@@ -185,8 +191,6 @@ func (c *Condition) Holds(value, base float64) bool {
 		return value > base
 	case AboveWithBase:
 		return value > c.Limit && base > 0
-	case AboveWithoutBase:
-		return value > c.Limit && base == 0
 	}
 	return value > c.Limit
 }

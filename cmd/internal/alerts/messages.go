@@ -25,10 +25,10 @@ var messageAlerts = []*Alert{{
 	Conditions: []*Condition{{
 		Value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032|"+recipientErrors)),
 		Base:  increase("bridge_results_total", 5, without("state", "cancelled")), Test: ShareAbove, Limit: 0.05, AtLeast: 3,
-		Streak: streakOf("message"),
+		Different: distinctFailures("message"), Streak: streakOf("new_message"),
 	}, {
 		Variant: "latest",
-		Value:   recentFailures("message"), AtLeast: 10, Streak: streakOf("message"),
+		Value:   recentFailures("new_message"), AtLeast: 10, Streak: streakOf("new_message"),
 	}, {
 		Variant: "phones",
 		Value:   recentFailures("phone"), AtLeast: 10, Streak: streakOf("phone"), Extent: nearlyAll,
@@ -36,10 +36,10 @@ var messageAlerts = []*Alert{{
 	Prometheus: Rule{
 		Note: `
 			A series begins with its first messages, which increase() misses. "unless ... offset" counts them.
-			Fewer than three failures raise no alert: one wrong number of a quiet account is no outage.
+			Fewer than three failed phones raise no alert: one wrong number of a quiet account is no outage.
 			SmppbridgeTemplateBlocked covers the errors 031 and 032.
 			The other omitted errors are the recipients' own; the kind "phone" counts them among the last 12 phones.
-			The kind "message" covers a quiet account's last 100 messages. The last term waits for deliveries.`,
+			The kind "new_message" covers a quiet account's last 100 messages. The last term waits for deliveries.`,
 		Expr: `
 			(sum by (account) (
 			  (smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"} unless smppbridge_bridge_results_total offset 5m
@@ -49,10 +49,11 @@ var messageAlerts = []*Alert{{
 			  (smppbridge_bridge_results_total{state!="cancelled"} unless smppbridge_bridge_results_total offset 5m
 			    and on (instance) up{job="smppbridge"} offset 5m == 1)
 			  or increase(smppbridge_bridge_results_total{state!="cancelled"}[5m])) > 0.05
-			or max by (account) (smppbridge_bridge_recent_failures{kind="message"}) >= 10
+			unless max by (account) (smppbridge_bridge_distinct_failures{kind="message"}) < 3
+			or max by (account) (smppbridge_bridge_recent_failures{kind="new_message"}) >= 10
 			or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
 			or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
-			  and on (account) smppbridge:open_failure{kind=~"message|phone"}`,
+			  and on (account) smppbridge:open_failure{kind=~"new_message|phone"}`,
 		Summary: "Many messages of {{ $labels.account }} fail.",
 		Follows: "api",
 	},

@@ -12,13 +12,14 @@ var reportAlerts = []*Alert{{
 	Ends: WithSuccess,
 	Page: "/routes", Figure: Unfinished,
 	Conditions: []*Condition{{
-		Value: increase("bridge_outcomes_total", 15, with("outcome", "accepted")),
-		Base:  increase("bridge_reports_total", 15), Test: AboveWithoutBase, Limit: 0.1 * 15 * 60,
+		Value: gauge("bridge_unreported_phones"), AtLeast: 10,
 		Over: reportMatches,
 	}},
 	Prometheus: Rule{
+		Note: "The second term covers a leader of an older release, which counts no phones.",
 		Expr: `
-			sum(rate(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m])) > 0.1
+			max(smppbridge_bridge_unreported_phones) >= 10
+			or sum(rate(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m]) unless on (instance) smppbridge_bridge_unreported_phones) > 0.1
 			and on () sum(rate(smppbridge_bridge_reports_total[15m])) == 0`,
 		Summary: "Messages are sent and no delivery report comes back.",
 		Follows: "api cluster",

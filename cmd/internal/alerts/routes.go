@@ -23,11 +23,15 @@ var routeAlerts = []*Alert{{
 	Conditions: append(connectionFaults(), []*Condition{{
 		Value: increase("bridge_outcomes_total", 5, with("outcome", "retry|uncertain")),
 		Base:  increase("bridge_outcomes_total", 5), Test: ShareAbove, Limit: 0.5,
+		Different: gauge("bridge_route_failed_phones"), AtLeast: 3,
 		Explained: true, Over: routeSends,
 	}, {
 		Variant: "circuit",
 		Value:   gauge("bridge_route_circuit", without("state", "closed")), Over: routeSends,
 		Base: increase("bridge_outcomes_total", 5, with("outcome", "retry|uncertain")), Test: AboveWithBase,
+	}, {
+		Variant: "row",
+		Value:   gauge("bridge_route_failed_calls"), AtLeast: 3, Explained: true, Over: routeSends,
 	}}...),
 	Prometheus: Rule{
 		Record: &Recording{
@@ -43,9 +47,11 @@ var routeAlerts = []*Alert{{
 		Expr: `
 			sum by (route) (rate(smppbridge_bridge_outcomes_total{outcome=~"retry|uncertain"}[5m]))
 			/ sum by (route) (rate(smppbridge_bridge_outcomes_total[5m])) > 0.5
+			unless sum by (route) (smppbridge_bridge_route_failed_phones) < 3
 			unless on (route) smppbridge:account_refusals > 0
 			or (max by (route) (smppbridge_bridge_route_circuit{state="closed"}) == 0
 			  and sum by (route) (rate(smppbridge_bridge_outcomes_total{outcome=~"retry|uncertain"}[5m])) > 0)
+			or max by (route) (smppbridge_bridge_route_failed_calls) >= 3
 			or max by (route) (smppbridge_bridge_route_disconnected) > 0`,
 		Summary: "The SMS API of route {{ $labels.route }} is unreachable or fails most calls.",
 		Cause:   "api", Follows: "account",

@@ -22,12 +22,18 @@ var submitAlerts = []*Alert{{
 	Conditions: []*Condition{{
 		Value: increase("bridge_submits_total", 5, with("status", "ESME_RSYSERR|ESME_RMSGQFUL")),
 		Base:  increase("bridge_submits_total", 5), Test: ShareAbove, Limit: 0.01,
+		Different: distinctFailures("overload"), AtLeast: 3,
+	}, {
+		Variant: "row",
+		Value:   recentRefusals("overload"), AtLeast: 10,
 	}},
 	Prometheus: Rule{
 		Expr: `
 			sum(rate(smppbridge_bridge_submits_total{status=~"ESME_RSYSERR|ESME_RMSGQFUL"}[5m]))
-			/ sum(rate(smppbridge_bridge_submits_total[5m])) > 0.01`,
-		Summary: "{{ $value | humanizePercentage }} of submit_sm are refused because the bridge is full or cannot commit.",
+			/ sum(rate(smppbridge_bridge_submits_total[5m])) > 0.01
+			and (sum(smppbridge_bridge_distinct_failures{kind="overload"}) >= 3 or absent(sum(smppbridge_bridge_distinct_failures{kind="overload"})))
+			or sum(smppbridge_bridge_recent_failures{kind="overload"}) >= 10`,
+		Summary: "Many submit_sm are refused because the bridge is full or cannot commit.",
 		Follows: "api disk cluster",
 	},
 }, {
@@ -62,9 +68,10 @@ var submitAlerts = []*Alert{{
 		Variant: "batch",
 		Value:   increase("bridge_invalid_submits_total", 5),
 		Base:    increase("bridge_submits_total", 5, with("status", "ESME_ROK")), Test: AboveBase, AtLeast: 20,
-		Streak: streakOf("submit"), Afterwards: refusedEarlier, Extent: nearlyAll,
+		Different: distinctFailures("invalid"),
+		Streak:    streakOf("submit"), Afterwards: refusedEarlier, Extent: nearlyAll,
 	}, {
-		Value: recentRefusals("submit"), AtLeast: 10, Streak: streakOf("submit"), Extent: nearlyAll,
+		Value: recentRefusals("new_submit"), AtLeast: 10, Streak: streakOf("submit"), Extent: nearlyAll,
 	}},
 	Prometheus: Rule{
 		Record: &Recording{
@@ -79,7 +86,7 @@ var submitAlerts = []*Alert{{
 			The terms are: refusals in a row; refused texts between accepted ones; refused long texts;
 			a batch with more refused than accepted messages; no success since then.`,
 		Expr: `
-			sum by (account) (smppbridge_bridge_recent_failures{kind="submit"}) >= 10
+			sum by (account) (smppbridge_bridge_recent_failures{kind="new_submit"}) >= 10
 			or max by (account) (smppbridge_bridge_recent_failures{kind="text"}) >= 10
 			or sum by (account) (smppbridge_bridge_recent_failures{kind="long_text"}) >= 10
 			or (sum by (account) (
@@ -91,6 +98,7 @@ var submitAlerts = []*Alert{{
 			    and on (instance) up{job="smppbridge"} offset 5m == 1)
 			  or increase(smppbridge_bridge_submits_total{status="ESME_ROK"}[5m]))
 			  or 0 * sum by (account) (smppbridge_bridge_invalid_submits_total))
+			unless sum by (account) (smppbridge_bridge_distinct_failures{kind="invalid"}) < 20
 			or max by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
 			  and on (account) smppbridge:open_failure{kind="submit"}`,
 		Summary: "Many messages of {{ $labels.account }} are refused.",

@@ -33,6 +33,7 @@ problem.NotifyFails: ["Node {object} cannot post to the chat group", "节点 {ob
 problem.LogDiskNearlyFull: ["The disk for the message log of node {object} has only {MiB} MiB left", "节点 {object} 存放短信日志的磁盘仅剩 {MiB} MiB"]
 
 # submits.go
+problem.SubmitsRefused.row: ["At least {count} submits in a row were refused because the bridge is full or cannot store them", "已连续至少 {count} 条提交因队列已满或无法保存而被拒绝"]
 problem.SubmitsRefused: ["{percent}% of submits are refused because the bridge is full or cannot store them", "{percent}% 的提交因队列已满或无法保存而被拒绝"]
 problem.TextsUnmatched: ["{object}: {percent}% of the submits match no template, or have wrong values for it", "{object}：{percent}% 的短信没有匹配的模板，或变量取值有误"]
 problem.AccountRefused.past: ["{object} submits successfully, but many messages were refused for their texts, fields or numbers in the last 24 hours", "{object} 目前可以正常提交，但最近 24 小时内有多条短信因内容、字段或号码有误被拒绝"]
@@ -69,6 +70,7 @@ problem.ResultsUnknown: ["{object}: {percent}% of the messages have an unknown r
 
 # routes.go
 problem.RouteFails: ["Route {object}: {percent}% of the calls fail", "通道 {object}：{percent}% 的调用失败"]
+problem.RouteFails.row: ["Route {object}: at least {count} calls in a row have failed", "通道 {object}：已连续至少 {count} 次调用失败"]
 problem.RouteFails.circuit: ["Route {object} was taken out of use after errors", "通道 {object} 因出错被熔断"]
 problem.RouteFails.connect: ["Route {object} cannot connect. {1}", "通道 {object} 无法建立连接。{1}"]
 problem.RouteStopped: ["{1} refused the account of route {object}", "{1}拒绝了通道 {object} 的账号"]

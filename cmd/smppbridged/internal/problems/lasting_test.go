@@ -33,6 +33,9 @@ func (w *network) restart() {
 func (w *network) fail(kind string, count int) {
 	w.set(fmt.Sprintf("b bridge_recent_failures %d account=x kind=%s; b bridge_last_failure_timestamp_seconds %d account=x kind=%[2]s",
 		count, kind, time.Now().Unix()))
+	if kind == "submit" { // None of them is a repeat.
+		w.fail("new_submit", count)
+	}
 }
 
 func (w *network) succeed(kind string) {
@@ -108,7 +111,7 @@ func TestFollowerThatMissedTheProofFollowsTheLeader(t *testing.T) {
 }
 
 func TestStreakEndsWithASuccessOrASilentDay(t *testing.T) {
-	for kind, problem := range map[string]string{"submit": "AccountRefused:x", "login": "LoginsFail:x", "message": "MessagesFail:x", "phone": "MessagesFail:x"} {
+	for kind, problem := range map[string]string{"submit": "AccountRefused:x", "login": "LoginsFail:x", "new_message": "MessagesFail:x", "phone": "MessagesFail:x"} {
 		inCluster(t, func(t *testing.T, w *network) {
 			w.fail(kind, 9)
 			w.expect("")
@@ -170,11 +173,11 @@ func TestBlockedTemplateLapses(t *testing.T) {
 
 func TestSuccessBeforeTheLastFailureIsNoRecovery(t *testing.T) {
 	inCluster(t, func(t *testing.T, w *network) {
-		w.fail("message", 10)
+		w.fail("new_message", 10)
 		w.run(4)
-		w.succeed("message")
+		w.succeed("new_message")
 		w.run(1)
-		w.fail("message", 9)
+		w.fail("new_message", 9)
 		w.after(0, "MessagesFail:x", 0)
 	})
 }

@@ -86,11 +86,20 @@ func (s *sampler) readings(_ context.Context, q query) (list []reading, err erro
 		}
 		for _, object := range objects {
 			if _, measured := value.current[object]; measured || base.of(object) > 0 {
-				list = append(list, reading{id, object, value.of(object), base.of(object)})
+				list = append(list, reading{id, object, s.withoutRepeats(r, object), base.of(object)})
 			}
 		}
 	}
 	return list, nil
+}
+
+// withoutRepeats returns a rule's value, or the number of different failures in it if they are too few.
+func (s *sampler) withoutRepeats(r *alerts.Condition, object string) float64 {
+	value := s.series[&r.Value].of(object)
+	if different, counted := s.series[&r.Different].current[object]; counted && different < r.AtLeast {
+		return min(value, different)
+	}
+	return value
 }
 
 // refresh samples the metrics if the last sample has expired.
@@ -109,7 +118,7 @@ func (s *sampler) refresh() error {
 		count += len(f.GetMetric())
 	}
 	for _, r := range sampledRules {
-		for _, m := range []*alerts.Measure{&r.Value, &r.Base} {
+		for _, m := range []*alerts.Measure{&r.Value, &r.Base, &r.Different} {
 			if s.series[m] == nil {
 				s.series[m] = newSeries(m.Filters)
 			}

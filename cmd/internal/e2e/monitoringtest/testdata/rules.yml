@@ -40,6 +40,126 @@ tests:
       - expr: count(ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
         eval_time: 3m
         exp_samples: []
+  - name: 2 different phones of failed calls
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_outcomes_total{route="r",outcome="uncertain"}', values: 0+10x10}
+      - {series: 'smppbridge_bridge_route_failed_phones{route="r"}', values: 2x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeRouteFails",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+  - name: 3 different phones of failed calls
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_outcomes_total{route="r",outcome="uncertain"}', values: 0+10x10}
+      - {series: 'smppbridge_bridge_route_failed_phones{route="r"}', values: 3x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeRouteFails",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{}', value: 1}]
+  - name: 2 different failed phones
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_results_total{account="a",state="failed",error="120"}', values: 0+10x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="message"}', values: 2x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+  - name: 3 different failed phones
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_results_total{account="a",state="failed",error="120"}', values: 0+10x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="message"}', values: 3x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{}', value: 1}]
+  - name: 2 different messages that find the bridge full
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_submits_total{account="a",status="ESME_RMSGQFUL"}', values: 0+10x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="overload"}', values: 2x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeSubmitsRefused",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+  - name: 3 different messages that find the bridge full
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_submits_total{account="a",status="ESME_RMSGQFUL"}', values: 0+10x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="overload"}', values: 3x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeSubmitsRefused",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{}', value: 1}]
+  - name: 19 different invalid messages
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_invalid_submits_total{account="a"}', values: 0+10x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="invalid"}', values: 19x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+  - name: 20 different invalid messages
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_invalid_submits_total{account="a"}', values: 0+10x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="invalid"}', values: 20x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{}', value: 1}]
+  - name: 2 failed calls in a row
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_route_failed_calls{route="r"}', values: 2x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeRouteFails",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+  - name: 3 failed calls in a row
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_route_failed_calls{route="r"}', values: 3x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeRouteFails",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{}', value: 1}]
+  - name: 9 overloaded submits in a row
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="overload"}', values: 9x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeSubmitsRefused",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+  - name: 10 overloaded submits in a row
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="overload"}', values: 10x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeSubmitsRefused",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{}', value: 1}]
+  - name: 9 phones without a report
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_unreported_phones', values: 9x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeNoReports",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+  - name: 10 phones without a report
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_unreported_phones', values: 10x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeNoReports",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{}', value: 1}]
   - name: an open circuit makes few calls
     interval: 1m
     input_series:
@@ -102,10 +222,10 @@ tests:
       - {series: 'up{job="smppbridge"}', values: 1x30}
       - {series: 'smppbridge_bridge_results_total{account="a",state="failed",error="101"}', values: 0+3x10}
       - {series: 'smppbridge_bridge_recent_failures{account="a",kind="phone"}', values: 9x10}
-      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="message"}', values: 9x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="new_message"}', values: 9x10}
       - {series: 'smppbridge_bridge_recent_failures{account="b",kind="phone"}', values: 10x10}
-      - {series: 'smppbridge_bridge_recent_failures{account="c",kind="message"}', values: 10x10}
-      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="c",kind="message"}', values: 1x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="c",kind="new_message"}', values: 10x10}
+      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="c",kind="new_message"}', values: 1x10}
     promql_expr_test:
       - expr: count by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
         eval_time: 9m
@@ -116,10 +236,10 @@ tests:
   - name: refusals add up, and outlast a restart until a success or for a day
     interval: 1m
     input_series:
-      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="submit",instance="1"}', values: 5x5}
-      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="submit",instance="2"}', values: 5x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="new_submit",instance="1"}', values: 5x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="new_submit",instance="2"}', values: 5x5}
       - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="a",kind="submit"}', values: -82800x5} # 23 hours ago
-      - {series: 'smppbridge_bridge_recent_failures{account="b",kind="submit"}', values: 9x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="b",kind="new_submit"}', values: 9x5}
       - {series: 'smppbridge_bridge_recent_failures{account="c",kind="login"}', values: 10x5}
       - {series: 'smppbridge_bridge_recent_failures{account="c",kind="any_login"}', values: 10x5}
       - {series: 'smppbridge_bridge_recent_failures{account="d",kind="any_login"}', values: 10x5}
