@@ -19,7 +19,7 @@ import (
 
 var (
 	judgedMetric = regexp.MustCompile(`^smppbridge_(aliyun_calls_total|bridge_((invalid_)?submits_total|unmatched_total|outcomes_total|` +
-		`(template_)?results_total|route_refused|recent_failures|last_(failure|success)_timestamp_seconds))$`)
+		`(template_)?results_total|route_(refused|failed_.*)|(recent|distinct)_failures|last_(failure|success)_timestamp_seconds))$`)
 	dependsOnTime = regexp.MustCompile(`timestamp|retry|isv\.|InvalidAccessKeyId`)
 )
 
@@ -63,6 +63,9 @@ func (s *system) awaitUnbound() {
 func (s *system) playEvent(e sitetest.Event, to string) {
 	text := "您的验证码是" + privateCode + "，5分钟内有效，请勿泄露。"
 	var faults aliyunsim.Faults
+	if e.Repeats() {
+		to = fmt.Sprintf("137%08d", e)
+	}
 	switch e {
 	case sitetest.Login:
 		s.bind(sitetest.Account, smpp.Transceiver)
@@ -71,8 +74,10 @@ func (s *system) playEvent(e sitetest.Event, to string) {
 		s.awaitUnbound()
 		s.bindWithWrongPassword()
 		return
-	case sitetest.PhoneOff, sitetest.CarrierBlocks:
+	case sitetest.PhoneOff, sitetest.CarrierBlocks, sitetest.OnePhoneUndelivered, sitetest.OnePhoneCarrierCode, sitetest.OnePhoneExpired:
 		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultReportFail, Code: sitetest.Codes[e]}}
+	case sitetest.LostAnswer:
+		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultReset, Executed: true, Count: 1}}
 	case sitetest.NoBalance:
 		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: sitetest.Codes[e]}}
 	case sitetest.KeyRevoked:
@@ -91,9 +96,9 @@ func (s *system) playEvent(e sitetest.Event, to string) {
 		return
 	case sitetest.OtherCarrier:
 		to = "189" + to[3:]
-	case sitetest.BadNumber:
-		to = "139****0000"
-	case sitetest.BadText:
+	case sitetest.BadNumber, sitetest.OneBadNumber:
+		to = to[:3] + "****" + to[7:]
+	case sitetest.BadText, sitetest.OneBadText:
 		text = "another wording"
 	}
 	want(s.t, "error of SetFaults", s.sim.SetFaults(faults), nil)
@@ -127,11 +132,21 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 		{"changed numbers", events{sitetest.BadNumber}, "AccountRefused", "otp"},
 		{"refused batch", events{sitetest.BadNumber, sitetest.BadNumber, sitetest.Delivered}, "AccountRefused", "otp"},
 		{"scanner", events{sitetest.Stranger}, "BindsRefused", "otp"},
+		{"one text and nothing else", events{sitetest.OneBadText}, "AccountRefused", "otp"},
+		{"one text and one number", events{sitetest.OneBadText, sitetest.Delivered, sitetest.OneBadNumber}, "", ""},
+		{"one phone UNDELIV", events{sitetest.OnePhoneUndelivered, sitetest.Delivered}, "", ""},
+		{"one phone MK:0012", events{sitetest.OnePhoneCarrierCode}, "", ""},
+		{"one phone EXPIRED", events{sitetest.OnePhoneExpired, sitetest.Delivered}, "", ""},
+		{"lost answers", events{sitetest.Delivered, sitetest.LostAnswer}, "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s, model := startSystem(t, withoutBatching, func(o *options) {
+			sim, addr := newSimulator(t, func(c *aliyunsim.Config) { c.Limits.Off = true })
+			s, model := newSystem(t, sim, addr, withoutBatching, func(o *options) {
+				o.Policy = bytes.Replace(o.Policy, []byte("class: otp,"), []byte("class: otp, phone_limit: false,"), 1)
 				o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, opt_out: {classes: [otp]},"), 1)
 			}), sitetest.NewNode()
+			s.start()
+			s.endWithTest()
 			all := slices.Repeat(c.tenTimes, 10)
 			if all[0] != sitetest.Stranger {
 				all = slices.Concat(healthy, all)
@@ -150,7 +165,9 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 				got = judgedSeries(t, s.registry)
 				return got == modelled
 			})
-			awaitProblem(s, c.problem, c.object)
+			if c.problem != "" {
+				awaitProblem(s, c.problem, c.object)
+			}
 		})
 	}
 }

@@ -72,7 +72,7 @@ func startSystem(t *testing.T, change ...func(*options)) *system {
 }
 
 // newSimulator starts a simulator that sends delivery reports quickly.
-func newSimulator(t *testing.T) (*aliyunsim.Server, string) {
+func newSimulator(t *testing.T, change ...func(*aliyunsim.Config)) (*aliyunsim.Server, string) {
 	t.Helper()
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond,
@@ -80,6 +80,9 @@ func newSimulator(t *testing.T) (*aliyunsim.Server, string) {
 	// A callback may time out on a busy machine, so the simulator must also retry the callbacks
 	// for incoming messages.
 	cfg.Incoming.Retries = cfg.Reports.Retries
+	for _, f := range change {
+		f(&cfg)
+	}
 	sim, err := aliyunsim.New(cfg)
 	if err != nil {
 		t.Fatal(err)

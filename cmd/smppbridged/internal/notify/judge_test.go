@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -46,18 +48,19 @@ var siteFaults = []siteFault{
 	{"changed long texts", sitetest.BadLongText, 0.1, false, "account/otp/SmppbridgeAccountRefused"},
 	{"changed numbers", sitetest.BadNumber, 1, false, "account/otp/SmppbridgeAccountRefused"},
 	{"refused batch", sitetest.BadText, 0.9, true, "account/otp/SmppbridgeAccountRefused"},
+	{"reports stop", sitetest.NoReport, 1, false, "cluster//SmppbridgeNoReports"},
 }
 
 // A judgePlan says for how many days a site is healthy, and for how many it has each fault.
 type judgePlan struct{ size, healthyDays, faultDays int }
 
 // TestJudge plays sites against the real rules, and judges what their chat groups read. The whole
-// plan needs JUDGE_SEED in the environment.
+// plan needs JUDGE_SEED in the environment. A site of 4,560 sends four messages a minute.
 func TestJudge(t *testing.T) {
 	plans := []judgePlan{{200, 2, 1}, {5000, 28, 0}, {200_000, 1, 0}}
 	seed, err := strconv.ParseUint(os.Getenv("JUDGE_SEED"), 10, 64)
 	if err == nil {
-		plans = []judgePlan{{200, 28, 3}, {5000, 28, 3}, {200_000, 28, 3}}
+		plans = []judgePlan{{200, 28, 3}, {4560, 1, 1}, {5000, 28, 3}, {200_000, 28, 3}}
 	} else if testing.Short() {
 		plans = []judgePlan{{200, 1, 0}, {5000, 1, 0}}
 	}
@@ -78,6 +81,14 @@ func TestJudge(t *testing.T) {
 		})
 		if plan.faultDays == 0 {
 			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(sitetest.Harmless)) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newJudgedSite(t, size, seed)
+				s.nuisance = sitetest.Harmless[name]
+				s.play(minutesADay)
+				row(size, name+" for a day", s.alarms.Load(), "", "", s.alarms.Load() == 0)
+			})
 		}
 		for _, f := range siteFaults {
 			synctest.Test(t, func(t *testing.T) {
@@ -114,6 +125,8 @@ type judgedSite struct {
 	random  *rand.Rand
 	cluster loneMember
 	fault   siteFault
+	// The nuisance is played once a minute, beside the traffic.
+	nuisance []sitetest.Event
 
 	node *sitetest.Node
 	stop func()
@@ -167,6 +180,9 @@ func (s *judgedSite) play(minutes int) {
 			s.start()
 		}
 		s.playTraffic()
+		for _, e := range s.nuisance {
+			s.node.Play(e)
+		}
 		s.node.Retry()
 		synctest.Wait()
 		time.Sleep(time.Minute)

@@ -20,7 +20,8 @@ const (
 	Template = "SMS_100000001"
 )
 
-// An Event is an attempt of a client, with its fate. Each message goes to another phone.
+// An Event is an attempt of a client, with its fate. Each message goes to another phone, unless
+// the event's name begins with One.
 type Event int
 
 // These are the events.
@@ -38,12 +39,27 @@ const (
 	Login
 	WrongPassword // from the client's address, while the account has no bind
 	Stranger      // a wrong password from another address
+	Overloaded    // the account's window is full
+	LostAnswer    // the SMS is delivered
+	APIDown       // the API answers 503, and the message stays uncertain
+	NoReport
+	OneBadText    // always the same text
+	OneBadNumber  // likewise
+	OneOverloaded // likewise
+	OnePhoneUndelivered
+	OnePhoneCarrierCode
+	OnePhoneExpired
+	OnePhoneNoReport
 )
+
+// Repeats reports whether all events of this kind are about the same phone.
+func (e Event) Repeats() bool { return e >= OneBadText }
 
 // Codes has the provider's code for each event that needs one.
 var Codes = map[Event]string{
 	PhoneOff: "MOBILE_NOT_ON_SERVICE", CarrierBlocks: "PORT_NOT_REGISTERED",
 	NoBalance: "isv.AMOUNT_NOT_ENOUGH", KeyRevoked: "InvalidAccessKeyId.NotFound",
+	OnePhoneUndelivered: "UNDELIV", OnePhoneCarrierCode: "MK:0012", OnePhoneExpired: "EXPIRED",
 }
 
 const (
@@ -62,6 +78,7 @@ type Node struct {
 	refusal                  Event       // its reason
 	refused                  int         // such messages since the last accepted one
 	blocked                  bool        // the carrier has delivered nothing since it blocked a message
+	repeats
 }
 
 // NewNode returns a node that has just started.
@@ -77,43 +94,65 @@ func (n *Node) Play(e Event) {
 	case Delivered, OtherCarrier:
 		n.blocked = n.blocked && e == OtherCarrier
 		n.send("delivered error=000")
-		n.note("message", false, 100)
-		n.note("phone", false, 12)
-		if list := n.failed["message"]; !n.blocked && len(list) >= 50 && failures(list[len(list)-50:]) == 0 {
-			clear(list)
-			n.lastSuccess["message"] = time.Now()
-		}
-		if list := n.failed["phone"]; len(list)-failures(list) >= 6 {
-			n.lastSuccess["phone"] = time.Now()
-		}
+		n.deliver()
 	case PhoneOff:
 		n.send("failed error=101")
 		n.note("phone", true, 12)
 	case CarrierBlocks:
 		n.send("failed error=111")
 		n.blocked = true
-		n.note("message", true, 100)
+		n.failMessage(e)
+	case OnePhoneUndelivered:
+		n.send("failed error=120")
+		n.failMessage(e)
+	case OnePhoneCarrierCode:
+		n.send("failed error=119")
+		n.failMessage(e)
+	case OnePhoneExpired:
+		n.send("failed error=117")
+		n.expire(e)
+	case LostAnswer:
+		n.accept()
+		n.loseCall("connection_lost")
+		n.report("delivered error=000")
+		n.deliver()
+	case APIDown:
+		n.accept()
+		n.loseCall("bad_answer")
+	case NoReport, OnePhoneNoReport:
+		n.accept()
+		n.call()
+		n.awaitReport(e)
+	case Overloaded, OneOverloaded:
+		n.series["bridge_submits_total"+account+" status=ESME_RMSGQFUL"]++
+		n.noteDistinct(overloaded, e)
+		n.noteIfNew("overload", e)
 	case NoBalance, KeyRevoked:
 		n.accept()
 		n.waiting, n.refusal = append(n.waiting, time.Now()), e
 		n.refuseCall()
+		n.noteDistinct(calledPhones, e)
 		if n.refused++; n.refused > 1 || n.series["aliyun_calls_total"+route+" code=OK"] == 0 {
 			n.series["bridge_route_refused"+route] = 1
 		}
 	case OptedOut:
 		n.series["bridge_submits_total"+account+" status=ESME_RINVDSTADR"]++
-	case BadNumber:
-		n.refuse("ESME_RINVDSTADR")
-	case BadText:
-		n.refuse("ESME_RINVDFTMSGID")
+	case BadNumber, OneBadNumber:
+		n.refuse("ESME_RINVDSTADR", e)
+	case BadText, OneBadText:
+		n.refuse("ESME_RINVDFTMSGID", e)
 		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
-		n.note("text", true, 200)
+		if e == BadText || failures(n.failed["text"]) == 0 || !n.textCounted {
+			n.note("text", true, 200)
+			n.textCounted = n.textCounted || e == OneBadText
+		}
 	case BadLongText:
 		n.accept()
 		n.accept()
 		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
 		n.series["bridge_results_total"+account+" state=failed error=031"]++
 		n.note("submit", true, 100)
+		n.note("new_submit", true, 100)
 		n.note("long_text", true, 100)
 	case Login:
 		n.failed["login"], n.failed["any_login"], n.lastSuccess["login"] = nil, nil, time.Now()
@@ -122,6 +161,22 @@ func (n *Node) Play(e Event) {
 		n.note("any_login", true, 100)
 	case Stranger:
 		n.note("any_login", true, 100)
+	}
+}
+
+func (n *Node) deliver() {
+	for _, kind := range []string{"message", "new_message"} {
+		n.note(kind, false, 100)
+		list := n.failed[kind]
+		if clean := len(list) >= 50 && failures(list[len(list)-50:]) == 0; clean && !n.blocked || n.expired && failures(list) == 0 {
+			clear(list)
+			n.lastSuccess[kind] = time.Now()
+		}
+	}
+	n.expired = false
+	n.note("phone", false, 12)
+	if list := n.failed["phone"]; len(list)-failures(list) >= 6 {
+		n.lastSuccess["phone"] = time.Now()
 	}
 }
 
@@ -145,6 +200,8 @@ func failures(list []bool) (count int) {
 func (n *Node) accept() {
 	n.series["bridge_submits_total"+account+" status=ESME_ROK"]++
 	n.failed["submit"], n.lastSuccess["submit"] = nil, time.Now()
+	n.failed["new_submit"], n.lastSuccess["new_submit"], n.failed["overload"] = nil, time.Now(), nil
+	n.refusedBefore = n.refusedOnce
 	n.note("text", false, 200)
 	if list := n.failed["text"]; len(list) >= 100 && !slices.Contains(list[len(list)-100:], true) {
 		clear(list)
@@ -152,20 +209,39 @@ func (n *Node) accept() {
 	}
 }
 
-func (n *Node) refuse(status string) {
+func (n *Node) refuse(status string, e Event) {
 	n.series["bridge_submits_total"+account+" status="+status]++
 	n.series["bridge_invalid_submits_total"+account]++
 	n.note("submit", true, 100)
+	n.noteIfNew("new_submit", e)
+	n.noteDistinct(invalid, e)
 }
 
 func (n *Node) send(result string) {
 	n.accept()
+	n.call()
+	n.report(result)
+}
+
+func (n *Node) call() {
 	n.series["aliyun_calls_total"+route+" code=OK"]++
 	n.series["bridge_outcomes_total"+route+" outcome=accepted"]++
 	n.series["bridge_route_event_timestamp_seconds"+route+" event=accepted"] = float64(time.Now().Unix())
-	n.series["bridge_reports_total"]++
 	n.series["bridge_route_refused"+route] = 0
-	n.waiting, n.refused, n.failed["any_login"] = nil, 0, nil
+	n.waiting, n.refused, n.failedCalls = nil, 0, 0
+}
+
+func (n *Node) loseCall(code string) {
+	n.series["aliyun_calls_total"+route+" code="+code]++
+	n.series["bridge_outcomes_total"+route+" outcome=uncertain"]++
+	n.series["bridge_route_event_timestamp_seconds"+route+" event=uncertain"] = float64(time.Now().Unix())
+	n.failedCalls, n.lastFailedCall = min(n.failedCalls+1, 100), time.Now()
+	n.noteDistinct(calledPhones, APIDown)
+}
+
+func (n *Node) report(result string) {
+	n.series["bridge_reports_total result=applied"]++
+	n.failed["any_login"], n.unreported = nil, nil
 	n.finish(result)
 }
 
@@ -187,6 +263,7 @@ func (n *Node) Retry() {
 	for len(n.waiting) > 0 && time.Since(n.waiting[0]) >= validity {
 		n.waiting = n.waiting[1:]
 		n.finish("failed error=117")
+		n.expire(n.refusal)
 	}
 	n.series["bridge_queue_oldest_seconds"] = 0
 	if len(n.waiting) > 0 {
@@ -220,10 +297,14 @@ func (n *Node) values() map[string]float64 {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	values := maps.Clone(n.series)
+	n.addRepeats(values)
 	for kind, list := range n.failed {
 		labels := account + " kind=" + kind
 		runs := failures(slices.Compact(slices.Clone(list)))
 		shown := runs >= 3 || runs > 0 && kind != "text"
+		if kind == "overload" {
+			shown = shown && time.Since(n.lastFailure[kind]) < showRowFor
+		}
 		if at := n.lastFailure[kind]; shown && time.Since(at) < 24*time.Hour {
 			values["bridge_recent_failures"+labels] = float64(failures(list))
 			values["bridge_last_failure_timestamp_seconds"+labels] = float64(at.Unix())
