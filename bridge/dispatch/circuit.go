@@ -59,7 +59,8 @@ type circuit struct {
 	code      string        // API error code that opened the circuit
 	exempt    exemption     // exemptNone while the circuit is closed
 
-	suspectsRest bool // whether restSuspects has handled the last probe
+	suspectsRest bool      // whether the last call has got an internal error (see restSuspects)
+	phonesUntil  time.Time // if so: when a phone that has failed alone may be the probe again
 
 	// generation increases with each state change. The result of an API call is ignored if the
 	// state has changed since the call began. Otherwise late failures would keep the circuit
@@ -76,7 +77,7 @@ func (c *circuit) wantsProbe() bool { return c.state == circuitHalfOpen && !c.pr
 func (c *circuit) become(s circuitState, now time.Time) {
 	c.state, c.since = s, now
 	c.failures, c.successes, c.probing, c.offline = 0, 0, false, false
-	c.suspectsRest = false
+	c.suspectsRest, c.phonesUntil = false, time.Time{}
 	c.generation++
 }
 
@@ -96,26 +97,41 @@ func (c *circuit) trip(now time.Time, why string) bool {
 	if c.state == circuitOpen {
 		return false
 	}
-	c.code = why
-	c.startNextPeriod(now)
+	c.code, c.until = why, now.Add(c.nextPeriod())
 	c.become(circuitOpen, now)
 	return true
 }
 
-func (c *circuit) startNextPeriod(now time.Time) {
+func (c *circuit) nextPeriod() time.Duration {
 	c.openFor = min(max(2*c.openFor, firstOpenPeriod), maxOpenPeriod)
-	c.until = now.Add(c.openFor)
+	return c.openFor
 }
 
-// restSuspects handles a probe that may have failed because of its phone (see suspects.go). The circuit
-// stays half-open, and only such phones wait for the next open period.
-func (c *circuit) restSuspects(now time.Time) {
+// restSuspects follows an internal error, which a phone or a template can cause (see suspects.go). The
+// circuit is half-open, so that other messages can probe during the open period. If the phone has
+// failed before, only such phones wait for a new period.
+func (c *circuit) restSuspects(now time.Time, knownPhone bool) {
+	switch {
+	case c.state == circuitOpen:
+		c.become(circuitHalfOpen, now)
+	case knownPhone:
+		c.phonesUntil = now.Add(c.nextPeriod())
+	case !now.Before(c.until):
+		c.until = now.Add(c.nextPeriod())
+	}
 	c.probing, c.suspectsRest = false, true
-	c.startNextPeriod(now)
 }
 
-// suspectsWait reports whether the period of restSuspects is running.
-func (c *circuit) suspectsWait(now time.Time) bool { return c.suspectsRest && now.Before(c.until) }
+// rests reports whether the open period of restSuspects is running.
+func (c *circuit) rests(now time.Time) bool { return c.suspectsRest && now.Before(c.until) }
+
+// probesSince returns the time from which a half-open circuit takes any message as its probe.
+func (c *circuit) probesSince() time.Time {
+	if c.suspectsRest && c.until.After(c.since) {
+		return c.until
+	}
+	return c.since
+}
 
 // disconnect opens the circuit until reconnect is called.
 func (c *circuit) disconnect(now time.Time, why string) {

@@ -37,7 +37,7 @@
 //	feedback.go      uses the answer to update the circuit breaker (circuit.go) and rate (rate.go)
 //	reconnect.go     opens the circuit of a route that cannot connect, and probes it with connections
 //	refusal.go       decides whether refusals affect only some messages or the whole Alibaba Cloud account
-//	suspects.go      keeps phones that got an internal error of the provider out of batches and probes
+//	suspects.go      keeps the phones and templates that got an internal error from harming other messages
 //	one_by_one.go    splits refused batches, and disables batches if the access key may not send them
 //	failover.go      schedules retries and moves failed messages to another route
 //	limits.go        fails messages that would expire before a limit resets, and postpones promotions at night

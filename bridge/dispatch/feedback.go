@@ -33,8 +33,6 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	case isRefusal(a):
 		s.learnRefusal(x, c, a, now)
 	case c.generation != x.circuit.generation:
-	case c.probe && x.blamesPhone(c, a):
-		x.circuit.restSuspects(now)
 	case a.Outage:
 		s.learnOutage(x, c, a, now)
 	case a.Throttled || a.Kind == store.OutcomeAccepted || a.Kind == store.OutcomeRejected:
@@ -65,12 +63,19 @@ func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, n
 // per phone number, because one bad message could be the cause. The caller must hold s.mu.
 func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	p, written := &c.members[0], a.Kind != store.OutcomeRetry || isInternalError(a)
+	knownPhone := x.suspects.explain(c, a)
 	// Batches with different first phones can share the phone that makes them fail.
-	repeatsBatch := len(c.members) > 1 && x.suspects.explain(c, a)
+	repeatsBatch := len(c.members) > 1 && knownPhone
 	counts := !repeatsBatch && x.outages.add(p.phone()) || !written
 	closed := x.circuit.closed()
-	if (c.probe || closed && counts) && x.circuit.failure(c.generation, now, a.Code) {
+	switch {
+	case c.probe && isInternalError(a):
+		x.circuit.restSuspects(now, knownPhone)
+	case (c.probe || closed && counts) && x.circuit.failure(c.generation, now, a.Code):
 		s.logCircuit(c.route.Name, x)
+		if isInternalError(a) {
+			x.circuit.restSuspects(now, knownPhone)
+		}
 	}
 	switch exempt := &x.circuit.exempt; {
 	case x.circuit.closed():

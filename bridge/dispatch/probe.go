@@ -16,7 +16,7 @@ import (
 // in one lane (priority level). These constants limit the search.
 const (
 	probeReads       = 64               // maximum number of messages read per backlog
-	deepProbeReads   = 1024             // the same while suspects wait, because their messages can fill the first reads
+	deepProbeReads   = 1024             // the same for the turn of the suspects, because one suspect's messages can fill the first reads
 	probeBacklogs    = 32               // maximum number of backlogs searched per lane
 	urgentProbeDelay = 10 * time.Second // delay before an urgent message may be a probe (see mayProbe)
 )
@@ -55,17 +55,14 @@ func (s *routeStates) wantsProbe(r *policy.Route, now time.Time) bool {
 }
 
 // probeCandidate returns a message for probing route r, or nil. It prefers messages that may be
-// batched, then other non-urgent messages, then urgent messages (see mayProbe). The last resort
-// is a message that the provider has refused before, or whose phone has got an internal error. Even
+// batched, then other non-urgent messages, then urgent messages (see mayProbe). The last resorts
+// are a suspect (see suspects.go), and a message that the provider has refused before. Even
 // such a probe is useful, because a route cannot recover without one. A repeated refusal does not
 // count as a failure of the route. Messages that wait for a ping (see ping.go) are left out.
 func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessage, error) {
-	var second, retry *plannedMessage
-	turn, reads := pl.routes.searchTurn(r), probeReads
-	suspectsWait := pl.routes.suspectsWait(r)
-	if suspectsWait {
-		reads = deepProbeReads
-	}
+	var second, suspect, retry *plannedMessage
+	var least suspicion // of suspect
+	turn, reads := pl.routes.searchTurn(r), pl.routes.probeReads(r)
 	for i := len(Lanes) - 1; i >= 0; i-- {
 		for _, q := range dr.backlogsFor(i, r, turn) {
 			from := q.waitsFor(r)
@@ -84,12 +81,16 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 					continue
 				}
 				p.from, p.refused = q, pl.routes.wasRefused(&p.Status)
-				urgent, suspect := q.lane == store.ActionUrgent, pl.routes.failedAlone(&p, r)
-				switch {
-				case suspect && suspectsWait:
-				case p.refused || suspect:
+				urgent := q.lane == store.ActionUrgent
+				switch k, rests := pl.routes.suspicionOf(&p, r); {
+				case rests:
+				case p.refused:
 					if retry == nil && pl.routes.mayProbe(&p, r) {
 						retry = &p
+					}
+				case k.latest() != 0:
+					if (suspect == nil || k.before(least)) && (!urgent || pl.routes.mayProbe(&p, r)) {
+						suspect, least = &p, k
 					}
 				case !urgent && p.batchSize() > 1:
 					return &p, nil
@@ -99,14 +100,17 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 			}
 		}
 	}
-	return cmp.Or(second, retry), nil
+	return cmp.Or(second, suspect, retry), nil
 }
 
-// suspectsWait is circuit.suspectsWait for route r.
-func (s *routeStates) suspectsWait(r *policy.Route) bool {
+// probeReads returns the number of messages that a probe search for r reads per backlog.
+func (s *routeStates) probeReads(r *policy.Route) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.get(r).circuit.suspectsWait(s.node.Steady())
+	if c := &s.get(r).circuit; c.suspectsRest && !c.rests(s.node.Steady()) {
+		return deepProbeReads
+	}
+	return probeReads
 }
 
 // searchTurn counts a new probe search for r, and returns the number of earlier searches.
@@ -167,8 +171,14 @@ func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 	if s.paced(s.get(r), p.refused) {
 		return false
 	}
+	waited := s.node.Steady().Sub(s.get(r).circuit.probesSince())
+	return !s.hasUsableRoute(p) || p.Message.AvoidCompany == "" && waited >= urgentProbeDelay
+}
+
+// hasUsableRoute reports whether p has a route with a closed circuit. The caller must hold s.mu.
+func (s *routeStates) hasUsableRoute(p *plannedMessage) bool {
 	for _, x := range s.healthy(p.group(), nil) {
-		return !x.usable() || p.Message.AvoidCompany == "" && s.node.Steady().Sub(s.get(r).circuit.since) >= urgentProbeDelay
+		return x.usable()
 	}
-	return true
+	return false
 }

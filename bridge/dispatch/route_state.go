@@ -82,7 +82,7 @@ func (s *routeStates) get(r *policy.Route) *routeState {
 	x := s.states[r.Name]
 	if x == nil {
 		x = &routeState{circuit: circuit{since: s.node.Steady()}, singly: make(map[string]bool), faultsLogged: make(map[string]time.Time)}
-		x.suspects = make(suspects)
+		x.suspects = newSuspects()
 		x.caution.since = x.circuit.since
 		s.states[r.Name] = x
 	}
@@ -170,7 +170,7 @@ func (s *routeStates) untilRoom() time.Duration {
 		if left := x.caution.next.Sub(steady); left > 0 {
 			wait = min(wait, left)
 		}
-		if left := x.circuit.until.Sub(steady); x.circuit.state == circuitOpen && left > 0 {
+		if left := x.circuit.until.Sub(steady); (x.circuit.state == circuitOpen || x.circuit.suspectsRest) && left > 0 {
 			wait = min(wait, left)
 		}
 	}

@@ -20,7 +20,7 @@ type RouteStatus struct {
 	Percent  *int      `json:"percent,omitempty"` // the route's fixed share of the messages
 	Circuit  string    `json:"circuit"`           // state of the circuit breaker: closed, open or half-open
 	Since    time.Time `json:"since"`
-	Until    time.Time `json:"until,omitzero"` // time when an open circuit becomes half-open
+	Until    time.Time `json:"until,omitzero"` // end of the open period
 	Code     string    `json:"code,omitempty"` // API error code that opened the circuit
 	QPS      int       `json:"qps"`
 	// Rate is the current limit on API calls per second. It falls below QPS when the provider
@@ -65,7 +65,7 @@ func (d *Dispatcher) Routes() (list []RouteStatus, ok bool) {
 			Calls: states.recentCalls(r, pol, d.Paused()),
 		}
 		s.stillRefused = x.standing.mainland > 0 && steady.Sub(x.refusedSince) >= loneRefusalWait
-		if x.circuit.state == circuitOpen {
+		if x.circuit.state == circuitOpen || x.circuit.rests(steady) {
 			s.Until = now.Add(x.circuit.until.Sub(steady))
 		}
 		list = append(list, s)

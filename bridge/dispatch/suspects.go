@@ -13,59 +13,88 @@ import (
 // maxSuspects bounds the memory of a route. A phone that is forgotten costs one more failed call.
 const maxSuspects = 10_000
 
-// suspects holds the phones whose calls have got an internal error of the provider, until a call to
-// the phone is accepted. The phone may be the cause. So its messages join no batch, and its repeated
-// failures say nothing about the route. The value is true if the phone has failed in a call of its own.
-type suspects map[string]bool
+// suspects holds what may have caused the internal errors of a provider, if that was not the route.
+// The values number the failed calls, and name the latest.
+type suspects struct {
+	// A phone stays until a call to it is accepted. Its value is 0 if it has failed only in batches.
+	phones map[string]uint64
+	// The templates stay until any call is accepted.
+	templates map[string]uint64
+	failures  uint64
+}
+
+func newSuspects() suspects {
+	return suspects{phones: make(map[string]uint64), templates: make(map[string]uint64)}
+}
 
 func isInternalError(a *provider.Answer) bool { return errors.Is(a.Cause, fault.ErrInternal) }
 
 // has reports whether the phone of p is a suspect.
-func (k suspects) has(p *plannedMessage) bool {
-	if len(k) == 0 {
+func (k *suspects) has(p *plannedMessage) bool {
+	if len(k.phones) == 0 {
 		return false
 	}
-	_, ok := k[p.phone()]
+	_, ok := k.phones[p.phone()]
 	return ok
 }
 
-// failedAlone reports whether the phone of p has got an internal error in a call of its own.
-func (k suspects) failedAlone(p *plannedMessage) bool { return len(k) > 0 && k[p.phone()] }
-
 // explain reports whether an earlier failure of one of the call's phones explains the answer.
-func (k suspects) explain(c *call, a *provider.Answer) bool {
+func (k *suspects) explain(c *call, a *provider.Answer) bool {
 	switch {
 	case !isInternalError(a):
 		return false
 	case len(c.members) == 1:
-		return k.failedAlone(&c.members[0])
+		return k.phones[c.members[0].phone()] != 0
 	}
 	return slices.ContainsFunc(c.members, func(p plannedMessage) bool { return k.has(&p) })
 }
 
-// learn adds or removes the phones of a call.
-func (k suspects) learn(c *call, a *provider.Answer) {
+// learn adds or removes the phones and the template of a call.
+func (k *suspects) learn(c *call, a *provider.Answer) {
 	switch {
-	case a.Kind == store.OutcomeAccepted && len(k) > 0:
+	case a.Kind == store.OutcomeAccepted && len(k.phones) > 0:
+		clear(k.templates)
 		for i := range c.members {
-			delete(k, c.members[i].phone())
+			delete(k.phones, c.members[i].phone())
 		}
 	case isInternalError(a):
-		if len(k)+len(c.members) > maxSuspects {
-			clear(k)
+		k.failures++
+		if !k.explain(c, a) {
+			k.templates[c.key.template] = k.failures
+		}
+		if len(k.phones)+len(c.members) > maxSuspects {
+			clear(k.phones)
 		}
 		for i := range c.members {
-			phone := c.members[i].phone()
-			k[phone] = k[phone] || len(c.members) == 1
+			if p := &c.members[i]; len(c.members) == 1 {
+				k.phones[p.phone()] = k.failures
+			} else if !k.has(p) {
+				k.phones[p.phone()] = 0
+			}
 		}
 	}
 }
 
-// blamesPhone reports whether the failure of a probe points to its phone rather than to the route.
-// For a new phone, that needs a sign that the outage is over, and holds only once in a row.
-func (x *routeState) blamesPhone(probe *call, a *provider.Answer) bool {
-	seemsOver := x.circuit.successes > 0 || a.Code != x.circuit.code
-	return x.suspects.explain(probe, a) || isInternalError(a) && seemsOver && !x.circuit.suspectsRest
+// A suspicion has the latest failures of a message's phone and template, as numbered in suspects.
+type suspicion struct{ phone, template uint64 }
+
+func (a suspicion) latest() uint64 { return max(a.phone, a.template) }
+
+// before reports whether a has failed longer ago than b. Suspects probe in this order, so they take turns.
+func (a suspicion) before(b suspicion) bool {
+	return a.latest() < b.latest() || a.latest() == b.latest() && a.phone < b.phone
+}
+
+// suspicionOf also reports whether p must wait before it may probe route r.
+func (s *routeStates) suspicionOf(p *plannedMessage, r *policy.Route) (k suspicion, rests bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x, now := s.get(r), s.node.Steady()
+	k = suspicion{x.suspects.phones[p.phone()], x.suspects.templates[p.template.Code]}
+	if x.circuit.rests(now) {
+		return k, k.latest() != 0 || s.hasUsableRoute(p)
+	}
+	return k, k.phone != 0 && x.circuit.suspectsRest && now.Before(x.circuit.phonesUntil)
 }
 
 // isSuspect reports whether the phone of p is a suspect of route r.
@@ -73,11 +102,4 @@ func (s *routeStates) isSuspect(p *plannedMessage, r *policy.Route) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.get(r).suspects.has(p)
-}
-
-// failedAlone is suspects.failedAlone for route r.
-func (s *routeStates) failedAlone(p *plannedMessage, r *policy.Route) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.get(r).suspects.failedAlone(p)
 }

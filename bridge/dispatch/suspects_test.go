@@ -183,6 +183,65 @@ func TestBadPhoneHarmsNoOther(t *testing.T) {
 	})
 }
 
+func TestBadTemplateHarmsNoOther(t *testing.T) {
+	withTemplate := func(c provider.Call) bool { return c.Template == "SMS_7" }
+	withInternalError(t, "codes do not wait", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, withTemplate)
+		for i := range 10 {
+			r.acceptSpaced("main", "久hello", 100*(i+1), 2*circuitFailures)
+			r.wantSent(atOnce, r.acceptTo("main", "码hello", 1+i))
+			pass(10 * time.Second)
+		}
+	})
+	withInternalError(t, "after an outage that has hit both", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		r.acceptSpaced("main", "久hello", 100, 20)
+		r.acceptSpaced("main", "码hello", 1, 1)
+		r.fail(a, withTemplate)
+		r.wantSent(3*firstOpenPeriod, r.acceptTo("main", "码hello", 2))
+	})
+}
+
+func TestProbesDuringTheOpenPeriod(t *testing.T) {
+	withInternalError(t, "one for each template", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		r.acceptSpaced("main", "久hello", 100, circuitFailures)
+		r.accept("main", "码hello", 20)
+		pass(firstOpenPeriod - time.Second)
+		r.wantFailedAtMost(circuitFailures + 1)
+	})
+	withInternalError(t, "none if there is a spare route", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, onRoute("a1"))
+		r.acceptSpaced("any", "码hello", 100, circuitFailures)
+		r.wantSent(atOnce, r.acceptTo("any", "久hello", 1))
+		r.wantFailedAtMost(circuitFailures)
+	})
+}
+
+func TestSuspectsTakeTurns(t *testing.T) {
+	withInternalError(t, "four ask again, beside a bad phone", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		r.acceptSpaced("main", "知hello", badPhone, 1)
+		r.acceptSpaced("main", "码hello", 1, circuitFailures-1)
+		r.fail(a, toBadPhone)
+		for range 10 {
+			r.acceptTo("main", "知hello", badPhone)
+		}
+		r.wantSent(3*firstOpenPeriod+time.Second, r.acceptSpaced("main", "码hello", 1, circuitFailures-1)...)
+	})
+	withInternalError(t, "a known phone does not rest its template", func(t *testing.T, r *pingRig, a provider.Answer) {
+		r.fail(a, allCalls)
+		r.acceptSpaced("main", "久hello", badPhone, 1)
+		r.acceptSpaced("main", "久hello", 1, circuitFailures-1)
+		r.fail(a, toBadPhone)
+		for range 10 {
+			r.acceptTo("main", "久hello", badPhone)
+		}
+		pass(firstOpenPeriod + time.Second)
+		r.wantSent(time.Second, r.acceptTo("main", "久hello", 100))
+	})
+}
+
 func TestAcceptedCallEndsTheSuspicion(t *testing.T) {
 	withInternalError(t, "one phone", func(t *testing.T, r *pingRig, a provider.Answer) {
 		r.fail(a, allCalls)
