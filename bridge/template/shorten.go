@@ -85,14 +85,15 @@ func (s *Set) shortenValue(t int32, i int, v string) string {
 	}
 	rule := s.limits[t][i]
 	fits := func(v string) bool { return rule.accepts(v) && !s.hasForbidden(rule, v) }
-	if fits(v) && !strings.ContainsFunc(v, symbol.Uncommon) {
-		return v
+	if !fits(v) {
+		return cutToFit(withoutRefused(v), rule.Max, fits)
 	}
-	short := cutToFit(withoutRefused(v), rule.Max, fits)
-	if short == "" && fits(v) { // The provider may take its symbols.
-		return v
+	if strings.ContainsFunc(v, symbol.Uncommon) {
+		if plain := withoutRefused(v); fits(plain) && hasWord(plain) {
+			return plain
+		}
 	}
-	return short
+	return v // A value that fits is never cut. The provider may take its symbols.
 }
 
 // cutToFit returns v or its longest beginning that fits and has a letter or digit, or "".

@@ -3,8 +3,8 @@
 //
 // Alibaba Cloud refuses "uncommon characters" with isv.UNSUPPORTED_CONTENT. It publishes only
 // examples: 「」 ² • ① → ™ and U+FFFD. So each example stands for its class here. The classes are too
-// uncertain to refuse a message, or to lose a quantity: numbers are spelled out, and signs such as
-// ㎡ ₂ ½ ℃ ≥ ↑ are in no class.
+// uncertain to refuse a message, or to lose a quantity: numbers and letters are spelled out, and
+// signs such as ㎡ ₂ ½ ℃ ≥ ↑ ▲ ⓫ are in no class.
 package symbol
 
 import (
@@ -31,29 +31,33 @@ var uncommon = &unicode.RangeTable{R16: []unicode.Range16{
 	{Lo: '←', Hi: '↔', Stride: 2}, // without ↑ and ↓
 	{Lo: '⇄', Hi: '⇆', Stride: 2},
 	{Lo: '⇐', Hi: '⇔', Stride: 2},
-	{Lo: 0x2460, Hi: 0x25FF, Stride: 1}, // enclosed numbers and letters, lines and shapes
+	{Lo: '①', Hi: '⓪', Stride: 1}, // enclosed numbers and letters
+	{Lo: '─', Hi: '▱', Stride: 1}, // lines and shapes, without ▲ and ▼
+	{Lo: '▶', Hi: '▻', Stride: 1},
+	{Lo: '◀', Hi: '◿', Stride: 1},
 	{Lo: '⟵', Hi: '⟿', Stride: 1},
 	{Lo: '「', Hi: '』', Stride: 1},
-	{Lo: 0x3200, Hi: 0x32BF, Stride: 1}, // more enclosed numbers and words
+	{Lo: '㈀', Hi: '㉇', Stride: 1}, // more enclosed numbers and words
+	{Lo: '㉑', Hi: '㊿', Stride: 1},
 	{Lo: '｢', Hi: '｣', Stride: 1},
 	{Lo: 0xFFFC, Hi: 0xFFFD, Stride: 1},
 }}
 
 var raised = regexp.MustCompile(`[⁺⁻⁰¹²³⁴-⁹]+`)
 
-// Replace returns v without uncommon symbols. 10⁻³ becomes 10^-3, and ① becomes (1). Any other symbol
-// becomes the omission.
+// Replace returns v without uncommon symbols. 10⁻³ becomes 10^-3, ① becomes (1), and Ⓑ becomes (B).
+// Any other symbol becomes the omission.
 func Replace(v, omission string) string {
 	v = raised.ReplaceAllStringFunc(v, func(power string) string {
 		return "^" + strings.ReplaceAll(norm.NFKC.String(power), "−", "-")
 	})
 	var b strings.Builder
 	for _, c := range v {
-		switch {
+		switch plain := norm.NFKC.String(string(c)); {
 		case !Uncommon(c):
 			b.WriteRune(c)
-		case unicode.IsNumber(c) && !norm.NFKC.IsNormalString(string(c)):
-			b.WriteString("(" + strings.Trim(norm.NFKC.String(string(c)), "().") + ")")
+		case '①' <= c && c <= '㊿' && plain != string(c): // Only the enclosed ones have a plain form.
+			b.WriteString("(" + strings.Trim(plain, "().") + ")")
 		default:
 			b.WriteString(omission)
 		}
