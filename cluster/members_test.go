@@ -253,9 +253,10 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 	})
 	// The removed node is a Raft candidate only briefly, and polling could miss that state. So
 	// check the node's log output instead. If the node already has the Raft entry about its
-	// removal, it skips the election.
+	// removal, it skips the election. Raft words that differently until it knows of the commit.
 	clustertest.Eventually(t, "the node to start or skip an election", func() bool {
-		return log.has("entering candidate state") || log.has("not part of stable configuration")
+		return log.has("entering candidate state") || log.has("not part of stable configuration") ||
+			log.has("not part of a stable configuration")
 	})
 	for range 50 {
 		number(t, c.Propose(&store.Accept{Messages: acceptCommand("x", 1, "a message").Messages}))
