@@ -43,6 +43,8 @@ type backlog struct {
 	rewound   time.Time                 // time of the last rewind by rewindAge
 	refreshed time.Time                 // time of the last rewind to the beginning
 
+	searchedTo store.DueCursor // where the next search among suspects begins (see probeItems)
+
 	// The following fields are valid for one round.
 	ready   []plannedMessage // messages that may be sent
 	tried   int              // index in backlog.ready of the next message to try

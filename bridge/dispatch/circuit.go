@@ -117,7 +117,7 @@ func (c *circuit) restSuspects(now time.Time, knownPhone bool) {
 	case knownPhone:
 		c.phonesUntil = now.Add(c.nextPeriod())
 	case !now.Before(c.until):
-		c.until = now.Add(c.nextPeriod())
+		c.until, c.successes = now.Add(c.nextPeriod()), 0
 	}
 	c.probing, c.suspectsRest = false, true
 }

@@ -65,12 +65,7 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 	turn, reads := pl.routes.searchTurn(r), pl.routes.probeReads(r)
 	for i := len(Lanes) - 1; i >= 0; i-- {
 		for _, q := range dr.backlogsFor(i, r, turn) {
-			from := q.waitsFor(r)
-			// Skip messages from before a backup was restored. They may already have been sent.
-			if from.At < pl.unchecked {
-				from = store.DueCursor{At: pl.unchecked}
-			}
-			items, _, err := pl.node.Store.DueOf(q.lane, q.name, from, dr.now.UnixMilli(), reads)
+			items, err := pl.probeItems(q, r, reads, dr.now)
 			if err != nil {
 				return nil, err
 			}
@@ -101,6 +96,26 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 		}
 	}
 	return cmp.Or(second, suspect, retry), nil
+}
+
+// probeItems reads messages of q that may probe route r. A deep search continues where the last one has
+// stopped, so that it gets past any number of suspects.
+func (pl *planner) probeItems(q *backlog, r *policy.Route, reads int, now time.Time) ([]store.DueItem, error) {
+	from, deep := q.waitsFor(r), reads == deepProbeReads
+	if deep && less(from, q.searchedTo) {
+		from = q.searchedTo
+	}
+	// Skip messages from before a backup was restored. They may already have been sent.
+	if from.At < pl.unchecked {
+		from = store.DueCursor{At: pl.unchecked}
+	}
+	items, next, err := pl.node.Store.DueOf(q.lane, q.name, from, now.UnixMilli(), reads)
+	if len(items) < reads {
+		q.searchedTo = store.DueCursor{}
+	} else if deep {
+		q.searchedTo = next
+	}
+	return items, err
 }
 
 // probeReads returns the number of messages that a probe search for r reads per backlog.

@@ -202,6 +202,32 @@ func TestBadTemplateHarmsNoOther(t *testing.T) {
 	})
 }
 
+func TestProbeSearchGetsPastABadTemplate(t *testing.T) {
+	answer := apiAnswer(t, systemError, http.StatusOK, 1)
+	inPingRig(t, "in one lane", func(t *testing.T, r *pingRig) {
+		r.fail(answer, func(c provider.Call) bool { return c.Template == "SMS_7" })
+		r.accept("main", "久hello", deepProbeReads+100)
+		pass(atOnce)
+		r.wantSent(3*firstOpenPeriod+time.Second, r.acceptTo("main", "知hello", 1))
+	})
+}
+
+func TestSuccessesFarApartCloseNoCircuit(t *testing.T) {
+	answer := apiAnswer(t, systemError, http.StatusOK, 1)
+	inPingRig(t, "an outage between them", func(t *testing.T, r *pingRig) {
+		r.fail(answer, allCalls)
+		r.acceptSpaced("main", "码hello", 1, circuitFailures)
+		for i := range circuitSuccesses {
+			pass(maxOpenPeriod)
+			r.endOutage()
+			r.wantSent(time.Second, r.acceptTo("main", "码hello", 100+i))
+			r.wantOpen("a1", true)
+			r.fail(answer, allCalls)
+			r.acceptSpaced("main", "码hello", 200+i, 1)
+		}
+	})
+}
+
 func TestProbesDuringTheOpenPeriod(t *testing.T) {
 	withInternalError(t, "one for each template", func(t *testing.T, r *pingRig, a provider.Answer) {
 		r.fail(a, allCalls)
