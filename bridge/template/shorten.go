@@ -85,22 +85,24 @@ func (s *Set) shortenValue(t int32, i int, v string) string {
 	}
 	rule := s.limits[t][i]
 	fits := func(v string) bool { return rule.accepts(v) && !s.hasForbidden(rule, v) }
-	if !fits(v) {
-		return cutToFit(withoutRefused(v), rule.Max, fits)
-	}
-	if strings.ContainsFunc(v, symbol.Uncommon) {
-		if plain := withoutRefused(v); fits(plain) && hasWord(plain) {
-			return plain
-		}
-	}
-	return v // A value that fits is never cut. The provider may take its symbols.
-}
-
-// cutToFit returns v or its longest beginning that fits and has a letter or digit, or "".
-func cutToFit(v string, maxLength int, fits func(string) bool) string {
-	if fits(v) && hasWord(v) {
+	if fits(v) && !strings.ContainsFunc(v, symbol.Uncommon) {
 		return v
 	}
+	// The provider may take the symbols, so a value keeps them rather than lose its end.
+	switch plain, withSymbols := withoutRefused(symbol.Replace(v, omission)), withoutRefused(v); {
+	case fits(plain) && hasWord(plain):
+		return plain
+	case fits(v):
+		return v
+	case fits(withSymbols) && hasWord(withSymbols):
+		return withSymbols
+	default:
+		return cutToFit(plain, rule.Max, fits)
+	}
+}
+
+// cutToFit returns the longest beginning of v that fits and has a letter or digit, or "".
+func cutToFit(v string, maxLength int, fits func(string) bool) string {
 	// A cut can form an address, as in "a.com|pany", so each result is checked.
 	for _, at := range slices.Backward(cuts(v, maxLength-1)) {
 		kept := strings.TrimRight(trim(v[:at]), omission)
@@ -162,7 +164,7 @@ func withoutRefused(v string) string {
 			return '…'
 		}
 		return c
-	}, symbol.Replace(v, omission))
+	}, v)
 	v = maybeIPv6.ReplaceAllStringFunc(withoutURLs(v), withoutIPv6)
 	return trim(omissions.ReplaceAllString(v, omission))
 }
