@@ -148,6 +148,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
 	b.streaks = streak.In(cfg.Registerer, b.state)
+	monitor.Queried = b.streaks.Queried
 	if cfg.Registerer != nil {
 		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
 		cfg.Registerer.MustRegister(newOutboxGauge(b.state, b.policy))

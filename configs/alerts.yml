@@ -300,9 +300,9 @@ groups:
               and on (instance) up{job="smppbridge"} offset 5m == 1)
             or increase(smppbridge_bridge_submits_total{status="ESME_ROK"}[5m]))
             or 0 * sum by (account) (smppbridge_bridge_invalid_submits_total))
-          unless sum by (account) (smppbridge_bridge_distinct_failures{kind="invalid"}) < 20
+          unless sum by (account) (smppbridge_bridge_distinct_failures{kind="invalid"}) < 10
           or max by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
-            and on (account) smppbridge:open_failure{kind="submit"}
+            and on (account) smppbridge:open_failure{kind="new_submit"}
         for: 2m
         keep_firing_for: 5m
         labels: {severity: page, follows: template}
@@ -480,7 +480,8 @@ groups:
         # Fewer than three failed phones raise no alert: one wrong number of a quiet account is no outage.
         # SmppbridgeTemplateBlocked covers the errors 031 and 032.
         # The other omitted errors are the recipients' own; the kind "phone" counts them among the last 12 phones.
-        # The kind "new_message" covers a quiet account's last 100 messages. The last term waits for deliveries.
+        # The kind "new_message" covers a quiet account's last 100 messages, and "message_row" one with few phones.
+        # The last term waits for deliveries.
         expr: >-
           (sum by (account) (
             (smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"} unless smppbridge_bridge_results_total offset 5m
@@ -492,6 +493,7 @@ groups:
             or increase(smppbridge_bridge_results_total{state!="cancelled"}[5m])) > 0.05
           unless max by (account) (smppbridge_bridge_distinct_failures{kind="message"}) < 3
           or max by (account) (smppbridge_bridge_recent_failures{kind="new_message"}) >= 10
+          or max by (account) (smppbridge_bridge_recent_failures{kind="message_row"}) >= 10
           or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
           or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
             and on (account) smppbridge:open_failure{kind=~"new_message|phone"}

@@ -30,6 +30,10 @@ const noCall = "0"
 // A Monitor is a provider.Sender that notes how each call and query ends. It is safe for
 // concurrent use.
 type Monitor struct {
+	// Queried is told whether a query got an answer, unless that says nothing about sending. Set it
+	// before the first call.
+	Queried func(route string, answered bool)
+
 	sender    provider.Sender
 	querierOf func(route string) provider.Querier
 	steady    func() time.Time
@@ -73,7 +77,7 @@ func NewMonitor(sender provider.Sender, querierOf func(route string) provider.Qu
 	if querierOf == nil {
 		querierOf = func(string) provider.Querier { return nil }
 	}
-	return &Monitor{sender: sender, querierOf: querierOf, steady: steady, routes: make(map[string]*history)}
+	return &Monitor{Queried: func(string, bool) {}, sender: sender, querierOf: querierOf, steady: steady, routes: make(map[string]*history)}
 }
 
 // of returns a copy of a route's history.
@@ -212,6 +216,7 @@ func (m *Monitor) noteQuery(route string, began time.Time, err error) {
 		switch {
 		case err == nil || denied(err):
 			h.answeredAt, h.blocked, h.pingsLeft = later(h.answeredAt, began), false, 0
+			m.Queried(route, true)
 		case errors.Is(err, provider.ErrCannotAsk):
 			h.askedAt = time.Time{} // No query was made, so it cannot stand in for a ping.
 		case errors.Is(err, context.Canceled):
@@ -222,6 +227,9 @@ func (m *Monitor) noteQuery(route string, began time.Time, err error) {
 			onlySuccesses := h.worked && h.failedAt.IsZero() && h.calling == 0
 			if h.answeredAt.IsZero() && onlySuccesses && h.pingsLeft == 0 {
 				h.blocked = true
+			}
+			if !h.blocked {
+				m.Queried(route, false)
 			}
 		}
 	})

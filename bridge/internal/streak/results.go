@@ -19,6 +19,8 @@ type results struct {
 	lastFailed            Hash          // the phone of the last failure in newMessages, until it gets a message
 	phones                []phoneResult // in the order of acceptance
 	failed                distinct      // the phones of the failures that count for the share of five minutes
+	row                   []phoneResult // the latest failures that were accepted after deliveredFrom
+	deliveredFrom         int64         // the latest acceptance of a delivered message
 }
 
 type messageWindow struct {
@@ -107,6 +109,7 @@ func isRecipientError(err string) bool {
 
 func (a *account) addMessage(x store.PhoneResult, failed bool, phone Hash) {
 	a.addMessageTo(message, &a.messages, x, failed, 0)
+	a.addToRow(x, failed, phone)
 	// A phone that keeps failing alone must not hold off the success.
 	if failed && phone == a.lastFailed {
 		return
@@ -117,6 +120,18 @@ func (a *account) addMessage(x store.PhoneResult, failed bool, phone Hash) {
 		a.lastFailed = 0
 	}
 	a.addMessageTo(newMessage, &a.newMessages, x, failed, phone)
+}
+
+// addToRow goes by the order of acceptance, because failures are often reported later than deliveries.
+func (a *account) addToRow(x store.PhoneResult, failed bool, phone Hash) {
+	switch {
+	case !failed:
+		a.deliveredFrom = max(a.deliveredFrom, x.AcceptedAt)
+		a.row = slices.DeleteFunc(a.row, func(p phoneResult) bool { return p.acceptedAt <= x.AcceptedAt })
+	case x.AcceptedAt > a.deliveredFrom:
+		a.row = append(a.row[max(len(a.row)+1-latestMessages, 0):], phoneResult{x.AcceptedAt, phone, true})
+		a.lastFailure[messageRow] = x.At
+	}
 }
 
 // addMessageTo takes only many deliveries as a success, and one must be at the carrier that has failed.

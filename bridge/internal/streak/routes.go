@@ -28,9 +28,10 @@ type routes struct {
 }
 
 type failedCalls struct {
-	phones distinct
-	inARow int
-	last   int64 // time of the last call in that row
+	phones  distinct
+	inARow  int
+	queries int   // without an answer, since the row began or a query was answered
+	last    int64 // time of the last call or query in that row
 }
 
 type sentPhone struct {
@@ -49,7 +50,7 @@ func (c *Counts) Called(route string, phones []string, answer *provider.Answer, 
 		return
 	}
 	if calls := r.failing[route]; calls != nil {
-		calls.inARow = 0
+		calls.inARow, calls.queries = 0, 0
 	}
 	overtaken := r.lastReport >= now-took.Milliseconds() // A report can come before the answer.
 	if answer.Kind != store.OutcomeAccepted || route == configs.RouteDryRun || overtaken {
@@ -74,6 +75,21 @@ func (r *routes) addFailure(route string, phone Hash, answer *provider.Answer, a
 	}
 }
 
+// Queried lets the status queries without an answer prolong a row of failed calls. The messages of an
+// uncertain call wait for such an answer, so a quiet site may make no further call.
+func (c *Counts) Queried(route string, answered bool) {
+	r := &c.routes
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch calls := r.failing[route]; {
+	case calls == nil || calls.inARow == 0:
+	case answered:
+		calls.queries = 0
+	default:
+		calls.queries, calls.last = calls.queries+1, c.node.Now().UnixMilli()
+	}
+}
+
 func (r *routes) addUnreported(phone Hash, at int64) {
 	if len(r.unreported) < maxDistinct && !slices.ContainsFunc(r.unreported, func(p sentPhone) bool { return p.hash == phone }) {
 		r.unreported = append(r.unreported, sentPhone{phone, at})
@@ -85,7 +101,7 @@ func (c *Counts) StoppedCalling() {
 	c.routes.mu.Lock()
 	defer c.routes.mu.Unlock()
 	for _, calls := range c.routes.failing {
-		calls.inARow = 0
+		calls.inARow, calls.queries = 0, 0
 	}
 }
 
@@ -109,7 +125,7 @@ func (c *Counts) routeMetrics() (list []prometheus.Metric) {
 			list = append(list, gauge(c.failedPhones, phones, route))
 		}
 		if calls.inARow > 0 && !olderThan(showRowFor, calls.last, now) {
-			list = append(list, gauge(c.failedCalls, float64(calls.inARow), route))
+			list = append(list, gauge(c.failedCalls, float64(min(calls.inARow+calls.queries, maxRefusals)), route))
 		}
 	}
 	overdue := 0.0

@@ -37,13 +37,14 @@ const (
 	overload               // like newSubmit, for the cause Overload
 	message                // failures among the latest messages, without the recipients' own errors
 	newMessage             // like message, but each phone counts once
+	messageRow             // such failures since the last delivery, if they have several phones
 	phone                  // recipients' own errors among the latest phones
 	text                   // refused texts among the latest submits
 	longText               // refused texts among the latest joined ones, on the leader
 	kinds
 )
 
-var kindNames = [kinds]string{"submit", "login", "any_login", "new_address", "new_submit", "overload", "message", "new_message", "phone", "text", "long_text"}
+var kindNames = [kinds]string{"submit", "login", "any_login", "new_address", "new_submit", "overload", "message", "new_message", "message_row", "phone", "text", "long_text"}
 
 const (
 	maxRefusals = 100 // a count stops here
@@ -94,6 +95,7 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 			"refused texts among its last 200 submits (text) and 100 joined texts (long_text); "+
 			"failures among the cluster's last 100 messages (message) and 12 phones (phone). "+
 			"new_submit omits the messages that were first refused before that success, and new_message counts each phone once. "+
+			"message_row has the failed messages that were accepted after the last delivered one, if they have several phones. "+
 			"overload is like new_submit, for ESME_RMSGQFUL and ESME_RSYSERR. Absent after a day without a failure, overload after 10 minutes."),
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
 		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures. Absent after an hour."),
@@ -102,7 +104,7 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 		failedPhones: labelled("route_failed_phones", "Different phones in this node's retried or uncertain calls of the last 5 minutes, "+
 			"or +Inf from 100 on. A call has one phone. Absent after 15 minutes.", "route"),
 		failedCalls: labelled("route_failed_calls", "Throttled calls and calls without a usable answer since the last one that the API accepted or rejected, "+
-			"up to 100. Absent after 10 minutes. Leader only.", "route"),
+			"and the status queries without an answer since then, up to 100. Absent after 10 minutes. Leader only.", "route"),
 		unreported: labelled("unreported_phones", "Different phones that this node sent to over 15 minutes ago, with no report for any message since, "+
 			"up to 100. It is 0 after 30 minutes without a call."),
 	}
@@ -205,6 +207,9 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 	counts := [kinds]int{message: len(a.messages.failed), newMessage: len(a.newMessages.failed), phone: a.failedPhones(), longText: len(a.longTexts.failed)}
 	if a.texts.runs() >= runsAsEvidence {
 		counts[text] = len(a.texts.failed)
+	}
+	if slices.ContainsFunc(a.row, func(p phoneResult) bool { return p.hash != a.row[0].hash }) {
+		counts[messageRow] = len(a.row)
 	}
 	for k, times := range a.refusals {
 		counts[k] = len(times)

@@ -46,7 +46,7 @@ func TestCounts(t *testing.T) {
 		{"long " + times("accepted delivered ", 200), "long_text=1"},
 		{"long delivered 50-long", ""},
 	} {
-		expect(t, test.history, `^recent_failures (submit|message|phone|text|long_text)`, test.want)
+		expect(t, test.history, `^recent_failures (submit|message|phone|text|long_text)$`, test.want)
 	}
 }
 
@@ -74,11 +74,16 @@ func TestRepeats(t *testing.T) {
 		{"same-full accepted same-full full", "failures", "overload=2 overload=1"},
 		{"full 5m 5m", "recent", ""},
 
-		{times("same-blocked delivered ", 10), "failures .*message", "message=1 message=10 new_message=1"},
+		{times("same-blocked delivered ", 10), "failures .*message$", "message=1 message=10 new_message=1"},
 		{times("same-blocked other-blocked ", 100) + "blocked", "failures new_message", "new_message=3"},
 		{"blocked " + times("same-blocked other-blocked ", 100), "failures new_message", "new_message=3"},
 		{"blocked " + times("same-blocked delivered ", 50), "failures new_message", ""},
 		{"same-blocked same-delivered " + times("delivered ", 49) + "same-blocked", "failures new_message", "new_message=1"},
+		{times("same-blocked ", 10), "message_row", ""},
+		{times("same-blocked other-blocked ", 60), "failures message_row", "message_row=100"},
+		{"blocked blocked delivered same-blocked other-blocked", "failures message_row", "message_row=2"},
+		{"delivered late-blocked late-blocked", "message_row", ""},
+		{"blocked blocked late-delivered", "failures message_row", "message_row=2"},
 		{"expired unsent off unknown template delivered", "distinct", "message=2"},
 	} {
 		expect(t, test.history, test.series, test.want)
@@ -93,6 +98,9 @@ func TestRoutes(t *testing.T) {
 		{"down sent throttled", "route_failed", "r=1 r=2"},
 		{"down rejected", "failed_calls", ""},
 		{"down no-balance", "route_failed", "r=1 r=2"},
+		{"lost-batch lost-query lost-query", "failed_calls", "r=3"},
+		{"lost-batch lost-query lost-query query", "failed_calls", "r=1"},
+		{"down lost-query sent lost-query down", "failed_calls", "r=1"},
 		{"down election", "failed_calls", ""},
 		{"down 5m 5m", "route_failed", "r=0"},
 		{"down day down", "failed_calls", "r=2"},
@@ -221,6 +229,12 @@ func play(c *Counts, event, phone string) {
 		result(phone, 1, store.EndUndeliverable, "101")
 	case "blocked":
 		result(phone, now, store.EndRejected, "111")
+	case "late-blocked":
+		result(phone, 1, store.EndRejected, "111")
+	case "late-delivered":
+		result(phone, 1, store.EndDelivered, "000")
+	case "query", "lost-query":
+		c.Queried("r", event == "query")
 	case "template":
 		result(phone, now, store.EndRejected, "032")
 	case "expired":

@@ -33,7 +33,7 @@ type Condition struct {
 	Limit       float64
 	AtLeast     float64 // the least value, over all nodes, that raises the problem
 	// Different counts the different phones or messages in the value. Repeats do not help to reach
-	// AtLeast. If a node lacks this gauge, all count as different.
+	// AtLeast, unless there are EnoughDifferent. If a node lacks this gauge, all count as different.
 	Different Measure
 
 	// Extent ranks the sizes of an alert's problems (default: 0). The chat group is told when it grows.
@@ -58,6 +58,9 @@ type Condition struct {
 	Inserts  []string                   // keys of the words for {1} and {2} in the sentence
 	Next     string                     // key of the next step, without "next." (default: NAME)
 }
+
+// EnoughDifferent failures are no single phone's, text's or call's fault.
+const EnoughDifferent = 10
 
 // attach makes c a condition of a.
 func (c *Condition) attach(a *Alert) {
@@ -98,6 +101,9 @@ func (c *Condition) Witnesses() []*Condition {
 
 // nearlyAll is the extent of a condition under which nearly all attempts fail.
 func nearlyAll(float64) int { return 1 }
+
+// everything ranks above nearlyAll.
+func everything(float64) int { return 2 }
 
 // byCount is the extent of a condition whose value is the number of affected things.
 func byCount(value float64) int { return int(value) - 1 }

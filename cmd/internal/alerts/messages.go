@@ -30,6 +30,9 @@ var messageAlerts = []*Alert{{
 		Variant: "latest",
 		Value:   recentFailures("new_message"), AtLeast: 10, Streak: streakOf("new_message"),
 	}, {
+		Variant: "row",
+		Value:   recentFailures("message_row"), AtLeast: 10, Streak: streakOf("new_message"), Extent: nearlyAll,
+	}, {
 		Variant: "phones",
 		Value:   recentFailures("phone"), AtLeast: 10, Streak: streakOf("phone"), Extent: nearlyAll,
 	}},
@@ -39,7 +42,8 @@ var messageAlerts = []*Alert{{
 			Fewer than three failed phones raise no alert: one wrong number of a quiet account is no outage.
 			SmppbridgeTemplateBlocked covers the errors 031 and 032.
 			The other omitted errors are the recipients' own; the kind "phone" counts them among the last 12 phones.
-			The kind "new_message" covers a quiet account's last 100 messages. The last term waits for deliveries.`,
+			The kind "new_message" covers a quiet account's last 100 messages, and "message_row" one with few phones.
+			The last term waits for deliveries.`,
 		Expr: `
 			(sum by (account) (
 			  (smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"} unless smppbridge_bridge_results_total offset 5m
@@ -51,6 +55,7 @@ var messageAlerts = []*Alert{{
 			  or increase(smppbridge_bridge_results_total{state!="cancelled"}[5m])) > 0.05
 			unless max by (account) (smppbridge_bridge_distinct_failures{kind="message"}) < 3
 			or max by (account) (smppbridge_bridge_recent_failures{kind="new_message"}) >= 10
+			or max by (account) (smppbridge_bridge_recent_failures{kind="message_row"}) >= 10
 			or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
 			or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
 			  and on (account) smppbridge:open_failure{kind=~"new_message|phone"}`,

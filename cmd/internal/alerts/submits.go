@@ -69,9 +69,9 @@ var submitAlerts = []*Alert{{
 		Value:   increase("bridge_invalid_submits_total", 5),
 		Base:    increase("bridge_submits_total", 5, with("status", "ESME_ROK")), Test: AboveBase, AtLeast: 20,
 		Different: distinctFailures("invalid"),
-		Streak:    streakOf("submit"), Afterwards: refusedEarlier, Extent: nearlyAll,
+		Streak:    streakOf("new_submit"), Afterwards: refusedEarlier, Extent: nearlyAll,
 	}, {
-		Value: recentRefusals("new_submit"), AtLeast: 10, Streak: streakOf("submit"), Extent: nearlyAll,
+		Value: recentRefusals("new_submit"), AtLeast: 10, Streak: streakOf("new_submit"), Extent: everything,
 	}},
 	Prometheus: Rule{
 		Record: &Recording{
@@ -98,9 +98,9 @@ var submitAlerts = []*Alert{{
 			    and on (instance) up{job="smppbridge"} offset 5m == 1)
 			  or increase(smppbridge_bridge_submits_total{status="ESME_ROK"}[5m]))
 			  or 0 * sum by (account) (smppbridge_bridge_invalid_submits_total))
-			unless sum by (account) (smppbridge_bridge_distinct_failures{kind="invalid"}) < 20
+			unless sum by (account) (smppbridge_bridge_distinct_failures{kind="invalid"}) < 10
 			or max by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
-			  and on (account) smppbridge:open_failure{kind="submit"}`,
+			  and on (account) smppbridge:open_failure{kind="new_submit"}`,
 		Summary: "Many messages of {{ $labels.account }} are refused.",
 		Follows: "template",
 	},

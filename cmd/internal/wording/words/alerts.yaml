@@ -65,6 +65,7 @@ problem.MessagesWait: ["Messages wait to be sent: the oldest has waited {minutes
 problem.MessagesWait.quiet: ["Messages have waited too long, and none has been sent since", "短信曾长时间等待发送，此后还没有短信发出"]
 problem.MessagesFail: ["{object}: {percent}% of the messages fail, not counting cancelled ones and the recipients' own errors", "{object}：{percent}% 的短信失败（不含已撤销的，以及关机、空号等接收方原因）"]
 problem.MessagesFail.latest: ["{object}: the provider or a carrier failed {count} of the latest messages", "{object}：最近的短信中有 {count} 条在服务商或运营商处失败"]
+problem.MessagesFail.row: ["{object}: the provider or a carrier failed at least {count} messages in a row", "{object}：已连续至少 {count} 条短信在服务商或运营商处失败"]
 problem.MessagesFail.phones: ["{object}: nearly all of the latest phones are reported as unreachable, invalid or blocked", "{object}：最近发送的号码几乎全部因关机、空号或被拦截等原因失败"]
 problem.ResultsUnknown: ["{object}: {percent}% of the messages have an unknown result", "{object}：{percent}% 的短信结果未知"]
 

@@ -33,9 +33,6 @@ func (w *network) restart() {
 func (w *network) fail(kind string, count int) {
 	w.set(fmt.Sprintf("b bridge_recent_failures %d account=x kind=%s; b bridge_last_failure_timestamp_seconds %d account=x kind=%[2]s",
 		count, kind, time.Now().Unix()))
-	if kind == "submit" { // None of them is a repeat.
-		w.fail("new_submit", count)
-	}
 }
 
 func (w *network) succeed(kind string) {
@@ -111,7 +108,7 @@ func TestFollowerThatMissedTheProofFollowsTheLeader(t *testing.T) {
 }
 
 func TestStreakEndsWithASuccessOrASilentDay(t *testing.T) {
-	for kind, problem := range map[string]string{"submit": "AccountRefused:x", "login": "LoginsFail:x", "new_message": "MessagesFail:x", "phone": "MessagesFail:x"} {
+	for kind, problem := range map[string]string{"new_submit": "AccountRefused:x", "login": "LoginsFail:x", "new_message": "MessagesFail:x", "phone": "MessagesFail:x"} {
 		inCluster(t, func(t *testing.T, w *network) {
 			w.fail(kind, 9)
 			w.expect("")
@@ -139,6 +136,19 @@ func TestStreakEndsWithASuccessOrASilentDay(t *testing.T) {
 	}
 }
 
+func TestRetriedTextDelaysNoRecovery(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		w.fail("new_submit", 10)
+		w.run(3)
+		w.fail("new_submit", 0)
+		w.succeed("new_submit")
+		w.succeed("submit")
+		time.Sleep(time.Second)
+		w.fail("submit", 5)
+		w.after(0, "", 1)
+	})
+}
+
 func TestRefusedBatchBecomesAWarning(t *testing.T) {
 	inCluster(t, func(t *testing.T, w *network) {
 		severity := func(want string) {
@@ -149,11 +159,11 @@ func TestRefusedBatchBecomesAWarning(t *testing.T) {
 		}
 		for _, total := range []int{500, 1000} {
 			w.set(fmt.Sprint("b bridge_invalid_submits_total ", total, " account=x"))
-			w.fail("submit", 100)
+			w.fail("new_submit", 100)
 			w.run(30)
 			severity(adminapi.SeveritySerious)
-			w.fail("submit", 0)
-			w.succeed("submit")
+			w.fail("new_submit", 0)
+			w.succeed("new_submit")
 			severity(adminapi.SeverityWarning)
 		}
 		w.restart()

@@ -19,7 +19,7 @@ var toldAtTheFirst = strings.Fields(`NodeDown NoLeader LinkMissing OutOfTouch St
 // countsOnce reports whether a gauge of package streak leaves out the repeats among successes.
 func countsOnce(m alerts.Measure) bool {
 	if m.Metric == "bridge_recent_failures" {
-		return slices.Contains(strings.Fields("new_submit overload text long_text new_message phone"), m.Filters[0].Pattern)
+		return slices.Contains(strings.Fields("new_submit overload text long_text new_message message_row phone"), m.Filters[0].Pattern)
 	}
 	return m.Metric == "bridge_route_failed_calls" || m.Metric == "bridge_unreported_phones"
 }
@@ -47,7 +47,8 @@ func TestRepeatsDoNotReachALimit(t *testing.T) {
 		if c.About == adminapi.KindCluster {
 			object = ""
 		}
-		for different, want := range map[float64]float64{1: 1, c.AtLeast - 1: c.AtLeast - 1, c.AtLeast: 50} {
+		enough := min(c.AtLeast, 10)
+		for different, want := range map[float64]float64{1: 1, enough - 1: enough - 1, enough: 50} {
 			s := sampler{series: map[*alerts.Measure]*series{&c.Value: newSeries(nil), &c.Different: newSeries(nil)}}
 			s.series[&c.Value].current = map[string]float64{object: 50}
 			s.series[&c.Different].current = map[string]float64{object: different}

@@ -96,7 +96,7 @@ func (s *sampler) readings(_ context.Context, q query) (list []reading, err erro
 // withoutRepeats returns a rule's value, or the number of different failures in it if they are too few.
 func (s *sampler) withoutRepeats(r *alerts.Condition, object string) float64 {
 	value := s.series[&r.Value].of(object)
-	if different, counted := s.series[&r.Different].current[object]; counted && different < r.AtLeast {
+	if different, counted := s.series[&r.Different].current[object]; counted && different < min(r.AtLeast, alerts.EnoughDifferent) {
 		return min(value, different)
 	}
 	return value

@@ -226,6 +226,9 @@ func (s *stage) checkGrowth(small, large *alerts.Condition) {
 	if p := s.judge("later", "a", large, isSerious); p.Extent <= before.Extent || p.English == before.English {
 		s.t.Fatalf("problem = %+v, want a larger one than %+v", p, before)
 	}
+	if small.Streak != nil && large.Streak != nil && small.Streak.LastSuccess.ID() == large.Streak.LastSuccess.ID() {
+		return // One proof ends both.
+	}
 	s.prove(large)
 	time.Sleep(large.Keep)
 	if p := s.judge("after the end of the larger one", "a", small, isSerious); p.Extent != before.Extent {

@@ -94,20 +94,20 @@ tests:
       - expr: count(ALERTS{alertname="SmppbridgeSubmitsRefused",alertstate="firing"})
         eval_time: 9m
         exp_samples: [{labels: '{}', value: 1}]
-  - name: 19 different invalid messages
+  - name: 9 different invalid messages
     interval: 1m
     input_series:
       - {series: 'smppbridge_bridge_invalid_submits_total{account="a"}', values: 0+10x10}
-      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="invalid"}', values: 19x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="invalid"}', values: 9x10}
     promql_expr_test:
       - expr: count(ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
         eval_time: 9m
         exp_samples: []
-  - name: 20 different invalid messages
+  - name: 10 different invalid messages
     interval: 1m
     input_series:
       - {series: 'smppbridge_bridge_invalid_submits_total{account="a"}', values: 0+10x10}
-      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="invalid"}', values: 20x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="invalid"}', values: 10x10}
     promql_expr_test:
       - expr: count(ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
         eval_time: 9m
@@ -238,7 +238,7 @@ tests:
     input_series:
       - {series: 'smppbridge_bridge_recent_failures{account="a",kind="new_submit",instance="1"}', values: 5x5}
       - {series: 'smppbridge_bridge_recent_failures{account="a",kind="new_submit",instance="2"}', values: 5x5}
-      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="a",kind="submit"}', values: -82800x5} # 23 hours ago
+      - {series: 'smppbridge_bridge_last_failure_timestamp_seconds{account="a",kind="new_submit"}', values: -82800x5} # 23 hours ago
       - {series: 'smppbridge_bridge_recent_failures{account="b",kind="new_submit"}', values: 9x5}
       - {series: 'smppbridge_bridge_recent_failures{account="c",kind="login"}', values: 10x5}
       - {series: 'smppbridge_bridge_recent_failures{account="c",kind="any_login"}', values: 10x5}

@@ -173,7 +173,7 @@ func (n *Node) deliver() {
 			n.lastSuccess[kind] = time.Now()
 		}
 	}
-	n.expired = false
+	n.expired, n.failed["message_row"] = false, nil
 	n.note("phone", false, 12)
 	if list := n.failed["phone"]; len(list)-failures(list) >= 6 {
 		n.lastSuccess["phone"] = time.Now()
@@ -302,8 +302,11 @@ func (n *Node) values() map[string]float64 {
 		labels := account + " kind=" + kind
 		runs := failures(slices.Compact(slices.Clone(list)))
 		shown := runs >= 3 || runs > 0 && kind != "text"
-		if kind == "overload" {
+		switch kind {
+		case "overload":
 			shown = shown && time.Since(n.lastFailure[kind]) < showRowFor
+		case "message_row":
+			shown = shown && n.severalInRow
 		}
 		if at := n.lastFailure[kind]; shown && time.Since(at) < 24*time.Hour {
 			values["bridge_recent_failures"+labels] = float64(failures(list))

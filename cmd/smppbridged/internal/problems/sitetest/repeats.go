@@ -36,6 +36,7 @@ type repeats struct {
 	refusedOnce, refusedBefore uint64 // a bit for each Event that was refused at all, and before the last success
 	textCounted                bool   // OneBadText is among the refused texts
 	lastFailed                 Event  // the last failure of the kind "new_message"
+	severalInRow               bool   // the kind "message_row" has more than one phone
 	expired                    bool   // a message has expired since the last delivery
 
 	failedCalls    int // in a row
@@ -70,6 +71,8 @@ func (n *Node) failMessage(e Event) {
 	if !e.Repeats() || e != n.lastFailed {
 		n.note("new_message", true, 100)
 	}
+	n.note("message_row", true, 100)
+	n.severalInRow = len(n.failed["message_row"]) > 1 && (n.severalInRow || !e.Repeats() || e != n.lastFailed)
 	n.lastFailed, n.expired = e, false
 	n.noteDistinct(failedPhones, e)
 }
