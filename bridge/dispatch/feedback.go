@@ -17,7 +17,7 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 		x.refusedSince = now
 	}
 	defer x.standing.learn(c, a, &x.circuit) // after the circuit has changed
-	defer x.suspects.learn(c, a)
+	defer x.suspects.learn(c, a, &x.circuit)
 	x.caution.learn(c, a)
 	s.noteCall(&x.history, c, a, now)
 	s.learnBatchDenial(&x.batchDenial, c, a, now)

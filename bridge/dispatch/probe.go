@@ -65,7 +65,7 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 	turn, reads := pl.routes.searchTurn(r), pl.routes.probeReads(r)
 	for i := len(Lanes) - 1; i >= 0; i-- {
 		for _, q := range dr.backlogsFor(i, r, turn) {
-			items, err := pl.probeItems(q, r, reads, dr.now)
+			items, next, err := pl.probeItems(q, r, reads, dr.now)
 			if err != nil {
 				return nil, err
 			}
@@ -93,16 +93,19 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 					second = &p
 				}
 			}
+			if reads == deepProbeReads && second == nil { // So the search gets past any number of suspects.
+				q.searchedTo = next
+			}
 		}
 	}
 	return cmp.Or(second, suspect, retry), nil
 }
 
-// probeItems reads messages of q that may probe route r. A deep search continues where the last one has
-// stopped, so that it gets past any number of suspects.
-func (pl *planner) probeItems(q *backlog, r *policy.Route, reads int, now time.Time) ([]store.DueItem, error) {
-	from, deep := q.waitsFor(r), reads == deepProbeReads
-	if deep && less(from, q.searchedTo) {
+// probeItems reads messages of q that may probe route r. A deep search begins at q.searchedTo. The
+// cursor is zero at the end of q.
+func (pl *planner) probeItems(q *backlog, r *policy.Route, reads int, now time.Time) ([]store.DueItem, store.DueCursor, error) {
+	from := q.waitsFor(r)
+	if reads == deepProbeReads && less(from, q.searchedTo) {
 		from = q.searchedTo
 	}
 	// Skip messages from before a backup was restored. They may already have been sent.
@@ -111,18 +114,17 @@ func (pl *planner) probeItems(q *backlog, r *policy.Route, reads int, now time.T
 	}
 	items, next, err := pl.node.Store.DueOf(q.lane, q.name, from, now.UnixMilli(), reads)
 	if len(items) < reads {
-		q.searchedTo = store.DueCursor{}
-	} else if deep {
-		q.searchedTo = next
+		next = store.DueCursor{}
 	}
-	return items, err
+	return items, next, err
 }
 
 // probeReads returns the number of messages that a probe search for r reads per backlog.
 func (s *routeStates) probeReads(r *policy.Route) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if c := &s.get(r).circuit; c.suspectsRest && !c.rests(s.node.Steady()) {
+	x := s.get(r)
+	if hasSuspects := x.circuit.suspectsRest || len(x.suspects.templates) > 0; hasSuspects && !x.circuit.rests(s.node.Steady()) {
 		return deepProbeReads
 	}
 	return probeReads

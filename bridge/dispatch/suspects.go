@@ -18,9 +18,10 @@ const maxSuspects = 10_000
 type suspects struct {
 	// A phone stays until a call to it is accepted. Its value is 0 if it has failed only in batches.
 	phones map[string]uint64
-	// The templates stay until any call is accepted.
+	// A template stays until a call with it is accepted, or any call with a closed circuit.
 	templates map[string]uint64
 	failures  uint64
+	accepted  uint64 // the value of failures at the last accepted call
 }
 
 func newSuspects() suspects {
@@ -50,10 +51,13 @@ func (k *suspects) explain(c *call, a *provider.Answer) bool {
 }
 
 // learn adds or removes the phones and the template of a call.
-func (k *suspects) learn(c *call, a *provider.Answer) {
+func (k *suspects) learn(c *call, a *provider.Answer, breaker *circuit) {
 	switch {
 	case a.Kind == store.OutcomeAccepted && len(k.phones) > 0:
-		clear(k.templates)
+		k.accepted = k.failures
+		if delete(k.templates, c.key.template); breaker.closed() {
+			clear(k.templates)
+		}
 		for i := range c.members {
 			delete(k.phones, c.members[i].phone())
 		}
@@ -92,7 +96,7 @@ func (s *routeStates) suspicionOf(p *plannedMessage, r *policy.Route) (k suspici
 	x, now := s.get(r), s.node.Steady()
 	k = suspicion{x.suspects.phones[p.phone()], x.suspects.templates[p.template.Code]}
 	if x.circuit.rests(now) {
-		return k, k.latest() != 0 || s.hasUsableRoute(p)
+		return k, k.phone != 0 || k.template > x.suspects.accepted || s.hasUsableRoute(p)
 	}
 	return k, k.phone != 0 && x.circuit.suspectsRest && now.Before(x.circuit.phonesUntil)
 }

@@ -208,7 +208,9 @@ func TestProbeSearchGetsPastABadTemplate(t *testing.T) {
 		r.fail(answer, func(c provider.Call) bool { return c.Template == "SMS_7" })
 		r.accept("main", "久hello", deepProbeReads+100)
 		pass(atOnce)
-		r.wantSent(3*firstOpenPeriod+time.Second, r.acceptTo("main", "知hello", 1))
+		good := r.acceptSpaced("main", "知hello", 50_000, 20)
+		r.wantSent(3*firstOpenPeriod+time.Second, good[0])
+		r.wantSent(time.Minute, good...)
 	})
 }
 

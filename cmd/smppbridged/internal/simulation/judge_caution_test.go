@@ -46,8 +46,12 @@ func (j *judge) checkSpentCodes(route string) {
 				continue
 			}
 			spent := j.spentBy(filter(j.callsIn(t, route), func(c *call) bool { return c.at < f.to }))
-			if len(spent) > circuitFailures {
-				j.offence(spent[circuitFailures], "the new leader %s has spent %d messages on the outage of route %s", t.node, len(spent), route)
+			allowed := circuitFailures
+			if f.outage == answerInternal {
+				allowed += otherTemplates
+			}
+			if len(spent) > allowed {
+				j.offence(spent[allowed], "the new leader %s has spent %d messages on the outage of route %s", t.node, len(spent), route)
 			}
 		}
 	}

@@ -88,8 +88,11 @@ func (j *judge) knowsOutage(c *call) bool {
 	return !j.maySuspectFilter(c, first.ended)
 }
 
+// After an internal error, each of these may probe at once.
+const otherTemplates = 2
+
 // checkInternalErrors checks that the API's own errors open the circuit. The route then gets only probes,
-// at most two between two open periods.
+// between two open periods at most one for each template, and one for a phone that has failed before.
 func (j *judge) checkInternalErrors(route string) {
 	for _, f := range filter(j.outagesOf(route), func(f *fault) bool { return f.outage == answerInternal }) {
 		for _, t := range j.terms {
@@ -104,8 +107,9 @@ func (j *judge) checkInternalErrors(route string) {
 					failed = append(failed, c)
 				}
 			}
-			for i := 2; i < len(probes); i++ {
-				if c := probes[i]; c.at < probes[i-2].at+firstRest {
+			const allowed = 2 + otherTemplates
+			for i := allowed; i < len(probes); i++ {
+				if c := probes[i]; c.at < probes[i-allowed].at+firstRest {
 					j.offence(c.members[0], "call %s goes to route %s, although its internal errors must have opened the circuit", c.outID, route)
 				}
 			}
