@@ -63,7 +63,7 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 	c := userAt(t, s.httpAddr.String())
 	file := "三月\n手机,内容,<u>备注\n" + strings.Repeat(phone+","+codeText+",private\n", 2000)
 	c.upload(303, file).leadsTo(textsPath)
-	c.browse(200, textsPath).shows("has 2,000 texts", "No. 2 <b>内容", "skipped titles", `id="answer"`, "delete these texts on", "!<u>", "!drawn at random")
+	c.browse(200, textsPath).shows("has 2,000 texts", "No. 2 <b>内容", "skipped titles", `id="answer"`, "delete these texts on", "!<u>", "!estimate")
 	want(t, "the upload has another column", strings.Contains(fmt.Sprint(s.uploaded()), "private"), false)
 
 	chinese := c.with("Accept-Language", "zh")
@@ -73,13 +73,13 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 	c.upload(303, file, "column", " ３ ")
 	want(t, "text of the chosen column", s.uploaded().Texts[0], "private")
 	c.upload(303, "", "texts", strings.Repeat(codeText+"\r\n", 20_001))
-	c.browse(200, textsPath).shows("has 20,001 texts", "20,000 of them were drawn", "Pasted")
+	c.browse(200, textsPath).shows("has 20,001 texts", "20,000 of them are kept", "99.9% (estimate)", "!100.0%", "Pasted")
 	want(t, "files after replacing", len(s.uploadFiles()), 1)
 
 	c.browse(200, textsPath).submit(200, "Collect texts")
 	s.bind("otp", smpp.Transmitter).submit(phone, "private")
-	c.browse(200, textsPath).shows(`data-texts="20000"`, "?from=sample")
-	c.browse(200, textsPath+"?from=sample").shows("The sample has 1 text", `!data-texts="20000"`)
+	c.browse(200, textsPath).shows(`data-texts="20001"`, "?from=sample")
+	c.browse(200, textsPath+"?from=sample").shows("The sample has 1 text", `!data-texts="20001"`)
 	want(t, "SMS", len(s.sim.Ledger()), 0)
 
 	_, operator := s.addStaff()
@@ -89,6 +89,18 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 	c.as(rootOf(s).add("chief", "admin", true)).browse(200, textsPath).submit(303, "Delete the upload")
 	want(t, "files after deleting", len(s.uploadFiles()), 0)
 	operator.browse(200, "/audit?since=1h").shows("Upload texts", "Read uploaded texts", "Delete uploaded texts", "!三月", "!471153")
+}
+
+func TestDoubtsStandAboveTheAnswer(t *testing.T) {
+	t.Parallel()
+	c := userAt(t, startSystem(t).httpAddr.String())
+	c.upload(303, "短信内容,总条数,分段序号\n尾号****已扣款,1,1\n<u>王伟的门禁码,2,1\n是481516,2,2\n半条,2,1\n")
+	page := c.browse(200, textsPath)
+	page.shows("&lt;u&gt;王伟的门禁码是*", "can have customers", "!481516")
+	top, _, _ := strings.Cut(page.body, `id="answer"`)
+	for _, doubt := range []string{"1 text has asterisks", "joined parts of long messages: 2", "other parts are missing: 1"} {
+		want(t, "above the answer: "+doubt, strings.Contains(top, doubt), true)
+	}
 }
 
 func TestUploadOnThreeNodes(t *testing.T) {

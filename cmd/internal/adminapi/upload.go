@@ -22,11 +22,20 @@ type Upload struct {
 	Encodings []string `json:"encodings,omitempty"`
 	Sheet     string   `json:"sheet,omitempty"`
 	Sheets    []string `json:"sheets,omitempty"`
-	Column    int      `json:"column,omitempty"` // counted from 1
-	Header    []string `json:"header,omitempty"` // the names of all columns
-	Notes     []string `json:"notes,omitempty"`  // what was joined or skipped, in the caller's language
+	// SameSheets were read too, because they have the header of Sheet. UnreadSheets may have more texts.
+	SameSheets   []string `json:"same_sheets,omitempty"`
+	UnreadSheets []string `json:"unread_sheets,omitempty"`
+	Column       int      `json:"column,omitempty"` // counted from 1
+	Header       []string `json:"header,omitempty"` // the names of all columns
+	Notes        []string `json:"notes,omitempty"`  // what was joined or skipped, in the caller's language
 
 	Total int      `json:"total"`           // number of texts in the file
 	Kept  int      `json:"kept"`            // number of texts that were drawn from them
 	Texts []string `json:"texts,omitempty"` // only with full=true; in random order
+	// Counts has the number of the file's texts that each of Texts stands for, unless all are kept.
+	// A text of a rare kind stands for fewer than one of a frequent kind.
+	Counts []int `json:"counts,omitempty"`
+
+	Masked     int `json:"masked,omitempty"`     // number of texts in which asterisks hide a value
+	Unsearched int `json:"unsearched,omitempty"` // number of texts among which a rare kind can have been missed
 }

@@ -12,6 +12,7 @@
 //	spill.go     texts with unquoted delimiters
 //	workbook.go  .xlsx files
 //	parts.go     long messages with one row for each part
+//	part_columns.go  the columns that number such parts
 package export
 
 import (
@@ -55,6 +56,10 @@ type Options struct {
 	// Damaged is an optional callback for plain text files. It receives each line that cannot
 	// be decoded. Without the callback, such lines are skipped.
 	Damaged func(line int, raw string)
+
+	// Whole reads all sheets that have the header of the detected one, and joins the rows that
+	// columns number as parts of one text.
+	Whole bool
 
 	RefuseCut   bool  // fail if the input ends inside a character or a quoted cell
 	MaxUnzipped int64 // if set, a gzip file with more bytes fails with an *http.MaxBytesError

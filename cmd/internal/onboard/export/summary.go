@@ -29,6 +29,8 @@ type Summary struct {
 	Encodings   []string // non-ASCII encodings of the texts, in order of appearance
 	Sheet       string
 	Sheets      []string // all sheets of a workbook
+	SameSheets  []string // the further sheets that were read, because they have the header of Sheet
+	BlankSheets []string // the sheets that are known to have no rows
 	Header      []string // the names of all columns, if the table has a header
 	Column      int      // column of the texts, counted from 1 (0 without a table)
 	ColumnName  string   // header of that column, or empty
@@ -78,6 +80,13 @@ func (s Summary) Notes(words *wording.Language) (lines []string) {
 		lines = append(lines, words.Sprintf("  skipped %s: %d", errors.New(reason), s.Skipped[reason]))
 	}
 	return lines
+}
+
+// UnreadSheets returns the sheets that were not read, and may have texts.
+func (s Summary) UnreadSheets() []string {
+	return slices.DeleteFunc(slices.Clone(s.Sheets), func(name string) bool {
+		return name == s.Sheet || slices.Contains(s.SameSheets, name) || slices.Contains(s.BlankSheets, name)
+	})
 }
 
 // AddEncoding notes an encoding of the texts.

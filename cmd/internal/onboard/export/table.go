@@ -40,6 +40,8 @@ type table struct {
 	// ends t.after cells before the end of its row.
 	spilled bool
 	after   int
+
+	parts *partColumns // nil unless columns number the parts of long messages
 }
 
 func cleanCell(cell string) string   { return strings.TrimSpace(textfile.Fold(cell)) }
@@ -177,12 +179,12 @@ func (t table) scoreColumn(rows [][]string, column int) (score int) {
 // read to detect the layout. The function "next" supplies the remaining rows, and returns nil
 // at the end.
 func (r *Reader) readTable(t table, sample [][]string, next func() []string) {
-	r.Summary.Column = t.column + 1
-	if t.header != nil {
-		r.Summary.ColumnName = cleanCell(t.header[t.column])
+	if isFirst := r.Summary.Column == 0; isFirst {
+		r.Summary.Column, r.Summary.Header = t.column+1, t.names()
+		r.Summary.ColumnName = cellAt(t.header, t.column)
 	}
-	for _, name := range t.header {
-		r.Summary.Header = append(r.Summary.Header, cleanCell(name))
+	if r.opts.Whole {
+		t.parts = t.findPartColumns(sample[t.start:])
 	}
 	for range t.start - 1 {
 		r.Skip(SkipTitle)
@@ -193,6 +195,14 @@ func (r *Reader) readTable(t table, sample [][]string, next func() []string) {
 	for row := next(); row != nil; row = next() {
 		r.readRow(t, row)
 	}
+}
+
+// names returns the cleaned cells of the header.
+func (t table) names() (names []string) {
+	for _, name := range t.header {
+		names = append(names, cleanCell(name))
+	}
+	return names
 }
 
 func (r *Reader) readRow(t table, row []string) {
@@ -217,18 +227,37 @@ func (r *Reader) readRow(t table, row []string) {
 	case !utf8.ValidString(row[t.column]):
 		r.Skip(SkipEncoding)
 	default:
-		text := strings.Trim(row[t.column], " \x00") // Database exports pad fixed-width columns with spaces or NULs.
-		phone := ""
-		if _, marked := parsePart(text); marked {
-			if strings.HasSuffix(row[t.column], text+" ") {
-				text += " " // The space divides a word from the next part.
-			}
-			if i := slices.IndexFunc(row, mobileCell.MatchString); i >= 0 {
-				phone = strings.Clone(row[i])
-			}
-		}
-		r.emitRow(spreadsheet.Unescape(text), phone)
+		r.readText(t, row)
 	}
+}
+
+func (r *Reader) readText(t table, row []string) {
+	cell := row[t.column]
+	text := strings.Trim(cell, " \x00") // Database exports pad fixed-width columns with spaces or NULs.
+	_, marked := parsePart(text)
+	p, numbered := t.parts.part(row, spreadsheet.Unescape(text))
+	if !marked && !numbered {
+		r.emitRow(spreadsheet.Unescape(text), "")
+		return
+	}
+	phone, before, after := "", "", ""
+	if i := slices.IndexFunc(row, mobileCell.MatchString); i >= 0 {
+		phone = strings.Clone(row[i])
+	}
+	// A space divides a word from the neighbouring part.
+	if strings.HasPrefix(cell, " "+text) {
+		before = " "
+	}
+	if strings.HasSuffix(cell, text+" ") {
+		after = " "
+	}
+	if marked {
+		r.emitRow(spreadsheet.Unescape(text+after), phone)
+		return
+	}
+	p.text = before + p.text + after
+	r.row++
+	r.addPart(p, p.text, phone)
 }
 
 // isTotal reports whether a row has totals. A name or a text can begin like a total's label, so

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"iter"
+	"slices"
 
 	"smppbridge/cmd/internal/xlsx"
 	"smppbridge/configs/textfile"
@@ -14,7 +15,7 @@ import (
 const maxWorkbook = 256 << 20
 
 // readWorkbook reads the sheet Options.Sheet. By default, it reads the sheet with the most
-// text.
+// text, and with Options.Whole also the others that have its header.
 func (r *Reader) readWorkbook() error {
 	r.Summary.Format = "xlsx"
 	data, err := io.ReadAll(io.LimitReader(r.In, maxWorkbook+1))
@@ -41,7 +42,44 @@ func (r *Reader) readWorkbook() error {
 		return textfile.Errorf("sheet %q: %w", r.Summary.Sheet, err)
 	}
 	r.readTable(t, sample, next)
+	if r.opts.Whole && r.opts.Sheet == "" {
+		for _, other := range book.Sheets {
+			if other != sheet {
+				r.readIfSame(other, t)
+			}
+		}
+	}
 	return nil
+}
+
+// readIfSame reads a further sheet if it has the columns of the first table, in any order.
+func (r *Reader) readIfSame(sheet *xlsx.Sheet, first table) {
+	next, stop := r.sheetRows(sheet)
+	defer stop()
+	sample := readSample(next)
+	if len(sample) == 0 {
+		r.Summary.BlankSheets = append(r.Summary.BlankSheets, sheet.Name)
+	}
+	if first.header == nil {
+		return
+	}
+	at := slices.IndexFunc(sample, func(row []string) bool { return slices.Equal(table{header: row}.labels(), first.labels()) })
+	if at < 0 {
+		return
+	}
+	t := table{header: sample[at], start: at + 1, width: len(sample[at]), column: first.column}
+	if name := r.Summary.ColumnName; cellAt(t.header, t.column) != name {
+		t.column = slices.Index(t.names(), name)
+	}
+	if t.column >= 0 {
+		r.Summary.SameSheets = append(r.Summary.SameSheets, sheet.Name)
+		r.readTable(t, sample, next)
+	}
+}
+
+// labels returns the names in the header, sorted.
+func (t table) labels() []string {
+	return slices.Sorted(slices.Values(slices.DeleteFunc(t.names(), IsBlank)))
 }
 
 func (r *Reader) chooseSheet(book *xlsx.Workbook) (*xlsx.Sheet, error) {

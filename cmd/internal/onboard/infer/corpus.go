@@ -66,6 +66,7 @@ func (c *Corpus) Len() int { return c.texts }
 
 // Add adds a text. If writing to the temporary file fails, Infer returns the error later.
 func (c *Corpus) Add(text string) {
+	text = UnmaskCode(text)
 	c.writer.Write(binary.AppendUvarint(c.writer.AvailableBuffer(), uint64(len(text))))
 	c.writer.WriteString(text)
 	c.offer(text)

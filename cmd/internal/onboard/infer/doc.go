@@ -7,6 +7,7 @@
 //   - corpus.go: sampling and storing the texts
 //   - signature.go: removing signatures, and telling them from labels
 //   - token.go: dividing a text into tokens (characters, words, numbers and times)
+//   - masked.go: values that an export hides with asterisks
 //   - pattern.go: comparing patterns, which are sequences of tokens and gaps (wildcards)
 //   - cluster.go: grouping similar texts into clusters
 //   - mine.go: choosing the pattern of each cluster
@@ -22,4 +23,6 @@
 //   - variable.go: choosing the names, kinds and attributes of variables
 //   - example.go: inventing values for the auditor
 //   - infer.go: selecting drafts, and counting the texts that each draft matches
+//   - survey.go: drafting in rounds, which finds rare kinds among many texts
+//   - sample.go: choosing some texts of each kind
 package infer

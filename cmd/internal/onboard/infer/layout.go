@@ -127,7 +127,7 @@ func (l layout) finish(promotion bool) layout {
 			l = l.withVariable(i, from, to, false)
 		}
 	}
-	return l.mendWords().joinAdjacent()
+	return l.freeMasked().mendWords().joinAdjacent()
 }
 
 var (

@@ -16,11 +16,11 @@ const (
 // markDamaged marks the clusters (groups of similar texts) that consist of damaged texts. A
 // damaged text is truncated or has an empty variable. The intact form of the text must have its
 // own, much larger cluster. The clusters must be sorted by size, largest first.
-func markDamaged(clusters []cluster) {
+func markDamaged(clusters []cluster, sizeOf func(i int) int) {
 	sizes := make([]int, len(clusters))
 	for i := range clusters {
 		c := &clusters[i]
-		sizes[i] = countTexts(c.entries)
+		sizes[i] = sizeOf(i)
 		for j := 0; j < i && sizes[j] >= damagedRatio*sizes[i] && !c.damaged; j++ {
 			intact := clusters[j].pattern
 			c.damaged = intact.isDamagedIn(c.entries[0]) && intact.isDamagedIn(c.entries[len(c.entries)/2])

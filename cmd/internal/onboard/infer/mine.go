@@ -43,7 +43,7 @@ func mine(texts []string) []cluster {
 	}
 	sortBySize(m.found)
 	largest := m.found[:min(len(m.found), maxClusters)]
-	markDamaged(largest)
+	markDamaged(largest, func(i int) int { return countTexts(largest[i].entries) })
 	return mergeSpecialCases(largest)
 }
 

@@ -103,6 +103,9 @@ func cutFirst(text string) (name, rest string) {
 // notice.
 func cutLast(text string) (name, rest string) {
 	for _, pair := range signatureBrackets {
+		if !strings.Contains(text, pair[0]) { // This is much faster than LastIndex.
+			continue
+		}
 		at := strings.LastIndex(text, pair[0])
 		if at <= 0 {
 			continue

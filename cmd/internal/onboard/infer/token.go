@@ -77,12 +77,15 @@ var (
 func tokenize(text string) (tokens []token, spans []span) {
 	tokens, spans = make([]token, 0, len(text)/3+1), make([]span, 0, len(text)/3+1)
 	codeFrom, codeTo, hasCode := template.FindCode(text)
+	masked := maskedValues(text)
 	for at := 0; at < len(text); {
 		c, size := utf8.DecodeRuneInString(text[at:])
 		t := token(narrow(c))
 		switch {
 		case hasCode && at == codeFrom:
 			t, size = oneTimeCode, codeTo-at
+		case maskedEnd(masked, at) > 0:
+			t, size = number, maskedEnd(masked, at)-at
 		case inWord(c) && at < codeFrom:
 			t, size = scanWord(text[at:codeFrom])
 		case inWord(c):

@@ -74,13 +74,14 @@ func (s *Server) describeUpload(r request, withTexts bool) (out adminapi.Upload,
 		File: content.Name, Format: read.Format, Encodings: read.Encodings,
 		Sheet: read.Sheet, Sheets: read.Sheets, Column: read.Column, Header: read.Header,
 		Total: read.Texts, Kept: len(content.Texts),
+		SameSheets: read.SameSheets, UnreadSheets: read.UnreadSheets(), Masked: content.Masked, Unsearched: content.Unsearched,
 	}
 	delete(read.Skipped, export.SkipSheet) // Its note names a flag of smppctl, and Sheets tells more.
 	for _, note := range read.Notes(wording.FromContext(r.Context())) {
 		out.Notes = append(out.Notes, strings.TrimSpace(note))
 	}
 	if withTexts {
-		out.Texts = content.Texts
+		out.Texts, out.Counts = content.Texts, content.Counts
 	}
 	return out, nil
 }

@@ -41,6 +41,7 @@ type groupView struct {
 	Account    string
 	Number     int
 	Percent    float64
+	Estimated  bool
 	Difference string
 	// Each pair has the preselected choice and the other one. Both can be nil.
 	Add, OtherAdd   *offerForm
@@ -89,7 +90,7 @@ func newAnswerView(r *request, account *configs.Account, report missing.Report) 
 	}
 	for i, g := range report.Groups {
 		row := newGroupView(r, account.SystemID, g)
-		row.Number, row.Percent = i+1, v.percent(g.Texts)
+		row.Number, row.Percent, row.Estimated = i+1, v.percent(g.Texts), v.Estimated
 		v.Rows = append(v.Rows, row)
 		switch {
 		case g.Offer == nil:
@@ -106,12 +107,12 @@ func newAnswerView(r *request, account *configs.Account, report missing.Report) 
 	return v
 }
 
-// percent is never rounded up to 100% or down to 0%.
+// percent is never rounded up to 100% or down to 0%. A sample cannot prove 100%.
 func (v *answerView) percent(texts int) float64 {
-	switch texts {
-	case 0:
+	switch {
+	case texts == 0:
 		return 0
-	case v.Texts:
+	case texts == v.Texts && !v.Estimated:
 		return 100
 	}
 	return min(max(100*float64(texts)/float64(v.Texts), 0.1), 99.9)

@@ -84,7 +84,7 @@ func (v *textsView) judge(r *request, doc *configs.Policy, account *configs.Acco
 	if err != nil {
 		return err
 	}
-	report, err := missing.Find(doc, v.Account, catalogs.Accounts, texts)
+	report, err := missing.Find(doc, v.Account, catalogs.Accounts, texts, v.Upload.Counts)
 	if err != nil {
 		return err
 	}

@@ -24,13 +24,14 @@ const (
 // An uploadView shows the texts that an admin has brought, and the form for them.
 type uploadView struct {
 	adminapi.Upload
-	URL, Query string
-	Allowed    bool
-	Shown      bool     // the page is about Texts, and not about the sample
-	Sources    []choice // the upload and the sample, if the account has both
-	Columns    []uploadColumn
-	Delete     panel
-	Limits     uploadLimits
+	URL, Query       string
+	Allowed          bool
+	Shown            bool     // the page is about Texts, and not about the sample
+	Sources          []choice // the upload and the sample, if the account has both
+	Columns          []uploadColumn
+	Delete           panel
+	AlsoRead, Unread string // sheets, in words
+	Limits           uploadLimits
 }
 
 type uploadColumn struct {
@@ -70,6 +71,7 @@ func readUpload(r *request, id string, collects bool) (v uploadView, err error) 
 			{Label: r.t("upload.source_sample"), URL: v.URL + fromSample, Current: !v.Shown},
 		}
 	}
+	v.AlsoRead, v.Unread = r.words.Names(v.SameSheets), r.words.Names(v.UnreadSheets)
 	for i, name := range v.Header {
 		v.Columns = append(v.Columns, uploadColumn{i + 1, name})
 	}

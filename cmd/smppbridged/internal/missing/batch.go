@@ -14,6 +14,7 @@ type Batch struct {
 	Groups  []*Group
 	Request adminapi.NewTemplates // adds them, with the preset choices
 	Sent    int                   // number of texts with the outcome Sent after that
+	Changed int                   // number of texts that it lets through with other punctuation or the like
 }
 
 // batch selects the harmless offers, and judges all texts under a policy that has them.
@@ -56,7 +57,10 @@ func (f *finder) try(groups []*Group) (_ Batch, ok bool) {
 			return Batch{}, false
 		}
 		if v.isSent() && f.templates[v.code] != nil {
-			b.Sent++
+			b.Sent += m.count
+		}
+		if v.isSent() && !m.isSent() && v.changes(m.text) {
+			b.Changed += m.count
 		}
 	}
 	return b, true

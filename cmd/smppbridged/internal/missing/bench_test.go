@@ -56,7 +56,7 @@ func BenchmarkFullSample(b *testing.B) {
 		b.Run(sample.name, func(b *testing.B) {
 			growth := watchMemory()
 			for b.Loop() {
-				r, err := Find(doc, "his", catalogs, sample.texts)
+				r, err := Find(doc, "his", catalogs, sample.texts, nil)
 				if err != nil {
 					b.Fatal(err)
 				}

@@ -11,25 +11,30 @@ import (
 	"smppbridge/cmd/internal/onboard/infer"
 )
 
-const maxDraftedBytes = 5 << 19 // limits time and memory
-
 // draft makes a group for each draft. It groups the other texts by the template that they resemble.
 func (f *finder) draft(members []*member) error {
-	members, direct := f.limit(members)
-	texts := make([]string, len(members))
+	texts, counts := make([]string, len(members)), make([]int, len(members))
 	for i, m := range members {
-		texts[i] = m.text
+		texts[i], counts[i] = m.text, m.count
 	}
-	draftOf := map[string]*drafts.Draft{}
-	result, err := infer.CorpusOf(texts).Infer(infer.Options{MinPercent: infer.DefaultMinPercent,
-		Matched: func(text string, d *drafts.Draft) { draftOf[text] = d }})
+	result, err := infer.NewSurvey(texts)
 	if err != nil {
 		return err
+	}
+	if f.report.Estimated {
+		result.OmitDamaged(texts, counts)
+	}
+	f.report.Unsearched = result.Unsearched
+	draftOf := map[string]*drafts.Draft{}
+	for i, d := range result.DraftOf {
+		draftOf[texts[i]] = d
 	}
 	ties := map[*drafts.Draft][]tie{}
 	for _, d := range result.Drafts {
 		ties[d] = f.tiesOf(d)
+		f.noteNames(ties[d])
 	}
+	var direct []*member
 	byDraft := map[*drafts.Draft][]*member{}
 	for _, m := range members {
 		d := draftOf[m.text]
@@ -53,28 +58,6 @@ func (f *finder) draft(members []*member) error {
 		f.addUndrafted(m)
 	}
 	return nil
-}
-
-// limit selects the texts for the drafter. They are in random order, so each further text is
-// counted with a selected one, unless it has an approved template.
-func (f *finder) limit(members []*member) (selected, direct []*member) {
-	size, byFallback := 0, map[bool][]*member{}
-	for _, m := range members {
-		approved := m.direct != nil && m.direct.cause == Approved
-		switch peers, full := byFallback[m.fallback], size >= maxDraftedBytes; {
-		case full && approved:
-			direct = append(direct, m)
-		case full && len(peers) > 0:
-			peers[f.report.Estimated%len(peers)].count++
-			f.report.Estimated++
-		default:
-			selected, size = append(selected, m), size+len(m.text)
-			if !approved {
-				byFallback[m.fallback] = append(peers, m)
-			}
-		}
-	}
-	return selected, direct
 }
 
 // A tie connects a draft with a template that has its wording or its name. The name stays when a
@@ -101,6 +84,30 @@ func (k *known) tiesOf(d *drafts.Draft) (ties []tie) {
 		}
 	}
 	return ties
+}
+
+// noteNames remembers the templates that were filed under the name of their draft.
+func (f *finder) noteNames(ties []tie) {
+	for _, t := range ties {
+		if t.clientText != "" && t.Name == t.draft.Name() {
+			f.filedAs[t.Code] = t
+		}
+	}
+}
+
+// takingCommas returns the variables of the template for which its draft has asked for the
+// attribute "others". The zero tie has none.
+func (t tie) takingCommas() (names []string) {
+	if t.draft == nil {
+		return nil
+	}
+	drafted, filed := variablesOf(t.draft.ForClients().Text), variablesOf(t.clientText)
+	for _, v := range t.draft.UsedVariables() {
+		if at := slices.Index(drafted, v.Name); at >= 0 && v.Attribute == "others" {
+			names = append(names, filed[at])
+		}
+	}
+	return names
 }
 
 // reviewDirect checks the templates that match texts as they are, although they were reworded. A
@@ -210,11 +217,14 @@ func (f *finder) addUndrafted(m *member) {
 		f.add(groupKey{cause: BadValue, code: m.refuser}, m)
 	case near != nil:
 		f.add(groupKey{cause: Near, code: near.Code}, m)
+		f.left = append(f.left, m)
 	case m.today.obstacle.cause.isAboutSignature(): // Otherwise the fallback template would send it.
 		f.addObstructed(m)
 	case template.HasURL(m.text):
 		f.add(groupKey{cause: Link}, m)
+		f.left = append(f.left, m)
 	default:
+		f.left = append(f.left, m)
 		f.report.Rest += m.count
 		f.report.count(Rare, m)
 	}

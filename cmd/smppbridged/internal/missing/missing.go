@@ -8,6 +8,7 @@
 //   - draft.go: drafts, and the templates that were filed for them
 //   - offer.go: what adding an approved template would change
 //   - batch.go: the offers that one button can add
+//   - left.go: the list of texts without template or draft
 //   - mask.go: examples, with their values hidden
 package missing
 
@@ -24,12 +25,12 @@ import (
 	"smppbridge/configs"
 )
 
-const maxGroups = 50 // besides those with an offer
+const maxGroups = 500 // besides those with an offer
 
 // A member is one of the texts.
 type member struct {
 	text     string
-	count    int // 1, and the undrafted texts that it stands for
+	count    int // number of texts that it stands for
 	today    verdict
 	fallback bool   // a template for any text sends it now
 	refuser  string // the code of a template that refuses only a value
@@ -53,24 +54,30 @@ type finder struct {
 	report  Report
 	byKey   map[groupKey]*Group
 	members []*member
+	left    []*member      // the texts for Report.Left
+	filedAs map[string]tie // the drafts whose names templates have, by code
 }
 
 // Find judges an account's texts, and sorts those that need a cure into groups, the largest first.
-// The texts must be in random order.
-func Find(doc *configs.Policy, account string, catalogs []catalog.Status, texts []string) (Report, error) {
+// The texts must be in random order. If they are a sample, counts has the number that each stands for.
+func Find(doc *configs.Policy, account string, catalogs []catalog.Status, texts []string, counts []int) (Report, error) {
 	j, err := newJudge(doc, account, cloudsOf(catalogs))
 	if err != nil {
 		return Report{}, err
 	}
 	catalogs = catalogsOf(j.Account(), catalogs)
-	f := &finder{known: newKnown(doc, j.Account(), catalogs, infer.Signatures(texts)), judge: j, byKey: map[groupKey]*Group{}}
-	f.report = Report{Texts: len(texts), Counts: map[Outcome]int{}, Reworded: map[string]int{}, Unconfirmed: map[string]int{}}
+	f := &finder{known: newKnown(doc, j.Account(), catalogs, infer.Signatures(texts)), judge: j, byKey: map[groupKey]*Group{}, filedAs: map[string]tie{}}
+	f.report = Report{Estimated: len(counts) > 0, Counts: map[Outcome]int{}, Reworded: map[string]int{}, Unconfirmed: map[string]int{}}
 	if len(catalogs) > 0 {
 		f.report.Listed = slices.MinFunc(catalogs, func(a, b catalog.Status) int { return a.Seen.Compare(b.Seen) }).Seen
 	}
 	var unknown []*member
-	for _, text := range texts {
+	for i, text := range texts {
 		m := &member{text: text, count: 1, today: j.decide(text)}
+		if i < len(counts) {
+			m.count = counts[i]
+		}
+		f.report.Texts += m.count
 		f.members = append(f.members, m)
 		if !f.place(m) {
 			unknown = append(unknown, m)
@@ -91,14 +98,14 @@ func (f *finder) place(m *member) bool {
 	// A fallback template's values are long by design.
 	m.fallback = own == nil && (m.today.isSent() || m.today.obstacle.cause == LongValue)
 	if m.isSent() && m.today.unconfirmed {
-		f.report.Unconfirmed[m.today.sign]++
+		f.report.Unconfirmed[m.today.sign] += m.count
+	}
+	if m.isSent() && m.today.changes(m.text) {
+		f.report.Reworded[m.today.code] += m.count
 	}
 	switch {
 	case own != nil && m.today.isSent():
-		f.report.Counts[Sent]++
-		if own.Text != own.Approved {
-			f.report.Reworded[own.Code]++
-		}
+		f.report.Counts[Sent] += m.count
 		return true
 	case own != nil:
 		f.addObstructed(m)
@@ -213,7 +220,7 @@ func (f *finder) findTwins() {
 		t := f.templates[match.Code]
 		key := keyOf(t, f.signature(match.SignName))
 		if key.cause == Approved && f.byKey[key] == nil && !hidesOtherClass(t, match) {
-			f.add(groupKey{cause: Twin, code: t.Code}, &member{text: m.text, count: 1})
+			f.add(groupKey{cause: Twin, code: t.Code}, &member{text: m.text, count: m.count})
 		}
 	}
 }
@@ -248,6 +255,7 @@ func (f *finder) finish() {
 		}
 		return true
 	})
+	f.listLeft()
 	f.offer(offered)
 	for _, g := range f.report.Groups {
 		first := g.members[0].text

@@ -185,7 +185,7 @@ func TestGroups(t *testing.T) {
 		{"no signature", "bare", fill(report, 5), nil, "5 no_signature;"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			r, err := Find(parsePolicy(t), tt.account, []catalog.Status{cloudAccount("first", tt.cloud...)}, tt.texts)
+			r, err := Find(parsePolicy(t), tt.account, []catalog.Status{cloudAccount("first", tt.cloud...)}, tt.texts, nil)
 			if got := describe(r); err != nil || got != tt.want {
 				t.Errorf("error %v, groups:\n got %s\nwant %s", err, got, tt.want)
 			}
@@ -219,7 +219,7 @@ func TestGroupsUnderOtherPolicies(t *testing.T) {
 	} {
 		doc := parsePolicy(t)
 		tt.change(doc)
-		if r, err := Find(doc, tt.account, []catalog.Status{cloudAccount("first", tt.cloud)}, fill(tt.text, 2)); err != nil || describe(r) != tt.want {
+		if r, err := Find(doc, tt.account, []catalog.Status{cloudAccount("first", tt.cloud)}, fill(tt.text, 2), nil); err != nil || describe(r) != tt.want {
 			t.Errorf("%s: error %v, groups:\n got %s\nwant %s", tt.name, err, describe(r), tt.want)
 		}
 	}
@@ -245,7 +245,7 @@ func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
 	} {
 		c := cloudAccount("first", entry)
 		c.Templates[0].Name = drafts.TemplateName(visit)
-		if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill(visitText, 20)); err != nil || describe(r) != want {
+		if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill(visitText, 20), nil); err != nil || describe(r) != want {
 			t.Errorf("%s: error %v, groups:\n got %s\nwant %s", entry, err, describe(r), want)
 		}
 	}
@@ -254,7 +254,7 @@ func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
 func TestASecondFilingShowsItsReview(t *testing.T) {
 	c := cloudAccount("first", "V passed 预约成功：${a}，就诊人${b}。", "W pending 预约成功：${time}，就诊人${name}。")
 	c.Templates[0].Name, c.Templates[1].Name = drafts.TemplateName(visit), drafts.TemplateName(visit)
-	if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill(visitText, 20)); err != nil || !strings.HasSuffix(describe(r), "pending W;") {
+	if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill(visitText, 20), nil); err != nil || !strings.HasSuffix(describe(r), "pending W;") {
 		t.Errorf("error %v, groups %s; want W in review", err, describe(r))
 	}
 }
@@ -263,7 +263,7 @@ func TestAnEmojiBesideAVariableCanBeLeftOut(t *testing.T) {
 	c := cloudAccount("first", "V passed "+visit)
 	c.Templates[0].Name = drafts.TemplateName("🎉" + visit)
 	const want = "20 approved V accepts 20 as 🎉" + visit + " [{name [name any]} {time [time any]}] for [all];"
-	if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill("🎉"+visitText, 20)); err != nil || describe(r) != want {
+	if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill("🎉"+visitText, 20), nil); err != nil || describe(r) != want {
 		t.Errorf("error %v, groups:\n got %s\nwant %s", err, describe(r), want)
 	}
 }
@@ -279,7 +279,7 @@ func TestOnlyTheCloudAccountsOfTheRoutesCount(t *testing.T) {
 		"his": "20 no_template draft 【青禾医院】" + visit + "; 1 withdrawn SMS_CODE; 1 withdrawn SMS_REPORT;",
 		"all": "2 match; 20 approved V accepts 20 fallback 20 [{name [name any]} {time [time any]}];",
 	} {
-		if r, err := Find(parsePolicy(t), account, catalogs, texts); err != nil || describe(r) != want {
+		if r, err := Find(parsePolicy(t), account, catalogs, texts, nil); err != nil || describe(r) != want {
 			t.Errorf("%s: error %v, groups:\n got %s\nwant %s", account, err, describe(r), want)
 		}
 	}
@@ -292,23 +292,20 @@ func TestExamplesShowOnlyTheWording(t *testing.T) {
 		"【别家医院】{name}，您的检验报告已出，请到自助机打印。":              "【别家医院】**，您的检验报告已出，请到自助机打印。",
 		"Dear Tom Ford, your code from us is {code}.": "Dear *** ****, your code from us is ******.",
 	} {
-		if r, err := Find(parsePolicy(t), "his", catalogs, fill(wording, 20)); err != nil || r.Groups[0].Example != want {
+		if r, err := Find(parsePolicy(t), "his", catalogs, fill(wording, 20), nil); err != nil || r.Groups[0].Example != want {
 			t.Errorf("error %v, example %q; want %q", err, r.Groups[0].Example, want)
 		}
 	}
 }
 
-func TestLargeSamplesAreLimited(t *testing.T) {
-	texts := append(fill("{name}"+strings.Repeat("。", 600), 2000), "您的验证码是1234，请勿泄露。")
-	r, undrafted := find(t, parsePolicy(t), "his", cloudAccount("first"), texts), 1999-maxDraftedBytes/len(texts[0])
-	if r.Estimated != undrafted || r.Counts[Sent] != 1 {
-		t.Errorf("%d texts were not drafted, and the counts are %v; want %d, and the last text sent", r.Estimated, r.Counts, undrafted)
-	}
-	texts = nil
+func TestGroupsAreLimited(t *testing.T) {
+	var texts []string
+	doc := parsePolicy(t)
 	for i := range maxGroups + 5 {
 		texts = append(texts, fmt.Sprintf("【医院%d】您的验证码是1234，请勿泄露。", i))
+		doc.Signatures = append(doc.Signatures, fmt.Sprint("医院", i))
 	}
-	if r, err := Find(parsePolicy(t), "his", nil, texts); err != nil || len(r.Groups) != maxGroups || r.Rest != 5 {
+	if r, err := Find(doc, "his", nil, texts, nil); err != nil || len(r.Groups) != maxGroups || r.Rest != 5 {
 		t.Errorf("error %v, %d groups and %d other texts; want %d and 5", err, len(r.Groups), r.Rest, maxGroups)
 	}
 }

@@ -90,7 +90,7 @@ func (f *finder) describe(g *Group, o *Offer) {
 		}
 	}
 	if !t.InPolicy {
-		o.guessKinds(values, codeVariable(f.unadopted[t.Code]))
+		o.guessKinds(values, codeVariable(f.unadopted[t.Code]), f.filedAs[t.Code].takingCommas())
 		for _, v := range o.Variables {
 			if v.Kinds[0] == decimal && !isDropped(v.Name) {
 				o.Amounts = append(o.Amounts, v.Name)
@@ -136,24 +136,28 @@ const decimal = "decimal" // the kind that sends an amount without its commas
 // widerKinds lists the steps between a kind and the kind "any".
 var widerKinds = map[string][]string{decimal: {"number"}, codeAttribute: {"alnum"}}
 
-func (o *Offer) guessKinds(values map[string][]string, codeVariable string) {
+func (o *Offer) guessKinds(values map[string][]string, codeVariable string, takingCommas []string) {
 	text := o.matching.Text
 	o.matching.Vars = map[string]template.VarRule{}
 	for _, name := range variablesOf(text) {
 		var kind string
+		keepsCommas := mayBeLists(values[name]) || slices.Contains(takingCommas, name)
 		switch {
 		case name == codeVariable:
 			kind = codeAttribute
 		case !fitsKind(template.Any.String(), values[name]):
 			kind = template.Free.String()
-		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]) && !mayBeLists(values[name]):
+		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]) && !keepsCommas:
 			kind = decimal
 		default:
 			kind = guessKind(text, name, values[name])
 		}
+		if kind == decimal && keepsCommas { // The draft's commas were in the texts of another group.
+			kind = template.Number.String()
+		}
 		o.matching.Vars[name], _ = template.ParseRule(kind, 0, 0) // These kinds are valid.
 		kinds := slices.Concat([]string{kind}, widerKinds[kind], []string{template.Any.String()})
-		if mayBeLists(values[name]) && isAmount(text, name, values[name]) {
+		if keepsCommas && isAmount(text, name, values[name]) {
 			kinds = append(kinds, decimal)
 		}
 		o.Variables = append(o.Variables, Variable{name, slices.Compact(kinds)})
@@ -235,16 +239,16 @@ func (f *finder) countAccepted(offers map[string]*Offer, all matcher, m *member)
 		if !f.signature(match.SignName).Allowed && !o.hasSignature(match.SignName) {
 			continue
 		}
-		o.Accepts++
+		o.Accepts += m.count
 		switch {
 		case t.Abroad: // It takes no text to the mainland.
 		case m.fallback:
-			o.Fallback++
+			o.Fallback += m.count
 		case f.templates[m.today.code] != nil:
-			o.Takes++
+			o.Takes += m.count
 		}
 		if hidesOtherClass(t, match) {
-			o.Misfits++
+			o.Misfits += m.count
 		}
 	}
 }

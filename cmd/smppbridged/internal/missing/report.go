@@ -12,15 +12,18 @@ import (
 type Report struct {
 	Texts  int
 	Counts map[Outcome]int // their sum is Texts
-	// These maps count texts that would be sent. Reworded has those that arrive in another wording,
+	// These maps count texts that would be sent. Reworded has those that arrive with any change,
 	// by template. Unconfirmed has those with an unknown registration at a carrier, by signature.
 	Reworded, Unconfirmed map[string]int
 
-	Groups    []*Group
-	Rest      int // number of texts that need a cure, but are in none of the groups
-	Estimated int // number of texts that were not drafted, but shared out among the groups
-	Batch     Batch
-	Listed    time.Time // when Alibaba Cloud's lists were fetched, or zero if the node has none
+	Groups     []*Group
+	Rest       int    // number of texts that need a cure, but are in none of the groups
+	Left       []Left // the most frequent texts without template or draft
+	Unlisted   int    // number of further such texts
+	Estimated  bool   // the numbers are extrapolated from a sample
+	Unsearched int    // number of texts without a draft, among which a rare kind can have been missed
+	Batch      Batch
+	Listed     time.Time // when Alibaba Cloud's lists were fetched, or zero if the node has none
 }
 
 // An Outcome says what would happen to a text today, if it went to a mainland number.

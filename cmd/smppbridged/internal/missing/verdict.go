@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -36,10 +37,22 @@ type verdict struct {
 	submission
 	obstacle    groupKey // why the accepted text would not arrive, or might not
 	cloud       *cloud   // of the route that was judged
+	approved    string   // the wording that the phone gets
 	unconfirmed bool     // a carrier's registration of the signature is unknown
 }
 
 func (v verdict) isSent() bool { return v.code != "" && v.obstacle.cause == "" }
+
+// changes reports whether the phone gets anything but the text. Only the signature may move.
+func (v verdict) changes(text string) bool {
+	body := func(text string) string {
+		for _, signature := range [...]string{"【" + v.sign + "】", "[" + v.sign + "]", "［" + v.sign + "］"} {
+			text = strings.ReplaceAll(text, signature, "")
+		}
+		return strings.TrimSpace(text)
+	}
+	return body(text) != body(Fill(v.approved, v.params))
+}
 
 // newJudge treats a dry run as if it had ended.
 func newJudge(doc *configs.Policy, account string, clouds map[string]*cloud) (*judge, error) {
@@ -63,6 +76,7 @@ func (j *judge) decide(text string) verdict {
 			continue
 		}
 		v.cloud = j.cloudOf(r)
+		v.approved = cmp.Or(v.cloud.templates[v.code].Text, t.Approved())
 		counterpart := t.Counterpart(r.Kind)
 		hasOwnSignature := counterpart != nil && counterpart.Signature != ""
 		switch {

@@ -21,7 +21,7 @@ const (
 // find also checks that each text is counted once.
 func find(t *testing.T, doc *configs.Policy, account string, c catalog.Status, texts []string) Report {
 	t.Helper()
-	r, err := Find(doc, account, []catalog.Status{c}, texts)
+	r, err := Find(doc, account, []catalog.Status{c}, texts, nil)
 	sum := 0
 	for _, n := range r.Counts {
 		sum += n
@@ -130,7 +130,7 @@ func TestOutcomes(t *testing.T) {
 
 		{"commas", "已退款1,234.50元，请查收。", changes{adopt("notice", refund, "any")}, "unsure odd_amount"},
 		{"a sign", "已退款-12元，请查收。", changes{adopt("notice", refund, "number")}, "unsure odd_amount"},
-		{"commas removed", "已退款1,234.50元，请查收。", changes{adopt("notice", refund, "decimal")}, "sent"},
+		{"commas removed", "已退款1,234.50元，请查收。", changes{adopt("notice", refund, "decimal")}, "sent reworded"},
 		{"attribute named", "已退款1,234.50元，请查收。", changes{adopt("notice", refund, "others")}, "sent"},
 		{"attribute drafted", "已退款-12元，请查收。", changes{adopt("notice", refund, "number"), namedAfter(refund)}, "sent"},
 		{"a list", "请打扫101,102房间。", changes{adopt("notice", "请打扫${n}房间。", "any")}, "sent"},

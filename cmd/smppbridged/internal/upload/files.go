@@ -47,6 +47,7 @@ func (s *Service) Content(ctx context.Context, r *Record) (c Content, _ error) {
 		return c, err
 	}
 	err = json.NewDecoder(unzipped).Decode(&c)
+	c.complete()
 	return c, err
 }
 

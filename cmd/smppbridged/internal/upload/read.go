@@ -13,12 +13,14 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/export"
+	"smppbridge/cmd/internal/onboard/infer"
 	"smppbridge/cmd/internal/xlsx"
 	"smppbridge/configs/textfile"
 )
 
 const (
 	maxKeptBytes = 8 << 20
+	maxHeldBytes = 64 << 20 // the texts among which the kinds are sought
 	maxTextBytes = 2048
 	maxUnpacked  = 256 << 20 // the XML of a workbook
 	maxValues    = 128 << 20 // the shared texts of a workbook
@@ -34,7 +36,25 @@ const skipTooLong = "texts longer than 2,048 bytes"
 type Content struct {
 	Name    string
 	Summary export.Summary
-	Texts   []string // drawn from the whole file, in random order
+	Texts   []string // some of each kind in the file, in random order
+	// Counts has the number of the file's texts that each text stands for. It is nil if all texts
+	// are kept, and in the file of release 0.8.0, which has drawn them evenly.
+	Counts []int
+	Masked int // number of texts in which asterisks hide a value
+	// Unsearched is the number of texts among which a rare kind can have been missed.
+	Unsearched int
+}
+
+// complete fills in what the file of release 0.8.0 lacks.
+func (c *Content) complete() {
+	total, kept := c.Summary.Texts, len(c.Texts)
+	if c.Counts != nil || kept == total {
+		return
+	}
+	c.Unsearched = total - kept
+	for i := range kept {
+		c.Counts = append(c.Counts, (total+i)/kept)
+	}
 }
 
 // Read reads an export. The same texts always give the same draw.
@@ -54,10 +74,10 @@ func Read(in io.Reader, o export.Options) (Content, error) {
 }
 
 func read(in io.Reader, o export.Options) (_ Content, err error) {
-	o.RefuseCut = true
+	o.RefuseCut, o.Whole = true, true
 	o.MaxUnzipped = adminapi.MaxUploadBytes
 	o.Workbook = xlsx.Limits{Unpacked: maxUnpacked, Kept: maxValues}
-	d := draw{random: rand.New(rand.NewPCG(1, 1))}
+	d := draw{random: rand.New(rand.NewPCG(1, 1)), chance: 1}
 	if d.file, err = export.Open(in, o, d.add); err != nil {
 		return Content{}, err
 	}
@@ -76,7 +96,15 @@ func read(in io.Reader, o export.Options) (_ Content, err error) {
 	s.Texts = d.seen
 	s.Header = s.Header[:min(len(s.Header), maxNames)]
 	s.Sheets = s.Sheets[:min(len(s.Sheets), maxNames)]
-	return Content{Name: o.Name, Summary: s, Texts: d.texts()}, check(s, d.kept)
+	s.SameSheets = s.SameSheets[:min(len(s.SameSheets), maxNames)]
+	s.BlankSheets = s.BlankSheets[:min(len(s.BlankSheets), maxNames)]
+	if err := check(s, d.held); err != nil {
+		return Content{}, err
+	}
+	d.shuffle()
+	sample, err := infer.NewSample(d.held, d.seen, adminapi.UploadKeptTexts, maxKeptBytes)
+	return Content{Name: o.Name, Summary: s, Texts: sample.Texts, Counts: sample.Counts,
+		Masked: d.masked, Unsearched: sample.Unsearched + d.seen - len(d.held)}, err
 }
 
 // check refuses a file whose figures would mislead.
@@ -99,12 +127,14 @@ func check(s export.Summary, texts []string) error {
 	return nil
 }
 
-// A draw chooses texts by reservoir sampling.
+// A draw holds the texts of a file. If they exceed maxHeldBytes, it holds a random part.
 type draw struct {
-	file   *export.Reader
-	random *rand.Rand
-	seen   int
-	kept   []string
+	file         *export.Reader
+	random       *rand.Rand
+	seen, masked int
+	held         []string
+	size         int     // of held, in bytes
+	chance       float64 // of a text to be held
 }
 
 func (d *draw) add(text string) {
@@ -120,23 +150,37 @@ func (d *draw) add(text string) {
 	}
 }
 
-// offer clones the texts that it keeps, because each shares the memory of its whole row.
 func (d *draw) offer(text string) {
 	d.seen++
-	if len(d.kept) < adminapi.UploadKeptTexts {
-		d.kept = append(d.kept, strings.Clone(text))
-	} else if i := d.random.IntN(d.seen); i < len(d.kept) {
-		d.kept[i] = strings.Clone(text)
+	if infer.IsMasked(text) {
+		d.masked++
+		text = infer.UnmaskCode(text)
+	}
+	if d.random.Float64() >= d.chance {
+		return
+	}
+	if d.file.Binary == "" { // The text shares the memory of its whole row.
+		text = strings.Clone(text)
+	}
+	d.held, d.size = append(d.held, text), d.size+len(text)
+	if d.size > maxHeldBytes {
+		d.thinOut()
 	}
 }
 
-func (d *draw) texts() []string {
-	d.random.Shuffle(len(d.kept), func(i, j int) { d.kept[i], d.kept[j] = d.kept[j], d.kept[i] })
-	size := 0
-	for i, text := range d.kept {
-		if size += len(text); size > maxKeptBytes {
-			return d.kept[:i]
+// thinOut drops a random tenth of the texts, and lowers the chance of later ones to match.
+func (d *draw) thinOut() {
+	const stays = 0.9
+	d.chance *= stays
+	d.held = slices.DeleteFunc(d.held, func(text string) bool {
+		if d.random.Float64() < stays {
+			return false
 		}
-	}
-	return d.kept
+		d.size -= len(text)
+		return true
+	})
+}
+
+func (d *draw) shuffle() {
+	d.random.Shuffle(len(d.held), func(i, j int) { d.held[i], d.held[j] = d.held[j], d.held[i] })
 }

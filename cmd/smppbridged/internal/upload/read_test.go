@@ -133,6 +133,7 @@ func TestTextsAreDrawnFromTheWholeFile(t *testing.T) {
 	for _, tt := range []struct{ texts, size, kept int }{
 		{adminapi.MaxUploadTexts, 1, adminapi.UploadKeptTexts},
 		{6000, maxTextBytes, maxKeptBytes / maxTextBytes},
+		{40_000, maxTextBytes, maxKeptBytes / maxTextBytes},
 	} {
 		half := func(letter string) string {
 			return strings.Repeat(fmt.Sprintln(strings.Repeat(letter, tt.size)), tt.texts/2)
@@ -141,6 +142,13 @@ func TestTextsAreDrawnFromTheWholeFile(t *testing.T) {
 		late := strings.Count(strings.Join(c.Texts[:1000], ""), "b") / tt.size
 		if c.Summary.Texts != tt.texts || len(c.Texts) != tt.kept || late < 450 || late > 550 {
 			t.Errorf("%+v: kept %d of %d; %d of the first 1,000 are from the second half", tt, len(c.Texts), c.Summary.Texts, late)
+		}
+		sum := 0
+		for _, n := range c.Counts {
+			sum += n
+		}
+		if sum != tt.texts || tt.texts*tt.size > maxHeldBytes && c.Unsearched < tt.texts-maxHeldBytes/tt.size {
+			t.Errorf("%+v: the texts stand for %d, and %d are unsearched", tt, sum, c.Unsearched)
 		}
 	}
 }
