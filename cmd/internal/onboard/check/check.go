@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/onboard/calendar"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/textfile"
@@ -116,6 +117,7 @@ func Draft(d *drafts.Draft) (fs Findings) {
 		fs.variable(d, v)
 	}
 	fs = append(fs, Clients(d)...)
+	fs = append(fs, fixedCalendar(d)...)
 	if !d.International {
 		var risks Findings
 		risks.risks(d)
@@ -132,6 +134,22 @@ func Draft(d *drafts.Draft) (fs Findings) {
 		fs.add(false, err)
 	}
 	return fs
+}
+
+// fixedCalendar warns of the calendar words that the drafter could not free, or that a person has fixed.
+func fixedCalendar(d *drafts.Draft) Findings {
+	text := drafts.Placeholder.ReplaceAllString(d.ForClients().Text, "§")
+	var words []string
+	for _, w := range calendar.Find(text) {
+		if !w.Doubtful || d.Class != drafts.OTP {
+			words = append(words, text[w.From:w.To])
+		}
+	}
+	if words == nil {
+		return nil
+	}
+	cause := textfile.Errorf("has %s as fixed text: texts about another day, month or year will be refused", strings.Join(words, ", "))
+	return Findings{{Text: cause.Error(), Cause: cause, advice: true}}
 }
 
 var plainQuotes = strings.NewReplacer("“", `"`, "”", `"`, "‘", "'", "’", "'")
@@ -180,7 +198,7 @@ func (fs *Findings) variable(d *drafts.Draft, v drafts.Variable) {
 			fs.fail("${%s} has an entry under hotlines that is no landline or service number; mobile numbers cannot be declared", v.Name)
 		}
 	}
-	isTime := strings.HasPrefix(v.Name, "time") // It has other values tomorrow.
+	isTime := strings.HasPrefix(v.Name, "time") || strings.HasPrefix(v.Name, drafts.DateName) // It has other values tomorrow.
 	if n, few := countValues(d, v); few && !isTime {
 		values := ""
 		if len(v.Values) > 0 {
@@ -200,7 +218,7 @@ func countValues(d *drafts.Draft, v drafts.Variable) (n int, few bool) {
 func NeedsReview(d *drafts.Draft, fs Findings) bool {
 	for _, v := range d.UsedVariables() {
 		oneWeekday := len(v.Values) == 1 && !strings.ContainsAny(v.Values[0], "0123456789")
-		if _, few := countValues(d, v); few && !oneWeekday {
+		if _, few := countValues(d, v); few && !oneWeekday && !strings.HasPrefix(v.Name, drafts.DateName) {
 			return true
 		}
 	}

@@ -140,6 +140,9 @@ const (
 	Addresses = "addresses" // a web or IP address in every value
 )
 
+// DateName begins the name of a variable for a calendar word that did not change in the texts.
+const DateName = "date"
+
 // Placeholder matches a ${name} variable. The first submatch is the name.
 var Placeholder = regexp.MustCompile(`\$\{([^{}]*)\}`)
 

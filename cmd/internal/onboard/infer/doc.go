@@ -15,7 +15,7 @@
 //   - merge.go: detecting damaged texts, and merging clusters of the same template
 //   - propose.go: keeping the classes apart, and splitting or omitting catch-all drafts
 //   - layout.go: choosing the fixed text, which never has a customer's values
-//   - weekday.go: making a variable of a weekday that is a date
+//   - calendar.go: making variables of calendar words
 //   - long.go: making fixed text of a recurring value that is too long for a variable
 //   - words.go: moving the border of a variable out of a Chinese word
 //   - wording.go: choosing the message class of a draft, and the text that the class allows

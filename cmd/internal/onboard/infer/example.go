@@ -22,8 +22,8 @@ func stock(example, form string) stockValue { return stockValue{example, regexp.
 
 var (
 	stockValues = []stockValue{
-		stock("三", `^`+dayNumber+`$`),
-		stock("三上午", `^`+dayNumber+`[上下]午$`),
+		stock("三", `^[一二三四五六日天]$`),
+		stock("三上午", `^[一二三四五六日天][上下]午$`),
 		stock("上", `^[上下]$`),
 		stock("Monday", `^[A-Z][a-z]+day$`),
 		stock("成功", `^(成功|失败)$`),
@@ -59,6 +59,8 @@ func inventValue(v drafts.Variable, before, after string, values []string) strin
 		}
 	}
 	switch model := values[0]; {
+	case v.Name == drafts.DateName && v.Seen == 1: // It is the same for all customers, and other numbers may make no sense.
+		return model
 	case v.Attribute == "time", isTime(model), yearValue.MatchString(model) && most(values, yearValue):
 		return inventTime(model, afterNoon.MatchString(before+model))
 	case v.Name == "phone", v.Name == "email", v.Kind == template.Free.String():
@@ -71,17 +73,6 @@ func inventValue(v drafts.Variable, before, after string, values []string) strin
 		unit := strings.TrimLeft(withUnit.FindString(model), "0123456789.")
 		return inventIdentifier(strings.TrimSuffix(model, unit)) + unit
 	}
-}
-
-// isTime reports whether a value consists of dates, times and weekdays.
-func isTime(value string) bool {
-	tokens, _ := tokenize(weekday.ReplaceAllString(value, " "))
-	for _, t := range tokens {
-		if t != dateTime {
-			return false
-		}
-	}
-	return true
 }
 
 // inventTime replaces the numbers of a date or a time. They rise, so that a period ends after it begins.

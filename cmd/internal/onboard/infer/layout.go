@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/onboard/calendar"
 	"smppbridge/cmd/internal/onboard/check"
 )
 
@@ -22,6 +23,7 @@ type slot struct {
 	values  []string // the value in each text
 	token   token    // the placeholder that the variable comes from
 	private bool     // the values belong to one customer
+	period  bool     // it has a calendar word, other than a weekday, that was fixed text
 }
 
 // newLayout builds the layout of c, a group of texts that match one pattern. Each placeholder
@@ -83,7 +85,7 @@ func (l layout) withFixed(i int, value string) layout {
 func (l layout) withVariable(i, from, to int, private bool) layout {
 	text := l.fixed[i]
 	l.fixed = slices.Concat(l.fixed[:i], []string{text[:from], text[to:]}, l.fixed[i+1:])
-	l.slots = slices.Concat(l.slots[:i], []slot{{slices.Repeat([]string{text[from:to]}, l.texts), number, private}}, l.slots[i:])
+	l.slots = slices.Concat(l.slots[:i], []slot{{values: slices.Repeat([]string{text[from:to]}, l.texts), token: number, private: private}}, l.slots[i:])
 	return l
 }
 
@@ -92,7 +94,7 @@ var (
 	// sample texts have the same value. A date often looks constant because the samples come
 	// from a single day. A mobile number in the fixed text would make Alibaba Cloud reject the
 	// template.
-	neverFixed   = regexp.MustCompile(`^(` + dateForm + `|\d\d?日|(20\d\d[01]\d([0-3]\d)?|\d\d[-/]\d\d|(86)?1[3-9]\d{9})$)`)
+	neverFixed   = regexp.MustCompile(`^(` + calendar.DateForm + `|\d\d?日|(20\d\d[01]\d([0-3]\d)?|\d\d[-/]\d\d|(86)?1[3-9]\d{9})$)`)
 	dateUnit     = regexp.MustCompile(`^日($|[^内])`)
 	durationUnit = regexp.MustCompile(`^ ?(分钟|小时|个工作日|[天日]内|min|hour)`)
 )
@@ -157,7 +159,7 @@ func (l layout) joinAdjacent() layout {
 			continue
 		}
 		a, b := l.slots[i-1], l.slots[i]
-		joined := slot{make([]string, l.texts), min(a.token, b.token), a.private || b.private}
+		joined := slot{make([]string, l.texts), min(a.token, b.token), a.private || b.private, a.period || b.period}
 		for j := range joined.values {
 			joined.values[j] = a.values[j] + l.fixed[i] + b.values[j]
 		}

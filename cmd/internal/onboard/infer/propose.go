@@ -128,16 +128,24 @@ func (c cluster) byWordsAtCode() (groups [][]string) {
 	return groups
 }
 
-// judge makes the draft of a layout, with variables for its weekdays if enough fixed text remains.
+// judge makes the draft of a layout, with variables for its calendar words if enough fixed text
+// remains. Weekdays come first, so each step has the draft that some release has made.
 func (c cluster) judge(l layout) proposal {
-	plain := c.judgeAsIs(l)
-	if freed, found := l.freeWeekdays(); found && plain.unusable == nil {
+	best := c.judgeAsIs(l)
+	for _, weekdays := range [...]bool{true, false} {
+		if best.unusable != nil {
+			break
+		}
+		freed, found := l.freeCalendar(weekdays)
+		if !found {
+			continue
+		}
 		if p := c.judgeAsIs(freed); p.unusable == nil {
-			p.draft.Former = []*drafts.Draft{plain.draft}
-			return p
+			p.draft.Former = append([]*drafts.Draft{best.draft}, best.draft.Former...)
+			l, best = freed, p
 		}
 	}
-	return plain
+	return best
 }
 
 // judgeAsIs makes the draft of a layout, and decides whether it can be a template.

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/onboard/calendar"
 	"smppbridge/configs/textfile"
 )
 
@@ -53,16 +54,10 @@ func (t token) weight() float32 {
 // A span is a range of bytes in a text.
 type span struct{ from, to int }
 
-const (
-	longestTime = 48 // maximum length of a date with a time, in bytes
-	clockForm   = `(\d\d?[:：]\d\d([:：]\d\d)?( ?[AaPp][Mm]\b)?|\d\d? ?[AaPp][Mm]\b|\d\d?[点时](\d\d?分(\d\d?秒)?|半)?)`
-	monthForm   = `(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)(uary|ruary|ch|il|e|y|ust|tember|ober|ember)?`
-	dateForm    = `(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?/\d\d?/\d{2,4}|(\d{2,4}年)?\d\d?月(\d\d?[日号])?|` +
-		`(` + monthForm + ` \d\d?(st|nd|rd|th)?|\d\d? ` + monthForm + `)\b(,? 20\d\d\b)?)`
-)
+const longestTime = 48 // maximum length of a date with a time, in bytes
 
 var (
-	timePrefix = regexp.MustCompile(`^(` + dateForm + `([ T]?` + clockForm + `)?|(\d\d?日)?` + clockForm + `)`)
+	timePrefix = regexp.MustCompile(`^(` + calendar.DateForm + `([ T]?` + calendar.ClockForm + `)?|(\d\d?日)?` + calendar.ClockForm + `)`)
 	linkPrefix = regexp.MustCompile(`^((https?://|www\.)[\w-]+(\.[\w-]+)*(:\d+)?/?|[\w-]+(\.[\w-]+)*\.[a-z]{2,6}/)([a-z#]+/)*`)
 	// wordPrefix matches a currency code before an amount ("USD5") or an abbreviation such as
 	// "Mr.".

@@ -94,7 +94,12 @@ func describeVariable(class, before, after string, s slot) drafts.Variable {
 			break
 		}
 	}
-	if v.Name == "text" && s.token == dateTime && most(values, weekday) {
+	switch {
+	case s.period && isTime(values[0]):
+		v.Name, v.Attribute = drafts.DateName, drafts.ChooseAttribute(class, distinct, "time")
+	case s.period: // Other attributes may fit 张三五月, but not 张三十二月.
+		v.Name, v.Attribute = "text", drafts.ChooseAttribute(class, nil)
+	case v.Name == "text" && s.token == dateTime && hasWeekday(values[0]):
 		v.Name = "time"
 	}
 	if class == drafts.OTP {

@@ -58,6 +58,7 @@
 'has a part as fixed text that is too long for a variable: check that it is not about one customer': '有一段内容过长，不能作为变量，已写成固定文字；请确认其中没有某位客户的个人信息'
 'cannot have the class otp, which takes only codes of 4 to 6 letters or digits': '不能申请为验证码模板，验证码只能是 4 至 6 位字母或数字'
 'has web or IP addresses in ${%s}: Alibaba Cloud usually refuses to send such values': '${%s} 的取值含有网址或 IP 地址，阿里云通常拒绝发送'
+'has %s as fixed text: texts about another day, month or year will be refused': '“%s”是固定文字：日期、月份或年份变化后，短信会被拒绝'
 'is shorter than the clients'' texts, because the class otp allows no other variable, link, phone number or opt-out notice': '草稿比原文短，因为验证码模板不能含有其他变量、链接、电话号码或退订提示'
 'is a promotion because the clients'' texts have an opt-out notice, which the draft moves to the end': '原文含有退订提示，因此属于推广短信，草稿已把提示移到末尾'
 'is one of %d versions, because the class otp allows one variable: a wording without the differing part needs only one template': '验证码模板只允许 1 个变量，因此共需 %d 个模板；若原文去掉变化的部分，则只需一个'
