@@ -47,6 +47,7 @@ var adminCalls = []adminCall{
 	{"admin", 200, `PUT /v1/accounts/otp/upload hello`},
 	{"admin", 200, `GET /v1/accounts/otp/upload`},
 	{"admin", 200, `GET /v1/accounts/otp/upload?full=true`},
+	{"admin", 200, `POST /v1/accounts/otp/upload/edits {"draft":"0123456789abcdef","places":[{"part":0,"from":0,"to":3}]}`},
 	{"admin", 200, `DELETE /v1/accounts/otp/upload`},
 	{"view", 200, `GET /v1/journal`},
 	{"admin", 200, `GET /v1/journal/days/DAY`},

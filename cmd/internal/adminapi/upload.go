@@ -29,6 +29,8 @@ type Upload struct {
 	Header       []string `json:"header,omitempty"` // the names of all columns
 	Notes        []string `json:"notes,omitempty"`  // what was joined or skipped, in the caller's language
 
+	Edits []DraftEdit `json:"edits,omitempty"` // of the drafts for these texts
+
 	Total int      `json:"total"`           // number of texts in the file
 	Kept  int      `json:"kept"`            // number of texts that were drawn from them
 	Texts []string `json:"texts,omitempty"` // only with full=true; in random order

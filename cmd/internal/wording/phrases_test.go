@@ -52,6 +52,7 @@ var phraseSources = []struct {
 	{"cmd/internal/onboard/drafts/*.go", false},
 	{"cmd/internal/onboard/export/*.go", false},
 	{"cmd/internal/xlsx/*.go", false},
+	{"cmd/smppbridged/internal/missing/edit.go", false},
 	{"cmd/smppbridged/internal/upload/*.go", false},
 	{"cmd/smppctl/*.go", false},
 	{"cmd/smppctl/internal/*/*.go", false},

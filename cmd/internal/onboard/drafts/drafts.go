@@ -107,8 +107,8 @@ type Draft struct {
 	Reason    string    `yaml:"reason,omitempty"`     // reason for a rejection
 
 	Line int `yaml:"-"` // line number of the draft when the file was read
-	// Former has the drafts that earlier releases made for the same texts, if they differ. A template
-	// may have been filed under one of their names.
+	// Former has the draft before a person's edits, and those that earlier releases made for the same
+	// texts, if they differ. A template may have been filed under one of their names.
 	Former []*Draft `yaml:"-"`
 
 	causes []error // of the notes that Note has added
@@ -140,8 +140,11 @@ const (
 	Addresses = "addresses" // a web or IP address in every value
 )
 
-// DateName begins the name of a variable for a calendar word that did not change in the texts.
-const DateName = "date"
+// These words begin the names of variables.
+const (
+	DateName = "date" // for a calendar word that did not change in the texts
+	TextName = "text" // for a value of any kind
+)
 
 // Placeholder matches a ${name} variable. The first submatch is the name.
 var Placeholder = regexp.MustCompile(`\$\{([^{}]*)\}`)
@@ -175,8 +178,10 @@ func (d *Draft) Type() string {
 }
 
 // Note adds a warning to d.Notes, unless it is there already.
-func (d *Draft) Note(format string, args ...any) {
-	cause := textfile.Errorf(format, args...)
+func (d *Draft) Note(format string, args ...any) { d.AddNote(textfile.Errorf(format, args...)) }
+
+// AddNote is like Note, for a warning that exists as an error.
+func (d *Draft) AddNote(cause error) {
 	if !slices.Contains(d.Notes, cause.Error()) {
 		d.Notes, d.causes = append(d.Notes, cause.Error()), append(d.causes, cause)
 	}

@@ -25,4 +25,5 @@
 //   - infer.go: selecting drafts, and counting the texts that each draft matches
 //   - survey.go: drafting in rounds, which finds rare kinds among many texts
 //   - sample.go: choosing some texts of each kind
+//   - edit.go: a person's turning of fixed text into variables, and back
 package infer

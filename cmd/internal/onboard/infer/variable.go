@@ -87,7 +87,7 @@ func describeVariable(class, before, after string, s slot) drafts.Variable {
 	values := s.values
 	counts := frequencies(values)
 	distinct := slices.Collect(maps.Keys(counts))
-	v := drafts.Variable{Name: "text", Attribute: drafts.ChooseAttribute(class, nil), Seen: len(distinct)}
+	v := drafts.Variable{Name: drafts.TextName, Attribute: drafts.ChooseAttribute(class, nil), Seen: len(distinct)}
 	for _, m := range meanings {
 		if m.context.MatchString(before+"§"+after) && most(values, m.values) && drafts.ChooseAttribute(class, distinct, m.attribute) == m.attribute {
 			v.Name, v.Attribute = m.name, m.attribute
@@ -98,8 +98,8 @@ func describeVariable(class, before, after string, s slot) drafts.Variable {
 	case s.period && isTime(values[0]):
 		v.Name, v.Attribute = drafts.DateName, drafts.ChooseAttribute(class, distinct, "time")
 	case s.period: // Other attributes may fit 张三五月, but not 张三十二月.
-		v.Name, v.Attribute = "text", drafts.ChooseAttribute(class, nil)
-	case v.Name == "text" && s.token == dateTime && hasWeekday(values[0]):
+		v.Name, v.Attribute = drafts.TextName, drafts.ChooseAttribute(class, nil)
+	case v.Name == drafts.TextName && s.token == dateTime && hasWeekday(values[0]):
 		v.Name = "time"
 	}
 	if class == drafts.OTP {

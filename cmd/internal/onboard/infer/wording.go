@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/configs/textfile"
 )
 
 // acceptedMarks replaces punctuation that Alibaba Cloud rejects. The template matcher treats
@@ -100,8 +101,10 @@ func keepOnlyCode(d *drafts.Draft) {
 		kept[slices.IndexFunc(kept, func(clause string) bool { return strings.Contains(clause, code) })] = plain
 	}
 	d.ClientText, d.Text = d.Text, strings.Trim(strings.Join(kept, ""), drafts.Separators)
-	d.Note("is shorter than the clients' texts, because the class otp allows no other variable, link, phone number or opt-out notice")
+	d.AddNote(errShortened)
 }
+
+var errShortened = textfile.Errorf("is shorter than the clients' texts, because the class otp allows no other variable, link, phone number or opt-out notice")
 
 // condition matches a clause that makes no sense without the next one.
 var condition = regexp.MustCompile(`^\s*(如|若|为了?|If )[^$]*[，,]$`)
@@ -148,7 +151,7 @@ func (l layout) wording(d *drafts.Draft) (fixed, variable float32, open bool) {
 		fixed += pattern(tokens).letters()
 	}
 	for i, s := range l.slots {
-		if s.token != gap || !strings.HasPrefix(d.Variables[i].Name, "text") || linkEnd.MatchString(l.fixed[i]) {
+		if s.token != gap || !strings.HasPrefix(d.Variables[i].Name, drafts.TextName) || linkEnd.MatchString(l.fixed[i]) {
 			continue
 		}
 		halves := 0

@@ -49,6 +49,7 @@ audit.action.POST catalog/refresh: ["Fetch the templates of Alibaba Cloud", "刷
 audit.action.GET unmatched: ["Download unmatched texts", "下载未匹配模板的短信内容"]
 audit.action.PUT accounts/{id}/upload: ["Upload texts", "上传历史短信"]
 audit.action.GET accounts/{id}/upload: ["Read uploaded texts", "读取上传的短信"]
+audit.action.POST accounts/{id}/upload/edits: ["Edit a draft", "修改草稿"]
 audit.action.DELETE accounts/{id}/upload: ["Delete uploaded texts", "删除上传的短信"]
 audit.action.GET trace/file: ["Download a recording", "下载抓包文件"]
 audit.action.POST optouts: ["Change opt-outs", "修改退订名单"]

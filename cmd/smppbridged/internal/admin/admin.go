@@ -5,7 +5,7 @@
 //	node.go      health, status, settings and the log level
 //	messages.go  searches, repeats, cancellations and the journal
 //	accounts.go  accounts, their keys and their lists of phone numbers
-//	upload.go    texts from an account's old system
+//	upload*.go   texts from an account's old system, and edits of their drafts
 //	outbox.go    drops the receipts and replies that wait for an account
 //	client.go    what an account's client needs to connect
 //	edit.go      changes of single accounts, templates, signatures and prices in the policy
@@ -159,6 +159,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.PutUpload, s.putUpload)
 	handle(m, adminapi.GetUpload, s.upload)
 	handle(m, adminapi.DeleteUpload, s.deleteUpload)
+	handle(m, adminapi.EditDraft, s.editDraft)
 	handle(m, adminapi.ListOptOuts, s.optOuts)
 	handle(m, adminapi.ChangeOptOuts, s.changeOptOuts)
 	handle(m, adminapi.ListDeadNumbers, s.deadNumbers)

@@ -55,13 +55,18 @@ func (s *Server) upload(r request, _ empty) (adminapi.Upload, error) {
 	return s.describeUpload(r, r.Query("full") == "true")
 }
 
-func (s *Server) describeUpload(r request, withTexts bool) (out adminapi.Upload, err error) {
+func (s *Server) findUpload(r request) (*upload.Record, error) {
 	record, err := s.Uploads.Find(r.Context(), r.PathValue("id"))
+	if err == nil && record == nil {
+		err = adminapi.Refuse(http.StatusNotFound, "the account has no uploaded texts")
+	}
+	return record, err
+}
+
+func (s *Server) describeUpload(r request, withTexts bool) (out adminapi.Upload, err error) {
+	record, err := s.findUpload(r)
 	if err != nil {
 		return out, err
-	}
-	if record == nil {
-		return out, adminapi.Refuse(http.StatusNotFound, "the account has no uploaded texts")
 	}
 	content, err := s.Uploads.Content(r.Context(), record)
 	unavailable := errors.Is(err, upload.ErrNoCopy)
@@ -79,6 +84,9 @@ func (s *Server) describeUpload(r request, withTexts bool) (out adminapi.Upload,
 	delete(read.Skipped, export.SkipSheet) // Its note names a flag of smppctl, and Sheets tells more.
 	for _, note := range read.Notes(wording.FromContext(r.Context())) {
 		out.Notes = append(out.Notes, strings.TrimSpace(note))
+	}
+	if out.Edits, err = s.Uploads.Edits(record); err != nil {
+		return out, err
 	}
 	if withTexts {
 		out.Texts, out.Counts = content.Texts, content.Counts

@@ -25,6 +25,7 @@ var excused = map[string]string{
 	"changeAccountPassword password": "a password",
 	"changeAccount was":              "the policy's history keeps the old values",
 	"putUpload filename":             "it can name a person",
+	"editDraft places":               "positions tell nothing without the draft",
 	"sendTest params":                "the text of a message",
 	"findMessages after":             "each page has its own entry",
 	"findRefused after":              "each page has its own entry",
@@ -81,7 +82,7 @@ func fill(t *testing.T, v reflect.Value) {
 		return
 	}
 	for _, example := range []any{true, "x", 7, []string{"x"}, map[string]string{"x": "x"}, time.Unix(1, 0),
-		adminapi.TemplateChoices{{Template: "x"}}} {
+		adminapi.TemplateChoices{{Template: "x"}}, []adminapi.DraftPlace{{To: 1}}} {
 		if x := reflect.ValueOf(example); x.CanConvert(v.Type()) {
 			v.Set(x.Convert(v.Type()))
 			return

@@ -20,6 +20,7 @@ type answerView struct {
 	Complete           bool // each text would be sent with a template of its own
 	Figures            []outcomeFigure
 	Rows, Open, Folded []groupView
+	Unfolded           bool // the admin works on a folded draft
 	AddAll             addAllForm
 }
 
@@ -46,6 +47,7 @@ type groupView struct {
 	// Each pair has the preselected choice and the other one. Both can be nil.
 	Add, OtherAdd   *offerForm
 	Form, OtherForm *draftForm
+	Editor          *editorForm // nil unless the draft can be edited
 }
 
 type offerForm struct {

@@ -84,11 +84,12 @@ func (v *textsView) judge(r *request, doc *configs.Policy, account *configs.Acco
 	if err != nil {
 		return err
 	}
-	report, err := missing.Find(doc, v.Account, catalogs.Accounts, texts, v.Upload.Counts)
+	report, err := missing.Find(doc, v.Account, catalogs.Accounts, texts, v.Upload.Counts, v.Upload.Edits...)
 	if err != nil {
 		return err
 	}
 	v.answerView = newAnswerView(r, account, report)
+	v.addEditors(r)
 	return nil
 }
 

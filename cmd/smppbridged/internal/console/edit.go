@@ -26,6 +26,7 @@ func (c *Console) addFormPages() {
 	c.handle("POST /accounts/{id}/key", adminapi.Admin, createFirstKey)
 	c.handle(uploadPattern, adminapi.Admin, uploadTexts)
 	c.handle(uploadPattern+"/delete", adminapi.Admin, deleteUpload)
+	c.handle("POST /accounts/{id}/texts/draft", adminapi.Admin, editDraft)
 	c.handle("GET /accounts/{id}/texts", adminapi.Operate, textsPage)
 	c.handle("POST /accounts/{id}/texts/collect", adminapi.Operate, collectTexts)
 	c.handle("POST /accounts/{id}/texts/check", adminapi.Operate, checkApprovals)

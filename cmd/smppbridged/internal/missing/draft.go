@@ -29,6 +29,7 @@ func (f *finder) draft(members []*member) error {
 	for i, d := range result.DraftOf {
 		draftOf[texts[i]] = d
 	}
+	f.edit(result.Drafts, members, draftOf)
 	ties := map[*drafts.Draft][]tie{}
 	for _, d := range result.Drafts {
 		ties[d] = f.tiesOf(d)
@@ -200,6 +201,7 @@ func (f *finder) addDraft(d *drafts.Draft, ties []tie, members []*member) {
 	}
 	g := &Group{Cause: NoTemplate, Template: f.nearest(first), Signature: f.signature(d.Signature),
 		Draft: d, Whole: d.Whole(), Filed: filed.CatalogTemplate, members: members, verbatim: d.IsVerbatim()}
+	g.Editing = f.editings[d]
 	if other := f.filedFor(first.text); g.Filed == nil || other != nil && other.State == provider.AuditPending {
 		g.Filed = other
 	}

@@ -6,6 +6,7 @@
 //   - verdict.go: whether a text would be sent
 //   - known.go: the templates and signatures of the policy and of Alibaba Cloud
 //   - draft.go: drafts, and the templates that were filed for them
+//   - edit.go: an admin's edits of drafts
 //   - offer.go: what adding an approved template would change
 //   - batch.go: the offers that one button can add
 //   - left.go: the list of texts without template or draft
@@ -56,11 +57,14 @@ type finder struct {
 	members []*member
 	left    []*member      // the texts for Report.Left
 	filedAs map[string]tie // the drafts whose names templates have, by code
+
+	edits    []adminapi.DraftEdit
+	editings map[*drafts.Draft]*Editing
 }
 
 // Find judges an account's texts, and sorts those that need a cure into groups, the largest first.
 // The texts must be in random order. If they are a sample, counts has the number that each stands for.
-func Find(doc *configs.Policy, account string, catalogs []catalog.Status, texts []string, counts []int) (Report, error) {
+func Find(doc *configs.Policy, account string, catalogs []catalog.Status, texts []string, counts []int, edits ...adminapi.DraftEdit) (Report, error) {
 	j, err := newJudge(doc, account, cloudsOf(catalogs))
 	if err != nil {
 		return Report{}, err
@@ -71,6 +75,7 @@ func Find(doc *configs.Policy, account string, catalogs []catalog.Status, texts 
 	if len(catalogs) > 0 {
 		f.report.Listed = slices.MinFunc(catalogs, func(a, b catalog.Status) int { return a.Seen.Compare(b.Seen) }).Seen
 	}
+	f.edits = edits
 	var unknown []*member
 	for i, text := range texts {
 		m := &member{text: text, count: 1, today: j.decide(text)}
@@ -247,7 +252,7 @@ func (f *finder) finish() {
 		case hasOffer && len(offered) < adminapi.MaxNewTemplates:
 			offered = append(offered, g)
 			return false
-		case !hasOffer && len(others) < maxGroups:
+		case !hasOffer && len(others) < maxGroups, g.IsEdited():
 			others = append(others, g)
 			return false
 		case g.Cause != Twin:

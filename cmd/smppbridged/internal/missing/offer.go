@@ -147,6 +147,8 @@ func (o *Offer) guessKinds(values map[string][]string, codeVariable string, taki
 			kind = codeAttribute
 		case !fitsKind(template.Any.String(), values[name]):
 			kind = template.Free.String()
+		case strings.HasPrefix(name, drafts.TextName): // An admin may have made it of a word that never changed.
+			kind = template.Any.String()
 		case fitsKind(decimal, values[name]) && isAmount(text, name, values[name]) && !keepsCommas:
 			kind = decimal
 		default:

@@ -97,6 +97,8 @@ type Group struct {
 	Whole *drafts.Draft             // the whole text as a notice, if Draft or Offer keeps only its code
 	Filed *provider.CatalogTemplate // filed for the texts, but unapproved or with other variables
 
+	Editing *Editing // of Draft
+
 	members  []*member
 	verbatim bool // its wording was drafted from identical texts, so a mask would hide no name
 }

@@ -8,6 +8,7 @@
 //	read.go    draws the texts from an export
 //	upload.go  the records
 //	files.go   the files, and their copies
+//	edits.go   an admin's edits of the drafts
 package upload
 
 import (
@@ -197,6 +198,7 @@ func (s *Service) tidy(ctx context.Context) error {
 	if len(ended) > 0 {
 		err = errors.Join(err, s.commit(ctx, ended))
 	}
+	err = errors.Join(err, s.deleteEdits(ctx))
 	for _, r := range valid {
 		err = errors.Join(err, s.copyFile(ctx, r.id))
 	}

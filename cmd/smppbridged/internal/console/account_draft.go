@@ -1,0 +1,120 @@
+package console
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/infer"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/missing"
+	"smppbridge/configs"
+)
+
+// An editorForm turns a draft's fixed text into variables, and back.
+type editorForm struct {
+	*missing.Editing
+	URL       string
+	Variables []string // those that can become fixed text
+	Skipped   string   // Editing.Fault, in words
+	Refusal   string   // why the admin's last edit was not made
+	Words     string   // what the admin had entered then
+}
+
+// addEditors gives each draft its forms. Only an upload can keep edits.
+func (v *textsView) addEditors(r *request) {
+	for i := range v.Rows {
+		row := &v.Rows[i]
+		if row.Editing == nil || !v.Upload.Shown {
+			continue
+		}
+		row.Editor = &editorForm{Editing: row.Editing, URL: v.URL + "/draft", Variables: row.Editing.Fixable(row.Draft)}
+		if row.Editing.Fault != nil {
+			row.Editor.Skipped = r.words.Explain(row.Editing.Fault)
+		}
+		refused := v.Fault.Text != "" && r.PostForm.Get("draft") == row.Editing.Key
+		if refused {
+			row.Editor.Refusal, row.Editor.Words = v.Fault.Text, r.PostForm.Get("words")
+		}
+		v.Unfolded = v.Unfolded || i >= len(v.Open) && (refused || row.IsEdited() || r.URL.Query().Get("draft") == row.Editing.Key)
+	}
+}
+
+// editDraft makes or undoes an edit, and returns to the draft.
+func editDraft(r *request) error {
+	id := r.PathValue("id")
+	change := adminapi.DraftChange{Draft: r.PostFormValue("draft"), Undo: r.PostFormValue("undo") != ""}
+	var err error
+	if change.Undo {
+		change.Places, err = placeToUndo(r)
+	} else {
+		change.Places, err = planEdit(r, id, change.Draft)
+	}
+	if err == nil {
+		_, err = adminapi.EditDraft.Call(r.Context(), r, change, nil, id)
+	}
+	if err != nil {
+		return showTexts(r, r.faultOf(err))
+	}
+	return r.redirect(textsURL(id) + "?draft=" + change.Draft + "#draft-" + change.Draft) // The API has checked the key.
+}
+
+func placeToUndo(r *request) ([]adminapi.DraftPlace, error) {
+	var numbers [3]int
+	for i, field := range [...]string{"part", "from", "to"} {
+		var err error
+		if numbers[i], err = strconv.Atoi(r.PostFormValue(field)); err != nil {
+			return nil, r.refuse(http.StatusBadRequest, "texts.bad_form")
+		}
+	}
+	return []adminapi.DraftPlace{{Part: numbers[0], From: numbers[1], To: numbers[2]}}, nil
+}
+
+// planEdit finds the places of the form's words or variable, and tries the edit on the draft's texts.
+func planEdit(r *request, id, key string) (places []adminapi.DraftPlace, _ error) {
+	editing, err := findEditing(r, id, key)
+	if err != nil {
+		return nil, err
+	}
+	var edits []infer.Edit
+	if variable := r.PostFormValue("variable"); variable != "" {
+		edits, err = editing.Fix(variable)
+	} else {
+		edits, err = editing.Free(strings.TrimSpace(r.PostFormValue("words")))
+	}
+	if err != nil {
+		return nil, r.refuse(http.StatusBadRequest, "editor.refused", r.words.Explain(err))
+	}
+	for _, edit := range edits {
+		places = append(places, adminapi.DraftPlace(edit))
+	}
+	return places, nil
+}
+
+// findEditing drafts the uploaded texts again, because no draft is stored.
+func findEditing(r *request, id, key string) (*missing.Editing, error) {
+	inForce, err := adminapi.GetPolicy.Call(r.Context(), r, adminapi.Empty{}, nil)
+	if err != nil {
+		return nil, err
+	}
+	doc := policytext.Parse([]byte(inForce.Document))
+	at := slices.IndexFunc(doc.Accounts, func(a configs.Account) bool { return a.SystemID == id })
+	if at < 0 {
+		return nil, r.refuse(http.StatusNotFound, "account.unknown", id)
+	}
+	v := textsView{Account: id}
+	if v.Upload, err = readUpload(r, id, false); err != nil {
+		return nil, err
+	}
+	if err := v.judge(r, doc, &doc.Accounts[at]); err != nil {
+		return nil, err
+	}
+	for _, g := range v.Groups {
+		if g.Editing != nil && g.Editing.Key == key {
+			return g.Editing, nil
+		}
+	}
+	return nil, r.refuse(http.StatusConflict, "editor.gone")
+}
