@@ -97,7 +97,7 @@ func TestDoubtsStandAboveTheAnswer(t *testing.T) {
 	c.upload(303, "短信内容,总条数,分段序号\n尾号****已扣款,1,1\n<u>王伟的门禁码,2,1\n是481516,2,2\n半条,2,1\n")
 	page := c.browse(200, textsPath)
 	page.shows("&lt;u&gt;王伟的门禁码是*", "can have customers", "!481516")
-	top, _, _ := strings.Cut(page.body, `id="answer"`)
+	top, _, _ := strings.Cut(page.html, `id="answer"`)
 	for _, doubt := range []string{"1 text has asterisks", "joined parts of long messages: 2", "other parts are missing: 1"} {
 		want(t, "above the answer: "+doubt, strings.Contains(top, doubt), true)
 	}
