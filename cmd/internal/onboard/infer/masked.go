@@ -13,8 +13,8 @@ const asterisks = "*＊"
 
 var (
 	numberWithMask = regexp.MustCompile(`[[:alnum:]*＊]*[\d*＊](?:[.:/-][\d*＊]+|,[\d*＊]{3})*[[:alnum:]*＊]*`)
-	// One asterisk can also be a footnote, a product or a key of the phone.
-	severalHidden = regexp.MustCompile(`[*＊].*[*＊]|\d{4}`)
+	// Asterisks that stand alone can also be footnotes, products or keys of the phone, as in *165*1#.
+	severalHidden = regexp.MustCompile(`[*＊][.:/-]?[*＊]|^\d*[*＊]\d{4,}$|^\d{4,}[*＊]\d*$|^(?:\d+[*＊]){2,}$`)
 	unitOfNumber  = regexp.MustCompile(`^[年月日号时点分元天床楼诊]`)
 	endsInSurname = regexp.MustCompile(check.Surname + `$`)
 )
