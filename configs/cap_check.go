@@ -3,6 +3,7 @@ package configs
 import (
 	"fmt"
 	"regexp"
+	"slices"
 )
 
 // MaxCaps is the maximum number of caps in a policy. A cap limits the number of messages per
@@ -18,8 +19,12 @@ const RouteDryRun = "dry-run"
 var prefixShape = regexp.MustCompile(`^\+?[1-9][0-9]{0,10}$`)
 
 func (c *policyCheck) checkCaps() {
-	if len(c.Caps) > MaxCaps {
-		c.addf("caps", "there are %d; allowed: %d", len(c.Caps), MaxCaps)
+	allowed := MaxCaps
+	if slices.ContainsFunc(c.Accounts, func(a Account) bool { return a.KeepUnmatched }) {
+		allowed-- // The full set of caps stands for the limits of kept texts.
+	}
+	if len(c.Caps) > allowed {
+		c.addf("caps", "there are %d; allowed: %d", len(c.Caps), allowed)
 	}
 	names, accounts := map[string]bool{}, map[string]bool{}
 	for i := range c.Accounts {

@@ -87,6 +87,10 @@ type Account struct {
 	KeepTexts       bool     `yaml:"keep_texts"`       // keep a message's text after the message has reached a final state
 	Learn           Duration `yaml:"learn"`            // how long to keep samples of texts that match no template; the samples are used to propose new templates; 0 = off
 
+	// accept a text that matches no template, let it fail with err 031, and keep it so that an operator
+	// can send it later; at most 10,000 a day; implies keep_texts, and "learn: 168h" unless learn is set
+	KeepUnmatched bool `yaml:"keep_unmatched" since:"9"`
+
 	PartsTimeout Duration `yaml:"parts_timeout"` // an incomplete long message fails if no further part is accepted for this long; 0 = 5m
 
 	Ack       string   `yaml:"ack"`           // when submit_sm_resp is sent: "stored" (default) = after the message is stored; "submitted" = after the API has answered

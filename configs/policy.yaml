@@ -124,6 +124,9 @@ accounts:
     # how long to keep samples of texts that match no template; the samples are used to propose new
     # templates; 0 = off
     learn: 0s
+    # accept a text that matches no template, let it fail with err 031, and keep it so that an operator
+    # can send it later; at most 10,000 a day; implies keep_texts, and "learn: 168h" unless learn is set
+    keep_unmatched: false
     # an incomplete long message fails if no further part is accepted for this long; 0 = 5m
     parts_timeout: 0s
 

@@ -150,6 +150,14 @@ func (a *Account) setDefaults() {
 	a.OptOut.setDefaults()
 }
 
+// complete sets the keys that other keys imply.
+func (a *Account) complete() {
+	if a.KeepUnmatched {
+		a.KeepTexts = true // A resend recognises the client's own repeats by their texts.
+		a.Learn = cmp.Or(a.Learn, Duration(7*24*time.Hour))
+	}
+}
+
 func (r *Receipt) setDefaults() {
 	r.Text = cmp.Or(r.Text, new(true))
 	r.TLVs = cmp.Or(r.TLVs, new(true))
@@ -191,6 +199,9 @@ func (r *Route) setDefaults() {
 
 // complete fills in defaults that depend on other values.
 func (p *Policy) complete() {
+	for i := range p.Accounts {
+		p.Accounts[i].complete()
+	}
 	for i := range p.Dialects {
 		p.Dialects[i].complete()
 	}

@@ -20,6 +20,7 @@ func (t *txn) accept(kind Kind, body []byte) (Result, error) {
 	sets := t.resolve(r.charges)
 	counted := openSets(r.charges)
 	var whole wholeVerdict
+	var unmatched []Number
 	for i := range result.Items {
 		if len(r.whole) > 0 && int(r.whole[0].First) == i {
 			w := r.whole[0]
@@ -57,9 +58,13 @@ func (t *txn) accept(kind Kind, body []byte) (Result, error) {
 		if i < whole.end && whole.limit >= 0 && result.Items[i].Code == AcceptOverLimit {
 			result.Items[i] = AcceptItem{Code: AcceptWholeOverLimit, Limit: uint8(whole.limit)}
 		}
+		if result.Items[i].Code == AcceptOK && t.isUnmatched(raw, &v) {
+			unmatched = append(unmatched, result.Items[i].Number)
+		}
 		t.multi.add(&result.Items[i])
 	}
 	t.multi.end(t)
+	t.endUnmatched(unmatched)
 	t.dropRecent(2 * t.noted)
 	t.noted = 0
 	if err := r.in.end(); err != nil {

@@ -67,6 +67,9 @@
 // the message fails before AnswerBy and was never sent, it is marked Refused. The response then
 // carries the error, and there is no receipt.
 //
+// A whole message with KeepText, but without a template and parameters, fails in the Accept that
+// stores it (unmatched.go).
+//
 // The messages of a submit_multi are consecutive in one Accept. Each is accepted or refused
 // separately. The accepted messages form a group. Duplicates do not join the group. The first
 // message of a group is called the head. All receipts of the group carry the number of the

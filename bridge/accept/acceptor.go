@@ -130,7 +130,7 @@ func (a *Acceptor) decideSubmission(sub *submission) bool {
 		return a.decideMulti(sub)
 	}
 	caps, err := a.policy.MaySubmit(acct, &sub.message, &sub.pdu, sub.at)
-	if err != nil {
+	if err := sub.takeOffer(err); err != nil {
 		a.refuse(sub, err)
 		return false
 	}

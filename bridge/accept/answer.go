@@ -89,7 +89,7 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 		q.acceptor.metrics.accepted(s.account.SystemID, s.to(s.message.Phone), now.Sub(s.at))
 		s.accepted(s.message.Shape.Spell(item.Number))
 	case store.AcceptOverLimit:
-		q.acceptor.refuse(s, q.acceptor.policy.OverLimitError(s.account, s.caps, item.Limit))
+		q.acceptor.refuse(s, q.acceptor.overLimit(s, s.caps, item.Limit))
 	case store.AcceptStalePolicy:
 		q.acceptor.decideAgain(s)
 	default: // store.AcceptTokenGone

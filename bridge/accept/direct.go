@@ -188,7 +188,7 @@ func (a *Acceptor) fillResults(s *submission, items []store.AcceptItem) {
 		case item.Code != store.AcceptOverLimit:
 			r.Number, r.Shape, r.Duplicate = item.Number, m.Shape, item.Code == store.AcceptDuplicate
 		case !m.probe:
-			r.Err, r.OverLimit = a.policy.OverLimitError(s.account, m.caps, item.Limit), true
+			r.Err, r.OverLimit = a.overLimit(s, m.caps, item.Limit), true
 		}
 	}
 }

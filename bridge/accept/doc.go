@@ -22,7 +22,8 @@
 //	ack.go         delays the response until the API has answered, for accounts with "ack: submitted"
 //
 // multi.go turns each destination of a submit_multi into a separate message. metrics.go counts
-// the responses. parts.go informs the store when a part of a long message is refused.
+// the responses. parts.go informs the store when a part of a long message is refused. keep.go accepts
+// a text without a template for an account with keep_unmatched.
 //
 // direct.go has [Acceptor.Submit], the entry point for messages without an SMPP session.
 // list.go has [Acceptor.SubmitList], which accepts one text for several numbers. It detects

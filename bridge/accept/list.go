@@ -30,7 +30,7 @@ func (a *Acceptor) SubmitList(ctx context.Context, c Client, d policy.Draft, to 
 
 // SubmitWhole is like SubmitList, for a caller whose answer has one result for all numbers. If a
 // limit that all numbers share has no room for all, every Result has an error. A number that is
-// refused for its own sake does not stop the others.
+// refused for its own sake does not stop the others. The account's keep_unmatched applies.
 //
 // Before store.TextRateVersion, SubmitWhole equals SubmitList.
 func (a *Acceptor) SubmitWhole(ctx context.Context, c Client, d policy.Draft, to []string) ([]Result, error) {
@@ -41,7 +41,7 @@ func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to 
 	text := a.metrics.streaks.Hash(d.TemplateCode + d.Text + d.Params)
 	sub, err := a.submitDirect(ctx, c.Account, ctx.Done(), func(s *submission) {
 		s.direct.client = c
-		s.decideList(a.policy, d, to)
+		s.decideList(a.policy, d, to, whole) // The caller of the HTTP API reads a refusal.
 		if whole {
 			s.direct.makeWhole()
 		}
@@ -75,7 +75,7 @@ func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to 
 // an idempotency key (ref), decideList also adds a probe for each valid but refused
 // destination. A probe finds out whether an earlier request was accepted for that destination
 // (see probeCharges).
-func (s *submission) decideList(p *policy.Current, draft policy.Draft, to []string) {
+func (s *submission) decideList(p *policy.Current, draft policy.Draft, to []string, mayKeep bool) {
 	if s.account.Webhook != "" && !ref.IsTest(draft.Ref) {
 		draft.Wants = store.WantsSuccess | store.WantsFailure
 	}
@@ -84,7 +84,10 @@ func (s *submission) decideList(p *policy.Current, draft policy.Draft, to []stri
 	added := make(map[string]bool)
 	for i, phone := range to {
 		m := directMessage{result: i}
-		if m.caps, d.results[i].Err = list.MaySubmitTo(&m.Message, phone); d.results[i].Err != nil {
+		if m.caps, d.results[i].Err = list.MaySubmitTo(&m.Message, phone); mayKeep {
+			d.results[i].Err = s.takeOffer(d.results[i].Err)
+		}
+		if d.results[i].Err != nil {
 			if m.Message, m.probe = list.Probe(phone); !m.probe || added[m.Phone] {
 				continue
 			}

@@ -93,7 +93,7 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 	for i := range m.pdu.Destinations {
 		var msg store.Message
 		caps, err := decideDestination(list, &msg, &m.pdu.Destinations[i])
-		if err != nil {
+		if err := sub.takeOffer(err); err != nil {
 			m.refusals[i] = err
 			continue
 		}
@@ -153,7 +153,7 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 				repeated = item.Number
 			}
 		default: // store.AcceptOverLimit
-			sub.multi.refusals[sub.multi.destinations[i]] = a.policy.OverLimitError(sub.account, sub.multi.caps[i], item.Limit)
+			sub.multi.refusals[sub.multi.destinations[i]] = a.overLimit(sub, sub.multi.caps[i], item.Limit)
 		}
 	}
 	if id == 0 && repeated != 0 {

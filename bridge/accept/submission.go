@@ -22,6 +22,8 @@ type submission struct {
 	text    streak.Hash // of the text as the client has sent it
 	caps    uint64      // bit mask of the policy's limits that apply
 	multi   *multi      // set only for a submit_multi
+	// unmatched is the refusal that the client is spared, if the text is kept. See keep.go.
+	unmatched error
 	// direct is set only by Acceptor.Submit. The session and request fields are then empty.
 	direct   *direct
 	memBytes int64  // bytes counted against the submission queue's memory limit

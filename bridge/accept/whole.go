@@ -51,7 +51,7 @@ func (a *Acceptor) wholeError(sub *submission, items []store.AcceptItem) error {
 	if i < 0 {
 		return nil
 	}
-	return a.policy.OverLimitError(sub.account, sub.multi.sharedCaps, items[i].Limit)
+	return a.overLimit(sub, sub.multi.sharedCaps, items[i].Limit)
 }
 
 // forgetRepeats clears the refusals of numbers that are listed twice. Such a number gets its SMS,
@@ -100,5 +100,5 @@ func (a *Acceptor) listError(s *submission, limit uint8) error {
 			return refusal.ListTooLarge.Because(fmt.Errorf("a group of %d numbers can never fit: %s", n, refusal.Detail(over)))
 		}
 	}
-	return a.policy.OverLimitError(s.account, caps, limit)
+	return a.overLimit(s, caps, limit)
 }

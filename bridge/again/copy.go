@@ -1,23 +1,20 @@
 package again
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
 
 	"smppbridge/bridge/billing"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/internal/kept"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/ref"
 	"smppbridge/bridge/refusal"
-	"smppbridge/bridge/template"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
-
-// One-time codes are never resent. A message counts as a one-time code if its class has a
-// validity of at most codeValidity.
-const codeValidity = 30 * time.Minute
 
 // A message is not resent if its ref (the client's idempotency key) expires within refMargin.
 // Otherwise the ref could expire before the resent message is committed.
@@ -27,6 +24,7 @@ const refMargin = time.Minute
 // checks of the current policy.
 type candidate struct {
 	account  string
+	original *finalMessage
 	draft    policy.Draft
 	segments int
 	cost     billing.Amount
@@ -97,12 +95,11 @@ func (r *request) badNumber(p *policy.Policy, s *store.Status) string {
 	return ""
 }
 
-// mayBeCode reports whether the class or the words of a message suggest a one-time code. The
-// words count because general classes, such as "international", can contain codes too.
+// mayBeCode reports whether the class or the words of a message suggest a one-time code, which is
+// never resent.
 func mayBeCode(p *policy.Policy, m *store.Message) bool {
-	validity, t := p.Classes[m.Class].Validity.Std(), p.Templates[m.TemplateCode]
-	return m.Class == configs.ClassOTP || m.Urgent || validity > 0 && validity <= codeValidity ||
-		template.MentionsCode(m.Text+" "+m.Params) || t != nil && template.MentionsCode(t.Text)
+	t := cmp.Or(p.Templates[m.TemplateCode], &policy.Template{})
+	return m.Urgent || kept.MayBeCode(m.Class, p.Classes[m.Class], m.Text+" "+m.Params, t.Text)
 }
 
 // decide checks the copy of e against the policy. It returns the copy or the reason to skip it.
@@ -110,6 +107,14 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 	a := p.Accounts[e.message.Account]
 	var m store.Message
 	draft, err := e.draft(a, r.cameByHTTP(e.message))
+	if e.isKept(a) {
+		if r.isForgotten(e) {
+			return nil, skipForgotten
+		}
+		if reason := r.keepTimes(a, e, &draft); reason != "" {
+			return nil, reason
+		}
+	}
 	if err == nil {
 		_, err = r.Policy.MaySubmitDraft(a, &m, &draft, r.Node.Now())
 	}
@@ -123,13 +128,13 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 	case a.InternationalNumber(&m) != a.InternationalNumber(&e.message):
 		return nil, skipNumber
 	}
-	keys := append(keysOf(&e.message), keysOf(&m)...)
-	if r.repeats.has(e, keys) {
+	t := p.Templates[m.TemplateCode]
+	segments, keys := dispatch.Segments(a, t, &m), append(keysOf(&e.message), keysOf(&m)...)
+	c := &candidate{a.SystemID, e, draft, segments, a.Price(t) * billing.Amount(segments), keys}
+	if r.repeats.has(c) {
 		return nil, skipResent
 	}
-	t := p.Templates[m.TemplateCode]
-	segments := dispatch.Segments(a, t, &m)
-	return &candidate{a.SystemID, draft, segments, a.Price(t) * billing.Amount(segments), keys}, ""
+	return c, ""
 }
 
 // cameByHTTP reports whether m was submitted without an SMPP session. If m is a resent copy,

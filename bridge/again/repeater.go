@@ -61,6 +61,8 @@ const (
 	skipNumber       = "other_number"
 	skipBlocklisted  = "blocklisted"
 	skipNoSuchNumber = "no_such_number"
+	skipTooLate      = "too_late"
+	skipForgotten    = "forgotten"
 	skipNoReceipt    = "no_receipt"
 	skipQueued       = "queued"
 )
@@ -81,6 +83,8 @@ var skipSentences = map[string]string{
 	skipNumber:       "The current policy reads the destination as a different number.",
 	skipBlocklisted:  "The provider or carrier has the number on a blocklist. Use --bad-numbers to try anyway.",
 	skipNoSuchNumber: "The number does not exist. Use --bad-numbers to try anyway.",
+	skipTooLate:      "The client's own validity_period of the kept text is over.",
+	skipForgotten:    "An operator has asked to forget the phone number.",
 	skipNoReceipt:    "The client requested no receipt for this result.",
 	skipQueued:       "The receipt still waits in the outbox.",
 }

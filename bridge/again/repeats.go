@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"math"
+	"slices"
 	"strconv"
 
 	"smppbridge/store"
@@ -40,6 +41,8 @@ type repeats struct {
 	newest map[smsKey]store.Number
 	// scheduled has the last time at which a message with the key was scheduled for the future.
 	scheduled map[smsKey]int64
+	// submits has the messages of both maps that are no copies. Only a scheduled copy needs them.
+	submits map[smsKey][]submit
 }
 
 // watchRepeats prepares to look for repeats of the given messages.
@@ -55,7 +58,10 @@ func (r *request) watchRepeats(ctx context.Context, numbers []store.Number) erro
 			first = min(first, n)
 		}
 	}
-	r.repeats = repeats{newest: map[smsKey]store.Number{}, scheduled: map[smsKey]int64{}, scan: recipients.scan(first + 1)}
+	r.repeats = repeats{
+		newest: map[smsKey]store.Number{}, scheduled: map[smsKey]int64{}, submits: map[smsKey][]submit{},
+		scan: recipients.scan(first + 1),
+	}
 	return r.readRepeats(ctx)
 }
 
@@ -102,6 +108,8 @@ func (r *request) noteRepeat(n store.Number) error {
 		return nil
 	case hasFailed(s.Ending) && !s.Resent:
 		return nil
+	case m.Resends != 0 && m.SendAt != 0: // The kept text stands for its copy.
+		return nil
 	}
 	keys := keysOf(&m)
 	if a := r.Policy.Load().Accounts[m.Account]; a != nil && len(m.Parts) > 0 {
@@ -110,6 +118,9 @@ func (r *request) noteRepeat(n store.Number) error {
 		}
 	}
 	for _, key := range keys {
+		if m.Resends == 0 {
+			r.repeats.submits[key] = append(r.repeats.submits[key], submit{n, s.AcceptedAt, m.SendAt})
+		}
 		if m.SendAt > r.Node.Now().UnixMilli() {
 			r.repeats.scheduled[key] = s.AcceptedAt
 		} else {
@@ -119,15 +130,26 @@ func (r *request) noteRepeat(n store.Number) error {
 	return nil
 }
 
-// has reports whether one of the keys of e was submitted again. A text that was scheduled before e
-// failed is another reminder, not a repeat.
-func (r *repeats) has(e *finalMessage, keys []smsKey) bool {
-	for _, key := range keys {
-		if r.newest[key] > e.number || r.scheduled[key] >= e.status.ChangedAt {
-			return true
+// noteCandidate makes the older messages of a request repeats of c.
+func (r *repeats) noteCandidate(c *candidate) {
+	for _, key := range c.keys {
+		r.submits[key] = append(r.submits[key], c.original.submit())
+		if c.draft.SendAt.IsZero() {
+			r.newest[key] = c.original.number
 		}
 	}
-	return false
+}
+
+// has reports whether one of the keys of c was submitted again. A text that was scheduled before the
+// original failed is another reminder, not a repeat.
+func (r *repeats) has(c *candidate) bool {
+	e := c.original
+	return slices.ContainsFunc(c.keys, func(key smsKey) bool {
+		if !c.draft.SendAt.IsZero() {
+			return slices.ContainsFunc(r.submits[key], func(s submit) bool { return s.repeats(e.submit()) })
+		}
+		return r.newest[key] > e.number || r.scheduled[key] >= e.status.ChangedAt
+	})
 }
 
 func hasFailed(e store.Ending) bool {

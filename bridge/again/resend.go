@@ -62,9 +62,7 @@ func (r *request) plan(ctx context.Context, numbers []store.Number) (backlogs []
 	for _, n := range slices.Backward(slices.Sorted(slices.Values(numbers))) {
 		c, err := r.candidate(n)
 		if c != nil {
-			for _, key := range c.keys {
-				r.repeats.newest[key] = n
-			}
+			r.repeats.noteCandidate(c)
 		}
 		switch err = cmp.Or(err, ctx.Err()); {
 		case err != nil:

@@ -24,12 +24,14 @@ const (
 // to store.
 //
 // A cap is a limit on messages per period. The result "caps" is a bit set of the caps that
-// apply to the message. Any error is a *smpp.StatusError with the reason for the refusal.
+// apply to the message. Any error is, or wraps, a *smpp.StatusError with the reason for the refusal.
 func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, now time.Time) (caps uint64, err error) {
 	if err = c.checkPause(PauseAccount, a.SystemID); err != nil {
 		return 0, err
 	}
-	if err = a.fillMessage(msg, m, now); err != nil {
+	if err = a.fillMessage(msg, m, now); isKeepable(err) {
+		return c.offerToKeep(a, msg, err, a.fillDestination(msg, addressOf(m), m.ScheduleDeliveryTime))
+	} else if err != nil {
 		return 0, err
 	}
 	if err = c.checkPause(PauseTemplate, msg.TemplateCode); err != nil {

@@ -28,6 +28,7 @@
 //	vendor_tlvs.go   Does the ESME specify the template, the parameters or the SMS signature (sender name)?
 //	message.go       Which template does the text match?
 //	fallback.go      If no template matches, is the fallback template allowed?
+//	keep.go          If the text is refused, may the account keep it instead?
 //	destination.go   Does the text have another template for this destination?
 //	validity.go      When does the message expire? Can it wait until a limit resets?
 //	missing.go       Does an Alibaba Cloud account have this template and signature?

@@ -126,6 +126,9 @@ func (a *Account) ChargesWithCaps(caps uint64) []store.Charge {
 	if caps == 0 {
 		return a.Charges
 	}
+	if a.isKept(caps) {
+		return a.keptCharges()
+	}
 	list := slices.Grow(slices.Clone(a.Charges), bits.OnesCount64(caps))
 	for ; caps != 0; caps &= caps - 1 {
 		list = append(list, a.caps.all[bits.TrailingZeros64(caps)].charge)
@@ -156,6 +159,9 @@ func (a *Account) capAt(caps uint64, limit uint8) *compiledCap {
 // OverLimitError returns the error for a message that exceeds a limit. The last parameter is
 // the index of that limit in the result of [Account.ChargesWithCaps].
 func (c *Current) OverLimitError(a *Account, caps uint64, limit uint8) *smpp.StatusError {
+	if a.isKept(caps) {
+		return a.keptLimitError(limit)
+	}
 	if over := a.capAt(caps, limit); over != nil {
 		c.metrics.capped.WithLabelValues(over.Name).Inc()
 		return refusal.Cap.Because(fmt.Errorf("cap %s is %d per %s", over.Name, over.Limit, over.Per))

@@ -61,7 +61,8 @@ func (c *Current) NewMulti(a *Account, m *smpp.SubmitMulti, now time.Time) (*Lis
 	hasContent := func(d smpp.Destination) bool {
 		return l.contentFor(new(store.Message), store.Address{TON: d.TON, Addr: d.Addr}) == nil
 	}
-	if l.err = l.fill(&l.content, destination{}); l.err != nil && !slices.ContainsFunc(m.Destinations, hasContent) {
+	l.err = l.fill(&l.content, destination{})
+	if l.err != nil && !isKeepable(l.err) && !slices.ContainsFunc(m.Destinations, hasContent) {
 		return nil, l.err
 	}
 	// Learn the client's phone number format from all destinations before parsing any of them.
@@ -98,7 +99,11 @@ func (l *List) MaySubmitTo(msg *store.Message, to string) (caps uint64, err erro
 
 // MaySubmitAddress is like MaySubmitTo, for an SMPP address.
 func (l *List) MaySubmitAddress(msg *store.Message, to store.Address) (caps uint64, err error) {
-	if err = l.contentFor(msg, to); err != nil {
+	if err = l.contentFor(msg, to); isKeepable(err) {
+		caps, err = l.current.offerToKeep(l.account, msg, err, l.setDestination(msg, to))
+		l.draft.setRef(msg, l.now)
+		return caps, err
+	} else if err != nil {
 		return 0, err
 	}
 	if caps, err = l.check(msg, to); err != nil {
@@ -119,17 +124,25 @@ func (l *List) contentFor(msg *store.Message, to store.Address) error {
 	return l.fill(msg, d)
 }
 
-// check checks one destination and sets it in msg. A repeated number is refused, because the phone
+// setDestination sets one destination in msg. A repeated number is refused, because the phone
 // would get the SMS twice. Different spellings of a number count as the same number.
-func (l *List) check(msg *store.Message, to store.Address) (caps uint64, err error) {
-	c, a := l.current, l.account
-	if err = a.fillDestination(msg, to, l.schedule); err != nil {
-		return 0, err
+func (l *List) setDestination(msg *store.Message, to store.Address) error {
+	if err := l.account.fillDestination(msg, to, l.schedule); err != nil {
+		return err
 	}
 	if l.seen[msg.Phone] {
-		return 0, refusal.RepeatedNumber.Because(errRepeated)
+		return refusal.RepeatedNumber.Because(errRepeated)
 	}
 	l.seen[msg.Phone] = true
+	return nil
+}
+
+// check checks one destination and sets it in msg.
+func (l *List) check(msg *store.Message, to store.Address) (caps uint64, err error) {
+	c, a := l.current, l.account
+	if err = l.setDestination(msg, to); err != nil {
+		return 0, err
+	}
 	if err = c.checkOptOut(a, msg, l.named); err != nil {
 		return 0, err
 	}

@@ -34,7 +34,7 @@ func (a *Account) NewMessage(m *smpp.SubmitSM, now time.Time) (msg store.Message
 
 // fillMessage overwrites msg with the content of a submit_sm.
 func (a *Account) fillMessage(msg *store.Message, m *smpp.SubmitSM, now time.Time) error {
-	to := store.Address{TON: m.DestAddrTON, NPI: m.DestAddrNPI, Addr: m.DestinationAddr}
+	to := addressOf(m)
 	if err := a.fillContent(msg, m, a.destinationOf(to), now); err != nil {
 		return err
 	}
@@ -50,6 +50,10 @@ func (a *Account) fillMessage(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 		msg.AnswerBy = 0
 	}
 	return err
+}
+
+func addressOf(m *smpp.SubmitSM) store.Address {
+	return store.Address{TON: m.DestAddrTON, NPI: m.DestAddrNPI, Addr: m.DestinationAddr}
 }
 
 // fillContent sets all fields of msg except those of the destination.
@@ -77,9 +81,17 @@ func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, to destinati
 		Shape:              a.Shape,
 	}
 	t, err := a.fillText(msg, m, named)
-	if err != nil {
-		return nameParameter(err)
+	switch {
+	case err == nil:
+		return a.fillOptions(msg, m, now, t)
+	case a.keepText(msg, named, err):
+		return keepable(err, a.fillOptions(msg, m, now, nil))
 	}
+	return nameParameter(err)
+}
+
+// fillOptions sets the priority, the echoed parameters and the times of msg.
+func (a *Account) fillOptions(msg *store.Message, m *smpp.SubmitSM, now time.Time, t *Template) (err error) {
 	msg.Preferred = m.PriorityFlag > 0 && a.Priority != priorityIgnore && !msg.Urgent
 	if msg.Echo, err = echoedTLVs(m.TLVs); err != nil {
 		return err
@@ -225,7 +237,7 @@ func (a *Account) setTimes(msg *store.Message, m *smpp.SubmitSM, now time.Time, 
 	} else {
 		msg.SendAt = start.UnixMilli()
 	}
-	msg.Expires = a.expires(t, start)
+	msg.Expires = a.expires(msg, t, start)
 	until, err := m.Expiry(now)
 	switch {
 	case err != nil:
@@ -305,7 +317,8 @@ func (a *Account) fillDraft(msg *store.Message, d *Draft, to destination, now ti
 	*msg = store.Message{Account: a.SystemID, Source: d.Source, ServiceType: d.ServiceType, DataCoding: d.DataCoding,
 		Wants: d.Wants, Resends: d.Resends, KeepText: a.KeepTexts, PolicyVersion: a.Version, Shape: a.Shape}
 	var t *Template
-	switch n := (namedContent{code: d.TemplateCode, sign: d.SignName, to: to}); {
+	n := namedContent{code: d.TemplateCode, sign: d.SignName, to: to}
+	switch {
 	case n.code != "" && !a.MayUseTemplate(n.code):
 		err = &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errTemplateCode}
 	case n.sign != "" && !a.mayUseSignature(n.sign):
@@ -317,6 +330,9 @@ func (a *Account) fillDraft(msg *store.Message, d *Draft, to destination, now ti
 	default:
 		n.params = &d.Params
 		t, err = a.fillFromParams(msg, n)
+	}
+	if err != nil && a.keepText(msg, n, err) {
+		return keepable(err, a.setDraftTimes(msg, d, now, nil))
 	}
 	if err != nil {
 		return err
@@ -339,7 +355,7 @@ func (a *Account) setDraftTimes(msg *store.Message, d *Draft, now time.Time, t *
 			start, msg.SendAt = at, at.UnixMilli()
 		}
 	}
-	msg.Expires = a.expires(t, start)
+	msg.Expires = a.expires(msg, t, start)
 	if d.TTL > 0 {
 		until := requested.Add(d.TTL)
 		if !until.After(start) {

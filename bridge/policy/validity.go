@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"smppbridge/bridge/internal/kept"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -39,9 +40,9 @@ func (t *Template) validUntil(start time.Time) int64 {
 
 // expires returns the expiry time of a message with the given due time. The result is in Unix
 // ms, and 0 means never. Pass a nil template for a part of a long message, because the template
-// is not known yet.
-func (a *Account) expires(t *Template, start time.Time) (at int64) {
-	if a.Validity > 0 {
+// is not known yet. A kept text stores only the client's own validity, which its copy obeys.
+func (a *Account) expires(m *store.Message, t *Template, start time.Time) (at int64) {
+	if a.Validity > 0 && !kept.IsSingle(m) {
 		at = start.Add(a.Validity.Std()).UnixMilli()
 	}
 	if t != nil {

@@ -28,6 +28,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"smppbridge/bridge/internal/kept"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
@@ -176,7 +177,8 @@ func (d *Detector) read(ctx context.Context, p *policy.Policy) error {
 		}
 		for i := range items {
 			it := &items[i]
-			if t := d.accounts[it.Message.Account]; it.Number > t.Last {
+			// A kept text costs nothing. Its copy counts.
+			if t := d.accounts[it.Message.Account]; it.Number > t.Last && !kept.IsSingle(&it.Message) {
 				t.advance(it.Status.AcceptedAt / 60_000)
 				t.add(p.Accounts[it.Message.Account].InternationalNumber(&it.Message))
 				t.Last, t.unsaved = it.Number, true

@@ -1,0 +1,108 @@
+package policy
+
+import (
+	"cmp"
+	"errors"
+	"time"
+	"unicode/utf8"
+
+	"smppbridge/bridge/internal/kept"
+	"smppbridge/bridge/template"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// This file decides which refused texts an account with keep_unmatched may keep. See package kept.
+
+// keepVersion is the cluster version from which the store ends a kept text.
+const keepVersion = 9
+
+// maxKeptLength is the length of Alibaba Cloud's longest template, in characters.
+const maxKeptLength = 500
+
+// A keepableError is the refusal of a text that lacks only a template. The message has the text. The
+// checks of its other fields and its destination are still to come.
+type keepableError struct{ error }
+
+func (e keepableError) Unwrap() error { return e.error }
+
+func isKeepable(err error) bool {
+	_, ok := err.(keepableError)
+	return ok
+}
+
+// keepText puts a refused text into msg, and reports true, if a new template could send it later.
+func (a *Account) keepText(msg *store.Message, n namedContent, err error) bool {
+	if !a.KeepUnmatched || a.Ack == AckSubmitted || n.code != "" || a.clusterVersion() < keepVersion {
+		return false
+	}
+	refused, ok := errors.AsType[*textError](err)
+	if !ok {
+		return false
+	}
+	if errors.Is(err, errLongText) && utf8.RuneCountInString(refused.text) <= maxKeptLength {
+		_, err = a.with(a.TemplateSet, len(refused.text)).findTemplate(refused.text, n) // for the signature
+	}
+	miss, ok := errors.AsType[*template.NoMatch](err)
+	if !ok || miss.Reason != template.NoTemplate && miss.Reason != template.VariableRefused {
+		return false
+	}
+	nearest := cmp.Or(a.templateByCode[miss.Code], &Template{})
+	if nearest.ClassRules.Urgent || kept.MayBeCode(nearest.Class, nearest.ClassRules, refused.text, nearest.Text) {
+		return false
+	}
+	msg.Text, msg.SignName = refused.text, n.sign
+	return true
+}
+
+// keepable returns the error for a kept text whose other fields have the given fault, or none.
+func keepable(refusal, fault error) error {
+	if fault != nil {
+		return refusal
+	}
+	return keepableError{refusal}
+}
+
+// offerToKeep checks the destination of a text that is keepable. fault is the result of setting it.
+func (c *Current) offerToKeep(a *Account, msg *store.Message, err, fault error) (caps uint64, _ error) {
+	refusal := errors.Unwrap(err)
+	if fault != nil || !a.reaches(msg) || c.destinationError(a, msg) != nil {
+		return 0, refusal
+	}
+	return kept.Caps, &kept.Offer{Refusal: refusal}
+}
+
+// reaches reports whether the account sends to the phone's side of the border. A mistyped mainland
+// number looks like a foreign one, and only a template refuses it.
+func (a *Account) reaches(m *store.Message) bool {
+	if a.isMainland(m) {
+		return true
+	}
+	to := a.destinationOf(m.Dest)
+	for code, t := range a.templateByCode {
+		if to.phone != "" && to.allows(t) && a.MayUseTemplate(code) {
+			return true
+		}
+	}
+	return false
+}
+
+func (a *Account) isKept(caps uint64) bool { return a.KeepUnmatched && caps == kept.Caps }
+
+// keptCharges returns the limits of a kept text: the number for a day, and the account's rate.
+func (a *Account) keptCharges() []store.Charge {
+	day := store.Rule{Kind: store.RuleWindow, Limit: kept.PerDay, Period: (24 * time.Hour).Milliseconds(), Offset: ChinaOffsetMillis}
+	charges := []store.Charge{kept.DayLimit: {Key: "kept/" + a.SystemID, Amount: 1, Rules: []store.Rule{day}}}
+	if a.Rate > 0 {
+		charges = append(charges, a.Charges[0])
+	}
+	return charges
+}
+
+// keptLimitError returns the error for exceeding one of keptCharges.
+func (a *Account) keptLimitError(limit uint8) *smpp.StatusError {
+	if limit == kept.DayLimit {
+		return &smpp.StatusError{Status: smpp.StatusInvDftMsgID, Err: &template.NoMatch{Reason: template.NoTemplate}}
+	}
+	return a.chargeErrors[0]
+}
