@@ -86,7 +86,12 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 			q.acceptor.acks.await(s, item.Number)
 			return
 		}
-		q.acceptor.metrics.accepted(s.account.SystemID, s.to(s.message.Phone), now.Sub(s.at))
+		if s.keeps(s.caps) {
+			q.acceptor.policy.ReportRefusedText(s.account.SystemID, s.unmatched)
+			q.acceptor.countKept(s, s.to(s.message.Phone))
+		} else {
+			q.acceptor.metrics.accepted(s.account.SystemID, s.to(s.message.Phone), now.Sub(s.at))
+		}
 		s.accepted(s.message.Shape.Spell(item.Number))
 	case store.AcceptOverLimit:
 		q.acceptor.refuse(s, q.acceptor.overLimit(s, s.caps, item.Limit))

@@ -62,9 +62,12 @@ func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to 
 		if r.Err == nil && sub.direct.refusal != nil {
 			*r = Result{Err: sub.direct.refusal, OverLimit: true}
 		}
-		if r.Err != nil {
+		switch {
+		case r.Err != nil:
 			a.refuseDirect(c, to[i], text, r.Err)
-		} else {
+		case sub.keepsResult(i): // The policy has reported the text.
+			a.countKept(sub, streak.Message{Phone: a.phoneOf(c.Account, 0, to[i]), Text: text})
+		default:
 			a.countAccepted(sub, streak.Message{Phone: a.phoneOf(c.Account, 0, to[i]), Text: text}, *r)
 		}
 	}

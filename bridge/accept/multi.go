@@ -139,10 +139,16 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 		return
 	}
 	var id, repeated store.Number
+	var unmatched error // the refusal of a kept text
 	for i, item := range items {
 		switch item.Code {
 		case store.AcceptOK:
-			a.metrics.accepted(sub.account.SystemID, sub.to(sub.multi.messages[i].Phone), now.Sub(sub.at))
+			if sub.keeps(sub.multi.caps[i]) {
+				unmatched = sub.unmatched
+				a.countKept(sub, sub.to(sub.multi.messages[i].Phone))
+			} else {
+				a.metrics.accepted(sub.account.SystemID, sub.to(sub.multi.messages[i].Phone), now.Sub(sub.at))
+			}
 			if id == 0 {
 				id = item.Number
 			}
@@ -155,6 +161,9 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 		default: // store.AcceptOverLimit
 			sub.multi.refusals[sub.multi.destinations[i]] = a.overLimit(sub, sub.multi.caps[i], item.Limit)
 		}
+	}
+	if unmatched != nil {
+		a.policy.ReportRefusedText(sub.account.SystemID, unmatched)
 	}
 	if id == 0 && repeated != 0 {
 		id = repeated
