@@ -4,6 +4,7 @@ import "strings"
 
 const (
 	firstWithShorten = 8 // a cluster version
+	firstWithKeep    = 9
 
 	jobWithSymbol = "主库→备库"
 	failedEnding  = "未执行成功。"
@@ -12,6 +13,7 @@ const (
 var shortenAccounts = []account{
 	{name: "jobs", protocol: smpp34, since: firstWithShorten, cases: jobReports},
 	{name: "fallback", protocol: smpp34, since: firstWithShorten, keys: fallback, cases: jobReports},
+	{name: "keeps", protocol: smpp34, since: firstWithKeep, keys: "keep_unmatched: true", cases: jobReports},
 }
 
 // jobReports sends values that fit, and others, with the words of each template and of none.

@@ -44,6 +44,7 @@ type message struct {
 	sendAt    moment
 	expires   moment // by the client's own validity
 	garbled   bool   // its text matches no template
+	kept      bool   // it is garbled, and its account must keep it
 	oldRef    bool   // its ref belongs to a delivered message with another text
 	inOrder   bool   // its parts take one bind, each after the acceptance of the one before
 	group     []*message
@@ -317,7 +318,9 @@ func (h *history) story(m *message) string {
 func (h *history) summary() string {
 	counts := map[string]int{"messages": len(h.messages), "calls": len(h.calls), "replies": len(h.replies)}
 	for _, m := range h.messages {
-		if len(m.results) > 0 {
+		if m.kept && m.accepted() {
+			counts["kept"]++
+		} else if len(m.results) > 0 {
 			counts[m.results[0].state.String()]++
 		} else if x := m.submits[0]; x.refused() {
 			counts[x.status.String()]++

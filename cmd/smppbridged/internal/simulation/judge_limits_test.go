@@ -15,8 +15,10 @@ func (j *judge) checkLimits() {
 		accepted := filter(j.messages, func(m *message) bool { return m.account == account && m.accepted() && !j.mayBeFree(m) })
 		for _, m := range accepted {
 			j.checkRate(m, accepted)
-			j.checkWindow(m, accepted)
-			j.checkQuota(m)
+			if !m.kept {
+				j.checkWindow(m, accepted)
+				j.checkQuota(m)
+			}
 		}
 	}
 	for _, m := range j.messages {
@@ -74,6 +76,9 @@ func (j *judge) checkWindow(last *message, accepted []*message) {
 
 // earliestEnd returns a moment before which the message cannot have become final.
 func (j *judge) earliestEnd(m *message) moment {
+	if m.kept {
+		return m.submitted()
+	}
 	end := m.due()
 	if len(m.sent()) > 0 {
 		c := m.calls[0]
@@ -127,7 +132,7 @@ func (j *judge) checkQuota(last *message) {
 	}
 	used := 0
 	for _, m := range j.messages {
-		if m.account != last.account || m.submitted() < period.from || j.mayBeFree(m) {
+		if m.account != last.account || m.submitted() < period.from || j.mayBeFree(m) || m.kept {
 			continue
 		}
 		used += m.acceptedBy(period.to)

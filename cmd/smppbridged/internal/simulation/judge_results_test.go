@@ -41,6 +41,22 @@ func (j *judge) checkReceipts(m *message) {
 	}
 }
 
+// checkKept checks that a text without a template fails with err 031, whatever its client does next.
+func (j *judge) checkKept(m *message) {
+	j.checkReceipts(m)
+	if len(m.calls) > 0 {
+		j.offence(m, "a kept text reaches the provider")
+	}
+	for _, r := range m.results {
+		if r.state != smpp.StateRejected || r.err != "031" {
+			j.offence(m, "a kept text ends as %v %s", r.state, r.err)
+		}
+	}
+	if slices.ContainsFunc(m.lookups, func(x *exchange) bool { return x.ok() && !x.state.Final() }) {
+		j.offence(m, "a kept text waits")
+	}
+}
+
 func (m *message) wants(s smpp.MessageState) bool {
 	delivered := s == smpp.StateDelivered
 	return m.receipts == 1 || m.receipts == 2 && !delivered || m.receipts == 3 && delivered

@@ -38,6 +38,9 @@ func (j *judge) mayLoseContact(x *exchange) bool {
 }
 
 func (j *judge) checkAcceptance(m *message, x *exchange) {
+	if m.kept {
+		return // It has no template, and so no class.
+	}
 	if m.garbled {
 		j.offence(m, "a text without a template is accepted")
 	}
@@ -73,7 +76,7 @@ func (j *judge) mayRefuse(m *message, x *exchange) bool {
 	case smpp.StatusSysErr:
 		return j.mayLoseContact(x)
 	case smpp.StatusInvDftMsgID:
-		return m.garbled
+		return m.garbled && (!m.kept || m.expires != 0 && m.expires <= x.answered)
 	case smpp.StatusReplaceFail:
 		return m.oldRef
 	case smpp.StatusInvDstAdr:

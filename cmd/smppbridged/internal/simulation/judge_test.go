@@ -58,6 +58,10 @@ func (j *judge) run() {
 	j.forgetAmbiguousIDs()
 	for _, m := range j.messages {
 		j.checkSubmits(m)
+		if m.kept {
+			j.checkKept(m)
+			continue
+		}
 		j.checkChanges(m)
 		j.checkCalls(m)
 		j.checkProbes(m)

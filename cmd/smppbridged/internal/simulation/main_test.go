@@ -85,7 +85,7 @@ func checkReach(t *testing.T, reaches []reach) {
 }
 
 func TestFixedSeedsCoverTheFeatures(t *testing.T) {
-	features := []feature{slowRoutes, internalErrors}
+	features := []feature{slowRoutes, internalErrors, keptTexts}
 	for _, c := range chances {
 		features = append(features, c.feature)
 	}

@@ -281,6 +281,12 @@ func (s *simulation) checkTextsErased() {
 			if err != nil || status.State != store.StateFinal {
 				continue
 			}
+			if m.kept && stored.Text != m.text(m.token) {
+				s.t.Errorf("the state has lost the text of this kept %s", s.story(m))
+			}
+			if s.first.accounts[m.account].keep {
+				continue
+			}
 			if stored.Text+stored.Params != "" {
 				s.t.Errorf("the state still has the text of this final %s", s.story(m))
 				return

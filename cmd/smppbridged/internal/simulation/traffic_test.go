@@ -261,6 +261,8 @@ func (t *traffic) draw(d *dice, account int, c class) *message {
 		}
 	case n >= 22 && n < 32 && !keys.webhook && keys.window == 0:
 		m.receipts = byte(pick(d, 0, 2, 3))
+	case n >= 32 && n < 52 && keys.keep:
+		m.garbled, m.kept, m.phone = true, !keys.ack, t.newPhone(goodSuffix)
 	case n == 32:
 		m.garbled = true
 	}

@@ -71,6 +71,7 @@ const (
 	optOuts      feature = "opt-outs"
 	sharedPhones feature = "shared phones"
 	badPhones    feature = "bad phones"
+	keptTexts    feature = "kept texts" // half of the accounts have keep_unmatched
 
 	// Habits of the clients with long texts.
 	fixedReference  feature = "a fixed reference" // in half of the accounts
@@ -163,6 +164,7 @@ type accountKeys struct {
 	name, sign  string
 	idFormat    string
 	ack         bool // ack: submitted
+	keep        bool // keep_unmatched
 	webhook     bool // the account submits by HTTP, and has no binds
 	dedupe      time.Duration
 	secondWay   time.Duration
@@ -228,6 +230,10 @@ func drawWorld(seed uint64) *world {
 	}
 	for i := range w.first.accounts {
 		w.first.accounts[i] = drawAccount(d, i)
+	}
+	if seed%5 == 2 {
+		w.features = append(w.features, keptTexts)
+		w.first.accounts[1].keep, w.first.accounts[2].keep = true, true
 	}
 	for c := range w.first.classes {
 		w.first.classes[c] = drawClass(d, class(c))
@@ -339,6 +345,9 @@ func (w *world) policy(s *settings) string {
 		}
 		if a.ack {
 			line("  ack: submitted, ack_within: %v,", ackWithin)
+		}
+		if a.keep {
+			line("  keep_unmatched: true,")
 		}
 		if a.webhook {
 			line(`  webhook: "http://%s/%s", bind: {types: [http]},`, webhookAddr, a.name)
