@@ -45,7 +45,7 @@ func (n *node) markStarted() {
 	s := n.admin.api
 	s.Bridge, s.Sender, s.Reconciler, s.Policies = n.bridge, n.sender, n.reconciler, n.policies
 	s.Accounts, s.Refused, s.Unmatched, s.Uploads = n.accounts, n.refused, n.unmatched, n.uploads
-	s.Tracer, s.Copies, s.Eraser = n.tracer, n.copies, n.eraser
+	s.Tracer, s.Copies, s.Eraser, s.Kept = n.tracer, n.copies, n.eraser, n.kept
 	s.Messages = lookup.Messages{Bridge: n.bridge, Store: n.store, Journal: n.journal, Sync: n.cluster.Sync, Cache: new(lookup.Cache)}
 	s.SMPP, s.SMPPTLS = addrText(n.smppAddr), addrText(n.smppTLSAddr)
 	s.CMPP, s.API = addrText(n.cmppAddr), addrText(n.apiAddr)

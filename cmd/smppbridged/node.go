@@ -30,6 +30,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/cmd/smppbridged/internal/drain"
 	"smppbridge/cmd/smppbridged/internal/fitness"
+	"smppbridge/cmd/smppbridged/internal/kept"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
 	"smppbridge/cmd/smppbridged/internal/notify"
 	"smppbridge/cmd/smppbridged/internal/policychange"
@@ -120,6 +121,7 @@ type node struct {
 	accounts   *accounts.Reporter
 	refused    *refused.Log
 	unmatched  *unmatched.Recorder
+	kept       *kept.Index
 	uploads    *upload.Service
 	problems   *problems.Monitor
 	fitness    *fitness.Monitor
@@ -270,7 +272,8 @@ func (n *node) startBridge(start context.Context) error {
 	n.refused, n.unmatched = n.newRefusedLog(), newUnmatchedRecorder(n)
 	n.fitness = newFitnessMonitor(n)
 	trials := newTrialMonitor(n)
-	n.registry.MustRegister(trials.Metric())
+	n.kept = kept.New(n.store, n.policyInUse.Load, n.opts.Retention.Std())
+	n.registry.MustRegister(trials.Metric(), n.kept)
 	reconcile := func(ctx context.Context) error { return n.reconciler.Run(ctx) } // n.reconciler is set below
 	b, err := bridge.New(bridge.Config{
 		NodeID:  n.opts.NodeID,

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -65,6 +66,37 @@ func (f *testCluster) start() {
 		started := s.startLater()
 		f.nodes[0].join(s)
 		f.awaitStart(s, started)
+	}
+}
+
+// startWithProcess is like start, but n1 runs as a separate process. The result makes n1 the leader,
+// and kills it.
+func (f *testCluster) startWithProcess() (killLeader func()) {
+	t, dir, first, s := f.t, f.t.TempDir(), f.nodes[0], f.nodes[1]
+	daemon := &crashRig{binary: buildDaemon(t), config: filepath.Join(dir, "node.yaml")}
+	write(t, filepath.Join(dir, "policy.yaml"), string(first.opts.Policy))
+	write(t, filepath.Join(dir, "key"), "sim-key\n"+simSecret+"\n")
+	write(t, daemon.config, fmt.Sprintf(hookNodeConfig, dir, freeAddr(t), first.opts.HTTP.Listen, first.opts.Cluster.Listen, freeAddr(t)))
+	process := daemon.startNode(t)
+	admin := adminapi.Client{Addr: first.opts.HTTP.Listen}
+	s.eventually("n1 is ready", func() bool {
+		_, err := adminapi.GetReady.Call(t.Context(), admin, adminapi.Empty{}, nil)
+		return err == nil
+	})
+	for _, n := range f.nodes[1:] {
+		started := n.startLater()
+		first.join(n)
+		f.awaitStart(n, started)
+	}
+	return func() {
+		s.eventually("n1 is the leader", func() bool {
+			if s.node.cluster.LeaderID() != "n1" {
+				s.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n1"}`)
+			}
+			return s.node.cluster.LeaderID() == "n1"
+		})
+		want(t, "kill error", process.Process.Kill(), nil)
+		_ = process.Wait()
 	}
 }
 

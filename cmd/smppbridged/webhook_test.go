@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -179,25 +178,11 @@ log: {level: warn, format: text}
 func TestWebhookSurvivesKilledLeader(t *testing.T) {
 	leaveToSimulation(t)
 	t.Parallel()
-	h, dir := newHookReceiver(t), t.TempDir()
+	h := newHookReceiver(t)
 	h.down.Store(true)
 	f := prepareThree(t, h.option)
-	first, s := f.nodes[0], f.nodes[1]
-	daemon := &crashRig{binary: buildDaemon(t), config: filepath.Join(dir, "node.yaml")}
-	write(t, filepath.Join(dir, "policy.yaml"), string(first.opts.Policy))
-	write(t, filepath.Join(dir, "key"), "sim-key\n"+simSecret+"\n")
-	write(t, daemon.config, fmt.Sprintf(hookNodeConfig, dir, freeAddr(t), first.opts.HTTP.Listen, first.opts.Cluster.Listen, freeAddr(t)))
-	process := daemon.startNode(t)
-	admin := adminapi.Client{Addr: first.opts.HTTP.Listen}
-	s.eventually("n1 is ready", func() bool {
-		_, err := adminapi.GetReady.Call(t.Context(), admin, adminapi.Empty{}, nil)
-		return err == nil
-	})
-	for _, n := range f.nodes[1:] {
-		started := n.startLater()
-		first.join(n)
-		f.awaitStart(n, started)
-	}
+	s := f.nodes[1]
+	killLeader := f.startWithProcess()
 	key, c := newHookKey(s), s.bind("test", smpp.Transmitter)
 	webhookIDs := make(map[string]string) // maps a message_id to its webhook-id
 	for i := range 10 {
@@ -206,14 +191,7 @@ func TestWebhookSurvivesKilledLeader(t *testing.T) {
 	for id := range webhookIDs {
 		webhookIDs[id] = h.await(s, 1, id, false)[0].header.Get("webhook-id")
 	}
-	s.eventually("n1 is the leader", func() bool {
-		if s.node.cluster.LeaderID() != "n1" {
-			s.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n1"}`)
-		}
-		return s.node.cluster.LeaderID() == "n1"
-	})
-	want(t, "kill error", process.Process.Kill(), nil)
-	_ = process.Wait()
+	killLeader()
 	h.down.Store(false)
 	for id, webhookID := range webhookIDs {
 		p := h.await(s, 1, id, true)[0]

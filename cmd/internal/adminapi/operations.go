@@ -53,6 +53,8 @@ var (
 		Limited: Filtered, Summary: `Search the refused submits. "unmasked" requires the role operate.`})
 	ResendMessages = define[AgainRequest, Again](Spec{Pattern: "POST /v1/messages/resend", ID: "resendMessages", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
 		Limited: Filtered, Summary: "Send messages again. At least one filter is required."})
+	SendKept = define[KeptRequest, Kept](Spec{Pattern: "POST /v1/accounts/{id}/kept", ID: "sendKept", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
+		Limited: AccountInPath, Summary: "Send the texts that keep_unmatched has kept, if they have a template now"})
 	RedeliverReceipts = define[AgainRequest, Again](Spec{Pattern: "POST /v1/messages/redeliver", ID: "redeliverReceipts", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
 		Limited: Filtered, Summary: "Deliver receipts again. At least one filter is required."})
 	ForgetPhone = define[forget.Request, forget.Result](Spec{Pattern: "POST /v1/messages/forget", ID: "forgetPhone", Role: Admin, Audit: UnlessDryRun, Timeout: NoTimeout,

@@ -84,6 +84,7 @@ const (
 	MemberOdd                          // the member cannot do all that the others can
 	CloudRefuses                       // the provider refuses the route's account
 	TextsNeedMapping                   // the account's refused texts lead to the cure
+	TextsWait                          // the account has kept texts to send
 )
 
 // A Figure is a number in the console that takes the colour of a problem.

@@ -241,5 +241,6 @@ func (c *Condition) sentence(words *wording.Language, object string, value float
 	return strings.NewReplacer(
 		"{object}", object, "{count}", whole(value), "{percent}", fmt.Sprintf("%.1f", 100*value),
 		"{ms}", whole(1000*value), "{minutes}", whole(value/60), "{hours}", whole(value/3600), "{MiB}", whole(value/(1<<20)),
+		"{time}", wording.FormatTime(time.Unix(int64(value), 0), "2006-01-02 15:04"),
 	).Replace(strings.TrimSpace(words.Text("problem."+key, inserts...)))
 }

@@ -56,6 +56,14 @@ var submitAlerts = []*Alert{{
 		Summary: "{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it.",
 	},
 }, {
+	Name: "TextsKept", About: adminapi.KindAccount,
+	Ends: WithState, Effect: TextsWait,
+	Conditions: []*Condition{{Value: gauge("bridge_kept_texts_deletion_timestamp_seconds")}},
+	Prometheus: Rule{
+		Expr:    `min by (account) (smppbridge_bridge_kept_texts_deletion_timestamp_seconds > 0)`,
+		Summary: "{{ $labels.account }} has kept texts that are not sent. The oldest is deleted at {{ $value | humanizeTimestamp }}.",
+	},
+}, {
 	Name: "AccountRefused", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute, Keep: 5 * time.Minute,
 	Ends: WithSuccess,
 	Conditions: []*Condition{{

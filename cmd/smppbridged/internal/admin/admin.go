@@ -46,6 +46,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/cmd/smppbridged/internal/drain"
+	"smppbridge/cmd/smppbridged/internal/kept"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/cmd/smppbridged/internal/policychange"
@@ -89,6 +90,7 @@ type Server struct {
 	Accounts      *accounts.Reporter
 	Refused       *refused.Log
 	Unmatched     *unmatched.Recorder
+	Kept          *kept.Index
 	Uploads       *upload.Service
 	Tracer        *smpptrace.Recorder
 	Messages      lookup.Messages
@@ -139,6 +141,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.CountMessages, s.count)
 	handle(m, adminapi.FindRefused, s.findRefused)
 	handle(m, adminapi.ResendMessages, s.resend)
+	handle(m, adminapi.SendKept, s.sendKept)
 	handle(m, adminapi.RedeliverReceipts, s.redeliver)
 	handle(m, adminapi.ForgetPhone, s.forget)
 	handle(m, adminapi.CancelMessages, s.cancel)

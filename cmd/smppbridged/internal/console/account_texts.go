@@ -24,6 +24,7 @@ type textsView struct {
 	Upload       uploadView
 	Kept         string // how long the nodes keep a text, or "" if they collect none
 	End          panel
+	Keep         keepStep
 	MayRead      bool
 	ShowsSample  bool
 	Unanswered   []gather.Unanswered
@@ -46,6 +47,7 @@ func showTexts(r *request, fault formFault) error {
 		return r.refuse(http.StatusNotFound, "account.unknown", id)
 	}
 	v := textsView{Account: id, URL: textsURL(id), Fault: fault, MayRead: r.caller.Role >= adminapi.ListUnmatchedTexts.Role}
+	v.Keep = newKeepStep(r, &doc.Accounts[at])
 	if learn := doc.Accounts[at].Learn; learn > 0 {
 		v.Kept = r.words.Duration(learn.Std())
 		v.End = panel{Label: r.t("texts.end") + "…", Effect: r.t("texts.end_effect"), Button: r.t("texts.end"),
@@ -152,5 +154,5 @@ func addAllForTexts(r *request) error {
 
 func showAdded(r *request, done adminapi.PolicyEdit, heading string) error {
 	back := r.linkTo(textsURL(r.PathValue("id"))+sourceQuery(r), "texts.back")
-	return r.showDone(doneView{PolicyEdit: done, Heading: heading, Lead: r.t("texts.not_resent"), Links: []link{back}})
+	return showTemplatesAdded(r, doneView{PolicyEdit: done, Heading: heading, Links: []link{back}}, r.PathValue("id"))
 }

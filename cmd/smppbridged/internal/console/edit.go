@@ -32,6 +32,9 @@ func (c *Console) addFormPages() {
 	c.handle("POST /accounts/{id}/texts/check", adminapi.Operate, checkApprovals)
 	c.handle("POST /accounts/{id}/texts/add", adminapi.Operate, addTemplateForTexts)
 	c.handle("POST /accounts/{id}/texts/add-all", adminapi.Operate, addAllForTexts)
+	c.handle("GET /accounts/{id}/kept", adminapi.Operate, keptPage)
+	c.handle("POST /accounts/{id}/kept", adminapi.Operate, sendKept)
+	c.handle("POST /accounts/{id}/kept/key", adminapi.Operate, setKeepUnmatched)
 	c.handle("GET /templates/{code}/add", adminapi.Operate, newTemplatePage)
 	c.handle("POST /templates/{code}/add", adminapi.Operate, addTemplate)
 	c.handle("GET /signatures/add", adminapi.Operate, newSignaturePage)
@@ -103,6 +106,7 @@ type doneView struct {
 	Changes policyDiff
 	Links   []link
 	Panels  []panel
+	Kept    []keptOffer
 	Search  string // a phone number whose page the user can return to
 }
 

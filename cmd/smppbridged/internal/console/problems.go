@@ -57,8 +57,12 @@ func (r *request) problemRow(p adminapi.Problem) problemRow {
 		Start: wording.MinuteOnDay(p.Since, r.now), End: wording.MinuteOnDay(p.RecoveredAt, r.now)}
 	row.Sentence, row.NextStep = p.In(r.words.Code)
 	row.Here = row.URL == r.URL.EscapedPath() || !r.audience().offers(row.URL)
-	if row.Alert.Effect == alerts.TextsNeedMapping && r.canOperate() && !r.caller.IsLimited() {
+	switch {
+	case !r.canOperate() || r.caller.IsLimited():
+	case row.Alert.Effect == alerts.TextsNeedMapping:
 		row.Cure = new(r.linkTo(textsURL(p.Object), "texts.label"))
+	case row.Alert.Effect == alerts.TextsWait:
+		row.Cure = new(r.linkTo(keptURL(p.Object), "kept.label"))
 	}
 	return row
 }

@@ -85,5 +85,5 @@ func addTemplate(r *request) error {
 	} else {
 		v.Notes = []string{r.t("edit.template_unused")}
 	}
-	return r.showDone(v)
+	return showTemplatesAdded(r, v, done.Template.Accounts...)
 }

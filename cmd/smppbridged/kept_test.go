@@ -1,0 +1,127 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+)
+
+// shippedText matches the simulator's template SMS_100000002, which the account "otp" lacks.
+func shippedText(i int) string {
+	return fmt.Sprintf("尊敬的王伟，您的订单A%d已发货，请注意查收。", i)
+}
+func keptPhone(i int) string { return fmt.Sprint(13900000000 + i) }
+
+func addShippedTemplate(c userClient) browsedPage {
+	return c.browse(200, "/accounts/otp/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
+}
+
+func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	c := userAt(t, s.httpAddr.String())
+	const texts, kept = "/accounts/otp/texts", "/accounts/otp/kept"
+	hasWarning := func() bool { return strings.Contains(c.browse(200, "/").html, kept) }
+	offer := c.browse(200, texts)
+	offer.shows("also delivered ones", "stays “failed”", "no longer sees a refusal")
+	offer.submit(200, "Keep unmatched texts").shows("now keeps")
+	c.browse(200, kept).shows("No kept text")
+	c.browse(404, "/accounts/nobody/kept")
+
+	esme := s.bind("otp", smpp.Transceiver)
+	want(t, "err", esme.receipt(esme.mustSubmit(keptPhone(0), shippedText(0))).Err, "031")
+	s.eventually("the first kept text is a warning", hasWarning)
+	c.browse(200, "/").shows("The oldest is deleted at 20")
+	for i := 1; i < 12; i++ {
+		esme.mustSubmit(keptPhone(i), shippedText(i))
+	}
+	c.browse(200, texts).shows("The sample has 12 texts")
+	_, metrics := s.admin(http.MethodGet, "/metrics")
+	want(t, "they count as refused", strings.Contains(metrics, `recent_failures{account="otp",kind="submit"} 12`), true)
+	want(t, "they count as failed", strings.Contains(metrics, `recent_failures{account="otp",kind="message"}`), false)
+	c.browse(200, kept).shows(`data-unsent="12" data-matching="0"`, "still no template")
+
+	added := addShippedTemplate(c)
+	added.shows(`data-unsent="12" data-matching="12"`, "only when you say so")
+	c.with("Accept-Language", "zh").browse(200, kept).shows("补发 12 条")
+	c.expect(200, `POST /v1/accounts/otp/kept {"since":"2999-01-01T00:00:00Z"}`)
+	c.browse(400, kept, "ended_by", "yesterday")
+	esme.mustSubmit(keptPhone(0), shippedText(0))
+	added.submit(200, "Send 12").shows("11 kept texts are queued", "No kept text")
+	added.submit(200, "Send 12").shows("0 kept texts are queued")
+	wantSMS(s, 12)
+	s.eventually("the warning ends", func() bool { return !hasWarning() })
+
+	c.browse(200, texts).submit(200, "Stop keeping")
+	status, _ := esme.submit(phone, "没有这个模板")
+	want(t, "status without the key", status, smpp.StatusInvDftMsgID)
+	viewer, _ := s.addStaff()
+	viewer.browse(403, kept)
+}
+
+func TestKeptTextsSurviveKilledLeader(t *testing.T) {
+	t.Parallel()
+	const short, all = 200, 210
+	f := prepareThree(t)
+	killLeader := f.startWithProcess()
+	s, survivors := f.nodes[1], f.nodes[1:]
+	c := userAt(t, s.httpAddr.String())
+	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"keep_unmatched":"true"}}`)
+	s.sync()
+	submit := func(esme *client, i int) {
+		if i < short {
+			esme.mustSubmit(keptPhone(i), shippedText(i))
+			return
+		}
+		for seq, part := range strings.SplitAfterN(shippedText(i), "，", 2) {
+			esme.mustSubmit(keptPhone(i), part, func(m *smpp.SubmitSM) {
+				m.ESMClass = smpp.ESMClassUDHI
+				m.ShortMessage = string(smpp.Concat{Ref: 9, Total: 2, Seq: byte(seq + 1)}.AppendUDH(nil)) + m.ShortMessage
+			})
+		}
+	}
+	send := func(s *system, q adminapi.KeptRequest) (adminapi.Kept, error) {
+		return adminapi.SendKept.Call(t.Context(), adminapi.Client{Addr: s.httpAddr.String()}, q, nil, "otp")
+	}
+	awaitUnsent := func(n int) {
+		for _, s := range survivors {
+			s.eventually(fmt.Sprint(n, " unsent texts"), func() bool {
+				kept, err := send(s, adminapi.KeptRequest{DryRun: true})
+				return err == nil && kept.Unsent == n
+			})
+		}
+	}
+	esme := s.bind("otp", smpp.Transmitter)
+	for i := range all {
+		submit(esme, i)
+	}
+	killLeader()
+	awaitUnsent(all)
+	want(t, "SMS before the template", len(f.sim.Ledger()), 0)
+
+	addShippedTemplate(c).shows(`data-matching="210"`)
+	esme = s.bind("otp", smpp.Transmitter)
+	for _, i := range []int{0, 1, 100, short - 1, short, all - 1} {
+		submit(esme, i)
+	}
+	awaitUnsent(all - 6)
+	var admins sync.WaitGroup
+	for _, s := range survivors {
+		admins.Go(func() {
+			if _, err := send(s, adminapi.KeptRequest{}); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	admins.Wait()
+	awaitUnsent(0)
+	wantSMS(s, all)
+	for i := range all {
+		want(t, "SMS to "+keptPhone(i), s.smsCount(keptPhone(i)), 1)
+	}
+}
