@@ -131,8 +131,11 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 	t := p.Templates[m.TemplateCode]
 	segments, keys := dispatch.Segments(a, t, &m), append(keysOf(&e.message), keysOf(&m)...)
 	c := &candidate{a.SystemID, e, draft, segments, a.Price(t) * billing.Amount(segments), keys}
-	if r.repeats.has(c) {
+	switch {
+	case r.repeats.has(c):
 		return nil, skipResent
+	case e.isKept(a) && r.repeats.mayHaveErased(e.number, &m):
+		return nil, skipMaybeResent
 	}
 	return c, ""
 }

@@ -57,6 +57,15 @@ func (r *request) isForgotten(e *finalMessage) bool {
 	return ok && e.status.AcceptedAt <= request.At
 }
 
+// A templateUse is what remains of a message without its text. A long text may have no template.
+type templateUse struct{ account, phone, template string }
+
+// mayHaveErased reports whether an erased message may be the client's repeat of the kept text n, whose
+// copy is m. Texts are erased if the account was without the key for a while.
+func (r *repeats) mayHaveErased(n store.Number, m *store.Message) bool {
+	return max(r.erased[templateUse{m.Account, m.Phone, m.TemplateCode}], r.erased[templateUse{m.Account, m.Phone, ""}]) > n
+}
+
 // A submit is a message of a client, with its times in Unix ms.
 type submit struct {
 	number             store.Number

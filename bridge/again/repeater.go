@@ -53,6 +53,7 @@ const (
 	skipCancelled    = "cancelled"
 	skipCode         = "one_time_code"
 	skipResent       = "resent"
+	skipMaybeResent  = "maybe_resent"
 	skipCopy         = "copy"
 	skipRefused      = "refused"
 	skipOldRef       = "old_ref"
@@ -75,6 +76,7 @@ var skipSentences = map[string]string{
 	skipCancelled:    "The message was cancelled.",
 	skipCode:         "The message may be a one-time code. Fix the cause, then request a new code.",
 	skipResent:       "The message has already been sent again.",
+	skipMaybeResent:  "A later message to the phone may be the same kept text. Its text is erased.",
 	skipCopy:         "The message is a copy that failed too. Use --copies to try once more.",
 	skipRefused:      "The client got an error response, so it may have submitted the text again.",
 	skipOldRef:       "The ref has expired, so the client may have sent the message again unnoticed.",

@@ -43,6 +43,8 @@ type repeats struct {
 	scheduled map[smsKey]int64
 	// submits has the messages of both maps that are no copies. Only a scheduled copy needs them.
 	submits map[smsKey][]submit
+	// erased has the last message of a client that has not failed, and has lost its text.
+	erased map[templateUse]store.Number
 }
 
 // watchRepeats prepares to look for repeats of the given messages.
@@ -60,7 +62,7 @@ func (r *request) watchRepeats(ctx context.Context, numbers []store.Number) erro
 	}
 	r.repeats = repeats{
 		newest: map[smsKey]store.Number{}, scheduled: map[smsKey]int64{}, submits: map[smsKey][]submit{},
-		scan: recipients.scan(first + 1),
+		erased: map[templateUse]store.Number{}, scan: recipients.scan(first + 1),
 	}
 	return r.readRepeats(ctx)
 }
@@ -107,6 +109,9 @@ func (r *request) noteRepeat(n store.Number) error {
 	case m.Segment.Total > 0, m.AvoidCompany != "": // the joined message, or the first SMS, has the result
 		return nil
 	case hasFailed(s.Ending) && !s.Resent:
+		return nil
+	case m.Resends == 0 && m.Text+m.Params == "":
+		r.repeats.erased[templateUse{m.Account, m.Phone, m.TemplateCode}] = n
 		return nil
 	case m.Resends != 0 && m.SendAt != 0: // The kept text stands for its copy.
 		return nil

@@ -104,6 +104,7 @@ again.skip.old_ref: ["the ref has expired, so the client may have repeated the m
 again.skip.incomplete: ["parts never arrived", "分段不完整"]
 again.skip.no_text: ["the text is erased, because the account had no keep_texts", "账号未启用 keep_texts，内容已清除"]
 again.skip.other_number: ["the current policy reads a different phone number", "当前策略解析出的号码不同"]
+again.skip.maybe_resent: ["a later message to the phone, whose text is erased, may be the same", "此后发往该号码的短信可能与它相同，但内容已清除，无法核对"]
 again.skip.too_late: ["the client's own validity period is over", "已超过客户端指定的有效期"]
 again.skip.forgotten: ["the phone number was forgotten on request", "该号码已按要求删除"]
 again.skip.no_receipt: ["the client requested no receipt", "客户端未请求回执"]
