@@ -333,3 +333,19 @@ func TestKeptTextIsNotSentAfterAnErasedRepeat(t *testing.T) {
 		r.wantSMS(5)
 	})
 }
+
+func TestScheduledTwinsGiveOneSMSInAnyOrder(t *testing.T) {
+	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
+		at := scheduled(time.Now().Add(time.Hour))
+		older := []store.Number{e.accepted(labText, at), e.accepted(labText, phoneOf(1), inAnHour)}
+		r.skim(5 * time.Minute)
+		e = r.bind("lab", smpp.Transmitter)
+		newer := []store.Number{e.accepted(labText, at), e.accepted(labText, phoneOf(1), inAnHour)}
+		r.putKept("", labTemplate)
+		r.wantResend(again.Options{}, "2 map[] map[]", older...)
+		r.wantResend(again.Options{}, "0 map[resent:2] map[]", newer...)
+		r.skim(70 * time.Minute)
+		r.wantResend(again.Options{}, "0 map[resent:2] map[]", newer...)
+		r.wantSMS(2)
+	})
+}

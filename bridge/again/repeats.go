@@ -43,6 +43,8 @@ type repeats struct {
 	scheduled map[smsKey]int64
 	// submits has the messages of both maps that are no copies. Only a scheduled copy needs them.
 	submits map[smsKey][]submit
+	// copies has the scheduled copies, each with the times of its kept text.
+	copies map[smsKey][]submit
 	// erased has the last message of a client that has not failed, and has lost its text.
 	erased map[templateUse]store.Number
 }
@@ -62,7 +64,7 @@ func (r *request) watchRepeats(ctx context.Context, numbers []store.Number) erro
 	}
 	r.repeats = repeats{
 		newest: map[smsKey]store.Number{}, scheduled: map[smsKey]int64{}, submits: map[smsKey][]submit{},
-		erased: map[templateUse]store.Number{}, scan: recipients.scan(first + 1),
+		copies: map[smsKey][]submit{}, erased: map[templateUse]store.Number{}, scan: recipients.scan(first + 1),
 	}
 	return r.readRepeats(ctx)
 }
@@ -113,8 +115,8 @@ func (r *request) noteRepeat(n store.Number) error {
 	case m.Resends == 0 && m.Text+m.Params == "":
 		r.repeats.erased[templateUse{m.Account, m.Phone, m.TemplateCode}] = n
 		return nil
-	case m.Resends != 0 && m.SendAt != 0: // The kept text stands for its copy.
-		return nil
+	case m.Resends != 0 && m.SendAt != 0:
+		return r.noteScheduledCopy(n, &m)
 	}
 	keys := keysOf(&m)
 	if a := r.Policy.Load().Accounts[m.Account]; a != nil && len(m.Parts) > 0 {
@@ -135,6 +137,18 @@ func (r *request) noteRepeat(n store.Number) error {
 	return nil
 }
 
+// noteScheduledCopy lets the copy n stand only for the kept texts with the schedule of its original.
+func (r *request) noteScheduledCopy(n store.Number, m *store.Message) error {
+	original, s, err := r.Node.Store.Lookup(m.Resends)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return err
+	}
+	for _, key := range append(keysOf(m), keysOf(&original)...) {
+		r.repeats.copies[key] = append(r.repeats.copies[key], submit{n, s.AcceptedAt, m.SendAt})
+	}
+	return nil
+}
+
 // noteCandidate makes the older messages of a request repeats of c.
 func (r *repeats) noteCandidate(c *candidate) {
 	for _, key := range c.keys {
@@ -149,9 +163,13 @@ func (r *repeats) noteCandidate(c *candidate) {
 // original failed is another reminder, not a repeat.
 func (r *repeats) has(c *candidate) bool {
 	e := c.original
+	isRepeat := func(s submit) bool { return s.repeats(e.submit()) }
 	return slices.ContainsFunc(c.keys, func(key smsKey) bool {
-		if !c.draft.SendAt.IsZero() {
-			return slices.ContainsFunc(r.submits[key], func(s submit) bool { return s.repeats(e.submit()) })
+		switch {
+		case slices.ContainsFunc(r.copies[key], isRepeat):
+			return true
+		case !c.draft.SendAt.IsZero():
+			return slices.ContainsFunc(r.submits[key], isRepeat)
 		}
 		return r.newest[key] > e.number || r.scheduled[key] >= e.status.ChangedAt
 	})
