@@ -51,6 +51,9 @@ func (a *Account) keepText(msg *store.Message, n namedContent, err error) bool {
 	if nearest.ClassRules.Urgent || kept.MayBeCode(nearest.Class, nearest.ClassRules, refused.text, nearest.Text) {
 		return false
 	}
+	if _, _, givesCode := template.FindCode(refused.text); givesCode { // Its template would be one for codes.
+		return false
+	}
 	msg.Text, msg.SignName = refused.text, n.sign
 	return true
 }
