@@ -352,3 +352,20 @@ func TestScheduledTwinsGiveOneSMSInAnyOrder(t *testing.T) {
 		r.wantSMS(2)
 	})
 }
+
+func TestKeptTextOutlivesItsRef(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		put := func(templates string) {
+			r.putPolicy(strings.NewReplacer("KEYS", "", "MORE", templates, "path: /a,", "path: /a, fields: {ref: serial},").Replace(keptPolicy))
+			pass(time.Second)
+		}
+		put("")
+		r.request("lab", "POST /a", "phone=13900000001,13900000002&serial=7&content="+labText, 200, 0)
+		r.skim(25 * time.Hour)
+		put(labTemplate)
+		r.request("lab", "POST /a", "phone=13900000002&serial=7&content="+labText, 200, 0)
+		r.wantResend(again.Options{}, "1 map[resent:1] map[]", 1, 2)
+		r.request("lab", "POST /a", "phone=13900000001&serial=7&content=订单1已发货", 200, 0) // The ref is free again.
+		r.wantSMS(3)
+	})
+}

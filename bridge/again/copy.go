@@ -72,12 +72,16 @@ func (e *finalMessage) whyNotResend(p *policy.Policy, copies bool, now time.Time
 		return skipPart
 	case m.Text == "" && m.Params == "":
 		return skipNoText
-	case ref.FromEcho(m.Echo) != "" && now.Add(refMargin).UnixMilli() >= s.AcceptedAt+m.DedupeFor:
+	case e.hasOldRef(now) && !kept.IsSingle(m): // The repeat of a kept text is found by its text.
 		return skipOldRef
 	case m.Resends != 0 && !copies:
 		return skipCopy
 	}
 	return ""
+}
+
+func (e *finalMessage) hasOldRef(now time.Time) bool {
+	return ref.FromEcho(e.message.Echo) != "" && now.Add(refMargin).UnixMilli() >= e.status.AcceptedAt+e.message.DedupeFor
 }
 
 // badNumber returns the reason to skip a message that failed because of its number, or "".
@@ -113,6 +117,9 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 		}
 		if reason := r.keepTimes(a, e, &draft); reason != "" {
 			return nil, reason
+		}
+		if e.hasOldRef(r.Node.Now()) { // The client may use the ref for another message.
+			draft.Original, draft.Wants = nil, 0
 		}
 	}
 	if err == nil {
