@@ -28,6 +28,8 @@ import (
 const (
 	errNoTemplate = "031"
 
+	scheduleSlack = 30_000 // ms by which equal schedules may differ, as in package again
+
 	readSize       = 4096 // messages in one transaction
 	readsPerScrape = 25   // After a start, the next scrape continues where this one has stopped.
 )
@@ -80,7 +82,6 @@ type Summary struct {
 }
 
 // Find returns the account's kept texts that were accepted since the given time, also the sent ones.
-// The account need not have the key any more.
 func (x *Index) Find(ctx context.Context, settings *configs.Account, since time.Time) (numbers []store.Number, s Summary, err error) {
 	for more := true; more; {
 		x.mu.Lock() // A scrape can run between two reads.
@@ -187,7 +188,9 @@ func (t *text) isRepeatedBy(later *store.DueItem) bool {
 	case m.Resends != 0:
 		return m.Resends == t.number
 	}
-	return m.SendAt == 0 || store.FromMillis(m.SendAt).Sub(store.FromMillis(t.sendAt)).Abs() < time.Minute
+	// A relative schedule moves with its submit.
+	moved, waited := m.SendAt-t.sendAt, later.Status.AcceptedAt-t.acceptedAt
+	return m.SendAt == 0 || max(moved, -moved) <= scheduleSlack || max(moved-waited, waited-moved) <= scheduleSlack
 }
 
 func (a *account) dropUnsent(hash uint64, drop func(*text) bool) {
