@@ -63,7 +63,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `POST /v1/messages/refused {}`},
 	{"operate", 200, `POST /v1/messages/refused {"unmasked":true}`},
 	{"operate", 200, `POST /v1/messages/resend {"account":"test","dry_run":true}`},
-	{"operate", 200, `POST /v1/accounts/test/kept {"dry_run":true}`},
+	{"operate", 409, `POST /v1/accounts/test/kept {"dry_run":true}`},
 	{"operate", 200, `POST /v1/messages/redeliver {"account":"test","dry_run":true}`},
 	{"admin", 200, `POST /v1/messages/forget {"phone":"PHONE","dry_run":true}`},
 	{"view", 200, `GET /v1/incoming`},

@@ -60,6 +60,7 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 	c.browse(200, texts).submit(200, "Stop keeping")
 	status, _ := esme.submit(phone, "没有这个模板")
 	want(t, "status without the key", status, smpp.StatusInvDftMsgID)
+	c.browse(409, kept).shows("Turn it on again")
 	viewer, _ := s.addStaff()
 	viewer.browse(403, kept)
 }

@@ -12,6 +12,7 @@ kept.begun: ["{1} now keeps the texts that have no template", "{1} 已开始暂�
 kept.end: ["Stop keeping", "停止暂存"]
 kept.end_effect: ["Texts without a template are refused again. The warning ends, so send the kept texts first.", "没有模板的短信将重新被拒绝。警告也会随之结束，请先补发已暂存的短信。"]
 kept.ended: ["{1} keeps no more texts", "{1} 已停止暂存短信"]
+kept.off: ["{1} does not have keep_unmatched. Turn it on again on the page Refused texts, to send the texts that were kept.", "{1} 未启用 keep_unmatched。如需补发此前暂存的短信，请在“被拒短信”页重新启用。"]
 kept.collects: ["The sample is collected for as long as the account keeps unmatched texts.", "账号暂存无模板短信期间，会一直收集样本。"]
 
 kept.label: ["Kept texts", "暂存短信"]

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"net/http"
 	"slices"
 
 	"smppbridge/bridge/again"
@@ -19,6 +20,9 @@ func (s *Server) sendKept(r request, req adminapi.KeptRequest) (out adminapi.Kep
 	at := slices.IndexFunc(accounts, func(a configs.Account) bool { return a.SystemID == r.PathValue("id") })
 	if at < 0 {
 		return out, policy.ErrUnknownAccount
+	}
+	if !accounts[at].KeepUnmatched { // Its long texts would be resent without the rules for kept ones.
+		return out, adminapi.Refuse(http.StatusConflict, "the account has no keep_unmatched: set the key to send the texts that it has kept")
 	}
 	if err := s.Cluster.Sync(ctx); err != nil {
 		return out, err

@@ -97,8 +97,11 @@ func offerKept(r *request, id string) (o keptOffer, err error) {
 
 func callKept(r *request, via adminapi.Asker, id string, q adminapi.KeptRequest) (adminapi.Kept, error) {
 	answer, err := adminapi.SendKept.Call(r.Context(), via, q, nil, id)
-	if statusOf(err) == http.StatusNotFound {
+	switch statusOf(err) {
+	case http.StatusNotFound:
 		err = r.refuse(http.StatusNotFound, "account.unknown", id)
+	case http.StatusConflict:
+		err = r.refuse(http.StatusConflict, "kept.off", id)
 	}
 	return answer, err
 }
