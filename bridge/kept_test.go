@@ -369,3 +369,14 @@ func TestKeptTextOutlivesItsRef(t *testing.T) {
 		r.wantSMS(3)
 	})
 }
+
+func TestKeptListsCountAsRefused(t *testing.T) {
+	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
+		e.multi(submitMulti(labText, "8613900000003", "8613900000004"))
+		wantValue(t, "refusals after a submit_multi", r.metric("recent_failures", "kind=submit"), 2)
+		r.request("lab", "POST /a", listForm(0, 3), 200, 0)
+		wantValue(t, "refusals after a dialect's list", r.metric("recent_failures", "kind=submit"), 5)
+		wantValue(t, "unmatched texts", r.metric("unmatched_total"), 2)
+		wantValue(t, "failed messages", r.metric("recent_failures", "kind=message"), 0)
+	})
+}

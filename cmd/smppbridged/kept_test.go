@@ -6,9 +6,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/cmpp"
 	"smppbridge/smpp"
+	"smppbridge/store/journal"
 )
 
 // shippedText matches the simulator's template SMS_100000002, which the account "otp" lacks.
@@ -72,7 +75,7 @@ func TestKeptTextsSurviveKilledLeader(t *testing.T) {
 	killLeader := f.startWithProcess()
 	s, survivors := f.nodes[1], f.nodes[1:]
 	c := userAt(t, s.httpAddr.String())
-	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"keep_unmatched":"true"}}`)
+	s.keepUnmatched()
 	s.sync()
 	submit := func(esme *client, i int) {
 		if i < short {
@@ -125,4 +128,61 @@ func TestKeptTextsSurviveKilledLeader(t *testing.T) {
 	for i := range all {
 		want(t, "SMS to "+keptPhone(i), s.smsCount(keptPhone(i)), 1)
 	}
+}
+
+func (s *system) keepUnmatched() {
+	userAt(s.t, s.httpAddr.String()).expect(200, `POST /v1/accounts/otp/settings {"settings":{"keep_unmatched":"true"}}`)
+}
+
+func TestOldKeptTextsCanBeLeftOut(t *testing.T) {
+	t.Parallel()
+	api := newDatedAPI(t) // The node shares its clock.
+	api.set(-30 * time.Hour)
+	s := api.startNode(t, api.option)
+	s.keepUnmatched()
+	for i, age := range []time.Duration{2 * time.Hour, 0} {
+		s.bind("otp", smpp.Transmitter).mustSubmit(keptPhone(i), shippedText(i))
+		api.set(-age)
+		s.restart()
+	}
+	s.bind("otp", smpp.Transmitter).mustSubmit(keptPhone(2), shippedText(2))
+	offer := addShippedTemplate(userAt(t, s.httpAddr.String()))
+	offer.shows("Send 1 kept text", "Send 2 kept texts", "Send 3 kept texts")
+	offer.submit(200, "Send 2").shows("2 kept texts are queued", `data-unsent="1" data-matching="1"`)
+}
+
+func TestKeptTextIsInTheDailyPost(t *testing.T) {
+	t.Parallel()
+	var group chatGroup
+	s := startSystem(t, group.connect(t), func(o *options) { o.Notify.DailyAt = "00:00" })
+	s.keepUnmatched()
+	s.bind("otp", smpp.Transmitter).mustSubmit(keptPhone(0), shippedText(0))
+	awaitProblem(s, "TextsKept", "otp")
+	day, post := journal.DayOf(time.Now()), newDailyPost(s.node)
+	post.Now = day.End
+	defer background(post.Run).wait()
+	s.eventually("the post", func() bool { return len(group.reports(day)) > 0 })
+	wantTexts(t, group.reports(day)[0], "otp：有短信因没有模板而暂存", "（北京时间）删除")
+}
+
+func TestCMPPKeepsTexts(t *testing.T) {
+	s := startCMPP(t, []string{"a, templates: [SMS_100000001], keep_unmatched: true"})
+	var phones []string
+	for _, v := range []cmpp.Version{cmpp.V2, cmpp.V3} {
+		c, group := s.login(v, "a"), cmppNumbers(fmt.Sprint("139", byte(v)), 4)
+		for _, to := range [][]string{group[:1], group[1:]} {
+			text, _ := smpp.EncodeText(smpp.DataCodingUCS2, 0, shippedText(0))
+			m := sms(text, to...)
+			m.Format = cmpp.FormatUCS2
+			id := c.accepts(m)
+			for i, phone := range to {
+				want(t, "a kept text is delivered", c.report(id, i, phone).Stat == "DELIVRD", false)
+			}
+		}
+		phones = append(phones, group...)
+	}
+	s.shows("/metrics", `recent_failures{account="a",kind="submit"} 8`, `kept_texts{account="a"} 8`)
+	added := userAt(t, s.httpAddr.String()).browse(200, "/accounts/a/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
+	added.submit(200, "Send 8").shows("8 kept texts are queued")
+	wantSMS(s, len(phones))
 }
