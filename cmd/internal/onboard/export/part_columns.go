@@ -53,7 +53,7 @@ func (t table) findPartColumns(rows [][]string) *partColumns {
 		candidates = append(candidates, partColumns{seq: seq, total: -1, reference: reference})
 	}
 	for _, c := range candidates {
-		if !t.spilled && c.fit(rows) {
+		if !t.spilled && c.fit(rows) && c.connect(rows, t.column) {
 			return &c
 		}
 	}
@@ -75,6 +75,37 @@ func (c *partColumns) fit(rows [][]string) bool {
 		c.fromZero = counts[0] > 0 && counts[1] > 2*counts[2]
 	}
 	return 10*misfits <= len(rows)
+}
+
+// connect reports whether the rows show messages in parts. A key, a number of parts, a customer's
+// segment or a place in a list of recipients can have the same header, but makes no such messages.
+func (c *partColumns) connect(rows [][]string, textColumn int) bool {
+	const usualParts = 10
+	type place struct {
+		phone string
+		seq   int
+	}
+	var first, later, following int
+	counts := map[place]int{}
+	for _, row := range rows {
+		p, ok := c.part(row, cellAt(row, textColumn))
+		switch {
+		case !ok:
+		case p.total == 0 && p.seq > 1 && exceedsPart(p.text): // The column counts the parts of a whole text.
+			later++
+		default:
+			counts[place{phoneOf(row), p.seq}]++
+		}
+	}
+	for at, n := range counts {
+		if at.seq == 1 {
+			first += n
+			continue
+		}
+		later += n
+		following += min(n, counts[place{at.phone, at.seq - 1}])
+	}
+	return 2*following >= later && later <= usualParts*first
 }
 
 func cellAt(row []string, column int) string {

@@ -240,10 +240,7 @@ func (r *Reader) readText(t table, row []string) {
 		r.emitRow(spreadsheet.Unescape(text), "")
 		return
 	}
-	phone, before, after := "", "", ""
-	if i := slices.IndexFunc(row, mobileCell.MatchString); i >= 0 {
-		phone = strings.Clone(row[i])
-	}
+	phone, before, after := phoneOf(row), "", ""
 	// A space divides a word from the neighbouring part.
 	if strings.HasPrefix(cell, " "+text) {
 		before = " "
@@ -258,6 +255,11 @@ func (r *Reader) readText(t table, row []string) {
 	p.text = before + p.text + after
 	r.row++
 	r.addPart(p, p.text, phone)
+}
+
+// phoneOf returns a copy of the row's first mobile number, or "".
+func phoneOf(row []string) string {
+	return strings.Clone(cellAt(row, slices.IndexFunc(row, mobileCell.MatchString)))
 }
 
 // isTotal reports whether a row has totals. A name or a text can begin like a total's label, so

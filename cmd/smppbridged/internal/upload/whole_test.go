@@ -40,6 +40,9 @@ func TestColumnsMarkParts(t *testing.T) {
 		{"whole text in each row", "总条数,分段序号", "A," + long + ",2,1;A," + long + ",2,2", long, 0},
 		{"whole text in one row", "计费条数,分段序号", "A," + long + ",2,1", long, 0},
 		{"numbers of rows", "计费条数,序号", "A,甲,2,1;A,乙,2,2;A,丙,2,3", "丙 乙 甲", 0},
+		{"numbers of parts", "状态,分段", "A,甲,好,1;B,乙,好,2", "乙 甲", 0},
+		{"numbers of parts, to one phone", "状态,分段", "A,甲,好,1;A," + long + ",好,2", "甲 " + long, 0},
+		{"places in a list of recipients", "总条数,序号", "A,甲,2,1;B,乙,2,2", "乙 甲", 0},
 		{"attempts", "最多次数,重试次数", "A,甲,2,1;A,乙,2,2", "乙 甲", 0},
 	} {
 		file := "手机号,短信内容," + tt.header + "\n" + strings.NewReplacer("A", "13800138000", "B", "13800138001", ";", "\n").Replace(tt.rows)
@@ -51,6 +54,16 @@ func TestColumnsMarkParts(t *testing.T) {
 	}
 	if got := readAsCommand("短信内容,总条数,分段序号\n甲,2,1\n乙,2,2\n"); len(got) != 2 {
 		t.Errorf("a command gets %q, want the rows, as in the releases", got)
+	}
+}
+
+func TestAKeyNumbersNoParts(t *testing.T) {
+	file := "pk,短信内容\n"
+	for key := range 30 {
+		file += fmt.Sprintf("%d,您的订单%d已发货。\n", key+1, key)
+	}
+	if c := must(Read(strings.NewReader(file), export.Options{})); len(c.Texts) != 30 {
+		t.Errorf("texts = %q, want one for each row", c.Texts)
 	}
 }
 
