@@ -13,14 +13,17 @@ const (
 	englishPiece = `(?:sms|msg|concat|udh|sar)?(?:part|seg(?:ment)?|frag(?:ment)?|split|pk)`
 )
 
-// These match headers in lower case, without spaces and punctuation.
+// headerNoise matches spaces, punctuation, and a remark in brackets.
+var headerNoise = regexp.MustCompile(`[ _.-]|[(（].*`)
+
+// These match headers in lower case, without headerNoise.
 var (
-	partHeader = regexp.MustCompile(`^(?:` + chinesePiece + `(?:序号|编号|号|顺序|索引)?|(?:长短信|条)序号|第几[条段片]|当前(?:[条段片]数?|分[段片]|序号)|` +
-		englishPiece + `(?:no|nr|num|number|index|idx|seq|seqnum|seqno)?)$`)
+	partHeader = regexp.MustCompile(`^(?:` + chinesePiece + `(?:序号|编号|号|顺序|索引)?|(?:长短信|条|子)序号|第几[条段片]|当前(?:[条段片]数?|分[段片]|序号)|` +
+		englishPiece + `(?:no|nr|num|number|id|index|idx|order|seq|seqnum|seqno|sequence)?)$`)
 	// A row's own number has such a header too, so it counts only beside a number of parts.
-	numberHeader = regexp.MustCompile(`^(?:序号|顺序号?|(?:concat|udh)?(?:seq(?:uence)?(?:no|num|number)?|index))$`)
-	totalHeader  = regexp.MustCompile(`^(?:(?:长短信|短信|计费)?总?条数|共几[条段片]|总?` + chinesePiece + `总?[条段]?数量?|` +
-		`(?:sar|concat|udh)?total|(?:sar)?(?:total|num)?` + englishPiece + `s|` + englishPiece + `s?(?:total|count|cnt))$`)
+	numberHeader = regexp.MustCompile(`^(?:(?:短信)?序号|顺序号?|(?:concat|udh)?(?:seq(?:uence)?(?:no|num|number)?|index))$`)
+	totalHeader  = regexp.MustCompile(`^(?:(?:长短信|短信|计费)?(?:总?条数|总数)|共几[条段片]|总?` + chinesePiece + `总?[条段]?数量?|` +
+		`(?:sar|concat|udh)?total(?:count|num)?|(?:sar)?(?:total|num)?` + englishPiece + `s|` + englishPiece + `s?(?:total|count|cnt))$`)
 	referenceHeader = regexp.MustCompile(`^(?:(?:长短信|分[段片])?参考号|(?:sarmsg|concat|udh)?ref(?:erence)?(?:no|num|number)?)$`)
 )
 
@@ -35,8 +38,7 @@ type partColumns struct {
 func (t table) findPartColumns(rows [][]string) *partColumns {
 	named := func(header *regexp.Regexp) (columns []int) {
 		for i, name := range t.header {
-			name = strings.NewReplacer(" ", "", "_", "", "-", "", ".", "").Replace(strings.ToLower(cleanCell(name)))
-			if header.MatchString(name) {
+			if header.MatchString(headerNoise.ReplaceAllString(strings.ToLower(cleanCell(name)), "")) {
 				columns = append(columns, i)
 			}
 		}
@@ -131,7 +133,7 @@ func partNumberOf(cell string) (int, bool) {
 	if cell == "" || cell == "NULL" || cell == `\N` {
 		return 0, true
 	}
-	n, err := strconv.Atoi(strings.TrimSpace(cell))
+	n, err := strconv.Atoi(strings.TrimSuffix(strings.TrimSpace(cell), ".0")) // Some tools write each number as a fraction.
 	return n, err == nil && 0 <= n && n <= maxParts
 }
 
