@@ -2,6 +2,7 @@ package infer
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -16,6 +17,9 @@ var (
 	// Asterisks that stand alone can also be footnotes, products or keys of the phone, as in *165*1#.
 	severalHidden = regexp.MustCompile(`[*＊][.:/-]?[*＊]|^\d*[*＊]\d{4,}$|^\d{4,}[*＊]\d*$|^(?:\d+[*＊]){2,}$`)
 	unitOfNumber  = regexp.MustCompile(`^[年月日号时点分元天床楼诊]`)
+	// emphasis matches words between asterisks at the start of a clause, as in ***重要通知***.
+	emphasis      = regexp.MustCompile(`(?:^|[，。！；：】\]\n]|[,.!;:] )([*＊]{2,})([\p{Han}A-Za-z !！]{2,20})([*＊]{2,})`)
+	afterName     = regexp.MustCompile(`^(先生|女士|小姐|医生|老师|同学|家长|[您你]好|[于在已的向])`)
 	endsInSurname = regexp.MustCompile(check.Surname + `$`)
 )
 
@@ -24,9 +28,11 @@ func maskedValues(text string) (values []span) {
 	if !strings.ContainsAny(text, asterisks) {
 		return nil
 	}
+	emphases := emphasised(text)
 	for _, at := range numberWithMask.FindAllStringIndex(text, -1) {
 		before, value, after := text[:at[0]], text[at[0]:at[1]], text[at[1]:]
-		if !strings.ContainsAny(value, asterisks) {
+		inEmphasis := slices.ContainsFunc(emphases, func(e span) bool { return at[0] < e.to && e.from < at[1] })
+		if !strings.ContainsAny(value, asterisks) || inEmphasis {
 			continue
 		}
 		isName := utf8.RuneCountInString(value) <= 2 && strings.Trim(value, asterisks) == "" && endsInSurname.MatchString(before)
@@ -35,6 +41,18 @@ func maskedValues(text string) (values []span) {
 		}
 	}
 	return values
+}
+
+// emphasised returns the positions of the words that asterisks stress, with these asterisks.
+func emphasised(text string) (list []span) {
+	for _, at := range emphasis.FindAllStringSubmatchIndex(text, -1) {
+		opening, words, closing, after := text[at[2]:at[3]], text[at[4]:at[5]], text[at[6]:at[7]], text[at[7]:]
+		isName := afterName.MatchString(words)
+		if opening == closing && !isName && !unitOfNumber.MatchString(words) && !unitOfNumber.MatchString(after) {
+			list = append(list, span{at[2], at[7]})
+		}
+	}
+	return list
 }
 
 // maskedEnd returns the end of the masked value that has the given position, or 0.

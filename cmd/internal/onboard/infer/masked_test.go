@@ -32,6 +32,22 @@ func TestMaskedValueIsOneVariable(t *testing.T) {
 	}
 }
 
+func TestAsterisksThatHideNothing(t *testing.T) {
+	for text, masked := range map[string]bool{
+		"***重要通知***您的订单已发货。": false, "【青禾】**注意**请空腹。": false, "**Important** Your order has shipped.": false,
+		"*165*S*1000 RWF transferred": false, "Dial *182*1*1# to pay": false,
+		"**月份**的账单已生成。": true, "**消费**元。": true, "***先生***的订单已发货。": true, "尾号****卡号****。": true,
+		"**取走****。": true,
+	} {
+		if got := IsMasked(text); got != masked {
+			t.Errorf("IsMasked(%q) = %v, want %v", text, got, masked)
+		}
+	}
+	if d := onlyDraft(t, "**重要**您的验证码######，请勿泄露。"); d.Class != drafts.OTP || d.ClientText != "" {
+		t.Errorf("draft = %s %q, want a code with the whole text", d.Class, d.Text)
+	}
+}
+
 func TestMaskedCodeIsACode(t *testing.T) {
 	for text, want := range map[string]string{
 		"您的登录验证码是******，10分钟内有效。":          "您的登录验证码是888888，10分钟内有效。",
