@@ -21,6 +21,8 @@ func TestDraftsTakeLaterCalendarWords(t *testing.T) {
 		"2026-2027学年第一学期": "2027-2028学年第二学期", "2026年秋季学期": "2027年春季学期", "2026年下学期": "2027年上学期",
 		"Q4": "Q1", "2026Q4": "2027Q1", "FY26": "FY27", "December 2026": "January 2027", "for May": "for June", "week 52": "week 1",
 		"the fourth quarter": "the first quarter", "2026.12": "2027.01", "第17周周三": "第1周周四",
+		"请于15号前": "请于3号前", "二十五日之前": "三日之前", "第三个星期": "第一个星期", "2026年第四季": "2027年第一季", "十二月内": "一月内", "四季度内": "一季度内",
+		"for DEC": "for JAN", "for Sept": "for Oct", "2026-W52": "2027-W01",
 		// The texts show only a part of the change.
 		"十<一|二>月份": "一月份", "第十<五|六|七|八>周": "第二周", "2026年第<3|4>季度": "2027年第1季度", "第1#周": "第1周", "请假从周一至周<二|三|四|五>": "请假从周二至周三",
 		"<张|王|李|赵|刘><伟|芳|三|明|丽>五月": "欧阳明十二月",
@@ -40,6 +42,7 @@ func TestDraftsTakeLaterCalendarWords(t *testing.T) {
 func TestWordsThatStayTheSameStayFixed(t *testing.T) {
 	for _, words := range []string{
 		"营业时间8:00-17:00", "有效期3个月", "保修1年", "两周后复查", "孕17周", "三月内有效", "一季度一次", "每一季度", "每年三月", "上一季度", "本月", "下学期",
+		"有效期三月", "术后三月", "一月后复查", "赠送一季度", "每月上旬", "每月25号前", "每季度第一周", "3号楼", "2号前台", "三日前", "初三", "MARKET",
 		"统一月结", "第十周年", "第二周期", "七日内", "半年", "12000年", "May we help", "Market", "Q45", "满2026元", "共2026.12元", "见 example.com/Q4",
 	} {
 		d := onlyDraft(t, fmt.Sprintf(calendarForm, words))
