@@ -9,7 +9,8 @@ const (
 )
 
 var (
-	weekday = regexp.MustCompile(`^` + weekdayForm + `$`)
+	weekday    = regexp.MustCompile(`^` + weekdayForm + `$`)
+	anyWeekday = regexp.MustCompile(weekdayForm)
 	// endsInDate matches the text before a weekday that belongs to a date.
 	endsInDate = regexp.MustCompile(DateForm + `([ T]?` + ClockForm + `)?[ (（]*$`)
 	// These match the text around a weekday that is no date. It is a part of opening hours
@@ -22,6 +23,9 @@ var (
 	// otherWord matches common words and names that begin like a weekday.
 	otherWord = regexp.MustCompile(`^(周(天|六福|日[程志常报]|[三四]维|一[般直定起])|Sun\b)`)
 )
+
+// MayHaveWeekday is false if [Find] finds no weekday in a text. It is much faster.
+func MayHaveWeekday(text string) bool { return anyWeekday.MatchString(text) }
 
 // namesNoDay reports whether a weekday belongs to opening hours or to another word.
 func namesNoDay(before, day, after string) bool {

@@ -37,7 +37,12 @@ func (l layout) calendarWords(weekdays bool) [][]calendar.Word {
 	for i := range votes {
 		votes[i] = map[calendar.Word]int{}
 	}
-	for n := range read {
+	if weekdays && !slices.ContainsFunc(l.fixed, calendar.MayHaveWeekday) {
+		read = 0
+	}
+	hasVotes := func(count map[calendar.Word]int) bool { return len(count) > 0 }
+	// The search is slow, so it ends when no word can get a majority.
+	for n := 0; n < read && (2*n < read || slices.ContainsFunc(votes, hasVotes)); n++ {
 		text, starts := l.text(n*l.texts/read, weekdays)
 		for _, whole := range calendar.Find(text) {
 			if whole.Weekday != weekdays {
