@@ -40,7 +40,7 @@ var (
 	// withDigit matches a number or an identifier.
 	withDigit = regexp.MustCompile(`[[:alpha:]]*\p{Nd}(?:[[:alpha:]\p{Nd}]|[.,:-]\p{Nd})*`)
 	// lettersAsCode matches letters after a word for a code, or in a link's path or query.
-	lettersAsCode = regexp.MustCompile(`((?:[码碼]|口令|(?i:code|password|pin)(?: is|:))[为是:： 【\[(（“"]*|[/=])[[:alpha:]][\w-]{3,}`)
+	lettersAsCode = regexp.MustCompile(`((?:[码碼]|口令|(?i:code|password|pin|otp|token|key)(?: is|:))[为是:： 【\[(（“"]*|[/=])[[:alpha:]][\w-]{3,}`)
 )
 
 // hideNumbers replaces each number, code and password of a text with one "*".

@@ -24,6 +24,7 @@ func TestLeftTextsShowNoDigitsOrCodes(t *testing.T) {
 		"王伟您好，１２床血钾6.8，单号AB12cd":              "王伟您好，*床血钾*，单号*",
 		"验证码QWERTY，请勿泄露":                      "验证码*，请勿泄露",
 		"初始密码为x!yz#Q，请修改":                     "初始密码为*，请修改",
+		"Your OTP is wxyz, token: abcd":       "Your OTP is *, token: *",
 		"门禁码：hqzt":                            "门禁码：*",
 		"Open https://t.example.cn/kWzPq now": "Open https://t.example.cn/* now",
 	} {
