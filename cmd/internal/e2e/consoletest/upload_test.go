@@ -91,6 +91,38 @@ func TestUploadedTextsForetellAnotherDay(t *testing.T) {
 	})
 }
 
+func TestAdminEditsADraft(t *testing.T) {
+	onAPhone(t, func(t *testing.T, b *browser) {
+		h := newHospital(startNode(t, t.TempDir()))
+		texts := "尾号****的卡已挂失。\n" // It is a doubt, and has no draft.
+		for i := range 20 {
+			texts += fmt.Sprintf("您的高血压随访单%d已生成，请按时就诊。\n", 100+i)
+		}
+		file := filepath.Join(t.TempDir(), "texts.txt")
+		must(t, os.WriteFile(file, []byte(texts), 0o600))
+		b.open(h.console() + "/accounts/otp/texts")
+		b.chooseFile(file)
+		b.follow("#upload button", b.say("Upload", "上传并检查"))
+		b.see("#doubts", b.say("asterisks", "星号"))
+		b.see("#left", "的卡已挂失")
+
+		free := func(words string) {
+			b.openPanel(b.say("Make fixed text a variable", "把固定文字改为变量"))
+			b.fill("[name=words]", words)
+			b.follow(".draft-editor button", b.say("Make variable", "改为变量"))
+		}
+		free("高血压")
+		b.see(".draft-editor [role=status]", "20")
+		b.see(".copy", "您的${text}随访单")
+		b.inspect()
+		b.follow(".draft-editor button", b.say("Undo", "撤销"))
+		b.see(".copy", "您的高血压随访单")
+		free("糖尿病")
+		b.see(".draft-editor .note", b.say("not changed", "草稿未修改"))
+		b.inspect()
+	})
+}
+
 func (b *browser) chooseFile(path string) {
 	run(b, chromedp.SetUploadFiles("#upload [type=file]", []string{path}))
 }
