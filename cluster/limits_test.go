@@ -262,7 +262,7 @@ func (l *lane) accept(b *budget) {
 		Charges: [][]store.Charge{b.charges},
 	}
 	for i := range r.of {
-		m := store.Message{Account: b.name, Phone: "13900000000", Text: fmt.Sprint(r.text, " ", i), KeepText: true}
+		m := store.Message{Account: b.name, Phone: "13900000000", Text: fmt.Sprint(r.text, " ", i), TemplateCode: "SMS_1", KeepText: true}
 		cmd.Messages = append(cmd.Messages, store.Submission{Message: m})
 	}
 	res, outcome := l.propose(cmd)
