@@ -2,7 +2,6 @@ package streak
 
 import (
 	"hash/maphash"
-	"math"
 	"slices"
 	"time"
 )
@@ -58,16 +57,13 @@ func (d *distinct) remove(hash Hash) (removed repeats, ok bool) {
 	return repeats{}, false
 }
 
-// count returns the number of different failures in the alerts' period, or +Inf for too many.
+// count returns the number of different failures in the alerts' period, up to maxDistinct.
 func (d distinct) count(now int64) (n float64, shown bool) {
 	for _, r := range d {
 		if !olderThan(distinctWithin, r.last, now) {
 			n++
 		}
 		shown = shown || !olderThan(showDistinctFor, r.last, now)
-	}
-	if n == maxDistinct {
-		return math.Inf(1), true
 	}
 	return n, shown
 }

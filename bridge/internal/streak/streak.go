@@ -99,10 +99,10 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 			"overload is like new_submit, for ESME_RMSGQFUL and ESME_RSYSERR. Absent after a day without a failure, overload after 10 minutes."),
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
 		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures. Absent after an hour."),
-		distinct: desc("distinct_failures", "Different failures of the last 5 minutes, or +Inf from 100 on: pairs of phone and text that this node refused "+
+		distinct: desc("distinct_failures", "Different failures of the last 5 minutes, up to 100: pairs of phone and text that this node refused "+
 			"(invalid, overload), and the cluster's failed phones without the recipients' own errors (message). Absent after 15 minutes."),
 		failedPhones: labelled("route_failed_phones", "Different phones in this node's retried or uncertain calls of the last 5 minutes, "+
-			"or +Inf from 100 on. A call has one phone. Absent after 15 minutes.", "route"),
+			"up to 100. A call has one phone. Absent after 15 minutes.", "route"),
 		failedCalls: labelled("route_failed_calls", "Throttled calls and calls without a usable answer since the last one that the API accepted or rejected, "+
 			"and the status queries without an answer since then, up to 100. Absent after 10 minutes. Leader only.", "route"),
 		unreported: labelled("unreported_phones", "Different phones that this node sent to over 15 minutes ago, with no report for any message since, "+

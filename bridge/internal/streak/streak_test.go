@@ -66,7 +66,7 @@ func TestRepeats(t *testing.T) {
 
 		{times("same-text ", 30) + "other-text other-phone quota", "invalid", "invalid=3"},
 		{times("text ", 99), "invalid", "invalid=99"},
-		{times("text ", 101), "invalid", "invalid=+Inf"},
+		{times("text ", 101), "invalid", "invalid=100"},
 		{"text 5m", "invalid", "invalid=0"},
 		{"text 5m 5m 5m", "invalid", ""},
 

@@ -1,7 +1,6 @@
 package sitetest
 
 import (
-	"math"
 	"slices"
 	"time"
 )
@@ -91,10 +90,8 @@ func (r *repeats) awaitReport(e Event) {
 
 func (r *repeats) addRepeats(values map[string]float64) {
 	for series, list := range r.distinct {
-		if count := within(5*time.Minute, list); count == 100 {
-			values[series] = math.Inf(1)
-		} else if within(15*time.Minute, list) > 0 {
-			values[series] = float64(count)
+		if within(15*time.Minute, list) > 0 {
+			values[series] = float64(within(5*time.Minute, list))
 		}
 	}
 	if r.failedCalls > 0 && time.Since(r.lastFailedCall) < showRowFor {
