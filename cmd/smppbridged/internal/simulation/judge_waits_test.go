@@ -81,7 +81,11 @@ func (j *judge) newWait(m *message, after, next *call, tries int) wait {
 	if next != nil {
 		possible.to = next.at
 	}
-	obstacles := j.obstacles(m, j.routesFor(m))
+	routes := j.routesFor(m)
+	if after != nil && after.atTencent() && m.uncertain(after) { // Only another company can send the second SMS.
+		routes = filter(routes, func(route string) bool { return route != tencentRoute })
+	}
+	obstacles := j.obstacles(m, routes)
 	if after != nil {
 		obstacles = append(obstacles, j.phoneMayBeFull(m, j.fallsIn(span{m.due(), after.at}))...)
 	}
