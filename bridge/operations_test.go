@@ -361,6 +361,7 @@ func testLostReplace(t *testing.T, ends bool, want smpp.Status) {
 		e := r.bind("any", smpp.Transmitter)
 		n := e.accepted("one", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000001000000R" })
 		e.Send(&smpp.ReplaceSM{MessageID: n.String(), ShortMessage: submitSM("two").ShortMessage})
+		pass(time.Millisecond) // The replacement is applied before the schedule is reached.
 		r.jump(1, 11*time.Minute)
 		if calls := r.api.called(); len(calls) != 1 || calls[0].Recipients[0].Params != `{"content":"two"}` {
 			t.Fatalf("unexpected calls: %+v", calls)

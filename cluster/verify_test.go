@@ -37,7 +37,7 @@ func TestStateHashNeedsAMajority(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			s := newTestNode(t, func(c *Config) { c.PulseInterval = time.Hour })
+			s := newTestNode(t, func(c *Config) { c.PulseInterval, c.MarkInterval = time.Hour, 10*time.Hour })
 			s.start()
 			eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
 			n, r := s.node, s.node.lead.current()
@@ -56,7 +56,6 @@ func TestStateHashNeedsAMajority(t *testing.T) {
 					n.peers.done(id, &peerState{status: nodeStatus{mark: mark, hash: own + uint64(hash) - 1}})
 				}
 			}
-			n.cfg.MarkInterval = 10 * time.Hour
 			before := n.raft.LastIndex()
 			err := a.countVotes(r, others, 2)
 			if named := n.raft.LastIndex() > before; named != test.named || (err != nil) != test.fatal {
