@@ -44,7 +44,7 @@ func (n *Node) measureDisk() {
 }
 
 // fullestDisk returns the least free space among the node's directories, and that directory.
-func (c Config) fullestDisk() (least int64, fullest string, err error) {
+func (c *Config) fullestDisk() (least int64, fullest string, err error) {
 	for i, dir := range append([]string{c.Dir}, c.DataDirs...) {
 		free, err := raftlog.FreeBytes(dir)
 		if err != nil {
