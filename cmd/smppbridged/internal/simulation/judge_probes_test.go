@@ -130,5 +130,6 @@ func opensCircuit(failed []*call) bool {
 // because its last query before the first failed call got no answer.
 func (j *judge) maySuspectFilter(c *call, firstFailure moment) bool {
 	asked := filter(j.queries, func(q query) bool { return q.node == c.node && q.route == c.route && q.at <= firstFailure })
-	return len(asked) > 0 && !asked[len(asked)-1].answered
+	// Queries overlap, so the leader can take another one for its latest.
+	return slices.ContainsFunc(asked, func(q query) bool { return !q.answered && q.at+slowestAnswer >= asked[len(asked)-1].at })
 }
