@@ -35,7 +35,7 @@ func TestConsoleEditsADraft(t *testing.T) {
 	fixed.submit(303, "Undo") // A second click undoes no other edit.
 	page().shows(freed, `!data-count="rare"`)
 	records, err := s.store.Records("upload-edits", "", 10)
-	if err != nil || len(records) != 1 || strings.Contains(fmt.Sprintf("%s", records[0].Value), "李") {
+	if err != nil || len(records) != 1 || strings.Contains(string(records[0].Value), "李") {
 		t.Errorf("records = %v, %v; want one, without words", records, err)
 	}
 
