@@ -53,9 +53,10 @@ func (k *suspects) explain(c *call, a *provider.Answer) bool {
 // learn adds or removes the phones and the template of a call.
 func (k *suspects) learn(c *call, a *provider.Answer, breaker *circuit) {
 	switch {
-	case a.Kind == store.OutcomeAccepted && len(k.phones) > 0:
+	case a.Kind == store.OutcomeAccepted && len(k.phones)+len(k.templates) > 0:
 		k.accepted = k.failures
-		if delete(k.templates, c.key.template); breaker.closed() {
+		delete(k.templates, c.key.template)
+		if breaker.closed() {
 			clear(k.templates)
 		}
 		for i := range c.members {
@@ -89,7 +90,8 @@ func (a suspicion) before(b suspicion) bool {
 	return a.latest() < b.latest() || a.latest() == b.latest() && a.phone < b.phone
 }
 
-// suspicionOf also reports whether p must wait before it may probe route r.
+// suspicionOf returns the latest failures of p's phone and template on route r, and whether p must wait
+// before it may probe that route.
 func (s *routeStates) suspicionOf(p *plannedMessage, r *policy.Route) (k suspicion, rests bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

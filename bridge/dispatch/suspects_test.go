@@ -270,6 +270,15 @@ func TestSuspectsTakeTurns(t *testing.T) {
 	})
 }
 
+func TestClosedCircuitForgetsTheTemplates(t *testing.T) {
+	k := newSuspects()
+	k.templates["SMS_7"] = 1 // Its phone has got a message with another template since.
+	k.learn(&call{}, &provider.Answer{Kind: store.OutcomeAccepted}, &circuit{})
+	if len(k.templates) > 0 {
+		t.Errorf("suspect templates = %v, want none", k.templates)
+	}
+}
+
 func TestAcceptedCallEndsTheSuspicion(t *testing.T) {
 	withInternalError(t, "one phone", func(t *testing.T, r *pingRig, a provider.Answer) {
 		r.fail(a, allCalls)
