@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -136,4 +137,22 @@ func TestExpiredReceiptsOfARemovedAccountAreNotCounted(t *testing.T) {
 			t.Errorf("receipts = %v, counted as expired = %v; want none", left, counted)
 		}
 	})
+}
+
+func TestUnansweredQueriesProlongARowOfFailedCalls(t *testing.T) {
+	for _, queryErr := range []error{nil, errors.New("no answer")} {
+		a := &api{
+			send: func(provider.Call) provider.Answer {
+				return provider.Answer{Kind: store.OutcomeUncertain, Outage: true, Whole: true}
+			},
+			find: func(string) (provider.Found, error) { return provider.Found{}, queryErr },
+		}
+		inRig(t, func(t *testing.T, r *rig) {
+			r.bind("any", smpp.Transmitter).accepted("hello")
+			pass(time.Minute)
+			if row := r.metric("route_failed_calls"); row == 0 || (row >= 3) != (queryErr != nil) {
+				t.Errorf("after one lost call and queries with the error %v, the row has %v calls", queryErr, row)
+			}
+		}, func(c *Config) { c.Sender = a })
+	}
 }
