@@ -3,19 +3,13 @@ package console
 import (
 	"crypto/sha256"
 	"fmt"
-	"io/fs"
 	"net/http"
-	"slices"
 )
-
-const baseStyles = "static/base.css"
 
 // addAssets serves the style sheet, the script and the icon. They need no login.
 func (c *Console) addAssets() {
-	styles, _ := fs.Glob(embedded, "static/*.css") // cannot fail, because the pattern is valid
-	styles = slices.DeleteFunc(styles, func(name string) bool { return name == baseStyles })
 	c.assets = map[string]string{
-		"css": c.addAsset("console.css", "text/css; charset=utf-8", append(joinFiles(baseStyles), joinFiles(styles...)...)),
+		"css": c.addAsset("console.css", "text/css; charset=utf-8", joinFiles("static/console.css")),
 		"js":  c.addAsset("console.js", "text/javascript; charset=utf-8", joinFiles("static/console.js", "static/editor.js", "static/upload.js")),
 		"svg": c.addAsset("icon.svg", "image/svg+xml", joinFiles("static/icon.svg")),
 	}

@@ -19,7 +19,7 @@
 //
 // The texts are in cmd/internal/wording/words. A key with the suffix ".console" replaces the shared one.
 //
-// All files static/*.css are served as one style sheet, which begins with base.css.
+// static/console.css is the one style sheet, and README.md describes what the pages share.
 //
 // These files are common to all pages:
 //

@@ -21,6 +21,8 @@ type panel struct {
 	// [request.confirmedCount].
 	Count  int64
 	Danger bool // makes the confirmation button red
+	// Primary makes the button that opens the panel the page's one blue button.
+	Primary bool
 	// If Allowed is false, only a disabled button is shown. The value usually comes from
 	// [request.canOperate].
 	Allowed bool

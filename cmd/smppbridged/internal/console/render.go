@@ -137,6 +137,10 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"segment":  adminapi.Segment,
 		"traceURL": func(file string) string { return adminapi.GetTraceFile.Path(url.Values{"file": {file}}) },
 
+		"shape":    shape,
+		"badge":    badge,
+		"copyable": func(label string, value any) copyField { return copyField{label, fmt.Sprint(value)} },
+
 		"limited": func() bool { return a.limited },
 		"offered": a.offers,
 

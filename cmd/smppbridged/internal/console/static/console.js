@@ -1,14 +1,34 @@
-// This script updates pages and closes confirmation panels. Everything else works without it.
+// This script updates pages, closes panels and menus, and copies fields. Everything else works without it.
 'use strict';
 
 const retrySeconds = 5;
 const timeoutSeconds = 20;
+const copiedSeconds = 2;
 
+// closePanel closes the innermost open panel or menu.
 function closePanel() {
-  for (const panel of document.querySelectorAll('details.act[open]')) {
-    panel.open = false;
-    panel.firstElementChild.focus();
-  }
+  const panel = Array.from(document.querySelectorAll('.act[open]')).pop();
+  if (!panel) return;
+  panel.open = false;
+  panel.firstElementChild.focus();
+}
+
+// copyField copies the value before a button. Over plain HTTP there is no navigator.clipboard, so
+// it uses the older command. If that fails, the value stays selected.
+function copyField(button) {
+  const value = button.parentElement.previousElementSibling;
+  const asPlainText = event => {
+    event.clipboardData.setData('text/plain', value.textContent);
+    event.preventDefault();
+  };
+  getSelection().selectAllChildren(value);
+  document.addEventListener('copy', asPlainText);
+  const copied = document.execCommand('copy');
+  document.removeEventListener('copy', asPlainText);
+  if (!copied) return;
+  getSelection().removeAllRanges();
+  button.lastElementChild.textContent = button.dataset.copied;
+  setTimeout(() => { button.lastElementChild.textContent = button.dataset.copy; }, copiedSeconds * 1000);
 }
 
 document.documentElement.classList.add('scripted');
@@ -18,7 +38,18 @@ document.addEventListener('keydown', event => {
 });
 document.addEventListener('click', event => {
   if (event.target.closest('.close')) closePanel();
+  const copy = event.target.closest('[data-copy]');
+  if (copy) copyField(copy);
+  // A menu closes at a click elsewhere, and opening it closes the panels that it would cover.
+  const menu = event.target.closest('.menu');
+  for (const open of document.querySelectorAll('.act[open]')) {
+    if (open.closest('.menu') !== menu) open.open = false;
+  }
 });
+document.addEventListener('toggle', ({target}) => {
+  if (!target.matches('.menu:not([open])')) return;
+  for (const panel of target.querySelectorAll('.act')) panel.open = false;
+}, true);
 
 // A double click must not send a change twice.
 document.addEventListener('submit', event => {
