@@ -209,7 +209,19 @@ func (p *poller) askGroups(ctx context.Context, r *pollRound) error {
 
 // askGroup makes one query and decides the next step for each message of the group.
 func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey, f *findings) error {
-	group := r.groups[key]
+	var group []unreported
+	for _, u := range r.groups[key] {
+		stale, err := p.outcomes.isStale(&u.DueItem)
+		if err != nil {
+			return err
+		}
+		if !stale {
+			group = append(group, u)
+		}
+	}
+	if len(group) == 0 {
+		return nil
+	}
 	began := p.outcomes.node.Steady()
 	found, err := p.find(ctx, r.policy, key, group)
 	if ctx.Err() != nil {

@@ -2,8 +2,12 @@ package outcome
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"sync"
 	"time"
+
+	"smppbridge/store"
 )
 
 const (
@@ -21,6 +25,19 @@ type queryJob struct {
 	route    string // the route that it asks
 	parallel bool   // whether it makes many queries at once
 	ask      func(context.Context, *findings) error
+}
+
+// isStale reports whether a message has changed since it was read. A job checks that first, because a
+// report or another query may have come while the job waited for its turn.
+func (o *Outcomes) isStale(it *store.DueItem) (bool, error) {
+	_, status, err := o.node.Store.Lookup(it.Number)
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return true, nil
+	case err != nil:
+		return false, fmt.Errorf("message %s: %w", it.Number, err)
+	}
+	return status.Revision != it.Status.Revision, nil
 }
 
 // A queryPool runs a bounded number of queryJobs, and commits the findings of each without waiting for

@@ -119,6 +119,29 @@ func TestSlowQueryDelaysOnlyItself(t *testing.T) {
 	}
 }
 
+func TestNoQueryAfterAReportDuringTheWait(t *testing.T) {
+	for name, kind := range map[string]store.OutcomeKind{"uncertain calls": store.OutcomeUncertain, "polls": store.OutcomeAccepted} {
+		inRig(t, name, func(t *testing.T, r *rig) {
+			task := r.resolve
+			if kind == store.OutcomeAccepted {
+				task = r.poll
+			}
+			a := r.call("api", dueIn(kind, 0), rigBatch(findParallel+1)...)
+			report := sync.OnceFunc(func() {
+				last := store.DeliveryReport{Number: a.Members[findParallel].Number, Attempt: a.ID, Ending: store.EndDelivered}
+				r.apply(&store.Report{Reports: []store.DeliveryReport{last}})
+			})
+			api := r.askSlowly(task, 4*time.Second, func(string) time.Duration {
+				report()
+				return time.Millisecond
+			})
+			if len(api.phones) != findParallel {
+				t.Errorf("queries went to %v, want none to the last of %d phones", api.phones, findParallel+1)
+			}
+		})
+	}
+}
+
 func TestBothResolversShareOneQuery(t *testing.T) {
 	inRig(t, "a code", func(t *testing.T, r *rig) {
 		r.call("api", dueIn(store.OutcomeUncertain, 0), rigCode())

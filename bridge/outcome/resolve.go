@@ -91,16 +91,10 @@ func (r *resolver) start(ctx context.Context, it *store.DueItem, b *refusedBatch
 		job.subjects, job.parallel = []any{b.attempt.ID}, true
 	}
 	job.ask = func(ctx context.Context, f *findings) error {
-		// A report or another query may have come while the message waited for its turn.
-		_, status, err := o.node.Store.Lookup(it.Number)
+		stale, err := o.isStale(it)
 		pol, ok := o.policy.LoadLatest()
-		switch {
-		case errors.Is(err, store.ErrNotFound):
-			return nil
-		case err != nil:
-			return fmt.Errorf("uncertain message %s: %w", it.Number, err)
-		case !ok || status.Revision != it.Status.Revision:
-			return nil
+		if err != nil || stale || !ok {
+			return err
 		}
 		f.policy = pol
 		if b != nil {
