@@ -60,10 +60,10 @@ func newPeer(m *Mesh, id string) *peer {
 }
 
 // exchange sends c's request and reads the answer, unless ctx ends first. The caller must first
-// acquire a slot in p.slots. The slot is released when exchange returns.
+// acquire a slot in p.slots. The slot is free again when c is done.
 func (p *peer) exchange(ctx context.Context, c *call) {
-	defer func() { <-p.slots }()
 	defer close(c.done)
+	defer func() { <-p.slots }()
 	session, err := p.connect(ctx)
 	if err != nil {
 		c.err = fmt.Errorf("%w: %w", ErrNotSent, err)
