@@ -150,7 +150,8 @@ func TestNewestOnlyEndsAWaitingCode(t *testing.T) {
 		r.bind("both", smpp.Transmitter).accepted("码4444")
 		pass(5 * time.Second)
 		wantValue(t, "state after another template, phone and account", r.status(old).State, store.StateRetry)
-		e.accepted("码5555")
+		// The older code's receipt can come before the answer to this submit, so they need two binds.
+		r.bind("shop", smpp.Transmitter).accepted("码5555")
 		pass(time.Second)
 		wantValue(t, "err", r.status(old).Err, "093")
 		wantValue(t, "receipt", e.take(smpp.StatusOK).State, smpp.StateDeleted)
