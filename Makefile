@@ -39,7 +39,9 @@ MESSAGE_WAY = ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/jo
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
 # To save time, the short form does not look into bbolt and the YAML parser either.
 RACE_EXCLUDED = github.com/ncruces/go-sqlite3-wasm $(if $(LONG),,go.etcd.io/bbolt go.yaml.in/yaml)
-RACE = -race -shuffle=on $(RACE_EXCLUDED:%=-gcflags='%/...=-dwarf=false -race=false -d=checkptr=0')
+# -cpu 1: in fake time, all timers share one context of the race detector, which crashes if two threads fire
+# them at once (golang/go#78156). The detector also finds races between goroutines that take turns.
+RACE = -race -cpu 1 -shuffle=on $(RACE_EXCLUDED:%=-gcflags='%/...=-dwarf=false -race=false -d=checkptr=0')
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 30m
 RELEASES := $(shell awk '/^[0-9a-f]/ { print $$1 }' cmd/internal/e2e/releasedtest/releases.txt)
