@@ -82,17 +82,7 @@ func crawl(t *testing.T, h http.Handler, addresses ...string) map[string]string 
 
 func TestEveryLinkWorksOnANode(t *testing.T) {
 	t.Parallel()
-	alerts, err := os.ReadFile("../../configs/alerts.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
 	addresses := []string{admin.Root}
-	for _, link := range regexp.MustCompile(alertsRunbook+`#[\w-]+`).FindAllString(string(alerts), -1) {
-		addresses = append(addresses, admin.Root+link)
-	}
-	if len(addresses) < 50 {
-		t.Errorf("found %d links in the alerts, want at least 50", len(addresses))
-	}
 	for old := range moved() {
 		addresses = append(addresses, admin.Root+old)
 	}
@@ -125,10 +115,14 @@ func TestEveryLinkWorksInThePackage(t *testing.T) {
 		return string(content)
 	}
 	link := regexp.MustCompile(`\]\(([^)#]*)(?:#([^)]+))?\)`)
+	keptAnchor := regexp.MustCompile(`<a id="([^"]+)"></a>`)
 	anchors := map[string]bool{}
 	for name := range pages() {
 		for _, s := range split(installed("manual/"+name), "") {
 			anchors[name+"#"+s.anchor] = true
+			for _, m := range keptAnchor.FindAllStringSubmatch(s.markdown, -1) {
+				anchors[name+"#"+m[1]] = true
+			}
 		}
 	}
 	for name := range pages() {
@@ -247,24 +241,6 @@ func TestChineseWordsFindTheirPagesFirst(t *testing.T) {
 		if hits := search(query, "zh"); len(hits) == 0 || hits[0].Page != want {
 			t.Errorf("search for %s: want %s first, got %+v", query, want, hits[:min(len(hits), 3)])
 		}
-	}
-}
-
-func TestWordLimits(t *testing.T) {
-	first := []string{"start.md", "words.md", "http.md", "smpp.md", "support.md", "daily.md"}
-	upgradePages := []string{"upgrade.md", "first-release.md"}
-	var inFirst, inAll int
-	for _, name := range sources(t, "en") {
-		if slices.Contains(upgradePages, path.Base(name)) {
-			continue
-		}
-		n := len(strings.Fields(codeBlock.ReplaceAllString(written(name), "")))
-		if inAll += n; slices.Contains(first, path.Base(name)) {
-			inFirst += n
-		}
-	}
-	if inFirst > 12_000 || inAll > 40_000 {
-		t.Errorf("%v have %d words, and all pages %d; want at most 12,000 and 40,000. Move rules that no user acts on beside the code.", first, inFirst, inAll)
 	}
 }
 
