@@ -20,6 +20,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -28,13 +29,19 @@ import (
 	"smppbridge/cmd/internal/wording"
 )
 
-//go:embed en/*.md zh/*.md *.png moved.txt page.html
+//go:embed en/*.md zh/*.md *.png *.svg moved.txt page.html
 var files embed.FS
 
 // read returns an embedded file, or "" if it does not exist.
 func read(name string) string {
 	content, _ := files.ReadFile(name)
 	return string(content)
+}
+
+// pictures returns the names of the pictures, which lie beside the folders of the languages.
+func pictures() []string {
+	names, _ := fs.Glob(files, "*") // a valid pattern gives no error
+	return slices.DeleteFunc(names, func(name string) bool { return path.Ext(name) != ".png" && path.Ext(name) != ".svg" })
 }
 
 // A section is a heading with the text up to the next heading.
@@ -133,8 +140,7 @@ func install(dir string) error {
 			contents[name] += s.markdown
 		}
 	}
-	pictures, _ := fs.Glob(files, "*.png") // a valid pattern gives no error
-	for _, name := range pictures {
+	for _, name := range pictures() {
 		contents[name] = read(name)
 	}
 	for name, content := range contents {

@@ -2,6 +2,7 @@ package manual
 
 import (
 	"crypto/sha256"
+	"encoding/xml"
 	"fmt"
 	"html"
 	"io/fs"
@@ -131,7 +132,7 @@ func TestEveryLinkWorksInThePackage(t *testing.T) {
 			if m[1] != "" {
 				target = path.Join(path.Dir(name), m[1])
 			}
-			if !anchors[target+"#"+m[2]] && (path.Ext(target) != ".png" || installed("manual/"+target) == "") {
+			if !anchors[target+"#"+m[2]] && (path.Ext(target) == ".md" || installed("manual/"+target) == "") {
 				t.Errorf("%s has the broken link %s", name, m[0])
 			}
 		}
@@ -158,6 +159,23 @@ func TestDevelopersPage(t *testing.T) {
 	for _, address := range []string{"/api/sms/send", "/sms.aspx", "/manual/"} {
 		if status := get(api, address).Code; status != http.StatusTeapot {
 			t.Errorf("%s: status = %d, want that of the API", address, status)
+		}
+	}
+}
+
+func TestFirstPageShowsThePictureOfItsLanguage(t *testing.T) {
+	t.Parallel()
+	for root, site := range map[string]http.Handler{admin.Root: admin, "/api/manual/": WithDevelopersPage(http.NotFoundHandler())} {
+		for code := range wording.ForConsole() {
+			picture := root + "way-" + code + ".svg"
+			if !strings.Contains(get(site, root, "Accept-Language", code).Body.String(), `<img src="`+picture+`"`) {
+				t.Errorf("%s does not show %s", root, picture)
+			}
+			// A browser shows an SVG file only if it has this type, and is well-formed.
+			w := get(site, picture)
+			if kind, err := w.Header().Get("Content-Type"), xml.Unmarshal(w.Body.Bytes(), new(struct{})); kind != "image/svg+xml" || err != nil {
+				t.Errorf("%s: Content-Type = %q, error = %v", picture, kind, err)
+			}
 		}
 	}
 }

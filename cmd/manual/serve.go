@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"html/template"
 	"net/http"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -54,7 +53,8 @@ func (s Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.show(w, r, languageOf(r), "runbook.md")
 	case moved()[name] != "":
 		http.Redirect(w, r, s.Root+strings.Replace(moved()[name], "en/", languageOf(r).Code+"/", 1), http.StatusFound)
-	case path.Ext(name) == ".png" && read(name) != "":
+	case slices.Contains(pictures(), name):
+		w.Header().Set("Content-Security-Policy", contentPolicy) // An SVG file is a document too.
 		http.ServeFileFS(w, r, files, name)
 	default:
 		s.show(w, r, languageOf(r), cmp.Or(name, contents))
