@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
 	"smppbridge/bridge/template"
+	"smppbridge/internal/refusals"
 	"smppbridge/smpp"
 )
 
@@ -97,11 +98,11 @@ func (m *acceptMetrics) refusedFor(account string, msg streak.Message, reason re
 		m.streaks.RefusedSubmit(account, msg, streak.Overload, at)
 		return
 	}
+	if refusals.ClassOf(reason.Name) != refusals.Lost {
+		return
+	}
 	switch reason.Name {
-	case refusal.OptedOut.Name, refusal.DeadNumber.Name, refusal.RepeatedNumber.Name, refusal.AccountRemoved.Name,
-		refusal.AccountPaused.Name, refusal.TemplatePaused.Name, refusal.PrefixPaused.Name, refusal.Draining.Name:
-		// These refusals are intended.
-	case refusal.Rate.Name, refusal.Cap.Name, refusal.Budget.Name, refusal.Window.Name, refusal.SendFailed.Name:
+	case refusal.Cap.Name, refusal.Budget.Name, refusal.SendFailed.Name:
 		// These have their own alerts.
 	case refusal.DailyQuota.Name, refusal.Withdrawn.Name:
 		m.streaks.RefusedSubmit(account, msg, streak.Barred, at)

@@ -6,5 +6,5 @@
 //	tally.go    counts refused submits, refused binds and failed deliver_sm by account
 //
 // To add a reason, add it to reasons.go.
-// Then add its advice to cmd/internal/wording/advice.go.
+// Then add its advice to cmd/internal/wording/advice.go, and its class to internal/refusals/class.go.
 package refusal

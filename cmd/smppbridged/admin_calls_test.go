@@ -61,6 +61,7 @@ var adminCalls = []adminCall{
 	{"operate", 200, `POST /v1/messages/find {"unmasked":true}`},
 	{"operate", 200, `POST /v1/messages/find {"unmasked":false,"UNMASKED":true}`},
 	{"view", 200, `POST /v1/messages/refused {}`},
+	{"view", 200, `POST /v1/messages/refused/count {"by":"minute"}`},
 	{"operate", 200, `POST /v1/messages/refused {"unmasked":true}`},
 	{"operate", 200, `POST /v1/messages/resend {"account":"test","dry_run":true}`},
 	{"operate", 409, `POST /v1/accounts/test/kept {"dry_run":true}`},

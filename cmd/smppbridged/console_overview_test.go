@@ -21,7 +21,7 @@ func TestConsoleOverview(t *testing.T) {
 	want(t, "error of Propose", err, nil)
 	viewer, _ := s.addStaff()
 	viewer.browse(200, "/").shows("!Connect a client", "!to set up", `!href="/test"`, "reports of route sim come only when the node asks", "SmsReport",
-		">100.0%<", `href="/accounts/test"`, `<path class="f-d"`, `data-refresh="10"`, "!overview.", "!traffic.")
+		"rate 100.0%<", `href="/accounts/test"`, `<path class="f-d"`, `data-refresh="10"`, "!overview.", "!traffic.")
 	viewer.with("Accept-Language", "zh").browse(200, "/?updates=off").shows("送达率", "已停止刷新", "!data-refresh")
 }
 

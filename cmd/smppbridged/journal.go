@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/cluster"
 	"smppbridge/configs"
+	"smppbridge/internal/refusals"
 	"smppbridge/smpp"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -170,7 +172,14 @@ func (n *node) newRefusedLog() *refused.Log {
 	if n.journal != nil {
 		o.Path = filepath.Join(n.opts.DataDir, journalName, "refused.db")
 	}
-	return refused.New(o)
+	log, started := refused.New(o), time.Now()
+	refusals.Of(log).Silent = func(node string) bool {
+		const twoPolls = 2 * cluster.DefaultPulseInterval
+		return slices.ContainsFunc(n.cluster.Members(), func(m cluster.Member) bool {
+			return m.ID == node && (m.Heard > twoPolls || m.Heard < 0 && time.Since(started) > twoPolls)
+		})
+	}
+	return log
 }
 
 // noteReply records an incoming message for the console's page of its phone.

@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/accounts"
+	"smppbridge/internal/refusals"
 	"smppbridge/smpp/smpptrace"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/forget"
@@ -51,6 +52,8 @@ var (
 		Limited: Filtered, Summary: "Count messages in the journal"})
 	FindRefused = define[refused.Query, refused.Page](Spec{Pattern: "POST /v1/messages/refused", ID: "findRefused", Role: View, Audit: Searches, Timeout: NoTimeout,
 		Limited: Filtered, Summary: `Search the refused submits. "unmasked" requires the role operate.`})
+	CountRefused = define[refusals.Query, refusals.Counts](Spec{Pattern: "POST /v1/messages/refused/count", ID: "countRefused", Role: View, Audit: Searches,
+		Limited: Filtered, Summary: `Count the refused submits of all nodes. With "kept_from", "dropped" or "unanswered", the numbers are lower bounds.`})
 	ResendMessages = define[AgainRequest, Again](Spec{Pattern: "POST /v1/messages/resend", ID: "resendMessages", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
 		Limited: Filtered, Summary: "Send messages again. At least one filter is required."})
 	SendKept = define[KeptRequest, Kept](Spec{Pattern: "POST /v1/accounts/{id}/kept", ID: "sendKept", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,

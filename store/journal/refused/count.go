@@ -8,6 +8,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"smppbridge/cluster/gather"
+	"smppbridge/internal/refusals"
 )
 
 // A nodeCount is one node's answer to Count.
@@ -43,4 +44,28 @@ func (l *Log) countLocal(_ context.Context, q Query) (counts []nodeCount, err er
 		})
 	})
 	return counts, err
+}
+
+// loadTally passes the stored records to the tally, once. The caller holds fileMu.
+func (l *Log) loadTally() error {
+	if l.opts.Path == "" {
+		return nil
+	}
+	tally := refusals.Of(l)
+	return tally.Load(func(add func(account, reason string, at time.Time)) error {
+		if err := l.file.open(false); err != nil || l.file.conn == nil {
+			return err
+		}
+		err := l.file.query("SELECT system_id, until FROM lost", nil, func(row *sqlite3.Stmt) bool {
+			tally.Dropped(row.ColumnText(0), time.UnixMilli(row.ColumnInt64(1)))
+			return true
+		})
+		if err != nil {
+			return err
+		}
+		return l.file.query("SELECT system_id, reason, at FROM refused WHERE reason <> ?", []any{ReasonReply}, func(row *sqlite3.Stmt) bool {
+			add(row.ColumnText(0), row.ColumnText(1), time.UnixMilli(row.ColumnInt64(2)))
+			return true
+		})
+	})
 }

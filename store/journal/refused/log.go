@@ -9,11 +9,12 @@ import (
 
 	"smppbridge/bridge/refusal"
 	"smppbridge/cluster/gather"
+	"smppbridge/internal/refusals"
 	"smppbridge/store/internal/sqlitecopy"
 )
 
 const (
-	retention  = 7 * 24 * time.Hour
+	retention  = refusals.Retention
 	maxRecords = 1_000_000
 
 	// Refusals wait in a queue until they are written to disk. When the queue reaches maxQueued
@@ -43,8 +44,13 @@ type Options struct {
 	Reserve int64 // free bytes of the disk that Erase must not use
 }
 
+// tallyOwner is embedded under this name, so that a Log has no exported field.
+type tallyOwner = refusals.Owner
+
 // A Log keeps the refused submits of this node.
 type Log struct {
+	tallyOwner // refusals.Of returns the sums of the records
+
 	opts   Options
 	lists  *gather.List[search, item]
 	counts *gather.List[Query, nodeCount]
@@ -72,10 +78,11 @@ func (b *batch) drop(account string, at time.Time) {
 	}
 }
 
-// New returns a Log. The SQLite file is opened only on first use, so a damaged file cannot
-// prevent the node from starting.
+// New returns a Log. It does not open the SQLite file, so a damaged file cannot prevent the node
+// from starting.
 func New(o Options) *Log {
 	l := &Log{opts: o, queue: newBatch(), file: file{path: o.Path, capacity: maxRecords}}
+	l.tallyOwner = refusals.New(o.Nodes, o.Now)
 	l.lists = gather.NewList(o.Nodes, "refused", l.findLocal)
 	l.counts = gather.NewList(o.Nodes, "refused-count", l.countLocal)
 	return l
@@ -86,6 +93,13 @@ func (l *Log) Add(s refusal.Submit) {
 	if l.opts.Path == "" {
 		return
 	}
+	if s.Reason != ReasonReply {
+		refusals.Of(l).Add(s.Account, s.Reason, s.At)
+	}
+	l.enqueue(s)
+}
+
+func (l *Log) enqueue(s refusal.Submit) {
 	l.queueMu.Lock()
 	defer l.queueMu.Unlock()
 	q := &l.queue
@@ -100,7 +114,8 @@ func (l *Log) Add(s refusal.Submit) {
 // Run writes queued refusals to the file until ctx ends. Then it writes the remaining refusals
 // and closes the file.
 func (l *Log) Run(ctx context.Context) error {
-	for pause := writeEvery; ctx.Err() == nil; {
+	// The first write reads the stored records for the counts, so it does not wait.
+	for pause := time.Duration(0); ctx.Err() == nil; {
 		select {
 		case <-ctx.Done():
 		case <-time.After(pause):
@@ -150,11 +165,18 @@ func (l *Log) withFile(use func() error) error {
 
 // write moves the queued refusals to the SQLite file. The caller holds fileMu.
 func (l *Log) write() error {
+	// The tally has counted the queued refusals, so it must read the file before they enter it.
+	if err := l.loadTally(); err != nil {
+		return err
+	}
 	l.queueMu.Lock()
 	b := l.queue
 	l.queue = newBatch()
 	l.queueMu.Unlock()
 	err := l.file.write(b, l.opts.Now())
+	for account, at := range b.lost {
+		refusals.Of(l).Dropped(account, at)
+	}
 	if err != nil {
 		l.requeue(b)
 	}
@@ -164,7 +186,7 @@ func (l *Log) write() error {
 // requeue adds a batch to the queue, within the queue's limits.
 func (l *Log) requeue(b batch) {
 	for _, s := range b.submits {
-		l.Add(s)
+		l.enqueue(s)
 	}
 	l.queueMu.Lock()
 	defer l.queueMu.Unlock()

@@ -76,6 +76,7 @@ record.download: ["Download the file", "下载文件"]
 
 refused.title: ["Refused submits of {1}", "{1} 的拒绝记录"]
 refused.since: ["From {1}, the newest first.", "自 {1} 起，按时间倒序。"]
+refused.between: ["From {1} to {2}, the newest first.", "{1} 至 {2}，按时间倒序。"]
 refused.lost: ["Node {1} has not kept all refusals before {2}.", "节点 {1} 未保留 {2} 之前的全部拒绝记录。"]
 refused.time: ["Time", "时间"]
 refused.phone: ["Phone", "手机号"]

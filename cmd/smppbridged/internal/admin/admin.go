@@ -140,6 +140,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.FindMessages, s.find)
 	handle(m, adminapi.CountMessages, s.count)
 	handle(m, adminapi.FindRefused, s.findRefused)
+	handle(m, adminapi.CountRefused, s.countRefused)
 	handle(m, adminapi.ResendMessages, s.resend)
 	handle(m, adminapi.SendKept, s.sendKept)
 	handle(m, adminapi.RedeliverReceipts, s.redeliver)

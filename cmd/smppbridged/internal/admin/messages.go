@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/again"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/lookup"
+	"smppbridge/internal/refusals"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/forget"
@@ -76,6 +77,11 @@ func (s *Server) findRefused(r request, q refused.Query) (out refused.Page, err 
 		}
 	}
 	return out, adminapi.WithStatus(http.StatusBadRequest, err)
+}
+
+func (s *Server) countRefused(r request, q refusals.Query) (refusals.Counts, error) {
+	counts, err := refusals.Of(s.Refused).Count(r.Context(), q, journal.ScopeOf(r.Context()))
+	return counts, adminapi.WithStatus(http.StatusBadRequest, err)
 }
 
 func (s *Server) resend(r request, req adminapi.AgainRequest) (adminapi.Again, error) {

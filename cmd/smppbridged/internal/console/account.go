@@ -4,12 +4,12 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"time"
 
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/smpp/smpptrace"
 	"smppbridge/store/journal"
@@ -65,17 +65,13 @@ func accountPage(r *request) error {
 	v.Heading = objectHeading(r, title, status, v.Problems)
 	v.Traffic = r.traffic(when, journal.Filter{Account: id})
 	v.Traffic.markFigures(v.Problems)
-	// Replace two of the standard figures with the account's waiting receipts and refused
-	// submits.
-	v.Traffic.Figures[2], v.Traffic.Figures[3] = accountFigures(r, a, v.Problems)
 	v.Client, v.CountedSince = newClientView(r, id), r.t("account.day")
 	if !report.RefusedSince.IsZero() {
 		v.CountedSince = r.t("account.since_start", wording.MinuteOnDay(report.RefusedSince, r.now))
-		v.Traffic.Figures[3].Note = v.CountedSince
 	}
 	for _, p := range a.Problems {
 		if p.Operation == refusal.OpSubmit {
-			v.Refusals = append(v.Refusals, refusalRow{p, refusedURL(r, id, p.Reason)})
+			v.Refusals = append(v.Refusals, refusalRow{p, refusedURL(id, p.Reason, r.now.Add(-24*time.Hour), time.Time{})})
 		} else {
 			v.Faults = append(v.Faults, p)
 		}
@@ -110,20 +106,4 @@ func objectHeading(r *request, title, status string, problems problemList) strin
 		return title
 	}
 	return r.t("account.heading", title, r.t("account.fine"))
-}
-
-func accountFigures(r *request, a *accounts.Account, problems problemList) (outbox, refused figure) {
-	outbox = figure{Label: r.t("accounts.outbox"), Value: wording.FormatNumber(a.Outbox)}
-	outbox.Class = problems.classOf(alerts.Outbox)
-	if a.Outbox > 0 {
-		outbox.URL = messagesURL(journal.Filter{Account: a.SystemID, Receipt: "waiting"})
-	}
-	if !a.OutboxSince.IsZero() {
-		outbox.Note = r.t("account.oldest", r.words.Duration(r.now.Sub(a.OutboxSince)))
-	}
-	refused = figure{Label: r.t("accounts.refused"), Value: wording.FormatNumber(a.Refused)}
-	if a.Refused > 0 {
-		refused.URL = "#refused"
-	}
-	return outbox, refused
 }

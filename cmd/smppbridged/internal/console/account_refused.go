@@ -12,32 +12,48 @@ import (
 
 type refusedView struct {
 	refused.Page
-	Account, Older string
+	Account, Title, Older string
+	Before                time.Time
 }
 
-// refusedURL returns a link to the submits that were refused for the given reason in the last
-// 24 hours.
-func refusedURL(r *request, systemID, reason string) string {
-	since := r.now.Add(-24 * time.Hour).Truncate(time.Minute)
-	return accountURL(systemID) + "/refused?" + url.Values{"reason": {reason}, "since": {filterTime(since)}}.Encode()
+// refusedURL returns a link to the refused submits of an account, or with "" of all accounts. The
+// reason may be empty, and before may be zero.
+func refusedURL(systemID, reason string, since, before time.Time) string {
+	path := "/messages"
+	if systemID != "" {
+		path = accountURL(systemID)
+	}
+	values := url.Values{"since": {filterTime(since)}}
+	if reason != "" {
+		values.Set("reason", reason)
+	}
+	if !before.IsZero() {
+		values.Set("before", filterTime(before))
+	}
+	return path + "/refused?" + values.Encode()
 }
 
-// refusedPage lists an account's refused submits. A refused submit creates no stored message,
-// so it does not appear on the Messages page.
+// refusedPage lists the refused submits of one account or of all. A refused submit creates no stored
+// message, so it does not appear on the Messages page.
 func refusedPage(r *request) (err error) {
 	q := refused.Query{Account: r.PathValue("id"), Reason: r.FormValue("reason"), After: r.FormValue("after"), Limit: maxRankedRows}
-	if since := r.FormValue("since"); since != "" {
-		if q.Since, err = humantime.Parse(since, r.now); err != nil {
-			return r.refuse(http.StatusBadRequest, "error.form")
+	for name, at := range map[string]*time.Time{"since": &q.Since, "before": &q.Before} {
+		if text := r.FormValue(name); text != "" {
+			if *at, err = humantime.Parse(text, r.now); err != nil {
+				return r.refuse(http.StatusBadRequest, "error.form")
+			}
 		}
 	}
 	found, err := adminapi.FindRefused.Call(r.Context(), r, q, nil)
 	if err != nil {
 		return err
 	}
-	view := refusedView{Account: q.Account, Page: found}
-	if view.Next != "" {
-		view.Older = "?" + url.Values{"reason": {q.Reason}, "since": {filterTime(view.Since)}, "after": {view.Next}}.Encode()
+	view := refusedView{Page: found, Account: q.Account, Title: r.t("traffic.refused"), Before: q.Before}
+	if q.Account != "" {
+		view.Title = r.t("refused.title", q.Account)
 	}
-	return r.render(page{Template: "account_refused.html", Title: r.t("refused.title", q.Account), View: view})
+	if view.Next != "" {
+		view.Older = refusedURL(q.Account, q.Reason, view.Since, q.Before) + "&after=" + url.QueryEscape(view.Next)
+	}
+	return r.render(page{Template: "account_refused.html", Title: view.Title, View: view})
 }

@@ -30,7 +30,7 @@ func (r *request) cacheKey(path, body string, maxAge time.Duration) queryKey {
 type cachedQuery struct {
 	at time.Time
 	// result runs the query only once. Concurrent callers wait for the same result.
-	result func() ([]byte, error)
+	result func() (any, error)
 	size   int // bytes in the query and its result (guarded by queryCache.mu)
 }
 
@@ -43,12 +43,17 @@ type queryCache struct {
 	queries map[queryKey]*cachedQuery // guarded by mu
 }
 
-func (c *queryCache) get(key queryKey, now time.Time, load func() ([]byte, error)) (result []byte, err error) {
+func (c *queryCache) get(key queryKey, now time.Time, load func() ([]byte, error)) ([]byte, error) {
+	return cached(c, key, now, load, func(result []byte) int { return len(result) })
+}
+
+// cached is like get, for a result of any type. Callers share the result, and must not modify it.
+func cached[T any](c *queryCache, key queryKey, now time.Time, load func() (T, error), size func(T) int) (result T, err error) {
 	c.mu.Lock()
 	q := c.queries[key]
 	if q == nil || now.Sub(q.at).Abs() >= key.maxAge {
 		c.makeRoom(now)
-		q = &cachedQuery{at: now, result: sync.OnceValues(load)}
+		q = &cachedQuery{at: now, result: sync.OnceValues(func() (any, error) { return load() })}
 		c.queries[key] = q
 	}
 	c.mu.Unlock()
@@ -57,14 +62,14 @@ func (c *queryCache) get(key queryKey, now time.Time, load func() ([]byte, error
 	defer func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		q.size = len(key.path) + len(key.body) + len(result)
+		q.size = len(key.path) + len(key.body) + size(result)
 		if failed && c.queries[key] == q {
 			delete(c.queries, key)
 		}
 	}()
-	result, err = q.result()
+	loaded, err := q.result()
 	failed = err != nil
-	return result, err
+	return loaded.(T), err
 }
 
 // makeRoom removes expired results. If the cache is still full, it removes all results.

@@ -11,7 +11,7 @@ import (
 // them. The admin API decides what the pages can show.
 var limitedPages = []string{
 	"GET /{$}", "GET /statistics", "GET /statistics/export.csv",
-	"GET /messages", "POST /messages", "GET /messages/export.csv", "GET /messages/{id}", "POST /messages/{id}",
+	"GET /messages", "POST /messages", "GET /messages/export.csv", "GET /messages/refused", "GET /messages/{id}", "POST /messages/{id}",
 	"POST /messages/redeliver", "POST /messages/resend", "POST /messages/unblock",
 	"GET /accounts", "GET /accounts/{id}", "GET /accounts/{id}/refused", "POST /accounts/{id}/cancel",
 	"GET /templates", "POST /templates", "GET /templates/{code}", "GET /templates/{code}/resend", "POST /templates/{code}/resend",

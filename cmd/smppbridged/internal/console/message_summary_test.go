@@ -116,9 +116,9 @@ func TestPagesAgreeOnTheDeliveryTime(t *testing.T) {
 	for name, got := range map[string]string{
 		"message":  r.words.ShortDuration(sum),
 		"list":     newMessageList(r, journal.Page{Messages: []journal.Record{m}}).Rows[0].Took,
-		"overview": r.trafficFigures(traffic{tally: tally{Sums: journal.Sums{Delivered: 1, Seconds: m.Seconds}}}, scale{}, nil)[3].Value,
+		"overview": r.trafficFigures(traffic{tally: tally{Sums: journal.Sums{Delivered: 1, Seconds: m.Seconds}}}, scale{}, nil)[1].Notes[1].Text,
 	} {
-		if got != "0.2 s" {
+		if !strings.HasPrefix(got, "0.2 s") {
 			t.Errorf("delivery time on the %s page = %q, want 0.2 s", name, got)
 		}
 	}

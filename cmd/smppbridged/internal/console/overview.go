@@ -2,7 +2,6 @@ package console
 
 import (
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 )
@@ -71,14 +70,4 @@ func overviewPage(r *request) error {
 		p.Refresh = statusInterval
 	}
 	return r.render(p)
-}
-
-// markFigures highlights two figures: the delivered messages and the unfinished messages. Each
-// figure gets the colour of its most serious active alert, if it has one.
-func (t traffic) markFigures(list problemList) {
-	if t.Period.Name != periodHour && t.Period.Name != "today" {
-		return // The alerts are about the present.
-	}
-	delivered, open := &t.Figures[0], &t.Figures[2]
-	delivered.Class, open.Class = list.classOf(alerts.Delivered), list.classOf(alerts.Unfinished)
 }

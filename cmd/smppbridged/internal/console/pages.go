@@ -13,6 +13,7 @@ func (c *Console) addPages() {
 	c.handle("GET /messages", adminapi.View, messagesPage)
 	c.handle("POST /messages", adminapi.View, searchMessages)
 	c.handle("GET /messages/export.csv", adminapi.View, exportMessages)
+	c.handle("GET /messages/refused", adminapi.View, refusedPage)
 	c.handle("POST /messages/redeliver", adminapi.Operate, redeliverReceipts)
 	c.handle("POST /messages/resend", adminapi.Operate, resendMessages)
 	c.handle("GET /messages/{id}", adminapi.View, messagePage)

@@ -56,6 +56,9 @@ func newShareChart(r *request, code string) shareChart {
 	return c
 }
 
+// Table returns the chart's data table.
+func (c shareChart) Table() barTable { return barTable{Sums: c.Sums, Rows: c.Rows} }
+
 // addHours adds empty rows and the x axis, up to the end of the current hour.
 func (c *shareChart) addHours() {
 	for start := c.Filter.Since; start.Before(c.Filter.Before); start = start.Add(time.Hour) {

@@ -2,11 +2,11 @@ package console
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store/journal"
@@ -19,8 +19,11 @@ const (
 	usualEvery     = 10 * time.Minute // how often the averages of the previous days are recomputed
 )
 
-// The traffic type summarizes the messages of a period. The HTML template "traffic"
-// shows its figures and chart. The template "reasons" shows its failure reasons.
+// messageStates are the states that add up to the accepted messages.
+var messageStates = []string{journal.StateDelivered, journal.StateFailed, journal.StateUnknown, journal.StateCancelled, journal.StateOpen}
+
+// The traffic type summarizes the messages of a period. The HTML template "traffic" shows its
+// figures and chart. The template "reasons" shows why messages failed or were refused.
 type traffic struct {
 	tally
 	Period      period
@@ -29,22 +32,45 @@ type traffic struct {
 	Missing     []journal.Gap
 	Notes       []string // why the counts are not current
 	Usual       usualTraffic
-	Figures     []figure // in this order: delivered, failed, open, delivery time, accepted
+	Figures     []figure // the accepted messages, the states that they add up from, and the refusals
 	Chart       barChart
-	Reasons     []failureReason // most frequent first
+	Reasons     []reasonRow // the most frequent first, but harmless refusals last
+
+	// A refusal has no template, so the traffic of a template has no refusals.
+	HasRefusals  bool
+	Refused      refusalCounts
+	RefusedNotes []string // why refusals may be missing
 }
 
 // A figure is an important number that a page shows in a large font. Its texts are already
 // translated.
 type figure struct {
-	Label, Value, URL, Note string
-	Class                   string // CSS class: "bad", "warn" or empty
+	Name   string // "accepted", a state of messages, or "refused"
+	Label  string
+	Fill   string // the CSS class of its part of the chart
+	Number linkedNumber
+	Class  state
+	Notes  []figureNote
 }
 
-type failureReason struct {
-	Err, Text string
-	Failed    linkedNumber
+// A figureNote is a line below a figure.
+type figureNote struct {
+	linkedNumber
+	Class state
+	Fill  string
+}
+
+func (f *figure) note(text, url string) {
+	f.Notes = append(f.Notes, figureNote{linkedNumber: linkedNumber{text, url}})
+}
+
+type reasonRow struct {
+	Text, Err string
+	Outcome   string // says whether the messages failed or were refused
+	Number    linkedNumber
 	Usual     string
+	Lost      bool
+	count     int64
 }
 
 // lastHour limits f to the last 60 minutes, including the current minute. On a busy node, the
@@ -106,16 +132,42 @@ func (r *request) traffic(p period, f journal.Filter) traffic {
 			failed[g.Key["err"]] += g.Failed
 		}
 	}
-	t.Chart, t.Figures = newBarChart(f, x, bars, t.Missing), r.trafficFigures(t, x, bars)
-	for _, code := range slices.SortedFunc(maps.Keys(failed), func(a, b string) int {
-		return cmp.Or(cmp.Compare(failed[b], failed[a]), cmp.Compare(a, b))
-	}) {
+	t.Figures = r.trafficFigures(t, x, bars)
+	for code, n := range failed {
 		f.Err = code
-		link := tally{f, journal.Sums{Failed: failed[code]}}.Count(journal.StateFailed)
-		t.Reasons = append(t.Reasons, failureReason{code, r.words.ErrText(code), link, t.Usual.mean(t.Usual.failedByErr[code])})
+		t.Reasons = append(t.Reasons, reasonRow{
+			Text: r.words.ErrText(code), Err: code, Outcome: r.t("traffic.failed"), Lost: true, count: n,
+			Number: tally{f, journal.Sums{Failed: n}}.Count(journal.StateFailed), Usual: t.Usual.mean(t.Usual.failedByErr[code]),
+		})
 	}
+	if t.HasRefusals = f.Template == ""; t.HasRefusals {
+		t.Refused = r.refusalsIn(p, f.Account)
+		t.RefusedNotes = r.refusalNotes(t.Refused)
+		t.Figures = append(t.Figures, r.refusedFigure(t.Refused.Total))
+		t.Reasons = append(t.Reasons, r.refusalReasons(t.Refused)...)
+	}
+	slices.SortFunc(t.Reasons, worseReasonFirst)
+	t.Chart = r.newBarChart(t, x, bars)
 	return t
 }
+
+func worseReasonFirst(a, b reasonRow) int {
+	switch {
+	case a.Lost == b.Lost:
+		return cmp.Or(cmp.Compare(b.count, a.count), cmp.Compare(a.Err, b.Err), cmp.Compare(a.Text, b.Text))
+	case a.Lost:
+		return -1
+	}
+	return 1
+}
+
+// HasChart reports whether the chart has anything to show.
+func (t traffic) HasChart() bool {
+	return t.Accepted > 0 || len(t.Missing) > 0 || t.Refused.Total.All() > 0
+}
+
+// Table returns the chart's data table.
+func (t traffic) Table() barTable { return barTable{t.Sums, t.Chart.Rows, t.HasRefusals} }
 
 // countNotes says why the counts lack the oldest or the newest messages.
 func countNotes(r *request, counts journal.Counts) []string {
@@ -126,34 +178,74 @@ func countNotes(r *request, counts journal.Counts) []string {
 	return notes
 }
 
+// trafficFigures returns the accepted messages, and then the states that add up to them. The rare
+// states appear only if they have messages.
 func (r *request) trafficFigures(t traffic, x scale, bars []journal.Sums) []figure {
-	newFigure := func(key string, n linkedNumber) figure { return figure{Label: r.t(key), Value: n.Text, URL: n.URL} }
-	delivered, failed := newFigure("traffic.delivered", t.Share()), newFigure("traffic.failed", t.Count(journal.StateFailed))
-	if t.Usual.Results() > 0 {
-		delivered.Note = r.t("traffic.usual_is", deliveredShare(t.Usual.Sums))
-		failed.Note = r.t("traffic.usual_is", t.Usual.mean(t.Usual.Failed))
-	}
-	open := newFigure("traffic.open", t.Count(journal.StateOpen))
-	if i := slices.IndexFunc(bars, func(s journal.Sums) bool { return s.Accepted > s.Ended }); i >= 0 {
-		open.Note = r.t("traffic.oldest", wording.FormatTime(t.Filter.Since.Add(time.Duration(i)*x.step), x.label))
-	}
-	speed := figure{Label: r.t("traffic.speed"), Value: "–"}
-	if t.Delivered > 0 {
-		mean, slower := time.Duration(t.Seconds/float64(t.Delivered)*float64(time.Second)), t.Filter
-		slower.State = journal.StateDelivered
-		if mean >= 2*time.Second {
-			slower.Slower = (mean - time.Millisecond).Truncate(time.Second).String()
-		}
-		speed.Value, speed.URL, speed.Note = r.words.ShortDuration(mean), messagesURL(slower), r.t("traffic.mean")
-		if mean > 30*time.Second {
-			speed.Class, speed.Note = "warn", r.t("traffic.late")
-		}
-	}
-	accepted := newFigure("traffic.accepted", t.Count(""))
+	accepted := figure{Name: "accepted", Label: r.t("traffic.accepted"), Number: t.Count("")}
 	if t.Period.Name == periodHour && t.Accepted >= trafficMinutes {
-		accepted.Note = r.t("traffic.rate", t.Accepted/trafficMinutes)
+		accepted.note(r.t("traffic.rate", t.Accepted/trafficMinutes), "")
 	}
-	return []figure{delivered, failed, open, speed, accepted}
+	figures := []figure{accepted}
+	for _, name := range messageStates {
+		f := figure{Name: name, Label: r.t("traffic." + name), Fill: stateFills[name], Number: t.Count(name)}
+		switch name {
+		case journal.StateDelivered:
+			f.Label = r.t("traffic.delivered_count")
+			r.noteDelivery(&f, t)
+		case journal.StateFailed:
+			if t.Usual.Results() > 0 {
+				f.note(r.t("traffic.usual_is", t.Usual.mean(t.Usual.Failed)), "")
+			}
+		case journal.StateOpen:
+			if i := slices.IndexFunc(bars, func(s journal.Sums) bool { return s.Accepted > s.Ended }); i >= 0 {
+				f.note(r.t("traffic.oldest", wording.FormatTime(t.Filter.Since.Add(time.Duration(i)*x.step), x.label)), "")
+			}
+		default:
+			if countInState(t.Sums, name) == 0 {
+				continue
+			}
+		}
+		figures = append(figures, f)
+	}
+	return figures
+}
+
+// noteDelivery adds the delivered share, and then the time to the phone.
+func (r *request) noteDelivery(f *figure, t traffic) {
+	share := t.Share()
+	if share.Text = r.t("traffic.share", share.Text); t.Usual.Results() > 0 {
+		share.Text = r.t("traffic.share_usual", share.Text, deliveredShare(t.Usual.Sums))
+	}
+	f.note(share.Text, share.URL)
+	if t.Delivered == 0 {
+		return
+	}
+	mean, slower := time.Duration(t.Seconds/float64(t.Delivered)*float64(time.Second)), t.Filter
+	slower.State = journal.StateDelivered
+	if mean >= 2*time.Second {
+		slower.Slower = (mean - time.Millisecond).Truncate(time.Second).String()
+	}
+	key, class := "traffic.mean", state("")
+	if mean > 30*time.Second {
+		key, class = "traffic.late", stateNeedsYou
+	}
+	f.Notes = append(f.Notes, figureNote{linkedNumber{r.t(key, r.words.ShortDuration(mean)), messagesURL(slower)}, class, ""})
+}
+
+// markFigures gives the delivered share and the open messages the colour of their most serious
+// problem, if they have one.
+func (t traffic) markFigures(list problemList) {
+	if t.Period.Name != periodHour && t.Period.Name != "today" {
+		return // The problems are about the present.
+	}
+	for i := range t.Figures {
+		switch f := &t.Figures[i]; f.Name {
+		case journal.StateDelivered:
+			f.Notes[0].Class = state(list.classOf(alerts.Delivered))
+		case journal.StateOpen:
+			f.Class = state(list.classOf(alerts.Unfinished))
+		}
+	}
 }
 
 // usualTraffic holds the message totals of the same hour on the previous days.

@@ -2,33 +2,47 @@ package console
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/internal/refusals"
 	"smppbridge/store/journal"
 )
 
-// The height and the width are in the units of the SVG's viewBox.
+// The heights and the width are in the units of the SVG's viewBox.
 const (
 	barChartHeight = 400
+	refusedHeight  = barChartHeight / 2 // below the axis
 	barWidth       = 10
 )
 
-// A barChart has one stacked bar for each minute, hour or day.
+// These CSS classes fill the bars of refusals.
+const (
+	fillLost     = "f-x"
+	fillHarmless = "f-h"
+)
+
+// stateFills has the CSS class that fills the bars of each state.
+var stateFills = map[string]string{
+	journal.StateDelivered: "f-d", journal.StateFailed: "f-f", journal.StateUnknown: "f-u", journal.StateCancelled: "f-c", journal.StateOpen: "f-o",
+}
+
+// A barChart has one stacked bar for each minute, hour or day. Refusals hang below its axis.
 type barChart struct {
 	Y, X    []string // axis labels
 	Layers  []barLayer
 	Missing string // SVG path that marks the bars with incomplete data
 	Rows    []barRow
 
-	Width, RowWidth int
-	Centred         bool // whether each label of X stands below its bar
+	Width, Height, RowWidth int
+	Centred                 bool // whether each label of X stands below its bar
 }
 
-// A barLayer draws one message state, such as "failed", in all bars of the chart.
-type barLayer struct{ State, Class, Path string }
+// A barLayer draws one message state, such as "failed", or one kind of refusals, in all bars.
+type barLayer struct{ Class, Path string }
 
 // A barRow covers one or five bars. It is shown twice: as a clickable area of the chart, and as a
 // row of the chart's data table.
@@ -37,15 +51,34 @@ type barRow struct {
 	Label      string
 	X          int
 	Incomplete bool
+	Refused    linkedNumber
 }
 
-func newBarChart(f journal.Filter, x scale, bars []journal.Sums, gaps []journal.Gap) (c barChart) {
+// A barTable is the data for the HTML template "bars-table". A rare state has a column only if it
+// has messages.
+type barTable struct {
+	journal.Sums
+	Rows        []barRow
+	HasRefusals bool
+}
+
+// MessageColumns returns how many columns count messages.
+func (t barTable) MessageColumns() int64 { return 4 + min(t.Unknown, 1) + min(t.Cancelled, 1) }
+
+func (r *request) newBarChart(t traffic, x scale, bars []journal.Sums) (c barChart) {
+	f := t.Filter
 	at := func(bar int) time.Time { return f.Since.Add(time.Duration(bar) * x.step) }
 	label := func(bar int) string { return wording.FormatTime(at(bar), x.label) }
 	end := func(bar int) time.Time { return slices.MinFunc([]time.Time{at(bar), f.Before}, time.Time.Compare) }
-	c.Width, c.RowWidth = len(bars)*barWidth, x.perRow*barWidth
+	c.Width, c.Height, c.RowWidth = len(bars)*barWidth, barChartHeight, x.perRow*barWidth
 	daily := x.column == "day"
-	var highest int64
+	refused := make([]refusals.Sum, len(bars))
+	for _, bar := range t.Refused.Bars {
+		if i := int(bar.At.Sub(f.Since) / x.step); i >= 0 && i < len(bars) {
+			refused[i] = bar.Sum
+		}
+	}
+	var highest, deepest int64
 	for i, sums := range bars {
 		if at(i).After(f.Before) {
 			break
@@ -55,12 +88,13 @@ func newBarChart(f journal.Filter, x scale, bars []journal.Sums, gaps []journal.
 			if row.Filter.Since, row.Filter.Before = at(i), end(i+x.perRow); !daily {
 				row.Label += "–" + label(i+x.perRow)
 			}
+			row.Refused = r.refusedInBars(t.Refused, refused[i:i+x.perRow], at(i), at(i+x.perRow))
 			c.Rows = append(c.Rows, row)
 		}
 		row := &c.Rows[len(c.Rows)-1]
 		addStates(&row.Sums, sums)
-		highest = max(highest, sums.Accepted)
-		if overlapsGap(gaps, at(i), end(i+1)) {
+		highest, deepest = max(highest, sums.Accepted), max(deepest, refused[i].All())
+		if overlapsGap(t.Missing, at(i), end(i+1)) {
 			row.Incomplete = true
 			c.Missing += fmt.Sprintf("M%d 0h%dv%dh-%[2]dz", i*barWidth, barWidth, barChartHeight)
 		}
@@ -80,7 +114,29 @@ func newBarChart(f journal.Filter, x scale, bars []journal.Sums, gaps []journal.
 	}
 	top := axisTop(highest)
 	c.Y, c.Layers = []string{wording.FormatNumber(top), wording.FormatNumber(top / 2), "0"}, stackBars(bars, top)
+	if deepest > 0 {
+		// Both sides have the same scale, unless a flood of refusals would flatten the messages.
+		bottom := top / 2
+		if deepest > bottom {
+			bottom = axisTop(deepest)
+		}
+		c.Height += refusedHeight
+		c.Y, c.Layers = append(c.Y, wording.FormatNumber(bottom)), append(c.Layers, hangBars(refused, bottom)...)
+	}
 	return c
+}
+
+// refusedInBars adds up the refusals of a row of the chart's table.
+func (r *request) refusedInBars(c refusalCounts, bars []refusals.Sum, since, before time.Time) linkedNumber {
+	var n int64
+	for _, bar := range bars {
+		n += bar.All()
+	}
+	number := linkedNumber{Text: r.refusalNumber(n, c.lacks("", since))}
+	if n > 0 {
+		number.URL = refusedURL(c.query.Account, "", since, before)
+	}
+	return number
 }
 
 // axisTop returns a round, even number that is at least n.
@@ -94,22 +150,34 @@ func axisTop(n int64) int64 {
 
 // stackBars returns one layer for each message state. Failed messages form the bottom layer,
 // where the bars are easiest to compare.
-func stackBars(bars []journal.Sums, top int64) []barLayer {
-	layers := []barLayer{
-		{State: journal.StateFailed, Class: "f-f"}, {State: journal.StateUnknown, Class: "f-u"},
-		{State: journal.StateDelivered, Class: "f-d"}, {State: journal.StateOpen, Class: "f-o"},
-	}
-	below := make([]float64, len(bars))
-	for l, layer := range layers {
-		var path strings.Builder
-		for i, sums := range bars {
-			if n := countInState(sums, layer.State); n > 0 {
-				height := max(float64(n)*barChartHeight/float64(top), 1)
-				fmt.Fprintf(&path, "M%d %.1fv-%.1fh%dv%.1fz", i*barWidth+1, barChartHeight-below[i], height, barWidth-2, height)
-				below[i] += height
-			}
-		}
-		layers[l].Path = path.String()
+func stackBars(bars []journal.Sums, top int64) (layers []barLayer) {
+	edges := make([]float64, len(bars))
+	for _, name := range []string{journal.StateFailed, journal.StateUnknown, journal.StateDelivered, journal.StateCancelled, journal.StateOpen} {
+		count := func(bar int) int64 { return countInState(bars[bar], name) }
+		layers = append(layers, barLayer{stateFills[name], layerPath(edges, count, -barChartHeight/float64(top))})
 	}
 	return layers
+}
+
+// hangBars returns the layers below the axis. The lost submits are next to the axis.
+func hangBars(bars []refusals.Sum, bottom int64) []barLayer {
+	edges, unit := make([]float64, len(bars)), refusedHeight/float64(bottom)
+	lost := layerPath(edges, func(bar int) int64 { return bars[bar].Lost }, unit)
+	harmless := layerPath(edges, func(bar int) int64 { return bars[bar].All() - bars[bar].Lost }, unit)
+	return []barLayer{{fillLost, lost}, {fillHarmless, harmless}}
+}
+
+// layerPath adds a layer to each bar, and moves the bar's edge, which is measured from the axis. The
+// unit is the height of one message, and is negative above the axis.
+func layerPath(edges []float64, count func(bar int) int64, unit float64) string {
+	const leastHeight = 4 // A single message stays visible.
+	var path strings.Builder
+	for i := range edges {
+		if n := count(i); n > 0 {
+			height := math.Copysign(max(float64(n)*math.Abs(unit), leastHeight), unit)
+			fmt.Fprintf(&path, "M%d %.1fv%.1fh%dv%.1fz", i*barWidth+2, barChartHeight+edges[i], height, barWidth-4, -height)
+			edges[i] += height
+		}
+	}
+	return path.String()
 }

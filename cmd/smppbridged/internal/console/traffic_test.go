@@ -211,7 +211,7 @@ func TestTrafficCountsNoCancellationAsFailure(t *testing.T) {
 	for ending, want := range map[store.Ending]bool{store.EndDeleted: false, store.EndRejected: true} {
 		r, _ := trafficRequest(t, now, []store.Step{{AcceptedAt: now.Add(-time.Minute).UnixMilli(), Ending: ending, Err: "000"}})
 		html := trafficHTML(t, r)
-		if reason, share := strings.Contains(html, "no reason was given"), strings.Contains(html, ">0.0%"); reason != want || share != want {
+		if reason, share := strings.Contains(html, "no reason was given"), strings.Contains(html, "rate 0.0%"); reason != want || share != want {
 			t.Errorf("ending %v: shows a failure's reason = %t, and a share of 0 = %t; want %t", ending, reason, share, want)
 		}
 	}
