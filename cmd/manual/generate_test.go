@@ -63,6 +63,8 @@ func keepCurrent(t *testing.T, name, text, want string) {
 func generate(t *testing.T, list string, l *wording.Language) string {
 	node, policy := configs.ReferenceFiles()
 	switch list {
+	case "errindex":
+		return errIndex(l)
 	case "errs":
 		return errTable(l)
 	case "refusals":
@@ -81,10 +83,30 @@ func generate(t *testing.T, list string, l *wording.Language) string {
 
 func row(cells ...string) string { return "\n| " + strings.Join(cells, " | ") + " |" }
 
+// errIndex returns a link to each err in errTable, in ascending order.
+func errIndex(l *wording.Language) string {
+	var links []string
+	for _, code := range slices.Sorted(slices.Values(l.ErrCodes())) {
+		links = append(links, fmt.Sprintf("[%s](#err-%[1]s)", code))
+	}
+	return strings.Join(links, " ·\n")
+}
+
+// errTable returns a row for each next step. An err has its anchor in the first row that lists it.
 func errTable(l *wording.Language) string {
-	table := row("err", l.Text("manual.meaning"), l.Text("manual.next_step")) + row("---", "---", "---")
-	for _, e := range l.ErrAdvice() {
-		table += row(e.Err, escape(e.Meaning), escape(e.NextStep))
+	table := row(l.Text("manual.err"), l.Text("manual.next_step")) + row("---", "---")
+	anchored := map[string]bool{}
+	for _, group := range l.ErrGroups() {
+		var lines []string
+		for _, e := range group.Errs {
+			line := fmt.Sprintf("<b>%s</b> %s", e.Err, escape(e.Meaning))
+			if !anchored[e.Err] {
+				line = fmt.Sprintf(`<a id="err-%s"></a>%s`, e.Err, line)
+				anchored[e.Err] = true
+			}
+			lines = append(lines, line)
+		}
+		table += row(strings.Join(lines, "<br>"), escape(group.NextStep))
 	}
 	return table[1:]
 }

@@ -195,7 +195,7 @@ func TestAddresses(t *testing.T) {
 		{"en/words.md", []string{"Accept-Language", "zh"}, 200, `href="/manual/zh/words.md" lang="zh">中文`},
 		{"zh/words.md", nil, 200, "<h1>术语</h1>"},
 		{"zh/limits.md", nil, 200, `<section lang="en"><h1>Limits</h1>`},
-		{"zh/support.md", nil, 200, "<td>该手机已达每分钟上限</td>"},
+		{"zh/support.md", nil, 200, "<b>038</b> 该手机已达每分钟上限</td>"},
 		{"en/support.md", nil, 200, "ESME_RTHROTTLED (88)"},
 		{"en/keys.md", nil, 200, `"#policy.accounts.rate">accounts.rate</a></h4>` + "\n<p>rate limit in messages per second"},
 		{"en/keys.md", nil, 200, `id="node.credentials.NAME.source"`},
@@ -216,7 +216,14 @@ func TestSupportPageHasEveryCause(t *testing.T) {
 	t.Parallel()
 	for code, l := range wording.ForConsole() {
 		page := get(admin, admin.Root+code+"/support.md").Body.String()
-		wants := []string{"<td>021</td>", "<td>199</td>", "USER_REJECT"}
+		for _, err := range l.ErrCodes() {
+			_, after, _ := strings.Cut(html.UnescapeString(page), `id="err-`+err+`"`)
+			row, _, _ := strings.Cut(after, "</tr>")
+			if !strings.Contains(page, `href="#err-`+err+`"`) || !strings.Contains(row, l.ErrText(err)) || !strings.Contains(row, l.StepFor(err)) {
+				t.Errorf("%s/support.md: err %s needs a link to a row with its meaning and next step, got %q", code, err, row)
+			}
+		}
+		wants := []string{"USER_REJECT"}
 		for _, r := range refusal.All() {
 			wants = append(wants, "<td><code>"+r.Name+"</code>", l.StepFor(r.Name))
 		}
@@ -240,7 +247,7 @@ func TestSearch(t *testing.T) {
 		{"zh", "钉钉", "zh/monitoring.md#a-chat-group"},
 		{"zh", "乱码", "zh/smpp.md#alphabets"},
 		{"en", "err038每分钟", ""},
-		{"en", "038每分钟", "zh/support.md#errors-in-receipts"},
+		{"en", "038每分钟", "zh/support.md#errs-by-next-step"},
 		{"zh", "blindly", "en/words.md"},
 		{"en", "<script>\xff", ""},
 		{"en", " ", ""},

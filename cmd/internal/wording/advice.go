@@ -25,35 +25,58 @@ type advice struct {
 }
 
 // failureAdvice covers the error codes of receipts and the reasons for refusals. Its last row
-// also applies to unknown causes.
+// also applies to unknown causes. The manual lists the error codes in the order of these rows.
 var failureAdvice = []advice{
+	// The cause is the phone or its number.
 	{"number", "number", "033 102 bad_number"},
 	{"country", "country", "026 090 number_not_allowed"},
 	{"dead_number", "dead_number", "dead_number"},
 	{"reach", "reach", "101 104"},
+	{"expired", "expired", "117"},
 	{"carrier", "carrier", "103 106 115"},
 	{"minute_limit", "minute_limit", "038"},
 	{"hour_limit", "hour_limit", "039"},
 	{"day_limit", "day_limit", "040 105"},
 	{"opted_out", "opted_out", "107 opted_out"},
 	{"blocked", "blocked", "043"},
+
+	// The application must act.
+	{"content", "content", "037 042 044 050 051 108 109 bad_length"},
+	{"hours", "hours", "095"},
+	{"client", "our_side", "ref_reused bad_coding bad_schedule bad_validity wrong_bind bad_field"},
+	{"list_too_large", "our_side", "list_too_large"},
+	{"pace", "again", "rate window"},
+	{"repeat", "again", "draining overloaded unavailable"},
+
+	// An operator must act.
 	{"no_template", "content", "no_template"},
-	{"content", "content", "035 037 042 044 050 051 108 109 bad_length"},
-	{"approval", "our_side", "031 032 053 058 110 111 template_withdrawn"},
-	{"cloud_account", "our_side", "027 029 030 045 048 049 055 057 059 060 061"},
-	{"quota", "quota", "daily_quota cap budget"},
+	{"approval", "our_side", "031 032 template_withdrawn"},
+	{"variables", "our_side", "035"},
+	{"test_signature", "our_side", "058"},
+	{"registration", "our_side", "110 111"},
+	{"sender", "our_side", "053"},
+	{"route.balance", "our_side", "027 045"},
+	{"route.limit", "our_side", "048 049"},
+	{"route.account", "our_side", "029 030 057"},
+	{"route.key", "our_side", "055 060"},
+	{"route.address", "our_side", "059"},
+	{"route.clock", "our_side", "061"},
+	{"route.filter", "our_side", "094"},
+	{"route.call", "investigate", "034 036"},
+	{"quota", "quota", "daily_quota budget"},
+	{"cap", "quota", "cap"},
 	{"paused", "paused", "account_paused template_paused prefix_paused"},
 	{"account_removed", "our_side", "account_removed"},
-	{"client", "our_side", "list_too_large ref_reused bad_coding bad_schedule bad_validity wrong_bind bad_field"},
-	{"repeated_number", "tell_us", "repeated_number"},
-	{"temporary", "again", "021 022 024 062 094 096 097 098 112 rate window draining overloaded unavailable"},
-	{"superseded", "superseded", "093"},
-	{"hours", "hours", "095"},
-	{"expired", "expired", "117"},
-	{"cancelled", "cancelled", "cancelled"},
 	{"dry_run", "dry_run", "dry_run"},
-	{"unknown", "tell_us", "099 118 unknown"},
-	{"other", "investigate", "034 036 113 116 119 120 199 send_failed"},
+
+	// Nobody must act, or the cause must be found first.
+	{"temporary", "again", "021 022 024 096 097 098 112"},
+	{"superseded", "superseded", "093"},
+	{"cancelled", "cancelled", "cancelled"},
+	{"repeated_number", "tell_us", "repeated_number"},
+	{"send_failed", "investigate", "send_failed"},
+	{"unknown", "tell_us", "062 099 118 unknown"},
+	{"other", "investigate", "113 116 119 120 199"},
 }
 
 // waitAdvice covers the reasons why a message waits. A message can have several reasons, so the
@@ -96,6 +119,12 @@ func (l *Language) TestCure(err string) string {
 }
 
 func (a advice) covers(cause string) bool { return slices.Contains(strings.Fields(a.causes), cause) }
+
+// blamesRoute reports whether the cause may lie between the node and the provider's account. A wait
+// for a retry looks temporary, whatever its cause.
+func (a advice) blamesRoute() bool {
+	return strings.HasPrefix(a.staff, "route.") || a.staff == "temporary"
+}
 
 // findAdvice returns the first row that covers one of the causes. The default is the last row.
 func findAdvice(table []advice, causes ...string) advice {
@@ -222,9 +251,7 @@ func (l *Language) nextStep(a advice, account string) string {
 // causes share one error code of a receipt.
 func (l *Language) messageStep(a advice, m journal.Record) string {
 	e, known := accounterror.Of(lastCode(m))
-	// The error code of a wrong endpoint also has other causes, so its wait looks temporary.
-	blamesRoute := a.staff == "cloud_account" || a.staff == "temporary"
-	if !known || !blamesRoute {
+	if !known || !a.blamesRoute() {
 		return l.nextStep(a, m.Account)
 	}
 	cure := l.Text(e.Cause.Step)
@@ -238,7 +265,7 @@ func (l *Language) messageStep(a advice, m journal.Record) string {
 // only if the cause was on our side.
 func (l *Language) withRepeat(step string, a advice, live adminapi.Message) string {
 	asksForNew := a.staff == "expired_paused" || a.staff == "fixed"
-	onlyMends := slices.Contains([]string{"cloud_account", "approval", "temporary", "expired_unsent"}, a.staff)
+	onlyMends := a.blamesRoute() || a.customer == "our_side" || a.staff == "expired_unsent"
 	if onlyMends || asksForNew && live.Repeat == adminapi.RepeatByResend {
 		return l.Text("staff.then."+cmp.Or(live.Repeat, "ended"), step, live.Ref())
 	}

@@ -99,7 +99,7 @@ func TestNextStepNamesTheAccountError(t *testing.T) {
 		{"limited key", journal.Record{Steps: answers("InvalidAccessKeyId")}, adminapi.Message{}, "network policy"},
 		{"the last answer counts", journal.Record{Steps: answers("InvalidAccessKeyId", "SignatureDoesNotMatch")}, adminapi.Message{}, "Host header"},
 		{"no steps", journal.Record{Code: "InvalidAccessKeyId.NotFound"}, adminapi.Message{}, "Put a valid key"},
-		{"another provider", journal.Record{Steps: answers("AuthFailure")}, adminapi.Message{}, "must fix the cloud account"},
+		{"another provider", journal.Record{Steps: answers("AuthFailure")}, adminapi.Message{}, "give each node a valid key"},
 		{"wrong endpoint", journal.Record{State: journal.StateWaiting, Steps: answers("InvalidVersion")}, retried, "route's endpoint"},
 		{"the cause has ended", journal.Record{Steps: answers("InvalidAccessKeyId")}, adminapi.Message{CauseEnded: true}, "seems to be over"},
 		{"wrong account", journal.Record{Code: "isv.ACCOUNT_NOT_EXISTS"}, adminapi.Message{}, "account or its AccessKey is wrong"},
@@ -112,6 +112,38 @@ func TestNextStepNamesTheAccountError(t *testing.T) {
 		if got := wordingFor(t, "en").Summarize(c.m, c.live, time.Now()).NextStep; !strings.Contains(got, c.want) {
 			t.Errorf("%s: next step = %q, want %q", c.name, got, c.want)
 		}
+	}
+}
+
+// Only Alibaba Cloud's codes have a cure of their own, so the step of an err must cure it too.
+func TestNextStepCuresTheErr(t *testing.T) {
+	l := wordingFor(t, "en")
+	for err, cure := range map[string]string{
+		"061": "set the clock", "045": "top up", "048": "raise the sending limit", "059": "public addresses",
+		"094": "web filter", "035": "same variables", "058": "test phones", "110": "unblock the signature", "053": "extension code",
+	} {
+		failed := journal.Record{State: journal.StateFailed, Err: err, Code: "AnotherProvider"}
+		waiting := journal.Record{State: journal.StateWaiting}
+		retried := adminapi.Message{Where: bridge.Where{Err: err, Waits: &[]bridge.Wait{{Reason: "retry"}}}}
+		ended := l.Summarize(failed, adminapi.Message{}, time.Now()).NextStep
+		for place, step := range map[string]string{
+			"the manual":        l.StepFor(err),
+			"a failed message":  ended,
+			"a waiting message": l.Summarize(waiting, retried, time.Now()).NextStep,
+			"a refusal":         l.RefusalNextStep(refusedFor("send_failed", "message 7 ended with err "+err)),
+			"a test message":    l.TestCure(err),
+		} {
+			if !strings.Contains(step, cure) {
+				t.Errorf("err %s in %s: next step = %q, want %q", err, place, step, cure)
+			}
+		}
+		if !strings.Contains(ended, "This message has ended") {
+			t.Errorf("err %s: next step = %q; want it to say that the cure does not send this message", err, ended)
+		}
+	}
+	wrongEndpoint := journal.Record{State: journal.StateFailed, Err: "036", Code: "InvalidVersion"}
+	if step := l.Summarize(wrongEndpoint, adminapi.Message{}, time.Now()).NextStep; !strings.Contains(step, "Correct the route's endpoint") {
+		t.Errorf("next step = %q, want the cure for a wrong endpoint", step)
 	}
 }
 
@@ -134,8 +166,8 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 		{"sent", bridge.Where{State: "sent", ChangedAt: time.Time{}.Add(-3 * time.Minute)}, "report is late", "request a new one"},
 		{"failed", bridge.Where{Ending: uint8(store.EndExpired)}, "never left the bridge", "before we could send"},
 		{"failed", bridge.Where{Ending: uint8(store.EndExpired), Route: "main"}, "check the phone", "before it reached"},
-		{"waiting", bridge.Where{Err: "045", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "must fix the cloud account", "on our side"},
-		{"waiting", bridge.Where{Err: "045", Waits: &[]bridge.Wait{{Reason: "circuit_open"}}}, "must fix the cloud account", "on our side"},
+		{"waiting", bridge.Where{Err: "045", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "top up", "on our side"},
+		{"waiting", bridge.Where{Err: "045", Waits: &[]bridge.Wait{{Reason: "circuit_open"}}}, "top up", "on our side"},
 		{"waiting", bridge.Where{Err: "021", Waits: &[]bridge.Wait{{Reason: "retry"}}}, "usually temporary", "do not need"},
 		{"delivered", bridge.Where{}, "spam", "reached your phone"},
 		{"waiting", bridge.Where{Waits: &[]bridge.Wait{{Reason: "phone_limit"}}}, "Earlier messages", "wait too"},

@@ -1,27 +1,39 @@
 package wording
 
 import (
-	"maps"
 	"slices"
 	"strings"
 )
 
-// An ErrAdvice is a row in the manual's list of a receipt's error codes.
-type ErrAdvice struct{ Err, Meaning, NextStep string }
+// An ErrGroup holds the error codes of receipts that have the same next step.
+type ErrGroup struct {
+	Errs     []ErrMeaning // in ascending order
+	NextStep string
+}
 
-// ErrAdvice explains every error code of a receipt.
-func (l *Language) ErrAdvice() (rows []ErrAdvice) {
-	for _, key := range slices.Sorted(maps.Keys(l.words)) {
-		code, ok := strings.CutPrefix(key, "err.")
-		if !ok || len(code) != 3 || code == "000" {
-			continue
+// An ErrMeaning explains one error code.
+type ErrMeaning struct{ Err, Meaning string }
+
+// ErrGroups groups all error codes of receipts by their next step. The code for an opt-out is in two
+// groups, because its step depends on who holds the opt-out.
+func (l *Language) ErrGroups() (groups []ErrGroup) {
+	codes := slices.Sorted(slices.Values(l.ErrCodes()))
+	for _, a := range failureAdvice {
+		var errs []ErrMeaning
+		for _, code := range codes {
+			if findAdvice(failureAdvice, code) == a {
+				errs = append(errs, ErrMeaning{code, l.ErrText(code)})
+			}
 		}
-		rows = append(rows, ErrAdvice{code, l.ErrText(code), l.StepFor(code)})
-		if code == errOptedOut {
-			rows = append(rows, ErrAdvice{code, l.Text("manual.with_code", l.ErrText(code)), l.Text("staff.opted_out_remotely")})
+		if len(errs) > 0 {
+			groups = append(groups, ErrGroup{errs, l.StepFor(errs[0].Err)})
+		}
+		if a.covers(errOptedOut) {
+			remote := ErrMeaning{errOptedOut, l.Text("manual.with_code", l.ErrText(errOptedOut))}
+			groups = append(groups, ErrGroup{[]ErrMeaning{remote}, l.Text("staff.opted_out_remotely")})
 		}
 	}
-	return rows
+	return groups
 }
 
 // StepFor tells support staff what to do about an error code, or about a reason for a refusal.

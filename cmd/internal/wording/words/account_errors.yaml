@@ -42,7 +42,7 @@ cause.limit: ["the daily or monthly limit is reached", "已达到日或月发送
 next.RouteStopped.limit: ["Check that the traffic is expected, then raise the sending limit in the provider's console.", "请确认发送量属于正常情况，然后在服务商控制台调高发送限额。"]
 
 cause.wrong_clock: ["the node's clock is wrong", "节点时钟不准"]
-next.RouteStopped.clock: ["Repair the time synchronisation of the leader. No restart is needed.", "请修复主节点的时间同步，无需重启。"]
+next.RouteStopped.clock: ["Set the clock of the leader, and repair its time synchronisation. No restart is needed.", "请校准主节点的时钟，并修复其时间同步，无需重启。"]
 cure.wrong_clock: ["This machine's clock is wrong. Start chrony, or run: timedatectl set-ntp true", "本机时钟不准。请启动 chrony，或运行：timedatectl set-ntp true"]
 
 cause.not_opened: ["the SMS service is not opened", "尚未开通短信服务"]

@@ -7,6 +7,7 @@ manual.no_hits: ["No section has all these words.", "没有找到包含这些词
 manual.missing: ["The manual has no such page", "手册中没有这个页面"]
 manual.untranslated: ["Some or all of this page is available only in English.", "本页的部分或全部内容只有英文版。"]
 manual.reason: ["reason, status (code)", "原因、状态（code）"]
+manual.err: ["err and meaning", "错误码及含义"]
 manual.meaning: ["meaning", "含义"]
 manual.next_step: ["next step", "下一步"]
 manual.any_account: ["ACCOUNT", "“账号名”"]
