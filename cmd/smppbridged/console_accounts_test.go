@@ -102,9 +102,9 @@ func TestConsoleTemplates(t *testing.T) {
 		esme.receipt(esme.mustSubmit(phone, text))
 	}
 	s.importAll()
-	c.browse(200, path).shows("50.0% delivered", "<b>${content}</b>", "/accounts/test", "!/accounts/otp", "err=033")
+	c.browse(200, path).shows("50.0% delivered", "<var>${content}</var>", "/accounts/test", "!/accounts/otp", "err=033")
 	c.with("Accept-Language", "zh").browse(200, path).shows("送达率 50.0%")
-	want(t, "first template", c.browse(200, "/templates").submatch(`"row"><a href="(.*?)"`), path)
+	want(t, "first template", c.browse(200, "/templates").submatch(`"under"><a href="(.*?)"`), path)
 	c.browse(404, "/templates/SMS_1")
 
 	p := c.browse(200, path+"/resend")

@@ -31,7 +31,7 @@ func TestConsoleExplainsOtherSite(t *testing.T) {
 	proxied := guest.with("Origin", "http://10.0.0.1:8090")
 	for _, path := range []string{"/login", "/pause"} {
 		page := proxied.browse(403, path, "kind", "all")
-		page.shows("<h1>", "from http://10.0.0.1:8090, but the Host header is 127.0.0.1:", "Host $http_host;")
+		page.shows("</h1>", "from http://10.0.0.1:8090, but the Host header is 127.0.0.1:", "Host $http_host;")
 		want(t, "the page has a content policy", page.Header.Get("Content-Security-Policy") != "", true)
 	}
 	proxied.with("Accept-Language", "zh").browse(403, "/login", "name", "a").shows("Host 请求头")

@@ -71,7 +71,7 @@ func TestRoutesPagePausesAndResumes(t *testing.T) {
 	operator.browse(200, "/routes").submit(303, "Pause sim").leadsTo("/routes")
 	operator.browse(200, "/routes").shows("Usable routes: 0 of 1", "Route sim is paused", "Resume sim")
 	viewer.with("Accept-Language", "zh").browse(200, "/routes").shows("通道 sim 已暂停")
-	viewer.browse(200, "/").shows("attention</h1>", `class="badge warn">paused`)
+	viewer.browse(200, "/").shows("attention</h1>", "</svg>paused</span>")
 	operator.browse(200, "/routes").submit(303, "Resume sim")
 	operator.browse(200, "/routes?name=SI").shows("Usable routes: 1 of 1", "Pause sim")
 	viewer.browse(200, "/routes?name=%22%3E%3Cb%3E").shows("No route found", "&#34;&gt;&lt;b&gt;")

@@ -127,7 +127,7 @@ func eval[T any](b *browser, format string, args ...any) T {
 
 func (b *browser) resize(width int64) {
 	b.width = width
-	run(b, chromedp.EmulateViewport(width, 800))
+	run(b, chromedp.EmulateViewport(width, screenHeights[width]))
 }
 
 func (b *browser) open(url string) {
@@ -138,6 +138,11 @@ func (b *browser) open(url string) {
 // visible is a JavaScript expression. It finds the first visible element that matches a
 // selector and contains a text.
 const visible = `[...document.querySelectorAll(%q)].find(e => e.checkVisibility() && (e.innerText ?? '').includes(%q))`
+
+// focusMenu is a JavaScript expression. It moves the focus to the closed menu that has such an
+// element, and tells whether there is one.
+const focusMenu = `(menu => !!menu && !menu.firstElementChild.focus())([...document.querySelectorAll(%q)]
+	.find(e => e.closest('.menu:not([open])') && e.textContent.includes(%q))?.closest('.menu'))`
 
 // see waits for a visible element that matches selector and contains text. It does not reload
 // the page.
@@ -155,9 +160,13 @@ func (b *browser) find(selector, text string) error {
 }
 
 // focus moves the keyboard focus to an element. The console's automatic refresh never replaces
-// the focused element, so the next key press cannot get lost.
+// the focused element, so the next key press cannot get lost. If only a menu has the element,
+// focus opens the menu first.
 func (b *browser) focus(selector, text string) {
 	b.t.Helper()
+	if eval[bool](b, "!"+visible+" && "+focusMenu, selector, text, selector, text) {
+		run(b, chromedp.KeyEvent("\r"))
+	}
 	b.see(selector, text)
 	if !eval[bool](b, `(e => (e.focus(), e.tabIndex >= 0 && e === document.activeElement))(`+visible+`)`, selector, text) {
 		b.t.Fatalf("the keyboard cannot reach the element %q with the text %q", selector, text)

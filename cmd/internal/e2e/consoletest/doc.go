@@ -3,8 +3,8 @@
 //
 // The tests perform typical tasks of the console's users. Each task runs twice: in English with
 // the light theme, and in Chinese with the dark theme. The visited pages must have no browser
-// errors, no clipped or overlapping text, and no serious findings of the accessibility checker
-// axe-core.
+// errors, no clipped or overlapping text, and no findings of the accessibility checker axe-core.
+// They must also keep the rules of the design, such as having at most one blue button.
 //
 // # Files of this package
 //
@@ -18,4 +18,5 @@
 //	node_test.go         starts dev nodes
 //	past_test.go         fills a journal with a week of simulated messages
 //	testdata/layout.js   finds clipped and overlapping text
+//	testdata/design.js   checks the blue buttons, the states and the first screen
 package consoletest

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-const confirmButton = "details[open] button"
+const confirmButton = "details[open] > form button"
 
 func TestSupportExplainsADelay(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {

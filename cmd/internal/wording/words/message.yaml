@@ -30,6 +30,7 @@ message.delay.carrier: ["The carrier took {1} to reach the phone.", "运营商�
 
 # The sentence for the customer.
 customer.label: ["For the customer:", "客服话术："]
+customer.label.console: ["For the customer", "客服话术"]
 customer.line: ["For the customer: {1}", "客服话术：{1}"]
 customer.waiting: ["Your message of {1} is still waiting to be sent. {2}", "您 {1} 的短信仍在等待发送。{2}"]
 customer.sent: ["Your message of {1} was sent. {2}", "您 {1} 的短信已发出。{2}"]

@@ -4,9 +4,6 @@ policy.not_stored: ["This version of the policy is not stored.", "没有保存�
 policy.versions: ["Versions", "版本"]
 policy.number: ["No.", "版本"]
 policy.since: ["Since", "生效时间"]
-policy.by: ["By", "操作人"]
-policy.reason: ["Reason", "原因"]
-policy.state: ["State", "状态"]
 policy.state_trial: ["trial", "试用中"]
 policy.state_in_force: ["in force", "生效中"]
 

@@ -164,7 +164,7 @@ func addAccount(r *request) error {
 	if done.Password != "" {
 		v.Facts = append(v.Facts, fact{r.words.Word("add.password."+f.Protocol, r.t("password.name")), done.Password, true})
 	}
-	v.Facts = append(v.Facts, fact{Label: r.t("add.other"), Value: r.words.Word("edit.client."+f.Protocol, r.t("edit.client.smpp"))})
+	v.Remark = r.t("messages.because", r.t("add.other"), r.words.Word("edit.client."+f.Protocol, r.t("edit.client.smpp")))
 	return r.showDone(v)
 }
 

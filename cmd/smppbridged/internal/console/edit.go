@@ -99,8 +99,10 @@ func (r *request) editOptions() adminapi.EditOptions {
 type doneView struct {
 	adminapi.PolicyEdit
 	Heading string
-	Lead    string // stands above the facts
+	Verdict verdict // showDone sets it
+	Lead    string  // the verdict's second line
 	Facts   []fact
+	Remark  string // stands below the facts
 	Notes   []string
 	Todos   []wording.Todo
 	Changes policyDiff
@@ -110,18 +112,23 @@ type doneView struct {
 	Search  string // a phone number whose page the user can return to
 }
 
-// A fact is a labelled value. A secret one is shown large.
-type fact struct {
-	Label, Value string
-	Secret       bool
-}
-
 func (r *request) showDone(v doneView) error {
 	maps.DeleteFunc(v.Nodes, func(_, state string) bool { return state == adminapi.PolicyInForce })
 	v.Todos = r.words.Todos(v.PolicyChange)
 	if v.Diff != "" {
 		v.Changes = parsePolicyDiff(v.Diff)
 		v.Panels = append(v.Panels, *policyUndoPanel(r, adminapi.PolicyVersion{Version: v.Version}))
+	}
+	v.Verdict = verdict{State: stateFine, Sentence: v.Heading, Detail: v.Lead, IsTitle: true}
+	switch {
+	case len(v.Todos) > 0:
+		v.Verdict.State = stateNeedsYou
+	case len(v.Nodes) > 0:
+		v.Verdict.State = stateWaits
+	}
+	// The button must not lead away from a value to copy, or from other work on this page.
+	if len(v.Links) > 0 && len(v.Facts)+len(v.Todos)+len(v.Kept) == 0 && r.audience().offers(v.Links[0].URL) {
+		v.Verdict.Button, v.Links = &v.Links[0], v.Links[1:]
 	}
 	return r.render(page{Template: "done.html", Title: v.Heading, View: v})
 }

@@ -36,30 +36,47 @@ func (r *request) refuse(status int, key string, args ...any) error {
 }
 
 type errorView struct {
-	Title, Text string
-	Back        string
-	Unavailable bool
-	Change      bool        // whether the failed request was a form submission
-	Problems    problemList // of the nodes, which usually tell why this one is unavailable
+	Verdict  verdict
+	Other    link        // a page that may tell more
+	Problems problemList // of the nodes, which usually tell why this one is unavailable
 }
 
 func (r *request) showError(err error) {
 	status := statusOf(err)
-	view := errorView{Title: r.words.Word(fmt.Sprint("error.", status), r.t("error.other")), Text: err.Error(), Back: r.returnPath(),
-		Unavailable: status >= http.StatusInternalServerError, Change: r.Method == http.MethodPost}
+	view := r.newErrorView(status, err.Error())
 	switch {
 	case status == http.StatusUnauthorized:
 		_ = r.redirect("/login?next=" + url.QueryEscape(r.returnPath())) // redirect always returns nil
 		return
 	case status == http.StatusInternalServerError && r.Context().Err() == nil:
 		r.console.cfg.Log.Error("console page failed", "page", r.Pattern, "err", err)
-		view.Text = r.t("error.log")
+		view.Verdict.Detail = r.t("error.log")
 	case status == http.StatusServiceUnavailable && r.caller.Role != adminapi.None:
 		view.Problems.Rows = r.problems().under("/nodes").Rows
 	}
-	if r.render(page{Template: "error.html", Title: view.Title, Status: status, View: view}) != nil {
-		http.Error(r.w, view.Title, status)
+	if r.render(page{Template: "error.html", Title: view.Verdict.Sentence, Status: status, View: view}) != nil {
+		http.Error(r.w, view.Verdict.Sentence, status)
 	}
+}
+
+func (r *request) newErrorView(status int, text string) errorView {
+	v := verdict{State: stateNeedsYou, Sentence: r.words.Word(fmt.Sprint("error.", status), r.t("error.other")), Detail: text, IsTitle: true}
+	other, unavailable := r.linkTo("/", "nav.overview"), status >= http.StatusInternalServerError
+	if unavailable && r.audience().offers("/nodes") {
+		other = r.linkTo("/nodes", "nav.nodes")
+	}
+	switch isChange := r.Method == http.MethodPost; {
+	case isChange && unavailable:
+		v.State, v.Lines, v.Button = stateLost, []string{r.t("error.uncertain")}, new(r.linkTo(r.returnPath(), "error.back"))
+	case unavailable:
+		v.State, v.Lines, v.Button = stateLost, []string{r.t("error.elsewhere")}, new(r.linkTo(r.returnPath(), "error.retry"))
+	case isChange:
+		v.Button = new(r.linkTo(r.returnPath(), "error.back"))
+	default:
+		v.Button = &other
+		return errorView{Verdict: v}
+	}
+	return errorView{Verdict: v, Other: other}
 }
 
 // isLostBrowser reports whether a browser asks for a path that the admin API does not have either.

@@ -21,8 +21,8 @@ const (
 
 type messageView struct {
 	journal.Record
-	TemplateName, Colour   string
-	Summary                wording.Summary
+	TemplateName, Customer string
+	Verdict                verdict
 	Spans                  []timeSpan
 	Timeline               []timelineEntry
 	Choices                []quality.Choice
@@ -56,8 +56,12 @@ func messagePage(r *request) error {
 	v.URL, v.Day, v.Notes = messageURL(v.Record), wording.FormatTime(v.AcceptedAt, time.DateOnly), missingRecordNotes(r, missing)
 	v.Notes = append(v.Notes, lagNotes(r, live.Behind)...)
 	v.Spans, v.Timeline = timeSpans(r, v.Record), messageTimeline(r, v.Record)
-	v.Summary, v.Choices = r.words.Summarize(v.Record, live, r.now), live.Choices
-	v.Colour, v.IsTest = stateColour(v.Record), ref.IsTest(v.ClientRef)
+	summary := r.words.Summarize(v.Record, live, r.now)
+	v.Verdict = verdict{State: messageState(v.State), Sentence: summary.Heading, Lines: summary.Details, IsTitle: true}
+	if summary.NextStep != "" {
+		v.Verdict.Lines = append(v.Verdict.Lines, summary.NextStep)
+	}
+	v.Customer, v.Choices, v.IsTest = summary.Customer, live.Choices, ref.IsTest(v.ClientRef)
 	approvals, _ := templateApprovals(r) // on error, the page omits the template's name
 	v.TemplateName = templateName(approvals[v.Template])
 	t, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, cmp.Or(v.Template, "-"))

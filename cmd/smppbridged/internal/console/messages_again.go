@@ -25,9 +25,9 @@ type againPanel struct {
 }
 
 type againView struct {
-	Heading, Back string
-	Notes         []string
-	Confirm       *againPanel
+	Verdict verdict
+	Back    string
+	Notes   []string
 }
 
 // offerAgain returns the confirmation panel of an action. Counting the affected messages can be
@@ -80,17 +80,27 @@ func sendAgain(r *request, action string) error {
 	if err != nil {
 		return err
 	}
-	v := againView{Back: messagesURL(f)}
+	v := againView{Verdict: verdict{State: stateFine, IsTitle: true}, Back: messagesURL(f)}
 	if endedBy, notCounted := time.Parse(time.RFC3339Nano, r.PostFormValue("ended_by")); notCounted != nil {
-		p := offerAgain(r, action, f, false)
-		v.Heading, v.Confirm, err = r.t("again.counted"), &p, p.count(r, action, f)
+		err = v.offer(r, action, f)
 	} else {
 		err = v.perform(r, action, adminapi.AgainRequest{Filter: f, Options: again.Options{EndedBy: endedBy}})
 	}
 	if err != nil {
 		return err
 	}
-	return r.render(page{Template: "messages_again.html", Title: v.Heading, View: v})
+	return r.render(page{Template: "messages_again.html", Title: v.Verdict.Sentence, View: v})
+}
+
+func (v *againView) offer(r *request, action string, f journal.Filter) error {
+	p := offerAgain(r, action, f, false)
+	err := p.count(r, action, f)
+	v.Verdict.State, v.Verdict.Sentence, v.Verdict.Detail, v.Notes = stateWaits, r.t("again.counted"), r.t("again.nothing"), p.Notes
+	if !p.Nothing {
+		p.Primary = true
+		v.Verdict.State, v.Verdict.Detail, v.Verdict.Panel = stateReady, p.Effect, &p.panel
+	}
+	return err
 }
 
 func (v *againView) perform(r *request, action string, req adminapi.AgainRequest) error {
@@ -100,7 +110,7 @@ func (v *againView) perform(r *request, action string, req adminapi.AgainRequest
 		}
 	}
 	done, err := againOperation(action).Call(r.Context(), changing{r}, req, nil)
-	v.Heading, v.Notes = r.t("again."+action+".done", done.Count), againNotes(r, done)
+	v.Verdict.Sentence, v.Notes = r.t("again."+action+".done", done.Count), againNotes(r, done)
 	return err
 }
 

@@ -29,9 +29,9 @@ type messageList struct {
 
 type messageRow struct {
 	journal.Record
-	URL, Cause, Colour, Took string
-	TemplateName             string
-	Late, CanReveal          bool
+	URL, Cause, Took string
+	TemplateName     string
+	Late, CanReveal  bool
 }
 
 func findMessages(r *request, q journal.Query) (journal.Page, error) {
@@ -49,7 +49,7 @@ func newMessageList(r *request, found journal.Page) messageList {
 	// An error is ignored, because the list is usable without the names of the templates.
 	approvals, _ := templateApprovals(r)
 	for _, m := range found.Messages {
-		row := messageRow{Record: m, URL: messageURL(m), Cause: r.words.Cause(m), Colour: stateColour(m), Took: "–"}
+		row := messageRow{Record: m, URL: messageURL(m), Cause: r.words.Cause(m), Took: "–"}
 		row.CanReveal = r.console.cfg.Texts && r.canOperate()
 		row.TemplateName = templateName(approvals[m.Template])
 		if took := wording.DeliveryTime(m); m.State == journal.StateDelivered && !wording.IsDryRun(m) {
@@ -60,17 +60,17 @@ func newMessageList(r *request, found journal.Page) messageList {
 	return list
 }
 
-// stateColour returns the CSS class for the badge of a message's state.
-func stateColour(m journal.Record) string {
-	switch m.State {
+// messageState returns the colour and shape of a state of the journal.
+func messageState(name string) state {
+	switch name {
 	case journal.StateFailed:
-		return "bad"
+		return stateLost
 	case journal.StateUnknown:
-		return "warn"
+		return stateNeedsYou
 	case journal.StateDelivered:
-		return ""
+		return stateFine
 	}
-	return "open"
+	return stateWaits
 }
 
 // addRefused adds the refused submits that match q to the list. If some results may be missing,

@@ -22,7 +22,8 @@ type nodeTable struct {
 
 type nodeRow struct {
 	adminapi.Member
-	State, Class     string
+	State            state
+	Word             string
 	Sessions, Behind string
 	Program, Disk    string
 	rank             int
@@ -72,11 +73,11 @@ func (r *request) nodeTable(list problemList) (nodeTable, error) {
 	table, sessions := nodeTable{Total: len(cluster.Members)}, r.sessionsByNode()
 	for _, m := range cluster.Members {
 		own := list.about(adminapi.KindNode, m.ID)
-		row := nodeRow{Member: m, Class: "bad", Sessions: "–", Behind: "–", rank: 3}
+		row := nodeRow{Member: m, State: stateLost, Sessions: "–", Behind: "–", rank: 3}
 		var up bool
-		if row.State, up = r.nodeState(m, own); up {
+		if row.Word, up = r.nodeState(m, own); up {
 			table.Up++
-			row.Class, row.rank, row.Behind = own.Class(), own.rank(), wording.FormatNumber(applied-m.Applied)
+			row.State, row.rank, row.Behind = cmp.Or(state(own.Class()), stateFine), own.rank(), wording.FormatNumber(applied-m.Applied)
 			if sessions != nil {
 				row.Sessions = wording.FormatNumber(sessions[m.ID])
 			}
@@ -91,23 +92,23 @@ func (r *request) nodeTable(list problemList) (nodeTable, error) {
 	return table, nil
 }
 
-func (r *request) nodeState(m adminapi.Member, own problemList) (state string, up bool) {
+func (r *request) nodeState(m adminapi.Member, own problemList) (word string, up bool) {
 	switch silence := time.Duration(m.HeardMS) * time.Millisecond; {
 	case silence < 0:
 		return r.t("nodes.never"), false
 	case silence > problems.SilentAfter:
 		return r.t("nodes.silent", wording.FormatDateTime(r.now.Add(-silence))), false
 	case m.Leader:
-		state = r.t("nodes.leads")
+		word = r.t("nodes.leads")
 	case m.Voter:
-		state = r.t("nodes.up")
+		word = r.t("nodes.up")
 	default:
-		state = r.t("nodes.catching_up")
+		word = r.t("nodes.catching_up")
 	}
 	if len(own.Rows) > 0 {
-		state = r.t("nodes.with_problem", state)
+		word = r.t("nodes.with_problem", word)
 	}
-	return state, true
+	return word, true
 }
 
 // sessionsByNode counts the SMPP sessions of each node. It returns nil if the session list is

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -111,9 +112,20 @@ func (f *policyForm) apply(r *request) error {
 	}
 	maps.DeleteFunc(change.Nodes, func(_, state string) bool { return state == adminapi.PolicyInForce })
 	if len(change.Nodes) > 0 {
-		return r.render(page{Template: "policy_pending.html", Title: r.t("nav.policy"), View: change})
+		return showPending(r, change)
 	}
 	return r.redirect("/policy")
+}
+
+// showPending names the nodes that have not confirmed a change.
+func showPending(r *request, change adminapi.PolicyChange) error {
+	v := doneView{Links: []link{r.linkTo("/policy", "nav.policy")}}
+	v.Verdict = verdict{State: stateWaits, Sentence: r.t("policy.pending", change.Version), Button: new(r.linkTo("/nodes", "nav.nodes")), IsTitle: true}
+	for _, node := range slices.Sorted(maps.Keys(change.Nodes)) {
+		word := r.words.Word("policy.node."+change.Nodes[node], change.Nodes[node])
+		v.Verdict.Lines = append(v.Verdict.Lines, r.t("messages.because", r.t("frame.node", node), word))
+	}
+	return r.render(page{Template: "done.html", Title: r.t("nav.policy"), View: v})
 }
 
 // policyRefusalOf returns the details of a refused change, or the zero value.

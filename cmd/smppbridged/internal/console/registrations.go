@@ -16,6 +16,17 @@ type registrationRow struct {
 	failures     int
 }
 
+// registrationState returns the colour and shape of a registration.
+func registrationState(s provider.RegistrationState) state {
+	switch {
+	case s.Failed():
+		return stateLost
+	case s == provider.RegistrationDone:
+		return stateFine
+	}
+	return stateWaits
+}
+
 // registrationRows lists the approved signatures. Signatures with failed registrations come first.
 func registrationRows(r *request) (rows []registrationRow, omitted int, err error) {
 	catalogs, err := r.catalogs()

@@ -137,9 +137,12 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"segment":  adminapi.Segment,
 		"traceURL": func(file string) string { return adminapi.GetTraceFile.Path(url.Values{"file": {file}}) },
 
-		"shape":    shape,
-		"badge":    badge,
-		"copyable": func(label string, value any) copyField { return copyField{label, fmt.Sprint(value)} },
+		"shape":             shape,
+		"badge":             badge,
+		"messageState":      messageState,
+		"variables":         markVariables,
+		"registrationState": registrationState,
+		"copyable":          func(label string, value any) fact { return fact{Label: label, Value: fmt.Sprint(value)} },
 
 		"limited": func() bool { return a.limited },
 		"offered": a.offers,

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -25,15 +26,16 @@ type routeTable struct {
 
 type routeRow struct {
 	dispatch.RouteStatus
-	State, Class string
-	Limit        int64 // allowed API calls per second
-	rank         int
+	State state
+	Word  string
+	Pause *panel
+	Limit int64 // allowed API calls per second
+	rank  int
 }
 
 type routesView struct {
 	Table    routeTable
 	Problems problemList
-	Panels   []panel
 	Search   string // text that the listed route names must contain
 	Long     bool   // the list needs a search field
 	More     int    // number of omitted routes
@@ -46,8 +48,8 @@ func routesPage(r *request) error {
 	rows := slices.DeleteFunc(view.Table.Rows, func(x routeRow) bool { return !r.wantsName(x.Name) })
 	view.More = max(len(rows)-maxShownRoutes, 0)
 	view.Table.Rows = rows[:len(rows)-view.More]
-	for _, row := range view.Table.Rows {
-		view.Panels = append(view.Panels, r.routePanel(row))
+	for i, row := range view.Table.Rows {
+		view.Table.Rows[i].Pause = new(r.routePanel(row))
 	}
 	return r.render(page{Template: "routes.html", Title: r.t("nav.routes"), Refresh: statusInterval, View: view})
 }
@@ -72,14 +74,14 @@ func (r *request) routeTable(list problemList) routeTable {
 			// sooner than RouteStatus.
 			route.Stopped = slices.ContainsFunc(own.Rows, func(p problemRow) bool { return p.Alert.Effect == alerts.Paused })
 		}
-		row := routeRow{RouteStatus: route, State: r.t("routes.works"), Class: own.Class(), Limit: int64(route.Rate), rank: own.rank()}
+		row := routeRow{RouteStatus: route, State: cmp.Or(state(own.Class()), stateFine), Word: r.t("routes.works"), Limit: int64(route.Rate), rank: own.rank()}
 		switch {
 		case route.Stopped:
-			row.State = r.t("routes.paused")
+			row.State, row.Word = stateNeedsYou, r.t("routes.paused")
 		case route.Circuit != "closed":
-			row.State = r.t("routes.failed", route.Code)
+			row.State, row.Word = stateLost, r.t("routes.failed", route.Code)
 		case len(own.Rows) > 0:
-			row.State = r.t("routes.with_problem")
+			row.Word = r.t("routes.with_problem")
 		}
 		if row.usable() {
 			table.Working++
@@ -97,7 +99,5 @@ func (r *request) routePanel(row routeRow) panel {
 	if row.Stopped {
 		pause = &bridge.Brake{}
 	}
-	p := newPausePanel(r, adminapi.KindRoute, row.Name, pause).panel
-	p.Label = p.Button + "…" // the button text includes the route's name
-	return p
+	return newPausePanel(r, adminapi.KindRoute, row.Name, pause).panel
 }

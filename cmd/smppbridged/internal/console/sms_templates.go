@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"html/template"
 	"net/http"
 	"regexp"
 	"slices"
@@ -17,6 +18,11 @@ import (
 const maxTemplateAccounts = 20 // maximum number of ESME accounts on a template's page
 
 var templateVariable = regexp.MustCompile(`\$\{[^}]*\}`)
+
+// markVariables shows a template's text with its variables set off.
+func markVariables(text string) template.HTML {
+	return template.HTML(templateVariable.ReplaceAllString(template.HTMLEscapeString(text), "<var>$0</var>"))
+}
 
 type templatesView struct {
 	ranking
@@ -64,6 +70,17 @@ func templatesPage(r *request) error {
 type templateApproval struct {
 	provider.CatalogTemplate
 	CloudAccount string
+}
+
+// Standing returns the colour and shape of the approval.
+func (a templateApproval) Standing() state {
+	switch a.State {
+	case provider.AuditPassed:
+		return stateFine
+	case provider.AuditPending, provider.AuditOther:
+		return stateWaits
+	}
+	return stateLost
 }
 
 // catalogs returns the lists of the provider accounts. A limited user gets none.
@@ -116,19 +133,17 @@ func templateStatus(pause *policy.Pause, approvals []templateApproval) (status s
 
 type templateView struct {
 	adminapi.Template
-	Heading string
-	// The template's text consists of Literals[0], Variables[0], Literals[1], and so on.
-	Literals, Variables []string
-	PhoneTexts          []phoneText // the approved wordings that differ from it
-	MoreAccounts        int
-	Approvals           []templateApproval
-	Problems            problemList
-	Paused              *policy.Pause
-	PauseError          error
-	Pause               pausePanel
-	Today               shareChart
-	Traffic             traffic
-	Explain             explainView
+	Heading      string
+	PhoneTexts   []phoneText // the approved wordings that differ from it
+	MoreAccounts int
+	Approvals    []templateApproval
+	Problems     problemList
+	Paused       *policy.Pause
+	PauseError   error
+	Pause        pausePanel
+	Today        shareChart
+	Traffic      traffic
+	Explain      explainView
 }
 
 // A phoneText is an approved wording, with the clients' values that it lacks.
@@ -162,8 +177,8 @@ func templatePage(r *request) error {
 	if err != nil {
 		return err
 	}
-	template, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, code)
-	v := templateView{Template: template}
+	t, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, code)
+	v := templateView{Template: t}
 	if statusOf(err) == http.StatusNotFound {
 		return r.refuse(http.StatusNotFound, "template.unknown", code)
 	} else if err != nil {
@@ -177,8 +192,7 @@ func templatePage(r *request) error {
 	v.Paused, v.PauseError, v.Pause = pauses[code], err, newPausePanel(r, policy.PauseTemplate, code, pauses[code])
 	v.Approvals, v.Problems = approvals[code], r.problems().about(adminapi.KindTemplate, code)
 	v.Today, v.Traffic = newShareChart(r, code), r.traffic(when, journal.Filter{Template: code})
-	v.Literals, v.Variables = templateVariable.Split(v.Text, -1), append(templateVariable.FindAllString(v.Text, -1), "")
-	v.PhoneTexts = phoneTexts(template, v.Approvals)
+	v.PhoneTexts = phoneTexts(t, v.Approvals)
 	v.Explain.Accounts = r.caller.Accounts
 	if len(v.Accounts) == 1 {
 		v.Explain.Account = v.Accounts[0]
@@ -200,7 +214,7 @@ func templatePage(r *request) error {
 type explainView struct {
 	Text, Account string
 	Accounts      []string // the choices of a limited user
-	Heading       string
+	Verdict       verdict
 	Result        adminapi.Explanation
 }
 
@@ -212,22 +226,26 @@ func explainPage(r *request) error {
 	v.Accounts = r.caller.Accounts
 	var err error
 	v.Result, err = adminapi.ExplainText.Call(r.Context(), r, adminapi.ExplainRequest{Text: v.Text, Account: v.Account, Candidates: adminapi.DefaultCandidates}, nil)
+	v.Verdict = verdict{State: stateLost, Detail: v.Result.Why, IsTitle: true}
+	if v.Result.Cure != "" {
+		v.Verdict.Lines = []string{v.Result.Cure}
+	}
 	switch match := v.Result.Match; {
 	case statusOf(err) == http.StatusNotFound:
-		v.Heading = r.t("account.unknown", v.Account)
+		v.Verdict.State, v.Verdict.Sentence = stateNeedsYou, r.t("account.unknown", v.Account)
 	case err != nil:
 		return err
 	case match == nil && v.Result.SignName == "":
-		v.Heading = r.t("explain.unsigned")
+		v.Verdict.Sentence = r.t("explain.unsigned")
 		if v.Account == "" {
-			v.Result.Why = r.t("explain.name_account")
+			v.Verdict.State, v.Verdict.Detail = stateNeedsYou, r.t("explain.name_account")
 		}
 	case match == nil:
-		v.Heading = r.t("refusal.no_template")
+		v.Verdict.Sentence = r.t("refusal.no_template")
 	case match.Fallback:
-		v.Heading = r.t("explain.fallback", match.Template)
+		v.Verdict.State, v.Verdict.Sentence = stateNeedsYou, r.t("explain.fallback", match.Template)
 	default:
-		v.Heading = r.t("explain.match", match.Template)
+		v.Verdict.State, v.Verdict.Sentence = stateFine, r.t("explain.match", match.Template)
 	}
 	return r.render(page{Template: "explain.html", Title: r.t("explain.title"), Status: statusOf(err), View: v})
 }

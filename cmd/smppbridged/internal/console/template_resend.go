@@ -11,11 +11,11 @@ import (
 )
 
 type templateResendView struct {
-	Code, Heading, Since, Err string
-	Omitted                   map[string]int // number of skipped messages, by translated reason
-	Notes                     []string
-	Missing                   []journal.Gap
-	Panel                     *panel
+	Verdict          verdict
+	Code, Since, Err string
+	Omitted          map[string]int // number of skipped messages, by translated reason
+	Notes            []string
+	Missing          []journal.Gap
 }
 
 // templateResendPage shows how many failed messages of one SMS template can be sent again. This
@@ -32,13 +32,14 @@ func templateResendPage(r *request) error {
 	}
 	v := newTemplateResendView(r, q.Filter, answer, "template.resend.possible")
 	if answer.Count > 0 {
-		v.Panel = &panel{
+		v.Verdict.State = stateReady
+		v.Verdict.Panel = &panel{
 			Label: r.t("template.resend"), Effect: r.t("template.resend.effect", answer.Segments, r.currency().Total(answer.Cost)), Button: r.t("template.resend.button", answer.Count),
-			URL: templateURL(v.Code) + "/resend", Count: int64(answer.Count), Danger: true, Allowed: true,
+			URL: templateURL(v.Code) + "/resend", Count: int64(answer.Count), Danger: true, Primary: true, Allowed: true,
 			Hidden: map[string]string{"since": v.Since, "err": v.Err, "ended_by": answer.EndedBy.UTC().Format(time.RFC3339Nano)},
 		}
 	}
-	return r.render(page{Template: "template_resend.html", Title: v.Heading, View: v})
+	return r.render(page{Template: "template_resend.html", Title: v.Verdict.Sentence, View: v})
 }
 
 // resendForTemplate resends an SMS template's failed messages. Repeating the request is safe,
@@ -56,7 +57,8 @@ func resendForTemplate(r *request) error {
 		return err
 	}
 	v := newTemplateResendView(r, q.Filter, answer, "template.resend.done")
-	return r.render(page{Template: "template_resend.html", Title: v.Heading, View: v})
+	v.Verdict.State = stateFine
+	return r.render(page{Template: "template_resend.html", Title: v.Verdict.Sentence, View: v})
 }
 
 func templateResendRequest(r *request) (q adminapi.AgainRequest, err error) {
@@ -69,7 +71,11 @@ func templateResendRequest(r *request) (q adminapi.AgainRequest, err error) {
 
 func newTemplateResendView(r *request, f journal.Filter, answer adminapi.Again, headingKey string) templateResendView {
 	v := templateResendView{
-		Code: f.Template, Heading: r.t(headingKey, answer.Count), Since: filterTime(f.Since), Err: f.Err,
+		Verdict: verdict{
+			State: stateWaits, Sentence: r.t(headingKey, answer.Count), IsTitle: true,
+			Links: []link{{Label: r.t("template.title", f.Template), URL: templateURL(f.Template)}},
+		},
+		Code: f.Template, Since: filterTime(f.Since), Err: f.Err,
 		Omitted: map[string]int{}, Missing: answer.Missing, Notes: lagNotes(r, answer.Behind),
 	}
 	for _, counts := range []map[string]int{answer.Skipped, answer.Left} {

@@ -21,11 +21,12 @@ const (
 type verdict struct {
 	State    state
 	Sentence string
-	Detail   string // the second line
-	Links    []link // follow Detail
-	Button   *link  // leads to the cure
-	Panel    *panel // is the cure; set its Primary
-	Ask      string // tells a user who may not open the cure whom to ask
+	Detail   string   // the second line
+	Links    []link   // follow Detail
+	Lines    []string // further lines
+	Button   *link    // leads to the cure
+	Panel    *panel   // is the cure; set its Primary
+	Ask      string   // tells a user who may not open the cure whom to ask
 	Checks   []verdictCheck
 	IsTitle  bool // the page has no other h1
 }
@@ -37,8 +38,11 @@ type verdictCheck struct {
 	URL        string // may be empty
 }
 
-// A copyField is the data for the HTML template "copy".
-type copyField struct{ Label, Value string }
+// A fact is a labelled value that the user can copy. It is the data for the HTML template "copy".
+type fact struct {
+	Label, Value string
+	Secret       bool // is shown large, and only this once
+}
 
 const circle = "M1.5 8a6.5 6.5 0 1 0 13 0a6.5 6.5 0 1 0-13 0"
 

@@ -33,8 +33,8 @@
     const isShortName = /^[\w()]{1,8}$/.test(node.data.trim())
     if (isShortName && new Set([...range.getClientRects()].map(box => box.top)).size > 1) faults.add(`${text} is broken over two lines`)
     for (const box of range.getClientRects()) {
-      // An open panel, and the notice about a held update, cover the page on purpose.
-      lines.push({...visiblePart(box, element, text), node, text, panel: element.closest('.act > form, #stale.held')})
+      // An open panel or menu, and the notice about a held update, cover the page on purpose.
+      lines.push({...visiblePart(box, element, text), node, text, panel: element.closest('.menu > div, .act > form, #stale.held')})
     }
   }
 
