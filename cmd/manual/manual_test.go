@@ -248,7 +248,6 @@ func TestSearch(t *testing.T) {
 		{"zh", "乱码", "zh/smpp.md#alphabets"},
 		{"en", "err038每分钟", ""},
 		{"en", "038每分钟", "zh/support.md#errs-by-next-step"},
-		{"zh", "blindly", "en/words.md"},
 		{"en", "<script>\xff", ""},
 		{"en", " ", ""},
 	} {
@@ -256,6 +255,20 @@ func TestSearch(t *testing.T) {
 		_, hits, _ := strings.Cut(page, `<div id="hits">`)
 		if c.want == "" && strings.Contains(hits, "<br>") || !strings.Contains(hits, `href="`+admin.Root+c.want) || strings.Contains(page, "<script>") {
 			t.Errorf("search for %q: want a link to %q, got %.1500s", c.query, c.want, hits)
+		}
+	}
+}
+
+// A reader who knows a page's title must find that page. A reader of Chinese may know only the English title.
+func TestTitlesFindTheirPages(t *testing.T) {
+	t.Parallel()
+	for name, sections := range pages() {
+		title := sections[0].title
+		isPage := func(h hit) bool { return path.Base(h.Page) == path.Base(name) }
+		for _, language := range []string{path.Dir(name), "zh"} {
+			if !slices.ContainsFunc(search(title, language), isPage) {
+				t.Errorf("search for %q in %s: %s is not among the hits", title, language, name)
+			}
 		}
 	}
 }
