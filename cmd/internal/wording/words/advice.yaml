@@ -26,6 +26,7 @@ staff.route.address: ["An operator must have the provider allow the nodes' publi
 staff.route.clock: ["An operator must set the clock of each node, and turn on its time synchronisation: timedatectl set-ntp true. No restart is needed.", "需由操作员校准各节点的时钟，并开启时间同步：timedatectl set-ntp true。无需重启。"]
 staff.route.filter: ["The network's administrator must let each node reach the route's endpoint through the proxy or web filter.", "需由网络管理员在代理或上网过滤设备上放行，使每个节点都能访问该通道的服务地址。"]
 staff.route.call: ["An operator must check the route's endpoint in the policy. If it is right, give the provider's support the error code and the RequestId.", "需由操作员检查策略中该通道的 endpoint。如果无误，请将返回码和 RequestId 提供给服务商查询。"]
+staff.batch: ["An operator must lower batch in the policy's class of this message. If it is already 1, give the provider's support the error code and the RequestId.", "需由操作员在策略中调低该短信所属类别的 batch。如果已经是 1，请将返回码和 RequestId 提供给服务商查询。"]
 staff.account_error: ["An operator must act: {1}. {2}", "需由操作员处理：{1}。{2}"]
 staff.then.ended: ["{1} This message has ended, and the bridge does not try it again.", "{1}本条短信已结束，网关不会再自动发送。"]
 staff.then.submit: ["{1} This message has ended, so the client must submit it again.", "{1}本条短信已结束，需由业务系统重新提交。"]
