@@ -85,7 +85,7 @@ func TestConsoleAddsAllHarmlessTemplates(t *testing.T) {
 	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"dedupe":"60s"}}`)
 	c.browse(400, page+"/add-all", "request", "{")
 	stale.submit(409, "Add all 2").submit(200, "Add all 2").shows("2 more templates", "version 4 is in force")
-	c.browse(200, page).shows(`data-count="sent" data-texts="2"`, "lack no template", "!add-all")
+	c.browse(200, page).shows(`data-count="sent" data-texts="2"`, "1 would arrive changed", "!add-all")
 	for _, text := range texts {
 		esme.mustSubmit(phone, text)
 	}
@@ -120,7 +120,7 @@ func TestConsoleShowsDraftsThatAreFitToFile(t *testing.T) {
 		text  string
 		shows []string
 	}{
-		"identical": {"危急值：肿瘤科12床李建国，乙肝表面抗原阳性，请立即处理。", []string{"is a real text", "!>Example<", "!Invented"}},
+		"identical": {"危急值：肿瘤科12床李建国，乙肝表面抗原阳性，请立即处理。", []string{"is a real text", "!>Example<", "!示例"}},
 		"addresses": {"服务器10.0.N.N已宕机，请值班人员尽快登录检查。", []string{`"impossible" data-texts="20"`, "!File this draft", "shorten: true"}},
 		"near":      {"您的验证码为4711N，5分钟内有效，请勿泄露。", []string{"First difference", "!为4711", "!shorten: true"}},
 		"payment":   {"您正在支付N.50元，验证码4711N，5分钟内有效。", []string{`data-class="otp"`, "Values left out", "whole text as a notice", "auditor may refuse"}},

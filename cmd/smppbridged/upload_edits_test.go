@@ -16,7 +16,7 @@ func TestConsoleEditsADraft(t *testing.T) {
 	for i := range 30 {
 		fmt.Fprintf(&file, "住院号%d的检查由李建国医生安排在%d楼，请准时到达。\n", 1001+i, 1+i%2)
 	}
-	const plain, freed = "的检查由李建国医生安排在${number2}楼，请准时到达。</b>", "的检查由${text}医生安排在${number2}楼，请准时到达。</b>"
+	const plain, freed = "的检查由李建国医生安排在${number2}楼，请准时到达。</dd>", "的检查由${text}医生安排在${number2}楼，请准时到达。</dd>"
 	page := func() browsedPage { return c.browse(200, textsPath) }
 	c.upload(303, file.String())
 

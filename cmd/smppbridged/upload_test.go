@@ -73,7 +73,7 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 	c.upload(303, file, "column", " ３ ")
 	want(t, "text of the chosen column", s.uploaded().Texts[0], "private")
 	c.upload(303, "", "texts", strings.Repeat(codeText+"\r\n", 20_001))
-	c.browse(200, textsPath).shows("has 20,001 texts", "20,000 of them are kept", "99.9% (estimate)", "!100.0%", "Pasted")
+	c.browse(200, textsPath).shows("has 20,001 texts", "20,000 of them are kept", "99.9%", "(estimate)", "!100.0%", "!You can switch", "Pasted")
 	want(t, "files after replacing", len(s.uploadFiles()), 1)
 
 	c.browse(200, textsPath).submit(200, "Collect texts")

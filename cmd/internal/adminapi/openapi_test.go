@@ -47,6 +47,7 @@ var parameters = map[string]struct{ kind, description string }{
 	"filename": {"string", "The name of the file. The endings .csv and .tsv mean a table."},
 	"column":   {"string", "The name or number of the column that has the texts. By default, it is detected."},
 	"sheet":    {"string", "The sheet of an .xlsx file. By default, it is detected."},
+	"download": {"string", "For the audit log: the name of the file that the caller makes of the texts."},
 }
 
 func TestOpenAPIIsCurrent(t *testing.T) {

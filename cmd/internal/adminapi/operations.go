@@ -97,11 +97,11 @@ var (
 	ListBinds = define[Empty, accounts.Binds](Spec{Pattern: "GET /v1/binds", ID: "listBinds", Role: View,
 		Limited: Filtered, Query: "account", Summary: "List the binds on all nodes"})
 	ListUnmatchedTexts = define[Empty, UnmatchedTexts](Spec{Pattern: "GET /v1/unmatched", ID: "listUnmatchedTexts", Role: Admin, Audit: Each, Timeout: time.Minute,
-		Query: "account", Summary: "Get a sample of the texts that matched no template"})
+		Query: "account download", Summary: "Get a sample of the texts that matched no template"})
 	PutUpload = define[Empty, Upload](Spec{Pattern: "PUT /v1/accounts/{id}/upload", ID: "putUpload", Role: Admin, TakesFile: true, MaxBody: MaxUploadBytes,
 		Query: "filename column sheet", Summary: "Replace the texts from an account's old system. The body is a text, CSV or .xlsx file. Nothing is sent."})
 	GetUpload = define[Empty, Upload](Spec{Pattern: "GET /v1/accounts/{id}/upload", ID: "getUpload", Role: Admin, Timeout: time.Minute, Compact: true,
-		Query: "full", Summary: "Describe an account's uploaded texts. With full=true, the response has the texts."})
+		Query: "full download", Summary: "Describe an account's uploaded texts. With full=true, the response has the texts."})
 	DeleteUpload = define[Empty, Empty](Spec{Pattern: "DELETE /v1/accounts/{id}/upload", ID: "deleteUpload", Role: Admin,
 		Summary: "Delete an account's uploaded texts"})
 	EditDraft = define[DraftChange, Empty](Spec{Pattern: "POST /v1/accounts/{id}/upload/edits", ID: "editDraft", Role: Admin,

@@ -14,6 +14,7 @@ const (
 type Upload struct {
 	At      time.Time `json:"at"`
 	Expires time.Time `json:"expires"`
+	Policy  uint64    `json:"policy"` // the version that was in force at the upload
 	// Unavailable means that no node that answers has the texts. The fields below are then empty.
 	Unavailable bool `json:"unavailable,omitempty"`
 

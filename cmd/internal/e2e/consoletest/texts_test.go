@@ -24,63 +24,41 @@ var hospitalWordings = []string{
 	"<b>冷库</b>${count}号探头读数${temperature}度，超出设定范围，请值班员查看。",
 }
 
-func TestRefusedTextsGetTheirTemplates(t *testing.T) {
+func TestRefusedTextsAreFiledByHand(t *testing.T) {
 	onAPhone(t, func(t *testing.T, b *browser) {
-		n := startNode(t, t.TempDir())
-		h := newHospital(n)
-		b.open(n.console() + "/accounts/otp")
-		if accepted := h.submit(20); accepted > 0 {
+		h := newHospital(startNode(t, t.TempDir()))
+		b.open(h.console() + "/accounts/otp/texts?from=sample")
+		b.seeNext("collect")
+		b.follow("#next button", "")
+		b.backToMove()
+		if accepted := h.submit(100); accepted > 0 {
 			t.Fatalf("%d texts are accepted without a template", accepted)
 		}
-		b.follow("main a", b.say("Refused texts", "被拒短信"))
-		b.inspect()
-		back := func() { b.follow("main a", b.say("Back to", "返回被拒短信")) }
-		check := func() { b.follow("#return button", b.say("Check now", "立即检查")) }
-		b.follow("#collect button", "")
-		back()
-		b.savePictures()
-		h.submit(300)
-		check()
-		b.see("#collect", "300")
-		b.see("[data-cause=no_template]", "<b>冷库</b>")
-		b.inspect()
+		causes := map[string]string{
+			"near":          "您的验证码是471153，10分钟内有效，请勿泄露。",
+			"kind":          "您的验证码是47A153，5分钟内有效，请勿泄露。",
+			"bad_character": "尊敬的www.example.com，您的订单A1已发货，请注意查收。",
+			"signature":     "【别家医院】您的验证码是471153，5分钟内有效，请勿泄露。",
+		}
+		for _, text := range causes {
+			h.send(customerPhone, text)
+		}
+		b.follow("[data-next=collecting] a", "")
+		b.see("[data-standing=to_file]", "<b>冷库</b>")
 
 		codes := h.fileDrafts(b)
 		h.audit(codes[0], "AUDIT_STATE_NOT_PASS")
-		check()
-		b.see(".group", "场景不明确")
-		b.see(".group .badge", b.say("in review", "审核中"))
-		b.inspect()
-		for _, code := range codes {
-			h.audit(code, "AUDIT_STATE_PASS")
-		}
-		check()
-		b.inspect()
-		for b.find("[data-cause=approved] button", "") == nil {
-			b.follow("[data-cause=approved] button", "")
-			back()
-		}
-		b.see("#missing b", b.say("lack no template", "已不缺模板"))
-		b.savePictures()
-
-		const fresh = 200
-		if delivered := h.delivered(h.submit(fresh)); 100*delivered < 95*fresh {
-			t.Errorf("%d of %d new texts were delivered, want 95%%", delivered, fresh)
-		}
-
-		for cause, text := range map[string]string{
-			"near":          "您的验证码是471153，10分钟内有效，请勿泄露。",
-			"kind":          "您的验证码是47A153，5分钟内有效，请勿泄露。",
-			"bad_character": "王伟您好，您已成功预约www.example.com门诊，请提前取号。",
-			"signature":     "【别家医院】您的验证码是471153，5分钟内有效，请勿泄露。",
-		} {
-			h.send(customerPhone, text)
-			b.follow("#collect .btn", "")
+		h.audit(codes[1], "AUDIT_STATE_PASS")
+		b.checkStates()
+		b.see("[data-standing=to_correct] summary", "场景不明确")
+		b.see("[data-standing=in_audit] .badge", b.say("In review", "审核中"))
+		eval[bool](b, `[...document.querySelectorAll('.rows > details')].every(row => row.open = true)`)
+		for cause := range causes {
 			b.see("[data-cause="+cause+"]", "")
 		}
 		b.inspect()
 		b.confirm(b.say("End collecting", "结束收集"))
-		back()
+		b.backToMove()
 		b.see("#collect button", b.say("Collect texts", "开始收集"))
 	})
 }
@@ -157,7 +135,7 @@ func (h *hospital) fileDrafts(b *browser) (codes []string) {
 		{Name: "console", Endpoint: h.Addr("simulator"), Plain: true, Credentials: key, Workers: 1, Timeout: time.Minute}}})
 	must(h.t, err)
 	for _, fields := range eval[[][]string](b, `[...document.querySelectorAll('.draft')].map(d =>
-		[d.querySelector('[data-class]').dataset.class, d.querySelector('ul').innerText, ...[...d.querySelectorAll('.copy')].map(e => e.innerText)])`) {
+		[d.querySelector('[data-class]').dataset.class, d.querySelector('ul').textContent, ...[...d.querySelectorAll('.copy')].map(e => e.textContent)])`) {
 		a := aliyun.TemplateApplication{Class: fields[0], Signature: fields[2], Name: fields[3],
 			Text: strings.ReplaceAll(fields[4], "${", "${my_"), Remark: fields[5], Attributes: map[string]string{}}
 		for _, m := range regexp.MustCompile(`\$\{(\w+)\}[^(（]*[(（](\w+)`).FindAllStringSubmatch(fields[1], -1) {

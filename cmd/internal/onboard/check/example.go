@@ -1,10 +1,13 @@
 package check
 
 import (
+	"cmp"
 	"strings"
 
 	"smppbridge/cmd/internal/onboard/drafts"
 )
+
+const maxRemark = 500 // maximum length of a template's description, in characters
 
 // Example returns d.Text with an invented value in place of each variable. The values satisfy the
 // variables' rules if possible, but some may make no sense.
@@ -29,6 +32,19 @@ func ForAuditor(d *drafts.Draft) (text string, open []string) {
 		}
 	}
 	return text, open
+}
+
+// Remark returns the note for Alibaba Cloud's auditor: an example, unless it is "", and the draft's
+// purpose.
+func Remark(d *drafts.Draft, example string) string {
+	purposes := map[string]string{
+		drafts.OTP: "用户本人操作时验证其身份。", drafts.Notice: "向本公司客户通知其业务的状态。", drafts.Promotion: "向已同意接收的会员介绍活动。",
+	}
+	if example != "" {
+		example = "示例：" + example + " "
+	}
+	text := []rune(example + "用途：" + cmp.Or(strings.TrimSpace(d.Description), purposes[d.Class]))
+	return string(text[:min(len(text), maxRemark)])
 }
 
 func exampleOf(class string, v drafts.Variable) (value string, plausible bool) {

@@ -248,6 +248,14 @@ func (d *Draft) ForClients() *Draft {
 	return &c
 }
 
+// RemoveSamples removes the real texts and values. A copy of the draft keeps them.
+func (d *Draft) RemoveSamples() {
+	d.Samples, d.Variables = nil, slices.Clone(d.Variables)
+	for i := range d.Variables {
+		d.Variables[i].Values, d.Variables[i].Hotlines = nil, nil
+	}
+}
+
 // Uses reports whether Text contains the named variable.
 func (d *Draft) Uses(name string) bool { return strings.Contains(d.Text, "${"+name+"}") }
 

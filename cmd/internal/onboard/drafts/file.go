@@ -144,16 +144,31 @@ func (f *File) read() (*document, error) {
 }
 
 func (f *File) write(doc *document) error {
+	data, err := format(&doc.node)
+	if err != nil {
+		return err
+	}
+	if err := checkSize(data); err != nil {
+		return textfile.Errorf("%s was not saved: %w", f.path, err)
+	}
+	return ReplaceFile(f.path, data, func(*os.File) error { return nil })
+}
+
+// Marshal returns a new drafts file with this content.
+func (c *Content) Marshal() ([]byte, error) {
+	root, err := encode(c)
+	if err != nil {
+		return nil, err
+	}
+	return format(root)
+}
+
+func format(n *yaml.Node) ([]byte, error) {
 	var out bytes.Buffer
 	enc := yaml.NewEncoder(&out)
 	enc.SetIndent(2)
-	if err := errors.Join(enc.Encode(&doc.node), enc.Close()); err != nil {
-		return err
-	}
-	if err := checkSize(out.Bytes()); err != nil {
-		return textfile.Errorf("%s was not saved: %w", f.path, err)
-	}
-	return ReplaceFile(f.path, out.Bytes(), func(*os.File) error { return nil })
+	err := errors.Join(enc.Encode(n), enc.Close())
+	return out.Bytes(), err
 }
 
 // ReplaceFile replaces a file atomically and syncs it. After a crash, the file has either the

@@ -88,7 +88,9 @@ func (c *Corpus) Infer(o Options) (*Result, error) {
 		return nil, fmt.Errorf("temporary file for the texts: %w", err)
 	}
 	if o.NoSamples {
-		removeSamples(proposed.drafts)
+		for _, d := range proposed.drafts {
+			d.RemoveSamples()
+		}
 	}
 	r.Drafts = append(r.Drafts, proposed.drafts...)
 	slices.SortStableFunc(r.Drafts, func(a, b *drafts.Draft) int { return cmp.Compare(b.Texts, a.Texts) })
@@ -223,15 +225,6 @@ func (r *Result) AddTo(content *drafts.Content) (added int) {
 		}
 	}
 	return added
-}
-
-func removeSamples(list []*drafts.Draft) {
-	for _, d := range list {
-		d.Samples = nil
-		for i := range d.Variables {
-			d.Variables[i].Values, d.Variables[i].Hotlines = nil, nil
-		}
-	}
 }
 
 // A matcher finds the draft for a text, using the same rules as a running node. The text's

@@ -1,8 +1,9 @@
 # The forms that turn a draft's fixed text into a variable, and back.
-editor.title: ["Make fixed text a variable, or a variable fixed text", "把固定文字改为变量，或把变量改为固定文字"]
-editor.lead: ["If a name or other words will change later, make them a variable before you file the draft. Edits are kept with this upload, and end with it.", "姓名等以后会变的文字，请在申请前改为变量。修改随本次上传保存，删除或重新上传后不再保留。"]
+editor.title: ["Make fixed text a variable", "把固定文字改为变量"]
+editor.fix_title: ["Make a variable fixed text", "把变量改为固定文字"]
+editor.lead: ["Before you file the draft, make a variable of each name or word that will change.", "姓名等以后会变的文字，请在申请前改为变量。"]
 editor.words: ["Words or digits of the draft", "草稿中的文字或数字"]
-editor.words_hint: ["Each place with these words becomes a variable, and you can undo each. Beside a variable, they join it.", "每一处相同的文字都会改为变量，可以逐处撤销。紧挨着变量的文字会并入该变量。"]
+editor.words_hint: ["Each place with these words becomes a variable, or joins the one beside it. You can undo each. Edits end with this upload.", "每一处相同的文字都会改为变量，或并入紧挨着的变量，可以逐处撤销。重新上传后，修改不再保留。"]
 editor.free: ["Make variable", "改为变量"]
 editor.variable: ["Variable", "变量"]
 editor.variable_hint: ["Its most frequent value takes its place. Texts with another value no longer match.", "变量将换成最常见的取值，其他取值的短信不再匹配。"]

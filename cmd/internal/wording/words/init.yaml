@@ -26,6 +26,7 @@ init.no_queue: ["Without a queue, a receipt takes 10 s or more. The queue needs 
 init.nobody_told: ["Nobody is told of a problem, such as an empty balance, unless Prometheus watches this node. For a chat group, set notify.url_file: see the manual's page Monitoring.", "除非有 Prometheus 监控本节点，否则出现余额不足等问题时不会通知任何人。如需群通知，请设置 notify.url_file，步骤见手册的“监控”页。"]
 init.start: ["Start:  {1}", "启动：  {1}"]
 init.open: ["Then open {1} and choose \"Send a test\".", "然后打开 {1} 并选择“发送测试短信”。"]
+init.move: ["Do the client's texts still lack templates? Choose \"Move\" in the console, and upload last month's texts before you switch the client.", "业务系统的短信还没有对应的模板？切换之前，请在控制台选择“迁移”，上传上个月的短信。"]
 init.console: ["Then add a user:  smppctl user add admin --role admin\nLog in at https://127.0.0.1:{1}/, or at this machine's IP address. The browser warns of the self-signed certificate {2}.", "然后添加用户：  smppctl user add admin --role admin\n登录地址为 https://127.0.0.1:{1}/，也可使用本机的 IP 地址。证书 {2} 是自签名的，浏览器会给出警告。"]
 init.other_port: ["For smppctl:  export {1}={2}", "使用 smppctl 之前：  export {1}={2}"]
 init.client_own: ["Your client binds to {1} as {2}, with its existing password.", "客户端连接 {1}，账号 {2}，沿用现有密码。"]

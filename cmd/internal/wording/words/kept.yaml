@@ -1,5 +1,5 @@
 # The account key keep_unmatched: the console's offer of the key, and its button for the kept texts.
-kept.step: ["Last step: keep the texts that nobody foresaw", "最后一步：暂存没有预料到的短信"]
+kept.step: ["Keep the texts that nobody foresaw", "暂存没有预料到的短信"]
 kept.why: ["Drafts never cover everything, and an old application does not submit a refused text again.", "草稿不可能覆盖所有短信，而老系统不会重新提交被拒的短信。"]
 kept.on: ["The account keeps texts without a template.", "该账号正在暂存没有模板的短信。"]
 kept.how: ["With keep_unmatched, such a text is accepted, fails at once, and is kept. You get a warning, add its template, and send it with one button. One-time codes are still refused.", "启用 keep_unmatched 后，这类短信会被受理、立即以失败结束并暂存。您会收到警告，添加模板后即可一键补发。验证码仍会被拒绝。"]
@@ -12,7 +12,7 @@ kept.begun: ["{1} now keeps the texts that have no template", "{1} 已开始暂�
 kept.end: ["Stop keeping", "停止暂存"]
 kept.end_effect: ["Texts without a template are refused again. The warning ends, so send the kept texts first.", "没有模板的短信将重新被拒绝。警告也会随之结束，请先补发已暂存的短信。"]
 kept.ended: ["{1} keeps no more texts", "{1} 已停止暂存短信"]
-kept.off: ["{1} does not have keep_unmatched. Turn it on again on the page Refused texts, to send the texts that were kept.", "{1} 未启用 keep_unmatched。如需补发此前暂存的短信，请在“被拒短信”页重新启用。"]
+kept.off: ["{1} does not have keep_unmatched. Turn it on again on the page “Moving a system”, to send the texts that were kept.", "{1} 未启用 keep_unmatched。如需补发此前暂存的短信，请在“迁移旧系统”页重新启用。"]
 kept.collects: ["The sample is collected for as long as the account keeps unmatched texts.", "账号暂存无模板短信期间，会一直收集样本。"]
 
 kept.label: ["Kept texts", "暂存短信"]

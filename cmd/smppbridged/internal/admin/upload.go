@@ -75,7 +75,7 @@ func (s *Server) describeUpload(r request, withTexts bool) (out adminapi.Upload,
 	}
 	read := content.Summary
 	out = adminapi.Upload{
-		At: record.At, Expires: record.Expires, Unavailable: unavailable,
+		At: record.At, Expires: record.Expires, Policy: record.Policy, Unavailable: unavailable,
 		File: content.Name, Format: read.Format, Encodings: read.Encodings,
 		Sheet: read.Sheet, Sheets: read.Sheets, Column: read.Column, Header: read.Header,
 		Total: read.Texts, Kept: len(content.Texts),

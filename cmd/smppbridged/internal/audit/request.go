@@ -31,7 +31,7 @@ var (
 		account system_id any_system_id template templates keep_otp route class sign signature signatures prices state err code id ref
 		same_phone slower receipt since before phone mistyped number add remove
 		now ended_by copies bad_numbers by steps limit dry_run unmasked settings draft undo`)
-	recordedParameters = strings.Fields(`account day file full all expect seconds limit column sheet`)
+	recordedParameters = strings.Fields(`account day file full all expect seconds limit column sheet download`)
 )
 
 // A request is a request as the operation's function sees it.

@@ -3,31 +3,82 @@ package console
 import (
 	"encoding/json"
 	"slices"
+	"strconv"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppbridged/internal/missing"
 	"smppbridge/configs"
 )
 
-const openGroups = 8 // the further groups are folded
+// Of the texts without template or draft, the page shows this many, and folds some more. The
+// download has all.
+const (
+	shownLeft  = 5
+	foldedLeft = 195
+)
+
+// A standing says where the texts of a row are on their way to being sent. It is part of the keys of
+// their words.
+type standing string
+
+const (
+	toAdd        standing = "to_add"
+	toCorrect    standing = "to_correct" // the auditor has rejected the template, or it has other variables
+	toFile       standing = "to_file"
+	inAudit      standing = "in_audit"
+	forAbroad    standing = "for_abroad" // can be added, but the texts are sent without it
+	addedChanged standing = "added_changed"
+
+	isSent       = standing(missing.Sent)
+	byFallback   = standing(missing.Fallback)
+	isBlocked    = standing(missing.Blocked)
+	isUnsure     = standing(missing.Unsure)
+	isImpossible = standing(missing.Impossible)
+	isRare       = standing(missing.Rare)
+)
+
+// rowOrder puts work first. shareOrder goes from the sent texts to the hopeless ones.
+var (
+	rowOrder   = []standing{toAdd, toCorrect, toFile, isBlocked, isUnsure, inAudit, isImpossible, isRare, forAbroad, addedChanged, isSent}
+	shareOrder = []standing{isSent, byFallback, toAdd, inAudit, toFile, isUnsure, isBlocked, isImpossible, isRare}
+)
+
+// State returns the colour and the shape of a standing.
+func (s standing) State() state {
+	switch s {
+	case isSent, byFallback:
+		return stateFine
+	case toAdd, forAbroad:
+		return stateReady
+	case inAudit:
+		return stateWaits
+	case toCorrect, isBlocked, isImpossible, isRare:
+		return stateLost
+	}
+	return stateNeedsYou
+}
 
 // An answerView says which of an account's texts would be sent, and what the others need.
 type answerView struct {
 	missing.Report
-	SignName           string
-	DryRun             bool
-	Complete           bool // each text would be sent with a template of its own
-	Figures            []outcomeFigure
-	Rows, Open, Folded []groupView
-	Unfolded           bool // the admin works on a folded draft
-	AddAll             addAllForm
+	SignName string
+	DryRun   bool
+	Changed  int // number of texts that would arrive changed
+	Shares   []textShare
+	Rows     []groupView
+	AddAll   addAllForm
+	Download draftsDownload
+	Leftover leftovers
 }
 
-type outcomeFigure struct {
-	Outcome missing.Outcome
-	Texts   int
-	Percent float64
+// A textShare is a part of the bar below the answer.
+type textShare struct {
+	Standing standing
+	Texts    int
+	Percent  float64
+	X, Width float64 // in percent of the bar
 }
 
 type addAllForm struct {
@@ -37,18 +88,30 @@ type addAllForm struct {
 	LeftOut int     // number of offers that have only their own button
 }
 
+// leftovers divides Report.Left.
+type leftovers struct {
+	Shown, Folded   []missing.Left
+	Texts, Unlisted int // number of all these texts, and of those that only the download has
+}
+
+// A groupView is a row of the table. For an added template, the Group has only Template and Texts.
 type groupView struct {
 	*missing.Group
-	Account    string
-	Number     int
-	Percent    float64
-	Estimated  bool
-	Difference string
+	Account, ID string
+	Standing    standing
+	Wording     []wordingPiece
+	IsOpen      bool
+	Difference  string
+	Changed     int             // number of texts that an added template changes
+	Change      *missing.Change // one of them
 	// Each pair has the preselected choice and the other one. Both can be nil.
 	Add, OtherAdd   *offerForm
 	Form, OtherForm *draftForm
 	Editor          *editorForm // nil unless the draft can be edited
 }
+
+// A wordingPiece is fixed text, and the variable that follows it.
+type wordingPiece struct{ Fixed, Variable string }
 
 type offerForm struct {
 	*missing.Offer
@@ -60,16 +123,16 @@ type offerForm struct {
 
 // A draftForm has a draft's answers to the form in Alibaba Cloud's console.
 type draftForm struct {
-	Draft         *drafts.Draft
-	Signature     missing.Signature
-	Name, Example string
-	Open          []string // the variables of Example that the admin must fill in
-	Dropped       []string
-	Variables     []draftVariable
-	Findings      []draftFinding
-	Faulty        bool   // a finding is an error
-	Futile        string // the cure, if the bridge would refuse every value
-	IsOther       bool   // it is not the preselected choice
+	Draft        *drafts.Draft
+	Signature    missing.Signature
+	Name, Remark string
+	Open         []string // the variables of Remark that the admin must fill in
+	Dropped      []string
+	Variables    []draftVariable
+	Findings     []draftFinding
+	Faulty       bool   // a finding is an error
+	Futile       string // the cure, if the bridge would refuse every value
+	IsOther      bool   // it is not the preselected choice
 }
 
 type draftVariable struct {
@@ -83,16 +146,12 @@ type draftFinding struct {
 }
 
 func newAnswerView(r *request, account *configs.Account, report missing.Report) answerView {
-	v := answerView{Report: report, SignName: account.SignName, DryRun: account.DryRun, Complete: report.Counts[missing.Sent] == report.Texts}
-	for _, o := range []missing.Outcome{missing.Sent, missing.Fallback, missing.Unsure, missing.Waiting, missing.Blocked, missing.Impossible, missing.Rare} {
-		always := o == missing.Sent || o == missing.Waiting || o == missing.Impossible
-		if n := report.Counts[o]; n > 0 || always {
-			v.Figures = append(v.Figures, outcomeFigure{o, n, v.percent(n)})
-		}
+	v := answerView{Report: report, SignName: account.SignName, DryRun: account.DryRun, Leftover: newLeftovers(report.Left)}
+	for _, n := range report.Reworded {
+		v.Changed += n
 	}
-	for i, g := range report.Groups {
+	for _, g := range report.Groups {
 		row := newGroupView(r, account.SystemID, g)
-		row.Number, row.Percent, row.Estimated = i+1, v.percent(g.Texts), v.Estimated
 		v.Rows = append(v.Rows, row)
 		switch {
 		case g.Offer == nil:
@@ -102,11 +161,63 @@ func newAnswerView(r *request, account *configs.Account, report missing.Report) 
 			v.AddAll.Gainers = row.Add.Gainers
 		}
 	}
-	open := min(len(v.Rows), openGroups)
-	v.Open, v.Folded = v.Rows[:open], v.Rows[open:]
+	for _, added := range report.Added {
+		row := groupView{Group: &missing.Group{Template: added.Template, Texts: added.Texts}, Account: account.SystemID,
+			Standing: isSent, Wording: piecesOf(added.Template.Approved), Change: added.Change}
+		if row.Changed = report.Reworded[added.Template.Code]; row.Changed > 0 {
+			row.Standing = addedChanged
+		}
+		v.Rows = append(v.Rows, row)
+	}
+	slices.SortStableFunc(v.Rows, func(a, b groupView) int {
+		return slices.Index(rowOrder, a.Standing) - slices.Index(rowOrder, b.Standing)
+	})
+	for i := range v.Rows {
+		v.Rows[i].ID = "group-" + strconv.Itoa(i+1)
+	}
 	request, _ := json.Marshal(report.Batch.Request) // Encoding strings cannot fail.
 	v.AddAll.Request, v.AddAll.Percent = string(request), v.percent(report.Batch.Sent)
+	v.Shares, v.Download = v.shares(), newDraftsDownload(account.SystemID, v.Rows)
 	return v
+}
+
+// shares divides the texts. Those that wait for a template are split by the state of that template.
+func (v *answerView) shares() (shares []textShare) {
+	counts := map[standing]int{toFile: v.Counts[missing.Waiting]}
+	for outcome, n := range v.Counts {
+		counts[standing(outcome)] = n
+	}
+	for _, row := range v.rowsIn(toAdd, inAudit) {
+		counts[row.Standing] += row.Texts - row.Fallback
+		counts[toFile] -= row.Texts - row.Fallback
+	}
+	var x float64
+	for _, s := range shareOrder {
+		if n := counts[s]; n > 0 || s == isSent {
+			width := 100 * float64(n) / float64(max(v.Texts, 1))
+			shares = append(shares, textShare{s, n, v.percent(n), x, width})
+			x += width
+		}
+	}
+	return shares
+}
+
+func (v *answerView) rowsIn(standings ...standing) []groupView {
+	return slices.DeleteFunc(slices.Clone(v.Rows), func(row groupView) bool { return !slices.Contains(standings, row.Standing) })
+}
+
+func newLeftovers(all []missing.Left) (l leftovers) {
+	for i, left := range all {
+		switch l.Texts += left.Texts; {
+		case i < shownLeft:
+			l.Shown = append(l.Shown, left)
+		case i < shownLeft+foldedLeft:
+			l.Folded = append(l.Folded, left)
+		default:
+			l.Unlisted += left.Texts
+		}
+	}
+	return l
 }
 
 // percent is never rounded up to 100% or down to 0%. A sample cannot prove 100%.
@@ -138,7 +249,47 @@ func newGroupView(r *request, account string, g *missing.Group) groupView {
 	if v.OtherForm != nil {
 		v.OtherForm.IsOther = true
 	}
+	v.Standing, v.Wording = standingOf(g), piecesOf(v.wording())
 	return v
+}
+
+func standingOf(g *missing.Group) standing {
+	switch {
+	case g.Cause == missing.Twin:
+		return forAbroad
+	case g.Outcome != missing.Waiting:
+		return standing(g.Outcome)
+	case g.Offer != nil:
+		return toAdd
+	case g.Filed == nil:
+		return toFile
+	case g.Filed.State == provider.AuditPending:
+		return inAudit
+	}
+	return toCorrect
+}
+
+// wording returns the text by which a person knows the row.
+func (v *groupView) wording() string {
+	switch {
+	case v.Add != nil:
+		return v.Template.Approved
+	case v.Form != nil:
+		return v.Form.Draft.Text
+	case v.Filed != nil:
+		return v.Filed.Text
+	case v.Template != nil && v.Cause != missing.Near:
+		return v.Template.Approved
+	}
+	return v.Example
+}
+
+func piecesOf(text string) (pieces []wordingPiece) {
+	variables := append(drafts.Placeholder.FindAllString(text, -1), "")
+	for i, fixed := range drafts.Placeholder.Split(text, -1) {
+		pieces = append(pieces, wordingPiece{fixed, variables[i]})
+	}
+	return pieces
 }
 
 func newDraftForm(r *request, d *drafts.Draft, sign missing.Signature) *draftForm {
@@ -153,9 +304,11 @@ func newDraftForm(r *request, d *drafts.Draft, sign missing.Signature) *draftFor
 		attribute, _ := drafts.LookupAttribute(d.Class, variable.Attribute) // The drafter chooses allowed ones.
 		form.Variables = append(form.Variables, draftVariable{variable.Name, attribute})
 	}
+	var example string
 	if len(form.Variables) > 0 && !d.IsVerbatim() {
-		form.Example, form.Open = check.ForAuditor(d)
+		example, form.Open = check.ForAuditor(d)
 	}
+	form.Remark = check.Remark(d, example)
 	findings := check.Draft(d)
 	form.Faulty = findings.HasError()
 	for _, f := range findings {

@@ -2,15 +2,12 @@ package console
 
 import (
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/infer"
-	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/missing"
-	"smppbridge/configs"
 )
 
 // An editorForm turns a draft's fixed text into variables, and back.
@@ -38,7 +35,7 @@ func (v *textsView) addEditors(r *request) {
 		if refused {
 			row.Editor.Refusal, row.Editor.Words = v.Fault.Text, r.PostForm.Get("words")
 		}
-		v.Unfolded = v.Unfolded || i >= len(v.Open) && (refused || row.IsEdited() || r.URL.Query().Get("draft") == row.Editing.Key)
+		row.IsOpen = refused || r.URL.Query().Get("draft") == row.Editing.Key
 	}
 }
 
@@ -50,7 +47,7 @@ func editDraft(r *request) error {
 	if change.Undo {
 		change.Places, err = placeToUndo(r)
 	} else {
-		change.Places, err = planEdit(r, id, change.Draft)
+		change.Places, err = planEdit(r, change.Draft)
 	}
 	if err == nil {
 		_, err = adminapi.EditDraft.Call(r.Context(), r, change, nil, id)
@@ -73,8 +70,8 @@ func placeToUndo(r *request) ([]adminapi.DraftPlace, error) {
 }
 
 // planEdit finds the places of the form's words or variable, and tries the edit on the draft's texts.
-func planEdit(r *request, id, key string) (places []adminapi.DraftPlace, _ error) {
-	editing, err := findEditing(r, id, key)
+func planEdit(r *request, key string) (places []adminapi.DraftPlace, _ error) {
+	editing, err := findEditing(r, key)
 	if err != nil {
 		return nil, err
 	}
@@ -94,21 +91,9 @@ func planEdit(r *request, id, key string) (places []adminapi.DraftPlace, _ error
 }
 
 // findEditing drafts the uploaded texts again, because no draft is stored.
-func findEditing(r *request, id, key string) (*missing.Editing, error) {
-	inForce, err := adminapi.GetPolicy.Call(r.Context(), r, adminapi.Empty{}, nil)
+func findEditing(r *request, key string) (*missing.Editing, error) {
+	v, err := readTexts(r, "")
 	if err != nil {
-		return nil, err
-	}
-	doc := policytext.Parse([]byte(inForce.Document))
-	at := slices.IndexFunc(doc.Accounts, func(a configs.Account) bool { return a.SystemID == id })
-	if at < 0 {
-		return nil, r.refuse(http.StatusNotFound, "account.unknown", id)
-	}
-	v := textsView{Account: id}
-	if v.Upload, err = readUpload(r, id, false); err != nil {
-		return nil, err
-	}
-	if err := v.judge(r, doc, &doc.Accounts[at]); err != nil {
 		return nil, err
 	}
 	for _, g := range v.Groups {

@@ -152,7 +152,7 @@ func showKept(r *request, heading string, notes []string) error {
 	if err != nil {
 		return err
 	}
-	v := keptView{Heading: heading, Notes: notes, Offer: offer, Texts: r.linkTo(textsURL(id), "texts.label")}
+	v := keptView{Heading: heading, Notes: notes, Offer: offer, Texts: r.linkTo(refusedTextsURL(id), "texts.label")}
 	return r.render(page{Template: "account_kept.html", Title: heading, View: v})
 }
 

@@ -16,15 +16,20 @@ import (
 
 const collectFor = "168h" // outlasts an audit over a weekend
 
-// A textsView leads from an account's uploaded or refused texts to approved templates.
+// A textsView is the page "Moving a system". It leads from an account's uploaded or refused texts to
+// approved templates.
 type textsView struct {
 	answerView
+	progress
 	Account, URL string
+	Query        string // keeps the choice of the sample in links
 	Fault        formFault
 	Upload       uploadView
-	Kept         string // how long the nodes keep a text, or "" if they collect none
+	Sources      []choice // the upload and the sample, if the account has both
+	KeptFor      string   // how long the nodes keep a text of the sample, or "" if they collect none
 	End          panel
 	Keep         keepStep
+	Client       clientView
 	MayRead      bool
 	ShowsSample  bool
 	Unanswered   []gather.Unanswered
@@ -33,41 +38,69 @@ type textsView struct {
 
 func textsURL(id string) string { return accountURL(id) + "/texts" }
 
+// refusedTextsURL shows the texts that the client has sent, also if the account has an upload.
+func refusedTextsURL(id string) string { return textsURL(id) + fromSample }
+
 func textsPage(r *request) error { return showTexts(r, formFault{}) }
 
 func showTexts(r *request, fault formFault) error {
-	id := r.PathValue("id")
-	inForce, err := adminapi.GetPolicy.Call(r.Context(), r, adminapi.Empty{}, nil)
+	v, err := readTexts(r, "")
 	if err != nil {
 		return err
 	}
-	doc := policytext.Parse([]byte(inForce.Document))
-	at := slices.IndexFunc(doc.Accounts, func(a configs.Account) bool { return a.SystemID == id })
-	if at < 0 {
-		return r.refuse(http.StatusNotFound, "account.unknown", id)
+	v.Fault, v.Client = fault, newClientView(r, v.Account)
+	v.addEditors(r)
+	v.progress = newProgress(r, v, v.readCircumstances(r))
+	v.Upload.IsNext = v.Next.Name == "upload"
+	return r.render(page{Template: "account_texts.html", Title: r.t("texts.title", v.Account), Status: fault.Status, View: v})
+}
+
+// readTexts judges the texts that the page is about. Reading them is audited, with the name of the
+// download if there is one.
+func readTexts(r *request, download string) (*textsView, error) {
+	id := r.PathValue("id")
+	inForce, err := adminapi.GetPolicy.Call(r.Context(), r, adminapi.Empty{}, nil)
+	if err != nil {
+		return nil, err
 	}
-	v := textsView{Account: id, URL: textsURL(id), Fault: fault, MayRead: r.caller.Role >= adminapi.ListUnmatchedTexts.Role}
-	v.Keep = newKeepStep(r, &doc.Accounts[at])
-	if learn := doc.Accounts[at].Learn; learn > 0 {
-		v.Kept = r.words.Duration(learn.Std())
+	doc := policytext.Parse([]byte(inForce.Document))
+	account := accountIn(doc, id)
+	if account == nil {
+		return nil, r.refuse(http.StatusNotFound, "account.unknown", id)
+	}
+	v := &textsView{Account: id, URL: textsURL(id), Query: sourceQuery(r), Version: inForce.Version,
+		Keep: newKeepStep(r, account), MayRead: r.caller.Role >= adminapi.ListUnmatchedTexts.Role}
+	if account.Learn > 0 {
+		v.KeptFor = r.words.Duration(account.Learn.Std())
 		v.End = panel{Label: r.t("texts.end") + "…", Effect: r.t("texts.end_effect"), Button: r.t("texts.end"),
 			URL: v.URL + "/collect", Hidden: map[string]string{"end": "yes"}, Danger: true, Allowed: true}
 	}
-	if v.Upload, err = readUpload(r, id, v.Kept != ""); err != nil {
-		return err
+	if v.Upload, err = readUpload(r, id, download); err != nil {
+		return nil, err
 	}
-	v.Version, v.ShowsSample = inForce.Version, v.Kept != "" && v.MayRead && !v.Upload.Shown
-	if v.ShowsSample || v.Upload.Shown {
-		if err := v.judge(r, doc, &doc.Accounts[at]); err != nil {
-			return err
+	if v.Upload.Kept > 0 && (v.KeptFor != "" || v.Query != "") {
+		v.Sources = []choice{
+			{Label: r.t("upload.source"), URL: v.URL, Current: v.Upload.Shown},
+			{Label: r.t("upload.source_sample"), URL: refusedTextsURL(id), Current: !v.Upload.Shown},
 		}
 	}
-	return r.render(page{Template: "account_texts.html", Title: r.t("texts.title", id), Status: fault.Status, View: v})
+	if v.ShowsSample = v.KeptFor != "" && v.MayRead && !v.Upload.Shown; v.ShowsSample || v.Upload.Shown {
+		err = v.judge(r, doc, account, download)
+	}
+	return v, err
+}
+
+// accountIn returns an account of a policy, or nil.
+func accountIn(doc *configs.Policy, id string) *configs.Account {
+	if at := slices.IndexFunc(doc.Accounts, func(a configs.Account) bool { return a.SystemID == id }); at >= 0 {
+		return &doc.Accounts[at]
+	}
+	return nil
 }
 
 // judge sorts the texts into groups. Only one page does so at a time, because it can take
 // seconds and much memory.
-func (v *textsView) judge(r *request, doc *configs.Policy, account *configs.Account) error {
+func (v *textsView) judge(r *request, doc *configs.Policy, account *configs.Account, download string) error {
 	select {
 	case r.console.drafting <- struct{}{}:
 		defer func() { <-r.console.drafting }()
@@ -76,7 +109,7 @@ func (v *textsView) judge(r *request, doc *configs.Policy, account *configs.Acco
 	}
 	texts := v.Upload.Texts
 	if v.ShowsSample {
-		sample, err := adminapi.ListUnmatchedTexts.Call(r.Context(), r, adminapi.Empty{}, url.Values{"account": {v.Account}})
+		sample, err := adminapi.ListUnmatchedTexts.Call(r.Context(), r, adminapi.Empty{}, url.Values{"account": {v.Account}, "download": {download}})
 		if err != nil {
 			return err
 		}
@@ -91,21 +124,21 @@ func (v *textsView) judge(r *request, doc *configs.Policy, account *configs.Acco
 		return err
 	}
 	v.answerView = newAnswerView(r, account, report)
-	v.addEditors(r)
 	return nil
 }
 
 // collectTexts begins or ends the collecting.
 func collectTexts(r *request) error {
 	id, learn, heading := r.PathValue("id"), collectFor, "texts.begun"
+	back := refusedTextsURL(id)
 	if r.PostFormValue("end") != "" {
-		learn, heading = "", "texts.ended"
+		learn, heading, back = "", "texts.ended", textsURL(id)
 	}
 	done, err := adminapi.ChangeAccount.Call(r.Context(), changing{r}, adminapi.AccountChange{Settings: adminapi.Settings{"learn": learn}}, nil, id)
 	if err != nil {
 		return showTexts(r, r.editFault(err))
 	}
-	return r.showDone(doneView{PolicyEdit: done, Heading: r.t(heading, id), Links: []link{r.linkTo(textsURL(id), "texts.back")}})
+	return r.showDone(doneView{PolicyEdit: done, Heading: r.t(heading, id), Links: []link{r.linkTo(back, "texts.back")}})
 }
 
 func checkApprovals(r *request) error {

@@ -24,10 +24,10 @@ const (
 // An uploadView shows the texts that an admin has brought, and the form for them.
 type uploadView struct {
 	adminapi.Upload
-	URL, Query       string
+	URL              string
 	Allowed          bool
-	Shown            bool     // the page is about Texts, and not about the sample
-	Sources          []choice // the upload and the sample, if the account has both
+	Shown            bool // the page is about Texts, and not about the sample
+	IsNext           bool // uploading is the page's next action
 	Columns          []uploadColumn
 	Delete           panel
 	AlsoRead, Unread string // sheets, in words
@@ -51,26 +51,20 @@ func sourceQuery(r *request) string {
 
 // readUpload describes an account's upload. It reads the texts only if the page shows them, because
 // that is audited.
-func readUpload(r *request, id string, collects bool) (v uploadView, err error) {
-	v = uploadView{URL: textsURL(id), Query: sourceQuery(r), Allowed: r.caller.Role >= adminapi.GetUpload.Role,
+func readUpload(r *request, id, download string) (v uploadView, err error) {
+	v = uploadView{URL: textsURL(id), Allowed: r.caller.Role >= adminapi.GetUpload.Role,
 		Limits: uploadLimits{adminapi.MaxUploadBytes >> 20, adminapi.MaxUploadTexts, adminapi.UploadKeptTexts, adminapi.UploadDays}}
 	if !v.Allowed {
 		return v, nil
 	}
 	v.Upload, err = adminapi.GetUpload.Call(r.Context(), r, adminapi.Empty{}, nil, id)
-	if wantsSample := collects && v.Query != ""; v.Kept > 0 && !wantsSample {
-		v.Upload, err = adminapi.GetUpload.Call(r.Context(), r, adminapi.Empty{}, url.Values{"full": {"true"}}, id)
+	if v.Kept > 0 && sourceQuery(r) == "" {
+		v.Upload, err = adminapi.GetUpload.Call(r.Context(), r, adminapi.Empty{}, url.Values{"full": {"true"}, "download": {download}}, id)
 	}
 	if statusOf(err) == http.StatusNotFound {
 		return v, nil
 	}
 	v.Shown = len(v.Texts) > 0
-	if collects && v.Kept > 0 {
-		v.Sources = []choice{
-			{Label: r.t("upload.source"), URL: v.URL, Current: v.Shown},
-			{Label: r.t("upload.source_sample"), URL: v.URL + fromSample, Current: !v.Shown},
-		}
-	}
 	v.AlsoRead, v.Unread = r.words.Names(v.SameSheets), r.words.Names(v.UnreadSheets)
 	for i, name := range v.Header {
 		v.Columns = append(v.Columns, uploadColumn{i + 1, name})

@@ -60,7 +60,7 @@ func (r *request) problemRow(p adminapi.Problem) problemRow {
 	switch {
 	case !r.canOperate() || r.caller.IsLimited():
 	case row.Alert.Effect == alerts.TextsNeedMapping:
-		row.Cure = new(r.linkTo(textsURL(p.Object), "texts.label"))
+		row.Cure = new(r.linkTo(refusedTextsURL(p.Object), "texts.label"))
 	case row.Alert.Effect == alerts.TextsWait:
 		row.Cure = new(r.linkTo(keptURL(p.Object), "kept.label"))
 	}

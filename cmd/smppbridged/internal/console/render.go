@@ -74,8 +74,8 @@ func (r *request) navigation() (links []navLink) {
 	if r.caller.Role == adminapi.None {
 		return nil
 	}
-	for _, section := range []string{"", "messages", "statistics", "accounts", "templates", "routes", "nodes", "policy", "audit"} {
-		if r.audience().offers("/" + section) {
+	for _, section := range []string{"", "messages", "statistics", "accounts", "templates", "move", "routes", "nodes", "policy", "audit"} {
+		if r.audience().offers("/"+section) && (section != "move" || r.canOperate()) {
 			links = append(links, navLink{Name: cmp.Or(section, "overview"), URL: "/" + section, Current: section == r.section()})
 		}
 	}
@@ -85,6 +85,9 @@ func (r *request) navigation() (links []navLink) {
 // section returns the part of the navigation that has the requested page.
 func (r *request) section() string {
 	first, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
+	if strings.Contains(r.Pattern, "{id}/texts") || strings.Contains(r.Pattern, "{id}/kept") {
+		return "move"
+	}
 	switch first {
 	case "signatures":
 		return "templates"

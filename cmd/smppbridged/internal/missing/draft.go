@@ -227,7 +227,6 @@ func (f *finder) addUndrafted(m *member) {
 		f.left = append(f.left, m)
 	default:
 		f.left = append(f.left, m)
-		f.report.Rest += m.count
 		f.report.count(Rare, m)
 	}
 }

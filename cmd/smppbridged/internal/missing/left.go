@@ -11,8 +11,6 @@ import (
 	"smppbridge/cmd/internal/onboard/export"
 )
 
-const maxLeft = 200
-
 // A Left stands for the texts without template or draft that differ only in digits and codes.
 type Left struct {
 	Text  string // It has "*" for these, but can have names.
@@ -30,10 +28,7 @@ func (f *finder) listLeft() {
 		list = append(list, Left{text, n})
 	}
 	slices.SortFunc(list, func(a, b Left) int { return cmp.Or(b.Texts-a.Texts, strings.Compare(a.Text, b.Text)) })
-	f.report.Left = list[:min(len(list), maxLeft)]
-	for _, l := range list[len(f.report.Left):] {
-		f.report.Unlisted += l.Texts
-	}
+	f.report.Left = list
 }
 
 var (

@@ -256,10 +256,11 @@ func (f *finder) finish() {
 			others = append(others, g)
 			return false
 		case g.Cause != Twin:
-			f.report.Rest += g.Texts
+			f.report.Unlisted += g.Texts
 		}
 		return true
 	})
+	f.listAdded()
 	f.listLeft()
 	f.offer(offered)
 	for _, g := range f.report.Groups {
@@ -274,4 +275,27 @@ func (f *finder) finish() {
 			g.Filed = f.filedFor(first)
 		}
 	}
+}
+
+// listAdded fills in Report.Added.
+func (f *finder) listAdded() {
+	texts, changed := map[string]int{}, map[string][]*member{}
+	for _, m := range f.members {
+		if code := m.today.code; m.today.isSent() && !m.fallback {
+			texts[code] += m.count
+			if f.report.Reworded[code] > 0 {
+				changed[code] = append(changed[code], m)
+			}
+		}
+	}
+	for code, n := range texts {
+		added := Added{Template: f.templates[code], Texts: n}
+		if changed[code] != nil {
+			added.Change = f.changeOf(added.Template.Template, added.Template.Approved, changed[code])
+		}
+		f.report.Added = append(f.report.Added, added)
+	}
+	slices.SortFunc(f.report.Added, func(a, b Added) int {
+		return cmp.Or(b.Texts-a.Texts, cmp.Compare(a.Template.Code, b.Template.Code))
+	})
 }

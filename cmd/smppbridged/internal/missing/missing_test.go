@@ -75,7 +75,13 @@ func describe(r Report) string {
 		}
 	}
 	add(r.Counts[Sent] > 0, "%d match;", r.Counts[Sent])
-	add(r.Rest > 0, "%d rest;", r.Rest)
+	rest := r.Texts - r.Counts[Sent]
+	for _, g := range r.Groups {
+		if g.Cause != Twin {
+			rest -= g.Texts
+		}
+	}
+	add(rest > 0, "%d rest;", rest)
 	for _, g := range r.Groups {
 		add(true, "%d %s", g.Texts, g.Cause)
 		if g.Template != nil {
@@ -305,7 +311,7 @@ func TestGroupsAreLimited(t *testing.T) {
 		texts = append(texts, fmt.Sprintf("【医院%d】您的验证码是1234，请勿泄露。", i))
 		doc.Signatures = append(doc.Signatures, fmt.Sprint("医院", i))
 	}
-	if r, err := Find(doc, "his", nil, texts, nil); err != nil || len(r.Groups) != maxGroups || r.Rest != 5 {
-		t.Errorf("error %v, %d groups and %d other texts; want %d and 5", err, len(r.Groups), r.Rest, maxGroups)
+	if r, err := Find(doc, "his", nil, texts, nil); err != nil || len(r.Groups) != maxGroups || r.Unlisted != 5 {
+		t.Errorf("error %v, %d groups and %d other texts; want %d and 5", err, len(r.Groups), r.Unlisted, maxGroups)
 	}
 }

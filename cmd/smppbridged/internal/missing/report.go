@@ -17,13 +17,20 @@ type Report struct {
 	Reworded, Unconfirmed map[string]int
 
 	Groups     []*Group
-	Rest       int    // number of texts that need a cure, but are in none of the groups
-	Left       []Left // the most frequent texts without template or draft
-	Unlisted   int    // number of further such texts
-	Estimated  bool   // the numbers are extrapolated from a sample
-	Unsearched int    // number of texts without a draft, among which a rare kind can have been missed
+	Added      []Added // the templates that would send texts, the most used first
+	Unlisted   int     // number of texts whose groups were too small to be listed
+	Left       []Left  // the texts without template or draft, the most frequent first
+	Estimated  bool    // the numbers are extrapolated from a sample
+	Unsearched int     // number of texts without a draft, among which a rare kind can have been missed
 	Batch      Batch
 	Listed     time.Time // when Alibaba Cloud's lists were fetched, or zero if the node has none
+}
+
+// An Added is a template that the account has, with the number of texts that it would send.
+type Added struct {
+	Template *Template
+	Texts    int
+	Change   *Change // nil if phones get all these texts as they are
 }
 
 // An Outcome says what would happen to a text today, if it went to a mainland number.

@@ -33,12 +33,12 @@ func TestLeftTextsShowNoDigitsOrCodes(t *testing.T) {
 		}
 	}
 	var texts []string
-	for i := range rune(maxLeft + 3) {
+	for i := range rune(300) {
 		texts = append(texts, string('一'+i))
 	}
 	r := newSite(t).find(t, texts, []string{"停电1", "停电22"}, fill(reportText, 2), fill(visitText, 20))
-	if len(r.Left) != maxLeft || r.Left[0] != (Left{"停电*", 2}) || r.Unlisted != 4 {
-		t.Errorf("%d are listed, first %v, and %d are not; want the most frequent first, and 4", len(r.Left), r.Left[0], r.Unlisted)
+	if len(r.Left) != 301 || r.Left[0] != (Left{"停电*", 2}) {
+		t.Errorf("%d are listed, first %v; want all 301, and the most frequent first", len(r.Left), r.Left[0])
 	}
 }
 

@@ -14,8 +14,6 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-const maxRemark = 500 // maximum length of a template's description, in characters
-
 // A step is the planned API request for one draft (proposed template).
 type step struct {
 	id          int
@@ -104,7 +102,7 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 // and no values of variables but their listed hotlines.
 func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.TemplateApplication {
 	a := aliyun.TemplateApplication{Name: d.Name(), Text: d.Text, Class: d.Class, International: d.International,
-		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: remark(d), Attributes: map[string]string{}}
+		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: check.Remark(d, check.Example(d)), Attributes: map[string]string{}}
 	// A request with a template code updates the existing template. A cancelled template must
 	// be created again, so it gets no template code.
 	if d.State != drafts.Cancelled {
@@ -120,16 +118,6 @@ func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.Tem
 		a.Contacts = f.contacts(d)
 	}
 	return a
-}
-
-// remark returns the note for the reviewer at Alibaba Cloud. The note has a generated example
-// and the draft's description. It is truncated to maxRemark characters.
-func remark(d *drafts.Draft) string {
-	purposes := map[string]string{
-		drafts.OTP: "用户本人操作时验证其身份。", drafts.Notice: "向本公司客户通知其业务的状态。", drafts.Promotion: "向已同意接收的会员介绍活动。",
-	}
-	text := []rune("示例：" + check.Example(d) + " 用途：" + cmp.Or(strings.TrimSpace(d.Description), purposes[d.Class]))
-	return string(text[:min(len(text), maxRemark)])
 }
 
 // contacts returns the hotline and landline numbers in a draft's fixed text, and those listed for

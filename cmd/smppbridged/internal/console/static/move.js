@@ -7,3 +7,10 @@ for (const input of document.querySelectorAll('input[data-max-mib]')) {
     input.reportValidity();
   });
 }
+
+// A link into a closed row or panel opens it. Only recent browsers do that by themselves.
+document.addEventListener('click', event => {
+  const link = event.target.closest('.flow a[href^="#"]');
+  const closed = link && document.getElementById(link.hash.slice(1))?.closest('details');
+  if (closed) closed.open = true;
+});

@@ -1,0 +1,112 @@
+package console
+
+import (
+	"io"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/spreadsheet"
+)
+
+// These are the downloads of the page "Moving a system".
+const (
+	draftsFile = "drafts.yaml"
+	leftFile   = "left.csv"
+)
+
+const draftsHeader = `# Proposed templates, without sample texts. Fixed text can still have a customer's name.
+# Next: smppctl template review ` + draftsFile + "\n\n"
+
+// A draftsDownload has the drafts of the table, and the commands that stand beside its button.
+type draftsDownload struct {
+	Drafts      []*drafts.Draft
+	Filing      []string // commands that review and file the drafts
+	Adopting    []string // commands that add a template whose wording was changed in the review
+	HasRejected bool
+}
+
+func newDraftsDownload(account string, rows []groupView) draftsDownload {
+	const command = "smppctl template "
+	v := draftsDownload{
+		Filing:   []string{command + "review " + draftsFile, command + "file " + draftsFile + " " + drafts.FilingFlags},
+		Adopting: []string{command + "follow " + draftsFile, command + "adopt " + draftsFile + " --account " + shellWord(account)},
+	}
+	for _, row := range rows {
+		if row.Form == nil || row.Form.Futile != "" {
+			continue
+		}
+		d := row.draftToFile()
+		d.ID = len(v.Drafts) + 1
+		v.Drafts, v.HasRejected = append(v.Drafts, d), v.HasRejected || d.State == drafts.Rejected
+	}
+	return v
+}
+
+// draftToFile returns the row's draft for a drafts file. With its state, smppctl files no template
+// twice, and corrects a rejected one under its code.
+func (v *groupView) draftToFile() *drafts.Draft {
+	d := new(*v.Form.Draft)
+	d.RemoveSamples()
+	d.Texts = v.Texts
+	states := map[provider.AuditState]drafts.State{provider.AuditPending: drafts.InAudit, provider.AuditRejected: drafts.Rejected}
+	if filed := v.Filed; filed != nil && states[filed.State] != drafts.Unfiled {
+		d.State, d.Code, d.FiledText, d.Reason = states[filed.State], filed.Code, filed.Text, filed.Reason
+	}
+	return d
+}
+
+var plainWord = regexp.MustCompile(`^[\w.-]+$`)
+
+func shellWord(s string) string {
+	if plainWord.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+func downloadDrafts(r *request) error {
+	v, err := readTexts(r, draftsFile)
+	if err != nil {
+		return err
+	}
+	if len(v.Download.Drafts) == 0 {
+		return r.refuse(http.StatusNotFound, "move.no_download")
+	}
+	data, err := (&drafts.Content{Texts: v.Texts, Drafts: v.Download.Drafts}).Marshal()
+	if err != nil {
+		return err
+	}
+	return r.sendFile(draftsFile, "application/yaml", draftsHeader+string(data))
+}
+
+// downloadLeft sends all texts without template or draft, with digits and codes hidden as on the page.
+func downloadLeft(r *request) error {
+	v, err := readTexts(r, leftFile)
+	if err != nil {
+		return err
+	}
+	if len(v.Left) == 0 {
+		return r.refuse(http.StatusNotFound, "move.no_download")
+	}
+	number := r.t("texts.number")
+	if v.Estimated {
+		number += " " + r.t("texts.estimate")
+	}
+	lines := []string{spreadsheet.BOM, spreadsheet.Line([]string{r.t("texts.left_text"), number})}
+	for _, left := range v.Left {
+		lines = append(lines, spreadsheet.Line([]string{spreadsheet.Text(left.Text), strconv.Itoa(left.Texts)}))
+	}
+	return r.sendFile(leftFile, "text/csv", strings.Join(lines, ""))
+}
+
+// sendFile answers with a download. It always returns nil.
+func (r *request) sendFile(name, mediaType, content string) error {
+	r.w.Header().Set("Content-Type", mediaType+"; charset=utf-8")
+	r.w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	_, _ = io.WriteString(r.w, content) // fails only if the client has disconnected
+	return nil
+}

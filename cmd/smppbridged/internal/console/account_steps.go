@@ -1,0 +1,280 @@
+package console
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/missing"
+)
+
+// These are the five steps of moving a system.
+const (
+	stepUpload = iota + 1
+	stepFile
+	stepAdd
+	stepCheck
+	stepSwitch
+)
+
+// progress is the first screen of the page "Moving a system".
+type progress struct {
+	circumstances
+	Steps   []moveStep
+	Verdict verdict
+	Next    nextAction
+}
+
+// circumstances are the facts that count beside the outcome of each text.
+type circumstances struct {
+	Doubts  []doubt  // about the texts; they stand above the answer
+	Caveats []string // about the account and Alibaba Cloud; they stand below it
+	// Checked means that the account had its templates before the upload, so they were not made to fit it.
+	Checked  bool
+	Sendable int // number of kept texts that have a template now
+}
+
+// A doubt is one short sentence, and leads to more.
+type doubt struct{ Text, URL string }
+
+type moveStep struct {
+	Number      int
+	Status, URL string // URL is "" if the page has nothing for the step yet
+	State       state  // "" if the step is open
+	Current     bool
+}
+
+// A nextAction is the page's one blue button. Its Name is part of the keys of its words.
+type nextAction struct {
+	Name  string
+	Step  int
+	Count int
+	URL   string // "" if the action is a form, or needs another user
+}
+
+func (v *textsView) readCircumstances(r *request) (c circumstances) {
+	aboutFile := func(text string) { c.Doubts = append(c.Doubts, doubt{text, "#upload"}) }
+	if u := v.Upload; u.Shown {
+		if u.Unread != "" {
+			aboutFile(r.t("move.doubt.sheets", u.Unread))
+		}
+		if u.Masked > 0 {
+			aboutFile(r.t("move.doubt.masked", u.Masked))
+		}
+		if len(u.Notes) > 0 {
+			c.Doubts = append(c.Doubts, doubt{Text: r.t("move.doubt.notes", strings.Join(u.Notes, r.t("move.doubt.and")))})
+		}
+		c.Checked = v.hadTemplatesAtUpload(r)
+	}
+	if n := max(v.Upload.Unsearched, v.Unsearched); n > 0 && v.Texts > 0 {
+		c.Doubts = append(c.Doubts, doubt{Text: r.t("texts.unsearched", n)})
+	}
+	for _, silent := range v.Unanswered {
+		c.Doubts = append(c.Doubts, doubt{Text: r.t("account.unanswered", silent.Node)})
+	}
+	if v.Keep.On {
+		kept, err := callKept(r, r, v.Account, adminapi.KeptRequest{DryRun: true})
+		if c.Sendable = kept.Count; err != nil {
+			c.Doubts = append(c.Doubts, doubt{r.t("move.doubt.uncounted"), v.Keep.URL})
+		} else if kept.Unsent > kept.Count && !v.ShowsSample {
+			c.Doubts = append(c.Doubts, doubt{r.t("move.doubt.kept", kept.Unsent), refusedTextsURL(v.Account)})
+		}
+	}
+	if v.Texts > 0 {
+		c.Caveats = v.caveats(r)
+	}
+	return c
+}
+
+// hadTemplatesAtUpload is false if the policy of that time is no longer known.
+func (v *textsView) hadTemplatesAtUpload(r *request) bool {
+	version := url.Values{"version": {strconv.FormatUint(v.Upload.Policy, 10)}}
+	then, err := adminapi.GetPolicy.Call(r.Context(), r, adminapi.Empty{}, version)
+	doc := policytext.Parse([]byte(then.Document))
+	account := accountIn(doc, v.Account)
+	if err != nil || account == nil {
+		return false
+	}
+	had := map[string]bool{}
+	for _, t := range doc.Templates {
+		had[t.Code] = len(account.Templates) == 0 || slices.Contains(account.Templates, t.Code)
+	}
+	return !slices.ContainsFunc(v.Added, func(a missing.Added) bool { return !had[a.Template.Code] })
+}
+
+func (v *textsView) caveats(r *request) (notes []string) {
+	report, err := adminapi.GetAccount.Call(r.Context(), r, adminapi.Empty{}, url.Values{"brief": {"true"}}, v.Account)
+	if err != nil {
+		notes = append(notes, r.faultOf(err).Text)
+	} else if a := report.Accounts[0]; accountStatus(a.Pause, a.Blocked) != "" {
+		notes = append(notes, r.t("move.stopped"))
+	}
+	if v.DryRun {
+		notes = append(notes, r.t("texts.dry_run"))
+	}
+	if v.Listed.IsZero() {
+		notes = append(notes, r.t("texts.no_catalog"))
+	}
+	for _, sign := range slices.Sorted(maps.Keys(v.Unconfirmed)) {
+		notes = append(notes, r.t("texts.unconfirmed", v.Unconfirmed[sign], sign))
+	}
+	return notes
+}
+
+func newProgress(r *request, v *textsView, c circumstances) progress {
+	p := progress{circumstances: c, Next: v.nextAction(c)}
+	p.Verdict, p.Steps = v.verdict(r, p.Next), v.steps(r, c, p.Next)
+	return p
+}
+
+// unsent returns the number of texts that would surely not arrive.
+func (v *answerView) unsent() int {
+	return v.Texts - v.Counts[missing.Sent] - v.Counts[missing.Fallback] - v.Counts[missing.Unsure]
+}
+
+// nextAction chooses the first case that applies. Kept texts come first, because people wait for them.
+// "switch" comes last: it needs every text to arrive unchanged, and no doubt about that.
+func (v *textsView) nextAction(c circumstances) nextAction {
+	switch {
+	case c.Sendable > 0:
+		return nextAction{"kept", stepSwitch, c.Sendable, v.Keep.URL}
+	case v.Texts > 0:
+	case v.Query != "" && v.KeptFor == "":
+		return nextAction{Name: "collect", Step: stepUpload}
+	case !v.MayRead:
+		return nextAction{Name: "admin", Step: stepUpload}
+	case v.Query != "":
+		return nextAction{Name: "collecting", Step: stepUpload, URL: v.URL + v.Query}
+	default:
+		return nextAction{Name: "upload", Step: stepUpload}
+	}
+	if n := len(v.Batch.Groups); n > 0 {
+		return nextAction{Name: "add_all", Step: stepAdd, Count: n}
+	}
+	for _, work := range []struct {
+		name string
+		step int
+		rows []groupView
+	}{
+		{"add", stepAdd, v.rowsIn(toAdd)},
+		{"correct", stepFile, v.rowsIn(toCorrect)},
+		{"file", stepFile, v.rowsIn(toFile)},
+		{"cure", stepAdd, v.rowsIn(isBlocked, isUnsure)},
+	} {
+		if len(work.rows) > 0 {
+			return nextAction{work.name, work.step, len(work.rows), "#" + work.rows[0].ID}
+		}
+	}
+	switch waiting := v.rowsIn(inAudit); {
+	case len(waiting) > 0:
+		return nextAction{Name: "wait", Step: stepFile, Count: len(waiting)}
+	case v.Upload.Shown && !c.Checked:
+		return nextAction{Name: "check", Step: stepCheck, URL: "#upload"}
+	case v.unsent() > 0 && v.Counts[missing.Impossible] == 0 && len(v.Left) > 0:
+		return nextAction{"left", stepSwitch, v.unsent(), "#rest"}
+	case v.unsent() > 0:
+		return nextAction{"left", stepSwitch, v.unsent(), v.firstRow(isImpossible)}
+	case v.ShowsSample:
+		return nextAction{Name: "watch", Step: stepSwitch, URL: v.URL + v.Query}
+	case v.Changed > 0:
+		return nextAction{"changed", stepSwitch, v.Changed, v.firstRow(addedChanged)}
+	case v.Estimated || v.Counts[missing.Sent] < v.Texts || len(c.Doubts)+len(c.Caveats) > 0:
+		return nextAction{Name: "decide", Step: stepSwitch, URL: "#switch"}
+	}
+	return nextAction{Name: "switch", Step: stepSwitch, URL: "#switch"}
+}
+
+// firstRow returns a link to the first row with one of the standings, or else to the table.
+func (v *answerView) firstRow(standings ...standing) string {
+	if rows := v.rowsIn(standings...); len(rows) > 0 {
+		return "#" + rows[0].ID
+	}
+	return "#missing"
+}
+
+// verdict names the worst thing that would happen to the texts.
+func (v *textsView) verdict(r *request, next nextAction) verdict {
+	say := func(s state, key string, args ...any) verdict {
+		a := verdict{State: s, Sentence: r.t("move.answer."+key, args...), Detail: r.t("move.detail."+key, v.unsent(), v.Texts)}
+		if v.Estimated {
+			a.Detail += " " + r.t("texts.estimate")
+		}
+		return a
+	}
+	share := formatPercent(v.percent(v.Counts[missing.Sent] + v.Counts[missing.Fallback]))
+	switch {
+	case v.Texts == 0 && next.Name == "kept":
+		return say(stateReady, "kept", next.Count)
+	case v.Texts == 0 && v.Query != "" && v.ShowsSample:
+		return say(stateWaits, "no_sample")
+	case v.Texts == 0 && v.Query != "":
+		return say(stateReady, "refused")
+	case v.Texts == 0:
+		return say(stateReady, "begin")
+	case v.unsent() > 0 && v.ShowsSample:
+		return say(stateNeedsYou, "sample_unsent", v.unsent())
+	case v.unsent() == v.Texts:
+		return say(stateNeedsYou, "none")
+	case v.Counts[missing.Waiting]+v.Counts[missing.Blocked] > 0:
+		return say(stateNeedsYou, "not_ready", share)
+	case v.unsent() > 0:
+		return say(stateNeedsYou, "some_left", v.unsent(), share)
+	case v.Counts[missing.Unsure] > 0:
+		return say(stateNeedsYou, "unsure", v.Counts[missing.Unsure])
+	case v.Changed > 0:
+		return say(stateNeedsYou, "changed", v.Changed)
+	case v.Counts[missing.Fallback] > 0:
+		return say(stateNeedsYou, "fallback", v.Counts[missing.Fallback])
+	case v.ShowsSample:
+		return say(stateFine, "sample_complete")
+	case next.Name == "switch":
+		return say(stateFine, "switch")
+	case v.Estimated:
+		return say(stateFine, "estimated")
+	}
+	return say(stateFine, "complete")
+}
+
+func (v *textsView) steps(r *request, c circumstances, next nextAction) []moveStep {
+	steps := make([]moveStep, stepSwitch)
+	for i := range steps {
+		steps[i] = moveStep{Number: i + 1, Status: r.t("move.step." + strconv.Itoa(i+1) + ".open"), Current: i+1 == next.Step}
+	}
+	upload, file, add, check := &steps[0], &steps[1], &steps[2], &steps[3]
+	if upload.URL, steps[4].URL = "#upload", "#switch"; v.Texts == 0 {
+		return steps
+	}
+	file.URL, add.URL, check.URL = v.firstRow(toCorrect, toFile, inAudit), v.firstRow(toAdd, isBlocked, isUnsure), "#upload"
+
+	upload.State, upload.Status = stateFine, r.t("move.step.texts", v.Texts)
+	if v.ShowsSample {
+		upload.Status = r.t("move.step.collected", v.Texts)
+	}
+	if len(c.Doubts) > 0 {
+		upload.State = stateNeedsYou
+	}
+	switch unfiled, waiting := len(v.rowsIn(toCorrect, toFile)), len(v.rowsIn(inAudit)); {
+	case unfiled > 0:
+		file.Status = r.t("move.step.unfiled", unfiled)
+	case waiting > 0:
+		file.State, file.Status = stateWaits, r.t("move.step.in_audit", waiting)
+	default:
+		file.State, file.Status = stateFine, r.t("move.step.none_left")
+	}
+	switch ready, stuck := len(v.rowsIn(toAdd)), len(v.rowsIn(isBlocked, isUnsure)); {
+	case ready > 0:
+		add.Status = r.t("move.step.ready", ready)
+	case stuck > 0:
+		add.State, add.Status = stateNeedsYou, r.t("move.step.stuck", stuck)
+	case file.State == stateFine:
+		add.State, add.Status = stateFine, r.t("move.step.none_left")
+	}
+	if c.Checked && add.State == stateFine {
+		check.State, check.Status = stateFine, r.t("move.step.checked")
+	}
+	return steps
+}

@@ -1,0 +1,75 @@
+package console
+
+import (
+	"strings"
+	"testing"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/smppbridged/internal/missing"
+)
+
+// TestEachStateOfMovingASystem tries each trouble alone and with each later one. The earlier one
+// decides the next action.
+func TestEachStateOfMovingASystem(t *testing.T) {
+	texts := func(v *textsView, o missing.Outcome, rows ...standing) {
+		v.Texts, v.Counts[o] = v.Texts+1, v.Counts[o]+1
+		for _, s := range rows {
+			v.Rows = append(v.Rows, groupView{Standing: s})
+		}
+	}
+	troubles := []struct {
+		next, answer string
+		cause        func(*textsView)
+	}{
+		{"kept", "lack no template", func(v *textsView) { v.Sendable = 1 }},
+		{"add_all", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toAdd); v.Batch.Groups = []*missing.Group{{}} }},
+		{"add", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toAdd) }},
+		{"correct", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toCorrect) }},
+		{"file", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toFile) }},
+		{"cure", "Not ready", func(v *textsView) { texts(v, missing.Blocked, isBlocked) }},
+		{"cure", "may refuse", func(v *textsView) { texts(v, missing.Unsure, isUnsure) }},
+		{"wait", "Not ready", func(v *textsView) { texts(v, missing.Waiting, inAudit) }},
+		{"check", "lack no template", func(v *textsView) { v.Checked = false }},
+		{"left", "1 text would not", func(v *textsView) { texts(v, missing.Rare) }},
+		{"left", "1 text would not", func(v *textsView) { texts(v, missing.Impossible, isImpossible) }},
+		{"watch", "collected texts", func(v *textsView) { v.ShowsSample = true }},
+		{"changed", "arrive changed", func(v *textsView) { v.Changed = 1 }},
+		{"decide", "fallback", func(v *textsView) { texts(v, missing.Fallback) }},
+		{"decide", "checked texts", func(v *textsView) { v.Estimated = true }},
+		{"decide", "lack no template", func(v *textsView) { v.Doubts = []doubt{{}} }},
+		{"decide", "lack no template", func(v *textsView) { v.Caveats = []string{""} }},
+		{"switch", "You can switch", func(*textsView) {}},
+	}
+	for i, first := range troubles {
+		for _, second := range troubles[i:] {
+			v := &textsView{MayRead: true}
+			v.Counts, v.Upload.Shown, v.Checked = map[missing.Outcome]int{}, true, true
+			texts(v, missing.Sent, isSent)
+			first.cause(v)
+			second.cause(v)
+			p := newProgress(&request{words: english}, v, v.circumstances)
+			answer, isAlone := p.Verdict.Sentence, second.next == "switch"
+			if p.Next.Name != first.next || isAlone && !strings.Contains(answer, first.answer) {
+				t.Errorf("%s and %s: next action %s, answer %q; want %[1]s and %[5]q", first.next, second.next, p.Next.Name, answer, first.answer)
+			}
+			if isLossy := v.Counts[missing.Sent] < v.Texts || v.Changed > 0; isLossy && p.Verdict.State == stateFine {
+				t.Errorf("%s and %s: the answer %q is green", first.next, second.next, answer)
+			}
+			if words := answer + p.Verdict.Detail + english.Text("move.next."+p.Next.Name); strings.Contains(words, "move.") {
+				t.Errorf("a key has no words: %s", words)
+			}
+		}
+	}
+}
+
+func TestDownloadedDraftHasItsState(t *testing.T) {
+	for audit, want := range map[provider.AuditState]drafts.State{
+		provider.AuditPending: drafts.InAudit, provider.AuditRejected: drafts.Rejected, provider.AuditPassed: drafts.Unfiled,
+	} {
+		row := groupView{Group: &missing.Group{Filed: &provider.CatalogTemplate{Code: "SMS_1", State: audit}}, Form: &draftForm{Draft: &drafts.Draft{}}}
+		if d := row.draftToFile(); d.State != want || (d.Code == "") != (want == drafts.Unfiled) {
+			t.Errorf("the draft of a template that is %s has the state %q and the code %q, want %q", audit, d.State, d.Code, want)
+		}
+	}
+}
